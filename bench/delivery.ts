@@ -5,8 +5,9 @@
  *
  * With --peer Dovecot is given the same right after, with its one copy on the same disk.
  */
+
+import { startDovecot } from '../tests/support/dovecot.ts';
 import { DemoCluster, pause } from './demo-cluster.ts';
-import { startDovecot } from './dovecot.ts';
 import { Load } from './load.ts';
 import type { LoadResult, LoadTask } from './load-generator.ts';
 import { type DiskFigures, diskLine, measureDisk } from './machine.ts';
@@ -54,6 +55,8 @@ const QUICK: readonly Setting[] = [
   { messageBytes: 1_000_000, connections: 16 },
 ];
 const WARM_UP_MS = 1_500;
+/** A server that runs for months has long been compiled for what it does. */
+const PEER_WARM_UP_MS = 6_000;
 
 /** Our rate for one of Dovecot's. */
 const PEER_SETTINGS: readonly (Setting & { readonly target: number })[] = [
@@ -70,23 +73,23 @@ export async function benchDelivery(options: PartOptions): Promise<void> {
 
 async function besideDovecot({ folder, isQuick }: PartOptions): Promise<void> {
   const measureMs = isQuick ? 3_000 : 6_000;
-  const cluster = await DemoCluster.start(folder, USERS);
+  const cluster = await DemoCluster.start(folder, USERS, 'all');
   const dovecot = await startDovecot(folder);
   try {
     if (dovecot === undefined) throw new Error('Dovecot is not installed, or this is not root');
-    const { address, users } = cluster.description;
-    const recipients = users.map((user) => user.address);
+    const recipients = cluster.description.users.map((user) => user.address);
     const rateAt = async (place: Pick<LoadTask, 'address' | 'port'>, setting: Setting): Promise<number> => {
       const { messageBytes, connections } = setting;
-      const task = { ...place, messageBytes, connections, recipients, warmUpMs: WARM_UP_MS, measureMs, rate: 0 };
+      const task = { ...place, messageBytes, connections, recipients, warmUpMs: PEER_WARM_UP_MS, measureMs, rate: 0 };
       const { acknowledged, failed, firstFailure, seconds } = await new Load(task).result();
       if (failed > 0) process.stdout.write(`port ${place.port}: ${failed} failed, the first: ${firstFailure}\n`);
       return acknowledged / seconds;
     };
     const rows: Cell[][] = [];
     for (const setting of PEER_SETTINGS) {
-      await cluster.settled();
-      const own = await rateAt({ address, port: cluster.port('lmtp') }, setting);
+      const { activeHost } = await cluster.settled();
+      // Where the server's address leads.
+      const own = await rateAt({ address: cluster.addressOf(activeHost), port: cluster.port('lmtp') }, setting);
       await cluster.settled();
       const theirs = await rateAt({ address: '127.0.0.1', port: dovecot.lmtpPort }, setting);
       const { messageBytes, connections, target } = setting;

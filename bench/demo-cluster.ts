@@ -6,6 +6,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { loadConfig } from '../src/host/config.ts';
 import { AdminClient, findCluster } from '../src/main/administration/admin-client.ts';
 import type { DemoDescription } from '../src/main/demo/demo-file.ts';
 import { type ProcessFacts, processesOf } from './processes.ts';
@@ -53,6 +54,12 @@ export class DemoCluster {
 
   port(name: string): number {
     return this.description.ports[name] ?? 0;
+  }
+
+  /** Where people come in at a host; with doors at all of them. */
+  addressOf(host: string): string {
+    const { data = '' } = this.description.hosts.find(({ name }) => name === host) ?? {};
+    return loadConfig(data).clients?.address ?? this.description.address;
   }
 
   async state(): Promise<GroupState> {

@@ -10,9 +10,9 @@ import { DISTURBANCES, deliver, logIn, type Place } from './disturbances.ts';
 import type { PartOptions } from './part.ts';
 import { type Cell, milliseconds, printTable } from './table.ts';
 
-const NOOP_EVERY_MS = 20;
-const DELIVERY_EVERY_MS = 100;
-const SMALL_MAIL = 'Subject: small\r\n\r\nhello\r\n';
+export const NOOP_EVERY_MS = 20;
+export const DELIVERY_EVERY_MS = 100;
+export const SMALL_MAIL = 'Subject: small\r\n\r\nhello\r\n';
 /** What was begun is waited for. */
 const AFTERMATH_MS = 500;
 
@@ -75,7 +75,7 @@ async function measure(
 }
 
 /** Infinity when it was refused, or the connection ended. */
-async function longest(isOver: () => boolean, everyMs: number, ask: () => Promise<unknown>): Promise<number> {
+export async function longest(isOver: () => boolean, everyMs: number, ask: () => Promise<unknown>): Promise<number> {
   let longestMs = 0;
   try {
     while (!isOver()) {

@@ -3,8 +3,8 @@
  * --peer the same client asks Dovecot for the same, turn by turn.
  */
 import { AdminClient, findCluster } from '../src/main/administration/admin-client.ts';
+import { type PrivateDovecot, startDovecot } from '../tests/support/dovecot.ts';
 import { DemoCluster, pause } from './demo-cluster.ts';
-import { type PrivateDovecot, startDovecot } from './dovecot.ts';
 import type { PartOptions } from './part.ts';
 import { median } from './percentiles.ts';
 import { type ImapServer, QuickImap } from './quick-imap.ts';
@@ -48,17 +48,22 @@ const MEASURES: readonly Measure[] = [
   { what: 'SEARCH BODY', target: 1, run: inFolder('INBOX', 'SEARCH BODY "word777"') },
   { what: 'bodies, 5 to 50 KB each', target: 1, run: inFolder('Bodies', 'FETCH 1:* BODY.PEEK[]') },
   { what: 'COPY of the bodies', target: 1, run: intoNewFolder('COPY') },
-  { what: 'MOVE of them', target: 1, run: intoNewFolder('MOVE') },
+  { what: 'MOVE of the bodies', target: 1, run: intoNewFolder('MOVE') },
   { what: `${SMALL_COMMANDS} small commands, 1 session`, target: 1, run: smallCommands(1) },
   { what: `${SMALL_COMMANDS} small commands, 16 sessions`, target: 1, run: smallCommands(16) },
 ];
 
-export async function benchImap({ folder, isQuick, withPeer }: PartOptions): Promise<void> {
+export async function benchImap({ folder, isQuick, withPeer, only }: PartOptions): Promise<void> {
+  const measures = MEASURES.filter(({ what }) => what.toLowerCase().includes(only.toLowerCase()));
+  if (measures.length === 0)
+    throw new Error(`no row is called "${only}": there are ${MEASURES.map(({ what }) => what).join('; ')}`);
   const sizes = isQuick ? { messages: 10_000, bodies: 1_000 } : { messages: 100_000, bodies: 10_000 };
-  const cluster = await DemoCluster.start(folder, 1);
+  const cluster = await DemoCluster.start(folder, 1, 'all');
   let dovecot: PrivateDovecot | undefined;
   try {
-    const { address, users } = cluster.description;
+    const { users } = cluster.description;
+    // An address of the server that moves is held by the node that serves.
+    const address = cluster.addressOf((await cluster.settled()).activeHost);
     const { address: user = '', password = '' } = users[0] ?? {};
     const ours = { address, port: cluster.port('imap'), user, password };
     await fill(ours, sizes);
@@ -71,7 +76,7 @@ export async function benchImap({ folder, isQuick, withPeer }: PartOptions): Pro
     const servers = [ours, ...(dovecot === undefined ? [] : [imapOf(dovecot, user)])];
     await indexed(cluster);
     const rows: Cell[][] = [];
-    for (const measure of MEASURES) rows.push(await compare(measure, servers));
+    for (const measure of measures) rows.push(await compare(measure, servers));
     const head = ['what', 'ms', ...(dovecot === undefined ? [] : ['Dovecot ms', 'ours / theirs', 'to reach'])];
     const { messages, bodies } = sizes;
     printTable(`imap: ${whole(messages)} messages in a folder, ${whole(bodies)} in another one`, head, rows);
@@ -187,11 +192,15 @@ function inFolder(
 function intoNewFolder(verb: 'COPY' | 'MOVE'): Measure['run'] {
   return async (server, turn) => {
     const client = await QuickImap.open(server);
-    // Each COPY leaves a folder, from which the MOVE of the same turn takes.
-    const [from, to] = verb === 'COPY' ? ['Bodies', `Copy${turn}`] : [`Copy${turn}`, `Moved${turn}`];
-    await client.run(`CREATE ${to}`);
-    await client.run(`SELECT ${from}`);
-    const ms = await timed(() => client.run(`${verb} 1:* ${to}`));
+    await client.run('SELECT Bodies');
+    if (verb === 'MOVE') {
+      // What is moved is gone, and the next row wants it.
+      await client.run(`CREATE Copies${turn}`);
+      await client.run(`COPY 1:* Copies${turn}`);
+      await client.run(`SELECT Copies${turn}`);
+    }
+    await client.run(`CREATE ${verb}${turn}`);
+    const ms = await timed(() => client.run(`${verb} 1:* ${verb}${turn}`));
     client.close();
     return ms;
   };

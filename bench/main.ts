@@ -5,6 +5,7 @@
  *   npm run bench -- delivery failover            these parts, one after the other
  *   npm run bench -- log --quick                  shorter
  *   npm run bench -- imap --peer                  beside Dovecot
+ *   npm run bench -- imap --peer --only search    these rows alone
  *   npm run bench -- store --data /mnt/disk       on another disk than the one of the temporary folder
  *
  * Each of several parts runs in a process of its own: memory that one has used must not be counted as another's.
@@ -28,6 +29,10 @@ interface Part {
  * Each loads its own modules only: everything that is in the heap is marked again and again while buffers come and go.
  */
 const PARTS: Readonly<Record<string, Part>> = {
+  console: {
+    what: 'processor time that an open page of the console costs a cluster at rest',
+    run: async (options) => (await import('./console.ts')).benchConsole(options),
+  },
   delivery: {
     what: 'messages/s acknowledged over LMTP with both copies synced',
     run: async (options) => (await import('./delivery.ts')).benchDelivery(options),
@@ -48,6 +53,10 @@ const PARTS: Readonly<Record<string, Part>> = {
     what: 'records/s and MiB/s committed by the transaction log',
     run: async (options) => (await import('./log.ts')).benchLog(options),
   },
+  outbox: {
+    what: 'what a queue of 100,000 messages for other domains, half of them dead, costs everybody else',
+    run: async (options) => (await import('./outbox.ts')).benchOutbox(options),
+  },
   relay: {
     what: 'messages/s for other domains, submitted and sent on; beside Postfix where it is installed',
     run: async (options) => (await import('./relay.ts')).benchRelay(options),
@@ -59,7 +68,7 @@ const PARTS: Readonly<Record<string, Part>> = {
 };
 
 const USAGE = `Usage
-  npm run bench -- PART... [--quick] [--peer] [--data DIR]
+  npm run bench -- PART... [--quick] [--peer] [--only TEXT] [--data DIR]
 
 Parts
 ${Object.entries(PARTS)
@@ -69,6 +78,7 @@ ${Object.entries(PARTS)
 Options
   --quick       fewer rows, shorter times
   --peer        gives Dovecot the same work (imap, delivery); it must be installed
+  --only TEXT   only the rows whose names contain TEXT (imap)
   --data DIR    measures the disk on which DIR lies (default: the system's temporary folder)
 `;
 
@@ -76,19 +86,25 @@ interface Choice {
   readonly names: readonly string[];
   readonly isQuick: boolean;
   readonly withPeer: boolean;
+  readonly only: string;
   readonly parent: string;
 }
 
 function choose(words: readonly string[]): Choice {
   const { values, positionals } = parseArgs({
     args: [...words],
-    options: { quick: { type: 'boolean' }, peer: { type: 'boolean' }, data: { type: 'string' } },
+    options: {
+      quick: { type: 'boolean' },
+      peer: { type: 'boolean' },
+      only: { type: 'string', default: '' },
+      data: { type: 'string' },
+    },
     allowPositionals: true,
   });
   const unknown = positionals.find((name) => !Object.hasOwn(PARTS, name));
   if (unknown !== undefined) throw new Error(`there is no part "${unknown}"`);
   const [isQuick, withPeer] = [values.quick === true, values.peer === true];
-  return { names: positionals, isQuick, withPeer, parent: resolve(values.data ?? tmpdir()) };
+  return { names: positionals, isQuick, withPeer, only: values.only, parent: resolve(values.data ?? tmpdir()) };
 }
 
 async function runPart(name: string, { parent, ...how }: Choice): Promise<void> {
@@ -103,8 +119,12 @@ async function runPart(name: string, { parent, ...how }: Choice): Promise<void> 
   }
 }
 
-async function runApart(name: string, { isQuick, withPeer, parent }: Choice): Promise<void> {
-  const how = [...(isQuick ? ['--quick'] : []), ...(withPeer ? ['--peer'] : [])];
+async function runApart(name: string, { isQuick, withPeer, only, parent }: Choice): Promise<void> {
+  const how = [
+    ...(isQuick ? ['--quick'] : []),
+    ...(withPeer ? ['--peer'] : []),
+    ...(only === '' ? [] : ['--only', only]),
+  ];
   const args = [fileURLToPath(import.meta.url), name, '--data', parent, ...how];
   const child = spawn(process.execPath, args, { stdio: 'inherit' });
   const code = await new Promise<number | null>((resolveCode) => child.once('exit', resolveCode));

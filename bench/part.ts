@@ -6,4 +6,6 @@ export interface PartOptions {
   readonly isQuick: boolean;
   /** The same work is given to the server that people compare us with. */
   readonly withPeer: boolean;
+  /** Only rows whose name contains this, in any case; '' for all. Parts that know no rows pay no heed to it. */
+  readonly only: string;
 }

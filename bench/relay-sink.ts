@@ -3,12 +3,14 @@
  * shares the cores with what is measured, so it looks at no byte twice.
  */
 import { type AddressInfo, createServer, type Server, type Socket } from 'node:net';
+import { deferred } from '../src/base/deferred.ts';
 
 const END = Buffer.from('\r\n.\r\n');
 
 export class RelaySink {
   messages = 0;
   readonly #sockets = new Set<Socket>();
+  #next = deferred<number>();
   readonly #server: Server = createServer((socket) => this.#serve(socket));
 
   /** The port, on loopback. */
@@ -17,9 +19,20 @@ export class RelaySink {
     return (this.#server.address() as AddressInfo).port;
   }
 
+  /** When the next message was here, as `performance.now()` has it. */
+  next(): Promise<number> {
+    return this.#next.promise;
+  }
+
   stop(): void {
     this.#server.close();
     for (const socket of this.#sockets) socket.destroy();
+  }
+
+  #count(): void {
+    this.messages += 1;
+    this.#next.resolve(performance.now());
+    this.#next = deferred();
   }
 
   #serve(socket: Socket): void {
@@ -36,7 +49,7 @@ export class RelaySink {
         if (mark === -1) break;
         const line = isData ? '' : rest.toString('latin1', 0, 4).toUpperCase();
         rest = rest.subarray(mark + (isData ? END.length : 1));
-        if (isData) this.messages += 1;
+        if (isData) this.#count();
         isData = line === 'DATA';
         socket.write(replyTo(line));
       }

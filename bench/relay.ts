@@ -4,12 +4,12 @@
  * queue on the same disk.
  */
 import { AdminClient, findCluster } from '../src/main/administration/admin-client.ts';
+import { startPostfix } from '../tests/support/postfix.ts';
 import { DemoCluster, pause } from './demo-cluster.ts';
 import { Load } from './load.ts';
 import type { LoadTask } from './load-generator.ts';
 import { diskLine, measureDisk } from './machine.ts';
 import type { PartOptions } from './part.ts';
-import { startPostfix } from './postfix.ts';
 import { RelaySink } from './relay-sink.ts';
 import { type Cell, milliseconds, printTable, sizeName, whole } from './table.ts';
 

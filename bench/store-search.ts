@@ -4,6 +4,7 @@
  */
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
+import { KnownStructures } from '../src/access/imap/known-structures.ts';
 import { RecentRegistry } from '../src/access/imap/recent.ts';
 import { ImapSession } from '../src/access/imap/session.ts';
 import { present } from '../src/base/assert.ts';
@@ -34,10 +35,11 @@ export class BenchClient {
       store,
       mailboxId,
       recent: new RecentRegistry({ store, clock: machineClock, logger: silentLogger }),
+      structures: new KnownStructures(),
       clock: machineClock,
       logger: silentLogger,
-      send: (bytes) => {
-        this.#tail = bytes.subarray(-200).toString('latin1');
+      send: (parts) => {
+        this.#tail = Buffer.concat(parts).subarray(-200).toString('latin1');
         return Promise.resolve();
       },
       close: () => undefined,

@@ -11,6 +11,7 @@
  * whichever of them it ends up. Each becomes visible whole, and the entries last: a command may start while this runs.
  * It is plain JavaScript and nothing newer than Node 20 has, because that may be what a package is first started with.
  */
+import { createHash } from 'node:crypto';
 import { mkdirSync, readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -20,12 +21,17 @@ const root = dirname(dirname(fileURLToPath(import.meta.url)));
 const target = resolve(process.argv[2] ?? join(root, 'dist'));
 const REFERENCE = /new URL\('(?:[^']*\/)?([^'/]+)\.ts', import\.meta\.url\)/g;
 
+const sources = readdirSync(join(root, 'src'), { recursive: true, encoding: 'utf8' })
+  .filter((path) => path.endsWith('.ts') && !/\.test\.ts$|\/testing\//.test(path))
+  .map((path) => join(root, 'src', path))
+  .sort();
+const texts = [join(root, 'package.json'), ...sources].map((path) => readFileSync(path, 'utf8'));
+/** By it a command knows whether the service that runs has the same commands (main/nearby). */
+const buildName = createHash('sha256').update(texts.join('\0')).digest('hex').slice(0, 16);
+
 /** Everything that is started or loaded by its file: the program, and what runs in threads. */
 function entryPoints() {
-  const sources = readdirSync(join(root, 'src'), { recursive: true, encoding: 'utf8' })
-    .filter((path) => path.endsWith('.ts') && !/\.test\.ts$|\/testing\//.test(path))
-    .map((path) => join(root, 'src', path));
-  const references = sources.flatMap((path) => [...readFileSync(path, 'utf8').matchAll(REFERENCE)]);
+  const references = texts.flatMap((text) => [...text.matchAll(REFERENCE)]);
   const named = new Set(references.map(([, name]) => `${name}.ts`));
   const entries = sources.filter((path) => named.has(basename(path)));
   if (entries.length === named.size) return entries;
@@ -64,6 +70,7 @@ const { outputFiles } = await build({
   platform: 'node',
   target: 'node24',
   banner: { js: require },
+  define: { 'process.env.HOLDFAST_BUILD': JSON.stringify(buildName) },
   plugins: [neighbours],
   write: false,
   sourcemap: 'linked',

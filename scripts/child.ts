@@ -3,6 +3,7 @@
  * that its end also ends what it started: a test run leaves nothing behind, not even when it is interrupted.
  */
 import { spawn } from 'node:child_process';
+import { constants, setPriority } from 'node:os';
 
 export interface Ended {
   readonly ok: boolean;
@@ -16,6 +17,8 @@ export interface ChildOptions {
   readonly capture: boolean;
   readonly limitMs: number;
   readonly env?: NodeJS.ProcessEnv;
+  /** With the lowest priority, like all that it starts. */
+  readonly isInBackground?: boolean;
 }
 
 const groups = new Set<number>();
@@ -48,6 +51,7 @@ export function runChild(command: string, args: readonly string[], options: Chil
   child.stderr?.on('data', (chunk: Buffer) => chunks.push(chunk));
   const { pid } = child;
   if (pid !== undefined) groups.add(pid);
+  if (pid !== undefined && options.isInBackground) setPriority(pid, constants.priority.PRIORITY_LOW);
   let note = '';
   const limit = setTimeout(() => {
     note = `\n${command} did not end within ${options.limitMs / 1000} s and was stopped.\n`;

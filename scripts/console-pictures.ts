@@ -22,10 +22,13 @@ const history = Array.from({ length: 60 }, (_, minute) => minute).reduce((known,
   const reading = {
     messages: 42 + 14 * wave,
     replyMs: isTaken ? 190 : 11 + wave,
+    commitMs: isTaken ? 21 : 4 + wave / 2,
     waiting: isTaken ? 23 : 0,
+    outgoing: isTaken ? 4 : 1,
     sessions: isTaken ? 171 : 212 + Math.round(5 * wave),
     behind: minute > 41 && minute < 50 ? 50 - minute : 0,
     freeBytes: 84e9 - minute * 2e7,
+    freeMemoryBytes: 4e9,
   };
   return withReading(known, Date.now() - (60 - minute) * MINUTE_MS, reading);
 }, noHistory);

@@ -3,7 +3,7 @@
  * tests take 0.4 s that way and 4.8 s with a process per file); the others start processes and real programs of their
  * own, so each of their files gets a process too.
  */
-import { globSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { existsSync, globSync, mkdtempSync, readFileSync, rmSync, statfsSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { runChild } from './child.ts';
@@ -21,6 +21,11 @@ export interface TestGroup {
   readonly environment?: NodeJS.ProcessEnv;
   /** Takes too long for every run: only where it is named. */
   readonly isOnRequest?: boolean;
+  /**
+   * Nobody is timed in it, and its story is of calls that fail, not of the disk behind them. So its files are in
+   * memory, and it takes what other groups leave of the processors: beside one that mostly waits it costs little.
+   */
+  readonly isInBackground?: boolean;
 }
 
 const minuteMs = 60_000;
@@ -54,9 +59,10 @@ export const testGroups: readonly TestGroup[] = [
     name: 'crash',
     files: ['tests/crash/**/*.test.ts'],
     nodeOptions: ['--test-concurrency=2'],
-    testLimitMs: 3 * minuteMs,
-    limitMs: 8 * minuteMs,
+    testLimitMs: 6 * minuteMs,
+    limitMs: 10 * minuteMs,
     needsPrograms: true,
+    isInBackground: true,
   },
   {
     name: 'scenarios',
@@ -85,7 +91,7 @@ export const testGroups: readonly TestGroup[] = [
     ],
     nodeOptions: ['--test-concurrency=1'],
     testLimitMs: 10 * minuteMs,
-    limitMs: 30 * minuteMs,
+    limitMs: 45 * minuteMs,
     needsPrograms: true,
     environment: { HOLDFAST_ROUNDS: '10' },
     isOnRequest: true,
@@ -103,11 +109,12 @@ export const testGroups: readonly TestGroup[] = [
     name: 'crash-every',
     files: ['tests/crash/**/*.test.ts'],
     nodeOptions: ['--test-concurrency=2'],
-    testLimitMs: 10 * minuteMs,
-    limitMs: 25 * minuteMs,
+    testLimitMs: 30 * minuteMs,
+    limitMs: 50 * minuteMs,
     needsPrograms: true,
     environment: { HOLDFAST_CRASH: 'every' },
     isOnRequest: true,
+    isInBackground: true,
   },
 ];
 
@@ -147,6 +154,16 @@ export function readTap(tap: string): Omit<GroupResult, 'name' | 'ok' | 'seconds
   return { slowest, tests: count('tests'), passed: count('pass'), failed: count('fail') + count('cancelled'), skipped };
 }
 
+const SHARED_MEMORY = '/dev/shm';
+const LEAST_ROOM_BYTES = 1024 ** 3;
+
+/** A container often has 64 MB of it, which is too little. */
+export function folderInMemory(): string {
+  if (!existsSync(SHARED_MEMORY)) return tmpdir();
+  const { bavail, bsize } = statfsSync(SHARED_MEMORY);
+  return bavail * bsize >= LEAST_ROOM_BYTES ? SHARED_MEMORY : tmpdir();
+}
+
 /** Runs one group. */
 export async function runGroup(group: TestGroup): Promise<GroupResult> {
   const files = globSync([...group.files]).sort();
@@ -161,7 +178,8 @@ export async function runGroup(group: TestGroup): Promise<GroupResult> {
     const ended = await runChild(process.execPath, ['--test', ...limits, ...reporters, ...files], {
       capture: true,
       limitMs: group.limitMs,
-      ...(group.environment === undefined ? {} : { env: group.environment }),
+      env: { ...group.environment, ...(group.isInBackground ? { TMPDIR: folderInMemory() } : {}) },
+      isInBackground: group.isInBackground === true,
     });
     const counts = readTap(readFileSync(tapFile, 'utf8'));
     const { output, seconds } = ended;

@@ -6,7 +6,11 @@
 import { spawnSync } from 'node:child_process';
 import { accessSync, constants } from 'node:fs';
 import { delimiter, join } from 'node:path';
+import { fileURLToPath } from 'node:url';
 import { aptInstall, canUseApt } from './bootstrap.mjs';
+import { runChild } from './child.ts';
+
+const INSTALLATION_LIMIT_MS = 10 * 60_000;
 
 interface TestProgram {
   readonly command: string;
@@ -23,6 +27,8 @@ const testPrograms: readonly TestProgram[] = [
   { command: 'sshfs', debianPackages: ['sshfs', 'openssh-sftp-server'] },
   { command: 'swaks', debianPackages: ['swaks', 'libnet-ssleay-perl'], perlModule: 'Net::SSLeay' },
   { command: 'slapd', debianPackages: ['slapd', 'ldap-utils'] },
+  { command: 'postfix', debianPackages: ['postfix'] },
+  { command: 'dovecot', debianPackages: ['dovecot-imapd', 'dovecot-lmtpd'] },
   { command: 'zsh', debianPackages: ['zsh'] },
   { command: 'fish', debianPackages: ['fish'] },
   { command: 'gcc', debianPackages: ['gcc', 'libc6-dev'] },
@@ -45,10 +51,22 @@ function isUsable({ command, perlModule }: TestProgram): boolean {
   return perlModule === undefined || spawnSync('perl', [`-M${perlModule}`, '-e', '1']).status === 0;
 }
 
-/** Brings what is missing where that is possible; returns the names of the programs that are still missing. */
-export function provideTestPrograms(): string[] {
-  const missing = () => testPrograms.filter((program) => !isUsable(program));
-  const wanted = missing().flatMap((program) => program.debianPackages);
-  if (wanted.length > 0 && canUseApt() && !aptInstall(wanted)) console.error('apt-get failed.');
-  return missing().map((program) => program.command);
+const missingPrograms = (): readonly TestProgram[] => testPrograms.filter((program) => !isUsable(program));
+
+export function missingTestPrograms(): readonly string[] {
+  return missingPrograms().map((program) => program.command);
 }
+
+/** Brings what is missing where that is possible. */
+export function provideTestPrograms(): void {
+  const wanted = missingPrograms().flatMap((program) => program.debianPackages);
+  if (wanted.length > 0 && canUseApt() && !aptInstall(wanted)) console.error('apt-get failed.');
+}
+
+/** The same beside other work, in a process of its own. Resolves also when it failed. */
+export async function provideMeanwhile(): Promise<void> {
+  const [file, limitMs] = [fileURLToPath(import.meta.url), INSTALLATION_LIMIT_MS];
+  await runChild(process.execPath, [file], { capture: false, limitMs });
+}
+
+if (import.meta.main) provideTestPrograms();

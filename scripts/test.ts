@@ -1,11 +1,12 @@
 /**
- * `npm test`: the groups of tests, two at a time, and one summary at the end. `npm test -- system` runs the named
- * groups only; some are so long that they run only then. Nothing is left out in silence: skipped tests and missing
- * programs are named, and where CI=true a missing program fails the run.
+ * `npm test`: the groups of tests, two at a time and one in the background, and one summary at the end. Missing
+ * programs are installed meanwhile. `npm test -- system` runs the named groups only; some are so long that they run
+ * only then. Nothing is left out in silence: skipped tests and missing programs are named, and where CI=true a missing
+ * program fails the run.
  */
 import { columns } from './columns.ts';
-import { type GroupResult, runGroup, testGroups } from './test-groups.ts';
-import { provideTestPrograms } from './test-programs.ts';
+import { type GroupResult, runGroup, type TestGroup, testGroups } from './test-groups.ts';
+import { missingTestPrograms, provideMeanwhile } from './test-programs.ts';
 
 /** Some wait more than they work, and others use one core. */
 const GROUPS_AT_ONCE = 2;
@@ -26,6 +27,25 @@ function summary(results: readonly GroupResult[]): string {
   return ['', columns(rows), ...lines, '', columns([['slowest tests', 'group', 'seconds'], ...slow])].join('\n');
 }
 
+/** Those that need no programs go first, while the others' are installed. */
+async function runAll(groups: readonly TestGroup[], installed: Promise<void>): Promise<readonly GroupResult[]> {
+  const results: GroupResult[] = [];
+  const work = async (waiting: TestGroup[]): Promise<void> => {
+    for (let group = waiting.shift(); group !== undefined; group = waiting.shift()) {
+      if (group.needsPrograms) await installed;
+      const result = await runGroup(group);
+      console.log(`\n${result.name}\n${result.output.trimEnd()}`);
+      results.push(result);
+    }
+  };
+  const inBackground = groups.filter((group) => group.isInBackground === true);
+  const others = groups
+    .filter((group) => group.isInBackground !== true)
+    .toSorted((one, other) => Number(one.needsPrograms) - Number(other.needsPrograms));
+  await Promise.all([work(inBackground), ...Array.from({ length: GROUPS_AT_ONCE }, () => work(others))]);
+  return results;
+}
+
 async function main(names: readonly string[]): Promise<boolean> {
   const unknown = names.filter((name) => !testGroups.some((group) => group.name === name));
   if (unknown.length > 0) {
@@ -36,17 +56,9 @@ async function main(names: readonly string[]): Promise<boolean> {
   const groups = testGroups.filter(({ name, isOnRequest }) =>
     names.length === 0 ? isOnRequest !== true : names.includes(name),
   );
-  const missing = groups.some((group) => group.needsPrograms) ? provideTestPrograms() : [];
-  const waiting = [...groups];
-  const results: GroupResult[] = [];
-  const work = async (): Promise<void> => {
-    for (let group = waiting.shift(); group !== undefined; group = waiting.shift()) {
-      const result = await runGroup(group);
-      console.log(`\n${result.name}\n${result.output.trimEnd()}`);
-      results.push(result);
-    }
-  };
-  await Promise.all(Array.from({ length: GROUPS_AT_ONCE }, work));
+  const needPrograms = groups.some((group) => group.needsPrograms);
+  const results = await runAll(groups, needPrograms ? provideMeanwhile() : Promise.resolve());
+  const missing = needPrograms ? missingTestPrograms() : [];
   console.log(summary(results));
   if (missing.length > 0) console.log(`Missing programs, whose tests were skipped: ${missing.join(', ')}.`);
   const failed = results.filter((result) => !result.ok).map((result) => result.name);

@@ -63,14 +63,17 @@ async function printOverview(): Promise<void> {
 }
 
 async function runCommand(words: readonly string[]): Promise<void> {
-  const { askOnTerminal, runShell } = await import('./main/administration/shell.ts');
+  const out = (text: string) => process.stdout.write(text);
   const error = (text: string) => process.stderr.write(text);
+  process.exitCode = await (await import('./main/nearby/ask-nearby.ts')).askNearby(words, { out, error });
+  if (process.exitCode !== undefined) return;
+  const { askOnTerminal, runShell } = await import('./main/administration/shell.ts');
   process.exitCode = await runShell(words, {
-    out: (text) => process.stdout.write(text),
+    out,
     error,
     ask: process.stdin.isTTY && process.stderr.isTTY ? askOnTerminal : undefined,
-    secret: async (name) =>
-      (await import('./main/administration/secret-input.ts')).readSecret(name, process.stdin, error),
+    secrets: async (names) =>
+      (await import('./main/administration/secret-input.ts')).readSecrets(names, process.stdin, error),
   });
 }
 
@@ -87,7 +90,7 @@ try {
     : 'Run it with NODE_DEBUG=holdfast to see where.';
   process.stderr.write(`${errorLine(error, hint)}\n`);
   if (!isProblem(error) && (isService || process.env['NODE_DEBUG'] === 'holdfast')) console.error(error);
-  // The pipe between a role process and its service would keep it alive, and nobody would start another one.
-  if (process.connected) (await import('./main/host/end-process.ts')).endProcess(1);
+  // What it had opened by then would keep it alive, and nobody would start another one.
+  if (isService) (await import('./main/host/end-process.ts')).endProcess(1);
   process.exitCode = 1;
 }

@@ -14,14 +14,16 @@ import { isProblem } from '../base/problem.ts';
 import type { Random } from '../base/random.ts';
 import type { CopyFinder } from '../directory/copy-finder.ts';
 import { copyMethods, credentialAnswerSchema, decodeBody, encodeBody } from '../directory/copy-protocol.ts';
+import { splitCredential } from '../directory/login-keys.ts';
 import { mailboxOfPerson } from '../directory/mailbox-of-person.ts';
 import type { PeopleDirectory } from '../directory/people-directory.ts';
-import { canonicalDomain } from '../mail/address.ts';
+import { canonicalAddress, canonicalDomain } from '../mail/address.ts';
 import { FailureDelays } from './failure-delays.ts';
 import { HashTurns } from './hash-turns.ts';
 import { KnownLogins } from './known-logins.ts';
 import { PasswordCheck } from './password-check.ts';
 import { MAX_PASSWORD_BYTES } from './password-hash.ts';
+import { ScramLogins } from './scram-logins.ts';
 
 export type LoginResult =
   | {
@@ -34,6 +36,13 @@ export type LoginResult =
       readonly storageGroup: string;
     }
   | { readonly outcome: 'wrong' | 'unavailable' };
+
+/** How people log in at a door. */
+export interface Logins {
+  (request: LoginRequest): Promise<LoginResult>;
+  /** Without sending the password. Absent: never. */
+  readonly scram?: Pick<ScramLogins, 'isOffered' | 'begin'> | undefined;
+}
 
 export interface LoginRequest {
   readonly user: string;
@@ -66,6 +75,8 @@ export interface AuthenticatorOptions {
   readonly people?: { readonly directory: PeopleDirectory; readonly acceptedDomains: readonly string[] };
   /** The same at every door of the cluster. Absent: this one remembers for itself. */
   readonly loginKey?: Buffer | undefined;
+  /** Whether SCRAM is to be offered as soon as that is possible. Absent: no. */
+  readonly wantsScram?: () => boolean;
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
@@ -76,12 +87,14 @@ interface LoginMailbox {
   readonly address: string;
   readonly others?: readonly string[] | undefined;
   readonly phc: string | null;
+  readonly keys?: string | undefined;
   readonly storageGroup: string;
 }
 
 type Credential = LoginMailbox & { readonly phc: string };
 
 export class Authenticator {
+  readonly scram: ScramLogins;
   readonly #options: AuthenticatorOptions;
   readonly #delays: FailureDelays;
   readonly #known: KnownLogins;
@@ -98,13 +111,21 @@ export class Authenticator {
     this.#options = options;
     this.#delays = new FailureDelays(options.clock);
     this.#passwords = new PasswordCheck(authenticationLimits, options.random);
-    const { loginKey = options.random.bytes(32), clock, finders } = options;
+    const { loginKey = options.random.bytes(32), wantsScram = () => false, clock, finders } = options;
+    this.scram = new ScramLogins({
+      ...options,
+      isWanted: wantsScram,
+      find: (user) => this.#findKeys(user),
+      canonical: (user) => canonicalAddress(this.#addressOf(user)),
+      refuse: (remoteAddress) => this.#wrong(remoteAddress),
+      secret: loginKey,
+    });
     this.#known = new KnownLogins({ key: loginKey, clock, finders });
   }
 
   /** Checks one login. `unavailable`: nobody can say at the moment; it does not count as a failure. */
   async verify(request: LoginRequest): Promise<LoginResult> {
-    if (Buffer.byteLength(request.password) > MAX_PASSWORD_BYTES) return this.#wrong(request);
+    if (Buffer.byteLength(request.password) > MAX_PASSWORD_BYTES) return this.#wrong(request.remoteAddress);
     const address = this.#addressOf(request.user);
     const mailbox = await this.#find(address);
     if (mailbox === 'unavailable') return { outcome: 'unavailable' };
@@ -114,7 +135,9 @@ export class Authenticator {
     const found = hasPassword(mailbox) ? mailbox : undefined;
     const isRight = await this.#check(request, found);
     if (isRight === undefined) return { outcome: 'unavailable' };
-    return isRight && found !== undefined ? accepted(found) : this.#wrong(request);
+    if (!isRight || found === undefined) return this.#wrong(request.remoteAddress);
+    this.scram.noteLogin(found, request.password);
+    return accepted(found);
   }
 
   /** Whose password the directory of people has found right. */
@@ -151,9 +174,15 @@ export class Authenticator {
       : `${name}@${canonicalDomain(mainDomain)}`;
   }
 
-  async #wrong(request: LoginRequest): Promise<LoginResult> {
-    const delayMs = this.#delays.failed(request.remoteAddress);
-    this.#options.logger.warn({ remoteAddress: request.remoteAddress, delayMs }, 'login: wrong user or password');
+  async #findKeys(user: string): Promise<(Credential & { readonly result: LoginResult }) | undefined | 'unavailable'> {
+    const mailbox = await this.#find(this.#addressOf(user));
+    if (mailbox === 'unavailable' || !hasPassword(mailbox)) return mailbox === 'unavailable' ? mailbox : undefined;
+    return { ...mailbox, result: accepted(mailbox) };
+  }
+
+  async #wrong(remoteAddress: string): Promise<LoginResult> {
+    const delayMs = this.#delays.failed(remoteAddress);
+    this.#options.logger.warn({ remoteAddress, delayMs }, 'login: wrong user or password');
     await sleep(this.#options.clock, delayMs);
     return { outcome: 'wrong' };
   }
@@ -175,7 +204,9 @@ export class Authenticator {
       const question = encodeBody({ address: user });
       const body = await copy.rpc.ask(copyMethods.credential, question, authenticationLimits.askTimeoutMs);
       const { found } = decodeBody(credentialAnswerSchema, body);
-      return found === null ? undefined : { ...found, storageGroup: finder.storageGroup };
+      if (found === null) return undefined;
+      const credential = found.phc === null ? { phc: null } : splitCredential(found.phc);
+      return { ...found, ...credential, storageGroup: finder.storageGroup };
     } catch (error) {
       if (!isProblem(error)) throw error;
       return 'unavailable';

@@ -5,25 +5,30 @@
  *
  * Joined, this is a pipe with back-pressure: whoever reads slowly makes the other side wait. When the session's channel
  * closes, or another copy becomes active, a client that was at rest is joined to the copy that serves next, and notices
- * nothing (imap/session-at-rest.ts); what it says meanwhile is answered late. One in the middle of a command is cut off
- * at once: what became of it nobody here can know, and the sooner it comes again the sooner it is served.
+ * nothing (imap/session-at-rest.ts). What it has said since and nobody has answered is said again there, and answered
+ * late. One that has half an answer is cut off at once: the sooner it comes again the sooner it is served.
  */
 import type net from 'node:net';
 import tls from 'node:tls';
 import { type Cancel, type Clock, sleep } from '../base/clock.ts';
 import type { Logger } from '../base/logger.ts';
-import { type Channel, networkLimits } from '../base/network.ts';
+import { type Channel, frameLength, networkLimits } from '../base/network.ts';
 import { messageOf } from '../base/problem.ts';
-import type { ActiveCopy, CopyFinder } from '../directory/copy-finder.ts';
+import { type ActiveCopy, type CopyFinder, mayLackSince } from '../directory/copy-finder.ts';
 import type { CopyLanes } from '../directory/copy-lanes.ts';
 import { copyEndpoint, encodeHello, IMAP_SERVICE } from '../directory/copy-protocol.ts';
-import type { LoginRequest, LoginResult } from './authentication.ts';
+import type { LoginResult, Logins } from './authentication.ts';
 import { type GreetingEffect, GreetingSession } from './imap/greeting-session.ts';
-import type { SessionAtRest } from './imap/session-at-rest.ts';
+import type { SessionAtRest, ToldAtRest } from './imap/session-at-rest.ts';
+import { untagged } from './imap/wire/print.ts';
+import type { LoginExchange } from './scram-logins.ts';
+import { UnansweredBytes, type UnansweredRoom } from './unanswered-bytes.ts';
 
 export const imapConnectionLimits = {
   /** From the first byte to the login; a slow speller does not hold a place for ever. */
   loginTimeoutMs: 60_000,
+  /** With an answer under way of which the client takes nothing: what waits for it is memory here and in the copy. */
+  unreadTimeoutMs: 10 * 60_000,
   /** Without a byte in either direction; the session itself ends idle clients sooner, with a word (RFC 3501 5.4). */
   idleTimeoutMs: 35 * 60_000,
   connectTimeoutMs: 2_000,
@@ -47,9 +52,10 @@ export interface ImapConnectionOptions {
   readonly implicitTls: boolean;
   readonly secureContext: tls.SecureContext;
   readonly allowPlaintextLogin: boolean;
-  readonly verify: (request: LoginRequest) => Promise<LoginResult>;
+  readonly verify: Logins;
   readonly finders: readonly CopyFinder[];
   readonly lanes: CopyLanes;
+  readonly unanswered: UnansweredRoom;
   readonly clock: Clock;
   readonly logger: Logger;
 }
@@ -61,12 +67,20 @@ export class ImapConnection {
   readonly #cancelLoginTimeout: Cancel;
   /** The one that the client's bytes come from: the TLS one once there is one. */
   #socket: net.Socket;
+  /** Of a login in several steps. */
+  #exchange: LoginExchange | undefined;
+  /** While the session is made to wait. */
+  #cancelUnreadTimeout: Cancel | undefined;
   #channel: Channel | undefined;
   #stopWatching: (() => void) | undefined;
   /** Of the frames that are for this side. Nobody can guess it. */
   readonly #restMark = crypto.randomUUID().replaceAll('-', '');
-  /** Since it was told nothing was said by either side. */
+  /** Since it was told nothing was answered. */
   #atRest: SessionAtRest | undefined;
+  /** To the present session. */
+  #unanswered: UnansweredBytes;
+  /** Since the session was at rest, the client was told so often to go on with a literal. */
+  #invited = 0;
   /** Until the next session has said something. */
   #resumeUntilMs: number | undefined;
   #isGathering = false;
@@ -74,15 +88,21 @@ export class ImapConnection {
 
   constructor(options: ImapConnectionOptions) {
     this.#options = options;
-    const { socket, implicitTls, allowPlaintextLogin, clock } = options;
+    const { socket, implicitTls, allowPlaintextLogin, verify, clock } = options;
     this.#socket = socket;
+    this.#unanswered = new UnansweredBytes(options.unanswered);
     this.#remoteAddress = socket.remoteAddress ?? '';
     this.#session = new GreetingSession({
       secure: implicitTls,
       startTls: !implicitTls,
       allowPlaintext: allowPlaintextLogin,
+      offersScram: () => verify.scram?.isOffered() === true,
     });
-    this.#cancelLoginTimeout = clock.after(imapConnectionLimits.loginTimeoutMs, () => this.close('no login in time'));
+    this.#cancelLoginTimeout = clock.after(imapConnectionLimits.loginTimeoutMs, () => {
+      // Whatever half of a command has come: an untagged line may stand between any two others.
+      this.#socket.write(untagged('BYE', 'Nobody has logged in for too long'));
+      this.close('no login in time');
+    });
     socket.setNoDelay(true);
     socket.setKeepAlive(imapConnectionLimits.keepAlive);
     socket.setTimeout(imapConnectionLimits.idleTimeoutMs, () => this.close('idle'));
@@ -97,8 +117,10 @@ export class ImapConnection {
     if (this.#closed) return;
     this.#closed = true;
     this.#cancelLoginTimeout();
+    this.#cancelUnreadTimeout?.();
     this.#stopWatching?.();
     this.#channel?.close(reason);
+    this.#unanswered.forget();
     const { socket, clock } = this.#options;
     this.#socket.end();
     this.#socket.resume(); // whatever still comes is dropped, so that the client's end is seen
@@ -163,9 +185,9 @@ export class ImapConnection {
     this.#socket = secured;
   }
 
-  #login(effect: Extract<GreetingEffect, { type: 'authenticate' }>): void {
+  #login(effect: Extract<GreetingEffect, { type: 'authenticate' | 'exchange' }>): void {
     this.#socket.pause();
-    this.#tryLogin(effect.user, effect.password)
+    (effect.type === 'authenticate' ? this.#tryLogin(effect.user, effect.password) : this.#goOnTalking(effect))
       .catch((error: unknown) => {
         this.#options.logger.error({ error: messageOf(error) }, 'imap: internal error');
         this.close('internal error');
@@ -176,7 +198,17 @@ export class ImapConnection {
   }
 
   async #tryLogin(user: string, password: string): Promise<void> {
-    const result = await this.#options.verify({ user, password, remoteAddress: this.#remoteAddress });
+    await this.#enter(await this.#options.verify({ user, password, remoteAddress: this.#remoteAddress }));
+  }
+
+  async #goOnTalking({ message, isFirst }: Extract<GreetingEffect, { type: 'exchange' }>): Promise<void> {
+    if (isFirst) this.#exchange = this.#options.verify.scram?.begin(this.#remoteAddress);
+    const step = (await this.#exchange?.next(message)) ?? { outcome: 'unavailable' };
+    if (step.outcome !== 'challenge') return this.#enter(step);
+    if (!this.#closed) this.#carryOut(this.#session.challenge(step.message));
+  }
+
+  async #enter(result: LoginResult): Promise<void> {
     if (this.#closed) return;
     if (result.outcome !== 'ok') {
       return this.#carryOut(this.#session.refused(result.outcome === 'wrong' ? 'wrong' : 'temporary'));
@@ -191,12 +223,12 @@ export class ImapConnection {
     this.#cancelLoginTimeout();
     this.#socket.off('data', this.#onGreetingData);
     this.#socket.removeAllListeners('drain');
-    this.#socket.on('drain', () => this.#channel?.resume?.());
+    this.#socket.on('drain', () => this.#onDrain());
     this.#socket.on('data', (bytes: Buffer) => this.#forward(bytes));
     const { tag, rest } = this.#session.handOver();
     const place = { finder, mailboxId: result.mailboxId };
     this.#join(channel, { ...place, epoch: copy.epoch }, { tag });
-    if (rest.length > 0) channel.send(rest);
+    if (rest.length > 0) this.#say(channel, rest);
   }
 
   async #open(copy: ActiveCopy, storageGroup: string): Promise<Channel | undefined> {
@@ -214,7 +246,13 @@ export class ImapConnection {
     }
   }
 
-  #join(channel: Channel, place: Joined, how: { readonly tag: string; readonly resume?: SessionAtRest }): void {
+  /** `said`: the copy before may have carried it out. */
+  #join(
+    channel: Channel,
+    place: Joined,
+    how: { readonly tag: string; readonly resume?: SessionAtRest },
+    said: readonly Buffer[] = [],
+  ): void {
     const { finder, mailboxId, epoch } = place;
     this.#channel = channel;
     this.#atRest = how.resume;
@@ -223,15 +261,21 @@ export class ImapConnection {
       this.#channel = undefined;
       this.#stopWatching?.();
       channel.close(reason);
-      if (this.#atRest === undefined || this.#closed) return this.close(reason);
-      this.#goOn(place, this.#atRest).catch((error: unknown) => this.close(messageOf(error)));
+      const said = this.#unanswered.pieces;
+      if (this.#atRest === undefined || said === undefined || this.#closed) return this.close(reason);
+      this.#goOn(place, this.#atRest, said).catch((error: unknown) => this.close(messageOf(error)));
     };
     channel.onClose(leave);
     channel.onFrame((bytes) => this.#onFrame(channel, bytes));
     this.#stopWatching = finder.onChange((active) => {
       if (active !== undefined && active.epoch > epoch) leave('another copy became active');
     });
-    channel.send(encodeHello({ service: IMAP_SERVICE, mailboxId, restMark: this.#restMark, ...how }));
+    const repeatedBytes = frameLength(said);
+    const again = { ...(repeatedBytes > 0 && { repeatedBytes }), invited: this.#invited };
+    channel.send(encodeHello({ service: IMAP_SERVICE, mailboxId, restMark: this.#restMark, ...how, ...again }));
+    this.#unanswered.forget();
+    this.#unanswered = new UnansweredBytes(this.#options.unanswered);
+    for (const bytes of said) this.#say(channel, bytes);
     // A copy that ends just now would take what the client says along: who goes on is heard first.
     if (how.resume === undefined) this.#socket.resume();
   }
@@ -240,14 +284,59 @@ export class ImapConnection {
     if (this.#resumeUntilMs !== undefined) this.#socket.resume();
     this.#resumeUntilMs = undefined;
     if (bytes.subarray(0, this.#restMark.length).toString('latin1') === this.#restMark) {
-      // It comes from this cluster's own copy, as the session wrote it.
-      this.#atRest = JSON.parse(bytes.toString('utf8', this.#restMark.length)) as SessionAtRest;
-      return;
+      this.#tell(channel, bytes, this.#rest(bytes));
+    } else {
+      this.#atRest = undefined;
+      this.#tell(channel, bytes, bytes);
     }
-    this.#atRest = undefined;
+  }
+
+  /** `said`: the client's part of the frame. */
+  #tell(channel: Channel, frame: Buffer, said: Buffer): void {
+    if (said.length === 0) return channel.giveBack?.(frame);
     this.#gather();
-    this.#socket.write(bytes);
-    if (this.#socket.writableLength > imapConnectionLimits.highWaterBytes) channel.pause?.();
+    this.#socket.write(said, () => channel.giveBack?.(frame));
+    if (this.#socket.writableLength <= imapConnectionLimits.highWaterBytes) return;
+    channel.pause?.();
+    this.#watchReader();
+  }
+
+  /**
+   * By the first line another copy can go on as soon as the client has the rest, which comes back. Both come in one
+   * frame: a copy may die between any two.
+   */
+  #rest(frame: Buffer): Buffer {
+    const end = frame.indexOf('\n');
+    const line = frame.toString('utf8', this.#restMark.length, end === -1 ? frame.length : end);
+    // It comes from this cluster's own copy, as the session wrote it.
+    const { heardBytes, invited = 0, ...atRest } = JSON.parse(line) as ToldAtRest;
+    this.#atRest = atRest;
+    this.#invited = invited;
+    this.#unanswered.restedAt(heardBytes);
+    return end === -1 ? frame.subarray(frame.length) : frame.subarray(end + 1);
+  }
+
+  /** Who reads slowly takes some of it in this time. */
+  #watchReader(): void {
+    const unread = this.#takenBytes();
+    this.#cancelUnreadTimeout ??= this.#options.clock.after(imapConnectionLimits.unreadTimeoutMs, () => {
+      this.#cancelUnreadTimeout = undefined;
+      if (this.#takenBytes() > unread) return this.#watchReader();
+      this.#options.logger.info({ remoteAddress: this.#remoteAddress }, 'imap: a client that reads nothing is cut off');
+      this.#options.socket.destroy();
+      this.close('the client reads nothing');
+    });
+  }
+
+  /** By the system, for the client. */
+  #takenBytes(): number {
+    return this.#socket.bytesWritten - this.#socket.writableLength;
+  }
+
+  #onDrain(): void {
+    this.#cancelUnreadTimeout?.();
+    this.#cancelUnreadTimeout = undefined;
+    this.#channel?.resume?.();
   }
 
   /**
@@ -266,30 +355,34 @@ export class ImapConnection {
   }
 
   /** With the copy that serves next. One that lost something may lack what the client was told. */
-  async #goOn({ finder, mailboxId, epoch }: Joined, atRest: SessionAtRest): Promise<void> {
+  async #goOn({ finder, mailboxId, epoch }: Joined, atRest: SessionAtRest, said: readonly Buffer[]): Promise<void> {
     const { clock } = this.#options;
     this.#socket.pause();
     const deadlineMs = this.#resumeUntilMs ?? clock.monotonicMs() + imapConnectionLimits.resumeTimeoutMs;
     this.#resumeUntilMs = deadlineMs;
     while (!this.#closed && clock.monotonicMs() < deadlineMs) {
       const copy = await finder.whenActive(deadlineMs - clock.monotonicMs());
-      if (copy === undefined || (copy.epoch > epoch && copy.lossy)) break;
+      if (copy === undefined || mayLackSince(copy, epoch)) break;
       // It may be the one that has just ended, and nobody has heard of it yet.
       if (copy.epoch <= epoch) await sleep(clock, imapConnectionLimits.resumePauseMs);
       const channel = this.#closed ? undefined : await this.#open(copy, finder.storageGroup);
       if (this.#closed) return channel?.close('the client left');
       if (channel !== undefined)
-        return this.#join(channel, { finder, mailboxId, epoch: copy.epoch }, { tag: '*', resume: atRest });
+        return this.#join(channel, { finder, mailboxId, epoch: copy.epoch }, { tag: '*', resume: atRest }, said);
       await sleep(clock, imapConnectionLimits.resumePauseMs);
     }
     this.close('no copy could go on with the session');
   }
 
+  #say(channel: Channel, bytes: Buffer): void {
+    this.#unanswered.say(bytes);
+    channel.send(bytes);
+  }
+
   #forward(bytes: Buffer): void {
     const channel = this.#channel;
     if (channel === undefined) return;
-    this.#atRest = undefined;
-    channel.send(bytes);
+    this.#say(channel, bytes);
     if (channel.unsentBytes <= networkLimits.highWaterBytes) return;
     this.#socket.pause();
     void channel.drained().then(() => this.#socket.resume());

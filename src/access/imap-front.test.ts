@@ -11,8 +11,10 @@ import type { CopyHello } from '../directory/copy-protocol.ts';
 import { Copies, type CopyHost, STORAGE_GROUP } from '../directory/testing/copies.ts';
 import { MemoryStore } from '../directory/testing/memory-store.ts';
 import type { LoginRequest, LoginResult } from './authentication.ts';
+import { imapConnectionLimits } from './imap-connection.ts';
 import { type ImapFront, startImapFront } from './imap-front.ts';
 import { sessionLimits } from './limits.ts';
+import type { LoginStep } from './scram-logins.ts';
 import { RawImapClient } from './testing/raw-imap-client.ts';
 
 /** A session in a copy's process, as far as this side sees it. */
@@ -30,7 +32,9 @@ class FrontStory {
   readonly #clients: RawImapClient[] = [];
   #front: ImapFront | undefined;
 
-  async start(options: { allowPlaintextLogin?: boolean; limits?: Partial<ConnectionLimits> } = {}): Promise<this> {
+  async start(
+    options: { allowPlaintextLogin?: boolean; offersScram?: boolean; limits?: Partial<ConnectionLimits> } = {},
+  ): Promise<this> {
     this.copies.onOther = (hello, channel, host) => this.#join(hello, channel, host);
     const { cert, key } = getTlsOptions();
     this.#front = await startImapFront({
@@ -40,7 +44,9 @@ class FrontStory {
       ],
       certificate: { certificate: cert as string, key: key as string },
       allowPlaintextLogin: options.allowPlaintextLogin ?? true,
-      verify: async (request) => verify(request),
+      verify: Object.assign(async (request: LoginRequest) => verify(request), {
+        scram: { isOffered: () => options.offersScram === true, begin: () => ({ next: converse }) },
+      }),
       finders: [this.#finder],
       network: this.copies.network.host('access'),
       clock: realClock,
@@ -97,6 +103,37 @@ function verify({ user, password }: LoginRequest): LoginResult {
   return { outcome: password === 'later' ? 'unavailable' : 'wrong' };
 }
 
+/** A login in two steps. */
+async function converse(message: string): Promise<LoginStep> {
+  if (message === 'first') return { outcome: 'challenge', message: 'more than first' };
+  return verify({ user: 'anna@example.com', password: message === 'last' ? 'secret' : '', remoteAddress: '' });
+}
+
+test('imap front: SCRAM-SHA-256: when it is offered; given up, wrong, right', async () => {
+  const base64 = (text: string) => Buffer.from(text).toString('base64');
+  const without = await new FrontStory().start();
+  assert.match(await (await without.client()).ask('a1', 'AUTHENTICATE SCRAM-SHA-256'), /a1 NO \[CANNOT\]/);
+  await without.stop();
+  const story = await new FrontStory().start({ offersScram: true });
+  await story.activate('node1');
+  const client = await story.client();
+  assert.match(await client.ask('a1', 'CAPABILITY'), /SASL-IR AUTH=PLAIN AUTH=SCRAM-SHA-256\r\n/);
+  await client.send('a2 AUTHENTICATE SCRAM-SHA-256\r\n');
+  await client.until(() => client.heard.endsWith('+ \r\n'));
+  await client.send('*\r\n');
+  await client.until(() => client.heard.includes('a2 BAD '));
+  assert.match(
+    await client.ask('a3', `AUTHENTICATE SCRAM-SHA-256 ${base64('wrong')}`),
+    /a3 NO \[AUTHENTICATIONFAILED\]/,
+  );
+  await client.send(`a4 AUTHENTICATE SCRAM-SHA-256 ${base64('first')}\r\n`);
+  await client.until(() => client.heard.endsWith(`+ ${base64('more than first')}\r\n`));
+  await client.send(`${base64('last')}\r\n`);
+  await client.until(() => story.joined.length === 1);
+  assert.match(JSON.stringify(story.joined[0]?.hello), /"tag":"a4"/);
+  await story.stop();
+});
+
 test('imap front: a login: the session gets the mailbox, the tag and every byte behind the login', async () => {
   const story = await new FrontStory().start();
   await story.activate('node1');
@@ -110,7 +147,7 @@ test('imap front: a login: the session gets the mailbox, the tag and every byte 
   await client.until(() => joined.bytes.endsWith('a5 NOOP\r\n'));
   const { restMark, ...hello } = joined.hello as { restMark?: string };
   assert.match(String(restMark), /^[0-9a-f]{32}$/);
-  assert.deepEqual(hello, { service: 'imap', mailboxId: 7, tag: 'a3' });
+  assert.deepEqual(hello, { service: 'imap', mailboxId: 7, tag: 'a3', invited: 0 });
   assert.equal(joined.bytes, 'a4 SELECT INBOX\r\na5 NOOP\r\n');
   joined.channel.send(Buffer.from('a3 OK Logged in\r\n'));
   await client.until(() => client.heard.includes('a3 OK'));
@@ -146,7 +183,7 @@ test('imap front: failover while nothing is said: the next copy goes on with the
   const { restMark } = joined.hello as { restMark?: string };
   const atRest = { condstore: false, qresync: false, idleTag: null, folder: null };
   joined.channel.send(Buffer.from('a1 OK Logged in\r\n'));
-  joined.channel.send(Buffer.from(`${restMark}${JSON.stringify(atRest)}`));
+  joined.channel.send(Buffer.from(`${restMark}${JSON.stringify({ ...atRest, heardBytes: 0 })}`));
   await client.until(() => client.heard.includes('a1 OK'));
   await new Promise((resolve) => setTimeout(resolve, 20));
   story.copies.crash('node1');
@@ -155,7 +192,7 @@ test('imap front: failover while nothing is said: the next copy goes on with the
   await client.until(() => story.joined.length === 2);
   const next = story.joined[1] as Joined;
   assert.deepEqual([next.host, (next.hello as { resume?: object }).resume], ['node2', atRest]);
-  next.channel.send(Buffer.from(`${restMark}${JSON.stringify(atRest)}`));
+  next.channel.send(Buffer.from(`${restMark}${JSON.stringify({ ...atRest, heardBytes: 0 })}`));
   await client.until(() => next.bytes === 'a2 NOOP\r\n');
   next.channel.send(Buffer.from('a2 OK NOOP completed\r\n'));
   await client.until(() => client.heard.includes('a2 OK'));
@@ -166,12 +203,71 @@ test('imap front: failover while nothing is said: the next copy goes on with the
   await story.stop();
 });
 
+test('imap front: failover while a command is under way: the next copy hears it too, and the client hears one answer', async () => {
+  const story = await new FrontStory().start();
+  await story.activate('node1');
+  const { client, joined } = await story.loggedIn();
+  const { restMark } = joined.hello as { restMark?: string };
+  const atRest = { condstore: false, qresync: false, idleTag: null, folder: null };
+  const heardBytes = 'a2 NOOP\r\n'.length;
+  await client.send('a2 NOOP\r\na3 STATUS INBOX (MESSAGES)\r\n');
+  await client.until(() => joined.bytes.endsWith('(MESSAGES)\r\n'));
+  // It was at rest between the two, and what it says of that meets the second one on its way.
+  joined.channel.send(Buffer.from(`a2 OK NOOP completed\r\n`));
+  joined.channel.send(Buffer.from(`${restMark}${JSON.stringify({ ...atRest, heardBytes })}`));
+  await client.until(() => client.heard.includes('a2 OK'));
+  await new Promise((resolve) => setTimeout(resolve, 20));
+  story.copies.crash('node1');
+  await story.activate('node2');
+  await client.until(() => story.joined.length === 2);
+  const next = story.joined[1] as Joined;
+  await client.until(() => next.bytes === 'a3 STATUS INBOX (MESSAGES)\r\n');
+  assert.equal((next.hello as { repeatedBytes?: number }).repeatedBytes, next.bytes.length);
+  next.channel.send(Buffer.from('a3 OK STATUS completed\r\n'));
+  await client.until(() => client.heard.endsWith('a3 OK STATUS completed\r\n'));
+  await story.stop();
+});
+
+test('imap front: failover while a large message comes: the next copy hears all of it, and no literal is asked for twice', async () => {
+  const story = await new FrontStory().start();
+  await story.activate('node1');
+  const { client, joined } = await story.loggedIn();
+  const { restMark } = joined.hello as { restMark?: string };
+  const rest = { condstore: false, qresync: false, idleTag: null, folder: null, heardBytes: 0 };
+  const say = (channel: Channel, state: object, line: string) =>
+    channel.send(Buffer.from(`${restMark}${JSON.stringify(state)}\n${line}`));
+  say(joined.channel, rest, 'a1 OK Logged in\r\n');
+  await client.until(() => client.heard.endsWith('a1 OK Logged in\r\n'));
+  const message = 'x'.repeat(3_000_000);
+  await client.send(`a2 APPEND INBOX {${message.length}}\r\n`);
+  await client.until(() => joined.bytes.endsWith('}\r\n'));
+  say(joined.channel, { ...rest, invited: 1 }, '+ Go on\r\n');
+  await client.until(() => client.heard.endsWith('+ Go on\r\n'));
+  await client.send(message.slice(0, 2_000_000));
+  await client.until(() => joined.bytes.length > 2_000_000);
+  story.copies.crash('node1');
+  await story.activate('node2');
+  await client.until(() => story.joined.length === 2);
+  const next = story.joined[1] as Joined;
+  const { repeatedBytes, invited } = next.hello as { repeatedBytes?: number; invited?: number };
+  assert.deepEqual([repeatedBytes, invited], [joined.bytes.length, 1]);
+  say(next.channel, { ...rest, invited: 1 }, '');
+  await client.send(`${message.slice(2_000_000)}\r\n`);
+  await client.until(() => next.bytes.endsWith('x\r\n'));
+  assert.equal(next.bytes, `a2 APPEND INBOX {${message.length}}\r\n${message}\r\n`);
+  next.channel.send(Buffer.from('a2 OK done\r\n'));
+  await client.until(() => client.heard.endsWith('+ Go on\r\na2 OK done\r\n'));
+  await story.stop();
+});
+
 test('imap front: a quiet client is led to a copy that is about to end: what it says waits for the one that goes on', async () => {
   const story = await new FrontStory().start();
   await story.activate('node1');
   const { client, joined } = await story.loggedIn();
   const { restMark } = joined.hello as { restMark?: string };
-  const rest = Buffer.from(`${restMark}{"condstore":false,"qresync":false,"idleTag":null,"folder":null}`);
+  const rest = Buffer.from(
+    `${restMark}{"condstore":false,"qresync":false,"idleTag":null,"folder":null,"heardBytes":0}`,
+  );
   joined.channel.send(rest);
   await new Promise((resolve) => setTimeout(resolve, 20));
   joined.channel.close('it steps down');
@@ -326,5 +422,32 @@ test('imap front: a client that does not read: the session is made to wait', asy
   const before = client.heardBytes;
   await client.until(() => client.heardBytes - before >= (sent - 1) * piece.length - before);
   assert.equal(joined.channel.unsentBytes, 0);
+  await story.stop();
+});
+
+test('imap front: a client that reads nothing for too long: is cut off, and its session ends', async (context) => {
+  const { unreadTimeoutMs } = imapConnectionLimits;
+  context.after(() => Object.assign(imapConnectionLimits, { unreadTimeoutMs }));
+  imapConnectionLimits.unreadTimeoutMs = 100;
+  const story = await new FrontStory().start();
+  await story.activate('node1');
+  const { client, joined } = await story.loggedIn();
+  const ended = new Promise<string>((resolve) => joined.channel.onClose(resolve));
+  client.stopReading();
+  for (let sent = 0; sent < 40; sent++) joined.channel.send(Buffer.alloc(256 * 1024, 'x'));
+  assert.match(await ended, /reads nothing/);
+  await story.stop();
+});
+
+test('imap front: half a login, and then nothing: hears why the connection ends', async (context) => {
+  const { loginTimeoutMs } = imapConnectionLimits;
+  context.after(() => Object.assign(imapConnectionLimits, { loginTimeoutMs }));
+  imapConnectionLimits.loginTimeoutMs = 100;
+  const story = await new FrontStory().start();
+  for (const half of ['a1 LOG', 'a1 LOGIN {4}\r\n', 'a1 AUTHENTICATE PLAIN\r\n', '']) {
+    const client = await story.client();
+    await client.send(half);
+    assert.match(await client.untilEnd(), /\* BYE Nobody has logged in for too long\r\n$/, half);
+  }
   await story.stop();
 });

@@ -12,8 +12,9 @@ import type { Network } from '../base/network.ts';
 import { messageOf } from '../base/problem.ts';
 import type { CopyFinder } from '../directory/copy-finder.ts';
 import { CopyLanes } from '../directory/copy-lanes.ts';
-import type { LoginRequest, LoginResult } from './authentication.ts';
+import type { Logins } from './authentication.ts';
 import { ImapConnection } from './imap-connection.ts';
+import { UnansweredRoom } from './unanswered-bytes.ts';
 
 /** Of those who come when there is no room: so many are told so at once. The others cost too much. */
 const MAX_REFUSALS = 50;
@@ -28,7 +29,7 @@ export interface ImapFrontOptions {
   readonly certificate: { readonly certificate: string; readonly key: string };
   /** Passwords may come without TLS: only sensible over loopback. */
   readonly allowPlaintextLogin: boolean;
-  readonly verify: (request: LoginRequest) => Promise<LoginResult>;
+  readonly verify: Logins;
   readonly finders: readonly CopyFinder[];
   readonly network: Network;
   readonly clock: Clock;
@@ -52,6 +53,7 @@ export interface ImapFront {
 export async function startImapFront(options: ImapFrontOptions): Promise<ImapFront> {
   const clients = new ClientSet(options);
   const lanes = new CopyLanes(options.network, options.clock);
+  const unanswered = new UnansweredRoom();
   let secureContext = contextOf(options.certificate);
   const servers: net.Server[] = [];
   const close = async () => {
@@ -64,7 +66,10 @@ export async function startImapFront(options: ImapFrontOptions): Promise<ImapFro
     for (const { address, port, implicitTls } of options.listeners) {
       const server = net.createServer({ pauseOnConnect: false }, (socket) => {
         if (clients.hasRoomFor(socket))
-          clients.add(socket, new ImapConnection({ ...options, lanes, socket, implicitTls, secureContext }));
+          clients.add(
+            socket,
+            new ImapConnection({ ...options, lanes, unanswered, socket, implicitTls, secureContext }),
+          );
         else clients.refuse(socket, implicitTls ? secureContext : undefined);
       });
       servers.push(server);

@@ -15,11 +15,12 @@ export interface DomainChange {
 }
 
 /** A name in DNS; a dot at its end means nothing. */
+export function isDomain(text: string): boolean {
+  return !text.startsWith('[') && parseAddress(`x@${text.replace(/\.$/, '')}`) !== undefined;
+}
+
 export const acceptedDomain = lineOfText(253)
-  .refine(
-    (domain) => !domain.startsWith('[') && parseAddress(`x@${domain.replace(/\.$/, '')}`) !== undefined,
-    'a domain is wanted, such as example.org',
-  )
+  .refine(isDomain, 'a domain is wanted, such as example.org')
   .describe('The domain, as people write it or as DNS has it.');
 
 /** As the list has it, whichever form is given. */

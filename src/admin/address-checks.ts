@@ -3,7 +3,7 @@
 import { isProblem, Problem } from '../base/problem.ts';
 import type { AddressOwner } from '../cluster/addresses/address-owners.ts';
 import { isDoor } from '../cluster/addresses/door-state.ts';
-import { parseMovingAddress } from '../cluster/addresses/moving-address.ts';
+import { bareAddress, findRepeated, parseMovingAddress } from '../cluster/addresses/moving-address.ts';
 import type { AdminContext } from './context.ts';
 
 export interface AddressOrder {
@@ -45,13 +45,16 @@ export async function checkAddresses(context: AdminContext, order: AddressOrder)
         `${cannot} ${written}: write it as 192.0.2.20, 192.0.2.20/24 or 2001:db8::20.`,
       );
     }
-    const host = [...own].find(([, there]) => there.includes(parsed.text))?.[0];
+    const host = [...own].find(([, there]) => there.map(bareAddress).includes(parsed.text))?.[0];
     if (host === undefined) continue;
     throw new Problem(
       'AddressOfHost',
       `${cannot} ${written}: it is ${host}'s own, and that stays where it is. Take one that no machine has.`,
     );
   }
+  const repeated = findRepeated(addresses);
+  if (repeated !== undefined)
+    throw new Problem('AddressInvalid', `${cannot} ${repeated}: the list has it twice. Write it once.`);
   if (addresses.length === 0) return;
   const doors = context.configuration.hosts.filter(
     (host) => server.record.redundantMachines.includes(host.name) && isDoor(host),
@@ -69,7 +72,7 @@ export async function checkAddresses(context: AdminContext, order: AddressOrder)
 async function mustFit(context: AdminContext, host: string, question: AddressQuestion, cannot: string): Promise<void> {
   try {
     const { fault } = (await context.askHost(host, 'check-addresses', question)) as { fault?: string | null };
-    if (fault !== undefined && fault !== null) throw new Problem('AddressUnfit', `${cannot} ${fault}`);
+    if (fault !== undefined && fault !== null) throw new Problem('AddressUnfit', `${cannot} ${fault}.`);
   } catch (error) {
     if (!isProblem(error) || !error.temporary) throw error;
     context.reportProgress(`${host} does not answer, so nobody knows whether it could have the address`);

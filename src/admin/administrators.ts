@@ -45,9 +45,7 @@ export const administratorPassword = password
     adminLimits.administratorPasswordCharacters,
     `at least ${adminLimits.administratorPasswordCharacters} characters`,
   )
-  .describe(
-    `At least ${adminLimits.administratorPasswordCharacters} characters. Without a value behind it, it is asked for, or read from standard input; one that is typed here may be seen by other users of this machine.`,
-  );
+  .describe(`At least ${adminLimits.administratorPasswordCharacters} characters.`);
 
 export const administratorColumns: readonly Column[] = [
   { name: 'Identity', type: 'text', description: 'The name to log in with.' },

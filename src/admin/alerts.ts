@@ -69,7 +69,7 @@ export function decideAlerts(known: readonly KnownTrouble[], picture: ClusterPic
 function worthTelling({ headline, troubles }: ClusterPicture): readonly Trouble[] {
   if (headline.level !== 'bad') return troubles;
   const page = 'docs/failures/README.md';
-  return [{ title: 'People are not served', next: headline.text, page, details: [] }, ...troubles];
+  return [{ title: 'People are not served', next: headline.text, page, details: [], places: [] }, ...troubles];
 }
 
 /** Whether `host` is the one that sends. */

@@ -81,6 +81,21 @@ test('arguments: a name with spaces and without quotes: is one name where nothin
   );
 });
 
+test('arguments: lists: blanks around their commas, as PowerShell has them', () => {
+  const members = (...words: string[]) => parse('Add-DistributionGroupMember', ...words).parameters;
+  const expected = { Identity: 'sales', Member: ['anna', 'bo', 'cy'] };
+  assert.deepEqual(members('sales', '-Member', 'anna,', 'bo', ',cy'), expected);
+  assert.deepEqual(members('sales', 'anna', ',', 'bo,', 'cy'), expected);
+  assert.deepEqual(members('-Member', 'anna,', 'bo,cy', 'sales'), expected);
+  const password = parse('New-Mailbox', '-Password', 'a,', 'anna@example.test').parameters;
+  assert.deepEqual(password, { Password: 'a,', Identity: 'anna@example.test' });
+});
+
+test('arguments: names of files, which the shell has put in the place of *: refused', () => {
+  const words = ['out', '-AddressSpaces', 'a.txt', 'b.txt', 'c.txt', '-SmartHosts', 'relay.example.net'];
+  assert.throws(() => parse('New-SendConnector', ...words), /nothing is known to do with "b\.txt".*\* *\./);
+});
+
 test('arguments: digits in names, sizes for numbers of bytes', () => {
   assert.throws(() => parse('Get-Mailbox', '-IPv4Address', 'x'), /it has no parameter -IPv4Address/);
   const { parameters } = parse('Update-StorageGroupCopy', 'a', '-MaxBytesPerSecond', '10MB');

@@ -96,8 +96,8 @@ class ArgumentReader {
   readonly #values = new Map<string, unknown>();
   readonly #warnings: string[] = [];
   readonly #secrets: string[] = [];
-  /** Words that no parameter asked for, each with the value that stood before it. */
-  readonly #loose: { readonly word: string; readonly behind: OpenValue | undefined }[] = [];
+  /** Words that no parameter asked for, each with the value that stood before it. `run`: the same for neighbours. */
+  readonly #loose: { readonly word: string; readonly behind: OpenValue | undefined; readonly run: number }[] = [];
   readonly #open: OpenValue[] = [];
   readonly #parameters: readonly ParameterInfo[];
   #index = 0;
@@ -111,11 +111,16 @@ class ArgumentReader {
 
   read(): { values: Map<string, unknown>; warnings: readonly string[]; secrets: readonly string[] } {
     let behind: OpenValue | undefined;
+    let run = 0;
     while (this.#index < this.#words.length) {
       const word = this.#words[this.#index++] ?? '';
       const named = /^--?([A-Za-z?][A-Za-z0-9]*)(?:[:=](.*))?$/s.exec(word);
-      if (named === null) this.#loose.push({ word, behind });
-      else behind = this.#readNamed(named[1] ?? '', named[2]);
+      if (named === null) {
+        this.#loose.push({ word: this.#withRest(word), behind, run });
+        continue;
+      }
+      run += 1;
+      behind = this.#readNamed(named[1] ?? '', named[2]);
     }
     this.#placeLoose();
     for (const { parameter, words } of this.#open) this.#set(parameter, words.join(' '));
@@ -135,14 +140,28 @@ class ArgumentReader {
       for (const [index, { word }] of this.#loose.entries()) this.#place(free[index], word);
       return;
     }
-    const leading = this.#loose.filter(({ behind }) => behind === undefined).map(({ word }) => word);
+    const leading = this.#loose.filter(({ behind }) => behind === undefined);
+    // Such as the names of files that a shell has put in the place of *.
+    const apart = leading.find(({ run }) => run !== leading[0]?.run);
+    if (apart !== undefined) throw this.#tooMany(apart.word);
     if (free.length !== Math.min(leading.length, 1)) throw this.#tooMany(this.#loose[free.length]?.word ?? '');
-    this.#place(free[0], leading.join(' '));
+    this.#place(free[0], leading.map(({ word }) => word).join(' '));
     for (const { word, behind } of this.#loose) behind?.words.push(word);
   }
 
   #tooMany(word: string): Problem {
-    return invalid(this.#command, `nothing is known to do with ${quote(word)}; a name with spaces wants quotes`);
+    return invalid(
+      this.#command,
+      `nothing is known to do with ${quote(word)}; a name with spaces wants quotes, and so does *`,
+    );
+  }
+
+  /** PowerShell's lists may have blanks behind their commas. */
+  #withRest(word: string): string {
+    let text = word;
+    while ((text.endsWith(',') || this.#words[this.#index]?.startsWith(',') === true) && this.#hasValue())
+      text += ` ${this.#words[this.#index++]}`;
+    return text;
   }
 
   #place(name: string | undefined, text: string): void {
@@ -161,7 +180,8 @@ class ArgumentReader {
       this.#secrets.push(parameter.name);
       return undefined;
     }
-    const value = { parameter, words: [inline || this.#following(parameter)] };
+    const first = inline || this.#following(parameter);
+    const value = { parameter, words: [parameter.kind === 'list' ? this.#withRest(first) : first] };
     if (this.#open.some((each) => each.parameter === parameter)) throw this.#twice(parameter);
     this.#open.push(value);
     return parameter.kind === 'text' && !inline ? value : undefined;

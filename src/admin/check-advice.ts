@@ -55,7 +55,7 @@ const advice: Readonly<Record<string, Advice>> = {
   DatabaseRedundancy: failures(
     'Only one copy has everything',
     'passive-node-dead',
-    'Bring the other copy back. It joins by itself.',
+    'Bring the other copy back: it joins by itself. Where there is no other, add one.',
   ),
   PassiveNodeUp: failures('A host does not answer', 'passive-node-dead', 'Start that host.'),
   ReplayService: failures('A host does not answer', 'passive-node-dead', 'Start that host.'),
@@ -85,6 +85,11 @@ const advice: Readonly<Record<string, Advice>> = {
     next: 'Test-StorageGroupCopy says what differs and what to do.',
     page: 'docs/maintenance.md',
   },
+  SharedStorageLocks: {
+    title: 'Shared storage does not hold two hosts back',
+    next: 'Set a fence command, or mount the storage so that it keeps locks.',
+    page: 'docs/topologies.md',
+  },
   SGCopyQuarantine: {
     title: 'Mail waits in quarantine',
     next: 'Get-QuarantinedChange lists what waits, and why.',
@@ -110,6 +115,11 @@ const advice: Readonly<Record<string, Advice>> = {
     'certificates',
     'Renew it. Get-ExchangeCertificate has the dates.',
   ),
+  HostConfiguration: {
+    title: 'An edit of holdfast.yaml does not hold',
+    next: 'Do what the reason says, or write into the file what Get-AcceptedDomain, Get-ClusterNetwork and the others show.',
+    page: 'docs/settings.md',
+  },
   QueueDiskSpace: failures('A disk is nearly full', 'disk-full', 'Make room on that disk. Delete nothing in queues/.'),
   QueueRedundancy: failures(
     'Mail that waits would be on one disk alone',

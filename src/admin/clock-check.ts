@@ -33,6 +33,9 @@ function isApart(oneMs: number, otherMs: number): boolean {
   return Math.abs(oneMs - otherMs) > adminLimits.clockDifferenceMs;
 }
 
+/** In the largest unit of which there are two. */
 function printed(ms: number): string {
-  return `${Math.round(ms / 1000)} seconds`;
+  const units = { days: 24 * 60 * 60_000, hours: 60 * 60_000, minutes: 60_000 };
+  const [unit, unitMs] = Object.entries(units).find(([, each]) => ms >= 2 * each) ?? ['seconds', 1_000];
+  return `${Math.round(ms / unitMs)} ${unit}`;
 }

@@ -78,7 +78,10 @@ export async function tellThoseThatAnswer(
   return hearing;
 }
 
-/** Problem('HostsSilent') when one of them does not answer, before any is told. */
+/**
+ * This host last: when it dies before, it does not know the change yet, and the command that is given again goes on.
+ * Problem('HostsSilent') when one of them does not answer, before any is told.
+ */
 export async function tellHosts(
   context: AdminContext,
   hosts: readonly string[],
@@ -94,5 +97,7 @@ export async function tellHosts(
       { temporary: true },
     );
   }
-  for (const host of hosts) await context.askHost(host, method, order);
+  const isOwn = (host: string): number => (host === context.hostName ? 1 : 0);
+  for (const host of hosts.toSorted((left, right) => isOwn(left) - isOwn(right)))
+    await context.askHost(host, method, order);
 }

@@ -5,12 +5,12 @@
  *
  * Its pictures come as server-sent events, read by `fetch`, because an EventSource can send no header.
  */
-import { setTimeout as pause } from 'node:timers/promises';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import { isProblem, messageOf, Problem } from '../base/problem.ts';
 import { adminLimits } from './limits.ts';
 import type { ClusterPicture } from './picture/cluster-picture.ts';
 import { type History, joinedTakeOvers, type Period, periods } from './picture/history.ts';
+import type { LivePictures } from './picture/live-pictures.ts';
 
 /** What a browser loads; made from src/console when the program is built. */
 export interface ConsoleFiles {
@@ -67,15 +67,21 @@ export function sendPage(reply: FastifyReply): FastifyReply {
     .send(PAGE);
 }
 
+export type LiveSource = Pick<LivePictures, 'latest' | 'rest'>;
+
 export interface ConsoleRoutes {
   readonly files: ConsoleFiles | undefined;
   readonly picture: () => Promise<ClusterPicture>;
+  readonly live: LiveSource;
   readonly history: () => History;
   /** Whether whoever asked may still ask: he was removed, or his session has ended. */
   readonly isStill: (request: FastifyRequest) => boolean;
 }
 
-export function addConsoleRoutes(app: FastifyInstance, { files, picture, history, isStill }: ConsoleRoutes): void {
+export function addConsoleRoutes(
+  app: FastifyInstance,
+  { files, picture, live, history, isStill }: ConsoleRoutes,
+): void {
   if (files !== undefined) {
     app.get('/console.js', async (_request, reply) => reply.type('text/javascript; charset=utf-8').send(files.script));
     app.get('/console.css', async (_request, reply) => reply.type('text/css; charset=utf-8').send(files.style));
@@ -105,16 +111,12 @@ export function addConsoleRoutes(app: FastifyInstance, { files, picture, history
     reply.raw.once('close', () => {
       watchers -= 1;
     });
-    await sendEvents(reply, picture, () => isStill(request));
+    await sendEvents(reply, live, () => isStill(request));
   });
 }
 
 /** A picture when it is another one than before, and a sign of life in between. */
-async function sendEvents(
-  reply: FastifyReply,
-  picture: () => Promise<ClusterPicture>,
-  isStill: () => boolean,
-): Promise<void> {
+async function sendEvents(reply: FastifyReply, live: LiveSource, isStill: () => boolean): Promise<void> {
   reply.hijack();
   const { raw } = reply;
   raw.writeHead(200, {
@@ -122,14 +124,15 @@ async function sendEvents(
     'cache-control': 'no-store',
     'x-content-type-options': 'nosniff',
   });
-  let last = '';
+  let last: PictureEvent | undefined;
   while (!raw.destroyed && isStill()) {
-    const event = await nextEvent(picture);
+    const event = await nextEvent(live, last);
     // One who does not read is not written to: what waits in memory is one event at most.
-    if (!raw.writableNeedDrain)
-      raw.write(event.text === last ? ': nothing new\n\n' : `event: ${event.kind}\ndata: ${event.data}\n\n`);
-    last = event.text;
-    await pause(adminLimits.pictureIntervalMs);
+    if (!raw.writableNeedDrain) {
+      raw.write(event.text === last?.text ? ': nothing new\n\n' : `event: ${event.kind}\ndata: ${event.data}\n\n`);
+      last = event;
+    }
+    await live.rest(adminLimits.watcherSignMs);
   }
   // Whoever asks again hears why.
   raw.end();
@@ -137,15 +140,18 @@ async function sendEvents(
 
 interface PictureEvent {
   readonly kind: 'picture' | 'fault';
+  readonly seen?: ClusterPicture;
   readonly data: string;
   /** Without the time, which is always another one. */
   readonly text: string;
 }
 
-async function nextEvent(picture: () => Promise<ClusterPicture>): Promise<PictureEvent> {
+/** `last`: while nobody has looked again, it is not written anew to be compared. */
+async function nextEvent(live: LiveSource, last: PictureEvent | undefined): Promise<PictureEvent> {
   try {
-    const seen = await picture();
-    return { kind: 'picture', data: JSON.stringify(seen), text: JSON.stringify({ ...seen, atMs: 0 }) };
+    const seen = await live.latest();
+    if (last !== undefined && last.seen === seen) return last;
+    return { kind: 'picture', seen, data: JSON.stringify(seen), text: JSON.stringify({ ...seen, atMs: 0 }) };
   } catch (error) {
     const message = isProblem(error) ? messageOf(error) : 'Cannot look at the cluster: the log of this host says why';
     const data = JSON.stringify({ message });

@@ -3,11 +3,13 @@
  * come in, requests go out; what the facts mean is computed by the pure functions of cluster/ and by the commands.
  */
 
+import type { TurnTimes } from '../base/turns.ts';
 import type { CopyView } from '../cluster/copy-control.ts';
 import type { LinkStatus } from '../cluster/heartbeat/heartbeats.ts';
 import type { ClusterNetwork, NetworkHost } from '../cluster/networks/cluster-network.ts';
 import type { RegisterDocument } from '../cluster/register/register-document.ts';
 import type { AcceptorPlace, Witness } from '../cluster/votes/acceptor-places.ts';
+import type { CommitTimeFacts } from '../replication/active/commit-times.ts';
 import type { QuarantineFacts } from '../replication/passive/quarantine.ts';
 import type { SeedReport } from '../replication/seeding/seed-progress.ts';
 import type { LogMarks } from '../replication/upkeep/log-marks.ts';
@@ -43,6 +45,8 @@ export interface CopyReport {
   readonly logs: LogMarks | null;
   readonly maintenance?: CopyMaintenanceReport | null;
   readonly upkeep?: CopyUpkeepReport | null;
+  /** Of its process. Absent: an earlier version does not say it. */
+  readonly turns?: TurnTimes | null;
 }
 
 /**
@@ -64,9 +68,18 @@ export interface CopyUpkeepReport {
    * Committed by the active copy and, as far as it has heard in this epoch, durable on no other; null on a passive one.
    */
   readonly exposedChanges?: number | null;
+  /** Null on a passive copy; absent from a host of an earlier version. */
+  readonly commitTimes?: CommitTimeFacts | null;
   readonly quarantine?: QuarantineFacts;
   /** Of its disk; absent from a host of an earlier version. */
   readonly room?: RoomFacts;
+}
+
+/** Whether shared storage keeps the locks of its hosts. */
+export interface StorageTrial {
+  /** What was tried: the folder, and each host with the number of its start. */
+  readonly trial: string;
+  readonly fault: string | undefined;
 }
 
 /** What the host that was asked sees of the rest. */
@@ -81,6 +94,8 @@ export interface HostReport {
    * How far its wall clock is ahead of that of the host that was asked; negative: behind. Absent when it does not say.
    */
   readonly clockAheadMs?: number;
+  /** As its holdfast.yaml lists them. Absent when it does not answer, or runs an earlier version. */
+  readonly storageGroups?: readonly string[];
 }
 
 /** A certificate that a host shows, as it lies in its files. Times in milliseconds since 1970. */
@@ -137,6 +152,8 @@ export interface DoorReport {
   /** Storage groups whose active copy it does not find. Null: its process does not say. */
   readonly lost: readonly string[] | null;
   readonly traffic?: DoorTraffic;
+  /** Of its process. */
+  readonly turns?: TurnTimes;
   /** Whether it tells people of troubles, if it is its turn. */
   readonly sendsAlerts?: boolean;
   /** Why it cannot ask the directory of people; null: it can. Absent: there is none. */
@@ -150,9 +167,15 @@ export interface HostCondition {
   readonly wallMs: number;
   /** Of the disk with its data folder; null when it does not tell. */
   readonly freeBytes: number | null;
+  /** Memory that programs could have. Absent: an earlier version does not say it. */
+  readonly freeMemoryBytes?: number;
   readonly certificates: readonly CertificateReport[];
   readonly doors: readonly DoorReport[];
-  /** Why it could not have an address of a server that it should have (Set-ClusteredMailboxServer). */
+  /** What its holdfast.yaml says, and the cluster does not, each with the reason. Absent: an earlier version. */
+  readonly configFaults?: readonly string[];
+  /** Of the service. Absent: an earlier version does not say it. */
+  readonly turns?: TurnTimes;
+  /** Why it does not have an address of a server that it should have, or not alone (Set-ClusteredMailboxServer). */
   readonly addressFault?: string;
 }
 
@@ -196,6 +219,7 @@ export type HostMethod =
   | 'resume-copy'
   | 'update-copy'
   | 'prepare-copy'
+  | 'lock-storage'
   | 'restore-copy'
   | 'hand-off'
   | 'compare-copy'
@@ -255,7 +279,16 @@ export type CopyMethod =
   | 'people-settings'
   | 'set-people-settings';
 
+/** Who gives the command. */
+export interface CommandCaller {
+  /** Null: whoever has the token of the cluster, or its certificate for administrators. */
+  readonly name: string | null;
+  /** Of the session over HTTP; by its hash (sessions.ts). */
+  readonly session?: string;
+}
+
 export interface AdminContext {
+  readonly caller: CommandCaller;
   /** The host that was asked. */
   readonly hostName: string;
   readonly networks: ClusterNetworks;
@@ -296,14 +329,23 @@ export interface AdminContext {
   askHost(host: string, method: HostMethod, body: object, onProgress?: (line: string) => void): Promise<unknown>;
   /** False when it does not answer within a bound that lets a host start. */
   untilHostAnswers(host: string): Promise<boolean>;
-  /** Of the certificate of a host that has answered (base/callers.ts). */
-  keyOf(host: string): string | undefined;
+  /**
+   * Of the certificate that a host shows now, whatever key it is known by (base/callers.ts); undefined when it does not
+   * answer within the same bound.
+   */
+  keyShownBy(host: string): Promise<string | undefined>;
   /** Of the cluster; its key only where that lies in, or beside, the folder of this host. PEM. */
   authority(): { readonly certificate: string; readonly key: string | undefined };
+  /** By storage group: what this host has found out since it started. */
+  readonly storageTrials: Map<string, StorageTrial>;
   /** One line for whoever runs the command, while it runs. */
   reportProgress(line: string): void;
   /** What DNS has at this name; undefined when it does not answer. */
   textRecords(name: string): Promise<readonly string[] | undefined>;
+  /** Of a mailbox: what it keeps of the password that somebody gets. */
+  loginCredential(password: string): Promise<string>;
   /** PHC form. */
   hashPassword(password: string): Promise<string>;
+  /** Wrong ones are answered later each time, for each name. Problem('Busy') */
+  isPassword(password: string, of: { readonly name: string; readonly phc: string }): Promise<boolean>;
 }

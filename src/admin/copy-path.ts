@@ -48,6 +48,12 @@ export async function moveCopyPath(context: AdminContext, order: PathOrder): Pro
     throw refused(group, copy, 'a second copy of a host has no place in its data folder. Give a path');
   if (order.configurationOnly) return writeDown(context, { group, copy, traits }, wanted);
   const { movingTo, ...present } = traits;
+  const isThere = movingTo === undefined && wanted === (present.folder ?? null);
+  if ((isThere || group.record.suspended[copy] === COMMENT) && movingTo === undefined) {
+    const wasUnfinished = await endEarlierMove(context, { group, copy, traits: present });
+    if (isThere && wasUnfinished) return;
+  }
+  if (isThere) throw refused(group, copy, 'they are there already');
   const question = { storageGroup: group.name, copy };
   const others = localFolders(document, hostOf(copy)).filter((folder) => folder !== movingTo);
   const place = wanted === null ? question : { ...question, folder: wanted, others };
@@ -92,6 +98,16 @@ async function carryOut(context: AdminContext, moved: Moved, to: string | null):
   await ask('tidy');
   if (!isActive) await context.askHost(hostOf(copy), 'resume-copy', suspension);
   context.reportProgress(`${copy} has ${group.identity} in ${to ?? 'its data folder'}`);
+}
+
+/** A command was interrupted behind the register's word: the old files may be left, and the copy suspended. */
+async function endEarlierMove(context: AdminContext, { group, copy, traits }: Moved): Promise<boolean> {
+  const order = { storageGroup: group.name, copy, to: traits.folder ?? null, step: 'tidy' };
+  const { wasLeft = false } = (await context.askHost(hostOf(copy), 'move-copy', order)) as { wasLeft?: boolean };
+  const isSuspended = group.record.suspended[copy] === COMMENT;
+  const suspension = { storageGroup: group.name, host: copy, comment: COMMENT };
+  if (isSuspended) await context.askHost(hostOf(copy), 'resume-copy', suspension);
+  return wasLeft || isSuspended;
 }
 
 /** Its files were moved by hand. Problem('PathRefused') */

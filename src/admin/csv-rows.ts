@@ -7,7 +7,7 @@ import { Problem } from '../base/problem.ts';
 export interface CsvRow {
   /** From 1 on. */
   readonly line: number;
-  /** Without the blanks around them. */
+  /** Without the blanks around them; those between quotes are meant. */
   readonly cells: readonly string[];
 }
 
@@ -19,7 +19,7 @@ export function csvRows(text: string, delimiter: string): readonly CsvRow[] {
   let line = 1;
   for (let position = 0; position < text.length; ) {
     const { cells, end } = readRow(text, position, delimiter, line);
-    if (cells.some((cell) => cell !== '')) rows.push({ line, cells });
+    if (cells.some((cell) => cell.trim() !== '')) rows.push({ line, cells });
     line += text.slice(position, end).match(LINE_END)?.length ?? 0;
     position = end;
   }
@@ -51,7 +51,7 @@ function readCell(text: string, start: number, delimiter: string, line: number):
   }
   let end = position;
   while (!isEnd(end)) end += 1;
-  return { value: (value + text.slice(position, end)).trim(), end };
+  return { value: value + text.slice(position, end).trimEnd(), end };
 }
 
 /** Two of them stand for one. */

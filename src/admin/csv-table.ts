@@ -15,6 +15,8 @@ export interface TableRow<C extends string> {
   readonly line: number;
   /** '' where there is none. */
   readonly cell: (column: C) => string;
+  /** As it was written: in a password every blank counts. */
+  readonly exact: (column: C) => string;
   /** What is wrong with its form. */
   readonly fault: string | undefined;
 }
@@ -49,18 +51,27 @@ export function readTable<C extends string>(text: string, names: ColumnNames<C>,
   const used = new Set(columns.values());
   return {
     rows: rows.map((row) => tableRow(row, columns, header.cells.length)),
-    unused: header.cells.filter((cell, index) => cell !== '' && !used.has(index)),
+    unused: header.cells.map((cell) => cell.trim()).filter((cell, index) => cell !== '' && !used.has(index)),
   };
 }
 
 /** Does nothing when there are none. `action`: as in "Cannot …". Problem('ListInvalid') */
 export function refuseList(action: string, faults: readonly string[]): void {
   if (faults.length === 0) return;
-  const more = faults.length > MAX_FAULTS_TOLD ? `; and ${faults.length - MAX_FAULTS_TOLD} more` : '';
+  const told = together(faults);
+  const more = told.length > MAX_FAULTS_TOLD ? `; and ${told.length - MAX_FAULTS_TOLD} more` : '';
   throw new Problem(
     'ListInvalid',
-    `Cannot ${action}: ${faults.slice(0, MAX_FAULTS_TOLD).join('; ')}${more}. Nothing was done.`,
+    `Cannot ${action}: ${told.slice(0, MAX_FAULTS_TOLD).join('; ')}${more}. Nothing was done.`,
   );
+}
+
+/** What is wrong with many lines alike is said once. */
+function together(faults: readonly string[]): readonly string[] {
+  const byReason = Map.groupBy(faults, (fault) => fault.replace(/^line \d+: /, ''));
+  return [...byReason].map(([reason, [first = reason, ...others]]) => {
+    return others.length === 0 ? first : first.replace(/^(line \d+): /, `$1 and ${others.length} more: `);
+  });
 }
 
 function tableRow<C extends string>(
@@ -68,11 +79,13 @@ function tableRow<C extends string>(
   columns: ReadonlyMap<C, number>,
   width: number,
 ): TableRow<C> {
-  const hasMore = cells.slice(width).some((cell) => cell !== '');
+  const hasMore = cells.slice(width).some((cell) => cell.trim() !== '');
+  const exact = (column: C): string => cells[columns.get(column) ?? -1] ?? '';
   return {
     line,
     // Some people break lines within a cell, to make it narrower.
-    cell: (column) => (cells[columns.get(column) ?? -1] ?? '').replace(/\s+/g, ' '),
+    cell: (column) => exact(column).replace(/\s+/g, ' ').trim(),
+    exact,
     fault: hasMore
       ? 'it has more cells than there are columns; a name with a comma or the like in it wants quotes'
       : undefined,

@@ -5,9 +5,18 @@
  */
 import { unreachable } from '../base/assert.ts';
 import type { Column, Command, Format, Row, Value } from './command.ts';
+import type { AdminAnswer } from './registry.ts';
+
+/** What is to be known of a command to print its answer. */
+type Printed = Pick<Command, 'columns' | 'table'>;
+
+/** What a command has answered: its objects, or with -WhatIf what would have been done. */
+export function formatAnswer(command: Printed, { rows, whatIf }: AdminAnswer, format: Format): string {
+  return whatIf === undefined ? formatRows(command, rows, format) : `What if: ${escapeControl(whatIf)}.\n`;
+}
 
 /** Ends with a line feed unless it is empty. */
-export function formatRows(command: Command, rows: readonly Row[], format: Format): string {
+export function formatRows(command: Printed, rows: readonly Row[], format: Format): string {
   switch (format) {
     case 'Json':
       return `${escapeInvisible(JSON.stringify(rows, null, 2))}\n`;
@@ -20,7 +29,7 @@ export function formatRows(command: Command, rows: readonly Row[], format: Forma
   }
 }
 
-function tableColumns(command: Command): readonly Column[] {
+function tableColumns(command: Printed): readonly Column[] {
   return command.table.flatMap((name) => command.columns.filter((column) => column.name === name));
 }
 

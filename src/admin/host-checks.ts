@@ -28,6 +28,7 @@ export function hostChecks(
       ...directoryChecks(server, condition.doors),
       { server, check: 'Certificates', error: joined(condition.certificates.flatMap(certificateError(condition))) },
       ...(roles.includes('hub') ? queueChecks(condition) : []),
+      ...configurationChecks(condition),
     ];
   });
 }
@@ -37,6 +38,12 @@ function directoryChecks(server: string, doors: readonly DoorReport[]): readonly
   const heard = doors.flatMap(({ directoryFault }) => (directoryFault === undefined ? [] : [directoryFault]));
   const error = heard.find((fault) => fault !== null) ?? undefined;
   return heard.length === 0 ? [] : [{ server, check: 'LdapDirectory', error }];
+}
+
+function configurationChecks({ host: server, configFaults = [] }: HostCondition): readonly CheckResult[] {
+  if (configFaults.length === 0) return [];
+  const error = joined(['holdfast.yaml says otherwise than the cluster', ...configFaults]);
+  return [{ server, check: 'HostConfiguration', error }];
 }
 
 function queueChecks({ host: server, freeBytes, doors }: HostCondition): readonly CheckResult[] {

@@ -6,6 +6,7 @@ import { Problem } from '../base/problem.ts';
 import { ManualClock } from '../base/testing/manual-clock.ts';
 import { type AdminApiOptions, createAdminApi } from './http.ts';
 import { ClusterWatch } from './picture/cluster-watch.ts';
+import { LivePictures } from './picture/live-pictures.ts';
 import { execute } from './registry.ts';
 import { FakeCluster, IDENTITY } from './testing/fake-cluster.ts';
 
@@ -14,10 +15,13 @@ const good = { host: 'localhost:2080', authorization: `Bearer ${TOKEN}` };
 
 function open(execution?: AdminApiOptions['execute']) {
   const cluster = new FakeCluster();
-  const watch = new ClusterWatch({ context: () => cluster, clock: new ManualClock(), logger: silentLogger });
+  const clock = new ManualClock();
+  const watch = new ClusterWatch({ context: () => cluster, clock, logger: silentLogger });
+  const picture = () => watch.picture();
   const app = createAdminApi({
     execute: execution ?? ((command, parameters) => execute(cluster, { command, parameters }, 'Server Administrator')),
-    picture: () => watch.picture(),
+    picture,
+    live: new LivePictures({ picture, clock }),
     history: () => assert.fail(),
     tokenSha256: createHash('sha256').update(TOKEN).digest('hex'),
     port: 2080,
@@ -41,6 +45,25 @@ test('HTTP: a command: run with its parameters, its objects come back', async ()
   assert.equal(answer.statusCode, 200);
   assert.equal(answer.json().rows[0].SummaryCopyStatus, 'Healthy');
   assert.equal((await post('Get-StorageGroup')).json().rows.length, 1);
+});
+
+test('HTTP: a command that takes long: tells how far it is, then its answer or its refusal', async () => {
+  const { post } = open(async (command, _parameters, _caller, onProgress) => {
+    onProgress?.('1 of 2 messages');
+    if (command === 'Get-Mailbox') throw new Problem('MailboxNotFound', 'Cannot find it');
+    return { rows: [{ Name: 'x' }] };
+  });
+  const accept = 'text/event-stream';
+  const done = await post('Import-Mailbox', {}, { accept });
+  assert.match(String(done.headers['content-type']), /event-stream/);
+  assert.equal(
+    done.body,
+    'event: progress\ndata: {"line":"1 of 2 messages"}\n\nevent: answer\ndata: {"rows":[{"Name":"x"}]}\n\n',
+  );
+  const refused = await post('Get-Mailbox', {}, { accept });
+  assert.match(refused.body, /event: refusal\ndata: \{"status":404,"error":\{"code":"MailboxNotFound"/);
+  assert.equal((await post('Get-Nothing', {}, { accept })).statusCode, 404);
+  assert.equal((await post('Import-Mailbox', {}, { accept, authorization: 'Bearer wrong' })).statusCode, 401);
 });
 
 test('HTTP: what is here: the list of commands, OpenAPI, a welcome, health', async () => {
@@ -82,6 +105,14 @@ test('HTTP: a foreign Host or Origin: refused, with the token as well', async ()
   assert.equal(preflight.headers['access-control-allow-origin'], undefined);
 });
 
+test('HTTP: a list of two thousand people: taken', async () => {
+  const { cluster, post } = open();
+  const people = Array.from({ length: 2_000 }, (_, index) => `person${index}@example.test,"O'Neil, ${index}",secret1`);
+  const FromCsv = ['EmailAddress,DisplayName,Password', ...people].join('\r\n');
+  assert.equal((await post('New-Mailbox', { FromCsv })).statusCode, 200);
+  assert.equal(cluster.mailboxes.length, people.length);
+});
+
 test('HTTP: bodies that are not JSON objects: refused', async () => {
   const { app, post } = open();
   const raw = (payload: string, type: string) =>
@@ -96,7 +127,6 @@ test('HTTP: bodies that are not JSON objects: refused', async () => {
   assert.equal((await raw('{', 'application/json')).statusCode, 400);
   assert.equal((await raw('[1]', 'application/json')).statusCode, 400);
   assert.equal((await raw('{"__proto__": {}}', 'application/json')).statusCode, 400);
-  assert.equal((await raw(`{"Identity":"${'x'.repeat(70_000)}"}`, 'application/json')).statusCode, 413);
   assert.equal((await post('Get-Mailbox', { Nonsense: 1 })).statusCode, 400);
   assert.equal(({} as { x?: unknown }).x, undefined);
 });

@@ -11,7 +11,6 @@
  *
  * One app for each port: with a certificate it speaks TLS, without one plain HTTP.
  */
-import { createHash, timingSafeEqual } from 'node:crypto';
 import { createServer, type RequestListener, type Server } from 'node:http';
 import { createServer as createTlsServer } from 'node:https';
 import type { Socket } from 'node:net';
@@ -20,9 +19,18 @@ import fastify, { type FastifyInstance, type FastifyReply, type FastifyRequest }
 import { present } from '../base/assert.ts';
 import type { Logger } from '../base/logger.ts';
 import { isProblem, messageOf, Problem } from '../base/problem.ts';
+import { isApiToken } from './api-token.ts';
 import type { Command } from './command.ts';
+import { sendWithProgress, wantsProgress } from './command-answers.ts';
 import { ConnectionBounds } from './connection-bounds.ts';
-import { addConsoleRoutes, type ConsoleFiles, consolePaths, sendPage, wantsPage } from './console-routes.ts';
+import {
+  addConsoleRoutes,
+  type ConsoleFiles,
+  consolePaths,
+  type LiveSource,
+  sendPage,
+  wantsPage,
+} from './console-routes.ts';
 import { adminLimits } from './limits.ts';
 import { METRICS_TYPE, metricsPage } from './metrics.ts';
 import { openApiDocument } from './open-api.ts';
@@ -40,10 +48,13 @@ export interface AdminApiOptions {
     command: string,
     parameters: Readonly<Record<string, unknown>>,
     caller: ApiCaller,
+    onProgress?: (line: string) => void,
   ) => Promise<AdminAnswer>;
   /** Of those who come by name. Without it the token is the only way. */
   readonly administrators?: AdministratorDoor;
   readonly picture: () => Promise<ClusterPicture>;
+  /** The same for pages that stay open. */
+  readonly live: LiveSource;
   /** What the host remembers of the pictures. */
   readonly history: () => History;
   /** Without it browsers get what programs get. */
@@ -174,6 +185,7 @@ function addRoutes(
   addConsoleRoutes(app, {
     files: options.console,
     picture: options.picture,
+    live: options.live,
     history: options.history,
     isStill: (request) => callerBy(secretIn(request), options) !== undefined,
   });
@@ -183,9 +195,16 @@ function addRoutes(
   app.get('/metrics', async (_request, reply) => reply.type(METRICS_TYPE).send(metricsPage(await options.picture())));
   app.get('/openapi.json', async () => openApiDocument(registry.commands));
   app.get('/api/v1/commands', async () => registry.commands.map(describeCommand));
-  app.post('/api/v1/commands/:name', async (request) => {
-    const { name } = request.params as { name: string };
-    return await options.execute(registry.find(name).name, bodyOf(request.body), callerOf(request));
+  app.post('/api/v1/commands/:name', { bodyLimit: adminLimits.commandBytes }, async (request, reply) => {
+    const { name } = registry.find((request.params as { name: string }).name);
+    const [parameters, caller] = [bodyOf(request.body), callerOf(request)];
+    const run = (onProgress?: (line: string) => void): Promise<AdminAnswer> =>
+      options.execute(name, parameters, caller, onProgress);
+    if (!wantsProgress(request)) return await run();
+    return await sendWithProgress(reply, run, (error) => {
+      const { status, ...said } = loggedError(error, request.url, options.logger);
+      return { status, error: said };
+    });
   });
 }
 
@@ -193,7 +212,8 @@ const WELCOME = `Holdfast: administration over HTTP.
 
 GET  /health                   whether this process answers
 GET  /api/v1/commands          the commands, with their parameters
-POST /api/v1/commands/<name>   runs one; the body is a JSON object of its parameters
+POST /api/v1/commands/<name>   runs one; the body is a JSON object of its parameters. With "Accept: text/event-stream"
+                               it tells how far it is
 GET  /openapi.json             the same as an OpenAPI document
 GET  /metrics                  how the cluster is doing, for Prometheus
 GET  /api/v1/picture           the same as JSON; /api/v1/events sends each new one
@@ -225,10 +245,9 @@ function callerBy(
   { tokenSha256, administrators }: Pick<AdminApiOptions, 'tokenSha256' | 'administrators'>,
 ): ApiCaller | undefined {
   if (secret === '') return undefined;
-  const expected = Buffer.from(tokenSha256, 'hex');
-  const digest = createHash('sha256').update(secret).digest();
-  const isToken = digest.length === expected.length && timingSafeEqual(digest, expected);
-  return isToken ? { name: null, permission: 'Server Administrator' } : administrators?.callerOf(secret);
+  return isApiToken(secret, tokenSha256)
+    ? { name: null, permission: 'Server Administrator' }
+    : administrators?.callerOf(secret);
 }
 
 function unauthorized(): Problem {
@@ -249,10 +268,15 @@ function describeCommand(command: Command): object {
 }
 
 function sendError(error: unknown, request: FastifyRequest, reply: FastifyReply, logger: Logger): FastifyReply {
-  const { status, code, message, temporary } = errorOf(error);
-  if (status === 500) logger.error({ url: request.url, reason: messageOf(error) }, 'request failed');
+  const { status, code, message, temporary } = loggedError(error, request.url, logger);
   if (status === 401) reply.header('www-authenticate', 'Bearer');
   return reply.status(status).send({ error: { code, message, temporary } });
+}
+
+function loggedError(error: unknown, url: string, logger: Logger): HttpError {
+  const said = errorOf(error);
+  if (said.status === 500) logger.error({ url, reason: messageOf(error) }, 'request failed');
+  return said;
 }
 
 interface HttpError {

@@ -57,9 +57,7 @@ export const directoryParameters = {
   User: lineOfText(MAX_WORD_CHARACTERS).describe(
     'Who looks people up: the name of an entry, or user@domain in Active Directory. none: nobody in particular.',
   ),
-  Password: password.describe(
-    'The password of -User. Without a value behind it, it is asked for, or read from standard input.',
-  ),
+  Password: password.describe('The password of -User.'),
   RecipientFilter: lineOfText(MAX_WORD_CHARACTERS).describe(
     'What people and groups must match besides, as an LDAP filter such as (department=Sales). none: nothing.',
   ),

@@ -29,8 +29,10 @@ export const adminLimits = {
   leastBytesPerSecond: 65_536,
   /** Less room than this on a copy's disk wants an administrator's eye: hours of mail, not minutes. */
   lowRoomBytes: 1024 ** 3,
-  /** A command's parameters as JSON, over HTTP and over the cluster's own channel. */
+  /** Over HTTP: what somebody sends who has not logged in yet. */
   requestBytes: 64 * 1024,
+  /** Over HTTP: a command's parameters as JSON. A list of people may be among them. */
+  commandBytes: 16 * 1024 * 1024,
   /** Command-line words that are looked at. */
   maxArguments: 200,
   /** A seed of a big database takes its time; everything else ends long before. */
@@ -41,9 +43,11 @@ export const adminLimits = {
   /** Connections of those who have not shown the token (connection-bounds.ts). A program may open dozens at once. */
   httpStrangers: 200,
   httpStrangersPerAddress: 100,
-  /** Pages that watch the cluster live, at each port, and how often each may get a new picture. */
+  /** Between two signs of life to whoever waits for a long command. */
+  signOfLifeMs: 10_000,
+  /** Pages that watch the cluster live, at each port, and the time between two signs of life to each. */
   watchers: 50,
-  pictureIntervalMs: 1_000,
+  watcherSignMs: 1_000,
   /** Of everybody; what the bounds of strangers leave is for administrators. */
   httpConnections: 1_000,
 };

@@ -4,6 +4,7 @@ import { Problem } from '../base/problem.ts';
 import { canonicalAddress } from '../mail/address.ts';
 import type { Column, Row } from './command.ts';
 import type { AdminContext } from './context.ts';
+import { askEach } from './each-storage-group.ts';
 import { type GivenLimits, limitCells, limitColumns, limitStatus, printSize } from './mailbox-limits.ts';
 import { isoTime, type StorageGroup, storageGroupsOf } from './objects.ts';
 
@@ -152,11 +153,28 @@ export async function mailboxesIn(
 }
 
 /** One mailbox by its address, alias, display name or GUID. Problem('MailboxNotFound' | 'ParameterInvalid') */
-export async function findMailbox(context: AdminContext, identity: string): Promise<FoundMailbox> {
-  const found = selectNamed(await mailboxesIn(context, storageGroupsOf(await context.register())), identity);
+export function findMailbox(context: AdminContext, identity: string): Promise<FoundMailbox> {
+  return findOne(context, identity, { word: 'mailbox', listIn: mailboxesIn, notFound: noMailbox });
+}
+
+interface Kind<T> {
+  readonly word: string;
+  readonly listIn: (context: AdminContext, groups: readonly StorageGroup[]) => Promise<readonly T[]>;
+  readonly notFound: (identity: string) => Problem;
+}
+
+/** In whichever storage group it is. Problem('ParameterInvalid') when several are called so. */
+export async function findOne<T extends FoundMailbox>(
+  context: AdminContext,
+  identity: string,
+  { word, listIn, notFound }: Kind<T>,
+): Promise<T> {
+  const groups = storageGroupsOf(await context.register());
+  const { answers, silent } = await askEach(groups, (group) => listIn(context, [group]));
+  const found = selectNamed(answers.flat(), identity);
   if (found.length === 1 && found[0] !== undefined) return found[0];
-  if (found.length === 0) throw noMailbox(identity);
-  throw new Problem('ParameterInvalid', `Cannot tell which mailbox ${identity} is: give the mail address.`);
+  if (found.length === 0) throw silent[0]?.problem ?? notFound(identity);
+  throw new Problem('ParameterInvalid', `Cannot tell which ${word} ${identity} is: give the mail address.`);
 }
 
 export function noMailbox(identity: string): Problem {
@@ -182,8 +200,9 @@ export function addressesOf({ address, otherAddresses = [] }: FoundMailbox['mail
   return [address, ...otherAddresses];
 }
 
+/** Blanks cannot be counted in a table. */
 function folded(text: string): string {
-  return text.normalize('NFC').toLowerCase();
+  return text.normalize('NFC').toLowerCase().replace(/\s+/g, ' ').trim();
 }
 
 function aliasOf(address: string): string {

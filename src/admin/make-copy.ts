@@ -2,27 +2,59 @@
  * One more copy of a storage group. It enters the register suspended, so that it does not begin to follow a log whose
  * beginning is gone; it is seeded, and then it joins the in-sync set by itself.
  */
+import { isDeepStrictEqual } from 'node:util';
 import { Problem } from '../base/problem.ts';
 import { copyName, hostOf, LOCAL_PLACE } from '../cluster/copy-name.ts';
 import { addCopy } from '../cluster/register/configuration-changes.ts';
+import { traitsOf } from '../cluster/register/register-document.ts';
 import type { AdminContext } from './context.ts';
 import { mustWriteThirdLevel, type NewCopy, prepareLocalCopy } from './local-copy.ts';
 import { findStorageGroup, quoted, type StorageGroup, sameName } from './objects.ts';
+import type { PassiveCopy } from './passive-copy.ts';
 import { orderSeed, type SeedParameters } from './seed-order.ts';
 import { lagOf } from './standby-lag.ts';
+import { shareWithHost } from './storage-group-list.ts';
 
 const NOT_SEEDED = 'It is new and not seeded yet: Update-StorageGroupCopy';
 
 export async function makeCopy(context: AdminContext, order: CopyOrder): Promise<void> {
   const group = findStorageGroup(await context.register(), order.Identity);
+  const begun = copyBegun(group, order);
+  if (begun !== undefined) return await seedNew(context, { group, host: begun }, order);
   const present = copyInFolder(group, order);
   if (present !== undefined) return context.reportProgress(`${present} is there already, in this folder`);
+  if (group.record.sharedStorage) return await shareFiles(context, group, order);
   const { copy, traits } = await newCopy(context, group, order);
   const isAdded = await context.changeRegister((document) => addCopy(document, group.name, copy, NOT_SEEDED, traits));
   if (!isAdded) throw cannot(group, copy, 'it has one. Update-StorageGroupCopy makes it anew');
-  context.reportProgress(`${copy} has a copy of ${group.identity}`);
+  await seedNew(context, { group, host: copy }, order);
+}
+
+async function seedNew(context: AdminContext, copy: PassiveCopy, order: CopyOrder): Promise<void> {
+  context.reportProgress(`${copy.host} has a copy of ${copy.group.identity}`);
   if (order.SeedingPostponed) return;
-  await orderSeed(context, { group, host: copy }, { ...order, deleteExistingFiles: false, manualResume: false });
+  await orderSeed(context, copy, { ...order, deleteExistingFiles: false, manualResume: false });
+}
+
+/** A command made the one that is ordered, and was interrupted before the seed, or left that to a later one. */
+function copyBegun(group: StorageGroup, order: CopyOrder): string | undefined {
+  const { StandbyMachine: machine, CopyLogFolderPath: folder } = order;
+  const copy = folder === undefined ? sameName(group.record.copies, machine ?? '') : copyInFolder(group, order);
+  if (copy === undefined || group.record.suspended[copy] !== NOT_SEEDED) return undefined;
+  return isDeepStrictEqual(traitsOf(group.record, copy).standby, lagOf(order)) ? copy : undefined;
+}
+
+/** There is one set of files, and one more host that may open it. */
+async function shareFiles(context: AdminContext, group: StorageGroup, order: CopyOrder): Promise<void> {
+  const { StandbyMachine: machine = ownerOf(group) ?? '', CopyLogFolderPath: folder } = order;
+  if (folder !== undefined || lagOf(order) !== undefined) {
+    const next = 'Make another storage group with copies, and Move-Mailbox brings the mail there';
+    throw cannot(group, machine, `its files are on shared storage, and there are no copies beside them. ${next}`);
+  }
+  const host = await nodeCalled(context, group, machine, true);
+  if (group.record.copies.includes(host)) throw cannot(group, host, 'it reaches the files already. Name another host');
+  await shareWithHost(context, group, host);
+  context.reportProgress(`${host} may serve ${group.identity} from now on`);
 }
 
 /** Exchange has two commands for a second copy, of the database and of the log: the second one finds it made. */
@@ -89,11 +121,10 @@ async function hostForCopy(
 ): Promise<string> {
   const host = await nodeCalled(context, group, machine, isStandby);
   if (!group.record.copies.includes(host)) return host;
-  throw cannot(
-    group,
-    host,
-    'it has one. Update-StorageGroupCopy makes it anew; -CopyLogFolderPath names a folder on another disk for a second one',
-  );
+  const next = isStandby
+    ? 'A standby copy is on another host; Add-ClusterNode adds one'
+    : 'Update-StorageGroupCopy makes it anew; -CopyLogFolderPath names a folder on another disk for a second one';
+  throw cannot(group, host, `it has one. ${next}`);
 }
 
 /** That may get a copy now. Problem('CopyRefused' | 'HostNotFound') */

@@ -7,7 +7,8 @@ import type { AdminContext } from './context.ts';
 import { readTable, refuseList } from './csv-table.ts';
 import { mailboxesIn, selectNamed } from './mailboxes.ts';
 import { storageGroupsOf } from './objects.ts';
-import { ADDRESS_NAMES, addressFault, plainAddress } from './people-list.ts';
+import { ADDRESS_NAMES, addressFault } from './people-list.ts';
+import { plainAddress } from './schemas.ts';
 
 export interface OldAccount {
   /** Of the mailbox here. */
@@ -28,23 +29,35 @@ const COLUMNS = {
 /** As many as a host carries out at once leave room for another command. */
 const AT_ONCE = 3;
 
+/** What the command says for whom the list says nothing. */
+type Given = Pick<OldAccount, 'password' | 'from'>;
+
 /** Problem('ListInvalid') */
-export async function readAccounts(context: AdminContext, text: string): Promise<readonly OldAccount[]> {
-  const { rows } = readTable(text, COLUMNS, 'EmailAddress;OldUser;OldPassword');
+export async function readAccounts(context: AdminContext, text: string, common: Given): Promise<readonly OldAccount[]> {
+  const { rows, unused } = readTable(text, COLUMNS, 'EmailAddress;OldUser;OldPassword');
+  if (unused.length > 0) context.reportProgress(`Not used: the columns ${unused.join(', ')}`);
   const mailboxes = await mailboxesIn(context, storageGroupsOf(await context.register()));
   const faults: string[] = [];
-  const accounts = rows.map(({ line, cell, fault }) => {
+  const accounts = rows.map(({ line, cell, exact, fault }) => {
     const address = plainAddress(cell('address'));
     const isThere = selectNamed(mailboxes, address).length > 0;
     const missing = isThere ? undefined : `there is no mailbox ${address}. New-Mailbox -FromCsv makes them`;
-    const wrong = fault ?? addressFault(address) ?? missing;
+    const password = exact('password') || common.password;
+    const from = cell('from') || common.from;
+    const wrong = fault ?? addressFault(address) ?? missing ?? loginFault({ password, from });
     if (wrong !== undefined) faults.push(`line ${line}: ${wrong}`);
-    const given = (column: 'user' | 'password' | 'from') => cell(column) || undefined;
-    return { address, user: given('user'), password: given('password'), from: given('from') };
+    return { address, user: cell('user') || undefined, password, from };
   });
   if (accounts.length === 0) faults.push('nobody is in it');
   refuseList('import the mail of the list', faults);
   return accounts;
+}
+
+function loginFault({ password, from }: Given): string | undefined {
+  const isServer = /^imaps?:/i.test(from ?? '');
+  return isServer && password === undefined
+    ? 'the password on the old server is missing; its column is called OldPassword'
+    : undefined;
 }
 
 /** A row for each, in their order; `failed` makes that of one whose mail did not come. */

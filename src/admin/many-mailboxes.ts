@@ -116,6 +116,6 @@ async function makeOne(
   group: StorageGroup,
   { address, displayName, password }: ListedPerson,
 ): Promise<ListedMailbox> {
-  const credential = password === undefined ? null : await context.hashPassword(password);
+  const credential = password === undefined ? null : await context.loginCredential(password);
   return createMailbox(context, group, { address, displayName, credential });
 }

@@ -24,7 +24,9 @@ async function pageOf(cluster: FakeCluster): Promise<string> {
 
 test('metrics: the page: each line and each name as Prometheus has it', async () => {
   const cluster = new FakeCluster();
-  cluster.conditions['hub1'] = { doors: [{ role: 'hub', faults: [], lost: [], traffic }] };
+  cluster.conditions['hub1'] = {
+    doors: [{ role: 'hub', faults: [], lost: [], traffic, turns: { longestMs: 30, most999Ms: 5 } }],
+  };
   const page = await pageOf(cluster);
   const help = /^# HELP holdfast_[a-z_]+ .+\.$/;
   const type = /^# TYPE holdfast_[a-z_]+ (gauge|counter|histogram)$/;
@@ -35,6 +37,7 @@ test('metrics: the page: each line and each name as Prometheus has it', async ()
     'holdfast_messages_total{host="hub1",role="hub",result="refused"} 2',
     'holdfast_queue_messages{host="hub1",role="hub",storage_group="First Storage Group"} 4',
     'holdfast_message_reply_seconds_bucket{host="hub1",le="+Inf"} 7',
+    'holdfast_turn_seconds{host="hub1",process="hub",quantile="1"} 0.03',
     'holdfast_vote_writable{vote="witness"} 1',
     'holdfast_storage_group_in_sync_copies{storage_group="First Storage Group"} 2',
   ])

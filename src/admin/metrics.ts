@@ -6,6 +6,7 @@
  * prom-client keeps values of its own, which would have to be set and cleared at every scrape. Labels are names of
  * hosts, storage groups, votes, networks and checks: as many as the cluster has, never what a client sends.
  */
+import type { TurnTimes } from '../base/turns.ts';
 import type { DoorReport } from './context.ts';
 import type { ClusterPicture, CopyPicture } from './picture/cluster-picture.ts';
 
@@ -52,6 +53,14 @@ const ofOutcomes = (label: string, counts: Readonly<Record<string, number>> | un
 
 const seconds = (ms: number | null): number | null => (ms === null ? null : ms / 1000);
 
+function turnsOf(labels: Labels, turns: TurnTimes | null | undefined): readonly Sample[] {
+  if (turns === null || turns === undefined) return [];
+  return [
+    [{ ...labels, quantile: '0.999' }, seconds(turns.most999Ms)],
+    [{ ...labels, quantile: '1' }, seconds(turns.longestMs)],
+  ];
+}
+
 const metrics: readonly Metric[] = [
   {
     name: 'holdfast_storage_group_served',
@@ -72,6 +81,12 @@ const metrics: readonly Metric[] = [
     samples: ofGroups(({ copies }) => copies.filter(({ isInSync }) => isInSync).length),
   },
   {
+    name: 'holdfast_outgoing_messages',
+    type: 'gauge',
+    help: 'Messages for other domains that wait.',
+    samples: ofGroups(({ outgoingMessages }) => outgoingMessages),
+  },
+  {
     name: 'holdfast_storage_group_epoch',
     type: 'gauge',
     help: 'Rises with every activation: takeovers, moves and restarts.',
@@ -82,6 +97,18 @@ const metrics: readonly Metric[] = [
     type: 'gauge',
     help: 'Acknowledged changes that stand on one disk alone.',
     samples: ofGroups(({ exposedChanges }) => exposedChanges),
+  },
+  {
+    name: 'holdfast_commit_seconds_total',
+    type: 'counter',
+    help: 'From the write of a change until it is on every disk that counts, of the changes that were timed.',
+    samples: ofGroups(({ commitTimes }) => seconds(commitTimes?.sumMs ?? null)),
+  },
+  {
+    name: 'holdfast_timed_commits_total',
+    type: 'counter',
+    help: 'Changes that were timed.',
+    samples: ofGroups(({ commitTimes }) => commitTimes?.count ?? null),
   },
   {
     name: 'holdfast_copy_active',
@@ -132,6 +159,12 @@ const metrics: readonly Metric[] = [
     samples: ofHosts(({ freeBytes }) => freeBytes),
   },
   {
+    name: 'holdfast_host_memory_free_bytes',
+    type: 'gauge',
+    help: 'Memory of the host that programs could have.',
+    samples: ofHosts(({ freeMemoryBytes }) => freeMemoryBytes),
+  },
+  {
     name: 'holdfast_host_clock_ahead_seconds',
     type: 'gauge',
     help: 'How far the clock of the host is ahead of that of the host that was scraped.',
@@ -145,6 +178,22 @@ const metrics: readonly Metric[] = [
       hosts.flatMap(({ name: host, certificates }) =>
         certificates.map(({ shownTo, validToMs }) => [{ host, shown_to: shownTo }, seconds(validToMs)] as const),
       ),
+  },
+  {
+    name: 'holdfast_turn_seconds',
+    type: 'gauge',
+    help: 'How long others waited for one turn of a process in the last minutes: the longest, and the 99.9th percentile.',
+    samples: ({ groups, hosts }) => [
+      ...hosts.flatMap(({ name: host, turns, doors }) => [
+        ...turnsOf({ host, process: 'service' }, turns),
+        ...doors.flatMap((door) => turnsOf({ host, process: door.role }, door.turns)),
+      ]),
+      ...groups.flatMap(({ name, copies }) =>
+        copies.flatMap(({ host, name: copy, turns }) =>
+          turnsOf({ host, process: 'copy', storage_group: name, copy }, turns),
+        ),
+      ),
+    ],
   },
   {
     name: 'holdfast_vote_writable',

@@ -3,7 +3,7 @@ import { z } from 'zod';
 import { Problem } from '../base/problem.ts';
 import { setAddresses } from '../cluster/addresses/address-changes.ts';
 import { addressOwner, addressOwners, CLUSTER } from '../cluster/addresses/address-owners.ts';
-import { parseMovingAddress } from '../cluster/addresses/moving-address.ts';
+import { bareAddress } from '../cluster/addresses/moving-address.ts';
 import type { MovingAddresses, RegisterDocument } from '../cluster/register/register-document.ts';
 import { addressesOfHosts, checkAddresses } from './address-checks.ts';
 import type { AdminContext } from './context.ts';
@@ -54,17 +54,13 @@ export async function changeMovingAddresses(
 }
 
 function mustBeFree(document: RegisterDocument, owner: string, addresses: readonly string[]): void {
-  const wanted = new Set(addresses.map(plain));
+  const wanted = new Set(addresses.map(bareAddress));
   for (const [name, { addresses: theirs = [] }] of addressOwners(document)) {
-    const taken = name === owner ? undefined : theirs.find((each) => wanted.has(plain(each)));
+    const taken = name === owner ? undefined : theirs.find((each) => wanted.has(bareAddress(each)));
     if (taken === undefined) continue;
     const state = `${callOwner(name)} has it. Take another one, or take it back there with -Address none`;
     throw new Problem('AddressTaken', `Cannot give ${callOwner(owner)} the address ${taken}: ${state}.`);
   }
-}
-
-function plain(written: string): string {
-  return parseMovingAddress(written)?.text ?? written;
 }
 
 function callOwner(owner: string): string {

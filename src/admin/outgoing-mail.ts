@@ -1,9 +1,12 @@
 /** Mail for other domains that waits, as administrators see it, and the questions about it to the active copies. */
 import { z } from 'zod';
 import { Problem } from '../base/problem.ts';
+import { isDomain } from './accepted-domains.ts';
 import type { Column, Row } from './command.ts';
 import type { AdminContext, CopyMethod } from './context.ts';
+import { askEach, listEach } from './each-storage-group.ts';
 import { printSize } from './mailbox-limits.ts';
+import { understood } from './mailboxes.ts';
 import { isoTime, quoted, type StorageGroup, storageGroupsOf } from './objects.ts';
 import { name } from './schemas.ts';
 
@@ -34,26 +37,26 @@ const messageSchema = z.object({
 type Message = z.infer<typeof messageSchema>;
 
 export const queueIdentity = name('The domain to which the mail goes.');
+/** Of a queue that may be empty yet: mail for people here has queues too, and nobody holds those. */
+export const heldQueueIdentity = queueIdentity.refine(isDomain, 'a domain is wanted, such as example.org');
 export const messageIdentity = name('The id of the message, as Get-Message and the logs have it.');
 
-/** What every storage group says. */
-async function askAll<T>(context: AdminContext, method: CopyMethod, schema: z.ZodType<T>, body: object): Promise<T[]> {
-  const groups = storageGroupsOf(await context.register());
-  return Promise.all(
-    groups.map(async (group) => {
-      const answer = schema.safeParse(await context.askActiveCopy(group.name, method, body));
-      if (answer.success) return answer.data;
-      throw new Problem(
-        'AnswerInvalid',
-        `Cannot understand the answer to ${method}: ${answer.error.issues[0]?.message ?? ''}. The hosts may run different versions.`,
-      );
-    }),
-  );
+/** As one storage group is asked. */
+function asking<T>(context: AdminContext, method: CopyMethod, schema: z.ZodType<T>, body: object) {
+  return async ({ name: storageGroup }: StorageGroup): Promise<T> =>
+    understood(method, schema, await context.askActiveCopy(storageGroup, method, body));
+}
+
+/** Messages for other domains; one to two domains counts twice. Problem('NotActive') */
+export async function waitingIn(context: AdminContext, storageGroup: string): Promise<number> {
+  const queues = z.array(queueSchema).safeParse(await context.askActiveCopy(storageGroup, 'outgoing-queues', {}));
+  return (queues.data ?? []).reduce((sum, { messages }) => sum + messages, 0);
 }
 
 /** One for each domain, whatever storage groups its mail is from. */
 export async function listQueues(context: AdminContext): Promise<readonly Queue[]> {
-  const all = (await askAll(context, 'outgoing-queues', z.array(queueSchema), {})).flat();
+  const groups = storageGroupsOf(await context.register());
+  const all = await listEach(context, groups, asking(context, 'outgoing-queues', z.array(queueSchema), {}));
   return [...Map.groupBy(all, ({ domain }) => domain)]
     .map(([domain, parts]) => {
       const times = parts.flatMap(({ nextAttemptMs }) => nextAttemptMs ?? []);
@@ -79,20 +82,22 @@ export async function listMessages(
   selection: MessageSelection,
   limit: number,
 ): Promise<readonly Message[]> {
-  const all = await askAll(context, 'outgoing-messages', z.array(messageSchema), { ...selection, limit });
-  return all
-    .flat()
-    .sort((left, right) => left.acceptedMs - right.acceptedMs)
-    .slice(0, limit);
+  const groups = storageGroupsOf(await context.register());
+  const ask = asking(context, 'outgoing-messages', z.array(messageSchema), { ...selection, limit });
+  const all = await listEach(context, groups, ask);
+  return all.toSorted((left, right) => left.acceptedMs - right.acceptedMs).slice(0, limit);
 }
 
 /** The storage group whose outbox has it. Problem('MessageNotFound') */
 export async function placeOfMessage(context: AdminContext, messageId: string): Promise<StorageGroup> {
   const question = { domain: null, messageId, limit: 1 };
-  const lists = await askAll(context, 'outgoing-messages', z.array(messageSchema), question);
-  const place = storageGroupsOf(await context.register())[lists.findIndex((messages) => messages.length > 0)];
-  if (place !== undefined) return place;
-  throw messageNotFound(messageId);
+  const ask = asking(context, 'outgoing-messages', z.array(messageSchema), question);
+  const { answers, silent } = await askEach(storageGroupsOf(await context.register()), async (group) => {
+    return { group, messages: await ask(group) };
+  });
+  const place = answers.find(({ messages }) => messages.length > 0);
+  if (place !== undefined) return place.group;
+  throw silent[0]?.problem ?? messageNotFound(messageId);
 }
 
 /** Problem('QueueNotFound' | 'MessageNotFound') when there is nothing that was meant. */
@@ -101,7 +106,10 @@ export async function changeMessages(
   selection: MessageSelection,
   action: 'retry' | 'remove' | 'return',
 ): Promise<void> {
-  const answers = await askAll(context, 'change-outgoing', z.object({ changed: z.number() }), { ...selection, action });
+  const ask = asking(context, 'change-outgoing', z.object({ changed: z.number() }), { ...selection, action });
+  const { answers, silent } = await askEach(storageGroupsOf(await context.register()), ask);
+  if (silent[0] !== undefined && (selection.messageId === null || answers.every(({ changed }) => changed === 0)))
+    throw silent[0].problem;
   if (answers.some(({ changed }) => changed > 0)) return;
   const { domain, messageId } = selection;
   if (messageId !== null) throw messageNotFound(messageId);
@@ -110,7 +118,8 @@ export async function changeMessages(
 }
 
 export async function holdQueue(context: AdminContext, domain: string, isHeld: boolean): Promise<void> {
-  await askAll(context, 'hold-queue', z.object({}), { domain, isHeld });
+  const ask = asking(context, 'hold-queue', z.object({}), { domain, isHeld });
+  await Promise.all(storageGroupsOf(await context.register()).map(ask));
 }
 
 export function messageNotFound(identity: string): Problem {

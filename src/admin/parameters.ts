@@ -22,6 +22,7 @@ export interface ParameterInfo {
   /** The shell reads the file that is named, and hands on its text. */
   readonly isFile: boolean;
   readonly defaultValue: string | undefined;
+  /** For the shell. */
   readonly description: string;
 }
 
@@ -40,6 +41,13 @@ export interface ParametersSchema {
   readonly additionalProperties: false;
 }
 
+/** What a shell does with the formats of a value, and a form does otherwise. */
+const shellNotes: Readonly<Record<string, string>> = {
+  [SECRET_FORMAT]:
+    'Without a value behind it, it is asked for, or read from standard input; one that is typed here may be seen by other users of this machine.',
+  [FILE_FORMAT]: 'In the shell: the path of the file. Over HTTP: its text.',
+};
+
 /** JSON Schema (draft 2020-12) of what goes in. */
 export function parametersSchema(command: Command): ParametersSchema {
   const { $schema: _, ...schema } = z.toJSONSchema(command.parameters, { io: 'input' });
@@ -57,8 +65,31 @@ export function parametersOf(command: Command): readonly ParameterInfo[] {
     isSecret: property.format === SECRET_FORMAT,
     isFile: property.format === FILE_FORMAT,
     defaultValue: typeof property.default === 'string' ? property.default : JSON.stringify(property.default),
-    description: property.description ?? '',
+    description: [property.description, shellNotes[property.format ?? '']].filter(Boolean).join(' '),
   }));
+}
+
+/**
+ * Blanks around a value come along when it is pasted, and nobody means them. They would make another name of it, which
+ * nothing has. Of passwords and files they are a part.
+ */
+export function withoutBlanks(
+  command: Command,
+  values: Readonly<Record<string, unknown>>,
+): Readonly<Record<string, unknown>> {
+  const trimmed = Object.entries(values).map(([name, value]) => [name, trimmedValue(value)] as const);
+  // Seldom; then the schema is asked.
+  if (trimmed.every(([name, value]) => value === values[name])) return values;
+  const exact = new Set(parametersOf(command).flatMap((each) => (each.isSecret || each.isFile ? [each.name] : [])));
+  return Object.fromEntries(trimmed.map(([name, value]) => [name, exact.has(name) ? values[name] : value]));
+}
+
+/** The same value where there is nothing to take away. */
+function trimmedValue(value: unknown): unknown {
+  if (typeof value === 'string') return value.trim();
+  if (!Array.isArray(value)) return value;
+  const items: unknown[] = value.map((item: unknown) => (typeof item === 'string' ? item.trim() : item));
+  return items.every((item, index) => item === value[index]) ? value : items;
 }
 
 function kindOf(name: string, property: PropertySchema): ParameterKind {

@@ -1,5 +1,6 @@
 /** Which copy a command is about: replication commands are always about a passive one. */
 import { isProblem, Problem } from '../base/problem.ts';
+import { hostOf, isOn } from '../cluster/copy-name.ts';
 import type { RegisterDocument } from '../cluster/register/register-document.ts';
 import type { AdminContext, HostMethod } from './context.ts';
 import { findStorageGroup, type StorageGroup, sameName } from './objects.ts';
@@ -8,6 +9,8 @@ export interface PassiveCopy {
   readonly group: StorageGroup;
   readonly host: string;
 }
+
+const MAKE_ANOTHER = 'Enable-StorageGroupCopy makes another one';
 
 /** Problem('StorageGroupNotFound' | 'CopyNotFound' | 'CopyActive' | 'CopyAmbiguous'); `verb` goes into the message. */
 export function choosePassiveCopy(
@@ -21,7 +24,7 @@ export function choosePassiveCopy(
   const cannot = `Cannot ${verb} the copy of ${group.identity}`;
   if (machine !== undefined) return { group, host: passiveOn(group, machine, cannot) };
   const passive = copies.filter((host) => host !== active);
-  if (passive.length === 0) throw new Problem('CopyNotFound', `${cannot}: it has no passive copy`);
+  if (passive.length === 0) throw new Problem('CopyNotFound', `${cannot}: it is the only one. ${MAKE_ANOTHER}.`);
   if (passive.length === 1 && passive[0] !== undefined) return { group, host: passive[0] };
   throw new Problem(
     'CopyAmbiguous',
@@ -39,10 +42,11 @@ function passiveOn(group: StorageGroup, machine: string, cannot: string): string
     );
   }
   if (host !== active) return host;
-  throw new Problem(
-    'CopyActive',
-    `${cannot} on ${host}: it is the active one. Move-ClusteredMailboxServer makes it passive.`,
-  );
+  if (copies.length === 1)
+    throw new Problem('CopyActive', `${cannot} on ${host}: it is the only one. ${MAKE_ANOTHER}.`);
+  const isAlone = copies.every((copy) => isOn(copy, hostOf(host)));
+  const next = isAlone ? 'Restore-StorageGroupCopy -ReplaceLocations' : 'Move-ClusteredMailboxServer';
+  throw new Problem('CopyActive', `${cannot} on ${host}: it is the active one. ${next} makes it passive.`);
 }
 
 /** Such an order may have been carried out; giving it once more does no harm. */

@@ -46,6 +46,14 @@ test('people list: as spreadsheets save it: titles, any order, empty lines, quot
   assert.equal(readPeopleList('Identity\ra@b.test\r').people[0]?.address, 'a@b.test');
 });
 
+test('people list: passwords: every blank counts that somebody can have meant', () => {
+  const passwords = (text: string) => readPeopleList(`Email,Password\n${text}`).people.map(({ password }) => password);
+  assert.deepEqual(
+    passwords('a@b.test,two  blanks\nb@b.test," around "\nc@b.test, typed behind a comma \nd@b.test,  '),
+    ['two  blanks', ' around ', 'typed behind a comma', undefined],
+  );
+});
+
 test('people list: what is wrong: told by its lines, all at once', () => {
   const header = 'EmailAddress,DisplayName\n';
   assert.match(
@@ -56,5 +64,7 @@ test('people list: what is wrong: told by its lines, all at once', () => {
   assert.match(told(`${header}anna@b.test,"A\nbo@b.test,B`), /quote that begins in line 2 is not closed/);
   assert.match(told('anna@b.test,Anna'), /no column is called EmailAddress.*EmailAddress;DisplayName;Password/);
   assert.match(told(header), /nobody is in it/);
-  assert.match(told(header + 'x,\n'.repeat(50)), /; and 40 more\./);
+  assert.match(told(header + 'x,\n'.repeat(50)), /: line 2 and 49 more: "x" is no mail address\. Nothing/);
+  const different = Array.from({ length: 50 }, (_, index) => `x${index},\n`);
+  assert.match(told(header + different.join('')), /; and 40 more\./);
 });

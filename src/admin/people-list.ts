@@ -3,7 +3,7 @@ import { canonicalAddress } from '../mail/address.ts';
 import { readTable, refuseList, type TableRow } from './csv-table.ts';
 import { adminLimits } from './limits.ts';
 import { quoted } from './objects.ts';
-import { lineOfText, mailAddress } from './schemas.ts';
+import { lineOfText, mailAddress, plainAddress } from './schemas.ts';
 
 export interface ListedPerson {
   readonly line: number;
@@ -65,13 +65,13 @@ export function refusePeople(faults: readonly string[]): void {
   refuseList('make the mailboxes of the list', faults);
 }
 
-function personIn({ line, cell }: TableRow<keyof typeof COLUMNS>): ListedPerson {
+function personIn({ line, cell, exact }: TableRow<keyof typeof COLUMNS>): ListedPerson {
   const address = plainAddress(cell('address'));
   return {
     line,
     address,
     displayName: cell('displayName') || `${cell('firstName')} ${cell('lastName')}`.trim(),
-    password: cell('password') || undefined,
+    password: exact('password') || undefined,
     others: othersIn(cell('others'), address),
     storageGroup: cell('storageGroup') || undefined,
   };
@@ -81,11 +81,6 @@ function personIn({ line, cell }: TableRow<keyof typeof COLUMNS>): ListedPerson 
 function othersIn(text: string, address: string): readonly string[] {
   const all = text.split(/[;,\s]+/).filter((each) => each !== '');
   return all.map(plainAddress).filter((each) => canonicalAddress(each) !== canonicalAddress(address));
-}
-
-/** As spreadsheets and Exchange dress it up. */
-export function plainAddress(text: string): string {
-  return text.replace(/^(mailto|smtp):/i, '').trim();
 }
 
 function faultOf({ address, displayName, password = '', others }: ListedPerson): string | undefined {

@@ -28,6 +28,8 @@ export async function renameMailbox(
 export interface Forwarding {
   readonly to?: string | null;
   readonly keepsCopy?: boolean;
+  /** `to`, when it is of another storage group. */
+  readonly elsewhere?: readonly string[];
 }
 
 /** Problem('RecipientNotFound' | 'MailLoop' | 'NotForwarded') */

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { allParametersOf } from './arguments.ts';
+import { allParametersOf, parseArguments } from './arguments.ts';
 import { helpText, overview } from './help.ts';
 import { nearestNames } from './nearest-names.ts';
 import { openApiDocument } from './open-api.ts';
-import { parametersOf } from './parameters.ts';
+import { parametersOf, withoutBlanks } from './parameters.ts';
 import { execute, executeLocally, registry } from './registry.ts';
 import { FakeCluster, GROUP, IDENTITY } from './testing/fake-cluster.ts';
 
@@ -100,6 +100,9 @@ test('registry: every row that a command returns has exactly its columns', async
   cluster.takeOvers = [
     { storageGroup: GROUP, epoch: 2, from: null, to: 'mbx01-node1', how: 'in-sync', atMs: 0, silentMs: 0 },
   ];
+  const noticed = { longestSendMs: 0, longestReadMs: 0, sent: 1, lost: 0, doubled: 0 };
+  const event = { event: 'Move', from: 'mbx01-node1', to: 'mbx01-node2', ...noticed } as const;
+  cluster.failoverTests = [{ server: 'mbx01', atMs: 0, events: [event], failure: 'no way back' }];
   cluster.joining = { '0123456789': { madeMs: 0, expiresMs: Date.UTC(2999), authority: '' } };
   for (const command of registry.commands.filter((each) => each.change === undefined)) {
     const parameters = command.parameters.safeParse({}).success ? {} : { Identity: 'a@example.test' };
@@ -108,6 +111,30 @@ test('registry: every row that a command returns has exactly its columns', async
     const columns = command.columns.map((column) => column.name).sort();
     for (const row of rows) assert.deepEqual(Object.keys(row).sort(), columns, command.name);
   }
+});
+
+test('registry: blanks around what is typed: mean nothing, in every command; a password keeps them', () => {
+  const padded = (value: unknown): unknown => {
+    if (Array.isArray(value)) return value.map(padded);
+    return typeof value === 'string' ? `\t ${value}\u00a0 ` : value;
+  };
+  for (const command of registry.commands) {
+    const exact = new Set(parametersOf(command).flatMap((each) => (each.isSecret || each.isFile ? [each.name] : [])));
+    for (const { line } of command.examples) {
+      const words = line.match(/'[^']*'|\S+/g)?.map((word) => word.replaceAll("'", '')) ?? [];
+      const { parameters } = parseArguments(command, words.slice(1));
+      const typed = Object.fromEntries(Object.entries(parameters).map(([name, value]) => [name, padded(value)]));
+      const kept = Object.entries(typed).filter(([name]) => exact.has(name));
+      assert.deepEqual(withoutBlanks(command, typed), { ...parameters, ...Object.fromEntries(kept) }, line);
+    }
+  }
+});
+
+test('registry: a name with blanks around it: is the same name to the command', async () => {
+  const cluster = new FakeCluster();
+  const request = { command: 'Suspend-Queue', parameters: { Identity: ' example.org ' } };
+  await execute(cluster, request, 'Server Administrator');
+  assert.deepEqual(cluster.asked.at(-1)?.body, { domain: 'example.org', isHeld: true });
 });
 
 test('registry: a name in any case is found; a mistyped one is refused with the nearest', () => {

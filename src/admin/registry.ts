@@ -38,6 +38,7 @@ import { getDkimKey } from './commands/get-dkim-key.ts';
 import { getExchangeAdministrator } from './commands/get-exchange-administrator.ts';
 import { getExchangeCertificate } from './commands/get-exchange-certificate.ts';
 import { getFailoverHistory } from './commands/get-failover-history.ts';
+import { getFailoverTest } from './commands/get-failover-test.ts';
 import { getHelp } from './commands/get-help.ts';
 import { getImapSettings } from './commands/get-imap-settings.ts';
 import { getLdapDirectory } from './commands/get-ldap-directory.ts';
@@ -47,6 +48,7 @@ import { getMailbox } from './commands/get-mailbox.ts';
 import { getMailboxDatabase } from './commands/get-mailbox-database.ts';
 import { getMailboxServer } from './commands/get-mailbox-server.ts';
 import { getMessage } from './commands/get-message.ts';
+import { getProcessStatus } from './commands/get-process-status.ts';
 import { getQuarantinedChange } from './commands/get-quarantined-change.ts';
 import { getQueue } from './commands/get-queue.ts';
 import { getRecoverableItems } from './commands/get-recoverable-items.ts';
@@ -98,6 +100,7 @@ import { setClusteredMailboxServer } from './commands/set-clustered-mailbox-serv
 import { setDistributionGroup } from './commands/set-distribution-group.ts';
 import { setDkimKey } from './commands/set-dkim-key.ts';
 import { setExchangeAdministrator } from './commands/set-exchange-administrator.ts';
+import { setExchangeAdministratorPassword } from './commands/set-exchange-administrator-password.ts';
 import { setImapSettings } from './commands/set-imap-settings.ts';
 import { setLdapDirectory } from './commands/set-ldap-directory.ts';
 import { setMailbox } from './commands/set-mailbox.ts';
@@ -119,7 +122,7 @@ import { updateContentIndex } from './commands/update-content-index.ts';
 import { updateStorageGroupCopy } from './commands/update-storage-group-copy.ts';
 import type { AdminContext } from './context.ts';
 import { nearestNames } from './nearest-names.ts';
-import { parametersOf } from './parameters.ts';
+import { parametersOf, withoutBlanks } from './parameters.ts';
 import { suggestCommands } from './suggest-commands.ts';
 
 const MAX_NAME_CHARACTERS = 80;
@@ -176,6 +179,7 @@ export const registry: Catalog = new Registry([
   getExchangeAdministrator,
   removeExchangeAdministrator,
   setExchangeAdministrator,
+  setExchangeAdministratorPassword,
   addAcceptedDomain,
   addClusterNode,
   backupStorageGroup,
@@ -199,9 +203,11 @@ export const registry: Catalog = new Registry([
   getDkimKey,
   getExchangeCertificate,
   getFailoverHistory,
+  getFailoverTest,
   getHelp,
   getLdapDirectory,
   getLogTruncation,
+  getProcessStatus,
   getQuarantinedChange,
   getLossReport,
   getMailbox,
@@ -332,7 +338,7 @@ function takeWhatIf(
 }
 
 function validate(command: Command, values: Record<string, unknown>): Record<string, unknown> {
-  const result = command.parameters.safeParse(values);
+  const result = command.parameters.safeParse(withoutBlanks(command, values));
   if (result.success) return result.data;
   const issue = result.error.issues[0];
   throw new Problem(

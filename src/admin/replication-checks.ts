@@ -29,6 +29,8 @@ export interface CheckResult {
   readonly server: string;
   readonly check: string;
   readonly error: string | undefined;
+  /** Those that are at fault, by their identities, where the check is about storage groups. */
+  readonly storageGroups?: readonly string[];
 }
 
 /** What can be said without the register: the network and the votes. */
@@ -102,8 +104,8 @@ export function serverChecks(facts: ClusterFacts): readonly CheckResult[] {
     const groups = storageGroupsOf(facts.document).filter((group) => group.server === server);
     return [
       { server, check: 'CmsGroup', error: serverFault(facts, server) },
-      { server, check: 'DBMountedFailover', error: each(groups, (group) => mountFault(facts, group)) },
-      { server, check: 'DatabaseRedundancy', error: each(groups, (group) => redundancyFault(facts, group)) },
+      { server, check: 'DBMountedFailover', ...each(groups, (group) => mountFault(facts, group)) },
+      { server, check: 'DatabaseRedundancy', ...each(groups, (group) => redundancyFault(facts, group)) },
     ];
   });
 }
@@ -131,6 +133,10 @@ function redundancyFault(facts: ClusterFacts, group: StorageGroup): string | und
     return healthy ? undefined : 'no passive copy could take over';
   }
   if (inSync.length > 1) return undefined;
+  const others = copies.filter((copy) => !inSync.includes(copy));
+  if (others.every((copy) => traitsOf(group.record, copy).standby !== undefined)) {
+    return `only ${inSync.join(', ')} holds everything acknowledged, and no mail waits for a standby copy. Enable-StorageGroupCopy adds one on another host or disk`;
+  }
   const exposed = active === null ? null : (reportOf(facts, group.name, active)?.upkeep?.exposedChanges ?? null);
   const count = exposed === null ? '' : `, ${exposed} changes on its disk alone`;
   return `only ${inSync.join(', ')} holds everything acknowledged${count}`;
@@ -147,13 +153,13 @@ export function machineChecks(facts: ClusterFacts): readonly CheckResult[] {
     const copies = copyChecks.map(({ check, fault }) => ({
       server: machine,
       check,
-      error: each(passive, (group) => fault(facts, group, machine)),
+      ...each(passive, (group) => fault(facts, group, machine)),
     }));
     const here = storageGroupsOf(facts.document).filter((group) => group.record.copies.includes(machine));
     const files = fileChecks.map(({ check, fault }) => ({
       server: machine,
       check,
-      error: each(here, (group) => fault(facts, group, machine)),
+      ...each(here, (group) => fault(facts, group, machine)),
     }));
     return [
       ...node,
@@ -243,10 +249,13 @@ export function lowRoom(freeBytes: number | null): string | undefined {
   return `the disk is nearly full, ${Math.floor(freeBytes / 1024 ** 2)} MiB free`;
 }
 
-function each(groups: readonly StorageGroup[], fault: (group: StorageGroup) => string | undefined): string | undefined {
+function each(
+  groups: readonly StorageGroup[],
+  fault: (group: StorageGroup) => string | undefined,
+): Pick<CheckResult, 'error' | 'storageGroups'> {
   const found = groups.flatMap((group) => {
     const error = fault(group);
-    return error === undefined ? [] : [`${group.identity}: ${error}`];
+    return error === undefined ? [] : [{ identity: group.identity, text: `${group.identity}: ${error}` }];
   });
-  return joined(found);
+  return { error: joined(found.map(({ text }) => text)), storageGroups: found.map(({ identity }) => identity) };
 }

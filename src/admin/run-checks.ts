@@ -5,6 +5,7 @@ import type { AcceptorReport, AdminContext, HostCondition } from './context.ts';
 import { hostChecks } from './host-checks.ts';
 import { postmasterChecks } from './postmaster.ts';
 import { type CheckResult, machineChecks, quorumChecks, serverChecks } from './replication-checks.ts';
+import { storageLockChecks } from './storage-locks.ts';
 
 export interface Looked {
   readonly acceptors: readonly AcceptorReport[];
@@ -28,6 +29,7 @@ export async function runChecks(context: AdminContext, looked?: Looked): Promise
       ...machineChecks(facts),
       ...hostChecks(hosts, conditions, servedGroups(facts)),
       ...(await postmasterChecks(context, facts)),
+      ...(await storageLockChecks(context, facts)),
     ];
   } catch (error) {
     if (!isProblem(error)) throw error;

@@ -1,4 +1,5 @@
 /** Parameters that several commands have, so that they mean and accept the same everywhere. */
+import { isIP } from 'node:net';
 import { z } from 'zod';
 import { adminLimits } from './limits.ts';
 
@@ -20,6 +21,19 @@ export function name(description: string): z.ZodString {
 /** As hosts, and addresses of theirs, are called. */
 export function nameOfHost(description: string): z.ZodString {
   return name(description).regex(/^[A-Za-z0-9][A-Za-z0-9-]{0,62}$/, 'letters, digits and hyphens');
+}
+
+/** Where a machine is: what no system would take for an address of one is refused before anybody is told of it. */
+export function addressOfMachine(description: string): z.ZodString {
+  return name(description).refine(isAddressOfMachine, 'the address of a machine is wanted, such as 192.0.2.13');
+}
+
+/** Or its name in DNS, whose last part is no number (RFC 3696, 2). */
+function isAddressOfMachine(text: string): boolean {
+  const labels = text.replace(/\.$/, '').split('.');
+  return (
+    isIP(text) !== 0 || (labels.every((label) => /^[\w-]{1,63}$/.test(label)) && !/^\d+$/.test(labels.at(-1) ?? ''))
+  );
 }
 
 export function comment(description: string): z.ZodString {
@@ -56,7 +70,7 @@ export function fileText(description: string): z.ZodString {
     .min(1, 'it is empty')
     .max(FILE_CHARACTERS, 'it is too large')
     .meta({ format: FILE_FORMAT })
-    .describe(`${description} In the shell: the path of the file. Over HTTP: its text.`);
+    .describe(description);
 }
 
 export const password = z
@@ -64,9 +78,7 @@ export const password = z
   .min(1, 'it is empty')
   .max(adminLimits.passwordCharacters, `at most ${adminLimits.passwordCharacters} characters`)
   .meta({ format: SECRET_FORMAT })
-  .describe(
-    'The password to log in with. Without a value behind it, it is asked for, or read from standard input; one that is typed here may be seen by other users of this machine.',
-  );
+  .describe('The password to log in with.');
 
 export const groupIdentity = name(
   'The mail address, the name before its @, the display name or the GUID of the group.',
@@ -77,8 +89,12 @@ export const memberList = z
   .array(lineOfText(adminLimits.nameCharacters).min(1, 'a name is empty'))
   .max(adminLimits.membersAtOnce, `at most ${adminLimits.membersAtOnce} at once`);
 
+/** As spreadsheets, mail programs and Exchange dress an address up. */
+export function plainAddress(text: string): string {
+  return text.replace(/^\s*(mailto|smtp):/i, '').trim();
+}
+
 /** The mail address of a mailbox; what else it must be, the store says. */
-export const mailAddress = lineOfText(adminLimits.addressCharacters).regex(
-  /^[^\s@"<>(),:;[\]\\]+@[^\s@"<>(),:;[\]\\]+$/u,
-  'a mail address is wanted, such as user1@example.test',
-);
+export const mailAddress = lineOfText(adminLimits.addressCharacters)
+  .overwrite(plainAddress)
+  .regex(/^[^\s@"<>(),:;[\]\\]+@[^\s@"<>(),:;[\]\\]+$/u, 'a mail address is wanted, such as user1@example.test');

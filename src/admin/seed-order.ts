@@ -1,5 +1,6 @@
 /** An order to seed a copy, as the commands that give it have it in common. */
 import { z } from 'zod';
+import { Problem } from '../base/problem.ts';
 import { hostOf } from '../cluster/copy-name.ts';
 import type { AdminContext } from './context.ts';
 import { adminLimits } from './limits.ts';
@@ -37,6 +38,11 @@ export async function orderSeed(
   parameters: SeedParameters,
 ): Promise<void> {
   const { deleteExistingFiles, manualResume, MaxBytesPerSecond, DataHostNames = [] } = parameters;
+  if (group.record.sharedStorage) {
+    const state =
+      'its files are on shared storage, and every host has the same. Restore-Mailbox takes mail from a backup';
+    throw new Problem('CannotSeed', `Cannot make a copy of ${group.identity} anew: ${state}.`);
+  }
   const network = await seedNetwork(context, DataHostNames, {
     target: hostOf(host),
     source: group.record.active && hostOf(group.record.active),

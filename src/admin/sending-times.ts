@@ -1,6 +1,6 @@
 /**
  * When senders hear that their mail takes long, and when it is given up. Both stand in every storage group, beside the
- * send connectors, and hold for mail that is sent from then on.
+ * send connectors. Mail to other domains keeps those with which it was sent.
  */
 import { z } from 'zod';
 import { isProblem, Problem } from '../base/problem.ts';
@@ -28,13 +28,10 @@ function duration(leastMs: number, description: string) {
 }
 
 export const timeParameters = {
-  DelayNotificationTimeout: duration(
-    LEAST.delayedAfterMs,
-    'When a sender hears that his mail to another domain takes long, such as 4h.',
-  ),
+  DelayNotificationTimeout: duration(LEAST.delayedAfterMs, 'When a sender hears that his mail takes long, such as 4h.'),
   MessageExpirationTimeout: duration(
     LEAST.expiresAfterMs,
-    'When mail to another domain is given up, and its sender hears that, such as 2d.',
+    'When mail is given up that nobody takes, and its sender hears that, such as 2d.',
   ),
 };
 

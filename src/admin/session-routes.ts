@@ -77,8 +77,8 @@ export function addSessionRoutes(
   app.post('/api/v1/session', async (request) => door.logIn(read(loginSchema, request), placeOf(request)));
   app.post('/api/v1/session/key', async (request) => door.answerKey(read(answerSchema, request), placeOf(request)));
   app.get('/api/v1/session', async (request) => {
-    const caller = callerOf(request);
-    return { ...caller, keys: caller.name === null ? [] : door.keysOf(caller.name) };
+    const { name, permission } = callerOf(request);
+    return { name, permission, keys: name === null ? [] : door.keysOf(name) };
   });
   app.delete('/api/v1/session', async (request) => {
     door.logOut(shownBy(request));

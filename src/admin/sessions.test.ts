@@ -17,7 +17,8 @@ function open() {
 test('sessions: a login: it may do what its owner may do now, until it ends', async () => {
   const { administrators, clock, sessions } = open();
   const { session } = sessions.begin('anna', anna);
-  assert.deepEqual(sessions.callerOf(session), { name: 'anna', permission: 'Server Administrator' });
+  const caller = sessions.callerOf(session);
+  assert.deepEqual([caller?.name, caller?.permission], ['anna', 'Server Administrator']);
   administrators['anna'] = { ...anna, role: 'view' };
   assert.equal(sessions.callerOf(session)?.permission, 'View-Only Administrator');
   await clock.advance(sessionLimits.lengthMs);
@@ -39,6 +40,16 @@ test('sessions: logged out, removed, another password: it ends, and does not com
     [left, removed, changed].map((each) => sessions.callerOf(each)),
     [undefined, undefined, undefined],
   );
+});
+
+test('sessions: the owner sets another password: this one goes on, the others end', () => {
+  const { administrators, sessions } = open();
+  const [own, other] = [sessions.begin('anna', anna).session, sessions.begin('anna', anna).session];
+  const keptSession = sessions.callerOf(own)?.session;
+  administrators['anna'] = { ...anna, credential: '$new', keptSession };
+  assert.deepEqual([sessions.callerOf(own)?.name, sessions.callerOf(other)], ['anna', undefined]);
+  administrators['anna'] = { ...anna, credential: '$newer' };
+  assert.equal(sessions.callerOf(own), undefined);
 });
 
 test('sessions: too many: the oldest go', () => {

@@ -12,6 +12,7 @@ import type { AdministratorRecord } from '../cluster/register/administrators.ts'
 import { member } from '../cluster/register/register-document.ts';
 import { permissionOf } from './administrators.ts';
 import type { Permission } from './command.ts';
+import type { CommandCaller } from './context.ts';
 
 export const sessionLimits = {
   /** A working day. */
@@ -23,9 +24,7 @@ export const sessionLimits = {
 export type Administrators = Readonly<Record<string, AdministratorRecord>>;
 
 /** Who asks for something over HTTP. */
-export interface ApiCaller {
-  /** Null: whoever has the token of the cluster. */
-  readonly name: string | null;
+export interface ApiCaller extends CommandCaller {
   readonly permission: Permission;
 }
 
@@ -39,7 +38,7 @@ export interface NewSession {
 
 interface Session {
   readonly name: string;
-  /** It ends with the password that it began with. */
+  /** It ends with the password that it began with, unless its owner sets another one by it. */
   readonly credential: string;
   readonly endsMs: number;
 }
@@ -77,8 +76,9 @@ export class Sessions {
     const known = this.#sessions.get(key);
     if (known === undefined) return undefined;
     const record = member(this.#options.administrators(), known.name);
-    if (record?.credential === known.credential && this.#options.clock.monotonicMs() < known.endsMs)
-      return { name: known.name, permission: permissionOf[record.role] };
+    const isGood = record?.credential === known.credential || record?.keptSession === key;
+    if (record !== undefined && isGood && this.#options.clock.monotonicMs() < known.endsMs)
+      return { name: known.name, permission: permissionOf[record.role], session: key };
     this.#sessions.delete(key);
     return undefined;
   }

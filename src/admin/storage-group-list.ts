@@ -6,11 +6,12 @@ import { randomUUID } from 'node:crypto';
 import { isProblem, Problem } from '../base/problem.ts';
 import { hostOf } from '../cluster/copy-name.ts';
 import { compose } from '../cluster/register/changes.ts';
-import { addStorageGroup, setTraits } from '../cluster/register/configuration-changes.ts';
-import type { RegisterDocument, ReplicationMode } from '../cluster/register/register-document.ts';
+import { addCopy, addStorageGroup, setFenceCommand, setTraits } from '../cluster/register/configuration-changes.ts';
+import { type RegisterDocument, type ReplicationMode, traitsOf } from '../cluster/register/register-document.ts';
 import { tellHosts } from './cluster-nodes.ts';
 import type { AdminContext } from './context.ts';
-import { hostNotFound, sameName, storageGroupsOf } from './objects.ts';
+import { hostNotFound, type StorageGroup, sameName, storageGroupsOf } from './objects.ts';
+import { mustKeepLocks } from './storage-locks.ts';
 
 export interface StorageGroupList {
   readonly storageGroups: readonly string[];
@@ -30,28 +31,56 @@ export async function tellStorageGroups(context: AdminContext, list: StorageGrou
 }
 
 /**
- * One more, with a copy on each of `hosts`, which say what port is free; or with one set of files in `sharedFolder`.
- * Problem('HostNotFound' | 'PortInUse' | 'FolderUnfit' | 'StorageNotShared' | …)
+ * One more, with a copy on each of `hosts`, which say what port is free; or with one set of files in `place`.
+ * Problem('HostNotFound' | 'PortInUse' | 'FolderUnfit' | 'StorageNotShared' | 'StorageForgetsLocks' | …)
  */
 export async function withStorageGroup(
   context: AdminContext,
   storageGroup: string,
   hosts: readonly string[],
-  sharedFolder?: string,
+  place?: SharedStorage,
 ): Promise<StorageGroupList> {
-  const shared = sharedFolder === undefined ? {} : { folder: sharedFolder, sharedToken: randomUUID() };
+  const shared = place === undefined ? {} : { folder: place.folder, sharedToken: randomUUID() };
   const { copyPorts, storageGroups } = present(context);
   const next: Record<string, Readonly<Record<string, number>>> = { ...copyPorts };
   for (const host of hosts) {
     const order = { storageGroup, copy: host, ...shared };
     const { port, isShared } = (await context.askHost(host, 'prepare-copy', order)) as Prepared;
-    if (sharedFolder !== undefined && host !== hosts[0] && isShared !== true) {
+    if (place !== undefined && host !== hosts[0] && isShared !== true) {
       const state = `${host} finds another folder there than ${hosts[0] ?? ''}. Mount the same storage on both`;
-      throw new Problem('StorageNotShared', `Cannot share ${sharedFolder}: ${state}.`);
+      throw new Problem('StorageNotShared', `Cannot share ${place.folder}: ${state}.`);
     }
     next[host] = { ...next[host], [storageGroup]: port };
   }
+  if (place !== undefined) await mustKeepLocks(context, { folder: place.folder, hosts }, place.fence);
   return { storageGroups: [...new Set([...storageGroups, storageGroup])], copyPorts: next };
+}
+
+/**
+ * One more host reaches the files of a storage group on shared storage, and may serve it from now on. Another folder of
+ * the same name, where nothing is mounted, would be an empty storage group.
+ * Problem('HostsSilent' | 'StorageNotShared' | 'StorageForgetsLocks')
+ */
+export async function shareWithHost(context: AdminContext, group: StorageGroup, host: string): Promise<void> {
+  const { copies, active, fenceCommand = null } = group.record;
+  const owner = active ?? copies[0] ?? '';
+  const { folder = '' } = traitsOf(group.record, owner);
+  const ask = async (copy: string, inUse: 'leave' | 'find'): Promise<Prepared> => {
+    const order = { storageGroup: group.name, copy, folder, sharedToken, inUse };
+    return (await context.askHost(copy, 'prepare-copy', order)) as Prepared;
+  };
+  const sharedToken = randomUUID();
+  await ask(owner, 'leave');
+  const { port, isShared } = await ask(host, 'find');
+  if (isShared !== true) {
+    const state = `${host} does not find there what ${owner} has. Mount the same storage on both`;
+    throw new Problem('StorageNotShared', `Cannot share ${folder}: ${state}.`);
+  }
+  await mustKeepLocks(context, { folder, hosts: [owner, host] }, fenceCommand);
+  const { storageGroups, copyPorts } = present(context);
+  const ports = { ...copyPorts, [host]: { ...copyPorts[host], [group.name]: port } };
+  await tellStorageGroups(context, { storageGroups, copyPorts: ports });
+  await context.changeRegister((document) => addCopy(document, group.name, host, undefined, { folder }));
 }
 
 export interface MadeStorageGroup {
@@ -59,7 +88,13 @@ export interface MadeStorageGroup {
   /** Hosts; the first one serves. */
   readonly copies: readonly string[];
   readonly mode: ReplicationMode;
-  readonly sharedPath: string | undefined;
+  readonly shared: SharedStorage | undefined;
+}
+
+/** New, and reached by all hosts of the storage group. */
+export interface SharedStorage {
+  readonly folder: string;
+  readonly fence: string | null;
 }
 
 type Change = (document: RegisterDocument) => RegisterDocument | undefined;
@@ -70,25 +105,29 @@ type Change = (document: RegisterDocument) => RegisterDocument | undefined;
  */
 export async function makeStorageGroup(
   context: AdminContext,
-  { name, copies, mode, sharedPath }: MadeStorageGroup,
+  { name, copies, mode, shared }: MadeStorageGroup,
   changes: readonly Change[],
 ): Promise<void> {
-  await tellStorageGroups(context, await withStorageGroup(context, name, copies, sharedPath));
+  await tellStorageGroups(context, await withStorageGroup(context, name, copies, shared));
   context.reportProgress(`every host knows ${name}`);
-  const group = { name, copies, mode, sharedStorage: sharedPath !== undefined, circularLogging: true };
-  const places = sharedPath === undefined ? [] : copies;
+  const group = { name, copies, mode, sharedStorage: shared !== undefined, circularLogging: true };
   await context.changeRegister((current) =>
     compose(current, [
       (each) => addStorageGroup(each, group),
       ...changes,
-      ...places.map(
-        (copy): Change =>
-          (each) =>
-            setTraits(each, name, copy, { folder: sharedPath ?? '' }),
-      ),
+      ...(shared === undefined ? [] : placeFiles(name, copies, shared)),
     ]),
   );
   await adoptSendingSettings(context, name);
+}
+
+function placeFiles(name: string, copies: readonly string[], { folder, fence }: SharedStorage): readonly Change[] {
+  const places = copies.map(
+    (copy): Change =>
+      (each) =>
+        setTraits(each, name, copy, { folder }),
+  );
+  return [(each) => setFenceCommand(each, name, fence), ...places];
 }
 
 /** Its people send to other domains as all others do. */
@@ -106,10 +145,12 @@ async function adoptSendingSettings(context: AdminContext, to: string): Promise<
   }
 }
 
-/** Problem('StorageGroupRefused') */
-export function refuseTaken(document: RegisterDocument, name: string): void {
+/** What an interrupted command has not done for it is done before. Problem('StorageGroupRefused') */
+export async function refuseTaken(context: AdminContext, document: RegisterDocument, name: string): Promise<void> {
   const taken = storageGroupsOf(document).find((other) => sameName([other.name], name) !== undefined);
-  if (taken !== undefined) throw refused(name, 'make', `${taken.identity} is there`);
+  if (taken === undefined) return;
+  await adoptSendingSettings(context, taken.name);
+  throw refused(name, 'make', `${taken.identity} is there`);
 }
 
 /** As the configuration spells them, each once. Problem('HostNotFound') */

@@ -14,6 +14,7 @@ test('suggested commands: a wrong verb: the right one for the same thing comes f
     ['Unmount-Database', 'Dismount-Database'],
     ['Pause-StorageGroupCopy', 'Suspend-StorageGroupCopy'],
     ['Get-Stoage', 'Get-StorageGroup'],
+    ['Get-StorageGroupCopy', 'Get-StorageGroupCopyStatus'],
   ] as const) {
     assert.equal(suggestCommands(wanted, names)[0], right, wanted);
   }

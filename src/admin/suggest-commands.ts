@@ -23,6 +23,8 @@ const FAMILIES: readonly (readonly string[])[] = [
 /** The likeliest first. */
 export function suggestCommands(wanted: string, commands: readonly string[]): readonly string[] {
   const [verb, noun] = halves(wanted);
+  const longer = commands.filter((command) => noun !== '' && command.toLowerCase().startsWith(wanted.toLowerCase()));
+  if (longer.length > 0) return longer.slice(0, SUGGESTIONS);
   const sameNoun = commands.filter((command) => noun !== '' && halves(command)[1] === noun);
   const related = sameNoun.filter((command) => areRelated(verb, halves(command)[0]));
   if (related.length > 0) return related.slice(0, SUGGESTIONS);

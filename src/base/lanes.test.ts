@@ -91,6 +91,28 @@ test('lanes: a receiver who takes nothing: his sender waits, and the others go o
   assert.equal(isDrained, true);
 });
 
+test('lanes: a carrier that lends its frames: it gets each one back, also those of lanes that close in the middle', async () => {
+  const { near, accepted, carrier } = await ends();
+  let out = 0;
+  const lanes = [near.open(), near.open(), near.open()];
+  const giveBack = ({ length }: Uint8Array): void => {
+    if (length >= 30_000) out -= 1;
+  };
+  Object.assign(carrier, { giveBack });
+  for (const lane of lanes) lane.onFrame((frame) => lane.giveBack?.(frame));
+  lanes[1]?.pause?.();
+  await settled();
+  for (let round = 0; round < 6; round++) {
+    for (const lane of accepted) lane.send(Buffer.alloc(30_000));
+    out += accepted.length;
+  }
+  lanes[2]?.close('enough');
+  for (let turn = 0; turn < 50; turn++) await settled();
+  lanes[1]?.close('enough');
+  for (let turn = 0; turn < 50; turn++) await settled();
+  assert.equal(out, 0);
+});
+
 test('lanes: the carrier ends: every lane does, on both sides, and one that is opened after it too', async () => {
   const { near, accepted, carrier } = await ends();
   const lanes = [near.open(), near.open()];

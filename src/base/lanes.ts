@@ -114,10 +114,11 @@ export class Lanes {
     const number = frame.length < HEAD_BYTES ? 0 : frame.readUInt32LE(1);
     const lane = this.#lanes.get(number);
     const body = frame.subarray(HEAD_BYTES);
-    if (kind === KIND.data) lane?.received(body);
-    else if (kind === KIND.credit && body.length === 4) lane?.credited(body.readUInt32LE());
+    if (kind === KIND.data && lane !== undefined) return lane.received(body);
+    if (kind === KIND.credit && body.length === 4) lane?.credited(body.readUInt32LE());
     else if (kind === KIND.close) lane?.closedThere(body.toString());
     else if (kind === KIND.open && lane === undefined && this.#accept !== undefined) this.#accept(this.#add(number));
+    this.#carrier.giveBack?.(frame);
   }
 }
 
@@ -133,12 +134,12 @@ class Lane implements Channel {
   readonly remoteHost: string;
   readonly remoteKey?: string;
   readonly #parts: LaneParts;
-  readonly #outgoing: Frame[] = [];
+  readonly #outgoing: { readonly frame: Frame; readonly taken: (() => void) | undefined }[] = [];
   #outgoingBytes = 0;
   /** Sent, and not known to be taken. */
   #underWayBytes = 0;
   /** Received while the handler was paused. */
-  #incoming: Buffer[] = [];
+  readonly #incoming: Buffer[] = [];
   #isPaused = false;
   /** Since the sender was told. */
   #takenBytes = 0;
@@ -162,9 +163,9 @@ class Lane implements Channel {
     return this.#outgoingBytes;
   }
 
-  send(frame: Frame): void {
+  send(frame: Frame, taken?: () => void): void {
     if (this.#over !== undefined) return;
-    this.#outgoing.push(frame);
+    this.#outgoing.push({ frame, taken });
     this.#outgoingBytes += frameLength(frame);
     if (this.#underWayBytes < laneLimits.windowBytes) this.#parts.ready();
   }
@@ -172,10 +173,10 @@ class Lane implements Channel {
   /** True when there is more to send. */
   sendOne(): boolean {
     if (this.#underWayBytes >= laneLimits.windowBytes) return false;
-    const frame = this.#outgoing.shift();
-    if (frame !== undefined) {
-      const length = frameLength(frame);
-      this.#parts.carrier.send([headOf(KIND.data, this.number), ...frameParts(frame)]);
+    const next = this.#outgoing.shift();
+    if (next !== undefined) {
+      const length = frameLength(next.frame);
+      this.#parts.carrier.send([headOf(KIND.data, this.number), ...frameParts(next.frame)], next.taken);
       this.#outgoingBytes -= length;
       this.#underWayBytes += length;
     }
@@ -205,7 +206,7 @@ class Lane implements Channel {
   }
 
   received(frame: Buffer): void {
-    if (this.#over !== undefined) return;
+    if (this.#over !== undefined) return this.giveBack(frame);
     if (this.#isPaused) this.#incoming.push(frame);
     else this.#hand(frame);
   }
@@ -216,7 +217,12 @@ class Lane implements Channel {
       this.#parts.carrier.send(creditOf(this.number, this.#takenBytes));
       this.#takenBytes = 0;
     }
-    if (this.#over === undefined) this.#onFrame?.(frame);
+    if (this.#over === undefined && this.#onFrame !== undefined) this.#onFrame(frame);
+    else this.giveBack(frame);
+  }
+
+  giveBack(frame: Uint8Array): void {
+    this.#parts.carrier.giveBack?.(frame);
   }
 
   onFrame(handler: (frame: Buffer) => void): void {
@@ -243,7 +249,7 @@ class Lane implements Channel {
   over(reason: string): void {
     if (this.#over !== undefined) return;
     this.#over = reason;
-    this.#incoming = [];
+    for (const frame of this.#incoming.splice(0)) this.giveBack(frame);
     this.#waiting.release(0);
     queueMicrotask(() => this.#onClose?.(reason));
   }

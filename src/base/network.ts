@@ -18,9 +18,9 @@ export interface Channel {
   readonly remoteKey?: string;
   /**
    * Queues one frame, at most `maxFrameBytes` long, whose bytes do not change any more. After the close it does
-   * nothing.
+   * nothing. `taken`: they may change again. It is not called by every kind of channel, nor always after the close.
    */
-  send(frame: Frame): void;
+  send(frame: Frame, taken?: () => void): void;
   /** Bytes queued and not yet handed to the network: the measure for back-pressure. */
   readonly unsentBytes: number;
   /** Resolves when `unsentBytes` is below this (highWaterBytes, if nothing is said), or the channel has closed. */
@@ -30,6 +30,8 @@ export interface Channel {
   resume?(): void;
   /** One handler each, set synchronously by whoever gets the channel; frames arrive in order, never after the close. */
   onFrame(handler: (frame: Buffer) => void): void;
+  /** Where frames are lent (ConnectOptions): nobody looks at this one any more. */
+  giveBack?(frame: Uint8Array): void;
   onClose(handler: (reason: string) => void): void;
   /** Flushes what was sent, then closes. The close handler is called on both sides. */
   close(reason: string): void;
@@ -38,6 +40,13 @@ export interface Channel {
 export interface ConnectOptions {
   /** Over this cluster network only; otherwise the best that is up. */
   readonly network?: string;
+  /** Also where the other end shows another key than it is known by: somebody is about to look at it. */
+  readonly anyKey?: boolean;
+  /**
+   * Frames may lie in memory that is used again: whoever takes them gives each one back, once and in the end. The way
+   * to the other end decides whether they do.
+   */
+  readonly lendsFrames?: boolean;
 }
 
 export interface Network {

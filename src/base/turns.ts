@@ -2,6 +2,7 @@
  * Work on a large message, in steps. The thread that has it serves everybody else as well: after each step they have
  * their turn, however large the message is.
  */
+import { crc32 } from './checksum.ts';
 
 /** A step over so many bytes takes about a millisecond. */
 export const BYTES_A_TURN = 1024 * 1024;
@@ -30,4 +31,20 @@ export async function copyInTurns(
     await giveWay();
     copied = 0;
   }
+}
+
+export async function crc32InTurns(bytes: Uint8Array, giveWay: GiveWay): Promise<number> {
+  let checksum = 0;
+  for (let at = 0; at < bytes.length; at += BYTES_A_TURN) {
+    checksum = crc32(bytes.subarray(at, at + BYTES_A_TURN), checksum);
+    await giveWay();
+  }
+  return checksum;
+}
+
+/** Of a process: how long others waited for one turn's end. */
+export interface TurnTimes {
+  readonly longestMs: number;
+  /** All but one in a thousand took at most so long. */
+  readonly most999Ms: number;
 }

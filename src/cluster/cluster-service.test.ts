@@ -102,6 +102,15 @@ test('case 5: A dies alone in the set, sync: B waits with a reason; an administr
   assert.equal(world.copy('B').grant?.lossy?.missingGenerations, 2);
 });
 
+test('force: a suspended copy: leads, and the same change resumes it, whoever dies after it', async () => {
+  const world = await ClusterWorld.running({ inSync: ['A'], suspended: { B: 'new disks' } });
+  world.kill('A');
+  await world.pass(6_000);
+  assert.deepEqual(await world.clock.until(world.service('B').force(GROUP)), { kind: 'moved' });
+  const { active, suspended } = await world.group();
+  assert.deepEqual([active, suspended], ['B', {}]);
+});
+
 test('case 5: A dies, async: B leads within the dial and records the loss; beyond it, it waits', async () => {
   for (const [generation, isLeading] of [
     [4, true],

@@ -65,6 +65,8 @@ export interface ClusterServiceOptions {
   readonly fence: FenceHost;
   /** Absent: this host holds no addresses that move. */
   readonly addresses?: AddressPort;
+  /** What each look at the register shows, several times a second; undefined: no majority answers. */
+  readonly onPeeked?: (document: RegisterDocument | undefined) => void;
 }
 
 export interface ServiceStatus {
@@ -78,6 +80,8 @@ export interface ServiceStatus {
   readonly seats: ReadonlyMap<string, { readonly activeEpoch: number | null; readonly waitReason: string | undefined }>;
 }
 
+/** A copy that is called to lead begins within this time, unless something is wrong with it. */
+const CALLED_MS = 1_000;
 /** Deaths of copies' processes that are remembered per storage group. */
 const MAX_REMEMBERED_DEATHS = 16;
 
@@ -105,6 +109,7 @@ export class ClusterService implements CopyRequests {
   #hasMajority = false;
   #isEvicted = false;
   readonly #onEvicted: () => void;
+  readonly #onPeeked: ClusterServiceOptions['onPeeked'];
 
   constructor(options: ClusterServiceOptions) {
     checkTiming(options.timing);
@@ -113,6 +118,7 @@ export class ClusterService implements CopyRequests {
     this.#clock = options.clock;
     this.#logger = options.logger;
     this.#onEvicted = options.onEvicted;
+    this.#onPeeked = options.onPeeked;
     this.#session = new NodeSession({
       ...options,
       logger: this.#logger,
@@ -131,12 +137,12 @@ export class ClusterService implements CopyRequests {
     this.#obeyed = new ObeyedTiming({ ...options, session });
     const { timing } = this.#obeyed;
     this.#timing = timing;
-    this.#driver = new TakeOverDriver({ ...options, session, timing });
-    const steppingDown = new SteppingDown({ ...options, session, timing });
-    this.#steppingDown = steppingDown;
     const { addresses: port } = options;
     const addresses = port && new AddressKeeper({ ...options, port, session, timing });
     this.#addresses = addresses;
+    this.#driver = new TakeOverDriver({ ...options, session, timing, addresses });
+    const steppingDown = new SteppingDown({ ...options, session, timing });
+    this.#steppingDown = steppingDown;
     this.#renewal = new LeaseRenewal({ ...options, session, timing, steppingDown, seats: this.#seats, addresses });
     this.#plannedMove = new PlannedMove({ ...options, session, timing, steppingDown });
     this.#fencing = new Fencing({ ...options, session });
@@ -159,19 +165,17 @@ export class ClusterService implements CopyRequests {
     ];
   }
 
-  /** Leads nothing any more, and says so in the register, so that others need not wait for the grace. */
-  async stop(): Promise<void> {
+  /**
+   * Leads nothing any more, and says so in the register, so that others need not wait for the grace. `endCopies`: begun
+   * as soon as they lead nothing. One that followed for a moment would be counted on, and people would wait for it.
+   */
+  async stop(endCopies: () => Promise<void> = async () => undefined): Promise<void> {
     this.#isStopped = true;
-    for (const loop of this.#loops) loop.stop();
     const active = [...this.#seats.values()].filter((seat) => seat.active !== undefined);
-    await this.releaseAddresses();
-    await Promise.all(active.map((seat) => this.#steppingDown.stepDownAndGiveUp(seat, 'the cluster service stops')));
+    const givenUp = active.map((seat) => this.#steppingDown.stepDownAndGiveUp(seat, 'the cluster service stops'));
+    await Promise.all([this.#addresses?.stop(), Promise.all(givenUp).then(endCopies)]);
+    for (const loop of this.#loops) loop.stop();
     this.#renewal.dropHints();
-  }
-
-  /** Holds none from now on, and says so in the register. */
-  async releaseAddresses(): Promise<void> {
-    await this.#addresses?.stop();
   }
 
   /** Looks at the register, and renews the lease, now: somebody says that it changed, or waits for it. */
@@ -310,14 +314,14 @@ export class ClusterService implements CopyRequests {
     if (!this.#session.isJoined) await this.#session.join();
     const peeked = await this.#register.peek({ timeoutMs: this.#timing.peekTimeoutMs });
     this.#hasMajority = peeked !== undefined;
-    if (peeked === undefined || this.#isStopped || this.#session.isSuperseded) return;
+    this.#onPeeked?.(peeked?.document);
+    if (peeked === undefined || this.#session.isSuperseded) return;
     const nowMs = this.#clock.monotonicMs();
+    // The addresses wait for another host.
+    if (this.#isStopped) return this.#addresses?.look(peeked.document, nowMs);
     this.#peeked = { document: peeked.document, seenAtMs: nowMs };
     if (this.#noteEviction(peeked.document)) return;
-    if (this.#session.isJoined) {
-      this.#obeyed.look(peeked.document, nowMs);
-      this.#addresses?.look(peeked.document, nowMs);
-    }
+    if (this.#session.isJoined) this.#obeyed.look(peeked.document, nowMs);
     for (const seat of this.#seats.values()) {
       const mark = leaseMarkOf(peeked.document, seat.storageGroup);
       if (mark !== undefined) seat.watcher.observe(mark, nowMs);
@@ -329,6 +333,15 @@ export class ClusterService implements CopyRequests {
       if (cared !== undefined) this.#inBackground(seat, cared);
       this.#consider(seat, peeked.document, nowMs);
     }
+    if (this.#session.isJoined) this.#addresses?.look(peeked.document, nowMs, this.#isTakingOver(nowMs));
+  }
+
+  /** Something is about to be served here. */
+  #isTakingOver(nowMs: number): boolean {
+    const isCalled = [...this.#seats.values()].some(
+      ({ ownedIdleSinceMs: sinceMs = Number.NEGATIVE_INFINITY }) => nowMs - sinceMs < CALLED_MS,
+    );
+    return isCalled || this.#driver.isTaking;
   }
 
   /**

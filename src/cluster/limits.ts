@@ -20,6 +20,8 @@ export const MAX_NAME_LENGTH = 128;
 export const MAX_COMMENT_LENGTH = 512;
 /** Of the whole cluster. They are written again with every renewal, so they are few. */
 export const MAX_PAST_TAKEOVERS = 12;
+/** The same of tests of a takeover. */
+export const MAX_FAILOVER_TESTS = 5;
 /** They stand in the register with the hashes of their passwords, and each has at most so many keys. */
 export const MAX_ADMINISTRATORS = 50;
 export const MAX_SECURITY_KEYS = 5;

@@ -22,7 +22,8 @@ export function AccountPage({ server }: { server: Server }) {
       {account !== undefined && account.name !== null && (
         <>
           <p>
-            You are <strong>{account.name}</strong>, with the role {account.permission}.
+            You are <strong>{account.name}</strong>, with the role {account.permission}.{' '}
+            <a href="#commands/Set-ExchangeAdministratorPassword">Set another password</a>
           </p>
           <Keys server={server} keys={account.keys} onChange={load} />
         </>

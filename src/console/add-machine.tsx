@@ -3,7 +3,8 @@
  * the machines. Then the person has it in a file, which is read here and sent with this one request.
  */
 import { useState } from 'preact/hooks';
-import { CommandLine } from './commands.tsx';
+import { CommandLine } from './command-form.tsx';
+import { BusyButton } from './focus.tsx';
 import { type Row, type Server, sentenceOf } from './server.ts';
 
 export function AddMachine({ server }: { server: Server }) {
@@ -24,9 +25,9 @@ export function AddMachine({ server }: { server: Server }) {
   };
   return (
     <section class="add-machine" aria-label="Add a machine">
-      <button type="button" disabled={isBusy} onClick={() => void make(undefined)}>
+      <BusyButton isBusy={isBusy} onClick={() => void make(undefined)}>
         Add a machine
-      </button>
+      </BusyButton>
       {token !== undefined && (
         <>
           <p role="status">Type this on the new machine, as root, within an hour. It works once.</p>

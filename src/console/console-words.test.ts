@@ -6,7 +6,12 @@ import { pictureOf } from '../admin/testing/picture-of.ts';
 import { commandLine } from './command-line.ts';
 import { EventReader } from './event-reader.ts';
 import { happeningsBetween } from './happenings.ts';
-import { copyStory, duration, size } from './words.ts';
+import { copyStory, duration, shareIn, size } from './words.ts';
+
+test('console: how far a command is: by what it says', () => {
+  const lines = ['anna@x.test: 1200 of 4800 messages, 350 a second, 54 s left', '45 % of 800 MiB', 'looking', '0 of 0'];
+  assert.deepEqual(lines.map(shareIn), [0.25, 0.45, undefined, undefined]);
+});
 
 test('console: events: cut anywhere, with signs of life between', () => {
   const stream = ': nothing new\n\nevent: picture\ndata: {"a":1}\n\n: x\n\ndata: 2\n\n';

@@ -9,17 +9,17 @@ import { AccountPage } from './account.tsx';
 import { AddMachine } from './add-machine.tsx';
 import type { Given } from './command-line.ts';
 import { Commands } from './commands.tsx';
+import { useLostFocus } from './focus.tsx';
 import { type Happening, happeningsBetween, MAX_HAPPENINGS } from './happenings.ts';
 import { History } from './history.tsx';
 import { forgetLogin, keepLogin, keptLogin, type Login, LoginPage } from './login.tsx';
 import { CommandTable } from './objects.tsx';
 import { marks, Overview } from './overview.tsx';
+import { useIsSeen } from './seen.ts';
 import { type Command, Refusal, Server, sentenceOf } from './server.ts';
 import { time } from './words.ts';
 
 const RETRY_MS = 2_000;
-/** The host sends a sign of life every second. */
-const SILENCE_MS = 6_000;
 const pages = {
   overview: 'Overview',
   history: 'History',
@@ -78,16 +78,19 @@ function Console() {
 }
 
 function Pages({ server, isLoggedIn, onLeave }: { server: Server; isLoggedIn: boolean; onLeave: () => void }) {
-  const { picture, happenings, fault } = usePictures(server, isLoggedIn);
+  const isSeen = useIsSeen();
+  const { picture, happenings, fault } = usePictures(server, isLoggedIn && isSeen);
   const [page, detail] = usePlace();
+  const place = useLostFocus<HTMLElement>(isLoggedIn);
   const commands = useCommands(server);
   const table = Object.hasOwn(tables, page) ? tables[page] : undefined;
-  const command = commands.find(({ name }) => name === table?.command);
+  const commandCalled = (wanted: string | undefined) => commands.find(({ name }) => name === wanted);
+  const command = commandCalled(table?.command);
   const level = fault === '' ? picture?.headline.level : 'bad';
   useEffect(() => {
-    // Seen from another tab.
-    document.title = level === undefined || level === 'good' ? 'Holdfast' : `${marks[level]} Holdfast`;
-  }, [level]);
+    // From another tab only the title is seen, and there it would tell of what may be over.
+    document.title = !isSeen || level === undefined || level === 'good' ? 'Holdfast' : `${marks[level]} Holdfast`;
+  }, [level, isSeen]);
   return (
     <>
       <header>
@@ -106,7 +109,7 @@ function Pages({ server, isLoggedIn, onLeave }: { server: Server; isLoggedIn: bo
           Log out
         </button>
       </header>
-      <main>
+      <main tabIndex={-1} ref={place}>
         {fault !== '' && (
           <p role="alert">
             {fault} {picture !== undefined && `What you see is of ${time(picture.atMs)}.`}
@@ -120,7 +123,9 @@ function Pages({ server, isLoggedIn, onLeave }: { server: Server; isLoggedIn: bo
           ) : (
             fault === '' && <p>One moment …</p>
           ))}
-        {page === 'history' && <History server={server} latest={picture?.takeOvers[0]} />}
+        {page === 'history' && (
+          <History server={server} latest={picture?.takeOvers[0]} tests={commandCalled('Get-FailoverTest')} />
+        )}
         {command !== undefined && (
           <CommandTable
             key={page}
@@ -131,7 +136,7 @@ function Pages({ server, isLoggedIn, onLeave }: { server: Server; isLoggedIn: bo
           />
         )}
         {page === 'account' && <AccountPage server={server} />}
-        {page === 'commands' && <Commands server={server} commands={commands} name={detail} />}
+        {page === 'commands' && <Commands server={server} commands={commands} place={detail} />}
       </main>
     </>
   );
@@ -145,7 +150,7 @@ function usePlace(): readonly [page: keyof typeof pages, detail: string] {
     addEventListener('hashchange', read);
     return () => removeEventListener('hashchange', read);
   }, []);
-  const [page = '', detail = ''] = place.slice(1).split('/');
+  const [, page = '', detail = ''] = /^#([^/]*)\/?(.*)$/.exec(place) ?? [];
   return [Object.hasOwn(pages, page) ? (page as keyof typeof pages) : 'overview', detail];
 }
 
@@ -163,19 +168,19 @@ interface Seen {
   readonly happenings: readonly Happening[];
 }
 
-/** Connects again and again, for as long as the page is open and somebody is logged in. */
-function usePictures(server: Server, isLoggedIn: boolean): Seen & { readonly fault: string } {
+/** Connects again and again while `isWatched`: somebody is logged in, and sees the page. */
+function usePictures(server: Server, isWatched: boolean): Seen & { readonly fault: string } {
   const [seen, setSeen] = useState<Seen>({ picture: undefined, happenings: [] });
   const [fault, setFault] = useState('');
   useEffect(() => {
-    if (!isLoggedIn) return undefined;
+    if (!isWatched) return undefined;
     const onPicture = (picture: ClusterPicture): void => {
       setFault('');
       setSeen((before) => ({ picture, happenings: grown(before, picture) }));
     };
     const watch = new Watch(server, onPicture, setFault);
     return () => watch.stop();
-  }, [server, isLoggedIn]);
+  }, [server, isWatched]);
   return { ...seen, fault };
 }
 
@@ -185,40 +190,28 @@ function grown({ picture: before, happenings }: Seen, after: ClusterPicture): re
 }
 
 class Watch {
-  #connection = new AbortController();
-  #silence: ReturnType<typeof setTimeout> | undefined;
-  #isStopped = false;
+  readonly #ending = new AbortController();
 
   constructor(server: Server, onPicture: (picture: ClusterPicture) => void, onFault: (fault: string) => void) {
     void this.#run(server, onPicture, onFault);
   }
 
   stop(): void {
-    this.#isStopped = true;
-    clearTimeout(this.#silence);
-    this.#connection.abort();
+    this.#ending.abort();
   }
 
   async #run(server: Server, onPicture: (picture: ClusterPicture) => void, onFault: (fault: string) => void) {
-    while (!this.#isStopped) {
-      this.#connection = new AbortController();
-      this.#heard();
+    const { signal } = this.#ending;
+    while (!signal.aborted) {
       try {
-        await server.watch(onPicture, () => this.#heard(), this.#connection.signal);
+        await server.watch(onPicture, signal);
       } catch (error) {
-        if (this.#isStopped) return;
+        if (signal.aborted) return;
         onFault(sentenceOf(error));
         if (error instanceof Refusal && error.status === 401) return;
       }
-      clearTimeout(this.#silence);
       await new Promise((resolve) => setTimeout(resolve, RETRY_MS));
     }
-  }
-
-  /** A machine that dies says nothing, and its connection stays open. */
-  #heard(): void {
-    clearTimeout(this.#silence);
-    this.#silence = setTimeout(() => this.#connection.abort(), SILENCE_MS);
   }
 }
 

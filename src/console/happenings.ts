@@ -22,8 +22,9 @@ export function happeningsBetween(before: ClusterPicture, after: ClusterPicture)
 function aboutHosts(before: ClusterPicture, after: ClusterPicture): readonly Omit<Happening, 'atMs'>[] {
   return after.hosts.flatMap(({ name, isReachable }) => {
     const earlier = before.hosts.find((host) => host.name === name);
-    if (earlier === undefined || earlier.isReachable === isReachable) return [];
-    return [isReachable ? good(`${name} answers again.`) : bad(`${name} no longer answers.`)];
+    if (earlier === undefined) return [good(`${name} is in the cluster now.`)];
+    if (earlier.isReachable === isReachable) return [];
+    return [isReachable ? good(`${name} answers now.`) : bad(`${name} no longer answers.`)];
   });
 }
 
@@ -39,7 +40,7 @@ function aboutGroup(before: GroupPicture, after: GroupPicture): readonly Omit<Ha
     if (earlier === undefined || earlier.isInSync === copy.isInSync) continue;
     said.push(
       copy.isInSync
-        ? good(`The copy of ${name} on ${copy.name} has everything again.`)
+        ? good(`The copy of ${name} on ${copy.name} has everything now.`)
         : weak(`The copy of ${name} on ${copy.name} is no longer in step.`),
     );
   }

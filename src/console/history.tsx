@@ -2,7 +2,9 @@
 import { useEffect, useState } from 'preact/hooks';
 import type { TakeOverStory } from '../admin/past-takeovers.ts';
 import type { HistoryPoint, Measure, Period } from '../admin/picture/history.ts';
-import { type Server, sentenceOf } from './server.ts';
+import { CommandTable } from './objects.tsx';
+import { useIsSeen } from './seen.ts';
+import { type Command, type Server, sentenceOf } from './server.ts';
 import { TakeOvers } from './takeovers.tsx';
 import { size } from './words.ts';
 
@@ -16,20 +18,32 @@ const periods: Readonly<Record<Period, { readonly title: string; readonly length
 const plots: Readonly<Record<Measure, { readonly title: string; readonly show: (value: number) => string }>> = {
   messages: { title: 'Messages taken a minute', show: count },
   replyMs: { title: 'Time until a sender hears OK', show: (value) => `${count(value)} ms` },
+  commitMs: { title: 'Time until a change is on every disk', show: (value) => `${count(value)} ms` },
   waiting: { title: 'Messages that wait for a copy', show: count },
+  outgoing: { title: 'Messages that wait for other servers', show: count },
   sessions: { title: 'Mail programs connected', show: count },
   behind: { title: 'Log files that a copy is behind', show: count },
   freeBytes: { title: 'Free disk, where it is least', show: size },
+  freeMemoryBytes: { title: 'Free memory, where it is least', show: size },
 };
 
 const REFRESH_MS = 60_000;
 const [WIDTH, HEIGHT] = [600, 100];
 
-export function History({ server, latest }: { server: Server; latest: TakeOverStory | undefined }) {
+interface HistoryProps {
+  readonly server: Server;
+  readonly latest: TakeOverStory | undefined;
+  /** The command that shows tests of a takeover; undefined until the host has named it. */
+  readonly tests: Command | undefined;
+}
+
+export function History({ server, latest, tests }: HistoryProps) {
   const [period, setPeriod] = useState<Period>('hour');
   const [points, setPoints] = useState<readonly HistoryPoint[]>();
   const [fault, setFault] = useState('');
+  const isSeen = useIsSeen();
   useEffect(() => {
+    if (!isSeen) return undefined;
     let isOver = false;
     const show = (told: readonly HistoryPoint[]): void => {
       if (isOver) return;
@@ -43,10 +57,13 @@ export function History({ server, latest }: { server: Server; latest: TakeOverSt
       isOver = true;
       clearInterval(timer);
     };
-  }, [server, period]);
+  }, [server, period, isSeen]);
   return (
     <>
       <TakeOvers server={server} latest={latest} />
+      {tests !== undefined && (
+        <CommandTable title="Tests of a takeover" server={server} command={tests} parameters={undefined} />
+      )}
       <h2>History</h2>
       <fieldset class="periods">
         <legend>How far back</legend>
@@ -84,7 +101,10 @@ function Plot({ measure, period, points }: PlotProps) {
   });
   const last = known.at(-1);
   const most = Math.max(...known.map(({ value }) => value));
-  const story = last === undefined ? 'nothing known' : `now ${show(last.value)}, at most ${show(most)}`;
+  const toMs = points.at(-1)?.atMs ?? 0;
+  // Where no mail has come since, nobody knows how long it would take now.
+  const when = toMs - (last?.atMs ?? 0) > periods[period].gapMs ? 'last' : 'now';
+  const story = last === undefined ? 'nothing known' : `${when} ${show(last.value)}, at most ${show(most)}`;
   return (
     <figure>
       <figcaption>
@@ -92,7 +112,7 @@ function Plot({ measure, period, points }: PlotProps) {
         <span class="quiet">{story}</span>
       </figcaption>
       <svg viewBox={`0 0 ${WIDTH} ${HEIGHT}`} preserveAspectRatio="none" role="img" aria-label={`${title}: ${story}`}>
-        <path d={pathOf(known, { ...periods[period], toMs: points.at(-1)?.atMs ?? 0, most })} />
+        <path d={pathOf(known, { ...periods[period], toMs, most })} />
       </svg>
     </figure>
   );

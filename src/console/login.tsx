@@ -3,6 +3,7 @@
  * cluster. Both give a secret that the page shows with every request.
  */
 import { useState } from 'preact/hooks';
+import { BusyButton } from './focus.tsx';
 import { askKey } from './keys.ts';
 import { answerKey, logIn, sentenceOf } from './server.ts';
 
@@ -96,9 +97,9 @@ function ByName({ name, onLogin }: { name: string; onLogin: (login: Login) => vo
       />
       {state === 'key' && <p role="status">Now your key: touch it, or follow what the browser says.</p>}
       {fault !== '' && <p role="alert">{fault}</p>}
-      <button type="submit" disabled={state !== 'open'}>
+      <BusyButton type="submit" isBusy={state !== 'open'}>
         Log in
-      </button>
+      </BusyButton>
     </form>
   );
 }

@@ -1,12 +1,12 @@
 /** The first page: is the mail there? If not, why, and what to do? Then hosts, copies, doors, votes and networks. */
 import type { ComponentChildren } from 'preact';
 import type { DoorReport } from '../admin/context.ts';
-import type { ClusterPicture, CopyPicture, HostPicture, Trouble } from '../admin/picture/cluster-picture.ts';
+import type { ClusterPicture, CopyPicture, HostPicture, Place, Trouble } from '../admin/picture/cluster-picture.ts';
+import { Advice, formAddress, type Typed } from './form-links.tsx';
 import type { Happening } from './happenings.ts';
 import { copyStory, size, time } from './words.ts';
 
 export const marks = { good: '✓', weak: '!', bad: '✕' } as const;
-const COMMAND = /\b([A-Z][a-z]+-[A-Z][A-Za-z]+)\b/;
 
 export interface OverviewProps {
   readonly picture: ClusterPicture;
@@ -27,7 +27,12 @@ export function Overview({ picture, happenings, children }: OverviewProps) {
       </p>
       {registerFault !== null && <p class="reason">{registerFault}</p>}
       {picture.groups.map(
-        ({ name, blocked }) => blocked !== null && <p class="reason" key={name}>{`${name}: ${blocked}`}</p>,
+        ({ name, identity, blocked }) =>
+          blocked !== null && (
+            <div class="reason" key={name}>
+              <Advice text={`${name}: ${blocked}`} forms={[{ Identity: identity }]} />
+            </div>
+          ),
       )}
       {troubles.length > 0 && <Troubles troubles={troubles} />}
       <h2>Machines</h2>
@@ -61,12 +66,10 @@ function Troubles({ troubles }: { troubles: readonly Trouble[] }) {
     <section aria-label="What needs you">
       <h2>What needs you</h2>
       <ul class="troubles">
-        {troubles.map(({ title, next, page, details }) => (
+        {troubles.map(({ title, next, page, details, places }) => (
           <li key={title}>
             <h3>{title}</h3>
-            <p>
-              <WithCommand text={next} />
-            </p>
+            <Advice text={next} forms={places.map(typedFor)} />
             <details>
               <summary>Details</summary>
               <ul>
@@ -87,22 +90,15 @@ function Troubles({ troubles }: { troubles: readonly Trouble[] }) {
   );
 }
 
-/** A command that a sentence names leads to its form. */
-function WithCommand({ text }: { text: string }) {
-  const [before = '', command, ...after] = text.split(COMMAND);
-  if (command === undefined) return <>{text}</>;
-  return (
-    <>
-      {before}
-      <a href={`#commands/${command}`}>{command}</a>
-      {after.join('')}
-    </>
-  );
+/** Commands differ in how they call the host. */
+function typedFor({ server, storageGroup }: Place): Typed {
+  return { ...(storageGroup !== null && { Identity: storageGroup }), StandbyMachine: server, Server: server };
 }
 
 function Machine({ host, picture }: { host: HostPicture; picture: ClusterPicture }) {
   const vote = picture.votes.find(({ name, kind }) => name === host.name && (kind === 'host' || kind === 'process'));
   const doors = host.doors.map(doorFact);
+  const hasCopy = picture.groups.some(({ copies }) => copies.some((copy) => copy.host === host.name));
   return (
     <li class={host.isReachable ? '' : 'bad'}>
       <h3>{host.name}</h3>
@@ -113,6 +109,7 @@ function Machine({ host, picture }: { host: HostPicture; picture: ClusterPicture
           .filter((copy) => copy.host === host.name)
           .map((copy) => <Copy key={`${group.name} ${copy.name}`} group={group.name} copy={copy} active={active} />);
       })}
+      {host.isReachable && host.roles.includes('mailbox') && !hasCopy && <NoCopy host={host} picture={picture} />}
       {doors.map(({ role, level, text }) => (
         <Fact key={role} level={level} text={text} />
       ))}
@@ -121,6 +118,21 @@ function Machine({ host, picture }: { host: HostPicture; picture: ClusterPicture
       )}
       {host.freeBytes !== null && <p class="room">{size(host.freeBytes)} free</p>}
     </li>
+  );
+}
+
+/** As a machine is that has just joined. */
+function NoCopy({ host, picture: { groups } }: { host: HostPicture; picture: ClusterPicture }) {
+  const [group, ...others] = groups;
+  const isOnly = group !== undefined && others.length === 0;
+  const typed = { ...(isOnly && { Identity: group.identity }), StandbyMachine: host.name };
+  return (
+    <>
+      <p class="quiet">has no copy of the mail yet</p>
+      <a class="button" href={formAddress('Enable-StorageGroupCopy', typed)}>
+        Give it a copy
+      </a>
+    </>
   );
 }
 

@@ -2,13 +2,19 @@
 import type { TakeOverStory } from '../admin/past-takeovers.ts';
 import type { ClusterPicture } from '../admin/picture/cluster-picture.ts';
 import type { HistoryPoint, Period } from '../admin/picture/history.ts';
-import { EventReader } from './event-reader.ts';
+import { EventReader, type ServerEvent } from './event-reader.ts';
+import { Patience } from './patience.ts';
+
+/** The host sends a sign of life every second while it is watched, and every ten seconds of a long command. */
+const SILENCE_MS = { watching: 6_000, command: 30_000 };
 
 export type Value = string | number | boolean | null | readonly string[];
 export type Row = Readonly<Record<string, Value>>;
 
 export interface Property {
   readonly type?: string;
+  /** `password` or `file`: the text of one. */
+  readonly format?: string;
   readonly enum?: readonly string[];
   readonly default?: unknown;
   readonly description?: string;
@@ -87,10 +93,28 @@ export class Server {
     return (await (await this.#ask('/api/v1/takeovers')).json()) as TakeOverStory[];
   }
 
-  async run(command: string, parameters: Readonly<Record<string, unknown>>): Promise<Answer> {
-    return (await (
-      await this.#ask(`/api/v1/commands/${command}`, { method: 'POST', body: parameters })
-    ).json()) as Answer;
+  /** `onProgress`: hears how far it is, in words. */
+  async run(
+    command: string,
+    parameters: Readonly<Record<string, unknown>>,
+    onProgress: (line: string) => void = () => undefined,
+  ): Promise<Answer> {
+    const patience = new Patience(SILENCE_MS.command);
+    const request = { method: 'POST', body: parameters, accept: 'text/event-stream', signal: patience.signal };
+    const { body } = await this.#ask(`/api/v1/commands/${command}`, request);
+    try {
+      for await (const { kind, data } of eventsIn(body, patience)) {
+        if (kind === 'answer') return JSON.parse(data) as Answer;
+        if (kind === 'progress') onProgress((JSON.parse(data) as { line: string }).line);
+        else if (kind === 'refusal') {
+          const { status, error } = JSON.parse(data) as { status: number; error: { message: string } };
+          throw new Refusal(status, error.message);
+        }
+      }
+    } catch (error) {
+      if (error instanceof Refusal) throw error;
+    }
+    throw new Refusal(503, 'The host stopped answering. The command may go on, or be done: look, then try again.');
   }
 
   async account(): Promise<Account> {
@@ -110,17 +134,13 @@ export class Server {
   }
 
   /** Calls `onPicture` again and again until the connection ends or `signal` says so; then it resolves or rejects. */
-  async watch(onPicture: (picture: ClusterPicture) => void, onSign: () => void, signal: AbortSignal): Promise<void> {
-    const { body } = await this.#ask('/api/v1/events', { signal });
-    if (body === null) return;
-    const reader = new EventReader();
-    for await (const text of body.pipeThrough(new TextDecoderStream())) {
-      onSign();
-      for (const { kind, data } of reader.read(text)) {
-        const said = JSON.parse(data) as ClusterPicture | { message: string };
-        if (kind === 'picture') onPicture(said as ClusterPicture);
-        else if ('message' in said) throw new Refusal(503, said.message);
-      }
+  async watch(onPicture: (picture: ClusterPicture) => void, signal: AbortSignal): Promise<void> {
+    const patience = new Patience(SILENCE_MS.watching);
+    const { body } = await this.#ask('/api/v1/events', { signal: AbortSignal.any([signal, patience.signal]) });
+    for await (const { kind, data } of eventsIn(body, patience)) {
+      const said = JSON.parse(data) as ClusterPicture | { message: string };
+      if (kind === 'picture') onPicture(said as ClusterPicture);
+      else if ('message' in said) throw new Refusal(503, said.message);
     }
   }
 
@@ -134,18 +154,32 @@ export class Server {
   }
 }
 
+async function* eventsIn(body: Response['body'], patience: Patience): AsyncGenerator<ServerEvent> {
+  const reader = new EventReader();
+  try {
+    for await (const text of body?.pipeThrough(new TextDecoderStream()) ?? []) {
+      patience.heard();
+      yield* reader.read(text);
+    }
+  } finally {
+    patience.end();
+  }
+}
+
 interface Request {
   readonly body?: object;
   readonly secret?: string;
+  readonly accept?: string;
   readonly signal?: AbortSignal;
 }
 
-async function ask(method: string, path: string, { body, secret, signal }: Request): Promise<Response> {
+async function ask(method: string, path: string, { body, secret, accept, signal }: Request): Promise<Response> {
   const answer = await fetch(path, {
     method,
     headers: {
       ...(secret !== undefined && { authorization: `Bearer ${secret}` }),
       ...(body !== undefined && { 'content-type': 'application/json' }),
+      ...(accept !== undefined && { accept }),
     },
     ...(body !== undefined && { body: JSON.stringify(body) }),
     ...(signal && { signal }),

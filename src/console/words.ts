@@ -46,3 +46,11 @@ const stories: Readonly<Record<string, string>> = {
   Disabled: 'has no second copy',
   NotSupported: 'is not replicated',
 };
+
+/** Of what a command says while it works, such as `1200 of 20000 messages` or `45 %`; undefined: it does not say. */
+export function shareIn(line: string): number | undefined {
+  const [, done, total] = /(\d+) of (\d+)/.exec(line) ?? [];
+  if (done !== undefined && Number(total) > 0) return Math.min(1, Number(done) / Number(total));
+  const [, percent] = /(\d+(?:\.\d+)?) ?%/.exec(line) ?? [];
+  return percent === undefined ? undefined : Math.min(1, Number(percent) / 100);
+}

@@ -25,6 +25,8 @@ export const copyMethodCallers: Readonly<
 > = {
   // A node brings back what its quarantine holds.
   [copyMethods.deliver]: ['hub', 'mailbox'],
+  [copyMethods.announce]: ['hub', 'mailbox'],
+  [copyMethods.messagePiece]: [],
   [copyMethods.returnMessage]: otherCopies,
   [copyMethods.exportMessages]: otherCopies,
   [copyMethods.describeMailbox]: otherCopies,
@@ -46,6 +48,8 @@ export const copyMethodCallers: Readonly<
   // The hash of a password: where clients log in, and where commands look whether there
   // is one. A node has it in its copy anyway.
   [copyMethods.credential]: commandHosts,
+  [copyMethods.loginKeys]: ['hub', 'access'],
+  [copyMethods.setLoginKeys]: ['hub', 'access'],
   [copyMethods.createMailbox]: commandHosts,
   [copyMethods.listMailboxes]: commandHosts,
   [copyMethods.setCredential]: commandHosts,

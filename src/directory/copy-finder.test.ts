@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import { present } from '../base/assert.ts';
 import { ManualClock, settle } from '../base/testing/manual-clock.ts';
 import { MemoryNetwork } from '../base/testing/memory-network.ts';
+import { type ActiveCopy, mayLackSince } from './copy-finder.ts';
 import { copyMethods } from './copy-protocol.ts';
 import { directoryLimits } from './limits.ts';
 import { Copies } from './testing/copies.ts';
@@ -103,4 +104,15 @@ test('copy finder: a large message is on a slow line: the copy is kept while it 
   await clock.advance(lineMs + directoryLimits.pingIntervalMs + directoryLimits.pingTimeoutMs + 1);
   assert.equal(finder.active(), undefined);
   finder.close();
+});
+
+test('copy finder: a copy of a later epoch: may lack what was answered when a takeover lost something, or may have', () => {
+  const copy = { host: 'node2', epoch: 7, lossy: false, mode: 'sync', rpc: undefined, further: undefined };
+  const mayLack = (changes: object, epoch: number): boolean =>
+    mayLackSince({ ...copy, ...changes } as unknown as ActiveCopy, epoch);
+  assert.equal(mayLack({}, 5), false);
+  assert.equal(mayLack({ lossy: true }, 6), true);
+  assert.equal(mayLack({ lossy: true }, 7), false, 'it was lost before');
+  assert.equal(mayLack({ mode: 'async' }, 6), false);
+  assert.equal(mayLack({ mode: 'async' }, 5), true, 'nobody has heard of epoch 6');
 });

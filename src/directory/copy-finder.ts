@@ -6,7 +6,7 @@
 import type { Clock } from '../base/clock.ts';
 import type { Logger } from '../base/logger.ts';
 import type { Network } from '../base/network.ts';
-import type { Rpc } from '../base/rpc.ts';
+import type { Rpc, RpcHandler } from '../base/rpc.ts';
 import { CopyPeer } from './copy-peer.ts';
 import { type CopyState, copyEndpoint } from './copy-protocol.ts';
 import { type ChannelPace, directoryLimits } from './limits.ts';
@@ -17,8 +17,16 @@ export interface ActiveCopy {
   readonly lossy: boolean;
   readonly mode: CopyState['mode'];
   readonly rpc: Rpc;
-  /** One more channel, which is the caller's: behind a message of 50 MB everything else would wait. */
-  further(): Promise<Rpc>;
+  /**
+   * One more channel, which is the caller's: behind a message of 50 MB everything else would wait. `handlers`: for what
+   * the copy asks.
+   */
+  further(handlers: Readonly<Record<string, RpcHandler>>): Promise<Rpc>;
+}
+
+/** Whether it may lack what the copy that led under `epoch` has answered. Nothing is known of epochs in between. */
+export function mayLackSince({ mode, ...copy }: ActiveCopy, epoch: number): boolean {
+  return copy.epoch > epoch && (copy.lossy || (mode === 'async' && copy.epoch > epoch + 1));
 }
 
 export interface CopyFinderOptions {
@@ -131,7 +139,7 @@ export class CopyFinder {
           lossy: state.lossy,
           mode: state.mode,
           rpc,
-          further: () => peer.further(),
+          further: (handlers) => peer.further(handlers),
         };
       }
     }

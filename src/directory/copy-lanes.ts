@@ -34,7 +34,7 @@ export class CopyLanes {
   }
 
   async #connect(endpoint: string, timeoutMs: number): Promise<Lanes | undefined> {
-    const carrier = await this.#network.connect(endpoint, timeoutMs);
+    const carrier = await this.#network.connect(endpoint, timeoutMs, { lendsFrames: true });
     const { promise, resolve } = Promise.withResolvers<'known' | 'unknown' | 'silent'>();
     carrier.onFrame(() => resolve('known'));
     carrier.onClose(() => resolve('unknown'));

@@ -6,7 +6,7 @@ import type { Cancel, Clock } from '../base/clock.ts';
 import type { Logger } from '../base/logger.ts';
 import type { Network } from '../base/network.ts';
 import { isProblem, messageOf } from '../base/problem.ts';
-import { Rpc } from '../base/rpc.ts';
+import { Rpc, type RpcHandler } from '../base/rpc.ts';
 import {
   type CopyState,
   copyMethods,
@@ -51,11 +51,12 @@ export class CopyPeer {
 
   /**
    * One more channel to the copy, for what would hold up everything else on this one. Whoever asked for it closes it.
+   * `handlers`: for what the copy asks.
    */
-  async further(): Promise<Rpc> {
+  async further(handlers: Readonly<Record<string, RpcHandler>>): Promise<Rpc> {
     const { network, endpoint, clock } = this.#options;
     const channel = await network.connect(endpoint, directoryLimits.connectTimeoutMs);
-    const rpc = new Rpc(channel, { clock });
+    const rpc = new Rpc(channel, { clock, handlers });
     channel.send(encodeHello({ service: MAIL_SERVICE }));
     return rpc;
   }

@@ -37,6 +37,9 @@ export function decodeHello(frame: Uint8Array): CopyHello {
 /** Methods of the mail service. */
 export const copyMethods = {
   deliver: 'deliver',
+  /** Of a large message, whose pieces the copy asks for (mail/large-delivery.ts). Unknown to earlier copies. */
+  announce: 'announce-delivery',
+  messagePiece: 'message-piece',
   resolve: 'resolve',
   /** Unknown to copies of the first release. */
   room: 'mailbox-room',
@@ -46,6 +49,8 @@ export const copyMethods = {
   /** For administrators: all that may be shown of every mailbox. */
   listMailboxes: 'list-mailboxes',
   setCredential: 'set-credential',
+  loginKeys: 'login-keys',
+  setLoginKeys: 'set-login-keys',
   /** Unknown to copies of the first release, as the next ones. */
   renameMailbox: 'rename-mailbox',
   removeMailbox: 'remove-mailbox',

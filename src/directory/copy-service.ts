@@ -12,7 +12,8 @@ import type { Channel } from '../base/network.ts';
 import { isProblem, messageOf, Problem } from '../base/problem.ts';
 import { Rpc, type RpcHandler } from '../base/rpc.ts';
 import { parseAddress } from '../mail/address.ts';
-import { decodeDelivery, encodeDeliveryResults } from '../mail/delivery.ts';
+import { type Delivery, decodeDelivery, encodeDeliveryResults } from '../mail/delivery.ts';
+import { readAnnouncement } from '../mail/large-delivery.ts';
 import type { Mailbox, MailStore } from '../store/mail-store.ts';
 import { copyMethodCallers } from './copy-callers.ts';
 import {
@@ -29,10 +30,12 @@ import {
   setCredentialQuestionSchema,
 } from './copy-protocol.ts';
 import { type GroupStore, groupHandlers } from './group-administration.ts';
+import { loginKeysHandlers } from './login-keys.ts';
 import { type AdministeredStore, administrationHandlers, mailboxAnswer } from './mailbox-administration.ts';
 import { mergeHandlers } from './mailbox-merge.ts';
 import { type MovingStore, movingHandlers } from './mailbox-moving.ts';
 import { type ExportedStore, exportHandlers } from './message-export.ts';
+import { piecesFrom } from './message-pieces.ts';
 import { type OutgoingSide, outgoingHandlers } from './outgoing-service.ts';
 import { OutgoingWork } from './outgoing-work.ts';
 import { type NamedStore, peopleHandlers } from './people-administration.ts';
@@ -94,7 +97,15 @@ export class CopyService {
   serve(channel: Channel): void {
     const rpc: Rpc = new Rpc(channel, {
       clock: this.#options.clock,
-      handlers: guarded(this.#handlers(), copyMethodCallers, this.#options.gate),
+      handlers: guarded(
+        {
+          ...this.#handlers(),
+          [copyMethods.announce]: (body) =>
+            this.#take(() => readAnnouncement(body, (sizeBytes) => piecesFrom(rpc, sizeBytes))),
+        },
+        copyMethodCallers,
+        this.#options.gate,
+      ),
       notices: { [copyMethods.loginSeen]: (body) => this.#passOn(rpc, body) },
       onClose: () => this.#clients.delete(rpc),
       onInternalError: (method, error) =>
@@ -144,7 +155,7 @@ export class CopyService {
 
   #handlers(): Readonly<Record<string, RpcHandler>> {
     return {
-      [copyMethods.deliver]: (body) => this.#deliver(body),
+      [copyMethods.deliver]: (body) => this.#take(() => decodeDelivery(body)),
       [copyMethods.resolve]: (body) => this.#resolve(body),
       [copyMethods.room]: (body) => this.#room(body),
       [copyMethods.credential]: (body) => this.#credential(body),
@@ -155,6 +166,7 @@ export class CopyService {
       ...peopleHandlers(() => this.#activeStore()),
       ...groupHandlers(() => this.#activeStore()),
       ...sendAsHandlers(() => this.#activeStore()),
+      ...loginKeysHandlers(() => this.#activeStore()),
       ...peopleSettingsHandlers(() => this.#activeStore()),
       ...exportHandlers(() => this.#activeStore()),
       ...mergeHandlers(() => this.#activeStore()),
@@ -184,9 +196,9 @@ export class CopyService {
     return { store, work: this.#outgoing };
   }
 
-  async #deliver(body: Buffer): Promise<Buffer> {
+  async #take(read: () => Delivery): Promise<Buffer> {
     const store = this.#activeStore();
-    const delivery = decodeDelivery(body);
+    const delivery = read();
     try {
       const results = await (delivery.isOutgoing === true ? store.outbox.accept(delivery) : store.deliver(delivery));
       await store.settled();

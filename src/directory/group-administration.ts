@@ -17,8 +17,14 @@ const createQuestionSchema = v.strictObject({
   address,
   displayName: v.pipe(v.string(), v.maxLength(directoryLimits.maxDisplayNameCharacters)),
   members,
+  elsewhere: v.optional(members),
 });
-const changeQuestionSchema = v.strictObject({ address, added: members, removed: members });
+const changeQuestionSchema = v.strictObject({
+  address,
+  added: members,
+  removed: members,
+  elsewhere: v.optional(members),
+});
 
 export type GroupStore = Pick<MailStore, 'settled' | 'mailboxByAddress' | 'mailboxById' | 'people'>;
 
@@ -36,17 +42,18 @@ export function groupHandlers(activeStore: () => GroupStore): Readonly<Record<st
     [copyMethods.groupMembers]: answer((store, body) => {
       const groupIds = store.people.groupIds();
       const group = groupNamed(store, decodeBody(groupQuestionSchema, body).address);
-      return membersOf(store, group.id).map(({ id, guid, address: own, displayName }) => {
+      const here = membersOf(store, group.id).map(({ id, guid, address: own, displayName }) => {
         return { guid, address: own, displayName, isGroup: groupIds.has(id) };
       });
+      return [...here, ...elsewhereOf(store, group.id).map((each) => ({ address: each, isElsewhere: true }))];
     }),
     [copyMethods.createGroup]: answer(async (store, body) => {
-      const { members: wanted, ...group } = decodeBody(createQuestionSchema, body);
-      return groupFacts(store, await store.people.createGroup(group, wanted), []);
+      const { members: wanted, elsewhere, ...group } = decodeBody(createQuestionSchema, body);
+      return groupFacts(store, await store.people.createGroup(group, wanted, elsewhere), []);
     }),
     [copyMethods.changeMembers]: answer(async (store, body) => {
-      const { address: wanted, ...change } = decodeBody(changeQuestionSchema, body);
-      await store.people.changeMembers(groupNamed(store, wanted).id, change);
+      const { address: wanted, elsewhere = [], ...change } = decodeBody(changeQuestionSchema, body);
+      await store.people.changeMembers(groupNamed(store, wanted).id, { ...change, elsewhere });
       return {};
     }),
     [copyMethods.removeGroup]: answer(async (store, body) => {
@@ -58,13 +65,19 @@ export function groupHandlers(activeStore: () => GroupStore): Readonly<Record<st
 
 function groupFacts(store: GroupStore, group: Mailbox, otherAddresses: readonly string[]): object {
   const { id, guid, address: own, displayName, createdMs } = group;
-  return { guid, address: own, displayName, createdMs, otherAddresses, members: membersOf(store, id).length };
+  const count = membersOf(store, id).length + elsewhereOf(store, id).length;
+  return { guid, address: own, displayName, createdMs, otherAddresses, members: count };
 }
 
 /** Those that are there. */
 function membersOf(store: GroupStore, groupId: number): readonly Mailbox[] {
   const ids = store.people.takers(groupId)?.takerIds ?? [];
   return ids.flatMap((id) => store.mailboxById(id) ?? []);
+}
+
+/** Addresses of other storage groups. */
+function elsewhereOf(store: GroupStore, groupId: number): readonly string[] {
+  return store.people.takers(groupId)?.elsewhere ?? [];
 }
 
 function groupNamed(store: GroupStore, wanted: string): Mailbox {

@@ -11,6 +11,9 @@ export const directoryLimits = {
   lineBytesAtOnce: 1024 * 1024,
   /** for the rest there is time as on a line of 8 Mbit/s. */
   slowestLineBytesPerMs: 1_000,
+  /** Of a large message that a copy asks for. */
+  pieceTimeoutMs: 10_000,
+  piecesAhead: 8,
   /** Questions about addresses, credentials and mailboxes. */
   askTimeoutMs: 3_000,
   /** Addresses of one `resolve`. */

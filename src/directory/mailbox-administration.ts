@@ -65,8 +65,8 @@ function mailboxFacts(store: AdministeredStore, mailbox: Mailbox, otherAddresses
 }
 
 function forwardingOf(store: AdministeredStore, mailboxId: number): object | null {
-  const { takerIds = [], keepsCopy } = store.people.takers(mailboxId) ?? {};
-  const to = takerIds.flatMap((id) => store.mailboxById(id)?.address ?? [])[0];
+  const { takerIds = [], elsewhere = [], keepsCopy } = store.people.takers(mailboxId) ?? {};
+  const to = [...takerIds.flatMap((id) => store.mailboxById(id)?.address ?? []), ...elsewhere][0];
   return to === undefined ? null : { to, keepsCopy };
 }
 

@@ -48,7 +48,7 @@ const movedMailboxSchema = v.strictObject({
     messages: optionalCount,
   }),
   keepsCopy: v.boolean(),
-  ties: v.strictObject({ sentOnBy: v.array(text), sendsOnTo: v.array(text), sharedFolders: count }),
+  ties: v.strictObject({ sendsOnTo: v.array(text), sharedFolders: count }),
   subscriptions: v.array(text),
   annotations,
   folders: v.array(

@@ -17,7 +17,7 @@ test('outgoing index: the clocks of hub and copies are a week apart: new mail is
     const delivery = { deliveryId: Buffer.alloc(16), sender: '', recipients: [BO], trace: '', structure: bytes, bytes };
     await outbox.accept({ ...delivery, acceptedMs });
     const dueInMs = (): number => {
-      const index = new OutgoingIndex(outbox, clock);
+      const index = new OutgoingIndex({ outbox, clock, freeFromMs: () => 0 });
       index.readOn();
       return (index.steps.get(1)?.dueMs ?? Number.NaN) - clock.monotonicMs();
     };

@@ -28,21 +28,30 @@ export class OutgoingLeases {
     this.#former = { id: lastId, untilMs: clock.monotonicMs() + OUTGOING_LEASE_MS };
   }
 
-  /** The hub holds these and no others. Returns those that are its own from now on. */
-  claim(hub: string, holding: readonly number[]): readonly number[] {
+  /**
+   * The hub holds these and no others. `kept` are its own from now on; with those that are `freed` nobody is busy any
+   * more.
+   */
+  claim(hub: string, holding: readonly number[]): { kept: readonly number[]; freed: readonly number[] } {
     const nowMs = this.#clock.monotonicMs();
     const held = new Set(holding);
-    for (const [id, lease] of this.#leases)
-      if (lease.untilMs <= nowMs || (lease.hub === hub && !held.has(id))) this.#leases.delete(id);
+    const over = [...this.#leases].filter(
+      ([id, lease]) => lease.untilMs <= nowMs || (lease.hub === hub && !held.has(id)),
+    );
+    for (const [id] of over) this.#leases.delete(id);
     const kept = holding.filter((id) => (this.#leases.get(id)?.hub ?? hub) === hub);
     for (const id of kept) this.grant(hub, id);
-    return kept;
+    return { kept, freed: over.map(([id]) => id).filter((id) => !held.has(id)) };
   }
 
   isFree(id: number): boolean {
     const nowMs = this.#clock.monotonicMs();
-    if (id <= this.#former.id && nowMs < this.#former.untilMs) return false;
-    return (this.#leases.get(id)?.untilMs ?? 0) <= nowMs;
+    return this.formerlyUntilMs(id) <= nowMs && (this.#leases.get(id)?.untilMs ?? 0) <= nowMs;
+  }
+
+  /** Until then somebody may hold it who got it from the copy that served before. */
+  formerlyUntilMs(id: number): number {
+    return id <= this.#former.id ? this.#former.untilMs : 0;
   }
 
   grant(hub: string, id: number): void {

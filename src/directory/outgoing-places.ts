@@ -1,7 +1,7 @@
 /**
  * To which domains a hub may send more just now. A domain gets a few messages at a time, and all that could not be
  * reached last time get a part of the places together: an attempt there takes as long as it takes to give up, and the
- * rest of the world must not wait for it.
+ * rest of the world must not wait for it. Each of them gets one: when it answers again, the others follow.
  */
 export interface PlaceLimits {
   readonly perDomain: number;
@@ -25,8 +25,9 @@ export class OutgoingPlaces {
   }
 
   isFree(domain: string): boolean {
-    if (this.#closed.has(domain) || (this.#counts.get(domain) ?? 0) >= this.#limits.perDomain) return false;
-    return !this.#slow.has(domain) || this.#slowCount < this.#limits.maxSlow;
+    const count = this.#counts.get(domain) ?? 0;
+    if (this.#closed.has(domain) || count >= this.#limits.perDomain) return false;
+    return !this.#slow.has(domain) || (count === 0 && this.#slowCount < this.#limits.maxSlow);
   }
 
   /** By one message. */

@@ -64,6 +64,10 @@ const workSchema = v.strictObject({
   sizeBytes: count,
   /** Those who are to be tried now. */
   recipients: v.pipe(v.array(v.string()), v.maxLength(deliveryLimits.maxRecipients)),
+  /** How it arrives in mailboxes here; absent when it is for other domains only. */
+  arrival: v.optional(
+    v.strictObject({ deliveryId: text(2 * deliveryLimits.idBytes), acceptedMs: count, trace: v.string() }),
+  ),
 });
 export type OutgoingWorkItem = v.InferOutput<typeof workSchema>;
 
@@ -74,10 +78,15 @@ export const takeAnswerSchema = v.strictObject({
   work: v.pipe(v.array(workSchema), v.maxLength(directoryLimits.maxHeldMessages)),
   connectors: v.array(connectorSchema),
   signingKeys: v.optional(v.array(signingKeySchema)),
+  /** How often administrators have wanted something tried at once, since this copy serves. */
+  retries: v.optional(count),
 });
 
-/** The answer is a piece of the message with its Received field, from this byte on; behind the last one it is empty. */
-export const contentsOfOutgoingSchema = v.strictObject({ id: count, from: count });
+/**
+ * The answer is a piece of the message with its Received field, from this byte on. The last one is shorter than the
+ * others. `asItCame`: without that field, for a mailbox here.
+ */
+export const contentsOfOutgoingSchema = v.strictObject({ id: count, from: count, asItCame: v.optional(v.boolean()) });
 
 export const resultsQuestionSchema = v.strictObject({
   id: count,

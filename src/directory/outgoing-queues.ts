@@ -3,6 +3,7 @@
  * takeover; nothing in it is tried, and nothing is returned for it.
  */
 import { type Clock, sleep } from '../base/clock.ts';
+import { canonicalDomain } from '../mail/address.ts';
 import { afterAttempt, domainOf, nextStepMs, type OutgoingMessage, retriedAt } from '../mail/outgoing.ts';
 import type { Outbox } from '../store/outbox.ts';
 import type { OutgoingIndex, OutgoingStep } from './outgoing-index.ts';
@@ -26,18 +27,26 @@ export interface Selection {
 }
 
 export function heldDomains(outbox: Outbox): ReadonlySet<string> {
-  const names = outbox.settings().flatMap(({ name }) => (name.startsWith(HELD) ? [name.slice(HELD.length)] : []));
-  return new Set(names);
+  return new Set(namesOfHeld(outbox).map(canonicalDomain));
 }
 
-export function holdQueue(outbox: Outbox, domain: string, isHeld: boolean): Promise<void> {
-  return outbox.set(HELD + domain.toLowerCase(), isHeld ? Buffer.from('held') : null);
+/** An earlier version kept them as they were typed. */
+function namesOfHeld(outbox: Outbox): readonly string[] {
+  return outbox.settings().flatMap(({ name }) => (name.startsWith(HELD) ? [name.slice(HELD.length)] : []));
+}
+
+export async function holdQueue(outbox: Outbox, domain: string, isHeld: boolean): Promise<void> {
+  const wanted = canonicalDomain(domain);
+  if (isHeld) return outbox.set(HELD + wanted, Buffer.from('held'));
+  for (const name of namesOfHeld(outbox)) if (canonicalDomain(name) === wanted) await outbox.set(HELD + name, null);
 }
 
 export class OutgoingQueues {
   readonly #outbox: Outbox;
   readonly #index: OutgoingIndex;
   readonly #clock: Clock;
+  /** How often something was to be tried at once. */
+  retries = 0;
 
   constructor(outbox: Outbox, index: OutgoingIndex, clock: Clock) {
     this.#outbox = outbox;
@@ -79,6 +88,7 @@ export class OutgoingQueues {
 
   /** Tries them now. Returns how many there are. */
   retry(selection: Selection): Promise<number> {
+    this.retries += 1;
     return this.#changeAll(selection, (message) => retriedAt(message, this.#clock.wallMs()));
   }
 
@@ -110,7 +120,7 @@ export class OutgoingQueues {
   async #select({ domain, messageId }: Selection): Promise<readonly number[]> {
     await this.#readAll();
     const isMeant = (step: OutgoingStep): boolean =>
-      (domain === null || step.domains.includes(domain.toLowerCase())) &&
+      (domain === null || step.domains.includes(canonicalDomain(domain))) &&
       (messageId === null || step.messageId === messageId.toLowerCase());
     return [...this.#index.steps].filter(([, step]) => isMeant(step)).map(([id]) => id);
   }

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { test } from 'node:test';
+import { mock, test } from 'node:test';
 import { ManualClock, settle } from '../base/testing/manual-clock.ts';
 import { encodeDelivery } from '../mail/delivery.ts';
 import { parseMessage } from '../mail/mime.ts';
@@ -13,7 +13,7 @@ import { MemoryStore } from './testing/memory-store.ts';
 const ANNA = 'anna@example.com';
 const BO = 'bo@outside.test';
 const CY = 'cy@elsewhere.test';
-const bytes = Buffer.from('Subject: hello\r\n\r\nhello\r\n');
+const bytes = Buffer.from('Date: today\r\nMessage-ID: <1@x>\r\nSubject: hello\r\n\r\nhello\r\n');
 const CONNECTOR = {
   name: 'Out',
   addressSpaces: ['*'],
@@ -124,6 +124,23 @@ test('outgoing service: when senders get reports: 4 hours and 2 days, until it i
   assert.deepEqual(await ask(copyMethods.sendingTimes, {}), { delayedAfterMs: hour, expiresAfterMs: 9 * hour });
 });
 
+test('outgoing service: a domain as people write it and as DNS has it: one queue, held and resumed by either name', async () => {
+  const { store, ask, take, send } = await world();
+  await ask(copyMethods.setSendConnector, { name: 'Out', connector: CONNECTOR });
+  // As an earlier version kept it.
+  await store.outbox.set('held/xn--bcher-kva.test', Buffer.from('held'));
+  await send(1, ['bo@Bücher.test', 'cy@xn--bcher-kva.test']);
+  const queues = async () =>
+    ((await ask(copyMethods.outgoingQueues, {})) as { domain: string; messages: number; isHeld: boolean }[]).map(
+      ({ domain, messages, isHeld }) => [domain, messages, isHeld],
+    );
+  assert.deepEqual(await queues(), [['bücher.test', 1, true]]);
+  assert.deepEqual((await take()).work, []);
+  await ask(copyMethods.holdQueue, { domain: 'BÜCHER.test', isHeld: false });
+  assert.deepEqual(await queues(), [['bücher.test', 1, false]]);
+  assert.equal((await take()).work[0]?.recipients.length, 2);
+});
+
 test('outgoing service: two hubs: one gets the message, with its Received field; the other one when the first is dead', async () => {
   const { clock, raw, take, send } = await world();
   await send(1, [BO, CY]);
@@ -153,7 +170,7 @@ test('outgoing service: an administrator reads a message that waits, by its id: 
   const messageId = Buffer.alloc(16, 7).toString('hex');
   const read = (id: string, from: number) => raw(copyMethods.exportOutgoing, encodeBody({ messageId: id, from }));
   const whole = await read(messageId.toUpperCase(), 0);
-  assert.match(whole.toString(), /^Received: from client by hub1\r\nSubject: hello\r\n\r\nhello\r\n$/);
+  assert.match(whole.toString(), /^Received: from client by hub1\r\nDate: today\r\n[\s\S]*\r\n\r\nhello\r\n$/);
   assert.equal((await read(messageId, whole.length)).length, 0);
   await assert.rejects(read('0'.repeat(32), 0), { code: 'MessageNotFound' });
   assert.equal((await take()).work.length, 1);
@@ -164,11 +181,27 @@ test('outgoing service: a domain that gets as much as it may: its recipients wai
   for (const id of [1, 2, 3]) await send(id, [BO]);
   await send(4, [BO, CY]);
   const recipients = ({ work }: Taken) => work.map((each) => each.recipients);
-  const first = await take([], 0, { perDomain: 2 });
-  assert.deepEqual(recipients(first), [[BO], [BO], [CY]]);
+  const first = await take([], 0, { perDomain: 1 });
+  assert.deepEqual(recipients(first), [[BO], [CY]]);
   const holding = first.work.map(({ id }) => id);
-  assert.deepEqual(recipients(await take(holding, 0, { perDomain: 2 })), []);
+  assert.deepEqual(recipients(await take(holding, 0, { perDomain: 1 })), []);
   assert.deepEqual(recipients(await take([], 0, { slow: ['outside.test'], maxSlow: 1 })), [[BO], [CY]]);
+});
+
+test('outgoing service: thousands wait for one domain: what comes for another one has its turn at once', async () => {
+  const { take, send, store } = await world();
+  for (let id = 1; id <= 200; id++) await send(id, [BO]);
+  await send(201, [CY]);
+  const read = mock.method(store.outbox, 'message');
+  const { work } = await take();
+  assert.deepEqual(
+    work.slice(0, 2).map(({ recipients }) => recipients),
+    [[BO], [CY]],
+  );
+  const holding = work.map(({ id }) => id);
+  read.mock.resetCalls();
+  await take(holding);
+  assert.equal(read.mock.callCount(), 0, 'what waits is not looked at again');
 });
 
 test('outgoing service: one delivered, one refused: the sender reads why, once, and nothing is left', async () => {

@@ -52,11 +52,12 @@ export function outgoingHandlers(active: () => OutgoingSide): Readonly<Record<st
       const settings = isIdle
         ? { connectors: [] }
         : { connectors: sendConnectors(store), signingKeys: signingKeys(store) };
-      return encodeBody({ ...taken, leaseMs: OUTGOING_LEASE_MS, ...settings });
+      const { retries } = work.queues;
+      return encodeBody({ ...taken, leaseMs: OUTGOING_LEASE_MS, ...settings, ...(retries > 0 && { retries }) });
     }),
     [copyMethods.outgoingContents]: answer(({ work }, body) => {
-      const { id, from } = decodeBody(contentsOfOutgoingSchema, body);
-      const piece = work.piece(id, from);
+      const { id, from, asItCame } = decodeBody(contentsOfOutgoingSchema, body);
+      const piece = asItCame === true ? work.pieceAsItCame(id, from) : work.piece(id, from);
       if (piece !== undefined) return piece;
       throw new Problem('MessageNotFound', `Cannot send message ${id}: it is not in the outbox any more.`);
     }),

@@ -7,15 +7,17 @@ import { sha256 } from '../base/checksum.ts';
 import type { Clock } from '../base/clock.ts';
 import type { Logger } from '../base/logger.ts';
 import { isProblem } from '../base/problem.ts';
-import { deliveryLimits } from '../mail/delivery.ts';
+import { type Delivery, deliveryLimits, MAILBOX_MOVED } from '../mail/delivery.ts';
 import { printReport } from '../mail/delivery-report.ts';
 import { decodeTrace } from '../mail/delivery-trace.ts';
 import { parseMessage } from '../mail/mime.ts';
+import { missingFields } from '../mail/missing-fields.ts';
 import {
   type AttemptResult,
   afterAttempt,
   afterReport,
   domainOf,
+  nextAttemptMs,
   nextStepMs,
   type OutgoingMessage,
   type ReportDue,
@@ -31,6 +33,9 @@ import { OutgoingLeases } from './outgoing-leases.ts';
 import { OutgoingPlaces, type PlaceLimits } from './outgoing-places.ts';
 import type { OutgoingWorkItem } from './outgoing-protocol.ts';
 import { heldDomains, OutgoingQueues } from './outgoing-queues.ts';
+
+/** What a store says of a mailbox that it does not have. */
+const NOT_HERE = new Set(['MailboxUnknown', MAILBOX_MOVED]);
 
 export type OutgoingStore = Pick<MailStore, 'outbox' | 'deliver'>;
 
@@ -59,44 +64,69 @@ export class OutgoingWork {
     this.#options = options;
     const { clock, store } = options;
     this.#leases = new OutgoingLeases(clock, store.outbox.lastId);
-    this.#index = new OutgoingIndex(store.outbox, clock);
+    this.#index = new OutgoingIndex({
+      outbox: store.outbox,
+      clock,
+      freeFromMs: (id) => this.#leases.formerlyUntilMs(id),
+    });
     this.queues = new OutgoingQueues(store.outbox, this.#index, clock);
   }
 
   async take(hub: string, request: TakeRequest): Promise<{ kept: readonly number[]; work: OutgoingWorkItem[] }> {
     this.#index.readOn();
     await this.#report();
-    const kept = this.#leases.claim(hub, request.holding);
-    const nowMs = this.#options.clock.monotonicMs();
+    const { kept, freed } = this.#leases.claim(hub, request.holding);
+    for (const id of freed) this.#index.free(id);
     const places = new OutgoingPlaces(request.places, heldDomains(this.#options.store.outbox));
     for (const id of kept) places.take(this.#index.steps.get(id)?.domains ?? []);
     const work: OutgoingWorkItem[] = [];
     let leftBytes = request.roomBytes;
-    for (const [id, { dueMs, sizeBytes, domains }] of this.#index.steps) {
+    for (const domain of this.#index.domains()) {
       if (work.length >= request.room) break;
-      if (dueMs > nowMs || sizeBytes > leftBytes || !this.#leases.isFree(id)) continue;
-      if (!domains.some((domain) => places.isFree(domain))) continue;
-      const message = this.#options.store.outbox.message(id);
+      const first = places.isFree(domain) ? this.#index.first(domain) : undefined;
+      if (first === undefined || first.step.sizeBytes > leftBytes) continue;
+      const { id, step } = first;
+      this.#index.take(domain, id);
+      // It comes back when whoever is busy with it is not any more.
+      const message = this.#leases.isFree(id) ? this.#options.store.outbox.message(id) : undefined;
       const due = message === undefined ? [] : recipientsDue(message, this.#timeOf(message));
       const recipients = due.filter((address) => places.isFree(domainOf(address)));
       if (message === undefined || recipients.length === 0) continue;
       this.#leases.grant(hub, id);
-      work.push({ id, messageId: message.id, sender: message.sender, sizeBytes, recipients });
+      const { id: messageId, sender } = message;
+      work.push({ id, messageId, sender, sizeBytes: step.sizeBytes, recipients, ...this.#arrivalOf(id, message) });
       places.take([...new Set(recipients.map(domainOf))]);
-      leftBytes -= sizeBytes;
+      leftBytes -= step.sizeBytes;
     }
     return { kept, work };
   }
 
+  /** As mailboxes of other storage groups get it. */
+  pieceAsItCame(id: number, from: number): Buffer | undefined {
+    return this.#options.store.outbox.contents(id)?.read(from, from + directoryLimits.outgoingPieceBytes);
+  }
+
+  #arrivalOf(id: number, { originalId, acceptedMs }: OutgoingMessage): Pick<OutgoingWorkItem, 'arrival'> {
+    if (originalId === undefined) return {};
+    const trace = this.#options.store.outbox.contents(id)?.trace ?? '';
+    return { arrival: { deliveryId: originalId, acceptedMs, trace } };
+  }
+
   /**
-   * Of the message as it goes out: with the field that says how it came here (RFC 5321 4.4). Undefined when it is gone.
-   * Problem('BodyDamaged')
+   * Of the message as it goes out: with the field that says how it came here (RFC 5321 4.4), and what it lacks.
+   * Undefined when it is gone. Problem('BodyDamaged')
    */
   piece(id: number, from: number): Buffer | undefined {
-    const contents = this.#options.store.outbox.contents(id);
-    if (contents === undefined) return undefined;
-    const { received } = decodeTrace(contents.trace ?? '');
-    const head = printTraceHeader([{ name: 'Received', value: received }], contents.read(0, 1));
+    const { outbox } = this.#options.store;
+    const [message, contents] = [outbox.message(id), outbox.contents(id)];
+    if (message === undefined || contents === undefined) return undefined;
+    const { received, names } = decodeTrace(contents.trace ?? '');
+    const beginning = contents.read(0, directoryLimits.maxReportedHeaderBytes);
+    const missing = missingFields(message, beginning, beginning.length === contents.sizeBytes);
+    // By these it is known when somebody outside sends it back (transport/was-delivered.ts).
+    const named = message.originalId === undefined ? [] : [...new Set(names.values())];
+    const delivered = named.map((value) => ({ name: 'Delivered-To', value }));
+    const head = printTraceHeader([...delivered, { name: 'Received', value: received }, ...missing], beginning);
     const to = from + directoryLimits.outgoingPieceBytes;
     const body = contents.read(Math.max(0, from - head.length), Math.max(0, to - head.length));
     return from >= head.length ? body : Buffer.concat([head.subarray(from), body]);
@@ -112,7 +142,7 @@ export class OutgoingWork {
 
   /** Of a message that is due: at least that for which it waited, whatever the wall clock says. */
   #timeOf(message: OutgoingMessage): number {
-    return Math.max(this.#options.clock.wallMs(), nextStepMs(message) ?? 0);
+    return Math.max(this.#options.clock.wallMs(), nextAttemptMs(message) ?? 0);
   }
 
   async #change(id: number, next: (message: OutgoingMessage) => OutgoingMessage): Promise<void> {
@@ -127,15 +157,15 @@ export class OutgoingWork {
   async #report(): Promise<void> {
     const nowMs = this.#options.clock.wallMs();
     let left = directoryLimits.maxReportsAtOnce;
-    for (const [id, { dueMs }] of this.#index.steps) {
-      if (dueMs > this.#options.clock.monotonicMs()) continue;
+    for (const id of this.#index.reports()) {
+      if (left === 0) break;
+      left -= 1;
       const message = this.#options.store.outbox.message(id);
       const report = message && reportDue(message, nowMs);
-      if (message === undefined || report === undefined) continue;
-      if (await this.#isTold(id, message, report, nowMs)) await this.#change(id, (each) => afterReport(each, report));
-      else this.#index.postpone(id, directoryLimits.reportRetryMs);
-      left -= 1;
-      if (left === 0) break;
+      // None where the wall clock was set back meanwhile.
+      if (message !== undefined && report !== undefined && (await this.#isTold(id, message, report, nowMs)))
+        await this.#change(id, (each) => afterReport(each, report));
+      else this.#index.postponeReport(id, directoryLimits.reportRetryMs);
     }
   }
 
@@ -161,26 +191,38 @@ export class OutgoingWork {
     }
   }
 
-  /** False when the sender's mailbox has no room now. Told twice it comes once: its id follows from what it says. */
+  /**
+   * False when the sender's mailbox has no room now. Told twice it comes once: its id follows from what it says. A
+   * sender who is not of this storage group is told by way of the outbox.
+   */
   async #tell(id: number, message: OutgoingMessage, report: ReportDue, nowMs: number): Promise<boolean> {
     const { store, host, logger } = this.#options;
     const original = this.#headerOf(id);
-    const bytes = printReport({ message, report, original, host, nowMs });
+    const shown = { ...report, recipients: this.#asNamed(id, report.recipients) };
+    const bytes = printReport({ message, report: shown, original, host, nowMs });
     const addresses = report.recipients.map(({ address }) => address);
-    const [result] = await store.deliver({
-      deliveryId: sha256(Buffer.from([message.id, report.kind, ...addresses].join('\n'))).subarray(
-        0,
-        deliveryLimits.idBytes,
-      ),
+    const about = Buffer.from([message.id, report.kind, ...addresses].join('\n'));
+    const deliveryId = sha256(about).subarray(0, deliveryLimits.idBytes);
+    const delivery: Delivery = {
+      deliveryId,
       acceptedMs: nowMs,
       sender: '',
       recipients: [message.sender],
       trace: '',
       bytes,
       structure: encodeStructure(parseMessage(bytes)),
-    });
+    };
+    const [here] = await store.deliver(delivery);
+    const isElsewhere = here?.outcome === 'refused' && NOT_HERE.has(here.code);
+    const [result] = isElsewhere ? await store.outbox.accept(delivery, deliveryId) : [here];
     if (result?.outcome !== 'refused') return true;
     logger.warn({ messageId: message.id, problem: result.code }, 'outgoing: its sender could not be told');
-    return result.code === 'MailboxUnknown';
+    return false;
+  }
+
+  /** As the sender wrote them: whose mailbox is behind a group is none of his business. */
+  #asNamed(id: number, recipients: ReportDue['recipients']): ReportDue['recipients'] {
+    const { names } = decodeTrace(this.#options.store.outbox.contents(id)?.trace ?? '');
+    return recipients.map((each) => ({ ...each, address: names.get(each.address) ?? each.address }));
   }
 }

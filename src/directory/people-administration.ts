@@ -32,6 +32,7 @@ const forwardQuestionSchema = v.strictObject({
   address,
   to: v.optional(v.nullable(address)),
   keepsCopy: v.optional(v.boolean()),
+  elsewhere: v.optional(v.pipe(v.array(address), v.maxLength(1))),
 });
 
 /** `address` null: as it was called. */
@@ -49,8 +50,8 @@ export function peopleHandlers(activeStore: () => NamedStore): Readonly<Record<s
       return {};
     }),
     [copyMethods.forwardMailbox]: answer(async (store, body) => {
-      const { address: wanted, to, keepsCopy } = decodeBody(forwardQuestionSchema, body);
-      const change = { ...(to !== undefined && { to }), ...(keepsCopy !== undefined && { keepsCopy }) };
+      const { address: wanted, to, keepsCopy, elsewhere = [] } = decodeBody(forwardQuestionSchema, body);
+      const change = { ...(to !== undefined && { to }), ...(keepsCopy !== undefined && { keepsCopy }), elsewhere };
       await store.people.forward(idOf(store, wanted), change);
       return {};
     }),

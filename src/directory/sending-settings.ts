@@ -8,7 +8,7 @@ import type { DkimKey, SigningKey } from '../mail/dkim-key.ts';
 import { defaultSendingTimes } from '../mail/outgoing.ts';
 import type { SendConnector } from '../mail/send-connector.ts';
 import type { MailStore } from '../store/mail-store.ts';
-import { TIMES_SETTING } from '../store/outbox.ts';
+import { TIMES_SETTING } from '../store/plan-outgoing.ts';
 import { copyMethods, decodeBody, encodeBody } from './copy-protocol.ts';
 import {
   sendingSettingsSchema,

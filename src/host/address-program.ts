@@ -8,14 +8,22 @@
 import { execFile } from 'node:child_process';
 import { createSocket } from 'node:dgram';
 import { readFile, writeFile } from 'node:fs/promises';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { messageOf, Problem } from '../base/problem.ts';
+import { parseIpAddress } from '../cluster/networks/ip-address.ts';
+import { cardAddresses, hardwareAddresses } from './network-cards.ts';
 
 const LIFETIME_S = 4;
 const PROGRAM_TIMEOUT_MS = 5_000;
 const ADMINISTRATOR_TIMEOUT_MS = 30_000;
 /** Nobody answers there ("discard"), and nobody need. */
 const DISCARD_PORT = 9;
+/** Of if_addr.h. */
+const IFA_F_TENTATIVE = 0x40;
+const SETTLING_LOOK_MS = 5;
+/** A second of them: as long as the kernel takes when it does look. */
+const SETTLING_LOOKS = 200;
 /** CAP_NET_ADMIN of capabilities(7). */
 const MAY_CHANGE_ADDRESSES = 1n << 12n;
 
@@ -43,29 +51,52 @@ export async function lendAddress(address: string, card: string): Promise<void> 
   await ip('addr', 'replace', alone(address), 'dev', card, ...lifetimes);
 }
 
+/** One whose time ran out is gone already, and that is no fault. */
 export async function takeAddress(address: string, card: string): Promise<void> {
-  await ip('addr', 'del', alone(address), 'dev', card);
+  try {
+    await ip('addr', 'del', alone(address), 'dev', card);
+  } catch (error) {
+    if (cardAddresses().some((own) => own.address === address)) throw error;
+  }
+  // What `askForOthers` has left there would lead this machine astray.
+  await ip('neigh', 'del', address, 'dev', card).catch(() => undefined);
 }
 
 /** For an IPv6 address, instead of the first `lendAddress`: usable at once, and told to everybody by the kernel. */
 export async function lendNewV6Address(address: string, card: string): Promise<void> {
   const settings = `/proc/sys/net/ipv6/conf/${card}`;
   const before = await readFile(`${settings}/accept_dad`, 'utf8').catch(() => undefined);
+  let isAtOnce = true;
   try {
     await writeFile(`${settings}/ndisc_notify`, '1');
     await writeFile(`${settings}/accept_dad`, '0');
   } catch (error) {
     // Where that is not allowed, the kernel looks for another holder first, for a second or two.
     if (!(error instanceof Error)) throw error;
+    isAtOnce = false;
   }
   try {
     await lendAddress(address, card);
+    // The kernel reads the setting later than it answers `ip`, on a busy machine by many milliseconds.
+    for (let look = 0; isAtOnce && look < SETTLING_LOOKS && (await isTentative(address)); look++)
+      await sleep(SETTLING_LOOK_MS);
   } finally {
     if (before !== undefined) await writeFile(`${settings}/accept_dad`, before).catch(() => undefined);
   }
 }
 
-/** `neighbour`: any address in the same subnet, there or not. */
+/** Whether it waits for the kernel to have looked for another holder (RFC 4862, 5.4). */
+async function isTentative(address: string): Promise<boolean> {
+  const name = Buffer.from(parseIpAddress(address)?.bytes ?? []).toString('hex');
+  const addresses = await readFile('/proc/net/if_inet6', 'utf8').catch(() => '');
+  const [, flags = '0'] = new RegExp(`^${name} \\w+ \\w+ \\w+ (\\w+)`, 'm').exec(addresses) ?? [];
+  return (Number.parseInt(flags, 16) & IFA_F_TENTATIVE) !== 0;
+}
+
+/**
+ * `neighbour`: an address in the same subnet, there or not, to which this machine does not talk. Whatever else it sends
+ * there would ask first, in the name of its own address.
+ */
 export async function announceV4(address: string, card: string, neighbour: string): Promise<void> {
   // So that it is asked for again, by broadcast.
   await ip('neigh', 'del', neighbour, 'dev', card).catch(() => undefined);
@@ -76,8 +107,32 @@ export async function announceV4(address: string, card: string, neighbour: strin
 export async function isTakenByOther(address: string, card: string): Promise<boolean> {
   await ip('neigh', 'del', address, 'dev', card).catch(() => undefined);
   await sendNothing(address);
-  await new Promise((resolve) => setTimeout(resolve, 300));
-  return / lladdr /.test(await ip('neigh', 'show', address, 'dev', card));
+  await sleep(300);
+  return (await otherHolder(address, card)) !== undefined;
+}
+
+/** Nobody's hardware address: everybody hears what is sent there. */
+const EVERYBODY = 'ff:ff:ff:ff:ff:ff';
+
+/**
+ * Who else has an IPv4 address that this machine has? RFC 5227 (2.4) finds out by reading all ARP, for which programs
+ * need more rights. But the kernel asks for whatever it is told to make sure of, in the name of the machine's own
+ * address, and keeps the answer. It believes none within a second of a change, so `otherHolder` knows only two seconds
+ * later. For IPv6 it drops such an answer. `arping` would do as well, and is one more program to install.
+ */
+export async function askForOthers(address: string, card: string): Promise<void> {
+  await ip('neigh', 'replace', address, 'dev', card, 'lladdr', EVERYBODY, 'nud', 'probe');
+}
+
+/** The hardware address of the other machine that has answered since. */
+export async function otherHolder(address: string, card: string): Promise<string | undefined> {
+  return answeredBy(await ip('neigh', 'show', address, 'dev', card), hardwareAddresses());
+}
+
+/** Of what `ip neigh show` prints. `own`: a switch may answer in place of this machine, with its hardware address. */
+export function answeredBy(shown: string, own: readonly string[]): string | undefined {
+  const hardware = / lladdr (\S+)/.exec(shown)?.[1];
+  return hardware === undefined || [EVERYBODY, ...own].includes(hardware) ? undefined : hardware;
 }
 
 function sendNothing(to: string, from?: string): Promise<void> {

@@ -1,7 +1,7 @@
 /**
  * Hosts, storage groups and domains come and go while everything runs. Every part of a process holds the same
- * configuration and asks it when it needs an address, so the lists in it are replaced in place; nothing else of it ever
- * changes.
+ * configuration and asks it when it needs an address, so the lists in it are replaced in place; what is the host's own
+ * never changes.
  */
 import type { HostConfig } from './config.ts';
 

@@ -10,13 +10,15 @@ export function reportCertificate(
   shownTo: CertificateReport['shownTo'],
   faultOf: (identity: Identity) => string | undefined,
 ): CertificateReport {
+  const nothing = { subject: '', issuer: '', names: [], validFromMs: null, validToMs: null, thumbprint: null };
+  let fault: string | null = null;
   try {
     const identity = readIdentity(folder);
-    const fault = faultOf(identity) ?? null;
+    fault = faultOf(identity) ?? null;
     return { shownTo, ...contentOf(new X509Certificate(identity.certificate)), fault };
   } catch (error) {
-    const nothing = { subject: '', issuer: '', names: [], validFromMs: null, validToMs: null, thumbprint: null };
-    return { shownTo, ...nothing, fault: messageOf(error) };
+    // What the library says of a file that is no certificate helps nobody who knows why already.
+    return { shownTo, ...nothing, fault: fault ?? messageOf(error) };
   }
 }
 

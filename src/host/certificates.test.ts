@@ -96,12 +96,14 @@ test('certificates: an administrator: is taken as a client, cannot pose as a hos
   assert.match((await handshake(administrator, one, 'administrator')).client, /^refused: /);
 });
 
-test('certificates: subject: carries cluster, role and name; the authority lives ten years', async () => {
+test('certificates: subject: carries cluster, role and name; it lives for a hundred years, what clients see for ten', async () => {
   const certificate = new X509Certificate((await issue('hub1', 'host')).certificate);
   assert.equal(certificate.subject, 'O=0123456789abcdef0123456789abcdef\nOU=host\nCN=hub1');
   const root = new X509Certificate(authority.certificate);
   assert.ok(root.ca && certificate.verify(root.publicKey));
-  assert.equal(new Date(root.validTo).getUTCFullYear(), new Date(nowMs).getUTCFullYear() + 10);
+  const shown = new X509Certificate((await issue('mbx01', 'clients')).certificate);
+  const yearsOf = ({ validToDate }: X509Certificate) => validToDate.getUTCFullYear() - new Date(nowMs).getUTCFullYear();
+  assert.deepEqual([root, certificate, shown].map(yearsOf), [100, 100, 10]);
 });
 
 test('certificates: in a folder: readable by their owner only; a missing one is named', async () => {

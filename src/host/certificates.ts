@@ -13,8 +13,13 @@ import { messageOf, Problem } from '../base/problem.ts';
 import type { Identity } from './identity.ts';
 
 const KEY_ALGORITHM = { name: 'ECDSA', namedCurve: 'P-256', hash: 'SHA-256' };
-const AUTHORITY_YEARS = 10;
-const CERTIFICATE_YEARS = 10;
+/**
+ * Nobody has to think of it: the register says which hosts belong, so an end would protect from nothing, and a cluster
+ * whose certificates end on one day stops on that day.
+ */
+const YEARS = 100;
+/** Of what mail programs see. Some of them want no long ones. */
+const CLIENTS_YEARS = 10;
 /**
  * A machine whose clock is behind, be it at 1970 with a dead battery, must still find its own
  * certificate and those of the others valid. The date would protect from nothing: the authority was made
@@ -49,7 +54,7 @@ export async function createAuthority(
   const certificate = await x509.X509CertificateGenerator.createSelfSigned({
     serialNumber: newSerialNumber(),
     name: subject(`${clusterName} authority`, 'authority', clusterId),
-    ...validity(nowMs, AUTHORITY_YEARS),
+    ...validity(nowMs, YEARS),
     signingAlgorithm: KEY_ALGORITHM,
     keys,
     extensions: [
@@ -110,7 +115,7 @@ export async function signCertificate(
     serialNumber: newSerialNumber(),
     subject: subject(request.name, request.role, organisationOf(issuer)),
     issuer: issuer.subject,
-    ...validity(nowMs, CERTIFICATE_YEARS),
+    ...validity(nowMs, request.role === 'clients' ? CLIENTS_YEARS : YEARS),
     signingAlgorithm: KEY_ALGORITHM,
     publicKey,
     signingKey: await importPrivateKey(authority.key),

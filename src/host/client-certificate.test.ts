@@ -1,13 +1,14 @@
 import assert from 'node:assert/strict';
-import { X509Certificate } from 'node:crypto';
+import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { silentLogger } from '../base/logger.ts';
 import { ManualClock } from '../cluster/testing/manual-clock.ts';
+import { reportCertificate } from './certificate-report.ts';
 import { createAuthority, issueCertificate } from './certificates.ts';
-import { outOfDate, readClientCertificate, unusable, watchClientCertificate } from './client-certificate.ts';
+import { objectionTo, readClientCertificate, unusable, watchClientCertificate } from './client-certificate.ts';
 import { type Identity, writeIdentity } from './identity.ts';
 
 const YEAR_MS = 365 * 24 * 3_600_000;
@@ -19,6 +20,13 @@ const authority = await createAuthority('demo', 'a'.repeat(32), clock.wallMs());
 const issue = (): Promise<Identity> =>
   issueCertificate(authority, { name: 'mail.example.test', role: 'clients', alternativeNames: [] }, clock.wallMs());
 const [first, second] = [await issue(), await issue()];
+
+const derOf = (key: string): string =>
+  createPrivateKey(key).export({ type: 'pkcs8', format: 'der' }).toString('latin1');
+const withPassword = (key: string): string =>
+  createPrivateKey(key)
+    .export({ type: 'pkcs8', format: 'pem', cipher: 'aes-256-cbc', passphrase: 'secret' })
+    .toString();
 
 test('certificate for clients: as programs and people write it: taken, or refused with what is wrong', () => {
   const chain = `${first.certificate}\n${authority.certificate}`;
@@ -40,10 +48,13 @@ test('certificate for clients: as programs and people write it: taken, or refuse
     ],
     [{ ...first, certificate: `${first.certificate}\n${second.certificate}` }, /one does not belong there/],
     [{ ...first, key: first.certificate }, /cannot be read/],
+    [{ ...first, key: derOf(first.key) }, /openssl pkey -inform der/],
+    [{ ...first, key: withPassword(first.key) }, /has a password.* Take it off: openssl pkey -in/],
   ] as const)
     assert.match(unusable(faulty) ?? 'taken', words);
-  assert.match(outOfDate(first, clock.wallMs() + 50 * YEAR_MS) ?? '', /^it expired on 20\d\d-/);
-  assert.equal(outOfDate(first, clock.wallMs()), undefined);
+  assert.match(objectionTo(first, clock.wallMs() + 50 * YEAR_MS) ?? '', /^it expired on 20\d\d-/);
+  assert.equal(objectionTo(first, clock.wallMs()), undefined);
+  assert.match(objectionTo(authority, clock.wallMs()) ?? '', /^it names no server/);
 });
 
 test('certificate for clients: renewed while it runs: shown when key and certificate fit together, and never before', async () => {
@@ -72,4 +83,42 @@ test('certificate for clients: renewed while it runs: shown when key and certifi
   await clock.run(3 * LOOK_MS);
   assert.equal(shown.length, 2, 'the one before, put back');
   watch.stop();
+});
+
+test('certificate for clients: what was put there is wrong, and the process starts anew: the one before is shown, and the report says why', async () => {
+  const folder = join(root, 'restarted');
+  const place = { folder, clock, logger: silentLogger };
+  const begin = (): string => readClientCertificate(place).certificate;
+  const expired = await issueCertificate(
+    authority,
+    { name: 'mail.example.test', role: 'clients', alternativeNames: [] },
+    clock.wallMs() - 50 * YEAR_MS,
+  );
+  const wrong: readonly (readonly [Identity, RegExp])[] = [
+    [
+      { ...second, certificate: new X509Certificate(second.certificate).raw.toString('latin1') },
+      /^cert\.pem has no cert/,
+    ],
+    [{ ...second, key: first.key }, /^key\.pem is not the key/],
+    [{ ...second, key: derOf(second.key) }, /^key\.pem has no key in PEM form/],
+    [expired, /^it expired on/],
+  ];
+  writeIdentity(folder, wrong[0]?.[0] ?? first);
+  assert.throws(begin, { code: 'CertificateUnusable' }, 'there is none before it');
+  writeIdentity(folder, first);
+  assert.equal(begin(), first.certificate);
+  for (const [identity, words] of wrong) {
+    writeIdentity(folder, identity);
+    assert.equal(begin(), first.certificate);
+    const { fault } = reportCertificate(
+      folder,
+      'clients',
+      (found) => unusable(found) ?? objectionTo(found, clock.wallMs()),
+    );
+    assert.match(fault ?? '', words);
+  }
+  rmSync(join(folder, 'key.pem'));
+  assert.equal(begin(), first.certificate);
+  writeIdentity(folder, second);
+  assert.equal(begin(), second.certificate);
 });

@@ -6,9 +6,10 @@
 import { createPrivateKey, type KeyObject, X509Certificate } from 'node:crypto';
 import type { Clock } from '../base/clock.ts';
 import type { Logger } from '../base/logger.ts';
-import { messageOf, Problem } from '../base/problem.ts';
+import { isProblem, messageOf, Problem } from '../base/problem.ts';
 import { type Periodical, runPeriodically } from '../cluster/run-periodically.ts';
 import { type Identity, periodFault, readIdentity } from './identity.ts';
+import { keepCertificate, keptCertificate } from './kept-certificate.ts';
 
 const LOOK_INTERVAL_MS = 5_000;
 const ONE_CERTIFICATE = /-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g;
@@ -18,6 +19,12 @@ export function unusable({ certificate, key }: Pick<Identity, 'certificate' | 'k
   const chain = certificate.match(ONE_CERTIFICATE) ?? [];
   if (chain.length === 0) {
     return 'cert.pem has no certificate in PEM form. If it is in DER form, convert it: openssl x509 -inform der -in FILE -out cert.pem';
+  }
+  if (!key.includes('-----BEGIN ')) {
+    return 'key.pem has no key in PEM form. If it is in DER form, convert it: openssl pkey -inform der -in FILE -out key.pem';
+  }
+  if (key.includes('ENCRYPTED')) {
+    return 'key.pem has a password, and nobody is there to type it. Take it off: openssl pkey -in FILE -out key.pem';
   }
   try {
     return chainFault(
@@ -42,9 +49,13 @@ function chainFault(chain: readonly X509Certificate[], key: KeyObject): string |
 }
 
 /** Clients will complain of it, and those that do not look will be served. */
-export function outOfDate({ certificate }: Pick<Identity, 'certificate'>, nowMs: number): string | undefined {
-  const fault = periodFault(new X509Certificate(certificate), nowMs);
-  return fault && `it ${fault}. Renew it, or set the clock`;
+export function objectionTo({ certificate }: Pick<Identity, 'certificate'>, nowMs: number): string | undefined {
+  const shown = new X509Certificate(certificate);
+  const fault = periodFault(shown, nowMs);
+  if (fault !== undefined) return `it ${fault}. Renew it, or set the clock`;
+  return shown.subjectAltName === undefined
+    ? 'it names no server (subjectAltName). Get one for the name by which people reach this server'
+    : undefined;
 }
 
 export interface ClientCertificateOptions {
@@ -54,17 +65,34 @@ export interface ClientCertificateOptions {
 }
 
 /**
- * At the start there is none before it: one that is out of date is shown.
- * Problem('CertificateUnreadable' | 'CertificateUnusable')
+ * For a process that starts: what is there, unless the one that was shown last is better. Where no other is, also one
+ * is shown to which clients object. Problem('CertificateUnreadable' | 'CertificateUnusable')
  */
 export function readClientCertificate({ folder, clock, logger }: ClientCertificateOptions): Identity {
+  const nowMs = clock.wallMs();
+  const isGood = (identity: Identity | undefined): identity is Identity =>
+    identity !== undefined && unusable(identity) === undefined && objectionTo(identity, nowMs) === undefined;
+  const kept = keptCertificate(folder);
+  let identity: Identity;
+  try {
+    identity = readUsable(folder);
+  } catch (error) {
+    if (kept === undefined || !isProblem(error) || unusable(kept) !== undefined) throw error;
+    logger.error({ reason: error.message }, 'clients are shown the certificate from before');
+    return kept;
+  }
+  if (isGood(identity)) keepCertificate(folder, identity, logger);
+  else if (isGood(kept)) return kept;
+  const warning = objectionTo(identity, nowMs);
+  if (warning !== undefined) logger.warn({ folder, warning }, 'mail programs object to the certificate for clients');
+  return identity;
+}
+
+function readUsable(folder: string): Identity {
   const identity = readIdentity(folder);
   const fault = unusable(identity);
-  if (fault !== undefined)
-    throw new Problem('CertificateUnusable', `Cannot use the certificate for clients in ${folder}: ${fault}.`);
-  const warning = outOfDate(identity, clock.wallMs());
-  if (warning !== undefined) logger.warn({ folder, warning }, 'the certificate for clients is out of date');
-  return identity;
+  if (fault === undefined) return identity;
+  throw new Problem('CertificateUnusable', `Cannot use the certificate for clients in ${folder}: ${fault}.`);
 }
 
 /** `onRenewed` is told of each one that is better than `shown`, the one before. */
@@ -80,7 +108,7 @@ export function watchClientCertificate(
     seen = found;
     // Written a moment ago, it may be half of what is coming.
     if (!isSettled || isSame(found, shown)) return;
-    const fault = unusable(found) ?? outOfDate(found, clock.wallMs());
+    const fault = unusable(found) ?? objectionTo(found, clock.wallMs());
     if (fault !== undefined)
       throw new Problem(
         'CertificateUnusable',
@@ -88,6 +116,7 @@ export function watchClientCertificate(
       );
     shown = found;
     onRenewed(found);
+    keepCertificate(folder, found, logger);
     logger.info({ until: new X509Certificate(found.certificate).validTo }, 'clients are shown a new certificate');
   });
 }

@@ -8,7 +8,7 @@ import { Problem } from '../base/problem.ts';
 import type { ClusterNetwork } from '../cluster/networks/cluster-network.ts';
 import { changeNetworks, type NetworkChange } from '../cluster/networks/network-changes.ts';
 import type { Witness } from '../cluster/votes/acceptor-places.ts';
-import { type HostConfig, type HostEntry, parseConfig } from './config.ts';
+import { type HostConfig, type HostEntry, networkFaults, parseConfig, parseWrittenConfig } from './config.ts';
 
 export interface NewHost {
   readonly entry: HostEntry;
@@ -32,12 +32,15 @@ export function textWithHost(text: string, path: string, { entry, addresses }: N
 
 /** Problem('ConfigInvalid' | 'NetworksUnfit') */
 export function textWithoutHost(text: string, path: string, name: string, witness: NextWitness): string {
-  return edited(text, path, name, witness, () => undefined);
+  return edited(text, path, name, witness, (config, document) => {
+    const { witness: before } = config;
+    if (before !== undefined && 'host' in before && before.host === name) document.delete('witness');
+  });
 }
 
 /** Problem('ConfigInvalid' | 'NetworksUnfit' | 'NetworksNotListed') */
 export function textWithNetworks(text: string, path: string, change: NetworkChange): string {
-  const config = parseConfig(text, path);
+  const config = parseWrittenConfig(text, path);
   const before = config.networks;
   if (before === undefined) throw networksNotListed(path);
   const document = editable(text, config);
@@ -49,6 +52,17 @@ export function textWithNetworks(text: string, path: string, change: NetworkChan
   }
   const added = after.filter(({ name }) => before.every((network) => network.name !== name));
   for (const network of added) document.addIn(['networks'], document.createNode(network));
+  return readable(document, config, path);
+}
+
+/** By host: of its certificate. Problem('ConfigInvalid') */
+export function textWithKeys(text: string, path: string, keys: ReadonlyMap<string, string>): string {
+  const config = parseConfig(text, path);
+  const document = editable(text, config);
+  for (const [index, { name }] of config.hosts.entries()) {
+    const key = keys.get(name);
+    if (key !== undefined) document.setIn(['hosts', index, 'key'], key);
+  }
   const result = document.toString();
   parseConfig(result, path);
   return result;
@@ -62,16 +76,14 @@ export interface NewStorageGroups {
 
 /** Problem('ConfigInvalid') */
 export function textWithStorageGroups(text: string, path: string, list: NewStorageGroups): string {
-  const config = parseConfig(text, path);
+  const config = parseWrittenConfig(text, path);
   const document = editable(text, config);
   document.setIn(['clusteredMailboxServer', 'storageGroups'], document.createNode([...list.storageGroups]));
   for (const [index, { name }] of config.hosts.entries()) {
     const ports = list.copyPorts[name];
     if (ports !== undefined) document.setIn(['hosts', index, 'copyPorts'], document.createNode({ ...ports }));
   }
-  const result = document.toString();
-  parseConfig(result, path);
-  return result;
+  return readable(document, config, path);
 }
 
 export interface ChangedDomain {
@@ -83,15 +95,13 @@ export interface ChangedDomain {
 
 /** A domain that is there, or gone, already is no error. Problem('ConfigInvalid') */
 export function textWithDomain(text: string, path: string, { what, domain, isIt }: ChangedDomain): string {
-  const config = parseConfig(text, path);
+  const config = parseWrittenConfig(text, path);
   const index = config.acceptedDomains.findIndex(isIt);
   if ((index === -1) === (what === 'remove')) return text;
   const document = editable(text, config);
   if (what === 'remove') document.deleteIn(['acceptedDomains', index]);
   else document.addIn(['acceptedDomains'], domain);
-  const result = document.toString();
-  parseConfig(result, path);
-  return result;
+  return readable(document, config, path);
 }
 
 function writeNetwork(document: Document, index: number, before: ClusterNetwork, next: ClusterNetwork): void {
@@ -117,16 +127,22 @@ function edited(
   witness: NextWitness,
   add: (config: HostConfig, document: Document) => void,
 ): string {
-  const config = parseConfig(text, path);
+  const config = parseWrittenConfig(text, path);
   const document = editable(text, config);
   const index = config.hosts.findIndex((host) => host.name === name);
   if (index !== -1) document.deleteIn(['hosts', index]);
   for (const number of (config.networks ?? []).keys()) document.deleteIn(['networks', number, 'addresses', name]);
   add(config, document);
   if (witness !== undefined && config.quorumDisk === undefined) document.set('witness', document.createNode(witness));
-  const next = document.toString();
-  parseConfig(next, path);
-  return next;
+  return readable(document, config, path);
+}
+
+/** Networks that were unfit before, by somebody's edit, may stay so: they do not count (main/host/config-edits.ts). */
+function readable(document: Document, before: HostConfig, path: string): string {
+  const text = document.toString();
+  if (networkFaults(before).length === 0) parseConfig(text, path);
+  else parseWrittenConfig(text, path);
+  return text;
 }
 
 /** A part that others point to cannot be taken out: such a file is written wholly anew. */

@@ -24,6 +24,7 @@ import {
 } from '../cluster/networks/cluster-network.ts';
 import { type AcceptorPlace, placesOf } from '../cluster/votes/acceptor-places.ts';
 import { CONFIG_FILE_NAME } from './config-file-name.ts';
+import { fieldFault } from './field-fault.ts';
 import { writtenNumber, writtenTruth, writtenWord, writtenWords } from './written-values.ts';
 import { parseYaml, textOf } from './yaml-text.ts';
 
@@ -43,9 +44,7 @@ const hostSchema = z.strictObject({
   clusterPort: port,
   /** One port for each copy that this host has, by storage group (endpoints.ts). */
   copyPorts: z.record(z.string(), port),
-  /**
-   * Of its certificate, for a node that was added by command (base/callers.ts); absent: every one of its name counts.
-   */
+  /** Of its certificate, as the register has it (base/callers.ts); absent: every one of its name counts. */
   key: z.string().exactOptional(),
 });
 
@@ -135,8 +134,13 @@ export type HostConfig = z.infer<typeof configSchema>;
 export type HostEntry = z.infer<typeof hostSchema>;
 export type ClientPorts = z.infer<typeof clientPortsSchema>;
 
-/** Problem('ConfigUnreadable' | 'ConfigInvalid'), each with the file and the line or field. */
+/** Problem('ConfigUnreadable' | 'ConfigInvalid' | 'NetworksUnfit'), each with the file and the line or field. */
 export function loadConfig(dataFolder: string): HostConfig {
+  return judged(loadWrittenConfig(dataFolder), join(dataFolder, CONFIG_FILE_NAME));
+}
+
+/** The same, but its networks may be unfit: somebody has edited them. Problem('ConfigUnreadable' | 'ConfigInvalid') */
+export function loadWrittenConfig(dataFolder: string): HostConfig {
   const path = join(dataFolder, CONFIG_FILE_NAME);
   let bytes: Buffer;
   try {
@@ -146,7 +150,7 @@ export function loadConfig(dataFolder: string): HostConfig {
       cause: error,
     });
   }
-  return parseConfig(
+  return parseWrittenConfig(
     understood(path, () => textOf(bytes)),
     path,
   );
@@ -171,14 +175,18 @@ function understood<T>(path: string, read: () => T): T {
   }
 }
 
+/** Problem('ConfigInvalid' | 'NetworksUnfit') */
 export function parseConfig(text: string, path: string): HostConfig {
+  return judged(parseWrittenConfig(text, path), path);
+}
+
+/** Its networks may be unfit. Problem('ConfigInvalid') */
+export function parseWrittenConfig(text: string, path: string): HostConfig {
   const result = configSchema.safeParse(understood(path, () => parseYaml(text)));
   if (!result.success) {
-    const issue = result.error.issues[0];
-    const field = issue?.path.join('.') || 'the whole file';
     throw new Problem(
       'ConfigInvalid',
-      `Cannot use the configuration ${path}: ${field}: ${issue?.message ?? 'invalid'}. Correct it and start again.`,
+      `Cannot use the configuration ${path}: ${fieldFault(result.error)}. Correct it and start again.`,
     );
   }
   const config = result.data;
@@ -189,7 +197,6 @@ export function parseConfig(text: string, path: string): HostConfig {
       `Cannot use the configuration ${path}: host: ${config.host} is not in the list of hosts. Correct it and start again.`,
     );
   }
-  refuseUnfitNetworks(config, path);
   return config;
 }
 
@@ -222,14 +229,18 @@ export function placesIn({ hosts, witness, quorumDisk }: HostConfig): readonly A
   return placesOf({ nodes, witness, quorumDisk });
 }
 
-function refuseUnfitNetworks(config: HostConfig, path: string): void {
-  if (config.networks === undefined) return;
-  const { refused } = checkNetworks(config.networks, networkHosts(config));
-  if (refused.length === 0) return;
+function judged(config: HostConfig, path: string): HostConfig {
+  const faults = networkFaults(config);
+  if (faults.length === 0) return config;
   throw new Problem(
     'NetworksUnfit',
-    `Cannot use the networks in ${path}: ${refused.join('; ')}. Correct networks and start again.`,
+    `Cannot use the networks in ${path}: ${faults.join('; ')}. Correct networks and start again.`,
   );
+}
+
+/** Why its networks cannot be used; none: they can. */
+export function networkFaults(config: HostConfig): readonly string[] {
+  return config.networks === undefined ? [] : checkNetworks(config.networks, networkHosts(config)).refused;
 }
 
 export function networksOf(config: HostConfig): readonly ClusterNetwork[] {

@@ -10,6 +10,12 @@ import { Problem } from '../base/problem.ts';
 /** From here on a frame is large. */
 const LARGE_FRAME_BYTES = 256 * 1024;
 
+/** Problem('FrameTooLarge') */
+export function checkFrameLength(length: number, maxBytes = networkLimits.maxFrameBytes): void {
+  if (length > maxBytes)
+    throw new Problem('FrameTooLarge', `Cannot accept a frame of ${length} bytes: the limit is ${maxBytes}`);
+}
+
 export class FrameDecoder {
   #chunks: Buffer[] = [];
   #bytes = 0;
@@ -40,12 +46,7 @@ export class FrameDecoder {
     if (this.#large !== undefined) return this.#takeLarge(this.#large);
     if (this.#bytes < 4) return undefined;
     const length = this.#peekLength();
-    if (length > this.#maxFrameBytes) {
-      throw new Problem(
-        'FrameTooLarge',
-        `Cannot accept a frame of ${length} bytes: the limit is ${this.#maxFrameBytes}`,
-      );
-    }
+    checkFrameLength(length, this.#maxFrameBytes);
     if (this.#bytes >= 4 + length) return this.#take(4 + length).subarray(4);
     if (length >= LARGE_FRAME_BYTES) this.#beginLarge(length);
     return undefined;

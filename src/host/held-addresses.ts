@@ -7,10 +7,19 @@ import { type Clock, sleep } from '../base/clock.ts';
 import type { Logger } from '../base/logger.ts';
 import { messageOf, Problem } from '../base/problem.ts';
 import type { MovingAddress } from '../cluster/addresses/address-keeper.ts';
-import { cardFor, isLoopback, parseMovingAddress, type WrittenAddress } from '../cluster/addresses/moving-address.ts';
-import { isSameSubnet, parseIpAddress } from '../cluster/networks/ip-address.ts';
+import { isLoopback, parseMovingAddress, placeFor, type WrittenAddress } from '../cluster/addresses/moving-address.ts';
+import { nearbyV4 } from '../cluster/networks/ip-address.ts';
 import { type Periodical, runPeriodically } from '../cluster/run-periodically.ts';
-import { announceV4, lendAddress, lendNewV6Address, runAddressCommand, takeAddress } from './address-program.ts';
+import {
+  announceV4,
+  askForOthers,
+  lendAddress,
+  lendNewV6Address,
+  otherHolder,
+  runAddressCommand,
+  takeAddress,
+} from './address-program.ts';
+import { DuplicateWatch, type PlacedAddress } from './duplicate-watch.ts';
 import { cardAddresses } from './network-cards.ts';
 
 const RENEWAL_MS = 1_000;
@@ -19,11 +28,15 @@ const GOODBYE_MS = 50;
 /** A holder before this one may still answer for some seconds; later it may wake up. */
 const OFTEN_ANNOUNCED_MS = 10_000;
 const ANNOUNCED_AGAIN_MS = 15_000;
+/** DEFEND_INTERVAL of RFC 5227: two that both want it must not flood the network. */
+const DEFENDED_AGAIN_MS = 10_000;
+/** At first more often: the one before gives it back about now, and machines ignore what changes twice in a second. */
+const FIRST_ANNOUNCEMENTS_MS: readonly number[] = [250, 600, 1_200];
 /** For so long a host that could not have an address leaves it to another one. */
 const FAULT_MS = 60_000;
 
 export interface HeldAddressesOptions {
-  /** Addresses of the other hosts. */
+  /** Addresses of the other hosts: this one talks to them all the time. */
   readonly neighbours: () => readonly string[];
   /** The doors listen there too, from now on, and nowhere else. */
   readonly listenAt: (addresses: readonly string[]) => void;
@@ -43,6 +56,7 @@ export class HeldAddresses {
   readonly #held = new Map<string, Held>();
   #wanted: readonly MovingAddress[] = [];
   #loop: Periodical | undefined;
+  #duplicates: DuplicateWatch | undefined;
   #work: Promise<void> = Promise.resolve();
   #fault: { readonly text: string; readonly atMs: number } | undefined;
 
@@ -58,6 +72,11 @@ export class HeldAddresses {
       : undefined;
   }
 
+  /** Which other machines have what is here, and what to do. */
+  get duplicates(): readonly string[] {
+    return this.#duplicates?.faults ?? [];
+  }
+
   hold(wanted: readonly MovingAddress[]): void {
     const isSame = JSON.stringify(wanted) === JSON.stringify(this.#wanted);
     this.#wanted = wanted;
@@ -65,10 +84,18 @@ export class HeldAddresses {
     const { clock, logger } = this.#options;
     this.#loop ??= runPeriodically({ clock, logger, name: 'addresses', intervalMs: RENEWAL_MS }, () => this.#follow());
     this.#loop.nudge();
+    this.#duplicates ??= new DuplicateWatch({
+      held: () => [...this.#held.values()].flatMap(askable),
+      probe: { ask: askForOthers, answer: otherHolder },
+      onFound: (address) => this.#defend(address),
+      clock,
+      logger,
+    });
   }
 
   async stop(): Promise<void> {
     this.#loop?.stop();
+    this.#duplicates?.stop();
     this.#wanted = [];
     await this.#work;
     await this.#follow();
@@ -115,21 +142,35 @@ export class HeldAddresses {
       held = { ...placeOf(wanted), sinceMs: nowMs, announcedMs: Number.NEGATIVE_INFINITY };
       await begin(held);
       this.#held.set(wanted.address, held);
+      // One that takes longer keeps nobody from this one.
+      this.#tellDoors();
       logger.info({ address: held.text, card: held.card ?? null }, 'this host has the address of the server');
+      for (const delayMs of FIRST_ANNOUNCEMENTS_MS) clock.after(delayMs, () => this.#announceAgain(wanted.address));
     } else if (held.card !== undefined) await lendAddress(held.text, held.card);
     await this.#announce(held, nowMs);
   }
 
+  #announceAgain(address: string): void {
+    const held = this.#held.get(address);
+    if (held !== undefined) void this.#tried(() => this.#announce(held, this.#options.clock.monotonicMs()));
+  }
+
+  /** Whom the other machine has led astray hears at once where to go. */
+  #defend(text: string): void {
+    const held = [...this.#held.values()].find((each) => each.text === text);
+    if (held === undefined) return;
+    held.announcedMs = Number.NEGATIVE_INFINITY;
+    this.#announceAgain(held.address);
+  }
+
   async #announce(held: Held, nowMs: number): Promise<void> {
     const { card, text, ip } = held;
-    const isDue = nowMs - held.sinceMs < OFTEN_ANNOUNCED_MS || nowMs - held.announcedMs > ANNOUNCED_AGAIN_MS;
+    const againMs = this.#duplicates?.has(text) === true ? DEFENDED_AGAIN_MS : ANNOUNCED_AGAIN_MS;
+    const isDue = nowMs - held.sinceMs < OFTEN_ANNOUNCED_MS || nowMs - held.announcedMs > againMs;
     if (card === undefined || ip.bytes.length !== 4 || !isDue) return;
     held.announcedMs = nowMs;
     const prefixLength = cardAddresses().find((own) => own.card === card && own.address !== text)?.prefixLength ?? 32;
-    const neighbour = this.#options.neighbours().find((other) => {
-      const there = parseIpAddress(other);
-      return there !== undefined && isSameSubnet(there, ip, prefixLength);
-    });
+    const neighbour = nearbyV4(ip, prefixLength, [...this.#options.neighbours(), text]);
     if (neighbour !== undefined) await announceV4(text, card, neighbour);
   }
 }
@@ -138,13 +179,18 @@ function isSameAddress(one: MovingAddress, other: MovingAddress): boolean {
   return one.address === other.address && one.command === other.command;
 }
 
+/** None where a program of the administrator has the say: there the wire may know nothing of addresses. */
+function askable({ text, ip, card, sinceMs }: Held): readonly PlacedAddress[] {
+  return card === undefined || ip.bytes.length !== 4 ? [] : [{ text, card, sinceMs }];
+}
+
 /** Problem('AddressOutside') */
 function placeOf(moving: MovingAddress): Pick<Held, 'address' | 'command' | 'text' | 'ip' | 'card'> {
   const written = parseMovingAddress(moving.address);
   if (written === undefined) throw new Problem('AddressOutside', `Cannot hold ${moving.address}: it is no address`);
   const { text, ip } = written;
   if (moving.command !== undefined || isLoopback(ip)) return { ...moving, text, ip, card: undefined };
-  const card = cardFor(written, cardAddresses());
+  const card = placeFor(written, cardAddresses())?.card;
   if (card !== undefined) return { ...moving, text, ip, card };
   throw new Problem('AddressOutside', `Cannot hold ${text}: no network card that is up has its subnet`);
 }

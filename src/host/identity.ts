@@ -2,7 +2,7 @@
  * A certificate with its key, as files and in memory. Apart from their making (certificates.ts), because every process
  * reads one and only the forming of a cluster makes any.
  */
-import type { X509Certificate } from 'node:crypto';
+import { createHash, type X509Certificate } from 'node:crypto';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { messageOf, Problem } from '../base/problem.ts';
@@ -38,12 +38,23 @@ export function readIdentity(folder: string): Identity {
       ca: readFileSync(paths.ca, 'utf8'),
     };
   } catch (error) {
+    const isForbidden = error instanceof Error && 'code' in error && error.code === 'EACCES';
+    const next = isForbidden
+      ? 'Give the files there to the user that the service runs as (chown)'
+      : 'It was made when the cluster was formed; restore it, or give the right --data folder';
     throw new Problem(
       'CertificateUnreadable',
-      `Cannot read the certificate in ${folder}: ${messageOf(error)}. It was made when the cluster was formed; restore it, or give the right --data folder.`,
+      `Cannot read the certificate in ${folder}: ${messageOf(error)}. ${next}.`,
       { cause: error },
     );
   }
+}
+
+/** SHA-256 of its public key, in hex: by it hosts know each other (base/callers.ts). */
+export function keyOfCertificate({ publicKey }: X509Certificate): string {
+  return createHash('sha256')
+    .update(publicKey.export({ type: 'spki', format: 'der' }))
+    .digest('hex');
 }
 
 /** Why it does not count now; undefined: it does. `nowMs`: milliseconds since 1970. */

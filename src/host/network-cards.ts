@@ -10,6 +10,11 @@ export function cardAddresses(): readonly CardAddress[] {
   );
 }
 
+/** Of its network cards, as `ip` prints them. */
+export function hardwareAddresses(): readonly string[] {
+  return Object.values(networkInterfaces()).flatMap((addresses = []) => addresses.map(({ mac }) => mac));
+}
+
 /** Of an address to listen on: a name, or "any", is always there. */
 export function isConnected(address: string): boolean {
   const ip = parseIpAddress(address);

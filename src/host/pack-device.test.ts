@@ -35,6 +35,9 @@ test('pack device: random use: reads what a device in memory reads, before and a
         const position = random.below(end + 10);
         const length = random.below(5_000);
         assert.ok(device.read(pack, position, length).equals(model.read(pack, position, length)));
+        // Neighbours, as somebody who goes through a folder.
+        for (let at = position; at <= position + 5 * length; at += length + 1)
+          assert.ok(device.look(pack, at, length).equals(model.read(pack, at, length)));
       } else if (what === 37) {
         const length = random.below(end + 1);
         for (const one of [device, model]) one.truncate(pack, length);
@@ -50,6 +53,28 @@ test('pack device: random use: reads what a device in memory reads, before and a
     const byPack = (a: { pack: number }, b: { pack: number }) => a.pack - b.pack;
     assert.deepEqual([...device.list()].sort(byPack), [...model.list()].sort(byPack));
     device.close();
+  });
+});
+
+test('pack device: what was read ahead is mended, by whomever: the next look shows it', async () => {
+  await withFolder(async (folder) => {
+    const device = new FilePackDevice(folder);
+    device.append(1, 0, Buffer.alloc(50_000, 'a'));
+    await device.sync();
+    const look = (): string => device.look(1, 20_000, 3).toString();
+    for (const position of [0, 1_000, 2_000]) device.look(1, position, 1_000);
+    assert.equal(look(), 'aaa');
+    device.append(1, 20_001, Buffer.from('b'));
+    await device.sync();
+    assert.equal(look(), 'aba');
+    const other = new FilePackDevice(folder);
+    other.append(1, 20_002, Buffer.from('c'));
+    await other.sync();
+    device.bodyDamaged(1);
+    assert.equal(look(), 'abc');
+    device.truncate(1, 20_001);
+    assert.equal(look(), 'a');
+    for (const one of [device, other]) one.close();
   });
 });
 

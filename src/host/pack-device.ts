@@ -26,6 +26,7 @@ import { diskProblem, errorCode } from './disk-problem.ts';
 import { removeFile } from './folders.ts';
 import { type LongWrite, LongWrites } from './long-writes.ts';
 import { yieldTurn } from './machine.ts';
+import { ReadAhead } from './read-ahead.ts';
 
 const fdatasyncOnPool = promisify(fdatasync);
 const fsyncOnPool = promisify(fsync);
@@ -55,6 +56,7 @@ export class FilePackDevice implements PackDevice {
   #leaving: number[] = [];
   #isNameNew = false;
   #run: Run | undefined;
+  readonly #ahead = new ReadAhead();
   readonly #long = new LongWrites();
   #isWritingOn = false;
   #failure: Error | undefined;
@@ -66,6 +68,8 @@ export class FilePackDevice implements PackDevice {
   }
 
   bodyDamaged(bodyId: number): void {
+    // Whoever mends it may be another process.
+    this.#ahead.forget();
     this.#onBodyDamaged(bodyId);
   }
 
@@ -116,6 +120,18 @@ export class FilePackDevice implements PackDevice {
   }
 
   read(pack: number, position: number, length: number): Buffer {
+    return this.#unwritten(pack, position, length) ?? this.#readFile(pack, position, length);
+  }
+
+  look(pack: number, position: number, length: number): Buffer {
+    const unwritten = this.#unwritten(pack, position, length);
+    if (unwritten !== undefined) return unwritten;
+    const fill = (memory: Buffer, from: number): number => this.#fill(pack, from, memory);
+    return this.#ahead.look(pack, position, length, fill) ?? this.#readFile(pack, position, length);
+  }
+
+  /** Undefined: it is in the file. */
+  #unwritten(pack: number, position: number, length: number): Buffer | undefined {
     this.#checkHealth();
     const waiting = this.#long.read(pack, position, length);
     if (waiting instanceof Buffer) return waiting;
@@ -126,7 +142,7 @@ export class FilePackDevice implements PackDevice {
       if (start >= 0) return Buffer.from(run.memory.subarray(start, Math.min(start + length, run.length)));
       this.#flush();
     }
-    return this.#readFile(pack, position, length);
+    return undefined;
   }
 
   /** Packs that are appended to meanwhile wait for the next call. */
@@ -157,6 +173,7 @@ export class FilePackDevice implements PackDevice {
   truncate(pack: number, length: number): void {
     this.#checkHealth();
     this.#flushAll();
+    this.#ahead.changed(pack, length);
     try {
       const descriptor = this.#existing(pack);
       if (descriptor === undefined || fstatSync(descriptor).size <= length) return;
@@ -172,6 +189,7 @@ export class FilePackDevice implements PackDevice {
     this.#writeLong(0);
     if (this.#run?.pack === pack) this.#run = undefined;
     this.#dirty.delete(pack);
+    this.#ahead.changed(pack, 0);
     this.#close(pack);
     try {
       removeFile(this.#path(pack));
@@ -214,6 +232,7 @@ export class FilePackDevice implements PackDevice {
     try {
       const descriptor = this.#descriptor(pack);
       this.#dirty.add(pack);
+      this.#ahead.changed(pack, position);
       for (let written = 0; written < bytes.length; ) {
         written += writeSync(descriptor, bytes, written, bytes.length - written, position + written);
       }
@@ -231,13 +250,23 @@ export class FilePackDevice implements PackDevice {
       const available =
         length <= RUN_BYTES ? length : Math.max(0, Math.min(length, fstatSync(descriptor).size - position));
       const bytes = Buffer.allocUnsafeSlow(available);
+      return bytes.subarray(0, this.#fill(pack, position, bytes));
+    } catch (error) {
+      throw diskProblem(error, `read ${nameOf(pack)}`);
+    }
+  }
+
+  /** How much there was. */
+  #fill(pack: number, position: number, memory: Buffer): number {
+    try {
+      const descriptor = this.#existing(pack);
       let filled = 0;
-      while (filled < available) {
-        const count = readSync(descriptor, bytes, filled, available - filled, position + filled);
+      while (descriptor !== undefined && filled < memory.length) {
+        const count = readSync(descriptor, memory, filled, memory.length - filled, position + filled);
         if (count === 0) break;
         filled += count;
       }
-      return bytes.subarray(0, filled);
+      return filled;
     } catch (error) {
       throw diskProblem(error, `read ${nameOf(pack)}`);
     }

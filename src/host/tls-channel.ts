@@ -1,17 +1,19 @@
 /**
- * One connection of the TLS network. Frames of one turn of the event loop leave together, in one TLS record and one
- * system call. A large frame leaves in pieces: to encrypt 50 MB holds this thread for as long as a hundred small
- * questions take, so the next piece waits until the socket has taken the one before and others have had their turn.
- * Frames keep their order all the same.
+ * One connection of the TLS network, or of a local socket (local-sockets.ts). Frames of one turn of the event loop
+ * leave together, in one TLS record and one system call. A large frame leaves in pieces: to encrypt 50 MB holds this
+ * thread for as long as a hundred small questions take, so the next piece waits until the socket has taken the one
+ * before and others have had their turn. Frames keep their order all the same.
  */
-import { createHash } from 'node:crypto';
-import type { TLSSocket } from 'node:tls';
+import type { Socket } from 'node:net';
+import { TLSSocket } from 'node:tls';
 import { assert } from '../base/assert.ts';
 import { DrainWaiters } from '../base/drain-waiters.ts';
 import { type Channel, type Frame, frameLength, frameParts, networkLimits } from '../base/network.ts';
 import { messageOf } from '../base/problem.ts';
 import { ByteQueue } from './byte-queue.ts';
 import { FrameDecoder } from './frame-decoder.ts';
+import { keyOfCertificate } from './identity.ts';
+import { LentFrames } from './lent-frames.ts';
 
 const HEARTBEAT_INTERVAL_MS = 1_000;
 const SILENCE_LIMIT_MS = 4_000;
@@ -20,17 +22,18 @@ const CLOSE_LIMIT_MS = 5_000;
 /** So much leaves in one turn. */
 const TURN_BYTES = 256 * 1024;
 
+/** Less is copied into one piece as quickly. */
+const LEAST_GATHERED_BYTES = 16 * 1024;
+
 /** Whom a certificate of the cluster's authority names. */
 export type Holder =
   | { readonly host: string; readonly administrator?: never }
   | { readonly host?: never; readonly administrator: string };
 
-/** Of the certificate at the other end, as Channel has it. */
-export function keyOf(socket: TLSSocket): string {
-  const key = socket.getPeerX509Certificate()?.publicKey.export({ type: 'spki', format: 'der' });
-  return createHash('sha256')
-    .update(key ?? '')
-    .digest('hex');
+/** Of the certificate at the other end, as Channel has it; '' where there is none. */
+export function keyOf(socket: Socket): string {
+  const certificate = socket instanceof TLSSocket ? socket.getPeerX509Certificate() : undefined;
+  return certificate === undefined ? '' : keyOfCertificate(certificate);
 }
 
 export class TlsChannel implements Channel {
@@ -38,9 +41,13 @@ export class TlsChannel implements Channel {
   readonly remoteKey: string;
   readonly isAdministrator: boolean;
   readonly network: string;
-  readonly #socket: TLSSocket;
-  readonly #decoder: FrameDecoder;
+  readonly #socket: Socket;
+  readonly #decoder: FrameDecoder | LentFrames;
   readonly #outgoing = new ByteQueue();
+  /** Who wants to know when everything up to here was written. In bytes since the beginning, as the two below. */
+  readonly #toBeTaken: { readonly endBytes: number; readonly taken: () => void }[] = [];
+  #queuedBytes = 0;
+  #writtenBytes = 0;
   #isFlushPlanned = false;
   /** The socket takes a piece, and more is to follow. */
   #isPieceUnderWay = false;
@@ -55,16 +62,29 @@ export class TlsChannel implements Channel {
   readonly #drainWaiters = new DrainWaiters();
   readonly #heartbeat: NodeJS.Timeout;
 
-  /** `holder`: undefined for somebody without a certificate of the cluster; then the name is empty. */
-  constructor(socket: TLSSocket, holder: Holder | undefined, network: string, maxFrameBytes?: number) {
-    this.#decoder = new FrameDecoder(maxFrameBytes);
+  /**
+   * `holder`: undefined for somebody without a certificate of the cluster; then the name is empty. `decoder`: one that
+   * lends frames has the socket's bytes already.
+   */
+  constructor(
+    socket: Socket,
+    holder: Holder | undefined,
+    network: string,
+    decoder: FrameDecoder | LentFrames = new FrameDecoder(),
+  ) {
+    this.#decoder = decoder;
     this.remoteHost = holder?.host ?? holder?.administrator ?? '';
     this.remoteKey = keyOf(socket);
     this.isAdministrator = holder?.administrator !== undefined;
     this.network = network;
     this.#socket = socket;
     socket.setNoDelay(true);
-    socket.on('data', (chunk: Buffer) => this.#onData(chunk));
+    if (decoder instanceof LentFrames) decoder.onFilled(() => this.#onBytes());
+    else
+      socket.on('data', (chunk: Buffer) => {
+        decoder.push(chunk);
+        this.#onBytes();
+      });
     socket.on('drain', () => this.#releaseDrained());
     socket.on('error', (error) => this.#end(messageOf(error)));
     socket.on('end', () => this.#end('the other side closed'));
@@ -77,7 +97,7 @@ export class TlsChannel implements Channel {
     return this.#outgoing.length + this.#socket.writableLength;
   }
 
-  send(frame: Frame): void {
+  send(frame: Frame, taken?: () => void): void {
     if (this.#closed !== undefined) return;
     const length = frameLength(frame);
     assert(length > 0 && length <= networkLimits.maxFrameBytes, `A frame of ${length} bytes cannot be sent`);
@@ -85,6 +105,8 @@ export class TlsChannel implements Channel {
     head.writeUInt32LE(length);
     this.#outgoing.push(head);
     for (const part of frameParts(frame)) this.#outgoing.push(part);
+    this.#queuedBytes += head.length + length;
+    if (taken !== undefined) this.#toBeTaken.push({ endBytes: this.#queuedBytes, taken });
     this.#planFlush();
   }
 
@@ -106,9 +128,23 @@ export class TlsChannel implements Channel {
     this.#sentSinceHeartbeat = true;
     const isLast = this.#outgoing.length === 0;
     this.#isPieceUnderWay = !isLast;
+    const taken = (): void => this.#onWritten(length, isLast);
     const [first] = parts;
-    const bytes = parts.length === 1 && first !== undefined ? first : Buffer.concat(parts, length);
-    this.#socket.write(bytes, isLast ? undefined : () => this.#onPieceTaken());
+    if (parts.length === 1 && first !== undefined) return void this.#socket.write(first, taken);
+    if (this.#socket instanceof TLSSocket || length < LEAST_GATHERED_BYTES)
+      return void this.#socket.write(Buffer.concat(parts, length), taken);
+    // The system gathers them, and nothing is copied here.
+    this.#socket.cork();
+    for (const [index, part] of parts.entries())
+      this.#socket.write(part, index === parts.length - 1 ? taken : undefined);
+    this.#socket.uncork();
+  }
+
+  #onWritten(bytes: number, isLast: boolean): void {
+    this.#writtenBytes += bytes;
+    while ((this.#toBeTaken[0]?.endBytes ?? Number.POSITIVE_INFINITY) <= this.#writtenBytes)
+      this.#toBeTaken.shift()?.taken();
+    if (!isLast) this.#onPieceTaken();
   }
 
   #onPieceTaken(): void {
@@ -162,10 +198,13 @@ export class TlsChannel implements Channel {
     this.#end(reason);
   }
 
-  #onData(chunk: Buffer): void {
+  giveBack(frame: Uint8Array): void {
+    if (this.#decoder instanceof LentFrames) this.#decoder.giveBack(frame);
+  }
+
+  #onBytes(): void {
     this.#heardAt = performance.now();
     try {
-      this.#decoder.push(chunk);
       for (let frame = this.#decoder.next(); frame !== undefined; frame = this.#decoder.next()) {
         if (this.#closed !== undefined) return;
         if (frame.length > 0) this.#frameHandler?.(frame);

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { X509Certificate } from 'node:crypto';
 import { type AddressInfo, createServer, type Server } from 'node:net';
 import { after, mock, test } from 'node:test';
 import { setImmediate as turn } from 'node:timers/promises';
@@ -8,7 +9,7 @@ import { silentLogger } from '../base/logger.ts';
 import { type Channel, networkLimits } from '../base/network.ts';
 import { type CertificateRequest, createAuthority, issueCertificate } from './certificates.ts';
 import type { Place } from './endpoints.ts';
-import type { Identity } from './identity.ts';
+import { type Identity, keyOfCertificate } from './identity.ts';
 import { machineClock } from './machine.ts';
 import type { TlsChannel } from './tls-channel.ts';
 import { GUEST_PROTOCOL, TlsNetwork } from './tls-network.ts';
@@ -280,6 +281,23 @@ test('network of TLS: a host came back under its name: its earlier certificate i
   if (again !== undefined) await new Promise<string>((done) => again.onClose(done));
   assert.equal(accepted.length, 2);
   kept.onClose(() => undefined);
+});
+
+test('network of TLS: a host answers with another key than it is known by: no connection, but for who wants to see it', async () => {
+  const port = await freePort('127.0.0.9');
+  const places = [{ address: '127.0.0.9', port, network: 'Public' }];
+  undo.push(network(farIdentity, places).listen('far/cluster', () => undefined));
+  const near = new TlsNetwork({
+    identity: nearIdentity,
+    locate: () => places,
+    belongs: (_host, key) => key === undefined || key === 'known',
+    logger: silentLogger,
+    onListenError: () => undefined,
+  });
+  await assert.rejects(near.connect('far/cluster', 5_000), { code: 'Unreachable', message: /another key than far/ });
+  const shown = await near.connect('far/cluster', 5_000, { anyKey: true });
+  assert.equal(shown.remoteKey, keyOfCertificate(new X509Certificate(farIdentity.certificate)));
+  shown.close('seen');
 });
 
 /** What a machine without a certificate of the cluster does; resolves when the other side closes, or has spoken. */

@@ -19,6 +19,7 @@ import { messageOf, Problem } from '../base/problem.ts';
 import { hostOf } from '../cluster/copy-name.ts';
 import type { Place } from './endpoints.ts';
 import { firstToConnect } from './first-to-connect.ts';
+import { FrameDecoder } from './frame-decoder.ts';
 import { RefusalLog } from './refusal-log.ts';
 import { type Holder, keyOf, TlsChannel } from './tls-channel.ts';
 
@@ -45,8 +46,8 @@ export interface TlsNetworkOptions {
   /** The ways to an endpoint, best first, or where one of this host listens; none = not known. */
   readonly locate: (endpoint: EndpointName) => readonly Place[];
   /**
-   * Whether a host of this name is one of the cluster; with `key`: and the certificate is its present one. Asked of who
-   * calls, and again when `placesChanged` is called. Absent: all are.
+   * Whether a host of this name is one of the cluster; with `key`: and that is the one that it is known by. Asked of
+   * both ends of a connection, and again when `placesChanged` is called. Absent: all are.
    */
   readonly belongs?: (host: string, key?: string) => boolean;
   readonly logger: Logger;
@@ -54,11 +55,17 @@ export interface TlsNetworkOptions {
   readonly onListenError: (endpoint: EndpointName, problem: Problem) => void;
 }
 
+interface Dialling {
+  readonly timeoutMs: number;
+  readonly signal: AbortSignal;
+  /** Whatever key it shows. */
+  readonly isAnyKey: boolean;
+}
+
 export class TlsNetwork implements Network {
   readonly #options: TlsNetworkOptions;
   readonly #refusals: RefusalLog;
   readonly #channels = new Set<TlsChannel>();
-  readonly #accepted = new WeakSet<TlsChannel>();
   /** What connected to where, without a network named for it, and which networks led there then, best first. */
   readonly #freelyMade = new WeakMap<
     TlsChannel,
@@ -82,7 +89,10 @@ export class TlsNetwork implements Network {
     if (places.length === 0) throw unreachable(endpoint, `it has no address on ${options.network}`);
     const attempts = new AbortController();
     try {
-      const ways = places.map((place) => (signal: AbortSignal) => this.#dial(endpoint, place, timeoutMs, signal));
+      const isAnyKey = options.anyKey === true;
+      const ways = places.map(
+        (place) => (signal: AbortSignal) => this.#dial(endpoint, place, { timeoutMs, signal, isAnyKey }),
+      );
       const channel = await firstToConnect(ways, NEXT_WAY_MS, attempts.signal);
       if (options.network === undefined) {
         this.#freelyMade.set(channel, { endpoint, networks: all.map(({ network }) => network) });
@@ -135,17 +145,18 @@ export class TlsNetwork implements Network {
     const { belongs = () => true } = this.#options;
     for (const channel of this.#channels) {
       const { remoteHost, remoteKey, isAdministrator } = channel;
-      const key = this.#accepted.has(channel) ? remoteKey : undefined;
-      if (!isAdministrator && !belongs(remoteHost, key)) channel.close('it is none of the cluster any more');
+      if (!isAdministrator && !belongs(remoteHost, remoteKey)) channel.close('it is none of the cluster any more');
     }
   }
 
   /**
-   * A host that is none of ours any more may ask why; somebody with an earlier certificate of one that is ours may not.
+   * Why the holder of a certificate with this name is not that host. A host that is none of ours any more may ask why;
+   * somebody with another key than one that is ours may not.
    */
-  #isOutdated({ host }: Holder, key: string): boolean {
+  #impostureOf({ host }: Holder, key: string): string | undefined {
     const { belongs = () => true } = this.#options;
-    return host !== undefined && belongs(host) && !belongs(host, key);
+    const isImpostor = host !== undefined && belongs(host) && !belongs(host, key);
+    return isImpostor ? `its certificate has another key than ${host} is known by` : undefined;
   }
 
   /**
@@ -157,14 +168,14 @@ export class TlsNetwork implements Network {
       return `its certificate is not of this cluster (${String(socket.authorizationError)})`;
     const holder = holderOf(socket.getPeerCertificate());
     if (holder === undefined) return 'its certificate names no host and no administrator';
-    return this.#isOutdated(holder, keyOf(socket)) ? `its certificate is an earlier one of ${holder.host}` : holder;
+    return this.#impostureOf(holder, keyOf(socket)) ?? holder;
   }
 
   #networksTo(endpoint: EndpointName): readonly string[] {
     return this.#options.locate(endpoint).map((place) => place.network);
   }
 
-  #dial(endpoint: EndpointName, place: Place, timeoutMs: number, signal: AbortSignal): Promise<TlsChannel> {
+  #dial(endpoint: EndpointName, place: Place, { timeoutMs, signal, isAnyKey }: Dialling): Promise<TlsChannel> {
     const expectedHost = hostAt(endpoint);
     return new Promise((resolve, reject) => {
       const { certificate, key, ca } = this.#options.identity;
@@ -193,6 +204,8 @@ export class TlsNetwork implements Network {
       const onError = (error: Error): void => fail(messageOf(error));
       socket.once('error', onError);
       socket.once('secureConnect', () => {
+        const imposture = isAnyKey ? undefined : this.#impostureOf({ host: expectedHost }, keyOf(socket));
+        if (imposture !== undefined) return fail(imposture);
         clearTimeout(timer);
         signal.removeEventListener('abort', onAbort);
         socket.off('error', onError);
@@ -241,15 +254,13 @@ export class TlsNetwork implements Network {
       sockets.add(socket);
       socket.once('close', () => sockets.delete(socket));
       if (acceptGuest !== undefined && socket.alpnProtocol === GUEST_PROTOCOL)
-        return acceptGuest(new TlsChannel(socket, undefined, place.network, MAX_GUEST_FRAME_BYTES));
+        return acceptGuest(new TlsChannel(socket, undefined, place.network, new FrameDecoder(MAX_GUEST_FRAME_BYTES)));
       const holder = this.#provenHolder(socket);
       if (typeof holder === 'string') {
         this.#refusals.note(endpoint, socket.remoteAddress ?? '', holder);
         return void socket.destroy();
       }
-      const channel = this.#channel(socket, holder, place.network);
-      this.#accepted.add(channel);
-      accept(channel);
+      accept(this.#channel(socket, holder, place.network));
     });
     server.on('tlsClientError', (error, socket) => {
       this.#refusals.note(endpoint, socket.remoteAddress ?? '', messageOf(error));

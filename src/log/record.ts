@@ -21,7 +21,6 @@
 import { assert } from '../base/assert.ts';
 import { crc32 } from '../base/checksum.ts';
 import { MAX_PAYLOAD_BYTES } from './limits.ts';
-import type { SpaciousPayload } from './spacious-payload.ts';
 
 export const RECORD_HEAD_BYTES = 32;
 export const RECORD_ALIGNMENT_BYTES = 8;
@@ -55,22 +54,21 @@ export function frameBytes(payloadBytes: number): number {
   return padded(RECORD_HEAD_BYTES + payloadBytes);
 }
 
-/** `spacious`: the memory in which the payload has room for a record around it. */
-export function encodeRecord(fields: RecordFields, salt: number, spacious?: SpaciousPayload): Buffer {
+export function encodeRecord(fields: RecordFields, salt: number): Buffer {
   const { payload } = fields;
   assert(payload.length <= MAX_PAYLOAD_BYTES, `Too long for a record: ${payload.length} bytes`);
   const length = RECORD_HEAD_BYTES + payload.length;
   // Not from the shared pool: a frame is kept for a while, and would keep the whole slab with what else is in it.
-  const frame = spacious?.frame(payload, RECORD_HEAD_BYTES, padded(length)) ?? Buffer.allocUnsafeSlow(padded(length));
+  const frame = Buffer.allocUnsafeSlow(padded(length));
   frame.writeUInt32LE(length, 0);
   frame.writeUInt32LE(fields.chain, 8);
   frame.writeUInt16LE(fields.kind, 12);
   frame.writeUInt16LE(0, 14);
   writeU64(frame, fields.lsn, 16);
   writeU64(frame, fields.durableUpTo, 24);
-  if (spacious === undefined) frame.set(payload, RECORD_HEAD_BYTES);
+  frame.set(payload, RECORD_HEAD_BYTES);
   frame.fill(0, length);
-  frame.writeUInt32LE(frameCrc(frame, salt, spacious), 4);
+  frame.writeUInt32LE(frameCrc(frame, salt), 4);
   return frame;
 }
 
@@ -120,9 +118,8 @@ export function saltOf(signature: Uint8Array): number {
   return crc32(signature);
 }
 
-function frameCrc(frame: Buffer, salt: number, spacious?: SpaciousPayload): number {
-  const seed = crc32(frame.subarray(0, 4), salt);
-  return spacious?.checksum(frame, 8, seed) ?? crc32(frame.subarray(8), seed);
+function frameCrc(frame: Buffer, salt: number): number {
+  return crc32(frame.subarray(8), crc32(frame.subarray(0, 4), salt));
 }
 
 function padded(length: number): number {

@@ -36,7 +36,6 @@ import { type LogItem, LogReader, type UnreadableListener } from './log-reader.t
 import { formatLsn } from './lsn.ts';
 import { decodeRecord, encodeRecord, frameBytes } from './record.ts';
 import { type RecoveryReport, recover } from './recovery.ts';
-import type { SpaciousPayload } from './spacious-payload.ts';
 import { removeBelow } from './truncation.ts';
 
 export interface LogOptions {
@@ -75,7 +74,6 @@ export interface LogOptions {
 
 export interface AppendOptions {
   readonly evenIfFull?: boolean;
-  readonly spacious?: SpaciousPayload | undefined;
 }
 
 export class TransactionLog {
@@ -233,7 +231,6 @@ export class TransactionLog {
   /**
    * Active side: the next record. Problems: `LogBusy` (too much waits), `DiskFull` (no room for a further
    * file; `evenIfFull` uses the reserve, for what a clean stop must write), `LogFailed` after an error of the device.
-   * `spacious`: where the payload has room for the record around it, and is not copied.
    */
   append(kind: number, payload: Uint8Array, options: AppendOptions = {}): { lsn: number; frame: Buffer } {
     const size = frameBytes(payload.length);
@@ -244,7 +241,6 @@ export class TransactionLog {
     const frame = encodeRecord(
       { chain: file.endChain, kind, lsn, durableUpTo: this.#answeredLsn(), payload },
       file.salt,
-      options.spacious,
     );
     this.#push(file, frame, lsn, frame.readUInt32LE(4));
     return { lsn, frame };

@@ -36,17 +36,17 @@ test('content: every smuggling sequence, cut at every byte: found', () => {
   for (const sequence of SMUGGLED) {
     const text = `A: b\r\n\r\nbody${sequence}MAIL FROM:<x@y>\r\n`;
     for (let cut = 0; cut <= text.length; cut++) {
-      assert.notEqual(scan([text.slice(0, cut), text.slice(cut)]).defect, undefined, JSON.stringify([sequence, cut]));
+      assert.equal(scan([text.slice(0, cut), text.slice(cut)]).isClean, false, JSON.stringify([sequence, cut]));
     }
   }
 });
 
-test('content: clean text: no defect, size and longest line counted', () => {
+test('content: clean text: no defect, its size counted', () => {
   const scanner = scan(['A: b\r\n\r\nlonger line\r\n.\r\n']);
-  assert.deepEqual([scanner.defect, scanner.sizeBytes, scanner.longestLineBytes], [undefined, 24, 13]);
-  assert.equal(scan([]).defect, undefined);
-  assert.equal(scan(['x']).defect, undefined);
-  assert.equal(scan(['x\r']).defect, 'bare CR');
+  assert.deepEqual([scanner.isClean, scanner.sizeBytes], [true, 24]);
+  assert.equal(scan([]).isClean, true);
+  assert.equal(scan(['x']).isClean, true);
+  assert.equal(scan(['x\r']).isClean, false);
 });
 
 test('content: Received fields: those of the header only, in any case and cut anywhere', () => {
@@ -63,11 +63,11 @@ test('content: any bytes in any pieces: the same finding as in one piece', () =>
       const whole = scan([pieces.join('')]);
       const cut = scan(pieces);
       assert.deepEqual(
-        [cut.defect, cut.receivedCount, cut.sizeBytes],
-        [whole.defect, whole.receivedCount, whole.sizeBytes],
+        [cut.isClean, cut.receivedCount, cut.sizeBytes],
+        [whole.isClean, whole.receivedCount, whole.sizeBytes],
       );
       const bad = /\0|\r(?!\n)|(?<!\r)\n/.test(pieces.join(''));
-      assert.equal(whole.defect !== undefined, bad);
+      assert.equal(whole.isClean, !bad);
     }),
     { seed: 51764, numRuns: 3_000 },
   );

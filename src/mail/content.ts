@@ -8,18 +8,15 @@ const LF = 0x0a;
 const CR = 0x0d;
 const NUL = 0;
 
-export type ContentDefect = 'bare CR' | 'bare LF' | 'NUL';
-
 export class ContentScanner {
   #sizeBytes = 0;
   #receivedCount = 0;
-  #defect: ContentDefect | undefined;
+  #isClean = true;
   #afterCr = false;
   #inHeader = true;
-  /** Bytes of the current line so far, line end included. */
+  /** Bytes of the current line of the header so far. */
   #lineBytes = 0;
-  #longestLineBytes = 0;
-  /** Whether the current line has begun like `received:` so far. */
+  /** Whether that line has begun like `received:` so far. */
   #receivedSoFar = true;
 
   get sizeBytes(): number {
@@ -31,45 +28,67 @@ export class ContentScanner {
     return this.#receivedCount;
   }
 
-  /** The first one found. */
-  get defect(): ContentDefect | undefined {
-    return this.#defect;
+  /** False from the first bare CR, bare LF or NUL on. */
+  get isClean(): boolean {
+    return this.#isClean;
   }
 
-  /** Of the longest line, line end included. */
-  get longestLineBytes(): number {
-    return Math.max(this.#longestLineBytes, this.#lineBytes);
-  }
-
-  add(chunk: Uint8Array): void {
+  add(chunk: Buffer): void {
     this.#sizeBytes += chunk.length;
-    for (let index = 0; index < chunk.length; index++) {
-      const byte = chunk[index] as number;
-      if (byte === LF) this.#endLine();
-      else {
-        if (byte === NUL) this.#defect ??= 'NUL';
-        if (this.#afterCr) this.#defect ??= 'bare CR';
-        this.#afterCr = byte === CR;
-        if (this.#inHeader && this.#receivedSoFar) this.#compareName(byte);
-        this.#lineBytes += 1;
-      }
-    }
+    const headerBytes = this.#inHeader ? this.#addHeader(chunk) : 0;
+    if (headerBytes < chunk.length) this.#addBody(chunk, headerBytes);
   }
 
   /** Call once behind the last chunk: a CR there has no LF any more. */
   finish(): void {
-    if (this.#afterCr) this.#defect ??= 'bare CR';
+    if (this.#afterCr) this.#isClean = false;
     this.#afterCr = false;
   }
 
-  #endLine(): void {
-    if (!this.#afterCr) this.#defect ??= 'bare LF';
-    const contentBytes = this.#lineBytes - (this.#afterCr ? 1 : 0);
-    if (contentBytes === 0) this.#inHeader = false;
-    this.#longestLineBytes = Math.max(this.#longestLineBytes, this.#lineBytes + 1);
+  /** Returns how many bytes belong to the header. */
+  #addHeader(chunk: Buffer): number {
+    for (let index = 0; index < chunk.length; index++) {
+      const byte = chunk[index] as number;
+      if (byte === LF) {
+        if (this.#endLine()) return index + 1;
+        continue;
+      }
+      if (byte === NUL) this.#isClean = false;
+      if (this.#afterCr) this.#isClean = false;
+      this.#afterCr = byte === CR;
+      if (this.#receivedSoFar) this.#compareName(byte);
+      this.#lineBytes += 1;
+    }
+    return chunk.length;
+  }
+
+  /** From line end to line end: a look at each byte takes three times as long. */
+  #addBody(chunk: Buffer, from: number): void {
+    let at = from;
+    if (this.#afterCr && chunk[at] === LF) at += 1;
+    else if (this.#afterCr) this.#isClean = false;
+    if (chunk.includes(NUL, at)) this.#isClean = false;
+    // A CR at the end may still get its LF.
+    this.#afterCr = at < chunk.length && chunk[chunk.length - 1] === CR;
+    const body = chunk.subarray(0, chunk.length - (this.#afterCr ? 1 : 0));
+    while (this.#isClean) {
+      const lf = body.indexOf(LF, at);
+      const cr = body.indexOf(CR, at);
+      if (lf === -1 && cr === -1) return;
+      this.#isClean = cr !== -1 && lf === cr + 1;
+      at = lf + 1;
+    }
+  }
+
+  /** Returns whether it was the one that ends the header. */
+  #endLine(): boolean {
+    if (!this.#afterCr) this.#isClean = false;
+    const isEmpty = this.#lineBytes === (this.#afterCr ? 1 : 0);
     this.#lineBytes = 0;
     this.#afterCr = false;
     this.#receivedSoFar = true;
+    this.#inHeader = !isEmpty;
+    return isEmpty;
   }
 
   #compareName(byte: number): void {

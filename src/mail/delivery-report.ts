@@ -5,6 +5,7 @@
  *
  * Much of it was said by strangers: whatever they said stays on its line.
  */
+import { domainToASCII } from 'node:url';
 import { findHeaderEnd } from './header.ts';
 import { domainOf, type OutgoingMessage, type OutgoingRecipient, type ReportDue, timesOf } from './outgoing.ts';
 
@@ -15,6 +16,8 @@ export interface ReportFacts {
   readonly original: Buffer;
   /** That gave up, or goes on trying. */
   readonly host: string;
+  /** From whose postmaster it comes; absent: the sender's own. */
+  readonly domain?: string;
   readonly nowMs: number;
 }
 
@@ -27,11 +30,11 @@ const HOUR_MS = 3_600_000;
 
 /** The whole message, lines with CR LF. */
 export function printReport(facts: ReportFacts): Buffer {
-  const { message, report, original, host, nowMs } = facts;
+  const { message, report, original, host, nowMs, domain = domainOf(message.sender) } = facts;
   const boundary = `report-${message.id}-${report.kind}`;
   const isFailed = report.kind === 'failed';
   const head = [
-    `From: Mail Delivery System <postmaster@${oneLine(domainOf(message.sender))}>`,
+    `From: Mail Delivery System <postmaster@${oneLine(domainToASCII(domain))}>`,
     `To: <${oneLine(message.sender)}>`,
     `Subject: ${isFailed ? 'Your message was not delivered' : 'Your message is delayed'}`,
     `Date: ${dateOf(nowMs)}`,

@@ -19,10 +19,25 @@ export interface Delivery {
   /** encodeTrace: what its fields say that stand before the message, and never in it. */
   readonly trace: string;
   readonly bytes: Buffer;
+  /** Of a large message: then `bytes` is its beginning. */
+  readonly coming?: ComingBytes | undefined;
   /** encodeStructure(parseMessage(bytes)), made by the hub. */
   readonly structure: Buffer;
   /** Its recipients are in other domains: it goes to the outbox of its sender's storage group. */
   readonly isOutgoing?: true;
+}
+
+/** A message that is somewhere else, and is read from the beginning to the end. */
+export interface ComingBytes {
+  readonly sizeBytes: number;
+  readonly crc32: number;
+  /** Rejects when the other side is gone. */
+  readonly read: (offset: number, length: number) => Promise<Buffer>;
+}
+
+/** Of the whole message. */
+export function sizeOf({ bytes, coming }: Pick<Delivery, 'bytes' | 'coming'>): number {
+  return coming?.sizeBytes ?? bytes.length;
 }
 
 export type DeliveryResult =
@@ -76,6 +91,21 @@ export function encodeDelivery(delivery: Delivery): Buffer {
 /** Problem('Malformed'). Message, structure and id are views into `encoded`, not copies. */
 export function decodeDelivery(encoded: Uint8Array): Delivery {
   const reader = new ByteReader(encoded);
+  const delivery = readBeforeMessage(reader);
+  const bytes = boundedBytes(reader, deliveryLimits.maxMessageBytes, 'message');
+  reader.end();
+  return { ...delivery, bytes };
+}
+
+/** The same of a message of which only the beginning is here. Problem('Malformed') */
+export function decodeAnnouncedDelivery(encoded: Uint8Array): Delivery & { readonly sizeBytes: number } {
+  const reader = new ByteReader(encoded);
+  const delivery = readBeforeMessage(reader);
+  const sizeBytes = boundedLength(reader, deliveryLimits.maxMessageBytes, 'message');
+  return { ...delivery, sizeBytes, bytes: reader.raw(reader.remaining) };
+}
+
+function readBeforeMessage(reader: ByteReader): Omit<Delivery, 'bytes'> {
   const isOutgoing = readFormat(reader) === OUTGOING_FORMAT;
   const deliveryId = reader.raw(deliveryLimits.idBytes);
   const acceptedMs = reader.u64();
@@ -83,9 +113,7 @@ export function decodeDelivery(encoded: Uint8Array): Delivery {
   const recipients = readRecipients(reader);
   const trace = boundedString(reader, deliveryLimits.maxTraceBytes, 'trace');
   const structure = boundedBytes(reader, deliveryLimits.maxStructureBytes, 'structure');
-  const bytes = boundedBytes(reader, deliveryLimits.maxMessageBytes, 'message');
-  reader.end();
-  const delivery = { deliveryId, acceptedMs, sender, recipients, trace, bytes, structure };
+  const delivery = { deliveryId, acceptedMs, sender, recipients, trace, structure };
   return isOutgoing ? { ...delivery, isOutgoing } : delivery;
 }
 
@@ -156,9 +184,13 @@ function boundedCount(reader: ByteReader): number {
 }
 
 function boundedBytes(reader: ByteReader, maxBytes: number, what: string): Buffer {
+  return reader.raw(boundedLength(reader, maxBytes, what));
+}
+
+function boundedLength(reader: ByteReader, maxBytes: number, what: string): number {
   const length = reader.varint();
   if (length > maxBytes) throw new Problem('Malformed', `Cannot read the ${what}: ${length} bytes exceed ${maxBytes}`);
-  return reader.raw(length);
+  return length;
 }
 
 function boundedString(reader: ByteReader, maxBytes: number, what: string): string {

@@ -31,15 +31,11 @@ export function readWholeEnvelope(header: Buffer): Envelope {
   return read(header, parseHeader(header), { addresses: MAX_WHOLE_ADDRESSES, textBytes: MAX_WHOLE_TEXT_BYTES });
 }
 
-/** Whether a kept envelope reached its bounds, so that something may be missing. */
-export function isCutShort(envelope: Envelope): boolean {
-  const { from, sender, replyTo, to, cc, bcc, date, subject, inReplyTo, messageId } = envelope;
-  const longest = Math.max(from.length, sender.length, replyTo.length, to.length, cc.length, bcc.length);
-  // A character of UTF-8 that lies on the bound is left out whole, and blanks at the end are.
-  const most = MAX_HEADER_TEXT_BYTES / 4;
-  const isLong = (text: string | null): boolean => text !== null && text.length >= most;
-  return longest >= MAX_ADDRESSES || isLong(date) || isLong(subject) || isLong(inReplyTo) || isLong(messageId);
-}
+/**
+ * A text of a kept envelope that has so many characters may have reached its bound: one that lies on it is left out
+ * whole, and blanks at the end are. A list has reached it with MAX_ADDRESSES.
+ */
+export const LONG_TEXT_CHARACTERS = MAX_HEADER_TEXT_BYTES / 4;
 
 interface EnvelopeBounds {
   /** Of one list. */

@@ -39,7 +39,7 @@ test('mended content: any bytes: sendable, and mended once and for all', () => {
       const scanner = new ContentScanner();
       scanner.add(result);
       scanner.finish();
-      assert.equal(scanner.defect, undefined);
+      assert.equal(scanner.isClean, true);
       assert.equal(mendedContent(result), result);
     }),
     { seed: 31, numRuns: 2_000 },

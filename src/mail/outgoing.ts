@@ -6,7 +6,8 @@
  * 4xx and a server that cannot be reached mean later, 5xx means never (RFC 5321 4.2.1), for each recipient by himself.
  * What has been answered 250 never goes back: an answer that comes late, or twice, changes nothing.
  */
-import type { Delivery } from './delivery.ts';
+import { canonicalDomain } from './address.ts';
+import { type Delivery, sizeOf } from './delivery.ts';
 
 const MINUTE_MS = 60_000;
 const HOUR_MS = 60 * MINUTE_MS;
@@ -53,6 +54,11 @@ export interface OutgoingMessage {
   readonly recipients: readonly OutgoingRecipient[];
   /** As they were when it was taken; absent: the default ones. */
   readonly times?: SendingTimes | undefined;
+  /**
+   * Of a message for people of other storage groups: the delivery id under which it arrives there, as hex. It is the
+   * one under which the message came here, so nobody has it twice who was also named besides.
+   */
+  readonly originalId?: string;
 }
 
 /** What one attempt came to for one recipient. */
@@ -69,15 +75,17 @@ export interface ReportDue {
 }
 
 export function newOutgoing(
-  { deliveryId, sender, acceptedMs, bytes, recipients }: Delivery,
+  { deliveryId, sender, acceptedMs, recipients, ...message }: Delivery,
   times?: SendingTimes,
+  originalId?: Buffer,
 ): OutgoingMessage {
   return {
     ...(times && { times }),
+    ...(originalId && { originalId: originalId.toString('hex') }),
     id: deliveryId.toString('hex'),
     sender,
     acceptedMs,
-    sizeBytes: bytes.length,
+    sizeBytes: sizeOf(message),
     recipients: recipients.map((address) => ({
       address,
       state: 'waiting',
@@ -112,15 +120,20 @@ function afterResult(
   const attempts = recipient.attempts + 1;
   const tried = { ...recipient, attempts, lastReply: reply.slice(0, outgoingLimits.maxReplyCharacters) };
   if (outcome === 'delivered') return { ...tried, state: 'delivered' };
-  const { expiresAfterMs } = timesOf(message);
-  const least = attemptsWithin(expiresAfterMs, outgoingLimits.leastAttempts.failed);
-  const isTooLate = nowMs - message.acceptedMs >= expiresAfterMs && attempts >= least;
+  const times = timesOf(message);
+  const isTooLate = nowMs - message.acceptedMs >= times.expiresAfterMs && attempts >= leastAttempts('failed', times);
   if (outcome === 'refused' || isTooLate) return { ...tried, state: 'failed' };
   return { ...tried, nextAttemptMs: nowMs + pauseAfter(attempts) };
 }
 
 export function timesOf({ times = defaultSendingTimes }: OutgoingMessage): SendingTimes {
   return times;
+}
+
+/** Before a report is made: a clock that jumps ahead returns no mail. */
+export function leastAttempts(kind: ReportDue['kind'], times: SendingTimes): number {
+  const timeMs = kind === 'failed' ? times.expiresAfterMs : times.delayedAfterMs;
+  return attemptsWithin(timeMs, outgoingLimits.leastAttempts[kind]);
 }
 
 /** At most `most`; where little time is given there are fewer. */
@@ -146,9 +159,9 @@ export function reportDue(message: OutgoingMessage, nowMs: number): ReportDue | 
   if (message.sender === '') return undefined;
   const failed = message.recipients.filter(({ state, told }) => state === 'failed' && told !== 'failed');
   if (failed.length > 0) return { kind: 'failed', recipients: failed };
-  const { delayedAfterMs } = timesOf(message);
-  if (nowMs - message.acceptedMs < delayedAfterMs) return undefined;
-  const least = attemptsWithin(delayedAfterMs, outgoingLimits.leastAttempts.delayed);
+  const times = timesOf(message);
+  if (nowMs - message.acceptedMs < times.delayedAfterMs) return undefined;
+  const least = leastAttempts('delayed', times);
   const delayed = message.recipients.filter(({ state, told, attempts }) => {
     return state === 'waiting' && told === 'nothing' && attempts >= least;
   });
@@ -163,12 +176,22 @@ export function afterReport(message: OutgoingMessage, { kind, recipients }: Repo
   };
 }
 
+/** By the wall clock; undefined when nobody waits. */
+export function nextAttemptMs({ recipients }: OutgoingMessage): number | undefined {
+  const waiting = recipients.filter(({ state }) => state === 'waiting');
+  return waiting.length === 0 ? undefined : Math.min(...waiting.map((each) => each.nextAttemptMs));
+}
+
+/** By the wall clock; undefined when there is nothing to tell, as it stands now. */
+export function nextReportMs(message: OutgoingMessage): number | undefined {
+  const report = reportDue(message, Number.MAX_SAFE_INTEGER);
+  if (report === undefined) return undefined;
+  return report.kind === 'failed' ? 0 : message.acceptedMs + timesOf(message).delayedAfterMs;
+}
+
 /** When there is something to do for it, by the wall clock; undefined when nothing is left. */
 export function nextStepMs(message: OutgoingMessage): number | undefined {
-  const report = reportDue(message, Number.MAX_SAFE_INTEGER);
-  if (report?.kind === 'failed') return 0;
-  const steps = message.recipients.flatMap(({ state, nextAttemptMs }) => (state === 'waiting' ? [nextAttemptMs] : []));
-  if (report !== undefined) steps.push(message.acceptedMs + timesOf(message).delayedAfterMs);
+  const steps = [nextAttemptMs(message), nextReportMs(message)].filter((atMs) => atMs !== undefined);
   return steps.length === 0 ? undefined : Math.min(...steps);
 }
 
@@ -180,9 +203,9 @@ export function retriedAt(message: OutgoingMessage, nowMs: number): OutgoingMess
   return { ...message, recipients };
 }
 
-/** Where mail to the address goes, in lower case. */
+/** Where mail to the address goes: one domain, however it is written. */
 export function domainOf(address: string): string {
-  return address.slice(address.lastIndexOf('@') + 1).toLowerCase();
+  return canonicalDomain(address.slice(address.lastIndexOf('@') + 1));
 }
 
 export function encodeOutgoing(message: OutgoingMessage): Buffer {

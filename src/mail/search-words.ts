@@ -32,12 +32,9 @@ export interface Words {
 
 /** `folded`: of foldForSearch. */
 export function wordsOf(folded: string): Words {
-  const words: string[] = [];
-  let isWhole = true;
-  for (const word of pieces(folded)) {
-    if (word.length > MAX_WORD_CHARACTERS) isWhole = false;
-    words.push(word.slice(0, MAX_WORD_CHARACTERS));
-  }
+  const whole = pieces(folded);
+  const isWhole = whole.every((word) => word.length <= MAX_WORD_CHARACTERS);
+  const words = isWhole ? whole : whole.map((word) => word.slice(0, MAX_WORD_CHARACTERS));
   return { text: words.join(' '), distinct: new Set(words), isWhole };
 }
 
@@ -53,7 +50,7 @@ export interface SearchPieces {
 }
 
 export function searchPieces(folded: string): SearchPieces {
-  const words = [...pieces(folded)];
+  const words = pieces(folded);
   const [first = ''] = words;
   return {
     words,
@@ -63,15 +60,15 @@ export function searchPieces(folded: string): SearchPieces {
   };
 }
 
-function* pieces(folded: string): Generator<string> {
-  if (ASCII.test(folded)) {
-    for (const [word] of folded.matchAll(ASCII_WORDS)) yield word;
-    return;
-  }
+function pieces(folded: string): readonly string[] {
+  // Most of what the index does, so without an object for each word.
+  if (ASCII.test(folded)) return folded.match(ASCII_WORDS) ?? [];
+  const words: string[] = [];
   for (const [run, paired] of folded.matchAll(RUNS)) {
-    if (paired === undefined) yield run;
-    else yield* pairs(paired);
+    if (paired === undefined) words.push(run);
+    else for (const pair of pairs(paired)) words.push(pair);
   }
+  return words;
 }
 
 function* pairs(run: string): Generator<string> {

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { decodedHeader, decodedText } from './decoded-text.ts';
-import { FLAG_FLAGGED, FLAG_SEEN } from './flags.ts';
+import { ALL_FLAGS, FLAG_FLAGGED, FLAG_SEEN } from './flags.ts';
 import { parseMessage } from './mime.ts';
-import { matches, needsContent, type SearchableMessage, type SearchKey, searchDepth } from './search.ts';
+import { flagTest, matches, needsContent, type SearchableMessage, type SearchKey, searchDepth } from './search.ts';
 import { foldForSearch } from './search-fold.ts';
 import { UidSet } from './uid-set.ts';
 
@@ -130,6 +130,33 @@ test('search: flags that decide: the message is not read', () => {
   assert.ok(matches({ key: 'or', children: [content, { key: 'seen' }] }, unread));
   assert.ok(needsContent({ key: 'and', children: [{ key: 'all' }, not({ key: 'senton', dayMs: 0 })] }));
   assert.ok(!needsContent({ key: 'and', children: [{ key: 'all' }, { key: 'on', dayMs: 0 }] }));
+});
+
+test('search: keys that flags alone decide: told from the flags as from the message, and no others are', () => {
+  const states = ['all', 'answered', 'deleted', 'draft', 'flagged', 'seen'] as const;
+  const single: SearchKey[] = states.flatMap((key) => [{ key }, not({ key })]);
+  const pairs = single.flatMap((one) =>
+    single.flatMap((other): SearchKey[] => [
+      { key: 'and', children: [one, other] },
+      { key: 'or', children: [one, not(other)] },
+    ]),
+  );
+  for (const key of [...single, ...pairs, { key: 'and', children: [] }, { key: 'or', children: [] }] as const)
+    for (let flags = 0; flags <= ALL_FLAGS; flags++)
+      assert.equal(flagTest(key)?.(flags), matches(key, message({ flags })), `${JSON.stringify(key)} ${flags}`);
+  const others = TRUE.filter(
+    (key) => !/seen|flagged|deleted|draft|answered|"all"|"children":\[\]/.test(JSON.stringify(key)),
+  );
+  for (const key of [...others, { key: 'new' }] as const)
+    assert.equal(flagTest({ key: 'and', children: [{ key: 'seen' }, key] }), undefined, JSON.stringify(key));
+});
+
+test('search: named messages and flags: the names count where all must hold, and nowhere else', () => {
+  const uid: SearchKey = { key: 'uid', set: UidSet.of([7]) };
+  const seen: SearchKey = { key: 'seen' };
+  assert.equal(flagTest({ key: 'and', children: [{ key: 'and', children: [uid] }, seen] }, true)?.(FLAG_SEEN), true);
+  for (const key of [not(uid), { key: 'or', children: [uid, seen] }] as const)
+    assert.equal(flagTest(key, true), undefined);
 });
 
 test('search: depth of nesting: counted, and the count ends', () => {

@@ -3,7 +3,6 @@
  * what one message is held against. Texts compare as search-fold.ts folds them, on decoded text. Whatever needs the
  * message's bytes is asked for last, lazily, through `header` and `foldedText`.
  */
-import { unreachable } from '../base/assert.ts';
 import type { DecodedField } from './decoded-text.ts';
 import { FLAG_ANSWERED, FLAG_DELETED, FLAG_DRAFT, FLAG_FLAGGED, FLAG_SEEN, hasKeyword } from './flags.ts';
 import { parseMessageDay, startOfDayMs } from './internal-date.ts';
@@ -71,6 +70,34 @@ export function needsContent(key: SearchKey): boolean {
   return 'text' in key || key.key.startsWith('sent');
 }
 
+const FLAG_OF = {
+  answered: FLAG_ANSWERED,
+  deleted: FLAG_DELETED,
+  draft: FLAG_DRAFT,
+  flagged: FLAG_FLAGGED,
+  seen: FLAG_SEEN,
+};
+
+/**
+ * What `matches` says, from a message's flags alone; undefined where it takes more to tell. `isNamed`: only of messages
+ * that are in the sets of UIDs and sequence numbers which all must be in.
+ */
+export function flagTest(key: SearchKey, isNamed = false): ((flags: number) => boolean) | undefined {
+  if (key.key === 'all' || (isNamed && (key.key === 'uid' || key.key === 'sequence'))) return () => true;
+  if ('child' in key) {
+    const test = flagTest(key.child);
+    return test && ((flags) => !test(flags));
+  }
+  if ('children' in key) {
+    const isAnd = key.key === 'and';
+    const tests = key.children.map((child) => flagTest(child, isNamed && isAnd));
+    if (!tests.every((test) => test !== undefined)) return undefined;
+    return isAnd ? (flags) => tests.every((test) => test(flags)) : (flags) => tests.some((test) => test(flags));
+  }
+  const bit = Object.hasOwn(FLAG_OF, key.key) ? FLAG_OF[key.key as keyof typeof FLAG_OF] : undefined;
+  return bit === undefined ? undefined : (flags) => (flags & bit) !== 0;
+}
+
 /** The texts in `key`, wherever they stand. */
 export function textKeys(key: SearchKey): TextKey[] {
   if ('child' in key) return textKeys(key.child);
@@ -133,28 +160,17 @@ function holds(key: SearchKey, message: SearchableMessage): boolean {
 }
 
 function matchesState(key: StateKey, message: SearchableMessage): boolean {
-  const has = (bit: number) => (message.flags & bit) !== 0;
   switch (key) {
     case 'all':
       return true;
-    case 'answered':
-      return has(FLAG_ANSWERED);
-    case 'deleted':
-      return has(FLAG_DELETED);
-    case 'draft':
-      return has(FLAG_DRAFT);
-    case 'flagged':
-      return has(FLAG_FLAGGED);
-    case 'seen':
-      return has(FLAG_SEEN);
     case 'recent':
       return message.recent;
     case 'new':
-      return message.recent && !has(FLAG_SEEN);
+      return message.recent && (message.flags & FLAG_SEEN) === 0;
     case 'old':
       return !message.recent;
     default:
-      return unreachable(key);
+      return (message.flags & FLAG_OF[key]) !== 0;
   }
 }
 

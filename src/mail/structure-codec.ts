@@ -13,78 +13,18 @@ import { MAX_ADDRESSES, MAX_LANGUAGES, MAX_PARAMETERS, MAX_PART_DEPTH, MAX_PARTS
 import type { MessageStructure, Part } from './mime.ts';
 import type { Disposition, Parameter } from './parameters.ts';
 import { rawText, rawTextBytes } from './raw-text.ts';
-
-/** 0 stays free: the store marks with it what has no structure of its own. */
-const VERSION = 1;
-
-/** Never reorder, only append: the index is what is stored. */
-const WORDS = [
-  '',
-  'text',
-  'plain',
-  'html',
-  'multipart',
-  'mixed',
-  'alternative',
-  'related',
-  'signed',
-  'report',
-  'digest',
-  'message',
-  'rfc822',
-  'delivery-status',
-  'application',
-  'octet-stream',
-  'pdf',
-  'image',
-  'jpeg',
-  'png',
-  'gif',
-  'audio',
-  'video',
-  'calendar',
-  '7bit',
-  '8bit',
-  'quoted-printable',
-  'base64',
-  'binary',
-  'charset',
-  'us-ascii',
-  'utf-8',
-  'iso-8859-1',
-  'windows-1252',
-  'UTF-8',
-  'US-ASCII',
-  'ISO-8859-1',
-  'boundary',
-  'name',
-  'name*',
-  'filename',
-  'filename*',
-  'format',
-  'flowed',
-  'delsp',
-  'yes',
-  'type',
-  'protocol',
-  'micalg',
-  'inline',
-  'attachment',
-  'size',
-  'pgp-signature',
-  'pkcs7-signature',
-  'application/pgp-signature',
-] as const;
+import {
+  EMPTY_LIST,
+  FIRST_WORD_CODE,
+  LIST,
+  NULL_CODE,
+  SAME_AS_FROM,
+  STRING_CODE,
+  VERSION,
+  WORDS,
+} from './structure-words.ts';
 
 const WORD_INDEX = new Map<string, number>(WORDS.map((word, index) => [word, index]));
-/** Nullable strings and words: 0 is null, then the words, then a string with its length. */
-const NULL_CODE = 0;
-const FIRST_WORD_CODE = 1;
-const STRING_CODE = 127;
-
-const EMPTY_LIST = 0;
-const SAME_AS_FROM = 1;
-const LIST = 2;
 
 export function encodeStructure(structure: MessageStructure): Buffer {
   const writer = new ByteWriter(512);
@@ -104,6 +44,14 @@ export function encodeStructure(structure: MessageStructure): Buffer {
       pending.push({ part: part.children[index] as Part, origin: before?.bodyEnd ?? part.bodyStart });
     }
   }
+  return writer.finish();
+}
+
+/** The beginning of a structure: what `decodeEnvelope` reads. */
+export function encodeEnvelope(envelope: Envelope): Buffer {
+  const writer = new ByteWriter(512);
+  writer.u8(VERSION);
+  writeEnvelope(writer, envelope);
   return writer.finish();
 }
 

@@ -1,10 +1,13 @@
 import assert from 'node:assert/strict';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { test } from 'node:test';
 import { present } from '../base/assert.ts';
 import { silentLogger } from '../base/logger.ts';
 import { SeededRandom } from '../base/random.ts';
 import { ManualClock } from '../base/testing/manual-clock.ts';
-import { closedName } from '../log/log-file.ts';
+import { closedName, LOG_HEADER_BYTES } from '../log/log-file.ts';
 import { MemoryDisk } from '../log/testing/memory-disk.ts';
 import { MemoryPacks } from '../store/testing/memory-packs.ts';
 import { CopyFiles } from './copy-files.ts';
@@ -44,17 +47,15 @@ interface World {
   readonly common: { readonly lsn: number; readonly chain: number };
 }
 
-/** A copy whose log has a file for each epoch; the last two are a tail that is to be cut off. */
-async function makeWorld(): Promise<World> {
-  const disk = new DiskOfCopy();
+function filesOn(disk: DiskOfCopy, databasePath: string): CopyFiles {
   const nobodyAsks = () => Promise.reject(new Error('Nobody asks for it here'));
-  const files = new CopyFiles({
+  return new CopyFiles({
     circularLogging: true,
     fileSizeBytes: 8_192,
     logBounds: { keptLogFiles: 0, absentLogBytes: 0, marginBytes: 0 },
     storage: {
       disk,
-      databasePath: ':memory:',
+      databasePath,
       openDevice: () => disk.device(),
       openPacks: () => new MemoryPacks(),
       prepare: () => Promise.resolve(),
@@ -68,6 +69,12 @@ async function makeWorld(): Promise<World> {
     yieldTurn: () => Promise.resolve(),
     committedLsn: () => 0,
   });
+}
+
+/** A copy whose log has a file for each epoch; the last two are a tail that is to be cut off. */
+async function makeWorld(databasePath = ':memory:'): Promise<World> {
+  const disk = new DiskOfCopy();
+  const files = filesOn(disk, databasePath);
   await files.open();
   let common = { lsn: 0, chain: 0 };
   for (let epoch = 1; epoch <= EPOCHS; epoch++) {
@@ -153,4 +160,27 @@ test('copy files: the active copy was set back: what this one has from later sta
     assert.deepEqual(await tailsOf(disk), [!isSetBack]);
     await files.close();
   }
+});
+
+test('copy files: damage took records that the database has: they are fetched again, also after a break between two files', async (t) => {
+  const folder = mkdtempSync(join(tmpdir(), 'holdfast-copy-files-'));
+  t.after(() => rmSync(folder, { recursive: true }));
+  const databasePath = join(folder, 'copy.sqlite');
+  const { disk, files } = await makeWorld(databasePath);
+  await files.close();
+  const name = `log/${closedName(COMMON_EPOCH - 1)}`;
+  const whole = present(disk.files().get(name), 'the file is there');
+  await disk.writeAtomically(
+    name,
+    whole.map((byte, index) => (index === LOG_HEADER_BYTES + 20 ? byte ^ 1 : byte)),
+  );
+  const again = filesOn(disk, databasePath);
+  await again.open();
+  const { endLsn } = again;
+  const { chain } = again.log;
+  assert.ok(again.appliedLsn > endLsn);
+  again.startFile(Buffer.from(whole.subarray(0, LOG_HEADER_BYTES)));
+  await again.continueFrom({ commonLsn: endLsn, chain, isSetBack: false }, EPOCHS + 1);
+  assert.equal(again.endLsn, endLsn);
+  await again.close();
 });

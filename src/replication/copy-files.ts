@@ -336,7 +336,7 @@ export class CopyFiles {
   async #cutLog(lsn: number, { folder: quarantineFolder, returns }: TailPlace): Promise<void> {
     const { storage, logger } = this.#options;
     if (this.appliedLsn > lsn) this.#passive().rollback();
-    if (this.appliedLsn > lsn) throw databaseIsAhead(lsn);
+    if (this.appliedLsn > lsn && this.endLsn > lsn) throw databaseIsAhead(lsn);
     this.#pending.clear();
     await this.#closeLog();
     const report = await this.#whileClosed(async () => {

@@ -7,6 +7,7 @@ import type { ActivationGrant, CopyRequests } from '../cluster/copy-control.ts';
 import type { FormatRange } from '../cluster/register/format-level.ts';
 import type { StandbyLag } from '../cluster/register/register-document.ts';
 import type { UnreadableListener } from '../log/log-reader.ts';
+import type { PieceSizes } from '../store/large-messages.ts';
 import type { RecordFormats } from '../store/record-formats.ts';
 import type { StorageGroup } from '../store/storage-group.ts';
 import type { CopyHosts } from './copy-hosts.ts';
@@ -29,6 +30,8 @@ export interface CopyOptions {
   readonly fileSizeBytes?: number;
   /** Of what is kept of the log; those of log-keeping.ts unless they are given. */
   readonly logBounds?: LogBounds | undefined;
+  /** Of large messages on their way into the log; those of the store unless they are given. */
+  readonly pieceSizes?: PieceSizes;
   readonly storage: CopyStorage;
   readonly network: Network;
   readonly requests: CopyRequests;

@@ -14,6 +14,7 @@ import { LeaseHolder } from '../cluster/ownership/lease.ts';
 import type { KnownCopies } from '../cluster/register/register-document.ts';
 import { StorageGroup } from '../store/storage-group.ts';
 import { ActiveCopy } from './active/active-copy.ts';
+import { EarlyFollowers } from './active/early-followers.ts';
 import { CopyFiles } from './copy-files.ts';
 import type { CopyOptions, CopySettings, Serving } from './copy-options.ts';
 import { CopyParts } from './copy-parts.ts';
@@ -52,6 +53,7 @@ export class Copy implements CopyControl {
   #databaseDamage: string | undefined;
   readonly #lease: LeaseHolder;
   readonly #lag: ReplayLag;
+  readonly #early = new EarlyFollowers(() => this.#options.clock);
   #state: CopyView['state'] = 'starting';
   #failure: string | null = null;
   #follower: Follower | undefined;
@@ -200,6 +202,7 @@ export class Copy implements CopyControl {
   }
 
   unfence(epoch: number): Promise<void> {
+    this.#early.sendAway();
     return this.#files.epochs.withdraw(epoch);
   }
 
@@ -328,8 +331,8 @@ export class Copy implements CopyControl {
   // ── channels of other copies ─────────────────────────────────────────────────────────────────────────────────────
 
   accept(channel: Channel, hello: ReplicationHello): void {
-    if (this.#active === undefined) return channel.close('this copy is not active');
-    this.#active.subscribe(channel, hello);
+    if (this.#active !== undefined) return this.#active.subscribe(channel, hello);
+    this.#early.accept(channel, hello, this.#files.isOpen && this.#files.epochSeen > this.#files.log.epoch);
   }
 
   /** Another copy asks for a seed: the log behind the snapshot is kept until it is through. */
@@ -347,7 +350,7 @@ export class Copy implements CopyControl {
       ...this.#options,
       copy: followedCopy(
         this.#files,
-        () => this.#hello(),
+        () => helloOf(this.#options, this.#files, this.#files.log.epochEnds),
         () => this.#lag.limitLsn,
       ),
       isShortOfRoom: () => this.upkeep.room.isShort,
@@ -360,10 +363,6 @@ export class Copy implements CopyControl {
     const { following, source } = this.#follower?.state ?? {};
     if (this.#serving !== undefined) return this.#options.host;
     return following === true ? (source ?? undefined) : undefined;
-  }
-
-  #hello(): ReplicationHello {
-    return helloOf(this.#options, this.#files, this.#files.log.epochEnds);
   }
 
   // ── active ───────────────────────────────────────────────────────────────────────────────────────────────────────
@@ -407,6 +406,7 @@ export class Copy implements CopyControl {
     this.#serving = { store, epoch: grant.epoch, lossy: isLossy, mode: grant.mode };
     const { epoch, inSync } = grant;
     this.#options.logger.info({ epoch, endLsn: files.endLsn, inSync }, 'this copy is active');
+    this.#early.passOn((channel, hello) => active.subscribe(channel, hello));
     this.#options.onServing(this.#serving);
   }
 

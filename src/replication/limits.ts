@@ -14,6 +14,9 @@ export const replicationLimits = {
   absentCopyMs: 100,
   /** The same for a copy that has not connected yet since this one became active: after a move it is on its way. */
   firstConnectionMs: 2_000,
+  /** How long a copy that is about to lead keeps those who ask for its log, and how many. */
+  earlyFollowerMs: 1_000,
+  earlyFollowers: 16,
   /** Between two attempts to change the in-sync set. */
   membershipRetryMs: 200,
   /**

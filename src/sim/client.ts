@@ -1,7 +1,8 @@
 /**
  * The clients of a simulated cluster, on a host of their own. Mail comes through the hub, or straight through the
  * production delivery client, and either way it is tried until it is answered. Sessions add messages, look, and change
- * what they see, once each, as a mail program does that has no delivery id: what is not answered stays unknown.
+ * what they see. When an APPEND is not answered, the next copy hears it too, as a door says it again; of all else that
+ * is not answered the outcome stays unknown.
  */
 import { sha256 } from '../base/checksum.ts';
 import { type Clock, sleep } from '../base/clock.ts';
@@ -9,17 +10,20 @@ import type { Network } from '../base/network.ts';
 import { isProblem, messageOf } from '../base/problem.ts';
 import type { Random } from '../base/random.ts';
 import { Rpc } from '../base/rpc.ts';
-import { CopyFinder } from '../directory/copy-finder.ts';
+import { CopyFinder, mayLackSince } from '../directory/copy-finder.ts';
 import { copyEndpoint, copyMethods, encodeBody, encodeHello } from '../directory/copy-protocol.ts';
 import type { ChannelPace } from '../directory/limits.ts';
+import { epochOf } from '../log/lsn.ts';
 import { encodeDelivery } from '../mail/delivery.ts';
 import { INBOX } from '../mail/mailbox-name.ts';
 import { parseMessage } from '../mail/mime.ts';
 import { encodeStructure } from '../mail/structure-codec.ts';
+import { COMMAND_ID_BYTES } from '../store/command-facts.ts';
 import { DeliveryClient } from '../transport/delivery-client.ts';
 import { deliveryClientLimits } from '../transport/limits.ts';
 import type { History } from './history.ts';
 import { MessageChanges, type SessionAnswer } from './message-changes.ts';
+import { LARGE_MESSAGE_BYTES } from './piece-sizes.ts';
 import { SendingServer } from './sending-server.ts';
 import { SESSION_SERVICE, type SeenFolder, sessionMethods } from './session-service.ts';
 import type { SimulatedProcess } from './simulated-process.ts';
@@ -30,6 +34,8 @@ export const ADDRESS = `anna@${DOMAIN}`;
 const SESSION_TIMEOUT_MS = 5_000;
 const CONNECT_TIMEOUT_MS = 1_000;
 const RETRY_MS = 50;
+/** Of a command that was not answered. */
+const MAX_REPEATS = 10;
 /** Answers that say for certain that nothing was done. */
 const NOT_DONE = new Set([
   'NotActive',
@@ -65,6 +71,8 @@ export class SimulatedClient {
   readonly #deliveries: DeliveryClient;
   readonly #sessions = new Map<string, Rpc>();
   readonly #server: SendingServer;
+  /** That the last answer told. */
+  #lastLsn: number | undefined;
   #isStopped = false;
   /** Operations that have begun and not ended. */
   #open = 0;
@@ -78,7 +86,8 @@ export class SimulatedClient {
       ask: (method, question) => this.#ask(method, { address: ADDRESS, ...question }),
     });
     this.#server = new SendingServer(options);
-    this.#deliveries = new DeliveryClient({ finder: this.finder, clock, limits: deliveryClientLimits });
+    const limits = { ...deliveryClientLimits, largeMessageBytes: LARGE_MESSAGE_BYTES };
+    this.#deliveries = new DeliveryClient({ finder: this.finder, clock, limits });
   }
 
   get openOperations(): number {
@@ -159,8 +168,18 @@ export class SimulatedClient {
     const { history, clock, trueNowMs } = this.#options;
     const bytes = this.#message('append');
     const operation = history.begin('append', sha256(bytes).toString('hex'), trueNowMs());
-    const question = { address: ADDRESS, text: bytes.toString(), internalDateMs: Math.floor(clock.wallMs()) };
-    const answer = await this.#ask(sessionMethods.append, question);
+    const question = {
+      address: ADDRESS,
+      text: bytes.toString(),
+      internalDateMs: Math.floor(clock.wallMs()),
+      commandId: operation.sha256.slice(0, 2 * COMMAND_ID_BYTES),
+    };
+    const saidSinceLsn = this.#lastLsn;
+    const first = await this.#ask(sessionMethods.append, question);
+    const answer =
+      first.kind === 'unknown' && saidSinceLsn !== undefined
+        ? await this.#sayAgain(sessionMethods.append, { ...question, saidSinceLsn })
+        : first;
     if (answer.kind === 'answered') {
       const { uid, uidValidity } = answer.value as { uid: number; uidValidity: number };
       history.seen.push({ folder: INBOX, uid, uidValidity, sha256: operation.sha256 });
@@ -187,13 +206,27 @@ export class SimulatedClient {
     return folder;
   }
 
+  /** As long as it may be that it was done: a copy that is not active says nothing about the others. */
+  async #sayAgain(method: string, question: { readonly saidSinceLsn: number }): Promise<SessionAnswer> {
+    for (let attempt = 0; attempt < MAX_REPEATS && !this.#isStopped; attempt++) {
+      const copy = await this.finder.whenActive(SESSION_TIMEOUT_MS);
+      if (copy === undefined || mayLackSince(copy, epochOf(question.saidSinceLsn))) break;
+      const answer = await this.#ask(method, question);
+      if (answer.kind === 'answered') return answer;
+      await sleep(this.#options.clock, RETRY_MS);
+    }
+    return { kind: 'unknown' };
+  }
+
   async #ask(method: string, question: object, host = this.finder.active()?.host): Promise<SessionAnswer> {
     this.#open += 1;
     try {
       const rpc = await this.#connected(host);
       if (rpc === undefined) return { kind: 'not-done' };
       const body = await rpc.ask(method, Buffer.from(JSON.stringify(question)), SESSION_TIMEOUT_MS);
-      return { kind: 'answered', value: JSON.parse(body.toString('utf8')) };
+      const { result, lsn } = JSON.parse(body.toString('utf8')) as { result: unknown; lsn?: number };
+      this.#lastLsn = lsn;
+      return { kind: 'answered', value: result };
     } catch (error) {
       if (!isProblem(error)) throw error;
       if (!NOT_DONE.has(error.code) && !error.temporary) this.#tell(`${method} failed: ${messageOf(error)}`);

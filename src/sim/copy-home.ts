@@ -19,6 +19,7 @@ export class CopyHome {
   #askOwner: () => void = () => undefined;
   #durableLsn = 0;
   #lostLsn = 0;
+  #rottenLsn = 0;
 
   readonly #onConflict: (what: string) => void;
 
@@ -43,6 +44,11 @@ export class CopyHome {
   get durableLsn(): number {
     this.#askOwner();
     return Math.max(this.#durableLsn, this.#lostLsn);
+  }
+
+  /** How far it was ever durable: what was answered then stays answered for, whatever rots later. */
+  get heldLsn(): number {
+    return Math.max(this.durableLsn, this.#rottenLsn);
   }
 
   /** As a copy says; one that had the files open before knows nothing newer. */
@@ -73,6 +79,7 @@ export class CopyHome {
   }
 
   rotLog(random: Random, wanted?: string): RottenFile | undefined {
+    this.#rottenLsn = this.heldLsn;
     return rotFile(this.disk, `${COPY_FOLDER}/log`, random, wanted);
   }
 

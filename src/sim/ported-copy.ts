@@ -4,6 +4,7 @@ import type { Random } from '../base/random.ts';
 import type { CopyControl, CopyRequests } from '../cluster/copy-control.ts';
 import { hostOf } from '../cluster/copy-name.ts';
 import type { HostOptions } from './host-options.ts';
+import { PIECE_SIZES } from './piece-sizes.ts';
 import type { MachineClock } from './simulated-clock.ts';
 import { SimulatedCopy, type SimulatedCopyOptions } from './simulated-copy.ts';
 import type { SimulatedDisk } from './simulated-disk.ts';
@@ -48,6 +49,7 @@ export function portedCopy(options: PortedCopyOptions): { copy: SimulatedCopy; c
     clockJumpMs: ports.clockJumpMs ?? timing.clockJumpMs,
     host: name,
     incarnation: options.incarnation,
+    pieceSizes: PIECE_SIZES,
     storage: ports.wrapStorage?.(storage, options.disk) ?? storage,
     network: ports.wrapNetwork?.(port) ?? port,
     requests: ports.wrapRequests?.(piped) ?? piped,

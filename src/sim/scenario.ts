@@ -18,6 +18,8 @@ const WELL_LIMIT_MS = 30_000;
 /** A message that a copy would not take is tried again after a minute. */
 const DRAIN_LIMIT_MS = 90_000;
 
+/** Until a client knows who serves. */
+const HEARD_LIMIT_MS = 1_000;
 /** The oracle compares everything at every takeover: after so many operations the load is a light one. */
 const CALM_FROM = 200;
 
@@ -79,6 +81,8 @@ export class Stage {
 
   /** What a client sees in a folder of the active copy. */
   async look(folder = INBOX): Promise<SeenFolder> {
+    // A copy serves a moment before clients hear of it.
+    if (this.cluster.serving !== undefined) await this.cluster.client.finder.whenActive(HEARD_LIMIT_MS);
     const seen = await this.cluster.client.list(folder);
     assert(seen !== undefined, `${folder} is shown; ${this.cluster.health()}`);
     return seen;

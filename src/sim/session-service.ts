@@ -1,7 +1,7 @@
 /**
  * What a mail client does in a session, reduced to its promises: add a message, set a flag, move, expunge,
  * make a folder, look at one; each answered by the rule of the access role: after the change, and
- * everything that the answer shows, is committed.
+ * everything that the answer shows, is committed. With each answer the client learns how another copy can go on.
  */
 import { sha256 } from '../base/checksum.ts';
 import type { Clock } from '../base/clock.ts';
@@ -65,7 +65,7 @@ export function serveSession(channel: Channel, clock: Clock, serving: () => Mail
         const question = JSON.parse(body.toString('utf8')) as Record<string, unknown>;
         const result = await change(store, question);
         await store.settled(store.mailboxByAddress(String(question['address']))?.id);
-        return Buffer.from(JSON.stringify(result));
+        return Buffer.from(JSON.stringify({ result, lsn: store.commandsNotedAt }));
       } catch (error) {
         if (!isProblem(error, 'NotActive')) throw error;
         throw new Problem('OutcomeUnknown', 'Cannot confirm: this copy stopped serving', {
@@ -107,7 +107,7 @@ export function serveSession(channel: Channel, clock: Clock, serving: () => Mail
 
 async function append(
   store: MailStore,
-  { address, text, internalDateMs }: Record<string, unknown>,
+  { address, text, internalDateMs, commandId, saidSinceLsn }: Record<string, unknown>,
 ): Promise<{ uid: number | undefined; uidValidity: number }> {
   const bytes = Buffer.from(String(text));
   const message = {
@@ -117,7 +117,9 @@ async function append(
     keywords: [],
     internalDateMs: Number(internalDateMs),
   };
-  const { uids, uidValidity } = await store.append(folderOf(store, String(address), INBOX).id, [message]);
+  const since = typeof saidSinceLsn === 'number' ? { saidSinceLsn } : {};
+  const once = { id: Buffer.from(String(commandId), 'hex'), ...since };
+  const { uids, uidValidity } = await store.append(folderOf(store, String(address), INBOX).id, [message], once);
   return { uid: uids[0], uidValidity };
 }
 

@@ -18,6 +18,7 @@ import { replicationLimits } from '../replication/limits.ts';
 import type { ReturnMail } from '../replication/passive/quarantine.ts';
 import { parseReplicationHello, speakerOf } from '../replication/protocol.ts';
 import type { LogBounds } from '../replication/upkeep/log-keeping.ts';
+import type { PieceSizes } from '../store/large-messages.ts';
 import type { MailStore } from '../store/mail-store.ts';
 import type { RecordFormats } from '../store/record-formats.ts';
 import { SESSION_SERVICE, serveSession } from './session-service.ts';
@@ -31,6 +32,7 @@ export interface SimulatedCopyOptions {
   readonly circularLogging: boolean;
   readonly standby: StandbyLag | undefined;
   readonly logBounds: LogBounds | undefined;
+  readonly pieceSizes: PieceSizes;
   readonly storage: CopyStorage;
   readonly network: Network;
   readonly requests: CopyRequests;

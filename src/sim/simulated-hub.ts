@@ -21,6 +21,7 @@ import { type ModeFile, ModeMemory } from '../transport/mode-memory.ts';
 import type { QueueStatus } from '../transport/queue.ts';
 import { type Reply, replies } from '../transport/replies.ts';
 import { PortDisk, PortLogDevice } from './disk-ports.ts';
+import { LARGE_MESSAGE_BYTES } from './piece-sizes.ts';
 import { MachineClock } from './simulated-clock.ts';
 import { type DiskTraits, SimulatedDisk } from './simulated-disk.ts';
 import type { SimulatedNetwork } from './simulated-network.ts';
@@ -147,7 +148,7 @@ export class SimulatedHub {
       storageGroups: [{ finder, log, mode: modes.modeOf(finder) }],
       acceptedDomains: [acceptedDomain],
       directoryCache: this.#directoryCache(process),
-      ...(this.#options.limits && { limits: this.#options.limits }),
+      limits: { largeMessageBytes: LARGE_MESSAGE_BYTES, ...this.#options.limits },
       clock,
       random: this.#derivedRandom(),
       logger,

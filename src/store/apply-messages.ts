@@ -12,6 +12,7 @@ import { MAX_UID } from '../mail/limits.ts';
 import type { UidRange } from '../mail/uid-set.ts';
 import type { RetainedWriter } from './apply-retained.ts';
 import { BodyReferences } from './body-references.ts';
+import type { ComingMessages } from './coming-messages.ts';
 import { headEntry, headStructure } from './contents.ts';
 import type { Database } from './database.ts';
 import type { DeliveryHead, MessageDelivered } from './delivery-facts.ts';
@@ -32,6 +33,7 @@ import { DELIVERIES_PURGED_AT_ONCE, DELIVERY_MEMORY_MS, TOMBSTONE_RUNS } from '.
 import type { FolderEvent, MessageSource } from './mail-store.ts';
 import type { Packs } from './packs.ts';
 import { noteRemoval } from './passed-time.ts';
+import { cameInPieces } from './piece-facts.ts';
 import { keywordColumn, type Queries } from './queries.ts';
 import { expectRows, impossible } from './record-problem.ts';
 import { SCHEMA_VERSION_WITH_HEADS, UID_TOTAL_MASK } from './schema.ts';
@@ -61,6 +63,7 @@ const APPENDED: MessageSource = { sender: null, trace: null };
 export class MessageWriter {
   readonly #database: Database;
   readonly #packs: Packs;
+  readonly #coming: ComingMessages;
   readonly #queries: Queries;
   readonly #retained: RetainedWriter;
   readonly #insertBody: StatementSync;
@@ -88,9 +91,15 @@ export class MessageWriter {
   readonly #latestDeliveries: StatementSync;
   readonly #forgetDelivery: StatementSync;
 
-  constructor(database: Database, packs: Packs, queries: Queries, retained: RetainedWriter) {
+  constructor(
+    database: Database,
+    packs: Packs,
+    queries: Queries,
+    { coming, retained }: { coming: ComingMessages; retained: RetainedWriter },
+  ) {
     this.#database = database;
     this.#packs = packs;
+    this.#coming = coming;
     this.#queries = queries;
     this.#retained = retained;
     const prepare = (sql: string) => database.prepare(sql);
@@ -148,10 +157,10 @@ export class MessageWriter {
 
   delivered(fact: MessageDelivered, lsn: number): FolderEvent[] {
     const { bodyId, bytes, internalDateMs, targets } = fact;
-    this.addBody(bodyId, bytes, fact.structure, targets.length, fact);
+    const bodyBytes = this.addBody(bodyId, bytes, fact.structure, targets.length, fact);
     const events = targets.map(({ folderId, uid, head }): FolderEvent => {
       if (head !== undefined) this.#addHead(head, bodyId);
-      const sizeBytes = bytes.length + (head?.fields.length ?? 0);
+      const sizeBytes = bodyBytes + (head?.fields.length ?? 0);
       this.#insertMessage.run(folderId, uid, head?.bodyId ?? bodyId, 0, null, lsn, internalDateMs, sizeBytes);
       this.#grow(folderId, uid, uid, lsn, { count: 1, unseen: 1, sizeBytes });
       return { type: 'added', folderId, uids: [uid], lsn };
@@ -164,11 +173,11 @@ export class MessageWriter {
     const { folderId, messages } = fact;
     for (const message of messages) {
       const { uid, bodyId, flags, keywords, internalDateMs, structure, bytes } = message;
-      this.addBody(bodyId, bytes, structure, 1, 'trace' in message ? message : APPENDED);
+      const sizeBytes = this.addBody(bodyId, bytes, structure, 1, 'trace' in message ? message : APPENDED);
       const unseen = (flags & FLAG_SEEN) === 0 ? 1 : 0;
       const kept = keywordColumn(keywords);
-      this.#insertMessage.run(folderId, uid, bodyId, flags, kept, lsn, internalDateMs, bytes.length);
-      this.#grow(folderId, uid, uid, lsn, { count: 1, unseen, sizeBytes: bytes.length });
+      this.#insertMessage.run(folderId, uid, bodyId, flags, kept, lsn, internalDateMs, sizeBytes);
+      this.#grow(folderId, uid, uid, lsn, { count: 1, unseen, sizeBytes });
     }
     return [{ type: 'added', folderId, uids: messages.map(({ uid }) => uid), lsn }];
   }
@@ -250,16 +259,17 @@ export class MessageWriter {
     });
   }
 
-  /** `references`: how many messages and deleted items there will be with it. */
-  addBody(bodyId: number, bytes: Buffer, structure: Buffer, references: number, source = APPENDED): void {
+  /** `references`: how many messages and deleted items there will be with it. Returns its length. */
+  addBody(bodyId: number, bytes: Buffer, structure: Buffer, references: number, source = APPENDED): number {
     if (references === 0) throw impossible('its message goes nowhere');
     const tally = this.#database.tally;
-    const place = this.#packs.append(tally, bodyId, bytes);
+    const place = cameInPieces(bytes) ? this.#coming.settle(bodyId) : this.#packs.append(tally, bodyId, bytes);
     tally.nextBodyId = Math.max(tally.nextBodyId, bodyId + 1);
     const { pack, position, sizeBytes, crc32 } = place;
     const { sender, trace } = source;
     this.#insertBody.run(bodyId, pack, position, sizeBytes, crc32, references, structure, sender, trace);
     this.#database.countBodies(pack, 1);
+    return sizeBytes;
   }
 
   /** It refers to the body; the message refers to it. */

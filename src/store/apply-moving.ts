@@ -35,8 +35,8 @@ export class MovingWriter {
     const { tally } = this.#database;
     tally.nextFolderId = Math.max(tally.nextFolderId, folderId + 1);
     for (const { uid, bodyId, flags, keywords, internalDateMs, structure, bytes, removedMs } of items) {
-      this.#messages.addBody(bodyId, bytes, structure, 1);
-      const kept = [flags, keywordColumn(keywords), internalDateMs, bytes.length, removedMs] as const;
+      const sizeBytes = this.#messages.addBody(bodyId, bytes, structure, 1);
+      const kept = [flags, keywordColumn(keywords), internalDateMs, sizeBytes, removedMs] as const;
       this.#insertItem.run(folderId, uid, mailboxId, folderName, bodyId, ...kept);
       noteRemoval(tally, removedMs);
     }

@@ -8,6 +8,7 @@
  */
 import { messageOf, Problem } from '../base/problem.ts';
 import { epochOf, formatLsn, numberOf } from '../log/lsn.ts';
+import { CommandWriter } from './apply-commands.ts';
 import { FolderWriter } from './apply-folders.ts';
 import { MessageWriter } from './apply-messages.ts';
 import { MovingWriter } from './apply-moving.ts';
@@ -16,6 +17,7 @@ import { PeopleWriter } from './apply-people.ts';
 import { RetainedWriter } from './apply-retained.ts';
 import { SettingsWriter } from './apply-settings.ts';
 import { TimeWriter } from './apply-time.ts';
+import { ComingMessages } from './coming-messages.ts';
 import type { Database } from './database.ts';
 import { decodeFact, type Fact, type FactOf, type FactType } from './facts.ts';
 import type { FolderEvent } from './mail-store.ts';
@@ -43,9 +45,12 @@ export class Applier {
     this.#database = database;
     this.#packs = packs;
     const retained = new RetainedWriter(database);
-    const messages = new MessageWriter(database, packs, queries, retained);
+    const coming = new ComingMessages(database, packs);
+    const messages = new MessageWriter(database, packs, queries, { coming, retained });
+    const folders = new FolderWriter(database);
     this.#handlers = {
-      ...handlersOf(new FolderWriter(database), messages, retained, new SettingsWriter(database)),
+      ...handlersOf(folders, messages, retained, new SettingsWriter(database)),
+      ...epochHandlers(coming, folders, new CommandWriter(database)),
       ...timeHandlers(new TimeWriter(database)),
       ...outgoingHandlers(new OutgoingWriter(database, messages)),
       ...peopleHandlers(new PeopleWriter(database)),
@@ -123,9 +128,17 @@ function handlersOf(
   messages: MessageWriter,
   retained: RetainedWriter,
   settings: SettingsWriter,
-): Omit<Handlers, 'TimePassed' | MovingFact['type'] | OutgoingFact['type'] | PeopleFact['type']> {
+): Omit<
+  Handlers,
+  | 'EpochStarted'
+  | 'MessagePiece'
+  | 'CommandNoted'
+  | 'TimePassed'
+  | MovingFact['type']
+  | OutgoingFact['type']
+  | PeopleFact['type']
+> {
   return {
-    EpochStarted: (fact, lsn) => folders.epochStarted(fact, lsn),
     MailboxCreated: (fact, lsn) => folders.mailboxCreated(fact, lsn),
     CredentialSet: (fact) => folders.credentialSet(fact),
     FoldersCreated: (fact, lsn) => folders.foldersCreated(fact, lsn),
@@ -148,6 +161,26 @@ function handlersOf(
     MailboxLimitsSet: (fact) => settings.limitsSet(fact),
     RightsSet: (fact) => settings.rightsSet(fact),
     AnnotationsSet: (fact) => settings.annotationsSet(fact),
+  };
+}
+
+/** What was begun in several records does not outlive its epoch. */
+function epochHandlers(
+  coming: ComingMessages,
+  folders: FolderWriter,
+  commands: CommandWriter,
+): Pick<Handlers, 'EpochStarted' | 'MessagePiece' | 'CommandNoted'> {
+  return {
+    EpochStarted: (fact, lsn) => {
+      coming.giveUp();
+      commands.epochEnded();
+      return folders.epochStarted(fact, lsn);
+    },
+    MessagePiece: (fact) => {
+      coming.add(fact);
+      return [];
+    },
+    CommandNoted: (fact, lsn) => commands.noted(fact, lsn),
   };
 }
 

@@ -60,13 +60,13 @@ export class ArrivingMailboxes {
 
   /** Problem('MoveNotPrepared') */
   takeMessages(place: MovedPlace, messages: readonly MovedMessage[]): Promise<void> {
-    return this.#port.change((state) => {
+    return this.#port.bringIn(contentsOf(messages), (state) => {
       const folder = this.#folderAt(state, place);
       const known = messages.filter(({ uid }) => uid < folder.uidNext);
       const fresh = messages.filter(({ uid }) => uid >= folder.uidNext);
       const facts = flagsThatDiffer(state, folder, known);
       if (fresh.length > 0) facts.push({ type: 'MessagesMerged', folderId: folder.id, messages: added(state, fresh) });
-      if (facts.length > 0) this.#port.record(facts);
+      return { facts, result: undefined };
     });
   }
 
@@ -88,20 +88,20 @@ export class ArrivingMailboxes {
 
   /** Problem('MoveNotPrepared') */
   takeItems(place: MovedPlace, messages: readonly MovedMessage[]): Promise<void> {
-    return this.#port.change((state) => {
+    return this.#port.bringIn(contentsOf(messages), (state) => {
       const mailboxId = this.#idOf(place.guid);
       const known = this.#placeOfItems(state, place);
       const folderId = known ?? state.tally.nextFolderId;
       const here = new Set(known === undefined ? [] : state.keeping.itemsOf(known).map(({ uid }) => uid));
       const missing = messages.filter(({ uid }) => !here.has(uid));
-      if (missing.length === 0) return;
+      if (missing.length === 0) return { facts: [], result: undefined };
       const items = added(state, missing).map((message, index) => {
         return { ...message, removedMs: missing[index]?.removedMs ?? 0 };
       });
       const facts: Fact[] = [{ type: 'ItemsArrived', mailboxId, folderId, folderName: place.name, items }];
       const note = { name: fromName(place.id), value: Buffer.from(String(folderId)) };
       if (known === undefined) facts.push({ ...notes, mailboxId, values: [note] });
-      this.#port.record(facts);
+      return { facts, result: undefined };
     });
   }
 
@@ -287,6 +287,10 @@ function removalOf({ queries, keeping }: Present, folder: Folder): Fact {
   const uids = queries.firstUids(folder.id, CHANGE_SLICE_MESSAGES);
   if (uids.length > 0) return { type: 'MessagesExpunged', folderId: folder.id, ranges: runsOf(uids) };
   return { type: 'FoldersDeleted', folderIds: [folder.id] };
+}
+
+function contentsOf(messages: readonly MovedMessage[]): readonly { readonly bytes: Buffer }[] {
+  return messages.flatMap(({ contents }) => contents ?? []);
 }
 
 /** UIDs stay, and bodies get new ids. */

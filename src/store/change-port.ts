@@ -3,14 +3,19 @@
  * looking and recording, as StorageGroup says.
  */
 import type { Fact } from './facts.ts';
+import type { Incoming, Plan } from './large-messages.ts';
 import type { Present } from './plan-folders.ts';
 
 export interface ChangePort {
   present(): Present;
   /** Runs `step` when the database does not commit just now. Problem('NotActive') */
   change<T>(step: (present: Present) => T): Promise<T>;
-  /** Within a step: all of the facts or, when the journal does not admit them, none. */
-  record(facts: readonly Fact[]): void;
+  /** Records what `plan` says. It may bring in `messages`: large ones go ahead of it, in pieces. */
+  bringIn<T>(messages: readonly Incoming[], plan: (present: Present) => Plan<T>): Promise<T>;
+  /** Within a step: all of the facts or, when the journal does not admit them, none. Returns the last one's LSN. */
+  record(facts: readonly Fact[]): number;
+  /** As of the journal. */
+  committed(lsn: number): Promise<void>;
   /** Lets other sessions have a turn in the middle of a long change. */
   giveWay(): Promise<void>;
 }

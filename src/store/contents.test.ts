@@ -50,8 +50,14 @@ test('contents: any head and body: every range, the size and the checksum are th
       const whole = Buffer.concat([fields, body]);
       assert.deepEqual(contents.read(packs), whole);
       assert.deepEqual([contents.sizeBytes, contents.checksum], [whole.length, crc32(whole)]);
-      for (const [start, length] of ranges)
-        assert.deepEqual(contents.read(packs, start, start + length), whole.subarray(start, start + length));
+      for (const [start, length] of ranges) {
+        const range = { start, end: start + length };
+        const part = whole.subarray(start, range.end);
+        assert.deepEqual(contents.read(packs, start, range.end), part);
+        const pieces: Buffer[] = [];
+        contents.copy(packs, range, (piece) => pieces.push(Buffer.from(piece)));
+        assert.deepEqual(Buffer.concat(pieces), part);
+      }
     }),
     { numRuns: 500 },
   );

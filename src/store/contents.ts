@@ -15,10 +15,10 @@
  */
 import { crc32, joinedCrc32 } from '../base/checksum.ts';
 import { Problem } from '../base/problem.ts';
-import type { Envelope } from '../mail/envelope.ts';
 import type { MessageStructure } from '../mail/mime.ts';
-import { decodeEnvelope, decodeStructure } from '../mail/structure-codec.ts';
-import type { MessageSource } from './mail-store.ts';
+import type { ByteRange } from '../mail/section.ts';
+import { decodeStructure } from '../mail/structure-codec.ts';
+import type { KeptStructure, MessageSource } from './mail-store.ts';
 import type { BodyPlace, Packs } from './packs.ts';
 
 /** A row of `body`. */
@@ -91,9 +91,9 @@ export class Contents {
     return decodeStructure(this.#body.structure, this.headBytes);
   }
 
-  /** At a part of the cost. */
-  envelope(): Envelope {
-    return decodeEnvelope(this.#body.structure);
+  /** As it is kept, for whoever makes nothing else of it. */
+  keptStructure(): KeptStructure {
+    return { bytes: this.#body.structure, addedBytes: this.headBytes };
   }
 
   /** The bytes [start, end), cut to what is there. Not to be changed by the caller. Problem('BodyDamaged') */
@@ -105,6 +105,15 @@ export class Contents {
     const fieldsAt = this.#markBytes;
     const head = packs.read(this.#head.place, fieldsAt + start, fieldsAt + Math.min(end, headBytes));
     return body.length === 0 ? head : Buffer.concat([head, ...body]);
+  }
+
+  /** Gives `take` the bytes [start, end), in pieces to be copied at once. Problem('BodyDamaged') */
+  copy(packs: Pick<Packs, 'look'>, { start, end }: ByteRange, take: (bytes: Uint8Array) => void): void {
+    const { headBytes } = this;
+    const fieldsAt = this.#markBytes;
+    if (this.#head !== undefined && start < headBytes)
+      take(packs.look(this.#head.place, fieldsAt + start, fieldsAt + Math.min(end, headBytes)));
+    if (end > headBytes) take(packs.look(this.#body.place, Math.max(0, start - headBytes), end - headBytes));
   }
 }
 

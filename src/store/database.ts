@@ -35,6 +35,14 @@ export interface Tally {
   /** Where the next body goes that a defragmentation moves (body-mover.ts); pack 0 while there is none. */
   movePack: number;
   moveEnd: number;
+  /**
+   * Where the next large message goes (coming-messages.ts); pack 0 while there is none. Behind `longEnd`, up to
+   * `comingEnd`, lies what has come of those that no record has brought in yet.
+   */
+  longPack: number;
+  longEnd: number;
+  comingEnd: number;
+  comingBodyId: number;
   /** The dates of the removals since time was last counted (passed-time.ts); 0 without one. */
   removedFromMs: number;
   removedToMs: number;
@@ -44,6 +52,16 @@ export interface Tally {
    */
   countedFromLsn: number;
   agedLsn: number;
+  /**
+   * Commands that were noted from `commandsFromLsn` on are remembered (command-memory.ts): in two halves, the later one
+   * of which began at `commandHalfLsn`.
+   */
+  commandsFromLsn: number;
+  commandHalfLsn: number;
+  commandHalfMs: number;
+  commandHalfCount: number;
+  /** Of the one that was noted last. */
+  commandLsn: number;
 }
 
 const EMPTY: Tally = {
@@ -56,14 +74,37 @@ const EMPTY: Tally = {
   packEnd: 0,
   movePack: 0,
   moveEnd: 0,
+  longPack: 0,
+  longEnd: 0,
+  comingEnd: 0,
+  comingBodyId: 0,
   removedFromMs: 0,
   removedToMs: 0,
   countedFromLsn: 0,
   agedLsn: 0,
+  commandsFromLsn: 0,
+  commandHalfLsn: 0,
+  commandHalfMs: 0,
+  commandHalfCount: 0,
+  commandLsn: 0,
 };
 
 /** A database that the first release wrote has none of them. */
-const LATER: ReadonlySet<string> = new Set(['removedFromMs', 'removedToMs', 'countedFromLsn', 'agedLsn']);
+const LATER: ReadonlySet<string> = new Set([
+  'longPack',
+  'longEnd',
+  'comingEnd',
+  'comingBodyId',
+  'removedFromMs',
+  'removedToMs',
+  'countedFromLsn',
+  'agedLsn',
+  'commandsFromLsn',
+  'commandHalfLsn',
+  'commandHalfMs',
+  'commandHalfCount',
+  'commandLsn',
+]);
 
 export interface DatabaseOptions {
   /** A file's path, or ':memory:'. */

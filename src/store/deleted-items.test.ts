@@ -30,7 +30,7 @@ test('deleted items: expunged: out of the folder and kept, got back with flags a
   const { world, mailboxId, inboxId } = await worldWith(['one', 'two']);
   const { store } = world;
   assert.deepEqual(await store.expunge(inboxId), [1, 2]);
-  assert.deepEqual(store.uids(inboxId), []);
+  assert.deepEqual([...store.uids(inboxId)], []);
   const items = store.deletedItems.list(mailboxId, 10);
   assert.deepEqual(
     items.map(({ folderName, uid, removedMs }) => [folderName, uid, removedMs]),
@@ -61,7 +61,7 @@ test('deleted items: their folder was deleted: kept, and got back into a folder 
   const items = store.deletedItems.list(mailboxId, 10);
   assert.equal(await store.deletedItems.restore(mailboxId, items, null), 2);
   const again = store.folderByName(mailboxId, 'work/old');
-  assert.deepEqual(store.uids(again?.id ?? 0), [1, 2]);
+  assert.deepEqual([...store.uids(again?.id ?? 0)], [1, 2]);
   assert.notEqual(again?.uidValidity, folder.uidValidity);
   assertReplays(world);
 });

@@ -12,6 +12,7 @@ import { encodeStructure } from '../mail/structure-codec.ts';
 import type { ChangePort } from './change-port.ts';
 import { DUPLICATE_WINDOW_MS } from './limits.ts';
 import type { Folder } from './mail-store.ts';
+import { NO_TAKERS } from './mail-takers.ts';
 import { ANYONE, WHOLE_MAILBOX } from './mailbox-keeping.ts';
 import type {
   FolderOutline,
@@ -28,6 +29,7 @@ import { ownersThatGoAlong } from './moving-notes.ts';
 import type { Packs } from './packs.ts';
 import { MOVED_TO, movedName, PEOPLE } from './people-queries.ts';
 import type { Present } from './plan-folders.ts';
+import { planTakerLeft } from './plan-takers.ts';
 import type { ToldMessages } from './told-messages.ts';
 import { runsOf } from './uid-ranges.ts';
 
@@ -154,6 +156,7 @@ export class DepartingMailboxes {
       const leadsHere = Buffer.from(String(mailboxId));
       const place = { type: 'AnnotationsSet', folderId: WHOLE_MAILBOX, ownerId: PEOPLE } as const;
       this.#port.record([
+        ...planTakerLeft(state, { id: mailboxId, address: mailbox.address }),
         { type: 'MailboxRemoved', mailboxId, removedMs: state.wallMs },
         { ...place, mailboxId, values: [{ name: MOVED_TO, value: Buffer.from(storageGroup) }] },
         { ...place, mailboxId: 0, values: names.map((name) => ({ name, value: leadsHere })) },
@@ -205,10 +208,9 @@ function annotationsOf({ keeping }: Present, mailboxId: number, folderId: number
 }
 
 function tiesOf({ queries, keeping }: Present, mailboxId: number): MailboxTies {
-  const addressesOf = (ids: readonly number[]): string[] => ids.flatMap((id) => queries.mailboxById(id)?.address ?? []);
+  const { takerIds, elsewhere } = queries.people.takersOf(mailboxId) ?? NO_TAKERS;
   return {
-    sentOnBy: addressesOf(queries.people.whoSendOnTo(mailboxId)),
-    sendsOnTo: addressesOf(queries.people.takersOf(mailboxId)?.takerIds ?? []),
+    sendsOnTo: [...takerIds.flatMap((id) => queries.mailboxById(id)?.address ?? []), ...elsewhere],
     sharedFolders: keeping.foldersSharedBetween(mailboxId),
   };
 }

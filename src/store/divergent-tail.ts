@@ -11,7 +11,7 @@ import { deliveryLimits } from '../mail/delivery.ts';
 import type { UidRange } from '../mail/uid-set.ts';
 import type { MessageDelivered } from './delivery-facts.ts';
 import { mailboxesServed, remembersSince } from './delivery-memory.ts';
-import type { AppendedMessage, Fact, MergedMessage, UidPairs } from './facts.ts';
+import type { AppendedMessage, Fact, FactOf, MergedMessage, UidPairs } from './facts.ts';
 import { RETURN_WITHIN_MS } from './limits.ts';
 import type { Queries } from './queries.ts';
 import { isAboutToldMessages } from './told-messages.ts';
@@ -98,7 +98,7 @@ export class DivergentTail {
   add(record: TailRecord): void {
     const { lsn, fact } = record;
     if (fact === undefined) return this.#unknown(lsn);
-    if (fact.type === 'EpochStarted' || fact.type === 'TimePassed') return;
+    if (isSilent(fact)) return;
     if (fact.type === 'AnnotationsSet' && isAboutToldMessages(fact)) return;
     if (fact.type === 'MessageDelivered') return this.#delivered(lsn, fact);
     if (fact.type === 'MessagesAppended' || fact.type === 'MessagesMerged') {
@@ -265,6 +265,13 @@ export class DivergentTail {
 /** Who, or which folder, is to get a message. */
 type Asked = Pick<Extract<TailMessageState, { state: 'missing' }>, 'recipients' | 'place'>;
 
+type SilentFact = FactOf<'EpochStarted' | 'TimePassed' | 'MessagePiece' | 'CommandNoted'>;
+
+/** By itself it changes nothing for anybody. */
+function isSilent(fact: Fact): fact is SilentFact {
+  return ['EpochStarted', 'TimePassed', 'MessagePiece', 'CommandNoted'].includes(fact.type);
+}
+
 /** Undefined when everybody has it who was to get it. */
 function recipientsAsked({ deliveryId, acceptedMs, recipients }: TailMessage, queries: Queries): Asked | undefined {
   const served = mailboxesServed(queries.delivery(deliveryId), acceptedMs);
@@ -283,10 +290,7 @@ function returnIdOf(signature: Buffer, lsn: number, index: number): Buffer {
   );
 }
 
-type OtherFact = Exclude<
-  Fact,
-  { type: 'EpochStarted' | 'TimePassed' | 'MessageDelivered' | 'MessagesAppended' | 'MessagesMerged' }
->;
+type OtherFact = Exclude<Fact, SilentFact | FactOf<'MessageDelivered' | 'MessagesAppended' | 'MessagesMerged'>>;
 
 function subjectOf(fact: OtherFact): Pick<TailChange, 'mailboxId' | 'folderId'> {
   if (fact.type === 'MailboxCreated' || fact.type === 'GroupCreated')

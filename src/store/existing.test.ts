@@ -18,7 +18,7 @@ test('existing runs: few ranges and many: mean the same messages, in runs of nei
   await store.changeFlags(inbox.id, thirds, { operation: 'add', flags: FLAG_DELETED, keywords: [] });
   await store.expunge(inbox.id);
   const queries = new Queries(database);
-  const all = store.uids(inbox.id);
+  const all = [...store.uids(inbox.id)];
   const sets = fc
     .array(fc.integer({ min: 1, max: 420 }), { maxLength: 300, size: 'max' })
     .map((uids) => UidSet.of(uids));

@@ -98,3 +98,24 @@ export function readAppended(reader: ByteReader): AppendedMessage {
     bytes: reader.bytes(),
   };
 }
+
+/** `count` messages with consecutive UIDs from `source` on get consecutive UIDs from `target` on. */
+export interface UidPairs {
+  readonly source: number;
+  readonly target: number;
+  readonly count: number;
+}
+
+export function writeUidPairs(writer: ByteWriter, pairs: readonly UidPairs[]): void {
+  writeList(writer, pairs, (pair) => writer.varint(pair.source).varint(pair.target).varint(pair.count));
+}
+
+export function readUidPairs(reader: ByteReader): UidPairs[] {
+  return readList(reader, () => {
+    const pair = { source: readUid(reader), target: readUid(reader), count: reader.varint() };
+    uidBelowMax(pair.source + pair.count);
+    uidBelowMax(pair.target + pair.count);
+    if (pair.count === 0) throw new Problem('Malformed', 'Cannot read UID pairs: none are there');
+    return pair;
+  });
+}

@@ -220,6 +220,23 @@ const arbitraries: { readonly [T in FactType]: fc.Arbitrary<FactOf<T>> } = {
   OutgoingChanged: fc.record({ type: type('OutgoingChanged'), folderId: id, uid, state: bytes }),
   OutgoingRemoved: fc.record({ type: type('OutgoingRemoved'), folderId: id, uid }),
   SendingSet: fc.record({ type: type('SendingSet'), name: text, value: fc.option(bytes) }),
+  MessagePiece: fc.record({
+    type: type('MessagePiece'),
+    isFirst: fc.boolean(),
+    bodyId: id,
+    sizeBytes: id,
+    crc32: u32,
+    offset: id,
+    bytes,
+  }),
+  CommandNoted: fc.record({
+    type: type('CommandNoted'),
+    commandId: fc.uint8Array({ minLength: 24, maxLength: 24 }).map((each) => Buffer.from(each)),
+    part: id,
+    notedMs: id,
+    uidValidity: id,
+    pairs,
+  }),
 };
 
 const deliveredWithHeads = fc
@@ -283,6 +300,8 @@ test('facts: numbers of kinds: never change', () => {
     ['OutgoingChanged', 41],
     ['OutgoingRemoved', 42],
     ['SendingSet', 43],
+    ['MessagePiece', 70],
+    ['CommandNoted', 80],
   ]);
 });
 

@@ -8,10 +8,9 @@
  */
 import { ByteReader, ByteWriter } from '../base/bytes.ts';
 import { isProblem, Problem } from '../base/problem.ts';
-import type { SpaciousPayload } from '../log/spacious-payload.ts';
 import type { UidRange } from '../mail/uid-set.ts';
+import { type CommandNoted, commandKinds } from './command-facts.ts';
 import { deliveredKind, deliveredWithHeads, deliveredWithoutHeads, type MessageDelivered } from './delivery-facts.ts';
-import { encodeAround } from './encode-around.ts';
 import {
   type AppendedMessage,
   readAppended,
@@ -19,19 +18,22 @@ import {
   readFlags,
   readList,
   readOptionalString,
-  readUid,
+  readUidPairs,
+  type UidPairs,
   uidBelowMax,
   writeAppended,
   writeBoolean,
   writeFlags,
   writeList,
   writeOptionalString,
+  writeUidPairs,
 } from './fact-fields.ts';
 import { type KeepingFact, keepingKinds } from './keeping-facts.ts';
 import type { MessageSource, SpecialUse } from './mail-store.ts';
 import { type MovingFact, movingKinds } from './moving-facts.ts';
 import { type OutgoingFact, outgoingKinds } from './outgoing-facts.ts';
 import { type PeopleFact, peopleKinds } from './people-facts.ts';
+import { type MessagePiece, pieceKinds } from './piece-facts.ts';
 import { readUidRanges, writeUidRanges } from './uid-ranges.ts';
 
 /** First record of an epoch. */
@@ -106,7 +108,7 @@ export interface MessagesAppended {
   readonly messages: readonly AppendedMessage[];
 }
 
-export type { AppendedMessage };
+export type { AppendedMessage, UidPairs };
 
 export interface MergedMessage extends AppendedMessage, MessageSource {}
 
@@ -128,13 +130,6 @@ export interface FlagsChanged {
   readonly type: 'FlagsChanged';
   readonly folderId: number;
   readonly groups: readonly FlagsGroup[];
-}
-
-/** `count` messages with consecutive UIDs from `source` on get consecutive UIDs from `target` on. */
-export interface UidPairs {
-  readonly source: number;
-  readonly target: number;
-  readonly count: number;
 }
 
 /** Copies keep flags, keywords, dates and bodies (RFC 9051 section 6.4.7). */
@@ -176,7 +171,9 @@ export type Fact =
   | KeepingFact
   | MovingFact
   | OutgoingFact
-  | PeopleFact;
+  | PeopleFact
+  | MessagePiece
+  | CommandNoted;
 
 export type FactType = Fact['type'];
 export type FactOf<T extends FactType> = Extract<Fact, { type: T }>;
@@ -351,6 +348,8 @@ const kinds: { readonly [T in FactType]: Kind<FactOf<T>> } = {
   ...movingKinds,
   ...outgoingKinds,
   ...peopleKinds,
+  ...pieceKinds,
+  ...commandKinds,
 };
 
 const kindsByNumber: ReadonlyMap<number, Kind<Fact>> = new Map(
@@ -366,18 +365,11 @@ export function formatLevelOfKind(kind: number): number | undefined {
 export interface EncodedFact {
   readonly kind: number;
   readonly payload: Buffer;
-  /** The payload has room in it for the record around it. */
-  readonly spacious?: SpaciousPayload | undefined;
 }
 
-/**
- * `capacityBytes`: about how long the payload will be; right for a fact with a message in it, it saves a copy.
- * `spacious`: the memory of a large message of the fact, which then is not copied at all.
- */
-export function encodeFact(fact: Fact, capacityBytes = 256, spacious?: SpaciousPayload): EncodedFact {
+/** `capacityBytes`: about how long the payload will be; right for a fact with a message in it, it saves a copy. */
+export function encodeFact(fact: Fact, capacityBytes = 256): EncodedFact {
   const kind = (fact.type === 'MessageDelivered' ? deliveredKind(fact) : kinds[fact.type]) as Kind<Fact>;
-  const around = spacious && encodeAround(spacious, (writer) => kind.write(writer, fact));
-  if (around !== undefined) return { kind: kind.kind, payload: around, spacious };
   const writer = new ByteWriter(capacityBytes);
   kind.write(writer, fact);
   return { kind: kind.kind, payload: writer.finish() };
@@ -433,19 +425,9 @@ function readSpecialUse(code: number): SpecialUse | null {
 
 function writePairs(writer: ByteWriter, fact: MessagesCopied | MessagesMoved): void {
   writer.varint(fact.sourceFolderId).varint(fact.targetFolderId);
-  writeList(writer, fact.pairs, (pair) => writer.varint(pair.source).varint(pair.target).varint(pair.count));
+  writeUidPairs(writer, fact.pairs);
 }
 
 function readPairs(reader: ByteReader): { sourceFolderId: number; targetFolderId: number; pairs: UidPairs[] } {
-  return {
-    sourceFolderId: reader.varint(),
-    targetFolderId: reader.varint(),
-    pairs: readList(reader, () => {
-      const pair = { source: readUid(reader), target: readUid(reader), count: reader.varint() };
-      uidBelowMax(pair.source + pair.count);
-      uidBelowMax(pair.target + pair.count);
-      if (pair.count === 0) throw new Problem('Malformed', 'Cannot read UID pairs: none are there');
-      return pair;
-    }),
-  };
+  return { sourceFolderId: reader.varint(), targetFolderId: reader.varint(), pairs: readUidPairs(reader) };
 }

@@ -2,7 +2,6 @@
  * Where a mounted storage group's changes become records of the transaction log. The store decides what is true and
  * applies it; the journal makes it last, here and on the other copies, and knows when it is committed.
  */
-import type { SpaciousPayload } from '../log/spacious-payload.ts';
 
 export interface Journal {
   /**
@@ -20,9 +19,8 @@ export interface Journal {
   nextLsn(): number;
   /**
    * Puts a record into the log's queue, synchronously. The store has applied it already, under exactly this LSN.
-   * `spacious`: the payload has room for the record around it, and need not be copied.
    */
-  append(kind: number, payload: Uint8Array, spacious?: SpaciousPayload): number;
+  append(kind: number, payload: Uint8Array): number;
   /**
    * Resolves when all records up to `lsn` are committed by the rule of the mode and the lease was held after that;
    * rejects with Problem('NotActive') when this copy lost its place. May be called for an lsn long committed: then it

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { isProblem } from '../base/problem.ts';
+import { decodeEnvelope } from '../mail/structure-codec.ts';
 import { enableRowSums } from './row-sum.ts';
 import { makeMailbox, makeWorld, newMessage } from './testing/store-world.ts';
 
@@ -19,8 +20,8 @@ test('known bodies: a damaged one among its neighbours: only whoever asks for it
   connection.prepare('UPDATE body SET sender = ? WHERE id = ?').run('x', ids[30] ?? 0);
   enableRowSums(connection);
   for (const [index, id] of ids.entries()) {
-    if (index === 30) assert.throws(() => store.envelope(id), isDamage);
-    else assert.equal(store.envelope(id).subject, String(index));
+    if (index === 30) assert.throws(() => store.keptStructure(id), isDamage);
+    else assert.equal(decodeEnvelope(store.keptStructure(id).bytes).subject, String(index));
   }
   connection.function('row_sum', sums, () => 1);
   connection.prepare('UPDATE message SET flags = 4 WHERE uid = 35').run();
@@ -35,9 +36,9 @@ test('known bodies: a body that is gone: is not found, also when its neighbours 
   const messages = Array.from({ length: 10 }, (_, index) => newMessage(String(index)));
   await store.append(inbox.id, messages);
   const ids = store.messages(inbox.id, 1, 10, 10).map(({ bodyId }) => bodyId);
-  for (const id of ids) store.envelope(id);
+  for (const id of ids) store.keptStructure(id);
   assert.throws(
-    () => store.envelope(10_000),
+    () => store.keptStructure(10_000),
     (error) => isProblem(error, 'BodyNotFound'),
   );
 });

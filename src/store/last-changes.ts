@@ -50,6 +50,9 @@ export class LastChanges {
         return [fact.sourceFolderId, fact.targetFolderId].map(this.#mailboxOf);
       case 'AnnotationsSet':
         return [fact.folderId === WHOLE_MAILBOX ? undefined : fact.mailboxId];
+      case 'MessagePiece':
+      case 'CommandNoted':
+        return [];
       default:
         return [undefined];
     }

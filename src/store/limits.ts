@@ -62,6 +62,15 @@ export const RETURN_WITHIN_MS = DELIVERY_MEMORY_MS - 24 * HOUR_MS;
 /** Expired delivery ids that one delivery clears away: more than come in, and never a long step after a quiet week. */
 export const DELIVERIES_PURGED_AT_ONCE = 8;
 
+/**
+ * Ids of commands (command-memory.ts) are forgotten in two halves: each has so many, or those of so long. A session
+ * says nothing for half an hour at most, and counts on those since its last word.
+ */
+export const COMMANDS_A_HALF = 50_000;
+export const COMMAND_HALF_MS = HOUR_MS;
+/** Forgotten ids that one command clears away: more than come in. */
+export const COMMANDS_PURGED_AT_ONCE = 8;
+
 /** Mail to other domains that waits in one storage group. */
 export const MAX_OUTGOING_MESSAGES = 100_000;
 export const MAX_OUTGOING_BYTES = 4 * 1024 * MIB;
@@ -101,6 +110,16 @@ export const PACK_BYTES = 256 * MIB;
 export const BODY_CACHE_BYTES = 8 * MIB;
 /** Bodies too long for the cache are checked, and then read, in pieces of this size. */
 export const BODY_PIECE_BYTES = MIB;
+
+/**
+ * Longer messages come into the log in pieces: what is behind one of them waits for it. Seven fit into a log file with
+ * what else there is.
+ */
+export const PIECE_SIZES = { wholeBytes: MIB, pieceBytes: 128 * KIB };
+/** Pieces of a message that are in the log and not committed. */
+export const PIECES_UNDER_WAY = 8;
+/** For so many bodies there is room before a large one that is on its way: more than can come within minutes. */
+export const BODIES_MEANWHILE = 1_000_000;
 /** Long bodies whose piece checksums are remembered. */
 export const LONG_BODIES_REMEMBERED = 256;
 
@@ -109,8 +128,9 @@ export const PAGE_CACHE_KIB = 4 * KIB;
 /** What is left of the write-ahead file after it was carried over. */
 export const WAL_KEPT_BYTES = 64 * MIB;
 
-/** Bodies that the content index takes in one transaction. */
-export const INDEX_BATCH_MESSAGES = 16;
+/** Bodies that the content index takes in one transaction: some milliseconds' work. */
+export const INDEX_BATCH_MESSAGES = 64;
+export const INDEX_BATCH_BYTES = 256 * KIB;
 /** Bodies that are compared with the content index in one step, to find what is gone. */
 export const INDEX_SWEEP_BODIES = 5_000;
 /** The content index's page cache. */

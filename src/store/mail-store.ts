@@ -10,16 +10,18 @@
  * leaves depends on one mailbox alone, `settled(mailboxId)` does not wait for the mail of others.
  */
 import type { Delivery, DeliveryResult } from '../mail/delivery.ts';
-import type { Envelope } from '../mail/envelope.ts';
 import type { MessageStructure } from '../mail/mime.ts';
 import type { UidSet } from '../mail/uid-set.ts';
 import type { ArrivingMailboxes } from './arriving-mailboxes.ts';
+import type { CommandAnswer } from './command-facts.ts';
+import type { Once } from './command-memory.ts';
 import type { FolderAnswer, TextQuestion } from './content-index.ts';
 import type { DepartingMailboxes } from './departing-mailboxes.ts';
 import type { FolderChanges } from './folder-changes.ts';
 import type { DeletedItems, MailboxSettings } from './mailbox-keeping.ts';
 import type { Outbox } from './outbox.ts';
 import type { People } from './people.ts';
+import type { StoredMessages } from './stored-messages.ts';
 import type { ToldMessages } from './told-messages.ts';
 
 export interface Mailbox {
@@ -84,6 +86,13 @@ export interface MessageSource {
   readonly trace: string | null;
 }
 
+/** A message's structure as mail/structure-codec.ts writes it. */
+export interface KeptStructure {
+  readonly bytes: Uint8Array;
+  /** The fields of the delivery, which make the message's header longer than the structure says. */
+  readonly addedBytes: number;
+}
+
 /** Flags of some kinds: the bits of mail/flags.ts, and all keywords or none. */
 export interface FlagMask {
   readonly flags: number;
@@ -98,6 +107,8 @@ export interface FlagChange {
   readonly only?: FlagMask;
   /** Messages that changed behind this MODSEQ stay as they are, and are not returned. */
   readonly unchangedSince?: number;
+  /** For a change that depends on what is there. What the same command changed before counts as unchanged. */
+  readonly once?: Once | undefined;
 }
 
 export type { Delivery, DeliveryResult };
@@ -111,12 +122,21 @@ export type FolderEvent =
 
 export interface MailStore {
   settled(mailboxId?: number): Promise<void>;
+  /**
+   * The LSN of the last change, to be kept for `Once.saidSinceLsn`. Undefined: commands are not noted, because an
+   * earlier version of the software may have to lead.
+   */
+  readonly commandsNotedAt: number | undefined;
+  /** What the command is answered when it was done before. Problem('CommandForgotten') */
+  answerTo(once: Once): CommandAnswer | undefined;
   readonly deletedItems: DeletedItems;
   readonly settings: MailboxSettings;
   readonly people: People;
   readonly toldMessages: Pick<ToldMessages, 'begin' | 'untoldFrom' | 'note'>;
   readonly outbox: Outbox;
   readonly changes: FolderChanges;
+  /** For whoever answers about whole folders. */
+  readonly stored: Pick<StoredMessages, 'flags' | 'copyBody'>;
   /** Mailboxes on their way from and to another storage group. */
   readonly departing: DepartingMailboxes;
   readonly arriving: ArrivingMailboxes;
@@ -136,20 +156,20 @@ export interface MailStore {
   /** Subscribed names, including those whose folder is gone (RFC 3501 6.3.6). */
   subscriptions(mailboxId: number): readonly string[];
   /** Missing parents are created too. Problem('FolderExists') | Problem('FolderNameInvalid') */
-  createFolder(mailboxId: number, name: string): Promise<Folder>;
+  createFolder(mailboxId: number, name: string, once?: Once): Promise<Folder>;
   /** With everything below it. Renaming INBOX moves its messages to a new folder (RFC 3501 6.3.5).
    * Problem('FolderNotFound') | Problem('FolderExists') | Problem('FolderNameInvalid') */
-  renameFolder(mailboxId: number, from: string, to: string): Promise<void>;
+  renameFolder(mailboxId: number, from: string, to: string, once?: Once): Promise<void>;
   /**
    * Its messages become deleted items, and folders below it stay. Problem('FolderNotFound') |
    * Problem('FolderNameInvalid') for INBOX | Problem('FolderNotEmpty') when there are folders below it
    * and an earlier version may have to lead
    */
-  deleteFolder(mailboxId: number, name: string): Promise<void>;
+  deleteFolder(mailboxId: number, name: string, once?: Once): Promise<void>;
   setSubscribed(mailboxId: number, name: string, subscribed: boolean): Promise<void>;
 
   /** All UIDs of the folder, ascending: index + 1 is the sequence number. */
-  uids(folderId: number): readonly number[];
+  uids(folderId: number): Uint32Array;
   /** What an expunge of the whole folder would remove. */
   deletedSum(folderId: number): { readonly messages: number; readonly sizeBytes: number };
   /** Keywords that messages of the folder have, or had a while ago. */
@@ -158,8 +178,8 @@ export interface MailStore {
   /** Rows with first <= uid <= last, ascending, at most `limit`. */
   messages(folderId: number, first: number, last: number, limit: number): readonly MessageRow[];
   structure(bodyId: number): MessageStructure;
-  /** The envelope of that structure, at a part of its cost. */
-  envelope(bodyId: number): Envelope;
+  /** The same, for whoever needs a part of it. */
+  keptStructure(bodyId: number): KeptStructure;
   /** crc32 of the message's bytes. */
   checksum(bodyId: number): number;
   /** The message's bytes, or the given range of them. Problem('BodyDamaged') */
@@ -170,15 +190,14 @@ export interface MailStore {
   searchTexts(folderId: number, questions: readonly TextQuestion[]): Promise<FolderAnswer | undefined>;
 
   /** One record for all of them (MULTIAPPEND is all or nothing). Problem('FolderNotFound' | 'MailboxFull') */
-  append(folderId: number, messages: readonly NewMessage[]): Promise<AppendResult>;
+  append(folderId: number, messages: readonly NewMessage[], once?: Once): Promise<AppendResult>;
   /** Returns the rows as they are now, of all `uids` that exist; only those that differ are recorded. */
   changeFlags(folderId: number, uids: UidSet, change: FlagChange): Promise<readonly MessageRow[]>;
   /**
    * Many messages are copied, or moved, in several records: all of them, unless this copy stops serving in between.
-   * `keeps`: flags that go along; all of them unless it is given.
    */
-  copy(folderId: number, uids: UidSet, targetFolderId: number, keeps?: FlagMask): Promise<CopyResult>;
-  move(folderId: number, uids: UidSet, targetFolderId: number, keeps?: FlagMask): Promise<CopyResult>;
+  copy(folderId: number, uids: UidSet, targetFolderId: number, how?: CopyHow): Promise<CopyResult>;
+  move(folderId: number, uids: UidSet, targetFolderId: number, how?: CopyHow): Promise<CopyResult>;
   /** Makes deleted items of the messages with \Deleted, of `uids` only when given; returns what was removed. */
   expunge(folderId: number, uids?: UidSet): Promise<readonly number[]>;
   /** One record for all recipients (250 for one message = all accepted recipients are in the log). */
@@ -194,6 +213,12 @@ export interface MailStore {
 export interface AppendResult {
   readonly uidValidity: number;
   readonly uids: readonly number[];
+}
+
+export interface CopyHow {
+  /** Flags that go along; all of them unless it is given. */
+  readonly keeps?: FlagMask;
+  readonly once?: Once | undefined;
 }
 
 export interface CopyResult {

@@ -27,7 +27,7 @@ export class StoredSettings implements MailboxSettings {
   }
 
   setLimits(mailboxId: number, change: Partial<MailboxLimits>): Promise<void> {
-    return this.#port.change((state) => this.#port.record([planLimits(state, mailboxId, change)]));
+    return this.#port.change((state) => void this.#port.record([planLimits(state, mailboxId, change)]));
   }
 
   quota(mailboxId: number): MailboxQuota {

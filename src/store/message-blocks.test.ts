@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { FLAG_SEEN } from '../mail/flags.ts';
 import { UidSet } from '../mail/uid-set.ts';
 import type { MessageRow } from './mail-store.ts';
-import { MessageBlocks } from './message-blocks.ts';
+import { MessageBlocks, NOT_THERE } from './message-blocks.ts';
 import { makeMailbox, makeWorld, newMessage } from './testing/store-world.ts';
 
 const COUNT = 2_500;
@@ -38,6 +38,25 @@ test('message blocks: any range with any limit, asked again: what the database s
   questions = 0;
   blocks.messages(1, 1, 5_000, COUNT);
   assert.equal(questions, 0);
+});
+
+test('message blocks: flags of any messages, near and far, there or gone: as the rows have them', () => {
+  const rows = new Map(Array.from({ length: COUNT }, (_, index) => [index * 2 + 1, row(index * 2 + 1)]));
+  const messages = (_folder: number, first: number, last: number, limit: number): MessageRow[] =>
+    [...rows.values()].filter(({ uid }) => uid >= first && uid <= last).slice(0, limit);
+  const blocks = new MessageBlocks({ messages });
+  for (const [first, step, count] of [
+    [1, 1, 5_100],
+    [900, 2, 400],
+    [901, 3, 1_000],
+    [3, 1_000, 6],
+    [5_500, 1, 300],
+    [1, 1, 0],
+  ] as const) {
+    const uids = Uint32Array.from({ length: count }, (_, index) => first + index * step);
+    const expected = Array.from(uids, (uid) => rows.get(uid)?.flags ?? NOT_THERE);
+    assert.deepEqual([...blocks.flags(1, uids)], expected, `${count} from ${first} on, every ${step}`);
+  }
 });
 
 test('message blocks: flags change, messages come and go: the next answer knows', async () => {

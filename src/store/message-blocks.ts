@@ -19,6 +19,8 @@ const MOST_UIDS_A_ROW = 16;
 /** uid flags modseq internalDateMs sizeBytes bodyId */
 const COLUMNS = 6;
 const NO_KEYWORDS: readonly string[] = [];
+/** In place of a message's flags. */
+export const NOT_THERE = -1;
 
 interface Wanted {
   readonly first: number;
@@ -52,6 +54,33 @@ export class MessageBlocks {
       if (!isProblem(error, 'DatabaseDamaged')) throw error;
       return this.#queries.messages(folderId, first, last, limit);
     }
+  }
+
+  /** Of `uids`, which ascend: the flag word of each, or NOT_THERE. */
+  flags(folderId: number, uids: Uint32Array): Int32Array {
+    const [first = 0, last = 0] = [uids[0], uids.at(-1)];
+    try {
+      if (uids.length >= LEAST_ROWS && last - first < uids.length * MOST_UIDS_A_ROW)
+        return this.#flagsFromBlocks(folderId, uids);
+    } catch (error) {
+      if (!isProblem(error, 'DatabaseDamaged')) throw error;
+    }
+    return Int32Array.from(uids, (uid) => this.#queries.messages(folderId, uid, uid, 1)[0]?.flags ?? NOT_THERE);
+  }
+
+  #flagsFromBlocks(folderId: number, uids: Uint32Array): Int32Array {
+    const flags = new Int32Array(uids.length).fill(NOT_THERE);
+    for (let index = 0; index < uids.length; ) {
+      const number = Math.floor((uids[index] ?? 0) / UIDS_A_BLOCK);
+      const { columns } = this.#block(folderId, number);
+      const endUid = (number + 1) * UIDS_A_BLOCK;
+      let at = firstPlace(columns, uids[index] ?? 0) * COLUMNS;
+      for (let uid = uids[index] ?? endUid; uid < endUid; uid = uids[++index] ?? endUid) {
+        while ((columns[at] ?? endUid) < uid) at += COLUMNS;
+        if (columns[at] === uid) flags[index] = columns[at + 1] ?? NOT_THERE;
+      }
+    }
+    return flags;
   }
 
   #fromBlocks(folderId: number, wanted: Wanted): MessageRow[] {

@@ -27,13 +27,10 @@ export interface MovedAnnotation {
   readonly value: string;
 }
 
-/** What only reaches within a storage group, and ends with the move. */
 export interface MailboxTies {
-  /** Groups and mailboxes that send mail on to it. */
-  readonly sentOnBy: readonly string[];
-  /** To whom it sends mail on itself; these go along when the other storage group has them. */
+  /** To whom it sends mail on. */
   readonly sendsOnTo: readonly string[];
-  /** Folders in which this mailbox and another one share rights. */
+  /** Folders in which this mailbox and another one share rights: that reaches within a storage group, and ends. */
   readonly sharedFolders: number;
 }
 

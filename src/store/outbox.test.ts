@@ -4,7 +4,7 @@ import { Database } from './database.ts';
 import { digestApplied } from './digest.ts';
 import { checkRows } from './maintenance/check-database.ts';
 import { recount } from './maintenance/repair-rows.ts';
-import { TIMES_SETTING } from './outbox.ts';
+import { TIMES_SETTING } from './plan-outgoing.ts';
 import { MemoryJournal } from './testing/memory-journal.ts';
 import {
   makeMailbox,

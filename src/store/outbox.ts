@@ -8,29 +8,17 @@
  *
  * How mail leaves (send connectors) stands here too: a password in it is as well kept as the mail.
  */
-import { assert } from '../base/assert.ts';
 import { Problem } from '../base/problem.ts';
-import { type Delivery, type DeliveryResult, deliveryLimits } from '../mail/delivery.ts';
-import {
-  decodeOutgoing,
-  encodeOutgoing,
-  newOutgoing,
-  type OutgoingMessage,
-  type SendingTimes,
-} from '../mail/outgoing.ts';
+import type { Delivery, DeliveryResult } from '../mail/delivery.ts';
+import { decodeOutgoing, encodeOutgoing, type OutgoingMessage } from '../mail/outgoing.ts';
 import { STATE_NAME } from './apply-outgoing.ts';
 import type { ChangePort } from './change-port.ts';
-import { mailboxesServed } from './delivery-memory.ts';
-import { MAX_MESSAGE_BYTES, MAX_OUTGOING_BYTES, MAX_OUTGOING_MESSAGES, MAX_SENDING_SETTINGS } from './limits.ts';
+import { MAX_SENDING_SETTINGS } from './limits.ts';
 import type { Folder, MessageSource } from './mail-store.ts';
-import { ALL_MAILBOXES, type Annotation, SHARED, WHOLE_MAILBOX } from './mailbox-keeping.ts';
-import { OUTGOING_LEVEL, type OutgoingAccepted } from './outgoing-facts.ts';
-import { type Present, planMissing } from './plan-folders.ts';
-import { checkUidsLeft } from './room.ts';
-
-const OUTBOX = 'Outbox';
-/** Of the setting that holds SendingTimes. */
-export const TIMES_SETTING = 'times';
+import { ALL_MAILBOXES, type Annotation } from './mailbox-keeping.ts';
+import { OUTGOING_LEVEL } from './outgoing-facts.ts';
+import type { Present } from './plan-folders.ts';
+import { outboxOf, planOutgoing, settingsOf } from './plan-outgoing.ts';
 
 export interface OutgoingContents extends MessageSource {
   readonly sizeBytes: number;
@@ -41,8 +29,8 @@ export interface OutgoingContents extends MessageSource {
 export interface Outbox {
   /** False while an earlier version of the software may have to lead. */
   readonly isOpen: boolean;
-  /** All recipients, or none. Problem('FormatLevelTooLow') */
-  accept(delivery: Delivery): Promise<readonly DeliveryResult[]>;
+  /** All recipients, or none. `originalId`: as of planOutgoing. Problem('FormatLevelTooLow') */
+  accept(delivery: Delivery, originalId?: Buffer): Promise<readonly DeliveryResult[]>;
   /** In the order in which they came; an id is never used again. */
   idsBehind(id: number, limit: number): readonly number[];
   /** Of the newest message that was ever there; 0 without one. */
@@ -72,21 +60,8 @@ export class StoredOutbox implements Outbox {
     return this.#port.present().formatLevel >= OUTGOING_LEVEL;
   }
 
-  accept(delivery: Delivery): Promise<readonly DeliveryResult[]> {
-    return this.#port.change((present) => {
-      const { recipients, deliveryId, acceptedMs, bytes } = delivery;
-      const known = present.queries.delivery(deliveryId);
-      if (mailboxesServed(known, acceptedMs).has(ALL_MAILBOXES))
-        return recipients.map((recipient) => ({ recipient, outcome: 'duplicate' }));
-      const folder = outboxOf(present);
-      const problem = whyNot(folder, bytes.length);
-      if (problem !== undefined) return recipients.map((recipient) => ({ recipient, outcome: 'refused', ...problem }));
-      const created = folder === undefined ? [planMissing(present, ALL_MAILBOXES, OUTBOX)] : [];
-      const folderId = folder?.id ?? created[0]?.folders[0]?.id;
-      assert(folderId !== undefined, 'A folder that is made has an id');
-      this.#port.record([...created, acceptance(present, delivery, { folderId, uid: folder?.uidNext ?? 1 })]);
-      return recipients.map((recipient) => ({ recipient, outcome: 'delivered' }));
-    });
+  accept(delivery: Delivery, originalId?: Buffer): Promise<readonly DeliveryResult[]> {
+    return this.#port.bringIn([delivery], (present) => planOutgoing(present, delivery, originalId));
   }
 
   idsBehind(id: number, limit: number): readonly number[] {
@@ -144,41 +119,10 @@ export class StoredOutbox implements Outbox {
   }
 }
 
-function outboxOf({ queries }: Present): Folder | undefined {
-  return queries.folderByName(ALL_MAILBOXES, OUTBOX);
-}
-
 function stateOf({ keeping }: Present, { id: folderId }: Folder, uid: number): OutgoingMessage | undefined {
   const kept = keeping.annotations({ mailboxId: ALL_MAILBOXES, folderId, owner: uid });
   const state = kept.find(({ name }) => name === STATE_NAME);
   return state && decodeOutgoing(state.value);
-}
-
-function settingsOf({ keeping }: Present): readonly Annotation[] {
-  return keeping.annotations({ mailboxId: ALL_MAILBOXES, folderId: WHOLE_MAILBOX, owner: SHARED });
-}
-
-function acceptance(
-  present: Present,
-  delivery: Delivery,
-  place: { readonly folderId: number; readonly uid: number },
-): OutgoingAccepted {
-  assert(delivery.deliveryId.length === deliveryLimits.idBytes, 'A delivery id has 16 bytes');
-  const { deliveryId, acceptedMs, sender, trace, structure, bytes } = delivery;
-  const message = { deliveryId, acceptedMs, sender, trace, structure, bytes, bodyId: present.tally.nextBodyId };
-  const times = settingsOf(present).find(({ name }) => name === TIMES_SETTING);
-  const state = newOutgoing(delivery, times && (JSON.parse(times.value.toString()) as SendingTimes));
-  return { type: 'OutgoingAccepted', ...message, ...place, state: encodeOutgoing(state) };
-}
-
-/** Why a message of this size cannot be taken. */
-function whyNot(folder: Folder | undefined, sizeBytes: number): { code: string; message: string } | undefined {
-  if (sizeBytes > MAX_MESSAGE_BYTES)
-    return { code: 'MessageTooLarge', message: `Cannot send the message: ${sizeBytes} bytes are too many.` };
-  if (folder === undefined) return undefined;
-  checkUidsLeft(folder, 1);
-  const isFull = folder.messageCount >= MAX_OUTGOING_MESSAGES || folder.sizeBytes + sizeBytes > MAX_OUTGOING_BYTES;
-  return isFull ? { code: 'OutboxFull', message: 'Cannot send the message: too much waits already.' } : undefined;
 }
 
 function tooManySettings(): Problem {

@@ -22,6 +22,8 @@ export interface PackDevice {
   append(pack: number, position: number, bytes: Uint8Array): void;
   /** Fewer bytes than asked for only where the pack ends; none if there is no such pack. */
   read(pack: number, position: number, length: number): Buffer;
+  /** The same, in memory that has other bytes after the next look. Absent: `read` will do. */
+  look?(pack: number, position: number, length: number): Buffer;
   /** Everything appended before the call is durable after. */
   sync(): Promise<void>;
   /** Forgets what lies beyond `length`; a pack that is not there, or is shorter, stays as it is. */
@@ -35,13 +37,24 @@ export interface PackDevice {
   bodyDamaged?(bodyId: number): void;
 }
 
-export interface BodyPlace {
+/** What an entry's head says. */
+export interface PackHead {
   readonly bodyId: number;
+  readonly sizeBytes: number;
+  readonly crc32: number;
+}
+
+export interface BodyPlace extends PackHead {
   readonly pack: number;
   /** Of the entry's head. */
   readonly position: number;
-  readonly sizeBytes: number;
-  readonly crc32: number;
+}
+
+/** `isLook`: the bytes are of use until the next one. */
+interface Wanted {
+  readonly start: number;
+  readonly end: number;
+  readonly isLook: boolean;
 }
 
 const MAGIC = 0x59_44_4f_42; // "BODY"
@@ -56,7 +69,7 @@ export class Packs {
   /** Oldest use first. */
   readonly #kept = new Map<number, Buffer>();
   #keptBytes = 0;
-  readonly #pieceChecksums = new Map<number, readonly number[]>();
+  readonly #pieceChecksums = new Map<number, number[]>();
   readonly packBytes: number;
   #cuts = 0;
 
@@ -94,7 +107,23 @@ export class Packs {
     return whole;
   }
 
-  #rememberPieces(bodyId: number, checksums: readonly number[]): void {
+  /** A body that comes in pieces, from its beginning on (coming-messages.ts). None lies in two of BODY_PIECE_BYTES. */
+  appendPiece(place: BodyPlace, offset: number, bytes: Buffer): void {
+    if (offset === 0) this.#device.append(place.pack, place.position, headOf(place));
+    this.#device.append(place.pack, place.position + HEAD_BYTES + offset, bytes);
+    if (place.sizeBytes <= LONGEST_KEPT_BYTES) return;
+    if (offset === 0) this.#rememberPieces(place.bodyId, []);
+    const checksums = this.#pieceChecksums.get(place.bodyId);
+    const piece = Math.floor(offset / BODY_PIECE_BYTES);
+    if (checksums !== undefined) checksums[piece] = crc32(bytes, checksums[piece] ?? 0);
+  }
+
+  /** Undefined when no entry begins there. */
+  headAt(pack: number, position: number): PackHead | undefined {
+    return decodeHead(this.#device.read(pack, position, HEAD_BYTES));
+  }
+
+  #rememberPieces(bodyId: number, checksums: number[]): void {
     this.#pieceChecksums.set(bodyId, checksums);
     for (const oldest of this.#pieceChecksums.keys()) {
       if (this.#pieceChecksums.size <= LONG_BODIES_REMEMBERED) break;
@@ -104,8 +133,17 @@ export class Packs {
 
   /** The bytes [start, end) of a body, cut to its length. Not to be changed by the caller. Problem('BodyDamaged') */
   read(place: BodyPlace, start = 0, end = place.sizeBytes): Buffer {
+    return this.#give(place, { start, end, isLook: false });
+  }
+
+  /** The same for whoever copies them at once: after the next look they are others. Problem('BodyDamaged') */
+  look(place: BodyPlace, start: number, end: number): Buffer {
+    return this.#give(place, { start, end, isLook: true });
+  }
+
+  #give(place: BodyPlace, wanted: Wanted): Buffer {
     try {
-      return this.#read(place, start, end);
+      return this.#read(place, wanted);
     } catch (error) {
       const isUnreadable = isProblem(error, 'DiskFailed');
       if (isUnreadable || isProblem(error, 'BodyDamaged')) this.damageFound(place.bodyId);
@@ -113,7 +151,7 @@ export class Packs {
     }
   }
 
-  #read(place: BodyPlace, start: number, end: number): Buffer {
+  #read(place: BodyPlace, { start, end, isLook }: Wanted): Buffer {
     const last = Math.min(end, place.sizeBytes);
     if (start >= last) return Buffer.alloc(0);
     const kept = this.#kept.get(place.bodyId);
@@ -121,8 +159,12 @@ export class Packs {
       this.#keep(place.bodyId, kept);
       return kept.subarray(start, last);
     }
-    if (place.sizeBytes <= LONGEST_KEPT_BYTES) return this.#readWhole(place).subarray(start, last);
-    return this.#readPieces(place, start, last);
+    if (place.sizeBytes > LONGEST_KEPT_BYTES) return this.#readPieces(place, start, last);
+    // Who has all of it seldom comes again.
+    if (last - start === place.sizeBytes) return this.#readWhole(place, isLook);
+    const whole = this.#readWhole(place);
+    this.#keep(place.bodyId, whole);
+    return whole.subarray(start, last);
   }
 
   /** A part of an entry, its head included, as it lies there: whoever takes all parts has to check them. */
@@ -161,6 +203,7 @@ export class Packs {
     for (const { pack } of this.#device.list()) if (pack > tally.pack) this.#device.remove(pack);
     this.#device.truncate(tally.pack, tally.packEnd);
     if (tally.movePack > 0) this.#device.truncate(tally.movePack, tally.moveEnd);
+    if (tally.longPack > 0) this.#device.truncate(tally.longPack, tally.comingEnd);
   }
 
   list(): readonly { readonly pack: number; readonly length: number }[] {
@@ -175,12 +218,12 @@ export class Packs {
     this.#device.remove(pack);
   }
 
-  #readWhole(place: BodyPlace): Buffer {
-    const entry = this.#device.read(place.pack, place.position, HEAD_BYTES + place.sizeBytes);
+  #readWhole(place: BodyPlace, isLook = false): Buffer {
+    const where = [place.pack, place.position, HEAD_BYTES + place.sizeBytes] as const;
+    const entry = (isLook ? this.#device.look?.(...where) : undefined) ?? this.#device.read(...where);
     checkHead(place, entry);
     const bytes = entry.subarray(HEAD_BYTES);
     if (bytes.length !== place.sizeBytes || crc32(bytes) !== place.crc32) throw damaged(place);
-    this.#keep(place.bodyId, bytes);
     return bytes;
   }
 
@@ -236,8 +279,26 @@ export class Packs {
   }
 }
 
+/**
+ * For bodies that do not lie in the order of the log. The number is below that of the pack that grows with the log, so
+ * it is kept by every rule about older packs.
+ */
+export function takePackBelow(tally: Tally): number {
+  const pack = tally.packEnd === 0 ? tally.pack : tally.pack + 1;
+  tally.pack = pack + 1;
+  tally.packEnd = 0;
+  return pack;
+}
+
+/** The head that begins `bytes`, if one does. */
+export function decodeHead(bytes: Buffer): PackHead | undefined {
+  if (bytes.length < HEAD_BYTES || bytes.readUInt32LE(0) !== MAGIC) return undefined;
+  const bodyId = bytes.readUInt32LE(8) * 0x1_0000_0000 + bytes.readUInt32LE(4);
+  return { bodyId, sizeBytes: bytes.readUInt32LE(12), crc32: bytes.readUInt32LE(16) };
+}
+
 /** An entry's head as it lies in its pack. */
-export function headOf(place: Omit<BodyPlace, 'pack' | 'position'>): Buffer {
+export function headOf(place: PackHead): Buffer {
   const head = Buffer.allocUnsafe(HEAD_BYTES);
   head.writeUInt32LE(MAGIC, 0);
   head.writeUInt32LE(place.bodyId % 0x1_0000_0000, 4);

@@ -21,6 +21,8 @@ export const addressName = (key: string): string => `address ${key}`;
 export const groupName = (id: number): string => `group ${id}`;
 /** Its value is a MailTakers. */
 export const TAKERS = 'takers';
+/** Who else gets its mail, in other storage groups: its value is a TakersElsewhere. */
+export const ELSEWHERE = 'takers elsewhere';
 export const removalName = (mailboxId: number): string => `removed ${mailboxId}`;
 /** Of a mailbox that went to another storage group, which is its value. */
 export const MOVED_TO = 'moved-to';
@@ -38,6 +40,11 @@ export const beginsWith = (word: string, column = 'name'): string =>
 /** SQL, to be followed by a condition on the name. */
 export const OF_MAILBOX = `annotation WHERE mailbox = ? AND folder = 0 AND owner = ${PEOPLE}`;
 export const OF_ALL = `annotation WHERE mailbox = 0 AND folder = 0 AND owner = ${PEOPLE}`;
+
+export interface TakersElsewhere {
+  readonly keepsCopy: boolean;
+  readonly addresses: readonly string[];
+}
 
 export interface Removal {
   readonly mailboxId: number;
@@ -74,7 +81,7 @@ export class PeopleQueries {
     this.#allTakers = prepare(
       `SELECT ${whole} FROM annotation WHERE folder = 0 AND owner = ${PEOPLE} AND name = '${TAKERS}' ORDER BY mailbox`,
     );
-    this.#takers = prepare(`SELECT ${whole} FROM ${OF_MAILBOX} AND name = '${TAKERS}'`);
+    this.#takers = prepare(`SELECT ${whole} FROM ${OF_MAILBOX} AND name IN ('${TAKERS}', '${ELSEWHERE}')`);
   }
 
   /** Whose further address this is. */
@@ -102,8 +109,13 @@ export class PeopleQueries {
 
   /** Undefined: nobody but itself. */
   takersOf(id: number): MailTakers | undefined {
-    const row = this.#rows.get('annotation', this.#takers, id);
-    return row === undefined ? undefined : (JSON.parse(textOf(row)) as MailTakers);
+    const rows = this.#rows.all('annotation', this.#takers, id);
+    if (rows.length === 0) return undefined;
+    const values = new Map(rows.map((row) => [String(row[3]), JSON.parse(textOf(row))]));
+    const here: Pick<MailTakers, 'keepsCopy' | 'takerIds'> | undefined = values.get(TAKERS);
+    const there: TakersElsewhere | undefined = values.get(ELSEWHERE);
+    const keepsCopy = here?.keepsCopy ?? there?.keepsCopy ?? false;
+    return { keepsCopy, takerIds: here?.takerIds ?? [], elsewhere: there?.addresses ?? [] };
   }
 
   /** Ids of the mailboxes and groups that send mail on to this one. */

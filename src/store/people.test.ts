@@ -28,7 +28,7 @@ test('people: further addresses: mail to each comes once, and they are taken awa
   assert.equal(store.mailboxByAddress('INFO@example.test')?.id, mailbox.id);
   assert.equal(store.mailboxByAddress('anna@xn--bcher-kva.test')?.id, mailbox.id);
   await store.deliver(newDelivery(1, ['anna@example.test', 'info@example.test', 'anna@bücher.test']));
-  assert.deepEqual(store.uids(inbox.id), [1]);
+  assert.deepEqual([...store.uids(inbox.id)], [1]);
   assert.deepEqual([...store.people.addresses()], [[mailbox.id, ['anna@bücher.test', 'Info@Example.test']]]);
   await store.people.rename(mailbox.id, { removed: ['info@example.test'] });
   assert.equal(await deliverTo(world, 2, 'info@example.test'), 'MailboxUnknown');
@@ -106,7 +106,7 @@ test('people: removed: not there for anybody, its addresses are free, and it com
   assert.equal((await store.people.bringBack(mailbox.id, null)).address, 'anna@example.test');
   assert.deepEqual(store.people.addressesOf(mailbox.id), ['a@example.test'], 'somebody has the other one now');
   assert.equal(store.mailboxByAddress('info@example.test')?.id, guest.id);
-  assert.deepEqual([store.uids(inbox.id), store.people.removed()], [[1], []]);
+  assert.deepEqual([[...store.uids(inbox.id)], store.people.removed()], [[1], []]);
   await store.people.remove(mailbox.id);
   await store.people.bringBack(mailbox.id, 'x@example.test');
   assert.deepEqual(store.people.addressesOf(mailbox.id), []);
@@ -151,7 +151,7 @@ test('people: removed 30 days ago: gone for good with everything, step by step, 
   assert.equal(store.people.removed().length, 1);
   assert.ok((await serve(1)) > 2);
   assert.deepEqual([store.people.removed(), store.mailboxes().map(({ id }) => id)], [[], [other.id]]);
-  assert.deepEqual([store.uids(kept.id), store.settings.rights(kept.id)], [[1], []]);
+  assert.deepEqual([[...store.uids(kept.id)], store.settings.rights(kept.id)], [[1], []]);
   world.database.writeTally();
   assert.deepEqual(checkRows({ connection: world.database.connection, name: 'x', sizeBytes: 0 }), []);
   const left = world.database.connection

@@ -27,8 +27,10 @@ export interface NameChange {
 
 /** What is left out stays. */
 export interface ForwardingChange {
-  /** The address of a mailbox or a group of the same storage group; null: to nobody. */
+  /** The address of a mailbox or a group; null: to nobody. */
   readonly to?: string | null;
+  /** As of MembersChange. */
+  readonly elsewhere?: readonly string[];
   readonly keepsCopy?: boolean;
 }
 
@@ -41,6 +43,8 @@ export interface NewGroup {
 export interface MembersChange {
   readonly added: readonly string[];
   readonly removed: readonly string[];
+  /** Those of `added` that another storage group has: no store can tell by itself. */
+  readonly elsewhere?: readonly string[];
 }
 
 export interface RemovedMailbox extends Mailbox {
@@ -73,7 +77,7 @@ export interface People {
 
   groupIds(): ReadonlySet<number>;
   /** Problem('MailboxExists' | 'AddressInvalid' | …) as for its members; then there is no group. */
-  createGroup(group: NewGroup, members: readonly string[]): Promise<Mailbox>;
+  createGroup(group: NewGroup, members: readonly string[], elsewhere?: readonly string[]): Promise<Mailbox>;
   /**
    * Problem('GroupNotFound' | 'RecipientNotFound' | 'MemberExists' | 'MemberUnknown' | 'MailLoop' | 'GroupTooLarge')
    */
@@ -138,7 +142,7 @@ export class StoredPeople implements People {
   forward(mailboxId: number, change: ForwardingChange): Promise<void> {
     return this.#port.change((state) => {
       mailboxOrProblem(state, mailboxId);
-      this.#port.record([planForwarding(state, mailboxId, change)]);
+      this.#port.record(planForwarding(state, mailboxId, change));
     });
   }
 
@@ -154,20 +158,20 @@ export class StoredPeople implements People {
     return this.#queries.people.groupIds();
   }
 
-  async createGroup(group: NewGroup, members: readonly string[]): Promise<Mailbox> {
+  async createGroup(group: NewGroup, members: readonly string[], elsewhere?: readonly string[]): Promise<Mailbox> {
     return this.#port.change((state) => {
       const fact = planGroup(state, this.#random, group);
       // As it will be: its members are looked at before there is a record.
       const made = { id: fact.id, address: group.address };
-      const takers = planMembers(state, made, { added: members, removed: [] });
-      this.#port.record(members.length === 0 ? [fact] : [fact, takers]);
+      const takers = planMembers(state, made, { added: members, removed: [], ...(elsewhere && { elsewhere }) });
+      this.#port.record(members.length === 0 ? [fact] : [fact, ...takers]);
       return present(state.queries.mailboxById(fact.id), 'The group was just made');
     });
   }
 
   changeMembers(groupId: number, change: MembersChange): Promise<void> {
     return this.#port.change((state) => {
-      this.#port.record([planMembers(state, groupOrProblem(state, groupId), change)]);
+      this.#port.record(planMembers(state, groupOrProblem(state, groupId), change));
     });
   }
 

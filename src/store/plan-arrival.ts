@@ -5,6 +5,7 @@ import { ANYONE, WHOLE_MAILBOX } from './mailbox-keeping.ts';
 import type { MovedAnnotation, MovedFolder, MovedMailbox } from './moving-mailbox.ts';
 import { ownersThatGoAlong } from './moving-notes.ts';
 import type { Present } from './plan-folders.ts';
+import { takersSet } from './plan-takers.ts';
 import { toldNote } from './told-messages.ts';
 
 /** Folders are the same when they have the same UIDVALIDITY. None is there that is not among `wanted`. */
@@ -85,8 +86,9 @@ function planAnnotations(
   });
 }
 
-/** Mail goes on to those whom this storage group has. */
-function planTakers({ queries }: Present, mailboxId: number, { ties, keepsCopy }: MovedMailbox): Fact[] {
+function planTakers({ queries }: Present, mailboxId: number, { ties, keepsCopy }: MovedMailbox): readonly Fact[] {
+  if (ties.sendsOnTo.length === 0) return [];
   const takerIds = ties.sendsOnTo.flatMap((address) => queries.mailboxByAddress(address)?.id ?? []);
-  return takerIds.length === 0 ? [] : [{ type: 'TakersSet', mailboxId, keepsCopy, takerIds }];
+  const elsewhere = ties.sendsOnTo.filter((address) => queries.mailboxByAddress(address) === undefined);
+  return takersSet(mailboxId, { keepsCopy, takerIds, elsewhere }, undefined);
 }

@@ -2,21 +2,27 @@
  * Decides who gets a delivered message: one fact, and one body, for all accepted recipients of the storage group. A
  * mailbox that has the message from an earlier attempt does not get it again, also when the answer to that attempt was
  * lost, the message was deleted since, or another copy is active now.
+ *
+ * Who gets it by way of a group or a forwarding and lives in another storage group is owed it by this one: with the
+ * same record it is in the outbox, and a hub takes it there (transport/sending-on.ts).
  */
 import { assert } from '../base/assert.ts';
+import { sha256 } from '../base/checksum.ts';
 import { Problem } from '../base/problem.ts';
-import { deliveryLimits, MAILBOX_MOVED } from '../mail/delivery.ts';
-import { decodeTrace } from '../mail/delivery-trace.ts';
+import { type Delivery, type DeliveryResult, deliveryLimits, MAILBOX_MOVED, sizeOf } from '../mail/delivery.ts';
+import { decodeTrace, encodeTrace } from '../mail/delivery-trace.ts';
 import { INBOX } from '../mail/mailbox-name.ts';
 import { saysSpam } from '../mail/spam-status.ts';
 import { printTraceHeader, traceFields } from '../mail/trace-header.ts';
 import { type DeliveryTarget, deliveredWithHeads, type MessageDelivered } from './delivery-facts.ts';
 import { mailboxesServed } from './delivery-memory.ts';
+import type { Fact } from './facts.ts';
 import { MAX_DELIVERY_INBOXES, MAX_MESSAGE_BYTES } from './limits.ts';
-import type { Delivery, DeliveryResult, Folder, Mailbox } from './mail-store.ts';
+import type { Folder, Mailbox } from './mail-store.ts';
 import { takersOf } from './mail-takers.ts';
 import type { Present } from './plan-folders.ts';
 import { messageTooLarge } from './plan-messages.ts';
+import { planOutgoing, whyNotOut } from './plan-outgoing.ts';
 import { checkUidsLeft, deliveryProblem, quotaOf } from './room.ts';
 
 /** The format level from which on a head says what was found out about the message. */
@@ -31,8 +37,8 @@ const WHY = {
 };
 
 export interface DeliveryPlan {
-  /** Undefined when nobody gets it. */
-  readonly fact: MessageDelivered | undefined;
+  /** None when nobody gets it. */
+  readonly facts: readonly Fact[];
   /** One for each recipient, in their order. */
   readonly results: readonly DeliveryResult[];
 }
@@ -41,15 +47,17 @@ export function planDelivery(present: Present, delivery: Delivery): DeliveryPlan
   const { deliveryId, acceptedMs, sender, trace, recipients, bytes, structure } = delivery;
   assert(deliveryId.length === deliveryLimits.idBytes, 'A delivery id has 16 bytes');
   assert(recipients.length <= deliveryLimits.maxRecipients, 'The hub splits a longer list of recipients');
-  if (bytes.length > MAX_MESSAGE_BYTES) {
-    const { code, message } = messageTooLarge(bytes.length);
+  const messageBytes = sizeOf(delivery);
+  if (messageBytes > MAX_MESSAGE_BYTES) {
+    const { code, message } = messageTooLarge(messageBytes);
     return {
-      fact: undefined,
+      facts: [],
       results: recipients.map((recipient) => ({ recipient, outcome: 'refused', code, message })),
     };
   }
   const served = mailboxesServed(present.queries.delivery(deliveryId), acceptedMs);
   const targets: DeliveryTarget[] = [];
+  const elsewhere = new Map<string, string>();
   const bodyId = present.tally.nextBodyId;
   const { received, names, ...found } = decodeTrace(trace);
   const withHeads = present.formatLevel >= deliveredWithHeads.level;
@@ -58,10 +66,13 @@ export function planDelivery(present: Present, delivery: Delivery): DeliveryPlan
   const results = recipients.map((recipient) => {
     const traced = { ...about, recipient: names.get(recipient) ?? recipient };
     const fields = withHeads ? printTraceHeader(traceFields(traced), bytes) : undefined;
-    const sizeBytes = bytes.length + (fields?.length ?? 0);
-    return planRecipient(present, { recipient, fields, firstHeadId: bodyId + 1, sizeBytes, isJunk }, served, targets);
+    const sizeBytes = messageBytes + (fields?.length ?? 0);
+    const incoming = { recipient, fields, firstHeadId: bodyId + 1, sizeBytes, isJunk, name: traced.recipient };
+    return planRecipient(present, incoming, served, { targets, elsewhere });
   });
-  if (targets.length === 0) return { fact: undefined, results };
+  const nextBodyId = targets.length === 0 ? bodyId : bodyId + 1 + targets.length;
+  const sentOn = elsewhere.size === 0 ? [] : planSendingOn(present, delivery, elsewhere, nextBodyId);
+  if (targets.length === 0) return { facts: sentOn, results };
   const fact: MessageDelivered = {
     type: 'MessageDelivered',
     deliveryId,
@@ -74,11 +85,35 @@ export function planDelivery(present: Present, delivery: Delivery): DeliveryPlan
     structure,
     bytes,
   };
-  return { fact, results };
+  return { facts: [fact, ...sentOn], results };
+}
+
+/** An id that follows from who is to have it: an attempt that comes again finds what the first one has left. */
+function planSendingOn(
+  present: Present,
+  delivery: Delivery,
+  elsewhere: ReadonlyMap<string, string>,
+  nextBodyId: number,
+): readonly Fact[] {
+  const recipients = [...elsewhere.keys()].sort();
+  const about = Buffer.from(['sent on', ...recipients].join('\n'));
+  const deliveryId = sha256(delivery.deliveryId, about).subarray(0, deliveryLimits.idBytes);
+  const trace = encodeTrace({ ...decodeTrace(delivery.trace), names: elsewhere });
+  const behind = { ...present, tally: { ...present.tally, nextBodyId } };
+  return planOutgoing(behind, { ...delivery, deliveryId, recipients, trace }, delivery.deliveryId).facts;
+}
+
+/** Whoever gets the message, as far as its recipients were looked at. */
+interface Audience {
+  readonly targets: DeliveryTarget[];
+  /** Addresses of other storage groups, with what the envelope names instead. */
+  readonly elsewhere: Map<string, string>;
 }
 
 interface Incoming {
   readonly recipient: string;
+  /** As the envelope has it. */
+  readonly name: string;
   /** What stands before the message for everybody who gets it by this name. */
   readonly fields: Buffer | undefined;
   /** Of the delivery's first target; each has the next one. */
@@ -101,20 +136,27 @@ function planRecipient(
   present: Present,
   incoming: Incoming,
   served: ReadonlySet<number>,
-  targets: DeliveryTarget[],
+  { targets, elsewhere }: Audience,
 ): DeliveryResult {
   const { recipient, sizeBytes, isJunk } = incoming;
   const named = present.queries.mailboxByAddress(recipient);
-  const takers = named === undefined ? [] : takersWithInbox(present, named);
-  if (takers === undefined) return refused(recipient, 'GroupTooLarge', WHY.GroupTooLarge);
-  if (takers.length === 0) return withoutMailbox(present, recipient, served);
+  const found = named === undefined ? NOBODY : takersWithInbox(present, named);
+  if (found === undefined) return refused(recipient, 'GroupTooLarge', WHY.GroupTooLarge);
+  const { takers, away } = found;
+  if (takers.length + away.length === 0) return withoutMailbox(present, recipient, served);
   const missing = takers.filter(({ mailbox }) => !served.has(mailbox.id));
-  if (missing.length === 0) return { recipient, outcome: 'duplicate' };
+  if (missing.length + away.length === 0) return { recipient, outcome: 'duplicate' };
   const known = new Set(targets.map(({ mailboxId }) => mailboxId));
   const added = missing.filter(({ mailbox }) => !known.has(mailbox.id));
-  if (known.size + added.length > MAX_DELIVERY_INBOXES) return refused(recipient, 'TooManyAtOnce', WHY.TooManyAtOnce);
-  const problem = added.length === takers.length ? problemOfAll(present, added, sizeBytes) : undefined;
+  const isTooMuch = known.size + added.length > MAX_DELIVERY_INBOXES;
+  if (isTooMuch || new Set([...elsewhere.keys(), ...away]).size > deliveryLimits.maxRecipients)
+    return refused(recipient, 'TooManyAtOnce', WHY.TooManyAtOnce);
+  const isForAll = added.length === takers.length && away.length === 0;
+  const problem = isForAll ? problemOfAll(present, added, sizeBytes) : undefined;
   if (problem !== undefined) return refused(recipient, problem, WHY[problem]);
+  const whyNot = away.length === 0 ? undefined : whyNotOut(present, sizeBytes);
+  if (whyNot !== undefined) return { recipient, outcome: 'refused', ...whyNot };
+  for (const address of away) if (!elsewhere.has(address)) elsewhere.set(address, incoming.name);
   for (const taker of isJunk ? added.map((each) => withJunkFolder(present, each)) : added)
     targets.push(targetOf(taker, incoming, targets.length, taker.mailbox.id === named?.id));
   return { recipient, outcome: 'delivered' };
@@ -139,22 +181,34 @@ export function planRefusal(
   sizeBytes: number,
 ): 'MailboxUnknown' | 'MailboxFull' | 'MailboxTooSmall' | undefined {
   const named = present.queries.mailboxByAddress(recipient);
-  const takers = named === undefined ? [] : takersWithInbox(present, named);
-  if (takers?.length === 0) return isElsewhere(present, recipient) ? undefined : 'MailboxUnknown';
-  return takers && problemOfAll(present, takers, sizeBytes);
+  const found = named === undefined ? NOBODY : takersWithInbox(present, named);
+  if (found === undefined || found.away.length > 0) return undefined;
+  if (found.takers.length === 0) return isElsewhere(present, recipient) ? undefined : 'MailboxUnknown';
+  return problemOfAll(present, found.takers, sizeBytes);
 }
 
 function isElsewhere({ queries }: Present, recipient: string): boolean {
   return queries.people.isExpected(recipient) || queries.people.departureOf(recipient) !== undefined;
 }
 
+interface Found {
+  readonly takers: readonly Taker[];
+  /** Addresses of other storage groups. */
+  readonly away: readonly string[];
+}
+
+const NOBODY: Found = { takers: [], away: [] };
+
 /** Most mail goes nowhere else: that costs one look. */
-function takersWithInbox({ queries }: Present, named: Mailbox): readonly Taker[] | undefined {
-  const takers = queries.people.takersOf(named.id) === undefined ? [named] : takersOf(queries, [named.id]);
-  return takers?.flatMap((mailbox) => {
+function takersWithInbox({ queries }: Present, named: Mailbox): Found | undefined {
+  const isAlone = queries.people.takersOf(named.id) === undefined;
+  const found = isAlone ? { mailboxes: [named], elsewhere: [] } : takersOf(queries, [named.id]);
+  if (found === undefined) return undefined;
+  const takers = found.mailboxes.flatMap((mailbox) => {
     const inbox = queries.folderByName(mailbox.id, INBOX);
     return inbox === undefined ? [] : { mailbox, inbox };
   });
+  return { takers, away: found.elsewhere };
 }
 
 function withJunkFolder({ queries }: Present, { mailbox, inbox }: Taker): Taker {

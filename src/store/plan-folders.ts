@@ -18,6 +18,7 @@ import {
   spelledLike,
   writtenMailboxName,
 } from '../mail/mailbox-name.ts';
+import type { CommandQueries } from './command-memory.ts';
 import type { Tally } from './database.ts';
 import type {
   CredentialSet,
@@ -45,6 +46,7 @@ import { runsOf } from './uid-ranges.ts';
 export interface Present {
   readonly queries: Queries;
   readonly keeping: KeepingQueries;
+  readonly commands: CommandQueries;
   readonly tally: Readonly<Tally>;
   readonly wallMs: number;
   /** Of the cluster (record-formats.ts). */

@@ -5,23 +5,28 @@
 import { Problem } from '../base/problem.ts';
 import type { Random } from '../base/random.ts';
 import { canonicalAddress, parseAddress } from '../mail/address.ts';
+import type { Fact } from './facts.ts';
 import { MAX_GROUP_PEOPLE } from './limits.ts';
 import type { Mailbox } from './mail-store.ts';
-import { leadsTo, takersOf } from './mail-takers.ts';
+import { leadsTo, type MailTakers, NO_TAKERS, takersOf } from './mail-takers.ts';
+import { WHOLE_MAILBOX } from './mailbox-keeping.ts';
 import type { ForwardingChange, MembersChange, NewGroup } from './people.ts';
-import type { GroupCreated, TakersSet } from './people-facts.ts';
+import type { GroupCreated } from './people-facts.ts';
+import { ELSEWHERE, PEOPLE } from './people-queries.ts';
 import type { Present } from './plan-folders.ts';
 
 const GUID_BYTES = 16;
 
 /** Problem('RecipientNotFound' | 'MailLoop' | 'NotForwarded') */
-export function planForwarding(present: Present, mailboxId: number, change: ForwardingChange): TakersSet {
+export function planForwarding(present: Present, mailboxId: number, change: ForwardingChange): readonly Fact[] {
   const before = present.queries.people.takersOf(mailboxId);
-  const takerIds = change.to === undefined ? (before?.takerIds ?? []) : idsOf(present, change.to);
-  if (takerIds.length === 0 && change.keepsCopy !== undefined)
+  const wanted = change.to === null ? [] : [change.to ?? []].flat();
+  const { takerIds, elsewhere } = change.to === undefined ? (before ?? NO_TAKERS) : found(present, wanted, change);
+  if (takerIds.length + elsewhere.length === 0 && change.keepsCopy !== undefined)
     throw new Problem('NotForwarded', 'Cannot keep a copy of what is forwarded: nothing is. Say to whom, too.');
   refuseLoop(present, mailboxId, takerIds);
-  return { type: 'TakersSet', mailboxId, keepsCopy: change.keepsCopy ?? before?.keepsCopy ?? false, takerIds };
+  const keepsCopy = change.keepsCopy ?? before?.keepsCopy ?? false;
+  return takersSet(mailboxId, { keepsCopy, takerIds, elsewhere }, before);
 }
 
 /** Problem('AddressInvalid' | 'MailboxExists') */
@@ -45,23 +50,52 @@ export function planGroup(present: Present, random: Random, { address, displayNa
 export function planMembers(
   present: Present,
   group: Pick<Mailbox, 'id' | 'address'>,
-  { added, removed }: MembersChange,
-): TakersSet {
-  const before = known(present, present.queries.people.takersOf(group.id)?.takerIds ?? []);
-  const gone = removed.map((address) => memberNamed(present, before, address));
-  const left = before.filter((id) => !gone.includes(id));
-  const came = added.flatMap((address) => idsOf(present, address));
-  const twice = came.findIndex((id, index) => left.includes(id) || came.indexOf(id) !== index);
+  { added, removed, ...change }: MembersChange,
+): readonly Fact[] {
+  const before = present.queries.people.takersOf(group.id) ?? NO_TAKERS;
+  const members = [...known(present, before.takerIds), ...before.elsewhere];
+  const gone = removed.map((address) => memberNamed(present, members, address));
+  const left = members.filter((member) => !gone.includes(member));
+  const came = added.map((address) => placeOf(present, address, change));
+  const twice = came.findIndex((member, index) => left.includes(member) || came.indexOf(member) !== index);
   if (twice >= 0) throw new Problem('MemberExists', `Cannot add ${added[twice]}: it is a member of ${group.address}.`);
-  refuseLoop(present, group.id, came);
-  const takerIds = [...left, ...came];
-  const people = takersOf(present.queries, takerIds);
-  if (came.length > 0 && (people === undefined || Math.max(people.length, takerIds.length) > MAX_GROUP_PEOPLE))
+  refuseLoop(present, group.id, came.filter(isHere));
+  const after = sorted([...left, ...came]);
+  if (came.length > 0 && countOf(present, after) > MAX_GROUP_PEOPLE)
     throw new Problem(
       'GroupTooLarge',
       `Cannot add to ${group.address}: a group may have ${MAX_GROUP_PEOPLE} people, those of groups in it included.`,
     );
-  return { type: 'TakersSet', mailboxId: group.id, keepsCopy: false, takerIds };
+  return takersSet(group.id, { keepsCopy: false, ...after }, before);
+}
+
+/** Whoever sends mail on to a mailbox goes on with it when it is in another storage group. */
+export function planTakerLeft({ queries }: Present, { id, address }: Pick<Mailbox, 'id' | 'address'>): readonly Fact[] {
+  return queries.people.whoSendOnTo(id).flatMap((source) => {
+    const before = queries.people.takersOf(source) ?? NO_TAKERS;
+    const takerIds = before.takerIds.filter((each) => each !== id);
+    return takersSet(source, { ...before, takerIds, elsewhere: [...before.elsewhere, address] }, before);
+  });
+}
+
+/**
+ * Those of another storage group take a record of their own, which the first versions that knew groups keep as well.
+ */
+export function takersSet(mailboxId: number, after: MailTakers, before: MailTakers | undefined): readonly Fact[] {
+  const { keepsCopy, takerIds, elsewhere: addresses } = after;
+  const here: Fact = { type: 'TakersSet', mailboxId, keepsCopy, takerIds };
+  if (addresses.length === 0 && (before ?? NO_TAKERS).elsewhere.length === 0) return [here];
+  const value = addresses.length === 0 ? null : Buffer.from(JSON.stringify({ keepsCopy, addresses }));
+  const place = { mailboxId, folderId: WHOLE_MAILBOX, ownerId: PEOPLE };
+  return [here, { type: 'AnnotationsSet', ...place, values: [{ name: ELSEWHERE, value }] }];
+}
+
+/** The people behind these members, or the members, whichever are more. */
+function countOf({ queries }: Present, { takerIds, elsewhere }: Taking): number {
+  const people = takersOf(queries, takerIds);
+  if (people === undefined) return Number.POSITIVE_INFINITY;
+  const all = new Set([...people.elsewhere, ...elsewhere]);
+  return Math.max(people.mailboxes.length + all.size, takerIds.length + elsewhere.length);
 }
 
 /** Without those that are gone for good. */
@@ -70,27 +104,44 @@ function known({ queries }: Present, ids: readonly number[]): readonly number[] 
   return ids.filter((id) => removed.has(id) || queries.mailboxById(id) !== undefined);
 }
 
-function memberNamed(present: Present, members: readonly number[], address: string): number {
+function memberNamed(present: Present, members: readonly Place[], address: string): Place {
   const id = present.queries.mailboxByAddress(address)?.id;
   if (id !== undefined && members.includes(id)) return id;
+  const key = canonicalAddress(address);
+  const elsewhere = members.find((member) => !isHere(member) && canonicalAddress(member) === key);
+  if (elsewhere !== undefined) return elsewhere;
   throw new Problem('MemberUnknown', `Cannot take ${address} out of the group: it is no member.`);
 }
 
-/** None for null. */
-function idsOf({ queries }: Present, address: string | null): readonly number[] {
-  if (address === null) return [];
-  const found = queries.mailboxByAddress(address);
-  if (found !== undefined) return [found.id];
-  throw new Problem(
-    'RecipientNotFound',
-    `Cannot send mail on to ${address}: this storage group has no such mailbox or group.`,
-  );
+/** An id of this storage group, or an address of another one. */
+type Place = number | string;
+
+type Taking = Pick<MailTakers, 'takerIds' | 'elsewhere'>;
+
+function isHere(place: Place): place is number {
+  return typeof place === 'number';
+}
+
+function sorted(places: readonly Place[]): Taking {
+  return { takerIds: places.filter(isHere), elsewhere: places.filter((place) => !isHere(place)) };
+}
+
+function found(present: Present, addresses: readonly string[], change: Pick<MembersChange, 'elsewhere'>): Taking {
+  return sorted(addresses.map((address) => placeOf(present, address, change)));
+}
+
+function placeOf({ queries }: Present, address: string, { elsewhere = [] }: Pick<MembersChange, 'elsewhere'>): Place {
+  const here = queries.mailboxByAddress(address);
+  if (here !== undefined) return here.id;
+  if (elsewhere.includes(address)) return address;
+  throw new Problem('RecipientNotFound', `Cannot send mail on to ${address}: there is no such mailbox or group.`);
 }
 
 function refuseLoop({ queries }: Present, id: number, takerIds: readonly number[]): void {
   if (!leadsTo(queries, takerIds, id)) return;
+  const address = queries.mailboxById(id)?.address ?? '';
   throw new Problem(
     'MailLoop',
-    'Cannot send mail on to there: it would come back. Get-Mailbox and Get-DistributionGroupMember show who gets what.',
+    `Cannot send the mail of ${address} on in a circle: it would come back. Get-Mailbox and Get-DistributionGroupMember show who gets what.`,
   );
 }

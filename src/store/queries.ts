@@ -9,13 +9,14 @@ import type { Problem } from '../base/problem.ts';
 import { addressKeys } from '../mail/address.ts';
 import { FLAG_DELETED } from '../mail/flags.ts';
 import { isAscii } from '../mail/mailbox-name.ts';
+import { BodyBlock } from './body-block.ts';
 import { Contents, nextBodyId, type StoredBody } from './contents.ts';
 import type { Database, Tally } from './database.ts';
 import { encodeMailboxes, mailboxesServed } from './delivery-memory.ts';
 import type { Folder, Mailbox, MessageRow, SpecialUse } from './mail-store.ts';
 import type { RemovedMailbox } from './people.ts';
 import { PeopleQueries } from './people-queries.ts';
-import { type CheckedRows, isWhole, nameOfRow, type Row, wholeRow } from './row-sum.ts';
+import { type CheckedRows, type Column, isWhole, nameOfRow, type Row, wholeRow } from './row-sum.ts';
 
 const MAILBOX = wholeRow('mailbox');
 const FOLDER = `${wholeRow('folder', 'f')},
@@ -61,7 +62,6 @@ export class Queries {
   readonly #changedMessages: StatementSync;
   readonly #body: StatementSync;
   readonly #bodiesBetween: StatementSync;
-  readonly #structuresBetween: StatementSync;
   readonly #delivery: StatementSync;
   readonly #newestAcceptedMs: StatementSync;
   readonly #deliveriesTo: StatementSync;
@@ -103,12 +103,10 @@ export class Queries {
       `SELECT ${MESSAGE} FROM message WHERE folder = ? AND uid > ? AND (modseq > ? OR uid >= ?) ORDER BY uid LIMIT ?`,
     );
     this.#body = prepare(`SELECT ${wholeRow('body')} FROM body WHERE id = ?`);
-    const bodies = 'FROM body WHERE id BETWEEN ? AND ?';
+    const columns = wholeRow('body').replace('body.structure', 'length(body.structure)');
     this.#bodiesBetween = prepare(
-      `SELECT ${wholeRow('body').replace('body.structure', 'length(body.structure)')} ${bodies} ORDER BY id`,
-    );
-    this.#structuresBetween = prepare(
-      `SELECT CAST(group_concat(structure, '') AS BLOB) FROM (SELECT structure ${bodies} ORDER BY id)`,
+      `SELECT json_group_array(json_array(${columns})), CAST(group_concat(structure, '') AS BLOB) FROM body
+        WHERE id BETWEEN ? AND ? AND length(structure) <= ?`,
     );
     this.#delivery = prepare(`SELECT ${wholeRow('delivery')} FROM delivery WHERE id = ?`);
     this.#deliveriesTo = prepare(
@@ -117,7 +115,7 @@ export class Queries {
     );
     this.#newestAcceptedMs = prepare('SELECT max(accepted_ms) FROM delivery');
     this.#bodiesOfSize = prepare('SELECT body FROM message WHERE folder = ? AND size_bytes = ?');
-    this.#emptyPacks = prepare('SELECT id FROM pack WHERE live_bodies = 0 AND id < ? AND id <> ? ORDER BY id');
+    this.#emptyPacks = prepare('SELECT id FROM pack WHERE live_bodies = 0 AND id < ? AND id NOT IN (?, ?) ORDER BY id');
   }
 
   get tally(): Readonly<Tally> {
@@ -200,15 +198,18 @@ export class Queries {
     return this.#rows.all('subscription', this.#subscriptions, mailboxId).map((row) => String(row[1]));
   }
 
-  /** Whole: as many as the folder counts, and together what it says. */
+  /** Problem('DatabaseDamaged') when they are not those that the folder counts. */
   uids(folderId: number): number[] {
     const uids = uidsOf(this.#uids.get(folderId));
+    if (this.hasUids(folderId, uids)) return uids;
+    throw this.#rows.damaged(`folder ${folderId} has other messages than it counts`);
+  }
+
+  /** Whether they are as many as the folder counts, and together what it says. */
+  hasUids(folderId: number, uids: ArrayLike<number>): boolean {
     const folder = this.#rows.get('folder', this.#folderById, folderId);
     const [count, total] = folder === undefined ? [0, 0] : [folder[FOLDER_COUNT], folder[FOLDER_UID_TOTAL]];
-    if (uids.length !== count || totalOf(uids) !== total) {
-      throw this.#rows.damaged(`folder ${folderId} has other messages than it counts`);
-    }
-    return uids;
+    return uids.length === count && totalOf(uids) === total;
   }
 
   uidsBetween(folderId: number, first: number, last: number): number[] {
@@ -279,21 +280,21 @@ export class Queries {
   }
 
   /**
-   * Those that there are among `count` ids; none when their structures have more than `maxBytes`. A blob for each row
-   * would cost ten times as much as one for all. A damaged one is left out: it harms only whoever asks for it.
+   * Those among `count` ids whose structures have at most `maxBytes`. All of them in one row: a row and a blob for each
+   * would cost five times as much. A damaged one is left out: it harms only whoever asks for it.
    */
-  storedBodies(firstId: number, count: number, maxBytes: number): StoredBody[] {
-    const ids = [firstId, firstId + count - 1] as const;
-    const rows = this.#bodiesBetween.all(...ids) as unknown as readonly Row[];
-    if (rows.reduce((sum, row) => sum + Number(row[BODY_STRUCTURE]), 0) > maxBytes) return [];
-    const [structures] = this.#structuresBetween.get(...ids) as unknown as readonly [Uint8Array];
+  storedBodies(firstId: number, count: number, maxBytes: number): BodyBlock {
+    const found = this.#bodiesBetween.get(firstId, firstId + count - 1, maxBytes);
+    const [rows, structures] = found as unknown as readonly [string, Uint8Array | null];
+    const block = new BodyBlock(firstId, count, structures ?? new Uint8Array());
     let end = 0;
-    return rows.flatMap((row) => {
+    for (const row of JSON.parse(rows) as Column[][]) {
       const start = end;
       end += Number(row[BODY_STRUCTURE]);
-      const whole = row.with(BODY_STRUCTURE, structures.subarray(start, end));
-      return isWhole('body', whole) ? bodyOf(whole) : [];
-    });
+      row[BODY_STRUCTURE] = structures?.subarray(start, end) ?? null;
+      if (isWhole('body', row)) block.add(bodyOf(row), start, end);
+    }
+    return block;
   }
 
   delivery(deliveryId: Uint8Array): KnownDelivery | undefined {
@@ -327,8 +328,8 @@ export class Queries {
   }
 
   /** Packs that do not grow any more and in which nothing is referred to. */
-  emptyPacks({ pack, movePack }: Tally): number[] {
-    const rows = this.#emptyPacks.all(pack, movePack) as unknown as readonly Row[];
+  emptyPacks({ pack, movePack, longPack }: Tally): number[] {
+    const rows = this.#emptyPacks.all(pack, movePack, longPack) as unknown as readonly Row[];
     return rows.map((row) => Number(row[0]));
   }
 
@@ -354,9 +355,9 @@ function uidsOf(result: unknown): number[] {
 }
 
 /** As folder.uid_total: modulo 2^32. */
-function totalOf(uids: readonly number[]): number {
+function totalOf(uids: ArrayLike<number>): number {
   let total = 0;
-  for (const uid of uids) total = (total + uid) >>> 0;
+  for (let index = 0; index < uids.length; index++) total = (total + (uids[index] ?? 0)) >>> 0;
   return total;
 }
 

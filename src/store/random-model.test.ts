@@ -45,7 +45,12 @@ class Session {
 
   constructor(seed: number, formatLevel: number) {
     this.random = new SeededRandom(seed);
-    this.world = makeWorld({ seed, journal: new MemoryJournal({ formatLevel }) });
+    // From the last level on, most messages come in pieces.
+    this.world = makeWorld({
+      seed,
+      journal: new MemoryJournal({ formatLevel }),
+      pieceSizes: { wholeBytes: 200, pieceBytes: 64 },
+    });
     this.#head = formatLevel > 1 ? HEAD : '';
     this.model.nowMs = this.world.clock.nowMs;
   }
@@ -244,8 +249,8 @@ class Session {
   }
 }
 
-for (let seed = 1; seed <= 8; seed++) {
-  const formatLevel = 1 + (seed % 2);
+for (let seed = 1; seed <= 9; seed++) {
+  const formatLevel = [1, 2, 4][seed % 3] ?? 1;
   test(`store: random changes, seed ${seed}, format level ${formatLevel}: equal the model, a rebuild, and a crash with replay`, async () => {
     const session = new Session(seed, formatLevel);
     await session.start();

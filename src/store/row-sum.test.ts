@@ -79,7 +79,7 @@ test('row checksums: a message is missing in its folder: no list of the folder i
   const { database, store } = makeWorld();
   const { inbox } = await makeMailbox(store, 'ann@example.test');
   await store.append(inbox.id, [newMessage('one'), newMessage('two')]);
-  assert.deepEqual(store.uids(inbox.id), [1, 2]);
+  assert.deepEqual([...store.uids(inbox.id)], [1, 2]);
   database.connection.exec('DELETE FROM message WHERE uid = 1');
   assert.throws(() => store.uids(inbox.id), isDamage);
 });

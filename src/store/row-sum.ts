@@ -22,7 +22,7 @@ import { crc32 } from '../base/checksum.ts';
 import { Problem } from '../base/problem.ts';
 import { TABLES, type Table } from './schema.ts';
 
-type Column = null | number | string | Uint8Array;
+export type Column = null | number | string | Uint8Array;
 export type Row = readonly Column[];
 
 type Parameter = null | number | string | Uint8Array;

@@ -32,11 +32,15 @@ export const SCHEMA_VERSION_WITH_OUTBOX = 5;
  */
 export const SCHEMA_VERSION_WITH_PEOPLE = 6;
 
+/** The same for large messages that come in pieces (coming-messages.ts): the first piece takes the step. */
+export const SCHEMA_VERSION_WITH_PIECES = 7;
+
 export const KNOWN_SCHEMAS: readonly unknown[] = [
   SCHEMA_VERSION,
   SCHEMA_VERSION_WITH_HEADS,
   SCHEMA_VERSION_WITH_OUTBOX,
   SCHEMA_VERSION_WITH_PEOPLE,
+  SCHEMA_VERSION_WITH_PIECES,
 ];
 
 /** The columns of every table in their order, those of its primary key first; the checksum comes behind them. */

@@ -15,7 +15,7 @@ import { findHeaderEnd } from '../mail/header.ts';
 import type { FolderAnswer, TextAnswer, TextQuestion } from './content-index.ts';
 import { readHeadEntry } from './contents.ts';
 import { readTally } from './database.ts';
-import { INDEX_BATCH_MESSAGES, INDEX_SWEEP_BODIES } from './limits.ts';
+import { INDEX_BATCH_BYTES, INDEX_BATCH_MESSAGES, INDEX_SWEEP_BODIES } from './limits.ts';
 import type { BodyPlace } from './packs.ts';
 import { NEXT_BODY } from './schema.ts';
 import type { BodyRange, SearchIndex } from './search-index.ts';
@@ -160,11 +160,10 @@ export class SearchIndexer {
   /** One batch of bodies behind the last one. Everything is read before anything is written. */
   #takeNew(): boolean {
     const { index } = this.#options;
-    const { rows, tally } = this.#inOneMoment(() => ({
-      rows: this.#bodiesBehind.all(index.lastBodyId, INDEX_BATCH_MESSAGES) as unknown as readonly BodyRow[],
+    const { rows, isAll, tally } = this.#inOneMoment(() => ({
+      ...oneBatch(this.#bodiesBehind.all(index.lastBodyId, INDEX_BATCH_MESSAGES + 1)),
       tally: readTally(this.#options.reader),
     }));
-    const isAll = rows.length < INDEX_BATCH_MESSAGES;
     if (rows.length === 0 && tally.appliedLsn === index.indexedLsn) return false;
     index.change(() => {
       for (const row of rows) this.#add(row);
@@ -220,6 +219,17 @@ export class SearchIndexer {
       reader.exec('COMMIT');
     }
   }
+}
+
+/** Of those that come next. */
+function oneBatch(found: unknown): { readonly rows: readonly BodyRow[]; readonly isAll: boolean } {
+  const next = found as readonly BodyRow[];
+  let bytes = 0;
+  const tooMany = next.findIndex(([, , , sizeBytes], index) => {
+    bytes += sizeBytes;
+    return index > 0 && (bytes > INDEX_BATCH_BYTES || index === INDEX_BATCH_MESSAGES);
+  });
+  return tooMany === -1 ? { rows: next, isAll: true } : { rows: next.slice(0, tooMany), isAll: false };
 }
 
 function uidsFrom(rows: unknown): number[] {

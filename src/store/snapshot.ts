@@ -48,8 +48,9 @@ export function takeImage(database: Database, packs: PackLengths): Snapshot & { 
 }
 
 /** Of a pack that still grows. */
-function endOf({ pack, packEnd, movePack, moveEnd }: Tally, asked: number): number | undefined {
+function endOf({ pack, packEnd, movePack, moveEnd, longPack, comingEnd }: Tally, asked: number): number | undefined {
   if (asked === pack) return packEnd;
+  if (asked === longPack) return comingEnd;
   return asked === movePack ? moveEnd : undefined;
 }
 

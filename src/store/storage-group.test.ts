@@ -64,7 +64,7 @@ test('delivery: two recipients and a stranger: one body, one record, the strange
   const one = store.message(ada.inbox.id, 1);
   const two = store.message(bob.inbox.id, 1);
   assert.equal(one?.bodyId, two?.bodyId);
-  assert.deepEqual(store.uids(ada.inbox.id), [1]);
+  assert.deepEqual([...store.uids(ada.inbox.id)], [1]);
   assert.deepEqual(store.body(one?.bodyId ?? 0), delivery.bytes);
   assert.equal(store.body(one?.bodyId ?? 0, 6, 8).toString(), 'a@');
   assert.equal(store.structure(one?.bodyId ?? 0).envelope.subject?.toString(), 'delivery 1');
@@ -97,7 +97,7 @@ test('delivery: the same id again: is a duplicate, also after the mail was remov
   assert.equal(journal.records.length, records);
   const later = newDelivery(1, ['ada@example.test'], { acceptedMs: 1_700_000_000_001 + DAY_MS });
   assert.equal((await store.deliver(later))[0]?.outcome, 'delivered');
-  assert.deepEqual(store.uids(inbox.id), [2]);
+  assert.deepEqual([...store.uids(inbox.id)], [2]);
 });
 
 test('delivery: a retry that reaches a mailbox made meanwhile: delivers there and only there', async () => {
@@ -114,7 +114,7 @@ test('delivery: a retry that reaches a mailbox made meanwhile: delivers there an
     (await store.deliver(both)).map(({ outcome }) => outcome),
     ['duplicate', 'duplicate'],
   );
-  assert.deepEqual([store.uids(ada.inbox.id), store.uids(bob.inbox.id)], [[1], [1]]);
+  assert.deepEqual([[...store.uids(ada.inbox.id)], [...store.uids(bob.inbox.id)]], [[1], [1]]);
 });
 
 test('delivery: ids older than eight days: are forgotten by the deliveries that follow', async () => {
@@ -186,8 +186,8 @@ test('folders: rename of INBOX: moves its messages to a new folder and leaves it
   await store.append(inbox.id, [newMessage('one'), newMessage('two', { flags: FLAG_SEEN })]);
   await store.renameFolder(mailbox.id, 'Inbox', 'old/mail');
   const target = store.folderByName(mailbox.id, 'old/mail');
-  assert.deepEqual(store.uids(target?.id ?? 0), [1, 2]);
-  assert.deepEqual(store.uids(inbox.id), []);
+  assert.deepEqual([...store.uids(target?.id ?? 0)], [1, 2]);
+  assert.deepEqual([...store.uids(inbox.id)], []);
   assert.equal(store.folderById(inbox.id)?.uidNext, 3);
   assert.ok(store.folderByName(mailbox.id, 'INBOX/child'));
 });
@@ -307,7 +307,7 @@ test('copy and move: messages keep everything but their UIDs; bodies are shared'
   assert.equal(store.message(target.id, 2)?.bodyId, store.message(inbox.id, 3)?.bodyId);
   const moved = await store.move(inbox.id, UidSet.of([1, 2]), target.id);
   assert.deepEqual(moved.targetUids, [3, 4]);
-  assert.deepEqual(store.uids(inbox.id), [3]);
+  assert.deepEqual([...store.uids(inbox.id)], [3]);
   assert.deepEqual(store.message(target.id, 3)?.keywords, ['k']);
   assert.deepEqual(await store.copy(inbox.id, UidSet.of([50]), target.id), {
     uidValidity: target.uidValidity,
@@ -321,7 +321,7 @@ test('copy and move: messages keep everything but their UIDs; bodies are shared'
   );
   const within = await store.move(target.id, UidSet.of([1]), target.id);
   assert.deepEqual(within.targetUids, [5]);
-  assert.deepEqual(store.uids(target.id), [2, 3, 4, 5]);
+  assert.deepEqual([...store.uids(target.id)], [2, 3, 4, 5]);
 });
 
 test('expunge: removes what is marked, of the given UIDs only, and forgets bodies that nobody has', async () => {
@@ -334,7 +334,7 @@ test('expunge: removes what is marked, of the given UIDs only, and forgets bodie
   assert.deepEqual(await store.expunge(inbox.id, UidSet.of([2, 3])), [2]);
   assert.deepEqual(await store.expunge(inbox.id), [1, 4]);
   assert.deepEqual(await store.expunge(inbox.id), []);
-  assert.deepEqual(store.uids(inbox.id), [3]);
+  assert.deepEqual([...store.uids(inbox.id)], [3]);
   assert.throws(() => store.body(gone), problem('BodyNotFound'));
   assert.throws(() => store.structure(gone), problem('BodyNotFound'));
   assert.equal(database.connection.prepare('SELECT count(*) AS n FROM tombstone').get()?.['n'], 3);

@@ -6,45 +6,49 @@
  * If anything goes wrong between applying and appending, the database is ahead of the log. Then this object refuses
  * everything, for good; whoever mounted it makes a Replayer of the same database, which goes back to the last commit.
  */
-import { assert, present } from '../base/assert.ts';
+import { assert, present as mustBe } from '../base/assert.ts';
 import { type Clock, sleep } from '../base/clock.ts';
 import { type Deferred, deferred } from '../base/deferred.ts';
 import { type Logger, silentLogger } from '../base/logger.ts';
 import { messageOf, Problem } from '../base/problem.ts';
 import type { Random } from '../base/random.ts';
-import { SpaciousPayload } from '../log/spacious-payload.ts';
-import type { Envelope } from '../mail/envelope.ts';
 import { MAX_UID } from '../mail/limits.ts';
-import { normaliseMailboxName } from '../mail/mailbox-name.ts';
+import { INBOX, normaliseMailboxName } from '../mail/mailbox-name.ts';
 import type { MessageStructure } from '../mail/mime.ts';
 import { UidSet } from '../mail/uid-set.ts';
+import { appendMessages } from './appended-messages.ts';
 import { Applier } from './apply.ts';
 import { ArrivingMailboxes } from './arriving-mailboxes.ts';
 import type { ChangePort } from './change-port.ts';
+import { changeFlags } from './changed-flags.ts';
+import { COMMANDS_LEVEL, type CommandAnswer } from './command-facts.ts';
+import { CommandQueries, noteOf, type Once, refuseDone, refuseSaidBefore } from './command-memory.ts';
 import { type Checkpoint, commitStore } from './commit.ts';
 import type { ContentIndex, FolderAnswer, TextQuestion } from './content-index.ts';
+import { copyOrMove } from './copied-messages.ts';
 import type { Database } from './database.ts';
 import { StoredDeletedItems } from './deleted-items.ts';
 import { DepartingMailboxes } from './departing-mailboxes.ts';
-import { endsOf, existingRuns, rowsOf, sliceRuns, unchangedRuns } from './existing.ts';
 import { capacityFor } from './fact-capacity.ts';
 import { type EncodedFact, encodeFact, type Fact } from './facts.ts';
 import { type FolderChanges, StoredChanges } from './folder-changes.ts';
 import { FolderKeywords } from './folder-keywords.ts';
 import type { Journal } from './journal.ts';
 import { KeepingQueries } from './keeping-queries.ts';
+import { LargeMessages, type PieceSizes } from './large-messages.ts';
 import { LastChanges } from './last-changes.ts';
-import { CHANGE_SLICE_MESSAGES, MAX_TEXT_QUESTIONS } from './limits.ts';
+import { CHANGE_SLICE_MESSAGES, MAX_TEXT_QUESTIONS, PIECE_SIZES } from './limits.ts';
 import { type FolderListener, Listeners } from './listeners.ts';
 import type {
   AppendResult,
+  CopyHow,
   CopyResult,
   Delivery,
   DeliveryResult,
   FlagChange,
-  FlagMask,
   Folder,
   FolderEvent,
+  KeptStructure,
   Mailbox,
   MailStore,
   MessageRow,
@@ -68,7 +72,6 @@ import {
   planSubscription,
 } from './plan-folders.ts';
 import { inheritedRights, planFirstRemoval, planRemoval } from './plan-keeping.ts';
-import { checkCopy, planAppend, planCopiedFlags, planCopy, planFlags } from './plan-messages.ts';
 import { planReturn } from './plan-return.ts';
 import { Queries } from './queries.ts';
 import { StoredMessages } from './stored-messages.ts';
@@ -83,6 +86,8 @@ export interface StorageGroupOptions {
   readonly random: Random;
   readonly logger?: Logger;
   readonly contentIndex?: Pick<ContentIndex, 'search'> | undefined;
+  /** Where they are not those of limits.ts: for tests, so that short messages come in pieces. */
+  readonly pieceSizes?: PieceSizes | undefined;
 }
 
 const ALL_UIDS = new UidSet().add(1, MAX_UID);
@@ -96,7 +101,7 @@ export class StorageGroup implements MailStore {
   readonly #queries: Queries;
   readonly #applier: Applier;
   readonly #listeners: Listeners;
-  readonly #messages: StoredMessages;
+  readonly stored: StoredMessages;
   readonly #contentIndex: Pick<ContentIndex, 'search'> | undefined;
   /** Changes wait for it while the database commits. */
   #gate: Deferred<void> | undefined;
@@ -109,8 +114,11 @@ export class StorageGroup implements MailStore {
   readonly departing: DepartingMailboxes;
   readonly arriving: ArrivingMailboxes;
   readonly #keeping: KeepingQueries;
+  readonly #commands: CommandQueries;
+  readonly #port: ChangePort;
   readonly #keywords: FolderKeywords;
   readonly #lastChanges: LastChanges;
+  readonly #large: LargeMessages;
   #stopped: Problem | undefined;
 
   constructor(options: StorageGroupOptions) {
@@ -123,13 +131,16 @@ export class StorageGroup implements MailStore {
     this.#random = random;
     this.#queries = new Queries(database);
     this.#applier = new Applier(database, packs, this.#queries);
-    this.#messages = new StoredMessages(this.#queries, packs);
-    this.#listeners = new Listeners(logger, this.#messages.note);
+    this.stored = new StoredMessages(this.#queries, packs);
+    this.#listeners = new Listeners(logger, this.stored.note);
     this.#keeping = new KeepingQueries(database);
+    this.#commands = new CommandQueries(database);
     this.#keywords = new FolderKeywords(this.#queries);
     this.#lastChanges = new LastChanges(database.appliedLsn, (id) => this.#queries.folderById(id)?.mailboxId);
     this.changes = new StoredChanges(database, this.#queries);
     const port = this.#changePort();
+    this.#port = port;
+    this.#large = new LargeMessages(port, options.pieceSizes ?? PIECE_SIZES);
     this.deletedItems = new StoredDeletedItems(port, this.#keeping);
     this.settings = new StoredSettings(port);
     this.people = new StoredPeople(port, random);
@@ -137,7 +148,7 @@ export class StorageGroup implements MailStore {
     this.departing = new DepartingMailboxes(port, packs, this.toldMessages);
     this.arriving = new ArrivingMailboxes(port);
     this.outbox = new StoredOutbox(port, (bodyId) => {
-      const contents = this.#messages.contents(bodyId);
+      const contents = this.stored.contents(bodyId);
       const read = (start: number, end: number): Buffer => contents.read(packs, start, end);
       return { ...contents.source, sizeBytes: contents.sizeBytes, read };
     });
@@ -146,6 +157,14 @@ export class StorageGroup implements MailStore {
   settled(mailboxId?: number): Promise<void> {
     if (this.#stopped !== undefined) return Promise.reject(this.#stopped);
     return this.#journal.committed(this.#lastChanges.lsnFor(mailboxId));
+  }
+
+  get commandsNotedAt(): number | undefined {
+    return this.#present().formatLevel < COMMANDS_LEVEL ? undefined : this.#database.appliedLsn;
+  }
+
+  answerTo(once: Once): CommandAnswer | undefined {
+    return this.#commands.answerTo(once);
   }
 
   /** This copy does not serve any more: changes, those that wait too, end in Problem('NotActive'). */
@@ -197,7 +216,7 @@ export class StorageGroup implements MailStore {
     return this.#change(() => {
       const fact = planMailbox(this.#present(), this.#random, request);
       this.#record([fact]);
-      return present(this.#queries.mailboxById(fact.id), 'The mailbox was just made');
+      return mustBe(this.#queries.mailboxById(fact.id), 'The mailbox was just made');
     });
   }
 
@@ -224,33 +243,41 @@ export class StorageGroup implements MailStore {
     return this.#queries.subscriptions(mailboxId);
   }
 
-  createFolder(mailboxId: number, name: string): Promise<Folder> {
+  createFolder(mailboxId: number, name: string, once?: Once): Promise<Folder> {
     return this.#change(() => {
-      const fact = planFolder(this.#present(), mailboxId, name);
-      this.#record([fact, ...inheritedRights(this.#present(), fact)]);
-      const made = present(fact.folders.at(-1), 'At least the wanted folder is missing');
-      return present(this.#queries.folderById(made.id), 'The folder was just made');
+      const present = this.#present();
+      refuseDone(present, once);
+      const fact = planFolder(present, mailboxId, name);
+      this.#record([...noteOf(present, once), fact, ...inheritedRights(present, fact)]);
+      const made = mustBe(fact.folders.at(-1), 'At least the wanted folder is missing');
+      return mustBe(this.#queries.folderById(made.id), 'The folder was just made');
     });
   }
 
-  async renameFolder(mailboxId: number, from: string, to: string): Promise<void> {
+  async renameFolder(mailboxId: number, from: string, to: string, once?: Once): Promise<void> {
     const rest = await this.#change(() => {
-      const plan = planRename(this.#present(), mailboxId, from, to);
-      this.#record(plan.facts);
-      return plan.rest;
+      const present = this.#present();
+      refuseDone(present, once);
+      // Of an INBOX it is several changes, and none decides.
+      const isInbox = normaliseMailboxName(from) === INBOX;
+      if (isInbox) refuseSaidBefore(once);
+      const { facts, rest } = planRename(present, mailboxId, from, to);
+      this.#record([...facts.slice(0, -1), ...(isInbox ? [] : noteOf(present, once)), ...facts.slice(-1)]);
+      return rest;
     });
     if (rest !== undefined && rest.uids.length > 0) await this.move(rest.sourceId, UidSet.of(rest.uids), rest.targetId);
   }
 
   /** What was in it is removed first, in slices; the folder itself goes together with the last of them. */
-  async deleteFolder(mailboxId: number, name: string): Promise<void> {
+  async deleteFolder(mailboxId: number, name: string, once?: Once): Promise<void> {
     for (let isGone = false; !isGone; ) {
       isGone = await this.#change(() => {
+        refuseDone(this.#present(), once);
         const deletion = planDelete(this.#present(), mailboxId, name);
         const removals = deletion.folderIds.map((id) => planFirstRemoval(this.#present(), id));
         const isLast = removals.every(({ isWhole }) => isWhole);
         const facts = removals.flatMap(({ fact }) => fact ?? []);
-        this.#record(isLast ? [...facts, deletion] : facts);
+        this.#record(isLast ? [...facts, ...noteOf(this.#present(), once), deletion] : facts);
         return isLast;
       });
       if (!isGone) await this.#giveWay();
@@ -264,8 +291,8 @@ export class StorageGroup implements MailStore {
     });
   }
 
-  uids(folderId: number): readonly number[] {
-    return this.#queries.uids(folderId);
+  uids(folderId: number): Uint32Array {
+    return this.stored.uids(folderId);
   }
 
   deletedSum(folderId: number): { messages: number; sizeBytes: number } {
@@ -281,62 +308,43 @@ export class StorageGroup implements MailStore {
   }
 
   messages(folderId: number, first: number, last: number, limit: number): readonly MessageRow[] {
-    return this.#messages.rows(folderId, first, last, limit);
+    return this.stored.rows(folderId, first, last, limit);
   }
 
   structure(bodyId: number): MessageStructure {
-    return this.#messages.structure(bodyId);
+    return this.stored.structure(bodyId);
   }
 
-  envelope(bodyId: number): Envelope {
-    return this.#messages.envelope(bodyId);
+  keptStructure(bodyId: number): KeptStructure {
+    return this.stored.keptStructure(bodyId);
   }
 
   checksum(bodyId: number): number {
-    return this.#messages.contents(bodyId).checksum;
+    return this.stored.contents(bodyId).checksum;
   }
 
   body(bodyId: number, start?: number, end?: number): Buffer {
-    return this.#messages.body(bodyId, start, end);
+    return this.stored.body(bodyId, start, end);
   }
 
   async searchTexts(folderId: number, questions: readonly TextQuestion[]): Promise<FolderAnswer | undefined> {
     return questions.length > MAX_TEXT_QUESTIONS ? undefined : await this.#contentIndex?.search(folderId, questions);
   }
 
-  append(folderId: number, messages: readonly NewMessage[]): Promise<AppendResult> {
-    const only = messages.length === 1 ? messages[0]?.bytes : undefined;
-    return this.#withRoomAround(only, (spacious) => {
-      const folder = folderOrProblem(this.#present(), folderId);
-      const added = spacious ? messages.map((message) => ({ ...message, bytes: spacious.bytes })) : messages;
-      const fact = planAppend(this.#present(), folder, added);
-      if (messages.length > 0) this.#record([fact], spacious);
-      return { uidValidity: folder.uidValidity, uids: fact.messages.map(({ uid }) => uid) };
-    });
+  append(folderId: number, messages: readonly NewMessage[], once?: Once): Promise<AppendResult> {
+    return appendMessages(this.#port, { folderId, messages, once });
   }
 
-  async changeFlags(folderId: number, uids: UidSet, change: FlagChange): Promise<readonly MessageRow[]> {
-    folderOrProblem(this.#present(), folderId);
-    const slices = sliceRuns(existingRuns(this.#queries, folderId, uids), CHANGE_SLICE_MESSAGES);
-    const rows: MessageRow[] = [];
-    for (const [index, runs] of slices.entries()) {
-      if (index > 0) await this.#giveWay();
-      await this.#change(() => {
-        const meant = unchangedRuns(this.#queries, folderId, runs, change.unchangedSince);
-        const fact = planFlags(this.#queries, folderId, meant, change);
-        if (fact !== undefined) this.#record([fact]);
-        for (const run of meant) rows.push(...rowsOf(this.#queries, folderId, run));
-      });
-    }
-    return rows;
+  changeFlags(folderId: number, uids: UidSet, change: FlagChange): Promise<readonly MessageRow[]> {
+    return changeFlags(this.#port, { folderId, uids, change });
   }
 
-  copy(folderId: number, uids: UidSet, targetFolderId: number, keeps?: FlagMask): Promise<CopyResult> {
-    return this.#copyOrMove('MessagesCopied', { folderId, uids, targetFolderId, keeps });
+  copy(folderId: number, uids: UidSet, targetFolderId: number, how?: CopyHow): Promise<CopyResult> {
+    return copyOrMove(this.#port, 'MessagesCopied', { ...how, folderId, uids, targetFolderId });
   }
 
-  move(folderId: number, uids: UidSet, targetFolderId: number, keeps?: FlagMask): Promise<CopyResult> {
-    return this.#copyOrMove('MessagesMoved', { folderId, uids, targetFolderId, keeps });
+  move(folderId: number, uids: UidSet, targetFolderId: number, how?: CopyHow): Promise<CopyResult> {
+    return copyOrMove(this.#port, 'MessagesMoved', { ...how, folderId, uids, targetFolderId });
   }
 
   async expunge(folderId: number, uids: UidSet = ALL_UIDS): Promise<readonly number[]> {
@@ -357,53 +365,21 @@ export class StorageGroup implements MailStore {
   }
 
   deliver(delivery: Delivery): Promise<readonly DeliveryResult[]> {
-    return this.#withRoomAround(delivery.bytes, (spacious) => {
-      const { fact, results } = planDelivery(this.#present(), { ...delivery, bytes: (spacious ?? delivery).bytes });
-      if (fact !== undefined) this.#record([fact], spacious);
-      return results;
+    return this.#large.bringIn([delivery], (present) => {
+      const { facts, results } = planDelivery(present, delivery);
+      return { facts, result: results };
     });
   }
 
   returnMessage(folderId: number, message: ReturnedMessage): Promise<boolean> {
-    return this.#change(() => {
-      const facts = planReturn(this.#present(), folderOrProblem(this.#present(), folderId), message);
-      if (facts !== undefined) this.#record(facts);
-      return facts !== undefined;
+    return this.#large.bringIn([message], (present) => {
+      const facts = planReturn(present, folderOrProblem(present, folderId), message);
+      return { facts: facts ?? [], result: facts !== undefined };
     });
   }
 
   listen(folderId: number, listener: FolderListener): () => void {
     return this.#listeners.add(folderId, listener);
-  }
-
-  /** Whether all of it fits is asked before the first slice. */
-  async #copyOrMove(
-    type: 'MessagesCopied' | 'MessagesMoved',
-    asked: { folderId: number; uids: UidSet; targetFolderId: number; keeps: FlagMask | undefined },
-  ): Promise<CopyResult> {
-    const { folderId, uids: wanted, targetFolderId, keeps } = asked;
-    const slices = sliceRuns(existingRuns(this.#queries, folderId, wanted), CHANGE_SLICE_MESSAGES);
-    const { uidValidity } = folderOrProblem(this.#present(), targetFolderId);
-    const result = { uidValidity, sourceUids: [] as number[], targetUids: [] as number[] };
-    for (const [index, runs] of slices.entries()) {
-      if (index > 0) await this.#giveWay();
-      await this.#change(() => {
-        const source = folderOrProblem(this.#present(), folderId);
-        const target = folderOrProblem(this.#present(), targetFolderId);
-        if (index === 0 && slices.length > 1)
-          checkCopy(this.#present(), type, { source, target, uids: slices.flat(2) });
-        // Looked at again: another session may have removed some since.
-        const uids = UidSet.of(runs.flat()).select(this.#queries.uidsBetween(folderId, ...endsOf(runs)));
-        const fact = planCopy(this.#present(), type, { source, target, uids });
-        const flags = planCopiedFlags(this.#queries, { source, target, uids }, keeps);
-        if (fact !== undefined) this.#record(flags === undefined ? [fact] : [fact, flags]);
-        for (const [at, uid] of uids.entries()) {
-          result.sourceUids.push(uid);
-          result.targetUids.push(target.uidNext + at);
-        }
-      });
-    }
-    return result;
   }
 
   /** A disk that failed here may have taken the open transaction with it: the rows in memory are not to be trusted. */
@@ -422,6 +398,7 @@ export class StorageGroup implements MailStore {
     return {
       queries: this.#queries,
       keeping: this.#keeping,
+      commands: this.#commands,
       tally: this.#database.tally,
       wallMs: this.#clock.wallMs(),
       formatLevel: this.#journal.formatLevel ?? 1,
@@ -432,7 +409,9 @@ export class StorageGroup implements MailStore {
     return {
       present: () => this.#present(),
       change: (step) => this.#change(() => step(this.#present())),
+      bringIn: (messages, plan) => this.#large.bringIn(messages, plan),
       record: (facts) => this.#record(facts),
+      committed: (lsn) => this.#journal.committed(lsn),
       giveWay: () => this.#giveWay(),
     };
   }
@@ -442,14 +421,6 @@ export class StorageGroup implements MailStore {
     while (this.#gate !== undefined) await this.#gate.promise;
     this.#checkActive();
     return step();
-  }
-
-  #withRoomAround<T>(message: Buffer | undefined, step: (spacious?: SpaciousPayload) => T): Promise<T> {
-    return SpaciousPayload.around(
-      message,
-      () => this.#giveWay(),
-      (spacious) => this.#change(() => step(spacious)),
-    );
   }
 
   /** Lets other sessions have a turn in the middle of a long change. */
@@ -467,10 +438,10 @@ export class StorageGroup implements MailStore {
     gate?.resolve();
   }
 
-  /** All of them or, when the journal does not admit them now, none. */
-  #record(facts: readonly Fact[], spacious?: SpaciousPayload): void {
+  /** All of them or, when the journal does not admit them now, none. Returns the last one's LSN. */
+  #record(facts: readonly Fact[]): number {
     assert(this.#gate === undefined, 'No change while the database commits');
-    const encoded = facts.map((fact) => encodeFact(fact, capacityFor(fact), spacious));
+    const encoded = facts.map((fact) => encodeFact(fact, capacityFor(fact)));
     const payloadBytes = encoded.reduce((total, { payload }) => total + payload.length, 0);
     this.#journal.admit(
       payloadBytes,
@@ -478,14 +449,16 @@ export class StorageGroup implements MailStore {
     );
     for (const fact of encoded) this.#listeners.tell(this.#applyAndAppend(fact));
     for (const fact of facts) this.#keywords.note(fact);
-    this.#lastChanges.note(facts, this.#database.appliedLsn);
+    const lsn = this.#database.appliedLsn;
+    this.#lastChanges.note(facts, lsn);
+    return lsn;
   }
 
-  #applyAndAppend({ kind, payload, spacious }: EncodedFact): readonly FolderEvent[] {
+  #applyAndAppend({ kind, payload }: EncodedFact): readonly FolderEvent[] {
     try {
       const lsn = this.#journal.nextLsn();
       const events = this.#applier.apply({ lsn, kind, payload });
-      const given = this.#journal.append(kind, payload, spacious);
+      const given = this.#journal.append(kind, payload);
       assert(given === lsn, 'The journal gives the LSN that it promised');
       return events;
     } catch (error) {

@@ -1,9 +1,10 @@
 /** What readers are given of messages: rows, structures, bytes. Most of it is remembered for the next one who asks. */
-import type { Envelope } from '../mail/envelope.ts';
 import type { MessageStructure } from '../mail/mime.ts';
+import type { ByteRange } from '../mail/section.ts';
 import { bodyNotFound, type Contents } from './contents.ts';
+import { FolderUids } from './folder-uids.ts';
 import { KnownBodies } from './known-bodies.ts';
-import type { FolderEvent, MessageRow } from './mail-store.ts';
+import type { FolderEvent, KeptStructure, MessageRow } from './mail-store.ts';
 import { MessageBlocks } from './message-blocks.ts';
 import type { Packs } from './packs.ts';
 import type { Queries } from './queries.ts';
@@ -12,30 +13,49 @@ export class StoredMessages {
   readonly #packs: Packs;
   readonly #blocks: MessageBlocks;
   readonly #bodies: KnownBodies;
+  readonly #uids: FolderUids;
 
   constructor(queries: Queries, packs: Packs) {
     this.#packs = packs;
     this.#blocks = new MessageBlocks(queries);
     this.#bodies = new KnownBodies(queries);
+    this.#uids = new FolderUids(queries);
   }
 
   /** Of every change, before anybody reads again. */
-  readonly note = (event: FolderEvent): void => this.#blocks.note(event);
+  readonly note = (event: FolderEvent): void => {
+    this.#blocks.note(event);
+    this.#uids.note(event);
+  };
+
+  uids(folderId: number): Uint32Array {
+    return this.#uids.of(folderId);
+  }
 
   rows(folderId: number, first: number, last: number, limit: number): readonly MessageRow[] {
     return this.#blocks.messages(folderId, first, last, limit);
+  }
+
+  /** Of `uids`, which ascend: the flag word of each, or NOT_THERE. Without an object for each of them. */
+  flags(folderId: number, uids: Uint32Array): Int32Array {
+    return this.#blocks.flags(folderId, uids);
   }
 
   structure(bodyId: number): MessageStructure {
     return this.contents(bodyId).structure();
   }
 
-  envelope(bodyId: number): Envelope {
-    return this.contents(bodyId).envelope();
+  keptStructure(bodyId: number): KeptStructure {
+    return this.contents(bodyId).keptStructure();
   }
 
   body(bodyId: number, start?: number, end?: number): Buffer {
     return this.contents(bodyId).read(this.#packs, start, end);
+  }
+
+  /** Gives `take` this part of the message, in pieces to be copied at once. Problem('BodyDamaged') */
+  copyBody(bodyId: number, range: ByteRange, take: (bytes: Uint8Array) => void): void {
+    this.contents(bodyId).copy(this.#packs, range, take);
   }
 
   contents(bodyId: number): Contents {

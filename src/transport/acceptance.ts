@@ -10,9 +10,9 @@ import { type Delivery, deliveryLimits } from '../mail/delivery.ts';
 import { parseMessageInTurns } from '../mail/mime.ts';
 import { encodeStructure } from '../mail/structure-codec.ts';
 import type { DeliveryIds } from './delivery-id.ts';
-import { MAX_PASSED_ON, movedRecipients, passedOn } from './passing-on.ts';
-import { type Reply, refusalOf, replies } from './replies.ts';
-import type { Route, Taken } from './route.ts';
+import { type Answers, answersOf, isSuccess, type Part } from './part-answers.ts';
+import { type Reply, replies } from './replies.ts';
+import type { Route } from './route.ts';
 
 export interface AcceptedRecipient {
   /** Of the mailbox that takes the mail, whatever form or tag the envelope has. */
@@ -85,7 +85,7 @@ export class Acceptance {
   async #take(message: IncomingMessage, whole: Delivery): Promise<Answers | undefined> {
     const [outgoing, incoming] = partition(message.recipients, (recipient) => recipient.isOutgoing === true);
     const parts = [...this.#partsOf(incoming, whole), ...this.#partsOf(outgoing, outgoingOf(whole))];
-    const all = await Promise.all(parts.map((part) => this.#answersOf(part, parts)));
+    const all = await Promise.all(parts.map((part) => answersOf(part, parts, this.#routes)));
     if (!all.every((answers) => answers !== undefined)) return undefined;
     const answers = new Map(all.flatMap((each) => [...each]));
     const successes = [...answers.values()].filter(isSuccess).length;
@@ -93,25 +93,7 @@ export class Acceptance {
     return isMixed && message.hasOneReply ? oweTheRest(parts, answers, whole.deliveryId) : answers;
   }
 
-  async #answersOf(part: Part, parts: readonly Part[], passed = 0): Promise<Answers | undefined> {
-    const { delivery } = part;
-    const taken = await part.route?.take(delivery);
-    if (taken === undefined || taken.kind === 'unknown') return undefined;
-    const answers = answersTo(taken, delivery);
-    const moved = taken.kind === 'answered' && passed < MAX_PASSED_ON ? movedRecipients(taken.results) : new Map();
-    for (const [storageGroup, recipients] of moved) {
-      const route = this.#routes.get(storageGroup);
-      const isAlone = parts.every((each) => each.route !== route);
-      // With the same id, if it can be: the sender may come again when the hub knows where the mailbox is.
-      const rest = isAlone ? { ...delivery, recipients } : passedOn(delivery, recipients);
-      const further = await this.#answersOf({ route, delivery: rest }, parts, passed + 1);
-      if (further === undefined) return undefined;
-      for (const [address, reply] of further) answers.set(address, reply);
-    }
-    return answers;
-  }
-
-  #partsOf(all: readonly AcceptedRecipient[], whole: Delivery): readonly Part[] {
+  #partsOf(all: readonly AcceptedRecipient[], whole: Delivery): readonly Part<Route>[] {
     return [...Map.groupBy(all, (recipient) => recipient.storageGroup)].map(([storageGroup, recipients]) => {
       const addresses = new Set(recipients.map((recipient) => recipient.address));
       return { route: this.#routes.get(storageGroup), delivery: { ...whole, recipients: [...addresses] } };
@@ -132,15 +114,6 @@ export class Acceptance {
   }
 }
 
-/** By address. */
-type Answers = ReadonlyMap<string, Reply>;
-
-/** What one storage group gets. */
-interface Part {
-  readonly route: Route | undefined;
-  readonly delivery: Delivery;
-}
-
 function partition<T>(all: readonly T[], isFirst: (each: T) => boolean): [first: T[], rest: T[]] {
   return [all.filter(isFirst), all.filter((each) => !isFirst(each))];
 }
@@ -151,30 +124,16 @@ function outgoingOf(whole: Delivery): Delivery {
   return { ...whole, deliveryId, isOutgoing: true };
 }
 
-function isSuccess(reply: Reply): boolean {
-  return reply.code === 250;
-}
-
-function answersTo(taken: Exclude<Taken, { kind: 'unknown' }>, delivery: Delivery): Map<string, Reply> {
-  const accepted = replies.accepted(delivery.deliveryId);
-  if (taken.kind === 'answered') {
-    return new Map(
-      taken.results.map((result) => [
-        result.recipient,
-        result.outcome === 'refused' ? refusalOf(result.code) : accepted,
-      ]),
-    );
-  }
-  const reply = taken.kind === 'queued' ? accepted : replies.notTaken[taken.reason];
-  return new Map(delivery.recipients.map((address) => [address, reply]));
-}
-
 /**
  * Some have the message and some refused it, and one reply speaks for all. A refusal would bring it
  * to those who have it again and again, for days, and end with the report that nobody got it. So it
  * is a success, and the hub goes on trying.
  */
-async function oweTheRest(parts: readonly Part[], answers: Answers, deliveryId: Buffer): Promise<Answers | undefined> {
+async function oweTheRest(
+  parts: readonly Part<Route>[],
+  answers: Answers,
+  deliveryId: Buffer,
+): Promise<Answers | undefined> {
   const kept = parts.map(async ({ route, delivery }) => {
     const recipients = delivery.recipients.filter((address) => !isSuccess(answers.get(address) ?? replies.internal));
     return recipients.length === 0 || route?.owe({ ...delivery, recipients }, answers);

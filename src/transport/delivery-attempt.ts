@@ -4,15 +4,18 @@
  * again the same way does not help); or nobody knows (no answer, wrong copy): then the same id goes to whoever is
  * active next, and whatever had happened before is found out by the store.
  */
-import type { Clock } from '../base/clock.ts';
+import { type Clock, sleep } from '../base/clock.ts';
 import { type Frame, frameLength } from '../base/network.ts';
 import { isProblem, type Problem } from '../base/problem.ts';
 import type { Rpc } from '../base/rpc.ts';
+import type { GiveWay } from '../base/turns.ts';
 import type { ActiveCopy, CopyFinder } from '../directory/copy-finder.ts';
 import { copyMethods } from '../directory/copy-protocol.ts';
 import { lineTimeMs } from '../directory/line-time.ts';
+import { pieceHandlers } from '../directory/message-pieces.ts';
 import { type DeliveryResult, decodeDeliveryResults } from '../mail/delivery.ts';
-import { deliveryClientLimits } from './limits.ts';
+import { announceDelivery, splitDelivery } from '../mail/large-delivery.ts';
+import type { DeliveryClientLimits } from './limits.ts';
 
 export type Attempt =
   | { readonly kind: 'answered'; readonly results: readonly DeliveryResult[]; readonly epoch: number }
@@ -39,18 +42,25 @@ const NOT_THERE = new Set([
 /** And after these it has certainly not touched it. */
 const NOT_ASKED = new Set(['NotActive', 'Busy', 'LogBusy', 'DiskFull']);
 
+export interface AttemptOptions {
+  readonly finder: CopyFinder;
+  readonly clock: Clock;
+  readonly limits: Pick<DeliveryClientLimits, 'attemptTimeoutMs' | 'largeMessageBytes'>;
+}
+
 /** Never rejects for the world's errors. Gives up at once when another copy becomes active. */
 export async function attemptDelivery(
-  finder: CopyFinder,
+  { finder, clock, limits }: AttemptOptions,
   copy: ActiveCopy,
   encoded: Frame,
-  timeoutMs: number,
 ): Promise<Attempt> {
   const { replaced, forget } = whenReplaced(finder, copy);
-  const isLarge = frameLength(encoded) >= deliveryClientLimits.largeMessageBytes;
-  const line = isLarge ? await ownLine(copy) : copy.rpc;
+  const isLarge = frameLength(encoded) >= limits.largeMessageBytes;
+  const timeoutMs = limits.attemptTimeoutMs + lineTimeMs(copy.rpc, frameLength(encoded));
   try {
-    const answer = line.ask(copyMethods.deliver, encoded, timeoutMs + lineTimeMs(line, frameLength(encoded)));
+    const answer = isLarge
+      ? deliverLarge(copy, encoded, timeoutMs, () => sleep(clock, 0))
+      : copy.rpc.ask(copyMethods.deliver, encoded, timeoutMs);
     const body = await Promise.race([answer, replaced]);
     if (body === undefined) {
       answer.catch(ignoreLateAnswer);
@@ -63,17 +73,33 @@ export async function attemptDelivery(
     return { kind: 'unknown', asked: !NOT_ASKED.has(error.code) };
   } finally {
     forget();
-    if (line !== copy.rpc) line.channel.close('the message was handed over');
   }
 }
 
-/** Small mail and questions pass a large message beside it. */
-async function ownLine(copy: ActiveCopy): Promise<Rpc> {
+/** On a channel of its own: small mail and questions pass it there. The copy asks for its pieces. */
+async function deliverLarge(copy: ActiveCopy, encoded: Frame, timeoutMs: number, giveWay: GiveWay): Promise<Buffer> {
+  const message = splitDelivery(encoded);
+  const announcement = await announceDelivery(message, giveWay);
+  const line = await furtherLine(copy, message.bytes);
+  if (line === undefined) return copy.rpc.ask(copyMethods.deliver, encoded, timeoutMs);
   try {
-    return await copy.further();
+    return await line.ask(copyMethods.announce, announcement, timeoutMs);
+  } catch (error) {
+    // An earlier copy, or one that must write what an earlier one can read.
+    if (!isProblem(error, 'UnknownMethod') && !isProblem(error, 'FormatLevelTooLow')) throw error;
+    return await line.ask(copyMethods.deliver, encoded, timeoutMs);
+  } finally {
+    line.channel.close('the message was handed over');
+  }
+}
+
+/** Undefined: there is none to be had, and the message goes with all others. */
+async function furtherLine(copy: ActiveCopy, message: Buffer): Promise<Rpc | undefined> {
+  try {
+    return await copy.further(pieceHandlers(message));
   } catch (error) {
     if (!isProblem(error)) throw error;
-    return copy.rpc;
+    return undefined;
   }
 }
 

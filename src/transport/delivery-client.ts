@@ -55,7 +55,7 @@ export class DeliveryClient {
     for (;;) {
       const copy: ActiveCopy | undefined = finder.active();
       if (copy !== undefined) {
-        const attempt = await attemptDelivery(finder, copy, encoded, limits.attemptTimeoutMs);
+        const attempt = await attemptDelivery(this.#options, copy, encoded);
         if (attempt.kind === 'answered') return attempt;
         // A copy may refuse what the one before it has taken: without its other copy
         // it takes nothing, and looks at no id.

@@ -41,6 +41,21 @@ test('delivery: a large message is on its way: small ones pass it, and it takes 
   await story.stop();
 });
 
+test('delivery: a large message: it arrives byte for byte, also at a copy that takes none in pieces', async () => {
+  const story = await new HubStory().start();
+  story.copies.activate('node1', story.store);
+  await settle();
+  for (const takesPieces of [true, false]) {
+    story.store.takesPieces = takesPieces;
+    const lines = Array.from({ length: 50_000 }, (_, line) => `${line} ${takesPieces}`.padEnd(100, '.')).join('\r\n');
+    const sending = story.send(lines);
+    for (let turn = 0; turn < 200; turn++) await story.clock.advance(1);
+    assert.equal(await sending, '250');
+    assert.ok(story.store.messagesOf(ANNA).at(-1)?.includes(lines), `takes pieces: ${takesPieces}`);
+  }
+  await story.stop();
+});
+
 test('delivery: the same message twice, both answered: both arrive, also when the hub restarted in between', async () => {
   const story = await new HubStory().start();
   story.copies.activate('node1', story.store);

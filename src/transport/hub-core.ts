@@ -24,9 +24,11 @@ import { HubShadows, type HubsOptions } from './hub-shadows.ts';
 import { deliveryClientLimits, queueLimits } from './limits.ts';
 import type { MailSigner } from './mail-signer.ts';
 import { OutgoingSender, type OutgoingTransport } from './outgoing-sender.ts';
+import { OwedReports } from './owed-reports.ts';
 import { type CommitMode, DeliveryQueue, type QueueStatus } from './queue.ts';
 import { Redelivery } from './redelivery.ts';
 import { Route } from './route.ts';
+import { SendingOn } from './sending-on.ts';
 
 export interface HubStorageGroup {
   /** Finder, log and disk stay the caller's: he closes them after the hub. */
@@ -92,31 +94,34 @@ export class HubCore {
     const queues = new Map<string, DeliveryQueue>();
     const { hubs, clock, logger } = options;
     const shadows = hubs && new HubShadows({ ...hubs, clock, logger });
-    const ways = await Promise.all(options.storageGroups.map((group) => openWay(group, options, queues, shadows)));
-    const core = new HubCore(options, ways, shadows);
+    const directory = directoryOf(options);
+    const { acceptedDomains } = options;
+    const host = hubs?.host ?? '';
+    const reports = new OwedReports({ directory, acceptedDomains, host, clock, logger });
+    const finders = new Map(options.storageGroups.map(({ finder }) => [finder.storageGroup, finder]));
+    const isServed = async (storageGroup: string): Promise<boolean> =>
+      (await finders.get(storageGroup)?.whenActive(deliveryClientLimits.waitForActiveMs)) !== undefined;
+    const sendingOn = new SendingOn({ directory, routes: reports.routes, isServed, clock });
+    const common = { queues, shadows, reports, sendingOn };
+    const ways = await Promise.all(options.storageGroups.map((group) => openWay(group, options, common)));
+    const core = new HubCore(options, directory, ways, shadows);
     await core.#directory.start();
     shadows?.start();
     return core;
   }
 
-  private constructor(options: HubCoreOptions, ways: readonly Way[], shadows: HubShadows | undefined) {
-    const { clock, logger, acceptedDomains, tagSeparator, postmaster, people, storageGroups } = options;
-    const finders = storageGroups.map((group) => group.finder);
+  private constructor(
+    { clock, logger, random }: HubCoreOptions,
+    directory: RecipientDirectory,
+    ways: readonly Way[],
+    shadows: HubShadows | undefined,
+  ) {
     this.#ways = ways;
     this.#shadows = shadows;
-    this.#directory = new RecipientDirectory({
-      acceptedDomains,
-      tagSeparator,
-      postmaster,
-      people,
-      finders,
-      cache: options.directoryCache,
-      clock,
-      logger,
-    });
+    this.#directory = directory;
     this.#acceptance = new Acceptance({
       routes: ways.map((way) => way.route),
-      ids: new DeliveryIds(clock, options.random),
+      ids: new DeliveryIds(clock, random),
       clock,
       logger,
     });
@@ -180,12 +185,33 @@ export class HubCore {
   }
 }
 
-/** `queues`: of all storage groups that are open. */
+function directoryOf(options: HubCoreOptions): RecipientDirectory {
+  const { clock, logger, acceptedDomains, tagSeparator, postmaster, people, storageGroups } = options;
+  return new RecipientDirectory({
+    acceptedDomains,
+    tagSeparator,
+    postmaster,
+    people,
+    finders: storageGroups.map((group) => group.finder),
+    cache: options.directoryCache,
+    clock,
+    logger,
+  });
+}
+
+/** What the storage groups of a hub share. */
+interface Common {
+  /** Of all that are open. */
+  readonly queues: Map<string, DeliveryQueue>;
+  readonly shadows: HubShadows | undefined;
+  readonly reports: OwedReports;
+  readonly sendingOn: SendingOn;
+}
+
 async function openWay(
   group: HubStorageGroup,
   options: HubCoreOptions,
-  queues: Map<string, DeliveryQueue>,
-  shadows: HubShadows | undefined,
+  { queues, shadows, reports, sendingOn }: Common,
 ): Promise<Way> {
   const { clock, onFatal, outgoing: transport, signer } = options;
   const { finder, log, mode } = group;
@@ -204,20 +230,16 @@ async function openWay(
   queues.set(storageGroup, queue);
   const queueOf = (name: string): DeliveryQueue | undefined => queues.get(name);
   const client = new DeliveryClient({ finder, clock, limits: { ...deliveryClientLimits, ...options.limits } });
+  const secondDisk = shadows?.add({ storageGroup, queue, finder });
+  const route = new Route({ storageGroup, client, queue, mode, logger, secondDisk });
+  reports.routes.set(storageGroup, route);
   return {
     storageGroup,
     queue,
-    redelivery: new Redelivery({ queue, finder, clock, logger, queueOf }),
-    route: new Route({
-      storageGroup,
-      client,
-      queue,
-      mode,
-      logger,
-      secondDisk: shadows?.add({ storageGroup, queue, finder }),
-    }),
+    redelivery: new Redelivery({ queue, finder, clock, logger, queueOf, reports }),
+    route,
     finder,
-    sender: transport && new OutgoingSender({ finder, transport, signer, clock, logger }),
+    sender: transport && new OutgoingSender({ finder, transport, sendingOn, signer, clock, logger }),
   };
 }
 

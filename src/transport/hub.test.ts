@@ -8,6 +8,7 @@ import { MemoryStore } from '../directory/testing/memory-store.ts';
 import { MemoryDisk } from '../log/testing/memory-disk.ts';
 import { TransactionLog } from '../log/transaction-log.ts';
 import { type HubOptions, startHub } from './hub.ts';
+import { openMemoryFile } from './testing/memory-file.ts';
 import { RawSmtpClient } from './testing/raw-smtp-client.ts';
 import { testCertificate } from './testing/reception-story.ts';
 
@@ -34,6 +35,7 @@ async function world() {
     hostName: 'mail.example.com',
     certificate: testCertificate(),
     allowPlaintextLogin: false,
+    openFile: openMemoryFile,
     login: async () => ({ outcome: 'wrong' }),
     clock: realClock,
     random,
@@ -131,4 +133,40 @@ test('hub: a port is in use: the start fails and leaves nothing behind', async (
   await hub.close();
   await first.close();
   await second.close();
+});
+
+test('hub: a stranger asks for mail to be passed on, in every form that ever fooled a server: refused', async () => {
+  const { copies, store, finder, options, close } = await world();
+  const listeners = [{ kind: 'smtp', address: '127.0.0.1', port: 0 }] as const;
+  const hub = await startHub({ ...options, listeners, outgoing: { send: async () => [], close: () => undefined } });
+  copies.activate('node1', store);
+  await finder.whenActive(1_000);
+  // The way is open, for people who have logged in.
+  const connector = { name: 'out', addressSpaces: ['*'], smartHosts: [], isEnabled: true };
+  await store.outbox.set('connector/out', Buffer.from(JSON.stringify(connector)));
+  const places = ['example.com', '[127.0.0.1]', 'localhost'];
+  const forms = [
+    'bo@outside.test',
+    '"bo@outside.test"',
+    '"bo%outside.test"',
+    'outside.test!bo',
+    ...places.flatMap((ours) => [
+      `bo%outside.test@${ours}`,
+      `"bo@outside.test"@${ours}`,
+      `bo@outside.test@${ours}`,
+      `@${ours}:bo@outside.test`,
+      `outside.test!bo@${ours}`,
+    ]),
+  ];
+  for (const sender of ['', 'anna@example.com', 'postmaster@[127.0.0.1]', 's@outside.test']) {
+    const client = await RawSmtpClient.connect(hub.ports[0] ?? 0);
+    await client.reply();
+    await client.ask('EHLO stranger');
+    assert.match(await client.ask(`MAIL FROM:<${sender}>`), /^250 /, sender);
+    for (const form of forms) assert.match(await client.ask(`RCPT TO:<${form}>`), /^5\d\d /, `${sender}: ${form}`);
+    client.close();
+  }
+  assert.equal(store.outbox.lastId, 0);
+  await hub.close();
+  await close();
 });

@@ -5,6 +5,7 @@ import { ConnectionRoom } from '../base/connection-room.ts';
 import type { IncomingMessage, Verdict } from './acceptance.ts';
 import { HubCore, type HubCoreOptions, type HubStatus } from './hub-core.ts';
 import { receptionLimits } from './limits.ts';
+import type { OpenNamelessFile } from './received-bytes.ts';
 import { ReceivingMemory } from './receiving-memory.ts';
 import { type ReceptionKind, type ReceptionPorts, type ServerCertificate, SmtpListener } from './smtp-listener.ts';
 
@@ -22,6 +23,8 @@ export interface HubOptions extends HubCoreOptions {
   readonly hostName: string;
   readonly certificate: ServerCertificate;
   readonly allowPlaintextLogin: boolean;
+  /** For what comes of long messages. */
+  readonly openFile: OpenNamelessFile;
   readonly login: ReceptionPorts['login'];
   readonly checks?: ReceptionPorts['checks'];
   readonly spamFilter?: ReceptionPorts['spamFilter'];
@@ -73,7 +76,7 @@ export async function startHub(options: HubOptions): Promise<Hub> {
 }
 
 function makeListeners(options: HubOptions, core: HubCore): SmtpListener[] {
-  const { hostName, certificate, allowPlaintextLogin, login, checks, spamFilter, clock, logger } = options;
+  const { hostName, certificate, allowPlaintextLogin, openFile, login, checks, spamFilter, clock, logger } = options;
   const limits = { ...receptionLimits, ...options.limits };
   const memory = new ReceivingMemory(clock, limits);
   const room = new ConnectionRoom(options.connections ?? (() => defaultSmtpConnections));
@@ -94,6 +97,7 @@ function makeListeners(options: HubOptions, core: HubCore): SmtpListener[] {
         limits,
         room,
         memory,
+        openFile,
         clock,
         logger,
         login,

@@ -29,7 +29,11 @@ export const receptionLimits = {
   minWindowBytes: KIB,
   paceWindowMs: 5 * 60_000,
   /** Bytes of messages that are being received, over all connections. */
-  maxReceivingBytes: 512 * MIB,
+  maxReceivingBytes: 2 * 1024 * MIB,
+  /** So many of them are in memory. The rest, and what is long, lies in files. */
+  maxInMemoryBytes: 32 * MIB,
+  /** Of messages that come back from files to be delivered; there is room for the largest one. */
+  maxWholeBytes: 64 * MIB,
   /** When they are used up, messages that have been coming for longer than this give way. */
   patienceMs: 15 * 60_000,
   /** And those of which nothing has come for so long give way first. */
@@ -42,8 +46,11 @@ export const deliveryClientLimits = {
   maxConcurrent: 256,
   /** The same in bytes: a copy holds a message several times over until it is committed, and has little memory. */
   maxConcurrentBytes: 8 * MIB,
-  /** From here on a message is large: these have bounds of their own, the same two. */
-  largeMessageBytes: MIB,
+  /**
+   * From here on a message is large: these have bounds of their own, the same two, and each has a connection of its
+   * own. A shorter one holds up what is behind it for a few milliseconds; a connection costs as much.
+   */
+  largeMessageBytes: 4 * MIB,
   /** One attempt at one copy. A commit that waits for a slow copy is not an error until then. */
   attemptTimeoutMs: 10_000,
   /** Between two attempts at a copy that says it is active and answers that it is not. */
@@ -117,6 +124,9 @@ export const outgoingSenderLimits = {
   tellPauseMs: 250,
   /** Messages under way at the same time, and those of them that go to one domain. */
   maxHeld: 50,
+  /** Whatever takes longer than this keeps no place from others; so many there may be with those. */
+  slowAfterMs: 2_000,
+  maxHeldWithSlow: 250,
   maxPerDomain: 5,
   /** Those that go to domains that could not be reached last time, and how many of these are remembered. */
   maxSlow: 20,
@@ -133,6 +143,10 @@ export const smtpSenderLimits = {
   /** Servers that one attempt asks: a domain may name thousands. */
   maxTargets: 5,
   connectMs: 30_000,
+  /** So often in a row a server was not reached, until the next messages believe it, and for so long they do. */
+  failuresUntilBelieved: 3,
+  believedMs: 15_000,
+  maxUnreached: 1_000,
   /** RFC 5321 4.5.3.2.6: a server may take 10 minutes to answer for a message. */
   silenceMs: 10 * 60_000,
   /** One that says something now and then is not waited for longer than this. */

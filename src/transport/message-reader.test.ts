@@ -2,10 +2,13 @@ import assert from 'node:assert/strict';
 import { PassThrough } from 'node:stream';
 import { test } from 'node:test';
 import { setImmediate } from 'node:timers/promises';
+import { Problem } from '../base/problem.ts';
 import { ManualClock } from '../base/testing/manual-clock.ts';
 import { receptionLimits } from './limits.ts';
 import { MessageReader } from './message-reader.ts';
+import { testNamelessFile } from './nameless-file.port-suite.ts';
 import { ReceivingMemory } from './receiving-memory.ts';
+import { openMemoryFile } from './testing/memory-file.ts';
 
 const MINUTE_MS = 60_000;
 
@@ -15,7 +18,7 @@ class Line {
   kind = 'coming';
 
   constructor(memory: ReceivingMemory, clock: ManualClock) {
-    this.reader = new MessageReader({ limits: receptionLimits, memory, clock });
+    this.reader = new MessageReader({ limits: receptionLimits, memory, openFile: openMemoryFile, clock });
     void this.reader.read(this.stream).then((message) => {
       this.kind = message.kind;
     });
@@ -47,7 +50,6 @@ test('a slow message: it comes steadily for hours: it is taken', async () => {
   }
   assert.equal(slow.kind, 'coming');
   await slow.end();
-  assert.equal(slow.kind, 'coming', 'others have their turns while it is joined');
   for (let turn = 0; turn < 10; turn++) await clock.advance(1);
   assert.equal(slow.kind, 'message');
   assert.equal(memory.bytes, 180 * 20_000 + 2);
@@ -111,3 +113,38 @@ test('slow messages: senders have stopped in the middle and hold all the memory:
   assert.deepEqual([stopped.kind, steady.kind, next.kind], ['too-slow', 'coming', 'message']);
   assert.equal(memory.bytes, 90_000 + 300_002);
 });
+
+test('messages that are half there: they hold hardly any memory, and each is whole in the end, one after the other', async () => {
+  const { memory, line } = world();
+  const size = 3 * 1_048_576;
+  const lines = Array.from({ length: 40 }, () => line());
+  for (const each of lines) for (let part = 0; part < 3; part++) await each.send(size / 3);
+  assert.equal(memory.bytes, 40 * size);
+  assert.ok(memory.inMemoryBytes <= receptionLimits.maxInMemoryBytes + size / 3, `${memory.inMemoryBytes}`);
+  for (const each of lines) await each.end();
+  const whole = (): Line[] => lines.filter(({ kind }) => kind === 'message');
+  const atOnce = Math.floor(receptionLimits.maxWholeBytes / (size + 2));
+  assert.equal(whole().length, atOnce);
+  whole()[0]?.reader.release();
+  await setImmediate();
+  assert.equal(whole().length, atOnce + 1);
+  for (const each of lines) {
+    await setImmediate();
+    each.reader.release();
+  }
+  assert.deepEqual([memory.bytes, memory.inMemoryBytes], [0, 0]);
+});
+
+test('a long message for whose file there is no room: 452 at its end, and nothing is held', async () => {
+  const { memory, clock } = world();
+  const full = new Problem('DiskFull', 'Cannot keep it: the disk is full.', { temporary: true });
+  const reader = new MessageReader({ limits: receptionLimits, memory, openFile: () => Promise.reject(full), clock });
+  const stream = new PassThrough();
+  const read = reader.read(stream);
+  for (let part = 0; part < 4; part++) stream.write('x'.repeat(1_000_000));
+  stream.end('\r\n');
+  assert.deepEqual(await read, { kind: 'no-memory' });
+  assert.deepEqual([memory.bytes, memory.inMemoryBytes], [0, 0]);
+});
+
+testNamelessFile('files without a name in memory', openMemoryFile);

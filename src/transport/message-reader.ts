@@ -9,10 +9,15 @@
  */
 import type { Readable } from 'node:stream';
 import { type Cancel, type Clock, sleep } from '../base/clock.ts';
-import { BYTES_A_TURN, copyInTurns } from '../base/turns.ts';
+import { isProblem } from '../base/problem.ts';
+import { BYTES_A_TURN } from '../base/turns.ts';
 import { ContentScanner } from '../mail/content.ts';
 import type { ReceptionLimits } from './limits.ts';
+import { type OpenNamelessFile, ReceivedBytes } from './received-bytes.ts';
 import type { ReceivingMemory, SlowMessage } from './receiving-memory.ts';
+
+/** Of a message that has a file. */
+const STORED_AT_ONCE_BYTES = 256 * 1024;
 
 export type ReadMessage =
   | { readonly kind: 'message'; readonly bytes: Buffer; readonly receivedCount: number }
@@ -23,6 +28,7 @@ export type ReadMessage =
 export interface MessageReaderOptions {
   readonly limits: ReceptionLimits;
   readonly memory: ReceivingMemory;
+  readonly openFile: OpenNamelessFile;
   readonly clock: Clock;
 }
 
@@ -30,14 +36,17 @@ export class MessageReader implements SlowMessage {
   readonly #scanner = new ContentScanner();
   readonly #options: MessageReaderOptions;
   readonly #result = Promise.withResolvers<ReadMessage>();
-  #chunks: Buffer[] = [];
+  readonly #received: ReceivedBytes;
   #heldBytes = 0;
+  /** A large message is there as a whole, and others wait for that. */
+  #leaveTurn: (() => void) | undefined;
   #noMemory = false;
   #isOver = false;
   #cancelPace: Cancel | undefined;
 
   constructor(options: MessageReaderOptions) {
     this.#options = options;
+    this.#received = new ReceivedBytes(options.openFile);
   }
 
   /** Call `release` when the message is not needed any more. */
@@ -48,6 +57,7 @@ export class MessageReader implements SlowMessage {
     stream.on('data', (chunk: Buffer) => {
       if (this.#isOver) return;
       this.#onChunk(chunk);
+      if (this.#isToBeStored()) void this.#store(stream);
       if (this.#scanner.sizeBytes > limits.maxMessageBytes + limits.maxExcessBytes) this.#end({ kind: 'endless' });
     });
     stream.on('end', () => !this.#isOver && this.#end(this.#whole()));
@@ -57,9 +67,13 @@ export class MessageReader implements SlowMessage {
   }
 
   release(): void {
-    this.#options.memory.give(this.#heldBytes);
+    const { memory } = this.#options;
+    memory.give(this.#heldBytes);
     this.#heldBytes = 0;
-    this.#chunks = [];
+    memory.inMemoryBytes -= this.#received.inMemoryBytes;
+    this.#received.clear();
+    this.#leaveTurn?.();
+    this.#leaveTurn = undefined;
   }
 
   giveWay(): void {
@@ -85,13 +99,41 @@ export class MessageReader implements SlowMessage {
 
   #onChunk(chunk: Buffer): void {
     this.#scanner.add(chunk);
-    if (this.#scanner.defect !== undefined || this.#isTooLarge() || this.#noMemory) return this.release();
+    if (!this.#scanner.isClean || this.#isTooLarge() || this.#noMemory) return this.release();
     if (!this.#options.memory.take(chunk.length, this)) {
       this.#noMemory = true;
       return this.release();
     }
     this.#heldBytes += chunk.length;
-    this.#chunks.push(chunk);
+    this.#options.memory.inMemoryBytes += chunk.length;
+    this.#received.add(chunk);
+  }
+
+  #isToBeStored(): boolean {
+    const { inMemoryBytes, isInFile } = this.#received;
+    return (
+      inMemoryBytes > (isInFile ? STORED_AT_ONCE_BYTES : BYTES_A_TURN) ||
+      (inMemoryBytes > 0 && this.#options.memory.isCrowded)
+    );
+  }
+
+  /** Nothing more is read from the client meanwhile. */
+  async #store(stream: Readable): Promise<void> {
+    stream.pause();
+    try {
+      await this.#putAway();
+    } catch (error) {
+      if (!isProblem(error)) return this.#result.reject(error);
+      this.#noMemory = true;
+      this.release();
+    } finally {
+      stream.resume();
+    }
+  }
+
+  #putAway(): Promise<void> {
+    this.#options.memory.inMemoryBytes -= this.#received.inMemoryBytes;
+    return this.#received.store();
   }
 
   #isTooLarge(): boolean {
@@ -100,19 +142,24 @@ export class MessageReader implements SlowMessage {
 
   #whole(): ReadMessage | Promise<ReadMessage> {
     this.#scanner.finish();
-    if (this.#scanner.defect !== undefined) return { kind: 'unclean' };
+    if (!this.#scanner.isClean) return { kind: 'unclean' };
     if (this.#isTooLarge()) return { kind: 'too-large' };
     if (this.#noMemory) return { kind: 'no-memory' };
-    const { sizeBytes, receivedCount } = this.#scanner;
-    const chunks = this.#chunks;
-    this.#chunks = [];
-    if (sizeBytes <= BYTES_A_TURN) return { kind: 'message', bytes: Buffer.concat(chunks), receivedCount };
-    return this.#joined(chunks, sizeBytes).then((bytes) => ({ kind: 'message', bytes, receivedCount }));
+    return this.#joined();
   }
 
-  async #joined(chunks: readonly Buffer[], sizeBytes: number): Promise<Buffer> {
-    const bytes = Buffer.allocUnsafeSlow(sizeBytes);
-    await copyInTurns(chunks, bytes, () => sleep(this.#options.clock, 0));
-    return bytes;
+  async #joined(): Promise<ReadMessage> {
+    const { memory, clock } = this.#options;
+    const { sizeBytes, receivedCount } = this.#scanner;
+    try {
+      if (this.#received.isInFile) {
+        await this.#putAway();
+        this.#leaveTurn = await memory.turnFor(sizeBytes);
+      }
+      return { kind: 'message', bytes: await this.#received.whole(() => sleep(clock, 0)), receivedCount };
+    } catch (error) {
+      if (isProblem(error)) return { kind: 'no-memory' };
+      throw error;
+    }
   }
 }

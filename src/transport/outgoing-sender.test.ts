@@ -18,6 +18,7 @@ const ANNA = 'anna@example.com';
 const BO = 'bo@outside.test';
 const CY = 'cy@elsewhere.test';
 const SECOND_MS = 1_000;
+const HEADER = 'Date: today\r\nMessage-ID: <1@x>\r\nSubject: x\r\n\r\n';
 
 interface Attempt {
   readonly job: OutgoingJob;
@@ -59,7 +60,7 @@ class World {
   }
 
   async submit(recipients: readonly string[], text = 'hello'): Promise<void> {
-    const bytes = Buffer.from(`Subject: x\r\n\r\n${text}\r\n`);
+    const bytes = Buffer.from(`${HEADER}${text}\r\n`);
     const structure = encodeStructure(parseMessage(bytes));
     const deliveryId = Buffer.alloc(16, ++this.#count);
     const delivery = { deliveryId, acceptedMs: this.clock.wallMs(), sender: ANNA, recipients, trace: '', structure };
@@ -171,6 +172,22 @@ test('outgoing sender: a hundred domains cannot be reached: mail for another one
   await hub.close();
 });
 
+test('outgoing sender: a hundred servers say nothing, and nobody knows it yet: others wait for a moment only', async () => {
+  const world = await new World().start();
+  const hub = world.hub('hub1');
+  await world.clock.advance(OUTGOING_LEASE_MS);
+  for (let index = 0; index < 100; index++) await world.submit([`bo@silent${index}.test`]);
+  await world.clock.advance(SECOND_MS);
+  assert.equal(world.attempts.length, outgoingSenderLimits.maxHeld);
+  await world.submit([CY]);
+  await world.clock.advance(2 * (outgoingSenderLimits.slowAfterMs + SECOND_MS));
+  assert.ok(world.attempts.some(({ job }) => job.recipients[0] === CY));
+  for (let asked = 0; asked < 20; asked++) await world.clock.advance(SECOND_MS);
+  assert.ok(world.attempts.length <= outgoingSenderLimits.maxHeldWithSlow);
+  world.answerAll();
+  await hub.close();
+});
+
 test('outgoing sender: large messages: no more at once than there is room for', async () => {
   const world = await new World().start();
   const hub = world.hub('hub1');
@@ -179,7 +196,7 @@ test('outgoing sender: large messages: no more at once than there is room for', 
   for (const recipient of [BO, CY, 'di@third.test']) await world.submit([recipient], text);
   await world.clock.advance(3 * SECOND_MS);
   assert.equal(world.attempts.length, 2);
-  assert.equal(world.attempts[0]?.job.bytes.length, text.length + 'Subject: x\r\n\r\n\r\n'.length);
+  assert.equal(world.attempts[0]?.job.bytes.length, HEADER.length + text.length + '\r\n'.length);
   world.answerAll();
   await world.clock.advance(3 * SECOND_MS);
   assert.equal(world.attempts.length, 3);

@@ -11,6 +11,7 @@ import type { Logger } from '../base/logger.ts';
 import { isProblem, messageOf } from '../base/problem.ts';
 import type { ActiveCopy, CopyFinder } from '../directory/copy-finder.ts';
 import { copyMethods, decodeBody, encodeBody } from '../directory/copy-protocol.ts';
+import { directoryLimits } from '../directory/limits.ts';
 import { lineTimeMs } from '../directory/line-time.ts';
 import { type OutgoingWorkItem, takeAnswerSchema } from '../directory/outgoing-protocol.ts';
 import type { SigningKey } from '../mail/dkim-key.ts';
@@ -19,6 +20,7 @@ import { connectorFor, type SendConnector } from '../mail/send-connector.ts';
 import { changeOrDelay } from './delivery-attempt.ts';
 import { outgoingSenderLimits } from './limits.ts';
 import type { MailSigner } from './mail-signer.ts';
+import type { SendingOn } from './sending-on.ts';
 import { SlowDomains } from './slow-domains.ts';
 
 /** One attempt, for recipients that have the same way. */
@@ -36,12 +38,16 @@ export interface OutgoingJob {
 export interface OutgoingTransport {
   /** A result for each recipient, or none when it was another hub's by then. Never rejects for the world's errors. */
   send(job: OutgoingJob): Promise<readonly AttemptResult[]>;
+  /** An administrator wants to know: what was found out before counts no more. */
+  tryAnew?(): void;
   close(): void;
 }
 
 export interface OutgoingSenderOptions {
   readonly finder: CopyFinder;
   readonly transport: OutgoingTransport;
+  /** For people of other storage groups. */
+  readonly sendingOn?: SendingOn | undefined;
   /** Absent: mail leaves as it is. */
   readonly signer?: MailSigner | undefined;
   readonly clock: Clock;
@@ -56,6 +62,8 @@ interface SendingSettings {
 
 interface Held {
   readonly sizeBytes: number;
+  readonly domains: readonly string[];
+  readonly sinceMs: number;
   /** By the monotonic clock: until then it is ours. */
   untilMs: number;
 }
@@ -67,6 +75,8 @@ export class OutgoingSender {
   readonly #slow = new SlowDomains();
   readonly #running: Promise<void>;
   #woken: Deferred<void> = deferred();
+  /** As the copy has told it last. */
+  #retries = 0;
   #isClosed = false;
   /** Nobody waits any more for what is still under way. */
   #isOver = false;
@@ -112,22 +122,29 @@ export class OutgoingSender {
 
   async #take(copy: ActiveCopy): Promise<void> {
     const askedMs = this.#options.clock.monotonicMs();
-    const { askTimeoutMs, maxHeld, maxHeldBytes, maxPerDomain, maxSlow } = outgoingSenderLimits;
+    const { askTimeoutMs, maxHeld, maxHeldWithSlow, maxHeldBytes, maxPerDomain, maxSlow } = outgoingSenderLimits;
     const heldBytes = this.#held.values().reduce((sum, { sizeBytes }) => sum + sizeBytes, 0);
+    // A server that does not answer is known as one when the attempt has failed, half a minute later.
+    const late = [...this.#held.values()].filter(({ sinceMs }) => askedMs - sinceMs > outgoingSenderLimits.slowAfterMs);
+    const slow = new Set([...late.flatMap(({ domains }) => domains), ...this.#slow.all]);
     const question = {
       holding: [...this.#held.keys()],
-      room: maxHeld - this.#held.size,
+      room: Math.max(0, Math.min(maxHeld - this.#held.size + late.length, maxHeldWithSlow - this.#held.size)),
       roomBytes: Math.max(0, maxHeldBytes - heldBytes),
-      places: { perDomain: maxPerDomain, slow: this.#slow.all, maxSlow },
+      places: { perDomain: maxPerDomain, slow: [...slow].slice(0, directoryLimits.maxHeldMessages), maxSlow },
     };
     const body = await copy.rpc.ask(copyMethods.takeOutgoing, encodeBody(question), askTimeoutMs);
-    const { kept, leaseMs, work, ...ways } = decodeBody(takeAnswerSchema, body);
+    const { kept, leaseMs, work, retries = 0, ...ways } = decodeBody(takeAnswerSchema, body);
+    if (retries !== this.#retries) this.#options.transport.tryAnew?.();
+    this.#retries = retries;
     for (const id of kept) {
       const held = this.#held.get(id);
       if (held !== undefined) held.untilMs = askedMs + leaseMs;
     }
     for (const item of work) {
-      this.#held.set(item.id, { sizeBytes: item.sizeBytes, untilMs: askedMs + leaseMs });
+      const { id, sizeBytes, recipients } = item;
+      const domains = [...new Set(recipients.map(domainOf))];
+      this.#held.set(id, { sizeBytes, domains, sinceMs: askedMs, untilMs: askedMs + leaseMs });
       const task = this.#work(item, ways).finally(() => this.#underWay.delete(task));
       this.#underWay.add(task);
     }
@@ -135,12 +152,23 @@ export class OutgoingSender {
 
   async #work(item: OutgoingWorkItem, ways: SendingSettings): Promise<void> {
     try {
-      await this.#send(item, ways);
+      const isOurs = (address: string): boolean =>
+        item.arrival !== undefined && this.#options.sendingOn?.isOurs(address) === true;
+      const ours = item.recipients.filter(isOurs);
+      const others = item.recipients.filter((address) => !isOurs(address));
+      if (ours.length > 0) await this.#sendOn({ ...item, recipients: ours });
+      if (others.length > 0) await this.#send({ ...item, recipients: others }, ways);
     } catch (error) {
       this.#options.logger.error({ messageId: item.messageId, error: messageOf(error) }, 'outgoing: internal error');
     }
     this.#held.delete(item.id);
     this.wake();
+  }
+
+  async #sendOn({ arrival, ...item }: OutgoingWorkItem): Promise<void> {
+    if (arrival === undefined) return;
+    const read = (): Promise<Buffer | string | undefined> => this.#contents(item.id, { asItCame: true });
+    await this.#tell(item.id, (await this.#options.sendingOn?.send({ ...item, arrival }, read)) ?? []);
   }
 
   async #send({ id, sender, recipients }: OutgoingWorkItem, settings: SendingSettings): Promise<void> {
@@ -166,7 +194,7 @@ export class OutgoingSender {
    * Or why it cannot be read. Undefined when its copy has gone meanwhile: that says nothing about the message, which
    * the next copy gives out again.
    */
-  async #contents(id: number): Promise<Buffer | string | undefined> {
+  async #contents(id: number, form: { readonly asItCame?: true } = {}): Promise<Buffer | string | undefined> {
     const { finder } = this.#options;
     const pieces: Buffer[] = [];
     let asked: ActiveCopy | undefined;
@@ -176,10 +204,10 @@ export class OutgoingSender {
         if (copy === undefined) return undefined;
         asked = copy;
         const timeoutMs = outgoingSenderLimits.askTimeoutMs + lineTimeMs(copy.rpc, 0);
-        const piece = await copy.rpc.ask(copyMethods.outgoingContents, encodeBody({ id, from }), timeoutMs);
-        if (piece.length === 0) return Buffer.concat(pieces);
+        const piece = await copy.rpc.ask(copyMethods.outgoingContents, encodeBody({ id, from, ...form }), timeoutMs);
         pieces.push(piece);
         from += piece.length;
+        if (piece.length < directoryLimits.outgoingPieceBytes) return Buffer.concat(pieces);
       }
     } catch (error) {
       if (!isProblem(error)) throw error;

@@ -25,8 +25,9 @@ import {
   deliveryHeadOf,
   encodeDelivery,
 } from '../mail/delivery.ts';
+import type { SendingTimes } from '../mail/outgoing.ts';
 import type { TransportSettings } from '../mail/transport-settings.ts';
-import { type QueueLimits, redeliveryLimits } from './limits.ts';
+import type { QueueLimits } from './limits.ts';
 import { type Entry, QueueContents, type QueueStatus } from './queue-contents.ts';
 import { QueueJournal, type QueueJournalOptions } from './queue-journal.ts';
 import { queueRecordKinds } from './queue-records.ts';
@@ -34,11 +35,14 @@ import { QueueShadows } from './queue-shadows.ts';
 import {
   addressesOwed,
   afterAttempt,
+  afterReport,
   deliveriesFor,
   firstStanding,
   type Outcome,
+  type OwedReport,
   outcomeOf,
   pauseAfter,
+  reportDue,
   type Standing,
   stillWaiting,
 } from './standing.ts';
@@ -172,6 +176,26 @@ export class DeliveryQueue {
     await this.#journal.durable();
   }
 
+  /** What the sender of a message is to hear now of those who have refused it. */
+  reportDue(deliveryId: Buffer, times: SendingTimes): OwedReport | undefined {
+    const entry = this.#contents.queued(deliveryId);
+    // From the dumpster: everybody has had it, and a takeover has lost it.
+    if (entry?.standing === undefined || entry.epoch > 0) return undefined;
+    const facts = { messageId: deliveryId, acceptedMs: entry.acceptedMs, times };
+    return reportDue(entry.standing, facts, this.#options.clock.wallMs());
+  }
+
+  /** He has heard it, or nobody is to. Resolves when that is durable. */
+  async onTold(deliveryId: Buffer, report: OwedReport): Promise<void> {
+    const entry = this.#contents.queued(deliveryId);
+    if (entry?.standing === undefined) return;
+    const standing = afterReport(entry.standing, report);
+    this.#journal.note(() => this.#journal.standing(deliveryId, standing, entry.hosts));
+    this.#contents.stand(entry, standing);
+    if (stillWaiting(standing).length === 0) this.confirm(deliveryId, this.#knownEpoch);
+    await this.#journal.durable();
+  }
+
   /** The client hears an error: resolves when the message will certainly not come back after a restart. */
   async withdraw(deliveryId: Buffer): Promise<void> {
     const entry = this.#contents.queued(deliveryId);
@@ -190,14 +214,6 @@ export class DeliveryQueue {
     const lsn = this.#journal.standing(deliveryId, standing, entry.hosts);
     this.#contents.stand(entry, standing);
     await this.#journal.durable(lsn);
-  }
-
-  /**
-   * The active copy answered and did not take it, although the hub has answered for it: kept, and tried again later.
-   */
-  park(deliveryId: Buffer): void {
-    const entry = this.#contents.get(deliveryId);
-    if (entry?.phase === 'waiting') this.#park(entry, redeliveryLimits.parkedRetryMs);
   }
 
   /** Those that are due, or all. */

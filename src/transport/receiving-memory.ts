@@ -1,17 +1,21 @@
 /**
- * Bytes of messages that are being received or delivered, over all connections: a bound for what
- * strangers make us hold. A message may come slowly, for hours, while there is room. When there is
- * none, whoever has fallen silent gives way, and then whoever has taken longest.
+ * Bytes of messages that are being received or delivered, over all connections: a bound for what strangers make us
+ * hold, in memory and in files. A message may come slowly, for hours, while there is room. When there is none, whoever
+ * has fallen silent gives way, and then whoever has taken longest.
  */
 import type { Clock } from '../base/clock.ts';
 import type { ReceptionLimits } from './limits.ts';
+import { Turnstile } from './turnstile.ts';
 
 export interface SlowMessage {
   /** Ends it, and gives back what it holds. */
   giveWay(): void;
 }
 
-type MemoryLimits = Pick<ReceptionLimits, 'maxReceivingBytes' | 'patienceMs' | 'silenceMs'>;
+type MemoryLimits = Pick<
+  ReceptionLimits,
+  'maxReceivingBytes' | 'maxInMemoryBytes' | 'maxWholeBytes' | 'patienceMs' | 'silenceMs'
+>;
 
 /** Since when a message comes, and when some of it came last. */
 interface Times {
@@ -24,11 +28,31 @@ export class ReceivingMemory {
   readonly #limits: MemoryLimits;
   /** Messages that are not here as a whole: the one that has taken longest first. */
   readonly #coming = new Map<SlowMessage, Times>();
+  readonly #whole: Turnstile;
   #bytes = 0;
+  /** Of what comes, and is in no file. */
+  inMemoryBytes = 0;
 
   constructor(clock: Clock, limits: MemoryLimits) {
     this.#clock = clock;
     this.#limits = limits;
+    this.#whole = new Turnstile({ maxInside: Number.POSITIVE_INFINITY, maxInsideBytes: limits.maxWholeBytes });
+  }
+
+  /** What comes now belongs into a file. */
+  get isCrowded(): boolean {
+    return this.inMemoryBytes > this.#limits.maxInMemoryBytes;
+  }
+
+  /** Resolves when a message of a file may be in memory as a whole, with what to call when it need not be any more. */
+  turnFor(sizeBytes: number): Promise<() => void> {
+    const begun = Promise.withResolvers<() => void>();
+    const over = Promise.withResolvers<void>();
+    void this.#whole.pass(sizeBytes, () => {
+      begun.resolve(over.resolve);
+      return over.promise;
+    });
+    return begun.promise;
   }
 
   get bytes(): number {

@@ -6,11 +6,12 @@
 import type { Cancel, Clock } from '../base/clock.ts';
 import { type Deferred, deferred } from '../base/deferred.ts';
 import type { Logger } from '../base/logger.ts';
-import { isProblem, messageOf } from '../base/problem.ts';
+import { isProblem, messageOf, type Problem } from '../base/problem.ts';
 import type { ActiveCopy, CopyFinder } from '../directory/copy-finder.ts';
 import { type DeliveryResult, decodeDelivery, encodeDelivery } from '../mail/delivery.ts';
 import { attemptDelivery, changeOrDelay } from './delivery-attempt.ts';
 import { deliveryClientLimits, redeliveryLimits } from './limits.ts';
+import type { OwedReports } from './owed-reports.ts';
 import { movedRecipients, passedOn } from './passing-on.ts';
 import type { DeliveryQueue, QueuedMessage } from './queue.ts';
 import { RoomForOwed } from './room-for-owed.ts';
@@ -23,6 +24,7 @@ export interface RedeliveryOptions {
   readonly logger: Logger;
   /** Of another storage group; undefined: there is none of this name here. */
   readonly queueOf?: (storageGroup: string) => DeliveryQueue | undefined;
+  readonly reports: OwedReports;
 }
 
 export class Redelivery {
@@ -148,20 +150,24 @@ export class Redelivery {
 
   /** True when the copy has said something about this message. */
   async #deliver(copy: ActiveCopy, message: QueuedMessage): Promise<boolean> {
-    const { queue, finder, logger } = this.#options;
+    const { queue, finder, clock, logger, reports } = this.#options;
     const deliveryId = message.deliveryId.toString('hex');
-    const attempt = await attemptDelivery(finder, copy, message.encoded, deliveryClientLimits.attemptTimeoutMs);
+    const attempt = await attemptDelivery({ finder, clock, limits: deliveryClientLimits }, copy, message.encoded);
     if (attempt.kind === 'unknown') return false;
-    if (attempt.kind === 'refused') {
-      queue.park(message.deliveryId);
-      logger.warn({ deliveryId, problem: attempt.problem.code }, 'queue: not taken, kept for another try');
-      return true;
-    }
-    const results = await this.#passOn(message, attempt.results);
-    await queue.answered(message.deliveryId, results, attempt.epoch);
+    const isAnswered = attempt.kind === 'answered';
+    const results = isAnswered ? await this.#passOn(message, attempt.results) : refusedByAll(message, attempt.problem);
+    await queue.answered(message.deliveryId, results, copy.epoch);
     const refusals = results.flatMap((result) => (result.outcome === 'refused' ? [result.code] : []));
     if (refusals.length === 0) logger.info({ deliveryId }, 'queue: delivered');
-    else logger.warn({ deliveryId, refusals }, 'queue: not taken by every recipient, kept for the others');
+    else {
+      logger.warn({ deliveryId, refusals }, 'queue: not taken by every recipient, kept for the others');
+      await reports.tell({ queue, finder }, message);
+    }
     return true;
   }
+}
+
+/** The copy takes it for nobody. To the sender that is the same as if each mailbox had said so. */
+function refusedByAll({ encoded }: QueuedMessage, { code, message }: Problem): readonly DeliveryResult[] {
+  return decodeDelivery(encoded).recipients.map((recipient) => ({ recipient, outcome: 'refused', code, message }));
 }

@@ -61,6 +61,7 @@ export const replies = {
   unclean: reply(550, '5.6.11 Bare CR, bare LF or NUL in the message'),
   tooLarge: reply(552, '5.3.4 The message is too large'),
   loop: reply(554, '5.4.6 Mail loop: too many Received fields'),
+  returned: reply(554, '5.4.6 Mail loop: it was delivered here before, and came back'),
   notOneFrom: reply(554, '5.6.0 A submitted message has exactly one From field'),
   memory: reply(452, '4.3.1 Too many messages are being received, try again later'),
   tooManyRecipients,
@@ -86,6 +87,11 @@ export const replies = {
   badLine: reply(500, '5.5.2 CR or NUL in a command, goodbye'),
   closing: reply(421, '4.3.2 The service is closing'),
 };
+
+/** A refusal that no waiting helps against. What an earlier version does not know by its code may pass. */
+export function isForGood({ code, text }: Reply): boolean {
+  return code >= 500 && text !== replies.refused.text;
+}
 
 /** `code`: the store's, for a recipient. */
 export function refusalOf(code: string): Reply {

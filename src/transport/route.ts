@@ -55,6 +55,17 @@ export class Route {
   }
 
   /**
+   * A message that another storage group keeps until it is here: no queue has to. `ownId`: under which the dumpster
+   * knows it, which may have the same message for others.
+   */
+  async takeOver(delivery: Delivery, ownId: Buffer): Promise<Taken> {
+    if (this.#options.mode() === 'async') return this.#takeThroughLog({ ...delivery, deliveryId: ownId });
+    const outcome = await this.#options.client.deliver(encodeDeliveryParts(delivery));
+    if (outcome.kind === 'answered') return outcome;
+    return outcome.kind === 'refused' ? this.#refused(delivery, outcome.problem.code) : { kind: 'unknown' };
+  }
+
+  /**
    * Others have the message, and these recipients did not take it: it is kept for them, whatever the mode, because no
    * reply could tell the sender the truth about both. False: it could not be kept, and no answer may be given.
    */

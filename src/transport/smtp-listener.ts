@@ -29,12 +29,14 @@ import { deliveryLimits } from '../mail/delivery.ts';
 import { headerText, parseHeader } from '../mail/header.ts';
 import type { AcceptedRecipient, IncomingMessage, Verdict } from './acceptance.ts';
 import type { ReceptionLimits } from './limits.ts';
+import type { OpenNamelessFile } from './received-bytes.ts';
 import type { ReceivingMemory } from './receiving-memory.ts';
 import { type Reply, replies } from './replies.ts';
 import type { CheckedMessage, ReceivedMessage, SenderChecks } from './sender-checks.ts';
 import { combine, type SessionHost, SmtpSession, type WholeMessage } from './smtp-session.ts';
 import type { SpamFilter, SpamVerdict } from './spam-filter.ts';
 import { traceOf } from './trace.ts';
+import { wasDeliveredToAll } from './was-delivered.ts';
 
 export type ReceptionKind = 'smtp' | 'lmtp' | 'submission';
 
@@ -48,6 +50,17 @@ export type LoginOutcome =
       readonly others?: readonly string[] | undefined;
     }
   | { readonly outcome: 'wrong' | 'unavailable' };
+
+/** A login in several steps, in which no password is sent. What is said in it is without its base64. */
+export interface LoginExchange {
+  next(message: string): Promise<{ readonly outcome: 'challenge'; readonly message: string } | LoginOutcome>;
+}
+
+export interface LoginPort {
+  (request: { user: string; password: string; remoteAddress: string }): Promise<LoginOutcome>;
+  /** Absent: never. */
+  readonly scram?: { isOffered(): boolean; begin(remoteAddress: string): LoginExchange } | undefined;
+}
 
 export type WayOut = 'open' | keyof typeof replies.wayOut;
 
@@ -66,7 +79,7 @@ export interface ReceptionPorts {
   /** Absent: nobody looks who a message is really from. */
   readonly checks?: SenderChecks | undefined;
   readonly spamFilter?: SpamFilter | undefined;
-  login(request: { user: string; password: string; remoteAddress: string }): Promise<LoginOutcome>;
+  readonly login: LoginPort;
 }
 
 /** PEM. */
@@ -87,6 +100,7 @@ export interface SmtpListenerOptions extends ReceptionPorts {
   readonly limits: ReceptionLimits;
   readonly room: ConnectionRoom;
   readonly memory: ReceivingMemory;
+  readonly openFile: OpenNamelessFile;
   readonly clock: Clock;
   readonly logger: Logger;
 }
@@ -99,6 +113,7 @@ const NEVER = ['XCLIENT', 'XFORWARD', 'WIZ', 'SHELL', 'KILL'];
  * them read no further than the first name.
  */
 const LOGIN_METHODS = ['LOGIN', 'PLAIN'];
+const SCRAM = 'SCRAM-SHA-256';
 
 /** Shutdown: so long a message that is being accepted may take to get its answer. */
 const CLOSE_TIMEOUT_MS = 2_000;
@@ -114,6 +129,7 @@ interface SessionState {
 export class SmtpListener extends SMTPServer implements SessionHost {
   readonly limits: ReceptionLimits;
   readonly memory: ReceivingMemory;
+  readonly openFile: OpenNamelessFile;
   readonly clock: Clock;
   readonly eventLog: Logger;
   readonly isLmtp: boolean;
@@ -125,8 +141,12 @@ export class SmtpListener extends SMTPServer implements SessionHost {
   constructor(options: SmtpListenerOptions) {
     super(libraryOptions(options));
     this.#ports = options;
+    const authMethods = (): string[] =>
+      options.login.scram?.isOffered() === true ? [...LOGIN_METHODS, SCRAM] : LOGIN_METHODS;
+    Object.defineProperty(this.options, 'authMethods', { get: authMethods });
     this.limits = options.limits;
     this.memory = options.memory;
+    this.openFile = options.openFile;
     this.clock = options.clock;
     this.eventLog = options.logger.child({ listener: options.kind });
     this.isLmtp = options.kind === 'lmtp';
@@ -191,18 +211,28 @@ export class SmtpListener extends SMTPServer implements SessionHost {
       return callback(errorOf(replies.loginWrong));
     this.#ports.login({ user: username, password, remoteAddress: session.remoteAddress }).then(
       (outcome) => {
-        if (outcome.outcome === 'ok') {
-          const { address, storageGroup, others = [] } = outcome;
-          return callback(null, { user: { address, storageGroup, others } satisfies Login });
-        }
-        if (outcome.outcome === 'unavailable') return callback(errorOf(replies.loginUnavailable));
-        const state = this.#stateOf(session);
-        state.failedLogins += 1;
-        const isLast = state.failedLogins >= this.limits.maxFailedLogins;
-        callback(errorOf(isLast ? replies.tooManyErrors : replies.loginWrong));
+        const user = this.afterLogin(outcome, session);
+        if ('code' in user) callback(errorOf(user));
+        else callback(null, { user });
       },
       (error: unknown) => this.#fail(error, callback),
     );
+  }
+
+  beginExchange(method: string, { remoteAddress }: SMTPServerSession): LoginExchange | undefined {
+    const { scram } = this.#ports.login;
+    return method === SCRAM && scram?.isOffered() === true ? scram.begin(remoteAddress) : undefined;
+  }
+
+  afterLogin(outcome: LoginOutcome, session: SMTPServerSession): Login | Reply {
+    if (outcome.outcome === 'ok') {
+      const { address, storageGroup, others = [] } = outcome;
+      return { address, storageGroup, others };
+    }
+    if (outcome.outcome === 'unavailable') return replies.loginUnavailable;
+    const state = this.#stateOf(session);
+    state.failedLogins += 1;
+    return state.failedLogins >= this.limits.maxFailedLogins ? replies.tooManyErrors : replies.loginWrong;
   }
 
   override onMailFrom(sender: SMTPServerAddress, session: SMTPServerSession, callback: Callback): void {
@@ -257,9 +287,10 @@ export class SmtpListener extends SMTPServer implements SessionHost {
   }
 
   async accept(message: WholeMessage, session: SMTPServerSession): Promise<Verdict> {
-    const refusal = this.#refusal(message) ?? (await this.#refusalOfAuthors(message.bytes, loginOf(session)));
     const { mailFrom } = session.envelope;
     const { recipients, rcpts } = this.#stateOf(session);
+    const refusal =
+      this.#refusal(message, recipients) ?? (await this.#refusalOfAuthors(message.bytes, loginOf(session)));
     if (refusal !== undefined) return { kind: 'answer', replies: rcpts.map(() => refusal) };
     const mailboxes = recipients.map(({ name, address }) => [name, address] as const);
     const sender = mailFrom === false ? '' : mailFrom.address;
@@ -312,8 +343,10 @@ export class SmtpListener extends SMTPServer implements SessionHost {
     );
   }
 
-  #refusal(message: WholeMessage): Reply | undefined {
+  #refusal(message: WholeMessage, recipients: readonly { readonly name: string }[]): Reply | undefined {
     if (message.receivedCount > this.limits.maxReceivedFields) return replies.loop;
+    const names = recipients.map(({ name }) => name);
+    if (this.#ports.kind === 'smtp' && wasDeliveredToAll(message.bytes, names)) return replies.returned;
     return undefined;
   }
 
@@ -349,7 +382,7 @@ function declaredBytes({ envelope: { mailFrom } }: SMTPServerSession): number {
   return parameters ? Number(parameters['SIZE'] ?? 0) : 0;
 }
 
-interface Login {
+export interface Login {
   readonly address: string;
   readonly storageGroup: string;
   /** Further addresses of the same mailbox. */

@@ -39,15 +39,27 @@ function senderWith(found: Exchangers = { kind: 'deferred', reply: '4.4.3 nobody
   return new SmtpSender({ hostName: 'mail.example.test', exchangers, clock: realClock, logger: silentLogger });
 }
 
-/** Speaks as the lines say, one for each that it hears; null closes the connection. */
-async function serverSaying(lines: readonly (string | null)[]): Promise<{ port: number; close: () => void }> {
+/** Speaks as the lines say, one for each that it hears; null closes the connection, and so does the last word. */
+async function serverSaying(
+  lines: readonly (string | { readonly lastWord: string } | null)[],
+): Promise<{ port: number; greeted: number; close: () => void }> {
   const sockets = new Set<Socket>();
+  const served = {
+    port: 0,
+    greeted: 0,
+    close: () => {
+      for (const socket of sockets) socket.destroy();
+      server.close();
+    },
+  };
   const server = createServer((socket) => {
+    served.greeted += 1;
     const left = [...lines];
     const say = (): void => {
       const line = left.shift();
       if (typeof line === 'string') socket.write(`${line}\r\n`);
       else if (line === null) socket.destroy();
+      else if (line !== undefined) socket.end(`${line.lastWord}\r\n`);
     };
     sockets.add(socket);
     socket.on('error', () => socket.destroy());
@@ -58,13 +70,7 @@ async function serverSaying(lines: readonly (string | null)[]): Promise<{ port: 
   });
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
   const { port } = server.address() as { port: number };
-  return {
-    port,
-    close: () => {
-      for (const socket of sockets) socket.destroy();
-      server.close();
-    },
-  };
+  return Object.assign(served, { port });
 }
 
 test('smtp sender: a smarthost with a login: the message as it is, and each recipient with his own answer', async (t) => {
@@ -158,6 +164,25 @@ test('smtp sender: a server that cannot be reached, or does not let us speak: th
   assert.deepEqual([unanswered?.outcome, sink.accepted.length], ['deferred', 1], 'it may have been taken');
 });
 
+test('smtp sender: a server that was not reached three times: the next messages hear it at once, until somebody wants it tried', async (t) => {
+  const full = await serverSaying(['421 4.3.2 too busy']);
+  t.after(() => full.close());
+  const sender = senderWith();
+  t.after(() => sender.close());
+  const replies = async (count: number): Promise<readonly string[]> => {
+    const all = await Promise.all(Array.from({ length: count }, () => sender.send(jobFor(connectorTo(full.port)))));
+    return all.flatMap((results) => results.map(({ outcome, reply }) => `${outcome} ${reply}`));
+  };
+  await replies(2);
+  assert.equal(full.greeted, 2);
+  await replies(1);
+  for (const reply of await replies(10)) assert.match(reply, /^deferred 4\.4\.1 .*too busy/);
+  assert.equal(full.greeted, 3);
+  sender.tryAnew();
+  await replies(1);
+  assert.equal(full.greeted, 4);
+});
+
 test('smtp sender: another hub may be at it by now: the last byte does not leave, and nothing is said of it', async (t) => {
   const sink = new MailSink();
   const port = await sink.start();
@@ -191,6 +216,19 @@ test('smtp sender: a domain names its servers (MTA-STS): no other gets the mail,
   assert.match((await outcomes(['*.outside.test']))?.reply ?? '', /certificate/i);
   assert.equal(sink.arrived, 0);
   assert.equal((await outcomes(undefined))?.outcome, 'delivered');
+});
+
+test('smtp sender: a server that answers garbage, at any step: later, and never for good', async (t) => {
+  const dialogue = ['220 hello', '250 hello', '250 ok', '250 ok', '354 go on'];
+  const garbage = ['HTTP/1.1 400 Bad Request', '999 what', '5', '55000 no', '\0\0\0', '', 'x'.repeat(100_000)];
+  const sender = senderWith();
+  t.after(() => sender.close());
+  for (const [step, text] of garbage.flatMap((each) => dialogue.map((_, index) => [index, each] as const))) {
+    const server = await serverSaying([...dialogue.slice(0, step), { lastWord: text }]);
+    const [result] = await sender.send(jobFor(connectorTo(server.port)));
+    server.close();
+    assert.equal(result?.outcome, 'deferred', `${text.slice(0, 30)} at step ${step}: ${result?.reply}`);
+  }
 });
 
 test('smtp sender: a domain that takes no mail: refused without a connection', async () => {

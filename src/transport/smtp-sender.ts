@@ -7,6 +7,7 @@
  * TLS wherever it is offered, with any certificate: it is better than none, and who could forge one could as well take
  * the offer away. A server that gets a password proves its name first.
  */
+import { isAscii } from 'node:buffer';
 import { Readable } from 'node:stream';
 import { domainToASCII } from 'node:url';
 import SMTPConnection from 'nodemailer/lib/smtp-connection';
@@ -14,11 +15,12 @@ import type { Cancel, Clock } from '../base/clock.ts';
 import type { Logger } from '../base/logger.ts';
 import { messageOf } from '../base/problem.ts';
 import { allowsServer } from '../mail/mail-server-policy.ts';
-import { type AttemptResult, domainOf } from '../mail/outgoing.ts';
+import type { AttemptResult } from '../mail/outgoing.ts';
 import type { SendConnector } from '../mail/send-connector.ts';
 import { smtpSenderLimits } from './limits.ts';
 import type { Exchangers, MailExchangers, MailServerPolicies, SendTarget } from './mail-exchangers.ts';
 import { cutReply, deferAll, type OutgoingJob, type OutgoingTransport } from './outgoing-sender.ts';
+import { UnreachedServers } from './unreached-servers.ts';
 
 export interface SmtpSenderOptions {
   /** As we greet, unless the connector says otherwise. */
@@ -37,7 +39,6 @@ interface Idle {
 
 /** What nodemailer adds to its errors. */
 interface SmtpError extends Error {
-  readonly responseCode?: number;
   readonly response?: string;
   readonly code?: string;
   readonly rejectedErrors?: readonly (SmtpError & { readonly recipient?: string })[];
@@ -46,6 +47,7 @@ interface SmtpError extends Error {
 const TLS_FAILED = 'ETLS';
 /** The client itself refuses: a message that is too large for the server, or an address that none would take. */
 const REFUSED_HERE = new Set(['EMESSAGE', 'EENVELOPE']);
+const REFUSED_HERE_CODE = 550;
 const SMTPS_PORT = 465;
 const LOOPBACK = /^(localhost|127\.\d+\.\d+\.\d+|::1)$/i;
 
@@ -53,9 +55,11 @@ export class SmtpSender implements OutgoingTransport {
   readonly #options: SmtpSenderOptions;
   /** By server; each is used again for a moment. */
   readonly #idle = new Map<string, Idle[]>();
+  readonly #unreached: UnreachedServers;
 
   constructor(options: SmtpSenderOptions) {
     this.#options = options;
+    this.#unreached = new UnreachedServers(options.clock);
   }
 
   async send(job: OutgoingJob): Promise<readonly AttemptResult[]> {
@@ -72,6 +76,10 @@ export class SmtpSender implements OutgoingTransport {
       this.#options.logger.info({ domain: job.domain, reason }, 'outgoing: a server cannot be used');
     }
     return deferAll(job.recipients, reason);
+  }
+
+  tryAnew(): void {
+    this.#unreached.forget();
   }
 
   close(): void {
@@ -107,8 +115,15 @@ export class SmtpSender implements OutgoingTransport {
       // It may have closed the connection while nothing was said.
       if (typeof results !== 'string') return results;
     }
+    const known = this.#unreached.reasonFor(key);
+    if (known !== undefined) return known;
     const connection = await this.#connect(target, job.connector);
-    return typeof connection === 'string' ? connection : this.#transmit(connection, key, job);
+    if (typeof connection === 'string') {
+      this.#unreached.failed(key, connection);
+      return connection;
+    }
+    this.#unreached.reached(key);
+    return this.#transmit(connection, key, job);
   }
 
   async #connect(target: SendTarget, connector: SendConnector): Promise<SMTPConnection | string> {
@@ -140,8 +155,8 @@ export class SmtpSender implements OutgoingTransport {
       connection.close();
       if (!job.isMine() && !progress.isWhole) return [];
       const failure = error as SmtpError;
-      const isAnswered = failure.responseCode !== undefined || REFUSED_HERE.has(failure.code ?? '');
-      if (isAnswered) return resultsOfFailure(job.recipients, failure);
+      if ([failure, ...(failure.rejectedErrors ?? [])].some((each) => replyCodeOf(each) !== undefined))
+        return resultsOfFailure(job.recipients, failure);
       return progress.isWhole ? deferAll(job.recipients, `4.4.2 No answer: ${messageOf(error)}`) : messageOf(error);
     } finally {
       cancel();
@@ -223,7 +238,7 @@ function transaction(connection: SMTPConnection, job: OutgoingJob, progress: { i
     from: onTheWire(sender),
     to: recipients.map(onTheWire),
     size: bytes.length,
-    use8BitMime: bytes.some((byte) => byte >= 0x80),
+    use8BitMime: !isAscii(bytes),
   };
   return new Promise((resolve, reject) => {
     // The answer that ended it comes in the same turn, and says more.
@@ -250,8 +265,9 @@ function* pieces({ bytes, isMine }: OutgoingJob, progress: { isWhole: boolean })
 
 /** Domains have a form that every server understands; what stands before the @ has not. */
 function onTheWire(address: string): string {
-  const domain = domainOf(address);
-  return address === '' ? '' : `${address.slice(0, -domain.length)}${domainToASCII(domain) || domain}`;
+  const start = address.lastIndexOf('@') + 1;
+  const domain = address.slice(start);
+  return address === '' ? '' : `${address.slice(0, start)}${domainToASCII(domain) || domain}`;
 }
 
 function resultsOf(
@@ -273,7 +289,14 @@ function resultsOfFailure(recipients: readonly string[], failure: SmtpError): re
   return recipients.map((address) => resultOfError(address, own.get(onTheWire(address)) ?? failure));
 }
 
+/** Undefined: nobody has said anything that SMTP knows. Whatever a broken server sends returns no mail. */
+function replyCodeOf({ response, code = '' }: SmtpError): number | undefined {
+  if (response === undefined) return REFUSED_HERE.has(code) ? REFUSED_HERE_CODE : undefined;
+  const said = /^[45]\d\d(?=[ -]|$)/.exec(response)?.[0];
+  return said === undefined ? undefined : Number(said);
+}
+
 function resultOfError(address: string, error: SmtpError): AttemptResult {
-  const isForGood = error.responseCode === undefined || error.responseCode >= 500;
+  const isForGood = (replyCodeOf(error) ?? 0) >= 500;
   return { address, outcome: isForGood ? 'refused' : 'deferred', reply: cutReply(error.response ?? error.message) };
 }

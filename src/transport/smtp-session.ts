@@ -16,8 +16,10 @@ import { messageOf } from '../base/problem.ts';
 import type { Verdict } from './acceptance.ts';
 import type { ReceptionLimits } from './limits.ts';
 import { MessageReader, type ReadMessage } from './message-reader.ts';
+import type { OpenNamelessFile } from './received-bytes.ts';
 import type { ReceivingMemory } from './receiving-memory.ts';
 import { type Reply, replies } from './replies.ts';
+import type { Login, LoginExchange, LoginOutcome } from './smtp-listener.ts';
 
 /** `5.7.1 text`: then the library adds no code of its own. */
 const ENHANCED = /^[245]\.\d{1,3}\.\d{1,3} /;
@@ -47,6 +49,7 @@ export type WholeMessage = Extract<ReadMessage, { kind: 'message' }>;
 export interface SessionHost {
   readonly limits: ReceptionLimits;
   readonly memory: ReceivingMemory;
+  readonly openFile: OpenNamelessFile;
   readonly clock: Clock;
   readonly eventLog: Logger;
   readonly isLmtp: boolean;
@@ -57,6 +60,10 @@ export interface SessionHost {
    */
   acceptedRecipients(session: SMTPServerSession): number;
   accept(message: WholeMessage, session: SMTPServerSession): Promise<Verdict>;
+  /** undefined: the library knows this method, or nobody does. */
+  beginExchange(method: string, session: SMTPServerSession): LoginExchange | undefined;
+  /** Who he is, or what he hears. */
+  afterLogin(outcome: LoginOutcome, session: SMTPServerSession): Login | Reply;
 }
 
 type DataStream = ReturnType<NonNullable<Exclude<SMTPConnection['_parser'], false>>['startDataMode']>;
@@ -119,6 +126,43 @@ export class SmtpSession extends SMTPConnection {
     const parsed = super._parseAddressCommand(name, command);
     const [, written] = /<(?:@[^:>]*:)?([^<>]*)>/.exec(command.toString()) ?? [];
     return parsed === false || written === undefined || name !== 'rcpt to' ? parsed : { ...parsed, address: written };
+  }
+
+  override handler_AUTH(command: Buffer, callback: () => void): void {
+    const [, method = '', initial] = command.toString().trim().split(/\s+/);
+    const exchange = this.session.user ? undefined : this.#host.beginExchange(method.toUpperCase(), this.session);
+    if (exchange === undefined) return super.handler_AUTH(command, callback);
+    if (initial !== undefined) return this.#exchange(exchange, initial, callback);
+    this._nextHandler = (line, done) => this.#exchange(exchange, line.toString().trim(), done);
+    this.send(334);
+    callback();
+  }
+
+  /** RFC 4954 4: one line of the client in a login of several steps. */
+  #exchange(exchange: LoginExchange, line: string, callback: () => void): void {
+    if (line === '*') {
+      this.send(501, 'Authentication aborted');
+      return callback();
+    }
+    exchange
+      .next(Buffer.from(line, 'base64').toString())
+      .then((step) => {
+        if (step.outcome !== 'challenge') return this.#enter(this.#host.afterLogin(step, this.session));
+        this._nextHandler = (next, done) => this.#exchange(exchange, next.toString().trim(), done);
+        this.send(334, Buffer.from(step.message).toString('base64'));
+      })
+      .catch((error: unknown) => {
+        this.#host.eventLog.error({ error: messageOf(error) }, 'reception: internal error');
+        this.#say(replies.internal);
+      })
+      .finally(callback);
+  }
+
+  #enter(login: Login | Reply): void {
+    if ('code' in login) return this.#say(login);
+    this.session.user = login;
+    this.session.transmissionType = this._transmissionType();
+    this.send(235, 'Authentication successful');
   }
 
   override handler_DATA(_command: Buffer, callback: () => void): void {

@@ -16,15 +16,16 @@ import {
   deliveryLimits,
   encodeDelivery,
 } from '../mail/delivery.ts';
+import { leastAttempts, type SendingTimes } from '../mail/outgoing.ts';
 import { redeliveryLimits } from './limits.ts';
-import { type Reply, refusalOf } from './replies.ts';
+import { isForGood, type Reply, refusalOf } from './replies.ts';
 
 export interface Standing {
   /** Attempts that somebody refused. */
   readonly refusals: number;
   /** When the next attempt is due, by the wall clock. */
   readonly nextAttemptMs: number;
-  /** When the sender is to be told that it failed, by the wall clock; 0: never. */
+  /** Until when it is tried, as its sender was told, by the wall clock; 0: he was told nothing. */
   readonly expiresMs: number;
   readonly recipients: readonly RecipientStanding[];
 }
@@ -114,6 +115,43 @@ export function stillWaiting({ recipients }: Standing): readonly RecipientStandi
 
 export function addressesOwed(standing: Standing | undefined): readonly string[] {
   return standing?.recipients.filter(({ state }) => state.kind === 'refused').map(({ address }) => address) ?? [];
+}
+
+/** What the sender of a message is to hear of those who refuse it. */
+export interface OwedReport {
+  readonly kind: 'delayed' | 'failed';
+  readonly messageId: Buffer;
+  readonly acceptedMs: number;
+  readonly times: SendingTimes;
+  readonly recipients: readonly RecipientStanding[];
+}
+
+/** `facts`: of the message. A mailbox that is gone is a failure at once, a full one only after the time for it. */
+export function reportDue(
+  { refusals, expiresMs, recipients }: Standing,
+  facts: Pick<OwedReport, 'messageId' | 'acceptedMs' | 'times'>,
+  nowMs: number,
+): OwedReport | undefined {
+  const { acceptedMs, times } = facts;
+  const refused = recipients.filter(({ state }) => state.kind === 'refused');
+  const forGood = refused.filter(({ state }) => state.kind === 'refused' && isForGood(state.reply));
+  if (forGood.length > 0) return { ...facts, kind: 'failed', recipients: forGood };
+  if (refused.length === 0) return undefined;
+  const untilMs = expiresMs === 0 ? acceptedMs + times.expiresAfterMs : expiresMs;
+  if (nowMs >= untilMs && refusals >= leastAttempts('failed', times))
+    return { ...facts, kind: 'failed', recipients: refused };
+  const isLate = nowMs >= acceptedMs + times.delayedAfterMs && refusals >= leastAttempts('delayed', times);
+  return isLate && expiresMs === 0 ? { ...facts, kind: 'delayed', recipients: refused } : undefined;
+}
+
+/** Whom it says to have failed is owed nothing any more. */
+export function afterReport(standing: Standing, { kind, acceptedMs, times, recipients }: OwedReport): Standing {
+  if (kind === 'delayed') return { ...standing, expiresMs: acceptedMs + times.expiresAfterMs };
+  const settled = new Set(recipients.map(({ address }) => address));
+  const outcomes = standing.recipients
+    .filter(({ address, state }) => settled.has(address) && state.kind === 'refused')
+    .map(({ address }): Outcome => ({ address, state: { kind: 'delivered', epoch: 0 } }));
+  return afterAttempt(standing, outcomes, 0);
 }
 
 /** The deliveries that a message comes to now: one for all who wait since the same time. */

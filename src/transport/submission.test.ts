@@ -132,3 +132,21 @@ test('submission: wrong passwords: refused, then the connection ends', async () 
   await client.untilEnd();
   await story.stop();
 });
+
+test('submission: SCRAM-SHA-256: when it is offered, and no password is sent', async () => {
+  const story = new ReceptionStory('submission', {}, true);
+  await story.start();
+  const client = await begun(story);
+  assert.match(await client.ask('AUTH SCRAM-SHA-256'), /^504 /);
+  assert.doesNotMatch(await client.ask('EHLO client'), /SCRAM/);
+  story.offersScram = true;
+  assert.match(await client.ask('EHLO client'), /AUTH LOGIN PLAIN SCRAM-SHA-256\r\n/);
+  assert.equal(await client.ask('AUTH SCRAM-SHA-256'), '334 \r\n');
+  assert.match(await client.ask('*'), /^501 /);
+  assert.match(await client.ask(`AUTH SCRAM-SHA-256 ${base64('wrong')}`), /^535 5\.7\.8 /);
+  assert.equal(await client.ask(`AUTH scram-sha-256 ${base64('first')}`), `334 ${base64('more than first')}\r\n`);
+  assert.match(await client.ask(base64('last')), /^235 2\.7\.0 /);
+  assert.match(await client.ask(`AUTH SCRAM-SHA-256 ${base64('first')}`), /^503 /);
+  assert.match(await client.ask('MAIL FROM:<anna@example.com>'), /^250 /);
+  await story.stop();
+});

@@ -10,6 +10,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { after, test } from 'node:test';
 import { present } from '../../src/base/assert.ts';
+import { ManualClock } from '../../src/base/testing/manual-clock.ts';
 import { readFrame } from '../../src/log/record.ts';
 import { openWorld } from '../../src/log/testing/log-story.ts';
 import { MemoryDisk } from '../../src/log/testing/memory-disk.ts';
@@ -61,7 +62,7 @@ async function backUp(disk: MemoryDisk, storage: StorageOnMemoryDisk, type: Back
     circularLogging: false,
     committedLsn: () => Math.min(log.durableLsn, storage.database.appliedLsn),
     takeSnapshot: () => storage.takeSnapshot(),
-    wallMs: () => TAKEN_MS + minute * 60_000,
+    clock: new ManualClock({ wallMs: TAKEN_MS + minute * 60_000 }),
     onProgress: () => undefined,
   };
   return await takeBackup(source, backupsOn(disk, minute), type);

@@ -7,7 +7,7 @@
  * all, HOLDFAST_FLIPS=3/8 all of the third of eight parts.
  */
 import assert from 'node:assert/strict';
-import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
@@ -37,7 +37,7 @@ const LEAST_FLIPS = 500_000;
 /** A part of all bits, and of how many; undefined: those that are worth it. */
 const thorough = thoroughPart(process.env['HOLDFAST_FLIPS'] ?? '');
 const group = await makeSmallStorageGroup();
-const folder = mkdtempSync(join(existsSync('/dev/shm') ? '/dev/shm' : tmpdir(), 'holdfast-flips-'));
+const folder = mkdtempSync(join(tmpdir(), 'holdfast-flips-'));
 
 after(() => {
   rmSync(folder, { recursive: true, force: true });

@@ -1,11 +1,13 @@
 /**
  * eseutil's modes that write, as processes that are killed: at moments spread over the whole of
  * their way, one after the other upon the same copy. Then the mode runs to its end, and the copy has
- * to be what a run without a kill makes of it.
+ * to be what a run without a kill makes of it. The moments are counted in changes of the copy's files:
+ * how long a run takes depends on what else the machine does.
  */
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
-import { cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { once } from 'node:events';
+import { cpSync, readFileSync, rmSync, watch, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 import { test } from 'node:test';
@@ -13,27 +15,29 @@ import { type FixtureOptions, makeCopy } from '../../src/main/eseutil/testing/co
 import { digestOf } from '../../src/store/digest.ts';
 
 const MAIN = join(import.meta.dirname, '..', '..', 'src', 'main.ts');
-/** Parts of an undisturbed run after which it is killed; the first half of one is the start of the program. */
-const KILLED_AT = [0.5, 0.6, 0.7, 0.75, 0.8, 0.85, 0.9, 0.95];
+/** Parts of the changes that an undisturbed run makes, after which it is killed; 0 is right after the first. */
+const KILLED_AT = [0, 0.05, 0.1, 0.2, 0.35, 0.5, 0.7, 0.9];
 
 interface Run {
   readonly code: number | null;
   readonly text: string;
-  readonly tookMs: number;
+  /** How often its folder was seen to change. */
+  readonly changes: number;
 }
 
-function eseutil(words: readonly string[], killAfterMs?: number): Promise<Run> {
-  const started = performance.now();
-  const child = spawn(process.execPath, [MAIN, 'eseutil', ...words], { stdio: ['ignore', 'pipe', 'pipe'] });
+/** Runs `words` on the copy in `root`, and kills the process when the folder has changed `killAfter` times. */
+async function eseutil(words: readonly string[], root: string, killAfter = Number.POSITIVE_INFINITY): Promise<Run> {
+  const child = spawn(process.execPath, [MAIN, 'eseutil', ...words, root], { stdio: ['ignore', 'pipe', 'pipe'] });
+  let changes = 0;
+  const watcher = watch(root, { recursive: true }, () => {
+    changes += 1;
+    if (changes >= killAfter) child.kill('SIGKILL');
+  });
   let text = '';
   for (const stream of [child.stdout, child.stderr]) stream.on('data', (chunk: Buffer) => (text += chunk.toString()));
-  const timer = killAfterMs === undefined ? undefined : setTimeout(() => child.kill('SIGKILL'), killAfterMs);
-  return new Promise((resolve) => {
-    child.once('close', (code) => {
-      clearTimeout(timer);
-      resolve({ code, text, tookMs: performance.now() - started });
-    });
-  });
+  const [code] = await once(child, 'close');
+  watcher.close();
+  return { code, text, changes };
 }
 
 function digest(root: string): string {
@@ -56,15 +60,15 @@ async function killedAndRunAgain(
   try {
     prepare(root);
     cpSync(root, twin, { recursive: true });
-    const undisturbed = await eseutil([...words, twin]);
+    const undisturbed = await eseutil(words, twin);
     let kills = 0;
     for (const part of KILLED_AT) {
-      const { code } = await eseutil([...words, root], undisturbed.tookMs * part);
+      const { code } = await eseutil(words, root, Math.max(1, undisturbed.changes * part));
       kills += code === null ? 1 : 0;
     }
-    const last = await eseutil([...words, root]);
+    const last = await eseutil(words, root);
     for (const mode of ['/k', '/g']) {
-      const check = await eseutil([mode, root]);
+      const check = await eseutil([mode], root);
       assert.equal(check.code, 0, `${mode}: ${check.text}`);
     }
     assert.equal(digest(root), digest(twin));

@@ -3,13 +3,13 @@
  * after the active machine has died. What cannot work is refused in one sentence, and nothing is left of it.
  */
 import assert from 'node:assert/strict';
-import { type ChildProcess, spawn } from 'node:child_process';
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { type TestContext, test } from 'node:test';
+import { test } from 'node:test';
 import { AUTHORITY_BYTES, parseJoinToken, printJoinToken } from '../../src/cluster/joining/join-token.ts';
 import { Demo, HUB, NODES, otherNode, STORAGE_GROUP } from '../support/demo.ts';
-import { HOLDFAST, runHoldfast } from '../support/program.ts';
+import { Joining } from '../support/joining.ts';
+import { runHoldfast } from '../support/program.ts';
 import { waitFor } from '../support/wait.ts';
 
 const LIMIT_MS = 300_000;
@@ -20,38 +20,6 @@ const PLACE = ['--address', '127.0.0.5', '--network', 'private=127.0.1.5'];
 async function newToken(demo: Demo, parameters: Record<string, unknown> = {}): Promise<string> {
   const [row] = await demo.cmdlet('New-ClusterToken', parameters);
   return String(row?.['Command']).replace('holdfast join ', '');
-}
-
-/** `holdfast join` as it runs on, with what it has said. */
-class Joining {
-  readonly #process: ChildProcess;
-  output = '';
-
-  /** A group of its own: it stands for a machine. */
-  constructor(t: TestContext, ...words: readonly string[]) {
-    this.#process = spawn(HOLDFAST, ['join', ...words], { detached: true, stdio: ['ignore', 'pipe', 'pipe'] });
-    for (const stream of [this.#process.stdout, this.#process.stderr]) {
-      stream?.on('data', (chunk: Buffer) => {
-        this.output += chunk.toString('utf8');
-      });
-    }
-    t.after(() => this.kill());
-  }
-
-  async untilItSays(words: string): Promise<void> {
-    await waitFor(`it says "${words}"`, STEP_MS, () => {
-      if (this.output.includes(words)) return Promise.resolve(true as const);
-      throw new Error(this.output);
-    });
-  }
-
-  async kill(): Promise<void> {
-    const { pid, exitCode, signalCode } = this.#process;
-    if (pid === undefined || exitCode !== null || signalCode !== null) return;
-    const ended = new Promise((resolve) => this.#process.once('exit', resolve));
-    process.kill(-pid, 'SIGKILL');
-    await ended;
-  }
 }
 
 test('join: one line on a new machine: interrupted it goes on, it gets a copy, and stays when the active one dies', {

@@ -41,7 +41,11 @@ test('two disks: the second one is not mounted: it is said, and nothing is writt
   mkdirSync(disk);
   await demo.waitUntilHealthy();
   for (const wanted of [`${FIRST}:local`, FIRST]) {
-    await demo.cmdlet('Restore-StorageGroupCopy', { Identity: STORAGE_GROUP, ReplaceLocations: true });
+    // A copy that has just been opened is looked at first, and refused for so long.
+    await waitFor('the places are changed', WITHIN_MS, async () => {
+      await demo.cmdlet('Restore-StorageGroupCopy', { Identity: STORAGE_GROUP, ReplaceLocations: true });
+      return true;
+    });
     assert.equal((await groupOf(demo))['ActiveCopy'], wanted);
     await demo.waitUntilHealthy();
   }
@@ -79,6 +83,25 @@ test('standby: it has the log and replays it later; both others gone, it goes on
   await demo.startHost(FIRST);
   await demo.waitUntilHealthy();
   assert.ok(demo.isRunning(HUB));
+});
+
+test('standby: the host that serves is killed again and again under load: the late copy never leads by itself, and nothing is lost', {
+  timeout: LIMIT_MS,
+}, async (t) => {
+  const demo = await Demo.start({ users: 4, topology: 'scr' });
+  t.after(() => demo.stop());
+  const load = new Load(demo, 7);
+  t.after(() => load.end());
+  load.start();
+  for (let round = 0; round < KILLS; round++) {
+    await demo.kill(FIRST);
+    await demo.startHost(FIRST);
+    assert.equal(await demo.waitForActive(), FIRST);
+  }
+  await demo.waitForStatus('Healthy');
+  await load.hold();
+  const verdict = await fullCheck(load.imap, load.users, load.history);
+  assert.deepEqual(faultsOf(verdict).slice(0, 20), []);
 });
 
 test('shared storage: hosts are killed one after the other under load: each time the other one goes on with the same files', {

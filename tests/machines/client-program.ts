@@ -1,7 +1,9 @@
 /**
- * A person and a mail server on a machine of their own. `load ADDRESS …` sends and reads all the time, each time by a
- * new connection, to the addresses in turn, and says how it went, a line for each attempt. `read ADDRESS` says what is
+ * People and mail servers on a machine of their own. `load ADDRESS …` sends and reads all the time at each of the
+ * addresses, every time by a new connection, and says how it went, a line for each attempt. `read ADDRESS` says what is
  * in the mailbox.
+ * They are patient, so that an answer that comes late counts with its time. While one waits, others come by: what is
+ * measured is when the server serves, and not when somebody tries again.
  */
 import { setTimeout as pause } from 'node:timers/promises';
 import { SeededRandom } from '../../src/base/random.ts';
@@ -13,6 +15,7 @@ import { SmtpClient } from '../support/smtp-client.ts';
 /** What the test reads. */
 export interface Attempt {
   readonly what: 'send' | 'read';
+  readonly address: string;
   readonly id: string;
   /** Milliseconds since 1970. */
   readonly startMs: number;
@@ -21,8 +24,10 @@ export interface Attempt {
 }
 
 export const ANNA = { address: 'anna@example.org', password: 'secret1' };
-const PATIENCE_MS = 1_000;
-const REST_MS = 50;
+/** Longer than any time without service that may be. */
+const PATIENCE_MS = 10_000;
+const NEXT_AFTER_MS = 100;
+const REST_MS = 150;
 
 const [mode, ...words] = process.argv.slice(2);
 /** The other word is a folder, by which this program is found and ended. */
@@ -55,17 +60,20 @@ async function read(address: string): Promise<Attempt['outcome']> {
   }
 }
 
-async function again(what: Attempt['what'], attempt: (address: string, id: string) => Promise<Attempt['outcome']>) {
+async function again(what: Attempt['what'], address: string): Promise<void> {
+  const attempt = { send, read }[what];
   for (let count = 0; ; count++) {
-    const id = `${what}.${count}`;
+    const id = `${what}.${addresses.indexOf(address)}.${count}`;
     const startMs = Date.now();
-    const outcome = await attempt(addresses[count % addresses.length] ?? '', id);
-    say({ what, id, startMs, endMs: Date.now(), outcome } satisfies Attempt);
+    const told = attempt(address, id).then((outcome) =>
+      say({ what, address, id, startMs, endMs: Date.now(), outcome } satisfies Attempt),
+    );
+    await Promise.race([told, pause(NEXT_AFTER_MS)]);
     await pause(REST_MS);
   }
 }
 
-if (mode === 'load') await Promise.all([again('send', send), again('read', read)]);
+if (mode === 'load') await Promise.all(addresses.flatMap((each) => [again('send', each), again('read', each)]));
 if (mode === 'read') {
   const messages = await readMailbox({ address: addresses[0] ?? '', port: 143 }, ANNA);
   say(messages.map(({ id }) => id));

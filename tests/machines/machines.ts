@@ -1,26 +1,39 @@
 /**
  * Two nodes and a third machine with cables of their own, made by a plan as docs/machines.md has it, and a client on a
- * fourth one that sends and reads all the time. The nodes have a second network between them.
+ * fourth one that sends and reads all the time. The nodes have a second network between them. Where they share storage,
+ * the third machine has the files, and each node mounts them when it starts.
  */
 import assert from 'node:assert/strict';
 import { type ChildProcess, spawn } from 'node:child_process';
-import { cpSync, mkdtempSync, openSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, mkdtempSync, openSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import type { TestContext } from 'node:test';
+import { setTimeout as pause } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { stringify } from 'yaml';
+import { signalHost } from '../../src/main/demo/processes.ts';
 import { endDemo } from '../support/end-demo.ts';
 import { NetworkLab } from '../support/network-lab.ts';
+import { mountDisk } from '../support/own-disk.ts';
 import { HOLDFAST, runHoldfast, runProgram } from '../support/program.ts';
 import { waitFor } from '../support/wait.ts';
 import { ANNA, type Attempt } from './client-program.ts';
+import { FENCE_PORT, FILES_PORT } from './shared-files.ts';
 
 const CLIENT = fileURLToPath(new URL('./client-program.ts', import.meta.url));
 const REAPER = fileURLToPath(new URL('../support/reaper.ts', import.meta.url));
 const NODES = ['mbx01-node1', 'mbx01-node2'] as const;
+const FILE_SERVER = fileURLToPath(new URL('./file-server.ts', import.meta.url));
 const HEAL_MS = 60_000;
+const LOOK_MS = 500;
+const LOOK_FOR_MS = 4_000;
+const CALM_MS = 2_000;
+export const WHAT = ['send', 'read'] as const;
+const MOUNTED = 'storage';
+/** Where the third machine is. */
+const THIRD = '192.0.2.10';
 
 type Row = Readonly<Record<string, unknown>>;
 
@@ -31,9 +44,13 @@ export interface Shape {
   readonly moving?: readonly string[];
   readonly nodeRoles: readonly string[];
   readonly third: { readonly name: string; readonly roles: readonly string[] };
+  /** One set of files on the third machine, in place of copies. */
+  readonly sharesStorage?: boolean;
+  /** Of each machine, for all that Holdfast writes. Absent: they share that of the test. */
+  readonly diskMiB?: number;
 }
 
-function planOf({ moving, nodeRoles, third }: Shape): object {
+function planOf({ moving, nodeRoles, third, sharesStorage = false }: Shape, root: string): object {
   const [first, second] = NODES;
   return {
     cluster: 'corp',
@@ -43,7 +60,7 @@ function planOf({ moving, nodeRoles, third }: Shape): object {
     hosts: [
       { name: first, roles: nodeRoles, address: '192.0.2.11' },
       { name: second, roles: nodeRoles, address: '192.0.2.12' },
-      { ...third, address: '192.0.2.10' },
+      { ...third, address: THIRD },
     ],
     networks: [
       {
@@ -58,10 +75,11 @@ function planOf({ moving, nodeRoles, third }: Shape): object {
         role: 'mixed',
         priority: 2,
         prefixLength: 24,
-        addresses: { [first]: '192.0.2.11', [second]: '192.0.2.12', [third.name]: '192.0.2.10' },
+        addresses: { [first]: '192.0.2.11', [second]: '192.0.2.12', [third.name]: THIRD },
       },
     ],
     witness: { host: third.name },
+    ...(sharesStorage && { sharedStorage: { folder: join(root, MOUNTED), fenceCommand: join(root, 'cut-off') } }),
     allowPlaintextLogin: true,
   };
 }
@@ -100,9 +118,10 @@ export class Machines {
   static async start(t: TestContext, shape: Shape): Promise<Machines> {
     const machines = new Machines(t, shape);
     const hosts = [...NODES, shape.third.name];
+    if (shape.sharesStorage === true) machines.#serveFiles();
     await machines.#form(hosts);
     for (const host of hosts) machines.start(host);
-    await machines.untilHealthy();
+    await (shape.sharesStorage === true ? machines.untilServed() : machines.untilHealthy());
     await machines.cmdlet('New-Mailbox', ANNA.address, '-DisplayName', 'Anna', '-Password', ANNA.password);
     const client = machines.#client('load', ...shape.reachedAt);
     machines.#load = client;
@@ -113,26 +132,94 @@ export class Machines {
     return machines;
   }
 
-  async #form(hosts: readonly string[]): Promise<void> {
-    const path = join(this.root, 'cluster.yaml');
-    writeFileSync(path, stringify(planOf(this.#shape)));
-    const { code, stderr } = await runHoldfast(['form-cluster', '--plan', path, '--to', join(this.root, 'corp')]);
-    assert.equal(code, 0, stderr);
-    for (const host of hosts)
-      cpSync(join(this.root, 'corp', 'admin'), join(this.#folder(host), 'admin'), { recursive: true });
+  get third(): string {
+    return this.#shape.third.name;
   }
 
-  /** As the machine's system does it. */
+  get #administrator(): string {
+    return join(this.root, 'administrator');
+  }
+
+  /** With all that Holdfast has there. */
+  folder(host: string): string {
+    return join(this.root, 'corp', host);
+  }
+
+  otherNode(host: string): string {
+    return NODES.find((node) => node !== host) ?? host;
+  }
+
+  async #form(hosts: readonly string[]): Promise<void> {
+    const path = join(this.root, 'cluster.yaml');
+    writeFileSync(path, stringify(planOf(this.#shape, this.root)));
+    const { code, stderr } = await runHoldfast(['form-cluster', '--plan', path, '--to', join(this.root, 'corp')]);
+    assert.equal(code, 0, stderr);
+    // No host runs on it: the commands ask those that answer.
+    cpSync(this.folder(NODES[0]), this.#administrator, { recursive: true });
+    cpSync(join(this.root, 'corp', 'admin'), join(this.#administrator, 'admin'), { recursive: true });
+    for (const host of hosts) {
+      cpSync(join(this.root, 'corp', 'admin'), join(this.folder(host), 'admin'), { recursive: true });
+      if (this.#shape.diskMiB !== undefined) mountDisk(this.folder(host), this.#shape.diskMiB);
+    }
+  }
+
+  /** As the machine's system does it: first what is to be mounted, seen by this machine alone. */
   start(host: string): void {
     const output = openSync(join(this.root, `${host}.out`), 'a');
-    const words = ['netns', 'exec', this.lab.space(host), HOLDFAST, 'host', '--data', this.#folder(host)];
+    const service = [HOLDFAST, 'host', '--data', this.folder(host)];
+    const hasFiles = this.#shape.sharesStorage === true && host !== this.#shape.third.name;
+    const words = [
+      'netns',
+      'exec',
+      this.lab.space(host),
+      ...(hasFiles ? [join(this.root, 'mounted')] : []),
+      ...service,
+    ];
     this.#services.set(host, spawn('ip', words, { detached: true, stdio: ['ignore', output, output] }));
   }
 
+  /** The files lie in `files`. */
+  #serveFiles(): void {
+    const [files, mounted] = [join(this.root, 'files'), join(this.root, MOUNTED)];
+    for (const folder of [files, mounted]) mkdirSync(folder);
+    const options = `directport=${FILES_PORT},dir_cache=no,entry_timeout=0,attr_timeout=0`;
+    const mount = `sshfs -f -o ${options} ${THIRD}:${files} ${mounted} &`;
+    const wait = `until grep -q " ${mounted} fuse" /proc/mounts; do sleep 0.1; done`;
+    const ask = `exec 3<>/dev/tcp/${THIRD}/${FENCE_PORT} && echo "cut $HOLDFAST_FENCE_HOST" >&3 && read -r answer <&3`;
+    const scripts = { mounted: `${mount}\n${wait}\nexec "$@"`, 'cut-off': `${ask} && [ "$answer" = gone ]` };
+    for (const [name, text] of Object.entries(scripts))
+      writeFileSync(join(this.root, name), `#!/bin/bash\n${text}\n`, { mode: 0o755 });
+    const places = NODES.map((node, index) => `${node}=192.0.2.${11 + index}`);
+    const words = ['netns', 'exec', this.lab.space(this.#shape.third.name), process.execPath, FILE_SERVER];
+    const output = openSync(join(this.root, 'files.out'), 'a');
+    spawn('ip', [...words, `${this.root}/`, ...places], { detached: true, stdio: ['ignore', output, output] });
+  }
+
+  /** The machine is switched off and on again, and may have the files again. Bytes that it sent while it might not. */
+  async restart(host: string): Promise<number> {
+    const group = this.#services.get(host)?.pid;
+    if (group !== undefined) process.kill(-group, 'SIGKILL');
+    const order = `exec 3<>/dev/tcp/${THIRD}/${FENCE_PORT} && echo "admit ${host}" >&3 && read -r bytes <&3 && echo $bytes`;
+    const words = ['netns', 'exec', this.lab.space('client'), 'bash', '-c', order];
+    const { code, stdout, stderr } = await runProgram('ip', words);
+    assert.equal(code, 0, stderr);
+    this.start(host);
+    return Number(stdout.toString('utf8'));
+  }
+
+  /** By the signals of its unit, KillMode=mixed: the service hears of it alone, and what it leaves behind is killed. */
   async stop(host: string): Promise<void> {
     const service = this.#services.get(host);
     service?.kill('SIGTERM');
     await waitFor(`${host} has stopped`, HEAL_MS, () => Promise.resolve(service?.exitCode ?? undefined));
+    if (service?.pid !== undefined) signalHost(service.pid, 'SIGKILL');
+  }
+
+  /** All of it at once, as when the power goes. */
+  async cutPower(host: string): Promise<void> {
+    const service = this.#services.get(host);
+    if (service?.pid !== undefined) process.kill(-service.pid, 'SIGKILL');
+    await waitFor(`${host} has ended`, HEAL_MS, () => Promise.resolve(service?.signalCode ?? undefined));
   }
 
   /** Asked from the client's machine. */
@@ -144,7 +231,7 @@ export class Machines {
       '-Format',
       'Json',
       '--data',
-      this.#folder(NODES[0]),
+      this.#administrator,
     ]);
     assert.equal(code, 0, stderr);
     return JSON.parse(stdout.toString('utf8') || '[]') as Row[];
@@ -156,13 +243,41 @@ export class Machines {
     return { state: row?.['State'], active, holder: /<(.*?)>/.exec(String(row?.['Addresses']))?.[1] ?? '' };
   }
 
+  /** Who serves; `isIt`: whom to wait for. */
+  async untilServed(isIt: (active: string) => boolean = () => true): Promise<string> {
+    return waitFor('mail is served', HEAL_MS, async () => {
+      const status = await this.status();
+      if (status.state === 'Online' && status.active !== '' && isIt(status.active)) return status.active;
+      throw new Error(JSON.stringify(status));
+    });
+  }
+
+  /** The node that serves. Asked rarely: every command is a program that the machines have to wait for. */
   async untilHealthy(): Promise<string> {
     return waitFor('all is well', HEAL_MS, async () => {
+      await pause(LOOK_MS);
+      const faults = await this.#failedChecks();
+      if (faults.length > 0) throw new Error(faults.map((row) => String(row['Error'])).join('; '));
       const { state, active, holder } = await this.status();
-      const [copy] = await this.cmdlet('Get-StorageGroupCopyStatus');
-      const isWell = state === 'Online' && copy?.['SummaryCopyStatus'] === 'Healthy' && copy['InSync'] === true;
-      if (isWell && (this.#shape.moving === undefined || holder === active)) return active;
-      throw new Error(JSON.stringify([state, active, holder, copy]));
+      if (state === 'Online' && (this.#shape.moving === undefined || holder === active)) return active;
+      throw new Error(JSON.stringify([state, active, holder]));
+    });
+  }
+
+  async #failedChecks(): Promise<readonly Row[]> {
+    const rows = await this.cmdlet('Test-ReplicationHealth');
+    return rows.filter((row) => row['Error'] !== null && row['Check'] !== 'PostmasterMailbox');
+  }
+
+  /** What the first of these checks says of a fault, when it does, and nothing but these fails any more. */
+  async untilShown(checks: readonly string[]): Promise<string> {
+    return waitFor(`${checks[0]} tells of the fault`, HEAL_MS, async () => {
+      const failed = await this.#failedChecks();
+      const others = failed.filter((row) => !checks.includes(String(row['Check'])));
+      if (others.length > 0)
+        throw new Error(others.map((row) => `${String(row['Check'])}: ${String(row['Error'])}`).join('; '));
+      const told = failed.find((row) => row['Check'] === checks[0]);
+      return told && String(told['Error']);
     });
   }
 
@@ -172,11 +287,24 @@ export class Machines {
     return spawn('ip', at, { stdio: ['ignore', 'pipe', 'inherit'] });
   }
 
-  /** The longest time without a success that began after `fromMs`. */
+  /** Until everybody is served again; what a fault does to people shows before `LOOK_FOR_MS`. */
+  async untilCalm(fromMs: number): Promise<void> {
+    await waitFor('people are served without a break', HEAL_MS, () => {
+      const nowMs = Date.now();
+      const isCalm = WHAT.every((what) => this.gap(what, nowMs - CALM_MS, nowMs) < CALM_MS / 2);
+      return Promise.resolve((nowMs - fromMs > LOOK_FOR_MS && isCalm) || undefined);
+    });
+  }
+
+  /** The longest time in which nobody got an answer at one of the addresses. */
   gap(what: Attempt['what'], fromMs: number, toMs: number): number {
     const served = this.attempts.filter((each) => each.what === what && each.outcome === 'acknowledged');
-    const ends = [fromMs, ...served.map(({ endMs }) => endMs).filter((endMs) => endMs > fromMs && endMs < toMs), toMs];
-    return Math.max(...ends.slice(1).map((endMs, index) => endMs - (ends[index] ?? endMs)));
+    const gaps = this.#shape.reachedAt.map((address) => {
+      const ends = served.filter((each) => each.address === address).map(({ endMs }) => endMs);
+      const all = [fromMs, ...ends.filter((endMs) => endMs > fromMs && endMs < toMs), toMs];
+      return Math.max(...all.slice(1).map((endMs, index) => endMs - (all[index] ?? endMs)));
+    });
+    return Math.max(...gaps);
   }
 
   /** The client ends. Every acknowledged message is there once; one that was refused is not. */
@@ -198,9 +326,5 @@ export class Machines {
     assert.deepEqual(wrong, []);
     const refused = sent.filter(({ id, outcome }) => outcome === 'refused' && timesOf(id) > 0);
     assert.deepEqual(refused, []);
-  }
-
-  #folder(host: string): string {
-    return join(this.root, 'corp', host);
   }
 }

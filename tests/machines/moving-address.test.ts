@@ -1,6 +1,6 @@
 /**
- * Cables are pulled and services stopped, and people go on. HOLDFAST_ROUNDS repeats every fault, HOLDFAST_FAULTS
- * chooses those with these words in their names.
+ * Cables are pulled, services stopped and machines lose their power, and people go on. HOLDFAST_ROUNDS repeats every
+ * fault, HOLDFAST_FAULTS chooses those with these words in their names.
  */
 import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
@@ -10,89 +10,61 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { skipWithoutLab } from '../support/network-lab.ts';
 import { summarise } from '../support/probe.ts';
 import { waitFor } from '../support/wait.ts';
-import type { Attempt } from './client-program.ts';
-import { Machines } from './machines.ts';
+import { type Blow, type Gaps, hostAt, isTooLong, startMachines, strike } from './blow.ts';
+import { type Fault, faults, type Where } from './faults.ts';
+import { Machines, WHAT } from './machines.ts';
 
 const ROUNDS = Number(process.env['HOLDFAST_ROUNDS'] ?? 1);
-const SERVER = ['192.0.2.20', '2001:db8::20'] as const;
-const LONGEST_GAP_MS = 5_000;
-/** What a fault does to people shows within this time. */
 const WATCH_MS = 8_000;
 
-interface Fault {
-  readonly begin: (machines: Machines, active: string) => Promise<void> | void;
-  readonly end: (machines: Machines, active: string) => void;
-  /** Whether the copy has to move, and not the address alone. */
-  readonly movesCopy: boolean;
-}
+const chosen = (Object.keys(faults) as Where[])
+  .flatMap((where) =>
+    Object.entries<Fault>(faults[where]).map(([what, fault]) => ({ where, name: `${where}: ${what}`, fault })),
+  )
+  .filter(({ name }) => name.includes(process.env['HOLDFAST_FAULTS'] ?? ''));
 
-const faults: Readonly<Record<string, Fault>> = {
-  'the cables of the clients are pulled': {
-    begin: ({ lab }, active) => lab.pull(active, 'eth0'),
-    end: ({ lab }, active) => lab.plug(active, 'eth0'),
-    movesCopy: false,
-  },
-  'the switch forgets the machine': {
-    begin: ({ lab }, active) => lab.isolate(active, 'eth0'),
-    end: ({ lab }, active) => lab.join(active, 'eth0', 'public'),
-    movesCopy: false,
-  },
-  'the machine is heard and hears nobody': {
-    begin: ({ lab }, active) => lab.deafen(active, 'eth0'),
-    end: ({ lab }, active) => lab.undeafen(active, 'eth0'),
-    movesCopy: false,
-  },
-  'all cables are pulled': {
-    begin: ({ lab }, active) => {
-      for (const card of ['eth0', 'eth1']) lab.pull(active, card);
-    },
-    end: ({ lab }, active) => {
-      for (const card of ['eth0', 'eth1']) lab.plug(active, card);
-    },
-    movesCopy: true,
-  },
-  'the service is stopped': {
-    begin: (machines, active) => machines.stop(active),
-    end: (machines, active) => machines.start(active),
-    movesCopy: true,
-  },
-};
-
-const chosen = Object.keys(faults).filter((name) => name.includes(process.env['HOLDFAST_FAULTS'] ?? ''));
-
-test('machines: cables are pulled and services stopped: people go on at the address of the server, and no mail is lost', {
+test('machines: cables are pulled, services stopped, disks full, the power goes: people go on at the address of the server, and no mail is lost', {
   skip: skipWithoutLab(),
 }, async (t) => {
-  const machines = await Machines.start(t, {
-    reachedAt: SERVER,
-    moving: ['192.0.2.20/24', '2001:db8::20/64'],
-    nodeRoles: ['mailbox', 'hub', 'access'],
-    third: { name: 'witness1', roles: ['witness'] },
-  });
-  const gaps: Record<Attempt['what'], number[]> = { send: [], read: [] };
-  for (const name of Array.from({ length: ROUNDS }, () => chosen).flat()) {
-    const active = await machines.untilHealthy();
-    const fromMs = Date.now();
-    await faults[name]?.begin(machines, active);
-    await pause(WATCH_MS);
-    const toMs = Date.now();
-    const during = await machines.status();
-    for (const what of ['send', 'read'] as const) gaps[what].push(machines.gap(what, fromMs, toMs));
-    console.log(`# ${name}: nobody could send for ${gaps.send.at(-1)} ms, read for ${gaps.read.at(-1)} ms`);
-    faults[name]?.end(machines, active);
-    assert.notEqual(during.holder, active, `${name}: the address is still there`);
-    assert.equal(during.active !== active, faults[name]?.movesCopy, `${name}: ${JSON.stringify(during)}`);
+  const machines = await startMachines(t);
+  const gaps = new Map(chosen.map(({ name }) => [name, [] as WithAfter[]]));
+  const tooLong: string[] = [];
+  for (const blow of Array.from({ length: ROUNDS }, () => chosen).flat()) {
+    const serving = await machines.untilHealthy();
+    const during = await strike(machines, { ...blow, serving });
+    const after = await gapAfter(machines, blow, serving);
+    console.log(
+      `# ${blow.name}: nobody could send for ${during.send} ms, read for ${during.read} ms; afterwards ${after} ms`,
+    );
+    gaps.get(blow.name)?.push({ ...during, after });
+    if (isTooLong(Math.max(during.send, during.read, after))) tooLong.push(blow.name);
   }
-  await machines.untilHealthy();
   await refuseUnfitAddresses(machines);
   await moveByProgram(machines);
   await machines.assertNothingLost();
-  for (const what of ['send', 'read'] as const) {
-    const { p50, max } = summarise(gaps[what]);
-    console.log(`# ${what}: p50 ${p50} ms, max ${max} ms`);
-    assert(max <= LONGEST_GAP_MS, `nobody could ${what} for ${max} ms`);
-  }
+  for (const [name, all] of gaps) console.log(`# ${name}: ${summaryOf(all)}`);
+  assert.deepEqual(tooLong, []);
 });
+
+interface WithAfter extends Gaps {
+  /** The same when the fault is over: for how long nobody could do one of the two. */
+  readonly after: number;
+}
+
+async function gapAfter(machines: Machines, { fault, where }: Omit<Blow, 'serving'>, serving: string): Promise<number> {
+  const fromMs = Date.now();
+  fault.end?.(machines, hostAt(machines, where, serving));
+  await machines.untilHealthy();
+  return Math.max(...WHAT.map((what) => machines.gap(what, fromMs, Date.now())));
+}
+
+function summaryOf(all: readonly WithAfter[]): string {
+  const told = (['send', 'read', 'after'] as const).map((which) => {
+    const { p50, max } = summarise(all.map((each) => each[which]));
+    return `${which} ${p50} ms (p50), ${max} ms at most`;
+  });
+  return told.join('; ');
+}
 
 async function refuseUnfitAddresses(machines: Machines): Promise<void> {
   const set = (address: string) => machines.cmdlet('Set-ClusteredMailboxServer', 'mbx01', '-Address', address);

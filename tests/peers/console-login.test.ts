@@ -5,7 +5,7 @@
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 import type { Page } from 'playwright-core';
-import { hashPassword } from '../../src/access/password-hash.ts';
+import { hashPassword, verifyPassword } from '../../src/access/password-hash.ts';
 import { FakeCluster, IDENTITY } from '../../src/admin/testing/fake-cluster.ts';
 import { silentLogger } from '../../src/base/logger.ts';
 import { addSecurityKey } from '../../src/cluster/register/administrators.ts';
@@ -21,6 +21,7 @@ const EVIL = `<script>document.title=1</script> "O'Neill"`;
 function open(): { cluster: FakeCluster; door: AdministratorLogins } {
   const cluster = new FakeCluster();
   cluster.hashPassword = (password) => hashPassword(password, machineRandom);
+  cluster.isPassword = (password, { phc }) => verifyPassword(password, phc);
   const machine = { clock: machineClock, random: machineRandom };
   const door = new AdministratorLogins({
     administrators: () => cluster.administrators,
@@ -58,7 +59,10 @@ test('console: in Chromium: administrators with names, passwords and keys', {
   after(() => browser.close());
   const page = await browser.newPage();
   page.setDefaultTimeout(STEP_LIMIT_MS);
-  const leave = () => page.getByRole('button', { name: 'Log out' }).press('Enter');
+  const leave = async () => {
+    await page.getByRole('button', { name: 'Log out' }).press('Enter');
+    await page.getByLabel('Name', { exact: true }).waitFor(); // the page is loaded anew: what is done before is lost
+  };
   const base = `http://localhost:${port}/`;
 
   await page.goto(`${base}#login/${TOKEN}`);
@@ -115,8 +119,23 @@ test('console: in Chromium: administrators with names, passwords and keys', {
   await logIn(page, 'anna', `another ${PASSWORD}`);
   await page.getByText('No key was used').waitFor();
 
-  // Who may only look is told what he lacks. Nothing that somebody else has typed is there.
+  // Who may only look sets his own password, and stays in.
   await logIn(page, EVIL);
+  await page.getByRole('link', { name: 'You' }).press('Enter');
+  await page.getByRole('link', { name: 'Set another password' }).press('Enter');
+  await page.getByLabel('OldPassword').fill(PASSWORD);
+  await page.getByLabel('NewPassword').fill(`my own ${PASSWORD}`);
+  await page.keyboard.press('Enter');
+  await page.getByRole('button', { name: 'Do it' }).press('Enter');
+  await page.getByText('Done.').waitFor();
+  assert.deepEqual(await barriers(page), []);
+  await page.getByRole('link', { name: 'You' }).press('Enter');
+  await page.getByText('with the role View-Only Administrator').waitFor();
+  await leave();
+  await page.goto(`${base}#commands/Suspend-StorageGroupCopy`);
+
+  // He is told what he lacks. Nothing that somebody else has typed is there.
+  await logIn(page, EVIL, `my own ${PASSWORD}`);
   await page.getByText('Live, seen by').waitFor();
   assert.equal(await comment.inputValue(), '');
   await page.getByLabel('Identity').fill(IDENTITY);

@@ -114,3 +114,37 @@ test('console: in Chromium: from the login to a command, with a failure in betwe
   await page.getByText('This host does not answer.').waitFor();
   assert.deepEqual(faults, []);
 });
+
+test('console: in Chromium: a page that nobody sees asks the host for nothing, and is live again when it is seen', {
+  skip: skipWithout(['chromium']),
+}, async () => {
+  const { port, close } = await serveConsole(new FakeCluster());
+  after(close);
+  const browser = await openBrowser();
+  after(() => browser.close());
+  const page = await browser.newPage();
+  page.setDefaultTimeout(STEP_LIMIT_MS);
+  await page.clock.install();
+  const show = async (state: 'hidden' | 'visible'): Promise<void> => {
+    const hide = `Object.defineProperty(document, 'visibilityState', { value: '${state}', configurable: true })`;
+    await page.evaluate(`${hide}; document.dispatchEvent(new Event('visibilitychange')); undefined`);
+  };
+  const isLive = (request: { url(): string }): boolean => request.url().endsWith('/api/v1/events');
+  await page.goto(`http://127.0.0.1:${port}/#login/${TOKEN}`);
+  await page.getByText('All is well.').waitFor();
+  await page.getByRole('link', { name: 'History' }).click();
+  await page.getByRole('img', { name: /^Messages taken a minute/ }).waitFor();
+
+  const ended = page.waitForEvent('requestfailed', isLive);
+  await show('hidden');
+  await ended;
+  const asked: string[] = [];
+  page.on('request', (request) => asked.push(request.url()));
+  await page.clock.runFor('10:00');
+  assert.deepEqual(asked, []);
+
+  const again = page.waitForRequest(isLive);
+  await show('visible');
+  await again;
+  await page.getByText('Live, seen by').waitFor();
+});

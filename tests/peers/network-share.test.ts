@@ -151,7 +151,6 @@ test('network share: its server hangs: the host that asks it ends at once, and l
   const folder = mkdtempSync(join(tmpdir(), 'holdfast-hanging-'));
   t.after(() => rmSync(folder, { recursive: true }));
   t.after(mounts.hangs());
-  const source = (name: string): string => JSON.stringify(new URL(`../../src/${name}`, import.meta.url).href);
   const program = `
     const { lockFolder } = await import(${source('main/host/folder-lock.ts')});
     const { ShareVotes } = await import(${source('main/host/share-votes.ts')});
@@ -177,5 +176,56 @@ test('network share: mounted without hard links: refused before it votes', { ski
   const vote = shareAt(await mounts.mount('without-links', ['disable_hardlink']), name);
   await assert.rejects(vote.initialise(NO_BALLOT, undefined), { code: 'ShareNotExclusive' });
   await assert.rejects(vote.invite('invitation-1'), { code: 'ShareNotExclusive' });
+  assert.deepEqual(readdirSync(join(mounts.real, name)), []);
+});
+
+/** The files are served by this process, and whoever waits for them without letting it go on would wait for ever. */
+async function printedBy(program: string): Promise<unknown> {
+  const child = spawn(process.execPath, ['--input-type=module', '-e', program], {
+    stdio: ['ignore', 'pipe', 'inherit'],
+  });
+  return JSON.parse(await text(child.stdout));
+}
+
+function source(name: string): string {
+  return JSON.stringify(new URL(`../../src/${name}`, import.meta.url).href);
+}
+
+test("network share: a second copy there: refused, for it is another machine's disk; storage for all hosts may be there", {
+  skip,
+}, async (t) => {
+  const root = mkdtempSync(join(tmpdir(), 'holdfast-remote-'));
+  t.after(() => rmSync(root, { recursive: true }));
+  const name = freshShare();
+  const said = await printedBy(`
+    const { prepareCopyPlace } = await import(${source('main/copy/copy-place.ts')});
+    const { configurationsOf } = await import(${source('main/provision/form-cluster.ts')});
+    const { demoSpecification } = await import(${source('main/demo/specification.ts')});
+    const [config] = configurationsOf(${JSON.stringify(root)}, demoSpecification(13_000, { mode: 'sync' }), '');
+    const order = { storageGroup: 'First', copy: 'mbx01-node1:local', folder: ${JSON.stringify(join(here, name))} };
+    const place = (more) => prepareCopyPlace(config, ${JSON.stringify(root)}, { ...order, ...more });
+    const refused = await place({}).then(() => 'made', (error) => error.message);
+    const shared = await place({ sharedToken: 'one' });
+    console.log(JSON.stringify([refused, shared.folder]));`);
+  const [refused, shared] = said as [string, string];
+  assert.match(refused, /another machine's disk \(fuse\.sshfs 127\.0\.0\.1:.*Give a folder on a disk of this host/);
+  assert.equal(shared, join(here, name));
+});
+
+test('network share: locks of one mount are not seen by the other: it is said to forget them', { skip }, async () => {
+  const name = freshShare();
+  const held = await printedBy(`
+    const { StorageLocks } = await import(${source('main/copy/storage-lock.ts')});
+    const { machineClock } = await import(${source('host/machine.ts')});
+    const [one, other] = [new StorageLocks(machineClock), new StorageLocks(machineClock)];
+    const [here, there] = ${JSON.stringify([join(here, name), join(there, name)])};
+    const answers = [
+      one.run({ folder: here, step: 'hold' }),
+      other.run({ folder: here, step: 'try' }),
+      other.run({ folder: there, step: 'try' }),
+      one.run({ folder: here, step: 'release' }),
+    ];
+    console.log(JSON.stringify(answers.map(({ isHeld }) => isHeld)));`);
+  assert.deepEqual(held, [true, true, false, true]);
   assert.deepEqual(readdirSync(join(mounts.real, name)), []);
 });

@@ -95,13 +95,15 @@ async function readWithMbsync(demo: Demo, account: Account): Promise<readonly Bu
 }
 
 /**
- * Between the account and the Maildirs in `folder`; `channel` says what goes which way. Rejects when mbsync complains.
+ * Between the account and the Maildirs in `folder`; `channel` says what goes which way, `login` how it logs in. Rejects
+ * when mbsync complains.
  */
 export async function runMbsync(
   demo: Demo,
   account: Account,
   folder: string,
   channel: readonly string[],
+  login: readonly string[] = [],
 ): Promise<void> {
   const config = [
     'IMAPAccount demo',
@@ -111,6 +113,7 @@ export async function runMbsync(
     `Pass ${account.password}`,
     'SSLType IMAPS',
     `CertificateFile ${authorityOf(demo)}`,
+    ...login,
     '',
     'IMAPStore there',
     'Account demo',

@@ -12,7 +12,7 @@ import { waitFor } from '../support/wait.ts';
 
 const MOUNT_TIMEOUT_MS = 20_000;
 const places = ['/usr/lib/openssh/sftp-server', '/usr/libexec/openssh/sftp-server', '/usr/lib/ssh/sftp-server'];
-const SFTP_SERVER = places.find((place) => existsSync(place));
+export const SFTP_SERVER = places.find((place) => existsSync(place));
 
 /** Why nothing can be mounted here; false where it can. */
 export function cannotMount(): string | false {
@@ -62,14 +62,16 @@ export class SshfsMounts {
     const path = join(this.folder, name);
     mkdirSync(path);
     const { port } = this.#server.address() as AddressInfo;
+    const before = this.#connections.size;
     const all = [`directport=${port}`, 'dir_cache=no', 'entry_timeout=0', 'attr_timeout=0', ...options];
     this.#children.push(
       spawn('sshfs', ['-f', '-o', all.join(','), `127.0.0.1:${this.real}`, path], { stdio: 'inherit' }),
     );
     this.#mounted.push(path);
     await waitFor(`${name} is mounted`, MOUNT_TIMEOUT_MS, () =>
-      // Its files are served by this process, so nothing may wait for them without letting it go on.
-      Promise.resolve(readFileSync('/proc/mounts', 'utf8').includes(` ${path} `) ? true : undefined),
+      // Its files are served by this process, so nothing may wait for them without letting it go on. The mount may be
+      // there before its connection.
+      Promise.resolve(this.#connections.size > before && isMounted(path) ? true : undefined),
     );
     return path;
   }
@@ -93,4 +95,8 @@ export class SshfsMounts {
     this.#server.close();
     rmSync(this.folder, { recursive: true, force: true, maxRetries: 5, retryDelay: 200 });
   }
+}
+
+function isMounted(path: string): boolean {
+  return readFileSync('/proc/mounts', 'utf8').includes(` ${path} `);
 }

@@ -38,6 +38,28 @@ for (const file of ['E0000000001.log', 'E0000000002.log', 'E0000000003.log', 'E0
   }
 }
 
+test('the passive log loses records while the active copy is paused: that wakes, goes on serving and gives them back', async () => {
+  await scenario(async (stage) => {
+    await fill(stage);
+    const { active, passive, cluster } = stage;
+    const slowVotes = (extraMs: number) => {
+      for (const vote of [passive.name, 'share']) cluster.network.slow(active.name, vote, extraMs);
+    };
+    active.pause(false);
+    assert.ok(passive.rotLog('E0000000001.log'));
+    passive.start();
+    await stage.sleep(5_000);
+    slowVotes(200);
+    active.resume();
+    for (let reader = 0; reader < 30; reader++) {
+      await cluster.client.look();
+      await stage.sleep(100);
+    }
+    slowVotes(0);
+    await isWholeAgain(stage, passive);
+  }, SMALL_FILES);
+});
+
 for (const role of ['passive', 'active'] as const) {
   test(`a page of the database is damaged on the ${role} copy: made anew from the other one while that serves`, async () => {
     await scenario(async (stage) => {

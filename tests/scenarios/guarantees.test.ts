@@ -199,7 +199,7 @@ test('guarantee: degraded: how many changes stand on one disk alone: is counted 
     passive.kill();
     await stage.deliver(3);
     await cluster.client.append();
-    assert.equal(exposed(), 4);
+    assert.equal(exposed(), 5, 'what a session adds is two records: one notes the command');
     passive.start();
     await stage.well();
     assert.equal(exposed(), 0);

@@ -139,7 +139,7 @@ test('a copy is away for longer than its log is kept, and a takeover may have lo
       stage.heal();
       await stage.servesOn(passive, 20_000);
       // In async the database waits for a copy that is away, for ten log files each time.
-      await outgrow(stage, 300);
+      await outgrow(stage, 450);
       active.start();
       const needsSeed = (): boolean => active.view?.failedMessage?.includes('Update-StorageGroupCopy') ?? false;
       await stage.becomes('it says what it needs', needsSeed, 10_000);

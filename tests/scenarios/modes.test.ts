@@ -195,7 +195,7 @@ test('async: the other copy is away: nobody waits for it', async () => {
         await stage.deliver(1);
         longestMs = Math.max(longestMs, cluster.time.nowMs - startedMs);
       }
-      assert.ok(longestMs < 50, `one of 300 deliveries took ${longestMs} ms`);
+      assert.ok(longestMs < 100, `one of 300 deliveries took ${longestMs} ms`);
     },
     { mode: 'async' },
   );

@@ -15,7 +15,7 @@ test('case 16: a move while nothing happens: the other node serves at once, and 
   });
 });
 
-test('case 16: moves to and fro under load: every delivery is answered, none waits longer than a second', async () => {
+test('case 16: moves to and fro under load: every delivery is answered, none waits longer than 0.3 seconds', async () => {
   await scenario(async (stage) => {
     stage.startLoad();
     for (let move = 0; move < 6; move++) {
@@ -27,6 +27,6 @@ test('case 16: moves to and fro under load: every delivery is answered, none wai
     const { operations } = stage.cluster.history;
     const waitedMs = operations.map(({ startedMs, endedMs }) => (endedMs ?? Number.POSITIVE_INFINITY) - startedMs);
     assert.deepEqual([...new Set(operations.map(({ outcome }) => outcome))], ['acknowledged']);
-    assert(Math.max(...waitedMs) <= 1_000, `the longest wait was ${Math.max(...waitedMs)} ms`);
+    assert(Math.max(...waitedMs) <= 300, `the longest wait was ${Math.max(...waitedMs)} ms`);
   });
 });

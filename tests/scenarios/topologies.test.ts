@@ -134,6 +134,7 @@ test('standby: all other copies are lost: by a word it leads with everything tha
       await activate(stage, standby.name);
       await stage.servesOn(standby, 2_000);
       assert.equal((await stage.look()).messages.length, 10);
+      assert.equal(cluster.group?.traits?.[standby.name]?.standby, undefined, 'from then on it is an ordinary copy');
     },
     { nodes, traits: { node3: { standby: { replayLagMs: 60_000, truncationLagMs: 0 } } } },
   );

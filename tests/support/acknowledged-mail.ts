@@ -107,7 +107,7 @@ function assertHas({ store }: StorageOnMemoryDisk, count: number): void {
   if (count === 0) return;
   const rows = store.messages(1, 1, 1_000_000, 1_000);
   assert.deepEqual(
-    store.uids(1),
+    [...store.uids(1)],
     rows.map(({ uid }) => uid),
   );
   for (let number = 1; number <= count; number++) {

@@ -15,6 +15,7 @@ import { type Browser, chromium, type Page } from 'playwright-core';
 import { type AdminApiOptions, createAdminApi } from '../../src/admin/http.ts';
 import { ClusterWatch } from '../../src/admin/picture/cluster-watch.ts';
 import { type History, noHistory, withReading } from '../../src/admin/picture/history.ts';
+import { LivePictures } from '../../src/admin/picture/live-pictures.ts';
 import { execute } from '../../src/admin/registry.ts';
 import type { FakeCluster } from '../../src/admin/testing/fake-cluster.ts';
 import { silentLogger } from '../../src/base/logger.ts';
@@ -38,7 +39,17 @@ async function freePort(): Promise<number> {
 const knownHistory: History = Array.from({ length: 55 }, (_, minute) => minute)
   .filter((minute) => minute < 10 || minute > 20)
   .reduce((known, minute) => {
-    const reading = { messages: minute, replyMs: 12.5, waiting: 0, sessions: 40, behind: null, freeBytes: 5e10 };
+    const reading = {
+      messages: minute,
+      replyMs: 12.5,
+      commitMs: 4.5,
+      waiting: 0,
+      outgoing: 0,
+      sessions: 40,
+      behind: null,
+      freeBytes: 5e10,
+      freeMemoryBytes: 4e9,
+    };
     return withReading(known, Date.now() - (55 - minute) * 60_000, reading);
   }, noHistory);
 
@@ -53,27 +64,43 @@ interface ConsoleParts {
   readonly history?: History;
 }
 
+let built: ReturnType<typeof readConsole>;
+
+/** As a browser loads it; made once. */
+function consoleFiles(): typeof built {
+  if (built !== undefined) return built;
+  const folder = mkdtempSync(join(tmpdir(), 'holdfast-console-'));
+  assert.equal(spawnSync(process.execPath, ['scripts/build.mjs', folder]).status, 0);
+  built = readConsole(pathToFileURL(`${folder}/`));
+  rmSync(folder, { recursive: true });
+  return built;
+}
+
 /** On loopback, by its address and as localhost. */
 export async function serveConsole(
   cluster: FakeCluster,
   { administrators, history = knownHistory }: ConsoleParts = {},
 ): Promise<ServedConsole> {
-  const folder = mkdtempSync(join(tmpdir(), 'holdfast-console-'));
-  assert.equal(spawnSync(process.execPath, ['scripts/build.mjs', folder]).status, 0);
   const watch = new ClusterWatch({ context: () => cluster, clock: machineClock, logger: silentLogger });
+  const picture = () => watch.picture();
+  const live = new LivePictures({ picture, clock: machineClock });
   const port = await freePort();
   const app = createAdminApi({
-    execute: (command, parameters, caller) => execute(cluster, { command, parameters }, caller.permission),
+    execute: (command, parameters, caller, onProgress = () => undefined) => {
+      cluster.caller = caller;
+      cluster.onProgress = onProgress;
+      return execute(cluster, { command, parameters }, caller.permission);
+    },
     ...(administrators && { administrators }),
-    picture: () => watch.picture(),
+    picture,
+    live,
     history: () => history,
-    console: readConsole(pathToFileURL(`${folder}/`)),
+    console: consoleFiles(),
     tokenSha256: createHash('sha256').update(TOKEN).digest('hex'),
     port,
     isOurs: (name) => name === '127.0.0.1' || name === 'localhost',
     logger: silentLogger,
   });
-  rmSync(folder, { recursive: true });
   await app.listen({ host: '127.0.0.1', port });
   return { app, port, close: () => app.close() };
 }
@@ -89,4 +116,15 @@ export async function barriers(page: Page): Promise<readonly string[]> {
   // The page allows no script but its own; this comes through the browser's tools.
   const run = `${axe}; axe.run().then(({ violations }) => violations.map(({ id, nodes }) => id + ': ' + nodes[0].html))`;
   return await page.evaluate<string[]>(run);
+}
+
+/** In vain: the error tells what the page said. */
+export async function withPageText(page: Page, story: () => Promise<void>): Promise<void> {
+  try {
+    await story();
+  } catch (error) {
+    throw new Error(`${String(error)}\nThe page said:\n${await page.locator('main').last().ariaSnapshot()}`, {
+      cause: error,
+    });
+  }
 }

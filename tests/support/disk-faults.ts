@@ -5,6 +5,7 @@
 import assert from 'node:assert/strict';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
+import { after } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { hasProgram } from '../../scripts/test-programs.ts';
 import {
@@ -52,19 +53,33 @@ export interface EachCall {
   readonly ever: boolean;
 }
 
+interface WatchedDisk {
+  readonly disk: FaultyDisk;
+  readonly counts: ReadonlyMap<string, number>;
+}
+
+/** The same for all tests of a file. */
+let watched: Promise<WatchedDisk> | undefined;
+
+after(async () => {
+  const folder = (await watched)?.disk.folder;
+  if (folder !== undefined) rmSync(folder, { recursive: true, force: true });
+});
+
+async function watchDisk(): Promise<WatchedDisk> {
+  const disk = buildFaultyDisk();
+  return { disk, counts: await countCalls(disk) };
+}
+
 /** Runs the story with every one of these faults and asserts that each ended well; what did not is told all at once. */
 export async function sufferEach(title: string, calls: readonly EachCall[]): Promise<void> {
-  const disk = buildFaultyDisk();
-  try {
-    const counts = await countCalls(disk);
-    const faults = calls.flatMap((each) => sampleOf(faultsOf(each, counts.get(each.kind) ?? 0)));
-    const outcomes = (await inParallel(portions(faults), (portion) => suffer(disk, portion))).flat();
-    const refused = outcomes.filter(({ code }) => code !== undefined).length;
-    console.log(`${title}: ${faults.length} faults, ${refused} ended in a refusal`);
-    assert.deepEqual(verdict(outcomes), []);
-  } finally {
-    rmSync(disk.folder, { recursive: true, force: true });
-  }
+  watched ??= watchDisk();
+  const { disk, counts } = await watched;
+  const faults = calls.flatMap((each) => sampleOf(faultsOf(each, counts.get(each.kind) ?? 0)));
+  const outcomes = (await inParallel(portions(faults), (portion) => suffer(disk, portion))).flat();
+  const refused = outcomes.filter(({ code }) => code !== undefined).length;
+  console.log(`${title}: ${faults.length} faults, ${refused} ended in a refusal`);
+  assert.deepEqual(verdict(outcomes), []);
 }
 
 function faultsOf({ kind, actions, ever }: EachCall, count: number): Fault[] {

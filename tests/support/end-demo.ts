@@ -5,12 +5,15 @@
 import { existsSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { runningGroup, signalHost } from '../../src/main/demo/processes.ts';
+import { unmountBelow } from './own-disk.ts';
 
 /** Nothing to do where it has all ended. HOLDFAST_KEEP=1 leaves the folder for a look at it. */
 export function endDemo(folder: string, demoProcessId?: number): void {
   if (demoProcessId !== undefined) kill(demoProcessId);
   for (const group of hostGroups(folder)) signalHost(group, 'SIGKILL');
-  if (process.env['HOLDFAST_KEEP'] !== '1') rmSync(folder, { recursive: true, force: true, maxRetries: 5 });
+  if (process.env['HOLDFAST_KEEP'] === '1') return;
+  unmountBelow(folder);
+  rmSync(folder, { recursive: true, force: true, maxRetries: 5 });
 }
 
 /**

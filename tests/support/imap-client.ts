@@ -43,11 +43,28 @@ export class ImapClient {
    * gathering them. ConnectionLost when the connection ends before the tagged answer: then nobody knows.
    */
   async command(text: string, literal?: Buffer, onUntagged?: (untagged: Untagged) => void): Promise<Answer> {
+    const tag = this.#nextTag();
+    this.#socket.write(`${tag} ${text}${literal === undefined ? '' : ` {${literal.length}}`}\r\n`);
+    return this.#answerTo(tag, literal, onUntagged);
+  }
+
+  /** Says all of them, and then hears the answers. */
+  async pipelined(texts: readonly string[]): Promise<readonly Answer[]> {
+    const tags = texts.map(() => this.#nextTag());
+    this.#socket.write(texts.map((text, index) => `${tags[index]} ${text}\r\n`).join(''));
+    const answers: Answer[] = [];
+    for (const tag of tags) answers.push(await this.#answerTo(tag));
+    return answers;
+  }
+
+  #nextTag(): string {
     this.#tags += 1;
-    const tag = `t${this.#tags}`;
+    return `t${this.#tags}`;
+  }
+
+  async #answerTo(tag: string, literal?: Buffer, onUntagged?: (untagged: Untagged) => void): Promise<Answer> {
     const untagged: Untagged[] = [];
     const take = onUntagged ?? ((each: Untagged) => untagged.push(each));
-    this.#socket.write(`${tag} ${text}${literal === undefined ? '' : ` {${literal.length}}`}\r\n`);
     for (;;) {
       const answer = await this.#readAnswer();
       if (answer.text.startsWith('+'))

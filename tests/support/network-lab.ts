@@ -48,9 +48,23 @@ export class NetworkLab {
       this.#ends.set(`${name} ${card}`, end);
       ip('-n', this.#switch, 'link', 'add', end, 'type', 'veth', 'peer', 'name', card, 'netns', space);
       ip('-n', this.#switch, 'link', 'set', end, 'master', bridge, 'up');
-      for (const address of addresses) ip('-n', space, 'addr', 'add', address, 'dev', card, ...withoutLooking(address));
+      for (const address of addresses) this.giveAddress(name, card, address);
       ip('-n', space, 'link', 'set', card, 'up');
     }
+  }
+
+  /** As when somebody types it on that machine. */
+  giveAddress(machine: string, card: string, address: string): void {
+    ip('-n', this.space(machine), 'addr', 'add', address, 'dev', card, ...withoutLooking(address));
+  }
+
+  takeAddress(machine: string, card: string, address: string): void {
+    ip('-n', this.space(machine), 'addr', 'del', address, 'dev', card);
+  }
+
+  hardwareAddress(machine: string, card: string): string {
+    const words = ['-n', this.space(machine), '-o', 'link', 'show', 'dev', card];
+    return / link\/ether (\S+)/.exec(execFileSync('ip', words, { encoding: 'utf8' }))?.[1] ?? '';
   }
 
   /** For `ip netns exec`. */
@@ -83,6 +97,15 @@ export class NetworkLab {
 
   undeafen(machine: string, card: string): void {
     this.#setPort(machine, card, 'on');
+  }
+
+  /** The machine hears the others on this network, and none of them hears it. */
+  mute(machine: string, card: string): void {
+    execFileSync('tc', ['-n', this.space(machine), 'qdisc', 'replace', 'dev', card, 'root', 'pfifo', 'limit', '0']);
+  }
+
+  unmute(machine: string, card: string): void {
+    execFileSync('tc', ['-n', this.space(machine), 'qdisc', 'del', 'dev', card, 'root']);
   }
 
   /** A port that nobody is known to be at, and to which nothing is sent on trial. */

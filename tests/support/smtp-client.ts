@@ -10,6 +10,8 @@ export interface SmtpTarget {
   readonly address: string;
   readonly port: number;
   readonly protocol: 'smtp' | 'lmtp';
+  /** For AUTH PLAIN. */
+  readonly login?: string;
   /** Of a sender with less patience than most. */
   readonly answerTimeoutMs?: number;
 }
@@ -70,12 +72,14 @@ export class SmtpClient {
 
   async #connected(): Promise<LineSocket> {
     if (this.#socket !== undefined) return this.#socket;
-    const { address, port, protocol, answerTimeoutMs = ANSWER_TIMEOUT_MS } = this.#target;
+    const { address, port, protocol, login, answerTimeoutMs = ANSWER_TIMEOUT_MS } = this.#target;
     const socket = await LineSocket.open(address, port, answerTimeoutMs);
     this.#socket = socket;
     const greeting = await readReply(socket);
     const hello = await this.#say(socket, `${protocol === 'lmtp' ? 'LHLO' : 'EHLO'} history.example.org`);
     if (greeting !== 220 || hello !== 250) throw new ConnectionLost(`The server does not serve: ${greeting}, ${hello}`);
+    if (login !== undefined && (await this.#say(socket, `AUTH PLAIN ${login}`)) !== 235)
+      throw new ConnectionLost('The login was refused');
     return socket;
   }
 

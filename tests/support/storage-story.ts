@@ -63,16 +63,13 @@ export async function storageStory(storage: StorageUnderTest, tell: PromiseListe
 /** On a disk that is well again: asserts that all of it is there, and that the storage goes on from it. */
 export async function assertKept(root: string, promises: Promises): Promise<void> {
   const storage = new StorageUnderTest(root);
-  await storage.recover();
+  await storage.open();
   assertMessages(storage.messages(), promises.messages);
+  const next = await storage.deliver();
+  assert.ok(next > Math.max(0, ...promises.messages), `the next message has number ${next}`);
   await storage.close();
   await assertBackups(root, promises.backups);
   if (existsSync(join(root, 'second'))) await assertSeeded(root, promises.seeded);
-  const again = new StorageUnderTest(root);
-  await again.open();
-  const next = await again.deliver();
-  assert.ok(next > Math.max(0, ...promises.messages), `the next message has number ${next}`);
-  await again.close();
 }
 
 function assertMessages(found: readonly number[], promised: readonly number[]): void {

@@ -17,6 +17,7 @@ import { SeedPlace } from '../../src/replication/seeding/seed-place.ts';
 import { CopyUpkeep } from '../../src/replication/upkeep/copy-upkeep.ts';
 import { encodeFact } from '../../src/store/facts.ts';
 import type { Journal } from '../../src/store/journal.ts';
+import { PIECES_LEVEL } from '../../src/store/piece-facts.ts';
 import { takeSnapshot } from '../../src/store/snapshot.ts';
 import { StorageGroup } from '../../src/store/storage-group.ts';
 import { newDelivery, newMessage, shownTo } from '../../src/store/testing/store-world.ts';
@@ -24,6 +25,8 @@ import { newDelivery, newMessage, shownTo } from '../../src/store/testing/store-
 const ADDRESS = 'jo@example.test';
 /** Small, so that a few messages make a new file. */
 const FILE_BYTES = 16 * 1024;
+/** So that the longest messages come in pieces. */
+const PIECE_SIZES = { wholeBytes: 20_000, pieceBytes: 8_000 };
 
 export class StorageUnderTest {
   readonly root: string;
@@ -60,13 +63,19 @@ export class StorageUnderTest {
     const { log } = this.files;
     const journal: Journal = {
       admit: (bytes) => log.admit(bytes),
-      formatLevel: 2,
+      formatLevel: PIECES_LEVEL,
       nextLsn: () => log.endLsn + 1,
       append: (kind, bytes) => log.append(kind, bytes).lsn,
       committed: (lsn) => log.durable(lsn),
       mayEnterDatabase: async () => true,
     };
-    this.#store = new StorageGroup({ ...this.files.mount(), journal, clock: machineClock, random: machineRandom });
+    this.#store = new StorageGroup({
+      ...this.files.mount(),
+      journal,
+      clock: machineClock,
+      random: machineRandom,
+      pieceSizes: PIECE_SIZES,
+    });
     if (this.#store.mailboxByAddress(ADDRESS) === undefined) {
       await this.#store.createMailbox({ address: ADDRESS, displayName: 'Jo', credential: null });
       await this.#store.createFolder(1, 'Waste');
@@ -141,7 +150,11 @@ export class StorageUnderTest {
       host: 'node1',
       storageGroup: 'First Storage Group',
       files: this.files,
-      active: () => ({ committedLsn: this.files.durableLsn, exposedChanges: null }),
+      active: () => ({
+        committedLsn: this.files.durableLsn,
+        exposedChanges: null,
+        commitTimes: { count: 0, sumMs: 0 },
+      }),
       mounted: () => this.#store,
       obstacle: () => undefined,
       seed: () => null,

@@ -54,7 +54,10 @@ test('outgoing: the active node is killed between DATA and the reply: delivered 
     [[BO]],
   );
   const text = sink.accepted[0]?.text ?? '';
-  assert.match(text, /\r\nReceived: from .*\r\n(?: .*\r\n)*From: user1@example\.test\r\n/);
+  assert.match(
+    text,
+    /\r\nReceived: from .*\r\n(?: .*\r\n)*Date: .*\r\nMessage-ID: .*\r\nFrom: user1@example\.test\r\n/,
+  );
   const { results } = await dkimVerify(text, { resolver: async () => [[String(key?.['DnsText'])]] });
   assert.deepEqual(
     results.map(({ signingDomain, status }) => [signingDomain, status.result]),

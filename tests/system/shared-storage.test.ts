@@ -1,5 +1,7 @@
 /** One set of files that both nodes reach: a new cluster serves from them, and the other node goes on with them. */
 import assert from 'node:assert/strict';
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { Demo } from '../support/demo.ts';
 import { readMailbox } from '../support/read-mail.ts';
@@ -21,4 +23,21 @@ test('shared storage: a new cluster takes a message, and the other node has it a
   await demo.cmdlet('Move-ClusteredMailboxServer', { Identity: 'mbx01', TargetMachine: other, MoveComment: 'try' });
   assert.equal(await demo.waitForActive(), other);
   assert.equal((await readMailbox({ address, port: ports.imap }, user)).length, 1);
+});
+
+test('shared storage: a further storage group there, without a fence command: the nodes find that locks are kept, and it is made', async () => {
+  const folder = join(demo.folder, 'shared-storage', 'second');
+  await demo.cmdlet('New-StorageGroup', { Identity: 'Second', SharedStoragePath: folder });
+  const groups = await demo.cmdlet('Get-StorageGroup');
+  const second = groups.find(({ Identity }) => Identity === 'mbx01\\Second');
+  assert.deepEqual([second?.['Replicated'], second?.['SharedStoragePath']], ['Shared', folder]);
+  assert.ok(!existsSync(join(folder, 'lock-trial')), 'nothing of the trial is left');
+});
+
+test('shared storage: without a fence command: the health check has a result for its locks, and storage that keeps them passes', async () => {
+  await demo.cmdlet('Set-StorageGroup', { Identity: 'First Storage Group', FenceCommand: 'none' });
+  const checks = await demo.cmdlet('Test-ReplicationHealth');
+  const locks = checks.filter(({ Check }) => Check === 'SharedStorageLocks');
+  assert.ok(locks.length > 0);
+  assert.deepEqual([...new Set(locks.map(({ Result }) => Result))], ['Passed']);
 });

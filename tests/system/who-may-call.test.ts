@@ -3,9 +3,13 @@
  */
 import assert from 'node:assert/strict';
 import { renameSync } from 'node:fs';
+import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { formatRange } from '../../src/cluster/register/format-level.ts';
+import { issueCertificate } from '../../src/host/certificates.ts';
+import { identityFolders, readIdentity, writeIdentity } from '../../src/host/identity.ts';
 import { hostCallers } from '../../src/main/host/host-callers.ts';
+import { clusterFiles } from '../../src/main/provision/cluster-files.ts';
 import { Caller, problemOf } from '../support/caller.ts';
 import { Demo, HUB, NODES, otherNode, STORAGE_GROUP } from '../support/demo.ts';
 import { waitFor } from '../support/wait.ts';
@@ -93,6 +97,20 @@ test('who may call: orders between hosts: a mere witness gives none, and changes
   const ballot = { counter: 1, proposer: 'x' };
   assert.equal(await problemOf(witness.ask(active, 'acceptor', { kind: 'peek', identity })), undefined);
   assert.equal(await problemOf(witness.ask(active, 'acceptor', { kind: 'prepare', identity, ballot })), 'NotAllowed');
+});
+
+test("who may call: certificates that somebody has signed with the authority's key: true names, and no port is open to them", async () => {
+  const authority = readIdentity(clusterFiles.authority(demo.folder));
+  const looks = { kind: 'peek', identity: { clusterId: '0'.repeat(32), incarnation: 1 } };
+  for (const name of [otherNode(active), HUB, WITNESS]) {
+    const folder = join(demo.folder, `forged-${name}`);
+    const request = { name, role: 'host', alternativeNames: [] } as const;
+    writeIdentity(join(folder, identityFolders.host), await issueCertificate(authority, request, Date.now()));
+    const forger = new Caller(folder, demo.hostFolder(HUB));
+    assert.deepEqual(await servicesHeard(forger), [], name);
+    for (const host of [...NODES, HUB, WITNESS])
+      assert.equal(await problemOf(forger.ask(host, 'acceptor', looks)), 'ChannelClosed', `${name} to ${host}`);
+  }
 });
 
 test('who may call: a node is evicted while it is connected: it loses that, and is heard on no port of any host', async () => {

@@ -9,6 +9,7 @@ import { promisedSentences } from './promises.ts';
 
 const root = new URL('../../', import.meta.url);
 const OWED = 'src/transport/owed-story.test.ts';
+const REPORTS = 'src/transport/owed-reports.test.ts';
 const GUARANTEES = 'tests/scenarios/guarantees.test.ts';
 const ABSENCE = 'tests/scenarios/long-absence.test.ts';
 const MODES = 'tests/scenarios/modes.test.ts';
@@ -35,6 +36,8 @@ const table: readonly [sentence: string, file: string, story: string][] = [
   ['A recipient whose mailbox is full', 'src/directory/recipients.test.ts', 'recipients: a mailbox without room:'],
   ['If that turns out only after the data', OWED, 'owed mail: one of two mailboxes is full'],
   ['The hub then keeps the message', OWED, 'owed mail: one of two mailboxes is full'],
+  ['The hub then keeps the message', REPORTS, 'owed mail: a mailbox stays full'],
+  ['That is after two days', REPORTS, 'owed mail: a mailbox stays full'],
   ['What anyone can see', GUARANTEES, 'guarantee: What anyone can see is already promised:'],
   ['A read waits', GUARANTEES, 'guarantee: What anyone can see is already promised:'],
   ['Bytes come back exactly', 'src/store/packs.test.ts', 'packs: one flipped bit anywhere in an entry:'],
@@ -135,6 +138,12 @@ const table: readonly [sentence: string, file: string, story: string][] = [
     'who may call: a copy, service by service:',
   ],
   ['No certificate lets a host', 'src/host/tls-network.test.ts', 'network of TLS: no certificate claims'],
+  ['The cluster knows each host by its key', 'src/main/host/host-keys.test.ts', 'host keys: a cluster that has none:'],
+  [
+    'So a certificate alone',
+    'tests/system/who-may-call.test.ts',
+    'who may call: certificates that somebody has signed',
+  ],
   ['An evicted node gets nothing', 'tests/system/who-may-call.test.ts', 'who may call: a node is evicted while'],
   [
     'An evicted node gets nothing',

@@ -4,8 +4,9 @@ import { appendLimitBytes } from '../limits.ts';
 const ALWAYS = ['IMAP4rev1', 'LITERAL+', 'ID'];
 
 /** RFC 3501 6.2.3, 7.2.1: without TLS no password may be sent, and the client is told so before it sends one. */
-export function capabilitiesBeforeLogin(state: { startTls: boolean; login: boolean }): string {
-  const login = state.login ? ['SASL-IR', 'AUTH=PLAIN'] : ['LOGINDISABLED'];
+export function capabilitiesBeforeLogin(state: { startTls: boolean; login: boolean; scram: boolean }): string {
+  const methods = ['AUTH=PLAIN', ...(state.scram ? ['AUTH=SCRAM-SHA-256'] : [])];
+  const login = state.login ? ['SASL-IR', ...methods] : ['LOGINDISABLED'];
   return [...ALWAYS, ...(state.startTls ? ['STARTTLS'] : []), ...login].join(' ');
 }
 

@@ -4,8 +4,10 @@
  */
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
+import type { Once } from '../../store/command-memory.ts';
 import type { MailStore } from '../../store/mail-store.ts';
 import type { SessionLimits } from '../limits.ts';
+import type { KnownStructures } from './known-structures.ts';
 import type { EnabledExtensions } from './modseq.ts';
 import type { Output } from './output.ts';
 import type { RecentRegistry } from './recent.ts';
@@ -21,11 +23,14 @@ export interface SessionContext {
   readonly logger: Logger;
   readonly limits: SessionLimits;
   readonly recent: RecentRegistry;
+  readonly structures: KnownStructures;
   readonly enabled: EnabledExtensions;
   readonly out: Output;
   readonly slice: Slice;
   /** Of the command under way. */
   readonly tag: string;
+  /** By it the store knows the command under way when it is said again. Undefined: it is never said again. */
+  readonly once: Once | undefined;
   readonly selected: SelectedFolder | undefined;
   /** Leaves the folder that was selected, if any, and enters this one. */
   select(folder: SelectedFolder | undefined): void;

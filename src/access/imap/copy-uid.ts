@@ -8,7 +8,7 @@ export function copyUid(result: CopyResult): { code?: string } {
 }
 
 /** A uid-set in the order given: pairs would fall apart if it were sorted. */
-export function printUids(uids: readonly number[]): string {
+export function printUids(uids: ArrayLike<number>): string {
   const parts: string[] = [];
   for (let start = 0; start < uids.length; ) {
     const first = uids[start] ?? 0;

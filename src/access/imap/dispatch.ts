@@ -35,7 +35,8 @@ import { unselect } from './commands/unselect.ts';
 import { unsubscribe } from './commands/unsubscribe.ts';
 import type { ArgumentReader } from './wire/arguments.ts';
 
-const definitions: readonly CommandDefinition[] = [
+/** A flag \Seen that FETCH sets twice is set once. */
+const asking: readonly CommandDefinition[] = [
   capability,
   noop,
   id,
@@ -46,43 +47,56 @@ const definitions: readonly CommandDefinition[] = [
   list,
   lsub,
   status,
-  create,
-  deleteFolder,
-  rename,
-  subscribe,
-  unsubscribe,
-  setAcl,
-  deleteAcl,
   getAcl,
   listRights,
   myRights,
   getQuota,
   getQuotaRoot,
   getMetadata,
-  setMetadata,
-  append,
   select,
   examine,
   check,
-  close,
   unselect,
   fetch,
   uidFetch,
-  store,
-  uidStore,
   search,
   uidSearch,
-  copy,
-  uidCopy,
-  move,
-  uidMove,
+];
+
+/** What they say is how it is to be, whatever there was before. */
+const stating: readonly CommandDefinition[] = [
+  subscribe,
+  unsubscribe,
+  setAcl,
+  deleteAcl,
+  setMetadata,
+  close,
   expunge,
   uidExpunge,
 ];
 
-const byName = new Map(definitions.map((definition) => [definition.name, definition]));
+/** They do something else when they are done a second time. Of STORE it is so with UNCHANGEDSINCE. */
+const changing: readonly CommandDefinition[] = [
+  create,
+  deleteFolder,
+  rename,
+  append,
+  store,
+  uidStore,
+  copy,
+  uidCopy,
+  move,
+  uidMove,
+];
+
+const byName = new Map([...asking, ...stating, ...changing].map((definition) => [definition.name, definition]));
 
 /** `UID` is the first half of a name, whose second half is the first argument. */
 export function findCommand(name: string, args: ArgumentReader): CommandDefinition | undefined {
   return byName.get(name === 'UID' ? `UID ${args.keyword()}` : name);
+}
+
+/** Done twice it leaves what it leaves when it is done late. */
+export function isRepeatable(definition: CommandDefinition): boolean {
+  return !changing.includes(definition);
 }

@@ -8,16 +8,27 @@ import type { MessageRow } from '../../store/mail-store.ts';
 import type { SessionContext } from './command.ts';
 import type { HeaderFields, SectionItem } from './fetch-items.ts';
 import type { FetchedMessage } from './fetched-message.ts';
+import type { AnswerBytes } from './wire/answer-bytes.ts';
 
 const CRLF = Buffer.from('\r\n');
 
 /** `label {n}bytes`, or `label NIL` when the message has no such section. Problem('BodyDamaged') */
 export async function printSection(session: SessionContext, message: FetchedMessage, item: SectionItem): Promise<void> {
-  const { row } = message;
+  const range = item.fields === undefined ? rangeOf(message, item) : undefined;
+  const part = range && cut(range, item);
+  if (part === undefined || part.end - part.start <= session.limits.bodyPieceBytes)
+    printShortSection(session.out.answer, message, item);
+  else await printRange(session, message.row, item.label, part);
+}
+
+/** The same at once, of a section that is short enough for it. */
+export function printShortSection(answer: AnswerBytes, message: FetchedMessage, item: SectionItem): void {
   const range = rangeOf(message, item);
-  if (range === undefined) session.out.text(`${item.label} NIL`);
-  else if (item.fields === undefined) await printRange(session, row, item.label, cut(range, item));
-  else printHeaderFields(session, row, range, item, item.fields);
+  if (range === undefined) return answer.text(`${item.label} NIL`);
+  if (item.fields !== undefined) return printHeaderFields(answer, message.readHeader(range.start, range.end), item);
+  const part = cut(range, item);
+  answer.text(`${item.label} {${part.end - part.start}}\r\n`);
+  if (part.end > part.start) message.copy(part, answer);
 }
 
 function rangeOf(message: FetchedMessage, item: SectionItem): ByteRange | undefined {
@@ -37,9 +48,9 @@ async function printRange(session: SessionContext, row: MessageRow, label: strin
   const { store, out, limits, slice } = session;
   const pieceEnd = (start: number) => Math.min(range.end, start + limits.bodyPieceBytes);
   let at = pieceEnd(range.start);
-  const first = at > range.start ? store.body(row.bodyId, range.start, at) : undefined;
+  const first = store.body(row.bodyId, range.start, at);
   out.text(`${label} {${range.end - range.start}}\r\n`);
-  if (first !== undefined) out.bytes(first);
+  out.bytes(first);
   while (at < range.end) {
     await out.flushIfLarge();
     await slice.step();
@@ -48,18 +59,11 @@ async function printRange(session: SessionContext, row: MessageRow, label: strin
   }
 }
 
-function printHeaderFields(
-  session: SessionContext,
-  row: MessageRow,
-  range: ByteRange,
-  item: SectionItem,
-  fields: HeaderFields,
-): void {
-  const header = session.store.body(row.bodyId, range.start, range.end);
-  const chosen = chooseFields(header, fields);
+function printHeaderFields(answer: AnswerBytes, header: Buffer, item: SectionItem): void {
+  const chosen = item.fields === undefined ? header : chooseFields(header, item.fields);
   const { start, end } = cut({ start: 0, end: chosen.length }, item);
-  session.out.text(`${item.label} {${end - start}}\r\n`);
-  session.out.bytes(chosen.subarray(start, end));
+  answer.text(`${item.label} {${end - start}}\r\n`);
+  answer.bytes(chosen.subarray(start, end));
 }
 
 /** The fields byte for byte in their order, and the empty line behind them. */

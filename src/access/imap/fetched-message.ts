@@ -1,20 +1,22 @@
-/**
- * One message while FETCH answers for it: its structure is decoded once, however many parts are asked for.
- *
- * The structure was made when the message came, within bounds that keep records small. An envelope that reached one of
- * them (an invitation to 1,500 people) is read again from the message, so that nobody is left out of a "reply to all".
- */
-import { type Envelope, isCutShort, readWholeEnvelope } from '../../mail/envelope.ts';
-import type { MessageStructure, Part } from '../../mail/mime.ts';
-import type { MailStore, MessageRow } from '../../store/mail-store.ts';
+/** One message while FETCH answers for it: its structure is looked up once, however many parts are asked for. */
+import type { MessageStructure } from '../../mail/mime.ts';
+import type { ByteRange } from '../../mail/section.ts';
+import type { KeptStructure, MailStore, MessageRow } from '../../store/mail-store.ts';
+import type { SessionContext } from './command.ts';
+import type { KnownStructures } from './known-structures.ts';
+import { printBody } from './print-structure.ts';
+import type { AnswerBytes } from './wire/answer-bytes.ts';
 
 export class FetchedMessage {
   readonly row: MessageRow;
   readonly #store: MailStore;
+  readonly #structures: KnownStructures;
   #structure: MessageStructure | undefined;
+  #keptStructure: KeptStructure | undefined;
 
-  constructor(store: MailStore, row: MessageRow) {
+  constructor({ store, structures }: Pick<SessionContext, 'store' | 'structures'>, row: MessageRow) {
     this.#store = store;
+    this.#structures = structures;
     this.row = row;
   }
 
@@ -23,15 +25,24 @@ export class FetchedMessage {
     return this.#structure;
   }
 
-  /** A list of messages asks for nothing else, so the rest of the structure is decoded only if need be. */
-  envelope(): Envelope {
-    const known = this.#structure?.envelope ?? this.#store.envelope(this.row.bodyId);
-    return isCutShort(known) ? this.wholeEnvelope(this.structure().root, known) : known;
+  keptStructure(): KeptStructure {
+    this.#keptStructure ??= this.#store.keptStructure(this.row.bodyId);
+    return this.#keptStructure;
+  }
+
+  printBodyStructure(answer: AnswerBytes): void {
+    const { bodyId } = this.row;
+    if (this.#structures.print(answer, bodyId)) return;
+    const start = answer.length;
+    printBody(answer, this.keptStructure(), true, this.readHeader);
+    this.#structures.keep(bodyId, answer, start);
   }
 
   /** Problem('BodyDamaged') */
-  readonly wholeEnvelope = (root: Part, known: Envelope): Envelope => {
-    if (!isCutShort(known)) return known;
-    return readWholeEnvelope(this.#store.body(this.row.bodyId, root.headerStart, root.headerEnd));
-  };
+  copy(range: ByteRange, answer: AnswerBytes): void {
+    this.#store.stored.copyBody(this.row.bodyId, range, (bytes) => answer.bytes(bytes));
+  }
+
+  /** Problem('BodyDamaged') */
+  readonly readHeader = (start: number, end: number): Buffer => this.#store.body(this.row.bodyId, start, end);
 }

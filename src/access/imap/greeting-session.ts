@@ -4,7 +4,8 @@
  *
  *     greet() ──► feed(bytes) ──► send · close
  *                             ├─► startTls      carried out, then tlsStarted()
- *                             └─► authenticate  carried out, then refused(...) or handOver()
+ *                             ├─► authenticate  carried out, then refused(...) or handOver()
+ *                             └─► exchange      the same, or challenge(...), and the client says more
  *
  * While TLS or a password is being dealt with, input waits unread. After handOver() this object is done: the tagged OK
  * of the login is written by the session in the copy's process, which gets the tag and the bytes that were not read.
@@ -14,7 +15,7 @@ import { assert } from '../../base/assert.ts';
 import { type GreetingLimits, greetingLimits } from '../limits.ts';
 import { capabilitiesBeforeLogin } from './capability.ts';
 import { idResponse, parseId } from './id.ts';
-import { type PlainCredentials, parsePlain } from './sasl-plain.ts';
+import { decodeSasl, type PlainCredentials, parsePlain } from './sasl-plain.ts';
 import { ArgumentReader } from './wire/arguments.ts';
 import { CommandReader, type ReaderEvent } from './wire/command-reader.ts';
 import { tagged, untagged } from './wire/print.ts';
@@ -25,6 +26,8 @@ export type GreetingEffect =
   /** What was sent before leaves in the clear, then the handshake begins. No plaintext byte is left over. */
   | { readonly type: 'startTls' }
   | { readonly type: 'authenticate'; readonly tag: string; readonly user: string; readonly password: string }
+  /** A message of a login by SCRAM. */
+  | { readonly type: 'exchange'; readonly message: string; readonly isFirst: boolean }
   | { readonly type: 'close' };
 
 export interface GreetingOptions {
@@ -34,6 +37,8 @@ export interface GreetingOptions {
   readonly startTls: boolean;
   /** Passwords may come without TLS: for loopback only. */
   readonly allowPlaintext: boolean;
+  /** Absent: never. */
+  readonly offersScram?: () => boolean;
   readonly limits?: GreetingLimits;
 }
 
@@ -52,11 +57,14 @@ export class GreetingSession {
   readonly #limits: GreetingLimits;
   readonly #startTlsPossible: boolean;
   readonly #allowPlaintext: boolean;
+  readonly #offersScram: () => boolean;
   readonly #reader: CommandReader;
   #secure: boolean;
   #state: State = 'command';
   /** Of the login or STARTTLS under way. */
   #tag = '';
+  /** What the client's next line belongs to. */
+  #method: 'PLAIN' | 'SCRAM' | 'SCRAM goes on' = 'PLAIN';
   #badCommands = 0;
   #refusedLogins = 0;
   #effects: GreetingEffect[] = [];
@@ -66,6 +74,7 @@ export class GreetingSession {
     this.#secure = options.secure;
     this.#startTlsPossible = options.startTls;
     this.#allowPlaintext = options.allowPlaintext;
+    this.#offersScram = options.offersScram ?? (() => false);
     this.#reader = new CommandReader(this.#limits.command);
   }
 
@@ -103,6 +112,15 @@ export class GreetingSession {
     }
     this.#send(tagged(this.#tag, 'NO', 'Wrong user or password', 'AUTHENTICATIONFAILED'));
     if (++this.#refusedLogins >= this.#limits.refusedLogins) this.#bye('Too many wrong logins');
+    return this.#pump();
+  }
+
+  /** The client is to answer this. */
+  challenge(message: string): readonly GreetingEffect[] {
+    assert(this.#state === 'authenticating', 'No login is under way');
+    this.#method = 'SCRAM goes on';
+    this.#state = 'sasl';
+    this.#send(`+ ${Buffer.from(message).toString('base64')}\r\n`);
     return this.#pump();
   }
 
@@ -216,10 +234,12 @@ export class GreetingSession {
     const mechanism = args.keyword();
     const initial = args.atEnd ? undefined : args.word();
     args.end();
-    if (mechanism !== 'PLAIN') this.#send(tagged(tag, 'NO', 'Unknown mechanism', 'CANNOT'));
+    const isScram = mechanism === 'SCRAM-SHA-256' && this.#offersScram();
+    this.#method = isScram ? 'SCRAM' : 'PLAIN';
+    if (mechanism !== 'PLAIN' && !isScram) this.#send(tagged(tag, 'NO', 'Unknown mechanism', 'CANNOT'));
     else if (!this.#mayLogin(tag)) return;
     else if (initial === undefined) this.#askForResponse(tag);
-    else this.#authenticate(tag, parsePlain(initial === '=' ? '' : initial));
+    else this.#respond(tag, initial === '=' ? '' : initial);
   }
 
   #askForResponse(tag: string): void {
@@ -240,11 +260,19 @@ export class GreetingSession {
   #onSaslResponse(response: string): void {
     try {
       if (response === '*') throw new SyntaxFault('Authentication was cancelled');
-      this.#authenticate(this.#tag, parsePlain(response));
+      this.#respond(this.#tag, response);
     } catch (error) {
       if (!(error instanceof SyntaxFault)) throw error;
       this.#bad(this.#tag, error.message);
     }
+  }
+
+  #respond(tag: string, response: string): void {
+    if (this.#method === 'PLAIN') return this.#authenticate(tag, parsePlain(response));
+    const message = decodeSasl(response);
+    this.#tag = tag;
+    this.#state = 'authenticating';
+    this.#effects.push({ type: 'exchange', message, isFirst: this.#method === 'SCRAM' });
   }
 
   #mayLogin(tag: string): boolean {
@@ -265,7 +293,8 @@ export class GreetingSession {
 
   #capabilities(): string {
     const startTls = this.#startTlsPossible && !this.#secure;
-    return capabilitiesBeforeLogin({ startTls, login: this.#secure || this.#allowPlaintext });
+    const login = this.#secure || this.#allowPlaintext;
+    return capabilitiesBeforeLogin({ startTls, login, scram: login && this.#offersScram() });
   }
 
   #ok(tag: string, name: string): void {

@@ -48,20 +48,20 @@ export class IndexedSearch {
   }
 
   /** Those of `uids` that may match: no others need be looked at, not even their rows. To be asked before `tell`. */
-  candidates(key: SearchKey, uids: ArrayLike<number>): ArrayLike<number> {
+  candidates(key: SearchKey, uids: Uint32Array): Uint32Array {
     const unlikely = this.#known.values().reduce((all, known) => all.union(known.unlikely), new Set<number>());
     const chosen = this.#chosen(key, uids);
-    if (unlikely.size === 0 || Array.from(chosen).filter((uid) => unlikely.has(uid)).length <= MAX_UNLIKELY_READ) {
+    if (unlikely.size === 0 || chosen.filter((uid) => unlikely.has(uid)).length <= MAX_UNLIKELY_READ) {
       return chosen;
     }
     this.#known = new Map(this.#known.entries().map(([text, known]) => [text, withoutUnlikely(known)]));
     return this.#chosen(key, uids);
   }
 
-  #chosen(key: SearchKey, uids: ArrayLike<number>): ArrayLike<number> {
+  #chosen(key: SearchKey, uids: Uint32Array): Uint32Array {
     const possible = this.#possible(key);
     if (possible === undefined) return uids;
-    return Array.from(uids).filter((uid) => uid >= this.#uidNext || possible.has(uid));
+    return uids.filter((uid) => uid >= this.#uidNext || possible.has(uid));
   }
 
   /** Undefined: all. As deep as the key, which mail/limits.ts bounds. */

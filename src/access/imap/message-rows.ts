@@ -8,20 +8,19 @@ import type { SelectedFolder } from './selected-folder.ts';
 export function* messageRows(
   store: MailStore,
   folder: SelectedFolder,
-  uids: ArrayLike<number>,
+  uids: Uint32Array,
   pageRows: number,
 ): Generator<MessageRow> {
   for (let start = 0; start < uids.length; start += pageRows) {
-    const length = Math.min(pageRows, uids.length - start);
-    const page = Array.from({ length }, (_, index) => uids[start + index] ?? 0);
-    for (const row of readPage(store, folder, page)) if (!folder.isGone(row.uid)) yield row;
+    const page = readPage(store, folder, uids.subarray(start, start + pageRows));
+    for (const row of page) if (!folder.isGone(row.uid)) yield row;
   }
 }
 
-function readPage(store: MailStore, folder: SelectedFolder, page: readonly number[]): readonly MessageRow[] {
+function readPage(store: MailStore, folder: SelectedFolder, page: Uint32Array): readonly MessageRow[] {
   const first = page[0] ?? 0;
   const last = page.at(-1) ?? 0;
   const areNeighbours = (folder.sequenceOf(last) ?? 0) - (folder.sequenceOf(first) ?? 0) === page.length - 1;
   if (areNeighbours) return store.messages(folder.folderId, first, last, page.length);
-  return page.flatMap((uid) => store.message(folder.folderId, uid) ?? []);
+  return Array.from(page).flatMap((uid) => store.message(folder.folderId, uid) ?? []);
 }

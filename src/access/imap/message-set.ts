@@ -21,10 +21,12 @@ export function readMessageSet(args: ArgumentReader, numbering: Numbering): Mess
  * UIDs, ascending, of messages that the client knows. A UID that is not there means nothing; a sequence number that is
  * not there is a mistake (RFC 3501 9, seq-number), but `1:*` in an empty folder is too common to be one.
  */
-export function resolveMessages(folder: SelectedFolder, set: MessageSet): readonly number[] {
+export function resolveMessages(folder: SelectedFolder, set: MessageSet): Uint32Array {
   const { uids } = folder;
-  if (set.numbering === 'uid') return resolve(set.ranges, uids.at(-1) ?? 0).select(uids);
+  if (set.numbering === 'uid') return Uint32Array.from(resolve(set.ranges, uids.at(-1) ?? 0).select(uids));
   const asked = resolve(set.ranges, uids.length).ranges();
   if (uids.length > 0 && (asked.at(-1)?.last ?? 0) > uids.length) throw new SyntaxFault('No such message');
-  return asked.flatMap(({ first, last }) => Array.from(uids.subarray(first - 1, last)));
+  const [only] = asked;
+  if (only !== undefined && asked.length === 1) return uids.subarray(only.first - 1, only.last);
+  return Uint32Array.from(asked.flatMap(({ first, last }) => Array.from(uids.subarray(first - 1, last))));
 }

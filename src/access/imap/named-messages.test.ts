@@ -9,15 +9,15 @@ const sequence = (text: string) => ({ ...uid(text), key: 'sequence' as const });
 
 test('named messages: sets alone: are the whole answer', () => {
   assert.deepEqual(namedMessages({ key: 'all' }, view), { uids: view, isAnswer: true });
-  assert.deepEqual(namedMessages(uid('4:13'), view), { uids: [5, 8, 13], isAnswer: true });
-  assert.deepEqual(namedMessages(sequence('1,4:5'), view), { uids: [3, 13, 21], isAnswer: true });
-  assert.deepEqual(namedMessages(sequence('4:9'), view), { uids: [13, 21], isAnswer: true });
-  assert.deepEqual(namedMessages(sequence('6:9'), view), { uids: [], isAnswer: true });
+  assert.deepEqual(namedMessages(uid('4:13'), view), { uids: Uint32Array.of(5, 8, 13), isAnswer: true });
+  assert.deepEqual(namedMessages(sequence('1,4:5'), view), { uids: Uint32Array.of(3, 13, 21), isAnswer: true });
+  assert.deepEqual(namedMessages(sequence('4:9'), view), { uids: Uint32Array.of(13, 21), isAnswer: true });
+  assert.deepEqual(namedMessages(sequence('6:9'), view), { uids: new Uint32Array(), isAnswer: true });
 });
 
 test('named messages: sets and other criteria: only the messages that all the sets name are left to look at', () => {
   const children = [uid('5:21'), { key: 'seen' as const }, sequence('1:3')];
-  assert.deepEqual(namedMessages({ key: 'and', children }, view), { uids: [5, 8], isAnswer: false });
+  assert.deepEqual(namedMessages({ key: 'and', children }, view), { uids: Uint32Array.of(5, 8), isAnswer: false });
   const either = { key: 'or' as const, children };
   assert.deepEqual(namedMessages(either, view), { uids: view, isAnswer: false });
   assert.deepEqual(namedMessages({ key: 'not', child: uid('5') }, view), { uids: view, isAnswer: false });

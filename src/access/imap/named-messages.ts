@@ -7,20 +7,20 @@ import { UidSet } from '../../mail/uid-set.ts';
 
 export interface NamedMessages {
   /** Ascending. No others can match. */
-  readonly uids: ArrayLike<number>;
+  readonly uids: Uint32Array;
   /** They all match. */
   readonly isAnswer: boolean;
 }
 
 /** `view`: the UIDs of the folder as the session knows it. Calls itself at most as deep as the key is. */
-export function namedMessages(key: SearchKey, view: Uint32Array, among: ArrayLike<number> = view): NamedMessages {
+export function namedMessages(key: SearchKey, view: Uint32Array, among = view): NamedMessages {
   switch (key.key) {
     case 'all':
       return { uids: among, isAnswer: true };
     case 'uid':
-      return { uids: key.set.select(among), isAnswer: true };
+      return { uids: selected(key.set, among), isAnswer: true };
     case 'sequence':
-      return { uids: uidsOf(key.set, view).select(among), isAnswer: true };
+      return { uids: selected(uidsOf(key.set, view), among), isAnswer: true };
     case 'and':
       return key.children.reduce<NamedMessages>(
         ({ uids, isAnswer }, child) => {
@@ -32,6 +32,10 @@ export function namedMessages(key: SearchKey, view: Uint32Array, among: ArrayLik
     default:
       return { uids: among, isAnswer: false };
   }
+}
+
+function selected(set: UidSet, uids: Uint32Array): Uint32Array {
+  return Uint32Array.from(set.select(uids));
 }
 
 function uidsOf(sequences: UidSet, view: Uint32Array): UidSet {

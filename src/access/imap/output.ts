@@ -2,8 +2,10 @@
  * What a session is going to say. Lines gather here and leave together, and only through `flush`, which waits for the
  * store to be settled first: that is the commit rule, kept in the one place through which every byte goes.
  */
-import { rawTextBytes } from '../../mail/raw-text.ts';
+import type { ReusedBlocks } from '../../base/reused-blocks.ts';
 import type { MailStore } from '../../store/mail-store.ts';
+import type { ToldAtRest } from './session-at-rest.ts';
+import { AnswerBytes } from './wire/answer-bytes.ts';
 
 /** The connection is to be closed without another word: this copy no longer serves, or the client is gone. */
 export class SessionEnded extends Error {
@@ -13,18 +15,20 @@ export class SessionEnded extends Error {
 export interface OutputOptions {
   readonly store: MailStore;
   readonly mailboxId: number;
-  /** Resolves when the client's side has room again. */
-  readonly send: (bytes: Buffer) => Promise<void>;
+  /** Bytes that stand behind each other. Resolves when the client's side has room again. */
+  readonly send: (parts: readonly Buffer[], taken: () => void, rest?: ToldAtRest) => Promise<void>;
+  /** For long answers; given back when `send` says that they were taken. */
+  readonly memory: ReusedBlocks | undefined;
   readonly highWaterBytes: number;
   readonly isClosed: () => boolean;
 }
 
 export class Output {
   readonly #options: OutputOptions;
+  /** Behind all that was said. For those who say much; a line or two go by `text`. */
+  readonly answer: AnswerBytes;
   #parts: Buffer[] = [];
   #partsBytes = 0;
-  /** Grows by appending, which V8 does in constant time; becomes one Buffer at the end. */
-  #text = '';
   #flushes = 0;
   /** Bytes of the answer under way have left: what follows them belongs behind them. */
   #isMidAnswer = false;
@@ -33,6 +37,7 @@ export class Output {
 
   constructor(options: OutputOptions) {
     this.#options = options;
+    this.answer = new AnswerBytes(options.memory);
   }
 
   /** From now on everything that was changed is waited for, whoever's it is. */
@@ -41,7 +46,7 @@ export class Output {
   }
 
   text(text: string): void {
-    this.#text += text;
+    this.answer.text(text);
   }
 
   /** Bytes of data inside a literal that was announced before. The buffer must not change afterwards. */
@@ -51,18 +56,19 @@ export class Output {
   }
 
   get pendingBytes(): number {
-    return this.#partsBytes + this.#text.length;
+    return this.#partsBytes + this.answer.length;
   }
 
   /** A place to come back to; of use until the next flush only. */
   mark(): OutputMark {
-    return { parts: this.#parts.length, partsBytes: this.#partsBytes, text: this.#text, flushes: this.#flushes };
+    this.#sealText();
+    return { parts: this.#parts.length, partsBytes: this.#partsBytes, flushes: this.#flushes };
   }
 
   /** Unsays what was said since `mark`; false when some of it has left already. */
   rewind(mark: OutputMark): boolean {
     if (mark.flushes !== this.#flushes) return false;
-    this.#text = mark.text;
+    this.answer.cut(0);
     this.#parts.length = mark.parts;
     this.#partsBytes = mark.partsBytes;
     return true;
@@ -77,7 +83,7 @@ export class Output {
   async interject(line: string): Promise<void> {
     if (this.#isMidAnswer) return;
     await this.#settle();
-    if (!this.#isMidAnswer && !this.#options.isClosed()) await this.#send(Buffer.from(line));
+    if (!this.#isMidAnswer && !this.#options.isClosed()) await this.#send([Buffer.from(line)]);
   }
 
   /** For hot loops, which then call `flush` only when it is worth a promise. */
@@ -89,23 +95,28 @@ export class Output {
     if (this.isLarge) await this.flush();
   }
 
-  async flush(): Promise<void> {
+  /** `rest`: behind this the session is at rest. */
+  async flush(rest?: ToldAtRest): Promise<void> {
     this.#sealText();
     if (this.#partsBytes === 0) return;
-    const bytes = this.#parts.length === 1 && this.#parts[0] ? this.#parts[0] : Buffer.concat(this.#parts);
+    const parts = this.#parts;
     this.#parts = [];
     this.#partsBytes = 0;
     this.#flushes++;
     await this.#settle();
     if (this.#options.isClosed()) throw new SessionEnded('The client is gone');
     this.#isMidAnswer = true;
-    await this.#send(bytes);
+    await this.#send(parts, rest);
     if (this.#options.isClosed()) throw new SessionEnded('The client is gone');
   }
 
-  async #send(bytes: Buffer): Promise<void> {
+  async #send(parts: readonly Buffer[], rest?: ToldAtRest): Promise<void> {
     try {
-      await this.#options.send(bytes);
+      const { send, memory } = this.#options;
+      const taken = (): void => {
+        for (const part of parts) memory?.giveBack(part);
+      };
+      await send(parts, taken, rest);
     } catch (error) {
       throw new SessionEnded('The client cannot be reached', { cause: error });
     }
@@ -121,9 +132,7 @@ export class Output {
   }
 
   #sealText(): void {
-    if (this.#text === '') return;
-    this.#push(rawTextBytes(this.#text));
-    this.#text = '';
+    if (this.answer.length > 0) this.#push(this.answer.take());
   }
 
   #push(bytes: Buffer): void {
@@ -135,7 +144,5 @@ export class Output {
 export interface OutputMark {
   readonly parts: number;
   readonly partsBytes: number;
-  /** What had been said behind the parts. */
-  readonly text: string;
   readonly flushes: number;
 }

@@ -113,10 +113,11 @@ function gapsIn(uids: Uint32Array, upTo: number): UidSet {
 /** RFC 7162 3.2.7: then the client knows all up to there, though what is gone can say no MODSEQ. */
 export function afterRemoval(
   session: SessionContext,
-  { folderId }: SelectedFolder,
+  { folderId, hasRemovals }: SelectedFolder,
   removed: readonly number[],
 ): Completion {
   const folder = session.store.folderById(folderId);
-  const isTold = session.enabled.qresync && removed.length > 0 && folder !== undefined;
+  // Another copy may have removed them, before it died.
+  const isTold = session.enabled.qresync && (removed.length > 0 || hasRemovals) && folder !== undefined;
   return isTold ? { code: `HIGHESTMODSEQ ${folder.highestModseq}` } : {};
 }

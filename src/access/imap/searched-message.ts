@@ -5,6 +5,7 @@ import { type DecodedField, decodedHeader, decodedText } from '../../mail/decode
 import { decodeEncodedWords } from '../../mail/encoded-word.ts';
 import type { SearchableMessage, TextKey } from '../../mail/search.ts';
 import { foldForSearch } from '../../mail/search-fold.ts';
+import { decodeEnvelope } from '../../mail/structure-codec.ts';
 import type { MailStore, MessageRow } from '../../store/mail-store.ts';
 import type { IndexedSearch } from './indexed-search.ts';
 import type { SelectedFolder } from './selected-folder.ts';
@@ -78,7 +79,7 @@ export class SearchedMessage implements SearchableMessage {
 
   /** '' for raw 8-bit bytes: only the header says what they mean. */
   #readSubject(): string {
-    const subject = this.#store.envelope(this.#row.bodyId).subject ?? '';
+    const subject = decodeEnvelope(this.#store.keptStructure(this.#row.bodyId).bytes).subject ?? '';
     return /^\p{ASCII}*$/u.test(subject) ? decodeEncodedWords(subject) : '';
   }
 

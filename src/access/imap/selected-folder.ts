@@ -7,13 +7,13 @@
  */
 import { UidSet } from '../../mail/uid-set.ts';
 import type { Folder, FolderEvent, MailStore, MessageRow } from '../../store/mail-store.ts';
+import { UidList } from '../../store/uid-list.ts';
 import { type EnabledExtensions, printModseq } from './modseq.ts';
 import type { Output } from './output.ts';
 import { printFlags } from './print-flags.ts';
 import type { RecentRegistry } from './recent.ts';
-import { type FolderAtRest, type KnownView, sumOf } from './session-at-rest.ts';
+import type { FolderAtRest, KnownView } from './session-at-rest.ts';
 import type { Slice } from './slice.ts';
-import { UidList } from './uid-list.ts';
 
 export interface SelectedFolderOptions {
   readonly store: MailStore;
@@ -43,6 +43,8 @@ export class SelectedFolder {
   #deleted = false;
   /** The MODSEQ before the first change that is not told completely. */
   #untoldSince: number | undefined;
+  /** Of the last change. */
+  #modseq: number;
   readonly #unlisten: () => void;
   #onChange: (() => void) | undefined;
 
@@ -51,12 +53,13 @@ export class SelectedFolder {
     this.#registry = options.recent;
     this.#enabled = options.enabled;
     this.#folder = options.folder;
+    this.#modseq = options.folder.highestModseq;
     this.folderId = options.folder.id;
     this.mailboxId = options.folder.mailboxId;
     this.readOnly = options.readOnly;
     this.#unlisten = options.store.listen(this.folderId, (event) => this.#onEvent(event));
     const { known } = options;
-    this.#uids = new UidList(known?.uids ?? options.store.uids(this.folderId));
+    this.#uids = new UidList(known === undefined ? options.store.uids(this.folderId) : Uint32Array.from(known.uids));
     if (known === undefined) this.#claimRecent(this.uids);
     else this.#goOnFrom(known);
   }
@@ -67,19 +70,18 @@ export class SelectedFolder {
     for (const [uid, modseq] of flagged) this.#flagged.set(uid, modseq);
   }
 
-  /** Undefined once the folder is gone. */
+  /** Undefined once the folder is gone. It is asked behind every answer, so it looks nothing up. */
   atRest(): FolderAtRest | undefined {
-    const now = this.#store.folderById(this.folderId);
-    if (now === undefined || this.#deleted) return undefined;
-    const { uids } = this;
+    if (this.#deleted) return undefined;
+    const uids = this.#uids;
     return {
       id: this.folderId,
-      uidValidity: now.uidValidity,
+      uidValidity: this.#folder.uidValidity,
       readOnly: this.readOnly,
-      modseq: this.#untoldSince ?? now.highestModseq,
-      lastUid: uids.at(-1) ?? 0,
+      modseq: this.#untoldSince ?? this.#modseq,
+      lastUid: uids.all.at(-1) ?? 0,
       count: uids.length,
-      uidTotal: sumOf(uids),
+      uidTotal: uids.total,
     };
   }
 
@@ -119,6 +121,11 @@ export class SelectedFolder {
   /** Called on every event, until the next call; for IDLE. */
   onChange(handler: (() => void) | undefined): void {
     this.#onChange = handler;
+  }
+
+  /** That the client does not know of. */
+  get hasRemovals(): boolean {
+    return this.#gone.size > 0;
   }
 
   get hasNews(): boolean {
@@ -195,6 +202,7 @@ export class SelectedFolder {
 
   #onEvent(event: FolderEvent): void {
     this.#untoldSince ??= event.lsn - 1;
+    this.#modseq = event.lsn;
     switch (event.type) {
       case 'added':
         for (const uid of event.uids) this.#added.push(uid);

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { SeededRandom } from '../../base/random.ts';
 import { sessionLimits } from '../limits.ts';
-import type { SessionAtRest } from './session-at-rest.ts';
+import type { SessionAtRest, ToldAtRest } from './session-at-rest.ts';
 import { Client, type ImapWorld, literal, makeWorld } from './testing/imap-world.ts';
 
 /** Counts as a mail program does. */
@@ -101,4 +101,178 @@ test('session at rest: in IDLE: it hears at once what came meanwhile, and DONE e
   assert.ok(await client.takeover(() => other.say(`a APPEND INBOX ${literal('x')}`)));
   assert.equal(client.count, 1);
   assert.match(await client.say('DONE'), /^b OK IDLE completed/);
+});
+
+/**
+ * A client says `line`, and its copy dies when it has heard `heard` bytes of it, before it answers. `answers`: what the
+ * next copy says, and what the first one would have said.
+ */
+async function sayAgain(
+  line: string,
+  { heard = Number.MAX_SAFE_INTEGER, formatLevel = 5, meanwhile = [] as readonly string[] } = {},
+): Promise<{ answers: readonly [string, string]; world: ImapWorld }> {
+  const world = await makeWorld({ formatLevel });
+  let atRest: SessionAtRest | undefined;
+  const connectionId = Buffer.alloc(16, 3);
+  const onRest = (state: SessionAtRest): void => {
+    atRest = state;
+  };
+  const first = new Client(world, { connectionId, onRest });
+  await first.say(`a APPEND INBOX (\\Deleted) ${literal('x')} ${literal('y')}`, 'b SELECT INBOX');
+  const known = atRest;
+  assert(known !== undefined, 'it is told at once');
+  const bytes = Buffer.from(`${line}\r\n`);
+  await first.session.feed(bytes.subarray(0, heard));
+  const answer = first.heard();
+  first.session.disconnected();
+  if (meanwhile.length > 0) await new Client(world).say(...meanwhile);
+  const next = new Client(world, { connectionId, onRest });
+  await next.session.resume(known, { repeatedBytes: Math.min(heard, bytes.length), invited: 0 });
+  return { answers: [await next.say(line), answer], world };
+}
+
+const countOf = async (world: ImapWorld, folder = 'INBOX'): Promise<string> =>
+  /MESSAGES (\d+)/.exec(await new Client(world).say(`a STATUS ${folder} (MESSAGES)`))?.[1] ?? 'none';
+
+/** What is recent is told once, whatever becomes of the answer. */
+const withoutRecent = (answer: string): string => answer.replace(/ ?\\Recent|^\* \d+ RECENT\n/gm, '');
+
+test('session at rest: a command was done and not answered: the next copy answers the same, and does it no second time', async () => {
+  const stories = [
+    ['c NOOP', '2'],
+    ['c FETCH 1 (FLAGS)', '2'],
+    [`c APPEND INBOX ${literal('z')} ${literal('z')}`, '4'],
+    ['c COPY 1:2 INBOX', '4'],
+    ['c COPY 1:2 Trash', '2'],
+    ['c MOVE 2 Trash', '1'],
+    ['c UID MOVE 1:2 Trash', '0'],
+    ['c EXPUNGE', '1'],
+    ['c UID EXPUNGE 1', '1'],
+    ['c CREATE New/Folder', '2'],
+    ['c DELETE Junk', '2'],
+    ['c RENAME Junk Spam', '2'],
+    ['c SUBSCRIBE Junk', '2'],
+    ['c UNSUBSCRIBE Junk', '2'],
+    ['c STORE 1:2 +FLAGS (\\Flagged)', '2'],
+    ['c STORE 1:2 (UNCHANGEDSINCE 4294967400) FLAGS.SILENT (new)', '2'],
+    ['c CLOSE', '1'],
+  ] as const;
+  for (const [line, count] of stories) {
+    const { answers, world } = await sayAgain(line);
+    assert.match(answers[0], /^c OK /m, line);
+    assert.equal(withoutRecent(answers[0]), withoutRecent(answers[1]), line);
+    assert.equal(await countOf(world), count, line);
+  }
+});
+
+test('session at rest: many commands at once: the next copy goes on behind each answer that the client has', async () => {
+  const world = await makeWorld({ formatLevel: 5 });
+  const connectionId = Buffer.alloc(16, 4);
+  const told: { readonly rest: ToldAtRest; readonly answers: string }[] = [];
+  let answers = '';
+  const first = new Client(world, {
+    connectionId,
+    send: async (bytes) => {
+      answers += bytes.toString();
+    },
+    onRest: (rest) => told.push({ rest, answers }),
+  });
+  await first.say(`a APPEND INBOX ${literal('x')} ${literal('y')}`, 'b SELECT INBOX');
+  const commands = ['c COPY 1 Trash', 'd STORE 1 +FLAGS (\\Flagged)', 'e UID MOVE 2 Trash', 'f CREATE New', 'g NOOP'];
+  const said = Buffer.from(commands.map((line) => `${line}\r\n`).join(''));
+  const before = told.length;
+  const heardBefore = told.at(-1)?.rest.heardBytes ?? 0;
+  await first.session.feed(said);
+  first.session.disconnected();
+  const tagged = (text: string): string[] => text.match(/^[c-g] .*$/gm)?.map((line) => line.trimEnd()) ?? [];
+  const wanted = tagged(answers);
+  assert.equal(wanted.length, commands.length);
+  assert.equal(told.length - before, commands.length, 'behind each of them');
+  for (const [index, { rest }] of told.slice(before - 1).entries()) {
+    const again = said.subarray(rest.heardBytes - heardBefore);
+    const next = new Client(world, { connectionId });
+    await next.session.resume(rest, { repeatedBytes: again.length, invited: 0 });
+    await next.session.feed(again);
+    assert.deepEqual(tagged(next.heard()), wanted.slice(index), `behind ${index} answers`);
+    next.session.disconnected();
+  }
+  assert.equal(await countOf(world, 'Trash'), '2');
+});
+
+test('session at rest: a command was done, and others have changed since what it needs: BYE, for NO would be wrong', async () => {
+  const { answers } = await sayAgain('c MOVE 1 Junk', { meanwhile: ['a DELETE Junk'] });
+  assert.match(answers[0], /^\* BYE Nobody knows whether this MOVE /m);
+  const deleted = await sayAgain('c DELETE Junk', { meanwhile: ['a CREATE Junk', `b APPEND Junk ${literal('x')}`] });
+  assert.match(deleted.answers[0], /^c OK /m);
+  assert.equal(await countOf(deleted.world, 'Junk'), '1', 'another Junk stays');
+});
+
+test('session at rest: a test and set, and somebody else was faster: the next copy says so', async () => {
+  const line = 'c STORE 1 (UNCHANGEDSINCE 1) +FLAGS (mine)';
+  assert.match((await sayAgain(line)).answers[0], /^c OK \[MODIFIED 1\]/m);
+});
+
+test('session at rest: before commands are noted: what may have been done is not done again', async () => {
+  for (const line of [`c APPEND INBOX ${literal('x')}`, 'c COPY 1 INBOX', 'c UID MOVE 1 INBOX', 'c CREATE New']) {
+    const { answers, world } = await sayAgain(line, { formatLevel: 4 });
+    assert.match(answers[0], /^\* BYE Nobody knows whether this /m);
+    assert.equal((await countOf(world)) === '3', !/MOVE|CREATE/.test(line));
+  }
+});
+
+test('session at rest: a literal was asked for: the next copy does not ask again, unless nobody has', async () => {
+  const message = 'Subject: x\r\n\r\nx';
+  const line = `c APPEND INBOX {${message.length}}\r\n`;
+  for (const isAsked of [true, false]) {
+    const world = await makeWorld({ formatLevel: 5 });
+    const connectionId = Buffer.alloc(16, 3);
+    let told: ToldAtRest | undefined;
+    const onRest = (state: ToldAtRest): void => {
+      told = state;
+    };
+    const first = new Client(world, { connectionId, onRest });
+    await first.say('a SELECT INBOX');
+    if (isAsked) await first.session.feed(Buffer.from(line));
+    first.session.disconnected();
+    assert(told !== undefined);
+    assert.equal(told.invited, isAsked ? 1 : undefined);
+    const next = new Client(world, { connectionId, onRest });
+    await next.session.resume(told, { repeatedBytes: line.length, invited: told.invited ?? 0 });
+    await next.session.feed(Buffer.from(line));
+    assert.equal(next.heard(), isAsked ? '' : '+ Go on\n');
+    assert.equal(told.invited, 1, 'a third copy would know it too');
+    assert.match(await next.say(message), /^c OK \[APPENDUID \d+ 1\]/m);
+  }
+});
+
+test('session at rest: with QRESYNC: what another copy has removed is told with a MODSEQ, too', async () => {
+  const world = await makeWorld({ formatLevel: 5 });
+  const told: ToldAtRest[] = [];
+  const first = new Client(world, { onRest: (state) => told.push(state) });
+  await first.say(`a APPEND INBOX (\\Deleted) ${literal('x')}`, 'b ENABLE QRESYNC', 'c SELECT INBOX');
+  const known = told.at(-1);
+  const answer = await first.say('d EXPUNGE');
+  first.session.disconnected();
+  assert(known !== undefined);
+  const next = new Client(world);
+  await next.session.resume(known, { repeatedBytes: 100, invited: 0 });
+  assert.match(answer, /^\* VANISHED 1\nd OK \[HIGHESTMODSEQ \d+\]/);
+  assert.equal(await next.say('d EXPUNGE'), answer);
+});
+
+test('session at rest: LOGOUT: nobody is told to go on, so the connection ends', async () => {
+  const world = await makeWorld({ formatLevel: 5 });
+  const told: ToldAtRest[] = [];
+  const client = new Client(world, { onRest: (state) => told.push(state) });
+  await client.say('a NOOP');
+  const before = told.length;
+  assert.match(await client.say('b LOGOUT'), /^b OK /m);
+  assert.deepEqual([told.length, client.isClosed], [before, true]);
+});
+
+test('session at rest: only half of a command was said to the copy before: it is carried out', async () => {
+  for (const formatLevel of [4, 5]) {
+    const { answers } = await sayAgain('c STORE 1 +FLAGS (\\Flagged)', { heard: 'c STORE 1'.length, formatLevel });
+    assert.match(answers[0], /^c OK /m);
+  }
 });

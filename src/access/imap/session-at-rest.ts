@@ -7,6 +7,7 @@
  * is remembered as a range, which may have had gaps before.
  */
 import type { Folder, MailStore } from '../../store/mail-store.ts';
+import { sumOf } from '../../store/uid-list.ts';
 
 export interface FolderAtRest {
   readonly id: number;
@@ -25,6 +26,28 @@ export interface SessionAtRest {
   /** Of the IDLE under way. */
   readonly idleTag: string | null;
   readonly folder: FolderAtRest | null;
+  /** Absent where commands are not noted (store/command-memory.ts). */
+  readonly commands?: {
+    /** Bytes that the client has said since its login. */
+    readonly position: number;
+    /** Nothing that it says from here on was done before. */
+    readonly lsn: number;
+  };
+}
+
+/** To whoever is to go on with it. */
+export interface ToldAtRest extends SessionAtRest {
+  /** Of what the client said to this session: so much is answered. */
+  readonly heardBytes: number;
+  /** As of `resume`, when that has not come up yet. */
+  readonly invited?: number;
+}
+
+/** What the client has said, and heard, since it was at rest with the copy before. */
+export interface SaidBefore {
+  readonly repeatedBytes: number;
+  /** So often it was told to go on with a literal. */
+  readonly invited: number;
 }
 
 export interface KnownView {
@@ -55,12 +78,5 @@ export function viewOf(store: MailStore, folder: Folder, known: FolderAtRest, pa
     if (last === undefined || rows.length < pageRows) break;
     afterUid = last.uid;
   }
-  return { uids, gone, added: now.filter((uid) => uid > known.lastUid), flagged };
-}
-
-/** Of fewer than 2^21 UIDs, so it is exact. */
-export function sumOf(uids: ArrayLike<number>): number {
-  let sum = 0;
-  for (let index = 0; index < uids.length; index++) sum += uids[index] ?? 0;
-  return sum;
+  return { uids, gone, added: Array.from(now.filter((uid) => uid > known.lastUid)), flagged };
 }

@@ -12,19 +12,24 @@ import { assert } from '../../base/assert.ts';
 import type { Cancel, Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { isProblem, messageOf } from '../../base/problem.ts';
+import type { ReusedBlocks } from '../../base/reused-blocks.ts';
+import type { Once } from '../../store/command-memory.ts';
 import type { MailStore } from '../../store/mail-store.ts';
 import { type SessionLimits, sessionLimits } from '../limits.ts';
 import type { UploadRoom } from '../upload-room.ts';
 import { capabilitiesAfterLogin } from './capability.ts';
 import type { Completion, SessionContext } from './command.ts';
+import { Continuity } from './continuity.ts';
 import { findCommand } from './dispatch.ts';
 import { type Reply, replyFor } from './errors.ts';
 import { rightsIn } from './folder-rights.ts';
+import type { KnownStructures } from './known-structures.ts';
 import type { EnabledExtensions } from './modseq.ts';
 import { Output, SessionEnded } from './output.ts';
 import type { RecentRegistry } from './recent.ts';
+import { isDone, saidAgain } from './said-again.ts';
 import { SelectedFolder } from './selected-folder.ts';
-import { type SessionAtRest, viewOf } from './session-at-rest.ts';
+import { type SaidBefore, type SessionAtRest, type ToldAtRest, viewOf } from './session-at-rest.ts';
 import { Silence } from './silence.ts';
 import { Slice } from './slice.ts';
 import { ArgumentReader } from './wire/arguments.ts';
@@ -35,10 +40,17 @@ import { type Command, SyntaxFault } from './wire/token.ts';
 export interface ImapSessionOptions {
   readonly store: MailStore;
   readonly mailboxId: number;
-  /** One for all sessions of the process. */
+  /** One each for all sessions on this store. */
   readonly recent: RecentRegistry;
-  /** Takes bytes for the client; resolves when there is room for more, also when the client is gone. */
-  readonly send: (bytes: Buffer) => Promise<void>;
+  readonly structures: KnownStructures;
+  /**
+   * Takes bytes for the client, which stand behind each other. Resolves when there is room, or the client is gone.
+   * They stay as they are, until `taken` is called if that is done. `rest`: as soon as the client has them, another
+   * process can go on by it (`resume`).
+   */
+  readonly send: (parts: readonly Buffer[], taken: () => void, rest?: ToldAtRest) => Promise<void>;
+  /** For long answers, one for all sessions of the process; absent: new memory each time. */
+  readonly answerMemory?: ReusedBlocks;
   /** Called once, when everything that is to be sent has been given to `send`. */
   readonly close: () => void;
   readonly clock: Clock;
@@ -48,14 +60,17 @@ export interface ImapSessionOptions {
   readonly limits?: SessionLimits;
   /** One for all sessions of the process; absent: there is always room. */
   readonly uploads?: UploadRoom;
-  /** Told some time after the last word of either side: by it another process can go on (`resume`). */
-  readonly onRest?: (state: SessionAtRest) => void;
+  /** Told by and by, when nothing more is said. */
+  readonly onRest?: (state: ToldAtRest) => void;
+  /** 16 bytes of the client's connection, the same for the sessions that go on with it. Absent: none will. */
+  readonly connectionId?: Buffer;
 }
 
 export class ImapSession implements SessionContext {
   readonly store: MailStore;
   readonly mailboxId: number;
   readonly recent: RecentRegistry;
+  readonly structures: KnownStructures;
   readonly clock: Clock;
   readonly logger: Logger;
   readonly limits: SessionLimits;
@@ -72,11 +87,13 @@ export class ImapSession implements SessionContext {
   /** Tag of the IDLE under way. */
   #idleTag: string | undefined;
   #wakeIsDue = false;
+  #heardBytes = 0;
   /** In a row. */
   #badCommands = 0;
   #cancelInactivity: Cancel = () => undefined;
   #cancelRest: Cancel = () => undefined;
   readonly #onRest: ImapSessionOptions['onRest'];
+  readonly #continuity: Continuity;
   readonly #uploads: UploadRoom | undefined;
   readonly #uploader = { giveWay: () => void this.bye('Nothing more came of the message') };
   readonly #silence: Silence;
@@ -85,21 +102,25 @@ export class ImapSession implements SessionContext {
     this.store = options.store;
     this.mailboxId = options.mailboxId;
     this.recent = options.recent;
+    this.structures = options.structures;
     this.clock = options.clock;
     this.logger = options.logger;
     this.limits = options.limits ?? sessionLimits;
     this.#close = options.close;
     this.#onRest = options.onRest;
+    this.#continuity = new Continuity(options.store, options.connectionId);
     this.#uploads = options.uploads;
     this.#reader = new CommandReader(this.limits.command);
     this.slice = new Slice(options.clock, this.limits.sliceMs, options.yieldTurn);
     this.out = new Output({
       store: options.store,
       mailboxId: options.mailboxId,
-      send: (bytes) => {
+      send: (parts, taken, rest) => {
         this.#silence.broken();
-        return options.send(bytes);
+        this.#continuity.heard(rest);
+        return options.send(parts, taken, rest);
       },
+      memory: options.answerMemory,
       highWaterBytes: this.limits.outputBytes,
       isClosed: () => this.#isClosed,
     });
@@ -119,6 +140,10 @@ export class ImapSession implements SessionContext {
     return this.#selected;
   }
 
+  get once(): Once | undefined {
+    return this.#continuity.once(this.#answeredBytes);
+  }
+
   selectedFolder(): SelectedFolder {
     assert(this.#selected !== undefined, 'The command table says that a folder is selected');
     return this.#selected;
@@ -133,12 +158,17 @@ export class ImapSession implements SessionContext {
   start(tag: string): Promise<void> {
     return this.#turn(async () => {
       this.out.text(tagged(tag, 'OK', 'Logged in', `CAPABILITY ${capabilitiesAfterLogin}`));
-      await this.out.flush();
+      await this.#endAnswer();
     });
   }
 
-  /** In place of `start`: the client notices nothing. Where that cannot be it hears BYE, and comes again. */
-  resume({ condstore, qresync, idleTag, folder: known }: SessionAtRest): Promise<void> {
+  /**
+   * In place of `start`: the client notices nothing. Where that cannot be it hears BYE, and comes again.
+   * `said`: so much of what comes next was said to another copy, which may have carried it out.
+   */
+  resume(state: SessionAtRest, said?: SaidBefore): Promise<void> {
+    const { condstore, qresync, idleTag, folder: known } = state;
+    this.#continuity.goOn(state, said);
     return this.#turn(async () => {
       Object.assign(this.enabled, { condstore, qresync });
       if (known !== null) {
@@ -150,11 +180,13 @@ export class ImapSession implements SessionContext {
         this.select(new SelectedFolder({ store, recent, enabled, folder, readOnly, known: view }));
         if (this.#isLost(this.selectedFolder())) return this.#bye('The selected folder was deleted');
       }
-      if (idleTag === null) return;
+      // The door waits for a word: half a command that it has said again gets no answer.
+      if (idleTag === null) return this.#tellRest();
       this.#idleTag = idleTag;
       this.#selected?.onChange(() => this.#wake());
       await this.#announce(true);
       await this.out.flush();
+      this.#tellRest();
     });
   }
 
@@ -164,6 +196,7 @@ export class ImapSession implements SessionContext {
     this.#watchInactivity();
     this.#silence.broken();
     this.#uploads?.heard(this.#uploader);
+    this.#heardBytes += bytes.length;
     this.#reader.push(bytes);
     if (this.#openTurns > 0 && this.#reader.pendingBytes > this.limits.pendingInputBytes) this.#end();
     return this.#turn(() => this.#pump());
@@ -197,18 +230,33 @@ export class ImapSession implements SessionContext {
     return this.#lastTurn;
   }
 
-  /** Whoever says one thing after the other is not at rest. */
+  /** For who has heard something that did not say it. */
   #restSoon(): void {
-    const onRest = this.#onRest;
-    if (onRest === undefined) return;
+    if (this.#onRest === undefined) return;
     this.#cancelRest();
     if (this.#isClosed) return;
     this.#cancelRest = this.clock.after(this.limits.restMs, () => {
-      if (this.#isClosed || this.#openTurns > 0 || !this.#reader.isAtRest) return;
-      const folder = this.#selected?.atRest();
-      if (this.#selected === undefined || folder !== undefined)
-        onRest({ ...this.enabled, idleTag: this.#idleTag ?? null, folder: folder ?? null });
+      if (this.#openTurns === 0 && this.#reader.isAtRest && !this.#continuity.isTold) this.#tellRest();
     });
+  }
+
+  #tellRest(): void {
+    const rest = this.#isClosed ? undefined : this.#rest();
+    if (rest === undefined) return;
+    this.#continuity.heard(rest);
+    this.#onRest?.(rest);
+  }
+
+  /** Between two commands, when all that was said of the first one has left or leaves now. */
+  #rest(): ToldAtRest | undefined {
+    if (this.#onRest === undefined) return undefined;
+    const { enabled, selected } = this;
+    return this.#continuity.stateOf({ enabled, idleTag: this.#idleTag, selected, heardBytes: this.#answeredBytes });
+  }
+
+  /** While a command is carried out, it counts. */
+  get #answeredBytes(): number {
+    return this.#heardBytes - this.#reader.pendingBytes;
   }
 
   #fail(error: unknown): void {
@@ -249,8 +297,7 @@ export class ImapSession implements SessionContext {
       case 'continuation':
         await this.#uploads?.reserve(event.sizeBytes, this.#uploader);
         this.#reader.acceptLiteral();
-        this.out.text('+ Go on\r\n');
-        return this.out.flush();
+        return this.#invite();
       case 'upload':
         await this.#uploads?.reserve(event.sizeBytes, this.#uploader);
         return this.#reader.acceptLiteral();
@@ -259,6 +306,12 @@ export class ImapSession implements SessionContext {
         if (event.fatal) return this.#bye(event.text);
         return this.#refuse(event.tag ?? '*', event);
     }
+  }
+
+  async #invite(): Promise<void> {
+    if (!this.#continuity.mustInvite()) return;
+    this.out.text('+ Go on\r\n');
+    await this.out.flush(this.#continuity.invited());
   }
 
   async #onCommand(command: Command): Promise<void> {
@@ -271,6 +324,7 @@ export class ImapSession implements SessionContext {
     } catch (error) {
       const reply = replyFor(error);
       if (reply === 'close') throw error;
+      if (isDone(this.store, this.once, error)) return this.#endUnsure(command.name);
       if (reply === 'internal') this.#logFailure(error, command.name);
       await this.#refuse(command.tag, reply === 'internal' ? internalError : reply);
     }
@@ -281,11 +335,22 @@ export class ImapSession implements SessionContext {
     const args = new ArgumentReader(command.arguments);
     const definition = findCommand(command.name, args);
     if (definition === undefined) throw new SyntaxFault('Unknown command');
+    const how = this.#continuity.wasSaidBefore(this.#answeredBytes)
+      ? saidAgain(this.store, definition, this.once)
+      : 'run';
+    if (how === 'unknown') {
+      await this.#endUnsure(definition.name);
+      throw new SessionEnded('The client has to look');
+    }
     const run = definition.prepare(args, this.limits);
     if (definition.needsSelected && this.#selected === undefined) throw new SyntaxFault('Select a folder first');
-    const completion = await run(this);
+    const completion = how === 'done' ? {} : await run(this);
     if (definition.announcement !== 'nothing') await this.#announce(definition.announcement === 'all');
     return { text: `${definition.name} completed`, ...completion };
+  }
+
+  #endUnsure(name: string): Promise<void> {
+    return this.#bye(`Nobody knows whether this ${name} was done. Look, and do it again if not`);
   }
 
   /** To whom may not read it any more it is as if it were not there. */
@@ -301,8 +366,10 @@ export class ImapSession implements SessionContext {
   async #complete(command: Command, completion: Completion): Promise<void> {
     if (completion.next === 'idle') return this.#beginIdle(command.tag);
     this.out.text(tagged(command.tag, 'OK', completion.text ?? '', completion.code));
+    if (completion.next !== 'logout') return this.#endAnswer();
+    // The door would go on with a session that ends at rest.
     await this.out.flush();
-    if (completion.next === 'logout') this.#end();
+    this.#end();
   }
 
   async #refuse(tag: string, reply: Reply): Promise<void> {
@@ -310,7 +377,12 @@ export class ImapSession implements SessionContext {
     if (reply.status === 'BAD' && ++this.#badCommands >= this.limits.badCommands) {
       return this.#bye('Too many bad commands');
     }
-    await this.out.flush();
+    await this.#endAnswer();
+  }
+
+  /** What the client has said already behind the command, it says again to whoever goes on. */
+  #endAnswer(): Promise<void> {
+    return this.out.flush(this.#reader.isBetweenCommands ? this.#rest() : undefined);
   }
 
   async #bye(text: string): Promise<void> {
@@ -324,7 +396,7 @@ export class ImapSession implements SessionContext {
     this.#idleTag = tag;
     this.#selected?.onChange(() => this.#wake());
     this.out.text('+ Idling\r\n');
-    await this.out.flush();
+    await this.#endAnswer();
   }
 
   /** Events of one moment are told together: the turn begins when the code that caused them is done. */
@@ -337,7 +409,7 @@ export class ImapSession implements SessionContext {
       if (this.#selected !== undefined && this.#isLost(this.#selected))
         return this.#bye('The selected folder was deleted');
       await this.#announce(true);
-      await this.out.flush();
+      await this.#endAnswer();
     });
   }
 
@@ -354,7 +426,7 @@ export class ImapSession implements SessionContext {
     } else {
       await this.#announce(true);
       this.out.text(tagged(tag, 'OK', 'IDLE completed'));
-      await this.out.flush();
+      await this.#endAnswer();
     }
     return true;
   }

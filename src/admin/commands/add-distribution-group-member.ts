@@ -1,18 +1,21 @@
 /** Add-DistributionGroupMember: who else gets the mail to a group. */
 import { z } from 'zod';
 import { declareCommand } from '../command.ts';
-import { changeMembers, findGroup } from '../groups.ts';
+import { findGroup } from '../groups.ts';
+import { changeMembers } from '../mail-takers.ts';
 import { groupIdentity, memberList } from '../schemas.ts';
 
 export const addDistributionGroupMember = declareCommand({
   name: 'Add-DistributionGroupMember',
   synopsis: 'Adds members to a group.',
   description:
-    'Adds mailboxes and groups of the same storage group: all of them, or none. A group may have 1,000 people, those of groups in it included, and may not be a member of itself, directly or through others.',
+    'Adds mailboxes, groups and addresses in other domains: all of them, or none. A group may have 1,000 people, those of groups in it included, and may not be a member of itself, directly or through others.',
   parameters: () =>
     z.strictObject({
       Identity: groupIdentity,
-      Member: memberList.min(1, 'it is empty').describe('Mailboxes and groups, with commas between.'),
+      Member: memberList
+        .min(1, 'it is empty')
+        .describe('Mailboxes, groups, and addresses in other domains, with commas between.'),
     }),
   positional: ['Identity', 'Member'],
   aliases: { Members: 'Member' },

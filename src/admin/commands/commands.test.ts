@@ -37,6 +37,27 @@ test('copy status: a cluster in order: Healthy, about the passive copy, with the
   assert.equal(row['InSync'], true);
 });
 
+test('copy status: -DumpsterStatistics: what each hub keeps of delivered mail, and which hubs do not say', async () => {
+  const cluster = new FakeCluster();
+  const statistics = async (): Promise<readonly unknown[]> => {
+    const parameters = { Identity: IDENTITY, DumpsterStatistics: true };
+    const [row] = await run(cluster, 'Get-StorageGroupCopyStatus', parameters);
+    return [row?.['DumpsterStatistics'], row?.['DumpsterServersNotAvailable']];
+  };
+  const queue = { storageGroup: GROUP, messages: 0, bytes: 0, dumpsterMessages: 12, dumpsterBytes: 3_000 };
+  const traffic = {
+    sessions: 0,
+    logins: { right: 0, wrong: 0, unavailable: 0 },
+    messages: { accepted: 12, deferred: 0, refused: 0, unanswered: 0 },
+    replyTimes: { upTo: [], sumSeconds: 0 },
+    queues: [queue, { ...queue, storageGroup: 'Second' }],
+  };
+  cluster.conditions = { hub1: { doors: [{ role: 'hub', faults: [], lost: [], traffic }] } };
+  assert.deepEqual(await statistics(), [['hub1: 12 messages, 3000 bytes'], []]);
+  cluster.silentHosts.add('hub1');
+  assert.deepEqual(await statistics(), [[], ['hub1']]);
+});
+
 test('copy status: after a move: it is about the other copy', async () => {
   const cluster = new FakeCluster();
   cluster.group = { ...cluster.group, active: 'mbx01-node2' };
@@ -310,6 +331,14 @@ test('health: the group is degraded: it says how many changes stand on one disk 
   );
   const [row] = await run(cluster, 'Get-StorageGroup', { Server: 'mbx01' });
   assert.equal(row?.['ExposedChanges'], 12);
+});
+
+test('health: the only other copy is a standby one: it never joins, and what would is said', async () => {
+  const cluster = new FakeCluster();
+  const standby = { replayLagMs: 86_400_000, truncationLagMs: 0 };
+  cluster.group = { ...cluster.group, inSync: ['mbx01-node1'], traits: { 'mbx01-node2': { standby } } };
+  const { DatabaseRedundancy } = await failedChecks(cluster);
+  assert.match(String(DatabaseRedundancy), /Enable-StorageGroupCopy adds one/);
 });
 
 test('health: the witness is gone: only its check fails', async () => {

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { Problem } from '../../base/problem.ts';
 import { execute } from '../registry.ts';
 import { FakeCluster, GROUP, IDENTITY } from '../testing/fake-cluster.ts';
 
@@ -70,6 +71,14 @@ test('disable copy: the active one, one of several that is not named: refused', 
   await assert.rejects(run(cluster, 'Disable-StorageGroupCopy'), { code: 'CopyAmbiguous' });
 });
 
+test('disable copy: the only one: refused with what would make another, and it stays', async () => {
+  const cluster = new FakeCluster();
+  await run(cluster, 'Disable-StorageGroupCopy');
+  for (const parameters of [{}, { StandbyMachine: 'mbx01-node1' }])
+    await assert.rejects(run(cluster, 'Disable-StorageGroupCopy', parameters), { message: /Enable-StorageGroupCopy/ });
+  assert.deepEqual(cluster.group.copies, ['mbx01-node1']);
+});
+
 test('disable copy: nobody serves and it holds everything: refused; one that does not is removed', async () => {
   const cluster = withThirdNode();
   cluster.group = { ...cluster.group, copies: [...cluster.group.copies, THIRD] };
@@ -104,10 +113,19 @@ test('second copy: on another disk of the host that serves: every host hears of 
   });
 });
 
+test('second copy: on the same disk as the first one: made, with a warning that names the folder', async () => {
+  const cluster = withPlace();
+  cluster.answers['prepare-copy'] = { folder: '/disk1/again', port: 3345, isSameDisk: true };
+  await run(cluster, 'Enable-StorageGroupCopy', { CopyLogFolderPath: '/disk1/again' });
+  assert.match(cluster.progress[0] ?? '', /\/disk1\/again is on the same disk.*Take another disk/);
+  assert.ok(cluster.group.copies.includes(SECOND));
+});
+
 test('second copy: as scripts for Exchange make it, for the database and then for the log: made once', async () => {
   const cluster = withPlace();
   await run(cluster, 'Enable-DatabaseCopy', { CopyEdbFilePath: '/disk2/first/mailbox.edb' });
   assert.deepEqual(cluster.group.traits, { [SECOND]: { folder: '/disk2/first', isManual: true } });
+  cluster.group = { ...cluster.group, suspended: {} }; // as its host leaves it when it is seeded
   const asked = cluster.asked.length;
   await run(cluster, 'Enable-StorageGroupCopy', { CopyLogFolderPath: '/disk2/first' });
   assert.equal(cluster.asked.length, asked);
@@ -129,6 +147,13 @@ test('second copy, standby copy: an older level, two folders, no place, a lag be
   await refused({}, { code: 'PlaceMissing' });
   await refused({ CopyLogFolderPath: '/a', CopySystemFolderPath: '/b' }, { code: 'FolderUnfit' });
   await refused({ StandbyMachine: 'mbx01-node2', ReplayLagTime: '8d' }, { message: /up to 7 days/ });
+  // Where its source is.
+  const here = { ReplayLagTime: '1d' };
+  await refused(
+    { StandbyMachine: 'mbx01-node1', ...here },
+    { code: 'CopyRefused', message: /it has one.*another host/ },
+  );
+  await refused({ CopyLogFolderPath: '/a', ...here }, { code: 'CopyRefused', message: /a host of its own/ });
   cluster.formatLevel = 2;
   await refused({ CopyLogFolderPath: '/a' }, { code: 'FormatLevelTooLow', message: /Set-ClusterVersion/ });
   assert.deepEqual(cluster.group.copies, ['mbx01-node1', 'mbx01-node2']);
@@ -165,6 +190,28 @@ test('restore copy: -ReplaceLocations: the other disk of the same host, while it
   await assert.rejects(run(cluster, 'Restore-StorageGroupCopy', { ReplaceLocations: true }), {
     code: 'LossNotAccepted',
   });
+});
+
+test('restore copy: given again after it was done: says so, and does not lead back to the disk that was left', async () => {
+  const cluster = new FakeCluster();
+  const [copies, isThere] = [
+    [...cluster.group.copies, SECOND],
+    { code: 'CopyActive', message: /:local is the active/ },
+  ];
+  cluster.group = { ...cluster.group, copies, inSync: [SECOND], active: SECOND };
+  cluster.changeView('mbx01-node1', { state: 'passive' });
+  cluster.changeView(SECOND, { state: 'active' });
+  const restore = (parameters: object): Promise<void> =>
+    run(cluster, 'Restore-StorageGroupCopy', { ...parameters, Force: true });
+  await assert.rejects(restore({ StandbyMachine: SECOND, ReplaceLocations: true }), isThere);
+  await assert.rejects(restore({ StandbyMachine: SECOND, RestorePoint: '2026-11-22T14:30:00Z' }), isThere);
+  // Its host was started again a moment ago.
+  cluster.changeView(SECOND, { state: 'passive' });
+  await assert.rejects(restore({ ReplaceLocations: true }), { code: 'CopyActive', message: /about to serve/ });
+  assert.deepEqual(cluster.asked, []);
+  cluster.changeView(SECOND, { state: 'failed', failedMessage: 'the disk is gone' });
+  await restore({ ReplaceLocations: true });
+  assert.deepEqual(cluster.asked, [{ to: 'mbx01-node1', method: 'restore-copy', body: { storageGroup: GROUP } }]);
 });
 
 test('restore copy: -RestorePoint: a standby copy of what is dismounted goes back; anything else is refused', async () => {
@@ -206,6 +253,20 @@ test('storage groups: made: first every host knows it and its ports, then the re
   assert.deepEqual(cluster.server.storageGroups, [GROUP, second]);
 });
 
+test('storage groups: one with mailboxes or groups: is not removed, and the register keeps it', async () => {
+  const cluster = new FakeCluster();
+  cluster.answers['prepare-copy'] = { port: 3345 };
+  await run(cluster, 'New-StorageGroup', { Identity: 'Second' });
+  cluster.mailboxes.push({ guid: '1', address: 'anna@example.test', displayName: 'Anna', createdMs: 0 });
+  const remove = (): Promise<void> => run(cluster, 'Remove-StorageGroup', { Identity: 'Second' });
+  const expected = { code: 'StorageGroupRefused', message: /1 mailboxes.*Remove them first/ };
+  await assert.rejects(remove(), expected);
+  assert.ok(cluster.document().storageGroups['Second']);
+  cluster.mailboxes.length = 0;
+  await remove();
+  assert.equal(cluster.document().storageGroups['Second'], undefined);
+});
+
 test('storage groups: a name that is there or is no folder, a silent host, mailboxes in it, the last one: refused', async () => {
   const cluster = new FakeCluster();
   const refuse = (Identity: string, expected: object): Promise<void> =>
@@ -216,6 +277,39 @@ test('storage groups: a name that is there or is no folder, a silent host, mailb
   cluster.silentHosts.add('hub1');
   await refuse('Second', { code: 'HostsSilent' });
   assert.deepEqual(cluster.server.storageGroups, [GROUP]);
+});
+
+async function refuseCopiesBeside(cluster: FakeCluster, Identity: string): Promise<void> {
+  for (const place of [{ CopyLogFolderPath: '/disk2/second' }, { StandbyMachine: THIRD, ReplayLagTime: '1d' }]) {
+    const expected = { code: 'CopyRefused', message: /on shared storage.*Move-Mailbox/ };
+    await assert.rejects(run(cluster, 'Enable-StorageGroupCopy', { Identity, ...place }), expected);
+  }
+}
+
+test('shared storage: one more node: it finds what the others have, and may serve it at once; nothing is seeded', async () => {
+  const cluster = withThirdNode();
+  const nodes = ['mbx01-node1', 'mbx01-node2'];
+  const traits = Object.fromEntries(nodes.map((node) => [node, { folder: '/mnt/mail' }]));
+  cluster.group = { ...cluster.group, sharedStorage: true, traits };
+  cluster.answers['prepare-copy'] = { port: 3345, isShared: false };
+  const enable = (): Promise<unknown> => run(cluster, 'Enable-StorageGroupCopy', { StandbyMachine: THIRD });
+  await assert.rejects(enable(), { code: 'StorageNotShared' });
+  assert.deepEqual(cluster.group.copies, nodes);
+  cluster.answers['prepare-copy'] = { port: 3345, isShared: true };
+  cluster.asked.length = 0;
+  await enable();
+  const { inSync, suspended } = cluster.group;
+  assert.deepEqual([inSync, suspended], [[...nodes, THIRD], {}]);
+  assert.deepEqual(cluster.group.traits?.[THIRD], { folder: '/mnt/mail' });
+  await assert.rejects(run(cluster, 'Update-StorageGroupCopy', { StandbyMachine: THIRD }), { code: 'CannotSeed' });
+  const steps = cluster.asked.filter(({ method }) => method === 'prepare-copy');
+  assert.deepEqual(
+    steps.map(({ to, body }) => [to, (body as { inUse?: string }).inUse]),
+    [
+      [nodes[0], 'leave'],
+      [THIRD, 'find'],
+    ],
+  );
 });
 
 test('shared storage: every host reaches the folder, and the register has it; one that does not: refused, nothing made', async () => {
@@ -230,6 +324,7 @@ test('shared storage: every host reaches the folder, and the register has it; on
   await run(cluster, 'Set-StorageGroup', { Identity: second, FenceCommand: 'none' });
   assert.equal(cluster.document().storageGroups[second]?.fenceCommand, undefined);
   await assert.rejects(run(cluster, 'Set-StorageGroup', { FenceCommand: 'off' }), { code: 'NotShared' });
+  await refuseCopiesBeside(cluster, second);
   cluster.answers['prepare-copy'] = { port: 3345, isShared: false };
   const third = { ...given, Identity: 'Third' };
   await assert.rejects(run(cluster, 'New-StorageGroup', third), {
@@ -237,4 +332,45 @@ test('shared storage: every host reaches the folder, and the register has it; on
     message: /mbx01-node2 finds/,
   });
   assert.equal(cluster.document().storageGroups['Third'], undefined);
+});
+
+test('shared storage: it forgets locks: refused without a fence command, nothing made; said with one, which stays', async () => {
+  const cluster = withThirdNode();
+  cluster.answers['prepare-copy'] = { port: 3345, isShared: true };
+  cluster.onAskHost = ({ method, body }) => {
+    const isTry = method === 'lock-storage' && (body as { step: string }).step === 'try';
+    cluster.answers['lock-storage'] = { isHeld: !isTry };
+  };
+  const given = { Identity: 'Second', SharedStoragePath: '/mnt/mail/second' };
+  const expected = { code: 'StorageForgetsLocks', message: /mbx01-node2 got one that mbx01-node1 held.*-FenceCommand/ };
+  await assert.rejects(run(cluster, 'New-StorageGroup', given), expected);
+  assert.equal(cluster.document().storageGroups['Second'], undefined);
+  assert.ok(cluster.asked.every(({ method }) => method !== 'change-storage-groups'));
+  await run(cluster, 'New-StorageGroup', { ...given, FenceCommand: 'off' });
+  assert.match(
+    cluster.progress.find((line) => line.startsWith('Warning')) ?? '',
+    /\/mnt\/mail\/second: it forgets locks/,
+  );
+  const change = { Identity: 'Second', FenceCommand: 'none' };
+  await assert.rejects(run(cluster, 'Set-StorageGroup', change), { code: 'StorageForgetsLocks' });
+  assert.equal(cluster.document().storageGroups['Second']?.fenceCommand, 'off');
+  const traits = { 'mbx01-node1': { folder: '/mnt/mail' }, 'mbx01-node2': { folder: '/mnt/mail' } };
+  cluster.group = { ...cluster.group, sharedStorage: true, traits };
+  await assert.rejects(run(cluster, 'Enable-StorageGroupCopy', { StandbyMachine: THIRD }), {
+    code: 'StorageForgetsLocks',
+  });
+  assert.ok(!cluster.group.copies.includes(THIRD));
+});
+
+test('shared storage: the lock was let go before all had tried, or a host is of an earlier version: not taken for forgetting', async () => {
+  const cluster = new FakeCluster();
+  cluster.answers['prepare-copy'] = { port: 3345, isShared: true };
+  cluster.answers['lock-storage'] = { isHeld: false };
+  const given = { Identity: 'Second', SharedStoragePath: '/mnt/mail/second' };
+  await assert.rejects(run(cluster, 'New-StorageGroup', given), { code: 'LockTrialUnclear', temporary: true });
+  cluster.onAskHost = ({ method }) => {
+    if (method === 'lock-storage') throw new Problem('UnknownMethod', 'Cannot answer lock-storage');
+  };
+  await run(cluster, 'New-StorageGroup', given);
+  assert.ok(cluster.progress.some((line) => line.includes('earlier version')));
 });

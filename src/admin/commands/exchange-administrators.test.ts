@@ -79,3 +79,27 @@ test('administrators: who may only look: runs what shows something, and is told 
   const add = look('Add-ExchangeAdministrator', { Identity: 'eve', Role: 'ServerAdmin', Password });
   await assert.rejects(add, /needs the role Server Administrator, and you have View-Only Administrator/);
 });
+
+test('administrators: any role: his own password, with the old one, and nobody else’s', async () => {
+  const cluster = new FakeCluster();
+  await run(cluster, 'Add', { Identity: 'eve', Role: 'ViewOnlyAdmin', Password });
+  await run(cluster, 'Add', { Identity: 'anna', Role: 'ServerAdmin', Password });
+  const set = (parameters: object) =>
+    execute(
+      cluster,
+      { command: 'Set-ExchangeAdministratorPassword', parameters: { NewPassword: 'another password', ...parameters } },
+      'View-Only Administrator',
+    );
+  await assert.rejects(set({ OldPassword: Password }), /you have no name here/);
+  cluster.caller = { name: 'eve', session: 'hash of it' };
+  await assert.rejects(set({ OldPassword: 'wrong' }), refusedAs('LoginRefused'));
+  await assert.rejects(set({}), refusedAs('ParameterInvalid'));
+  await assert.rejects(set({ OldPassword: Password, NewPassword: 'short' }), refusedAs('ParameterInvalid'));
+  await assert.rejects(set({ Identity: 'anna', OldPassword: Password }), refusedAs('PermissionDenied'));
+  await set({ Identity: 'Eve', OldPassword: Password });
+  const { eve, anna } = cluster.administrators;
+  assert.deepEqual([eve?.credential, eve?.keptSession], ['$hash$another password', 'hash of it']);
+  assert.equal(anna?.credential, `$hash$${Password}`);
+  await run(cluster, 'Set', { Identity: 'eve', Password });
+  assert.equal(cluster.administrators['eve']?.keptSession, undefined, 'set by somebody else it ends all sessions');
+});

@@ -11,15 +11,19 @@ const resultSchema = z.object({ folders: z.number(), messages: z.number(), keywo
 
 export const exportMailbox = declareCommand({
   name: 'Export-Mailbox',
-  synopsis: 'Writes a mailbox to files, as a Maildir.',
+  synopsis: 'Writes a mailbox to files, as a Maildir or as mbox files.',
   description:
-    'Writes all messages of a mailbox into a new folder, with their folders, flags, keywords and dates, as a Maildir that other mail servers and Import-Mailbox read. The mailbox stays as it is and in use. The folder has its name only when it is finished.',
+    'Writes all messages of a mailbox into a new folder, with their folders, flags, keywords and dates, as a Maildir that other mail servers and Import-Mailbox read, or as mbox files for mail programs. The mailbox stays as it is and in use. The folder has its name only when it is finished.',
   parameters: () =>
     z.strictObject({
       Identity: name('The mail address, the name before its @, the display name or the GUID of the mailbox.'),
       To: lineOfText(PATH_CHARACTERS)
         .startsWith('/', 'a whole path is wanted')
         .describe('The folder to be made: not there yet, or empty.'),
+      FileFormat: z
+        .enum(['Maildir', 'Mbox'])
+        .default('Maildir')
+        .describe('Mbox: a file for each folder, as Thunderbird has them.'),
       Server: name(
         'The host that gets the folder: one that has copies. The one that serves unless it is given.',
       ).optional(),
@@ -36,14 +40,17 @@ export const exportMailbox = declareCommand({
     { name: 'KeywordsLost', type: 'number', description: 'Messages with a keyword for which Maildir has no letter.' },
   ],
   table: ['Identity', 'Server', 'Exported', 'Folders'],
-  examples: [{ line: 'Export-Mailbox anna@example.test -To /srv/anna', what: "Writes Anna's mail into that folder." }],
-  handler: async (context, { Identity: identity, To: path, Server: server }) => {
+  examples: [
+    { line: 'Export-Mailbox anna@example.test -To /srv/anna', what: "Writes Anna's mail into that folder." },
+    { line: 'Export-Mailbox anna@example.test -To /srv/anna -FileFormat Mbox', what: 'For a mail program.' },
+  ],
+  handler: async (context, { Identity: identity, To: path, FileFormat: format, Server: server }) => {
     const { group, mailbox } = await findMailbox(context, identity);
     const { address } = mailbox;
     const host = server === undefined ? group.record.active : await hostNamed(context, server);
     if (host === null)
       throw new Problem('NotActive', `Cannot export ${address}: no copy of it is active.`, { temporary: true });
-    const order = { storageGroup: group.name, address, path };
+    const order = { storageGroup: group.name, address, path, ...(format === 'Mbox' && { format }) };
     const answer = await context.askHost(host, 'export-mailbox', order, (line) => context.reportProgress(line));
     const { messages, folders, keywordsLost } = resultSchema.parse(answer);
     return [{ Identity: address, Server: host, Exported: messages, Folders: folders, KeywordsLost: keywordsLost }];

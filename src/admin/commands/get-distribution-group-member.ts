@@ -1,13 +1,20 @@
 /** Get-DistributionGroupMember: who is in a group. */
 import { z } from 'zod';
-import { declareCommand } from '../command.ts';
+import { declareCommand, type Row } from '../command.ts';
 import { findGroup } from '../groups.ts';
-import { understood } from '../mailboxes.ts';
+import { isOutside, peopleNamed } from '../mail-takers.ts';
+import { type FoundMailbox, understood } from '../mailboxes.ts';
 import { groupIdentity } from '../schemas.ts';
 
-const membersSchema = z.array(
-  z.object({ guid: z.string(), address: z.string(), displayName: z.string(), isGroup: z.boolean() }),
-);
+const memberSchema = z.object({
+  guid: z.string(),
+  address: z.string(),
+  displayName: z.string(),
+  isGroup: z.boolean(),
+});
+type MemberHere = z.infer<typeof memberSchema>;
+/** Of another storage group only the address is known there. */
+const membersSchema = z.array(z.union([memberSchema, z.object({ address: z.string(), isElsewhere: z.literal(true) })]));
 
 export const getDistributionGroupMember = declareCommand({
   name: 'Get-DistributionGroupMember',
@@ -19,19 +26,43 @@ export const getDistributionGroupMember = declareCommand({
   columns: [
     { name: 'Name', type: 'text', description: 'The display name, or the address where there is none.' },
     { name: 'PrimarySmtpAddress', type: 'text', description: 'The mail address.' },
-    { name: 'RecipientType', type: 'text', description: 'UserMailbox or MailUniversalDistributionGroup.' },
-    { name: 'Guid', type: 'text', description: 'The same on every copy, for ever.' },
+    {
+      name: 'RecipientType',
+      type: 'text',
+      description:
+        'UserMailbox, MailUniversalDistributionGroup, or MailContact in another domain; null where nobody has the address any more.',
+    },
+    { name: 'Guid', type: 'text', description: 'The same on every copy, for ever; null for who has no mailbox here.' },
   ],
   table: ['Name', 'PrimarySmtpAddress', 'RecipientType'],
   examples: [{ line: 'Get-DistributionGroupMember sales@example.test', what: 'Shows who gets the mail to the group.' }],
   handler: async (context, { Identity: identity }) => {
     const { group, mailbox } = await findGroup(context, identity);
     const answer = await context.askActiveCopy(group.name, 'group-members', { address: mailbox.address });
-    return understood('group-members', membersSchema, answer).map(({ guid, address, displayName, isGroup }) => ({
-      Name: displayName === '' ? address : displayName,
-      PrimarySmtpAddress: address,
-      RecipientType: isGroup ? 'MailUniversalDistributionGroup' : 'UserMailbox',
-      Guid: guid,
-    }));
+    const members = understood('group-members', membersSchema, answer);
+    const away = members.filter((member) => 'isElsewhere' in member).map((member) => member.address);
+    const found = new Map((await peopleNamed(context, away)).map((person, index) => [away[index], person]));
+    return members.map((member) => {
+      if (!('isElsewhere' in member)) return row(member);
+      const { address } = member;
+      if (!isOutside(context, address)) return rowOf(address, found.get(address));
+      return { Name: address, PrimarySmtpAddress: address, RecipientType: 'MailContact', Guid: null };
+    });
   },
 });
+
+function row({ guid, address, displayName, isGroup }: MemberHere): Row {
+  return {
+    Name: displayName === '' ? address : displayName,
+    PrimarySmtpAddress: address,
+    RecipientType: isGroup ? 'MailUniversalDistributionGroup' : 'UserMailbox',
+    Guid: guid,
+  };
+}
+
+/** By the address that mail goes to, whatever the person is called by now. */
+function rowOf(address: string, person: FoundMailbox | undefined): Row {
+  if (person === undefined) return { Name: address, PrimarySmtpAddress: address, RecipientType: null, Guid: null };
+  const { guid, displayName } = person.mailbox;
+  return row({ guid, address, displayName, isGroup: 'members' in person.mailbox });
+}

@@ -1,6 +1,7 @@
 /** Get-DistributionGroup: the groups of the storage groups, asked of their active copies. */
 import { z } from 'zod';
 import { declareCommand } from '../command.ts';
+import { listEach } from '../each-storage-group.ts';
 import { groupColumns, groupRow, groupsIn, noGroup } from '../groups.ts';
 import { adminLimits } from '../limits.ts';
 import { selectNamed } from '../mailboxes.ts';
@@ -27,7 +28,8 @@ export const getDistributionGroup = declareCommand({
   table: ['Name', 'PrimarySmtpAddress', 'MemberCount'],
   examples: [{ line: 'Get-DistributionGroup', what: 'Lists the groups.' }],
   handler: async (context, { Identity: identity, ResultSize: limit }) => {
-    const groups = await groupsIn(context, storageGroupsOf(await context.register()));
+    const storageGroups = storageGroupsOf(await context.register());
+    const groups = await listEach(context, storageGroups, (group) => groupsIn(context, [group]));
     const found = identity === undefined ? groups : selectNamed(groups, identity);
     if (identity !== undefined && found.length === 0) throw noGroup(identity);
     return found.slice(0, limit).map(groupRow);

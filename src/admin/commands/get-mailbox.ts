@@ -1,6 +1,7 @@
 /** Get-Mailbox: the mailboxes of the storage groups, asked of their active copies. */
 import { z } from 'zod';
 import { declareCommand } from '../command.ts';
+import { listEach } from '../each-storage-group.ts';
 import { adminLimits } from '../limits.ts';
 import { type FoundMailbox, mailboxColumns, mailboxesIn, mailboxRow, noMailbox, selectNamed } from '../mailboxes.ts';
 import { selectStorageGroups } from '../objects.ts';
@@ -41,7 +42,7 @@ export const getMailbox = declareCommand({
     const document = await context.register();
     const groups = selectStorageGroups(document, { identity: storageGroup, server });
     const list = parameters.SoftDeletedMailbox ? removedMailboxesIn : mailboxesIn;
-    const mailboxes: readonly FoundMailbox[] = await list(context, groups);
+    const mailboxes = await listEach<FoundMailbox>(context, groups, (group) => list(context, [group]));
     const found = identity === undefined ? mailboxes : selectNamed(mailboxes, identity);
     if (identity !== undefined && found.length === 0) throw noMailbox(identity);
     return found.slice(0, limit).map(({ group, mailbox }) => mailboxRow(group, mailbox));

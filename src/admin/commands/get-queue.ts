@@ -1,5 +1,6 @@
 /** Get-Queue: mail that waits: for other domains, by domain, and for people here, by hub. */
 import { z } from 'zod';
+import { canonicalDomain } from '../../mail/address.ts';
 import { declareCommand, type Row } from '../command.ts';
 import { listQueues, queueColumns, queueIdentity, queueRow } from '../outgoing-mail.ts';
 import { unlessNoneServes, waitingMail } from '../waiting-mail.ts';
@@ -19,7 +20,7 @@ export const getQueue = declareCommand({
     const waiting = await waitingMail(context);
     const leaving = await unlessNoneServes(context, waiting, async () => (await listQueues(context)).map(queueRow));
     const isMeant = (row: Row): boolean =>
-      identity === undefined || String(row['Identity']).toLowerCase() === identity.toLowerCase();
+      identity === undefined || canonicalDomain(String(row['Identity'])) === canonicalDomain(identity);
     return [...leaving, ...waiting].filter(isMeant);
   },
 });

@@ -49,6 +49,11 @@ test('Import-Mailbox: somebody who is not here, or nothing to import from: refus
     code: 'ListInvalid',
     message: /line 2: there is no mailbox di@example\.test.*; line 3: "anna" is no mail address/,
   });
+  const withoutPassword = 'Email;Kennwort\nanna@example.test;x\nbo@example.test;y';
+  await assert.rejects(run(cluster, { FromCsv: withoutPassword, From: 'imaps://old.test' }), {
+    message: /line 2 and 1 more: the password on the old server is missing; its column is called OldPassword/,
+  });
+  assert.match(cluster.progress.join(), /Not used: the columns Kennwort/);
   await assert.rejects(run(cluster, { Identity: 'anna' }), /give -Identity and -From/);
   await assert.rejects(run(cluster, { Identity: 'anna', FromCsv: LIST }), /either -Identity or -FromCsv/);
   assert.equal(cluster.asked.filter(({ method }) => method === 'import-mailbox').length, 0);

@@ -34,9 +34,7 @@ export const importMailbox = declareCommand({
         'In place of -Identity: many people, as a spreadsheet saves them, with a line that names the columns: EmailAddress, OldUser, OldPassword, From.',
       ).optional(),
       User: name('Who logs in to the old server; the mail address of the mailbox unless it is given.').optional(),
-      Password: password
-        .describe('Of that user. Without a value behind it, it is asked for, or read from standard input.')
-        .optional(),
+      Password: password.describe('Of that user.').optional(),
       AcceptUntrustedCertificates: flag('The old server may show a certificate that nobody vouches for.'),
       TargetFolder: name('The folder below which everything is put; it is made when it is not there.').optional(),
       Server: name('The host that has the files; the one that is asked unless it is given.').optional(),
@@ -86,10 +84,10 @@ export const importMailbox = declareCommand({
       return [await importOne(context, { identity, place, ...login }, target)];
     }
     if (identity !== undefined) throw incomplete('either -Identity or -FromCsv');
-    const accounts = await readAccounts(context, list);
+    const accounts = await readAccounts(context, list, { password: given.Password, from: place });
     return importAll(
       accounts,
-      ({ address, user = given.User, password = given.Password, from = place }) => {
+      ({ address, user = given.User, password, from }) => {
         if (from === undefined) throw incomplete('-From, or a column From in the list');
         return importOne(context, { identity: address, place: from, ...login, user, password }, target);
       },

@@ -4,14 +4,11 @@
  */
 import { z } from 'zod';
 import { isProblem, Problem } from '../../base/problem.ts';
-import { canonicalAddress } from '../../mail/address.ts';
 import { declareCommand } from '../command.ts';
 import type { AdminContext } from '../context.ts';
-import { groupsIn } from '../groups.ts';
 import { adminLimits } from '../limits.ts';
-import { addressesOf, type FoundMailbox, findMailbox, mailboxesIn, selectNamed } from '../mailboxes.ts';
+import { type FoundMailbox, findMailbox, mailboxesIn, selectNamed } from '../mailboxes.ts';
 import { copyHost, findStorageGroup, type StorageGroup, storageGroupsOf } from '../objects.ts';
-import { listMessages } from '../outgoing-mail.ts';
 import { removedMailboxesIn } from '../people.ts';
 import { flag, lineOfText, storageGroupIdentity } from '../schemas.ts';
 
@@ -21,7 +18,7 @@ export const moveMailbox = declareCommand({
   name: 'Move-Mailbox',
   synopsis: 'Moves mailboxes to another storage group.',
   description:
-    'Moves mailboxes with everything in them to another storage group, while they are in use. Mail programs lose their connection once, and go on with what they have: messages keep their UIDs. Mail that comes meanwhile is delivered once. Forwarding, groups and shared folders reach within one storage group only; a mailbox with such ties is refused unless you give -Force, which ends them. An interrupted command is simply given again. What was left behind is kept for 30 days, as of a removed mailbox.',
+    'Moves mailboxes with everything in them to another storage group, while they are in use. Mail programs lose their connection once, and go on with what they have: messages keep their UIDs. Mail that comes meanwhile is delivered once. Groups and forwarding stay as they are. Shared folders reach within one storage group only; a mailbox that has some is refused unless you give -Force, which ends that. An interrupted command is simply given again. What was left behind is kept for 30 days, as of a removed mailbox.',
   parameters: () =>
     z
       .strictObject({
@@ -35,7 +32,7 @@ export const moveMailbox = declareCommand({
           'The storage group to which they go, as server\\name or by name.',
         ),
         SourceDatabase: storageGroupIdentity.describe('Moves every mailbox of this storage group.').optional(),
-        Force: flag('Ends forwarding, membership in groups and shared folders that would not reach any more.'),
+        Force: flag('Ends the rights in folders that would not reach any more.'),
       })
       .refine(({ Identity: names, SourceDatabase: from }) => (names === undefined) !== (from === undefined), {
         error: 'say which mailboxes: by name, or all of one storage group with -SourceDatabase',
@@ -71,23 +68,16 @@ export const moveMailbox = declareCommand({
       from === undefined
         ? await Promise.all((names ?? []).map((identity) => findMoving(context, target, identity)))
         : await mailboxesIn(context, [findStorageGroup(document, from)]);
-    const people = new Set(
-      [...(await mailboxesIn(context, [target])), ...(await groupsIn(context, [target]))]
-        .flatMap((found) => addressesOf(found.mailbox))
-        .map((address) => canonicalAddress(address)),
-    );
     const moving = wanted.filter(({ group }) => group.name !== target.name);
-    for (const found of moving) await checkMove(context, found, target, endsTies);
+    for (const found of moving) checkMode(found, target);
     for (const { group, mailbox } of wanted)
       if (group.name === target.name) context.reportProgress(`${mailbox.address} is in ${target.identity} already`);
     const rows = [];
     for (const { group, mailbox } of moving) {
-      const forwardsThere = people.has(canonicalAddress(mailbox.forwarding?.to ?? ''));
-      const order = { guid: mailbox.guid, from: group.name, to: target.name, endsTies, forwardsThere };
+      const order = { guid: mailbox.guid, from: group.name, to: target.name, endsTies };
       const host = copyHost(target, undefined, 'move to');
       const answer = await context.askHost(host, 'move-mailbox', order, (line) => context.reportProgress(line));
       const { address, pauseMs } = resultSchema.parse(answer);
-      people.add(canonicalAddress(address));
       context.reportProgress(`${address} is in ${target.identity}`);
       rows.push({
         Identity: address,
@@ -114,25 +104,11 @@ async function findMoving(context: AdminContext, target: StorageGroup, identity:
 }
 
 /** Problem('MoveRefused') */
-async function checkMove(
-  context: AdminContext,
-  { group, mailbox }: FoundMailbox,
-  target: StorageGroup,
-  endsTies: boolean,
-): Promise<void> {
-  const refused = (state: string): Problem =>
-    new Problem('MoveRefused', `Cannot move ${mailbox.address} to ${target.identity}: ${state}`);
+function checkMode({ group, mailbox }: FoundMailbox, target: StorageGroup): void {
   const loose = [group, target].find(({ record }) => record.mode === 'async');
-  if (loose !== undefined) {
-    const next = `Set-StorageGroup '${loose.name}' -ReplicationMode sync changes that, also for the time of the move.`;
-    throw refused(`${loose.identity} is in mode async, and a takeover might bring back what has left. ${next}`);
-  }
-  if (endsTies) return;
-  const own = new Set(addressesOf(mailbox).map((each) => canonicalAddress(each)));
-  const waiting = await listMessages(context, { domain: null, messageId: null }, adminLimits.maxRecoverableItems);
-  const count = waiting.filter(({ sender }) => own.has(canonicalAddress(sender))).length;
-  if (count > 0)
-    throw refused(
-      `${count} of its messages to other domains have not left yet, and it would not hear if they fail. Wait until Get-Message shows none, or give -Force.`,
-    );
+  if (loose === undefined) return;
+  throw new Problem(
+    'MoveRefused',
+    `Cannot move ${mailbox.address} to ${target.identity}: ${loose.identity} is in mode async, and a takeover might bring back what has left. Set-StorageGroup '${loose.name}' -ReplicationMode sync changes that, also for the time of the move.`,
+  );
 }

@@ -45,13 +45,13 @@ export const newClusteredMailboxServer = declareCommand({
   ],
   handler: async (context, { Identity: server, StorageGroup: storageGroup, Machines: wanted }) => {
     const document = await context.register();
+    await refuseTaken(context, document, storageGroup);
     refuseServerName(context, document, server, 'make');
     if (Object.keys(document.clusteredMailboxServers).length >= MAX_CLUSTERED_MAILBOX_SERVERS)
       throw serverRefused(server, 'make', `there are ${MAX_CLUSTERED_MAILBOX_SERVERS}, and more are not possible`);
-    refuseTaken(document, storageGroup);
     const nodes = context.configuration.hosts.filter(({ roles }) => roles.includes('mailbox')).map((host) => host.name);
     const redundantMachines = wanted === undefined ? nodes : machinesNamed(context, wanted);
-    const group = { name: storageGroup, copies: redundantMachines, mode: 'sync', sharedPath: undefined } as const;
+    const group = { name: storageGroup, copies: redundantMachines, mode: 'sync', shared: undefined } as const;
     await makeStorageGroup(context, group, [
       (each) => addServer(each, { name: server, storageGroups: [storageGroup], redundantMachines }),
     ]);

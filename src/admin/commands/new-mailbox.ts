@@ -56,7 +56,7 @@ export const newMailbox = declareCommand({
     if (address === undefined) throw oneOrMany();
     const group = chooseStorageGroup(await context.register(), parameters.StorageGroup);
     await checkAddresses(context, group, [address]);
-    const credential = secret === undefined ? null : await context.hashPassword(secret);
+    const credential = secret === undefined ? null : await context.loginCredential(secret);
     return [mailboxRow(group, await createMailbox(context, group, { address, displayName, credential }))];
   },
 });

@@ -3,7 +3,7 @@
  */
 import { z } from 'zod';
 import { Problem } from '../../base/problem.ts';
-import { assignStorageGroup, setFenceCommand } from '../../cluster/register/configuration-changes.ts';
+import { assignStorageGroup } from '../../cluster/register/configuration-changes.ts';
 import type { RegisterDocument } from '../../cluster/register/register-document.ts';
 import { declareCommand } from '../command.ts';
 import { type ClusteredMailboxServer, findServer } from '../objects.ts';
@@ -52,16 +52,16 @@ export const newStorageGroup = declareCommand({
   handler: async (context, parameters) => {
     const { Identity: storageGroup, ReplicationMode: mode } = parameters;
     const document = await context.register();
-    refuseTaken(document, storageGroup);
+    await refuseTaken(context, document, storageGroup);
     const server = serverFor(document, parameters.Server);
     const copies =
       parameters.Machines === undefined ? server.record.redundantMachines : machinesNamed(context, parameters.Machines);
     const { SharedStoragePath: sharedPath, FenceCommand: fence } = parameters;
     if (fence !== undefined && sharedPath === undefined)
       throw refused(storageGroup, 'make', '-FenceCommand is for shared storage. Give -SharedStoragePath too');
-    await makeStorageGroup(context, { name: storageGroup, copies, mode, sharedPath }, [
+    const shared = sharedPath === undefined ? undefined : { folder: sharedPath, fence: fenceOf(fence ?? '') };
+    await makeStorageGroup(context, { name: storageGroup, copies, mode, shared }, [
       (each) => assignStorageGroup(each, server.name, storageGroup),
-      (each) => setFenceCommand(each, storageGroup, fenceOf(fence ?? '')),
     ]);
     context.reportProgress(`${copies[0] ?? ''} serves ${server.name}\\${storageGroup}`);
     return [];

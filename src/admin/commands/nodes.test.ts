@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { Problem } from '../../base/problem.ts';
 import type { Row } from '../command.ts';
+import type { HostCondition } from '../context.ts';
 import { execute } from '../registry.ts';
 import { FakeCluster, GROUP, IDENTITY } from '../testing/fake-cluster.ts';
 
@@ -73,9 +75,55 @@ test('add node: from format level 2 on it is known by its certificate, also when
   cluster.formatLevel = 2;
   await run(cluster, 'Add-ClusterNode', ADDRESS);
   assert.equal(keyNow(), `key of ${THIRD}`);
-  cluster.keyOf = () => 'another';
+  cluster.keyShownBy = async () => 'another';
   await run(cluster, 'Add-ClusterNode', ADDRESS);
   assert.equal(keyNow(), 'another');
+});
+
+test('add node: a host that is no node, its folder made anew: it is known by the certificate that it shows now, and votes no more than before', async () => {
+  const cluster = new FakeCluster();
+  cluster.formatLevel = 3;
+  cluster.keys = { hub1: 'lost with its folder' };
+  await run(cluster, 'Add-ClusterNode', { Identity: 'hub1', Address: '192.0.2.3' });
+  assert.equal(cluster.places?.['hub1']?.key, 'key of hub1');
+  assert.deepEqual(votes(cluster), [FIRST, SECOND, 'witness']);
+  assert.deepEqual(cluster.server.redundantMachines, [FIRST, SECOND]);
+});
+
+test('add node: a further hub: every host is told, and it gets no vote and no copy', async () => {
+  const cluster = new FakeCluster();
+  const roles = ['hub', 'access'];
+  await run(cluster, 'Add-ClusterNode', { Identity: 'hub2', Address: '192.0.2.21', Roles: roles });
+  const entry = { name: 'hub2', roles, address: '192.0.2.21', clusterPort: 3343, copyPorts: {} };
+  assert.deepEqual((cluster.asked[0]?.body as { entry?: object } | undefined)?.entry, entry);
+  assert.deepEqual(votes(cluster), [FIRST, SECOND, 'witness']);
+  const other = { Identity: 'hub1', Address: '192.0.2.3', Roles: ['witness'] };
+  await assert.rejects(run(cluster, 'Add-ClusterNode', other), { code: 'NodeExists' });
+});
+
+test('evict: a hub: only while another one is there, and nothing waits in its queue', async () => {
+  const cluster = new FakeCluster();
+  const evict = () => run(cluster, 'Remove-ClusterNode', { Identity: 'hub1' });
+  await assert.rejects(evict(), { code: 'LastDoor', message: /the only host by which mail comes in/ });
+  cluster.networks = { ...cluster.networks, hosts: [...cluster.networks.hosts, { name: 'hub2', isNode: false }] };
+  const queue = { storageGroup: GROUP, messages: 1 };
+  const doors = [{ role: 'hub', faults: [], lost: null, traffic: { queues: [queue] } }];
+  cluster.conditions = { hub1: { doors } as unknown as Partial<HostCondition> };
+  await assert.rejects(evict(), { code: 'MailWaits' });
+  cluster.conditions = {};
+  await evict();
+  assert.deepEqual([cluster.evicted, votes(cluster)], [['hub1'], [FIRST, SECOND, 'witness']]);
+});
+
+test('evict: a witness that votes: not before another one is named, which takes its place', async () => {
+  const cluster = new FakeCluster();
+  cluster.networks = { ...cluster.networks, hosts: [...cluster.networks.hosts, { name: 'witness1', isNode: false }] };
+  cluster.witness = { host: 'witness1' };
+  cluster.acceptorPlaces = [...cluster.acceptorPlaces.slice(0, 2), { kind: 'process', name: 'witness1' }];
+  const evict = (more: object = {}) => run(cluster, 'Remove-ClusterNode', { Identity: 'witness1', ...more });
+  await assert.rejects(evict(), { code: 'QuorumInvalid' });
+  await evict({ WitnessShare: '/mnt/witness' });
+  assert.deepEqual(votes(cluster), [FIRST, SECOND, 'witness']);
 });
 
 test('add node: the new one is silent, its name or a network is wrong: refused, and it has no vote', async () => {
@@ -84,9 +132,20 @@ test('add node: the new one is silent, its name or a network is wrong: refused, 
     assert.rejects(run(cluster, 'Add-ClusterNode', { ...ADDRESS, ...parameters }), expected);
   await refused({ NetworkAddresses: ['Mars=10.0.0.3'] }, { code: 'NetworkUnknown' });
   await refused({ Identity: 'MBX01-node2' }, { code: 'NodeExists', message: /192\.0\.2\.2/ });
-  await refused({ Identity: 'hub1', Address: '192.0.2.3' }, { code: 'NodeExists' });
+  await refused({ Identity: 'hub1' }, { code: 'NodeExists' });
   await refused({ Identity: 'a b' }, { code: 'ParameterInvalid' });
+  await refused(
+    { Address: '192.0.2.300' },
+    { code: 'ParameterInvalid', message: /the address of a machine is wanted/ },
+  );
+  await refused({ Address: '192.0.2.2' }, { code: 'AddressOfHost', message: /mbx01-node2 is at 192\.0\.2\.2:/ });
   assert.deepEqual(cluster.asked, []);
+  cluster.onAskHost = () => {
+    throw new Problem('NetworksUnfit', 'Cannot use the networks');
+  };
+  const wanted = /Give those that it has there: -NetworkAddresses 'Public=ADDRESS','Private=ADDRESS'/;
+  await refused({ NetworkAddresses: [] }, { code: 'NetworksUnfit', message: wanted });
+  cluster.onAskHost = () => undefined;
   cluster.silentHosts.add(THIRD);
   await refused({}, { code: 'NodeDoesNotAnswer' });
   assert.deepEqual(votes(cluster), [FIRST, SECOND, 'witness']);
@@ -192,7 +251,7 @@ test('evict: it is dead, and a host that should forget it is too: done, and said
   assert.ok(cluster.progress.some((line) => line === 'hub1 will hear of it from the register'));
 });
 
-test('evict: it serves, holds the last good copy, is no node, is unknown, or nobody would settle a cut: refused, nothing is changed', async () => {
+test('evict: it serves, holds the last good copy, is the only door, is unknown, or nobody would settle a cut: refused, nothing is changed', async () => {
   const refused = async (cluster: FakeCluster, Identity: string, expected: object): Promise<void> => {
     const before = [cluster.group, cluster.acceptorPlaces];
     await assert.rejects(run(cluster, 'Remove-ClusterNode', { Identity }), expected);
@@ -200,7 +259,7 @@ test('evict: it serves, holds the last good copy, is no node, is unknown, or nob
     assert.deepEqual(cluster.asked, []);
   };
   await refused(ofThree(), FIRST, { code: 'NodeServes' });
-  await refused(ofThree(), 'hub1', { code: 'HostIsNoNode' });
+  await refused(ofThree(), 'hub1', { code: 'LastDoor' });
   await refused(ofThree(), 'mars', { code: 'HostNotFound' });
   const without = ofThree();
   without.witness = undefined;

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { Problem } from '../../base/problem.ts';
 import type { Row } from '../command.ts';
 import { execute } from '../registry.ts';
 import { FakeCluster, GROUP } from '../testing/fake-cluster.ts';
@@ -49,6 +50,20 @@ test('people: Set-Mailbox: names and addresses reach the active copy as one chan
   });
   const [row] = await run(cluster, 'Get-Mailbox');
   assert.deepEqual(row?.['EmailAddresses'], ['anna@example.test', 'info@example.test']);
+});
+
+test('people: names and addresses as they are pasted: with prefixes, blanks and composed letters', async () => {
+  const cluster = new FakeCluster();
+  const guid = '2'.padStart(32, '0');
+  const names = { address: 'dm@example.test', displayName: ' Dörte  Müller', otherAddresses: [] };
+  cluster.mailboxes.push({ guid, createdMs: 0, ...names });
+  const parameters = {
+    Identity: 'do\u0308rte mu\u0308ller',
+    AddEmailAddress: ['smtp:a@example.test', 'mailto: b@example.test'],
+  };
+  await run(cluster, 'Set-Mailbox', parameters);
+  const change = { added: ['a@example.test', 'b@example.test'] };
+  assert.deepEqual(cluster.asked.at(-1)?.body, { address: 'dm@example.test', change });
 });
 
 test('people: Remove-Mailbox and Connect-Mailbox: by address, and by GUID where two had the same', async () => {
@@ -105,6 +120,7 @@ test('groups: made, changed, shown and removed: by address and by name', async (
     members: 1,
   };
   cluster.copyAnswers['groups'] = [group];
+  cluster.copyAnswers['group-members'] = [{ guid: '1', address: 'anna@example.test', displayName: '', isGroup: false }];
   const asked = (method: string) => cluster.asked.findLast((each) => each.method === method)?.body;
   const address = 'sales@example.test';
   const [made] = await run(cluster, 'New-DistributionGroup', {
@@ -120,10 +136,99 @@ test('groups: made, changed, shown and removed: by address and by name', async (
   assert.deepEqual(asked('change-members'), { address, added: [], removed: ['anna@example.test'] });
   await run(cluster, 'Set-DistributionGroup', { Identity: 'sales', DisplayName: 'Shop' });
   assert.deepEqual(asked('rename-mailbox'), { address, change: { displayName: 'Shop' } });
-  cluster.copyAnswers['group-members'] = [{ guid: '1', address: 'anna@example.test', displayName: '', isGroup: false }];
   const [member] = await run(cluster, 'Get-DistributionGroupMember', { Identity: 'sales' });
   assert.deepEqual([member?.['Name'], member?.['RecipientType']], ['anna@example.test', 'UserMailbox']);
   await run(cluster, 'Remove-DistributionGroup', { Identity: 'sales' });
   assert.deepEqual(asked('remove-group'), { address });
   await assert.rejects(run(cluster, 'Get-DistributionGroup', { Identity: 'x' }), { code: 'GroupNotFound' });
+});
+
+test('forwarding and groups: people of other domains: where a send connector leads there', async () => {
+  const cluster = clusterWithAnna();
+  const [address, outside] = ['anna@example.test', 'anna@home.test'];
+  const forward = async (to: string): Promise<unknown> => {
+    await run(cluster, 'Set-Mailbox', { Identity: 'anna', ForwardingAddress: to });
+    return cluster.asked.at(-1)?.body;
+  };
+  cluster.copyAnswers['send-connectors'] = [];
+  await assert.rejects(forward(outside), { code: 'NoWayOut', message: /anna@home\.test.*New-SendConnector/ });
+  const connector = { name: 'out', smartHosts: [], user: null, fqdn: null, requiresTls: false, isEnabled: true };
+  cluster.copyAnswers['send-connectors'] = [{ ...connector, addressSpaces: ['home.test'] }];
+  assert.deepEqual(await forward(outside), { address, to: outside, elsewhere: [outside] });
+  await assert.rejects(forward('x@office.test'), { code: 'NoWayOut' });
+});
+
+/** Anna is in the first storage group, Carla and the group `all` are in the second. */
+class TwoGroups extends FakeCluster {
+  override others = { Second: { ...this.group } };
+  members: string[] = [];
+  isDismounted = false;
+
+  override async askActiveCopy(storageGroup: string, method: string, body: object): Promise<unknown> {
+    const isSecond = storageGroup === 'Second';
+    if (isSecond && this.isDismounted) throw new Problem('NotActive', 'Cannot ask Second: it is dismounted.');
+    const facts = { guid: '2', displayName: 'Carla', createdMs: 0, otherAddresses: [] };
+    if (isSecond && method === 'mailboxes') return [{ ...facts, address: 'carla@example.test' }];
+    if (isSecond && method === 'groups') return [{ ...facts, guid: '3', address: 'all@example.test', members: 1 }];
+    if (isSecond && method === 'group-members') return this.members.map((address) => ({ address, isElsewhere: true }));
+    return super.askActiveCopy(storageGroup, method, body);
+  }
+}
+
+test('forwarding: to people and groups of another storage group: its copy is told, and circles are refused', async () => {
+  const cluster = new TwoGroups();
+  cluster.mailboxes.push({ guid: '1', address: 'anna@example.test', displayName: 'Anna', createdMs: 0 });
+  cluster.server = { ...cluster.server, storageGroups: [GROUP, 'Second'] };
+  const forward = async (to: string): Promise<unknown> => {
+    await run(cluster, 'Set-Mailbox', { Identity: 'anna', ForwardingAddress: to });
+    return cluster.asked.at(-1)?.body;
+  };
+  const address = 'anna@example.test';
+  const [carla, all] = ['carla@example.test', 'all@example.test'];
+  assert.deepEqual(await forward('Carla@Example.test'), { address, to: carla, elsewhere: [carla] });
+  assert.deepEqual(await forward('all'), { address, to: all, elsewhere: [all] });
+  cluster.members = [address];
+  await assert.rejects(forward(all), { code: 'MailLoop' });
+  const [member] = await run(cluster, 'Get-DistributionGroupMember', { Identity: 'all' });
+  assert.deepEqual([member?.['Name'], member?.['PrimarySmtpAddress']], ['Anna', address]);
+  const askedToRemove = async (Member: string[]): Promise<unknown> => {
+    await run(cluster, 'Remove-DistributionGroupMember', { Identity: 'all', Member });
+    return (cluster.asked.at(-1)?.body as { removed: unknown } | undefined)?.removed;
+  };
+  assert.deepEqual(await askedToRemove(['Anna']), [address], 'although it would close a circle to add her');
+  cluster.mailboxes[0] = {
+    guid: '1',
+    address: 'a.b@example.test',
+    displayName: '',
+    createdMs: 0,
+    otherAddresses: [address],
+  };
+  assert.deepEqual(await askedToRemove(['A.B@example.test']), [address], 'by the name that the group knows');
+  cluster.members = ['gone@example.test'];
+  assert.deepEqual(await askedToRemove(['gone@example.test']), ['gone@example.test']);
+  const [gone] = await run(cluster, 'Get-DistributionGroupMember', { Identity: 'all' });
+  assert.deepEqual([gone?.['PrimarySmtpAddress'], gone?.['RecipientType']], ['gone@example.test', null]);
+});
+
+test('a storage group is dismounted: the people of the others are shown and changed all the same', async () => {
+  const cluster = new TwoGroups();
+  cluster.mailboxes.push({ guid: '1', address: 'anna@example.test', displayName: 'Anna', createdMs: 0 });
+  cluster.server = { ...cluster.server, storageGroups: [GROUP, 'Second'] };
+  cluster.isDismounted = true;
+  const queue = { domain: 'outside.test', messages: 1, isHeld: false, nextAttemptMs: null, lastReply: '' };
+  cluster.copyAnswers['outgoing-queues'] = [queue];
+  cluster.copyAnswers['outgoing-messages'] = [];
+  for (const [command, rows] of [
+    ['Get-Mailbox', 1],
+    ['Get-Queue', 1],
+    ['Get-Message', 0],
+    ['Get-DistributionGroup', 0],
+  ] as const) {
+    cluster.progress.length = 0;
+    assert.equal((await run(cluster, command)).length, rows, command);
+    assert.match(cluster.progress.join(), /Not shown: mbx01\\Second\. Cannot ask Second: it is dismounted/, command);
+  }
+  await run(cluster, 'Set-Mailbox', { Identity: 'Anna', DisplayName: 'Anna Berg' });
+  assert.equal(cluster.asked.at(-1)?.method, 'rename-mailbox');
+  await assert.rejects(run(cluster, 'Set-Mailbox', { Identity: 'carla', DisplayName: 'x' }), { code: 'NotActive' });
 });

@@ -1,5 +1,5 @@
 /**
- * Remove-ClusterNode: evicts a node, dead or alive. Its copies go first, so that nothing waits for it; then its vote;
+ * Remove-ClusterNode: evicts a host, dead or alive. Its copies go first, so that nothing waits for it; then its vote;
  * then every host forgets where it is. The register remembers that it was evicted, for when a dead one comes back. What
  * it knew of ballots and epochs is worth nothing from then on: to come back it is added again, with an empty folder.
  */
@@ -8,18 +8,26 @@ import { Problem } from '../../base/problem.ts';
 import { isOn } from '../../cluster/copy-name.ts';
 import { evictNode, removeCopy, removeMachine } from '../../cluster/register/configuration-changes.ts';
 import { gatherFacts, isServing } from '../cluster-facts.ts';
-import { changeAll, changeVotes, nextPlaces, nextWitness, tellThoseThatAnswer } from '../cluster-nodes.ts';
+import {
+  changeAll,
+  changeVotes,
+  type NextWitness,
+  nextPlaces,
+  nextWitness,
+  tellThoseThatAnswer,
+} from '../cluster-nodes.ts';
 import { declareCommand } from '../command.ts';
 import type { AcceptorReport, AdminContext } from '../context.ts';
 import { hostNotFound, sameName, storageGroupsOf } from '../objects.ts';
 import { force, name } from '../schemas.ts';
+import { waitingMail } from '../waiting-mail.ts';
 import { witnessParameters } from '../witness-parameters.ts';
 
 export const removeClusterNode = declareCommand({
   name: 'Remove-ClusterNode',
-  synopsis: 'Evicts a node from the cluster.',
+  synopsis: 'Evicts a host from the cluster.',
   description:
-    'Takes the copies of the node out of the cluster, then its vote, then its line out of every holdfast.yaml, while everything runs; the node itself may be dead. With an even number of nodes left a witness votes again: the one that the configuration names, or -WitnessShare, or -WitnessHost. A node that serves is not evicted, nor one whose copy is the last that holds everything acknowledged. No file is deleted on it; its service ends and does not start again on that folder; one that is dead learns it when it comes back. If the command is interrupted, give it again.',
+    'Takes the copies of the node out of the cluster, then its vote, then its line out of every holdfast.yaml, while everything runs; the node itself may be dead. With an even number of nodes left a witness votes again: the one that the configuration names, or -WitnessShare, or -WitnessHost. A node that serves is not evicted, nor one whose copy is the last that holds everything acknowledged, nor the last host by which people or mail come in. No file is deleted on it; its service ends and does not start again on that folder; one that is dead learns it when it comes back. If the command is interrupted, give it again.',
   parameters: () =>
     z.strictObject({
       Identity: name('The name of the host.'),
@@ -40,9 +48,10 @@ export const removeClusterNode = declareCommand({
   ],
   handler: async (context, parameters) => {
     const acceptors = await context.acceptorReports();
-    const host = nodeCalled(context, acceptors, parameters.Identity);
+    const host = hostCalled(context, acceptors, parameters.Identity);
+    await mustLeaveDoors(context, host);
     const serving = await mustBeDispensable(context, host);
-    const next = await nextWitness(context, parameters, acceptors);
+    const next = withoutHost(await nextWitness(context, parameters, acceptors), host);
     const places = nextPlaces(acceptors, (nodes) => nodes.filter((node) => node !== host), next);
     await changeAll(context, (document) => [
       ...Object.entries(document.storageGroups).flatMap(([group, { copies }]) =>
@@ -64,15 +73,38 @@ export const removeClusterNode = declareCommand({
   },
 });
 
-/** Problem('HostNotFound' | 'HostIsNoNode') */
-function nodeCalled(context: AdminContext, acceptors: readonly AcceptorReport[], identity: string): string {
+/** The witness that it is votes no more. */
+function withoutHost(next: NextWitness, host: string): NextWitness {
+  const isIt = next.witness !== undefined && 'host' in next.witness && next.witness.host === host;
+  return isIt ? { witness: undefined, named: undefined } : next;
+}
+
+/** Problem('HostNotFound') */
+function hostCalled(context: AdminContext, acceptors: readonly AcceptorReport[], identity: string): string {
   const { hosts } = context.configuration;
   const voting = acceptors.filter(({ kind }) => kind === 'host').map((each) => each.name);
   const names = [...new Set([...hosts.map((host) => host.name), ...voting])];
   const found = sameName(names, identity);
-  if (found === undefined) throw hostNotFound(identity, names);
-  if (hosts.every((host) => host.name !== found || host.roles.includes('mailbox'))) return found;
-  throw new Problem('HostIsNoNode', `Cannot evict ${found}: it is no node. Take it out of each host's holdfast.yaml.`);
+  if (found !== undefined) return found;
+  throw hostNotFound(identity, names);
+}
+
+/** Problem('LastDoor' | 'MailWaits') */
+async function mustLeaveDoors(context: AdminContext, host: string): Promise<void> {
+  const { hosts } = context.configuration;
+  const roles = hosts.find(({ name: each }) => each === host)?.roles ?? [];
+  for (const role of ['hub', 'access'] as const) {
+    if (!roles.includes(role) || hosts.some((other) => other.name !== host && other.roles.includes(role))) continue;
+    const what = role === 'hub' ? 'mail comes in' : 'people come in';
+    throw new Problem('LastDoor', `Cannot evict ${host}: it is the only host by which ${what}. Add another one first.`);
+  }
+  const waiting = (await waitingMail(context)).filter(({ Identity }) => String(Identity).startsWith(`${host}\\`));
+  if (waiting.length === 0) return;
+  throw new Problem(
+    'MailWaits',
+    `Cannot evict ${host}: mail waits in its queue. Wait until Get-Queue shows none there, or stop the host: another hub delivers what it has, too.`,
+    { temporary: true },
+  );
 }
 
 /** The epoch under which each storage group is served. Problem('NodeServes' | 'LastGoodCopy') */

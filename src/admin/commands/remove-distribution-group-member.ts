@@ -1,7 +1,8 @@
 /** Remove-DistributionGroupMember: who no longer gets the mail to a group. */
 import { z } from 'zod';
 import { declareCommand } from '../command.ts';
-import { changeMembers, findGroup } from '../groups.ts';
+import { findGroup } from '../groups.ts';
+import { changeMembers } from '../mail-takers.ts';
 import { groupIdentity, memberList } from '../schemas.ts';
 
 export const removeDistributionGroupMember = declareCommand({

@@ -26,7 +26,7 @@ export const removeStorageGroup = declareCommand({
   examples: [{ line: "Remove-StorageGroup 'Second Storage Group'", what: 'Removes one that is not needed any more.' }],
   handler: async (context, { Identity: identity }) => {
     const document = await context.register();
-    const leftOver = leftOverOf(context, document, identity);
+    const leftOver = await leftOverOf(context, document, identity);
     if (leftOver === undefined) {
       const group = findStorageGroup(document, identity);
       if (storageGroupsOf(document).length === 1) throw refused(group.identity, 'remove', 'it is the last one');
@@ -44,10 +44,19 @@ export const removeStorageGroup = declareCommand({
   },
 });
 
-/** An earlier command was interrupted: the hosts still list what the register has no more. */
-function leftOverOf(context: AdminContext, document: RegisterDocument, identity: string): string | undefined {
+/** An earlier command was interrupted, perhaps on another host: some still list what the register has no more. */
+async function leftOverOf(
+  context: AdminContext,
+  document: RegisterDocument,
+  identity: string,
+): Promise<string | undefined> {
   const there = storageGroupsOf(document).map((group) => group.name);
-  const left = context.configuration.storageGroups.filter((name) => !there.includes(name));
+  const reports = await context.hostReports();
+  const listed = [
+    ...context.configuration.storageGroups,
+    ...reports.flatMap(({ storageGroups = [] }) => storageGroups),
+  ];
+  const left = listed.filter((name) => !there.includes(name));
   return sameName(left, identity.split('\\').at(-1) ?? identity);
 }
 

@@ -8,6 +8,7 @@ import { Problem } from '../../base/problem.ts';
 import { declareCommand } from '../command.ts';
 import { quoted, sameName } from '../objects.ts';
 import { force, name } from '../schemas.ts';
+import { learnShownKey } from '../shown-key.ts';
 
 export const restoreClusterVote = declareCommand({
   name: 'Restore-ClusterVote',
@@ -43,6 +44,8 @@ export const restoreClusterVote = declareCommand({
     if (reports.some((report) => report.name === acceptor && report.failure === null)) {
       throw new Problem('VoteCounts', `Cannot give ${acceptor} its vote back: it has it. Nothing is to be done.`);
     }
+    // Of a node whose folder was made anew. Who does not answer gets no vote, and is told why.
+    if (context.configuration.hosts.some(({ name: host }) => host === acceptor)) await learnShownKey(context, acceptor);
     await context.admitAcceptor(acceptor);
     return [];
   },

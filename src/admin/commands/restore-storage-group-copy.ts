@@ -8,7 +8,8 @@ import { z } from 'zod';
 import { Problem } from '../../base/problem.ts';
 import { hostOf, isOn } from '../../cluster/copy-name.ts';
 import { estimateLoss } from '../../cluster/decisions/estimate-loss.ts';
-import { openElsewhere, traitsOf } from '../../cluster/register/register-document.ts';
+import { mountObstacle } from '../../cluster/decisions/mount.ts';
+import { openElsewhere, serverOf, traitsOf } from '../../cluster/register/register-document.ts';
 import { type ClusterFacts, gatherFacts, isServing, viewOf } from '../cluster-facts.ts';
 import { declareCommand } from '../command.ts';
 import type { AdminContext } from '../context.ts';
@@ -29,7 +30,7 @@ export const restoreStorageGroupCopy = declareCommand({
   name: 'Restore-StorageGroupCopy',
   synopsis: 'Makes a copy the active one although records may be lost.',
   description:
-    'For when no copy may take over by itself because the only one that holds everything acknowledged is gone. The copy becomes the active one with what it has; what the others had beyond that is lost to the clients, and the loss is recorded (Get-LossReport). Refused while another copy is active or may still be, and without -Force, which says that the loss is accepted; a terminal is asked twice instead. Bring the lost host back instead if you can. If it comes back later, its copy puts what nobody else has into its quarantine folder and follows, or is Failed because its database holds it: then copy its folder away, if you want what was lost, before Update-StorageGroupCopy. With -ReplaceLocations the second copy on the same host takes the place of the first one, also while that serves: then it gives everything before, nothing is lost, and clients reconnect. With -RestorePoint a standby copy goes back to an earlier point within its lag, after Dismount-Database: what came later is put aside on its host, Get-QuarantinedChange lists it, and Restore-QuarantinedMail brings its mail back.',
+    'For when no copy may take over by itself because the only one that holds everything acknowledged is gone. The copy becomes the active one with what it has; what the others had beyond that is lost to the clients, and the loss is recorded (Get-LossReport). Refused while another copy is active or may still be, and without -Force, which says that the loss is accepted; a terminal is asked twice instead. Bring the lost host back instead if you can. If it comes back later, its copy puts what nobody else has into its quarantine folder and follows, or is Failed because its database holds it: then copy its folder away, if you want what was lost, before Update-StorageGroupCopy. With -ReplaceLocations the second copy on the same host takes the place of the first one, also while that serves: then it gives everything before, nothing is lost, and clients reconnect. Given once more it changes the places back; with -StandbyMachine, which names the copy, it does not. With -RestorePoint a standby copy goes back to an earlier point within its lag, after Dismount-Database: what came later is put aside on its host, Get-QuarantinedChange lists it, and Restore-QuarantinedMail brings its mail back.',
   parameters: () =>
     z.strictObject({
       Identity: storageGroupIdentity,
@@ -94,18 +95,44 @@ async function chooseCandidate(context: AdminContext, wanted: Wanted): Promise<C
   const facts = await gatherFacts(context);
   const group = findStorageGroup(facts.document, identity);
   const cannot = `Cannot activate a copy of ${group.identity}`;
-  if (wanted.RestorePoint !== undefined) return standbyCandidate(facts, group, wanted, wanted.RestorePoint);
   const isPlanned = isServing(facts, group);
+  if (isPlanned) refuseActive(group, machine, cannot);
+  if (wanted.RestorePoint !== undefined) return standbyCandidate(facts, group, wanted, wanted.RestorePoint);
   if (isPlanned && !isOnSameHost) {
     throw new Problem(
       'CopyActive',
       `${cannot}: the one on ${group.record.active} is active. Move-ClusteredMailboxServer moves it to another host, -ReplaceLocations to another disk of this one.`,
     );
   }
+  if (isOnSameHost && machine === undefined && !isPlanned) refuseWhileOwnerStarts(facts, group, cannot);
   const named = isOnSameHost ? siblingOf(group, machine, cannot) : machine;
   const host = named === undefined ? onlyUsable(facts, group, cannot) : usableOn(facts, group, named, cannot);
   const loss = isPlanned ? 'nothing is lost: the active copy gives everything before' : lossAt(facts, group, host);
   return { group, host, loss, isPlanned };
+}
+
+/** Whoever did not hear the end of the command gives it again. Problem('CopyActive') */
+function refuseActive({ record }: StorageGroup, machine: string | undefined, cannot: string): void {
+  const { active, copies } = record;
+  if (active === null || machine === undefined || sameName([active], machine) === undefined) return;
+  const others = copies.filter((copy) => copy !== active).join(', ') || 'none';
+  throw new Problem('CopyActive', `${cannot}: ${active} is the active one already. Other copies: ${others}.`);
+}
+
+/**
+ * The host died right after the places were changed, and the command is given again: "the other disk" would now be the
+ * one that was left, without what the new owner has taken since. Problem('CopyActive')
+ */
+function refuseWhileOwnerStarts(facts: ClusterFacts, group: StorageGroup, cannot: string): void {
+  const { active: owner } = group.record;
+  if (owner === null) return;
+  const server = serverOf(facts.document, group.name)?.record;
+  const view = viewOf(facts, group.name, owner);
+  if (mountObstacle({ copy: owner, group: group.record, server, view }) !== undefined) return;
+  const next = `Wait until it serves. If you want another one all the same, name it with -StandbyMachine`;
+  throw new Problem('CopyActive', `${cannot}: ${owner} has everything and is about to serve. ${next}.`, {
+    temporary: true,
+  });
 }
 
 interface Wanted {

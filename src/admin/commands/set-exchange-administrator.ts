@@ -56,7 +56,7 @@ export const setExchangeAdministrator = declareCommand({
     }
     const change: Partial<AdministratorRecord> = {
       ...(role === undefined ? {} : { role: roleNamed[role] }),
-      ...(secret === undefined ? {} : { credential: await context.hashPassword(secret) }),
+      ...(secret === undefined ? {} : { credential: await context.hashPassword(secret), keptSession: undefined }),
       ...(forgets ? { keys: [] } : {}),
     };
     await changeAdministrators(context, (document) => {

@@ -3,7 +3,7 @@ import { z } from 'zod';
 import { Problem } from '../../base/problem.ts';
 import { declareCommand } from '../command.ts';
 import type { AdminContext } from '../context.ts';
-import { recipientAddresses } from '../groups.ts';
+import { takersNamed } from '../mail-takers.ts';
 import { givenLimits, limitParameters, retentionParameter } from '../mailbox-limits.ts';
 import { type FoundMailbox, findMailbox, setCredential, setLimits } from '../mailboxes.ts';
 import { givenNames, nameParameters } from '../name-parameters.ts';
@@ -24,7 +24,7 @@ export const setMailbox = declareCommand({
         'Days for which deleted items can be got back; 0 keeps none, default asks the storage group.',
       ),
       ForwardingAddress: name(
-        'Who gets its mail from now on: a mailbox or a group of the same storage group; none takes it back.',
+        'Who gets its mail from now on: a mailbox, a group, or an address in another domain; none takes it back.',
       ).optional(),
       DeliverToMailboxAndForward: z
         .boolean()
@@ -74,7 +74,7 @@ export const setMailbox = declareCommand({
     const forwarding = await givenForwarding(context, found, given);
     const isOther = secret !== undefined || removesPassword || names !== undefined || forwarding !== undefined;
     // The password first: a login by the new address then has it already.
-    if (secret !== undefined) await setCredential(context, found, await context.hashPassword(secret));
+    if (secret !== undefined) await setCredential(context, found, await context.loginCredential(secret));
     if (removesPassword) await setCredential(context, found, null);
     if (!isOther || Object.keys(limits).length > 0)
       await setLimits(context, found.group, { address: found.mailbox.address, limits });
@@ -87,15 +87,16 @@ export const setMailbox = declareCommand({
 /** Undefined when nothing of it is given. */
 async function givenForwarding(
   context: AdminContext,
-  { group }: FoundMailbox,
+  { group, mailbox: { address } }: FoundMailbox,
   given: { ForwardingAddress?: string | undefined; DeliverToMailboxAndForward?: boolean | undefined },
 ): Promise<Forwarding | undefined> {
   const { ForwardingAddress: identity, DeliverToMailboxAndForward: keepsCopy } = given;
   if (identity === undefined && keepsCopy === undefined) return undefined;
   const keeping = keepsCopy === undefined ? {} : { keepsCopy };
   if (identity === undefined) return keeping;
-  const [to = null] = NOBODY.test(identity) ? [] : await recipientAddresses(context, group, [identity]);
-  return { to, ...keeping };
+  if (NOBODY.test(identity)) return { to: null, ...keeping };
+  const { addresses, ...places } = await takersNamed(context, { group, address }, [identity]);
+  return { to: addresses[0] ?? null, ...keeping, ...places };
 }
 
 /** PowerShell's word works in quotes. */

@@ -8,10 +8,12 @@ import {
   setFenceCommand,
   setMode,
 } from '../../cluster/register/configuration-changes.ts';
-import { member } from '../../cluster/register/register-document.ts';
+import { member, traitsOf } from '../../cluster/register/register-document.ts';
 import { declareCommand } from '../command.ts';
-import { findStorageGroup } from '../objects.ts';
+import type { AdminContext } from '../context.ts';
+import { findStorageGroup, type StorageGroup } from '../objects.ts';
 import { fenceCommand, fenceOf, force, storageGroupIdentity } from '../schemas.ts';
+import { mustKeepLocks } from '../storage-locks.ts';
 
 export const setStorageGroup = declareCommand({
   name: 'Set-StorageGroup',
@@ -72,6 +74,7 @@ export const setStorageGroup = declareCommand({
     if (fence !== undefined && !group.record.sharedStorage) {
       throw new Problem('NotShared', `${cannot}: -FenceCommand is for shared storage, and its copies share nothing.`);
     }
+    if (fence !== undefined && fenceOf(fence) === null) await mustDoWithoutFence(context, group);
     let isRefused = false;
     await context.changeRegister((document) => {
       const record = member(document.storageGroups, group.name);
@@ -97,3 +100,11 @@ export const setStorageGroup = declareCommand({
     return [];
   },
 });
+
+/** Only hosts that answer can try. Problem('StorageForgetsLocks' | …) */
+async function mustDoWithoutFence(context: AdminContext, { record }: StorageGroup): Promise<void> {
+  const reports = await context.hostReports();
+  const hosts = record.copies.filter((copy) => reports.some(({ host, reachable }) => host === copy && reachable));
+  const { folder = '' } = traitsOf(record, record.copies[0] ?? '');
+  await mustKeepLocks(context, { folder, hosts }, null);
+}

@@ -1,5 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { Problem } from '../../base/problem.ts';
+import { MAX_FAILOVER_TESTS } from '../../cluster/limits.ts';
 import { execute } from '../registry.ts';
 import { FakeCluster } from '../testing/fake-cluster.ts';
 
@@ -47,6 +49,45 @@ test('test failover: there and back: a row for each, by clients on a host that d
     cluster.asked.filter(({ to }) => /1$|2$/.test(to)).map(({ to, method }) => `${to} ${method}`),
     ['hub1 run-drill', `${FIRST} hand-off`, 'hub1 run-drill', `${SECOND} hand-off`],
   );
+});
+
+/** What Get-FailoverTest says. */
+async function reports(cluster: FakeCluster, parameters: object = {}) {
+  const request = { command: 'Get-FailoverTest', parameters };
+  return (await execute(cluster, request, 'View-Only Administrator')).rows;
+}
+
+test('test failover: its report: kept, also of one that broke off, the last five, the newest first', async () => {
+  const cluster = ready();
+  assert.deepEqual(await reports(cluster), []);
+  const rows = await run(cluster);
+  const kept = await reports(cluster, { Identity: 'MBX01' });
+  assert.deepEqual(
+    kept.map(({ Time: _time, Identity: _identity, Error: _error, ...row }) => row),
+    rows,
+  );
+  assert.deepEqual(await reports(cluster, { Identity: 'mbx02' }), []);
+
+  const { onAskHost } = cluster;
+  let moves = 0;
+  cluster.onAskHost = (asked, onProgress) => {
+    if (asked.method === 'hand-off' && ++moves === 2) throw new Problem('MoveFailed', 'Cannot move: no way back.');
+    onAskHost(asked, onProgress);
+  };
+  await assert.rejects(run(cluster), { code: 'MoveFailed' });
+  assert.deepEqual(
+    (await reports(cluster)).slice(0, 3).map(({ To: to, Error: error }) => [to, error]),
+    [
+      [SECOND, null],
+      [null, 'Cannot move: no way back.'],
+      [SECOND, null],
+    ],
+  );
+
+  cluster.onAskHost = onAskHost;
+  onAskHost({ to: SECOND, method: 'hand-off', body: { target: FIRST } }, () => undefined);
+  for (let count = 0; count < MAX_FAILOVER_TESTS; count++) await run(cluster);
+  assert.equal((await reports(cluster)).length, 2 * MAX_FAILOVER_TESTS);
 });
 
 test('test failover: no such machine, nobody lets people in: refused, nothing is moved', async () => {

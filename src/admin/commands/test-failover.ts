@@ -4,11 +4,13 @@
  */
 import { setTimeout as pause } from 'node:timers/promises';
 import { z } from 'zod';
-import { Problem } from '../../base/problem.ts';
+import { isProblem, messageOf, Problem } from '../../base/problem.ts';
 import { hostOf } from '../../cluster/copy-name.ts';
+import { type FailoverTest, type FailoverTestEvent, keepFailoverTest } from '../../cluster/register/failover-tests.ts';
 import { type ClusterFacts, gatherFacts, isServing } from '../cluster-facts.ts';
-import { declareCommand, type Row } from '../command.ts';
+import { declareCommand } from '../command.ts';
 import type { AdminContext } from '../context.ts';
+import { failoverTestColumns, failoverTestRow } from '../failover-tests.ts';
 import { createMailbox, listMailboxes, setCredential } from '../mailboxes.ts';
 import { checkMove, handOff } from '../move-server.ts';
 import { findServer, findStorageGroup, type StorageGroup, sameName, storageGroupsOf } from '../objects.ts';
@@ -42,7 +44,7 @@ export const testFailover = declareCommand({
   name: 'Test-Failover',
   synopsis: 'Moves a server to another machine and back, and measures what people notice.',
   description:
-    'Clients of its own send mail and read it all the time, through a host with the roles hub and access, while the clustered mailbox server moves to another of its machines and back. Each row says how long somebody had to wait at most, and whether a message was lost or came twice. With -Crash the copy that serves is killed until another machine goes on, and then the server moves back. Everybody else is interrupted just as long. The messages go to the mailbox failover-test, which is removed afterwards.',
+    'Clients of its own send mail and read it all the time, through a host with the roles hub and access, while the clustered mailbox server moves to another of its machines and back. Each row says how long somebody had to wait at most, and whether a message was lost or came twice. With -Crash the copy that serves is killed until another machine goes on, and then the server moves back. Everybody else is interrupted just as long. The messages go to the mailbox failover-test, which is removed afterwards. Get-FailoverTest shows the result again.',
   parameters: () =>
     z.strictObject({
       Identity: name('The clustered mailbox server.'),
@@ -56,24 +58,7 @@ export const testFailover = declareCommand({
     describe: ({ Identity: identity, Crash: crash }) =>
       `${crash ? `Kill the active copy of ${identity}` : `Move ${identity}`}, and move it back; everybody is interrupted for moments`,
   },
-  columns: [
-    { name: 'Event', type: 'text', description: 'Move or Crash.' },
-    { name: 'From', type: 'text', description: 'The machine that served before.' },
-    { name: 'To', type: 'text', description: 'The machine that served afterwards.' },
-    {
-      name: 'LongestSendMs',
-      type: 'number',
-      description: 'How long a sender waited at most until a message was taken.',
-    },
-    { name: 'LongestReadMs', type: 'number', description: 'How long a reader waited at most for an answer.' },
-    { name: 'Sent', type: 'number', description: 'Messages that were accepted.' },
-    { name: 'Lost', type: 'number', description: 'Of these, those that never arrived.' },
-    {
-      name: 'Doubled',
-      type: 'number',
-      description: 'Of these, those that came twice although their sender had the answer.',
-    },
-  ],
+  columns: failoverTestColumns,
   table: ['Event', 'From', 'To', 'LongestSendMs', 'LongestReadMs', 'Sent', 'Lost', 'Doubled'],
   examples: [
     { line: 'Test-Failover mbx01', what: 'Moves it there and back.' },
@@ -88,21 +73,36 @@ export const testFailover = declareCommand({
     const target = wanted === undefined ? others[0] : sameName(others, wanted);
     if (group === undefined || first === '' || target === undefined) throw cannot(server.name, first, wanted);
     const drill = { server: server.name, group: group.name, ...(await prepareMailbox(context, group)) };
+    const events: FailoverTestEvent[] = [];
+    const report = { server: server.name, atMs: Date.now(), events };
     try {
       const away = isCrash
         ? await measured(context, drill, CRASH_LASTS_MS, () => crash(context, group))
         : await measured(context, drill, MOVE_LASTS_MS, () => move(context, server.name, target));
+      events.push({ event: isCrash ? 'Crash' : 'Move', ...away });
       await untilMovable(context, server.name, first);
       const back = await measured(context, drill, MOVE_LASTS_MS, () => move(context, server.name, first));
-      return [
-        { Event: isCrash ? 'Crash' : 'Move', ...away },
-        { Event: 'Move', ...back },
-      ];
+      events.push({ event: 'Move', ...back });
+      await keep(context, report);
+      return events.map(failoverTestRow);
+    } catch (error) {
+      await keep(context, { ...report, failure: messageOf(error) });
+      throw error;
     } finally {
       await context.askActiveCopy(group.name, 'remove-mailbox', { address: drill.address });
     }
   },
 });
+
+/** Whoever has waited for the result gets it, also when the register does not take the report. */
+async function keep(context: AdminContext, report: FailoverTest): Promise<void> {
+  try {
+    await context.changeRegister((document) => keepFailoverTest(document, report));
+  } catch (error) {
+    if (!isProblem(error)) throw error;
+    context.reportProgress(`The report is not kept: ${messageOf(error)}`);
+  }
+}
 
 function cannot(server: string, active: string, wanted: string | undefined): Problem {
   const other = wanted === undefined ? 'it has no other machine' : `${wanted} is no other machine of it`;
@@ -130,7 +130,7 @@ async function measured(
   drill: Drill,
   lastsMs: number,
   event: () => Promise<void>,
-): Promise<Row> {
+): Promise<Omit<FailoverTestEvent, 'event'>> {
   const from = await activeMachine(context, drill.group);
   const host = await doorOf(context, from);
   const served = Promise.withResolvers<void>();
@@ -138,15 +138,8 @@ async function measured(
   const asked = context.askHost(host, 'run-drill', { address, password, lastsMs }, () => served.resolve());
   await Promise.race([served.promise, asked]);
   await event();
-  const { sent, lost, doubled, longestSendMs, longestReadMs } = resultSchema.parse(await asked);
-  const cells = {
-    LongestSendMs: longestSendMs,
-    LongestReadMs: longestReadMs,
-    Sent: sent,
-    Lost: lost,
-    Doubled: doubled,
-  };
-  return { From: from, To: await activeMachine(context, drill.group), ...cells };
+  const noticed = resultSchema.parse(await asked);
+  return { from, to: await activeMachine(context, drill.group), ...noticed };
 }
 
 async function activeMachine(context: AdminContext, storageGroup: string): Promise<string> {

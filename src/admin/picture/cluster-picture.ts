@@ -2,7 +2,9 @@
  * The cluster at one moment, for whoever watches it: the console, and `GET /metrics`. Plain JSON; times in milliseconds
  * since 1970. Everything that it says is computed once, here beside it, so that page and metrics cannot disagree.
  */
+import type { TurnTimes } from '../../base/turns.ts';
 import type { SummaryCopyStatus } from '../../cluster/copy-status.ts';
+import type { CommitTimeFacts } from '../../replication/active/commit-times.ts';
 import type { AcceptorReport, CertificateReport, DoorReport } from '../context.ts';
 import type { TakeOverStory } from '../past-takeovers.ts';
 
@@ -32,6 +34,14 @@ export interface Trouble {
   /** Of docs/. */
   readonly page: string;
   readonly details: readonly string[];
+  /** Where it is, for the command that `next` names. */
+  readonly places: readonly Place[];
+}
+
+export interface Place {
+  readonly server: string;
+  /** Its identity. Null: it is about the server. */
+  readonly storageGroup: string | null;
 }
 
 /** The one sentence to read first. `weak`: people are served, and something needs care. */
@@ -49,6 +59,10 @@ export interface GroupPicture {
   readonly state: 'served' | 'waiting' | 'blocked' | 'offline';
   readonly blocked: string | null;
   readonly exposedChanges: number | null;
+  /** Of the copy that leads, since it began to. */
+  readonly commitTimes: CommitTimeFacts | null;
+  /** For other domains, as they wait. */
+  readonly outgoingMessages: number | null;
   readonly copies: readonly CopyPicture[];
 }
 
@@ -70,6 +84,7 @@ export interface CopyPicture {
   readonly seedSecondsLeft: number | null;
   /** Why it is as it is, where that is known. */
   readonly reason: string | null;
+  readonly turns: TurnTimes | null;
 }
 
 export interface HostPicture {
@@ -78,11 +93,14 @@ export interface HostPicture {
   readonly isReachable: boolean;
   readonly clockAheadMs: number | null;
   readonly freeBytes: number | null;
+  readonly freeMemoryBytes: number | null;
   readonly doors: readonly DoorReport[];
   readonly certificates: readonly Pick<CertificateReport, 'shownTo' | 'validToMs'>[];
   readonly software: string | null;
   /** It has somewhere to send them. */
   readonly sendsAlerts: boolean;
+  /** Of its service. */
+  readonly turns: TurnTimes | null;
 }
 
 export interface NetworkPicture {
@@ -97,4 +115,6 @@ export interface CheckPicture {
   readonly check: string;
   /** Null: it has passed. */
   readonly error: string | null;
+  /** Those that are at fault, where the check is about storage groups. */
+  readonly storageGroups: readonly string[];
 }

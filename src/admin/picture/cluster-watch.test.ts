@@ -5,7 +5,8 @@ import { setImmediate as turn } from 'node:timers/promises';
 import { silentLogger } from '../../base/logger.ts';
 import { ManualClock } from '../../base/testing/manual-clock.ts';
 import { adviceFor } from '../check-advice.ts';
-import { FakeCluster } from '../testing/fake-cluster.ts';
+import { FakeCluster, IDENTITY } from '../testing/fake-cluster.ts';
+import { pictureOf } from '../testing/picture-of.ts';
 import { ClusterWatch, watchLimits } from './cluster-watch.ts';
 
 function open() {
@@ -53,6 +54,25 @@ test('picture: the first sentence: what matters most', async () => {
     cluster.hasQuorum = false;
   });
   assert.match(undecided.text, /too few votes/);
+});
+
+test('picture: troubles: a clock that is an hour apart: which one, and what to do; mail is served', async () => {
+  const cluster = new FakeCluster();
+  cluster.clocksAheadMs = { 'mbx01-node2': 60 * 60_000 };
+  const { troubles, headline } = await pictureOf(cluster);
+  assert.equal(headline.text, 'Mail is served. One thing needs your care.');
+  assert.deepEqual(
+    troubles.map(({ title, page }) => [title, page]),
+    [['A clock is wrong', 'docs/failures/clock-wrong.md']],
+  );
+  assert.match(troubles[0]?.details.join() ?? '', /the clock of mbx01-node2 is 60 minutes ahead: set it/);
+});
+
+test('picture: troubles: a copy that is suspended: where, so that the page can lead to the command for it', async () => {
+  const cluster = new FakeCluster();
+  cluster.group = { ...cluster.group, suspended: { 'mbx01-node2': 'a new disk' } };
+  const [trouble] = (await pictureOf(cluster)).troubles;
+  assert.deepEqual(trouble?.places, [{ server: 'mbx01-node2', storageGroup: IDENTITY }]);
 });
 
 test('picture: troubles: a dead node is one, with what follows from it; another one beside it stands alone', async () => {

@@ -12,6 +12,7 @@ import type { CheckResult } from '../replication-checks.ts';
 import { type Looked, lookAround, runChecks } from '../run-checks.ts';
 import type { ClusterPicture } from './cluster-picture.ts';
 import { drawPicture } from './draw-picture.ts';
+import { OutgoingCounts } from './outgoing-counts.ts';
 
 export const watchLimits = {
   /** A picture that is younger is given to the next one who asks. */
@@ -22,6 +23,8 @@ export const watchLimits = {
   failedCheckIntervalMs: 2_000,
   /** Nobody is shown older ones: whoever asks now waits for new ones. */
   oldestChecksMs: 12_000,
+  /** The same where hosts and copies are as they were at the last look: then nobody is in a hurry. */
+  oldestQuietChecksMs: 8_000,
 };
 
 interface Checked extends Looked {
@@ -38,6 +41,7 @@ export interface ClusterWatchOptions {
 
 export class ClusterWatch {
   readonly #options: ClusterWatchOptions;
+  readonly #outgoing: OutgoingCounts;
   #latest: { readonly picture: Promise<ClusterPicture>; readonly atMs: number } | undefined;
   #checked: Checked | undefined;
   #checking: Promise<Checked> | undefined;
@@ -45,6 +49,7 @@ export class ClusterWatch {
 
   constructor(options: ClusterWatchOptions) {
     this.#options = options;
+    this.#outgoing = new OutgoingCounts(options);
   }
 
   picture(): Promise<ClusterPicture> {
@@ -75,6 +80,7 @@ export class ClusterWatch {
       conditions,
       votes: acceptors,
       checks,
+      outgoingMessages: (storageGroup) => this.#outgoing.of(context, storageGroup),
     });
   }
 
@@ -82,14 +88,15 @@ export class ClusterWatch {
   async #checks(context: AdminContext, states: string): Promise<Checked> {
     const known = this.#checked;
     const ageMs = this.#options.clock.monotonicMs() - (known?.atMs ?? Number.NEGATIVE_INFINITY);
-    const { checkIntervalMs, failedCheckIntervalMs } = watchLimits;
+    const { checkIntervalMs, failedCheckIntervalMs, oldestChecksMs, oldestQuietChecksMs } = watchLimits;
     const intervalMs = known?.checks.every(({ error }) => error === undefined)
       ? checkIntervalMs
       : failedCheckIntervalMs;
-    if (ageMs < intervalMs && states === this.#lastStates && known !== undefined) return known;
+    const isQuiet = states === this.#lastStates;
+    if (ageMs < intervalMs && isQuiet && known !== undefined) return known;
     this.#lastStates = states;
     const checking = this.#checkOnce(context);
-    return known === undefined || ageMs >= watchLimits.oldestChecksMs ? await checking : known;
+    return known === undefined || ageMs >= (isQuiet ? oldestQuietChecksMs : oldestChecksMs) ? await checking : known;
   }
 
   #checkOnce(context: AdminContext): Promise<Checked> {

@@ -23,6 +23,7 @@ import { troublesOf } from './troubles.ts';
 /** What is finer changes at every look, and a picture that is like the one before is not sent again. */
 const CLOCK_STEP_MS = 100;
 const ROOM_STEP_BYTES = 16 * 1024 ** 2;
+const MEMORY_STEP_BYTES = 256 * 1024 ** 2;
 
 export interface PictureFacts {
   readonly atMs: number;
@@ -35,12 +36,18 @@ export interface PictureFacts {
   readonly conditions: readonly HostCondition[];
   readonly votes: readonly AcceptorReport[];
   readonly checks: readonly CheckResult[];
+  readonly outgoingMessages: (storageGroup: string) => number | null;
 }
 
 export function drawPicture(facts: PictureFacts): ClusterPicture {
   const { atMs, seenBy, cluster, registerFault } = facts;
   const groups =
-    cluster === undefined ? [] : storageGroupsOf(cluster.document).map((group) => drawGroup(cluster, group));
+    cluster === undefined
+      ? []
+      : storageGroupsOf(cluster.document).map((group) => ({
+          ...drawGroup(cluster, group),
+          outgoingMessages: facts.outgoingMessages(group.name),
+        }));
   const checks = facts.checks.map(drawCheck);
   const troubles = troublesOf(facts.hosts, checks);
   return {
@@ -69,7 +76,7 @@ function drawServers(cluster: ClusterFacts): ClusterPicture['servers'] {
   });
 }
 
-function drawGroup(cluster: ClusterFacts, group: StorageGroup): GroupPicture {
+function drawGroup(cluster: ClusterFacts, group: StorageGroup): Omit<GroupPicture, 'outgoingMessages'> {
   const { record, name, identity } = group;
   const blocked = blockedReason(cluster, group) ?? null;
   const active = record.active === null ? undefined : reportOf(cluster, name, record.active);
@@ -81,6 +88,7 @@ function drawGroup(cluster: ClusterFacts, group: StorageGroup): GroupPicture {
     state: stateOf(cluster, group, blocked),
     blocked: record.mounted ? blocked : null,
     exposedChanges: active?.upkeep?.exposedChanges ?? null,
+    commitTimes: active?.upkeep?.commitTimes ?? null,
     copies: record.copies.map((copy) => drawCopy(cluster, group, copy)),
   };
 }
@@ -109,11 +117,12 @@ function drawCopy(cluster: ClusterFacts, group: StorageGroup, name: string): Cop
     seedPercent: seed === null ? null : Math.floor((seed.doneBytes * 100) / Math.max(1, seed.totalBytes)),
     seedSecondsLeft: seed?.secondsLeft ?? null,
     reason: view?.failedMessage ?? member(group.record.suspended, name) ?? null,
+    turns: report?.turns ?? null,
   };
 }
 
-function roughly(freeBytes: number | null): number | null {
-  return freeBytes === null ? null : Math.floor(freeBytes / ROOM_STEP_BYTES) * ROOM_STEP_BYTES;
+function roughly(freeBytes: number | null, stepBytes = ROOM_STEP_BYTES): number | null {
+  return freeBytes === null ? null : Math.floor(freeBytes / stepBytes) * stepBytes;
 }
 
 function lastLogOf(report: CopyReport | undefined): number | null {
@@ -129,13 +138,15 @@ function drawHost({ conditions, cluster }: PictureFacts, report: HostReport): Ho
     isReachable: reachable,
     clockAheadMs: clockAheadMs === undefined ? null : Math.round(clockAheadMs / CLOCK_STEP_MS) * CLOCK_STEP_MS,
     freeBytes: roughly(condition?.freeBytes ?? null),
+    freeMemoryBytes: roughly(condition?.freeMemoryBytes ?? null, MEMORY_STEP_BYTES),
     doors: reachable ? (condition?.doors ?? []) : [],
     certificates: (condition?.certificates ?? []).map(({ shownTo, validToMs }) => ({ shownTo, validToMs })),
     sendsAlerts: condition?.doors.some((door) => door.sendsAlerts === true) ?? false,
     software: member(cluster?.document.nodes ?? {}, name)?.formats?.software ?? null,
+    turns: condition?.turns ?? null,
   };
 }
 
-function drawCheck({ server, check, error }: CheckResult): CheckPicture {
-  return { server, check, error: error ?? null };
+function drawCheck({ server, check, error, storageGroups = [] }: CheckResult): CheckPicture {
+  return { server, check, error: error ?? null, storageGroups };
 }

@@ -15,7 +15,17 @@ import {
 
 const MINUTE_MS = 60_000;
 const START_MS = Date.UTC(2026, 0, 1);
-const reading: Reading = { messages: 6, replyMs: 10, waiting: 0, sessions: 3, behind: 1, freeBytes: 100 };
+const reading: Reading = {
+  messages: 6,
+  replyMs: 10,
+  commitMs: 4,
+  waiting: 0,
+  outgoing: 0,
+  sessions: 3,
+  behind: 1,
+  freeBytes: 100,
+  freeMemoryBytes: 9,
+};
 
 test('history: three days by the minute: each period keeps its length, and the longer ones sum up', () => {
   let history = noHistory;
@@ -71,6 +81,16 @@ function trafficOf(accepted: number) {
     queues: [{ storageGroup: 'First', messages: 2, bytes: 1, dumpsterMessages: 0, dumpsterBytes: 0 }],
   };
 }
+
+test('history: readings: how long commits took since the last picture, also when another copy leads now', async () => {
+  const picture = await pictureOf(new FakeCluster());
+  const reader = new PictureReader();
+  const read = (count: number, sumMs: number) => {
+    const groups = picture.groups.map((group) => ({ ...group, commitTimes: { count, sumMs } }));
+    return reader.read({ ...picture, groups }).commitMs;
+  };
+  assert.deepEqual([read(100, 900), read(104, 908), read(104, 908), read(3, 9)], [null, 2, null, 3]);
+});
 
 test('history: takeovers: one that goes on is told anew, and what the register has forgotten stays', () => {
   const story = {

@@ -5,6 +5,7 @@
  * Beside them the takeovers. The register has the last few; here are more, and they are there when no register answers.
  */
 import { z } from 'zod';
+import type { CommitTimeFacts } from '../../replication/active/commit-times.ts';
 import type { TakeOverStory } from '../past-takeovers.ts';
 import type { ClusterPicture } from './cluster-picture.ts';
 
@@ -14,13 +15,18 @@ const measures = {
   messages: 'mean',
   /** From the last byte of a message to its reply. */
   replyMs: 'mean',
+  /** Until a change is on every disk that counts. */
+  commitMs: 'mean',
   /** In the hubs' queues. */
   waiting: 'most',
+  /** For other domains. */
+  outgoing: 'most',
   sessions: 'most',
   /** Log files, of the copy that is furthest behind; standby copies are so on purpose. */
   behind: 'most',
   /** Of the host that has the least. */
   freeBytes: 'least',
+  freeMemoryBytes: 'least',
 } as const;
 
 export type Measure = keyof typeof measures;
@@ -42,10 +48,14 @@ const pointSchema = z.object({
   values: z.object({
     messages: value,
     replyMs: value,
+    /** This, outgoing mail and free memory: not in the file of an earlier version. */
+    commitMs: value.default(null),
     waiting: value,
+    outgoing: value.default(null),
     sessions: value,
     behind: value,
     freeBytes: value,
+    freeMemoryBytes: value.default(null),
   }),
 });
 
@@ -123,6 +133,7 @@ interface Counted {
 export class PictureReader {
   #atMs: number | undefined;
   #counted: ReadonlyMap<string, Counted> = new Map();
+  #committed: ReadonlyMap<string, CommitTimeFacts> = new Map();
 
   read(picture: ClusterPicture): Reading {
     const { atMs } = picture;
@@ -140,15 +151,37 @@ export class PictureReader {
     return {
       messages: grown.length === 0 || minutes <= 0 ? null : sum(grown.map((each) => each.messages)) / minutes,
       replyMs: replies === 0 ? null : (1_000 * sum(grown.map((each) => each.replySeconds))) / replies,
+      commitMs: this.#readCommits(picture),
       waiting:
         traffic.length === 0 ? null : sum(traffic.flatMap(({ queues }) => queues.map((queue) => queue.messages))),
+      outgoing: extreme(
+        (...counts) => sum(counts),
+        picture.groups.map((group) => group.outgoingMessages),
+      ),
       sessions: traffic.length === 0 ? null : sum(traffic.map(({ sessions }) => sessions)),
       behind: extreme(Math.max, copies.map(lag)),
       freeBytes: extreme(
         Math.min,
         picture.hosts.map((host) => host.freeBytes),
       ),
+      freeMemoryBytes: extreme(
+        Math.min,
+        picture.hosts.map((host) => host.freeMemoryBytes),
+      ),
     };
+  }
+
+  /** Of the changes that were timed since the picture before. */
+  #readCommits({ groups }: ClusterPicture): number | null {
+    const before = this.#committed;
+    this.#committed = new Map(groups.flatMap(({ name, commitTimes }) => (commitTimes ? [[name, commitTimes]] : [])));
+    const grown = [...this.#committed].flatMap(([name, now]) => {
+      const { count, sumMs } = before.get(name) ?? now;
+      // A copy that began to lead meanwhile has counted from nothing.
+      return now.count < count ? [now] : [{ count: now.count - count, sumMs: now.sumMs - sumMs }];
+    });
+    const count = sum(grown.map((each) => each.count));
+    return count === 0 ? null : sum(grown.map((each) => each.sumMs)) / count;
   }
 }
 

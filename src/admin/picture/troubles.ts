@@ -6,7 +6,7 @@ import { isDoor } from '../../cluster/addresses/door-state.ts';
 import { hostOf } from '../../cluster/copy-name.ts';
 import { adviceFor } from '../check-advice.ts';
 import type { HostReport } from '../context.ts';
-import type { CheckPicture, Trouble } from './cluster-picture.ts';
+import type { CheckPicture, Place, Trouble } from './cluster-picture.ts';
 
 export function troublesOf(hosts: readonly HostReport[], checks: readonly CheckPicture[]): readonly Trouble[] {
   const dead = hosts.filter(({ reachable }) => !reachable);
@@ -19,12 +19,14 @@ export function troublesOf(hosts: readonly HostReport[], checks: readonly CheckP
       next: 'Start it. It fetches by itself what it has missed.',
       page: `docs/failures/${pageOf(host)}.md`,
       details: caused.map(detailOf),
+      places: [],
     };
   });
   const byTitle = Map.groupBy(open, ({ check }) => adviceFor(check).title);
   for (const same of byTitle.values()) {
     const [first] = same;
-    if (first !== undefined) troubles.push({ ...adviceFor(first.check), details: same.map(detailOf) });
+    if (first === undefined) continue;
+    troubles.push({ ...adviceFor(first.check), details: same.map(detailOf), places: same.flatMap(placesOf) });
   }
   return troubles;
 }
@@ -47,6 +49,12 @@ function followsFrom({ host, roles }: HostReport, { server, check, error }: Chec
 function pageOf(host: HostReport): string {
   if (host.roles.includes('mailbox')) return 'passive-node-dead';
   return isDoor(host) ? 'hub-dead' : 'witness-gone';
+}
+
+function placesOf({ server, storageGroups }: CheckPicture): readonly Place[] {
+  return storageGroups.length === 0
+    ? [{ server, storageGroup: null }]
+    : storageGroups.map((storageGroup) => ({ server, storageGroup }));
 }
 
 function detailOf({ server, check, error }: CheckPicture): string {

@@ -50,6 +50,7 @@ const marks = (generation: number): LogMarks => {
 
 /** What a copy's process says about its files. */
 const filesAnswers: Readonly<Record<string, unknown>> = {
+  'lock-storage': { isHeld: true },
   'return-quarantined': 1,
   'compare-copy': [
     { host: PASSIVE, lsn: 0x1_0000_0010, otherLsn: 0x1_0000_0010, result: 'Equal', differentFolders: [], reason: null },
@@ -106,10 +107,13 @@ function fakeNetwork(
 
 export class FakeCluster implements AdminContext {
   readonly hostName = 'hub1';
+  caller: AdminContext['caller'] = { name: null };
   acceptedDomains: readonly string[] = ['example.test'];
   readonly asked: Asked[] = [];
   readonly progress: string[] = [];
+  onProgress: (line: string) => void = () => undefined;
   readonly silentHosts = new Set<string>();
+  clocksAheadMs: Readonly<Record<string, number>> = {};
   acceptorPlaces: readonly AcceptorPlace[] = [
     { kind: 'host', name: ACTIVE },
     { kind: 'host', name: PASSIVE },
@@ -147,6 +151,7 @@ export class FakeCluster implements AdminContext {
   hasQuorum = true;
   /** Null: the copies say nothing of what is done for them. */
   exposedChanges: number | null = null;
+  commitTimes = { count: 4, sumMs: 20 };
   group: StorageGroupRecord = {
     epoch: 1,
     active: ACTIVE,
@@ -169,11 +174,13 @@ export class FakeCluster implements AdminContext {
   formatLevel: number | undefined;
   evicted: readonly string[] = [];
   places: RegisterDocument['places'];
+  keys: RegisterDocument['keys'];
   transport: RegisterDocument['transport'];
   imap: RegisterDocument['imap'];
   clusterAddresses: RegisterDocument['clusterAddresses'];
   administrators: NonNullable<RegisterDocument['administrators']> = {};
   takeOvers: NonNullable<RegisterDocument['takeOvers']> = [];
+  failoverTests: RegisterDocument['failoverTests'];
   takeoverMs: number | undefined;
   joining: RegisterDocument['joining'];
   readonly admitted: string[] = [];
@@ -195,11 +202,13 @@ export class FakeCluster implements AdminContext {
       ...(this.formatLevel === undefined ? {} : { formatLevel: this.formatLevel }),
       ...(this.evicted.length === 0 ? {} : { evicted: this.evicted }),
       ...(this.places === undefined ? {} : { places: this.places }),
+      ...(this.keys === undefined ? {} : { keys: this.keys }),
       ...(this.transport === undefined ? {} : { transport: this.transport }),
       ...(this.imap === undefined ? {} : { imap: this.imap }),
       ...(this.clusterAddresses === undefined ? {} : { clusterAddresses: this.clusterAddresses }),
       administrators: this.administrators,
       ...(this.takeOvers.length === 0 ? {} : { takeOvers: this.takeOvers }),
+      ...(this.failoverTests === undefined ? {} : { failoverTests: this.failoverTests }),
       ...(this.takeoverMs === undefined ? {} : { takeoverMs: this.takeoverMs }),
       ...(this.joining === undefined ? {} : { joining: this.joining }),
       nodes: this.nodes,
@@ -219,10 +228,12 @@ export class FakeCluster implements AdminContext {
       formatLevel,
       evicted = [],
       places,
+      keys,
       transport,
       imap,
       clusterAddresses,
       takeoverMs,
+      failoverTests,
       joining,
       administrators = {},
     } = parseRegisterDocument(changed);
@@ -230,10 +241,12 @@ export class FakeCluster implements AdminContext {
     this.formatLevel = formatLevel;
     this.evicted = evicted;
     this.places = places;
+    this.keys = keys;
     this.transport = transport;
     this.imap = imap;
     this.clusterAddresses = clusterAddresses;
     this.takeoverMs = takeoverMs;
+    this.failoverTests = failoverTests;
     this.joining = joining;
     const { [GROUP]: group, ...others } = storageGroups;
     this.group = present(group, 'The storage group stays');
@@ -269,11 +282,12 @@ export class FakeCluster implements AdminContext {
     return this.group.copies.map((host) => {
       const view = this.silentHosts.has(host) ? null : (this.views[host] ?? null);
       const logs = view === null ? null : marks(host === ACTIVE ? 8 : 7);
-      const report = { storageGroup: GROUP, host, view, logs };
+      const turns = view === null ? null : { longestMs: 12, most999Ms: 4 };
+      const report = { storageGroup: GROUP, host, view, logs, turns };
       if (view === null || this.exposedChanges === null) return report;
       const exposedChanges = host === this.group.active ? this.exposedChanges : null;
       const backups = { latestFullMs: null, latestIncrementalMs: null };
-      return { ...report, upkeep: { backups, contentIndex: null, exposedChanges } };
+      return { ...report, upkeep: { backups, contentIndex: null, exposedChanges, commitTimes: this.commitTimes } };
     });
   }
 
@@ -292,13 +306,15 @@ export class FakeCluster implements AdminContext {
     return !this.silentHosts.has(host);
   }
 
-  keyOf(host: string): string | undefined {
-    return `key of ${host}`;
+  async keyShownBy(host: string): Promise<string | undefined> {
+    return this.silentHosts.has(host) ? undefined : `key of ${host}`;
   }
 
   async hostReports() {
     return this.networks.hosts.map(({ name: host, isNode }) => {
-      return { host, roles: rolesOf(isNode), reachable: !this.silentHosts.has(host), links: this.#linksOf(host) };
+      const reachable = !this.silentHosts.has(host);
+      const clockAheadMs = this.clocksAheadMs[host] ?? 0;
+      return { host, roles: rolesOf(isNode), reachable, links: this.#linksOf(host), clockAheadMs };
     });
   }
 
@@ -381,11 +397,22 @@ export class FakeCluster implements AdminContext {
     return this.authorityFiles;
   }
 
+  readonly storageTrials: AdminContext['storageTrials'] = new Map();
+
   reportProgress(line: string): void {
     this.progress.push(line);
+    this.onProgress(line);
+  }
+
+  loginCredential(password: string): Promise<string> {
+    return this.hashPassword(password);
   }
 
   async hashPassword(password: string): Promise<string> {
     return `$hash$${password}`;
+  }
+
+  async isPassword(password: string, { phc }: { phc: string }): Promise<boolean> {
+    return phc === (await this.hashPassword(password));
   }
 }

@@ -27,6 +27,11 @@ test('address: nobody has it: the host that serves takes it at once, another one
   assert.equal(reasonOf({}, { active: 'B' }), 'nobody has it');
 });
 
+test('address: nobody has it, and the door of the host that serves is closed: the other one need not wait for it', () => {
+  assert.equal(reasonOf({}, { theirDoor: 'closed' }), 'nobody has it');
+  assert.equal(reasonOf({}, { theirDoor: 'closed', door: 'doubtful' }), 'nobody has it');
+});
+
 test('address: its holder lives and people reach it: it stays, unless the mail is served elsewhere', () => {
   assert.equal(reasonOf({ addressHolder: 'A' }), undefined);
   assert.equal(reasonOf({ addressHolder: 'B' }), undefined);
@@ -89,8 +94,8 @@ test('door: a process that is back within a second closes nothing; after a longe
     [1_500, well, 'open'],
     [2_500, silent, 'open'],
     [3_000, silent, 'closed'],
-    [3_500, well, 'closed'],
-    [7_900, well, 'closed'],
+    [3_500, well, 'doubtful'],
+    [7_900, well, 'doubtful'],
     [8_100, well, 'open'],
     [8_200, { ...well, isConnected: false }, 'closed'],
   ] as const;

@@ -33,7 +33,7 @@ export interface Taking {
 /** What is known for certain, such as a cable that is out. */
 const CLOSED_PATIENCE_MS = 100;
 /** Two hosts that come back to each other notice it one after the other. */
-const DOUBT_PATIENCE_MS = 700;
+const DOUBT_PATIENCE_MS = 500;
 
 /** undefined: this host leaves them where they are. */
 export function decideTaking(facts: HolderFacts, timing: ClusterTiming): Taking | undefined {
@@ -44,17 +44,23 @@ export function decideTaking(facts: HolderFacts, timing: ClusterTiming): Taking 
   if (holder === host || !machines.includes(host)) return undefined;
   const leading = leadingHost(document, record);
   // The others hold back a little, so that they do not duel.
-  const others = [leading, ...machines.filter((machine) => machine !== leading)].filter((each) => each !== holder);
+  const others = [leading, ...machines.filter((machine) => machine !== leading)].filter(
+    (each) => each === host || (each !== undefined && each !== holder && doorOf(document, each) !== 'closed'),
+  );
   const courtesyMs = others.indexOf(host) * 2 * timing.watchMs;
   if (holder === undefined) return stoodStillMs >= courtesyMs ? { reason: 'nobody has it', patienceMs: 0 } : undefined;
   if (stoodStillMs >= timing.graceMs + courtesyMs) return { reason: `${holder} is gone`, patienceMs: 0 };
-  const theirs = member(document.nodes, holder)?.door ?? 'open';
+  const theirs = doorOf(document, holder);
   if (isBetterDoor(door, theirs)) {
     const patienceMs = theirs === 'closed' ? CLOSED_PATIENCE_MS : DOUBT_PATIENCE_MS;
     return { reason: `people do not reach ${holder}`, patienceMs: patienceMs + courtesyMs };
   }
   if (leading !== host || isBetterDoor(theirs, door)) return undefined;
   return { reason: 'the mail is served here', patienceMs: 0 };
+}
+
+function doorOf(document: RegisterDocument, host: string): DoorState {
+  return member(document.nodes, host)?.door ?? 'open';
 }
 
 /** The host that serves the most storage groups of the server; the first of its machines when equal. */

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { RegisterDocument } from '../register/register-document.ts';
-import { ClusterWorld } from '../testing/cluster-world.ts';
+import { ClusterWorld, GROUP } from '../testing/cluster-world.ts';
 import { setAddresses } from './address-changes.ts';
 import { CLUSTER } from './address-owners.ts';
 
@@ -63,12 +63,28 @@ test('address: nobody could do better: it stays where it is', async () => {
   assert(isHeldBy(world, 'A') && !isHeldBy(world, 'B'));
 });
 
-test('address: the host that has it stops in good order: the other one need not wait for its lease', async () => {
+test('address: the server is moved: one change of the register brings the mail and the address', async () => {
   const world = await worldWithAddress();
-  const stopped = world.service('A').stop();
-  const afterMs = await world.passUntil(() => isHeldBy(world, 'B'));
-  assert(afterMs <= 1_000, `after ${afterMs} ms`);
+  await world.pass(500);
+  assert.deepEqual(await world.clock.until(world.service('A').handOff(GROUP, 'B')), { kind: 'moved' });
+  const { version } = await world.document();
+  world.service('B').nudge();
+  await world.passUntil(() => world.copy('B').isServing && isHeldBy(world, 'B'), 200);
+  assert.equal((await world.document()).version, version + 1);
+  await world.passUntil(() => !isHeldBy(world, 'A'), 1_000);
+});
+
+test('address: the host that has it stops in good order: the other one serves and has it at once', async () => {
+  const world = await worldWithAddress();
+  let isCopyEnded = false;
+  const stopped = world.service('A').stop(async () => {
+    isCopyEnded = true;
+  });
+  const heldMs = await world.passUntil(() => isHeldBy(world, 'B'));
   assert(isHeldBy(world, 'A'), 'people are answered all the time');
+  assert(isCopyEnded, 'nobody counts on the copy that goes');
+  const afterMs = heldMs + (await world.passUntil(() => world.copy('B').isServing));
+  assert(afterMs <= 400, `after ${afterMs} ms`);
   await world.clock.until(stopped);
   assert(!isHeldBy(world, 'A'));
 });

@@ -12,6 +12,7 @@ import type { Logger } from '../../base/logger.ts';
 import { messageOf } from '../../base/problem.ts';
 import { isSameMark, LeaseWatcher } from '../ownership/lease.ts';
 import type { NodeSession } from '../ownership/node-session.ts';
+import { compose } from '../register/changes.ts';
 import { formatLevelOf, THIRD_LEVEL } from '../register/format-level.ts';
 import { member, type RegisterDocument } from '../register/register-document.ts';
 import type { ClusterTiming } from '../timing.ts';
@@ -98,7 +99,8 @@ export class AddressKeeper {
     port.hold(isHeld ? this.#held : []);
   }
 
-  look(document: RegisterDocument, nowMs: number): void {
+  /** `isTakingOver`: that brings the addresses along, and a change of their own would only make people wait for it. */
+  look(document: RegisterDocument, nowMs: number, isTakingOver = false): void {
     const owners = addressOwners(document);
     if (owners.every(([, { addresses, addressHolder }]) => addresses === undefined || addressHolder !== undefined))
       this.#onTaken?.();
@@ -110,6 +112,7 @@ export class AddressKeeper {
       this.#inBackground(() => this.#options.session.change((current) => setDoor(current, host, door)));
       return;
     }
+    if (isTakingOver) return;
     for (const [owner] of owners) {
       const facts = { document, owner, host, door };
       if (this.#shouldTake(facts, nowMs)) return this.#inBackground(() => this.#take(facts));
@@ -128,6 +131,18 @@ export class AddressKeeper {
       watched.sinceMs = nowMs;
     }
     return taking !== undefined && nowMs - watched.sinceMs >= taking.patienceMs;
+  }
+
+  /** With the mail this host takes what should be where the mail is: nobody waits for two changes. */
+  takenAlong(document: RegisterDocument): RegisterDocument {
+    const { port, host, timing } = this.#options;
+    const door = port.door();
+    if (this.#isStopped || formatLevelOf(document) < THIRD_LEVEL) return document;
+    const changes = addressOwners(document).map(([owner]) => (current: RegisterDocument) => {
+      const taking = decideTaking({ document: current, owner, host, door, stoodStillMs: 0 }, timing);
+      return taking?.patienceMs === 0 ? takeAddresses(current, owner, host) : undefined;
+    });
+    return compose(document, changes) ?? document;
   }
 
   /** Decided afresh on what the register really holds. */
@@ -172,7 +187,13 @@ export class AddressKeeper {
     if (this.isHolding) {
       const taken = deferred<void>();
       this.#onTaken = () => undefined;
-      await session.change((document) => giveAddressesBack(document, host));
+      // Its doors close soon, and nobody need leave the addresses to it.
+      await session.change((document) =>
+        compose(document, [
+          (current) => giveAddressesBack(current, host),
+          (current) => setDoor(current, host, 'closed'),
+        ]),
+      );
       this.#onTaken = () => taken.resolve();
       await Promise.race([taken.promise, sleep(clock, HANDOVER_LIMIT_MS)]);
     }

@@ -34,7 +34,10 @@ export function isBetterDoor(one: DoorState, other: DoorState): boolean {
 
 /** A process that is started again is back by then. */
 const SILENT_MS = 1_500;
-/** A door that was closed must prove itself: clients are led there, and would be cut off again. */
+/**
+ * A door that was closed must prove itself: clients are led there, and would be cut off again. Until then it is
+ * doubtful, so that it is there when no other one is.
+ */
 const REOPENED_AFTER_MS = 5_000;
 /** Doors that have not opened by then are closed. */
 const START_LIMIT_MS = 15_000;
@@ -45,6 +48,7 @@ export class SteadyDoor {
   #beganMs: number | undefined;
   #answeredMs = Number.NEGATIVE_INFINITY;
   #closedMs = Number.NEGATIVE_INFINITY;
+  #isOnProbation = false;
 
   /** Undefined until it was open for the first time, or should have been. */
   get state(): DoorState | undefined {
@@ -57,7 +61,8 @@ export class SteadyDoor {
     const seen = judgeDoor({ ...facts, answers: nowMs - this.#answeredMs < SILENT_MS });
     if (seen === 'closed') this.#closedMs = nowMs;
     const isStarting = this.#told === undefined && seen === 'closed' && nowMs - this.#beganMs < START_LIMIT_MS;
-    const isOnProbation = this.#told === 'closed' && nowMs - this.#closedMs < REOPENED_AFTER_MS;
-    if (!isStarting && !isOnProbation) this.#told = seen;
+    if (isStarting) return;
+    this.#isOnProbation = seen === 'closed' || (this.#isOnProbation && nowMs - this.#closedMs < REOPENED_AFTER_MS);
+    this.#told = seen === 'open' && this.#isOnProbation ? 'doubtful' : seen;
   }
 }

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { cardFor, parseMovingAddress } from './moving-address.ts';
+import { findRepeated, meansSubnet, parseMovingAddress, placeFor } from './moving-address.ts';
 
 const cards = [
   { card: 'lo', address: '127.0.0.1', prefixLength: 8 },
@@ -14,7 +14,7 @@ test('moving address: the card in whose subnet it is; one that was given alone h
   const cardOf = (written: string) => {
     const moving = parseMovingAddress(written);
     assert(moving !== undefined);
-    return cardFor(moving, cards);
+    return placeFor(moving, cards)?.card;
   };
   assert.equal(cardOf('192.0.2.20'), 'eth0');
   assert.equal(cardOf('192.0.2.20/24'), 'eth0');
@@ -38,4 +38,34 @@ test('moving address: what no server can have is none', () => {
     '169.254.1.1',
   ];
   for (const written of wrong) assert.equal(parseMovingAddress(written), undefined, written);
+});
+
+test('moving address: written in two ways it is one address, as the system prints it', () => {
+  assert.equal(parseMovingAddress('2001:DB8:0:0::20/64')?.text, '2001:db8::20');
+  assert.equal(findRepeated(['192.0.2.20', '192.0.2.20/24']), '192.0.2.20/24');
+  assert.equal(findRepeated(['2001:db8::20', '192.0.2.20', '2001:DB8::0:20']), '2001:DB8::0:20');
+  assert.equal(findRepeated(['192.0.2.20', '192.0.2.21', '2001:db8::20']), undefined);
+});
+
+test('moving address: the ends of a subnet are no machine’s', () => {
+  const isEnd = (address: string, prefixLength: number) => {
+    const { ip } = parseMovingAddress(address) ?? {};
+    assert(ip !== undefined);
+    return meansSubnet(ip, prefixLength);
+  };
+  for (const [address, prefixLength] of [
+    ['192.0.2.0', 24],
+    ['192.0.2.255', 24],
+    ['192.0.2.63', 26],
+    ['2001:db8::', 64],
+  ] as const)
+    assert(isEnd(address, prefixLength), address);
+  for (const [address, prefixLength] of [
+    ['192.0.2.255', 23],
+    ['192.0.2.1', 24],
+    ['192.0.2.1', 31],
+    ['192.0.2.1', 32],
+    ['2001:db8::ffff:ffff:ffff:ffff', 64],
+  ] as const)
+    assert(!isEnd(address, prefixLength), address);
 });

@@ -5,7 +5,7 @@
 import { type IpAddress, isLinkLocal, isSameSubnet, parseIpAddress } from '../networks/ip-address.ts';
 
 export interface WrittenAddress {
-  /** Without the length. */
+  /** Without the length, and as the system prints it (RFC 5952). */
   readonly text: string;
   readonly ip: IpAddress;
   readonly prefixLength: number | undefined;
@@ -13,12 +13,31 @@ export interface WrittenAddress {
 
 /** undefined for what is no address that a server could have. */
 export function parseMovingAddress(written: string): WrittenAddress | undefined {
-  const [, text = '', length] = /^([^/]+)(?:\/(\d{1,3}))?$/.exec(written) ?? [];
-  const ip = parseIpAddress(text);
+  const [, address = '', length] = /^([^/]+)(?:\/(\d{1,3}))?$/.exec(written) ?? [];
+  const ip = parseIpAddress(address);
   const prefixLength = length === undefined ? undefined : Number(length);
   if (ip === undefined || isLinkLocal(ip) || !isOfOneHost(ip)) return undefined;
   if (prefixLength !== undefined && (prefixLength < 1 || prefixLength > ip.bytes.length * 8)) return undefined;
+  const text = address.includes(':') ? new URL(`http://[${address}]`).hostname.slice(1, -1) : address;
   return { text, ip, prefixLength };
+}
+
+/** To compare two that people wrote: `192.0.2.20/24` and `192.0.2.20` are one address. */
+export function bareAddress(written: string): string {
+  return parseMovingAddress(written)?.text ?? written;
+}
+
+/** One that this list has before, perhaps written otherwise. */
+export function findRepeated(list: readonly string[]): string | undefined {
+  const bare = list.map(bareAddress);
+  return list.find((_, index) => bare.indexOf(bare[index] ?? '') < index);
+}
+
+/** The first and the last address of a subnet are no machine's (RFC 1122, 3.2.1.3; RFC 4291, 2.6.1; RFC 3021). */
+export function meansSubnet({ bytes }: IpAddress, prefixLength: number): boolean {
+  const bits = bytes.map((byte) => byte.toString(2).padStart(8, '0')).join('');
+  const ofMachine = bits.slice(prefixLength);
+  return ofMachine.length > 1 && (!ofMachine.includes('1') || (bytes.length === 4 && !ofMachine.includes('0')));
 }
 
 /** Neither "any", nor a group of receivers. */
@@ -38,12 +57,12 @@ export interface CardAddress {
   readonly prefixLength: number;
 }
 
-/** The card in whose subnet it is. */
-export function cardFor(moving: WrittenAddress, cards: readonly CardAddress[]): string | undefined {
+/** The address of a card in whose subnet it is. */
+export function placeFor(moving: WrittenAddress, cards: readonly CardAddress[]): CardAddress | undefined {
   return cards.find(({ address, prefixLength }) => {
     const own = parseIpAddress(address);
     // One that was given alone says nothing of the subnet around it.
     const isAlone = prefixLength === (own?.bytes.length ?? 0) * 8;
     return own !== undefined && !isAlone && isSameSubnet(own, moving.ip, moving.prefixLength ?? prefixLength);
-  })?.card;
+  });
 }

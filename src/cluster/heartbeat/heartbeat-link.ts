@@ -60,11 +60,16 @@ export class HeartbeatLink {
     this.#settings = settings;
   }
 
-  /** What the next datagram to the peer says. */
+  /**
+   * What the next datagram to the peer says. Whoever is not heard any more is told so soon: he may hear everybody, and
+   * would believe that all is well with him.
+   */
   next(nowMs: number): { readonly sequence: number; readonly echo: string } {
     this.#sequence += 1;
-    const isAlive = this.#peerRun !== NOBODY_HEARD && nowMs - this.#heardAtMs <= this.#toleranceMs;
-    return { sequence: this.#sequence, echo: isAlive ? this.#peerRun : this.#greetingRun };
+    if (this.#peerRun !== NOBODY_HEARD && !this.#isSilent(nowMs))
+      return { sequence: this.#sequence, echo: this.#peerRun };
+    const isGreeting = nowMs - this.#greetedAtMs <= this.#toleranceMs;
+    return { sequence: this.#sequence, echo: isGreeting ? this.#greetingRun : NOBODY_HEARD };
   }
 
   receive(beat: { readonly run: string; readonly echo: string; readonly sequence: number }, nowMs: number): Received {
@@ -107,8 +112,15 @@ export class HeartbeatLink {
     return this.#state;
   }
 
-  /** Half of what is tolerated is missing: nothing follows from it but a closer look. */
+  /**
+   * Half of what is tolerated is missing, here or at the peer, who says so: nothing follows from it but a closer look.
+   */
   isLate(nowMs: number): boolean {
+    const isMissed = this.#greetingRun === this.#peerRun && this.#greetedAtMs > this.#heardAtMs;
+    return isMissed || this.#isSilent(nowMs);
+  }
+
+  #isSilent(nowMs: number): boolean {
     return nowMs - this.#heardAtMs > this.#toleranceMs / 2;
   }
 

@@ -90,14 +90,35 @@ test('heartbeats: one network cut: down within the tolerance, the other stays up
   assert.equal(states(a)['Private'], 'up');
 });
 
-test('heartbeats: one direction cut: both sides know, and the one that still hears says so', async () => {
+// Who began first has greeted the other one, and may not live on that.
+for (const direction of ['a>b', 'b>a'])
+  test(`heartbeats: one direction cut, ${direction}: both sides know, and the one that still hears says so`, async () => {
+    const world = new World();
+    const hosts = { a: world.host('a'), b: world.host('b') };
+    const [mute, deaf] = direction === 'a>b' ? [hosts.a, hosts.b] : [hosts.b, hosts.a];
+    await world.clock.advance(2_000);
+    world.wire.cuts.add(`Private:${direction}`);
+    await world.clock.advance(3_500);
+    assert.equal(states(mute)['Private'], 'one-way');
+    assert.equal(states(deaf)['Private'], 'down');
+    world.wire.cuts.clear();
+    await world.clock.advance(3_000);
+    assert.deepEqual([states(mute)['Private'], states(deaf)['Private']], ['up', 'up']);
+  });
+
+test('heartbeats: a host hears the other, which does not hear it: late as soon as that one says so, and well again after', async () => {
   const world = new World();
-  const [a, b] = [world.host('a'), world.host('b')];
+  const [a] = [world.host('a'), world.host('b')];
+  const isLate = () => a.status().find((way) => way.network === 'Mixed')?.isLate;
   await world.clock.advance(2_000);
-  world.wire.cuts.add('Private:a>b');
-  await world.clock.advance(6_000);
-  assert.equal(states(a)['Private'], 'one-way');
-  assert.equal(states(b)['Private'], 'down');
+  world.wire.cuts.add('Mixed:a>b');
+  await world.clock.advance(700);
+  assert.equal(isLate(), false);
+  await world.clock.advance(800);
+  assert.equal(isLate(), true);
+  world.wire.cuts.clear();
+  await world.clock.advance(700);
+  assert.equal(isLate(), false);
 });
 
 test('heartbeats: a host that nobody knew is heard before it hears: on the way from down to up nothing is given up again', async () => {

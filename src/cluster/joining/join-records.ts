@@ -87,7 +87,7 @@ export function usableRecord(document: RegisterDocument, id: string, nowMs: numb
   if (record === undefined || !isValid(record, nowMs)) {
     throw new Problem(
       'TokenUnknown',
-      'Cannot join with this token: it has expired, or was removed. Make a new one with New-ClusterToken.',
+      'Cannot join with this token: it has expired, or was removed. Make a new one with New-ClusterToken. If it is new, a clock is wrong: Test-ReplicationHealth says which.',
     );
   }
   const { claimedBy } = record;

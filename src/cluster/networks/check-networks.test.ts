@@ -2,7 +2,7 @@ import { deepEqual, match } from 'node:assert/strict';
 import { test } from 'node:test';
 import { checkNetworks } from './check-networks.ts';
 import { type ClusterNetwork, defaultHeartbeat, networksBetween, onlyNetwork } from './cluster-network.ts';
-import { isPrivateRange, isSameSubnet, parseIpAddress } from './ip-address.ts';
+import { isPrivateRange, isSameSubnet, nearbyV4, parseIpAddress } from './ip-address.ts';
 
 const node1 = { name: 'mbx01-node1', isNode: true };
 const node2 = { name: 'mbx01-node2', isNode: true };
@@ -118,4 +118,13 @@ test('networks: addresses: read strictly, compared by bits', () => {
     ['172.16.0.1', '172.32.0.1', '127.0.1.2', 'fd12::1', '2001:db8::1'].map((text) => isPrivateRange(parsed(text))),
     [true, false, true, true, false],
   );
+});
+
+test('networks: an address nearby: in the subnet, none of those that are taken, none at its ends', () => {
+  const near = (address: string, prefixLength: number, taken: readonly string[] = []) =>
+    nearbyV4(parseIpAddress(address) ?? { bytes: [] }, prefixLength, taken);
+  deepEqual(near('192.0.2.20', 24), '192.0.2.21');
+  deepEqual(near('192.0.2.20', 24, ['192.0.2.21', '192.0.2.19']), '192.0.2.22');
+  deepEqual(near('192.0.2.254', 24), '192.0.2.253');
+  deepEqual(near('192.0.2.20', 32), undefined);
 });

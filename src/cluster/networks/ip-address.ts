@@ -46,6 +46,20 @@ export function isSameSubnet(one: IpAddress, other: IpAddress, prefixLength: num
   return true;
 }
 
+/** An IPv4 address near `ip`, in the same subnet, that is none of `taken`. Whether a machine has it is not known. */
+export function nearbyV4(ip: IpAddress, prefixLength: number, taken: readonly string[]): string | undefined {
+  const last = ip.bytes[3] ?? 0;
+  for (let distance = 1; distance < 128; distance++) {
+    for (const byte of [last + distance, last - distance]) {
+      // The ends may be the subnet's own addresses, to which nobody answers.
+      if (byte < 1 || byte > 254) continue;
+      const bytes = [...ip.bytes.slice(0, 3), byte];
+      if (isSameSubnet({ bytes }, ip, prefixLength) && !taken.includes(bytes.join('.'))) return bytes.join('.');
+    }
+  }
+  return undefined;
+}
+
 /** RFC 3927 and RFC 4291: what a machine draws for itself. */
 export function isLinkLocal({ bytes }: IpAddress): boolean {
   const [first = 0, second = 0] = bytes;

@@ -72,9 +72,10 @@ export class LeaseRenewal {
     if (document !== undefined && reading !== undefined) this.#extendAll(document, reading);
   }
 
-  /** `sent`: when the change that holds the lease was sent. */
+  /** `sent`: when the change that holds the lease was sent. It is one for all that this host has. */
   extend(seat: Seat, epoch: number, sent: ClockReading): void {
     const { monotonicMs: sentMs } = sent;
+    this.#options.addresses?.leaseHeldUntil(sentMs + this.#options.timing.leaseMs);
     seat.control.leaseHeldUntil(sentMs + this.#options.timing.leaseMs, epoch, wallOffsetMs(sent), sentMs);
   }
 

@@ -6,9 +6,11 @@
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { messageOf } from '../../base/problem.ts';
+import type { AddressKeeper } from '../addresses/address-keeper.ts';
 import type { decideTakeOver } from '../decisions/take-over.ts';
 import { MAX_EPOCH } from '../limits.ts';
 import { type TakeOverClaim, takeOver } from '../register/changes.ts';
+import { endStandby, resumeCopy } from '../register/configuration-changes.ts';
 import { formatLevelOf } from '../register/format-level.ts';
 import { type TakeOverKind, withTakeOver } from '../register/past-takeovers.ts';
 import type { ChangeOutcome } from '../register/register.ts';
@@ -34,23 +36,42 @@ export interface TakeOverDriverOptions {
   readonly clock: Clock;
   readonly logger: Logger;
   readonly timing: ClusterTiming;
+  /** What moves with the mail. */
+  readonly addresses: Pick<AddressKeeper, 'takenAlong'> | undefined;
 }
 
 export class TakeOverDriver {
   readonly #session: NodeSession;
+  readonly #addresses: TakeOverDriverOptions['addresses'];
   readonly #clock: Clock;
   readonly #logger: Logger;
   readonly #timing: ClusterTiming;
+  #underWay = 0;
 
   constructor(options: TakeOverDriverOptions) {
     this.#session = options.session;
     this.#clock = options.clock;
     this.#logger = options.logger;
     this.#timing = options.timing;
+    this.#addresses = options.addresses;
+  }
+
+  /** A takeover asks the register now, or is about to. */
+  get isTaking(): boolean {
+    return this.#underWay > 0;
   }
 
   /** undefined: not taken, or not known (then `seat.unsettledEpoch` is set). `seen`: what the watcher saw last. */
   async take(seat: Seat, seen: RegisterDocument, decide: typeof decideTakeOver): Promise<Taken | undefined> {
+    this.#underWay++;
+    try {
+      return await this.#take(seat, seen, decide);
+    } finally {
+      this.#underWay--;
+    }
+  }
+
+  async #take(seat: Seat, seen: RegisterDocument, decide: typeof decideTakeOver): Promise<Taken | undefined> {
     const group = member(seen.storageGroups, seat.storageGroup);
     const expected = seat.watcher.mark;
     if (group === undefined || expected?.epoch !== group.epoch) return undefined;
@@ -73,7 +94,12 @@ export class TakeOverDriver {
       const isAlone = how === 'administrator';
       const claim = { ...draws.next(), copy, storageGroup, expected, epoch, inSync, lossy, isAlone };
       const taken = takeOver(document, claim);
-      return taken && this.#told(document, taken, claim, { how: decision.how, silentMs: facts.stoodStillMs });
+      if (taken === undefined) return undefined;
+      // One change: nobody who leads is taken for a late or a suspended copy, whoever dies after it.
+      const resumed = resumeCopy(taken, storageGroup, copy) ?? taken;
+      const led = endStandby(resumed, storageGroup, copy) ?? resumed;
+      const told = this.#told(document, led, claim, { how: decision.how, silentMs: facts.stoodStillMs });
+      return { ...(this.#addresses?.takenAlong(told) ?? told), version: taken.version };
     });
     this.#logger.info({ storageGroup: seat.storageGroup, epoch, how, outcome: outcome.kind }, 'takeover tried');
     const taken = await this.#conclude(seat, epoch, outcome, draws, group.active);

@@ -29,6 +29,8 @@ export interface AdministratorRecord {
   readonly role: AdministratorRole;
   /** PHC form, as of a mailbox. */
   readonly credential: string;
+  /** That of the owner's hand when he set this password himself: its hash. It goes on; all others end. */
+  readonly keptSession?: string | undefined;
   /** Absent: the password is enough. */
   readonly keys?: readonly SecurityKey[];
 }

@@ -9,12 +9,14 @@ import {
   MAX_CLUSTERED_MAILBOX_SERVERS,
   MAX_COMMENT_LENGTH,
   MAX_EPOCH,
+  MAX_FAILOVER_TESTS,
   MAX_NODES,
   MAX_PAST_TAKEOVERS,
   MAX_SECURITY_KEYS,
   MAX_STORAGE_GROUPS,
 } from '../limits.ts';
 import { MAX_GRACE_MS, MIN_GRACE_MS } from '../timing.ts';
+import { failoverTestEvents } from './failover-tests.ts';
 import { takeOverKinds } from './past-takeovers.ts';
 import { isPossibleName } from './possible-name.ts';
 import { isVoteSet } from './vote-set.ts';
@@ -39,15 +41,17 @@ export function checkDocument(value: unknown): string | undefined {
       ),
       value['evicted'] === undefined ? undefined : names(value['evicted'], 'evicted'),
       value['places'] === undefined ? undefined : namedRecords(value['places'], 'places', MAX_NODES, place),
+      value['keys'] === undefined ? undefined : namedRecords(value['keys'], 'keys', MAX_NODES, comment),
       value['transport'] === undefined ? undefined : transport(value['transport'], 'transport'),
       value['clusterAddresses'] === undefined
         ? undefined
         : movingAddresses(value['clusterAddresses'], 'clusterAddresses'),
-      value['imap'] === undefined ? undefined : connections(value['imap'], 'imap'),
+      value['imap'] === undefined ? undefined : imap(value['imap'], 'imap'),
       value['administrators'] === undefined
         ? undefined
         : namedRecords(value['administrators'], 'administrators', MAX_ADMINISTRATORS, administrator),
       value['takeOvers'] === undefined ? undefined : takeOvers(value['takeOvers'], 'takeOvers'),
+      value['failoverTests'] === undefined ? undefined : failoverTests(value['failoverTests'], 'failoverTests'),
       value['takeoverMs'] === undefined ? undefined : grace(value['takeoverMs'], 'takeoverMs'),
       value['joining'] === undefined ? undefined : namedRecords(value['joining'], 'joining', MAX_NODES, joinRecord),
       value['votes'] === undefined || isVoteSet(value['votes']) ? undefined : 'votes is not a set of votes',
@@ -64,6 +68,7 @@ const place: Check = (value, where) => {
     namedRecords(value['copyPorts'], `${where}.copyPorts`, MAX_STORAGE_GROUPS, whole),
     namedRecords(value['addresses'], `${where}.addresses`, MAX_NODES, comment),
     value['key'] === undefined ? undefined : comment(value['key'], `${where}.key`),
+    value['isOwn'] === undefined ? undefined : truth(value['isOwn'], `${where}.isOwn`),
   ]);
 };
 
@@ -86,11 +91,12 @@ const claim: Check = (value, where) => {
 
 const administrator: Check = (value, where) => {
   if (!isObject(value)) return `${where} is not an object`;
-  const { keys = [] } = value;
+  const { keys = [], keptSession } = value;
   if (!Array.isArray(keys) || keys.length > MAX_SECURITY_KEYS) return `${where}.keys is not a short list`;
   return firstFault([
     oneOf(['all', 'people', 'view'])(value['role'], `${where}.role`),
     comment(value['credential'], `${where}.credential`),
+    keptSession === undefined ? undefined : comment(keptSession, `${where}.keptSession`),
     ...keys.map((key, index) => securityKey(key, `${where}.keys[${index}]`)),
   ]);
 };
@@ -113,6 +119,13 @@ const transport: Check = (value, where) => {
     spamFilter === undefined ? undefined : comment(spamFilter, `${where}.spamFilter`),
     own === undefined ? undefined : connections(own, `${where}.connections`),
   ]);
+};
+
+const imap: Check = (value, where) => {
+  if (!isObject(value)) return `${where} is not an object`;
+  const { offersScram } = value;
+  const isTruth = offersScram === undefined || typeof offersScram === 'boolean';
+  return isTruth ? connections(value, where) : `${where}.offersScram is not true or false`;
 };
 
 const connections: Check = (value, where) => {
@@ -295,10 +308,14 @@ const givenUpFor: Check = (value, where) => {
   return firstFault([epoch(value['epoch'], `${where}.epoch`), comment(value['reason'], `${where}.reason`)]);
 };
 
-const takeOvers: Check = (value, where) => {
-  if (!Array.isArray(value) || value.length > MAX_PAST_TAKEOVERS) return `${where} is not a short list`;
-  return firstFault(value.map((each, index) => takeOver(each, `${where}[${index}]`)));
-};
+function shortList(check: Check, most: number): Check {
+  return (value, where) =>
+    Array.isArray(value) && value.length <= most
+      ? firstFault(value.map((each, index) => check(each, `${where}[${index}]`)))
+      : `${where} is not a short list`;
+}
+
+const takeOvers: Check = (value, where) => shortList(takeOver, MAX_PAST_TAKEOVERS)(value, where);
 
 const takeOver: Check = (value, where) => {
   if (!isObject(value)) return `${where} is not an object`;
@@ -314,6 +331,30 @@ const takeOver: Check = (value, where) => {
     whole(value['silentMs'], `${where}.silentMs`),
     unservedMs === undefined ? undefined : whole(unservedMs, `${where}.unservedMs`),
     missingGenerations === undefined ? undefined : whole(missingGenerations, `${where}.missingGenerations`),
+  ]);
+};
+
+const failoverTests: Check = (value, where) => shortList(failoverTest, MAX_FAILOVER_TESTS)(value, where);
+
+const failoverTest: Check = (value, where) => {
+  if (!isObject(value)) return `${where} is not an object`;
+  return firstFault([
+    name(value['server'], `${where}.server`),
+    whole(value['atMs'], `${where}.atMs`),
+    // There and back.
+    shortList(failoverTestEvent, 2)(value['events'], `${where}.events`),
+    value['failure'] === undefined ? undefined : comment(value['failure'], `${where}.failure`),
+  ]);
+};
+
+const failoverTestEvent: Check = (value, where) => {
+  if (!isObject(value)) return `${where} is not an object`;
+  const numbers = ['longestSendMs', 'longestReadMs', 'sent', 'lost', 'doubled'];
+  return firstFault([
+    oneOf(failoverTestEvents)(value['event'], `${where}.event`),
+    comment(value['from'], `${where}.from`),
+    comment(value['to'], `${where}.to`),
+    ...numbers.map((field) => whole(value[field], `${where}.${field}`)),
   ]);
 };
 

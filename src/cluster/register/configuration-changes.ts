@@ -1,6 +1,6 @@
 /** Changes of the register that administrators make. Same shape as changes.ts: undefined when the condition fails. */
 
-import type { ConnectionLimits } from '../../base/connection-limits.ts';
+import { hostOf } from '../copy-name.ts';
 import { MAX_NODES } from '../limits.ts';
 import { next, withGroup } from './changes.ts';
 import {
@@ -14,6 +14,7 @@ import {
   type RegisterDocument,
   type ReplicationMode,
   type StorageGroupRecord,
+  serverOf,
   traitsOf,
 } from './register-document.ts';
 
@@ -253,6 +254,16 @@ export function addMachine(document: RegisterDocument, server: string, host: str
   );
 }
 
+/** It leads from now on and has everything, and its host may serve later, too. Other traits stay. */
+export function endStandby(document: RegisterDocument, storageGroup: string, copy: string): Changed {
+  const group = member(document.storageGroups, storageGroup);
+  const { standby, ...traits } = group === undefined ? {} : traitsOf(group, copy);
+  if (standby === undefined) return undefined;
+  const server = serverOf(document, storageGroup)?.name ?? '';
+  const changed = setTraits(document, storageGroup, copy, traits) ?? document;
+  return addMachine(changed, server, hostOf(copy)) ?? changed;
+}
+
 export function removeMachine(document: RegisterDocument, server: string, host: string): Changed {
   return changeServer(document, server, (record) =>
     record.redundantMachines.includes(host)
@@ -265,20 +276,22 @@ export function removeMachine(document: RegisterDocument, server: string, host: 
  * Its copies and its vote are gone before. It learns it from here, should it come back, and so does who still lists it.
  */
 export function evictNode(document: RegisterDocument, host: string): Changed {
-  const { evicted = [], places = {}, ...others } = document;
+  const { evicted = [], places = {}, keys = {}, ...others } = document;
   if (evicted.includes(host)) return undefined;
-  const { [host]: _gone, ...left } = places;
+  const { [host]: _place, ...leftPlaces } = places;
+  const { [host]: _key, ...leftKeys } = keys;
   return {
     ...next(others),
     evicted: [...evicted, host].slice(-MAX_NODES),
-    ...(Object.keys(left).length === 0 ? {} : { places: left }),
+    ...(Object.keys(leftPlaces).length === 0 ? {} : { places: leftPlaces }),
+    ...(Object.keys(leftKeys).length === 0 ? {} : { keys: leftKeys }),
   };
 }
 
 /** Who did not hear of it learns it from here. The key of its certificate stays until another one is given. */
 export function placeNode(document: RegisterDocument, host: string, place: HostPlace): Changed {
   const before = member(document.places ?? {}, host);
-  const { key = before?.key, ...where } = place;
+  const { key = before?.key ?? member(document.keys ?? {}, host), ...where } = place;
   const after = key === undefined ? where : { ...where, key };
   if (before !== undefined && JSON.stringify(before) === JSON.stringify(after)) return undefined;
   return { ...next(document), places: { ...document.places, [host]: after } };
@@ -290,7 +303,7 @@ export function setTransport(document: RegisterDocument, settings: HubSettings):
 }
 
 /** What is not given stays. */
-export function setImap(document: RegisterDocument, settings: Partial<ConnectionLimits>): Changed {
+export function setImap(document: RegisterDocument, settings: NonNullable<RegisterDocument['imap']>): Changed {
   return { ...next(document), imap: { ...document.imap, ...settings } };
 }
 

@@ -30,9 +30,10 @@ export const FIRST_LEVEL = 1;
 /** What came with each further level stands in a table of docs/upgrade.md. */
 export const SECOND_LEVEL = 2;
 export const THIRD_LEVEL = 3;
+export const FIFTH_LEVEL = 5;
 
 /** What this version of the software reads; it writes at any of these levels. */
-export const formatRange: FormatRange = { lowest: FIRST_LEVEL, highest: THIRD_LEVEL };
+export const formatRange: FormatRange = { lowest: FIRST_LEVEL, highest: FIFTH_LEVEL };
 
 export function formatLevelOf(document: RegisterDocument): number {
   return document.formatLevel ?? FIRST_LEVEL;

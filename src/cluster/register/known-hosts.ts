@@ -2,6 +2,8 @@
  * What a host that missed an order of nodes to come or go has to make up for, by what the register says. Where the
  * others are never decides anything: a host with an old list reaches fewer of them, and that is all.
  */
+import { hostOf } from '../copy-name.ts';
+import { keyOfHost } from './host-keys.ts';
 import { type HostPlace, isEvicted, type RegisterDocument } from './register-document.ts';
 
 /** As the host's own list has it. */
@@ -11,11 +13,15 @@ export interface KnownHost {
   readonly clusterPort: number;
   readonly copyPorts?: Readonly<Record<string, number>>;
   readonly key?: string;
+  /** By network. */
+  readonly addresses?: Readonly<Record<string, string>>;
 }
 
 export interface HostsToLearn {
   readonly add: readonly { readonly name: string; readonly place: HostPlace }[];
   readonly remove: readonly string[];
+  /** Of hosts that are listed, and are known by another key than the list says. */
+  readonly keys: readonly { readonly name: string; readonly key: string }[];
 }
 
 /**
@@ -33,17 +39,31 @@ export function hostsToLearn(
   const isGone = (name: string): boolean =>
     name !== self && isEvicted(document, name) && document.version > (addedOver.get(name) ?? 0);
   const places = Object.entries(document.places ?? {}).map(([name, place]) => ({ name, place }));
+  const keyed = known.filter(({ name }) => places.every((place) => place.name !== name));
   return {
-    add: places.filter(({ name, place }) => !known.some((host) => isAt(host, name, place))),
+    add: places.filter(({ name, place }) => !known.some((host) => isAt(host, name, withPorts(document, place)))),
     remove: known.map(({ name }) => name).filter(isGone),
+    keys: keyed.flatMap(({ name, key: before }) => {
+      const key = keyOfHost(document, name);
+      return key === undefined || key === before ? [] : [{ name, key }];
+    }),
   };
 }
 
 function isAt(host: KnownHost, name: string, place: HostPlace): boolean {
-  const { address, clusterPort, copyPorts, key } = place;
+  const { address, clusterPort, copyPorts, key, addresses, isOwn = false } = place;
   const isSame = host.name === name && host.address === address && host.clusterPort === clusterPort && host.key === key;
   const { copyPorts: known = copyPorts } = host;
-  return isSame && Object.entries(copyPorts).every(([copy, port]) => known[copy] === port);
+  if (!isSame || !Object.entries(copyPorts).every(([copy, port]) => known[copy] === port)) return false;
+  // On some network it may have got an address by command since, or lost it.
+  const isThere = ([network, there]: readonly [string, string]): boolean => (addresses[network] ?? there) === there;
+  return !isOwn || Object.entries(host.addresses ?? {}).every(isThere);
+}
+
+/** Without the ports of storage groups that were removed since. */
+export function withPorts({ storageGroups }: RegisterDocument, place: HostPlace): HostPlace {
+  const ports = Object.entries(place.copyPorts).filter(([copy]) => Object.hasOwn(storageGroups, hostOf(copy)));
+  return { ...place, copyPorts: Object.fromEntries(ports) };
 }
 
 /** All that `host` is told of the register once it was evicted; undefined when it was not. */

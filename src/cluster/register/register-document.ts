@@ -19,6 +19,7 @@ import type { JoinRecord } from '../joining/join-records.ts';
 import type { TakeoverTimes } from '../timing.ts';
 import type { AdministratorRecord } from './administrators.ts';
 import { checkDocument } from './check-document.ts';
+import type { FailoverTest } from './failover-tests.ts';
 import type { SoftwareFormats } from './format-level.ts';
 import type { PastTakeOver } from './past-takeovers.ts';
 import type { VoteSet } from './vote-set.ts';
@@ -165,6 +166,8 @@ export interface HostPlace {
   readonly addresses: Readonly<Record<string, string>>;
   /** Of its certificate: earlier ones of this name count no more. Written from format level 2 on. */
   readonly key?: string;
+  /** The host says so itself: it is elsewhere than before, and `addresses` count as well. */
+  readonly isOwn?: boolean;
 }
 
 /** Of the transport dumpster, and of what comes in. */
@@ -190,16 +193,20 @@ export interface RegisterDocument {
    * Nodes that were added since the cluster was formed: who missed the order learns here where they are. Absent: none.
    */
   readonly places?: Readonly<Record<string, HostPlace>>;
+  /** The same as `key` there, of hosts that have no place here (host-keys.ts). From format level 3 on. */
+  readonly keys?: Readonly<Record<string, string>>;
   /** What administrators set for all hubs; what is not there is as by default. From format level 3 on. */
   readonly transport?: HubSettings;
   /** The same for the doors of mail programs. */
-  readonly imap?: Partial<ConnectionLimits>;
+  readonly imap?: Partial<ConnectionLimits> & { readonly offersScram?: boolean };
   /** The cluster's own. */
   readonly clusterAddresses?: MovingAddresses;
   /** By the name that they log in with. Absent: none. */
   readonly administrators?: Readonly<Record<string, AdministratorRecord>>;
   /** The last ones, the newest at the end. Absent: none. */
   readonly takeOvers?: readonly PastTakeOver[];
+  /** The last tests of one, the newest at the end. Absent: none. */
+  readonly failoverTests?: readonly FailoverTest[];
   /**
    * For how long hosts watch a silent one before they take over. Absent: nobody has changed it. From format level 3 on.
    */

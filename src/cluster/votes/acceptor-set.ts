@@ -210,6 +210,7 @@ export class AcceptorSet implements Register {
       set,
       open: (place: AcceptorPlace) => this.#acceptor(place, set.incarnation),
       proposer: `move-${this.#options.proposer}#${this.#runId()}`,
+      clock: this.#options.clock,
     };
     const arrived = await moveVotes({ ...move, isInForce }).catch((error: unknown) => {
       // A majority of the new set does as well (vote-set.ts, `isCloseTo`), where

@@ -2,9 +2,13 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { test } from 'node:test';
 import { Worker } from 'node:worker_threads';
+import { sleep } from '../../base/clock.ts';
+import { SeededRandom } from '../../base/random.ts';
 import type { DuelTotals } from '../testing/duel.ts';
 import { ManualClock } from '../testing/manual-clock.ts';
-import { applying, directRegister, formedVotes } from '../testing/votes.ts';
+import { LossyLink } from '../testing/memory-acceptor.ts';
+import { applying, directRegister, formedVotes, identity } from '../testing/votes.ts';
+import { CasPaxosRegister } from './caspaxos-register.ts';
 
 test('register: formed, changed, read by another proposer: both see one history', async () => {
   const clock = new ManualClock();
@@ -86,6 +90,43 @@ test('register: a bug in decide rejects, and the register goes on', async () => 
   );
   await assert.rejects(clock.until(failing), TypeError);
   assert.equal((await clock.until(register.change(applying('x'), { timeoutMs: 500 }))).kind, 'changed');
+});
+
+/** Two hosts write, again and again, while the third vote is silent. How many changes failed, and how long one took. */
+async function twoWriters({ maxDelayMs, pauseMs }: { maxDelayMs: number; pauseMs: number }) {
+  const clock = new ManualClock();
+  const random = new SeededRandom(3);
+  const votes = await formedVotes();
+  const registers = ['A', 'B'].map((proposer) => {
+    const acceptors = votes.map((vote, index) => {
+      const link = new LossyLink(clock, random, { lossPercent: 0, maxDelayMs });
+      link.isCut = index === 2;
+      return vote.reachedBy(identity, link);
+    });
+    return new CasPaxosRegister({ acceptors, proposer, clock, random });
+  });
+  const seen = { failed: 0, longestMs: 0 };
+  const work = registers.map(async (register, index) => {
+    for (let round = 0; round < 30; round++) {
+      const sinceMs = clock.monotonicMs();
+      const outcome = await register.change(applying(`${index}-${round}`), { timeoutMs: 1_000 });
+      if (outcome.kind !== 'changed') seen.failed += 1;
+      seen.longestMs = Math.max(seen.longestMs, clock.monotonicMs() - sinceMs);
+      await sleep(clock, random.below(pauseMs));
+    }
+  });
+  await clock.until(Promise.all(work));
+  return seen;
+}
+
+test('register: one vote is silent, and two hosts write at once: neither waits for it', async () => {
+  const { failed, longestMs } = await twoWriters({ maxDelayMs: 5, pauseMs: 60 });
+  assert(failed === 0 && longestMs < 400, `${failed} failed, the longest took ${longestMs} ms`);
+});
+
+test('register: slow disks, and two hosts write at once: each change comes through in time', async () => {
+  const { failed, longestMs } = await twoWriters({ maxDelayMs: 60, pauseMs: 400 });
+  assert(failed === 0, `${failed} failed, the longest took ${longestMs} ms`);
 });
 
 test('register: duelling proposers, lost and late messages, dying votes: every change happens once or as reported', async () => {

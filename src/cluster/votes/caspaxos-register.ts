@@ -98,10 +98,14 @@ export class CasPaxosRegister implements Register {
 
   async peek(options: { timeoutMs: number }): Promise<PeekedDocument | undefined> {
     const deadlineMs = this.#clock.monotonicMs() + options.timeoutMs;
-    const round = await quorumRound(this.#acceptors, async (acceptor) => {
-      const reply = await acceptor.peek(deadlineMs);
-      return { yes: reply.accepted };
-    });
+    const round = await quorumRound(
+      this.#acceptors,
+      async (acceptor) => {
+        const reply = await acceptor.peek(deadlineMs);
+        return { yes: reply.accepted };
+      },
+      this.#clock,
+    );
     const highest = round.hasMajority ? highestOf(round.yes) : undefined;
     return highest && { document: this.#parse(highest.value).document, ballot: highest.ballot };
   }
@@ -117,10 +121,14 @@ export class CasPaxosRegister implements Register {
 
   async #attempt(call: Call): Promise<AttemptOutcome> {
     const ballot = this.#nextBallot();
-    const round = await quorumRound(this.#acceptors, async (acceptor) => {
-      const reply = await acceptor.prepare(ballot, call.deadlineMs);
-      return reply.kind === 'promised' ? { yes: reply.accepted } : { no: reply.promised };
-    });
+    const round = await quorumRound(
+      this.#acceptors,
+      async (acceptor) => {
+        const reply = await acceptor.prepare(ballot, call.deadlineMs);
+        return reply.kind === 'promised' ? { yes: reply.accepted } : { no: reply.promised };
+      },
+      this.#clock,
+    );
     this.#fastForward(round.no);
     if (!round.hasMajority) return round.no.length > 0 ? undefined : undecided(call, round.failures.join('; '));
     const highest = highestOf(round.yes);
@@ -161,10 +169,14 @@ export class CasPaxosRegister implements Register {
     newWrite?: string,
   ): Promise<AttemptOutcome> {
     const text = encodeRegisterValue(value);
-    const round = await quorumRound(this.#acceptors, async (acceptor) => {
-      const reply = await acceptor.accept(ballot, text, call.deadlineMs);
-      return reply.kind === 'accepted' ? { yes: true } : { no: reply.promised };
-    });
+    const round = await quorumRound(
+      this.#acceptors,
+      async (acceptor) => {
+        const reply = await acceptor.accept(ballot, text, call.deadlineMs);
+        return reply.kind === 'accepted' ? { yes: true } : { no: reply.promised };
+      },
+      this.#clock,
+    );
     this.#fastForward(round.no);
     if (round.hasMajority) return { kind, document: value.document };
     if (newWrite !== undefined && round.yes.length + round.silent === 0) call.writes.delete(newWrite);

@@ -10,6 +10,7 @@
  * late. Once the new set can decide, late ones are brought along by a majority of the new set
  * instead: votes of the old one may be gone for good.
  */
+import type { Clock } from '../../base/clock.ts';
 import { isProblem, Problem } from '../../base/problem.ts';
 import { isSamePlace, type VoteSet } from '../register/vote-set.ts';
 import { type Accepted, type Acceptor, type Ballot, compareBallots, type PrepareReply } from './acceptor.ts';
@@ -24,6 +25,7 @@ export interface VoteMove {
   readonly open: (place: AcceptorPlace) => Acceptor;
   /** As for a register: unique to this run. */
   readonly proposer: string;
+  readonly clock: Clock;
 }
 
 /** Ballots that may be outbid before it is left to the next try. */
@@ -65,12 +67,16 @@ async function promiseOfMajority(
   let counter = 1;
   for (let attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
     const ballot = { counter, proposer: move.proposer };
-    const round = await quorumRound(places, async (place) => {
-      const reply = await promiseOf(move, place, ballot);
-      if (reply.kind === 'refused') return { no: reply.promised };
-      if (set.places.some((other) => isSamePlace(other, place))) arrived.add(place.name);
-      return { yes: reply.accepted };
-    });
+    const round = await quorumRound(
+      places,
+      async (place) => {
+        const reply = await promiseOf(move, place, ballot);
+        if (reply.kind === 'refused') return { no: reply.promised };
+        if (set.places.some((other) => isSamePlace(other, place))) arrived.add(place.name);
+        return { yes: reply.accepted };
+      },
+      move.clock,
+    );
     if (round.hasMajority) return { ballot, newest: newestOf(round.yes) };
     if (round.no.length === 0) throw notMoved(round.failures);
     counter = Math.max(...round.no.map((promised) => promised.counter)) + 1;

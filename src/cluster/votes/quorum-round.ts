@@ -1,9 +1,15 @@
 /**
  * One round of one request to every acceptor at once: ends as soon as a majority said yes, or as soon as it no longer
  * can. Answers that come later change nothing.
+ * After a no it ends soon, too. The others could still make a majority, but one of them may be dead: whoever waited for
+ * that one at every conflict would lose his lease over it.
  */
+import type { Cancel, Clock } from '../../base/clock.ts';
 import { deferred } from '../../base/deferred.ts';
 import { messageOf } from '../../base/problem.ts';
+
+/** A vote that lives has answered by then. */
+const AFTER_A_NO_MS = 100;
 
 export type Verdict<Y, N> = { readonly yes: Y } | { readonly no: N };
 
@@ -24,23 +30,28 @@ export function majorityOf(count: number): number {
 export function quorumRound<A extends { readonly name: string }, Y, N = never>(
   acceptors: readonly A[],
   request: (acceptor: A) => Promise<Verdict<Y, N>>,
+  clock: Clock,
 ): Promise<RoundResult<Y, N>> {
   const needed = majorityOf(acceptors.length);
   const yes: Y[] = [];
   const no: N[] = [];
   const failures: string[] = [];
   const done = deferred<RoundResult<Y, N>>();
-  const settle = () => {
-    const isLost = no.length + failures.length > acceptors.length - needed;
-    if (yes.length < needed && !isLost) return;
+  let cancel: Cancel = () => undefined;
+  const end = () => {
+    cancel();
     const silent = acceptors.length - yes.length - no.length;
     done.resolve({ hasMajority: yes.length >= needed, yes: [...yes], no: [...no], silent, failures: [...failures] });
+  };
+  const settle = () => {
+    const isLost = no.length + failures.length > acceptors.length - needed;
+    if (yes.length >= needed || isLost) end();
   };
   for (const acceptor of acceptors) {
     request(acceptor).then(
       (verdict) => {
         if ('yes' in verdict) yes.push(verdict.yes);
-        else no.push(verdict.no);
+        else if (no.push(verdict.no) === 1) cancel = clock.after(AFTER_A_NO_MS, end);
         settle();
       },
       (error: unknown) => {

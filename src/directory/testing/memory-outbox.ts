@@ -11,10 +11,11 @@ export class MemoryOutbox implements Outbox {
   readonly #settings = new Map<string, Buffer>();
   readonly #known = new Set<string>();
 
-  async accept(delivery: Delivery): Promise<readonly DeliveryResult[]> {
+  async accept(delivery: Delivery, originalId?: Buffer): Promise<readonly DeliveryResult[]> {
     const key = delivery.deliveryId.toString('hex');
     const outcome = this.#known.has(key) ? 'duplicate' : 'delivered';
-    if (outcome === 'delivered') this.#messages.set(++this.lastId, { delivery, state: newOutgoing(delivery) });
+    const state = newOutgoing(delivery, undefined, originalId);
+    if (outcome === 'delivered') this.#messages.set(++this.lastId, { delivery, state });
     this.#known.add(key);
     return delivery.recipients.map((recipient) => ({ recipient, outcome }));
   }

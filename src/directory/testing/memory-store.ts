@@ -5,7 +5,7 @@
 import { type Deferred, deferred } from '../../base/deferred.ts';
 import { Problem } from '../../base/problem.ts';
 import { canonicalAddress } from '../../mail/address.ts';
-import type { Delivery, DeliveryResult } from '../../mail/delivery.ts';
+import type { ComingBytes, Delivery, DeliveryResult } from '../../mail/delivery.ts';
 import type { Envelope } from '../../mail/envelope.ts';
 import type { MessageStructure } from '../../mail/mime.ts';
 import { DELIVERY_MEMORY_MS, DUPLICATE_WINDOW_MS } from '../../store/limits.ts';
@@ -16,6 +16,8 @@ import { deliveryProblem } from '../../store/room.ts';
 import type { CopyStore } from '../copy-service.ts';
 import { MemoryOutbox } from './memory-outbox.ts';
 
+/** No whole part of anything. */
+const PIECE_BYTES = 100_000;
 const NO_LIMITS = { retentionMs: null, warningBytes: null, storageBytes: null, messages: null };
 export class MemoryStore implements CopyStore {
   readonly #mailboxes: Mailbox[] = [];
@@ -72,6 +74,10 @@ export class MemoryStore implements CopyStore {
   readonly #limits = new Map<string, { messages?: number; storageBytes?: number }>();
   #held: Deferred<void> | undefined;
   #failure: Problem | undefined;
+  /** As from format level 4 on. */
+  takesPieces = true;
+  /** Messages that it takes for nobody. */
+  isUnfit = (_bytes: Buffer): boolean => false;
   /** Every call of deliver, duplicates included. */
   attempts = 0;
 
@@ -212,9 +218,12 @@ export class MemoryStore implements CopyStore {
     return Promise.reject(noFolders());
   }
 
-  async deliver(delivery: Delivery): Promise<readonly DeliveryResult[]> {
+  async deliver({ coming, ...delivery }: Delivery): Promise<readonly DeliveryResult[]> {
+    if (coming !== undefined && !this.takesPieces) throw new Problem('FormatLevelTooLow', 'Cannot take pieces');
     this.attempts += 1;
-    return delivery.recipients.map((recipient) => this.#deliverTo(recipient, delivery));
+    const bytes = coming === undefined ? delivery.bytes : await allOf(coming);
+    if (this.isUnfit(bytes)) throw new Problem('Malformed', 'Cannot store the message: it is not as announced');
+    return delivery.recipients.map((recipient) => this.#deliverTo(recipient, { ...delivery, bytes }));
   }
 
   #deliverTo(recipient: string, delivery: Delivery): DeliveryResult {
@@ -236,6 +245,12 @@ export class MemoryStore implements CopyStore {
     this.arrived.set(mailbox.address, messages);
     return { recipient, outcome: 'delivered' };
   }
+}
+
+async function allOf({ sizeBytes, read }: ComingBytes): Promise<Buffer> {
+  const pieces: Buffer[] = [];
+  for (let at = 0; at < sizeBytes; at += PIECE_BYTES) pieces.push(await read(at, PIECE_BYTES));
+  return Buffer.concat(pieces);
 }
 
 function noFolders(): Problem {

@@ -18,6 +18,7 @@ import { type TlsIdentity, TlsNetwork } from '../../host/tls-network.ts';
 import { refuseEvicted } from '../host/host-list.ts';
 import { clusterFiles } from '../provision/cluster-files.ts';
 import { readMarker } from '../provision/cluster-marker.ts';
+import { outcomeUnknown } from './outcome-unknown.ts';
 import { PROGRAM_NAME, START_COMMAND } from './own-name.ts';
 
 const CONNECT_TIMEOUT_MS = 1_500;
@@ -42,12 +43,16 @@ export interface ClusterAccess {
 
 /**
  * `folder` is the folder in which the cluster was formed, or one host's data folder.
- * Problem('ClusterNotFound'), or what its files have.
+ * Problem('ClusterNotFound' | 'NoAdministrator'), or what its files have.
  */
 export function findCluster(folder: string): ClusterAccess {
   if (existsSync(join(folder, CONFIG_FILE_NAME))) {
     const beside = [folder, dirname(folder)].map(clusterFiles.administrator).find((each) => existsSync(each));
-    return { hosts: loadConfig(folder).hosts, identity: readIdentity(beside ?? clusterFiles.administrator(folder)) };
+    if (beside !== undefined) return { hosts: loadConfig(folder).hosts, identity: readIdentity(beside) };
+    throw new Problem(
+      'NoAdministrator',
+      `Cannot give commands from here: there is no certificate for administrators. Give them where the cluster was formed, or copy the folder admin from there to ${clusterFiles.administrator(folder)}.`,
+    );
   }
   const marker = readMarker(folder);
   if (marker === undefined) {
@@ -171,12 +176,4 @@ function understand(answer: Buffer): AdminAnswer {
       { cause: error },
     );
   }
-}
-
-function outcomeUnknown(command: string, error: Problem): Problem {
-  const next = /^(Get|Test)-/i.test(command) ? 'Try again.' : 'It may have been done or not: look, then try again.';
-  return new Problem('OutcomeUnknown', `Cannot tell how ${command} ended: the host stopped answering. ${next}`, {
-    temporary: true,
-    cause: error,
-  });
 }

@@ -4,13 +4,10 @@
 import type { Logger } from '../../base/logger.ts';
 import { Problem } from '../../base/problem.ts';
 import type { ClusterService } from '../../cluster/cluster-service.ts';
-import { hostOf } from '../../cluster/copy-name.ts';
 import { MAX_SECURITY_KEYS } from '../../cluster/limits.ts';
 import { addSecurityKey } from '../../cluster/register/administrators.ts';
-import { compose } from '../../cluster/register/changes.ts';
-import { addMachine, resumeCopy, setTraits } from '../../cluster/register/configuration-changes.ts';
 import type { Register } from '../../cluster/register/register.ts';
-import { member, type RegisterDocument, serverOf, traitsOf } from '../../cluster/register/register-document.ts';
+import { member, type RegisterDocument } from '../../cluster/register/register-document.ts';
 import type { HostConfig } from '../../host/config.ts';
 import type { HostCopies } from '../host/host-copies.ts';
 import { parseRestorePoint } from '../restore/restore-point.ts';
@@ -54,23 +51,8 @@ export async function keepSecurityKey(
   throw new Problem('KeyRefused', `Cannot keep the key: ${state}. Log in again, then try again.`);
 }
 
-/** Whoever leads has everything from now on, and its host may serve. A second copy on a host stays what it is. */
-async function endStandby(register: Register, storageGroup: string, copy: string): Promise<void> {
-  await changeRegister(register, (document) => {
-    const group = member(document.storageGroups, storageGroup);
-    const { standby, ...traits } = group === undefined ? {} : traitsOf(group, copy);
-    if (standby === undefined) return undefined;
-    const server = serverOf(document, storageGroup)?.name ?? '';
-    return compose(document, [
-      (current) => setTraits(current, storageGroup, copy, traits),
-      (current) => addMachine(current, server, hostOf(copy)),
-    ]);
-  });
-}
-
 export interface RestoreParts {
   readonly config: HostConfig;
-  readonly register: Register;
   readonly cluster: ClusterService;
   readonly copies: HostCopies;
   readonly logger: Logger;
@@ -110,8 +92,10 @@ async function activateCopy(
   copy: string,
   isSetBack = false,
 ): Promise<object> {
-  const { cluster, copies, register } = parts;
-  const isPlanned = cluster.status().seats.get(storageGroup)?.activeEpoch !== null;
+  const { cluster, copies } = parts;
+  const { document, seats } = cluster.status();
+  const isPlanned = seats.get(storageGroup)?.activeEpoch !== null;
+  const wasSuspended = Object.hasOwn(member(document?.storageGroups ?? {}, storageGroup)?.suspended ?? {}, copy);
   const answer = await (isPlanned ? cluster.handOff(storageGroup, copy) : cluster.force(storageGroup, copy, isSetBack));
   if (answer.kind !== 'moved') {
     const cannot = `activate the copy of ${storageGroup} on ${copy}`;
@@ -129,11 +113,7 @@ async function activateCopy(
     cluster.nudge();
     await copies.whenActive(storageGroup, copy);
   }
-  await endStandby(register, storageGroup, copy);
-  const group = member(cluster.status().document?.storageGroups ?? {}, storageGroup);
-  if (group !== undefined && Object.hasOwn(group.suspended, copy)) {
-    await changeRegister(register, (document) => resumeCopy(document, storageGroup, copy));
-    await copies.remote(storageGroup, copy).setSuspended(null);
-  }
+  // The register has resumed it with the takeover. Its process would not follow later, unless it is told.
+  if (wasSuspended) await copies.remote(storageGroup, copy).setSuspended(null);
   return {};
 }

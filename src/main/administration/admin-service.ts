@@ -4,6 +4,7 @@
  * host that can carry them out.
  */
 
+import { loginCredential } from '../../access/login-credential.ts';
 import { hashPassword } from '../../access/password-hash.ts';
 import type { DomainChange } from '../../admin/accepted-domains.ts';
 import type { AddressQuestion } from '../../admin/address-checks.ts';
@@ -31,6 +32,7 @@ import { machineRandom } from '../../host/machine.ts';
 import { textLookup } from '../../host/text-records.ts';
 import type { RemoteCopy } from '../copy/copy-ipc.ts';
 import { type CopyPlaceOrder, prepareCopyPlace } from '../copy/copy-place.ts';
+import { type StorageLockOrder, StorageLocks } from '../copy/storage-lock.ts';
 import type { HostHandlers } from '../host/host-callers.ts';
 import type { HostConditions } from '../host/host-conditions.ts';
 import type { HostCopies } from '../host/host-copies.ts';
@@ -48,6 +50,7 @@ import { type ExportMessageOrder, exportMessage } from './export-message-order.t
 import type { MailboxImports } from './import-orders.ts';
 import { callerIn, loggedParts } from './logged-command.ts';
 import type { MailboxMoves } from './mailbox-moves.ts';
+import { OwnPasswords } from './own-passwords.ts';
 import type { MailboxRestores } from './restore-orders.ts';
 import { copySendingSettings, type SendingSettingsOrder } from './sending-settings-order.ts';
 import { type CopyQuestion, isStepMethod, type StepMethod, type StepOrders, stepOrders } from './step-orders.ts';
@@ -96,17 +99,23 @@ export interface AdminServiceOptions {
 interface PingAnswer {
   readonly links?: readonly LinkStatus[];
   readonly wallMs?: number;
+  readonly storageGroups?: readonly string[];
 }
 
 export class AdminService {
   readonly #options: AdminServiceOptions;
   readonly #watch: ClusterWatch;
   readonly #steps: StepOrders;
+  readonly #passwords: OwnPasswords;
+  readonly #storageLocks: StorageLocks;
+  readonly #storageTrials: AdminContext['storageTrials'] = new Map();
   /** Hosts of which it was said: somebody who watches asks every second. */
   readonly #silent = new Set<string>();
 
   constructor(options: AdminServiceOptions) {
     this.#options = options;
+    this.#storageLocks = new StorageLocks(options.clock);
+    this.#passwords = new OwnPasswords({ ...options, random: machineRandom });
     this.#watch = new ClusterWatch({ ...options, context: () => this.#watchingContext() });
     this.#steps = stepOrders({
       ...options,
@@ -130,6 +139,7 @@ export class AdminService {
       ping: answering(async () => ({
         links: this.#options.networks.status(),
         wallMs: this.#options.clock.wallMs(),
+        storageGroups: this.#options.config.clusteredMailboxServer.storageGroups,
       })),
       'keep-security-key': answering((given: Parameters<typeof keepSecurityKey>[0]) =>
         keepSecurityKey(given, (change) => this.#changeRegister(change)),
@@ -155,6 +165,7 @@ export class AdminService {
       'prepare-copy': answering((order: CopyPlaceOrder) =>
         prepareCopyPlace(this.#options.config, this.#options.dataFolder, order),
       ),
+      'lock-storage': answering(async (order: StorageLockOrder) => this.#storageLocks.run(order)),
       'restore-copy': answering((args: RestoreQuestion) => restoreCopy(this.#options, args)),
       'kill-copy': answering(async (args: CopyQuestion) => this.#options.copies.kill(args.storageGroup)),
       'backup-taken': answering((notice: BackupNotice) => this.#copyIn(notice).noteBackup(notice.taken)),
@@ -203,7 +214,7 @@ export class AdminService {
     const by = caller.name === null ? {} : { administrator: caller.name };
     this.#options.logger.info({ from: remoteHost, ...by, ...loggedParts(request) }, 'command');
     const answer = await execute(
-      this.context((line) => notify(PROGRESS_NOTICE, line)),
+      { ...this.context((line) => notify(PROGRESS_NOTICE, line)), caller },
       request,
       caller.permission,
     );
@@ -211,8 +222,9 @@ export class AdminService {
   }
 
   context(reportProgress: (line: string) => void): AdminContext {
-    const { config } = this.#options;
+    const { config, links } = this.#options;
     return {
+      caller: { name: null },
       hostName: config.host,
       acceptedDomains: config.acceptedDomains,
       networks: { networks: networksOf(config), hosts: networkHosts(config) },
@@ -232,12 +244,18 @@ export class AdminService {
       changeAcceptors: (places) => this.#options.register.changePlaces(places),
       askActiveCopy: (storageGroup, method, body) => this.#askActiveCopy(storageGroup, method, body),
       askHost: (host, method, body, onProgress) => this.#askHost(host, method, body, onProgress ?? (() => undefined)),
-      untilHostAnswers: (host) => this.#untilHostAnswers(host),
-      keyOf: (host) => this.#options.links.keyOf(host),
+      untilHostAnswers: async (host) => host === config.host || (await links.untilAnswers(host, HOST_START_LIMIT_MS)),
+      keyShownBy: (host) => links.untilShowsKey(host, HOST_START_LIMIT_MS),
       authority: () => clusterAuthority(this.#options.dataFolder),
+      storageTrials: this.#storageTrials,
       reportProgress,
       textRecords: textLookup(),
+      loginCredential: (password) => {
+        const { imap } = this.#options.cluster.status().document ?? {};
+        return loginCredential(password, imap?.offersScram === true, machineRandom);
+      },
       hashPassword: (password) => hashPassword(password, machineRandom),
+      isPassword: (password, of) => this.#passwords.isRight(password, of),
     };
   }
 
@@ -283,8 +301,8 @@ export class AdminService {
   #localReports(): CopyReport[] {
     const { copies } = this.#options;
     return copies.all.map((own) => {
-      const { view = null, logs = null, maintenance = null, upkeep = null } = copies.facts(own) ?? {};
-      return { storageGroup: own.storageGroup, host: own.copy, view, logs, maintenance, upkeep };
+      const { view = null, logs = null, maintenance = null, upkeep = null, turns = null } = copies.facts(own) ?? {};
+      return { storageGroup: own.storageGroup, host: own.copy, view, logs, maintenance, upkeep, turns };
     });
   }
 
@@ -326,25 +344,16 @@ export class AdminService {
         try {
           const askedMs = clock.wallMs();
           const answer = (await links.ask(name, 'ping', {}, REPORT_TIMEOUT_MS)) as PingAnswer;
-          const { wallMs } = answer;
+          const { wallMs, links: heard = [], storageGroups } = answer;
           const clockAheadMs = wallMs === undefined ? {} : { clockAheadMs: wallMs - (askedMs + clock.wallMs()) / 2 };
-          return { host: name, reachable: true, roles, links: answer.links ?? [], ...clockAheadMs };
+          const listed = storageGroups === undefined ? {} : { storageGroups };
+          return { host: name, reachable: true, roles, links: heard, ...clockAheadMs, ...listed };
         } catch (error) {
           if (!isProblem(error)) throw error;
           return { host: name, reachable: false, roles };
         }
       }),
     );
-  }
-
-  async #untilHostAnswers(host: string): Promise<boolean> {
-    const { config, links, clock } = this.#options;
-    const deadlineMs = clock.monotonicMs() + HOST_START_LIMIT_MS;
-    while (host !== config.host && !(await links.answers(host, REPORT_TIMEOUT_MS))) {
-      if (clock.monotonicMs() > deadlineMs) return false;
-      await sleep(clock, HOST_POLL_MS);
-    }
-    return true;
   }
 
   // ── orders ───────────────────────────────────────────────────────────────────────────────────────────────────────
@@ -372,7 +381,8 @@ export class AdminService {
 
   async #askActiveCopy(storageGroup: string, method: CopyMethod, body: object): Promise<unknown> {
     const { network, clock } = this.#options;
-    const active = member((await this.#readRegister()).storageGroups, storageGroup)?.active ?? null;
+    const { active = null, mounted = true } = member((await this.#readRegister()).storageGroups, storageGroup) ?? {};
+    if (!mounted) throw new Problem('NotActive', `Cannot ask ${storageGroup}: it is dismounted. See Mount-Database.`);
     if (active === null)
       throw new Problem('NotActive', `Cannot ask ${storageGroup}: no copy of it is active. Try again in a moment.`, {
         temporary: true,

@@ -1,5 +1,4 @@
 /** What `bin/holdfast` understands besides the commands of the shell. Each part is loaded only when it is asked for. */
-import { parseArgs } from 'node:util';
 import manifest from '../../../package.json' with { type: 'json' };
 import { messageOf, Problem } from '../../base/problem.ts';
 
@@ -73,15 +72,12 @@ export function copyArguments<T>(words: readonly string[]): T {
   );
 }
 
-/** The one option of the processes of a host. Problem('ArgumentInvalid') */
+/**
+ * The one option of the processes of a host. Problem('ArgumentInvalid'). Every command loads this file, and Node's own
+ * parser of options takes 10 ms to load.
+ */
 export function dataFolderOption(words: readonly string[]): string {
-  try {
-    const { values } = parseArgs({ args: [...words], options: { data: { type: 'string' } }, strict: true });
-    if (values.data !== undefined && values.data !== '') return values.data;
-  } catch (error) {
-    throw new Problem('ArgumentInvalid', `Cannot start: ${messageOf(error).split(/\.\s/)[0]}. Usage: --data DIR.`, {
-      cause: error,
-    });
-  }
-  throw new Problem('ArgumentInvalid', 'Cannot start: --data DIR is missing; it names the data folder of the host.');
+  const [, folder] = /^--data[= ](.+)$/s.exec(words.length <= 2 ? words.join(' ') : '') ?? [];
+  if (folder !== undefined) return folder;
+  throw new Problem('ArgumentInvalid', 'Cannot start: it takes --data DIR, the data folder of the host.');
 }

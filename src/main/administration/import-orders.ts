@@ -1,13 +1,12 @@
 /**
- * Import-Mailbox and Export-Mailbox as a host's service carries them out: a thread reads the mail, a few of them at a
- * time.
+ * Import-Mailbox and Export-Mailbox as a host's service carries them out: a thread reads the mail.
  */
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { sha256 } from '../../base/checksum.ts';
-import { Problem } from '../../base/problem.ts';
 import type { ExportOrder } from '../export/export-thread.ts';
 import type { ImportOrder, ImportPlaces, ImportResult } from '../import/import-thread.ts';
+import { MailboxTurns } from './mailbox-turns.ts';
 import { ActiveCopy, type ActiveCopyParts, runMergeThread } from './merge-threads.ts';
 
 export interface MailboxImportOrder extends ImportOrder {
@@ -18,9 +17,6 @@ export interface MailboxExportOrder extends ExportOrder {
   readonly storageGroup: string;
 }
 
-/** Each has a thread, and the list of its messages in memory. */
-const MAX_IMPORTS = 4;
-
 const FOLDER = 'import';
 
 interface Parts extends ActiveCopyParts {
@@ -29,18 +25,21 @@ interface Parts extends ActiveCopyParts {
 
 export class MailboxImports {
   readonly #parts: Parts;
-  readonly #mailboxes = new Set<string>();
+  readonly #turns = new MailboxTurns();
 
   constructor(parts: Parts) {
     this.#parts = parts;
   }
 
   /** Problem('ImportBusy' | 'SourceMissing' | 'SourceRefused' | 'MailboxFull' | …) */
-  async run({ storageGroup, ...order }: MailboxImportOrder, onProgress: (line: string) => void): Promise<ImportResult> {
-    const { address } = order.target;
-    // Two into one mailbox would both bring what it lacks.
-    if (this.#mailboxes.has(address) || this.#mailboxes.size >= MAX_IMPORTS) throw busy(address);
-    this.#mailboxes.add(address);
+  run(order: MailboxImportOrder, onProgress: (line: string) => void): Promise<ImportResult> {
+    return this.#turns.take(order.target.address, () => this.#import(order, onProgress), onProgress);
+  }
+
+  async #import(
+    { storageGroup, ...order }: MailboxImportOrder,
+    onProgress: (line: string) => void,
+  ): Promise<ImportResult> {
     const copy = new ActiveCopy(this.#parts, storageGroup);
     const places = this.#placesOf(order);
     try {
@@ -50,7 +49,6 @@ export class MailboxImports {
       return (await runMergeThread(thread, { ...order, places }, copy, onProgress)) as ImportResult;
     } finally {
       copy.close();
-      this.#mailboxes.delete(address);
     }
   }
 
@@ -77,12 +75,4 @@ export class MailboxImports {
 /** For a file. */
 function nameOf(text: string): string {
   return sha256(Buffer.from(text)).toString('hex').slice(0, 32);
-}
-
-function busy(address: string): Problem {
-  return new Problem(
-    'ImportBusy',
-    `Cannot import mail into ${address}: this host imports into it already, or into ${MAX_IMPORTS} others. Wait for one.`,
-    { temporary: true },
-  );
 }

@@ -34,7 +34,8 @@ export function callerIn(body: unknown): { readonly request: unknown; readonly c
   const everything: ApiCaller = { name: null, permission: 'Server Administrator' };
   if (typeof body !== 'object' || body === null || !('caller' in body)) return { request: body, caller: everything };
   const { caller, ...request } = body;
-  const { name, permission } = (caller ?? {}) as { name?: unknown; permission?: unknown };
+  const { name, permission, session } = (caller ?? {}) as Readonly<Record<keyof ApiCaller, unknown>>;
   const held: Permission = permissions.find((each) => each === permission) ?? 'View-Only Administrator';
-  return { request, caller: { name: typeof name === 'string' ? name : null, permission: held } };
+  const named = typeof name === 'string' ? name : null;
+  return { request, caller: { name: named, permission: held, ...(typeof session === 'string' && { session }) } };
 }

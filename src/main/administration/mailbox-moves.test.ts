@@ -38,7 +38,7 @@ async function story(onAsked: Asked = () => undefined, messages = 700, largeByte
       return Buffer.from(answer);
     };
   };
-  const order = { guid: mailbox.guid, from: 'First', to: 'Second', endsTies: false, forwardsThere: false };
+  const order = { guid: mailbox.guid, from: 'First', to: 'Second', endsTies: false };
   const clock = new ManualClock();
   const passSource = async (): Promise<void> => {
     journals[1].startEpoch(2);
@@ -55,6 +55,8 @@ function textsIn(store: StorageGroup): readonly string[] {
   if (inbox === undefined) return [];
   return store.messages(inbox.id, 1, MAX_UID, 1_000).map(({ uid, bodyId }) => `${uid} ${store.checksum(bodyId)}`);
 }
+
+const [BO, CY, SALES] = ['bo@example.test', 'cy@example.test', 'sales@example.test'] as const;
 
 test('move mailbox: whoever does it is killed at any question: it is in use at one place, and the next try ends it', async () => {
   let left = 0;
@@ -103,11 +105,27 @@ test('move mailbox: it cannot arrive after all: it is in use again where it was'
   assert.equal(textsIn(there).length, 0);
 });
 
-test('move mailbox: somebody sends mail on to it: refused by name, before anything is copied', async () => {
+test('move mailbox: it shares folders with others: refused, before anything is copied', async () => {
   const { here, there, mailbox, run } = await story();
   const { mailbox: bo } = await makeMailbox(here, 'bo@example.test');
-  await here.people.forward(bo.id, { to: ANNA });
-  await assert.rejects(run(), { code: 'MailboxTied', message: /bo@example\.test sends mail on to it.*-Force/ });
+  const inbox = here.folderByName(mailbox.id, 'INBOX');
+  await here.settings.setRights(inbox?.id ?? 0, { granteeId: bo.id, rights: 'lr' });
+  await assert.rejects(run(), { code: 'MailboxTied', message: /1 folders are shared.*-Force/ });
   assert.ok(here.mailboxByAddress(ANNA));
   assert.throws(() => there.departing.describe(mailbox.guid));
+});
+
+test('move mailbox: groups and forwardings that lead to it, and where its own mail goes, stay as they are', async () => {
+  const { here, there, run } = await story();
+  const [{ mailbox: bo }, { mailbox: cy }] = [await makeMailbox(here, BO), await makeMailbox(here, CY)];
+  const idOf = (address: string): number => here.mailboxByAddress(address)?.id ?? 0;
+  await here.people.forward(bo.id, { to: ANNA, keepsCopy: true });
+  await here.people.createGroup({ address: SALES, displayName: '' }, [BO, ANNA]);
+  await here.people.forward(idOf(ANNA), { to: CY, keepsCopy: true });
+  await run();
+  const leadsThere = { keepsCopy: true, takerIds: [], elsewhere: [ANNA] };
+  assert.deepEqual(here.people.takers(bo.id), leadsThere);
+  assert.deepEqual(here.people.takers(idOf(SALES)), { keepsCopy: false, takerIds: [bo.id], elsewhere: [ANNA] });
+  const anna = there.mailboxByAddress(ANNA)?.id ?? 0;
+  assert.deepEqual(there.people.takers(anna), { keepsCopy: true, takerIds: [], elsewhere: [cy.address] });
 });

@@ -19,7 +19,7 @@ import {
 } from '../../directory/mailbox-moving.ts';
 import { MAX_UID } from '../../mail/limits.ts';
 import { FOLDERS_APART } from '../../store/departing-mailboxes.ts';
-import type { MailboxTies, MovedFolder, MovedMailbox } from '../../store/moving-mailbox.ts';
+import type { MovedFolder, MovedMailbox } from '../../store/moving-mailbox.ts';
 import { mayHelp, patiently } from '../restore/merge-mailbox.ts';
 import { changeRegister } from './admin-orders.ts';
 import { ActiveCopy, type ActiveCopyParts } from './merge-threads.ts';
@@ -31,8 +31,6 @@ export interface MoveOrder {
   readonly to: string;
   /** What only reaches within a storage group may end. */
   readonly endsTies: boolean;
-  /** Whoever gets its mail is in the other storage group already. */
-  readonly forwardsThere: boolean;
 }
 
 export interface MoveResult {
@@ -173,9 +171,13 @@ export class MailboxMove {
     }
   }
 
-  #checkTies({ address, ties }: MovedMailbox): void {
-    const { endsTies, forwardsThere } = this.#order;
-    if (!endsTies) checkTies(address, forwardsThere ? { ...ties, sendsOnTo: [] } : ties);
+  /** Who gets whose mail stays as it is, wherever they are. */
+  #checkTies({ address, ties: { sharedFolders } }: MovedMailbox): void {
+    if (sharedFolders === 0 || this.#order.endsTies) return;
+    throw new Problem(
+      'MailboxTied',
+      `Cannot move ${address}: ${sharedFolders} folders are shared with others. That reaches within one storage group only. End it first, or give -Force: it ends with the move.`,
+    );
   }
 
   async #copy(mailbox: MovedMailbox, onProgress: (line: string) => void): Promise<void> {
@@ -255,21 +257,6 @@ export class MailboxMove {
       throw error;
     }
   }
-}
-
-function checkTies(address: string, { sentOnBy, sendsOnTo, sharedFolders }: MailboxTies): void {
-  const ties = [
-    ...sentOnBy.map((other) => `${other} sends mail on to it`),
-    ...sendsOnTo.map((other) => `it sends mail on to ${other}`),
-    ...(sharedFolders === 0 ? [] : [`${sharedFolders} folders are shared with others`]),
-  ];
-  if (ties.length === 0) return;
-  const some = ties.slice(0, 5).join(', ');
-  const more = ties.length > 5 ? ` and ${ties.length - 5} more` : '';
-  throw new Problem(
-    'MailboxTied',
-    `Cannot move ${address}: ${some}${more}. That reaches within one storage group only. End it first, or give -Force: it ends with the move.`,
-  );
 }
 
 function elsewhere(address: string, storageGroup: string): Problem {

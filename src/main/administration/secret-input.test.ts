@@ -3,7 +3,7 @@ import { EventEmitter } from 'node:events';
 import { Readable } from 'node:stream';
 import { test } from 'node:test';
 import { isProblem } from '../../base/problem.ts';
-import { firstLineOf, readSecret, SecretLine } from './secret-input.ts';
+import { firstLinesOf, readSecrets, SecretLine } from './secret-input.ts';
 
 const hasCode = (code: string) => (error: unknown) => isProblem(error, code);
 
@@ -24,10 +24,21 @@ test('secret input: keys: corrected, without arrows, until Enter or Ctrl-C', () 
 test('secret input: a pipe: its first line, in the encodings in which files are saved', async () => {
   const say = () => assert.fail('nobody is asked');
   for (const text of ['geheim ö', 'geheim ö\n', 'geheim ö\r\nmore', '\ufeffgeheim ö\r\n'])
-    assert.equal(await readSecret('Password', Readable.from([Buffer.from(text)]), say), 'geheim ö');
-  assert.equal(firstLineOf(Buffer.from('\ufeffgeheim ö\r\n', 'utf16le')), 'geheim ö');
+    assert.deepEqual(await readSecrets(['Password'], Readable.from([Buffer.from(text)]), say), ['geheim ö']);
+  assert.deepEqual(firstLinesOf(Buffer.from('\ufeffgeheim ö\r\n', 'utf16le'), 1), ['geheim ö']);
   for (const bytes of [Buffer.alloc(0), Buffer.from('\nx'), Buffer.alloc(20_000, 'x')])
-    assert.throws(() => firstLineOf(bytes), hasCode('SecretMissing'));
+    assert.throws(() => firstLinesOf(bytes, 1), hasCode('SecretMissing'));
+});
+
+test('secret input: a pipe: two passwords are two lines, whenever they come', async () => {
+  const read = (...chunks: string[]) =>
+    readSecrets(
+      ['OldPassword', 'NewPassword'],
+      Readable.from(chunks.map((chunk) => Buffer.from(chunk))),
+      () => undefined,
+    );
+  assert.deepEqual(await read('one\nt', 'wo\n'), ['one', 'two']);
+  await assert.rejects(read('one\n'), /standard input must have 2 lines/);
 });
 
 /** A terminal at which somebody types one answer after the other. */
@@ -59,9 +70,9 @@ class Terminal extends EventEmitter {
 test('secret input: a terminal: asked twice, never shown, and as it was afterwards', async () => {
   const said: string[] = [];
   const ask = (terminal: Terminal) =>
-    readSecret('Password', terminal as unknown as NodeJS.ReadStream, (text) => said.push(text));
+    readSecrets(['Password'], terminal as unknown as NodeJS.ReadStream, (text) => said.push(text));
   const terminal = new Terminal('gehöim\r', 'gehöim\r');
-  assert.equal(await ask(terminal), 'gehöim');
+  assert.deepEqual(await ask(terminal), ['gehöim']);
   assert.deepEqual(said, ['Password: ', '\n', 'Password again: ', '\n']);
   assert.deepEqual(terminal.modes, [true, false, true, false]);
   await assert.rejects(ask(new Terminal('one\r', 'two\r')), hasCode('SecretsDiffer'));

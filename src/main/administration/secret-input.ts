@@ -11,12 +11,25 @@ const MAX_SECRET_BYTES = 8 * 1024;
 /** What a terminal has of standard input, and what a pipe or a file has. */
 type Input = NodeJS.ReadStream | NodeJS.ReadableStream;
 
-/** Problem('SecretMissing' | 'SecretsDiffer' | 'Cancelled') */
-export async function readSecret(name: string, input: Input, say: (text: string) => void): Promise<string> {
-  if (!('isTTY' in input && input.isTTY)) return firstLineOf(await beginningOf(input));
+/** One that is there already: a mistake in it does no harm. */
+const KNOWN = /^Old/;
+
+/** Piped in, each has a line. Problem('SecretMissing' | 'SecretsDiffer' | 'Cancelled') */
+export async function readSecrets(
+  names: readonly string[],
+  input: Input,
+  say: (text: string) => void,
+): Promise<readonly string[]> {
+  if (!('isTTY' in input && input.isTTY)) return firstLinesOf(await beginningOf(input, names.length), names.length);
+  const secrets: string[] = [];
+  for (const name of names) secrets.push(await askFor(name, input, say));
+  return secrets;
+}
+
+async function askFor(name: string, input: NodeJS.ReadStream, say: (text: string) => void): Promise<string> {
   const secret = await typed(input, `${name}: `, say);
   if (secret === '') throw missing('nothing was typed');
-  if (secret === (await typed(input, `${name} again: `, say))) return secret;
+  if (KNOWN.test(name) || secret === (await typed(input, `${name} again: `, say))) return secret;
   throw new Problem('SecretsDiffer', 'Cannot take the password: the two are not the same. Type it again.');
 }
 
@@ -70,28 +83,25 @@ function typed(input: NodeJS.ReadStream, question: string, say: (text: string) =
   });
 }
 
-/** Up to the end of the first line at least, when it is that short. */
-async function beginningOf(input: NodeJS.ReadableStream): Promise<Buffer> {
-  const chunks: Buffer[] = [];
-  let sizeBytes = 0;
+/** That many lines at least, when they are that short. */
+async function beginningOf(input: NodeJS.ReadableStream, lines: number): Promise<Buffer> {
+  let read = Buffer.alloc(0);
   for await (const chunk of input) {
-    const bytes = Buffer.from(chunk);
-    chunks.push(bytes);
-    sizeBytes += bytes.length;
-    if (bytes.includes(0x0a) || sizeBytes > MAX_SECRET_BYTES) break;
+    read = Buffer.concat([read, Buffer.from(chunk)]);
+    if (read.length > lines * MAX_SECRET_BYTES || read.filter((byte) => byte === 0x0a).length >= lines) break;
   }
-  return Buffer.concat(chunks);
+  return read;
 }
 
 /** As an editor or another shell has saved it: with a mark of its encoding, or with Windows' line ends. */
-export function firstLineOf(bytes: Buffer): string {
-  if (bytes.length > MAX_SECRET_BYTES && !bytes.subarray(0, MAX_SECRET_BYTES).includes(0x0a))
-    throw missing('the first line of standard input is too long');
+export function firstLinesOf(bytes: Buffer, count: number): readonly string[] {
   const isWide = bytes[0] === 0xff && bytes[1] === 0xfe;
   const text = bytes.toString(isWide ? 'utf16le' : 'utf8').replace(/^\ufeff/, '');
-  const line = text.split(/\r?\n/, 1)[0] ?? '';
-  if (line === '') throw missing('standard input begins with an empty line');
-  return line;
+  const lines = text.split(/\r?\n/, count);
+  if (lines.some((line) => line.length > MAX_SECRET_BYTES)) throw missing('a line of standard input is too long');
+  if (lines.length < count || lines.includes(''))
+    throw missing(count === 1 ? 'standard input begins with an empty line' : `standard input must have ${count} lines`);
+  return lines;
 }
 
 function missing(state: string): Problem {

@@ -18,16 +18,18 @@ export interface SendingSettingsOrder {
 const PATIENCE_MS = 30_000;
 const PAUSE_MS = 250;
 
-/** Problem('NotActive' | …) */
+/** Only what it lacks, so that the order may be given again. Problem('NotActive' | …) */
 export async function copySendingSettings(parts: ActiveCopyParts, { from, to }: SendingSettingsOrder): Promise<object> {
   const [source, target] = [new ActiveCopy(parts, from), new ActiveCopy(parts, to)];
   const deadlineMs = parts.clock.monotonicMs() + PATIENCE_MS;
   try {
-    const settings = await source.ask(copyMethods.sendingSettings, encodeBody({}));
-    if (decodeBody(sendingSettingsSchema, settings).settings.length === 0) return {};
+    const settings = await settingsOf(source);
+    if (settings.length === 0) return {};
     for (;;) {
       try {
-        await target.ask(copyMethods.adoptSendingSettings, settings);
+        const known = new Set((await settingsOf(target)).map(({ name }) => name));
+        const missing = settings.filter(({ name }) => !known.has(name));
+        if (missing.length > 0) await target.ask(copyMethods.adoptSendingSettings, encodeBody({ settings: missing }));
         return {};
       } catch (error) {
         if (!isProblem(error) || parts.clock.monotonicMs() > deadlineMs) throw error;
@@ -39,4 +41,8 @@ export async function copySendingSettings(parts: ActiveCopyParts, { from, to }: 
     source.close();
     target.close();
   }
+}
+
+async function settingsOf(copy: ActiveCopy) {
+  return decodeBody(sendingSettingsSchema, await copy.ask(copyMethods.sendingSettings, encodeBody({}))).settings;
 }

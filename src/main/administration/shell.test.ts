@@ -22,8 +22,8 @@ function holdfast(...words: string[]) {
 async function shell(words: string[], ask?: (question: string) => Promise<boolean>) {
   const out: string[] = [];
   const error: string[] = [];
-  const secret = () => assert.fail('no password is asked for');
-  await runShell(words, { out: (text) => out.push(text), error: (text) => error.push(text), ask, secret });
+  const secrets = () => assert.fail('no password is asked for');
+  await runShell(words, { out: (text) => out.push(text), error: (text) => error.push(text), ask, secrets });
   return { out: out.join(''), error: error.join('') };
 }
 

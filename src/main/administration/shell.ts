@@ -6,7 +6,7 @@
 import { createInterface } from 'node:readline/promises';
 import { type ParsedArguments, parseArguments } from '../../admin/arguments.ts';
 import type { Command, Row } from '../../admin/command.ts';
-import { escapeControl, formatRows } from '../../admin/format.ts';
+import { escapeControl, formatAnswer } from '../../admin/format.ts';
 import { helpText } from '../../admin/help.ts';
 import { nearestNames } from '../../admin/nearest-names.ts';
 import { parametersOf } from '../../admin/parameters.ts';
@@ -23,16 +23,28 @@ export interface ShellStreams {
   /** Asks a person; undefined when nobody sits there. */
   readonly ask: ((question: string) => Promise<boolean>) | undefined;
   /** What nobody else should see, typed or piped in. */
-  readonly secret: (name: string) => Promise<string>;
+  readonly secrets: (names: readonly string[]) => Promise<readonly string[]>;
 }
 
 /** Runs `words[0]` with the rest. Resolves with the exit code. Problems are thrown; the caller prints them. */
 export async function runShell(words: readonly string[], streams: ShellStreams): Promise<0 | 1> {
-  const command = findCommand(words[0] ?? '');
-  const typed = parseArguments(command, words.slice(1));
+  const { command, given: typed } = readWords(words);
   const given = typed.help ? typed : withFiles(command, typed);
   const rows = given.help ? streams.out(helpText(command)) : await runGiven(command, given, streams);
   return command.isFailure?.(given.parameters, rows ?? []) === true ? 1 : 0;
+}
+
+/** Problem('CommandUnknown' | 'ArgumentInvalid') */
+export function readWords(words: readonly string[]): { readonly command: Command; readonly given: ParsedArguments } {
+  const command = findCommand(words[0] ?? '');
+  return { command, given: parseArguments(command, words.slice(1)) };
+}
+
+/** Whether more is wanted from where the words were typed: an answer, a password, a file. */
+export function wantsTerminal(command: Command, given: ParsedArguments, isAtTerminal: boolean): boolean {
+  const { change } = command;
+  const mayAsk = given.confirm === true || (isAtTerminal && (change?.asks || change?.consequence !== undefined));
+  return mayAsk || given.secrets.length > 0 || filesOf(command, given).length > 0;
 }
 
 /** Undefined when nothing was done. */
@@ -45,9 +57,9 @@ async function runGiven(
   if (await declined(command, given, streams)) return nothingDone(streams);
   const accepted = await withConsequence(command, given, streams);
   if (accepted === undefined) return nothingDone(streams);
-  const { rows, whatIf } = await answer(command, await withSecrets(accepted, streams), streams);
-  streams.out(whatIf === undefined ? print(command, given, rows) : `What if: ${escapeControl(whatIf)}.\n`);
-  return rows;
+  const answered = await answer(command, await withSecrets(accepted, streams), streams);
+  streams.out(print(command, given, answered));
+  return answered.rows;
 }
 
 function nothingDone(streams: ShellStreams): undefined {
@@ -64,11 +76,11 @@ function findCommand(name: string): Command {
   );
 }
 
-function print(command: Command, given: ParsedArguments, rows: readonly Row[]): string {
+function print(command: Command, given: ParsedArguments, answered: AdminAnswer): string {
   if (command.name === 'Get-Help' && given.format === undefined) {
-    return rows.map((row) => helpText(registry.find(String(row['Name'])))).join('\n');
+    return answered.rows.map((row) => helpText(registry.find(String(row['Name'])))).join('\n');
   }
-  return formatRows(command, rows, given.format ?? command.defaultFormat);
+  return formatAnswer(command, answered, given.format ?? command.defaultFormat);
 }
 
 async function answer(command: Command, given: ParsedArguments, streams: ShellStreams): Promise<AdminAnswer> {
@@ -117,19 +129,23 @@ async function withConsequence(
   return (await streams.ask(question)) ? { ...given, parameters: { ...parameters, Force: true } } : undefined;
 }
 
+function filesOf(command: Command, given: ParsedArguments): readonly string[] {
+  const files = parametersOf(command).filter(({ name, isFile }) => isFile && name in given.parameters);
+  return files.map(({ name }) => name);
+}
+
 /** With the texts of the files that were named. */
 function withFiles(command: Command, given: ParsedArguments): ParsedArguments {
-  const files = parametersOf(command).filter(({ name, isFile }) => isFile && name in given.parameters);
-  const texts = files.map(({ name }) => [name, fileParameter(name, String(given.parameters[name]))]);
+  const texts = filesOf(command, given).map((name) => [name, fileParameter(name, String(given.parameters[name]))]);
   return texts.length === 0 ? given : { ...given, parameters: { ...given.parameters, ...Object.fromEntries(texts) } };
 }
 
 /** With the values of parameters that were named without one. Nothing is asked for what is not done. */
 async function withSecrets(given: ParsedArguments, streams: ShellStreams): Promise<ParsedArguments> {
   if (given.parameters['WhatIf'] === true) return given;
-  const parameters: Record<string, unknown> = { ...given.parameters };
-  for (const name of given.secrets) parameters[name] = await streams.secret(name);
-  return { ...given, parameters };
+  const values = given.secrets.length === 0 ? [] : await streams.secrets(given.secrets);
+  const secrets = given.secrets.map((name, index) => [name, values[index]]);
+  return { ...given, parameters: { ...given.parameters, ...Object.fromEntries(secrets) } };
 }
 
 /** A question on the terminal; anything but y or yes is no. */

@@ -19,15 +19,10 @@ import type { ContentIndexState } from '../../store/content-index.ts';
 import { openReader } from '../../store/database.ts';
 import { type BodyPlace, PACK_HEAD_BYTES } from '../../store/packs.ts';
 import { SearchIndexer } from '../../store/search-indexer.ts';
+import { BackgroundRest } from './background-rest.ts';
 import { type OpenIndexes, openIndexes, removeIndexes, replaceFormer } from './content-index-files.ts';
 
 const STRETCH_MS = 15;
-/**
- * After a stretch, so many times the processor's time that it took is rested, and its length at least, for the disk's
- * sake: mail that arrives goes first, and a search reads what is missing. (Its length alone says little where many
- * programs wait for a processor: there the index would be days behind.)
- */
-const REST_PART = 4;
 /** In a millisecond. */
 const MICROSECONDS = 1_000;
 const STATUS_INTERVAL_MS = 250;
@@ -56,6 +51,7 @@ class Crawler {
   #isBehind = true;
   #toldAtMs = Number.NEGATIVE_INFINITY;
   #sweptAtMs = performance.now();
+  readonly #rest = new BackgroundRest();
 
   /** Soon, if no stretch is planned already. */
   plan(delayMs = 0): void {
@@ -111,7 +107,7 @@ class Crawler {
       if (!this.#isBehind && this.#parts.indexes.former !== undefined) this.#replaceFormer();
       const { user, system } = process.threadCpuUsage(processor);
       if (this.#isBehind) {
-        this.plan(Math.max(((user + system) / MICROSECONDS) * REST_PART, performance.now() - startedMs));
+        this.plan(this.#rest.after((user + system) / MICROSECONDS, performance.now()));
       }
       this.#tell();
     } catch (error) {

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 import { type TestContext, test } from 'node:test';
 import { setTimeout as pause } from 'node:timers/promises';
+import { KnownStructures } from '../../access/imap/known-structures.ts';
 import { RecentRegistry } from '../../access/imap/recent.ts';
 import { Client } from '../../access/imap/testing/imap-world.ts';
 import { ManualClock } from '../../access/imap/testing/manual-clock.ts';
@@ -15,6 +16,7 @@ import { FilePackDevice } from '../../host/pack-device.ts';
 import { parseMessage } from '../../mail/mime.ts';
 import { UidSet } from '../../mail/uid-set.ts';
 import { Database, openReader } from '../../store/database.ts';
+import { INDEX_BATCH_MESSAGES } from '../../store/limits.ts';
 import { type BodyPlace, Packs } from '../../store/packs.ts';
 import { SearchIndexer } from '../../store/search-indexer.ts';
 import { StorageGroup } from '../../store/storage-group.ts';
@@ -68,6 +70,7 @@ class World {
       clock,
       mailboxId: 1,
       recent: new RecentRegistry({ store: this.store, clock, logger: silentLogger }),
+      structures: new KnownStructures(),
     });
     await client.session.start('a0');
     return client;
@@ -230,7 +233,9 @@ test('content index: made by an older version: searches are right at once, and a
 test('content index: stopped while it is made anew: goes on where it was, and the old one tells what is unlikely', async (context) => {
   const world = new World(context);
   await world.start();
-  await world.append(...Array.from({ length: 40 }, (_, at) => `number ${at + 1}`));
+  const count = 3 * INDEX_BATCH_MESSAGES;
+  const numbers = Array.from({ length: count }, (_, at) => at + 1);
+  await world.append(...numbers.map((number) => `number ${number}`));
   await world.commit();
   await makeFormer(world);
   const path = join(world.root, CONTENT_INDEX_NAME);
@@ -245,18 +250,16 @@ test('content index: stopped while it is made anew: goes on where it was, and th
     lastBodyId = index.lastBodyId;
     const answer = indexer.search(world.folderId, [{ field: 'body', text: 'number 4' }])?.answers[0];
     const likely = answer?.open.filter((uid) => !answer.unlikely.includes(uid));
-    assert.deepEqual(
-      [...(likely ?? [])],
-      [4, 40].filter((uid) => uid === 4 || uid > lastBodyId),
-    );
-    assert.equal(answer?.open.length, 40 - lastBodyId + 1);
+    const wanted = numbers.filter((number) => String(number).startsWith('4'));
+    assert.deepEqual([...(likely ?? [])], wanted);
+    assert.equal(answer?.open.length, count - lastBodyId + wanted.filter((uid) => uid <= lastBodyId).length);
     connection.close();
     former.connection.close();
   }
   reader.close();
   world.index.open(SIGNATURE);
   await world.commit();
-  assert.deepEqual(await world.ask('40'), { found: [40], open: [] });
+  assert.deepEqual(await world.ask(String(count)), { found: [count], open: [] });
 });
 
 test('content index: an index of another history of the same log: nothing of it is believed', async (context) => {

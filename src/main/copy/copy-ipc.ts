@@ -10,6 +10,7 @@ import { deferred } from '../../base/deferred.ts';
 import type { Channel } from '../../base/network.ts';
 import { Problem } from '../../base/problem.ts';
 import { Rpc, type RpcHandler } from '../../base/rpc.ts';
+import type { TurnTimes } from '../../base/turns.ts';
 import type {
   ActivationGrant,
   CopyControl,
@@ -20,6 +21,7 @@ import type {
 import { STOPPED } from '../../cluster/copy-control.ts';
 import type { KnownCopies, LogPosition } from '../../cluster/register/register-document.ts';
 import type { HostConfig } from '../../host/config.ts';
+import { TurnWatch } from '../../host/turn-watch.ts';
 import type { BackupType } from '../../replication/backup/backup-manifest.ts';
 import type { BackupTaken } from '../../replication/backup/backup-note.ts';
 import type { CopySettings } from '../../replication/copy-options.ts';
@@ -89,9 +91,10 @@ interface CopyNews {
   readonly logs: LogMarks | null;
   readonly maintenance: CopyMaintenanceReport | null;
   readonly upkeep: UpkeepFacts | null;
+  readonly turns: TurnTimes | null;
 }
 
-const NO_NEWS: CopyNews = { view: STOPPED, logs: null, maintenance: null, upkeep: null };
+const NO_NEWS: CopyNews = { view: STOPPED, logs: null, maintenance: null, upkeep: null, turns: null };
 
 /** The service's end. The process at the other end is ours and of our version: its messages are taken as they are. */
 export class RemoteCopy implements Omit<ControlledCopy, 'logFileNeeds' | 'upkeep' | 'quarantine' | 'parts'> {
@@ -238,6 +241,10 @@ export class RemoteCopy implements Omit<ControlledCopy, 'logFileNeeds' | 'upkeep
     return this.#news.upkeep;
   }
 
+  turns(): TurnTimes | null {
+    return this.#news.turns;
+  }
+
   /** `path`: absolute, on this host. */
   async backUp(path: string, type: BackupType, onProgress: (line: string) => void): Promise<BackupSummary> {
     this.#onBackupProgress = onProgress;
@@ -272,6 +279,7 @@ export class ServiceLink implements CopyRequests {
   readonly #opened = deferred<ControlledCopy>();
   #maintenance: ControlledMaintenance | undefined;
   #lastView = '';
+  readonly #turns = new TurnWatch();
   #doors: () => readonly string[] = () => [];
   /** As last told; a copy that is still opening is told when it is open. */
   #copies: KnownCopies | undefined;
@@ -406,6 +414,7 @@ export class ServiceLink implements CopyRequests {
       logs: this.#copy?.logMarks() ?? null,
       maintenance: this.#maintenance?.report() ?? null,
       upkeep: this.#copy?.upkeep.facts() ?? null,
+      turns: this.#turns.report(),
     };
     const text = JSON.stringify(news);
     if (text === this.#lastView) return;

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -52,7 +52,15 @@ test('a place on shared storage: the second host finds what the first one left; 
     prepareCopyPlace(config, join(root, host), { storageGroup, copy: host, folder, sharedToken });
   assert.equal((await ask('node1', 'one')).isShared, false);
   assert.equal((await ask('node2', 'one')).isShared, true);
+  const askLater = (host: string, inUse: 'leave' | 'find') =>
+    prepareCopyPlace(config, join(root, host), { storageGroup, copy: host, folder, sharedToken: 'later', inUse });
+  writeFileSync(join(folder, 'mail.db'), '');
+  assert.equal((await askLater('node4', 'find')).isShared, false);
+  assert.equal((await askLater('node1', 'leave')).isShared, true);
+  assert.equal((await askLater('node4', 'find')).isShared, true);
   rmSync(folder, { recursive: true });
+  assert.equal((await askLater('node4', 'find')).isShared, false);
+  assert.ok(!existsSync(folder), 'nothing is made where nothing is mounted');
   assert.equal((await ask('node3', 'one')).isShared, false);
   assert.equal((await ask('node3', 'another attempt')).isShared, false);
 });

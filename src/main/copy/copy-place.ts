@@ -20,7 +20,9 @@ import { errorCode } from '../../host/disk-problem.ts';
 import { copyPortName } from '../../host/endpoints.ts';
 import { makeFolder } from '../../host/folders.ts';
 import { isPortFree } from '../../host/own-address.ts';
+import { remoteDiskOf } from '../../host/remote-folder.ts';
 import { hostFiles } from '../provision/cluster-files.ts';
+import { LOCK_TRIAL_NAME } from './storage-lock.ts';
 
 export interface CopyPlaceOrder {
   readonly storageGroup: string;
@@ -29,6 +31,8 @@ export interface CopyPlaceOrder {
   readonly folder?: string;
   /** All hosts of the storage group reach the folder: who comes first writes this there, and the others find it. */
   readonly sharedToken?: string;
+  /** The files are there and in use: a host that reaches them leaves the token, and one more is to find it. */
+  readonly inUse?: 'leave' | 'find';
   /** Folders of other copies on this host. */
   readonly others?: readonly string[];
 }
@@ -43,6 +47,12 @@ export interface CopyPlace {
   readonly isShared: boolean;
 }
 
+/** The file system's own, and what an interrupted command left. */
+const NOBODYS_FILES: readonly string[] = ['lost+found', SHARED_MARK, LOCK_TRIAL_NAME];
+
+const OWN_DISK =
+  'Give a folder on a disk of this host. For storage that all hosts reach there is New-StorageGroup -SharedStoragePath';
+
 /** Ports above the present ones that are looked at. */
 const MAX_PORTS = 100;
 
@@ -52,14 +62,28 @@ export async function prepareCopyPlace(
   dataFolder: string,
   order: CopyPlaceOrder,
 ): Promise<CopyPlace> {
-  const { folder: wanted, others = [], storageGroup, sharedToken } = order;
+  const { folder: wanted, others = [], storageGroup, sharedToken, inUse } = order;
   const usual = hostFiles.copy(dataFolder, storageGroup);
   if (wanted === undefined || sharedToken !== undefined) makeFolder(usual);
-  const folder = wanted === undefined ? usual : emptyFolder(wanted, storageGroup, [dataFolder, ...others]);
+  if (wanted !== undefined && sharedToken !== undefined && inUse !== undefined) {
+    const isShared = isInUse(wanted, sharedToken, inUse);
+    return { folder: wanted, port: await portFor(config, order), isSameDisk: false, isShared };
+  }
+  const isForAll = sharedToken !== undefined;
+  const folder =
+    wanted === undefined ? usual : emptyFolder(wanted, { storageGroup, isForAll }, [dataFolder, ...others]);
   const first = statSync(usual, { throwIfNoEntry: false });
   const port = await portFor(config, order);
   const isShared = sharedToken !== undefined && meetsOthers(folder, sharedToken);
   return { folder, port, isSameDisk: first?.dev === statSync(folder).dev, isShared };
+}
+
+/** Where nothing is mounted, nothing is made. */
+function isInUse(folder: string, token: string, step: 'leave' | 'find'): boolean {
+  const path = join(folder, SHARED_MARK);
+  if (!existsSync(path)) return false;
+  if (step === 'leave') writeFileSync(path, token, { mode: 0o600 });
+  return readFileSync(path, 'utf8') === token;
 }
 
 function meetsOthers(folder: string, token: string): boolean {
@@ -69,7 +93,13 @@ function meetsOthers(folder: string, token: string): boolean {
   return false;
 }
 
-function emptyFolder(folder: string, storageGroup: string, taken: readonly string[]): string {
+interface Use {
+  readonly storageGroup: string;
+  /** All its hosts open the files there, one after the other. */
+  readonly isForAll: boolean;
+}
+
+function emptyFolder(folder: string, { storageGroup, isForAll }: Use, taken: readonly string[]): string {
   const unfit = (state: string): Problem =>
     new Problem('FolderUnfit', `Cannot have a copy of ${storageGroup} in ${folder}: ${state}.`);
   if (!isAbsolute(folder)) throw unfit('it is relative. Give the whole path on that host');
@@ -78,9 +108,11 @@ function emptyFolder(folder: string, storageGroup: string, taken: readonly strin
     .map((each) => realPath(resolve(each)))
     .find((each) => isWithin(each, path) || isWithin(path, each));
   if (near !== undefined) throw unfit(`${near} has files of this host. Give a folder on another disk`);
+  const remote = isForAll ? undefined : remoteDiskOf(path);
+  if (remote !== undefined) throw unfit(`that is another machine's disk (${remote}). ${OWN_DISK}`);
   try {
     makeFolder(path);
-    const [entry] = readdirSync(path).filter((name) => name !== 'lost+found' && name !== SHARED_MARK);
+    const [entry] = readdirSync(path).filter((name) => !NOBODYS_FILES.includes(name));
     if (entry !== undefined) throw unfit(`it is not empty (${entry}). Empty it, or give another one`);
     rmdirSync(mkdtempSync(join(path, 'writable-')));
   } catch (error) {

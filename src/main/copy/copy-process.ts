@@ -20,8 +20,10 @@ import { ThreadContentIndex } from '../../host/content-index.ts';
 import { CopyFolder } from '../../host/copy-folder.ts';
 import { markShared } from '../../host/database-location.ts';
 import { locateEndpoint } from '../../host/endpoints.ts';
+import { countBuffersAsHeap } from '../../host/garbage.ts';
 import { identityFolders, readIdentity } from '../../host/identity.ts';
 import { IpcChannel } from '../../host/ipc-channel.ts';
+import { LocalSockets } from '../../host/local-sockets.ts';
 import { machineClock, machineRandom, yieldTurn } from '../../host/machine.ts';
 import { pinoLogger } from '../../host/pino-logger.ts';
 import { TlsNetwork } from '../../host/tls-network.ts';
@@ -60,6 +62,11 @@ export interface CopyArguments extends CopySettings {
 }
 
 export async function runCopy(args: CopyArguments): Promise<void> {
+  countBuffersAsHeap();
+  await serveCopy(args);
+}
+
+async function serveCopy(args: CopyArguments): Promise<void> {
   const { config, storageGroup, folder: root } = args;
   const logger = pinoLogger({ host: args.copy, role: 'copy', storageGroup });
   const stop = (reason: string): void => {
@@ -120,7 +127,8 @@ export async function runCopy(args: CopyArguments): Promise<void> {
   link.connect(copy, maintenance, () => mail.callers);
   maintenance.start();
   const door = new CopyDoor({ copy, mail, sessions, maintenance, gate, logger });
-  const close = network.listen(copyEndpoint(args.copy, storageGroup), (channel: Channel) => door.accept(channel));
+  const ways = new LocalSockets({ network, host: config.host, folder: hostFiles.sockets(args.dataFolder), logger });
+  const close = ways.listen(copyEndpoint(args.copy, storageGroup), (channel: Channel) => door.accept(channel));
   stopOnSignal(stop, [
     async () => close(),
     () => maintenance.stop(),

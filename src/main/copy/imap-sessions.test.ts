@@ -1,8 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { sessionLimits } from '../../access/limits.ts';
 import { silentLogger } from '../../base/logger.ts';
 import { ManualClock, settle } from '../../base/testing/manual-clock.ts';
 import { MemoryNetwork } from '../../base/testing/memory-network.ts';
+import { MemoryJournal } from '../../store/testing/memory-journal.ts';
 import { makeMailbox, makeWorld } from '../../store/testing/store-world.ts';
 import { ImapSessions } from './imap-sessions.ts';
 
@@ -42,4 +44,37 @@ test('imap sessions: the mailbox is removed: its sessions end, others go on, and
   assert.deepEqual([hers.isClosed, his.isClosed], [true, false]);
   await open(anna.mailbox.id);
   assert.deepEqual(refused, ['MailboxNotFound']);
+});
+
+test('imap sessions: how another copy can go on: leaves in one frame with the answer, for an earlier door in one of its own', async () => {
+  const { store } = makeWorld({ journal: new MemoryJournal({ formatLevel: 5 }) });
+  const { mailbox } = await makeMailbox(store, 'anna@example.test');
+  const clock = new ManualClock();
+  const sessions = new ImapSessions({ clock, logger: silentLogger, yieldTurn: () => Promise.resolve() });
+  sessions.serve(store);
+  const network = new MemoryNetwork();
+  const restMark = 'a1'.repeat(16);
+  const framesFor = async (door: object): Promise<string[]> => {
+    const close = network.host('node1').listen('node1/imap', (channel) => {
+      sessions.join(channel, { service: 'imap', mailboxId: mailbox.id, tag: 'a', restMark, ...door });
+    });
+    const channel = await network.host('client').connect('node1/imap', 1_000);
+    close();
+    const frames: string[] = [];
+    channel.onFrame((frame) => frames.push(frame.toString('latin1')));
+    await settle();
+    channel.send(Buffer.from('b NOOP\r\n'));
+    await settle();
+    await clock.advance(sessionLimits.restMs);
+    await settle();
+    return frames;
+  };
+  const state = new RegExp(`^${restMark}\\{.*"heardBytes":8\\}\\n`);
+  const [, together, ...more] = await framesFor({ invited: 0 });
+  assert.match(together ?? '', new RegExp(`${state.source}b OK NOOP completed\\r\\n$`));
+  assert.deepEqual(more, []);
+  const [login, , answer, apart] = await framesFor({});
+  assert.match(login ?? '', /^a OK /);
+  assert.equal(answer, 'b OK NOOP completed\r\n');
+  assert.match(apart ?? '', new RegExp(`${state.source}$`));
 });

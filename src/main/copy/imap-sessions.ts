@@ -4,16 +4,20 @@
  * that serves now: those at rest by their door, which was told how to go on, and the others by their clients.
  */
 import * as v from 'valibot';
+import { KnownStructures } from '../../access/imap/known-structures.ts';
 import { RecentRegistry } from '../../access/imap/recent.ts';
-import { ImapSession } from '../../access/imap/session.ts';
+import { ImapSession, type ImapSessionOptions } from '../../access/imap/session.ts';
+import { sessionLimits } from '../../access/limits.ts';
 import { UploadRoom } from '../../access/upload-room.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import type { Channel } from '../../base/network.ts';
 import { messageOf, Problem } from '../../base/problem.ts';
+import { ReusedBlocks } from '../../base/reused-blocks.ts';
 import type { CopyHello } from '../../directory/copy-protocol.ts';
 import { INBOX } from '../../mail/mailbox-name.ts';
 import type { MailStore } from '../../store/mail-store.ts';
+import { GatheredAnswers } from './gathered-answers.ts';
 
 const number = v.pipe(v.number(), v.safeInteger(), v.minValue(0));
 const tag = v.pipe(v.string(), v.minLength(1), v.maxLength(1_024));
@@ -33,6 +37,7 @@ const sessionAtRest = v.strictObject({
       uidTotal: number,
     }),
   ),
+  commands: v.exactOptional(v.strictObject({ position: number, lsn: number })),
 });
 
 const helloSchema = v.looseObject({
@@ -41,16 +46,29 @@ const helloSchema = v.looseObject({
   /** A frame that begins so is none of the client's bytes: it tells how to go on. Absent: the door cannot use it. */
   restMark: v.optional(v.pipe(v.string(), v.regex(/^[0-9a-f]{32}$/))),
   resume: v.optional(sessionAtRest),
+  /** The client said so much of what comes first to another copy, which may have carried it out. */
+  repeatedBytes: v.optional(number, 0),
+  /**
+   * So often the client was told to go on with a literal in it. Absent: an earlier door, which takes an answer and how
+   * to go on behind it as two frames.
+   */
+  invited: v.optional(number),
 });
 
 /** Bytes of a client that wait while its session works. */
 const MAX_WAITING_BYTES = 256 * 1024;
 
+/** Room for what gathers before it leaves, and for a message, or a piece of one, behind it. */
+const ANSWER_BLOCK_BYTES = sessionLimits.outputBytes + sessionLimits.bodyPieceBytes + 16 * 1024;
+/** Of all sessions. */
+const MAX_FREE_ANSWER_BLOCKS = 8;
+
 export class ImapSessions {
   readonly #options: { clock: Clock; logger: Logger; yieldTurn: () => Promise<void> };
   readonly #open = new Set<Channel>();
   readonly #uploads: UploadRoom;
-  #serving: { readonly store: MailStore; readonly recent: RecentRegistry } | undefined;
+  readonly #answerMemory = new ReusedBlocks(ANSWER_BLOCK_BYTES, MAX_FREE_ANSWER_BLOCKS);
+  #serving: Pick<ImapSessionOptions, 'store' | 'recent' | 'structures'> | undefined;
 
   constructor(options: { clock: Clock; logger: Logger; yieldTurn: () => Promise<void> }) {
     this.#options = options;
@@ -60,7 +78,11 @@ export class ImapSessions {
   /** From now on sessions work on `store`; those on another one end. */
   serve(store: MailStore | undefined): void {
     if (this.#serving?.store === store) return;
-    this.#serving = store && { store, recent: new RecentRegistry({ ...this.#options, store }) };
+    this.#serving = store && {
+      store,
+      recent: new RecentRegistry({ ...this.#options, store }),
+      structures: new KnownStructures(),
+    };
     store?.toldMessages.begin().catch((error: unknown) => {
       // The copy that leads next begins with it; what comes until then counts as told.
       this.#options.logger.warn({ reason: messageOf(error) }, 'imap: it was not noted from when on messages are new');
@@ -76,7 +98,7 @@ export class ImapSessions {
     const parsed = v.safeParse(helloSchema, hello);
     if (!parsed.success)
       throw new Problem('Malformed', 'Cannot open an IMAP session: the hello does not name a mailbox');
-    const { mailboxId, restMark, resume } = parsed.output;
+    const { mailboxId, restMark, resume, repeatedBytes, invited } = parsed.output;
     const inbox = serving.store.folderByName(mailboxId, INBOX);
     // Between the login and now the mailbox may have been removed.
     if (inbox === undefined || serving.store.mailboxById(mailboxId) === undefined) {
@@ -87,19 +109,30 @@ export class ImapSessions {
     const forget = serving.store.listen(inbox.id, ({ type }) => {
       if (type === 'deleted') void session.bye('The mailbox was removed');
     });
+    const { yieldTurn } = this.#options;
+    const answers = new GatheredAnswers({ channel, yieldTurn, restMark: restMark ?? '' });
     const session = new ImapSession({
       ...this.#options,
       ...serving,
       mailboxId,
       uploads: this.#uploads,
-      send: (bytes) => {
-        channel.send(bytes);
+      answerMemory: this.#answerMemory,
+      send: (parts, taken, rest) => {
+        const isEarlierDoor = invited === undefined;
+        answers.send(parts, taken, isEarlierDoor ? undefined : rest);
+        if (rest !== undefined && isEarlierDoor && rest.invited === undefined) answers.tellRest(rest);
         return channel.drained();
       },
-      close: () => channel.close('the session ended'),
+      close: () => {
+        answers.leave();
+        channel.close('the session ended');
+      },
       ...(restMark === undefined
         ? {}
-        : { onRest: (state) => channel.send(Buffer.from(`${restMark}${JSON.stringify(state)}`)) }),
+        : {
+            onRest: (state) => answers.tellRest(state),
+            connectionId: Buffer.from(restMark, 'hex'),
+          }),
     });
     this.#open.add(channel);
     const input = new SessionInput(session, channel);
@@ -109,7 +142,10 @@ export class ImapSessions {
       this.#open.delete(channel);
       session.disconnected();
     });
-    const begun = resume === undefined ? session.start(parsed.output.tag) : session.resume(resume);
+    const begun =
+      resume === undefined
+        ? session.start(parsed.output.tag)
+        : session.resume(resume, { repeatedBytes, invited: invited ?? 0 });
     begun.catch((error: unknown) => {
       this.#options.logger.error({ reason: messageOf(error) }, 'an IMAP session failed');
       channel.close('internal error');

@@ -110,18 +110,33 @@ test('demo ports: every one is BASE plus the well-known one; one in use is named
   await checkPorts([place]);
 });
 
+/** Below those that Linux gives to outgoing connections, and above those of demos. */
+function quietPort(): number {
+  return 29_000 + Math.floor(Math.random() * 3_000);
+}
+
 test('demo ports: one is in use: the next free block, and what was in the way; a forbidden one leads nowhere else', async () => {
+  const base = quietPort();
   const server = createServer();
-  await new Promise<void>((done) => server.listen(0, '127.0.0.1', done));
-  const { port } = server.address() as AddressInfo;
-  const at = (base: number) => [{ name: 'SMTP', address: '127.0.0.1', port: base }];
-  const found = await firstFreeBase([port, port + 1, port + 2, port + 3], at);
-  assert.ok(found.basePort > port);
-  assert.equal(found.taken?.port, port);
-  await assert.rejects(firstFreeBase([port], at), { code: 'PortInUse' });
-  const foreign = () => [{ name: 'SMTP', address: '192.0.2.1', port }];
-  await assert.rejects(firstFreeBase([port, port + 1], foreign), { code: 'AddressMissing' });
+  await new Promise<void>((done) => server.listen(base + 9, '127.0.0.1', done));
+  const at = (start: number) => [{ name: 'SMTP', address: '127.0.0.1', port: start + 9 }];
+  const found = await firstFreeBase([base, base + 1, base + 2, base + 3], at);
+  assert.ok(found.basePort > base);
+  assert.equal(found.taken?.port, base + 9);
+  await assert.rejects(firstFreeBase([base], at), { code: 'PortInUse' });
+  const foreign = () => [{ name: 'SMTP', address: '192.0.2.1', port: base }];
+  await assert.rejects(firstFreeBase([base, base + 4], foreign), { code: 'AddressMissing' });
   await new Promise((done) => server.close(done));
+});
+
+test('demo ports: another demo has chosen and does not listen yet: the next block', async () => {
+  const base = quietPort();
+  const bases = [base, base + 1, base + 2, base + 3];
+  const none = () => [];
+  const one = await firstFreeBase(bases, none);
+  const other = await firstFreeBase(bases, none);
+  assert.ok(other.basePort > one.basePort);
+  assert.deepEqual(other.taken, { name: 'another demo', address: '127.0.0.1', port: base });
 });
 
 test('demo start: a slow machine is waited for, and told of; not for ever', async () => {
@@ -176,17 +191,15 @@ test('demo processes: a group: seen while it runs, also without its first proces
   const ended = new Promise((done) => first.once('exit', done));
   const group = first.pid ?? 0;
   writeProcessGroup(dataFolder, group);
-  assert.equal(runningGroup(dataFolder), group);
+  // For a moment a process that has just begun has no command line.
+  const soon = { withinMs: 5_000, pauseMs: 10, isTemporary: () => true };
+  await untilDone(async () => assert.equal(runningGroup(dataFolder), group), soon);
   await ended;
   assert.equal(isServiceRunning(group, dataFolder), false);
   assert.equal(runningGroup(dataFolder), group);
   assert.equal(runningGroup(join(root, 'other')), undefined);
   signalHost(group, 'SIGKILL');
-  await untilDone(async () => assert.equal(runningGroup(dataFolder), undefined), {
-    withinMs: 5_000,
-    pauseMs: 10,
-    isTemporary: () => true,
-  });
+  await untilDone(async () => assert.equal(runningGroup(dataFolder), undefined), soon);
   signalHost(group, 'SIGKILL');
 });
 

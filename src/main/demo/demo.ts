@@ -31,7 +31,7 @@ import { demoLimits } from './limits.ts';
 import { makeLocalCopy } from './local-copy.ts';
 import { DEFAULT_BASE_PORT, type DemoOptions, demoUsage, parseDemoOptions } from './options.ts';
 import { onOtherPorts } from './other-ports.ts';
-import { checkPorts, firstFreeBase, portsOf } from './ports.ts';
+import { checkPorts, firstFreeBase, holdBlock, portsOf } from './ports.ts';
 import { runningGroup } from './processes.ts';
 import { ProgressBar } from './progress-bar.ts';
 import { waitUntilReady } from './readiness.ts';
@@ -62,12 +62,18 @@ export async function runDemo(words: readonly string[]): Promise<void> {
  */
 async function withPorts(options: DemoOptions): Promise<DemoOptions> {
   const marker = lookInto(options.folder);
-  if (marker?.formed && !options.fresh) return options;
+  if (marker?.formed && !options.fresh) {
+    if (options.basePort === undefined) await holdBlock(marker.basePort);
+    return options;
+  }
+  const portsFrom = (base: number) => portsOf(newConfigurations({ ...options, basePort: base }));
+  if (options.basePort !== undefined) {
+    await checkPorts(portsFrom(options.basePort));
+    return options;
+  }
   const { portBlocks, portBlockSize } = demoLimits;
   const bases = Array.from({ length: portBlocks }, (_, index) => DEFAULT_BASE_PORT + index * portBlockSize);
-  const { basePort, taken } = await firstFreeBase(options.basePort === undefined ? bases : [options.basePort], (base) =>
-    portsOf(newConfigurations({ ...options, basePort: base })),
-  );
+  const { basePort, taken } = await firstFreeBase(bases, portsFrom);
   if (taken !== undefined) {
     const { address, port, name } = taken;
     process.stdout.write(`${address}:${port} (${name}) is in use, so ports begin at ${basePort}.\n`);

@@ -1,5 +1,5 @@
 /** Whether every port is free, looked at before anything is made or started. */
-import { createServer } from 'node:net';
+import { createServer, type Server } from 'node:net';
 import { isProblem, messageOf, Problem } from '../../base/problem.ts';
 import type { HostConfig } from '../../host/config.ts';
 import { locateEndpoint } from '../../host/endpoints.ts';
@@ -51,20 +51,24 @@ export interface FreeBase {
 }
 
 /**
- * The first of `bases` whose ports are all free. Only a port that is in use leads to the next one.
+ * The first of `bases` whose ports are all free. It is held for this process: hosts listen only seconds later, and
+ * another demo may choose meanwhile. Only a port that is in use leads to the next one.
  * Problem('PortForbidden' | 'AddressMissing'), or 'PortInUse' when none is free.
  */
 export async function firstFreeBase(
   bases: readonly number[],
   portsFrom: (basePort: number) => readonly ListenedPort[],
 ): Promise<FreeBase> {
-  let first: { readonly problem: unknown; readonly taken: ListenedPort | undefined } | undefined;
+  let first: { readonly problem: unknown; readonly taken: ListenedPort } | undefined;
   for (const basePort of bases) {
-    let trying: ListenedPort | undefined;
+    let trying = blockOf(basePort);
+    let hold: Server | undefined;
     try {
+      hold = await listenAt(trying);
       for (trying of portsFrom(basePort)) await tryPort(trying);
       return { basePort, taken: first?.taken };
     } catch (problem) {
+      hold?.close();
       if (!isProblem(problem, 'PortInUse')) throw problem;
       first ??= { problem, taken: trying };
     }
@@ -72,11 +76,27 @@ export async function firstFreeBase(
   throw first?.problem;
 }
 
-function tryPort(place: ListenedPort): Promise<void> {
+/** No new demo takes these ports while this process lives. Whether somebody else has them, `checkPorts` says. */
+export async function holdBlock(basePort: number): Promise<void> {
+  await listenAt(blockOf(basePort)).catch(() => undefined);
+}
+
+/** The port below all that a demo uses stands for them. The system gives it to one process, until that one ends. */
+function blockOf(basePort: number): ListenedPort {
+  return { name: 'another demo', address: '127.0.0.1', port: basePort };
+}
+
+async function tryPort(place: ListenedPort): Promise<void> {
+  const server = await listenAt(place);
+  await new Promise((resolve) => server.close(resolve));
+}
+
+function listenAt(place: ListenedPort): Promise<Server> {
   return new Promise((resolve, reject) => {
-    const server = createServer();
+    const server = createServer((socket) => socket.destroy());
+    server.unref();
     server.once('error', (error: NodeJS.ErrnoException) => reject(portProblem(place, error)));
-    server.listen({ host: place.address, port: place.port, exclusive: true }, () => server.close(() => resolve()));
+    server.listen({ host: place.address, port: place.port, exclusive: true }, () => resolve(server));
   });
 }
 

@@ -1,10 +1,10 @@
-/** How far a long command is: a line for every tenth of the way, with the rate, on standard error. */
+/** How far a long command is: a line for every tenth of the way, with the rate and the time left, on standard error. */
+import { ByteProgress } from '../../base/byte-progress.ts';
 import { machineClock } from '../../host/machine.ts';
 import type { Pace } from '../../store/maintenance/finding.ts';
 
-const MIB = 1024 * 1024;
 /** Less work than this is done before anybody has read a line. */
-const QUIET_BYTES = 8 * MIB;
+const QUIET_BYTES = 8 * 1024 * 1024;
 
 export class Progress {
   readonly #startedMs = machineClock.monotonicMs();
@@ -24,17 +24,8 @@ export class Progress {
 
   /** For a step that works through about `totalBytes`. */
   step(name: string, totalBytes: number): Pace {
-    const startedMs = machineClock.monotonicMs();
-    let doneBytes = 0;
-    let toldTenths = 0;
-    if (totalBytes >= QUIET_BYTES) this.say(`${name}: ${(totalBytes / MIB).toFixed(1)} MiB`);
-    return (bytes) => {
-      doneBytes += bytes;
-      const tenths = Math.min(10, Math.floor((doneBytes * 10) / Math.max(1, totalBytes)));
-      if (totalBytes < QUIET_BYTES || tenths === toldTenths) return;
-      toldTenths = tenths;
-      const seconds = Math.max(0.001, (machineClock.monotonicMs() - startedMs) / 1000);
-      this.say(`${name}: ${tenths * 10} %, ${(doneBytes / MIB / seconds).toFixed(1)} MiB/s`);
-    };
+    if (totalBytes < QUIET_BYTES) return () => undefined;
+    const progress = new ByteProgress(machineClock, totalBytes, (line) => this.say(`${name}: ${line}`));
+    return (bytes) => progress.add(bytes);
   }
 }

@@ -71,8 +71,12 @@ for (const [disk, place] of [
     await assert.rejects(step('tidy'), { code: 'FolderInUse' });
     assert.equal(readFileSync(join(usual, 'packs', '3'), 'utf8'), 'd');
     folder = to;
-    await step('tidy');
+    // The command was interrupted, and whoever gives it again does not know where the files were.
+    const { from: _forgotten, ...again } = order;
+    const tidy = () => moveCopy(parts, { ...again, step: 'tidy' }, () => undefined);
+    assert.deepEqual(await tidy(), { wasLeft: true });
     assert.ok(!existsSync(usual));
     assert.equal(read('packs/3'), 'd');
+    assert.deepEqual(await tidy(), { wasLeft: false });
   });
 }

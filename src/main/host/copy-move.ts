@@ -4,7 +4,7 @@
  * takes no time and no room; elsewhere packs, which only grow, are copied before the copy's process ends.
  */
 import { constants, existsSync } from 'node:fs';
-import { copyFile, link, mkdir, open, readdir, rename, rm, stat, utimes } from 'node:fs/promises';
+import { copyFile, link, mkdir, open, readdir, readFile, rename, rm, stat, utimes, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
@@ -21,8 +21,8 @@ import type { HostCopies } from './host-copies.ts';
 export interface CopyMoveOrder {
   readonly storageGroup: string;
   readonly copy: string;
-  /** Null: the usual folder, in the host's data folder. */
-  readonly from: string | null;
+  /** Null: the usual folder, in the host's data folder. Absent in `tidy`: where the files in `to` came from. */
+  readonly from?: string | null;
   readonly to: string | null;
   /**
    * `begin`: while it runs, what may be copied then. `finish`: its process ends, and everything is there. `tidy`: the
@@ -39,6 +39,9 @@ interface Parts {
   /** Problem('NoQuorum') */
   readRegister(): Promise<RegisterDocument>;
 }
+
+/** In the new folder, until the old one is deleted: a command that is given again need not know that one. */
+const MOVED_FROM = 'moved-from';
 
 const MIB = 1024 * 1024;
 /** Files are given the time of others in whole milliseconds, and have finer ones themselves. */
@@ -60,19 +63,28 @@ export async function moveCopy(
   }
   const document = await parts.readRegister();
   if (step === 'tidy') {
-    if (foldersIn(document, hostOf(copy), dataFolder).includes(from))
-      throw new Problem('FolderInUse', `Cannot delete ${from}: a copy of this host lies there.`);
-    if (isOfCopy(from)) removeFolder(from);
-    return {};
+    const old = order.from === undefined ? await notedIn(to) : from;
+    if (old === undefined) return { wasLeft: false };
+    if (foldersIn(document, hostOf(copy), dataFolder).includes(old))
+      throw new Problem('FolderInUse', `Cannot delete ${old}: a copy of this host lies there.`);
+    if (isOfCopy(old)) removeFolder(old);
+    await rm(join(to, MOVED_FROM), { force: true });
+    return { wasLeft: true };
   }
   await copies.whenEnded({ storageGroup, copy }, document.version);
   const lock = await takeFolder({ folder: from, dataFolder, clock, logger });
   try {
     await bring({ from, to, part: '', onProgress });
+    await writeFile(join(to, MOVED_FROM), from, { mode: 0o600 });
   } finally {
     lock.release();
   }
   return {};
+}
+
+async function notedIn(folder: string): Promise<string | undefined> {
+  const text = await readFile(join(folder, MOVED_FROM), 'utf8').catch(unlessGone);
+  return text === '' ? undefined : text;
 }
 
 /** Of all copies of this host, as the register has them. */

@@ -58,9 +58,11 @@ export class HostAddresses implements AddressPort {
     this.#held.hold(addresses);
   }
 
-  /** For the checks. */
+  /** For the checks. A door with an address that another machine has too is no worse than the next one. */
   get fault(): string | undefined {
-    return this.#held.fault;
+    const { fault, duplicates } = this.#held;
+    const all = fault === undefined ? duplicates : [fault, ...duplicates];
+    return all.length === 0 ? undefined : all.join('; ');
   }
 
   async stop(): Promise<void> {
@@ -75,7 +77,10 @@ export class HostAddresses implements AddressPort {
     this.#steady.observe({ answers, isConnected: connected, heard: this.#heard() }, clock.monotonicMs());
   }
 
-  /** Networks for clients alone have no heartbeats, so they say nothing. */
+  /**
+   * Networks for clients alone have no heartbeats, so they say nothing. Half the silence that ends a network is enough
+   * here: all others must be silent at once, and the addresses go only to a host that hears somebody.
+   */
   #heard(): readonly boolean[] {
     const forClients = networksOf(this.#options.config)
       .filter(({ role }) => role !== 'private')
@@ -83,7 +88,7 @@ export class HostAddresses implements AddressPort {
     return this.#options.networks
       .status()
       .filter(({ network, state }) => forClients.includes(network) && state !== 'starting')
-      .map(({ state }) => state === 'up');
+      .map(({ state, isLate }) => state === 'up' && !isLate);
   }
 }
 

@@ -38,6 +38,7 @@ export const hostCallers = {
   'remove-host': commandHosts,
   'update-copy': commandHosts,
   'prepare-copy': commandHosts,
+  'lock-storage': commandHosts,
   'back-up-copy': commandHosts,
   'optimize-copy': commandHosts,
   'restore-mailbox': commandHosts,

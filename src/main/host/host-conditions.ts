@@ -3,15 +3,17 @@
  * when somebody asks, and then kept for a moment, so that a dashboard costs no more than one look a second.
  */
 import { statfs } from 'node:fs/promises';
+import { freemem } from 'node:os';
 import { join } from 'node:path';
 import type { CertificateReport, DoorReport, HostCondition } from '../../admin/context.ts';
 import type { Clock } from '../../base/clock.ts';
 import { isProblem } from '../../base/problem.ts';
 import { askDoor, type MailDoor } from '../../host/ask-door.ts';
 import { reportCertificate } from '../../host/certificate-report.ts';
-import { outOfDate, unusable } from '../../host/client-certificate.ts';
+import { objectionTo, unusable } from '../../host/client-certificate.ts';
 import type { ClientPorts, HostConfig } from '../../host/config.ts';
 import { identityFolders } from '../../host/identity.ts';
+import { TurnWatch } from '../../host/turn-watch.ts';
 import { hostCertificateFault } from './host-identity.ts';
 import type { HostLinks } from './host-links.ts';
 import type { RoleProcess } from './role-process.ts';
@@ -32,13 +34,16 @@ export interface HostConditionsOptions {
   readonly dataFolder: string;
   readonly links: Pick<HostLinks, 'ask'>;
   readonly roles: readonly DoorProcess[];
-  /** Why an address that moves is not here although it should be. */
+  /** Why an address that moves is not here although it should be, or not here alone. */
   readonly addressFault: () => string | undefined;
+  /** What of holdfast.yaml the cluster has refused, or not taken over yet. */
+  readonly configFaults: () => readonly string[];
   readonly clock: Clock;
 }
 
 export class HostConditions {
   readonly #options: HostConditionsOptions;
+  readonly #turns = new TurnWatch();
   #latest: { readonly condition: Promise<HostCondition>; readonly untilMs: number } | undefined;
 
   constructor(options: HostConditionsOptions) {
@@ -76,7 +81,16 @@ export class HostConditions {
     const wallMs = clock.wallMs();
     const certificates = certificatesOf(config, dataFolder, wallMs);
     const fault = this.#options.addressFault();
-    const own = { host: config.host, wallMs, freeBytes, certificates, doors };
+    const own = {
+      host: config.host,
+      wallMs,
+      freeBytes,
+      freeMemoryBytes: freemem(),
+      certificates,
+      doors,
+      configFaults: this.#options.configFaults(),
+      turns: this.#turns.report(),
+    };
     return fault === undefined ? own : { ...own, addressFault: fault };
   }
 }
@@ -120,5 +134,5 @@ function certificatesOf(config: HostConfig, dataFolder: string, nowMs: number): 
   });
   if (config.clients === undefined) return [own];
   const clients = join(dataFolder, identityFolders.clients);
-  return [own, reportCertificate(clients, 'clients', (identity) => unusable(identity) ?? outOfDate(identity, nowMs))];
+  return [own, reportCertificate(clients, 'clients', (identity) => unusable(identity) ?? objectionTo(identity, nowMs))];
 }

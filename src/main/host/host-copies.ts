@@ -10,6 +10,7 @@ import type { CopyMaintenanceReport } from '../../admin/context.ts';
 import { type Clock, sleep } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { messageOf, Problem } from '../../base/problem.ts';
+import type { TurnTimes } from '../../base/turns.ts';
 import type { ClusterService } from '../../cluster/cluster-service.ts';
 import type { CopyView } from '../../cluster/copy-control.ts';
 import { STOPPED } from '../../cluster/copy-control.ts';
@@ -265,6 +266,7 @@ export class HostCopies {
         logs: LogMarks | null;
         maintenance: CopyMaintenanceReport | null;
         upkeep: UpkeepFacts | null;
+        turns?: TurnTimes | null;
       }
     | undefined {
     const { remote, shared } = this.#entries.get(keyOf(own)) ?? {};
@@ -277,6 +279,7 @@ export class HostCopies {
           logs: remote.logMarks(),
           maintenance: remote.maintenance(),
           upkeep: remote.upkeep(),
+          turns: remote.turns(),
         };
   }
 

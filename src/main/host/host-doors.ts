@@ -7,7 +7,7 @@ import type { Cancel, Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { type HostConfig, hostEntry } from '../../host/config.ts';
 import type { DoorProcess } from './host-conditions.ts';
-import { HOSTS_CHANGED, LISTEN_AT } from './lifeline.ts';
+import { CLUSTER_NEWS, HOSTS_CHANGED, LISTEN_AT } from './lifeline.ts';
 import { RoleProcess } from './role-process.ts';
 
 /** A copy that takes longer to open keeps nobody out: the other node's may serve. */
@@ -60,6 +60,11 @@ export class HostDoors {
 
   hostsChanged(): void {
     for (const { process } of this.processes) process.tell(HOSTS_CHANGED);
+  }
+
+  /** For whoever watches the cluster at a door of this host. */
+  clusterNews(): void {
+    for (const { process } of this.processes) process.tell(CLUSTER_NEWS);
   }
 
   /** At these addresses, too, and at no further ones. To be said again and again: a process may have just begun. */

@@ -9,7 +9,7 @@ import { type Identity, identityFolders, writeIdentity } from '../../host/identi
 import { readHostIdentity } from './host-identity.ts';
 
 const NOW_MS = Date.UTC(2026, 5, 1);
-const TWENTY_YEARS_MS = 20 * 365 * 24 * 3_600_000;
+const LONG_MS = 101 * 365 * 24 * 3_600_000;
 
 async function world(t: TestContext): Promise<{ folder: string; authority: CertificateAuthority; own: Identity }> {
   const folder = mkdtempSync(join(tmpdir(), 'holdfast-identity-'));
@@ -45,7 +45,7 @@ test("host identity: another host's, out of date, of another cluster, no certifi
   const other = await issueCertificate(authority, { name: 'hub1', role: 'host', alternativeNames: [] }, NOW_MS);
   const stranger = await createAuthority('other', 'b'.repeat(32), NOW_MS);
   assert.match(refusal(folder, other), /it is that of hub1\. Put back the one that was made for node1/);
-  assert.match(refusal(folder, own, NOW_MS + TWENTY_YEARS_MS), /expired on 2036-06-01/);
+  assert.match(refusal(folder, own, NOW_MS + LONG_MS), /expired on 2126-06-01/);
   assert.match(refusal(folder, own, -1), /is valid only from 1970-01-01 on/);
   assert.match(refusal(folder, { ...own, ca: stranger.certificate }), /was not issued by the authority/);
   assert.match(refusal(folder, { ...own, certificate: 'nothing' }), /beside it is not a certificate/);

@@ -2,7 +2,7 @@
  * Questions from one host's cluster service to the others'. One connection per host, made when it is first needed and
  * again after it broke; a host that cannot be reached is left alone for a moment, so that a dead one costs nothing.
  */
-import type { Clock } from '../../base/clock.ts';
+import { type Clock, sleep } from '../../base/clock.ts';
 import type { Network } from '../../base/network.ts';
 import { isProblem, Problem } from '../../base/problem.ts';
 import { Rpc } from '../../base/rpc.ts';
@@ -10,6 +10,7 @@ import { Rpc } from '../../base/rpc.ts';
 const CONNECT_TIMEOUT_MS = 1_000;
 /** After a failed attempt, questions to that host fail at once for this long. */
 const REST_MS = 100;
+const POLL_MS = 200;
 
 /** By this notice a host tells how far a long step is; its body is one line of UTF-8. */
 export const STEP_PROGRESS_NOTICE = 'step-progress';
@@ -34,9 +35,11 @@ export class HostLinks {
     return this.#links.get(host)?.rpc?.isClosed === false;
   }
 
-  /** Of the certificate that a host showed when it was last connected. */
-  keyOf(host: string): string | undefined {
-    return this.#links.get(host)?.rpc?.channel.remoteKey;
+  /** Of the certificate that a host shows now, be it the one that it is known by or not. Problem('Unreachable') */
+  async keyShownBy(host: string): Promise<string | undefined> {
+    const channel = await this.#network.connect(`${host}/cluster`, CONNECT_TIMEOUT_MS, { anyKey: true });
+    channel.close('done');
+    return channel.remoteKey;
   }
 
   /** Problem('Unreachable' | 'TimedOut' | 'ChannelClosed'), or what the host answers. */
@@ -55,6 +58,34 @@ export class HostLinks {
     }
   }
 
+  /** False when it does not within `limitMs`. */
+  untilAnswers(host: string, limitMs: number): Promise<boolean> {
+    return this.#until(limitMs, async () => (await this.answers(host, CONNECT_TIMEOUT_MS)) || undefined, false);
+  }
+
+  /** As keyShownBy; undefined when it does not answer within `limitMs`. */
+  untilShowsKey(host: string, limitMs: number): Promise<string | undefined> {
+    const shown = async (): Promise<string | undefined> => {
+      try {
+        return await this.keyShownBy(host);
+      } catch (error) {
+        if (!isProblem(error)) throw error;
+        return undefined;
+      }
+    };
+    return this.#until(limitMs, shown, undefined);
+  }
+
+  async #until<T>(limitMs: number, look: () => Promise<T | undefined>, otherwise: T): Promise<T> {
+    const deadlineMs = this.#clock.monotonicMs() + limitMs;
+    for (;;) {
+      const found = await look();
+      if (found !== undefined) return found;
+      if (this.#clock.monotonicMs() > deadlineMs) return otherwise;
+      await sleep(this.#clock, POLL_MS);
+    }
+  }
+
   /** On a connection of its own, whose progress notices go to `onProgress`. */
   async askLong(
     host: string,
@@ -62,11 +93,12 @@ export class HostLinks {
     body: unknown,
     timeoutMs: number,
     onProgress: (line: string) => void,
+    notice = STEP_PROGRESS_NOTICE,
   ): Promise<unknown> {
     const channel = await this.#network.connect(`${host}/cluster`, CONNECT_TIMEOUT_MS);
     const rpc = new Rpc(channel, {
       clock: this.#clock,
-      notices: { [STEP_PROGRESS_NOTICE]: (line) => onProgress(line.toString('utf8')) },
+      notices: { [notice]: (line) => onProgress(line.toString('utf8')) },
     });
     try {
       return JSON.parse((await rpc.ask(method, Buffer.from(JSON.stringify(body ?? null)), timeoutMs)).toString('utf8'));

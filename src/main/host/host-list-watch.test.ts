@@ -30,6 +30,24 @@ const place = {
   addresses: { Private: privateAddress, Public: address },
 };
 
+test('list of hosts: a line was edited: it counts until the register says something new of that host', async () => {
+  const dataFolder = clusterFiles.host(root, 'mbx01-node1');
+  const config = loadConfig(dataFolder);
+  const other = config.hosts[1] ?? assert.fail();
+  const options = { config, dataFolder, logger: silentLogger, onChanged: () => undefined };
+  const hostList = new HostList({ ...options, moved: [other.name], onEvicted: () => assert.fail('nobody is') });
+  const learn = async (address: string): Promise<string | undefined> => {
+    const { clusterPort, roles, copyPorts } = other;
+    const document = placeNode(empty, other.name, { address, clusterPort, roles, copyPorts, addresses: {} });
+    const register = { peek: async () => document && { document, ballot: NO_BALLOT } };
+    await learnHosts({ config, register, hostList, clock: machineClock, logger: silentLogger });
+    return config.hosts.find(({ name: called }) => called === other.name)?.address;
+  };
+  assert.equal(await learn('127.0.0.88'), other.address);
+  assert.equal(await learn('127.0.0.88'), other.address);
+  assert.equal(await learn('127.0.0.89'), '127.0.0.89');
+});
+
 test('list of hosts: a host that missed two orders: it learns both from the register, once', async () => {
   const dataFolder = clusterFiles.host(root, 'hub1');
   const config = loadConfig(dataFolder);

@@ -5,11 +5,13 @@
  */
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
-import { hostsToLearn } from '../../cluster/register/known-hosts.ts';
+import { hostsToLearn, withPorts } from '../../cluster/register/known-hosts.ts';
 import type { Register } from '../../cluster/register/register.ts';
-import type { RegisterDocument } from '../../cluster/register/register-document.ts';
+import { isEvicted, type RegisterDocument } from '../../cluster/register/register-document.ts';
 import { type Periodical, runPeriodically } from '../../cluster/run-periodically.ts';
 import { type HostConfig, rolesSchema } from '../../host/config.ts';
+import { addressesOf } from './config-edits.ts';
+import type { HostKeys } from './host-keys.ts';
 import type { HostList } from './host-list.ts';
 
 const LOOK_INTERVAL_MS = 3_000;
@@ -21,6 +23,7 @@ export interface HostListWatchOptions {
   readonly hostList: HostList;
   /** Whoever else wants to know what the register says, every few seconds. */
   readonly onSeen?: (document: RegisterDocument) => void;
+  readonly keys?: Pick<HostKeys, 'look'>;
   readonly clock: Clock;
   readonly logger: Logger;
 }
@@ -33,16 +36,28 @@ export function watchHostList(options: HostListWatchOptions): Periodical {
 }
 
 /** Problem of HostList, which the next look may not have. */
-export async function learnHosts({ config, register, hostList, onSeen }: HostListWatchOptions): Promise<void> {
+export async function learnHosts(options: HostListWatchOptions): Promise<void> {
+  const { config, register, hostList, onSeen, keys: ownKeys } = options;
   const peeked = await register.peek({ timeoutMs: PEEK_TIMEOUT_MS });
   if (peeked === undefined) return;
   onSeen?.(peeked.document);
-  const { add, remove } = hostsToLearn(peeked.document, config.hosts, config.host, hostList.addedOver);
+  // A node hears it from its cluster service, several times a second.
+  if (isEvicted(peeked.document, config.host)) return hostList.evictedByRegister();
+  const known = config.hosts.map((host) => ({ ...host, addresses: addressesOf(config, host.name) }));
+  const { add, remove, keys } = hostsToLearn(peeked.document, known, config.host, hostList.addedOver);
   for (const host of remove) hostList.remove({ host });
   for (const { name, place } of add) {
-    const { addresses, address, clusterPort, copyPorts, key } = place;
-    const where = { name, address, clusterPort, copyPorts: { ...copyPorts }, roles: rolesSchema.parse(place.roles) };
+    // It says itself where it is (edited-config.ts), and the register may not know it yet.
+    if ((name === config.host && hostList.hasMoved) || hostList.isPast(name, place)) continue;
+    const { address, clusterPort, key } = place;
+    // Since it was placed it may have got copies and addresses, of which every host has heard.
+    const before = known.find((host) => host.name === name);
+    const copyPorts = { ...before?.copyPorts, ...withPorts(peeked.document, place).copyPorts };
+    const addresses = { ...before?.addresses, ...place.addresses };
+    const where = { name, address, clusterPort, copyPorts, roles: rolesSchema.parse(place.roles) };
     const entry = key === undefined ? where : { ...where, key };
     hostList.add({ entry, addresses, version: peeked.document.version });
   }
+  if (keys.length > 0) hostList.noteKeys(new Map(keys.map(({ name, key }) => [name, key])));
+  await ownKeys?.look(peeked.document);
 }

@@ -1,7 +1,7 @@
 /**
  * The hosts of the cluster, as this host knows them: the list in holdfast.yaml. An administrator's order changes it
- * while everything runs: the file first, whole and synced, then what this process reads, then whoever else is to hear
- * of it. A host that missed the order has an older list, and the order may be given again.
+ * while everything runs: the file first, whole and synced, then the note of what holds, then what this process reads,
+ * then whoever else is to hear of it. A host that missed the order has an older list, and the order may be given again.
  */
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import type { DomainChange } from '../../admin/accepted-domains.ts';
@@ -9,12 +9,14 @@ import type { StorageGroupList } from '../../admin/storage-group-list.ts';
 import type { Logger } from '../../base/logger.ts';
 import { messageOf, Problem } from '../../base/problem.ts';
 import type { NetworkChange } from '../../cluster/networks/network-changes.ts';
+import type { HostPlace } from '../../cluster/register/register-document.ts';
 import type { Witness } from '../../cluster/votes/acceptor-places.ts';
 import { adoptHosts } from '../../host/adopt-hosts.ts';
-import { type HostConfig, type HostEntry, parseConfig } from '../../host/config.ts';
+import { type HostConfig, type HostEntry, hostEntry, parseConfig } from '../../host/config.ts';
 import {
   textWithDomain,
   textWithHost,
+  textWithKeys,
   textWithNetworks,
   textWithoutHost,
   textWithStorageGroups,
@@ -24,6 +26,7 @@ import { textOf } from '../../host/yaml-text.ts';
 import { canonicalDomain } from '../../mail/address.ts';
 import { hostFiles } from '../provision/cluster-files.ts';
 import { replaceFile } from '../provision/cluster-marker.ts';
+import { changeAgreed, readAgreed } from './agreed-config.ts';
 
 export interface AddHostOrder {
   readonly entry: HostEntry;
@@ -54,6 +57,8 @@ export interface HostListOptions {
   readonly config: HostConfig;
   readonly dataFolder: string;
   readonly logger: Logger;
+  /** Hosts whose lines somebody has edited before this start. */
+  readonly moved?: readonly string[];
   readonly onChanged: () => void;
   /** This host is none of the cluster any more, and what it knows of it is worth nothing: it must not go on. */
   readonly onEvicted: () => void;
@@ -72,6 +77,9 @@ export function refuseEvicted(dataFolder: string, host: string): void {
 export class HostList {
   readonly #options: HostListOptions;
   readonly #addedOver = new Map<string, number>();
+  readonly #pastPlaces = new Map<string, string>();
+  /** Perhaps: the note knows it, and is looked at until it says no. */
+  #hasMoved = true;
 
   constructor(options: HostListOptions) {
     this.#options = options;
@@ -83,9 +91,32 @@ export class HostList {
     this.#addedOver.set(order.entry.name, order.version);
   }
 
+  /** By host: of its certificate. Problem('ConfigInvalid' | 'ConfigNotWritten') */
+  noteKeys(keys: ReadonlyMap<string, string>): void {
+    this.#change(`keys of ${[...keys.keys()].join(', ')}`, (text, path) => textWithKeys(text, path, keys));
+  }
+
   /** By host: the version of the register over which it was added here. */
   get addedOver(): ReadonlyMap<string, number> {
     return this.#addedOver;
+  }
+
+  /**
+   * Whether the register still says where a host was before its line was edited here. When a whole site moves, who
+   * believed that would find nobody any more to ask, and could not even tell where he is himself.
+   */
+  isPast(host: string, place: HostPlace): boolean {
+    if (this.#options.moved?.includes(host) !== true) return false;
+    const said = JSON.stringify(place);
+    if (!this.#pastPlaces.has(host)) this.#pastPlaces.set(host, said);
+    return this.#pastPlaces.get(host) === said;
+  }
+
+  /** This host is elsewhere than before, and has not told the cluster yet. */
+  get hasMoved(): boolean {
+    const { config, dataFolder } = this.#options;
+    this.#hasMoved &&= readAgreed(dataFolder, config)?.hasMoved === true;
+    return this.#hasMoved;
   }
 
   /** Problem('ConfigInvalid' | 'NetworksUnfit' | 'NetworksNotListed' | 'ConfigNotWritten' | 'AddressNotHere') */
@@ -117,7 +148,10 @@ export class HostList {
    * not used again; a new one waits to be added.
    */
   evictedByRegister(): void {
-    if (holdsState(this.#options.dataFolder)) this.#endForGood();
+    const { config, dataFolder } = this.#options;
+    // A folder that was made anew does not know its key from the register.
+    const wasKnown = hostEntry(config, config.host).key !== undefined;
+    if (wasKnown || holdsState(dataFolder)) this.#endForGood();
   }
 
   #endForGood(): void {
@@ -128,15 +162,31 @@ export class HostList {
   }
 
   #change(what: string, change: (text: string, path: string) => string): void {
-    const { config, dataFolder, logger, onChanged } = this.#options;
+    const { config, dataFolder } = this.#options;
     const path = hostFiles.config(dataFolder);
+    const next = parseConfig(change(JSON.stringify(config), path), path);
     const text = change(this.#read(path), path);
     try {
+      // In this order: by the other one a kill between them would make an edit against the order.
       replaceFile(path, text);
     } catch (error) {
       throw notWritten(path, error);
     }
-    adoptHosts(config, parseConfig(text, path));
+    this.agree(what, next);
+  }
+
+  /** Holds from now on. The file says it already. Problem('ConfigNotWritten') */
+  agree(what: string, next: HostConfig): void {
+    const { config, dataFolder, logger, onChanged } = this.#options;
+    try {
+      changeAgreed(dataFolder, { config: next });
+    } catch (error) {
+      throw notWritten(hostFiles.agreed(dataFolder), error);
+    }
+    adoptHosts(config, next);
+    config.witness = next.witness;
+    config.quorumDisk = next.quorumDisk;
+    config.clusteredMailboxServer.name = next.clusteredMailboxServer.name;
     const { hosts, networks = [] } = config;
     const names = { hosts: hosts.map(({ name }) => name), networks: networks.map(({ name }) => name) };
     logger.warn({ what, ...names }, 'the configuration has changed');

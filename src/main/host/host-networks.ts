@@ -34,8 +34,10 @@ export function openHostNetworks(options: {
   readonly onLost: (peer: string, network: string) => void;
   /** It was lost, and has worked for a while since. */
   readonly onBack: (peer: string, network: string) => void;
+  /** Some host is heard otherwise than before over some network, for better or worse. */
+  readonly onChange: () => void;
 }): HostNetworks {
-  const { config, dataFolder, logger, onLost } = options;
+  const { config, dataFolder, logger, onLost, onChange } = options;
   const key = readHeartbeatKey(dataFolder, logger);
   if (key === undefined) return silent;
   const networks = (): ReturnType<typeof networksOf> => networksOf(config);
@@ -53,6 +55,7 @@ export function openHostNetworks(options: {
     onChange: (peer, network, state, before) => {
       backs.note(peer, network, state);
       if (isLoss(before, state)) onLost(peer, network);
+      onChange();
     },
   });
   const cables = new CableWatch({
@@ -61,6 +64,7 @@ export function openHostNetworks(options: {
     isConnected,
     onOut: ({ name, addresses }) => {
       for (const peer of Object.keys(addresses)) if (peer !== config.host) onLost(peer, name);
+      onChange();
     },
     clock: machineClock,
     logger,

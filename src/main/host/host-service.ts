@@ -3,22 +3,25 @@
  * processes, and the door for administrators and other hosts. No mail passes through here, so that nothing a
  * client sends can delay a renewal of the lease.
  */
+import { existsSync, readFileSync } from 'node:fs';
+import { execute } from '../../admin/registry.ts';
 import { type Gate, guarded } from '../../base/callers.ts';
 import type { Logger } from '../../base/logger.ts';
 import type { Channel } from '../../base/network.ts';
 import { isProblem, messageOf } from '../../base/problem.ts';
 import { Rpc, type RpcHandler } from '../../base/rpc.ts';
 import type { AddressPort } from '../../cluster/addresses/address-keeper.ts';
-import { ClusterService } from '../../cluster/cluster-service.ts';
+import { ClusterService, type ClusterServiceOptions } from '../../cluster/cluster-service.ts';
 import { forgetOldRecords } from '../../cluster/joining/join-records.ts';
 import { formatRange } from '../../cluster/register/format-level.ts';
 import type { Register } from '../../cluster/register/register.ts';
 import type { RegisterDocument } from '../../cluster/register/register-document.ts';
+import { RegisterNews } from '../../cluster/register/register-news.ts';
 import type { Periodical } from '../../cluster/run-periodically.ts';
 import { defaultTiming } from '../../cluster/timing.ts';
 import { AcceptorSet } from '../../cluster/votes/acceptor-set.ts';
 import { commandHosts } from '../../directory/copy-callers.ts';
-import { type HostConfig, hostEntry, loadConfig } from '../../host/config.ts';
+import { type HostConfig, hostEntry, loadWrittenConfig } from '../../host/config.ts';
 import { locateEndpoint } from '../../host/endpoints.ts';
 import { machineClock, machineRandom } from '../../host/machine.ts';
 import { pinoLogger } from '../../host/pino-logger.ts';
@@ -30,8 +33,11 @@ import { MailboxImports } from '../administration/import-orders.ts';
 import { MailboxMoves } from '../administration/mailbox-moves.ts';
 import { MailboxRestores } from '../administration/restore-orders.ts';
 import { JoinDoor } from '../join/join-door.ts';
+import { NearbyDoor } from '../nearby/nearby-door.ts';
+import { nearbySocket, ownBuild } from '../nearby/nearby-protocol.ts';
 import { hostFiles } from '../provision/cluster-files.ts';
 import { noteAdministrators } from './administrators-note.ts';
+import { EditedConfig, startConfig } from './edited-config.ts';
 import { endProcess } from './end-process.ts';
 import { lockFolder } from './folder-lock.ts';
 import { HostAddresses } from './host-addresses.ts';
@@ -40,6 +46,7 @@ import { HostConditions } from './host-conditions.ts';
 import { HostCopies } from './host-copies.ts';
 import { HostDoors } from './host-doors.ts';
 import { readHostIdentity } from './host-identity.ts';
+import { HostKeys } from './host-keys.ts';
 import { HostLinks } from './host-links.ts';
 import { HostList, refuseEvicted } from './host-list.ts';
 import { watchHostList } from './host-list-watch.ts';
@@ -59,11 +66,11 @@ const FENCE_LIMIT_MS = 60_000;
 
 /** Runs until SIGTERM or SIGINT; Problems at the start are the caller's to print. */
 export async function runHost(dataFolder: string): Promise<void> {
-  const config = loadConfig(dataFolder);
-  refuseEvicted(dataFolder, config.host);
-  const identity = readHostIdentity(dataFolder, config.host, machineClock.wallMs());
+  const { host: name } = loadWrittenConfig(dataFolder);
+  refuseEvicted(dataFolder, name);
+  const identity = readHostIdentity(dataFolder, name, machineClock.wallMs());
   const lock = lockFolder(dataFolder);
-  const logger = pinoLogger({ host: config.host, role: 'service' });
+  const logger = pinoLogger({ host: name, role: 'service' });
   endOnInternalError(logger, (error) => {
     if (isProblem(error)) process.stderr.write(`${messageOf(error)}\n`);
   });
@@ -72,9 +79,10 @@ export async function runHost(dataFolder: string): Promise<void> {
     process.stderr.write(`${reason}\n`);
     endProcess(1);
   };
-  const host = openHost({ config, dataFolder, identity, logger, fail });
+  const start = await startConfig(dataFolder, logger);
+  const host = openHost({ ...start, dataFolder, identity, logger, fail });
   await host.start();
-  logger.info({ roles: hostEntry(config, config.host).roles }, 'the host is up');
+  logger.info({ roles: hostEntry(start.config, start.config.host).roles }, 'the host is up');
   await untilAskedToStop();
   await host.stop();
   lock.release();
@@ -84,6 +92,9 @@ export async function runHost(dataFolder: string): Promise<void> {
 
 interface HostParts {
   readonly config: HostConfig;
+  /** Of what somebody has edited in its file. */
+  readonly refused: readonly string[];
+  readonly moved: readonly string[];
   readonly dataFolder: string;
   readonly identity: TlsIdentity;
   readonly logger: Logger;
@@ -101,15 +112,22 @@ function noteSeen(dataFolder: string, document: RegisterDocument, register: Regi
   void register.change((current) => current && forgetOldRecords(current, nowMs), { timeoutMs: FORGET_TIMEOUT_MS });
 }
 
+/** For each look at the register: calls `onNews` when it says something that people would want to see. */
+function newsIn(onNews: () => void): (document: RegisterDocument | undefined) => void {
+  const news = new RegisterNews();
+  return (document) => {
+    if (news.isNews(document)) onNews();
+  };
+}
+
 function openHost(parts: HostParts): { start(): Promise<void>; stop(): Promise<void> } {
   const { config, dataFolder, logger } = parts;
-  const { network, networks, onLost, onBack, links, local, shares, register } = openRegister(parts);
-  const cluster = openClusterService(
-    parts,
-    register,
-    () => hostList.evictedByRegister(),
-    () => addresses,
-  );
+  const onNews = (): void => doors.clusterNews();
+  const { network, networks, onLost, onBack, links, local, shares, register } = openRegister(parts, onNews);
+  const onPeeked = newsIn(onNews);
+  const onNowEvicted = (): void => hostList.evictedByRegister();
+  const ways = { onEvicted: onNowEvicted, onPeeked, addresses: () => addresses };
+  const cluster = openClusterService(parts, register, ways);
   const copies = new HostCopies({ config, dataFolder, cluster, clock: machineClock, logger });
   onLost.push((peer, name) => copies.networkLost(peer, name));
   onBack.push((peer, name) => copies.networkBack(peer, name));
@@ -129,16 +147,19 @@ function openHost(parts: HostParts): { start(): Promise<void>; stop(): Promise<v
   };
   /** After the answer to whoever gave the order. */
   const onEvicted = (): void => void machineClock.after(EVICTED_ANSWER_MS, () => process.kill(process.pid, 'SIGTERM'));
-  const hostList = new HostList({ config, dataFolder, logger, onChanged, onEvicted });
-  const asked = { roles: doors.processes, addressFault: () => addresses.fault };
+  const hostList = new HostList({ ...parts, onChanged, onEvicted });
+  const asked = { roles: doors.processes, addressFault: () => addresses.fault, configFaults: () => edited.faults() };
   const conditions = new HostConditions({ config, dataFolder, links, ...asked, clock: machineClock });
   const common = { config, dataFolder, register, cluster, copies, links, network, networks, hostList, conditions };
-  const onSeen = (document: RegisterDocument): void => noteSeen(dataFolder, document, register);
+  const onSeen = (document: RegisterDocument): void => {
+    onPeeked(document);
+    noteSeen(dataFolder, document, register);
+  };
+  const keys = new HostKeys({ ...common, identity: parts.identity, logger });
   const orders = mailboxOrders(common);
   const admin = new AdminService({ ...common, ...orders, onChanged: onSeen, clock: machineClock, logger });
-  const gate = gateBy(config);
-  const accept = (channel: Channel): void => serve(channel, admin, gate, voteHandler(gate, local));
-  const stopListening = network.listen(`${config.host}/cluster`, accept, doorForMachines(parts, admin));
+  const edited = openEdited(parts, hostList, admin);
+  const stopListening = listenForQuestions(parts, admin, { network, local });
   const isMailboxHost = hostEntry(config, config.host).roles.includes('mailbox');
   const watches: Periodical[] = [];
   return {
@@ -151,26 +172,76 @@ function openHost(parts: HostParts): { start(): Promise<void>; stop(): Promise<v
         watches.push(watchHostReach({ config, cluster, copies, links, clock: machineClock, logger }));
       }
       doors.start();
-      watches.push(watchHostList({ config, register, hostList, clock: machineClock, logger, onSeen }));
+      watches.push(watchHostList({ config, register, hostList, keys, clock: machineClock, logger, onSeen }));
+      if (takesCommands(config)) watches.push(edited.watch());
     },
     stop: async () => {
       for (const watch of watches) watch.stop();
-      stopListening();
-      networks.stop();
-      // People are led to another door before this one closes.
-      await cluster.releaseAddresses();
+      // Others serve before the doors close here; they still hear this host, and it still votes.
+      if (isMailboxHost) await cluster.stop(() => copies.stop());
       await addresses.stop();
       await doors.stop();
-      if (isMailboxHost) await cluster.stop();
       await copies.stop();
+      stopListening();
+      networks.stop();
       shares.stop();
     },
   };
 }
 
-/** A host that runs nothing but its vote lets nobody in. */
+/** A host that runs nothing but its vote does not. */
+function takesCommands(config: HostConfig): boolean {
+  return hostEntry(config, config.host).roles.some((role) => commandHosts.includes(role));
+}
+
+function openEdited(parts: HostParts, hostList: HostList, admin: AdminService): EditedConfig {
+  const context = () => admin.context((line) => parts.logger.info({ line }, 'an edit of holdfast.yaml'));
+  return new EditedConfig({
+    ...parts,
+    hostList,
+    run: (request) => execute(context(), request, 'Server Administrator'),
+    readRegister: () => context().register(),
+    changeRegister: (change) => context().changeRegister(change),
+    clock: machineClock,
+  });
+}
+
+/** Of other hosts, of administrators and of machines that join; returns what ends it. */
+function listenForQuestions(
+  parts: HostParts,
+  admin: AdminService,
+  { network, local }: Pick<ReturnType<typeof openRegister>, 'network' | 'local'>,
+): () => void {
+  const gate = gateBy(parts.config);
+  const accept = (channel: Channel): void => serve(channel, admin, gate, voteHandler(gate, local));
+  const stopListening = network.listen(`${parts.config.host}/cluster`, accept, doorForMachines(parts, admin));
+  const nearby = doorForCommands(parts, admin);
+  nearby?.start();
+  return () => {
+    stopListening();
+    nearby?.stop();
+  };
+}
+
+/** Only hosts that have the HTTP interface know its token. Sources that run as they are do without a door. */
+function doorForCommands({ config, dataFolder, logger }: HostParts, admin: AdminService): NearbyDoor | undefined {
+  const token = hostFiles.apiTokenSha256(dataFolder);
+  const path = nearbySocket(dataFolder);
+  if (ownBuild === undefined || path === undefined || !existsSync(token)) return undefined;
+  return new NearbyDoor({
+    path,
+    build: ownBuild,
+    tokenSha256: () => readFileSync(token, 'utf8').trim(),
+    command: async (body, reportProgress) =>
+      await admin
+        .longHandlers((_notice, line) => reportProgress(line))
+        .admin(body, `administrator of ${config.cluster.name}`),
+    logger,
+  });
+}
+
 function doorForMachines({ config, dataFolder, logger }: HostParts, admin: AdminService) {
-  if (!hostEntry(config, config.host).roles.some((role) => commandHosts.includes(role))) return undefined;
+  if (!takesCommands(config)) return undefined;
   const door = new JoinDoor({
     config,
     dataFolder,
@@ -199,7 +270,7 @@ function mailboxOrders({
 
 type OnNetwork = (peer: string, network: string) => void;
 
-function openRegister({ config, dataFolder, identity, logger, fail }: HostParts) {
+function openRegister({ config, dataFolder, identity, logger, fail }: HostParts, onChange: () => void) {
   const onLost: OnNetwork[] = [];
   const onBack: OnNetwork[] = [];
   const networks = openHostNetworks({
@@ -212,6 +283,7 @@ function openRegister({ config, dataFolder, identity, logger, fail }: HostParts)
     onBack: (peer, name) => {
       for (const tell of onBack) tell(peer, name);
     },
+    onChange,
   });
   const network = new TlsNetwork({
     identity,
@@ -241,8 +313,10 @@ function openRegister({ config, dataFolder, identity, logger, fail }: HostParts)
 function openClusterService(
   { config, logger, fail }: HostParts,
   register: Register,
-  onEvicted: () => void,
-  addresses: () => AddressPort,
+  {
+    addresses,
+    ...listeners
+  }: Pick<ClusterServiceOptions, 'onEvicted' | 'onPeeked'> & { readonly addresses: () => AddressPort },
 ): ClusterService {
   return new ClusterService({
     host: config.host,
@@ -252,7 +326,7 @@ function openClusterService(
     timing: defaultTiming,
     formats: { ...formatRange, software: programVersion() },
     onUnfit: (problem) => fail(problem.message),
-    onEvicted,
+    ...listeners,
     fence: (host, command) =>
       runShellCommand(command, { environment: { HOLDFAST_FENCE_HOST: host }, timeoutMs: FENCE_LIMIT_MS }),
     addresses: { door: () => addresses().door(), hold: (held) => addresses().hold(held) },

@@ -3,6 +3,8 @@
  */
 import type { DoorTraffic } from '../../admin/context.ts';
 import type { Logger } from '../../base/logger.ts';
+import type { TurnTimes } from '../../base/turns.ts';
+import { TurnWatch } from '../../host/turn-watch.ts';
 import { endProcess } from './end-process.ts';
 
 /** The service's word that the hosts in holdfast.yaml are others than before. */
@@ -11,6 +13,9 @@ export const HOSTS_CHANGED = 'hosts-changed';
 /** The service's word at which further addresses the doors are open; the addresses follow, after blanks. */
 export const LISTEN_AT = 'listen-at';
 
+/** The service's word that something in the cluster is otherwise than it was a moment ago. */
+export const CLUSTER_NEWS = 'cluster-news';
+
 /** The service's question how the process is doing. */
 export const ASK_REPORT = 'report';
 
@@ -18,6 +23,8 @@ export interface RoleReport {
   /** Storage groups whose active copy the process does not find. */
   readonly lost: readonly string[];
   readonly traffic: DoorTraffic;
+  /** Is added to what the role says. */
+  readonly turns?: TurnTimes;
   readonly sendsAlerts: boolean;
   /** Why the directory of people cannot be asked; null: it can. Absent: there is none. */
   readonly directoryFault?: string | null;
@@ -31,12 +38,16 @@ export interface RoleDuties {
   readonly onHostsChanged: () => void;
   /** All further addresses where people come in from now on. */
   readonly onAddresses: (addresses: readonly string[]) => void;
+  /** Who shows the cluster looks at it. Absent: the role shows nothing. */
+  readonly onClusterNews?: () => void;
   readonly report: () => RoleReport;
 }
 
 /** Calls `stop` once, when the service asks (SIGTERM) or is gone; then the process ends. */
-export function endWithService(logger: Logger, { stop, onHostsChanged, onAddresses, report }: RoleDuties): void {
+export function endWithService(logger: Logger, duties: RoleDuties): void {
+  const { stop, onHostsChanged, onAddresses, onClusterNews, report } = duties;
   let isStopping = false;
+  const turns = new TurnWatch();
   const end = (why: string, code: number): void => {
     if (isStopping) return;
     isStopping = true;
@@ -58,7 +69,8 @@ export function endWithService(logger: Logger, { stop, onHostsChanged, onAddress
   // Without a listener the pipe would not keep this process informed of its service's end.
   process.on('message', (message) => {
     if (message === HOSTS_CHANGED) onHostsChanged();
-    if (message === ASK_REPORT) process.send?.(report());
+    if (message === CLUSTER_NEWS) onClusterNews?.();
+    if (message === ASK_REPORT) process.send?.({ ...report(), turns: turns.report() });
     if (typeof message !== 'string') return;
     const [word, ...addresses] = message.split(' ');
     if (word === LISTEN_AT) onAddresses(addresses);

@@ -8,9 +8,11 @@ import { basename, join } from 'node:path';
 import { crc32 } from '../../base/checksum.ts';
 import { isProblem, messageOf, Problem } from '../../base/problem.ts';
 import { arrivalOf, beginsWithHeader, marksOf } from '../../mail/kept-message.ts';
+import { withoutState } from '../../mail/kept-state.ts';
 import { type MboxRange, MboxSplitter, withoutFromQuotes } from '../../mail/mbox.ts';
 import { mendedContent } from '../../mail/mended-content.ts';
 import { MAX_MESSAGE_BYTES } from '../../store/limits.ts';
+import { exportedDateMs } from '../restore/mbox-writer.ts';
 import type { HeldMessage } from '../restore/merge-plan.ts';
 import { folderNameOf, levelOfFile, maildirLevels } from './folder-names.ts';
 import { isMaildir, maildirKeywords, maildirMarks } from './maildir.ts';
@@ -140,10 +142,12 @@ export class MailSearch {
   ): void {
     const place = `${path}, message ${index + 1}`;
     if (range.end - range.start > MAX_MESSAGE_BYTES) return this.#leaveOut(place, TOO_LARGE);
-    const bytes = contentOf(readRange(file, range), true);
-    const marks = marksOf(bytes);
+    const kept = contentOf(readRange(file, range), true);
+    const marks = marksOf(kept);
     if (marks.isGone) return this.#leaveOut(place, 'it was deleted there');
-    this.#add({ path, range, bytes, folderName, ...marks, dateMs: undefined }, place);
+    const line = readRange(file, { start: Math.max(0, range.start - SEPARATOR_BYTES), end: range.start });
+    const dateMs = exportedDateMs(line.toString('latin1'));
+    this.#add({ path, range, bytes: withoutState(kept), folderName, ...marks, dateMs }, place);
   }
 
   /** `marks` and `dateMs`: undefined when the message itself says them. */
@@ -191,13 +195,17 @@ export class MailSearch {
   }
 }
 
+/** Of the line before a message, from its end. */
+const SEPARATOR_BYTES = 100;
+
 const TOO_LARGE = `it is larger than ${MAX_MESSAGE_BYTES / 2 ** 20} MB`;
 
 /** As it was when it was found. Problem('SourceChanged') */
 export function readFound({ path, range, sizeBytes, crc32: checksum }: FoundMessage): Buffer {
   const file = openSync(path, 'r');
   try {
-    const bytes = contentOf(readRange(file, range ?? { start: 0, end: fstatSync(file).size }), range !== undefined);
+    const kept = contentOf(readRange(file, range ?? { start: 0, end: fstatSync(file).size }), range !== undefined);
+    const bytes = range === undefined ? kept : withoutState(kept);
     if (bytes.length === sizeBytes && crc32(bytes) === checksum) return bytes;
   } finally {
     closeSync(file);

@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict';
 import { existsSync, mkdtempSync, rmSync } from 'node:fs';
+import { type AddressInfo, connect, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { after, test } from 'node:test';
+import { after, type TestContext, test } from 'node:test';
 import { listen } from '../../access/imap/testing/imap-server.ts';
 import { type ImapWorld, makeWorld } from '../../access/imap/testing/imap-world.ts';
 import { isProblem } from '../../base/problem.ts';
@@ -70,6 +71,65 @@ test('imap mail: everything comes once, with folders, flags and dates; what is n
   assert.equal(store.folderByName(mailbox.id, 'Bücher/2019')?.messageCount, 1);
   assert.equal(existsSync(join(root, 'fetched')), false);
   await assert.rejects(run('known.json', 'wrong'), (error) => isProblem(error, 'SourceRefused'));
+});
+
+/** Before a server; closes each connection when it has said so many bytes. */
+async function cuttingDoor(context: TestContext, port: number, door: { leftBytes: number }): Promise<number> {
+  const server = createServer((client) => {
+    const behind = connect(port, '127.0.0.1');
+    for (const socket of [client, behind]) socket.on('error', () => undefined);
+    client.pipe(behind);
+    client.on('close', () => behind.destroy());
+    behind.on('close', () => client.destroy());
+    behind.on('data', (chunk: Buffer) => {
+      client.write(chunk.subarray(0, door.leftBytes));
+      door.leftBytes -= chunk.length;
+      if (door.leftBytes <= 0) client.destroySoon();
+    });
+  });
+  await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
+  context.after(() => server.close());
+  return (server.address() as AddressInfo).port;
+}
+
+test('imap mail: the old server breaks off anywhere: said, and never taken for all that there is', async (context) => {
+  const old = await makeWorld();
+  await fill(old);
+  const door = { leftBytes: Number.MAX_SAFE_INTEGER };
+  const port = await cuttingDoor(context, await listen(context, old), door);
+  const account = {
+    host: '127.0.0.1',
+    port,
+    isTls: false,
+    user: USER,
+    password: 'secret',
+    acceptsAnyCertificate: false,
+  };
+  const readBefore = join(root, 'cut.json');
+  const read = async (): Promise<number> => {
+    const mail = new ImapMail(account, { folder: join(root, 'cut'), readBefore: new ReadBefore(readBefore) });
+    try {
+      await mail.open(() => undefined);
+      return mail.messages.length;
+    } finally {
+      mail.close();
+      rmSync(join(root, 'cut'), { recursive: true, force: true });
+    }
+  };
+  assert.equal(await read(), 4);
+  const wholeBytes = Number.MAX_SAFE_INTEGER - door.leftBytes;
+  for (let bytes = 1; bytes < wholeBytes; bytes += Math.ceil(wholeBytes / 12)) {
+    rmSync(readBefore, { force: true });
+    door.leftBytes = bytes;
+    const outcome = await read().catch((error: unknown) => (isProblem(error) ? error.code : error));
+    // Behind the last message nothing is missed.
+    assert.ok(
+      outcome === 4 || outcome === 'SourceLost' || outcome === 'SourceUnreachable',
+      `${bytes}: ${String(outcome)}`,
+    );
+    door.leftBytes = Number.MAX_SAFE_INTEGER;
+    assert.equal(await read(), 4, `${bytes}: the next time`);
+  }
 });
 
 test('imap mail: nobody is there: said with what to check', async () => {

@@ -42,6 +42,11 @@ export class OrganisationPeople implements PeopleDirectory {
     return this.#current && this.#fault;
   }
 
+  /** Whether it is known that there is none. */
+  get isNone(): boolean {
+    return this.#current === undefined && this.#askedMs >= 0;
+  }
+
   /** Looks now and then whether it answers, so that somebody is told before people notice. */
   start(): void {
     this.#cancelLook = this.#options.clock.after(directoryLimits.peopleSettingsMs, () => this.#look());

@@ -31,6 +31,8 @@ export const clusterFiles = {
 /** In a host's data folder. */
 export const hostFiles = {
   config: (dataFolder: string) => join(dataFolder, CONFIG_FILE_NAME),
+  /** What of the configuration holds. */
+  agreed: (dataFolder: string) => join(dataFolder, 'agreed.json'),
   /** The folder of this host's vote in the cluster's register. */
   acceptor: (dataFolder: string) => join(dataFolder, 'acceptor'),
   /** Who votes on the register, as this host last learned it. */
@@ -39,6 +41,8 @@ export const hostFiles = {
   joining: (dataFolder: string) => join(dataFolder, 'joining.json'),
   /** Once it was evicted. */
   evicted: (dataFolder: string) => join(dataFolder, 'evicted'),
+  /** Through which its processes reach each other. */
+  sockets: (dataFolder: string) => join(dataFolder, 'sockets'),
   copies: (dataFolder: string) => join(dataFolder, 'copies'),
   /** The secret by which hosts of this cluster know each other's heartbeats. */
   heartbeatKey: (dataFolder: string) => join(dataFolder, 'heartbeat.key'),
@@ -46,6 +50,8 @@ export const hostFiles = {
   copy: (dataFolder: string, storageGroup: string) => join(dataFolder, 'copies', storageGroup),
   /** Logs of messages that a hub has answered for. */
   queues: (dataFolder: string) => join(dataFolder, 'queues'),
+  /** Of long messages, while they come to the hub. */
+  coming: (dataFolder: string) => join(dataFolder, 'coming'),
   /** The addresses that a hub knows, for when no copy can be asked. */
   recipients: (dataFolder: string) => join(dataFolder, 'recipients'),
   /** Who takes mail for postmaster, if somebody was named. */
@@ -65,6 +71,8 @@ export const hostFiles = {
   apiTokenSha256: (dataFolder: string) => join(dataFolder, 'api-token.sha256'),
   /** The process group that the demo started for it last. */
   processGroup: (dataFolder: string) => join(dataFolder, 'process-group'),
+  /** The socket on which the service takes commands from this machine. */
+  commands: (dataFolder: string) => join(dataFolder, 'commands.socket'),
   logFolder: (dataFolder: string) => join(dataFolder, 'log'),
   /** What its processes print. */
   log: (dataFolder: string) => join(dataFolder, 'log', 'host.log'),

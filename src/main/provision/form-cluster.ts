@@ -6,7 +6,7 @@
  * forming leaves a folder that is known to hold nothing of value, and is begun anew.
  */
 
-import { createHash, randomBytes } from 'node:crypto';
+import { createHash, randomBytes, X509Certificate } from 'node:crypto';
 import { existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { isAbsolute, join, resolve } from 'node:path';
 import { stringify } from 'yaml';
@@ -25,6 +25,7 @@ import {
   setPostmaster,
   setTraits,
 } from '../../cluster/register/configuration-changes.ts';
+import { setKey } from '../../cluster/register/host-keys.ts';
 import type {
   CopyTraits,
   RegisterDocument,
@@ -44,7 +45,7 @@ import {
 import { type ClientPorts, type HostConfig, parseConfig, placesIn } from '../../host/config.ts';
 import { copyPortName } from '../../host/endpoints.ts';
 import { FileAcceptor } from '../../host/file-acceptor.ts';
-import { type Identity, identityFolders, writeIdentity } from '../../host/identity.ts';
+import { type Identity, identityFolders, keyOfCertificate, readIdentity, writeIdentity } from '../../host/identity.ts';
 import { machineClock, machineRandom } from '../../host/machine.ts';
 import { ShareAcceptor } from '../../host/share-acceptor.ts';
 import { FOLDER_LOCK_NAME } from '../host/folder-lock.ts';
@@ -428,7 +429,8 @@ async function makeRegister(
     clock: machineClock,
     random: machineRandom,
   });
-  const outcome = await register.change((document) => firstDocument(document, specification, id), {
+  const keys = new Map(configurations.map(({ host }) => [host, keyIn(clusterFiles.host(folder, host))]));
+  const outcome = await register.change((document) => firstDocument(document, specification, id, keys), {
     timeoutMs: REGISTER_TIMEOUT_MS,
   });
   if (outcome.kind === 'changed') return;
@@ -437,6 +439,12 @@ async function makeRegister(
     'RegisterNotFormed',
     `Cannot form the cluster in ${folder}: the register was not written (${reason}). Try again, with --fresh.`,
   );
+}
+
+/** Of the certificate that was made for the host. */
+function keyIn(dataFolder: string): string {
+  const { certificate } = readIdentity(resolve(dataFolder, identityFolders.host));
+  return keyOfCertificate(new X509Certificate(certificate));
 }
 
 function makeAcceptor(folder: string, place: AcceptorPlace, clusterId: string): Acceptor {
@@ -451,6 +459,7 @@ function firstDocument(
   document: RegisterDocument | undefined,
   specification: ClusterSpecification,
   clusterId: string,
+  keys: ReadonlyMap<string, string>,
 ): RegisterDocument | undefined {
   const formed = formCluster(clusterId)(document);
   if (formed === undefined) return undefined;
@@ -474,6 +483,11 @@ function firstDocument(
     (current) => addServer(current, { name: server, storageGroups, redundantMachines }),
     (current) => (postmaster === undefined ? undefined : setPostmaster(current, server, postmaster)),
     (current) => (addresses.length === 0 ? undefined : setAddresses(current, server, { addresses, command })),
+    ...[...keys].map(
+      ([host, key]) =>
+        (current: RegisterDocument) =>
+          setKey(current, host, key),
+    ),
   ]);
   // All of it is one change, the first one.
   return decided && { ...decided, version: formed.version };

@@ -6,9 +6,10 @@
 
 import { existsSync, rmSync } from 'node:fs';
 import { resolve } from 'node:path';
+import { addressOfMachine } from '../../admin/schemas.ts';
 import { Problem } from '../../base/problem.ts';
 import { isDoor } from '../../cluster/addresses/door-state.ts';
-import { type HostConfig, hostEntry, hostNameSchema, loadConfig } from '../../host/config.ts';
+import { type HostConfig, hostEntry, hostNameSchema, loadConfig, rolesSchema } from '../../host/config.ts';
 import { readIdentity } from '../../host/identity.ts';
 import { explainSystemError } from '../administration/error-line.ts';
 import { PROGRAM_NAME } from '../administration/own-name.ts';
@@ -16,7 +17,7 @@ import { makeNodeFolder, type NewNode } from './make-node.ts';
 import { invalid, parseWords } from './words.ts';
 
 const usage =
-  'holdfast init-host NAME --from HOST_FOLDER --authority CA_FOLDER --to DIR [--address ADDRESS] [--network NETWORK=ADDRESS …]';
+  'holdfast init-host NAME --from HOST_FOLDER --authority CA_FOLDER --to DIR [--address ADDRESS] [--network NETWORK=ADDRESS …] [--roles hub,access]';
 
 /** Problem('ArgumentInvalid' | 'HostFolderExists' | 'ConfigInvalid' | 'NetworksUnfit'), or what its files have. */
 export async function runInitHost(words: readonly string[], print: (line: string) => void): Promise<void> {
@@ -53,11 +54,16 @@ const optionsOf = {
   to: { type: 'string' },
   address: { type: 'string' },
   network: { type: 'string', multiple: true },
+  roles: { type: 'string' },
 } as const;
 
 function newNode(known: HostConfig, name: string, values: Readonly<Record<string, unknown>>): NewNode {
-  const { address, network: given = [] } = values as { address?: string; network?: readonly string[] };
+  const { address, network: given = [], roles } = values as NewNodeValues;
   if (address === undefined) throw invalid('--address is missing', usage);
+  const place = addressOfMachine('Where the others find it.').safeParse(address);
+  if (!place.success) throw invalid(`--address ${address}: ${place.error.issues[0]?.message}`, usage);
+  const read = rolesSchema.safeParse(roles);
+  if (roles !== undefined && !read.success) throw invalid(`--roles ${roles}: ${read.error.issues[0]?.message}`, usage);
   const names = (known.networks ?? []).map((network) => network.name);
   const addresses = given.map((each) => {
     const [called = '', there = ''] = each.split('=');
@@ -67,26 +73,34 @@ function newNode(known: HostConfig, name: string, values: Readonly<Record<string
     }
     return [network, there] as const;
   });
-  return { name, address, addresses: Object.fromEntries(addresses) };
+  return { name, address, addresses: Object.fromEntries(addresses), ...(read.success ? { roles: read.data } : {}) };
+}
+
+interface NewNodeValues {
+  readonly address?: string;
+  readonly network?: readonly string[];
+  readonly roles?: string;
 }
 
 function stepsIn(node: NewNode, dataFolder: string): readonly string[] {
-  const { name } = node;
+  const { name, roles } = node;
+  const isNode = roles === undefined || roles.includes('mailbox');
   return [
-    `${name} is made in ${dataFolder}. What makes it a node with a copy:`,
+    `${name} is made in ${dataFolder}. What makes it ${isNode ? 'a node with a copy' : 'a host of the cluster'}:`,
     `  carry ${dataFolder} to its machine, delete it here, and start it there: ${PROGRAM_NAME} host --data FOLDER`,
     `  ${additionOf(node)}`,
-    `  ${PROGRAM_NAME} Enable-StorageGroupCopy STORAGE_GROUP ${name}`,
+    ...(isNode ? [`  ${PROGRAM_NAME} Enable-StorageGroupCopy STORAGE_GROUP ${name}`] : []),
   ];
 }
 
-function additionOf({ name, address, addresses }: NewNode): string {
+function additionOf({ name, address, addresses, roles }: NewNode): string {
   const networks = Object.entries(addresses).map(([network, there]) => `'${network}=${there}'`);
   const where = networks.length === 0 ? '' : ` -NetworkAddresses ${networks.join(',')}`;
-  return `${PROGRAM_NAME} Add-ClusterNode ${name} -Address ${address}${where}`;
+  const what = roles === undefined ? '' : ` -Roles ${roles.join(',')}`;
+  return `${PROGRAM_NAME} Add-ClusterNode ${name} -Address ${address}${where}${what}`;
 }
 
-/** A node that was added by command is known by its certificate, and this one is new. */
+/** A host is known by its certificate, and this one is new. */
 function stepsBack(known: HostConfig, node: NewNode, dataFolder: string): readonly string[] {
   const { name } = node;
   const entry = hostEntry(known, name);

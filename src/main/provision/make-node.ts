@@ -7,7 +7,7 @@
 import { copyFileSync, existsSync, readFileSync } from 'node:fs';
 import { Problem } from '../../base/problem.ts';
 import { isDoor } from '../../cluster/addresses/door-state.ts';
-import { type HostConfig, hostEntry } from '../../host/config.ts';
+import { type HostConfig, type HostEntry, hostEntry } from '../../host/config.ts';
 import type { Identity } from '../../host/identity.ts';
 import { hostFiles } from './cluster-files.ts';
 import { clientPortsOf, issuedBy, makeHostFolder } from './form-cluster.ts';
@@ -17,6 +17,8 @@ export interface NewNode {
   readonly address: string;
   /** By network, where there is a list of networks. */
   readonly addresses: Readonly<Record<string, string>>;
+  /** Absent: those of the present nodes. */
+  readonly roles?: HostEntry['roles'];
 }
 
 export interface NodeOrigin {
@@ -47,11 +49,22 @@ function withDoor(config: HostConfig, { clients }: HostConfig): HostConfig {
   return { ...config, clients: clients === undefined ? clientPortsOf(entry) : { ...clients, address: entry.address } };
 }
 
+function withRoles(like: HostEntry, roles = like.roles): HostEntry {
+  return { ...like, roles, copyPorts: roles.includes('mailbox') ? like.copyPorts : {} };
+}
+
+function withoutKey({ key: _key, ...host }: HostEntry): HostEntry {
+  return host;
+}
+
 /** One that the cluster knows already is made as it is known there: its folder was lost. */
 function withNode(known: HostConfig, node: NewNode): HostConfig {
   const { clients: _clients, ...config } = structuredClone(known);
-  const { name, address, addresses } = node;
-  if (config.hosts.some((host) => host.name === name)) return { ...config, host: name };
+  const { name, address, addresses, roles } = node;
+  const { hosts } = config;
+  // Its key is a new one, too, and it must not refuse itself.
+  if (hosts.some((host) => host.name === name))
+    return { ...config, host: name, hosts: hosts.map((host) => (host.name === name ? withoutKey(host) : host)) };
   const like = config.hosts.find(({ roles }) => roles.includes('mailbox'));
   if (like === undefined) {
     throw new Problem('NoNodeToBeLike', `Cannot make ${name}: the cluster has no node to be like.`);
@@ -63,7 +76,7 @@ function withNode(known: HostConfig, node: NewNode): HostConfig {
   return {
     ...config,
     host: name,
-    hosts: [...config.hosts, { ...like, name, address }],
+    hosts: [...hosts, { ...withRoles(withoutKey(like), roles), name, address }],
     ...(networks === undefined ? {} : { networks }),
   };
 }

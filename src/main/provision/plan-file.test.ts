@@ -73,3 +73,21 @@ test('plan: one address for two hosts, a witness without its kind, a domain with
   assert.throws(() => planOf(clean.replace('{ host: hub1 }', '/mnt/w')), /witness: write \{ share: \/mnt\/w \}/);
   assert.throws(() => planOf(clean.replace('[example.test]', '["example test"]')), /a domain is wanted/);
 });
+
+test('plan: addresses that cannot be, or that two have: refused with the field and what to do, on every network', () => {
+  const doors = clean.replaceAll('roles: [mailbox]', 'roles: [mailbox, hub, access]');
+  const refused: readonly (readonly [text: string, message: RegExp])[] = [
+    ...['192.0.2.300', '192.0.2.2/24', '192.0.2.2:25', 'node 2', '""'].map(
+      (written) => [clean.replace('address: 192.0.2.2 }', `address: ${written} }`), /hosts\.1\.address: /] as const,
+    ),
+    [
+      clean.replace('node2: 192.0.2.2', 'node2: 192.0.2.1'),
+      /networks: Office: node1 and node2 both have .*192\.0\.2\.1/,
+    ],
+    [`${doors}address: [192.0.2.20, 192.0.2.20/24]\n`, /address: 192\.0\.2\.20\/24 is there twice\. Write it once/],
+    [`${doors}address: 192.0.2.255\n`, /address: 192\.0\.2\.255 means the whole subnet of Office/],
+    [`${doors.replaceAll(': 192.0.2.1,', ': 192.0.2.9,')}address: 192.0.2.9\n`, /192\.0\.2\.9 is node1's own/],
+  ];
+  for (const [text, message] of refused) assert.throws(() => planOf(text), { code: 'PlanInvalid', message });
+  assert.equal(planOf(clean.replace('address: 192.0.2.2 }', 'address: node2.example.test }')).hosts.length, 3);
+});

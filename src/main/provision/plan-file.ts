@@ -7,16 +7,17 @@
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { z } from 'zod';
 import { acceptedDomain } from '../../admin/accepted-domains.ts';
-import { mailAddress } from '../../admin/schemas.ts';
+import { addressOfMachine, mailAddress } from '../../admin/schemas.ts';
 import { lagOf, lagText } from '../../admin/standby-lag.ts';
 import { present } from '../../base/assert.ts';
 import { messageOf, Problem } from '../../base/problem.ts';
-import { isDoor } from '../../cluster/addresses/door-state.ts';
 import { parseMovingAddress } from '../../cluster/addresses/moving-address.ts';
 import { hostNameSchema, networkSchema, rolesSchema } from '../../host/config.ts';
+import { fieldFault } from '../../host/field-fault.ts';
 import { writtenNumber, writtenTruth, writtenWord } from '../../host/written-values.ts';
 import { parseYaml, textOf } from '../../host/yaml-text.ts';
 import type { ClusterSpecification, HostSpecification } from './form-cluster.ts';
+import { plannedFault } from './plan-addresses.ts';
 
 /** So that every port stays one. */
 const HIGHEST_BASE_PORT = 60_000;
@@ -51,7 +52,7 @@ const planSchema = z.strictObject({
       z.strictObject({
         name: hostNameSchema,
         roles: rolesSchema.refine((roles) => roles.length > 0, 'at least one role'),
-        address: z.string().min(1),
+        address: addressOfMachine('Where the others find it.'),
         /** Its copies are standby ones, so late. */
         standby: z
           .strictObject({ replayLag: lagSchema.default('1d'), truncationLag: lagSchema.default('0') })
@@ -97,7 +98,8 @@ export function readPlan(path: string): ClusterSpecification {
   const hosts = plan.hosts.map((host) => specificationOf(host));
   mustServe(hosts, path);
   if (plan.sharedStorage !== undefined) mustShare(hosts, path);
-  mustBeApart(hosts, addresses ?? [], path);
+  const fault = plannedFault({ hosts, networks: networks ?? [], moving: addresses ?? [] });
+  if (fault !== undefined) throw invalid(path, fault);
   const specification = {
     ...same,
     hosts,
@@ -139,27 +141,6 @@ function mustShare(hosts: readonly HostSpecification[], path: string): void {
   throw invalid(path, `hosts: ${own.name} has copies of its own beside sharedStorage. Leave one of the two out`);
 }
 
-/** Every machine has an address of its own, and what moves between them is none of these. */
-function mustBeApart(hosts: readonly HostSpecification[], moving: readonly string[], path: string): void {
-  for (const [index, { name, address }] of hosts.entries()) {
-    const other = hosts.slice(0, index).find((before) => before.address === address);
-    if (other === undefined) continue;
-    throw invalid(path, `hosts: ${other.name} and ${name} both have the address ${address}. Give each machine its own`);
-  }
-  for (const written of moving) {
-    const text = parseMovingAddress(written)?.text;
-    const own = hosts.find(({ address }) => address === text);
-    if (own === undefined) continue;
-    throw invalid(
-      path,
-      `address: ${written} is ${own.name}'s own, and that stays where it is. Take one that no machine has`,
-    );
-  }
-  const hasDoor = hosts.some((host) => host.roles.includes('mailbox') && isDoor(host));
-  if (moving.length === 0 || hasDoor) return;
-  throw invalid(path, 'address: people come in at none of the nodes. Give them the roles hub and access');
-}
-
 function readPlanFile(path: string): Buffer {
   try {
     return readFileSync(path);
@@ -179,8 +160,7 @@ function parsePlan(bytes: Buffer, path: string): z.infer<typeof planSchema> {
   }
   const result = planSchema.safeParse(value);
   if (result.success) return result.data;
-  const issue = result.error.issues[0];
-  throw invalid(path, `${issue?.path.join('.') || 'the whole file'}: ${issue?.message ?? 'invalid'}`);
+  throw invalid(path, fieldFault(result.error));
 }
 
 function mustBeWitness(hosts: ClusterSpecification['hosts'], name: string, path: string): void {

@@ -91,7 +91,10 @@ export interface FreshFolder {
 export function freshFolder(path: string): FreshFolder {
   const target = resolve(path);
   if (existsSync(target) && readdirSync(target).length > 0) {
-    throw new Problem('FolderNotEmpty', `Cannot restore to ${target}: there is something in it. Move it away first.`);
+    throw new Problem(
+      'FolderNotEmpty',
+      `Cannot write to ${target}: there is something in it. Move it away, or name a new folder.`,
+    );
   }
   const temporary = `${target}.unfinished`;
   rmSync(temporary, { recursive: true, force: true });

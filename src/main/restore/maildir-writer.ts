@@ -33,7 +33,16 @@ export interface WrittenMessage {
   readonly bytes: Buffer;
 }
 
-export class MaildirWriter {
+/** Makes files of a mailbox. */
+export interface MailboxWriter {
+  /** To be given all messages of the folder, and then closed. */
+  folder(name: string): { add(message: WrittenMessage): void; close(): void };
+  /** Names of folders. */
+  subscribe(names: readonly string[]): void;
+  readonly written: ExportedMailbox;
+}
+
+export class MaildirWriter implements MailboxWriter {
   readonly #target: string;
   #folders = 0;
   #messages = 0;
@@ -44,7 +53,6 @@ export class MaildirWriter {
     this.#target = target;
   }
 
-  /** To be given all messages of the folder, and then closed. */
   folder(name: string): { add(message: WrittenMessage): void; close(): void } {
     const path = join(this.#target, name === INBOX ? '' : maildirName(name));
     for (const part of ['cur', 'new', 'tmp']) mkdirSync(join(path, part), { recursive: true, mode: 0o700 });
@@ -59,7 +67,6 @@ export class MaildirWriter {
     };
   }
 
-  /** Names of folders. */
   subscribe(names: readonly string[]): void {
     const lines = names.map((name) => `${encodeModifiedUtf7(name)}\n`);
     writeFileSync(join(this.#target, 'subscriptions'), lines.join(''));

@@ -170,4 +170,24 @@ test('merge: moved since, or one of two copies gone: only what is missing is mis
   assert.deepEqual(missingMessages(inBoth, [message('Work', 1), message('Archive', 1)], null), []);
   assert.deepEqual(missingMessages(inBoth, [], null), inBoth);
   assert.deepEqual(missingMessages([message('INBOX', 1)], [message('INBOX', 1)], 'Old'), [message('INBOX', 1)]);
+  const delivered = { ...message('INBOX', 1), internalDateMs: 5_678 };
+  const exported = { ...delivered, internalDateMs: 5_000 };
+  assert.deepEqual(missingMessages([exported], [delivered], null), [], 'files keep whole seconds');
+});
+
+test('merge: a mailbox has room for some: these come, the message says how many, and the rest comes later', async () => {
+  const worlds = await twoWorlds(texts(50));
+  const { live, inbox } = worlds;
+  const all = UidSet.of([...live.store.uids(inbox.id)]);
+  await live.store.changeFlags(inbox.id, all, { operation: 'add', flags: 8, keywords: [] });
+  await live.store.expunge(inbox.id);
+  const limit = (messages: number | null) => live.store.settings.setLimits(inbox.mailboxId, { messages });
+  await limit(33);
+  await assert.rejects(
+    mergerOf(worlds).run(() => undefined),
+    { code: 'MailboxFull', message: /33 of 50 messages came/ },
+  );
+  assert.equal(live.store.uids(inbox.id).length, 33);
+  await limit(null);
+  assert.deepEqual(await mergerOf(worlds).run(() => undefined), { restored: 17, alreadyThere: 33, inBackup: 50 });
 });

@@ -3,7 +3,7 @@
  * the active copy in small batches. A batch whose answer does not come may have been taken in; so after a failover
  * everything is compared anew, and nothing comes twice.
  */
-import { isProblem, type Problem } from '../../base/problem.ts';
+import { isProblem, Problem } from '../../base/problem.ts';
 import {
   contentsAnswerSchema,
   copyMethods,
@@ -102,13 +102,26 @@ export class MailboxMerger<M extends SourceMessage> {
       const folderName = folderOf(batch[0] as M, this.#target.targetFolder);
       const messages: (M & MessageContents)[] = [];
       for (const message of batch) messages.push({ ...message, ...(await this.#source.read(message)) });
-      await this.#port.ask(
-        copyMethods.importMessages,
-        encodeImport({ address: this.#target.address, folderName, messages }),
-      );
-      brought += batch.length;
+      const taken = await this.#put(folderName, messages);
+      brought += taken;
       onProgress(this.#port.describe?.(brought, missing.length) ?? `${brought} messages restored`);
+      if (taken < messages.length) throw full(this.#target.address, brought, missing.length);
     }
+  }
+
+  /** As many as there is room for: a copy takes all of a question or none. */
+  async #put(folderName: string, messages: readonly (M & MessageContents)[]): Promise<number> {
+    const { address } = this.#target;
+    try {
+      await this.#port.ask(copyMethods.importMessages, encodeImport({ address, folderName, messages }));
+      return messages.length;
+    } catch (error) {
+      if (!isProblem(error, 'MailboxFull')) throw error;
+    }
+    if (messages.length === 1) return 0;
+    const half = Math.ceil(messages.length / 2);
+    const taken = await this.#put(folderName, messages.slice(0, half));
+    return taken < half ? taken : taken + (await this.#put(folderName, messages.slice(half)));
   }
 
   /** What the mailbox is subscribed to beside stays. */
@@ -151,6 +164,13 @@ export async function patiently<T>(rest: () => Promise<void>, ask: () => Promise
       await rest();
     }
   }
+}
+
+function full(address: string, brought: number, missing: number): Problem {
+  return new Problem(
+    'MailboxFull',
+    `Cannot bring all mail into ${address}: it is full, and ${brought} of ${missing} messages came. Raise its limits with Set-Mailbox, and give the command again: it brings the rest.`,
+  );
 }
 
 /** Of one folder each, and not too large together. */

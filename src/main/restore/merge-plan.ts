@@ -37,8 +37,9 @@ export function folderOf({ folderName }: Pick<HeldMessage, 'folderName'>, target
   return targetFolder === null ? folderName : `${targetFolder}/${folderName}`;
 }
 
+/** Whole seconds: IMAP and files know no others, and whatever was exported is to be known again. */
 function contentOf({ sizeBytes, crc32, internalDateMs }: HeldMessage): string {
-  return `${sizeBytes}.${crc32}.${internalDateMs}`;
+  return `${sizeBytes}.${crc32}.${Math.floor(internalDateMs / 1_000)}`;
 }
 
 function placeOf(folderName: string, message: HeldMessage): string {

@@ -62,7 +62,11 @@ class World {
       host: 'node1',
       storageGroup: 'First Storage Group',
       files: this.files,
-      active: () => ({ committedLsn: this.files.durableLsn, exposedChanges: null }),
+      active: () => ({
+        committedLsn: this.files.durableLsn,
+        exposedChanges: null,
+        commitTimes: { count: 0, sumMs: 0 },
+      }),
       obstacle: () => undefined,
       mounted: () => undefined,
       seed: () => null,
@@ -129,10 +133,10 @@ class World {
     await store.settled();
   }
 
-  async backUp(type: BackupType): Promise<BackupManifest> {
+  async backUp(type: BackupType, onProgress: (line: string) => void = () => undefined): Promise<BackupManifest> {
     await this.files.commitMounted(this.store);
     this.wallMs += 1_000;
-    return await this.upkeep.backUp(openBackupFolder(this.backups, this.clock), type, () => undefined);
+    return await this.upkeep.backUp(openBackupFolder(this.backups, this.clock), type, onProgress);
   }
 
   /** The digest of a replay from zero up to `lsn`. */
@@ -163,7 +167,12 @@ test('backup: full and incremental: restored, the digest is that of the copy', a
   const world = new World(context);
   await world.start();
   await world.work(1);
-  const full = await world.backUp('Full');
+  const said: string[] = [];
+  const full = await world.backUp('Full', (line) => said.push(line));
+  assert.match(
+    said.join('\n'),
+    /^taking a snapshot\n0 % of [\d.]+ MiB\n(.*\n)*100 % of .* 0 s left\ncopying the log from /,
+  );
   assert.equal((await world.restore('first')).digest, await world.digestAt(full.endLsn));
   await world.work(2);
   await world.backUp('Incremental');

@@ -4,11 +4,12 @@ import { domainToASCII } from 'node:url';
 import { startImapFront } from '../../access/imap-front.ts';
 import type { AdminApiOptions } from '../../admin/http.ts';
 import type { ClusterPicture } from '../../admin/picture/cluster-picture.ts';
+import { LivePictures } from '../../admin/picture/live-pictures.ts';
 import type { AdminAnswer } from '../../admin/registry.ts';
 import { defaultImapConnections } from '../../base/connection-limits.ts';
 import { FurtherListeners } from '../../host/further-listeners.ts';
 import { machineClock, machineRandom } from '../../host/machine.ts';
-import { answerTimeoutMs } from '../administration/admin-client.ts';
+import { answerTimeoutMs, PROGRESS_NOTICE } from '../administration/admin-client.ts';
 import { notedAdministrators } from '../host/administrators-note.ts';
 import { HostLinks } from '../host/host-links.ts';
 import { endWithService } from '../host/lifeline.ts';
@@ -30,7 +31,7 @@ const machine = { clock: machineClock, random: machineRandom };
 /** Problem('PortInUse' | ...) */
 export async function runAccess(dataFolder: string): Promise<void> {
   const parts = openRole(dataFolder, 'access');
-  const { config, clients, logger, network, finders, certificate } = parts;
+  const { config, clients, logger, copies, finders, certificate } = parts;
   const front = await startImapFront({
     listeners: [
       { address: clients.address, port: clients.imap, implicitTls: false },
@@ -40,7 +41,7 @@ export async function runAccess(dataFolder: string): Promise<void> {
     allowPlaintextLogin: config.allowPlaintextLogin,
     verify: parts.login,
     finders,
-    network,
+    network: copies,
     clock: machineClock,
     logger,
     limits: notedSettings(hostFiles.imap(dataFolder), defaultImapConnections, machineClock),
@@ -48,15 +49,11 @@ export async function runAccess(dataFolder: string): Promise<void> {
   parts.traffic.sessions = () => front.connectionCount();
   const { keepKey, ...service } = askService(parts);
   const alerts = await startAlerts(parts, dataFolder, service.picture);
-  const history = new HistoryKeeper({
-    path: hostFiles.history(dataFolder),
-    picture: service.picture,
-    clock: machineClock,
-    logger,
-  });
+  const { history, picture, live } = openPictures(parts, hostFiles.history(dataFolder), service.picture);
   const api = await startAdminApi({
     ...service,
-    picture: () => history.picture(),
+    picture,
+    live,
     history: () => history.history,
     console: readConsole(),
     administrators: new AdministratorLogins({
@@ -91,12 +88,23 @@ export async function runAccess(dataFolder: string): Promise<void> {
       for (const finder of finders) finder.close();
     },
     onHostsChanged: parts.rereadHosts,
+    onClusterNews: () => live.noticed(),
     onAddresses: (addresses) => {
       api.isAlsoAt(addresses);
       further.listenAt(addresses);
     },
     report: parts.report,
   });
+}
+
+/** What the console shows: the cluster now, as it goes on, and as it was. */
+function openPictures({ finders, logger }: RoleParts, path: string, look: AdminApiOptions['picture']) {
+  const history = new HistoryKeeper({ path, picture: look, clock: machineClock, logger });
+  const picture = () => history.picture();
+  const live = new LivePictures({ picture, clock: machineClock });
+  // They hear first that a copy serves, or does no more; on a host without copies nobody else does.
+  for (const finder of finders) finder.onChange(() => live.noticed());
+  return { history, picture, live };
 }
 
 /** Commands are carried out by this host's service, and it looks at the cluster: it knows the register. */
@@ -107,9 +115,14 @@ function askService({
   const links = new HostLinks({ network, clock: machineClock });
   const ask = (question: string, body: object, limitMs: number) => links.ask(config.host, question, body, limitMs);
   return {
-    execute: async (command, parameters, caller) => {
+    execute: async (command, parameters, caller, onProgress) => {
       const limitMs = answerTimeoutMs({ command, parameters });
-      return (await ask('admin', { command, parameters, caller }, limitMs)) as AdminAnswer;
+      const order = { command, parameters, caller };
+      const answer =
+        onProgress === undefined
+          ? ask('admin', order, limitMs)
+          : links.askLong(config.host, 'admin', order, limitMs, onProgress, PROGRESS_NOTICE);
+      return (await answer) as AdminAnswer;
     },
     keepKey: async (given) => void (await ask('keep-security-key', given, KEEP_TIMEOUT_MS)),
     picture: async () => (await ask('picture', {}, PICTURE_TIMEOUT_MS)) as ClusterPicture,

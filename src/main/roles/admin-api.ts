@@ -51,7 +51,7 @@ export interface AdminApi {
 export async function startAdminApi(
   options: Pick<
     AdminApiOptions,
-    'execute' | 'administrators' | 'picture' | 'history' | 'console' | 'tokenSha256' | 'logger'
+    'execute' | 'administrators' | 'picture' | 'live' | 'history' | 'console' | 'tokenSha256' | 'logger'
   > & {
     readonly config: HostConfig;
     readonly clients: ClientPorts;

@@ -48,7 +48,8 @@ test('administrator logins: name and password: in, whatever the letters of the n
   const { door, refusal } = open({ Anna: { role: 'view', credential } });
   const entered = await door.logIn({ name: ' anna ', password: PASSWORD }, place);
   assert('session' in entered);
-  assert.deepEqual(door.callerOf(entered.session), { name: 'Anna', permission: 'View-Only Administrator' });
+  const caller = door.callerOf(entered.session);
+  assert.deepEqual([caller?.name, caller?.permission], ['Anna', 'View-Only Administrator']);
   const words = 'Cannot log in: wrong name or password.';
   assert.deepEqual(await refusal('Anna', 'wrong'), [words, 100]);
   assert.deepEqual(await refusal('nobody', PASSWORD), [words, 200], 'a name that nobody has looks the same');
@@ -93,6 +94,7 @@ test('administrator logins: over HTTP: a session is shown like the token, and ge
     execute: (command, parameters, caller) => execute(cluster, { command, parameters }, caller.permission),
     administrators: door,
     picture: () => pictureOf(cluster),
+    live: { latest: () => assert.fail(), rest: () => assert.fail() },
     history: () => noHistory,
     tokenSha256: createHash('sha256').update('a-token').digest('hex'),
     port: 80,

@@ -120,6 +120,6 @@ function readNote({ path, logger }: AlertTellerOptions): Note {
 
 /** Of the last run: if it is there no more, its end is told. */
 function knownBefore({ title, sinceMs }: Note['told'][number], nowMs: number): KnownTrouble {
-  const trouble = { title, next: '', page: '', details: [] };
+  const trouble = { title, next: '', page: '', details: [], places: [] };
   return { trouble, sinceMs, firstMs: nowMs, lastMs: nowMs, isTold: true };
 }

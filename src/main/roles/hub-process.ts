@@ -15,6 +15,7 @@ import { FurtherListeners } from '../../host/further-listeners.ts';
 import { ThreadLogDevice } from '../../host/log-device.ts';
 import { machineClock, machineRandom } from '../../host/machine.ts';
 import { DnsMailExchangers } from '../../host/mail-exchangers.ts';
+import { namelessFiles } from '../../host/nameless-file.ts';
 import type { TransactionLog } from '../../log/transaction-log.ts';
 import { defaultTransportSettings, type TransportSettings } from '../../mail/transport-settings.ts';
 import { type HubListener, type HubOptions, startHub } from '../../transport/hub.ts';
@@ -62,6 +63,7 @@ export async function runHub(dataFolder: string): Promise<void> {
     hostName: config.host,
     certificate,
     allowPlaintextLogin: config.allowPlaintextLogin,
+    openFile: namelessFiles(hostFiles.coming(dataFolder)),
     login: parts.login,
     hubs: { host: config.host, others: otherHubs(config), network: parts.network, gate: gateBy(config) },
     outgoing,

@@ -1,22 +1,29 @@
 /** The parts that the hub's and the access role's processes have in common, made from the host's configuration. */
 import { join } from 'node:path';
-import { Authenticator, type LoginRequest, type LoginResult } from '../../access/authentication.ts';
+import { Authenticator, type LoginRequest, type LoginResult, type Logins } from '../../access/authentication.ts';
+import type { LoginExchange, LoginStep } from '../../access/scram-logins.ts';
 import { assert } from '../../base/assert.ts';
 import type { Logger } from '../../base/logger.ts';
+import type { Network } from '../../base/network.ts';
 import type { Periodical } from '../../cluster/run-periodically.ts';
 import { CopyFinder } from '../../directory/copy-finder.ts';
 import { adoptHosts } from '../../host/adopt-hosts.ts';
 import { readClientCertificate, watchClientCertificate } from '../../host/client-certificate.ts';
-import { type ClientPorts, type HostConfig, loadConfig } from '../../host/config.ts';
+import type { ClientPorts, HostConfig } from '../../host/config.ts';
 import { copiesIn, locateEndpoint } from '../../host/endpoints.ts';
+import { countBuffersAsHeap } from '../../host/garbage.ts';
 import { type Identity, identityFolders, readIdentity } from '../../host/identity.ts';
+import { LocalSockets } from '../../host/local-sockets.ts';
 import { machineClock, machineRandom } from '../../host/machine.ts';
 import { pinoLogger } from '../../host/pino-logger.ts';
 import { TlsNetwork } from '../../host/tls-network.ts';
+import { loadAgreedConfig } from '../host/agreed-config.ts';
 import { readLoginKey } from '../host/heartbeat-key.ts';
 import { belongsTo } from '../host/host-callers.ts';
 import { endOnInternalError, type RoleReport } from '../host/lifeline.ts';
+import { notedSettings } from '../host/settings-note.ts';
 import { OrganisationPeople } from '../ldap/organisation-people.ts';
+import { hostFiles } from '../provision/cluster-files.ts';
 import { RoleTraffic } from './role-traffic.ts';
 
 export interface RoleParts {
@@ -24,10 +31,12 @@ export interface RoleParts {
   readonly clients: ClientPorts;
   readonly logger: Logger;
   readonly network: TlsNetwork;
+  /** The same, with a shorter way to this host's own copies. */
+  readonly copies: Network;
   readonly finders: readonly CopyFinder[];
   /** Where people are kept by somebody else, if they are. */
   readonly people: OrganisationPeople;
-  readonly login: (request: LoginRequest) => Promise<LoginResult>;
+  readonly login: Logins;
   readonly traffic: RoleTraffic;
   /** Nodes have come or gone: the file says which. */
   readonly rereadHosts: () => void;
@@ -40,7 +49,8 @@ export interface RoleParts {
 }
 
 export function openRole(dataFolder: string, role: 'hub' | 'access'): RoleParts {
-  const config = loadConfig(dataFolder);
+  countBuffersAsHeap();
+  const config = loadAgreedConfig(dataFolder);
   const { clients } = config;
   assert(clients !== undefined, `A host with the role ${role} has ports for clients`);
   const logger = pinoLogger({ host: config.host, role });
@@ -53,12 +63,13 @@ export function openRole(dataFolder: string, role: 'hub' | 'access'): RoleParts 
     // People come in all the same. Without its port a hub keeps no mail for others.
     onListenError: (endpoint, problem) => logger.error({ endpoint, reason: problem.message }, 'a port cannot be used'),
   });
+  const copies = new LocalSockets({ network, host: config.host, folder: hostFiles.sockets(dataFolder), logger });
   const finders = config.clusteredMailboxServer.storageGroups.map((storageGroup) => {
     const hosts = copiesIn(config, storageGroup);
-    return new CopyFinder({ network, clock: machineClock, logger, storageGroup, hosts });
+    return new CopyFinder({ network: copies, clock: machineClock, logger, storageGroup, hosts });
   });
   const rereadHosts = (): void => {
-    adoptHosts(config, loadConfig(dataFolder), network);
+    adoptHosts(config, loadAgreedConfig(dataFolder), network);
     const { storageGroups } = config.clusteredMailboxServer;
     const isSame = storageGroups.join('\n') === finders.map((finder) => finder.storageGroup).join('\n');
     // Queues and sessions are made for storage groups at the start. The service starts the process again at once.
@@ -67,6 +78,7 @@ export function openRole(dataFolder: string, role: 'hub' | 'access'): RoleParts 
   };
   const people = new OrganisationPeople({ finders, clock: machineClock, logger });
   people.start();
+  const imap = notedSettings(hostFiles.imap(dataFolder), { offersScram: false }, machineClock);
   const authenticator = new Authenticator({
     finders,
     people: { directory: people, acceptedDomains: config.acceptedDomains },
@@ -74,6 +86,8 @@ export function openRole(dataFolder: string, role: 'hub' | 'access'): RoleParts 
       return config.acceptedDomains[0];
     },
     loginKey: readLoginKey(dataFolder, logger),
+    // A directory that checks passwords itself has no keys for it.
+    wantsScram: () => imap().offersScram && people.isNone,
     clock: machineClock,
     random: machineRandom,
     logger,
@@ -83,17 +97,27 @@ export function openRole(dataFolder: string, role: 'hub' | 'access'): RoleParts 
   const watchCertificate: RoleParts['watchCertificate'] = (onRenewed) =>
     watchClientCertificate({ ...place, shown: certificate, onRenewed });
   const traffic = new RoleTraffic();
-  const login: RoleParts['login'] = async (request) => {
-    const result = await authenticator.verify(request);
-    traffic.loggedIn(result.outcome);
-    return result;
-  };
+  const login = countedLogins(authenticator, traffic);
   const report = (): RoleReport => ({
     traffic: traffic.report(),
     sendsAlerts: role === 'access' && config.alerts !== undefined,
     ...(people.fault !== undefined && { directoryFault: people.fault }),
     lost: finders.filter((finder) => finder.active() === undefined).map((finder) => finder.storageGroup),
   });
-  const common = { config, clients, logger, network, finders, people, login, traffic };
+  const common = { config, clients, logger, network, copies, finders, people, login, traffic };
   return { ...common, rereadHosts, report, certificate, watchCertificate };
+}
+
+function countedLogins(authenticator: Authenticator, traffic: RoleTraffic): Logins {
+  const counted = <T extends LoginStep>(step: T): T => {
+    if (step.outcome !== 'challenge') traffic.loggedIn(step.outcome);
+    return step;
+  };
+  const { scram } = authenticator;
+  const begin = (remoteAddress: string): LoginExchange => {
+    const exchange = scram.begin(remoteAddress);
+    return { next: async (message) => counted(await exchange.next(message)) };
+  };
+  const verify = async (request: LoginRequest): Promise<LoginResult> => counted(await authenticator.verify(request));
+  return Object.assign(verify, { scram: { isOffered: () => scram.isOffered(), begin } });
 }

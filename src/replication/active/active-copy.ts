@@ -15,7 +15,6 @@ import { isProblem, messageOf } from '../../base/problem.ts';
 import type { CopyRequests } from '../../cluster/copy-control.ts';
 import type { LeaseHolder } from '../../cluster/ownership/lease.ts';
 import { makeLsn } from '../../log/lsn.ts';
-import type { SpaciousPayload } from '../../log/spacious-payload.ts';
 import type { TransactionLog } from '../../log/transaction-log.ts';
 import type { Journal } from '../../store/journal.ts';
 import type { RecordFormats } from '../../store/record-formats.ts';
@@ -27,6 +26,7 @@ import { LogHolds } from '../upkeep/log-holds.ts';
 import { PacedWatch, WATCH_INTERVAL_MS } from '../upkeep/paced-watch.ts';
 import type { Shortage } from '../upkeep/room-watch.ts';
 import { CommitPoint, type ReplicationMode } from './commit-point.ts';
+import { type CommitTimeFacts, CommitTimes } from './commit-times.ts';
 import { CommitWaiters } from './commit-waiters.ts';
 import { DatabaseGate } from './database-gate.ts';
 import { InSyncMembership } from './in-sync-membership.ts';
@@ -71,6 +71,7 @@ export class ActiveCopy implements Journal {
   readonly #options: ActiveCopyOptions;
   readonly #log: TransactionLog;
   readonly #commit: CommitPoint;
+  readonly #commitTimes: CommitTimes;
   readonly #recent: RecentItems;
   readonly #subscriptions = new Map<string, Subscription>();
   readonly #waiters: CommitWaiters;
@@ -90,6 +91,7 @@ export class ActiveCopy implements Journal {
     // Alone in the set, everything durable here is committed; with others, only what they acknowledge.
     const startLsn = options.inSync.length === 1 ? this.#log.durableLsn : 0;
     this.#commit = new CommitPoint({ ...options, startLsn });
+    this.#commitTimes = new CommitTimes(options.clock);
     this.#recent = new RecentItems({ limitBytes: replicationLimits.recentBytes, endLsn: this.#log.endLsn });
     // The epoch's own first records are durable already, and without traffic nothing else would say so.
     this.#commit.localDurable(this.#log.durableLsn);
@@ -114,6 +116,7 @@ export class ActiveCopy implements Journal {
     this.copiesChanged();
     this.#stopListening = this.#log.onAppended((item) => {
       this.#recent.push(item, this.#log.durableLsn);
+      if (item.type === 'record') this.#commitTimes.appended(item.lsn);
       this.#trackDurability();
       this.#pokeAll();
     });
@@ -131,13 +134,18 @@ export class ActiveCopy implements Journal {
 
   /**
    * Changes of this epoch that are committed and, as far as this copy has heard, durable on no other machine: what the
-   * loss of this one would lose now. Null where no other has a copy. The first record of an epoch is nobody's change.
+   * loss of this one would lose now. Null where no other has a copy. The first record of an epoch is nobody's change;
+   * each of the others counts as one.
    */
   get exposedChanges(): number | null {
     const { elsewhere } = this.#options.copies;
     if (elsewhere.length === 0) return null;
     const held = Math.max(makeLsn(this.epoch, 1), ...elsewhere.map((copy) => this.#commit.durableAt(copy)));
     return Math.max(0, this.#commit.committed - held);
+  }
+
+  get commitTimes(): CommitTimeFacts {
+    return this.#commitTimes.facts;
   }
 
   get hasEnded(): boolean {
@@ -223,9 +231,9 @@ export class ActiveCopy implements Journal {
     return this.#log.endLsn + 1;
   }
 
-  append(kind: number, payload: Uint8Array, spacious?: SpaciousPayload): number {
+  append(kind: number, payload: Uint8Array): number {
     if (this.#ended !== undefined) throw notActive(this.#ended);
-    return this.#log.append(kind, payload, { spacious }).lsn;
+    return this.#log.append(kind, payload).lsn;
   }
 
   committed(lsn: number): Promise<void> {
@@ -259,6 +267,7 @@ export class ActiveCopy implements Journal {
   }
 
   #onCommitted(): void {
+    this.#commitTimes.committedTo(this.#commit.committed);
     this.#waiters.committedTo(this.#commit.committed);
     this.#pokeAll();
   }
@@ -342,8 +351,9 @@ export class ActiveCopy implements Journal {
     const { host } = subscription;
     if (this.#subscriptions.get(host) !== subscription) return;
     this.#subscriptions.delete(host);
-    this.#options.lease.doubt(this.#options.clock.monotonicMs());
-    this.#options.requests.nudge();
+    // The one that follows in its place needs the register for itself.
+    if (this.#ended === undefined) this.#options.lease.doubt(this.#options.clock.monotonicMs());
+    if (this.#ended === undefined) this.#options.requests.nudge();
     this.#options.logger.warn({ peer: host, reason }, 'a copy is no longer connected');
     this.#membership.disconnected(host);
   }

@@ -6,6 +6,7 @@
  * It holds what is committed and nothing else. A passive copy's log may go further than what it has applied; that part
  * may yet be withdrawn.
  */
+import type { Clock } from '../../base/clock.ts';
 import { isProblem, Problem } from '../../base/problem.ts';
 import { closedName, decodeHeader } from '../../log/log-file.ts';
 import type { LogReader } from '../../log/log-reader.ts';
@@ -13,6 +14,7 @@ import { formatLsn } from '../../log/lsn.ts';
 import { readFrame } from '../../log/record.ts';
 import { replicationLimits } from '../limits.ts';
 import type { SeedSnapshot } from '../seeding/seed-manifest.ts';
+import { SeedProgress } from '../seeding/seed-progress.ts';
 import { PackCheck } from '../upkeep/pack-check.ts';
 import { BACKUP_FORMAT, type BackupFile, type BackupManifest, type BackupType, baseFor } from './backup-manifest.ts';
 
@@ -42,7 +44,7 @@ export interface BackupSource {
   /** The last LSN that is committed and applied here. */
   committedLsn(): number;
   takeSnapshot(): Promise<SeedSnapshot>;
-  wallMs(): number;
+  readonly clock: Pick<Clock, 'monotonicMs' | 'wallMs'>;
   onProgress(line: string): void;
 }
 
@@ -60,7 +62,7 @@ export async function takeBackup(source: BackupSource, place: BackupPlace, type:
       storageGroup: source.storageGroup,
       signature: source.signature,
       host: source.host,
-      takenMs: Math.floor(source.wallMs()),
+      takenMs: Math.floor(source.clock.wallMs()),
       baseId: base?.id ?? null,
       startLsn: parts.startLsn,
       endLsn: log.endLsn,
@@ -109,9 +111,11 @@ async function copySnapshot(
   const snapshot = await source.takeSnapshot();
   try {
     const files: BackupFile[] = [];
+    const progress = new SeedProgress(source.clock, (line) => source.onProgress(line), null);
+    progress.begin(snapshot.manifest.files.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0));
     for (const { name, sizeBytes } of snapshot.manifest.files) {
-      source.onProgress(`copying ${name} (${(sizeBytes / 1024 / 1024).toFixed(1)} MiB)`);
-      files.push(await place.write(id, name, readInChunks(snapshot, name, sizeBytes)));
+      const onRead = (bytes: number): void => progress.add(bytes, 0);
+      files.push(await place.write(id, name, readInChunks(snapshot, { name, sizeBytes, onRead })));
     }
     return { startLsn: snapshot.manifest.lsn, files };
   } finally {
@@ -119,13 +123,17 @@ async function copySnapshot(
   }
 }
 
-async function* readInChunks(snapshot: SeedSnapshot, name: string, sizeBytes: number): AsyncGenerator<Buffer> {
+async function* readInChunks(
+  snapshot: SeedSnapshot,
+  { name, sizeBytes, onRead }: { name: string; sizeBytes: number; onRead: (bytes: number) => void },
+): AsyncGenerator<Buffer> {
   const check = name.startsWith('packs/') ? new PackCheck(name) : undefined;
   for (let position = 0; position < sizeBytes; position += replicationLimits.seedChunkBytes) {
     const length = Math.min(replicationLimits.seedChunkBytes, sizeBytes - position);
     const chunk = await snapshot.read(name, position, length);
     check?.add(chunk);
     yield chunk;
+    onRead(length);
   }
   check?.finish();
 }

@@ -45,6 +45,7 @@ export function decideContinuation(facts: ContinuationFacts): Continuation {
   return endLsn === commonLsn && generation === place.generation ? 'as-it-is' : 'cut';
 }
 
+/** No fault where the log ends there anyway: damage took the records, and they are fetched again. */
 export function databaseIsAhead(commonLsn: number): Problem {
   return diverged(`the database holds records behind ${formatLsn(commonLsn)} that it does not have`);
 }

@@ -12,6 +12,7 @@ import type { LogRecord } from '../../log/record.ts';
 import { scanRecords } from '../../log/scan.ts';
 import type { TailRecord } from '../../store/divergent-tail.ts';
 import { factIfKnown } from '../../store/facts.ts';
+import { GatheredPieces } from '../../store/gathered-pieces.ts';
 
 export const QUARANTINE = 'quarantine';
 const TAIL_NOTE = 'tail.json';
@@ -88,9 +89,11 @@ async function readNote(disk: Disk, path: string): Promise<Readonly<Record<strin
 }
 
 /**
- * The whole records behind `behindLsn`, file by file. What is damaged ends its file's part and no other.
+ * The whole records behind `behindLsn`, file by file, large messages in one. What is damaged ends its file's part and
+ * no other. A message that began to come before `behindLsn` counts as damaged.
  */
 export async function* readTail(disk: Disk, { folder, behindLsn }: Tail): AsyncGenerator<TailRecord> {
+  const pieces = new GatheredPieces();
   for (const { name, header } of await listLogFiles(disk, folder)) {
     if (header === undefined) continue;
     const records: LogRecord[] = [];
@@ -98,6 +101,10 @@ export async function* readTail(disk: Disk, { folder, behindLsn }: Tail): AsyncG
       if (record.lsn > behindLsn) records.push(record);
     });
     const { signature, createdMs: fileCreatedMs } = header;
-    for (const record of records) yield { lsn: record.lsn, fact: factIfKnown(record), signature, fileCreatedMs };
+    for (const record of records) {
+      const fact = factIfKnown(record);
+      if (fact?.type === 'MessagePiece') pieces.add(fact);
+      else yield { lsn: record.lsn, fact: fact && pieces.whole(fact), signature, fileCreatedMs };
+    }
   }
 }

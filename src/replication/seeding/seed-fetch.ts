@@ -7,6 +7,7 @@
  *
  * A connection that breaks costs what was under way: the next attempt finds the rest by its checksums (seed-place.ts).
  */
+import { mebibytes } from '../../base/byte-progress.ts';
 import { ByteWriter } from '../../base/bytes.ts';
 import { type Clock, sleep } from '../../base/clock.ts';
 import type { Network } from '../../base/network.ts';
@@ -29,7 +30,7 @@ import {
   WAITING,
 } from './seed-manifest.ts';
 import { type MissingRange, type OldLog, SeedPlace } from './seed-place.ts';
-import { mebibytes, SeedProgress, type SeedReport } from './seed-progress.ts';
+import { SeedProgress, type SeedReport } from './seed-progress.ts';
 
 export interface SeedOptions {
   readonly endpoint: string;

@@ -1,4 +1,6 @@
-/** How far a seed is: numbers for the status, and lines for whoever waits for the command. */
+/** How far a seed or a backup is: numbers for the status, and lines for whoever waits for the command. */
+import { present } from '../../base/assert.ts';
+import { ByteProgress } from '../../base/byte-progress.ts';
 import type { Clock } from '../../base/clock.ts';
 
 export interface SeedReport {
@@ -16,14 +18,13 @@ export interface SeedReport {
 }
 
 export class SeedProgress {
-  readonly #clock: Clock;
+  readonly #clock: Pick<Clock, 'monotonicMs'>;
   readonly #tell: (line: string) => void;
   readonly #nothing: SeedReport;
   #report: SeedReport;
-  #startedMs = 0;
-  #toldTenths = 0;
+  #attempt: ByteProgress | undefined;
 
-  constructor(clock: Clock, tell: (line: string) => void, reason: string | null) {
+  constructor(clock: Pick<Clock, 'monotonicMs'>, tell: (line: string) => void, reason: string | null) {
     this.#clock = clock;
     this.#tell = tell;
     this.#nothing = { totalBytes: 0, doneBytes: 0, fetchedBytes: 0, bytesPerSecond: 0, secondsLeft: null, reason };
@@ -37,35 +38,19 @@ export class SeedProgress {
   /** Of one attempt; what was fetched counts on. */
   begin(totalBytes: number): void {
     this.#report = { ...this.#nothing, totalBytes, fetchedBytes: this.#report.fetchedBytes };
-    this.#startedMs = this.#clock.monotonicMs();
-    this.#toldTenths = 0;
+    this.#attempt = new ByteProgress(this.#clock, totalBytes, this.#tell);
   }
 
   add(bytes: number, fetchedBytes: number): void {
-    const doneBytes = this.#report.doneBytes + bytes;
-    const { totalBytes } = this.#report;
-    const seconds = Math.max(0.001, (this.#clock.monotonicMs() - this.#startedMs) / 1000);
+    const attempt = present(this.#attempt, 'An attempt has begun');
+    attempt.add(bytes);
+    const { doneBytes, bytesPerSecond, secondsLeft } = attempt;
     this.#report = {
       ...this.#report,
       doneBytes,
       fetchedBytes: this.#report.fetchedBytes + fetchedBytes,
-      bytesPerSecond: Math.round(doneBytes / seconds),
-      secondsLeft: Math.ceil((totalBytes - doneBytes) / (doneBytes / seconds)),
+      bytesPerSecond: Math.round(bytesPerSecond),
+      secondsLeft,
     };
-    this.#tellTenth();
   }
-
-  /** A line for every tenth of the way. */
-  #tellTenth(): void {
-    const { totalBytes, doneBytes, bytesPerSecond, secondsLeft } = this.#report;
-    const tenths = Math.floor((doneBytes * 10) / Math.max(1, totalBytes));
-    if (tenths === this.#toldTenths) return;
-    this.#toldTenths = tenths;
-    const rate = `${mebibytes(bytesPerSecond)} MiB/s`;
-    this.#tell(`${tenths * 10} % of ${mebibytes(totalBytes)} MiB, ${rate}, ${secondsLeft ?? 0} s left`);
-  }
-}
-
-export function mebibytes(bytes: number): string {
-  return (bytes / 1024 / 1024).toFixed(1);
 }

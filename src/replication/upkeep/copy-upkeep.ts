@@ -8,6 +8,7 @@ import { Problem } from '../../base/problem.ts';
 import type { ContentIndexStatus } from '../../store/content-index.ts';
 import type { StorageGroup } from '../../store/storage-group.ts';
 import type { ActiveCopy } from '../active/active-copy.ts';
+import type { CommitTimeFacts } from '../active/commit-times.ts';
 import { type BackupPlace, takeBackup } from '../backup/backup.ts';
 import type { BackupManifest, BackupType } from '../backup/backup-manifest.ts';
 import type { BackupTaken, BackupTimes } from '../backup/backup-note.ts';
@@ -25,6 +26,8 @@ export interface UpkeepFacts {
   readonly seed: SeedReport | null;
   /** Of an active copy (ActiveCopy.exposedChanges); null on a passive one. */
   readonly exposedChanges: number | null;
+  /** Null on a passive copy. */
+  readonly commitTimes: CommitTimeFacts | null;
   readonly quarantine: QuarantineFacts;
   readonly room: RoomFacts;
 }
@@ -33,12 +36,12 @@ export interface CopyUpkeepOptions {
   readonly host: string;
   readonly storageGroup: string;
   readonly circularLogging: boolean;
-  readonly clock: Pick<Clock, 'wallMs'>;
+  readonly clock: Pick<Clock, 'monotonicMs' | 'wallMs'>;
   readonly logger: Logger;
   readonly storage: CopyStorage;
   readonly files: CopyFiles;
   /** Undefined on a passive copy. */
-  readonly active: () => Pick<ActiveCopy, 'committedLsn' | 'exposedChanges'> | undefined;
+  readonly active: () => Pick<ActiveCopy, 'committedLsn' | 'exposedChanges' | 'commitTimes'> | undefined;
   /** Why nothing of the kind can be done now. */
   readonly obstacle: () => string | undefined;
   /** Of the active copy; undefined on a passive one. */
@@ -59,7 +62,7 @@ export class CopyUpkeep {
 
   /** A backup to `place`, while everything goes on. Problem('BackupNotPossible' | 'BackupSourceDamaged' | …) */
   async backUp(place: BackupPlace, type: BackupType, onProgress: (line: string) => void): Promise<BackupManifest> {
-    const { storageGroup, clock, files } = this.#options;
+    const { storageGroup, files } = this.#options;
     const obstacle = this.#isBackingUp ? 'a backup of it is running' : this.#options.obstacle();
     if (obstacle !== undefined) {
       throw new Problem('BackupNotPossible', `Cannot back up this copy of ${storageGroup}: ${obstacle}.`, {
@@ -80,7 +83,6 @@ export class CopyUpkeep {
           firstReadableLsn,
           committedLsn: () => this.#committedLsn(),
           takeSnapshot: () => files.takeSnapshot(),
-          wallMs: () => clock.wallMs(),
           onProgress,
         },
         place,
@@ -122,6 +124,7 @@ export class CopyUpkeep {
       contentIndex: storage.contentIndex?.status() ?? null,
       seed: seed(),
       exposedChanges: active()?.exposedChanges ?? null,
+      commitTimes: active()?.commitTimes ?? null,
       quarantine: quarantine(),
       room: this.room.facts,
     };

@@ -23,11 +23,11 @@ export class CommittedInSet implements Checker {
     const { standby } = knownCopies(group);
     const all = group.copies.filter((copy) => !standby.includes(copy));
     for (const name of isStrict ? all : group.inSync) {
-      const durableLsn = this.#cluster.host(name).durableLsn;
-      if (durableLsn >= lsn) continue;
+      const { heldLsn } = this.#cluster.host(name).home;
+      if (heldLsn >= lsn) continue;
       throw new Violation(
         'C1',
-        `${host.name} answers for ${formatLsn(lsn)}, ${isStrict ? `the mode asks for ${name}` : `the register names ${name} in sync`}, whose log is durable to ${formatLsn(durableLsn)}`,
+        `${host.name} answers for ${formatLsn(lsn)}, ${isStrict ? `the mode asks for ${name}` : `the register names ${name} in sync`}, whose log is durable to ${formatLsn(heldLsn)}`,
       );
     }
   }

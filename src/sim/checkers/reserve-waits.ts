@@ -26,7 +26,8 @@ export class ReserveWaits implements Checker {
     if (waiting !== undefined)
       throw new Violation('S25', `${waiting} is a standby copy, and the register has it in sync`);
     const { active } = group;
-    if (active === null || active === was.active || activatesItself(group, active)) return;
+    // As it was before: whoever leads is no standby copy any more.
+    if (active === null || active === was.active || activatesItself(was, active)) return;
     if (this.#cluster.administrator.wantedActive(active)) return;
     throw new Violation('S25', `${active} leads under epoch ${group.epoch}, and nobody has said so`);
   }

@@ -68,7 +68,7 @@ function readsAtOnce(store: MailStore): MailStore {
   };
   return altered(store, {
     deliver: (delivery) => noted(store.deliver(delivery)),
-    append: (folderId, messages) => noted(store.append(folderId, messages)),
+    append: (...asked) => noted(store.append(...asked)),
     changeFlags: (folderId, uids, change) => noted(store.changeFlags(folderId, uids, change)),
     createMailbox: (request) => noted(store.createMailbox(request)),
     settled: () => {
@@ -92,7 +92,7 @@ function renewsUidValidity(store: MailStore): MailStore {
 function keepsFlagsBeside(store: MailStore): MailStore {
   return altered(store, {
     changeFlags: (folderId, uids) => {
-      const known = store.uids(folderId).filter((uid) => uids.has(uid));
+      const known = Array.from(store.uids(folderId)).filter((uid) => uids.has(uid));
       const rows = known.flatMap((uid) => store.message(folderId, uid) ?? []);
       return Promise.resolve(rows.map((row) => ({ ...row, flags: row.flags | FLAG_FLAGGED })));
     },
@@ -154,6 +154,17 @@ export const storeAndMailBugs: readonly PlantedBug[] = [
     budgetSeeds: 5,
     mode: 'sync',
     ports: { wrapStore: deduplicatesByMessageId },
+  },
+  {
+    name: 'command done again',
+    what: 'a command that is said to the next copy is done there, whether it was done before or not',
+    breaks: 'M7',
+    budgetSeeds: 60,
+    faults: ['copy killed', 'connections broken', 'clients cut off'],
+    mode: 'sync',
+    ports: {
+      wrapStore: (store) => altered(store, { append: (folderId, messages) => store.append(folderId, messages) }),
+    },
   },
   {
     name: 'duplicate answered at once',

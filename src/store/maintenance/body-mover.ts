@@ -12,7 +12,7 @@ import type { StatementSync } from 'node:sqlite';
 import { assert } from '../../base/assert.ts';
 import { crc32 } from '../../base/checksum.ts';
 import type { Database } from '../database.ts';
-import { type BodyPlace, headOf, type Packs } from '../packs.ts';
+import { type BodyPlace, headOf, type Packs, takePackBelow } from '../packs.ts';
 import { MOVED_AT_ONCE_BYTES } from './limits.ts';
 import { ENTRY_HEAD_BYTES } from './pack-name.ts';
 
@@ -77,15 +77,12 @@ export class BodyMover {
     tally.moveEnd = 0;
   }
 
-  /** Its number is below that of the pack that grows with the log, so it is kept by every rule about older packs. */
   #beginPack(): void {
     this.finish();
     this.#database.begin();
     const { tally } = this.#database;
-    tally.movePack = tally.packEnd === 0 ? tally.pack : tally.pack + 1;
+    tally.movePack = takePackBelow(tally);
     tally.moveEnd = 0;
-    tally.pack = tally.movePack + 1;
-    tally.packEnd = 0;
     this.#lastBodyId = 0;
     this.#cuts = this.#packs.cuts;
   }

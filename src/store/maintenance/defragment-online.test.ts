@@ -102,7 +102,10 @@ test('online defragmentation: packs with little in them: are emptied and go; wha
   assert.equal(assertReadable(world), MESSAGES_LEFT);
   assert.deepEqual(readAll(), checksums);
   assert.equal(digestApplied(database).sha256, before);
-  assert.match(copy.said.join('\n'), /packs emptied/);
+  assert.match(
+    copy.said.join('\n'),
+    /^2 packs are to be emptied; .*\n0 % of [\d.]+ MiB\n10 % of .*, [1-9]\d* s left\n(.*\n)*100 % of .*, 0 s left$/m,
+  );
   assert.equal((await defragmentOnline(copyOf(world))).movedBodies, 0, 'a second run finds nothing to do');
 });
 

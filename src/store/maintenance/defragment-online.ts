@@ -6,6 +6,7 @@
  *
  * The bytes of a pack go when the database's next complete checkpoint has made the new places safe (commit.ts).
  */
+import { ByteProgress } from '../../base/byte-progress.ts';
 import type { Database } from '../database.ts';
 import type { Packs } from '../packs.ts';
 import { BodyMover, type MoveCount } from './body-mover.ts';
@@ -103,14 +104,15 @@ class Run {
     );
     const deadBytes = fills.reduce((sum, { sizeBytes, liveBytes }) => sum + sizeBytes - liveBytes, 0);
     this.#copy.onProgress(`${fills.length} packs are to be emptied; ${deadBytes} bytes in them are of no use any more`);
-    for (const [index, { pack }] of fills.entries()) {
-      await this.#empty(pack);
-      this.#copy.onProgress(`${index + 1} of ${fills.length} packs emptied, ${this.#moved.bytes} bytes moved`);
-    }
+    if (fills.length === 0) return;
+    const liveBytes = fills.reduce((sum, fill) => sum + fill.liveBytes, 0);
+    const progress = new ByteProgress(this.#copy, liveBytes, (line) => this.#copy.onProgress(line));
+    for (const fill of fills) await this.#empty(fill, progress);
     await this.#step(() => this.#mover?.finish());
   }
 
-  async #empty(pack: number): Promise<void> {
+  async #empty({ pack, liveBytes }: PackFill, progress: ByteProgress): Promise<void> {
+    const endBytes = progress.doneBytes + liveBytes;
     const { ids, positions } = await this.#copy.bodiesOf(pack);
     const damagedBefore = this.#moved.damaged;
     let warmed = 0;
@@ -120,8 +122,12 @@ class Run {
         await this.#copy.warm(pack, position, WARMED_BYTES);
         warmed = position + WARMED_BYTES;
       }
+      const movedBefore = this.#moved.bytes;
       index = await this.#step((store, isOver) => this.#moverOf(store).step(pack, ids, index, isOver));
+      progress.add(Math.min(this.#moved.bytes - movedBefore, endBytes - progress.doneBytes));
     }
+    // What was removed meanwhile, or is damaged, does not move.
+    progress.add(endBytes - progress.doneBytes);
     if (this.#moved.damaged === damagedBefore) this.#emptiedPacks += 1;
   }
 

@@ -10,10 +10,14 @@ import { crc32 } from '../../base/checksum.ts';
 import { Problem } from '../../base/problem.ts';
 import { readTally, type Tally } from '../database.ts';
 import { databaseProblem } from '../database-problem.ts';
-import { type PackDevice, Packs } from '../packs.ts';
+import { BODY_PIECE_BYTES } from '../limits.ts';
+import { type PackDevice, Packs, takePackBelow } from '../packs.ts';
 import { enableRowSums } from '../row-sum.ts';
 import type { Pace } from './finding.ts';
 import { PLACES_AT_ONCE } from './limits.ts';
+
+/** The counters that say where bodies go. */
+const PLACES = ['pack', 'packEnd', 'movePack', 'moveEnd', 'longPack', 'longEnd', 'comingEnd'] as const;
 
 export interface Defragmentation {
   readonly bodies: number;
@@ -65,7 +69,17 @@ async function writeAnew(options: DefragmentOptions): Promise<Defragmentation> {
 async function moveBodies(target: DatabaseSync, options: DefragmentOptions): Promise<Defragmentation> {
   const source = new Packs(options.packs);
   const packs = new Packs(options.targetPacks, options.packBytes);
-  const tally: Tally = { ...readTally(target), pack: 1, packEnd: 0, movePack: 0, moveEnd: 0 };
+  const before = readTally(target);
+  const tally: Tally = {
+    ...before,
+    pack: 1,
+    packEnd: 0,
+    movePack: 0,
+    moveEnd: 0,
+    longPack: 0,
+    longEnd: 0,
+    comingEnd: 0,
+  };
   const batch = target.prepare(
     `SELECT id, pack, position, size_bytes, crc32 FROM body WHERE id > ? ORDER BY id LIMIT ${PLACES_AT_ONCE}`,
   );
@@ -88,19 +102,30 @@ async function moveBodies(target: DatabaseSync, options: DefragmentOptions): Pro
       await options.pace?.(bytes.length);
     }
   }
+  await keepComing(options, before, tally);
   writeTally(target, tally);
   return { bodies, bodyBytes, tally };
+}
+
+/** What has come of large messages, and belongs to no body yet (coming-messages.ts). */
+async function keepComing({ packs, targetPacks, pace }: DefragmentOptions, before: Tally, tally: Tally): Promise<void> {
+  if (before.comingEnd === before.longEnd) return;
+  tally.longPack = takePackBelow(tally);
+  tally.comingEnd = before.comingEnd - before.longEnd;
+  for (let at = 0; at < tally.comingEnd; at += BODY_PIECE_BYTES) {
+    const length = Math.min(BODY_PIECE_BYTES, tally.comingEnd - at);
+    targetPacks.append(tally.longPack, at, packs.read(before.longPack, before.longEnd + at, length));
+    await pace?.(length);
+  }
 }
 
 function writeTally(target: DatabaseSync, tally: Tally): void {
   target.exec(`
     DELETE FROM pack;
     INSERT INTO pack SELECT pack, count(*) FROM body GROUP BY pack;
-    UPDATE meta SET value = 0 WHERE name IN ('movePack', 'moveEnd');
   `);
   const set = target.prepare('UPDATE meta SET value = ? WHERE name = ?');
-  set.run(tally.pack, 'pack');
-  set.run(tally.packEnd, 'packEnd');
+  for (const name of PLACES) set.run(tally[name], name);
 }
 
 function changed(bodyId: number): Problem {

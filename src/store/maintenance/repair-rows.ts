@@ -14,6 +14,7 @@ import {
   SCHEMA_VERSION_WITH_HEADS,
   SCHEMA_VERSION_WITH_OUTBOX,
   SCHEMA_VERSION_WITH_PEOPLE,
+  SCHEMA_VERSION_WITH_PIECES,
   UID_TOTAL_MASK,
 } from '../schema.ts';
 import type { LostMessage } from './repair.ts';
@@ -172,6 +173,8 @@ export function recount(target: DatabaseSync): void {
       WHERE name = 'schema_version' AND EXISTS (SELECT 1 FROM folder WHERE mailbox = ${ALL_MAILBOXES});
     UPDATE meta SET value = ${SCHEMA_VERSION_WITH_PEOPLE}
       WHERE name = 'schema_version' AND EXISTS (SELECT 1 FROM annotation WHERE owner = ${PEOPLE});
+    UPDATE meta SET value = ${SCHEMA_VERSION_WITH_PIECES}
+      WHERE name = 'schema_version' AND EXISTS (SELECT 1 FROM meta WHERE name = 'longPack' AND value > 0);
   `);
 }
 

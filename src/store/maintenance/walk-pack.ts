@@ -7,7 +7,7 @@
 import { crc32 } from '../../base/checksum.ts';
 import type { Disk } from '../../log/disk.ts';
 import { MAX_STORED_MESSAGE_BYTES } from '../limits.ts';
-import { PACK_MAGIC } from '../packs.ts';
+import { decodeHead, PACK_MAGIC } from '../packs.ts';
 import type { Finding, Pace } from './finding.ts';
 import { MAX_SEARCH_FACTOR, READ_BYTES } from './limits.ts';
 import { ENTRY_HEAD_BYTES } from './pack-name.ts';
@@ -81,11 +81,9 @@ class Walk implements PackWalk {
 
   /** A whole entry, or undefined. */
   async #entryAt(position: number): Promise<PackEntry | undefined> {
-    const head = await this.#bytes(position, ENTRY_HEAD_BYTES);
-    if (head.length < ENTRY_HEAD_BYTES || head.readUInt32LE(0) !== PACK_MAGIC) return undefined;
-    const bodyId = head.readUInt32LE(8) * 0x1_0000_0000 + head.readUInt32LE(4);
-    const sizeBytes = head.readUInt32LE(12);
-    const checksum = head.readUInt32LE(16);
+    const head = decodeHead(await this.#bytes(position, ENTRY_HEAD_BYTES));
+    if (head === undefined) return undefined;
+    const { bodyId, sizeBytes, crc32: checksum } = head;
     const isPlausible =
       sizeBytes <= MAX_STORED_MESSAGE_BYTES && position + ENTRY_HEAD_BYTES + sizeBytes <= this.#endByte;
     if (!isPlausible || bodyId <= (this.entries.at(-1)?.bodyId ?? 0)) return undefined;

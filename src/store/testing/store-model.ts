@@ -134,7 +134,7 @@ export class StoreModel {
     for (const [id, model] of this.folders) {
       const messages = [...model.messages];
       const folder = store.folderById(id);
-      assert.deepEqual(store.uids(id), [...model.messages.keys()]);
+      assert.deepEqual([...store.uids(id)], [...model.messages.keys()]);
       assert.deepEqual(
         store
           .messages(id, 1, 2 ** 32 - 1, 1_000_000)

@@ -8,6 +8,7 @@ import { encodeStructure } from '../../mail/structure-codec.ts';
 import { printTraceHeader, traceFields } from '../../mail/trace-header.ts';
 import { Database } from '../database.ts';
 import { digestApplied } from '../digest.ts';
+import type { PieceSizes } from '../large-messages.ts';
 import type { Delivery, Folder, Mailbox, NewMessage } from '../mail-store.ts';
 import { Packs } from '../packs.ts';
 import { Replayer } from '../replay.ts';
@@ -56,17 +57,18 @@ interface WorldOptions {
   readonly journal?: MemoryJournal;
   readonly seed?: number;
   readonly packBytes?: number;
+  readonly pieceSizes?: PieceSizes;
   /** Of a database that is gone on with. */
   readonly image?: Uint8Array;
 }
 
 export function makeWorld(options: WorldOptions = {}): World {
-  const { journal = new MemoryJournal(), seed = 1, packBytes = TEST_PACK_BYTES, image } = options;
+  const { journal = new MemoryJournal(), seed = 1, packBytes = TEST_PACK_BYTES, image, pieceSizes } = options;
   const database = new Database({ path: ':memory:', signature: SIGNATURE, ...(image === undefined ? {} : { image }) });
   const device = new MemoryPacks();
   const packs = new Packs(device, packBytes);
   const clock = new TestClock();
-  const store = new StorageGroup({ database, packs, journal, clock, random: new SeededRandom(seed) });
+  const store = new StorageGroup({ database, packs, journal, clock, random: new SeededRandom(seed), pieceSizes });
   return { database, device, packs, journal, clock, store };
 }
 

@@ -5,15 +5,18 @@ import { silentLogger } from '../../base/logger.ts';
 import { SeededRandom } from '../../base/random.ts';
 import { ManualClock, settle } from '../../base/testing/manual-clock.ts';
 import type { CopyFinder } from '../../directory/copy-finder.ts';
+import type { RecipientAnswer } from '../../directory/recipients.ts';
 import { Copies, STORAGE_GROUP } from '../../directory/testing/copies.ts';
 import { MemoryStore } from '../../directory/testing/memory-store.ts';
 import { MemoryDisk, type MemoryLogDevice } from '../../log/testing/memory-disk.ts';
 import { TransactionLog } from '../../log/transaction-log.ts';
+import { encodeTrace } from '../../mail/delivery-trace.ts';
 import { Acceptance, type IncomingMessage, type Verdict } from '../acceptance.ts';
 import { DeliveryClient } from '../delivery-client.ts';
 import { DeliveryIds } from '../delivery-id.ts';
 import { HubShadows } from '../hub-shadows.ts';
 import { deliveryClientLimits, queueLimits } from '../limits.ts';
+import { OwedReports } from '../owed-reports.ts';
 import { type CommitMode, DeliveryQueue } from '../queue.ts';
 import { Redelivery } from '../redelivery.ts';
 import { Route } from '../route.ts';
@@ -41,6 +44,8 @@ export class HubStory {
   /** Hubs that may keep what waits here. Undefined: one disk counts. */
   others: readonly string[] | undefined;
   mode: CommitMode;
+  /** By mailbox: as senders call it. */
+  names: ReadonlyMap<string, string> = new Map();
   limits = { ...queueLimits };
   disk = new MemoryDisk();
   /** What the queue's owner was told. */
@@ -117,14 +122,24 @@ export class HubStory {
     const shadows = others && new HubShadows({ host, others, network, gate: () => undefined, clock, logger });
     const secondDisk = shadows?.add({ storageGroup: STORAGE_GROUP, queue, finder });
     shadows?.start();
-    const redelivery = new Redelivery({ queue, finder, clock, logger });
     const client = new DeliveryClient({ finder, clock, limits: deliveryClientLimits });
     const route = new Route({ storageGroup: STORAGE_GROUP, client, queue, mode, logger, secondDisk });
+    const directory = { locate: async (address: string) => this.#locate(address) };
+    const reports = new OwedReports({ directory, acceptedDomains: ['example.com'], host, clock, logger });
+    reports.routes.set(STORAGE_GROUP, route);
+    const redelivery = new Redelivery({ queue, finder, clock, logger, reports });
     const ids = new DeliveryIds(clock, new SeededRandom(++this.#starts));
     const acceptance = new Acceptance({ routes: [route], ids, clock, logger });
     this.#running = { log, queue, redelivery, finder, acceptance, device, shadows };
     await settle();
     return this;
+  }
+
+  /** The senders of these stories. */
+  #locate(address: string): RecipientAnswer {
+    if (!address.endsWith('@example.com')) return { outcome: 'not-local' };
+    const isKnown = this.store.mailboxByAddress(address) !== undefined;
+    return isKnown ? { outcome: 'known', address, storageGroup: STORAGE_GROUP } : { outcome: 'unknown' };
   }
 
   async stop(): Promise<void> {
@@ -164,15 +179,20 @@ export class HubStory {
   }
 
   /** By LMTP, unless `hasOneReply`. */
-  accept(text: string, recipients: readonly string[] = [ANNA], hasOneReply = false): Promise<Verdict> {
+  accept(
+    text: string,
+    recipients: readonly string[] = [ANNA],
+    hasOneReply = false,
+    sender = 'sender@example.org',
+  ): Promise<Verdict> {
     const message: IncomingMessage = {
-      sender: 'sender@example.org',
+      sender,
       recipients: recipients.map((address) => {
         const recipient = { address, storageGroup: STORAGE_GROUP };
         return address.endsWith('@outside.test') ? { ...recipient, isOutgoing: true } : recipient;
       }),
       bytes: Buffer.from(`Subject: story\r\n\r\n${text}\r\n`),
-      trace: '',
+      trace: encodeTrace({ received: '', names: this.names }),
       hasOneReply,
     };
     return this.#parts.acceptance.accept(message);

@@ -10,8 +10,9 @@ import { receptionLimits } from '../limits.ts';
 import { ReceivingMemory } from '../receiving-memory.ts';
 import { replies } from '../replies.ts';
 import type { ReceivedMessage } from '../sender-checks.ts';
-import { type ReceptionKind, SmtpListener } from '../smtp-listener.ts';
+import { type LoginExchange, type LoginPort, type ReceptionKind, SmtpListener } from '../smtp-listener.ts';
 import type { SpamVerdict } from '../spam-filter.ts';
+import { openMemoryFile } from './memory-file.ts';
 import { RawSmtpClient } from './raw-smtp-client.ts';
 
 /** The library's own certificate, made for tests. */
@@ -27,6 +28,7 @@ export class ReceptionStory {
   verdict: ((message: IncomingMessage) => Promise<Verdict>) | undefined;
   readonly checked: ReceivedMessage[] = [];
   spam: SpamVerdict = { kind: 'unknown' };
+  offersScram = false;
   readonly memory: ReceivingMemory;
   readonly #listener: SmtpListener;
   readonly #clients: RawSmtpClient[] = [];
@@ -49,6 +51,7 @@ export class ReceptionStory {
       limits: all,
       room: new ConnectionRoom(() => all),
       memory: this.memory,
+      openFile: openMemoryFile,
       clock: realClock,
       logger: silentLogger,
       resolve: async (recipient) => {
@@ -65,11 +68,9 @@ export class ReceptionStory {
           return { bytes: message.bytes, results: message.isSubmitted ? undefined : 'example.com; spf=pass' };
         },
       },
-      login: async ({ user, password }) => {
-        if (password === 'later') return { outcome: 'unavailable' };
-        const known = { mailboxId: 1, storageGroup: KNOWN.storageGroup, others: ['info@example.com'] };
-        return password === 'secret' ? { outcome: 'ok', address: user, ...known } : { outcome: 'wrong' };
-      },
+      login: Object.assign(logIn, {
+        scram: { isOffered: () => this.offersScram, begin: () => ({ next: converse }) },
+      }),
     });
   }
 
@@ -128,3 +129,15 @@ function resolve(recipient: string): RecipientAnswer {
   if (recipient.startsWith('group')) return { ...KNOWN, address: 'anna@example.com', others };
   return { ...KNOWN, address: recipient };
 }
+
+const logIn: LoginPort = async ({ user, password }) => {
+  if (password === 'later') return { outcome: 'unavailable' };
+  const known = { mailboxId: 1, storageGroup: KNOWN.storageGroup, others: ['info@example.com'] };
+  return password === 'secret' ? { outcome: 'ok', address: user, ...known } : { outcome: 'wrong' };
+};
+
+/** A login in two steps. */
+const converse: LoginExchange['next'] = async (message) => {
+  if (message === 'first') return { outcome: 'challenge', message: 'more than first' };
+  return logIn({ user: 'anna@example.com', password: message === 'last' ? 'secret' : '', remoteAddress: '' });
+};

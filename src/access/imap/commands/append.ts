@@ -73,7 +73,7 @@ async function run(
     messages.push({ bytes, structure, flags, keywords, internalDateMs: dateMs ?? nowMs });
     await session.slice.step();
   }
-  const { uidValidity, uids } = await orTryCreate(session.store.append(folder.id, messages));
+  const { uidValidity, uids } = await orTryCreate(session.store.append(folder.id, messages, session.once));
   return { code: `APPENDUID ${uidValidity} ${printUids(uids)}` };
 }
 

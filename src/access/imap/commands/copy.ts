@@ -16,8 +16,11 @@ function define(name: string, numbering: Numbering): CommandDefinition {
       const uids = resolveMessages(folder, set);
       const targetFolder = existingFolder(session, target, { needs: 'i', orElse: 'TRYCREATE' });
       if (uids.length === 0) return {};
+      const { once } = session;
       const keeps = settableFlags(rightsIn(session, targetFolder));
-      return copyUid(await orTryCreate(session.store.copy(folder.folderId, UidSet.of(uids), targetFolder.id, keeps)));
+      return copyUid(
+        await orTryCreate(session.store.copy(folder.folderId, UidSet.of(uids), targetFolder.id, { keeps, once })),
+      );
     },
   });
 }

@@ -7,7 +7,7 @@ export const create = defineCommand({
   parse: readFolderName,
   run: async (session, name) => {
     const place = newFolderPlace(session, name);
-    await session.store.createFolder(place.mailboxId, place.name);
+    await session.store.createFolder(place.mailboxId, place.name, session.once);
     return {};
   },
 });

@@ -9,7 +9,7 @@ export const deleteFolder = defineCommand({
     const folder = existingFolder(session, name, { needs: 'x' });
     const { selected } = session;
     const isSelected = selected?.folderId === folder.id;
-    await session.store.deleteFolder(folder.mailboxId, folder.name);
+    await session.store.deleteFolder(folder.mailboxId, folder.name, session.once);
     if (isSelected) session.select(undefined);
     return {};
   },

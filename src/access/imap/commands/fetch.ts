@@ -11,7 +11,7 @@ import type { MessageRow } from '../../../store/mail-store.ts';
 import { type CommandDefinition, type Completion, defineCommand, type SessionContext } from '../command.ts';
 import { CommandRefused } from '../errors.ts';
 import { type FetchItem, readFetchItems } from '../fetch-items.ts';
-import { printSection } from '../fetch-section.ts';
+import { printSection, printShortSection } from '../fetch-section.ts';
 import { FetchedMessage } from '../fetched-message.ts';
 import { demandSelected, selectedFlags } from '../folder-rights.ts';
 import { messageRows } from '../message-rows.ts';
@@ -22,6 +22,7 @@ import { printFlags } from '../print-flags.ts';
 import { printBody, printEnvelope } from '../print-structure.ts';
 import { tellVanished } from '../resync.ts';
 import type { SelectedFolder } from '../selected-folder.ts';
+import type { AnswerBytes } from '../wire/answer-bytes.ts';
 import type { ArgumentReader } from '../wire/arguments.ts';
 import { SyntaxFault } from '../wire/token.ts';
 
@@ -47,16 +48,19 @@ async function run(session: SessionContext, { set, items, changes }: FetchArgume
   const maySee = (selectedFlags(session, folder).flags & FLAG_SEEN) !== 0;
   const setsSeen = maySee && !folder.readOnly && items.some((item) => item.kind === 'section' && !item.peek);
   const count = { printed: 0, gone: 0, damaged: 0 };
-  const brief = items.flatMap((item) => (item.kind === 'section' ? [] : [item.kind]));
-  const isBrief = brief.length === items.length;
+  const sections = items.filter(({ kind }) => kind === 'section').length;
+  let unwatched = 0;
   for (const row of messageRows(session.store, folder, uids, session.limits.rows)) {
     const marksSeen = setsSeen && (row.flags & FLAG_SEEN) === 0;
+    const isBrief = !marksSeen && sections * row.sizeBytes <= session.limits.bodyPieceBytes;
     const outcome = isBrief
-      ? printBrief(session, folder, row, brief)
+      ? printBrief(session, folder, row, items)
       : await printOrSkip(session, folder, row, { items, marksSeen });
     count[outcome]++;
+    // A look at the clock costs as much as a line.
+    const isWatched = sections > 0 || session.out.isLarge || ++unwatched % LINES_A_LOOK === 0;
     if (session.out.isLarge) await session.out.flush();
-    if (session.slice.isOver()) await session.slice.step();
+    if (isWatched && session.slice.isOver()) await session.slice.step();
   }
   if (count.damaged > 0) throw new CommandRefused('CORRUPTION', 'A message is damaged on this copy');
   return count.printed < uids.length ? { code: 'EXPUNGEISSUED', text: 'Some messages are gone' } : {};
@@ -77,9 +81,9 @@ function tellWhatVanished(
 async function changedOf(
   { store, limits, slice }: SessionContext,
   { folderId }: SelectedFolder,
-  uids: readonly number[],
+  uids: Uint32Array,
   { sinceModseq }: ChangesWish,
-): Promise<readonly number[]> {
+): Promise<Uint32Array> {
   const changed = new Set<number>();
   for (let afterUid = (uids[0] ?? 1) - 1; ; ) {
     const rows = store.changes.messages(folderId, { afterUid, sinceModseq }, limits.rows);
@@ -91,25 +95,42 @@ async function changedOf(
   }
 }
 
-type Outcome = 'printed' | 'gone' | 'damaged';
-type BriefKind = Exclude<FetchItem['kind'], 'section'>;
+const LINES_A_LOOK = 32;
 
-/** Without a promise for each message: lists of a whole folder are made of these. */
+type Outcome = 'printed' | 'gone' | 'damaged';
+
+/** Without a promise for each message: answers about whole folders are made of these. */
 function printBrief(
   session: SessionContext,
   folder: SelectedFolder,
   row: MessageRow,
-  kinds: readonly BriefKind[],
+  items: readonly FetchItem[],
 ): Outcome {
+  const { answer } = session.out;
+  const start = answer.length;
   try {
-    const message = new FetchedMessage(session.store, row);
-    const text = kinds.map((kind) => printItem(folder, message, kind)).join(' ');
-    session.out.text(`* ${folder.sequenceOf(row.uid) ?? 0} FETCH (${text})\r\n`);
+    const message = new FetchedMessage(session, row);
+    beginMessage(answer, folder, row);
+    for (const [index, item] of items.entries()) {
+      if (index > 0) answer.text(' ');
+      if (item.kind === 'section') printShortSection(answer, message, item);
+      else printItem(answer, folder, message, item.kind);
+    }
+    answer.text(')\r\n');
     return 'printed';
   } catch (error) {
+    answer.cut(start);
     return skipped(session, folder, row, { error, isUnsaid: true });
   }
 }
+
+function beginMessage(answer: AnswerBytes, folder: SelectedFolder, { uid }: MessageRow): void {
+  answer.text('* ');
+  answer.number(folder.sequenceOf(uid) ?? 0);
+  answer.text(' FETCH (');
+}
+
+type PlainKind = Exclude<FetchItem['kind'], 'section'>;
 
 interface Printing {
   readonly items: readonly FetchItem[];
@@ -159,8 +180,8 @@ async function printMessage(
   row: MessageRow,
   { items, marksSeen }: Printing,
 ): Promise<void> {
-  const message = new FetchedMessage(session.store, row);
-  session.out.text(`* ${folder.sequenceOf(row.uid) ?? 0} FETCH (`);
+  const message = new FetchedMessage(session, row);
+  beginMessage(session.out.answer, folder, row);
   let separator = '';
   for (const item of items) {
     if (session.out.pendingBytes >= session.limits.bodyPieceBytes) await session.out.flush();
@@ -169,31 +190,38 @@ async function printMessage(
     session.out.text(separator);
     separator = ' ';
     if (item.kind === 'section') await printSection(session, message, item);
-    else session.out.text(printItem(folder, message, item.kind));
+    else printItem(session.out.answer, folder, message, item.kind);
   }
   if (marksSeen) session.out.text(separator + (await markSeen(session, folder, row)));
   session.out.text(')\r\n');
 }
 
-function printItem(folder: SelectedFolder, message: FetchedMessage, kind: BriefKind): string {
+function printItem(answer: AnswerBytes, folder: SelectedFolder, message: FetchedMessage, kind: PlainKind): void {
   const { row } = message;
   switch (kind) {
     case 'uid':
-      return `UID ${row.uid}`;
+      answer.text('UID ');
+      return answer.number(row.uid);
     case 'flags':
-      return printKnownFlags(folder, row);
+      folder.flagsKnown(row);
+      answer.text('FLAGS ');
+      return answer.text(printFlags(row, folder.isRecent(row.uid)));
     case 'modseq':
-      return printModseq(row);
+      return answer.text(printModseq(row));
     case 'internalDate':
-      return `INTERNALDATE "${formatInternalDate(row.internalDateMs)}"`;
+      return answer.text(`INTERNALDATE "${formatInternalDate(row.internalDateMs)}"`);
     case 'size':
-      return `RFC822.SIZE ${row.sizeBytes}`;
+      answer.text('RFC822.SIZE ');
+      return answer.number(row.sizeBytes);
     case 'envelope':
-      return `ENVELOPE ${printEnvelope(message.envelope())}`;
+      answer.text('ENVELOPE ');
+      return printEnvelope(answer, message.keptStructure(), message.readHeader);
     case 'body':
-      return `BODY ${printBody(message.structure().root, false, message.wholeEnvelope)}`;
+      answer.text('BODY ');
+      return printBody(answer, message.keptStructure(), false, message.readHeader);
     case 'bodyStructure':
-      return `BODYSTRUCTURE ${printBody(message.structure().root, true, message.wholeEnvelope)}`;
+      answer.text('BODYSTRUCTURE ');
+      return message.printBodyStructure(answer);
   }
 }
 
@@ -202,11 +230,6 @@ async function markSeen(session: SessionContext, folder: SelectedFolder, row: Me
   const [now = row] = await session.store.changeFlags(folder.folderId, UidSet.of([row.uid]), change);
   folder.flagsKnown(now);
   return folder.printChanged(now);
-}
-
-function printKnownFlags(folder: SelectedFolder, row: MessageRow): string {
-  folder.flagsKnown(row);
-  return `FLAGS ${printFlags(row, folder.isRecent(row.uid))}`;
 }
 
 /** `(CHANGEDSINCE 12345 VANISHED)` */

@@ -19,8 +19,9 @@ function define(name: string, numbering: Numbering): CommandDefinition {
       const uids = resolveMessages(folder, set);
       const targetFolder = existingFolder(session, target, { needs: 'i', orElse: 'TRYCREATE' });
       if (uids.length === 0) return {};
+      const { once } = session;
       const keeps = settableFlags(rightsIn(session, targetFolder));
-      const moved = session.store.move(folder.folderId, UidSet.of(uids), targetFolder.id, keeps);
+      const moved = session.store.move(folder.folderId, UidSet.of(uids), targetFolder.id, { keeps, once });
       const result = await orTryCreate(moved);
       const { code } = copyUid(result);
       // Before the EXPUNGEs (RFC 6851 4.3), which the announcement then says.

@@ -15,7 +15,7 @@ export const rename = defineCommand({
     if (place.mailboxId !== source.mailboxId) throw new CommandRefused('CANNOT', 'A folder stays in its mailbox');
     // What is in another one's INBOX is not moved away by renaming it.
     if (source.name === INBOX && source.mailboxId !== session.mailboxId) throw notPermitted();
-    await session.store.renameFolder(source.mailboxId, source.name, place.name);
+    await session.store.renameFolder(source.mailboxId, source.name, place.name, session.once);
     return {};
   },
 });

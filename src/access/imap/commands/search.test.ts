@@ -21,3 +21,29 @@ test('search: many words in one long message: its text is made ready once, not f
   assert.match(await client.say(`e SEARCH ${others} SUBJECT long BODY "is awake"`), /^\* SEARCH 1\n/);
   assert.match(await client.say('f SEARCH SEEN BODY "is awake"'), /^\* SEARCH\n/);
 });
+
+test('search: flags alone, in memory: the same messages as row by row, without those that somebody removed', async () => {
+  const world = await makeWorld();
+  const [client, other] = [new Client(world), new Client(world)];
+  await client.say(`a APPEND INBOX ${Array.from({ length: 600 }, () => literal('x')).join(' ')}`, 'b SELECT INBOX');
+  await client.say('c STORE 2:300,500 +FLAGS.SILENT (\\Seen)', 'd STORE 100:400 +FLAGS.SILENT (\\Flagged)');
+  await other.say('a SELECT INBOX', 'b STORE 1,250,599 +FLAGS.SILENT (\\Deleted)', 'c EXPUNGE');
+  const keys = [
+    'UNSEEN',
+    'SEEN FLAGGED',
+    'OR UNSEEN NOT FLAGGED',
+    '3:590 UNSEEN',
+    'UID 5,290:310,600 SEEN',
+    'NOT 1:9 SEEN',
+  ];
+  for (const command of ['SEARCH', 'UID SEARCH']) {
+    for (const key of keys) {
+      const found = await client.say(`e ${command} ${key}`);
+      // This one takes a look at each row.
+      assert.equal(found, await client.say(`e ${command} ${key} LARGER 0`), key);
+      assert.match(found, /^\* SEARCH \d/);
+    }
+    // Now it is told what was removed.
+    await client.say('f NOOP');
+  }
+});

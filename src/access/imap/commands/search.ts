@@ -4,7 +4,8 @@
  */
 
 import { CHARSET_NAMES, charsetNamed } from '../../../mail/charset-name.ts';
-import { matches, needsContent, type SearchKey } from '../../../mail/search.ts';
+import { flagTest, matches, needsContent, type SearchKey } from '../../../mail/search.ts';
+import { NOT_THERE } from '../../../store/message-blocks.ts';
 import { type CommandDefinition, type Completion, defineCommand, type SessionContext } from '../command.ts';
 import { printUids } from '../copy-uid.ts';
 import { CommandRefused } from '../errors.ts';
@@ -27,6 +28,9 @@ interface SearchArguments {
   readonly key: PendingKey;
 }
 
+const ROWS_A_LOOK = 64;
+/** Printed before it is asked whether they are many. */
+const NUMBERS_A_LOOK = 1_024;
 const returnOptions = new Set(['MIN', 'MAX', 'ALL', 'COUNT']);
 
 function parse(args: ArgumentReader): SearchArguments {
@@ -69,7 +73,7 @@ function asksModseq(key: SearchKey): boolean {
 }
 
 /** Of the messages found (RFC 7162 3.1.5); 0 for none. */
-function highestModseq(session: SessionContext, folder: SelectedFolder, uids: readonly number[]): number {
+function highestModseq(session: SessionContext, folder: SelectedFolder, uids: Uint32Array): number {
   session.enabled.condstore = true;
   let highest = 0;
   for (const { modseq } of messageRows(session.store, folder, uids, session.limits.rows))
@@ -77,47 +81,73 @@ function highestModseq(session: SessionContext, folder: SelectedFolder, uids: re
   return highest;
 }
 
-function present(uids: ArrayLike<number>, folder: SelectedFolder): readonly number[] {
-  return Array.from(uids).filter((uid) => !folder.isGone(uid));
+function present(uids: Uint32Array, folder: SelectedFolder): Uint32Array {
+  return uids.filter((uid) => !folder.isGone(uid));
 }
 
 async function matching(
   session: SessionContext,
   folder: SelectedFolder,
   key: SearchKey,
-  named: ArrayLike<number>,
-): Promise<readonly number[]> {
+  named: Uint32Array,
+): Promise<Uint32Array> {
   const { store, slice, limits } = session;
+  const test = flagTest(key, true);
+  if (test !== undefined) return await withFlags(session, folder, named, test);
   const index = await IndexedSearch.ask(store, folder.folderId, key);
   const uids = index?.candidates(key, named) ?? named;
   slice.begin();
-  const found: number[] = [];
+  const found = new Uint32Array(uids.length);
+  let count = 0;
   const readsContent = needsContent(key);
+  let unwatched = 0;
   for (const row of messageRows(store, folder, uids, limits.rows)) {
     const message = new SearchedMessage(store, folder, row, index);
     const isFound =
       !readsContent || row.sizeBytes < LARGE_MESSAGE_BYTES
         ? matches(key, message)
         : await matchesInTurns(key, message, () => foldedInTurns(store, row, slice), slice);
-    if (isFound) found.push(row.uid);
-    if (slice.isOver()) await slice.step();
+    if (isFound) found[count++] = row.uid;
+    // A look at the clock costs more than one at a row.
+    if ((readsContent || ++unwatched % ROWS_A_LOOK === 0) && slice.isOver()) await slice.step();
   }
-  return found;
+  return found.subarray(0, count);
 }
 
-async function printPlain(session: SessionContext, found: readonly number[], modseq: number): Promise<void> {
-  session.out.text('* SEARCH');
-  for (const number of found) {
-    session.out.text(` ${number}`);
-    if (session.out.isLarge) await session.out.flush();
+async function withFlags(
+  { store, slice, limits }: SessionContext,
+  folder: SelectedFolder,
+  uids: Uint32Array,
+  test: (flags: number) => boolean,
+): Promise<Uint32Array> {
+  const found = new Uint32Array(uids.length);
+  let count = 0;
+  for (let start = 0; start < uids.length; start += limits.rows) {
+    const page = uids.subarray(start, start + limits.rows);
+    const pageFlags = store.stored.flags(folder.folderId, page);
+    for (let index = 0; index < page.length; index++) {
+      const uid = page[index] ?? 0;
+      const flags = pageFlags[index] ?? NOT_THERE;
+      if (flags !== NOT_THERE && test(flags) && !folder.isGone(uid)) found[count++] = uid;
+    }
+    if (slice.isOver()) await slice.step();
   }
-  session.out.text(modseq === 0 ? '\r\n' : ` (MODSEQ ${modseq})\r\n`);
+  return found.subarray(0, count);
+}
+
+async function printPlain({ out }: SessionContext, found: Uint32Array, modseq: number): Promise<void> {
+  out.text('* SEARCH');
+  for (let start = 0; start < found.length; start += NUMBERS_A_LOOK) {
+    out.answer.numbers(found.subarray(start, start + NUMBERS_A_LOOK));
+    if (out.isLarge) await out.flush();
+  }
+  out.text(modseq === 0 ? '\r\n' : ` (MODSEQ ${modseq})\r\n`);
 }
 
 /** RFC 4731 3.1: MIN, MAX and ALL only when something was found. */
 function printExtended(
   session: SessionContext,
-  found: readonly number[],
+  found: Uint32Array,
   returns: ReadonlySet<string>,
   { numbering, modseq }: { readonly numbering: Numbering; readonly modseq: number },
 ): void {

@@ -62,7 +62,8 @@ async function run(session: SessionContext, args: StoreArguments, numbering: Num
   for (let start = 0; start < uids.length; start += partSize) {
     const part = uids.slice(start, start + partSize);
     const told = new Set(part.filter((uid) => folder.hasFlagNews(uid)));
-    const rows = await session.store.changeFlags(folder.folderId, UidSet.of(part), { ...change, only });
+    const once = isConditional && session.once ? { ...session.once, part: start } : undefined;
+    const rows = await session.store.changeFlags(folder.folderId, UidSet.of(part), { ...change, only, once });
     changed += rows.length;
     if (isConditional) modified.push(...leftAlone(session, folder, part, rows));
     if (silent) noteSilently(folder, rows, told);
@@ -81,9 +82,9 @@ async function run(session: SessionContext, args: StoreArguments, numbering: Num
 function leftAlone(
   { store }: SessionContext,
   { folderId }: SelectedFolder,
-  asked: readonly number[],
+  asked: Uint32Array,
   rows: readonly MessageRow[],
-): readonly number[] {
+): Uint32Array {
   const done = new Set(rows.map(({ uid }) => uid));
   return asked.filter((uid) => !done.has(uid) && store.message(folderId, uid) !== undefined);
 }

@@ -50,8 +50,9 @@ class Connection {
     const session = new ImapSession({
       ...this.#world,
       logger: silentLogger,
-      send: async (bytes) => {
-        if (!this.#socket.write(bytes)) await Promise.race([once(this.#socket, 'drain'), once(this.#socket, 'close')]);
+      send: async (parts) => {
+        if (!this.#socket.write(Buffer.concat(parts)))
+          await Promise.race([once(this.#socket, 'drain'), once(this.#socket, 'close')]);
       },
       close: () => this.#socket.end(),
       yieldTurn: () => new Promise((resolve) => setImmediate(resolve)),

@@ -5,17 +5,19 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { Logger } from '../../../base/logger.ts';
 import { silentLogger } from '../../../base/logger.ts';
 import { SeededRandom } from '../../../base/random.ts';
+import { ReusedBlocks } from '../../../base/reused-blocks.ts';
 import { Database } from '../../../store/database.ts';
 import type { MailStore } from '../../../store/mail-store.ts';
 import { Packs } from '../../../store/packs.ts';
 import { StorageGroup } from '../../../store/storage-group.ts';
 import { MemoryJournal } from '../../../store/testing/memory-journal.ts';
 import { MemoryPacks } from '../../../store/testing/memory-packs.ts';
-import type { SessionLimits } from '../../limits.ts';
+import { type SessionLimits, sessionLimits } from '../../limits.ts';
 import type { UploadRoom } from '../../upload-room.ts';
+import { KnownStructures } from '../known-structures.ts';
 import { RecentRegistry } from '../recent.ts';
 import { ImapSession } from '../session.ts';
-import type { SessionAtRest } from '../session-at-rest.ts';
+import type { ToldAtRest } from '../session-at-rest.ts';
 import { ManualClock } from './manual-clock.ts';
 
 export interface ImapWorld {
@@ -25,6 +27,7 @@ export interface ImapWorld {
   readonly clock: ManualClock;
   readonly mailboxId: number;
   readonly recent: RecentRegistry;
+  readonly structures: KnownStructures;
 }
 
 export async function makeWorld(options: { commitsAtOnce?: boolean; formatLevel?: number } = {}): Promise<ImapWorld> {
@@ -49,6 +52,7 @@ export async function makeWorld(options: { commitsAtOnce?: boolean; formatLevel?
     clock,
     mailboxId: mailbox.id,
     recent: new RecentRegistry({ store, clock, logger: silentLogger }),
+    structures: new KnownStructures(),
   };
 }
 
@@ -57,7 +61,9 @@ export interface ClientOptions {
   readonly logger?: Logger;
   readonly store?: MailStore;
   readonly mailboxId?: number;
-  readonly onRest?: (state: SessionAtRest) => void;
+  /** Also what leaves with an answer. */
+  readonly onRest?: (state: ToldAtRest) => void;
+  readonly connectionId?: Buffer;
   readonly uploads?: UploadRoom;
   /** In place of taking everything at once. */
   readonly send?: (bytes: Buffer) => Promise<void>;
@@ -74,13 +80,19 @@ export class Client {
       store: options.store ?? world.store,
       mailboxId: options.mailboxId ?? world.mailboxId,
       recent: world.recent,
+      structures: world.structures,
       clock: world.clock,
       logger: options.logger ?? silentLogger,
       ...(options.limits === undefined ? {} : { limits: options.limits }),
       ...(options.onRest === undefined ? {} : { onRest: options.onRest }),
+      ...(options.connectionId === undefined ? {} : { connectionId: options.connectionId }),
       ...(options.uploads === undefined ? {} : { uploads: options.uploads }),
-      send: async (bytes) => {
-        this.#received.push(Buffer.from(bytes));
+      answerMemory: new ReusedBlocks(2 * sessionLimits.outputBytes, 1),
+      send: async (parts, taken, rest) => {
+        const bytes = Buffer.concat(parts);
+        taken();
+        this.#received.push(bytes);
+        if (rest !== undefined) options.onRest?.(rest);
         await options.send?.(bytes);
       },
       close: () => {

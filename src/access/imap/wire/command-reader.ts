@@ -62,9 +62,14 @@ export class CommandReader {
     return this.#input.length;
   }
 
+  /** Nothing of a command was read. */
+  get isBetweenCommands(): boolean {
+    return this.#state === 'line' && this.#sink.tokens.length === 0 && this.#refusal === undefined;
+  }
+
   /** Nothing of a command has come. */
   get isAtRest(): boolean {
-    return this.#isBetweenCommands() && this.#input.length === 0;
+    return this.isBetweenCommands && this.#input.length === 0;
   }
 
   push(bytes: Buffer): void {
@@ -81,7 +86,7 @@ export class CommandReader {
 
   /** The next line as it is, without its line end: an answer to a challenge, or IDLE's DONE. */
   nextRawLine(maxBytes: number): Buffer | 'tooLong' | undefined {
-    assert(this.#isBetweenCommands(), 'A raw line is read between commands only');
+    assert(this.isBetweenCommands, 'A raw line is read between commands only');
     const line = this.#input.line(maxBytes);
     if (line === undefined || line === 'tooLong') return line;
     return Buffer.from(withoutLineEnd(line));
@@ -102,12 +107,8 @@ export class CommandReader {
 
   /** Takes what has not been read, to be given to whoever reads on. Between commands only. */
   drain(): Buffer {
-    assert(this.#isBetweenCommands(), 'The rest is taken between commands only');
+    assert(this.isBetweenCommands, 'The rest is taken between commands only');
     return this.#input.drain();
-  }
-
-  #isBetweenCommands(): boolean {
-    return this.#state === 'line' && this.#sink.tokens.length === 0 && this.#refusal === undefined;
   }
 
   #step(): ReaderEvent | undefined | 'again' {

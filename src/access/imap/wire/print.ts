@@ -13,7 +13,7 @@ const ATOM = /^[\x21-\x7e]+$/;
 const NOT_IN_ATOM = /[(){ %*"\\\]]/;
 const UNESCAPED = /^[\x20\x21\x23-\x5b\x5d-\x7e]*$/;
 /** Longer strings leave as literals: some clients have short line buffers. */
-const MAX_QUOTED_BYTES = 1_000;
+export const MAX_QUOTED_BYTES = 1_000;
 
 /** `"..."` where that is allowed, else a literal; in UTF-8, and raw bytes of a header as they came. */
 export function string(text: string): string {

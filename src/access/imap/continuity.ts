@@ -1,0 +1,94 @@
+/**
+ * How a session stands to the one before it, with which another copy has died, and to the one that may come after it:
+ * what of a client's words was said before, and by what state they go on (session-at-rest.ts).
+ */
+import { commandId, type Once } from '../../store/command-memory.ts';
+import type { MailStore } from '../../store/mail-store.ts';
+import type { EnabledExtensions } from './modseq.ts';
+import type { SelectedFolder } from './selected-folder.ts';
+import type { SaidBefore, SessionAtRest, ToldAtRest } from './session-at-rest.ts';
+
+/** Between two commands, or with all of one command heard. */
+interface Moment {
+  readonly enabled: EnabledExtensions;
+  readonly idleTag: string | undefined;
+  readonly selected: SelectedFolder | undefined;
+  /** Of what the client said to this session. */
+  readonly heardBytes: number;
+}
+
+export class Continuity {
+  readonly #store: MailStore;
+  readonly #connectionId: Buffer | undefined;
+  /** Of the client, when this session began. */
+  #before: SessionAtRest['commands'];
+  #repeatedBytes = 0;
+  /** By the copy before: so many literals come without being asked for. */
+  #invited = 0;
+  /** What the door goes by, as long as the client hears nothing more. */
+  #told: ToldAtRest | undefined;
+
+  constructor(store: MailStore, connectionId: Buffer | undefined) {
+    this.#store = store;
+    this.#connectionId = connectionId;
+  }
+
+  goOn({ commands }: SessionAtRest, said: SaidBefore | undefined): void {
+    this.#before = commands;
+    this.#repeatedBytes = said?.repeatedBytes ?? 0;
+    this.#invited = said?.invited ?? 0;
+  }
+
+  /** All of the command that ends there, to another copy. Only what came whole can have been carried out. */
+  wasSaidBefore(heardBytes: number): boolean {
+    return heardBytes <= this.#repeatedBytes;
+  }
+
+  /** Of the command that ends there. */
+  once(heardBytes: number): Once | undefined {
+    if (this.#connectionId === undefined || this.#store.commandsNotedAt === undefined) return undefined;
+    const id = commandId(this.#connectionId, this.#position(heardBytes));
+    if (!this.wasSaidBefore(heardBytes)) return { id };
+    return this.#before && { id, saidSinceLsn: this.#before.lsn };
+  }
+
+  /** Undefined: the folder is gone, and nobody can go on. */
+  stateOf({ enabled, idleTag, selected, heardBytes }: Moment): ToldAtRest | undefined {
+    const folder = selected?.atRest();
+    if (selected !== undefined && folder === undefined) return undefined;
+    const lsn = this.#connectionId && this.#store.commandsNotedAt;
+    return {
+      ...enabled,
+      idleTag: idleTag ?? null,
+      folder: folder ?? null,
+      ...(lsn !== undefined && { commands: { position: this.#position(heardBytes), lsn } }),
+      ...(this.#invited > 0 && { invited: this.#invited }),
+      heardBytes,
+    };
+  }
+
+  /** The client hears something. `state`: by it somebody can go on behind that; absent: nobody can. */
+  heard(state: ToldAtRest | undefined): void {
+    this.#told = state;
+  }
+
+  get isTold(): boolean {
+    return this.#told !== undefined;
+  }
+
+  /** False: the copy before has asked the client to go on with this literal. */
+  mustInvite(): boolean {
+    if (this.#invited === 0) return true;
+    this.#invited -= 1;
+    return false;
+  }
+
+  /** The state as it was, for a client that is asked to go on with a literal. */
+  invited(): ToldAtRest | undefined {
+    return this.#told && { ...this.#told, invited: (this.#told.invited ?? 0) + 1 };
+  }
+
+  #position(heardBytes: number): number {
+    return (this.#before?.position ?? 0) + heardBytes;
+  }
+}

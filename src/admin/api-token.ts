@@ -1,0 +1,9 @@
+/** The token by which programs may give every command: a host knows only its hash. */
+import { createHash, timingSafeEqual } from 'node:crypto';
+
+/** `sha256`: hex. */
+export function isApiToken(secret: string, sha256: string): boolean {
+  const expected = Buffer.from(sha256, 'hex');
+  const digest = createHash('sha256').update(secret).digest();
+  return digest.length === expected.length && timingSafeEqual(digest, expected);
+}

@@ -1,0 +1,41 @@
+/**
+ * Questions that go to every storage group. One that is dismounted, or between two owners, keeps nobody from looking at
+ * the others, nor from changing what they have.
+ */
+import { isProblem, type Problem } from '../base/problem.ts';
+import type { AdminContext } from './context.ts';
+import type { StorageGroup } from './objects.ts';
+
+export interface Answers<T> {
+  /** Of those that have answered, in their order. */
+  readonly answers: readonly T[];
+  readonly silent: readonly { readonly group: StorageGroup; readonly problem: Problem }[];
+}
+
+export async function askEach<T>(
+  groups: readonly StorageGroup[],
+  ask: (group: StorageGroup) => Promise<T>,
+): Promise<Answers<T>> {
+  const answers: T[] = [];
+  const silent: { group: StorageGroup; problem: Problem }[] = [];
+  const asked = await Promise.allSettled(groups.map(ask));
+  for (const [index, result] of asked.entries()) {
+    const group = groups[index];
+    if (result.status === 'fulfilled') answers.push(result.value);
+    else if (group !== undefined && isProblem(result.reason)) silent.push({ group, problem: result.reason });
+    else throw result.reason;
+  }
+  return { answers, silent };
+}
+
+/** For lists: who has not answered is named beside them. The problem of the first when none has. */
+export async function listEach<T>(
+  context: AdminContext,
+  groups: readonly StorageGroup[],
+  ask: (group: StorageGroup) => Promise<readonly T[]>,
+): Promise<readonly T[]> {
+  const { answers, silent } = await askEach(groups, ask);
+  if (answers.length === 0 && silent[0] !== undefined) throw silent[0].problem;
+  for (const { group, problem } of silent) context.reportProgress(`Not shown: ${group.identity}. ${problem.message}`);
+  return answers.flat();
+}

@@ -1,0 +1,190 @@
+/**
+ * Whom an administrator names as members of a group, or for a forwarding. They may be of any storage group, or of
+ * another domain. A copy knows its own people only: it is told who is elsewhere, and a circle that leads through others
+ * is found here.
+ */
+import { z } from 'zod';
+import { Problem } from '../base/problem.ts';
+import { canonicalAddress, canonicalDomain } from '../mail/address.ts';
+import { domainOf } from '../mail/outgoing.ts';
+import { connectorFor } from '../mail/send-connector.ts';
+import type { AdminContext } from './context.ts';
+import { type FoundGroup, groupsIn } from './groups.ts';
+import { addressesOf, type FoundMailbox, mailboxesIn, selectNamed, understood } from './mailboxes.ts';
+import { type StorageGroup, storageGroupsOf } from './objects.ts';
+import { mailAddress } from './schemas.ts';
+import { listConnectors } from './send-connectors.ts';
+
+export interface NamedTakers {
+  readonly addresses: readonly string[];
+  /** Those of them that the storage group does not have; absent when there are none. */
+  readonly elsewhere?: readonly string[];
+}
+
+/** Whose mail it is that they get. */
+interface Source {
+  readonly group: StorageGroup;
+  readonly address: string;
+}
+
+/**
+ * An address in a domain of ours that nobody has is given back as it is: its copy refuses it.
+ * Problem('RecipientNotFound' | 'MailLoop' | 'NoWayOut')
+ */
+export async function takersNamed(
+  context: AdminContext,
+  { group, address }: Source,
+  identities: readonly string[],
+): Promise<NamedTakers> {
+  const outside = identities.filter((identity) => isOutside(context, identity));
+  await refuseWithoutWay(context, outside);
+  const others = storageGroupsOf(await context.register()).filter(({ name }) => name !== group.name);
+  const people = new PeopleOfAll(context, [group, ...others]);
+  const addresses: string[] = [];
+  const known: FoundMailbox[] = [];
+  for (const identity of identities) {
+    // Its copy looks itself.
+    const isForCopy = others.length === 0 && isAddress(identity);
+    const found = outside.includes(identity) || isForCopy ? undefined : await people.named(identity);
+    if (found !== undefined) known.push(found);
+    addresses.push(found?.mailbox.address ?? identity);
+  }
+  if (others.length > 0) await refuseCircle(people, address, known);
+  const away = known.filter((each) => each.group.name !== group.name).map(({ mailbox }) => mailbox.address);
+  const elsewhere = [...away, ...outside];
+  return { addresses, ...(elsewhere.length > 0 && { elsewhere }) };
+}
+
+/** Is it an address of another domain? */
+export function isOutside(context: AdminContext, identity: string): boolean {
+  if (!mailAddress.safeParse(identity).success) return false;
+  return !context.acceptedDomains.some((domain) => canonicalDomain(domain) === domainOf(identity));
+}
+
+async function refuseWithoutWay(context: AdminContext, outside: readonly string[]): Promise<void> {
+  const connectors = outside.length === 0 ? [] : await listConnectors(context);
+  const ways = connectors.map((connector) => ({ ...connector, password: null }));
+  const closed = outside.find((address) => connectorFor(ways, domainOf(address)) === undefined);
+  if (closed === undefined) return;
+  throw new Problem(
+    'NoWayOut',
+    `Cannot send mail on to ${closed}: no mail leaves for its domain. Open the way with New-SendConnector first.`,
+  );
+}
+
+/**
+ * All of them or none. Problem('RecipientNotFound' | 'MemberExists' | 'MemberUnknown' | 'MailLoop' | 'GroupTooLarge')
+ */
+export async function changeMembers(
+  context: AdminContext,
+  found: FoundGroup,
+  change: { readonly added: readonly string[]; readonly removed: readonly string[] },
+): Promise<void> {
+  const { group, mailbox } = found;
+  const { address } = mailbox;
+  const { addresses: added, ...places } = await takersNamed(context, { group, address }, change.added);
+  const removed = await membersNamed(context, found, change.removed);
+  await context.askActiveCopy(group.name, 'change-members', { address, added, removed, ...places });
+}
+
+/** By any name that a member has now. The group may know him by one that he had before. */
+async function membersNamed(
+  context: AdminContext,
+  { group, mailbox }: FoundGroup,
+  identities: readonly string[],
+): Promise<readonly string[]> {
+  if (identities.length === 0) return [];
+  const people = new PeopleOfAll(context, storageGroupsOf(await context.register()));
+  const members = new Map(
+    (await people.membersOf(group, mailbox.address)).map((each) => [canonicalAddress(each), each]),
+  );
+  return Promise.all(
+    identities.map(async (identity) => {
+      const known = members.get(canonicalAddress(identity));
+      const person = known === undefined ? await people.named(identity) : undefined;
+      const names = person === undefined ? [] : addressesOf(person.mailbox);
+      const own = names.find((name) => members.has(canonicalAddress(name)));
+      return known ?? own ?? person?.mailbox.address ?? identity;
+    }),
+  );
+}
+
+/** Within one storage group its copy looks itself, at the moment of the change. */
+async function refuseCircle(people: PeopleOfAll, source: string, takers: readonly FoundMailbox[]): Promise<void> {
+  const seen = new Map(takers.map((taker) => [canonicalAddress(taker.mailbox.address), taker]));
+  // Grows while it is walked.
+  for (const [key, taker] of seen) {
+    if (key === canonicalAddress(source))
+      throw new Problem(
+        'MailLoop',
+        `Cannot send the mail of ${source} on in a circle: it would come back. Get-Mailbox and Get-DistributionGroupMember show who gets what.`,
+      );
+    for (const next of await people.takersOf(taker)) seen.set(canonicalAddress(next.mailbox.address), next);
+  }
+}
+
+const membersSchema = z.array(z.object({ address: z.string() }));
+
+/** Mailboxes and groups, each storage group asked when nobody before it has whom is looked for. */
+class PeopleOfAll {
+  readonly #context: AdminContext;
+  readonly #groups: readonly StorageGroup[];
+  readonly #lists = new Map<StorageGroup, Promise<readonly FoundMailbox[]>>();
+
+  constructor(context: AdminContext, groups: readonly StorageGroup[]) {
+    this.#context = context;
+    this.#groups = groups;
+  }
+
+  /** Undefined: nobody has the address. Problem('RecipientNotFound') for another name. */
+  async named(identity: string): Promise<FoundMailbox | undefined> {
+    for (const group of this.#groups) {
+      const found = selectNamed(await this.#listOf(group), identity);
+      if (found.length === 1) return found[0];
+      if (found.length > 1) throw unclear(identity, 'there are several');
+    }
+    if (isAddress(identity)) return undefined;
+    throw unclear(identity, 'there is no such mailbox or group');
+  }
+
+  /** Who gets mail to it besides. */
+  async takersOf({ group, mailbox }: FoundMailbox): Promise<readonly FoundMailbox[]> {
+    const forwarded = mailbox.forwarding === undefined || mailbox.forwarding === null ? [] : [mailbox.forwarding.to];
+    const addresses = 'members' in mailbox ? await this.membersOf(group, mailbox.address) : forwarded;
+    const found = await Promise.all(addresses.map((address) => this.named(address)));
+    return found.filter((each) => each !== undefined);
+  }
+
+  async membersOf(group: StorageGroup, address: string): Promise<readonly string[]> {
+    const answer = await this.#context.askActiveCopy(group.name, 'group-members', { address });
+    return understood('group-members', membersSchema, answer).map((member) => member.address);
+  }
+
+  #listOf(group: StorageGroup): Promise<readonly FoundMailbox[]> {
+    const known = this.#lists.get(group);
+    if (known !== undefined) return known;
+    const list = Promise.all([mailboxesIn(this.#context, [group]), groupsIn(this.#context, [group])]).then((each) =>
+      each.flat(),
+    );
+    this.#lists.set(group, list);
+    return list;
+  }
+}
+
+/** As lists show them, in their order; undefined: nobody has the address any more. */
+export async function peopleNamed(
+  context: AdminContext,
+  addresses: readonly string[],
+): Promise<readonly (FoundMailbox | undefined)[]> {
+  if (addresses.length === 0) return [];
+  const people = new PeopleOfAll(context, storageGroupsOf(await context.register()));
+  return Promise.all(addresses.map((address) => people.named(address)));
+}
+
+function isAddress(identity: string): boolean {
+  return identity.includes('@');
+}
+
+function unclear(identity: string, state: string): Problem {
+  return new Problem('RecipientNotFound', `Cannot tell who ${identity} is: ${state}. Give the mail address.`);
+}

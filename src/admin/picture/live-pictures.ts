@@ -1,0 +1,128 @@
+/**
+ * The pictures for pages that are open. To look costs every host something, and a cluster at rest is to pay nothing for
+ * being watched: so the next look comes late while nothing happens, every second while something does, and at once when
+ * this host notices something by itself. However many pages are open, they share the looks.
+ */
+import type { Cancel, Clock } from '../../base/clock.ts';
+import type { ClusterPicture } from './cluster-picture.ts';
+
+export const liveLimits = {
+  /** Between the beginnings of two looks while something happens, also right after news. */
+  busyMs: 1_000,
+  /** While something is wrong: somebody may be mending it, and the host does not notice every end by itself. */
+  troubledMs: 2_000,
+  /** While all is well. Numbers may be as old. */
+  quietMs: 10_000,
+  /** What has changed once is watched closely for so long. */
+  watchfulMs: 15_000,
+};
+
+export interface LivePicturesOptions {
+  readonly picture: () => Promise<ClusterPicture>;
+  readonly clock: Clock;
+}
+
+export class LivePictures {
+  readonly #options: LivePicturesOptions;
+  readonly #resting = new Set<() => void>();
+  #latest: Promise<ClusterPicture> | undefined;
+  #isLooking = false;
+  #lookedMs = Number.NEGATIVE_INFINITY;
+  #restMs = 0;
+  #watchfulUntilMs = Number.NEGATIVE_INFINITY;
+  #lastStates = '';
+
+  constructor(options: LivePicturesOptions) {
+    this.#options = options;
+  }
+
+  /** The host has heard of something. Without a page nobody looks because of it. */
+  noticed(): void {
+    this.#beWatchful();
+    for (const wake of this.#resting) wake();
+  }
+
+  /** The last one, or a new one when its time has come. */
+  latest(): Promise<ClusterPicture> {
+    const nowMs = this.#options.clock.monotonicMs();
+    if (this.#latest !== undefined && (this.#isLooking || nowMs < this.#dueMs)) return this.#latest;
+    this.#lookedMs = nowMs;
+    this.#restMs = liveLimits.busyMs;
+    this.#isLooking = true;
+    this.#latest = this.#look().finally(() => {
+      this.#isLooking = false;
+    });
+    return this.#latest;
+  }
+
+  /** Resolves when a new look is due, and after `limitMs` at the latest. */
+  async rest(limitMs: number): Promise<void> {
+    const { clock } = this.#options;
+    const endMs = clock.monotonicMs() + limitMs;
+    for (let nowMs = clock.monotonicMs(); nowMs < Math.min(endMs, this.#dueMs); nowMs = clock.monotonicMs())
+      await this.#untilWoken(Math.min(endMs, this.#dueMs) - nowMs);
+  }
+
+  get #dueMs(): number {
+    return this.#lookedMs + this.#restMs;
+  }
+
+  #untilWoken(delayMs: number): Promise<void> {
+    return new Promise((resolve) => {
+      let cancel: Cancel = () => undefined;
+      const wake = (): void => {
+        cancel();
+        this.#resting.delete(wake);
+        resolve();
+      };
+      this.#resting.add(wake);
+      cancel = this.#options.clock.after(delayMs, wake);
+    });
+  }
+
+  #beWatchful(): void {
+    this.#watchfulUntilMs = this.#options.clock.monotonicMs() + liveLimits.watchfulMs;
+    this.#restMs = liveLimits.busyMs;
+  }
+
+  async #look(): Promise<ClusterPicture> {
+    const picture = await this.#options.picture();
+    const states = statesIn(picture);
+    if (states !== this.#lastStates) this.#beWatchful();
+    this.#lastStates = states;
+    const isWatchful = this.#options.clock.monotonicMs() < this.#watchfulUntilMs;
+    this.#restMs = isWatchful || isAtWork(picture) ? liveLimits.busyMs : restAfter(picture);
+    return picture;
+  }
+}
+
+function restAfter({ headline }: ClusterPicture): number {
+  return headline.level === 'good' ? liveLimits.quietMs : liveLimits.troubledMs;
+}
+
+/** What moves by itself, and is shown with how far it is. */
+function isAtWork({ groups }: ClusterPicture): boolean {
+  return groups.some(
+    ({ state, copies }) =>
+      state === 'waiting' || copies.some(({ status, seedPercent }) => seedPercent !== null || moving.has(status)),
+  );
+}
+
+const moving: ReadonlySet<string> = new Set(['Seeding', 'Resynchronizing', 'Initializing', 'Copying']);
+
+/** What is so, without the numbers, which are always others. */
+function statesIn({ headline, groups, hosts, troubles, networks, takeOvers }: ClusterPicture): string {
+  return JSON.stringify([
+    headline,
+    groups.map(({ name, epoch, state, copies }) => [
+      name,
+      epoch,
+      state,
+      copies.map((copy) => [copy.name, copy.status, copy.isInSync]),
+    ]),
+    hosts.map(({ name, isReachable }) => [name, isReachable]),
+    troubles.map(({ title }) => title),
+    networks.map(({ name, state }) => [name, state]),
+    takeOvers.length,
+  ]);
+}

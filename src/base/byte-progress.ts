@@ -1,0 +1,52 @@
+/**
+ * How far work is that goes through bytes, for whoever waits for it: a line for every tenth of the way, with the rate
+ * and the time left. The console makes a bar of such lines.
+ */
+import type { Clock } from './clock.ts';
+
+const MIB = 1024 * 1024;
+
+export class ByteProgress {
+  readonly #clock: Pick<Clock, 'monotonicMs'>;
+  readonly #totalBytes: number;
+  readonly #tell: (line: string) => void;
+  readonly #startedMs: number;
+  #doneBytes = 0;
+  #toldTenths = 0;
+
+  /** `totalBytes` may be about right: nothing is told beyond the whole. */
+  constructor(clock: Pick<Clock, 'monotonicMs'>, totalBytes: number, tell: (line: string) => void) {
+    this.#clock = clock;
+    this.#totalBytes = totalBytes;
+    this.#tell = tell;
+    this.#startedMs = clock.monotonicMs();
+    tell(`0 % of ${mebibytes(totalBytes)} MiB`);
+  }
+
+  get doneBytes(): number {
+    return this.#doneBytes;
+  }
+
+  get bytesPerSecond(): number {
+    return this.#doneBytes / Math.max(0.001, (this.#clock.monotonicMs() - this.#startedMs) / 1000);
+  }
+
+  /** Null before the first bytes. */
+  get secondsLeft(): number | null {
+    if (this.#doneBytes === 0) return null;
+    return Math.ceil(Math.max(0, this.#totalBytes - this.#doneBytes) / this.bytesPerSecond);
+  }
+
+  add(bytes: number): void {
+    this.#doneBytes += bytes;
+    const tenths = Math.min(10, Math.floor((this.#doneBytes * 10) / Math.max(1, this.#totalBytes)));
+    if (tenths === this.#toldTenths) return;
+    this.#toldTenths = tenths;
+    const pace = `${mebibytes(this.bytesPerSecond)} MiB/s, ${this.secondsLeft ?? 0} s left`;
+    this.#tell(`${tenths * 10} % of ${mebibytes(this.#totalBytes)} MiB, ${pace}`);
+  }
+}
+
+export function mebibytes(bytes: number): string {
+  return (bytes / MIB).toFixed(1);
+}

@@ -1,0 +1,30 @@
+/**
+ * The key that each host is known by. The cluster's authority says that a name is true, and whoever gets hold of the
+ * authority's key could say so of himself. So a host tells once which key is its own, and from then on only that key is
+ * that host. An administrator's command puts another one in its place, and nobody else.
+ */
+import { next } from './changes.ts';
+import { placeNode } from './configuration-changes.ts';
+import { formatLevelOf, THIRD_LEVEL } from './format-level.ts';
+import { isEvicted, member, type RegisterDocument } from './register-document.ts';
+
+type Changed = RegisterDocument | undefined;
+
+/** SHA-256 of the public key, in hex. Undefined: it has not told it yet, and every certificate of its name counts. */
+export function keyOfHost(document: RegisterDocument, host: string): string | undefined {
+  return member(document.places ?? {}, host)?.key ?? member(document.keys ?? {}, host);
+}
+
+/** It takes the place of the one before. */
+export function setKey(document: RegisterDocument, host: string, key: string): Changed {
+  if (keyOfHost(document, host) === key) return undefined;
+  const place = member(document.places ?? {}, host);
+  if (place !== undefined) return placeNode(document, host, { ...place, key });
+  return { ...next(document), keys: { ...document.keys, [host]: key } };
+}
+
+/** Undefined where one is known already: the first word counts. */
+export function tellKey(document: RegisterDocument, host: string, key: string): Changed {
+  const isOpen = formatLevelOf(document) >= THIRD_LEVEL && !isEvicted(document, host);
+  return isOpen && keyOfHost(document, host) === undefined ? setKey(document, host, key) : undefined;
+}

@@ -1,0 +1,26 @@
+/**
+ * Whether a register says something new, for whoever shows the cluster to people. It changes several times a second
+ * because of what only hosts care about: renewals of leases, and how far a log has come.
+ */
+import type { RegisterDocument } from './register-document.ts';
+
+export class RegisterNews {
+  #version: number | undefined;
+  #said = '';
+
+  /** `document`: undefined while no majority shows one. The first one is no news. */
+  isNews(document: RegisterDocument | undefined): boolean {
+    // Most of the time it is the same one as before.
+    if (document?.version === this.#version && this.#said !== '') return false;
+    const before = this.#said;
+    this.#version = document?.version;
+    this.#said = document === undefined ? 'nothing' : saidIn(document);
+    return before !== '' && this.#said !== before;
+  }
+}
+
+function saidIn({ version: _version, nodes, storageGroups, ...rest }: RegisterDocument): string {
+  const steady = Object.entries(nodes).map(([host, { lease: _lease, ...node }]) => [host, node]);
+  const groups = Object.entries(storageGroups).map(([name, { hint: _hint, ...group }]) => [name, group]);
+  return JSON.stringify([rest, steady, groups]);
+}

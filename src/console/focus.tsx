@@ -1,0 +1,28 @@
+/**
+ * For people without a mouse: the focus stays where they work. A browser takes it from a button that is disabled, and
+ * from what is removed, and then they would begin at the top of the page again.
+ */
+import type { ButtonHTMLAttributes, RefObject } from 'preact';
+import { useEffect, useRef } from 'preact/hooks';
+
+/** For an element with `tabIndex={-1}` that comes in place of what had the focus. */
+export function useLostFocus<T extends HTMLElement>(isThere = true): RefObject<T | null> {
+  const place = useRef<T>(null);
+  useEffect(() => {
+    if (isThere && document.activeElement === document.body) place.current?.focus();
+  }, [isThere]);
+  return place;
+}
+
+/** Does nothing while `isBusy`, and keeps the focus. */
+export function BusyButton({
+  isBusy,
+  onClick,
+  ...rest
+}: { isBusy: boolean; onClick?: () => void } & Omit<ButtonHTMLAttributes, 'onClick'>) {
+  const press = (event: Event): void => {
+    if (isBusy) event.preventDefault();
+    else onClick?.();
+  };
+  return <button type="button" {...rest} aria-disabled={isBusy} onClick={press} />;
+}

@@ -1,0 +1,41 @@
+/** Both ends of a channel on which a copy asks for a large message, piece by piece (mail/large-delivery.ts). */
+import { ByteReader, ByteWriter } from '../base/bytes.ts';
+import type { Rpc, RpcHandler } from '../base/rpc.ts';
+import type { ComingBytes } from '../mail/delivery.ts';
+import { copyMethods } from './copy-protocol.ts';
+import { directoryLimits } from './limits.ts';
+
+/** Of who has the message. */
+export function pieceHandlers(message: Buffer): Readonly<Record<string, RpcHandler>> {
+  return {
+    [copyMethods.messagePiece]: (question) => {
+      const reader = new ByteReader(question);
+      const offset = reader.varint();
+      return message.subarray(offset, offset + reader.varint());
+    },
+  };
+}
+
+/** Of the copy. It reads from the beginning to the end; the next pieces are asked for ahead. Rejects as Rpc does. */
+export function piecesFrom(rpc: Pick<Rpc, 'ask'>, sizeBytes: number): ComingBytes['read'] {
+  const { piecesAhead, pieceTimeoutMs } = directoryLimits;
+  const asked = new Map<number, Promise<Buffer>>();
+  const ask = (offset: number, length: number): Promise<Buffer> => {
+    const piece = rpc.ask(
+      copyMethods.messagePiece,
+      new ByteWriter(16).varint(offset).varint(length).finish(),
+      pieceTimeoutMs,
+    );
+    piece.catch(() => undefined); // whoever reads it is told
+    return piece;
+  };
+  return (offset, length) => {
+    const piece = asked.get(offset) ?? ask(offset, length);
+    asked.delete(offset);
+    const end = Math.min(sizeBytes, offset + piecesAhead * length);
+    for (let next = offset + length; next < end; next += length) {
+      if (!asked.has(next)) asked.set(next, ask(next, length));
+    }
+    return piece;
+  };
+}

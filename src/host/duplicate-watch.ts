@@ -1,0 +1,88 @@
+/**
+ * Does another machine answer for an address that this host has: one that had it before and was cut off, or a stranger?
+ * RFC 5227 (2.4) leaves a server its address: it says again where it is, and tells its administrator.
+ */
+import type { Clock } from '../base/clock.ts';
+import type { Logger } from '../base/logger.ts';
+import { type Periodical, runPeriodically } from '../cluster/run-periodically.ts';
+
+/** Longer than an answer may take. */
+const INTERVAL_MS = 3_000;
+/** The holder before this one may have it for four more seconds, and is no fault. */
+const HANDOVER_MS = 5_000;
+
+export interface PlacedAddress {
+  readonly text: string;
+  readonly card: string;
+  readonly sinceMs: number;
+}
+
+/** As in address-program.ts: the answer to a question is there before the next one. */
+export interface DuplicateProbe {
+  readonly ask: (address: string, card: string) => Promise<void>;
+  /** A hardware address. */
+  readonly answer: (address: string, card: string) => Promise<string | undefined>;
+}
+
+export interface DuplicateWatchOptions {
+  /** Those that this host has at this moment. */
+  readonly held: () => readonly PlacedAddress[];
+  readonly probe: DuplicateProbe;
+  /** Another machine has begun to answer for it. */
+  readonly onFound: (address: string) => void;
+  readonly clock: Clock;
+  readonly logger: Logger;
+}
+
+export class DuplicateWatch {
+  readonly #options: DuplicateWatchOptions;
+  readonly #loop: Periodical;
+  /** Address to the hardware address of the other machine; undefined while nobody else has answered. */
+  #asked: ReadonlyMap<string, string | undefined> = new Map();
+
+  constructor(options: DuplicateWatchOptions) {
+    this.#options = options;
+    const { clock, logger } = options;
+    this.#loop = runPeriodically({ clock, logger, name: 'duplicates', intervalMs: INTERVAL_MS }, () => this.#look());
+  }
+
+  has(address: string): boolean {
+    return this.#asked.get(address) !== undefined;
+  }
+
+  /** In words for the administrator, with what to do. */
+  get faults(): readonly string[] {
+    return this.#options.held().flatMap(({ text, card }) => {
+      const other = this.#asked.get(text);
+      return other === undefined ? [] : [describe(text, card, other)];
+    });
+  }
+
+  stop(): void {
+    this.#loop.stop();
+  }
+
+  async #look(): Promise<void> {
+    const { held, clock } = this.#options;
+    const settled = held().filter(({ sinceMs }) => clock.monotonicMs() - sinceMs >= HANDOVER_MS);
+    const before = this.#asked;
+    this.#asked = new Map(await Promise.all(settled.map((placed) => this.#lookAt(placed))));
+    for (const [address, other] of this.#asked) {
+      if (other === undefined || other === before.get(address)) continue;
+      this.#options.logger.warn({ address, hardwareAddress: other }, 'another machine answers for an address of ours');
+      this.#options.onFound(address);
+    }
+  }
+
+  async #lookAt({ text, card }: PlacedAddress): Promise<readonly [string, string | undefined]> {
+    const { ask, answer } = this.#options.probe;
+    // What is known from before the first question is the holder before this one.
+    const other = this.#asked.has(text) ? await answer(text, card) : undefined;
+    await ask(text, card);
+    return [text, other];
+  }
+}
+
+function describe(address: string, card: string, other: string): string {
+  return `another machine on the network of ${card} answers for ${address} too, so some people reach that one. Its hardware address is ${other}: find it, and take ${address} from it`;
+}

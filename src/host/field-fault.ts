@@ -1,0 +1,44 @@
+/** What is wrong with a field of a file that a person wrote: a schema's own words speak to programmers. */
+import type { z } from 'zod';
+
+const KINDS: Readonly<Record<string, string>> = {
+  string: 'a text',
+  number: 'a number',
+  int: 'a whole number',
+  boolean: 'true or false',
+  array: 'a list such as [one, another]',
+  object: 'a group of fields',
+  record: 'a group of fields',
+};
+
+/** `hosts.1.address: it is missing`, as the middle of a sentence. */
+export function fieldFault(error: z.ZodError): string {
+  const [issue] = error.issues;
+  const place = issue?.path.join('.') || 'the whole file';
+  return `${place}: ${issue === undefined ? 'it is invalid' : faultOf(issue)}`;
+}
+
+/** How the library begins where the schema has no words of its own. */
+const LIBRARY = /^(Invalid (input|option|string)|Too (small|big))\b/;
+
+function faultOf(issue: z.core.$ZodIssue): string {
+  if (issue.code === 'unrecognized_keys') return `nothing is known of ${issue.keys.join(', ')}`;
+  // Whoever wrote the schema may have said it better.
+  if (!LIBRARY.test(issue.message)) return issue.message;
+  if (issue.message.endsWith('received undefined')) return 'it is missing';
+  if (issue.code === 'invalid_type') return `${KINDS[issue.expected] ?? issue.expected} is wanted`;
+  if (issue.code === 'invalid_value') return `write ${issue.values.map(String).join(' or ')}`;
+  if (issue.code === 'too_small')
+    return Number(issue.minimum) === 1 && issue.origin in UNITS
+      ? 'it is empty'
+      : boundOf('at least', issue.minimum, issue.origin);
+  if (issue.code === 'too_big') return boundOf('at most', issue.maximum, issue.origin);
+  if (issue.code === 'invalid_format' && 'prefix' in issue) return `it must begin with ${String(issue.prefix)}`;
+  return 'it has none of the forms that are known';
+}
+
+const UNITS: Readonly<Record<string, string>> = { string: ' characters', array: ' entries' };
+
+function boundOf(word: string, bound: number | bigint, origin: string): string {
+  return `${word} ${bound}${UNITS[origin] ?? ''}`;
+}

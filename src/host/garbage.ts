@@ -1,0 +1,17 @@
+/**
+ * When V8 collects garbage in a process through which mail passes. By itself it goes through the whole heap after
+ * every 30 MB of new buffers, and that was a quarter of all work for messages of 50 KB. With the setting here buffers
+ * count as a part of the heap, and it waits until both together have grown by half. A factor of 4 in place of 1.5 was
+ * no quicker, and took twice the memory for messages of 1 MB.
+ */
+import { setFlagsFromString } from 'node:v8';
+
+/** The first V8 that has the flags. An earlier one would only complain of them. */
+const FIRST_V8 = 14;
+const FLAGS = ['--external-memory-accounted-in-global-limit', '--external-memory-max-growing-factor=1.5'];
+
+/** To be called early, once. */
+export function countBuffersAsHeap(): void {
+  if (Number.parseInt(process.versions.v8, 10) < FIRST_V8) return;
+  for (const flag of FLAGS) setFlagsFromString(flag);
+}

@@ -1,0 +1,46 @@
+/**
+ * A window into one pack. Who goes through the messages of a folder asks for neighbours, each a few KiB long: a system
+ * call and new memory for each cost more than their bytes. So from the second neighbour on more is read than was asked
+ * for. What is looked at here is of use until the next look.
+ */
+const WINDOW_BYTES = 256 * 1024;
+/** Apart from each other, in either direction: a message and its head are read one after the other. */
+const NEAR_BYTES = 64 * 1024;
+
+/** Reads from a place of the pack on; returns how much there was. */
+export type FillWindow = (memory: Buffer, position: number) => number;
+
+export class ReadAhead {
+  #memory: Buffer | undefined;
+  #pack = 0;
+  #start = 0;
+  #end = 0;
+  /** Where the last look ended. */
+  #last = 0;
+
+  /** Fewer bytes than asked for only where the pack ends; undefined: more than a window has room for. */
+  look(pack: number, position: number, length: number, fill: FillWindow): Buffer | undefined {
+    if (length > WINDOW_BYTES) return undefined;
+    const isNear = pack === this.#pack && Math.abs(position - this.#last) < NEAR_BYTES;
+    this.#last = position + length;
+    this.#memory ??= Buffer.allocUnsafeSlow(WINDOW_BYTES);
+    const memory = this.#memory;
+    if (pack !== this.#pack || position < this.#start || position + length > this.#end) {
+      // A read that fails leaves nothing behind.
+      this.forget();
+      const filled = fill(isNear ? memory : memory.subarray(0, length), position);
+      [this.#pack, this.#start, this.#end] = [pack, position, position + filled];
+    }
+    const at = position - this.#start;
+    return memory.subarray(at, Math.min(at + length, this.#end - this.#start));
+  }
+
+  /** Bytes of a pack are others now, from `position` on. */
+  changed(pack: number, position: number): void {
+    if (pack === this.#pack) this.#end = Math.min(this.#end, Math.max(this.#start, position));
+  }
+
+  forget(): void {
+    this.#end = this.#start;
+  }
+}

@@ -1,0 +1,22 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { setTimeout as pause, setImmediate as turn } from 'node:timers/promises';
+import { TurnWatch } from './turn-watch.ts';
+
+test('turn watch: a process at rest: rest is no turn', async () => {
+  const watch = new TurnWatch();
+  await pause(1_000);
+  assert.ok(watch.report().longestMs < 900);
+});
+
+test('turn watch: one long turn among short ones: it is the longest', async () => {
+  const watch = new TurnWatch();
+  assert.deepEqual(new TurnWatch().report(), { longestMs: 0, most999Ms: 0 });
+  for (let count = 0; count < 3; count++) await turn();
+  const untilMs = performance.now() + 60;
+  while (performance.now() < untilMs);
+  for (let count = 0; count < 3; count++) await turn();
+  const { longestMs, most999Ms } = watch.report();
+  assert.ok(longestMs >= 50, `${longestMs}`);
+  assert.ok(most999Ms <= longestMs + 1);
+});

@@ -1,0 +1,58 @@
+/**
+ * How long work in the background rests after a stretch, so that those who serve people have the processors. Where
+ * these have nothing else to do it rests little, and where they are busy it rests long. But never so long that it
+ * would be behind for days on a machine that is always busy.
+ */
+import { cpus } from 'node:os';
+
+/** So many times the processor's time of the stretch: then a third of one processor is used. */
+const LEAST_REST = 2;
+/** Then it is a twentieth. */
+const MOST_REST = 20;
+/** Up to this part of all processors being busy it rests the least. */
+const QUIET_SHARE = 0.5;
+/** The shares are those of the last second or so. */
+const LOOK_INTERVAL_MS = 1_000;
+
+/** Since the machine's start, all processors together, in any unit. */
+export interface ProcessorTimes {
+  readonly idle: number;
+  readonly total: number;
+}
+
+export class BackgroundRest {
+  readonly #timesNow: () => ProcessorTimes;
+  #times: ProcessorTimes;
+  #lookedAtMs = Number.NEGATIVE_INFINITY;
+  #busyShare = 0;
+
+  constructor(timesNow: () => ProcessorTimes = machineTimes) {
+    this.#timesNow = timesNow;
+    this.#times = timesNow();
+  }
+
+  /** `processorMs`: what the stretch took of a processor. */
+  after(processorMs: number, nowMs: number): number {
+    if (nowMs - this.#lookedAtMs >= LOOK_INTERVAL_MS) this.#look(nowMs);
+    const crowd = Math.max(0, this.#busyShare - QUIET_SHARE) / (1 - QUIET_SHARE);
+    return processorMs * (LEAST_REST + (MOST_REST - LEAST_REST) * crowd);
+  }
+
+  #look(nowMs: number): void {
+    const { idle, total } = this.#timesNow();
+    const passed = total - this.#times.total;
+    if (passed > 0) this.#busyShare = 1 - (idle - this.#times.idle) / passed;
+    this.#times = { idle, total };
+    this.#lookedAtMs = nowMs;
+  }
+}
+
+function machineTimes(): ProcessorTimes {
+  const times = cpus().map(
+    ({ times: { user, nice, sys, idle, irq } }) => [idle, user + nice + sys + idle + irq] as const,
+  );
+  return {
+    idle: times.reduce((sum, [idle]) => sum + idle, 0),
+    total: times.reduce((sum, [, all]) => sum + all, 0),
+  };
+}

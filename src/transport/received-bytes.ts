@@ -1,0 +1,75 @@
+/**
+ * What has come of a message. A short one stays in memory. A long one goes to a file, so that a sender who is slow, or
+ * has stopped in the middle, holds no memory; it comes back as a whole when it is its turn to be delivered.
+ */
+import { BYTES_A_TURN, copyInTurns, type GiveWay } from '../base/turns.ts';
+
+/** Nobody else finds it, and it is gone with whoever has it open. */
+export interface NamelessFile {
+  /** Behind what is there. Problem('DiskFull' | 'DiskFailed' | …) */
+  append(chunks: readonly Buffer[]): Promise<void>;
+  /** All of it, in pieces. */
+  read(sizeBytes: number): Promise<Buffer>;
+  /** What is under way ends first. */
+  close(): Promise<void>;
+}
+
+export type OpenNamelessFile = () => Promise<NamelessFile>;
+
+export class ReceivedBytes {
+  readonly #openFile: OpenNamelessFile;
+  #chunks: Buffer[] = [];
+  #inMemoryBytes = 0;
+  #file: NamelessFile | undefined;
+  #sizeBytes = 0;
+  #isCleared = false;
+
+  constructor(openFile: OpenNamelessFile) {
+    this.#openFile = openFile;
+  }
+
+  get isInFile(): boolean {
+    return this.#file !== undefined;
+  }
+
+  get inMemoryBytes(): number {
+    return this.#inMemoryBytes;
+  }
+
+  add(chunk: Buffer): void {
+    this.#chunks.push(chunk);
+    this.#sizeBytes += chunk.length;
+    this.#inMemoryBytes += chunk.length;
+  }
+
+  /** Puts what is in memory into the file. Problems as of NamelessFile. */
+  async store(): Promise<void> {
+    const chunks = this.#chunks;
+    this.#chunks = [];
+    this.#inMemoryBytes = 0;
+    const file = this.#file ?? (await this.#openFile());
+    // The client may be gone since.
+    if (this.#isCleared) return file.close();
+    this.#file = file;
+    await file.append(chunks);
+  }
+
+  /** Everything that was added: all of it is in the file, or none. Problems as of NamelessFile. */
+  async whole(giveWay: GiveWay): Promise<Buffer> {
+    if (this.#file !== undefined) return this.#file.read(this.#sizeBytes);
+    if (this.#sizeBytes <= BYTES_A_TURN) return Buffer.concat(this.#chunks);
+    const bytes = Buffer.allocUnsafeSlow(this.#sizeBytes);
+    await copyInTurns(this.#chunks, bytes, giveWay);
+    return bytes;
+  }
+
+  /** Nothing is added any more. */
+  clear(): void {
+    this.#isCleared = true;
+    this.#chunks = [];
+    this.#inMemoryBytes = 0;
+    this.#sizeBytes = 0;
+    void this.#file?.close();
+    this.#file = undefined;
+  }
+}

@@ -1,0 +1,58 @@
+/** A machine that nobody expected has the address of the server, too. People are led back, and administrators told. */
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { skipWithoutLab } from '../support/network-lab.ts';
+import { runProgram } from '../support/program.ts';
+import { waitFor } from '../support/wait.ts';
+import { startMachines } from './blow.ts';
+import type { Machines } from './machines.ts';
+
+const ADDRESS = '192.0.2.20';
+/** Before the holder would have announced it anyway, and before the client itself would ask again. */
+const LED_BACK_MS = 10_000;
+
+const QUIET_MS = 12_000;
+
+/** As its log has it. */
+function takenMs(machines: Machines, holder: string): number {
+  const lines = readFileSync(join(machines.root, `${holder}.out`), 'utf8').split('\n');
+  const taken = lines.findLast((line) => line.includes('"this host has the address of the server"'));
+  return Date.parse((JSON.parse(taken ?? '{}') as { time: string }).time);
+}
+
+test('machines: a stranger answers for the address of the server: the holder tells everybody where it is, and the checks who the stranger is until he is gone', {
+  skip: skipWithoutLab(),
+}, async (t) => {
+  const machines = await startMachines(t);
+  const { lab } = machines;
+  lab.addMachine('stranger', [{ card: 'eth0', bridge: 'public', addresses: ['192.0.2.66/24'] }]);
+  const atClient = async (...words: readonly string[]): Promise<string> => {
+    const { code, stdout, stderr } = await runProgram('ip', ['-n', lab.space('client'), 'neigh', ...words]);
+    assert.equal(code, 0, stderr);
+    return / lladdr (\S+)/.exec(stdout.toString('utf8'))?.[1] ?? '';
+  };
+  const entry = [ADDRESS, 'dev', 'eth0'] as const;
+  const holder = await machines.untilHealthy();
+  // Who has taken it a moment ago announces it every second.
+  await waitFor('the holder has had it for a while', LED_BACK_MS + QUIET_MS, async () =>
+    Date.now() - takenMs(machines, holder) > QUIET_MS ? true : undefined,
+  );
+  const hardwareOfHolder = lab.hardwareAddress(holder, 'eth0');
+  const hardwareOfStranger = lab.hardwareAddress('stranger', 'eth0');
+  lab.giveAddress('stranger', 'eth0', `${ADDRESS}/32`);
+  await atClient('replace', ...entry, 'lladdr', hardwareOfStranger, 'nud', 'reachable');
+  const fromMs = Date.now();
+  await waitFor('the client is led back to the holder', LED_BACK_MS, async () =>
+    (await atClient('show', ...entry)) === hardwareOfHolder ? true : undefined,
+  );
+  console.log(`# the client was led back after ${Date.now() - fromMs} ms`);
+  const told = await machines.untilShown(['ClientAccess']);
+  console.log(`# ${told}`);
+  assert(told.includes(`answers for ${ADDRESS} too`) && told.includes(hardwareOfStranger), told);
+  assert.equal((await machines.status()).holder, holder, 'no other node would be better off with it');
+  lab.takeAddress('stranger', 'eth0', `${ADDRESS}/32`);
+  await machines.untilHealthy();
+  await machines.assertNothingLost();
+});

@@ -1,0 +1,131 @@
+/**
+ * Forms of the console in a real browser: filled in already where the page knows what is wrong, from a file, and when
+ * somebody else, or the death of the host, comes in between.
+ */
+import assert from 'node:assert/strict';
+import { after, before, test } from 'node:test';
+import type { Browser, Page } from 'playwright-core';
+import { FakeCluster, GROUP, IDENTITY } from '../../src/admin/testing/fake-cluster.ts';
+import { barriers, openBrowser, STEP_LIMIT_MS, serveConsole, TOKEN, withPageText } from '../support/console-page.ts';
+import { skipWithout } from '../support/skip-without.ts';
+
+const [ACTIVE, PASSIVE] = ['mbx01-node1', 'mbx01-node2'];
+const skip = skipWithout(['chromium']);
+
+let browser: Browser | undefined;
+before(async () => {
+  if (skip === false) browser = await openBrowser();
+});
+after(() => browser?.close());
+
+async function open(cluster: FakeCluster) {
+  const { app, port, close } = await serveConsole(cluster);
+  after(close);
+  const newPage = async (): Promise<Page> => {
+    const page = await (browser ?? assert.fail()).newPage();
+    page.setDefaultTimeout(STEP_LIMIT_MS);
+    await page.goto(`http://127.0.0.1:${port}/#login/${TOKEN}`);
+    await page.getByText('Live, seen by').waitFor();
+    return page;
+  };
+  const goTo = (page: Page, place: string) => page.goto(`http://127.0.0.1:${port}/#${place}`);
+  return { app, newPage, goTo };
+}
+
+/** What a keyboard would go on from. */
+function focused(page: Page): Promise<string> {
+  return page.evaluate<string>('document.activeElement.textContent');
+}
+
+test('console: a form: the page says what is wrong, and its button leads there; the focus stays where the work is', {
+  skip,
+}, async () => {
+  const cluster = new FakeCluster();
+  cluster.group = { ...cluster.group, suspended: { [PASSIVE]: 'a new <disk>' } };
+  const { newPage } = await open(cluster);
+  const page = await newPage();
+  await withPageText(page, async () => {
+    await page.getByRole('link', { name: 'Resume-StorageGroupCopy' }).press('Enter');
+    assert.equal(await page.getByLabel('Identity').inputValue(), IDENTITY);
+    assert.equal(await page.getByLabel('StandbyMachine').inputValue(), PASSIVE);
+    assert.equal(await focused(page), 'Resume-StorageGroupCopy');
+    await page.getByRole('button', { name: 'Show what it would do' }).press('Enter');
+    await page.getByRole('button', { name: 'Do it' }).waitFor();
+    assert.equal(await focused(page), 'Show what it would do');
+    await page.keyboard.press('Tab');
+    await page.keyboard.press('Enter');
+    await page.getByText('Done.').waitFor();
+    assert.equal(await focused(page), 'Done.');
+    assert.deepEqual(await barriers(page), []);
+  });
+  assert.ok(cluster.asked.some(({ method }) => method === 'resume-copy'));
+});
+
+test('console: a form: a list of people comes from a file, and a shell would be given its name', { skip }, async () => {
+  const cluster = new FakeCluster();
+  const { newPage, goTo } = await open(cluster);
+  const page = await newPage();
+  await goTo(page, 'commands/New-Mailbox');
+  const list = 'EmailAddress,DisplayName,Password\r\nanna@example.test,"O\'Neil ""<b>""",secret1\r\n';
+  const file = { name: "Anna's list.csv", mimeType: 'text/csv', buffer: Buffer.from(list) };
+  await withPageText(page, async () => {
+    await page.getByLabel('FromCsv').setInputFiles(file);
+    await page.getByText("holdfast New-Mailbox -FromCsv 'Anna'\\''s list.csv'").waitFor();
+    await page.getByRole('button', { name: 'Show what it would do' }).press('Enter');
+    await page.getByRole('button', { name: 'Do it' }).press('Enter');
+    await page.getByText('Done.').waitFor();
+  });
+  assert.deepEqual(
+    cluster.mailboxes.map(({ displayName }) => displayName),
+    [`O'Neil "<b>"`],
+  );
+});
+
+test('console: two administrators: who comes second is told what has changed, before anything is done', {
+  skip,
+}, async () => {
+  const cluster = new FakeCluster();
+  const behind = (generation: number) => ({ hint: { lsn: 0x1_0000_0100, generation } });
+  cluster.group = { ...cluster.group, inSync: [ACTIVE], ...behind(10) };
+  cluster.silentHosts.add(ACTIVE);
+  const { newPage, goTo } = await open(cluster);
+  const [anna, bert] = [await newPage(), await newPage()];
+  const orders = () => cluster.asked.filter(({ method }) => method === 'restore-copy').length;
+  for (const page of [anna, bert]) {
+    await goTo(page, 'commands/Restore-StorageGroupCopy');
+    await page.getByLabel('Identity').fill(GROUP);
+    await page.keyboard.press('Enter');
+    await page.getByText(`on ${PASSIVE},`).waitFor();
+  }
+  // More would be lost than when both looked.
+  cluster.group = { ...cluster.group, ...behind(12) };
+  await anna.getByRole('button', { name: 'Do it' }).press('Enter');
+  await anna.getByText('Something has changed since you looked. Nothing was done yet.').waitFor();
+  assert.equal(orders(), 0);
+  assert.deepEqual(await barriers(anna), []);
+  await anna.getByRole('button', { name: 'Do it' }).press('Enter');
+  await anna.getByText('Done.').waitFor();
+  assert.equal(orders(), 1);
+
+  cluster.silentHosts.clear();
+  cluster.group = { ...cluster.group, active: PASSIVE, inSync: [PASSIVE] };
+  cluster.changeView(PASSIVE, { state: 'active' });
+  await bert.getByRole('button', { name: 'Do it' }).press('Enter');
+  await bert.getByText('Move-ClusteredMailboxServer').waitFor();
+  assert.equal(orders(), 1);
+});
+
+test('console: the host dies under a command: the page says that it may be done all the same', { skip }, async () => {
+  const cluster = new FakeCluster();
+  cluster.answers['update-copy'] = new Promise(() => undefined);
+  cluster.onAskHost = (_asked, onProgress) => onProgress('40 % of 800 MiB');
+  const { app, newPage, goTo } = await open(cluster);
+  const page = await newPage();
+  await goTo(page, `commands/Update-StorageGroupCopy?Identity=${GROUP}`);
+  await page.getByRole('button', { name: 'Show what it would do' }).press('Enter');
+  await page.getByRole('button', { name: 'Do it' }).press('Enter');
+  await page.getByRole('progressbar', { name: 'How far it is' }).waitFor();
+  await app.close();
+  await page.getByText('The command may go on, or be done: look, then try again.').waitFor();
+  await page.getByText('This host does not answer.').waitFor();
+});

@@ -1,0 +1,89 @@
+/**
+ * Postfix on both sides, as Debian has it: the next server on the way of mail that leaves, and the one that brings mail
+ * from outside. Its `smtp-sink` is a server that refuses.
+ */
+import assert from 'node:assert/strict';
+import { spawn } from 'node:child_process';
+import { chmodSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { after, before, test } from 'node:test';
+import { MailSink } from '../../src/transport/testing/mail-sink.ts';
+import { Demo } from '../support/demo.ts';
+import { freePort } from '../support/free-ports.ts';
+import { startPostfix } from '../support/postfix.ts';
+import { skipWithout } from '../support/skip-without.ts';
+import { SmtpClient } from '../support/smtp-client.ts';
+import { submitMail } from '../support/submit-mail.ts';
+import { waitFor } from '../support/wait.ts';
+
+const SETUP_TIMEOUT_MS = 180_000;
+const WAIT_MS = 60_000;
+const BO = 'bo@outside.test';
+const NOBODY = 'nobody@refusing.test';
+const skip = process.getuid?.() === 0 ? skipWithout(['postfix', 'smtp-sink']) : 'needs root';
+
+const folder = mkdtempSync(join(tmpdir(), 'holdfast-postfix-'));
+// Its processes are another user's.
+chmodSync(folder, 0o755);
+let demo: Demo;
+
+before(
+  async () => {
+    if (skip === false) demo = await Demo.start({ users: 2 });
+  },
+  { timeout: SETUP_TIMEOUT_MS },
+);
+after(async () => {
+  await demo?.stop();
+  rmSync(folder, { recursive: true, force: true });
+});
+
+function placeFor(name: string): string {
+  const place = join(folder, name);
+  mkdirSync(place, { recursive: true });
+  return place;
+}
+
+async function itemsOf(alias: string): Promise<unknown> {
+  const mailboxes = await demo.cmdlet('Get-Mailbox');
+  return mailboxes.find((row) => row['Alias'] === alias)?.['ItemCount'];
+}
+
+test('postfix: the next server: takes what people send, and hands it on; a server that refuses: they hear why', {
+  skip,
+}, async (t) => {
+  const world = new MailSink();
+  const worldPort = await world.start();
+  t.after(() => world.stop());
+  const postfix = await startPostfix(placeFor('next'), worldPort);
+  assert.ok(postfix !== undefined);
+  t.after(() => postfix.stop());
+  const refusingPort = await freePort();
+  const refusing = spawn('/usr/sbin/smtp-sink', ['-u', 'postfix', '-f', 'rcpt', `127.0.0.1:${refusingPort}`, '10']);
+  t.after(() => refusing.kill());
+  for (const [Name, space, port] of [
+    ['out', '*', postfix.port],
+    ['refusing', 'refusing.test', refusingPort],
+  ] as const)
+    await demo.cmdlet('New-SendConnector', { Name, AddressSpaces: [space], SmartHosts: [`127.0.0.1:${port}`] });
+
+  assert.match(await submitMail(demo, [BO, NOBODY], 'by way of Postfix'), /^250 /);
+  await waitFor('it is with the world', WAIT_MS, async () => (world.accepted.length > 0 ? true : undefined));
+  assert.deepEqual(world.accepted[0]?.recipients, [BO]);
+  assert.match(world.accepted[0]?.text ?? '', /^Received: [\s\S]*\r\nSubject: by way of Postfix\r\n\r\nhello\r\n$/);
+  await waitFor('the sender has a report', WAIT_MS, async () => ((await itemsOf('user1')) === 1 ? true : undefined));
+});
+
+test('postfix: brings mail from outside: with the recipient, once', { skip }, async (t) => {
+  const { ports } = demo.description;
+  const postfix = await startPostfix(placeFor('sender'), ports.smtp);
+  assert.ok(postfix !== undefined);
+  t.after(() => postfix.stop());
+  const client = new SmtpClient({ address: '127.0.0.1', port: postfix.port, protocol: 'smtp' });
+  const envelope = { sender: BO, recipients: ['user2@example.test'] };
+  const message = Buffer.from(`From: ${BO}\r\nSubject: from outside\r\n\r\n.hello\r\n`);
+  assert.deepEqual(await client.send(envelope, message), ['acknowledged']);
+  client.close();
+  await waitFor('it is there', WAIT_MS, async () => ((await itemsOf('user2')) === 1 ? true : undefined));
+});

@@ -1,0 +1,74 @@
+/**
+ * Administrators edit holdfast.yaml on single hosts, differently, and start these again: the whole cluster has what
+ * they want, but for what a command would refuse.
+ */
+import assert from 'node:assert/strict';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { after, test } from 'node:test';
+import { loadConfig } from '../../src/host/config.ts';
+import { hostFiles } from '../../src/main/provision/cluster-files.ts';
+import { Demo, HUB, NODES } from '../support/demo.ts';
+import { waitFor } from '../support/wait.ts';
+
+const LIMIT_MS = 240_000;
+const SOON_MS = 30_000;
+
+const demo = await Demo.start({ users: 1 });
+after(() => demo.stop());
+await demo.waitUntilHealthy();
+
+async function editAndRestart(host: string, change: (text: string) => string): Promise<void> {
+  await demo.stopHost(host);
+  const path = hostFiles.config(demo.hostFolder(host));
+  const text = readFileSync(path, 'utf8');
+  assert.notEqual(change(text), text);
+  writeFileSync(path, change(text));
+  await demo.startHost(host);
+}
+
+function everywhere(what: string, isSo: (config: ReturnType<typeof loadConfig>) => boolean): Promise<unknown> {
+  const look = (host: string): boolean => isSo(loadConfig(demo.hostFolder(host)));
+  return waitFor(what, SOON_MS, async () => ([...NODES, HUB].every(look) ? true : undefined));
+}
+
+test('edited configuration: two hosts start with different edits: the cluster has both', {
+  timeout: LIMIT_MS,
+}, async () => {
+  const active = await demo.waitForActive();
+  const passive = NODES.find((node) => node !== active) ?? assert.fail();
+  await editAndRestart(HUB, (text) => text.replace('  - example.test', '  - example.test\n  - example.org'));
+  await editAndRestart(passive, (text) => text.replace('intervalMs: 250', 'intervalMs: 500'));
+  await everywhere('every host takes mail for example.org', ({ acceptedDomains }) =>
+    acceptedDomains.includes('example.org'),
+  );
+  await everywhere('heartbeats are slower', ({ networks = [] }) => networks[0]?.heartbeat.intervalMs === 500);
+  await demo.cmdlet('New-Mailbox', { Identity: 'anna@example.org', Password: 'secret1' });
+});
+
+test('edited configuration: what a command would refuse: the host starts all the same, and the reason is shown', {
+  timeout: LIMIT_MS,
+}, async () => {
+  await editAndRestart(HUB, (text) => text.replace('  - example.org\n', ''));
+  await waitFor('the difference is shown', SOON_MS, async () => {
+    const rows = await demo.cmdlet('Test-ReplicationHealth');
+    const row = rows.find(({ Check: check, Server: server }) => check === 'HostConfiguration' && server === HUB);
+    assert.match(JSON.stringify(row), /Remove-AcceptedDomain example\.org.*anna@example\.org/);
+    return true;
+  });
+  const domains = await demo.cmdlet('Get-AcceptedDomain');
+  assert.ok(domains.some(({ DomainName: name }) => name === 'example.org'));
+});
+
+test('edited configuration: a node has another address, in its own file only: the others find it there', {
+  timeout: LIMIT_MS,
+}, async () => {
+  const active = await demo.waitUntilHealthy();
+  const passive = NODES.find((node) => node !== active) ?? assert.fail();
+  const last = passive === NODES[0] ? 2 : 3;
+  const ownAddress = new RegExp(`\\b127\\.0\\.([01])\\.${last}$`, 'gm');
+  await editAndRestart(passive, (text) => text.replaceAll(ownAddress, `127.0.$1.3${last}`));
+  await everywhere(`${passive} is elsewhere`, ({ hosts }) =>
+    hosts.some(({ name, address }) => name === passive && address.endsWith(`.3${last}`)),
+  );
+  await demo.waitUntilHealthy();
+});
