@@ -66,6 +66,21 @@ export const faults = {
       for (const [index, host] of cluster.hosts.entries()) cluster.time.after(laterMs[index] ?? 0, () => host.start());
     };
   },
+  /** The next commit syncs what a seed has left, so chance alone hardly ever meets the moment in between. */
+  'power loss after a seed': ({ hosts, time }, random) => {
+    let isOver = false;
+    const watch = (host: SimulatedHost, wasSeeding: boolean): void => {
+      if (isOver) return;
+      const isSeeding = host.liveView?.seeding;
+      if (!wasSeeding || isSeeding !== false) return void time.after(10, () => watch(host, isSeeding === true));
+      host.losePower();
+      time.after(random.below(1_000), () => host.start());
+    };
+    for (const host of hosts) watch(host, false);
+    return () => {
+      isOver = true;
+    };
+  },
   'copy killed': (cluster, random) => {
     anyHost(cluster, random).killCopy('by the nemesis');
     return nothing;

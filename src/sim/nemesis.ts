@@ -60,6 +60,7 @@ const apart: readonly FaultKind[] = [
   'swizzle',
   'disk nearly full',
   'passive copy away',
+  'power loss after a seed',
 ];
 const drawnKinds = (Object.keys(faults) as FaultKind[]).filter((kind) => !apart.includes(kind));
 

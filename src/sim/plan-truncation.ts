@@ -64,7 +64,9 @@ export function withLongAbsences(plan: NemesisPlan, seed: number, { isTight }: T
     const lastsMs = random.below(durationMs - atMs);
     return { kind: 'passive copy away' as const, atMs, lastsMs, seed: random.below(0x1_0000_0000) };
   });
-  return withFaults({ ...plan, durationMs, faults, kinds: plan.kinds.filter(mayHappen) }, absences);
+  const afterSeed = { kind: 'power loss after a seed' as const, atMs: 0, lastsMs: durationMs, seed };
+  const further = isTight && plan.kinds.includes('power loss') ? [...absences, afterSeed] : absences;
+  return withFaults({ ...plan, durationMs, faults, kinds: plan.kinds.filter(mayHappen) }, further);
 }
 
 export function limitDisks({ hosts }: SimulatedCluster): void {

@@ -36,7 +36,7 @@ export const seedingBugs: readonly PlantedBug[] = [
     what: 'the files of a seed take the place of the old ones before they are durable',
     breaks: 'S19',
     budgetSeeds: 20,
-    faults: ['power loss', 'power loss of all'],
+    faults: ['power loss'],
     mode: 'sync',
     keptLog: 'little',
     ports: { disk: { neverSynced: 'copy/seeding/' } },
