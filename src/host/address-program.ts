@@ -7,7 +7,7 @@
  */
 import { execFile } from 'node:child_process';
 import { createSocket } from 'node:dgram';
-import { readFile, writeFile } from 'node:fs/promises';
+import { open, readFile, writeFile } from 'node:fs/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { messageOf, Problem } from '../base/problem.ts';
@@ -19,6 +19,11 @@ const PROGRAM_TIMEOUT_MS = 5_000;
 const ADMINISTRATOR_TIMEOUT_MS = 30_000;
 /** Nobody answers there ("discard"), and nobody need. */
 const DISCARD_PORT = 9;
+/** For which a neighbour's answer is waited. */
+const ANSWER_MS = 300;
+/** An exit code of ndisc6(8). */
+const NOBODY_ANSWERED = 2;
+const V6_SETTINGS = '/proc/sys/net/ipv6/conf';
 /** Of if_addr.h. */
 const IFA_F_TENTATIVE = 0x40;
 const SETTLING_LOOK_MS = 5;
@@ -41,7 +46,7 @@ async function ip(...words: readonly string[]): Promise<string> {
   }
 }
 
-const isV6 = (address: string): boolean => address.includes(':');
+export const isV6 = (address: string): boolean => address.includes(':');
 const alone = (address: string): string => `${address}/${isV6(address) ? 128 : 32}`;
 
 /** For a few seconds. The machine's own address stays the one that it calls others from. */
@@ -64,7 +69,7 @@ export async function takeAddress(address: string, card: string): Promise<void> 
 
 /** For an IPv6 address, instead of the first `lendAddress`: usable at once, and told to everybody by the kernel. */
 export async function lendNewV6Address(address: string, card: string): Promise<void> {
-  const settings = `/proc/sys/net/ipv6/conf/${card}`;
+  const settings = `${V6_SETTINGS}/${card}`;
   const before = await readFile(`${settings}/accept_dad`, 'utf8').catch(() => undefined);
   let isAtOnce = true;
   try {
@@ -83,6 +88,17 @@ export async function lendNewV6Address(address: string, card: string): Promise<v
   } finally {
     if (before !== undefined) await writeFile(`${settings}/accept_dad`, before).catch(() => undefined);
   }
+}
+
+/** The kernel announces only what is new. Connections outlive the few milliseconds in which the address is gone. */
+export async function announceV6(address: string, card: string): Promise<void> {
+  // Where the kernel would look for another holder first, it would find him and give the address up.
+  // access(2) would not count the capabilities of an ordinary user.
+  const setting = await open(`${V6_SETTINGS}/${card}/accept_dad`, 'r+').catch(() => undefined);
+  if (setting === undefined) return;
+  await setting.close();
+  await takeAddress(address, card);
+  await lendNewV6Address(address, card);
 }
 
 /** Whether it waits for the kernel to have looked for another holder (RFC 4862, 5.4). */
@@ -107,7 +123,7 @@ export async function announceV4(address: string, card: string, neighbour: strin
 export async function isTakenByOther(address: string, card: string): Promise<boolean> {
   await ip('neigh', 'del', address, 'dev', card).catch(() => undefined);
   await sendNothing(address);
-  await sleep(300);
+  await sleep(ANSWER_MS);
   return (await otherHolder(address, card)) !== undefined;
 }
 
@@ -118,7 +134,7 @@ const EVERYBODY = 'ff:ff:ff:ff:ff:ff';
  * Who else has an IPv4 address that this machine has? RFC 5227 (2.4) finds out by reading all ARP, for which programs
  * need more rights. But the kernel asks for whatever it is told to make sure of, in the name of the machine's own
  * address, and keeps the answer. It believes none within a second of a change, so `otherHolder` knows only two seconds
- * later. For IPv6 it drops such an answer. `arping` would do as well, and is one more program to install.
+ * later. `arping` would do as well, and is one more program to install.
  */
 export async function askForOthers(address: string, card: string): Promise<void> {
   await ip('neigh', 'replace', address, 'dev', card, 'lladdr', EVERYBODY, 'nud', 'probe');
@@ -133,6 +149,26 @@ export async function otherHolder(address: string, card: string): Promise<string
 export function answeredBy(shown: string, own: readonly string[]): string | undefined {
   const hardware = / lladdr (\S+)/.exec(shown)?.[1];
   return hardware === undefined || [EVERYBODY, ...own].includes(hardware) ? undefined : hardware;
+}
+
+/**
+ * Who else has an IPv6 address that this machine has? The kernel drops such an answer, and only a raw socket sees it.
+ * Node has none, so `ndisc6` asks. Problem('AddressNotWatched') where it is missing or lacks CAP_NET_RAW.
+ */
+export async function otherV6Holder(address: string, card: string): Promise<string | undefined> {
+  const words = ['--multiple', '--numeric', '--quiet', '--retry', '1', '--wait', `${ANSWER_MS}`, address, card];
+  try {
+    const { stdout } = await run('ndisc6', words, { timeout: PROGRAM_TIMEOUT_MS });
+    const own = hardwareAddresses();
+    return stdout
+      .toLowerCase()
+      .match(/\S+/g)
+      ?.find((hardware) => !own.includes(hardware));
+  } catch (error) {
+    if (error instanceof Error && 'code' in error && error.code === NOBODY_ANSWERED) return undefined;
+    const state = `${messageOf(error).trim()}. Install ndisc6, and give the service CAP_NET_RAW`;
+    throw new Problem('AddressNotWatched', `Cannot ask who else has ${address}: ${state}.`, { cause: error });
+  }
 }
 
 function sendNothing(to: string, from?: string): Promise<void> {

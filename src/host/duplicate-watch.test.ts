@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { silentLogger } from '../base/logger.ts';
+import { Problem } from '../base/problem.ts';
 import { ManualClock } from '../base/testing/manual-clock.ts';
 import { answeredBy } from './address-program.ts';
 import { DuplicateWatch } from './duplicate-watch.ts';
@@ -62,4 +63,23 @@ test('duplicate address: another machine answers: told once to the network, to t
   assert.deepEqual(watch.faults, [], 'an address that has moved on is the next holder’s concern');
   watch.stop();
   assert.equal(clock.pending, 0);
+});
+
+test('duplicate address: one address cannot be watched: the log says so once, and the others are watched', async () => {
+  const clock = new ManualClock();
+  const held = ['2001:db8::20', '192.0.2.20'].map((text) => ({ text, card: 'eth0', sinceMs: clock.monotonicMs() }));
+  const answer = async (address: string) => {
+    if (address.includes(':')) throw new Problem('AddressNotWatched', 'Install ndisc6');
+    return answeredBy(recorded.other, OWN);
+  };
+  const warnings: string[] = [];
+  const logger = { ...silentLogger, warn: (_: object, event: string) => void warnings.push(event) };
+  const probe = { ask: async () => undefined, answer };
+  const watch = new DuplicateWatch({ held: () => held, probe, onFound: () => undefined, clock, logger });
+  await clock.advance(60_000);
+  assert.deepEqual(warnings, ['an address is not watched', 'another machine answers for an address of ours']);
+  assert.deepEqual(
+    held.map(({ text }) => watch.has(text)),
+    [false, true],
+  );
 });

@@ -4,6 +4,7 @@
  */
 import type { Clock } from '../base/clock.ts';
 import type { Logger } from '../base/logger.ts';
+import { isProblem } from '../base/problem.ts';
 import { type Periodical, runPeriodically } from '../cluster/run-periodically.ts';
 
 /** Longer than an answer may take. */
@@ -20,7 +21,7 @@ export interface PlacedAddress {
 /** As in address-program.ts: the answer to a question is there before the next one. */
 export interface DuplicateProbe {
   readonly ask: (address: string, card: string) => Promise<void>;
-  /** A hardware address. */
+  /** A hardware address. Problem('AddressNotWatched') */
   readonly answer: (address: string, card: string) => Promise<string | undefined>;
 }
 
@@ -39,6 +40,7 @@ export class DuplicateWatch {
   readonly #loop: Periodical;
   /** Address to the hardware address of the other machine; undefined while nobody else has answered. */
   #asked: ReadonlyMap<string, string | undefined> = new Map();
+  #hasWarned = false;
 
   constructor(options: DuplicateWatchOptions) {
     this.#options = options;
@@ -75,11 +77,22 @@ export class DuplicateWatch {
   }
 
   async #lookAt({ text, card }: PlacedAddress): Promise<readonly [string, string | undefined]> {
-    const { ask, answer } = this.#options.probe;
     // What is known from before the first question is the holder before this one.
-    const other = this.#asked.has(text) ? await answer(text, card) : undefined;
-    await ask(text, card);
+    const other = this.#asked.has(text) ? await this.#answer(text, card) : undefined;
+    await this.#options.probe.ask(text, card);
     return [text, other];
+  }
+
+  /** An address that cannot be watched is told of once, and keeps no other from being watched. */
+  async #answer(address: string, card: string): Promise<string | undefined> {
+    try {
+      return await this.#options.probe.answer(address, card);
+    } catch (error) {
+      if (!isProblem(error, 'AddressNotWatched')) throw error;
+      if (!this.#hasWarned) this.#options.logger.warn({ reason: error.message }, 'an address is not watched');
+      this.#hasWarned = true;
+      return undefined;
+    }
   }
 }
 

@@ -12,14 +12,17 @@ import { nearbyV4 } from '../cluster/networks/ip-address.ts';
 import { type Periodical, runPeriodically } from '../cluster/run-periodically.ts';
 import {
   announceV4,
+  announceV6,
   askForOthers,
+  isV6,
   lendAddress,
   lendNewV6Address,
   otherHolder,
+  otherV6Holder,
   runAddressCommand,
   takeAddress,
 } from './address-program.ts';
-import { DuplicateWatch, type PlacedAddress } from './duplicate-watch.ts';
+import { type DuplicateProbe, DuplicateWatch, type PlacedAddress } from './duplicate-watch.ts';
 import { cardAddresses } from './network-cards.ts';
 
 const RENEWAL_MS = 1_000;
@@ -34,6 +37,11 @@ const DEFENDED_AGAIN_MS = 10_000;
 const FIRST_ANNOUNCEMENTS_MS: readonly number[] = [250, 600, 1_200];
 /** For so long a host that could not have an address leaves it to another one. */
 const FAULT_MS = 60_000;
+
+const probe: DuplicateProbe = {
+  ask: (address, card) => (isV6(address) ? Promise.resolve() : askForOthers(address, card)),
+  answer: (address, card) => (isV6(address) ? otherV6Holder : otherHolder)(address, card),
+};
 
 export interface HeldAddressesOptions {
   /** Addresses of the other hosts: this one talks to them all the time. */
@@ -86,7 +94,7 @@ export class HeldAddresses {
     this.#loop.nudge();
     this.#duplicates ??= new DuplicateWatch({
       held: () => [...this.#held.values()].flatMap(askable),
-      probe: { ask: askForOthers, answer: otherHolder },
+      probe,
       onFound: (address) => this.#defend(address),
       clock,
       logger,
@@ -147,7 +155,7 @@ export class HeldAddresses {
       logger.info({ address: held.text, card: held.card ?? null }, 'this host has the address of the server');
       for (const delayMs of FIRST_ANNOUNCEMENTS_MS) clock.after(delayMs, () => this.#announceAgain(wanted.address));
     } else if (held.card !== undefined) await lendAddress(held.text, held.card);
-    await this.#announce(held, nowMs);
+    await (isV6(held.text) ? this.#defendV6(held, nowMs) : this.#announce(held, nowMs));
   }
 
   #announceAgain(address: string): void {
@@ -160,7 +168,15 @@ export class HeldAddresses {
     const held = [...this.#held.values()].find((each) => each.text === text);
     if (held === undefined) return;
     held.announcedMs = Number.NEGATIVE_INFINITY;
-    this.#announceAgain(held.address);
+    this.#loop?.nudge();
+  }
+
+  /** Only between two renewals: one that came while the address is gone would have the kernel yield to the other. */
+  async #defendV6(held: Held, nowMs: number): Promise<void> {
+    const { card, text, announcedMs } = held;
+    if (card === undefined || !this.#duplicates?.has(text) || nowMs - announcedMs <= DEFENDED_AGAIN_MS) return;
+    held.announcedMs = nowMs;
+    await announceV6(text, card);
   }
 
   async #announce(held: Held, nowMs: number): Promise<void> {
@@ -180,8 +196,8 @@ function isSameAddress(one: MovingAddress, other: MovingAddress): boolean {
 }
 
 /** None where a program of the administrator has the say: there the wire may know nothing of addresses. */
-function askable({ text, ip, card, sinceMs }: Held): readonly PlacedAddress[] {
-  return card === undefined || ip.bytes.length !== 4 ? [] : [{ text, card, sinceMs }];
+function askable({ text, card, sinceMs }: Held): readonly PlacedAddress[] {
+  return card === undefined ? [] : [{ text, card, sinceMs }];
 }
 
 /** Problem('AddressOutside') */
@@ -197,7 +213,7 @@ function placeOf(moving: MovingAddress): Pick<Held, 'address' | 'command' | 'tex
 
 async function begin({ text, card, command }: Held): Promise<void> {
   if (command !== undefined) await runAddressCommand(command, 'add', text);
-  else if (card !== undefined) await (text.includes(':') ? lendNewV6Address(text, card) : lendAddress(text, card));
+  else if (card !== undefined) await (isV6(text) ? lendNewV6Address(text, card) : lendAddress(text, card));
 }
 
 async function giveBack({ text, card, command }: Held): Promise<void> {

@@ -2,14 +2,14 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { test } from 'node:test';
+import { type TestContext, test } from 'node:test';
+import { hasProgram } from '../../scripts/test-programs.ts';
 import { skipWithoutLab } from '../support/network-lab.ts';
 import { runProgram } from '../support/program.ts';
 import { waitFor } from '../support/wait.ts';
 import { startMachines } from './blow.ts';
 import type { Machines } from './machines.ts';
 
-const ADDRESS = '192.0.2.20';
 /** Before the holder would have announced it anyway, and before the client itself would ask again. */
 const LED_BACK_MS = 10_000;
 
@@ -22,18 +22,16 @@ function takenMs(machines: Machines, holder: string): number {
   return Date.parse((JSON.parse(taken ?? '{}') as { time: string }).time);
 }
 
-test('machines: a stranger answers for the address of the server: the holder tells everybody where it is, and the checks who the stranger is until he is gone', {
-  skip: skipWithoutLab(),
-}, async (t) => {
+async function meetStranger(t: TestContext, address: string, length: number): Promise<void> {
   const machines = await startMachines(t);
   const { lab } = machines;
-  lab.addMachine('stranger', [{ card: 'eth0', bridge: 'public', addresses: ['192.0.2.66/24'] }]);
+  lab.addMachine('stranger', [{ card: 'eth0', bridge: 'public', addresses: ['192.0.2.66/24', '2001:db8::66/64'] }]);
   const atClient = async (...words: readonly string[]): Promise<string> => {
     const { code, stdout, stderr } = await runProgram('ip', ['-n', lab.space('client'), 'neigh', ...words]);
     assert.equal(code, 0, stderr);
     return / lladdr (\S+)/.exec(stdout.toString('utf8'))?.[1] ?? '';
   };
-  const entry = [ADDRESS, 'dev', 'eth0'] as const;
+  const entry = [address, 'dev', 'eth0'] as const;
   const holder = await machines.untilHealthy();
   // Who has taken it a moment ago announces it every second.
   await waitFor('the holder has had it for a while', LED_BACK_MS + QUIET_MS, async () =>
@@ -41,7 +39,7 @@ test('machines: a stranger answers for the address of the server: the holder tel
   );
   const hardwareOfHolder = lab.hardwareAddress(holder, 'eth0');
   const hardwareOfStranger = lab.hardwareAddress('stranger', 'eth0');
-  lab.giveAddress('stranger', 'eth0', `${ADDRESS}/32`);
+  lab.giveAddress('stranger', 'eth0', `${address}/${length}`);
   await atClient('replace', ...entry, 'lladdr', hardwareOfStranger, 'nud', 'reachable');
   const fromMs = Date.now();
   await waitFor('the client is led back to the holder', LED_BACK_MS, async () =>
@@ -50,9 +48,23 @@ test('machines: a stranger answers for the address of the server: the holder tel
   console.log(`# the client was led back after ${Date.now() - fromMs} ms`);
   const told = await machines.untilShown(['ClientAccess']);
   console.log(`# ${told}`);
-  assert(told.includes(`answers for ${ADDRESS} too`) && told.includes(hardwareOfStranger), told);
+  assert(told.includes(`answers for ${address} too`) && told.includes(hardwareOfStranger), told);
   assert.equal((await machines.status()).holder, holder, 'no other node would be better off with it');
-  lab.takeAddress('stranger', 'eth0', `${ADDRESS}/32`);
+  lab.takeAddress('stranger', 'eth0', `${address}/${length}`);
   await machines.untilHealthy();
   await machines.assertNothingLost();
-});
+}
+
+const OUTCOME = 'the holder tells everybody where it is, and the checks who the stranger is until he is gone';
+
+test(`machines: a stranger answers for the IPv4 address of the server: ${OUTCOME}`, { skip: skipWithoutLab() }, (t) =>
+  meetStranger(t, '192.0.2.20', 32),
+);
+
+test(
+  `machines: a stranger answers for the IPv6 address of the server: ${OUTCOME}`,
+  {
+    skip: skipWithoutLab() || (!hasProgram('ndisc6') && 'ndisc6 is not installed'),
+  },
+  (t) => meetStranger(t, '2001:db8::20', 128),
+);
