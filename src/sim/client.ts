@@ -181,8 +181,8 @@ export class SimulatedClient {
         ? await this.#sayAgain(sessionMethods.append, { ...question, saidSinceLsn })
         : first;
     if (answer.kind === 'answered') {
-      const { uid, uidValidity } = answer.value as { uid: number; uidValidity: number };
-      history.seen.push({ folder: INBOX, uid, uidValidity, sha256: operation.sha256 });
+      const { uid, uidValidity } = answer.value as { uid?: number; uidValidity: number };
+      if (uid !== undefined) history.seen.push({ folder: INBOX, uid, uidValidity, sha256: operation.sha256 });
       history.end(operation, 'acknowledged', trueNowMs());
     } else history.end(operation, answer.kind === 'not-done' ? 'refused' : 'unknown', trueNowMs());
   }

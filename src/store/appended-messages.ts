@@ -1,11 +1,14 @@
-/** Adds a session's messages to a folder, once for each command. */
+/** Adds a session's messages to a folder, once for each command, whichever way they come (append-facts.ts). */
+import { isProblem } from '../base/problem.ts';
+import { returnIdOfCommand } from './append-facts.ts';
 import type { ChangePort } from './change-port.ts';
-import type { CommandAnswer } from './command-facts.ts';
+import { COMMANDS_LEVEL, type CommandAnswer } from './command-facts.ts';
 import { knownAnswer, noteOf, type Once, refuseSaidBefore, uidsOf } from './command-memory.ts';
 import type { Plan } from './large-messages.ts';
 import type { AppendResult, NewMessage } from './mail-store.ts';
 import { folderOrProblem, type Present } from './plan-folders.ts';
 import { planAppend } from './plan-messages.ts';
+import { rememberedFromMs } from './plan-return.ts';
 
 interface Asked {
   readonly folderId: number;
@@ -15,20 +18,36 @@ interface Asked {
 
 export async function appendMessages(port: Pick<ChangePort, 'bringIn'>, asked: Asked): Promise<AppendResult> {
   const { uidValidity, pairs } = await port.bringIn(asked.messages, (present) => {
-    const known = knownAnswer(present, asked.once);
+    const { once } = asked;
+    const known = knownAnswer(present, once);
     if (known !== undefined) return { facts: [], result: known };
-    // The copy before may have it in its log, and brings back from there what clients had added.
-    refuseSaidBefore(asked.once);
-    return plan(present, asked);
+    return once?.saidSinceLsn === undefined ? plan(present, asked, 0) : planAgain(present, asked, once);
   });
   return { uidValidity, uids: uidsOf(pairs, 'target') };
 }
 
-function plan(present: Present, { folderId, messages, once }: Asked): Plan<CommandAnswer> {
+/** The copy before may have it in its log, and brings it back from there sooner or later. */
+function planAgain(present: Present, asked: Asked, once: Once): Plan<CommandAnswer> {
+  const back = asked.messages.filter((_, index) => present.queries.delivery(returnIdOfCommand(once, index)));
+  if (back.length === asked.messages.length) return { facts: [], result: { uidValidity: 0, pairs: [] } };
+  if (back.length > 0) refuseSaidBefore(once);
+  try {
+    return plan(present, asked, rememberedFromMs(present));
+  } catch (error) {
+    // NO would promise that the messages never appear.
+    if (isProblem(error)) refuseSaidBefore(once);
+    throw error;
+  }
+}
+
+function plan(present: Present, { folderId, messages, once }: Asked, repeatedMs: number): Plan<CommandAnswer> {
   const folder = folderOrProblem(present, folderId);
   const fact = planAppend(present, folder, messages);
   const [first] = fact.messages;
-  const pairs = first === undefined ? [] : [{ source: 1, target: first.uid, count: messages.length }];
-  const result = { uidValidity: folder.uidValidity, pairs };
-  return { facts: first === undefined ? [] : [...noteOf(present, once, result), fact], result };
+  const { uidValidity } = folder;
+  if (first === undefined) return { facts: [], result: { uidValidity, pairs: [] } };
+  const result = { uidValidity, pairs: [{ source: 1, target: first.uid, count: messages.length }] };
+  const namesCommand = once !== undefined && fact.type === 'MessagesAppended' && present.formatLevel >= COMMANDS_LEVEL;
+  const named = namesCommand ? { ...fact, command: { id: once.id, repeatedMs } } : fact;
+  return { facts: [...noteOf(present, once, result), named], result };
 }

@@ -10,6 +10,7 @@ import { present } from '../base/assert.ts';
 import { FLAG_SEEN } from '../mail/flags.ts';
 import { MAX_UID } from '../mail/limits.ts';
 import type { UidRange } from '../mail/uid-set.ts';
+import { returnIdOfCommand } from './append-facts.ts';
 import type { RetainedWriter } from './apply-retained.ts';
 import { BodyReferences } from './body-references.ts';
 import type { ComingMessages } from './coming-messages.ts';
@@ -179,7 +180,16 @@ export class MessageWriter {
       this.#insertMessage.run(folderId, uid, bodyId, flags, kept, lsn, internalDateMs, sizeBytes);
       this.#grow(folderId, uid, uid, lsn, { count: 1, unseen, sizeBytes });
     }
+    if (fact.type === 'MessagesAppended') this.#rememberRepeated(fact, lsn);
     return [{ type: 'added', folderId, uids: messages.map(({ uid }) => uid), lsn }];
+  }
+
+  /** So that the copy which heard the command first does not bring them back. */
+  #rememberRepeated({ command, folderId, messages }: MessagesAppended, lsn: number): void {
+    if (command === undefined || command.repeatedMs === 0) return;
+    const served = encodeMailboxes([present(this.#queries.folderById(folderId), 'It has just grown').mailboxId]);
+    for (const index of messages.keys())
+      this.#rememberDelivery.run(returnIdOfCommand(command, index), command.repeatedMs, lsn, served);
   }
 
   flagsChanged(fact: FlagsChanged, lsn: number): FolderEvent[] {

@@ -4,13 +4,14 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { isProblem } from '../base/problem.ts';
+import { present } from '../base/assert.ts';
 import { SeededRandom } from '../base/random.ts';
 import { makeLsn } from '../log/lsn.ts';
-import { FLAG_FLAGGED } from '../mail/flags.ts';
+import { FLAG_DELETED, FLAG_FLAGGED } from '../mail/flags.ts';
 import { UidSet } from '../mail/uid-set.ts';
 import { commandId, OF_COMMANDS, type Once } from './command-memory.ts';
 import { Database } from './database.ts';
+import { DivergentTail } from './divergent-tail.ts';
 import { encodeFact, factIfKnown } from './facts.ts';
 import { COMMAND_HALF_MS } from './limits.ts';
 import { Packs } from './packs.ts';
@@ -58,6 +59,9 @@ const trashOf = (store: StorageGroup): number => store.folderByName(1, 'Trash')?
 const everything = new UidSet().add(1, 1_200);
 
 const commands: Readonly<Record<string, Command>> = {
+  'APPEND of small and large messages': (store, inbox, once) =>
+    store.append(inbox, [newMessage('a'), newMessage('b'.repeat(900)), newMessage('c'.repeat(400))], once),
+  'RENAME of an INBOX with many messages': (store, _, once) => store.renameFolder(1, 'inbox', 'Old/Mail', once),
   COPY: (store, inbox, once) => store.copy(inbox, new UidSet().add(1, 3), trashOf(store), { once }),
   'COPY of many into the same folder': (store, inbox, once) => store.copy(inbox, everything, inbox, { once }),
   'MOVE of many': (store, inbox, once) => store.move(inbox, everything, trashOf(store), { once }),
@@ -96,20 +100,55 @@ for (const [name, command] of Object.entries(commands)) {
   });
 }
 
-test('command memory: APPEND: what was done is answered the same, and what was not is left to the client', async () => {
+/** The first copy has added the messages and dies. The next one has all but the last `lacking` records. */
+async function appendUnderWay(lacking: number) {
   const world = worldOf();
   const { inbox } = await makeMailbox(world.store, 'ada@example.test');
-  const [before, saidSinceLsn] = [world.journal.records.length, world.database.appliedLsn];
-  const messages = [newMessage('a'), newMessage('b'.repeat(900)), newMessage('c'.repeat(400))];
-  const answer = await world.store.append(inbox.id, messages, first);
-  const ends = world.journal.records.length;
-  for (let count = before; count <= ends; count++) {
-    const next = takeover(world, count);
-    const again = next.append(inbox.id, messages, { ...first, saidSinceLsn });
-    if (count === ends) assert.deepEqual(await again, answer);
-    else await assert.rejects(again, (error) => isProblem(error, 'CommandForgotten'));
-    assert.equal(next.uids(inbox.id).length, count === ends ? 3 : 0);
-  }
+  const once = { ...first, saidSinceLsn: world.database.appliedLsn };
+  const messages = [newMessage('a', { flags: FLAG_DELETED }), newMessage('b')];
+  await world.store.append(inbox.id, messages, first);
+  const next = takeover(world, world.journal.records.length - lacking);
+  const tail = new DivergentTail({ first: 0, maxMessages: 9, maxChanges: 9 });
+  for (const record of world.journal.records.slice(-lacking))
+    tail.add({ lsn: record.lsn, fact: factIfKnown(record), signature: SIGNATURE, fileCreatedMs: 1 });
+  return {
+    next,
+    inbox,
+    sayAgain: () => next.append(inbox.id, messages, once),
+    bringBack: (index: number) =>
+      next.returnMessage(inbox.id, {
+        ...present(messages[index], 'It was added'),
+        returnId: present(tail.messages[index], 'It is in the tail').deliveryId,
+      }),
+  };
+}
+
+for (const [where, lacking] of [
+  ['before its note', 2],
+  ['behind its note', 1],
+] as const) {
+  test(`command memory: APPEND, the logs part ${where}: said again, it is not brought back, even when deleted`, async () => {
+    const { next, inbox, sayAgain, bringBack } = await appendUnderWay(lacking);
+    assert.deepEqual((await sayAgain()).uids, [1, 2]);
+    await next.expunge(inbox.id);
+    assert.deepEqual([await bringBack(0), await bringBack(1)], [false, false]);
+    assert.deepEqual([...next.uids(inbox.id)], [2]);
+  });
+
+  test(`command memory: APPEND, the logs part ${where}: brought back first, it is not done again`, async () => {
+    const { next, inbox, sayAgain, bringBack } = await appendUnderWay(lacking);
+    await bringBack(0);
+    await assert.rejects(sayAgain(), { code: 'CommandForgotten' }, 'half of it is neither OK nor NO');
+    await bringBack(1);
+    assert.deepEqual((await sayAgain()).uids, []);
+    assert.deepEqual([...next.uids(inbox.id)], [1, 2]);
+  });
+}
+
+test('command memory: APPEND that the next copy cannot take: it is not refused, because it may come back', async () => {
+  const { next } = await appendUnderWay(2);
+  const again = next.append(9_999, [newMessage('a')], { ...first, saidSinceLsn: makeLsn(2, 1) });
+  await assert.rejects(again, { code: 'CommandForgotten' });
 });
 
 test('command memory: the first copy still lives, and hears the command from two sessions: it is done once', async () => {
@@ -128,12 +167,14 @@ test('command memory: the first copy still lives, and hears the command from two
   assert.equal(journal.records.filter((each) => factIfKnown(each)?.type === 'MessagesCopied').length, 3);
 });
 
-test('command memory: an INBOX is renamed, which is several changes: nobody says whether it was done', async () => {
+test('command memory: an INBOX was renamed, and mail has come since: said again, it leaves that where it is', async () => {
   const { store } = worldOf();
-  await makeMailbox(store, 'ada@example.test');
+  const { inbox } = await makeMailbox(store, 'ada@example.test');
+  await store.append(inbox.id, [newMessage('old')]);
   await store.renameFolder(1, 'INBOX', 'Old', first);
-  const again = { ...first, saidSinceLsn: 1 };
-  await assert.rejects(store.renameFolder(1, 'INBOX', 'Old', again), { code: 'CommandForgotten' });
+  await store.append(inbox.id, [newMessage('new')]);
+  await store.renameFolder(1, 'INBOX', 'Old', { ...first, saidSinceLsn: 1 });
+  assert.deepEqual([...store.uids(inbox.id)], [2]);
 });
 
 test('command memory: below its format level: nothing is noted, and the records are those of before', async () => {

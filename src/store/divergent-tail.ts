@@ -6,9 +6,9 @@
  * Ids of mailboxes and folders that the tail itself made mean nothing in the new history, which gives the same numbers
  * to others. Such a place is known by its address and name only.
  */
-import { crc32, sha256 } from '../base/checksum.ts';
-import { deliveryLimits } from '../mail/delivery.ts';
+import { crc32 } from '../base/checksum.ts';
 import type { UidRange } from '../mail/uid-set.ts';
+import { returnIdOf, returnIdOfCommand } from './append-facts.ts';
 import type { MessageDelivered } from './delivery-facts.ts';
 import { mailboxesServed, remembersSince } from './delivery-memory.ts';
 import type { AppendedMessage, Fact, FactOf, MergedMessage, UidPairs } from './facts.ts';
@@ -25,7 +25,7 @@ export interface TailMessage {
   readonly crc32: number;
   /**
    * By which the new history knows it: of a delivery its own, of what a session or a restore
-   * added one that follows from its record.
+   * added one that follows from its command or its record.
    */
   readonly deliveryId: Buffer;
   /** Of what was added: when its log file was begun. */
@@ -146,15 +146,10 @@ export class DivergentTail {
     for (const { folderId, uid } of targets) this.#put(message, folderId, uid);
   }
 
-  #added(
-    { lsn, signature, fileCreatedMs: acceptedMs }: TailRecord,
-    folderId: number,
-    index: number,
-    { uid, bytes }: AppendedMessage | MergedMessage,
-  ): void {
+  #added(record: TailRecord, folderId: number, index: number, { uid, bytes }: AppendedMessage | MergedMessage): void {
     if (!this.#isKept()) return;
-    const deliveryId = returnIdOf(signature, lsn, index);
-    const known = { deliveryId, acceptedMs, sender: '', recipients: [] };
+    const { lsn, fileCreatedMs: acceptedMs } = record;
+    const known = { deliveryId: idOfAdded(record, index), acceptedMs, sender: '', recipients: [] };
     const message = { lsn, index, sizeBytes: bytes.length, crc32: crc32(bytes), ...known, folderId, isRemoved: false };
     this.messages.push(message);
     this.#put(message, folderId, uid);
@@ -283,11 +278,9 @@ function recipientsAsked({ deliveryId, acceptedMs, recipients }: TailMessage, qu
 }
 
 /** An LSN is given once in a stream, so every copy that lost the record makes the same of it. */
-function returnIdOf(signature: Buffer, lsn: number, index: number): Buffer {
-  return sha256(Buffer.from(`returned ${signature.toString('hex')} ${lsn} ${index}`)).subarray(
-    0,
-    deliveryLimits.idBytes,
-  );
+function idOfAdded({ fact, signature, lsn }: TailRecord, index: number): Buffer {
+  const command = fact?.type === 'MessagesAppended' ? fact.command : undefined;
+  return command ? returnIdOfCommand(command, index) : returnIdOf(`${signature.toString('hex')} ${lsn}`, index);
 }
 
 type OtherFact = Exclude<Fact, SilentFact | FactOf<'MessageDelivered' | 'MessagesAppended' | 'MessagesMerged'>>;

@@ -239,16 +239,20 @@ const arbitraries: { readonly [T in FactType]: fc.Arbitrary<FactOf<T>> } = {
   }),
 };
 
+const appendedByCommand = fc
+  .tuple(arbitraries.MessagesAppended, arbitraries.CommandNoted)
+  .map(([fact, { commandId: id, notedMs: repeatedMs }]) => ({ ...fact, command: { id, repeatedMs } }));
 const deliveredWithHeads = fc
   .tuple(arbitraries.MessageDelivered, fc.array(fc.record({ ...target, head }), { minLength: 1, maxLength: 8 }))
   .map(([fact, targets]): Fact => ({ ...fact, targets }));
 
 const anyFact: fc.Arbitrary<Fact> = fc.oneof(
   deliveredWithHeads,
+  appendedByCommand,
   ...(Object.values(arbitraries) as fc.Arbitrary<Fact>[]),
 );
 
-for (const [name, arbitrary] of Object.entries({ ...arbitraries, deliveredWithHeads })) {
+for (const [name, arbitrary] of Object.entries({ ...arbitraries, deliveredWithHeads, appendedByCommand })) {
   test(`facts: ${name}: reads what it wrote`, () => {
     fc.assert(
       fc.property(arbitrary as fc.Arbitrary<Fact>, (fact) => {
@@ -306,6 +310,7 @@ test('facts: numbers of kinds: never change', () => {
 });
 
 test('facts: a delivery with fields before the message: has a number of its own', () => {
+  for (const fact of fc.sample(appendedByCommand, { numRuns: 10, seed: 1 })) assert.equal(encodeFact(fact).kind, 81);
   for (const fact of fc.sample(deliveredWithHeads, { numRuns: 10, seed: 1 })) assert.equal(encodeFact(fact).kind, 22);
 });
 

@@ -9,6 +9,7 @@
 import { ByteReader, ByteWriter } from '../base/bytes.ts';
 import { isProblem, Problem } from '../base/problem.ts';
 import type { UidRange } from '../mail/uid-set.ts';
+import { appendedByCommand, appendedWithoutCommand, type MessagesAppended } from './append-facts.ts';
 import { type CommandNoted, commandKinds } from './command-facts.ts';
 import { deliveredKind, deliveredWithHeads, deliveredWithoutHeads, type MessageDelivered } from './delivery-facts.ts';
 import {
@@ -102,13 +103,7 @@ export interface SubscriptionSet {
   readonly subscribed: boolean;
 }
 
-export interface MessagesAppended {
-  readonly type: 'MessagesAppended';
-  readonly folderId: number;
-  readonly messages: readonly AppendedMessage[];
-}
-
-export type { AppendedMessage, UidPairs };
+export type { AppendedMessage, MessagesAppended, UidPairs };
 
 export interface MergedMessage extends AppendedMessage, MessageSource {}
 
@@ -280,18 +275,7 @@ const kinds: { readonly [T in FactType]: Kind<FactOf<T>> } = {
     }),
   },
   MessageDelivered: deliveredWithoutHeads,
-  MessagesAppended: {
-    kind: 9,
-    write(writer, fact) {
-      writer.varint(fact.folderId);
-      writeList(writer, fact.messages, (message) => writeAppended(writer, message));
-    },
-    read: (reader) => ({
-      type: 'MessagesAppended',
-      folderId: reader.varint(),
-      messages: readList(reader, () => readAppended(reader)),
-    }),
-  },
+  MessagesAppended: appendedWithoutCommand,
   MessagesMerged: {
     kind: 20,
     write(writer, fact) {
@@ -353,7 +337,7 @@ const kinds: { readonly [T in FactType]: Kind<FactOf<T>> } = {
 };
 
 const kindsByNumber: ReadonlyMap<number, Kind<Fact>> = new Map(
-  [...Object.values(kinds), deliveredWithHeads].map((kind) => [kind.kind, kind as Kind<Fact>]),
+  [...Object.values(kinds), deliveredWithHeads, appendedByCommand].map((kind) => [kind.kind, kind as Kind<Fact>]),
 );
 
 /** Undefined: a kind that this version does not know. */
@@ -369,10 +353,15 @@ export interface EncodedFact {
 
 /** `capacityBytes`: about how long the payload will be; right for a fact with a message in it, it saves a copy. */
 export function encodeFact(fact: Fact, capacityBytes = 256): EncodedFact {
-  const kind = (fact.type === 'MessageDelivered' ? deliveredKind(fact) : kinds[fact.type]) as Kind<Fact>;
+  const kind = kindOf(fact);
   const writer = new ByteWriter(capacityBytes);
   kind.write(writer, fact);
   return { kind: kind.kind, payload: writer.finish() };
+}
+
+function kindOf(fact: Fact): Kind<Fact> {
+  if (fact.type === 'MessageDelivered') return deliveredKind(fact);
+  return fact.type === 'MessagesAppended' && fact.command !== undefined ? appendedByCommand : kinds[fact.type];
 }
 
 /** Buffers of the fact are views of `payload`. Problem('UnknownRecordKind' | 'Malformed') */

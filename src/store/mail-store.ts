@@ -212,6 +212,7 @@ export interface MailStore {
 
 export interface AppendResult {
   readonly uidValidity: number;
+  /** None for a command that was said again, when another copy has brought its messages back first. */
   readonly uids: readonly number[];
 }
 

@@ -30,17 +30,10 @@ import type {
   SubscriptionSet,
 } from './facts.ts';
 import type { KeepingQueries } from './keeping-queries.ts';
-import {
-  CHANGE_SLICE_MESSAGES,
-  MAX_FOLDERS_PER_MAILBOX,
-  MAX_MAILBOX_TEXT_BYTES,
-  MAX_SUBSCRIPTIONS_PER_MAILBOX,
-} from './limits.ts';
+import { MAX_FOLDERS_PER_MAILBOX, MAX_MAILBOX_TEXT_BYTES, MAX_SUBSCRIPTIONS_PER_MAILBOX } from './limits.ts';
 import type { Folder, SpecialUse } from './mail-store.ts';
-import { movePairs } from './plan-messages.ts';
 import type { Queries } from './queries.ts';
 import { FREE_FOLDERS_LEVEL } from './record-formats.ts';
-import { runsOf } from './uid-ranges.ts';
 
 /** What a plan may look at. */
 export interface Present {
@@ -105,7 +98,8 @@ export function planFolder(present: Present, mailboxId: number, wanted: string):
 /** What is left to be moved when the records are there: of an INBOX with many messages. */
 interface RenamePlan {
   readonly facts: readonly Fact[];
-  readonly rest?: { readonly sourceId: number; readonly targetId: number; readonly uids: readonly number[] };
+  /** Of an INBOX that is not empty: its messages up to this one are to move. */
+  readonly lastUid?: number | undefined;
 }
 
 /** A rename is one record, and one more before it when parents are missing; of INBOX, a new folder and a move. */
@@ -118,7 +112,8 @@ export function planRename(present: Present, mailboxId: number, fromName: string
   const there = present.queries.folderByName(mailboxId, to);
   // It may be the folder itself, which then gets another spelling.
   if (there !== undefined && (there.id !== from?.id || there.name === to)) throw folderExists(to);
-  if (from?.name === INBOX) return planRenameOfInbox(present, from, to);
+  if (from?.name === INBOX)
+    return { facts: [planMissing(present, mailboxId, to)], lastUid: present.queries.uids(from.id).at(-1) };
   if (to.startsWith(`${fromPrefix}/`)) throw invalidName(to);
   const renamed = subtree.map(({ id, name }) => ({ id, name: checkedName(to + name.slice(fromPrefix.length)) }));
   // Where the folder `to` was deleted, others may still be below that name.
@@ -169,17 +164,6 @@ export function folderOrProblem(present: Present, folderId: number): Folder {
   const folder = present.queries.folderById(folderId);
   if (folder === undefined) throw folderNotFound(String(folderId));
   return folder;
-}
-
-function planRenameOfInbox(present: Present, inbox: Folder, to: string): RenamePlan {
-  const created = planMissing(present, inbox.mailboxId, to);
-  const uids = present.queries.uids(inbox.id);
-  const target = created.folders.at(-1);
-  if (uids.length === 0 || target === undefined) return { facts: [created] };
-  const pairs = movePairs(runsOf(uids.slice(0, CHANGE_SLICE_MESSAGES)), 1);
-  const moved: Fact = { type: 'MessagesMoved', sourceFolderId: inbox.id, targetFolderId: target.id, pairs };
-  const rest = { sourceId: inbox.id, targetId: target.id, uids: uids.slice(CHANGE_SLICE_MESSAGES) };
-  return { facts: [created, moved], rest };
 }
 
 /** The folder `name`, and those above it that are not there. */
@@ -233,7 +217,7 @@ function newFolders(
   }));
 }
 
-function folderNamed(present: Present, mailboxId: number, wanted: string): Folder {
+export function folderNamed(present: Present, mailboxId: number, wanted: string): Folder {
   const folder = present.queries.folderByName(mailboxId, validName(wanted));
   if (folder === undefined) throw folderNotFound(wanted);
   return folder;

@@ -12,7 +12,7 @@ import { planAppend } from './plan-messages.ts';
 
 /** Undefined when it came back already. Problem('MailboxFull' | 'FolderFull' | 'MessageTooLarge') */
 export function planReturn(present: Present, folder: Folder, message: ReturnedMessage): readonly Fact[] | undefined {
-  const { queries, wallMs } = present;
+  const { queries } = present;
   const { returnId: deliveryId, source } = message;
   if (queries.delivery(deliveryId) !== undefined) return undefined;
   const [planned] = planAppend(present, folder, [message]).messages;
@@ -21,9 +21,7 @@ export function planReturn(present: Present, folder: Folder, message: ReturnedMe
   const delivered: Fact = {
     type: 'MessageDelivered',
     deliveryId,
-    // Remembered from now on. The clock of this copy must not say when: one that is
-    // ahead would have all others forgotten.
-    acceptedMs: queries.newestAcceptedMs() || Math.floor(wallMs),
+    acceptedMs: rememberedFromMs(present),
     sender: source?.sender ?? '',
     trace: source?.trace ?? '',
     targets: [{ mailboxId: mailbox.id, folderId: folder.id, uid, recipient: mailbox.address }],
@@ -35,4 +33,9 @@ export function planReturn(present: Present, folder: Folder, message: ReturnedMe
   if (flags === 0 && keywords.length === 0) return [delivered];
   const groups = [{ ranges: [{ first: uid, last: uid }], flags, keywords }];
   return [delivered, { type: 'FlagsChanged', folderId: folder.id, groups }];
+}
+
+/** From now on. The clock of this copy must not say when: one that is ahead would have all other ids forgotten. */
+export function rememberedFromMs({ queries, wallMs }: Present): number {
+  return queries.newestAcceptedMs() || Math.floor(wallMs);
 }

@@ -13,7 +13,7 @@ import { type Logger, silentLogger } from '../base/logger.ts';
 import { messageOf, Problem } from '../base/problem.ts';
 import type { Random } from '../base/random.ts';
 import { MAX_UID } from '../mail/limits.ts';
-import { INBOX, normaliseMailboxName } from '../mail/mailbox-name.ts';
+import { normaliseMailboxName } from '../mail/mailbox-name.ts';
 import type { MessageStructure } from '../mail/mime.ts';
 import { UidSet } from '../mail/uid-set.ts';
 import { appendMessages } from './appended-messages.ts';
@@ -22,7 +22,7 @@ import { ArrivingMailboxes } from './arriving-mailboxes.ts';
 import type { ChangePort } from './change-port.ts';
 import { changeFlags } from './changed-flags.ts';
 import { COMMANDS_LEVEL, type CommandAnswer } from './command-facts.ts';
-import { CommandQueries, noteOf, type Once, refuseDone, refuseSaidBefore } from './command-memory.ts';
+import { CommandQueries, noteOf, type Once, refuseDone } from './command-memory.ts';
 import { type Checkpoint, commitStore } from './commit.ts';
 import type { ContentIndex, FolderAnswer, TextQuestion } from './content-index.ts';
 import { copyOrMove } from './copied-messages.ts';
@@ -68,12 +68,12 @@ import {
   planDelete,
   planFolder,
   planMailbox,
-  planRename,
   planSubscription,
 } from './plan-folders.ts';
 import { inheritedRights, planFirstRemoval, planRemoval } from './plan-keeping.ts';
 import { planReturn } from './plan-return.ts';
 import { Queries } from './queries.ts';
+import { renameFolder } from './renamed-folders.ts';
 import { StoredMessages } from './stored-messages.ts';
 import { ToldMessages } from './told-messages.ts';
 import { runsOf } from './uid-ranges.ts';
@@ -254,18 +254,8 @@ export class StorageGroup implements MailStore {
     });
   }
 
-  async renameFolder(mailboxId: number, from: string, to: string, once?: Once): Promise<void> {
-    const rest = await this.#change(() => {
-      const present = this.#present();
-      refuseDone(present, once);
-      // Of an INBOX it is several changes, and none decides.
-      const isInbox = normaliseMailboxName(from) === INBOX;
-      if (isInbox) refuseSaidBefore(once);
-      const { facts, rest } = planRename(present, mailboxId, from, to);
-      this.#record([...facts.slice(0, -1), ...(isInbox ? [] : noteOf(present, once)), ...facts.slice(-1)]);
-      return rest;
-    });
-    if (rest !== undefined && rest.uids.length > 0) await this.move(rest.sourceId, UidSet.of(rest.uids), rest.targetId);
+  renameFolder(mailboxId: number, from: string, to: string, once?: Once): Promise<void> {
+    return renameFolder(this.#port, { mailboxId, from, to, once });
   }
 
   /** What was in it is removed first, in slices; the folder itself goes together with the last of them. */

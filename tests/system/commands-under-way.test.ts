@@ -76,6 +76,10 @@ const messageOf = (text: string): Buffer => Buffer.from(`Subject: ${text}\r\n\r\
 
 /** The UIDs are those of messages that come one behind the other, each once. */
 const changes: Readonly<Record<string, Change>> = {
+  append: async (client, count) => {
+    const { text } = await client.ok('APPEND Drafts', messageOf(`draft ${count}`));
+    assert.match(text, new RegExp(`^\\[APPENDUID \\d+ ${count + 1}\\]`));
+  },
   copy: async (client, count) => {
     const { text } = await client.ok('COPY 1 Drafts');
     assert.match(text, new RegExp(`^\\[COPYUID \\d+ 1 ${count + 1}\\]`));

@@ -151,6 +151,7 @@ test('session at rest: a command was done and not answered: the next copy answer
     ['c CREATE New/Folder', '2'],
     ['c DELETE Junk', '2'],
     ['c RENAME Junk Spam', '2'],
+    ['c RENAME INBOX Old', '0'],
     ['c SUBSCRIBE Junk', '2'],
     ['c UNSUBSCRIBE Junk', '2'],
     ['c STORE 1:2 +FLAGS (\\Flagged)', '2'],

@@ -74,7 +74,8 @@ async function run(
     await session.slice.step();
   }
   const { uidValidity, uids } = await orTryCreate(session.store.append(folder.id, messages, session.once));
-  return { code: `APPENDUID ${uidValidity} ${printUids(uids)}` };
+  // RFC 4315 3: a client that gets no APPENDUID looks for the message itself.
+  return uids.length === 0 ? {} : { code: `APPENDUID ${uidValidity} ${printUids(uids)}` };
 }
 
 export const append = defineCommand({ name: 'APPEND', parse, run });
