@@ -6,7 +6,7 @@ import { pictureOf } from '../admin/testing/picture-of.ts';
 import { commandLine } from './command-line.ts';
 import { EventReader } from './event-reader.ts';
 import { happeningsBetween } from './happenings.ts';
-import { copyStory, duration, shareIn, size } from './words.ts';
+import { copyStory, duration, shareIn, size, workOf } from './words.ts';
 
 test('console: how far a command is: by what it says', () => {
   const lines = ['anna@x.test: 1200 of 4800 messages, 350 a second, 54 s left', '45 % of 800 MiB', 'looking', '0 of 0'];
@@ -67,4 +67,17 @@ test('console: copies and numbers: in words', async () => {
   const seeding = { ...copy, status: 'Seeding', seedPercent: 45, seedSecondsLeft: 150 } as const;
   assert.equal(copyStory(seeding, undefined), 'is made anew: 45 %, 3 min left');
   assert.deepEqual([size(82_299_547_648), size(0), duration(59), duration(7_000)], ['82 GB', '0 bytes', '59 s', '2 h']);
+});
+
+test('console: a copy that was repaired works its log off: a bar, and the time left once it is known', async () => {
+  const cluster = new FakeCluster();
+  cluster.changeView('mbx01-node2', { copyQueueLength: 100, replayQueueLength: 300 });
+  const [active, copy] = (await pictureOf(cluster)).groups[0]?.copies ?? [];
+  assert.ok(active !== undefined && copy !== undefined);
+  assert.deepEqual([workOf(active), workOf(copy)], [[], [{ text: '400 log files to work off', share: 0 }]]);
+  const backlogs = [{ kind: 'index', left: 5_000, percent: 75, secondsLeft: 100 }] as const;
+  assert.deepEqual(workOf({ ...copy, backlogs, defragmentation: '40 % of 90.0 MiB, 9.0 MiB/s, 6 s left' }), [
+    { text: '5000 messages to index for search, 2 min left', share: 0.75 },
+    { text: 'gives space back: 40 % of 90.0 MiB, 9.0 MiB/s, 6 s left', share: 0.4 },
+  ]);
 });

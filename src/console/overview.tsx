@@ -4,7 +4,7 @@ import type { DoorReport } from '../admin/context.ts';
 import type { ClusterPicture, CopyPicture, HostPicture, Place, Trouble } from '../admin/picture/cluster-picture.ts';
 import { Advice, formAddress, type Typed } from './form-links.tsx';
 import type { Happening } from './happenings.ts';
-import { copyStory, size, time } from './words.ts';
+import { copyStory, size, time, workOf } from './words.ts';
 
 export const marks = { good: '✓', weak: '!', bad: '✕' } as const;
 
@@ -157,6 +157,12 @@ function Copy({ group, copy, active }: { group: string; copy: CopyPicture; activ
       {seedPercent !== null && (
         <progress max={100} value={seedPercent} aria-label={`The copy on ${name} is made anew`} />
       )}
+      {workOf(copy).map(({ text, share }) => (
+        <div key={text}>
+          <p class="quiet">{text}</p>
+          <progress value={share} aria-label={text} />
+        </div>
+      ))}
       {reason !== null && reason !== '' && <p class="reason">{reason}</p>}
     </div>
   );

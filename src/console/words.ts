@@ -37,6 +37,16 @@ export function copyStory(copy: CopyPicture, active: string | undefined): string
   return stories[status] ?? status;
 }
 
+/** What a copy works off beside that, each with its bar; `share` is undefined where nobody knows how far it is. */
+export function workOf({ backlogs, defragmentation }: CopyPicture): { text: string; share: number | undefined }[] {
+  const work = backlogs.map(({ kind, left, percent, secondsLeft }) => {
+    const what = kind === 'log' ? `${left} log files to work off` : `${left} messages to index for search`;
+    return { text: secondsLeft === null ? what : `${what}, ${duration(secondsLeft)} left`, share: percent / 100 };
+  });
+  if (defragmentation === null) return work;
+  return [...work, { text: `gives space back: ${defragmentation}`, share: shareIn(defragmentation) }];
+}
+
 const stories: Readonly<Record<string, string>> = {
   Suspended: 'is suspended',
   Failed: 'has failed',

@@ -66,6 +66,16 @@ export interface GroupPicture {
   readonly copies: readonly CopyPicture[];
 }
 
+/** Long work that a copy does by itself. */
+export interface BacklogPicture {
+  readonly kind: 'log' | 'index';
+  /** Log files, or messages. */
+  readonly left: number;
+  readonly percent: number;
+  /** Null while it does not get less. */
+  readonly secondsLeft: number | null;
+}
+
 export interface CopyPicture {
   /** A host's first copy is called like the host, a further one has its place behind it. */
   readonly name: string;
@@ -82,6 +92,9 @@ export interface CopyPicture {
   /** Of a seed that runs. */
   readonly seedPercent: number | null;
   readonly seedSecondsLeft: number | null;
+  readonly backlogs: readonly BacklogPicture[];
+  /** How far one that runs is, in words. */
+  readonly defragmentation: string | null;
   /** Why it is as it is, where that is known. */
   readonly reason: string | null;
   readonly turns: TurnTimes | null;

@@ -10,6 +10,7 @@ import { type ClusterFacts, gatherFacts } from '../cluster-facts.ts';
 import type { AdminContext } from '../context.ts';
 import type { CheckResult } from '../replication-checks.ts';
 import { type Looked, lookAround, runChecks } from '../run-checks.ts';
+import { Backlogs } from './backlogs.ts';
 import type { ClusterPicture } from './cluster-picture.ts';
 import { drawPicture } from './draw-picture.ts';
 import { OutgoingCounts } from './outgoing-counts.ts';
@@ -42,6 +43,7 @@ export interface ClusterWatchOptions {
 export class ClusterWatch {
   readonly #options: ClusterWatchOptions;
   readonly #outgoing: OutgoingCounts;
+  readonly #backlogs = new Backlogs();
   #latest: { readonly picture: Promise<ClusterPicture>; readonly atMs: number } | undefined;
   #checked: Checked | undefined;
   #checking: Promise<Checked> | undefined;
@@ -81,6 +83,7 @@ export class ClusterWatch {
       votes: acceptors,
       checks,
       outgoingMessages: (storageGroup) => this.#outgoing.of(context, storageGroup),
+      backlog: (copy, seen) => this.#backlogs.seen(copy, seen, clock.monotonicMs()),
     });
   }
 

@@ -16,7 +16,14 @@ import { heardByLiving } from '../network-facts.ts';
 import { type StorageGroup, storageGroupsOf } from '../objects.ts';
 import { takeOverStories } from '../past-takeovers.ts';
 import type { CheckResult } from '../replication-checks.ts';
-import type { CheckPicture, ClusterPicture, CopyPicture, GroupPicture, HostPicture } from './cluster-picture.ts';
+import type {
+  BacklogPicture,
+  CheckPicture,
+  ClusterPicture,
+  CopyPicture,
+  GroupPicture,
+  HostPicture,
+} from './cluster-picture.ts';
 import { headlineOf } from './headline.ts';
 import { troublesOf } from './troubles.ts';
 
@@ -37,6 +44,7 @@ export interface PictureFacts {
   readonly votes: readonly AcceptorReport[];
   readonly checks: readonly CheckResult[];
   readonly outgoingMessages: (storageGroup: string) => number | null;
+  readonly backlog: (copy: string, seen: Pick<BacklogPicture, 'kind' | 'left'>) => BacklogPicture | undefined;
 }
 
 export function drawPicture(facts: PictureFacts): ClusterPicture {
@@ -46,6 +54,12 @@ export function drawPicture(facts: PictureFacts): ClusterPicture {
       ? []
       : storageGroupsOf(cluster.document).map((group) => ({
           ...drawGroup(cluster, group),
+          copies: group.record.copies.map((copy) => ({
+            ...drawCopy(cluster, group, copy),
+            backlogs: backlogsOf(cluster, group, copy).flatMap(
+              (seen) => facts.backlog(`${group.name} ${copy}`, seen) ?? [],
+            ),
+          })),
           outgoingMessages: facts.outgoingMessages(group.name),
         }));
   const checks = facts.checks.map(drawCheck);
@@ -76,7 +90,7 @@ function drawServers(cluster: ClusterFacts): ClusterPicture['servers'] {
   });
 }
 
-function drawGroup(cluster: ClusterFacts, group: StorageGroup): Omit<GroupPicture, 'outgoingMessages'> {
+function drawGroup(cluster: ClusterFacts, group: StorageGroup): Omit<GroupPicture, 'outgoingMessages' | 'copies'> {
   const { record, name, identity } = group;
   const blocked = blockedReason(cluster, group) ?? null;
   const active = record.active === null ? undefined : reportOf(cluster, name, record.active);
@@ -89,7 +103,6 @@ function drawGroup(cluster: ClusterFacts, group: StorageGroup): Omit<GroupPictur
     blocked: record.mounted ? blocked : null,
     exposedChanges: active?.upkeep?.exposedChanges ?? null,
     commitTimes: active?.upkeep?.commitTimes ?? null,
-    copies: record.copies.map((copy) => drawCopy(cluster, group, copy)),
   };
 }
 
@@ -99,7 +112,7 @@ function stateOf(cluster: ClusterFacts, group: StorageGroup, blocked: string | n
   return blocked === null ? 'waiting' : 'blocked';
 }
 
-function drawCopy(cluster: ClusterFacts, group: StorageGroup, name: string): CopyPicture {
+function drawCopy(cluster: ClusterFacts, group: StorageGroup, name: string): Omit<CopyPicture, 'backlogs'> {
   const report = reportOf(cluster, group.name, name);
   const view = viewOf(cluster, group.name, name);
   const seed = report?.upkeep?.seed ?? null;
@@ -116,9 +129,21 @@ function drawCopy(cluster: ClusterFacts, group: StorageGroup, name: string): Cop
     freeBytes: roughly(report?.upkeep?.room?.freeBytes ?? null),
     seedPercent: seed === null ? null : Math.floor((seed.doneBytes * 100) / Math.max(1, seed.totalBytes)),
     seedSecondsLeft: seed?.secondsLeft ?? null,
+    defragmentation: report?.maintenance?.defragmentation?.progress ?? null,
     reason: view?.failedMessage ?? member(group.record.suspended, name) ?? null,
     turns: report?.turns ?? null,
   };
+}
+
+/** What a standby copy has not replayed waits on purpose, and a copy that stands still works nothing off. */
+function backlogsOf(cluster: ClusterFacts, group: StorageGroup, name: string): Pick<BacklogPicture, 'kind' | 'left'>[] {
+  const { view, upkeep } = reportOf(cluster, group.name, name) ?? {};
+  if (!view || view.failedMessage !== null || member(group.record.suspended, name) !== undefined) return [];
+  const toReplay = traitsOf(group.record, name).standby === undefined ? view.replayQueueLength : 0;
+  return [
+    { kind: 'log', left: view.copyQueueLength + toReplay },
+    { kind: 'index', left: upkeep?.contentIndex?.failure === null ? upkeep.contentIndex.backlog : 0 },
+  ];
 }
 
 function roughly(freeBytes: number | null, stepBytes = ROOM_STEP_BYTES): number | null {

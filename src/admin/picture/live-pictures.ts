@@ -4,7 +4,7 @@
  * this host notices something by itself. However many pages are open, they share the looks.
  */
 import type { Cancel, Clock } from '../../base/clock.ts';
-import type { ClusterPicture } from './cluster-picture.ts';
+import type { ClusterPicture, CopyPicture } from './cluster-picture.ts';
 
 export const liveLimits = {
   /** Between the beginnings of two looks while something happens, also right after news. */
@@ -102,10 +102,11 @@ function restAfter({ headline }: ClusterPicture): number {
 
 /** What moves by itself, and is shown with how far it is. */
 function isAtWork({ groups }: ClusterPicture): boolean {
-  return groups.some(
-    ({ state, copies }) =>
-      state === 'waiting' || copies.some(({ status, seedPercent }) => seedPercent !== null || moving.has(status)),
-  );
+  return groups.some(({ state, copies }) => state === 'waiting' || copies.some(isBusy));
+}
+
+function isBusy({ status, seedPercent, backlogs, defragmentation }: CopyPicture): boolean {
+  return seedPercent !== null || moving.has(status) || backlogs.length > 0 || defragmentation !== null;
 }
 
 const moving: ReadonlySet<string> = new Set(['Seeding', 'Resynchronizing', 'Initializing', 'Copying']);

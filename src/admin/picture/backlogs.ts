@@ -1,0 +1,37 @@
+/**
+ * How far a copy is with what it works off by itself, as after a repair: log to fetch and replay, messages to index.
+ * A copy knows only what is left, and more comes all the time. So the pace is taken from one look to the next.
+ */
+import type { BacklogPicture } from './cluster-picture.ts';
+
+export const backlogLimits = {
+  /** Less is everyday work, and is not shown: log files, and messages. */
+  least: { log: 10, index: 1_000 },
+  /** A look that is older says nothing of today's pace. */
+  forgottenMs: 90_000,
+};
+
+interface Peak {
+  readonly left: number;
+  readonly atMs: number;
+  readonly seenMs: number;
+}
+
+export class Backlogs {
+  readonly #peaks = new Map<string, Peak>();
+
+  /** `copy`: a name that no other one has. Undefined while there is nothing worth showing. */
+  seen(copy: string, { kind, left }: Pick<BacklogPicture, 'kind' | 'left'>, nowMs: number): BacklogPicture | undefined {
+    for (const [key, { seenMs }] of this.#peaks)
+      if (nowMs - seenMs > backlogLimits.forgottenMs) this.#peaks.delete(key);
+    const key = `${kind} ${copy}`;
+    const known = this.#peaks.get(key);
+    this.#peaks.delete(key);
+    if (left < backlogLimits.least[kind]) return undefined;
+    const peak = known === undefined || left > known.left ? { left, atMs: nowMs } : known;
+    this.#peaks.set(key, { ...peak, seenMs: nowMs });
+    const done = peak.left - left;
+    const secondsLeft = done === 0 ? null : Math.ceil((left * (nowMs - peak.atMs)) / done / 1_000);
+    return { kind, left, percent: Math.floor((done * 100) / peak.left), secondsLeft };
+  }
+}
