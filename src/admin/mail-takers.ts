@@ -4,7 +4,7 @@
  * is found here.
  */
 import { z } from 'zod';
-import { Problem } from '../base/problem.ts';
+import { isProblem, Problem } from '../base/problem.ts';
 import { canonicalAddress, canonicalDomain } from '../mail/address.ts';
 import { domainOf } from '../mail/outgoing.ts';
 import { connectorFor } from '../mail/send-connector.ts';
@@ -12,6 +12,7 @@ import type { AdminContext } from './context.ts';
 import { type FoundGroup, groupsIn } from './groups.ts';
 import { addressesOf, type FoundMailbox, mailboxesIn, selectNamed, understood } from './mailboxes.ts';
 import { type StorageGroup, storageGroupsOf } from './objects.ts';
+import { type Forwarding, forwardMail } from './people.ts';
 import { mailAddress } from './schemas.ts';
 import { listConnectors } from './send-connectors.ts';
 
@@ -85,6 +86,40 @@ export async function changeMembers(
   const { addresses: added, ...places } = await takersNamed(context, { group, address }, change.added);
   const removed = await membersNamed(context, found, change.removed);
   await context.askActiveCopy(group.name, 'change-members', { address, added, removed, ...places });
+  await undoIfCircle(context, found, added, () =>
+    context.askActiveCopy(group.name, 'change-members', { address, added: [], removed: added }),
+  );
+}
+
+/** Problem('RecipientNotFound' | 'MailLoop' | 'NotForwarded') */
+export async function changeForwarding(context: AdminContext, found: FoundMailbox, change: Forwarding): Promise<void> {
+  const before = found.mailbox.forwarding;
+  await forwardMail(context, found, change);
+  await undoIfCircle(context, found, change.to ? [change.to] : [], () =>
+    forwardMail(context, found, before ? { ...before, elsewhere: [before.to] } : { to: null }),
+  );
+}
+
+/**
+ * Two commands at the same moment may each add a half of a circle, in two storage groups. Both look again when they
+ * have written, so at least the later one sees the whole. Problem('MailLoop')
+ */
+async function undoIfCircle(
+  context: AdminContext,
+  { group, mailbox: { address } }: FoundMailbox,
+  added: readonly string[],
+  undo: () => Promise<unknown>,
+): Promise<void> {
+  try {
+    await takersNamed(
+      context,
+      { group, address },
+      added.filter((each) => !isOutside(context, each)),
+    );
+  } catch (error) {
+    if (isProblem(error, 'MailLoop')) await undo();
+    throw error;
+  }
 }
 
 /** By any name that a member has now. The group may know him by one that he had before. */

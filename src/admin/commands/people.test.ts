@@ -181,7 +181,7 @@ test('forwarding: to people and groups of another storage group: its copy is tol
   cluster.server = { ...cluster.server, storageGroups: [GROUP, 'Second'] };
   const forward = async (to: string): Promise<unknown> => {
     await run(cluster, 'Set-Mailbox', { Identity: 'anna', ForwardingAddress: to });
-    return cluster.asked.at(-1)?.body;
+    return cluster.asked.findLast(({ method }) => method === 'forward-mailbox')?.body;
   };
   const address = 'anna@example.test';
   const [carla, all] = ['carla@example.test', 'all@example.test'];
@@ -208,6 +208,29 @@ test('forwarding: to people and groups of another storage group: its copy is tol
   assert.deepEqual(await askedToRemove(['gone@example.test']), ['gone@example.test']);
   const [gone] = await run(cluster, 'Get-DistributionGroupMember', { Identity: 'all' });
   assert.deepEqual([gone?.['PrimarySmtpAddress'], gone?.['RecipientType']], ['gone@example.test', null]);
+});
+
+test('forwarding and groups: somebody else closes the circle at the same moment: the change is taken back', async () => {
+  const [anna, all] = ['anna@example.test', 'all@example.test'];
+  const facts = { guid: '1', address: anna, displayName: 'Anna', createdMs: 0 };
+  class Raced extends TwoGroups {
+    override askActiveCopy(storageGroup: string, method: string, body: object): Promise<unknown> {
+      if (method === 'forward-mailbox') this.members = [anna];
+      if (method === 'change-members')
+        Object.assign(this.mailboxes[0] ?? {}, { forwarding: { to: all, keepsCopy: false } });
+      return super.askActiveCopy(storageGroup, method, body);
+    }
+  }
+  for (const [command, parameters, undone] of [
+    ['Set-Mailbox', { Identity: anna, ForwardingAddress: all }, { address: anna, to: null }],
+    ['Add-DistributionGroupMember', { Identity: all, Member: [anna] }, { address: all, added: [], removed: [anna] }],
+  ] as const) {
+    const cluster = new Raced();
+    cluster.mailboxes.push({ ...facts });
+    cluster.server = { ...cluster.server, storageGroups: [GROUP, 'Second'] };
+    await assert.rejects(run(cluster, command, parameters), { code: 'MailLoop' });
+    assert.deepEqual(cluster.asked.at(-1)?.body, undone);
+  }
 });
 
 test('a storage group is dismounted: the people of the others are shown and changed all the same', async () => {

@@ -3,11 +3,11 @@ import { z } from 'zod';
 import { Problem } from '../../base/problem.ts';
 import { declareCommand } from '../command.ts';
 import type { AdminContext } from '../context.ts';
-import { takersNamed } from '../mail-takers.ts';
+import { changeForwarding, takersNamed } from '../mail-takers.ts';
 import { givenLimits, limitParameters, retentionParameter } from '../mailbox-limits.ts';
 import { type FoundMailbox, findMailbox, setCredential, setLimits } from '../mailboxes.ts';
 import { givenNames, nameParameters } from '../name-parameters.ts';
-import { type Forwarding, forwardMail, renameMailbox } from '../people.ts';
+import { type Forwarding, renameMailbox } from '../people.ts';
 import { flag, name, password } from '../schemas.ts';
 
 export const setMailbox = declareCommand({
@@ -78,7 +78,7 @@ export const setMailbox = declareCommand({
     if (removesPassword) await setCredential(context, found, null);
     if (!isOther || Object.keys(limits).length > 0)
       await setLimits(context, found.group, { address: found.mailbox.address, limits });
-    if (forwarding !== undefined) await forwardMail(context, found, forwarding);
+    if (forwarding !== undefined) await changeForwarding(context, found, forwarding);
     if (names !== undefined) await renameMailbox(context, found, names);
     return [];
   },
