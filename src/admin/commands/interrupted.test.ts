@@ -114,7 +114,7 @@ class MortalCluster extends FakeCluster {
   /** As cluster/ownership/take-over-driver.ts: one change of the register. */
   async #lead(copy: string): Promise<object> {
     await super.changeRegister((document) => endStandby(document, GROUP, copy) ?? document);
-    this.group = { ...this.group, epoch: this.group.epoch + 1, active: copy };
+    this.group = { ...this.group, epoch: this.group.epoch + 1, active: copy, inSync: [copy] };
     for (const other of this.group.copies) this.changeView(other, { state: other === copy ? 'active' : 'passive' });
     return {};
   }
@@ -254,3 +254,23 @@ for (const [host, prepare, name, parameters] of cases) {
     }
   });
 }
+
+test('interrupted: -ReplaceLocations without a name: given again it is finished, and only then it leads back', async () => {
+  const replace: Command = ['Restore-StorageGroupCopy', { Identity: GROUP, ReplaceLocations: true }];
+  const whole = new MortalCluster();
+  await hasSecondDisk(whole);
+  const before = whole.steps;
+  await give(whole, replace);
+  // Behind its last step it is finished, whoever hears of that.
+  for (let deathAt = 2 * before; deathAt < 2 * whole.steps - 1; deathAt++) {
+    const cluster = new MortalCluster();
+    await hasSecondDisk(cluster);
+    cluster.deathAt = deathAt;
+    await assert.rejects(give(cluster, replace), { message: DIED });
+    cluster.revive(PASSIVE);
+    await give(cluster, replace);
+    assert.deepEqual(cluster.state(), whole.state());
+    await give(cluster, replace);
+    assert.equal(cluster.group.active, FIRST);
+  }
+});

@@ -9,6 +9,7 @@ import { Problem } from '../../base/problem.ts';
 import { hostOf, isOn } from '../../cluster/copy-name.ts';
 import { estimateLoss } from '../../cluster/decisions/estimate-loss.ts';
 import { mountObstacle } from '../../cluster/decisions/mount.ts';
+import { setReplacedBy } from '../../cluster/register/configuration-changes.ts';
 import { openElsewhere, serverOf, traitsOf } from '../../cluster/register/register-document.ts';
 import { type ClusterFacts, gatherFacts, isServing, viewOf } from '../cluster-facts.ts';
 import { declareCommand } from '../command.ts';
@@ -30,7 +31,7 @@ export const restoreStorageGroupCopy = declareCommand({
   name: 'Restore-StorageGroupCopy',
   synopsis: 'Makes a copy the active one although records may be lost.',
   description:
-    'For when no copy may take over by itself because the only one that holds everything acknowledged is gone. The copy becomes the active one with what it has; what the others had beyond that is lost to the clients, and the loss is recorded (Get-LossReport). Refused while another copy is active or may still be, and without -Force, which says that the loss is accepted; a terminal is asked twice instead. Bring the lost host back instead if you can. If it comes back later, its copy puts what nobody else has into its quarantine folder and follows, or is Failed because its database holds it: then copy its folder away, if you want what was lost, before Update-StorageGroupCopy. With -ReplaceLocations the second copy on the same host takes the place of the first one, also while that serves: then it gives everything before, nothing is lost, and clients reconnect. Given once more it changes the places back; with -StandbyMachine, which names the copy, it does not. With -RestorePoint a standby copy goes back to an earlier point within its lag, after Dismount-Database: what came later is put aside on its host, Get-QuarantinedChange lists it, and Restore-QuarantinedMail brings its mail back.',
+    'For when no copy may take over by itself because the only one that holds everything acknowledged is gone. The copy becomes the active one with what it has; what the others had beyond that is lost to the clients, and the loss is recorded (Get-LossReport). Refused while another copy is active or may still be, and without -Force, which says that the loss is accepted; a terminal is asked twice instead. Bring the lost host back instead if you can. If it comes back later, its copy puts what nobody else has into its quarantine folder and follows, or is Failed because its database holds it: then copy its folder away, if you want what was lost, before Update-StorageGroupCopy. With -ReplaceLocations the second copy on the same host takes the place of the first one, also while that serves: then it gives everything before, nothing is lost, and clients reconnect. Given once more it changes the places back, unless it broke off the first time or -StandbyMachine names the copy. With -RestorePoint a standby copy goes back to an earlier point within its lag, after Dismount-Database: what came later is put aside on its host, Get-QuarantinedChange lists it, and Restore-QuarantinedMail brings its mail back.',
   parameters: () =>
     z.strictObject({
       Identity: storageGroupIdentity,
@@ -84,7 +85,10 @@ export const restoreStorageGroupCopy = declareCommand({
     }
     const { RestorePoint: restorePoint } = parameters;
     const order = { storageGroup: group.name, ...(restorePoint === undefined ? {} : { restorePoint }) };
-    await context.askHost(host, 'restore-copy', order);
+    const note = (copy: string | undefined) => context.changeRegister((now) => setReplacedBy(now, group.name, copy));
+    if (meansOtherDisk(parameters)) await note(host);
+    if (!isPlanned || host !== group.record.active) await context.askHost(host, 'restore-copy', order);
+    if (meansOtherDisk(parameters)) await note(undefined);
     return [{ Identity: group.identity, ActiveCopy: host, Loss: loss }];
   },
 });
@@ -104,11 +108,19 @@ async function chooseCandidate(context: AdminContext, wanted: Wanted): Promise<C
       `${cannot}: the one on ${group.record.active} is active. Move-ClusteredMailboxServer moves it to another host, -ReplaceLocations to another disk of this one.`,
     );
   }
-  if (isOnSameHost && machine === undefined && !isPlanned) refuseWhileOwnerStarts(facts, group, cannot);
+  const { replacedBy, active } = group.record;
+  if (meansOtherDisk(wanted) && isPlanned && replacedBy === active)
+    return { group, host: active, loss: 'nothing changes: a command that broke off has made it active', isPlanned };
+  if (meansOtherDisk(wanted) && !isPlanned) refuseWhileOwnerStarts(facts, group, cannot);
   const named = isOnSameHost ? siblingOf(group, machine, cannot) : machine;
   const host = named === undefined ? onlyUsable(facts, group, cannot) : usableOn(facts, group, named, cannot);
   const loss = isPlanned ? 'nothing is lost: the active copy gives everything before' : lossAt(facts, group, host);
   return { group, host, loss, isPlanned };
+}
+
+/** Which one that is changes with the command itself, so it is noted in the register until the command ends. */
+function meansOtherDisk({ ReplaceLocations: isOnSameHost, StandbyMachine: machine }: Wanted): boolean {
+  return isOnSameHost && machine === undefined;
 }
 
 /** Whoever did not hear the end of the command gives it again. Problem('CopyActive') */

@@ -190,6 +190,7 @@ const storageGroup: Check = (value, where) => {
         : truth(value['automaticSeeding'], `${where}.automaticSeeding`),
       truth(value['sharedStorage'], `${where}.sharedStorage`),
       value['openedBy'] === undefined ? undefined : names(value['openedBy'], `${where}.openedBy`),
+      value['replacedBy'] === undefined ? undefined : comment(value['replacedBy'], `${where}.replacedBy`),
       value['fenceCommand'] === undefined ? undefined : comment(value['fenceCommand'], `${where}.fenceCommand`),
       position(value['hint'], `${where}.hint`),
       oneOf(['sync', 'sync-strict', 'async'])(value['mode'], `${where}.mode`),

@@ -180,6 +180,13 @@ export function setFenceCommand(document: RegisterDocument, storageGroup: string
   );
 }
 
+/** `copy` undefined: the command has come to its end. */
+export function setReplacedBy(document: RegisterDocument, storageGroup: string, copy: string | undefined): Changed {
+  return changeGroup(document, storageGroup, ({ replacedBy, ...group }) =>
+    replacedBy === copy ? undefined : { ...group, ...(copy !== undefined && { replacedBy: copy }) },
+  );
+}
+
 export function setAutomaticSeeding(
   document: RegisterDocument,
   storageGroup: string,

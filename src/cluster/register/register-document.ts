@@ -111,6 +111,8 @@ export interface StorageGroupRecord {
   /** Copy to the administrator's comment. */
   readonly suspended: Readonly<Record<string, string>>;
   readonly lossy?: LossyTakeOver;
+  /** The copy on the other disk, while a command makes it the active one. Given again, the command means the same. */
+  readonly replacedBy?: string;
   /** Who gave it up, while `active` is null for that reason: others need not wait for that host. */
   readonly givenUpBy?: string;
   /** Why, and under which epoch: a host of an earlier version leaves an old one there. */
