@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { PassThrough } from 'node:stream';
+import { PassThrough, Readable } from 'node:stream';
 import { test } from 'node:test';
 import { setImmediate } from 'node:timers/promises';
 import { Problem } from '../base/problem.ts';
@@ -148,3 +148,43 @@ test('a long message for whose file there is no room: 452 at its end, and nothin
 });
 
 testNamelessFile('files without a name in memory', openMemoryFile);
+
+/** All of it waits in the stream. So its end is told right behind the last chunk, whether it is paused or not. */
+async function readBuffered(chunks: readonly Buffer[], { maxInMemoryBytes = 2 ** 30, failingAppend = 0 }) {
+  let appends = 0;
+  const openFile = async () => {
+    const file = await setImmediate().then(openMemoryFile);
+    const append = async (more: readonly Buffer[]) => {
+      const isFailing = ++appends === failingAppend;
+      await setImmediate();
+      if (isFailing) throw new Problem('DiskFull', 'Cannot keep it: no room');
+      await file.append(more);
+    };
+    return { ...file, append };
+  };
+  const clock = new ManualClock();
+  const memory = new ReceivingMemory(clock, { ...receptionLimits, maxInMemoryBytes });
+  const stream = new Readable({ objectMode: true, read: () => undefined });
+  for (const chunk of [...chunks, null]) stream.push(chunk);
+  const read = new MessageReader({ limits: receptionLimits, memory, openFile, clock }).read(stream);
+  for (let turn = 0; turn < 20; turn++) await setImmediate().then(() => clock.advance(1));
+  return read;
+}
+
+for (const [what, sizes, maxInMemoryBytes] of [
+  ['a short one in a crowded hub', [100], 0],
+  ['one that its last bytes make long', [1_000_000, 60_000], 2 ** 30],
+  ['a long one', [1_100_000, 300_000], 2 ** 30],
+] as const) {
+  const chunks = sizes.map((size, index) => Buffer.alloc(size, `${index}x`));
+
+  test(`a message ends while it goes into a file: ${what}: every byte is there`, async () => {
+    const read = await readBuffered(chunks, { maxInMemoryBytes });
+    assert.ok(read.kind === 'message' && read.bytes.equals(Buffer.concat(chunks)));
+  });
+
+  test(`a message ends while it goes into a file: ${what}, and the disk is full: it is refused`, async () => {
+    const failingAppend = what === 'a long one' ? 2 : 1;
+    assert.equal((await readBuffered(chunks, { maxInMemoryBytes, failingAppend })).kind, 'no-memory');
+  });
+}

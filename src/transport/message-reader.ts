@@ -40,6 +40,8 @@ export class MessageReader implements SlowMessage {
   #heldBytes = 0;
   /** A large message is there as a whole, and others wait for that. */
   #leaveTurn: (() => void) | undefined;
+  /** A paused stream still tells its end when it has given out its last chunk. */
+  #storing: Promise<void> | undefined;
   #noMemory = false;
   #isOver = false;
   #cancelPace: Cancel | undefined;
@@ -57,7 +59,7 @@ export class MessageReader implements SlowMessage {
     stream.on('data', (chunk: Buffer) => {
       if (this.#isOver) return;
       this.#onChunk(chunk);
-      if (this.#isToBeStored()) void this.#store(stream);
+      if (this.#isToBeStored()) this.#storing = this.#store(stream);
       if (this.#scanner.sizeBytes > limits.maxMessageBytes + limits.maxExcessBytes) this.#end({ kind: 'endless' });
     });
     stream.on('end', () => !this.#isOver && this.#end(this.#whole()));
@@ -123,7 +125,7 @@ export class MessageReader implements SlowMessage {
     try {
       await this.#putAway();
     } catch (error) {
-      if (!isProblem(error)) return this.#result.reject(error);
+      if (!isProblem(error)) this.#result.reject(error);
       this.#noMemory = true;
       this.release();
     } finally {
@@ -144,13 +146,14 @@ export class MessageReader implements SlowMessage {
     this.#scanner.finish();
     if (!this.#scanner.isClean) return { kind: 'unclean' };
     if (this.#isTooLarge()) return { kind: 'too-large' };
-    if (this.#noMemory) return { kind: 'no-memory' };
     return this.#joined();
   }
 
   async #joined(): Promise<ReadMessage> {
     const { memory, clock } = this.#options;
     const { sizeBytes, receivedCount } = this.#scanner;
+    if (this.#storing !== undefined) await this.#storing;
+    if (this.#noMemory) return { kind: 'no-memory' };
     try {
       if (this.#received.isInFile) {
         await this.#putAway();

@@ -2,6 +2,7 @@
  * What has come of a message. A short one stays in memory. A long one goes to a file, so that a sender who is slow, or
  * has stopped in the middle, holds no memory; it comes back as a whole when it is its turn to be delivered.
  */
+import { assert } from '../base/assert.ts';
 import { BYTES_A_TURN, copyInTurns, type GiveWay } from '../base/turns.ts';
 
 /** Nobody else finds it, and it is gone with whoever has it open. */
@@ -57,6 +58,7 @@ export class ReceivedBytes {
   /** Everything that was added: all of it is in the file, or none. Problems as of NamelessFile. */
   async whole(giveWay: GiveWay): Promise<Buffer> {
     if (this.#file !== undefined) return this.#file.read(this.#sizeBytes);
+    assert(!this.#isCleared && this.#inMemoryBytes === this.#sizeBytes, 'What is in no file is in memory');
     if (this.#sizeBytes <= BYTES_A_TURN) return Buffer.concat(this.#chunks);
     const bytes = Buffer.allocUnsafeSlow(this.#sizeBytes);
     await copyInTurns(this.#chunks, bytes, giveWay);
