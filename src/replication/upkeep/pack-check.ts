@@ -4,12 +4,14 @@
  */
 import { crc32 } from '../../base/checksum.ts';
 import { Problem } from '../../base/problem.ts';
+import { PIECE_SIZES } from '../../store/limits.ts';
 import { PACK_HEAD_BYTES, PACK_MAGIC } from '../../store/packs.ts';
 
 export class PackCheck {
   readonly #name: string;
   #head = Buffer.alloc(0);
   #position = 0;
+  #sizeBytes = 0;
   #leftBytes = 0;
   #expected = 0;
   #crc = 0;
@@ -26,8 +28,12 @@ export class PackCheck {
     this.#position += chunk.length;
   }
 
+  /** A pack may end behind any piece of a large message that is coming, or was given up (store/coming-messages.ts). */
   finish(): void {
-    if (this.#leftBytes > 0 || this.#head.length > 0) throw this.#damaged('it ends inside a message');
+    const seenBytes = this.#sizeBytes - this.#leftBytes;
+    const isBehindPiece = seenBytes > 0 && seenBytes % PIECE_SIZES.pieceBytes === 0;
+    if ((this.#leftBytes > 0 && !isBehindPiece) || this.#head.length > 0)
+      throw this.#damaged('it ends inside a message');
   }
 
   #addHead(chunk: Buffer, at: number): number {
@@ -35,7 +41,8 @@ export class PackCheck {
     this.#head = Buffer.concat([this.#head, part]);
     if (this.#head.length < PACK_HEAD_BYTES) return part.length;
     if (this.#head.readUInt32LE(0) !== PACK_MAGIC) throw this.#damaged('a message does not begin where it should');
-    this.#leftBytes = this.#head.readUInt32LE(12);
+    this.#sizeBytes = this.#head.readUInt32LE(12);
+    this.#leftBytes = this.#sizeBytes;
     this.#expected = this.#head.readUInt32LE(16);
     this.#crc = 0;
     this.#head = Buffer.alloc(0);
