@@ -106,6 +106,11 @@ export class DeliveryQueue {
     return this.#contents.queuedMessages === 0;
   }
 
+  /** Waiting, in the dumpster, or as a shadow. */
+  has(deliveryId: Buffer): boolean {
+    return this.#contents.get(deliveryId) !== undefined;
+  }
+
   /** So much that the mailbox counts as full. */
   owesMuchTo(address: string): boolean {
     return this.#contents.owedTo(address) >= this.#options.limits.maxOwedBytes;

@@ -59,8 +59,12 @@ export class Route {
    * knows it, which may have the same message for others.
    */
   async takeOver(delivery: Delivery, ownId: Buffer): Promise<Taken> {
-    if (this.#options.mode() === 'async') return this.#takeThroughLog({ ...delivery, deliveryId: ownId });
-    const outcome = await this.#options.client.deliver(encodeDeliveryParts(delivery));
+    const { mode, queue, client } = this.#options;
+    const isAsync = mode() === 'async';
+    const named = isAsync ? { ...delivery, deliveryId: ownId } : delivery;
+    // What an earlier attempt has left under this id may be for other recipients: then only a copy's answer counts.
+    if (isAsync && !queue.has(ownId)) return this.#takeThroughLog(named);
+    const outcome = await client.deliver(encodeDeliveryParts(named));
     if (outcome.kind === 'answered') return outcome;
     return outcome.kind === 'refused' ? this.#refused(delivery, outcome.problem.code) : { kind: 'unknown' };
   }
