@@ -28,6 +28,7 @@ export interface OutgoingStep {
 }
 
 const LONGEST_PAUSE_MS = Math.max(...outgoingLimits.pausesMs);
+const SHORTEST_PAUSE_MS = Math.min(...outgoingLimits.pausesMs);
 const NEVER = Number.POSITIVE_INFINITY;
 
 export interface OutgoingIndexOptions {
@@ -109,6 +110,11 @@ export class OutgoingIndex {
     line.delete(id);
     this.#lines.delete(domain);
     if (line.size > 0) this.#lines.set(domain, line);
+  }
+
+  /** It was taken from a line too early: it is due for another domain, which may have no place for days. */
+  lookAgain(id: number): void {
+    this.#agenda.set(id, this.#options.clock.monotonicMs() + SHORTEST_PAUSE_MS);
   }
 
   /** Nobody is busy with it any more. */

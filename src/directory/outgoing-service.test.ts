@@ -287,3 +287,14 @@ test('outgoing service: what waits, by domain; a held queue is not tried, also a
   await ask(copyMethods.holdQueue, { domain: 'outside.test', isHeld: false });
   assert.deepEqual(await queues(), []);
 });
+
+test('outgoing service: one domain of a message is held, another says later: that one is tried again', async () => {
+  const { clock, ask, take, send, results } = await world();
+  await ask(copyMethods.holdQueue, { domain: 'outside.test', isHeld: true });
+  await send(1, [BO, CY]);
+  await take();
+  await results(1, [{ address: CY, outcome: 'deferred', reply: '451 later' }]);
+  assert.deepEqual((await take()).work, []);
+  await clock.advance(60_000);
+  assert.deepEqual((await take()).work[0]?.recipients, [CY]);
+});

@@ -89,9 +89,13 @@ export class OutgoingWork {
       this.#index.take(domain, id);
       // It comes back when whoever is busy with it is not any more.
       const message = this.#leases.isFree(id) ? this.#options.store.outbox.message(id) : undefined;
-      const due = message === undefined ? [] : recipientsDue(message, this.#timeOf(message));
+      if (message === undefined) continue;
+      const due = recipientsDue(message, this.#timeOf(message));
       const recipients = due.filter((address) => places.isFree(domainOf(address)));
-      if (message === undefined || recipients.length === 0) continue;
+      if (recipients.length === 0) {
+        this.#index.lookAgain(id);
+        continue;
+      }
       this.#leases.grant(hub, id);
       const { id: messageId, sender } = message;
       work.push({ id, messageId, sender, sizeBytes: step.sizeBytes, recipients, ...this.#arrivalOf(id, message) });
