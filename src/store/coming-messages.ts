@@ -57,6 +57,8 @@ export class ComingMessages {
     const { tally } = this.#database;
     if (tally.comingEnd === tally.longEnd) return;
     tally.nextBodyId = Math.max(tally.nextBodyId, tally.comingBodyId + 1);
+    // A pack that was never counted would never be found empty.
+    this.#database.countBodies(tally.longPack, 0);
     tally.longPack = 0;
     tally.longEnd = 0;
     tally.comingEnd = 0;

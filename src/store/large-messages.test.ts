@@ -206,3 +206,19 @@ test('a copy that is defragmented while a large message comes: goes on with it',
   }
   rmSync(folder, { recursive: true });
 });
+
+test('a pack that has nothing but a message that was broken off: it is removed', async () => {
+  const world = worldOf();
+  const { inbox } = await makeMailbox(world.store, ADA);
+  const large = newMessage('x'.repeat(1_000));
+  const coming = world.store.append(inbox.id, [large]);
+  while (!kindsOf(world).includes('MessagePiece')) await Promise.resolve();
+  world.journal.isBusy = true;
+  await assert.rejects(coming, (error) => isProblem(error, 'LogBusy'));
+  world.journal.isBusy = false;
+  const { longPack } = world.database.tally;
+  await world.store.append(inbox.id, [large]);
+  await world.store.commitDatabase(async () => true);
+  assert.ok(world.device.list().every(({ pack }) => pack !== longPack));
+  checkWhole(world.database);
+});
