@@ -385,7 +385,10 @@ export class ImapConnection {
     this.#say(channel, bytes);
     if (channel.unsentBytes <= networkLimits.highWaterBytes) return;
     this.#socket.pause();
-    void channel.drained().then(() => this.#socket.resume());
+    void channel.drained().then(() => {
+      // A channel that ends is drained too. What was read before there is another one would go nowhere.
+      if (this.#channel === channel) this.#socket.resume();
+    });
   }
 }
 

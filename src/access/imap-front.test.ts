@@ -4,7 +4,7 @@ import { test } from 'node:test';
 import getTlsOptions from 'smtp-server/lib/tls-options.js';
 import { type ConnectionLimits, defaultImapConnections } from '../base/connection-limits.ts';
 import { silentLogger } from '../base/logger.ts';
-import type { Channel } from '../base/network.ts';
+import { type Channel, networkLimits } from '../base/network.ts';
 import { realClock } from '../base/testing/real-clock.ts';
 import type { CopyFinder } from '../directory/copy-finder.ts';
 import type { CopyHello } from '../directory/copy-protocol.ts';
@@ -28,6 +28,8 @@ interface Joined {
 class FrontStory {
   readonly copies = new Copies(realClock);
   readonly joined: Joined[] = [];
+  /** So long the door needs to reach a copy. */
+  connectMs = 0;
   readonly #finder: CopyFinder = this.copies.finder('access');
   readonly #clients: RawImapClient[] = [];
   #front: ImapFront | undefined;
@@ -37,6 +39,7 @@ class FrontStory {
   ): Promise<this> {
     this.copies.onOther = (hello, channel, host) => this.#join(hello, channel, host);
     const { cert, key } = getTlsOptions();
+    const network = this.copies.network.host('access');
     this.#front = await startImapFront({
       listeners: [
         { address: '127.0.0.1', port: 0, implicitTls: false },
@@ -48,7 +51,13 @@ class FrontStory {
         scram: { isOffered: () => options.offersScram === true, begin: () => ({ next: converse }) },
       }),
       finders: [this.#finder],
-      network: this.copies.network.host('access'),
+      network: {
+        ...network,
+        connect: async (...where) => {
+          if (this.connectMs > 0) await new Promise((resolve) => setTimeout(resolve, this.connectMs));
+          return network.connect(...where);
+        },
+      },
       clock: realClock,
       logger: silentLogger,
       limits: () => ({ ...defaultImapConnections, ...options.limits }),
@@ -258,6 +267,30 @@ test('imap front: failover while a large message comes: the next copy hears all 
   next.channel.send(Buffer.from('a2 OK done\r\n'));
   await client.until(() => client.heard.endsWith('+ Go on\r\na2 OK done\r\n'));
   await story.stop();
+});
+
+test('imap front: the copy falls silent, and an upload waits for it: the next copy hears every byte', async () => {
+  const story = await new FrontStory().start();
+  await story.activate('node1');
+  const { client, joined } = await story.loggedIn();
+  const { restMark } = joined.hello as { restMark?: string };
+  const rest = `${restMark}{"condstore":false,"qresync":false,"idleTag":null,"folder":null,"heardBytes":0}\n`;
+  joined.channel.send(Buffer.from(`${rest}a1 OK Logged in\r\n`));
+  await client.until(() => client.heard.includes('a1 OK'));
+  story.copies.network.silence('node1', true);
+  const said = 'x'.repeat(networkLimits.highWaterBytes + 1_000_000);
+  const sent = client.send(said);
+  await new Promise((resolve) => setTimeout(resolve, 200));
+  story.connectMs = 20;
+  await story.activate('node2');
+  await client.until(() => story.joined.length === 2);
+  const next = story.joined[1] as Joined;
+  next.channel.send(Buffer.from(rest));
+  await sent;
+  await client.send('\r\n');
+  await client.until(() => next.bytes.endsWith('\r\n'));
+  await story.stop();
+  assert.equal(next.bytes.length, said.length + 2);
 });
 
 test('imap front: a quiet client is led to a copy that is about to end: what it says waits for the one that goes on', async () => {
