@@ -64,10 +64,11 @@ export class SelectedFolder {
     else this.#goOnFrom(known);
   }
 
-  #goOnFrom({ added, gone, flagged }: KnownView): void {
+  #goOnFrom({ modseq: toldModseq, added, gone, flagged }: KnownView): void {
     this.#added = [...added];
     for (const uid of gone) this.#gone.add(uid);
     for (const [uid, modseq] of flagged) this.#flagged.set(uid, modseq);
+    if (this.hasNews) this.#untoldSince = toldModseq;
   }
 
   /** Undefined once the folder is gone. It is asked behind every answer, so it looks nothing up. */

@@ -92,6 +92,23 @@ test('session at rest: whatever others did meanwhile: the numbers are right, or 
   assert.ok(resumed > 50, `${resumed} of 80 went on`);
 });
 
+test('session at rest: two takeovers, and nothing is said between them: what changed before is still told', async () => {
+  const world = await makeWorld();
+  const other = new Client(world);
+  await other.say(`a APPEND INBOX ${literal('x')}`, 'b SELECT INBOX');
+  const told: ToldAtRest[] = [];
+  const connect = (): Client => new Client(world, { onRest: (state) => told.push(state) });
+  let client = connect();
+  await client.say('a SELECT INBOX');
+  await other.say('c STORE 1 +FLAGS (\\Flagged)');
+  for (let takeover = 0; takeover < 2; takeover++) {
+    client.session.disconnected();
+    client = connect();
+    await client.session.resume(told.at(-1) as ToldAtRest);
+  }
+  assert.match(await client.say('b NOOP'), /^\* 1 FETCH .*\\Flagged/);
+});
+
 test('session at rest: in IDLE: it hears at once what came meanwhile, and DONE ends it', async () => {
   const world = await makeWorld();
   const client = new CountingClient(world);

@@ -51,6 +51,8 @@ export interface SaidBefore {
 }
 
 export interface KnownView {
+  /** Up to here the client was told of everything. */
+  readonly modseq: number;
   /** What the client knows, ascending. */
   readonly uids: readonly number[];
   readonly gone: readonly number[];
@@ -78,5 +80,6 @@ export function viewOf(store: MailStore, folder: Folder, known: FolderAtRest, pa
     if (last === undefined || rows.length < pageRows) break;
     afterUid = last.uid;
   }
-  return { uids, gone, added: Array.from(now.filter((uid) => uid > known.lastUid)), flagged };
+  const added = Array.from(now.filter((uid) => uid > known.lastUid));
+  return { modseq: known.modseq, uids, gone, added, flagged };
 }
