@@ -56,7 +56,9 @@ export class Continuity {
   stateOf({ enabled, idleTag, selected, heardBytes }: Moment): ToldAtRest | undefined {
     const folder = selected?.atRest();
     if (selected !== undefined && folder === undefined) return undefined;
-    const lsn = this.#connectionId && this.#store.commandsNotedAt;
+    const notedAt = this.#connectionId && this.#store.commandsNotedAt;
+    // What is still to be heard again may have been done since the rest before.
+    const lsn = notedAt !== undefined && heardBytes < this.#repeatedBytes ? this.#before?.lsn : notedAt;
     return {
       ...enabled,
       idleTag: idleTag ?? null,

@@ -1,0 +1,28 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { COMMAND_HALF_MS } from '../../store/limits.ts';
+import type { ToldAtRest } from './session-at-rest.ts';
+import { Client, literal, makeWorld } from './testing/imap-world.ts';
+
+test('continuity: a command was done and is forgotten, and the next copy dies too: the third does not do it again', async () => {
+  const world = await makeWorld({ formatLevel: 5 });
+  const told: ToldAtRest[] = [];
+  const options = { connectionId: Buffer.alloc(16, 3), onRest: (state: ToldAtRest) => told.push(state) };
+  const first = new Client(world, options);
+  await first.say(`a APPEND INBOX ${literal('x')}`, 'b SELECT INBOX');
+  const known = told.at(-1) as ToldAtRest;
+  const line = 'c COPY 1 Trash';
+  await first.say(line);
+  first.session.disconnected();
+  for (const half of [1, 2]) {
+    world.clock.advance(COMMAND_HALF_MS);
+    await new Client(world, { connectionId: Buffer.alloc(16, half) }).say(`a CREATE Half${half}`);
+  }
+  const said = { repeatedBytes: line.length + 2, invited: 0 };
+  const second = new Client(world, options);
+  await second.session.resume(known, said);
+  second.session.disconnected();
+  const third = new Client(world, options);
+  await third.session.resume(told.at(-1) as ToldAtRest, said);
+  assert.match(await third.say(line), /^\* BYE Nobody knows /);
+});
