@@ -27,6 +27,16 @@ const SPECIAL: ReadonlyMap<string, string> = new Map(
   }).flatMap(([folder, names]) => names.map((name) => [name, folder] as const)),
 );
 
+/** Mail programs keep them beside mail; they hold none. */
+export const COMPANIONS = /^\.|\.(msf|dat|lock|index|cache|log|sqlite|db)$/i;
+export const OTHER_FORMATS: readonly (readonly [RegExp, string])[] = [
+  [/\.(pst|ost)$/i, 'an Outlook data file: let Outlook copy it to the mailbox, or convert it to mbox with readpst'],
+  [/\.msg$/i, 'an Outlook message: save it as .eml'],
+  [/\.(zip|gz|tgz|tar|bz2|xz|7z)$/i, 'an archive: unpack it first'],
+];
+/** By them a Maildir, or a folder of Apple Mail, is known. */
+const LAYOUT_NAMES: readonly string[] = ['cur', 'new', 'mbox'];
+
 /** Undefined when no folder can be called so. */
 export function folderNameOf(levels: readonly string[]): string | undefined {
   const clean = levels.map((level) => level.trim().replace(/[/\p{Cc}]/gu, '_')).filter((level) => level !== '');
@@ -50,4 +60,10 @@ export function maildirLevels(name: string): readonly string[] {
 /** Without what mail programs add to the name of a file or a folder. */
 export function levelOfFile(name: string): string {
   return name.replace(/\.(mbox|mbx|sbd|mbs)$/i, '');
+}
+
+/** Whether an mbox file of this name is read as the folder of the same name. */
+export function isPlainFileName(name: string): boolean {
+  const isOtherKind = COMPANIONS.test(name) || OTHER_FORMATS.some(([pattern]) => pattern.test(name));
+  return !isOtherKind && !LAYOUT_NAMES.includes(name) && levelOfFile(name) === name;
 }

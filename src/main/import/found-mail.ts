@@ -7,14 +7,14 @@ import { closeSync, type Dirent, fstatSync, openSync, readdirSync, readFileSync,
 import { basename, join } from 'node:path';
 import { crc32 } from '../../base/checksum.ts';
 import { isProblem, messageOf, Problem } from '../../base/problem.ts';
-import { arrivalOf, beginsWithHeader, marksOf } from '../../mail/kept-message.ts';
+import { arrivalOf, beginsWithHeader, type Marks, marksOf } from '../../mail/kept-message.ts';
 import { withoutState } from '../../mail/kept-state.ts';
 import { type MboxRange, MboxSplitter, withoutFromQuotes } from '../../mail/mbox.ts';
 import { mendedContent } from '../../mail/mended-content.ts';
 import { MAX_MESSAGE_BYTES } from '../../store/limits.ts';
-import { exportedDateMs } from '../restore/mbox-writer.ts';
+import { exportedDateMs, exportedStateBytes } from '../restore/mbox-writer.ts';
 import type { HeldMessage } from '../restore/merge-plan.ts';
-import { folderNameOf, levelOfFile, maildirLevels } from './folder-names.ts';
+import { COMPANIONS, folderNameOf, levelOfFile, maildirLevels, OTHER_FORMATS } from './folder-names.ts';
 import { isMaildir, maildirKeywords, maildirMarks } from './maildir.ts';
 
 export interface FoundMessage extends HeldMessage {
@@ -37,13 +37,6 @@ const MAX_DEPTH = 50;
 const MBOX = 'From ';
 const WIDE_MBOX = Buffer.from(`\ufeff${MBOX}`, 'utf16le').toString('latin1');
 const BEGINNING_BYTES = 4_096;
-/** Mail programs keep them beside mail; they hold none. */
-const COMPANIONS = /^\.|\.(msf|dat|lock|index|cache|log|sqlite|db)$/i;
-const OTHER_FORMATS: readonly (readonly [RegExp, string])[] = [
-  [/\.(pst|ost)$/i, 'an Outlook data file: let Outlook copy it to the mailbox, or convert it to mbox with readpst'],
-  [/\.msg$/i, 'an Outlook message: save it as .eml'],
-  [/\.(zip|gz|tgz|tar|bz2|xz|7z)$/i, 'an archive: unpack it first'],
-];
 
 export class MailSearch {
   readonly messages: FoundMessage[] = [];
@@ -142,12 +135,9 @@ export class MailSearch {
   ): void {
     const place = `${path}, message ${index + 1}`;
     if (range.end - range.start > MAX_MESSAGE_BYTES) return this.#leaveOut(place, TOO_LARGE);
-    const kept = contentOf(readRange(file, range), true);
-    const marks = marksOf(kept);
+    const { bytes, marks, dateMs } = readPart(file, range);
     if (marks.isGone) return this.#leaveOut(place, 'it was deleted there');
-    const line = readRange(file, { start: Math.max(0, range.start - SEPARATOR_BYTES), end: range.start });
-    const dateMs = exportedDateMs(line.toString('latin1'));
-    this.#add({ path, range, bytes: withoutState(kept), folderName, ...marks, dateMs }, place);
+    this.#add({ path, range, bytes, folderName, ...marks, dateMs }, place);
   }
 
   /** `marks` and `dateMs`: undefined when the message itself says them. */
@@ -200,12 +190,24 @@ const SEPARATOR_BYTES = 100;
 
 const TOO_LARGE = `it is larger than ${MAX_MESSAGE_BYTES / 2 ** 20} MB`;
 
+/** Of an mbox file. In an export of ours it is known which fields of state came with the message. */
+function readPart(file: number, range: MboxRange): { bytes: Buffer; marks: Marks; dateMs: number | undefined } {
+  const kept = contentOf(readRange(file, range), true);
+  const line = readRange(file, { start: Math.max(0, range.start - SEPARATOR_BYTES), end: range.start });
+  const dateMs = exportedDateMs(line.toString('latin1'));
+  const stateBytes = dateMs === undefined ? undefined : exportedStateBytes(kept);
+  if (stateBytes === undefined) return { bytes: withoutState(kept), marks: marksOf(kept), dateMs };
+  return { bytes: kept.subarray(stateBytes), marks: marksOf(kept.subarray(0, stateBytes)), dateMs };
+}
+
 /** As it was when it was found. Problem('SourceChanged') */
 export function readFound({ path, range, sizeBytes, crc32: checksum }: FoundMessage): Buffer {
   const file = openSync(path, 'r');
   try {
-    const kept = contentOf(readRange(file, range ?? { start: 0, end: fstatSync(file).size }), range !== undefined);
-    const bytes = range === undefined ? kept : withoutState(kept);
+    const bytes =
+      range === undefined
+        ? contentOf(readRange(file, { start: 0, end: fstatSync(file).size }), false)
+        : readPart(file, range).bytes;
     if (bytes.length === sizeBytes && crc32(bytes) === checksum) return bytes;
   } finally {
     closeSync(file);

@@ -43,3 +43,44 @@ test('mbox writer: what it has written is found again: folders, text, flags and 
     assert.equal(message.internalDateMs, internalDateMs, 'so that it is known again where it came from');
   }
 });
+
+function foundAgain(names: readonly string[], texts: readonly string[]): MailSearch['messages'] {
+  const target = mkdtempSync(join(root, 'again-'));
+  const writer = new MboxWriter(target);
+  for (const name of names) {
+    const folder = writer.folder(name);
+    for (const text of texts)
+      folder.add({ uid: 1, flags: 0, keywords: [], internalDateMs: 0, bytes: Buffer.from(text) });
+    folder.close();
+  }
+  const search = new MailSearch(() => undefined);
+  search.search(target);
+  return search.messages;
+}
+
+test('mbox writer: a message came with fields of state: they stay in it, and say nothing of its flags', () => {
+  const headers = [
+    'Subject: x\r\nX-Status: D',
+    'Subject: x\r\nX-Mozilla-Status: 0009',
+    'X-Mozilla-Status: 0001\r\nTo: a@b',
+  ];
+  const texts = headers.map((header) => `${header}\r\n\r\nx\r\n`);
+  assert.deepEqual(
+    foundAgain(['INBOX'], texts).map((message) => [message.flags, readFound(message).toString()]),
+    texts.map((text) => [0, text]),
+  );
+});
+
+test('mbox writer: folders are called as files of other kinds are: each is found again', () => {
+  const stories = [
+    ['cron.log', 'cron.log/old'],
+    ['Outlook.pst'],
+    ['INBOX', 'new', 'tmp'],
+    ['cur'],
+    ['Work.sbd', 'Work/mbox'],
+  ];
+  for (const names of stories) {
+    const found = foundAgain(names, ['Subject: x\r\n\r\nx\r\n']);
+    assert.deepEqual(found.map(({ folderName }) => folderName).sort(), names);
+  }
+});

@@ -7,6 +7,8 @@ import { appendFileSync, mkdirSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { sha256 } from '../../base/checksum.ts';
 import { FLAG_ANSWERED, FLAG_DELETED, FLAG_DRAFT, FLAG_FLAGGED, FLAG_SEEN } from '../../mail/flags.ts';
+import { findHeaderEnd } from '../../mail/header.ts';
+import { isPlainFileName } from '../import/folder-names.ts';
 import type { ExportedMailbox, MailboxWriter, WrittenMessage } from './maildir-writer.ts';
 
 const STATUS: readonly (readonly [number, string])[] = [
@@ -32,7 +34,8 @@ export class MboxWriter implements MailboxWriter {
 
   folder(name: string): { add(message: WrittenMessage): void; close(): void } {
     const levels = name.split('/').map(fileName);
-    const path = join(this.#target, levels.join('.sbd/'));
+    const ending = isPlainFileName(levels.at(-1) ?? '') ? '' : '.mbox';
+    const path = join(this.#target, levels.join('.sbd/') + ending);
     mkdirSync(dirname(path), { recursive: true, mode: 0o700 });
     this.#folders += 1;
     return {
@@ -73,6 +76,12 @@ function asInMbox({ flags, keywords, internalDateMs, bytes }: WrittenMessage): B
 export function exportedDateMs(before: string): number | undefined {
   const date = /(?:^|\n)From (\S+) (.{24})\r?\n$/.exec(before);
   return date?.[1] === WRITER ? Date.parse(`${date[2]} UTC`) : undefined;
+}
+
+/** Of a message that was written here, with CR LF again: so much was put in front of it. Undefined: changed since. */
+export function exportedStateBytes(kept: Buffer): number | undefined {
+  const header = kept.toString('latin1', 0, findHeaderEnd(kept));
+  return /^Status: R?O\r\n(?:X-Status: [AFTD]+\r\n)?(?:X-Keywords: \S.*\r\n)?/.exec(header)?.[0].length;
 }
 
 /** `Mon Jan  5 10:00:00 2026`, in UTC (RFC 4155). */
