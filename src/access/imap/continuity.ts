@@ -44,6 +44,11 @@ export class Continuity {
     return heardBytes <= this.#repeatedBytes;
   }
 
+  /** Behind that place, to another copy. */
+  wasMoreSaid(heardBytes: number): boolean {
+    return heardBytes < this.#repeatedBytes;
+  }
+
   /** Of the command that ends there. */
   once(heardBytes: number): Once | undefined {
     if (this.#connectionId === undefined || this.#store.commandsNotedAt === undefined) return undefined;
@@ -58,7 +63,7 @@ export class Continuity {
     if (selected !== undefined && folder === undefined) return undefined;
     const notedAt = this.#connectionId && this.#store.commandsNotedAt;
     // What is still to be heard again may have been done since the rest before.
-    const lsn = notedAt !== undefined && heardBytes < this.#repeatedBytes ? this.#before?.lsn : notedAt;
+    const lsn = notedAt !== undefined && this.wasMoreSaid(heardBytes) ? this.#before?.lsn : notedAt;
     return {
       ...enabled,
       idleTag: idleTag ?? null,

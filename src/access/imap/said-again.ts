@@ -3,9 +3,13 @@
  * others the store knows whether they were done, and what their answer was (store/command-memory.ts).
  */
 import { isProblem } from '../../base/problem.ts';
+import { FLAG_DELETED } from '../../mail/flags.ts';
 import type { Once } from '../../store/command-memory.ts';
 import type { MailStore } from '../../store/mail-store.ts';
-import type { CommandDefinition } from './command.ts';
+import type { CommandDefinition, SessionContext } from './command.ts';
+import { close } from './commands/close.ts';
+import { deleteFolder } from './commands/delete.ts';
+import { expunge, uidExpunge } from './commands/expunge.ts';
 import { isRepeatable } from './dispatch.ts';
 
 /**
@@ -22,6 +26,21 @@ export function saidAgain(store: MailStore, definition: CommandDefinition, once:
     if (isProblem(error, 'CommandForgotten')) return 'unknown';
     throw error;
   }
+}
+
+/**
+ * The commands behind it may have been done, too. Then it would remove what they have left: a folder that got its name
+ * after the DELETE was refused, a message that got its flag after the EXPUNGE.
+ */
+export function mayRemoveMore(
+  { store, selected, once, limits }: SessionContext,
+  definition: CommandDefinition,
+): boolean {
+  if (definition === deleteFolder) return true;
+  if (selected === undefined || ![close, expunge, uidExpunge].includes(definition)) return false;
+  const sinceModseq = once?.saidSinceLsn ?? 0;
+  const changed = store.changes.messages(selected.folderId, { afterUid: 0, sinceModseq }, limits.rows);
+  return changed.length >= limits.rows || changed.some(({ flags }) => (flags & FLAG_DELETED) !== 0);
 }
 
 /** A command that was done and is refused now, because others have changed something since: NO would be wrong. */

@@ -225,6 +225,20 @@ test('session at rest: a command was done, and others have changed since what it
   assert.equal(await countOf(deleted.world, 'Junk'), '1', 'another Junk stays');
 });
 
+test('session at rest: a removal, and the command behind it was done too: what that one left is not removed', async () => {
+  const stories = [
+    ['c DELETE Old\r\nd RENAME INBOX Old', 'Old', '2'],
+    ['c EXPUNGE\r\nd UID STORE 2 +FLAGS (\\Deleted)', 'INBOX', '1'],
+  ] as const;
+  for (const [lines, folder, count] of stories) {
+    const { answers, world } = await sayAgain(lines);
+    assert.equal(await countOf(world, folder), count, lines);
+    assert.match(answers[0], /^\* BYE Nobody knows /m, lines);
+  }
+  for (const lines of ['c STORE 2 +FLAGS (\\Deleted)\r\nd EXPUNGE\r\ne NOOP', 'c DELETE Junk\r\ne NOOP'])
+    assert.match((await sayAgain(lines)).answers[0], /^e OK /m, lines);
+});
+
 test('session at rest: a test and set, and somebody else was faster: the next copy says so', async () => {
   const line = 'c STORE 1 (UNCHANGEDSINCE 1) +FLAGS (mine)';
   assert.match((await sayAgain(line)).answers[0], /^c OK \[MODIFIED 1\]/m);

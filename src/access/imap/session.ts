@@ -27,7 +27,7 @@ import type { KnownStructures } from './known-structures.ts';
 import type { EnabledExtensions } from './modseq.ts';
 import { Output, SessionEnded } from './output.ts';
 import type { RecentRegistry } from './recent.ts';
-import { isDone, saidAgain } from './said-again.ts';
+import { isDone, mayRemoveMore, saidAgain } from './said-again.ts';
 import { SelectedFolder } from './selected-folder.ts';
 import { type SaidBefore, type SessionAtRest, type ToldAtRest, viewOf } from './session-at-rest.ts';
 import { Silence } from './silence.ts';
@@ -338,7 +338,8 @@ export class ImapSession implements SessionContext {
     const how = this.#continuity.wasSaidBefore(this.#answeredBytes)
       ? saidAgain(this.store, definition, this.once)
       : 'run';
-    if (how === 'unknown') {
+    const isLate = how === 'run' && this.#continuity.wasMoreSaid(this.#answeredBytes);
+    if (how === 'unknown' || (isLate && mayRemoveMore(this, definition))) {
       await this.#endUnsure(definition.name);
       throw new SessionEnded('The client has to look');
     }
