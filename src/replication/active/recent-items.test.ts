@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { queryObjects } from 'node:v8';
 import { present } from '../../base/assert.ts';
 import type { LogItem } from '../../log/transaction-log.ts';
 import { RecentItems } from './recent-items.ts';
@@ -38,4 +39,12 @@ test('recent items: not durable yet: kept, however much it is', () => {
   const recent = new RecentItems({ limitBytes: 250, endLsn: 0 });
   for (let lsn = 1; lsn <= 9; lsn++) recent.push(record(lsn), 2);
   assert.deepEqual(lsns(recent.following(2, 1, 300)), [3, 4, 5]);
+});
+
+test('recent items: large records pass through: what is beyond the limit is not held in memory', () => {
+  class Counted {}
+  const recent = new RecentItems({ limitBytes: 10_000, endLsn: 0 });
+  for (let lsn = 1; lsn <= 500; lsn++) recent.push(Object.assign(new Counted(), record(lsn, 5_000)), lsn);
+  assert.ok(queryObjects(Counted, { format: 'count' }) <= 4);
+  assert.deepEqual(lsns(recent.following(498, 1, 10_000)), [499, 500]);
 });

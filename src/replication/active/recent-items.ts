@@ -14,9 +14,10 @@ interface Entry {
 
 export class RecentItems {
   readonly #limitBytes: number;
-  /** Entries before #head are gone; they are cut off in bulk. */
+  /** Entries before #head are gone; they are cut off in bulk, and hold their bytes until then. */
   #entries: Entry[] = [];
   #head = 0;
+  #goneBytes = 0;
   #bytes = 0;
   #endLsn: number;
 
@@ -39,11 +40,13 @@ export class RecentItems {
       const oldest = this.#entries[this.#head];
       if (oldest === undefined || oldest.afterLsn >= durableLsn) break;
       this.#bytes -= oldest.bytes;
+      this.#goneBytes += oldest.bytes;
       this.#head += 1;
     }
-    if (this.#head > 1024 && this.#head * 2 > this.#entries.length) {
+    if (this.#goneBytes > this.#limitBytes) {
       this.#entries = this.#entries.slice(this.#head);
       this.#head = 0;
+      this.#goneBytes = 0;
     }
   }
 
