@@ -1,6 +1,6 @@
 /**
- * One client connection of the reception, on smtp-server's. The library splits lines, keeps the envelope and undoes the
- * dots; what it leaves open is closed here: content with bare CR, LF or NUL ends the connection after its 550, a BDAT
+ * One client connection of the reception, on smtp-server's. The library splits lines and keeps the
+ * envelope; what it leaves open is closed here: content with bare CR, LF or NUL ends the connection after its 550, a BDAT
  * (whose chunk it would read as commands) ends it at once, so does everything that looks like a browser, and every
  * reply carries the enhanced status code that we mean.
  *
@@ -14,6 +14,7 @@ import type { Clock } from '../base/clock.ts';
 import type { Logger } from '../base/logger.ts';
 import { messageOf } from '../base/problem.ts';
 import type { Verdict } from './acceptance.ts';
+import { DotDecoder } from './dot-decoder.ts';
 import type { ReceptionLimits } from './limits.ts';
 import { MessageReader, type ReadMessage } from './message-reader.ts';
 import type { OpenNamelessFile } from './received-bytes.ts';
@@ -66,7 +67,11 @@ export interface SessionHost {
   afterLogin(outcome: LoginOutcome, session: SMTPServerSession): Login | Reply;
 }
 
-type DataStream = ReturnType<NonNullable<Exclude<SMTPConnection['_parser'], false>>['startDataMode']>;
+type Parser = Exclude<SMTPConnection['_parser'], false>;
+type DataStream = ReturnType<Parser['startDataMode']>;
+
+/** After a chunk with more lines that begin with a dot, others have their turn. */
+const DOTS_A_TURN = 500;
 
 type SocketAndOptions = ConstructorParameters<typeof SMTPConnection> extends [unknown, ...infer Rest] ? Rest : never;
 
@@ -173,6 +178,7 @@ export class SmtpSession extends SMTPConnection {
     if (this._parser === false) return callback();
     const stream = this._parser.startDataMode(this.#host.limits.maxMessageBytes);
     this._dataStream = stream;
+    decodeInto(stream, this._parser);
     this.#receive(stream).catch((error: unknown) => {
       this.#host.eventLog.error({ error: messageOf(error) }, 'reception: internal error');
       this._socket.destroy();
@@ -245,6 +251,21 @@ export class SmtpSession extends SMTPConnection {
     if (this.#host.isLmtp) for (const each of this.#forAll(reply).slice(1)) this.#say(each);
     this.#end(reply);
   }
+}
+
+/** For one message, in place of the library's own way (dot-decoder.ts says why). */
+function decodeInto(stream: DataStream, parser: Parser): void {
+  const decoder = new DotDecoder();
+  parser._feedDataStream = (chunk, done) => {
+    const { content, rest, dots } = decoder.decode(chunk);
+    if (rest !== undefined) return parser._endDataMode(content, rest, done);
+    const goOn = (): void => {
+      if (dots > DOTS_A_TURN) setImmediate(done);
+      else done();
+    };
+    if (stream.writable) stream.write(content, goOn);
+    else goOn();
+  };
 }
 
 /** One reply for several recipients. Either all have the message, or the hub answers for it, or nobody has it. */
