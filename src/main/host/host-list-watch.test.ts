@@ -77,3 +77,18 @@ test('list of hosts: a host that missed two orders: it learns both from the regi
   assert.deepEqual(told, [4, 4, 3]);
   assert.deepEqual(loadConfig(dataFolder).hosts, config.hosts);
 });
+
+test('list of hosts: a line was edited, and the register agrees: a later key of that host is learned', async () => {
+  const dataFolder = clusterFiles.host(root, 'mbx01-node2');
+  const config = loadConfig(dataFolder);
+  const { name: other, ...where } = config.hosts[0] ?? assert.fail();
+  const options = { config, dataFolder, logger: silentLogger, onChanged: () => undefined };
+  const hostList = new HostList({ ...options, moved: [other], onEvicted: () => assert.fail('nobody is') });
+  hostList.noteKeys(new Map([[other, 'a1']]));
+  for (const key of ['a1', 'a2']) {
+    const document = placeNode(empty, other, { ...where, addresses: {}, key });
+    const register = { peek: async () => document && { document, ballot: NO_BALLOT } };
+    await learnHosts({ config, register, hostList, clock: machineClock, logger: silentLogger });
+  }
+  assert.equal(belongsTo(config)(other, 'a2'), true);
+});

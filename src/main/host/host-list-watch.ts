@@ -46,9 +46,10 @@ export async function learnHosts(options: HostListWatchOptions): Promise<void> {
   const known = config.hosts.map((host) => ({ ...host, addresses: addressesOf(config, host.name) }));
   const { add, remove, keys } = hostsToLearn(peeked.document, known, config.host, hostList.addedOver);
   for (const host of remove) hostList.remove({ host });
+  const past = hostList.pastIn(peeked.document);
   for (const { name, place } of add) {
     // It says itself where it is (edited-config.ts), and the register may not know it yet.
-    if ((name === config.host && hostList.hasMoved) || hostList.isPast(name, place)) continue;
+    if ((name === config.host && hostList.hasMoved) || past.includes(name)) continue;
     const { address, clusterPort, key } = place;
     // Since it was placed it may have got copies and addresses, of which every host has heard.
     const before = known.find((host) => host.name === name);

@@ -9,7 +9,7 @@ import type { StorageGroupList } from '../../admin/storage-group-list.ts';
 import type { Logger } from '../../base/logger.ts';
 import { messageOf, Problem } from '../../base/problem.ts';
 import type { NetworkChange } from '../../cluster/networks/network-changes.ts';
-import type { HostPlace } from '../../cluster/register/register-document.ts';
+import { member, type RegisterDocument } from '../../cluster/register/register-document.ts';
 import type { Witness } from '../../cluster/votes/acceptor-places.ts';
 import { adoptHosts } from '../../host/adopt-hosts.ts';
 import { type HostConfig, type HostEntry, hostEntry, parseConfig } from '../../host/config.ts';
@@ -102,14 +102,16 @@ export class HostList {
   }
 
   /**
-   * Whether the register still says where a host was before its line was edited here. When a whole site moves, who
-   * believed that would find nobody any more to ask, and could not even tell where he is himself.
+   * Hosts of which the register still says where they were before their lines were edited here. When a site moves, who
+   * believed that would find nobody any more to ask, and could not even tell where he is himself. To be asked at
+   * every look: what the first one shows is the past.
    */
-  isPast(host: string, place: HostPlace): boolean {
-    if (this.#options.moved?.includes(host) !== true) return false;
-    const said = JSON.stringify(place);
-    if (!this.#pastPlaces.has(host)) this.#pastPlaces.set(host, said);
-    return this.#pastPlaces.get(host) === said;
+  pastIn({ places = {} }: RegisterDocument): readonly string[] {
+    return (this.#options.moved ?? []).filter((host) => {
+      const said = JSON.stringify(member(places, host) ?? null);
+      if (!this.#pastPlaces.has(host)) this.#pastPlaces.set(host, said);
+      return this.#pastPlaces.get(host) === said;
+    });
   }
 
   /** This host is elsewhere than before, and has not told the cluster yet. */
