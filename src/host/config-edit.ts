@@ -57,15 +57,13 @@ export function textWithNetworks(text: string, path: string, change: NetworkChan
 
 /** By host: of its certificate. Problem('ConfigInvalid') */
 export function textWithKeys(text: string, path: string, keys: ReadonlyMap<string, string>): string {
-  const config = parseConfig(text, path);
+  const config = parseWrittenConfig(text, path);
   const document = editable(text, config);
   for (const [index, { name }] of config.hosts.entries()) {
     const key = keys.get(name);
     if (key !== undefined) document.setIn(['hosts', index, 'key'], key);
   }
-  const result = document.toString();
-  parseConfig(result, path);
-  return result;
+  return readable(document, config, path);
 }
 
 export interface NewStorageGroups {

@@ -131,3 +131,10 @@ test('edited configuration: this host has another address: it tells the cluster;
   assert.equal(hostEntry(config, config.host).address, '127.0.0.77');
   assert.match(edited.faults().join(), /192\.0\.2\.77/);
 });
+
+test('edited configuration: its networks are unfit: the keys of hosts are learned all the same', async () => {
+  edit('prefixLength: 24', 'prefixLength: 32');
+  const { config, hostList } = await started();
+  hostList.noteKeys(new Map([['hub1', 'a1']]));
+  assert.equal(hostEntry(config, 'hub1').key, 'a1');
+});
