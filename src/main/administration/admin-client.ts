@@ -10,7 +10,7 @@ import type { AdminAnswer, AdminRequest } from '../../admin/registry.ts';
 import { silentLogger } from '../../base/logger.ts';
 import { isProblem, messageOf, Problem } from '../../base/problem.ts';
 import { Rpc } from '../../base/rpc.ts';
-import { type HostEntry, loadConfig } from '../../host/config.ts';
+import { type HostEntry, loadConfig, loadWrittenConfig } from '../../host/config.ts';
 import { CONFIG_FILE_NAME } from '../../host/config-file-name.ts';
 import { readIdentity } from '../../host/identity.ts';
 import { machineClock } from '../../host/machine.ts';
@@ -48,7 +48,7 @@ export interface ClusterAccess {
 export function findCluster(folder: string): ClusterAccess {
   if (existsSync(join(folder, CONFIG_FILE_NAME))) {
     const beside = [folder, dirname(folder)].map(clusterFiles.administrator).find((each) => existsSync(each));
-    if (beside !== undefined) return { hosts: loadConfig(folder).hosts, identity: readIdentity(beside) };
+    if (beside !== undefined) return { hosts: loadWrittenConfig(folder).hosts, identity: readIdentity(beside) };
     throw new Problem(
       'NoAdministrator',
       `Cannot give commands from here: there is no certificate for administrators. Give them where the cluster was formed, or copy the folder admin from there to ${clusterFiles.administrator(folder)}.`,

@@ -7,8 +7,9 @@ import { silentLogger } from '../../base/logger.ts';
 import { Problem } from '../../base/problem.ts';
 import type { RegisterDocument } from '../../cluster/register/register-document.ts';
 import { documentOf } from '../../cluster/testing/documents.ts';
-import { hostEntry } from '../../host/config.ts';
+import { hostEntry, loadConfig } from '../../host/config.ts';
 import { machineClock } from '../../host/machine.ts';
+import { findCluster } from '../administration/admin-client.ts';
 import { demoSpecification } from '../demo/specification.ts';
 import { clusterFiles, hostFiles } from '../provision/cluster-files.ts';
 import { formClusterIn } from '../provision/form-cluster.ts';
@@ -137,4 +138,9 @@ test('edited configuration: its networks are unfit: the keys of hosts are learne
   const { config, hostList } = await started();
   hostList.noteKeys(new Map([['hub1', 'a1']]));
   assert.equal(hostEntry(config, 'hub1').key, 'a1');
+});
+
+test('edited configuration: its networks are unfit: commands are given from its folder all the same', () => {
+  assert.throws(() => loadConfig(dataFolder), { code: 'NetworksUnfit' });
+  assert.equal(findCluster(dataFolder).hosts.length, 3);
 });
