@@ -161,9 +161,21 @@ function storageGroupEdits(now: HostConfig, written: HostConfig): readonly Confi
   const before = now.clusteredMailboxServer.storageGroups;
   const after = written.clusteredMailboxServer.storageGroups;
   return [
-    ...after.filter((name) => !before.includes(name)).map((name) => edit('New-StorageGroup', { Identity: name })),
+    ...after.filter((name) => !before.includes(name)).map(newStorageGroupEdit),
     ...before.filter((name) => !after.includes(name)).map((name) => edit('Remove-StorageGroup', { Identity: name })),
   ];
+}
+
+/** It may have been made while this host ran an earlier version, which writes the file and not the note. */
+function newStorageGroupEdit(name: string): ConfigEdit {
+  return {
+    ...edit('New-StorageGroup', { Identity: name }),
+    isDone: (document) => member(document.storageGroups, name) !== undefined,
+    agree: ({ clusteredMailboxServer: server, ...config }) => ({
+      ...config,
+      clusteredMailboxServer: { ...server, storageGroups: [...new Set([...server.storageGroups, name])] },
+    }),
+  };
 }
 
 function serverEdits(now: HostConfig, written: HostConfig): readonly ConfigEdit[] {

@@ -144,3 +144,11 @@ test('edited configuration: its networks are unfit: commands are given from its 
   assert.throws(() => loadConfig(dataFolder), { code: 'NetworksUnfit' });
   assert.equal(findCluster(dataFolder).hosts.length, 3);
 });
+
+test('edited configuration: a storage group that file and register have, and the note lacks: it counts', async () => {
+  const [name = ''] = Object.keys(documentOf().storageGroups);
+  edit('    - First Storage Group', `    - First Storage Group\n    - ${name}`);
+  const { edited } = await started({ [name]: new Problem('StorageGroupRefused', 'Cannot make it: it is there.') });
+  await edited.takeOver();
+  assert.deepEqual(loadAgreedConfig(dataFolder).clusteredMailboxServer.storageGroups, ['First Storage Group', name]);
+});
