@@ -250,8 +250,8 @@ export class AdminService {
       storageTrials: this.#storageTrials,
       reportProgress,
       textRecords: textLookup(),
-      loginCredential: (password) => {
-        const { imap } = this.#options.cluster.status().document ?? {};
+      loginCredential: async (password) => {
+        const { imap } = await this.#watchingContext().register();
         return loginCredential(password, imap?.offersScram === true, machineRandom);
       },
       hashPassword: (password) => hashPassword(password, machineRandom),
