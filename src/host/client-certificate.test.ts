@@ -122,3 +122,23 @@ test('certificate for clients: what was put there is wrong, and the process star
   writeIdentity(folder, second);
   assert.equal(begin(), second.certificate);
 });
+
+test('certificate for clients: one that names no server: takes the place of its like, and not of a good one', async () => {
+  const nameless = { ...first, ...authority };
+  const renewed = { ...first, ...(await createAuthority('demo', 'a'.repeat(32), clock.wallMs())) };
+  const folder = join(root, 'nameless');
+  writeIdentity(folder, renewed);
+  for (const shown of [first, nameless]) {
+    const taken: Identity[] = [];
+    const watch = watchClientCertificate({
+      folder,
+      clock,
+      logger: silentLogger,
+      shown,
+      onRenewed: (each) => taken.push(each),
+    });
+    await clock.run(3 * LOOK_MS);
+    watch.stop();
+    assert.equal(taken.length, shown === nameless ? 1 : 0);
+  }
+});

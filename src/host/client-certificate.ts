@@ -58,6 +58,12 @@ export function objectionTo({ certificate }: Pick<Identity, 'certificate'>, nowM
     : undefined;
 }
 
+/** One that names no server is no worse than one to which clients object already. */
+function objectionToRenewal(found: Identity, shown: Identity, nowMs: number): string | undefined {
+  const isInDate = periodFault(new X509Certificate(found.certificate), nowMs) === undefined;
+  return isInDate && objectionTo(shown, nowMs) !== undefined ? undefined : objectionTo(found, nowMs);
+}
+
 export interface ClientCertificateOptions {
   readonly folder: string;
   readonly clock: Clock;
@@ -108,7 +114,7 @@ export function watchClientCertificate(
     seen = found;
     // Written a moment ago, it may be half of what is coming.
     if (!isSettled || isSame(found, shown)) return;
-    const fault = unusable(found) ?? objectionTo(found, clock.wallMs());
+    const fault = unusable(found) ?? objectionToRenewal(found, shown, clock.wallMs());
     if (fault !== undefined)
       throw new Problem(
         'CertificateUnusable',
