@@ -129,7 +129,8 @@ async function membersNamed(
   identities: readonly string[],
 ): Promise<readonly string[]> {
   if (identities.length === 0) return [];
-  const people = new PeopleOfAll(context, storageGroupsOf(await context.register()));
+  const others = storageGroupsOf(await context.register()).filter(({ name }) => name !== group.name);
+  const people = new PeopleOfAll(context, [group, ...others]);
   const members = new Map(
     (await people.membersOf(group, mailbox.address)).map((each) => [canonicalAddress(each), each]),
   );

@@ -255,3 +255,16 @@ test('a storage group is dismounted: the people of the others are shown and chan
   assert.equal(cluster.asked.at(-1)?.method, 'rename-mailbox');
   await assert.rejects(run(cluster, 'Set-Mailbox', { Identity: 'carla', DisplayName: 'x' }), { code: 'NotActive' });
 });
+
+test('groups: a member is removed by a name that another storage group has too: its own one counts, as when adding', async () => {
+  const cluster = new TwoGroups();
+  const [address, carla] = ['sales@example.test', 'carla@example.org'];
+  cluster.mailboxes.push({ guid: '1', address: carla, displayName: '', createdMs: 0 });
+  cluster.server = { ...cluster.server, storageGroups: ['Second', GROUP] };
+  cluster.copyAnswers['groups'] = [
+    { guid: '4', address, displayName: '', createdMs: 0, otherAddresses: [], members: 1 },
+  ];
+  cluster.copyAnswers['group-members'] = [{ address: carla }];
+  await run(cluster, 'Remove-DistributionGroupMember', { Identity: 'sales', Member: ['carla'] });
+  assert.deepEqual(cluster.asked.at(-1)?.body, { address, added: [], removed: [carla] });
+});
