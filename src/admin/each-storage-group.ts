@@ -28,14 +28,18 @@ export async function askEach<T>(
   return { answers, silent };
 }
 
-/** For lists: who has not answered is named beside them. The problem of the first when none has. */
+/**
+ * For lists: who has not answered is named beside them. The problem of the first when none has, or when what the others
+ * have is not enough: whoever is looked for may be there.
+ */
 export async function listEach<T>(
   context: AdminContext,
   groups: readonly StorageGroup[],
   ask: (group: StorageGroup) => Promise<readonly T[]>,
+  isEnough: (listed: readonly T[]) => boolean = () => true,
 ): Promise<readonly T[]> {
   const { answers, silent } = await askEach(groups, ask);
-  if (answers.length === 0 && silent[0] !== undefined) throw silent[0].problem;
+  if (silent[0] !== undefined && (answers.length === 0 || !isEnough(answers.flat()))) throw silent[0].problem;
   for (const { group, problem } of silent) context.reportProgress(`Not shown: ${group.identity}. ${problem.message}`);
   return answers.flat();
 }

@@ -29,7 +29,12 @@ export const getDistributionGroup = declareCommand({
   examples: [{ line: 'Get-DistributionGroup', what: 'Lists the groups.' }],
   handler: async (context, { Identity: identity, ResultSize: limit }) => {
     const storageGroups = storageGroupsOf(await context.register());
-    const groups = await listEach(context, storageGroups, (group) => groupsIn(context, [group]));
+    const groups = await listEach(
+      context,
+      storageGroups,
+      (group) => groupsIn(context, [group]),
+      (listed) => identity === undefined || selectNamed(listed, identity).length > 0,
+    );
     const found = identity === undefined ? groups : selectNamed(groups, identity);
     if (identity !== undefined && found.length === 0) throw noGroup(identity);
     return found.slice(0, limit).map(groupRow);

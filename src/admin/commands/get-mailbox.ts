@@ -42,7 +42,12 @@ export const getMailbox = declareCommand({
     const document = await context.register();
     const groups = selectStorageGroups(document, { identity: storageGroup, server });
     const list = parameters.SoftDeletedMailbox ? removedMailboxesIn : mailboxesIn;
-    const mailboxes = await listEach<FoundMailbox>(context, groups, (group) => list(context, [group]));
+    const mailboxes = await listEach<FoundMailbox>(
+      context,
+      groups,
+      (group) => list(context, [group]),
+      (listed) => identity === undefined || selectNamed(listed, identity).length > 0,
+    );
     const found = identity === undefined ? mailboxes : selectNamed(mailboxes, identity);
     if (identity !== undefined && found.length === 0) throw noMailbox(identity);
     return found.slice(0, limit).map(({ group, mailbox }) => mailboxRow(group, mailbox));

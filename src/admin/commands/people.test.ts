@@ -268,3 +268,11 @@ test('groups: a member is removed by a name that another storage group has too: 
   await run(cluster, 'Remove-DistributionGroupMember', { Identity: 'sales', Member: ['carla'] });
   assert.deepEqual(cluster.asked.at(-1)?.body, { address, added: [], removed: [carla] });
 });
+
+test('a storage group is dismounted: nobody is told that its people do not exist', async () => {
+  const cluster = new TwoGroups();
+  cluster.server = { ...cluster.server, storageGroups: [GROUP, 'Second'] };
+  cluster.isDismounted = true;
+  await assert.rejects(run(cluster, 'Get-Mailbox', { Identity: 'carla' }), { code: 'NotActive' });
+  await assert.rejects(run(cluster, 'Get-DistributionGroup', { Identity: 'all' }), { code: 'NotActive' });
+});
