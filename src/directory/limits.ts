@@ -77,6 +77,11 @@ export const directoryLimits = {
   maxReportedHeaderBytes: 64 * 1024,
   /** Messages of the outbox that one question of a hub reads after a takeover. */
   maxOutgoingRead: 500,
+  /** A domain to which more messages are due has a backlog (outgoing-pace.ts). */
+  backlogMessages: 100,
+  /** So many of all backlogs one question of a hub gets, for so long after other mail has left. */
+  backlogAtOnce: 2,
+  backlogYieldsMs: 1_000,
   /** Reports to senders that one question of a hub makes, and how long a sender without room is left alone. */
   maxReportsAtOnce: 10,
   reportRetryMs: 15 * 60_000,

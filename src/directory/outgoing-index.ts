@@ -90,6 +90,11 @@ export class OutgoingIndex {
     return this.#lines.keys();
   }
 
+  /** About: what has changed since counts until it is passed over. */
+  dueTo(domain: string): number {
+    return this.#lines.get(domain)?.size ?? 0;
+  }
+
   /** The first one that is due to this domain. */
   first(domain: string): { readonly id: number; readonly step: OutgoingStep } | undefined {
     const nowMs = this.#options.clock.monotonicMs();

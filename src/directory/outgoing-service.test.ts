@@ -200,8 +200,8 @@ test('outgoing service: thousands wait for one domain: what comes for another on
   );
   const holding = work.map(({ id }) => id);
   read.mock.resetCalls();
-  await take(holding);
-  assert.equal(read.mock.callCount(), 0, 'what waits is not looked at again');
+  const { work: more } = await take(holding);
+  assert.equal(read.mock.callCount(), more.length, 'what waits is not looked at again');
 });
 
 test('outgoing service: one delivered, one refused: the sender reads why, once, and nothing is left', async () => {
@@ -297,4 +297,21 @@ test('outgoing service: one domain of a message is held, another says later: tha
   assert.deepEqual((await take()).work, []);
   await clock.advance(60_000);
   assert.deepEqual((await take()).work[0]?.recipients, [CY]);
+});
+
+test('outgoing service: a backlog: leaves in small steps while other mail does, and at full speed after that', async () => {
+  const { clock, take, send } = await world();
+  const held: number[] = [];
+  const next = async (): Promise<string[]> => {
+    const { work } = await take(held, 0, { perDomain: 50 });
+    held.push(...work.map(({ id }) => id));
+    return work.flatMap(({ recipients }) => recipients);
+  };
+  for (let id = 1; id <= 150; id++) await send(id, [BO]);
+  assert.equal((await next()).length, 10);
+  await send(151, [CY]);
+  assert.deepEqual(await next(), [BO, CY, BO]);
+  assert.deepEqual(await next(), [BO, BO]);
+  await clock.advance(1_000);
+  assert.equal((await next()).length, 10);
 });

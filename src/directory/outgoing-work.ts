@@ -30,6 +30,7 @@ import type { MailStore } from '../store/mail-store.ts';
 import { directoryLimits } from './limits.ts';
 import { OutgoingIndex } from './outgoing-index.ts';
 import { OutgoingLeases } from './outgoing-leases.ts';
+import { OutgoingPace } from './outgoing-pace.ts';
 import { OutgoingPlaces, type PlaceLimits } from './outgoing-places.ts';
 import type { OutgoingWorkItem } from './outgoing-protocol.ts';
 import { heldDomains, OutgoingQueues } from './outgoing-queues.ts';
@@ -57,6 +58,7 @@ export class OutgoingWork {
   readonly #options: OutgoingWorkOptions;
   readonly #leases: OutgoingLeases;
   readonly #index: OutgoingIndex;
+  readonly #pace = new OutgoingPace();
   readonly queues: OutgoingQueues;
 
   /** When the copy begins to serve. */
@@ -81,9 +83,11 @@ export class OutgoingWork {
     for (const id of kept) places.take(this.#index.steps.get(id)?.domains ?? []);
     const work: OutgoingWorkItem[] = [];
     let leftBytes = request.roomBytes;
+    this.#pace.begin(this.#options.clock.monotonicMs());
     for (const domain of this.#index.domains()) {
       if (work.length >= request.room) break;
-      const first = places.isFree(domain) ? this.#index.first(domain) : undefined;
+      const waiting = this.#index.dueTo(domain);
+      const first = places.isFree(domain) && this.#pace.allows(domain, waiting) ? this.#index.first(domain) : undefined;
       if (first === undefined || first.step.sizeBytes > leftBytes) continue;
       const { id, step } = first;
       this.#index.take(domain, id);
@@ -97,6 +101,7 @@ export class OutgoingWork {
         continue;
       }
       this.#leases.grant(hub, id);
+      this.#pace.give(domain, waiting);
       const { id: messageId, sender } = message;
       work.push({ id, messageId, sender, sizeBytes: step.sizeBytes, recipients, ...this.#arrivalOf(id, message) });
       places.take([...new Set(recipients.map(domainOf))]);

@@ -148,6 +148,8 @@ export class OutgoingSender {
       const task = this.#work(item, ways).finally(() => this.#underWay.delete(task));
       this.#underWay.add(task);
     }
+    // The copy may have held more back (directory/outgoing-pace.ts).
+    if (work.length >= directoryLimits.backlogAtOnce) this.wake();
   }
 
   async #work(item: OutgoingWorkItem, ways: SendingSettings): Promise<void> {
