@@ -172,7 +172,9 @@ export async function findOne<T extends FoundMailbox>(
   const groups = storageGroupsOf(await context.register());
   const { answers, silent } = await askEach(groups, (group) => listIn(context, [group]));
   const found = selectNamed(answers.flat(), identity);
-  if (found.length === 1 && found[0] !== undefined) return found[0];
+  // Only addresses and GUIDs are unique: the storage group that is silent may have another Anna.
+  const isSure = silent.length === 0 || identity.includes('@') || found[0]?.mailbox.guid === identity;
+  if (found.length === 1 && found[0] !== undefined && isSure) return found[0];
   if (found.length === 0) throw silent[0]?.problem ?? notFound(identity);
   throw new Problem('ParameterInvalid', `Cannot tell which ${word} ${identity} is: give the mail address.`);
 }

@@ -251,8 +251,9 @@ test('a storage group is dismounted: the people of the others are shown and chan
     assert.equal((await run(cluster, command)).length, rows, command);
     assert.match(cluster.progress.join(), /Not shown: mbx01\\Second\. Cannot ask Second: it is dismounted/, command);
   }
-  await run(cluster, 'Set-Mailbox', { Identity: 'Anna', DisplayName: 'Anna Berg' });
+  await run(cluster, 'Set-Mailbox', { Identity: 'anna@example.test', DisplayName: 'Anna Berg' });
   assert.equal(cluster.asked.at(-1)?.method, 'rename-mailbox');
+  await assert.rejects(run(cluster, 'Remove-Mailbox', { Identity: 'anna' }), { message: /give the mail address/ });
   await assert.rejects(run(cluster, 'Set-Mailbox', { Identity: 'carla', DisplayName: 'x' }), { code: 'NotActive' });
 });
 
