@@ -24,7 +24,7 @@ import { PROGRAM_NAME, START_COMMAND } from './own-name.ts';
 const CONNECT_TIMEOUT_MS = 1_500;
 const ANSWER_TIMEOUT_MS = 120_000;
 /** They take as long as the database, or the mail, is large. */
-const LONG_COMMANDS = /^(update|enable|backup|optimize|restore|import|export)-/i;
+const LONG_COMMANDS = /^((update|enable|backup|optimize|restore|import|export)-|move-(mailbox|\w+path)$)/i;
 /** As long as a list is. */
 const LISTS = 'FromCsv';
 const SEED_TIMEOUT_MS = 24 * 60 * 60 * 1000;
