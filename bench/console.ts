@@ -14,7 +14,7 @@ import { printTable, twoDecimals } from './table.ts';
 const OPENING_MS = 16_000;
 
 export async function benchConsole({ folder, isQuick }: PartOptions): Promise<void> {
-  const spellMs = isQuick ? 10_000 : 24_000;
+  const spellMs = isQuick ? 30_000 : 60_000;
   const cluster = await DemoCluster.start(folder, 1);
   try {
     await cluster.settled();

@@ -67,7 +67,7 @@ export function sendPage(reply: FastifyReply): FastifyReply {
     .send(PAGE);
 }
 
-export type LiveSource = Pick<LivePictures, 'latest' | 'rest'>;
+export type LiveSource = Pick<LivePictures, 'latest' | 'rest' | 'noticed'>;
 
 export interface ConsoleRoutes {
   readonly files: ConsoleFiles | undefined;
@@ -124,6 +124,8 @@ async function sendEvents(reply: FastifyReply, live: LiveSource, isStill: () => 
     'cache-control': 'no-store',
     'x-content-type-options': 'nosniff',
   });
+  // Whoever opens a page has a reason, and is not shown the last look of a quiet one.
+  live.noticed();
   let last: PictureEvent | undefined;
   while (!raw.destroyed && isStill()) {
     const event = await nextEvent(live, last);

@@ -12,7 +12,7 @@ export const liveLimits = {
   /** While something is wrong: somebody may be mending it, and the host does not notice every end by itself. */
   troubledMs: 2_000,
   /** While all is well. Numbers may be as old. */
-  quietMs: 10_000,
+  quietMs: 30_000,
   /** What has changed once is watched closely for so long. */
   watchfulMs: 15_000,
 };
