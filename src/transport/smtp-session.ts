@@ -1,8 +1,8 @@
 /**
- * One client connection of the reception, on smtp-server's. The library splits lines and keeps the
- * envelope; what it leaves open is closed here: content with bare CR, LF or NUL ends the connection after its 550, a BDAT
- * (whose chunk it would read as commands) ends it at once, so does everything that looks like a browser, and every
- * reply carries the enhanced status code that we mean.
+ * One client connection of the reception, on smtp-server's. The library splits lines and keeps the envelope. What it
+ * leaves open is closed here: content with bare CR, LF or NUL ends the connection after its 550, a BDAT (whose chunk it
+ * would read as commands) ends it at once, so does everything that looks like a browser, and every reply carries the
+ * enhanced status code that we mean.
  *
  * Members with an underscore are the library's inner ones; its version is pinned, and the tests beside this file hold
  * each of them to what is used here.
