@@ -1,7 +1,9 @@
 /**
- * The groups of tests, from fast to slow, and how one of them is run. The fast group runs in a single process (264
- * tests take 0.4 s that way and 4.8 s with a process per file); the others start processes and real programs of their
- * own, so each of their files gets a process too.
+ * The groups of tests, from fast to slow, and how one of them is run. The fast group and the scenarios run in a single
+ * process each, where the code is loaded and optimised once. The others start processes and real programs of their own,
+ * so each of their files gets a process too.
+ *
+ * Limits end what hangs, and time nothing: they leave room for a machine of a third of the usual speed.
  */
 import { existsSync, globSync, mkdtempSync, readFileSync, rmSync, statfsSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -29,14 +31,16 @@ export interface TestGroup {
 }
 
 const minuteMs = 60_000;
+/** Nearly everything in such tests is short-lived, and a small nursery is collected all the time. */
+const ONE_PROCESS = ['--test-isolation=none', '--min-semi-space-size=32', '--max-semi-space-size=64'];
 
 export const testGroups: readonly TestGroup[] = [
   {
     name: 'fast',
     files: ['src/**/*.test.ts', 'tests/tidy/**/*.test.ts'],
-    nodeOptions: ['--test-isolation=none'],
-    testLimitMs: minuteMs,
-    limitMs: 12 * minuteMs,
+    nodeOptions: ONE_PROCESS,
+    testLimitMs: 2 * minuteMs,
+    limitMs: 20 * minuteMs,
     needsPrograms: false,
   },
   {
@@ -44,7 +48,7 @@ export const testGroups: readonly TestGroup[] = [
     files: ['tests/system/**/*.test.ts'],
     nodeOptions: ['--test-concurrency=1'],
     testLimitMs: 10 * minuteMs,
-    limitMs: 15 * minuteMs,
+    limitMs: 20 * minuteMs,
     needsPrograms: true,
   },
   {
@@ -52,7 +56,7 @@ export const testGroups: readonly TestGroup[] = [
     files: ['tests/peers/**/*.test.ts'],
     nodeOptions: ['--test-concurrency=1'],
     testLimitMs: 5 * minuteMs,
-    limitMs: 10 * minuteMs,
+    limitMs: 20 * minuteMs,
     needsPrograms: true,
   },
   {
@@ -60,16 +64,16 @@ export const testGroups: readonly TestGroup[] = [
     files: ['tests/crash/**/*.test.ts'],
     nodeOptions: ['--test-concurrency=2'],
     testLimitMs: 6 * minuteMs,
-    limitMs: 10 * minuteMs,
+    limitMs: 20 * minuteMs,
     needsPrograms: true,
     isInBackground: true,
   },
   {
     name: 'scenarios',
     files: ['tests/scenarios/**/*.test.ts'],
-    nodeOptions: ['--test-concurrency=2'],
+    nodeOptions: ONE_PROCESS,
     testLimitMs: 5 * minuteMs,
-    limitMs: 10 * minuteMs,
+    limitMs: 20 * minuteMs,
     needsPrograms: false,
   },
   {
@@ -77,7 +81,7 @@ export const testGroups: readonly TestGroup[] = [
     files: ['tests/packages/**/*.test.ts'],
     nodeOptions: ['--test-concurrency=1'],
     testLimitMs: 10 * minuteMs,
-    limitMs: 15 * minuteMs,
+    limitMs: 20 * minuteMs,
     needsPrograms: false,
     isOnRequest: true,
   },
