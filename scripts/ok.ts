@@ -13,7 +13,7 @@ interface Step {
 }
 
 const stepsAtOnce = 2;
-const stepLimitMs = 5 * 60_000;
+const stepLimitMs = 10 * 60_000;
 
 /** The longest first, so that the short ones fill the other core. */
 function steps(): Step[] {
