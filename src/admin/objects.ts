@@ -2,6 +2,7 @@
 import { Problem } from '../base/problem.ts';
 import {
   type ClusteredMailboxServerRecord,
+  member,
   type RegisterDocument,
   type StorageGroupRecord,
   serverOf,
@@ -11,6 +12,8 @@ import { nearestNames } from './nearest-names.ts';
 export interface StorageGroup {
   /** As the register knows it. */
   readonly name: string;
+  /** As people call it: another one after Set-StorageGroup -Name. */
+  readonly shownName: string;
   /** The clustered mailbox server that serves it. */
   readonly server: string;
   /** `mbx01\First Storage Group` */
@@ -26,16 +29,24 @@ export interface ClusteredMailboxServer {
 export function storageGroupsOf(document: RegisterDocument): readonly StorageGroup[] {
   return Object.entries(document.storageGroups).map(([name, record]) => {
     const server = serverOf(document, name)?.name ?? '';
-    return { name, server, identity: `${server}\\${name}`, record };
+    const shownName = shownNameOf(document, name);
+    return { name, shownName, server, identity: `${server}\\${shownName}`, record };
   });
+}
+
+export function shownNameOf(document: RegisterDocument, storageGroup: string): string {
+  return member(document.storageGroups, storageGroup)?.renamedTo ?? storageGroup;
+}
+
+/** Its first name stays good, because logs and folders have it. */
+export function isCalled({ name, shownName, server, identity }: StorageGroup, wanted: string): boolean {
+  return sameName([name, shownName, identity, `${server}\\${name}`], wanted) !== undefined;
 }
 
 /** By its name or by `server\name`. Problem('StorageGroupNotFound' | 'NameAmbiguous') */
 export function findStorageGroup(document: RegisterDocument, identity: string): StorageGroup {
   const groups = storageGroupsOf(document);
-  const wanted = identity.toLowerCase();
-  const found = groups.filter((group) => [group.name, group.identity].some((name) => name.toLowerCase() === wanted));
-  const [first, second] = found;
+  const [first, second] = groups.filter((group) => isCalled(group, identity));
   if (first === undefined) {
     throw notFound(
       'StorageGroupNotFound',

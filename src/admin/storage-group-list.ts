@@ -10,7 +10,8 @@ import { addCopy, addStorageGroup, setFenceCommand, setTraits } from '../cluster
 import { type RegisterDocument, type ReplicationMode, traitsOf } from '../cluster/register/register-document.ts';
 import { tellHosts } from './cluster-nodes.ts';
 import type { AdminContext } from './context.ts';
-import { hostNotFound, type StorageGroup, sameName, storageGroupsOf } from './objects.ts';
+import { hostNotFound, isCalled, type StorageGroup, sameName, storageGroupsOf } from './objects.ts';
+import { name as nameParameter } from './schemas.ts';
 import { mustKeepLocks } from './storage-locks.ts';
 
 export interface StorageGroupList {
@@ -147,10 +148,14 @@ async function adoptSendingSettings(context: AdminContext, to: string): Promise<
 
 /** What an interrupted command has not done for it is done before. Problem('StorageGroupRefused') */
 export async function refuseTaken(context: AdminContext, document: RegisterDocument, name: string): Promise<void> {
-  const taken = storageGroupsOf(document).find((other) => sameName([other.name], name) !== undefined);
+  const taken = storageGroupsOf(document).find((other) => isCalled(other, name));
   if (taken === undefined) return;
   await adoptSendingSettings(context, taken.name);
-  throw refused(name, 'make', `${taken.identity} is there`);
+  throw refused(
+    name,
+    'make',
+    `${taken.identity} ${sameName([taken.shownName], name) ? 'is there' : 'was made with this name'}`,
+  );
 }
 
 /** As the configuration spells them, each once. Problem('HostNotFound') */
@@ -182,8 +187,12 @@ function present({ configuration }: AdminContext): StorageGroupList {
 /** It is also the name of a folder on every host. */
 const STORAGE_GROUP_NAME = /^[\p{L}\p{N}][\p{L}\p{M}\p{N} _-]{0,62}[\p{L}\p{M}\p{N}]$|^[\p{L}\p{N}]$/u;
 
-export function isStorageGroupName(name: string): boolean {
-  return STORAGE_GROUP_NAME.test(name);
+/** For a parameter that gives a name. */
+export function newStorageGroupName(description: string) {
+  return nameParameter(description).refine(
+    (name) => STORAGE_GROUP_NAME.test(name),
+    'letters, digits, spaces, hyphens and underscores, at most 64',
+  );
 }
 
 export function refused(name: string, verb: string, state: string): Problem {

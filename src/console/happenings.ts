@@ -29,7 +29,7 @@ function aboutHosts(before: ClusterPicture, after: ClusterPicture): readonly Omi
 }
 
 function aboutGroup(before: GroupPicture, after: GroupPicture): readonly Omit<Happening, 'atMs'>[] {
-  const { name } = after;
+  const { shownName: name } = after;
   const [was, is] = [activeOf(before), activeOf(after)];
   const said: Omit<Happening, 'atMs'>[] = [];
   if (is !== undefined && is !== was) said.push(good(`${is} serves ${name}.`));

@@ -27,7 +27,7 @@ export function Overview({ picture, happenings, children }: OverviewProps) {
       </p>
       {registerFault !== null && <p class="reason">{registerFault}</p>}
       {picture.groups.map(
-        ({ name, identity, blocked }) =>
+        ({ shownName: name, identity, blocked }) =>
           blocked !== null && (
             <div class="reason" key={name}>
               <Advice text={`${name}: ${blocked}`} forms={[{ Identity: identity }]} />
@@ -107,7 +107,9 @@ function Machine({ host, picture }: { host: HostPicture; picture: ClusterPicture
         const active = group.copies.find(({ status }) => status === 'Active')?.name;
         return group.copies
           .filter((copy) => copy.host === host.name)
-          .map((copy) => <Copy key={`${group.name} ${copy.name}`} group={group.name} copy={copy} active={active} />);
+          .map((copy) => (
+            <Copy key={`${group.name} ${copy.name}`} group={group.shownName} copy={copy} active={active} />
+          ));
       })}
       {host.isReachable && host.roles.includes('mailbox') && !hasCopy && <NoCopy host={host} picture={picture} />}
       {doors.map(({ role, level, text }) => (

@@ -72,7 +72,7 @@ export const backupStorageGroup = declareCommand({
     return [
       {
         Backup: summary.id,
-        StorageGroupName: group.name,
+        StorageGroupName: group.shownName,
         Type: type,
         Server: summary.host,
         Taken: isoTime(summary.takenMs),

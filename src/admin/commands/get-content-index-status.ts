@@ -32,7 +32,7 @@ export const getContentIndexStatus = declareCommand({
       group.record.copies.map((host) => {
         const index = reportOf(facts, group.name, host)?.upkeep?.contentIndex ?? null;
         return {
-          StorageGroupName: group.name,
+          StorageGroupName: group.shownName,
           Server: host,
           ActiveCopy: host === group.record.active,
           ContentIndexState: index?.state ?? null,

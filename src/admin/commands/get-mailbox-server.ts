@@ -3,7 +3,7 @@ import { z } from 'zod';
 import { DIAL_LOG_FILES } from '../../cluster/decisions/estimate-loss.ts';
 import type { FailbackPolicy } from '../../cluster/register/register-document.ts';
 import { declareCommand } from '../command.ts';
-import { findServer } from '../objects.ts';
+import { findServer, shownNameOf } from '../objects.ts';
 import { name } from '../schemas.ts';
 
 export const getMailboxServer = declareCommand({
@@ -39,7 +39,7 @@ export const getMailboxServer = declareCommand({
       return {
         Identity: found,
         RedundantMachines: record.redundantMachines,
-        StorageGroups: record.storageGroups,
+        StorageGroups: record.storageGroups.map((group) => shownNameOf(document, group)),
         AutoDatabaseMountDial: record.autoDatabaseMountDial,
         ToleratedLogFiles: DIAL_LOG_FILES[record.autoDatabaseMountDial],
         ForcedDatabaseMountAfter: record.forcedDatabaseMountAfterHours?.toString() ?? 'Unlimited',

@@ -140,8 +140,8 @@ function rowOf(facts: ClusterFacts, group: StorageGroup, host: string): Row {
   const summary: SummaryCopyStatus = summaryCopyStatus(copy);
   return {
     Identity: group.identity,
-    Name: group.name,
-    StorageGroupName: group.name,
+    Name: group.shownName,
+    StorageGroupName: group.shownName,
     SummaryCopyStatus: summary,
     NotSupported: !copy.isSupported,
     NotConfigured: !copy.isConfigured,

@@ -85,11 +85,11 @@ export const getStorageGroup = declareCommand({
   },
 });
 
-function rowOf(facts: ClusterFacts, { identity, name: groupName, server, record }: StorageGroup): Row {
+function rowOf(facts: ClusterFacts, { identity, name: groupName, shownName, server, record }: StorageGroup): Row {
   const report = record.active === null ? undefined : reportOf(facts, groupName, record.active);
   return {
     Identity: identity,
-    Name: groupName,
+    Name: shownName,
     Server: server,
     Replicated: replicationOf(record.copies.length, record.sharedStorage),
     Recovery: false,

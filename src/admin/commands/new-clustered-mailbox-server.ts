@@ -10,7 +10,7 @@ import { declareCommand } from '../command.ts';
 import { findServer, refuseServerName, serverRefused } from '../objects.ts';
 import { name, nameOfHost } from '../schemas.ts';
 import { serverColumns, serverRow, serverTable } from '../server-row.ts';
-import { isStorageGroupName, machinesNamed, makeStorageGroup, refuseTaken } from '../storage-group-list.ts';
+import { machinesNamed, makeStorageGroup, newStorageGroupName, refuseTaken } from '../storage-group-list.ts';
 
 export const newClusteredMailboxServer = declareCommand({
   name: 'New-ClusteredMailboxServer',
@@ -20,10 +20,7 @@ export const newClusteredMailboxServer = declareCommand({
   parameters: () =>
     z.strictObject({
       Identity: nameOfHost('Its name; no other server and no host has it.'),
-      StorageGroup: name('The name of its first storage group, which is made too.').refine(
-        isStorageGroupName,
-        'letters, digits, spaces, hyphens and underscores, at most 64',
-      ),
+      StorageGroup: newStorageGroupName('The name of its first storage group, which is made too.'),
       Machines: z
         .array(name('A host with the role mailbox.'))
         .min(1)

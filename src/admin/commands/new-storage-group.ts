@@ -8,7 +8,7 @@ import type { RegisterDocument } from '../../cluster/register/register-document.
 import { declareCommand } from '../command.ts';
 import { type ClusteredMailboxServer, findServer } from '../objects.ts';
 import { fenceCommand, fenceOf, name } from '../schemas.ts';
-import { isStorageGroupName, machinesNamed, makeStorageGroup, refused, refuseTaken } from '../storage-group-list.ts';
+import { machinesNamed, makeStorageGroup, newStorageGroupName, refused, refuseTaken } from '../storage-group-list.ts';
 
 export const newStorageGroup = declareCommand({
   name: 'New-StorageGroup',
@@ -17,10 +17,7 @@ export const newStorageGroup = declareCommand({
     'Makes a storage group with a copy on each redundant machine of its server, while everything runs. The first machine serves it; with -Machines you say which have a copy, and in which order, so that each machine can serve a part of the mail. All hosts must answer. Every door starts again to look after the new storage group, so that mail programs and senders connect once more after a second or two. Put mailboxes into it with New-Mailbox -StorageGroup. An interrupted command is simply given again.',
   parameters: () =>
     z.strictObject({
-      Identity: name('Its name.').refine(
-        isStorageGroupName,
-        'letters, digits, spaces, hyphens and underscores, at most 64',
-      ),
+      Identity: newStorageGroupName('Its name.'),
       Server: name('The clustered mailbox server; needed only when there are several.').optional(),
       Machines: z
         .array(name('A host with the role mailbox.'))

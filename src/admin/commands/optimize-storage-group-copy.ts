@@ -59,7 +59,7 @@ export const optimizeStorageGroupCopy = declareCommand({
     const result = resultSchema.parse(answer);
     return [
       {
-        StorageGroupName: group.name,
+        StorageGroupName: group.shownName,
         Server: host,
         EmptiedPacks: result.emptiedPacks,
         MovedMessages: result.movedBodies,

@@ -1,8 +1,9 @@
-/** Set-StorageGroup: when a change of a storage group counts as done, and when its log files go. */
+/** Set-StorageGroup: its name, when a change of it counts as done, and when its log files go. */
 import { z } from 'zod';
 import { Problem } from '../../base/problem.ts';
 import { compose } from '../../cluster/register/changes.ts';
 import {
+  renameStorageGroup,
   setAutomaticSeeding,
   setCircularLogging,
   setFenceCommand,
@@ -11,18 +12,22 @@ import {
 import { member, traitsOf } from '../../cluster/register/register-document.ts';
 import { declareCommand } from '../command.ts';
 import type { AdminContext } from '../context.ts';
-import { findStorageGroup, type StorageGroup } from '../objects.ts';
+import { findStorageGroup, isCalled, type StorageGroup, storageGroupsOf } from '../objects.ts';
 import { fenceCommand, fenceOf, force, storageGroupIdentity } from '../schemas.ts';
+import { newStorageGroupName, refused } from '../storage-group-list.ts';
 import { mustKeepLocks } from '../storage-locks.ts';
 
 export const setStorageGroup = declareCommand({
   name: 'Set-StorageGroup',
-  synopsis: 'Sets how a storage group is replicated and logged.',
+  synopsis: 'Sets how a storage group is called, replicated and logged.',
   description:
     'Sets when a change counts as done: sync (on every copy in sync), sync-strict (as sync, and never on one copy alone), async (on the active copy). The active copy begins a new epoch with the new mode, so its clients are cut off for a moment. On the way to async the set of copies in sync becomes the active one alone. Circular logging may be turned on and off at any time, and reaches the copies within two seconds; without it log files are kept until they are in a backup: watch the disk. A copy that was away for longer than log files are kept for it is made anew by itself when it is back, unless automatic seeding is turned off: then it waits for Update-StorageGroupCopy.',
   parameters: () =>
     z.strictObject({
       Identity: storageGroupIdentity,
+      Name: newStorageGroupName(
+        'A new name. The first one stays good, and stands in folders, logs and metrics.',
+      ).optional(),
       ReplicationMode: z.enum(['sync', 'sync-strict', 'async']).describe('When a change counts as done.').optional(),
       CircularLoggingEnabled: z.boolean().describe('Whether log files go as soon as no copy needs them.').optional(),
       AutomaticSeedingEnabled: z
@@ -40,6 +45,7 @@ export const setStorageGroup = declareCommand({
       const { Identity: identity, ReplicationMode: mode } = parameters;
       const { CircularLoggingEnabled: circular, AutomaticSeedingEnabled: seeding, FenceCommand: fence } = parameters;
       const parts = [
+        ...(parameters.Name === undefined ? [] : [`name ${parameters.Name}`]),
         ...(mode === undefined ? [] : [`mode ${mode} (its clients are cut off for a moment)`]),
         ...(circular === undefined ? [] : [`circular logging ${circular ? 'on' : 'off'}`]),
         ...(seeding === undefined ? [] : [`automatic seeding ${seeding ? 'on' : 'off'}`]),
@@ -62,13 +68,13 @@ export const setStorageGroup = declareCommand({
   ],
   handler: async (context, parameters) => {
     const { ReplicationMode: mode, CircularLoggingEnabled: circular, AutomaticSeedingEnabled: seeding } = parameters;
-    const { FenceCommand: fence } = parameters;
+    const { FenceCommand: fence, Name: newName } = parameters;
     const group = findStorageGroup(await context.register(), parameters.Identity);
     const cannot = `Cannot change ${group.identity}`;
-    if ([mode, circular, seeding, fence].every((given) => given === undefined)) {
+    if ([mode, circular, seeding, fence, newName].every((given) => given === undefined)) {
       throw new Problem(
         'NothingToSet',
-        `${cannot}: nothing was given. Give -ReplicationMode, -CircularLoggingEnabled, -AutomaticSeedingEnabled or -FenceCommand.`,
+        `${cannot}: nothing was given. Give -Name, -ReplicationMode, -CircularLoggingEnabled, -AutomaticSeedingEnabled or -FenceCommand.`,
       );
     }
     if (fence !== undefined && !group.record.sharedStorage) {
@@ -76,18 +82,27 @@ export const setStorageGroup = declareCommand({
     }
     if (fence !== undefined && fenceOf(fence) === null) await mustDoWithoutFence(context, group);
     let isRefused = false;
+    let namesake: StorageGroup | undefined;
     await context.changeRegister((document) => {
       const record = member(document.storageGroups, group.name);
       // Nobody holds what an owner that gave up acknowledged last: async would make one of the others "everything".
       isRefused = mode === 'async' && record?.mode !== 'async' && record?.active === null;
-      if (isRefused) return undefined;
+      namesake = storageGroupsOf(document).find((other) => other.name !== group.name && isCalled(other, newName ?? ''));
+      if (isRefused || namesake !== undefined) return undefined;
       return compose(document, [
+        (current) => (newName === undefined ? undefined : renameStorageGroup(current, group.name, newName)),
         (current) => (mode === undefined ? undefined : setMode(current, group.name, mode)),
         (current) => (circular === undefined ? undefined : setCircularLogging(current, group.name, circular)),
         (current) => (seeding === undefined ? undefined : setAutomaticSeeding(current, group.name, seeding)),
         (current) => (fence === undefined ? undefined : setFenceCommand(current, group.name, fenceOf(fence))),
       ]);
     });
+    if (namesake !== undefined)
+      throw refused(
+        group.shownName,
+        'rename',
+        `${namesake.identity} has this name, or was made with it. Choose another one`,
+      );
     if (isRefused) {
       throw new Problem(
         'NotActive',

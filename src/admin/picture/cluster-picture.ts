@@ -52,6 +52,8 @@ export interface Headline {
 
 export interface GroupPicture {
   readonly name: string;
+  /** Another one when it was renamed. */
+  readonly shownName: string;
   readonly identity: string;
   readonly mode: string;
   readonly epoch: number;

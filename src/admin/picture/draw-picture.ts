@@ -91,11 +91,12 @@ function drawServers(cluster: ClusterFacts): ClusterPicture['servers'] {
 }
 
 function drawGroup(cluster: ClusterFacts, group: StorageGroup): Omit<GroupPicture, 'outgoingMessages' | 'copies'> {
-  const { record, name, identity } = group;
+  const { record, name, shownName, identity } = group;
   const blocked = blockedReason(cluster, group) ?? null;
   const active = record.active === null ? undefined : reportOf(cluster, name, record.active);
   return {
     name,
+    shownName,
     identity,
     mode: record.mode,
     epoch: record.epoch,

@@ -32,6 +32,6 @@ function promise(doors: number): string {
   return doors > 1 ? 'Any one machine may fail.' : 'No mail is lost if one machine fails.';
 }
 
-function listed(groups: readonly { readonly name: string }[]): string {
-  return groups.map(({ name }) => name).join(', ');
+function listed(groups: readonly { readonly shownName: string }[]): string {
+  return groups.map(({ shownName }) => shownName).join(', ');
 }

@@ -190,8 +190,9 @@ const storageGroup: Check = (value, where) => {
         : truth(value['automaticSeeding'], `${where}.automaticSeeding`),
       truth(value['sharedStorage'], `${where}.sharedStorage`),
       value['openedBy'] === undefined ? undefined : names(value['openedBy'], `${where}.openedBy`),
-      value['replacedBy'] === undefined ? undefined : comment(value['replacedBy'], `${where}.replacedBy`),
-      value['fenceCommand'] === undefined ? undefined : comment(value['fenceCommand'], `${where}.fenceCommand`),
+      ...['renamedTo', 'replacedBy', 'fenceCommand'].map((key) =>
+        value[key] === undefined ? undefined : comment(value[key], `${where}.${key}`),
+      ),
       position(value['hint'], `${where}.hint`),
       oneOf(['sync', 'sync-strict', 'async'])(value['mode'], `${where}.mode`),
       namedRecords(value['suspended'], `${where}.suspended`, MAX_NODES, comment),

@@ -180,6 +180,12 @@ export function setFenceCommand(document: RegisterDocument, storageGroup: string
   );
 }
 
+export function renameStorageGroup(document: RegisterDocument, storageGroup: string, name: string): Changed {
+  return changeGroup(document, storageGroup, ({ renamedTo = storageGroup, ...group }) =>
+    renamedTo === name ? undefined : { ...group, ...(name !== storageGroup && { renamedTo: name }) },
+  );
+}
+
 /** `copy` undefined: the command has come to its end. */
 export function setReplacedBy(document: RegisterDocument, storageGroup: string, copy: string | undefined): Changed {
   return changeGroup(document, storageGroup, ({ replacedBy, ...group }) =>

@@ -83,6 +83,8 @@ export interface CopyTraits {
 
 /** Copies are named here as copy-name.ts says. */
 export interface StorageGroupRecord {
+  /** What administrators call it now. Folders, ports and queues of every host go by the name that it was made with. */
+  readonly renamedTo?: string;
   readonly epoch: number;
   /** The copy that owns it; null after it was given up, until somebody takes it. */
   readonly active: string | null;
