@@ -92,8 +92,8 @@ async function joinMachine({ t, demo, page }: Place): Promise<void> {
   const line = (await page.getByText(/^holdfast join /).textContent()) ?? '';
   const place = ['--address', '127.0.0.5', '--network', 'private=127.0.1.5', '--name', NEW];
   const machine = new Joining(t, line.replace('holdfast join ', ''), '--data', demo.hostFolder(NEW), ...place);
-  await page.getByRole('heading', { name: NEW, exact: true }).waitFor();
   await machine.untilItSays('It has no copy of the mail yet');
+  await page.getByRole('heading', { name: NEW, exact: true }).waitFor();
   await isOpenToAll(page);
 }
 
