@@ -44,7 +44,9 @@ export class EpochsGrow implements Checker {
       if (before?.disks === disks && inUse < before.inUse) {
         throw new Violation('S2', `${name} had stored epoch ${before.inUse} and has ${inUse} now`);
       }
-      this.#stored.set(name, { inUse, disks });
+      // Between the rename and the sync of its folder it can be read, is not used yet, and goes with the power.
+      if (inUse === (inUseOf(disk.durable(EPOCH_FILE)) ?? 0)) this.#stored.set(name, { inUse, disks });
+      else this.#stamps.delete(name);
     }
   }
 }
