@@ -312,9 +312,10 @@ export class AcceptorSet implements Register {
     const outcome = await this.change(() => undefined, { timeoutMs: REGISTER_TIMEOUT_MS });
     await this.#completing;
     if (outcome.kind === 'unchanged' && outcome.document !== undefined) return outcome.document;
+    const said = 'reason' in outcome ? ` (${outcome.reason})` : '';
     throw new Problem(
       'NoQuorum',
-      'Cannot change the set of votes: no majority of the present one answers. Start the hosts that are down, or bring the witness back.',
+      `Cannot change the set of votes: no majority of the present one answers${said}. Start the hosts that are down, or bring the witness back.`,
       { temporary: true },
     );
   }

@@ -54,7 +54,7 @@ interface Call {
   conflicts: number;
 }
 
-/** undefined: lost to a higher ballot; try again. */
+/** undefined: lost to another proposer; try again. */
 type AttemptOutcome = ChangeOutcome | undefined;
 
 const RUN_ID_BYTES = 8;
@@ -130,7 +130,7 @@ export class CasPaxosRegister implements Register {
       this.#clock,
     );
     this.#fastForward(round.no);
-    if (!round.hasMajority) return round.no.length > 0 ? undefined : undecided(call, round.failures.join('; '));
+    if (!round.hasMajority) return round.isContested ? undefined : undecided(call, round.failures.join('; '));
     const highest = highestOf(round.yes);
     const current = highest && this.#read(highest);
     if (isProblem(current)) return undecided(call, current.message);
@@ -180,7 +180,7 @@ export class CasPaxosRegister implements Register {
     this.#fastForward(round.no);
     if (round.hasMajority) return { kind, document: value.document };
     if (newWrite !== undefined && round.yes.length + round.silent === 0) call.writes.delete(newWrite);
-    return round.no.length > 0 ? undefined : undecided(call, round.failures.join('; '));
+    return round.isContested ? undefined : undecided(call, round.failures.join('; '));
   }
 
   /** What others wrote may be unreadable here (a newer format): the world's fault, so a value and not a throw. */

@@ -78,8 +78,8 @@ async function promiseOfMajority(
       move.clock,
     );
     if (round.hasMajority) return { ballot, newest: newestOf(round.yes) };
-    if (round.no.length === 0) throw notMoved(round.failures);
-    counter = Math.max(...round.no.map((promised) => promised.counter)) + 1;
+    if (!round.isContested) throw notMoved(round.failures);
+    counter = Math.max(counter, ...round.no.map((promised) => promised.counter)) + 1;
   }
   throw new Problem('AcceptorOutbid', 'Cannot change the set of votes: the register is too busy. Try again.', {
     temporary: true,

@@ -6,7 +6,7 @@
  */
 import type { Cancel, Clock } from '../../base/clock.ts';
 import { deferred } from '../../base/deferred.ts';
-import { messageOf } from '../../base/problem.ts';
+import { isProblem, messageOf } from '../../base/problem.ts';
 
 /** A vote that lives has answered by then. */
 const AFTER_A_NO_MS = 100;
@@ -15,6 +15,8 @@ export type Verdict<Y, N> = { readonly yes: Y } | { readonly no: N };
 
 export interface RoundResult<Y, N> {
   readonly hasMajority: boolean;
+  /** Another proposer was in the way: by a higher ballot, or faster on a share. The next round may go well. */
+  readonly isContested: boolean;
   readonly yes: readonly Y[];
   readonly no: readonly N[];
   /** Neither yes nor no: failed, or not answered when the round ended. The request may have had its effect there. */
@@ -38,10 +40,16 @@ export function quorumRound<A extends { readonly name: string }, Y, N = never>(
   const failures: string[] = [];
   const done = deferred<RoundResult<Y, N>>();
   let cancel: Cancel = () => undefined;
+  let isContested = false;
   const end = () => {
     cancel();
     const silent = acceptors.length - yes.length - no.length;
-    done.resolve({ hasMajority: yes.length >= needed, yes: [...yes], no: [...no], silent, failures: [...failures] });
+    const hasMajority = yes.length >= needed;
+    done.resolve({ hasMajority, isContested, yes: [...yes], no: [...no], silent, failures: [...failures] });
+  };
+  const contest = () => {
+    if (!isContested) cancel = clock.after(AFTER_A_NO_MS, end);
+    isContested = true;
   };
   const settle = () => {
     const isLost = no.length + failures.length > acceptors.length - needed;
@@ -51,11 +59,15 @@ export function quorumRound<A extends { readonly name: string }, Y, N = never>(
     request(acceptor).then(
       (verdict) => {
         if ('yes' in verdict) yes.push(verdict.yes);
-        else if (no.push(verdict.no) === 1) cancel = clock.after(AFTER_A_NO_MS, end);
+        else {
+          no.push(verdict.no);
+          contest();
+        }
         settle();
       },
       (error: unknown) => {
         failures.push(`${acceptor.name}: ${messageOf(error)}`);
+        if (isProblem(error, 'AcceptorRace')) contest();
         settle();
       },
     );

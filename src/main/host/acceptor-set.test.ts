@@ -21,6 +21,8 @@ class MemoryVote implements Vote {
   isSilent = false;
   /** Requests of these kinds fail before they are looked at. */
   readonly failing = new Set<string>();
+  /** The next request of this kind is overtaken, as on a share. */
+  race: { kind: string; hasHappened: boolean } | undefined;
 
   constructor(name: string) {
     this.name = name;
@@ -30,6 +32,11 @@ class MemoryVote implements Vote {
   readonly ask: Vote['ask'] = async (request) => {
     if (this.isSilent || this.failing.has(request.kind)) throw new Problem('Unreachable', `Cannot reach ${this.name}`);
     const step = stepAcceptor(this.state, request);
+    if (this.race?.kind === request.kind) {
+      if (this.race.hasHappened) this.state = step.state;
+      this.race = undefined;
+      throw new Problem('AcceptorRace', 'others were faster', { temporary: true });
+    }
     this.state = step.state;
     return step.reply;
   };
@@ -261,3 +268,21 @@ test('acceptor set: changes go on while a vote is given back: each takes effect 
   assert.ok(touched >= changed && touched <= changed + unknown, `${changed}, ${unknown}, in the register ${touched}`);
   assert.ok(changed > 40, `${changed} changes`);
 });
+
+for (const kind of ['prepare', 'accept'])
+  for (const hasHappened of [false, true]) {
+    const race = `${kind}, which ${hasHappened ? 'has' : 'has not'} happened`;
+    test(`acceptor set: a node is dead, and others are faster on the share (${race}): it is tried again`, async () => {
+      const { votes, open } = cluster(3, 1);
+      const here = open('A');
+      await here.change(formCluster(clusterId), TIME);
+      vote(votes, 0).isSilent = true;
+      const share = vote(votes, 2);
+      share.race = { kind, hasHappened };
+      assert.equal(await touchIn(here), 1, 'and takes effect once');
+      share.race = { kind, hasHappened };
+      await here.changePlaces([0, 1, 3].map((at) => placeOf(vote(votes, at))));
+      assert.equal(share.race, undefined, 'the race took place');
+      assert.equal(await touchIn(here), 2);
+    });
+  }
