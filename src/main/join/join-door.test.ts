@@ -8,6 +8,7 @@ import { joinTokenId, sealAuthority } from '../../admin/sealed-authority.ts';
 import { FakeCluster } from '../../admin/testing/fake-cluster.ts';
 import { silentLogger } from '../../base/logger.ts';
 import type { Channel } from '../../base/network.ts';
+import { Problem } from '../../base/problem.ts';
 import { Rpc } from '../../base/rpc.ts';
 import { ManualClock } from '../../base/testing/manual-clock.ts';
 import { MemoryNetwork } from '../../base/testing/memory-network.ts';
@@ -63,11 +64,17 @@ function openDoor(clock = machineClock) {
   const madeMs = Date.now();
   cluster.joining = { [joinTokenId(SECRET)]: { madeMs, expiresMs: madeMs + HOUR_MS, authority } };
   const commands: unknown[] = [];
+  /** The codes with which the next commands fail. */
+  const refusals: string[] = [];
   const door = new JoinDoor({
     config: loadConfig(dataFolder),
     dataFolder,
     context: () => cluster,
-    command: async (body) => commands.push(JSON.parse(body.toString('utf8'))),
+    command: async (body) => {
+      commands.push(JSON.parse(body.toString('utf8')));
+      const code = refusals.shift();
+      if (code !== undefined) throw new Problem(code, `Cannot: ${code}`, { temporary: true });
+    },
     clock,
     logger: silentLogger,
   });
@@ -90,7 +97,7 @@ function openDoor(clock = machineClock) {
       rpc.channel.close('done');
     }
   };
-  return { cluster, commands, connect, closed, ask };
+  return { cluster, commands, refusals, connect, closed, ask };
 }
 
 test('join door: a machine that is reached: gets certificates for its own keys, and is added', async () => {
@@ -117,6 +124,23 @@ test('join door: a machine that is reached: gets certificates for its own keys, 
   assert.deepEqual(commands, [{ command: 'Add-ClusterNode', parameters }]);
   assert.equal(Object.values(cluster.joining ?? {})[0]?.authority, '', 'the key is gone');
   await assert.rejects(ask('certify', request), { code: 'TokenUsed', message: /mbx01-node3 is a node already/ });
+});
+
+test('join door: the votes fail for a moment: the machine is added all the same; for good: it is said', async () => {
+  const hasty: typeof machineClock = {
+    ...machineClock,
+    after: (ms, fire) => machineClock.after(ms === joinLimits.pauseMs ? 0 : ms, fire),
+  };
+  const { commands, refusals, ask } = openDoor(hasty);
+  const request = await requestOf();
+  refusals.push('NodeDoesNotAnswer');
+  await assert.rejects(ask('add', request), { code: 'NodeDoesNotAnswer' });
+  refusals.push(...Array.from({ length: joinLimits.tries }, () => 'NoQuorum'));
+  await assert.rejects(ask('add', request), { code: 'NoQuorum' });
+  commands.length = 0;
+  refusals.push('NoQuorum', 'VotesChanged', 'OutcomeUnknown');
+  await ask('add', request);
+  assert.equal(commands.length, 4);
 });
 
 test('join door: what cannot work: is refused with the next step, and the token stays good', async () => {

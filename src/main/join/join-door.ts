@@ -8,7 +8,7 @@
 import { nextPlaces, nextWitness } from '../../admin/cluster-nodes.ts';
 import type { AdminContext } from '../../admin/context.ts';
 import { joinTokenId, openAuthority } from '../../admin/sealed-authority.ts';
-import type { Clock } from '../../base/clock.ts';
+import { type Clock, sleep } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import type { Channel } from '../../base/network.ts';
 import { isProblem, Problem } from '../../base/problem.ts';
@@ -55,6 +55,14 @@ interface Guest {
   readonly key: string;
 }
 
+const FAULTS_OF_VOTES: ReadonlySet<string> = new Set([
+  'NoQuorum',
+  'OutcomeUnknown',
+  'VotesChanged',
+  'VotesNotMoved',
+  'AcceptorOutbid',
+]);
+
 export class JoinDoor {
   readonly #options: JoinDoorOptions;
   /** Who guesses secrets guesses slowly. */
@@ -99,8 +107,25 @@ export class JoinDoor {
       welcome: () => Buffer.from(JSON.stringify(this.#welcome())),
       plan: answering((guest, context) => this.#plan(guest, context)),
       certify: answering((guest, context) => this.#certify(guest, context)),
-      add: answering((guest, context) => this.#add(guest, context, reportProgress)),
+      add: answering((guest, context) => this.#patiently(() => this.#add(guest, context, reportProgress), context)),
     };
+  }
+
+  /**
+   * Beside a dead node every vote is needed, and a host that starts contends for them. A join that gave up halfway
+   * would stop a machine whose vote may count already.
+   */
+  async #patiently<T>(step: () => Promise<T>, context: AdminContext): Promise<T> {
+    for (let tries = 1; ; tries++) {
+      try {
+        return await step();
+      } catch (error) {
+        if (!isProblem(error) || !FAULTS_OF_VOTES.has(error.code) || tries === joinLimits.tries) throw error;
+        this.#options.logger.warn({ reason: error.message }, 'a step of a join is tried again');
+        context.reportProgress('The votes did not agree. It is tried again');
+        await sleep(this.#options.clock, joinLimits.pauseMs);
+      }
+    }
   }
 
   #welcome(): object {

@@ -25,6 +25,9 @@ export const joinLimits = {
   connectMs: 5_000,
   answerMs: 20_000,
   reachMs: 3_000,
+  /** Of one step, while the votes fail, and the pause between them. */
+  tries: 5,
+  pauseMs: 1_000,
 } as const;
 
 /** One line of UTF-8 for the person who waits. */

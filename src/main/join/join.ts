@@ -63,7 +63,8 @@ export async function runJoin(words: readonly string[], print: Print): Promise<v
   try {
     await Promise.race([becomeNode(joining), service.failed]);
   } catch (error) {
-    await service.stop();
+    // Its vote may count already. So the system's service runs on, where the same command can go on later.
+    if (service.isBelow || !isProblem(error) || !error.temporary) await service.stop();
     throw error;
   }
   if (service.isBelow)
