@@ -3,7 +3,7 @@
  * reaches all mail and every password behind it.
  */
 import type { CallerRole } from '../base/callers.ts';
-import { copyMethods, IMAP_SERVICE, LANES_SERVICE, MAIL_SERVICE } from './copy-protocol.ts';
+import { copyMethods, IMAP_SERVICE, LANES_SERVICE, MAIL_SERVICE, REPAIR_SERVICE } from './copy-protocol.ts';
 
 /** Hosts on which administrators' commands are carried out. A host that runs nothing but its vote is none of them. */
 export const commandHosts: readonly CallerRole[] = ['mailbox', 'hub', 'access'];
@@ -16,7 +16,7 @@ export const copyServiceCallers: Readonly<Record<string, readonly CallerRole[]>>
   [LANES_SERVICE]: ['access'],
   replication: otherCopies,
   seed: otherCopies,
-  repair: otherCopies,
+  [REPAIR_SERVICE]: otherCopies,
 };
 
 /** By the method of the mail service. */

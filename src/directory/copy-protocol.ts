@@ -22,6 +22,8 @@ export const MAIL_SERVICE = 'mail';
 export const IMAP_SERVICE = 'imap';
 /** Many channels in one, each with a hello of its own. The copy answers with a frame. Unknown to earlier copies. */
 export const LANES_SERVICE = 'lanes';
+/** Another copy asks for bodies that are damaged there. */
+export const REPAIR_SERVICE = 'repair';
 
 const helloSchema = v.looseObject({ service: v.pipe(v.string(), v.maxLength(64)) });
 

@@ -11,7 +11,7 @@ import { isProblem, messageOf } from '../base/problem.ts';
 import type { Random } from '../base/random.ts';
 import { Rpc } from '../base/rpc.ts';
 import { CopyFinder, mayLackSince } from '../directory/copy-finder.ts';
-import { copyEndpoint, copyMethods, encodeBody, encodeHello } from '../directory/copy-protocol.ts';
+import { copyEndpoint, copyMethods, encodeBody, encodeHello, IMAP_SERVICE } from '../directory/copy-protocol.ts';
 import type { ChannelPace } from '../directory/limits.ts';
 import { epochOf } from '../log/lsn.ts';
 import { encodeDelivery } from '../mail/delivery.ts';
@@ -25,7 +25,7 @@ import type { History } from './history.ts';
 import { MessageChanges, type SessionAnswer } from './message-changes.ts';
 import { LARGE_MESSAGE_BYTES } from './piece-sizes.ts';
 import { SendingServer } from './sending-server.ts';
-import { SESSION_SERVICE, type SeenFolder, sessionMethods } from './session-service.ts';
+import { type SeenFolder, sessionMethods } from './session-service.ts';
 import type { SimulatedProcess } from './simulated-process.ts';
 import type { Story } from './story.ts';
 
@@ -245,7 +245,7 @@ export class SimulatedClient {
     const known = this.#sessions.get(endpoint);
     if (known?.isClosed === false) return known;
     const channel = await network.connect(endpoint, CONNECT_TIMEOUT_MS);
-    if (door === undefined) channel.send(encodeHello({ service: SESSION_SERVICE }));
+    if (door === undefined) channel.send(encodeHello({ service: IMAP_SERVICE }));
     const rpc = new Rpc(channel, { clock });
     this.#sessions.set(endpoint, rpc);
     return rpc;

@@ -1,4 +1,4 @@
-/** A copy's process, put together: between its parts stands every port at which a planted bug can stand. */
+/** The simulated world around a copy's process: every port at which a planted bug can stand. */
 import type { Clock } from '../base/clock.ts';
 import type { Random } from '../base/random.ts';
 import type { CopyControl, CopyRequests } from '../cluster/copy-control.ts';
@@ -38,12 +38,14 @@ export interface PortedCopyOptions extends Pick<SimulatedCopyOptions, 'onServing
 export function portedCopy(options: PortedCopyOptions): { copy: SimulatedCopy; control: CopyControl } {
   const { host, process, clock, storage, software, onLease } = options;
   const { name, time, network, story, ports, timing } = host;
+  const { standby, copies, ...settings } = host;
   const pipe = { time, service: options.service, copy: process };
   const piped = new PipedRequests({ ...pipe, requests: options.requests });
   const port = network.of(hostOf(name), process);
   const copy = new SimulatedCopy({
-    ...host,
-    standby: host.standby && { ...host.standby, ...ports.standby },
+    ...settings,
+    ...(standby === undefined ? {} : { standby: { ...standby, ...ports.standby } }),
+    known: { copies, reserve: [], standby: [] },
     formats: ports.wrapFormats?.(software) ?? software,
     leaseMs: timing.leaseMs,
     clockJumpMs: ports.clockJumpMs ?? timing.clockJumpMs,

@@ -3,6 +3,7 @@
  * make a folder, look at one; each answered by the rule of the access role: after the change, and
  * everything that the answer shows, is committed. With each answer the client learns how another copy can go on.
  */
+import type { Sessions } from '../assembly/copy-door.ts';
 import { sha256 } from '../base/checksum.ts';
 import type { Clock } from '../base/clock.ts';
 import type { Channel } from '../base/network.ts';
@@ -15,7 +16,6 @@ import { behindTraceHeader } from '../mail/trace-header.ts';
 import { UidSet } from '../mail/uid-set.ts';
 import type { MailStore } from '../store/mail-store.ts';
 
-export const SESSION_SERVICE = 'session';
 export const sessionMethods = {
   append: 'append',
   flag: 'flag',
@@ -54,7 +54,18 @@ function readFolder(store: MailStore, address: string, name: string): SeenFolder
   return { name, uidValidity, messages };
 }
 
-export function serveSession(channel: Channel, clock: Clock, serving: () => MailStore | undefined): void {
+/** They stand in the place of the IMAP sessions. */
+export function simulatedSessions(clock: Clock): Sessions {
+  let serving: MailStore | undefined;
+  return {
+    serve: (store) => {
+      serving = store;
+    },
+    join: (channel) => serveSession(channel, clock, () => serving),
+  };
+}
+
+function serveSession(channel: Channel, clock: Clock, serving: () => MailStore | undefined): void {
   const answer =
     (change: (store: MailStore, question: Record<string, unknown>) => unknown): RpcHandler =>
     async (body) => {

@@ -131,7 +131,7 @@ export function checkImports(file: SourceFile, rules: readonly LayerRule[]): str
   });
 }
 
-const pureLayers = new Set(['base', 'mail', 'log', 'store', 'cluster', 'replication']);
+const pureLayers = new Set(['base', 'mail', 'log', 'store', 'cluster', 'replication', 'assembly']);
 
 /** The hub's part that touches sockets; the rest of it runs in both worlds. */
 const socketFiles = /^src\/transport\/(hub|message-reader|smtp-[\w-]+|trace)\.ts$/;

@@ -16,7 +16,7 @@ import type { Clock } from '../../base/clock.ts';
 import type { Channel, Network } from '../../base/network.ts';
 import { isProblem, Problem } from '../../base/problem.ts';
 import { Rpc } from '../../base/rpc.ts';
-import { copyEndpoint, encodeHello } from '../../directory/copy-protocol.ts';
+import { copyEndpoint, encodeHello, REPAIR_SERVICE } from '../../directory/copy-protocol.ts';
 import { databaseIn } from '../../host/database-location.ts';
 import { FileSystemDisk } from '../../host/disk.ts';
 import { diskProblem, errorCode } from '../../host/disk-problem.ts';
@@ -29,7 +29,6 @@ import { ENTRY_HEAD_BYTES, packName } from '../../store/maintenance/pack-name.ts
 import { type BodyPlace, headOf } from '../../store/packs.ts';
 import { maintenanceLimits } from './maintenance-limits.ts';
 
-export const REPAIR_SERVICE = 'repair';
 const BODY = 'body';
 const LOG_FILE = 'log-file';
 const DIGEST = 'digest';

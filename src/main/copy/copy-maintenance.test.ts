@@ -7,7 +7,7 @@ import { crc32 } from '../../base/checksum.ts';
 import { silentLogger } from '../../base/logger.ts';
 import type { Channel } from '../../base/network.ts';
 import { MemoryNetwork } from '../../base/testing/memory-network.ts';
-import { copyEndpoint, decodeHello } from '../../directory/copy-protocol.ts';
+import { copyEndpoint, decodeHello, REPAIR_SERVICE } from '../../directory/copy-protocol.ts';
 import { CopyFolder } from '../../host/copy-folder.ts';
 import { machineClock, machineRandom, yieldTurn } from '../../host/machine.ts';
 import { CopyFiles } from '../../replication/copy-files.ts';
@@ -16,7 +16,6 @@ import { CopyParts } from '../../replication/copy-parts.ts';
 import { enableRowSums } from '../../store/row-sum.ts';
 import { takeSnapshot } from '../../store/snapshot.ts';
 import { makeCopy } from '../eseutil/testing/copy-fixture.ts';
-import { REPAIR_SERVICE } from './body-repair.ts';
 import { CopyMaintenance } from './copy-maintenance.ts';
 
 const GROUP = 'First Storage Group';

@@ -5,15 +5,12 @@
  */
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
+import { AssembledCopy } from '../../assembly/assembled-copy.ts';
 import type { Logger } from '../../base/logger.ts';
-import type { Channel } from '../../base/network.ts';
 import { messageOf, Problem } from '../../base/problem.ts';
 import { formatRange } from '../../cluster/register/format-level.ts';
 import type { KnownCopies } from '../../cluster/register/register-document.ts';
 import { defaultTiming } from '../../cluster/timing.ts';
-import { copyEndpoint } from '../../directory/copy-protocol.ts';
-import { CopyService } from '../../directory/copy-service.ts';
-import { returnMailTo } from '../../directory/returned-mail.ts';
 import { adoptHosts } from '../../host/adopt-hosts.ts';
 import type { HostConfig } from '../../host/config.ts';
 import { ThreadContentIndex } from '../../host/content-index.ts';
@@ -27,17 +24,13 @@ import { LocalSockets } from '../../host/local-sockets.ts';
 import { machineClock, machineRandom, yieldTurn } from '../../host/machine.ts';
 import { pinoLogger } from '../../host/pino-logger.ts';
 import { TlsNetwork } from '../../host/tls-network.ts';
-import { Copy } from '../../replication/copy.ts';
-import { CopyHosts } from '../../replication/copy-hosts.ts';
 import type { CopySettings } from '../../replication/copy-options.ts';
-import { replicationLimits } from '../../replication/limits.ts';
 import { recordFormats } from '../../store/record-formats.ts';
 import { takeSnapshot } from '../../store/snapshot.ts';
 import { endProcess } from '../host/end-process.ts';
 import { belongsTo, gateBy } from '../host/host-callers.ts';
 import { endOnInternalError } from '../host/lifeline.ts';
 import { hostFiles } from '../provision/cluster-files.ts';
-import { CopyDoor } from './copy-door.ts';
 import { ServiceLink } from './copy-ipc.ts';
 import { CopyMaintenance } from './copy-maintenance.ts';
 import { ImapSessions } from './imap-sessions.ts';
@@ -84,14 +77,11 @@ async function serveCopy(args: CopyArguments): Promise<void> {
     onNetworkBack: (peer, name) => network.returnTo(peer, name),
   });
   const network = openNetwork(args, logger, stop);
-  const gate = gateBy(config);
-  const mail = new CopyService({ storageGroup, host: args.copy, clock: machineClock, logger, gate });
-  const sessions = new ImapSessions({ clock: machineClock, logger, yieldTurn });
   const folder = await openFolder(args, root, logger);
-  const at = { host: args.copy, storageGroup, copies: new CopyHosts(args.copy, args.known) };
-  const common = { ...at, network, clock: machineClock, logger };
-  const copy = new Copy({
+  const common = { host: args.copy, storageGroup, network, clock: machineClock, logger };
+  const assembled = new AssembledCopy({
     ...common,
+    known: args.known,
     incarnation: args.incarnation,
     circularLogging: args.circularLogging,
     seedsItself: args.seedsItself,
@@ -102,19 +92,18 @@ async function serveCopy(args: CopyArguments): Promise<void> {
     formats: { ...formatRange, ...recordFormats },
     ...defaultTiming,
     yieldTurn,
-    onServing: (serving) => {
-      if (serving === undefined) mail.deactivate(copy.view().epochSeen);
-      else mail.activate(serving);
-      sessions.serve(serving?.store);
-      link.sendView();
-    },
+    gate: gateBy(config),
+    sessions: new ImapSessions({ clock: machineClock, logger, yieldTurn }),
+    acceptRepair: (channel) => maintenance.accept(channel),
+    onServing: () => link.sendView(),
     onFatal: (error) => stop(messageOf(error)),
-    returnMail: (host) => returnMailTo(host, { ...common, answerTimeoutMs: replicationLimits.returnAnswerMs }),
     onMended: () => maintenance.partMended(),
     onUnreadableFile: (generation, what) => maintenance.logFileDamaged(generation, what),
   });
-  const maintenance = new CopyMaintenance({
+  const { copy, copies } = assembled;
+  const maintenance: CopyMaintenance = new CopyMaintenance({
     ...common,
+    copies,
     root,
     inTurn: (work) => copy.upkeep.inTurn(work),
     state: () => ({ endLsn: copy.view().endLsn, isActive: copy.view().state === 'active' }),
@@ -124,11 +113,10 @@ async function serveCopy(args: CopyArguments): Promise<void> {
   folder.onBodyDamaged = (bodyId) => maintenance.bodyDamaged(bodyId);
   endOnInternalError(logger);
   await copy.open({ suspended: args.suspended });
-  link.connect(copy, maintenance, () => mail.callers);
+  link.connect(copy, maintenance, () => assembled.callers);
   maintenance.start();
-  const door = new CopyDoor({ copy, mail, sessions, maintenance, gate, logger });
   const ways = new LocalSockets({ network, host: config.host, folder: hostFiles.sockets(args.dataFolder), logger });
-  const close = ways.listen(copyEndpoint(args.copy, storageGroup), (channel: Channel) => door.accept(channel));
+  const close = assembled.listen(ways);
   stopOnSignal(stop, [
     async () => close(),
     () => maintenance.stop(),

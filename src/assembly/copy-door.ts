@@ -2,25 +2,37 @@
  * The first frame on a channel to a copy says what the channel is for; here it is read, and
  * the channel handed on to who may have it.
  */
-import type { Gate } from '../../base/callers.ts';
-import type { Logger } from '../../base/logger.ts';
-import type { Channel } from '../../base/network.ts';
-import { messageOf } from '../../base/problem.ts';
-import { copyServiceCallers } from '../../directory/copy-callers.ts';
-import { acceptLanes } from '../../directory/copy-lanes.ts';
-import { decodeHello, IMAP_SERVICE, LANES_SERVICE, MAIL_SERVICE } from '../../directory/copy-protocol.ts';
-import type { CopyService } from '../../directory/copy-service.ts';
-import type { Copy } from '../../replication/copy.ts';
-import { parseReplicationHello, speakerOf } from '../../replication/protocol.ts';
-import { REPAIR_SERVICE } from './body-repair.ts';
-import type { CopyMaintenance } from './copy-maintenance.ts';
-import type { ImapSessions } from './imap-sessions.ts';
+import type { Gate } from '../base/callers.ts';
+import type { Logger } from '../base/logger.ts';
+import type { Channel } from '../base/network.ts';
+import { messageOf } from '../base/problem.ts';
+import { copyServiceCallers } from '../directory/copy-callers.ts';
+import { acceptLanes } from '../directory/copy-lanes.ts';
+import {
+  type CopyHello,
+  decodeHello,
+  IMAP_SERVICE,
+  LANES_SERVICE,
+  MAIL_SERVICE,
+  REPAIR_SERVICE,
+} from '../directory/copy-protocol.ts';
+import type { CopyService } from '../directory/copy-service.ts';
+import type { Copy } from '../replication/copy.ts';
+import { parseReplicationHello, speakerOf } from '../replication/protocol.ts';
+import type { MailStore } from '../store/mail-store.ts';
+
+/** People's sessions, which doors lead here. */
+export interface Sessions {
+  /** They work on this store from now on. Undefined: the copy serves no more. */
+  serve(store: MailStore | undefined): void;
+  join(channel: Channel, hello: CopyHello): void;
+}
 
 interface CopyDoorParts {
   readonly copy: Copy;
   readonly mail: CopyService;
-  readonly sessions: ImapSessions;
-  readonly maintenance: CopyMaintenance;
+  readonly sessions: Sessions;
+  readonly acceptRepair: (channel: Channel) => void;
   readonly gate: Gate;
   readonly logger: Logger;
 }
@@ -61,7 +73,7 @@ export class CopyDoor {
       case 'seed':
         return this.#parts.copy.acceptSeed(channel, speakerOf(channel.remoteHost, hello));
       case REPAIR_SERVICE:
-        return this.#parts.maintenance.accept(channel);
+        return this.#parts.acceptRepair(channel);
       default:
         channel.close(`there is no service ${hello.service}`);
     }

@@ -1,0 +1,75 @@
+/**
+ * A copy's process, put together: the copy, the mail service over it, the sessions, and the door that leads to them.
+ * Production and the simulation both begin here and bring only their world, so what runs is what was simulated.
+ */
+import type { Gate } from '../base/callers.ts';
+import type { Channel, Network } from '../base/network.ts';
+import type { KnownCopies } from '../cluster/register/register-document.ts';
+import { copyEndpoint } from '../directory/copy-protocol.ts';
+import { CopyService } from '../directory/copy-service.ts';
+import { returnMailTo } from '../directory/returned-mail.ts';
+import { Copy } from '../replication/copy.ts';
+import { CopyHosts } from '../replication/copy-hosts.ts';
+import type { CopyOptions, Serving } from '../replication/copy-options.ts';
+import { replicationLimits } from '../replication/limits.ts';
+import type { ReturnMail } from '../replication/passive/quarantine.ts';
+import type { MailStore } from '../store/mail-store.ts';
+import { CopyDoor, type Sessions } from './copy-door.ts';
+
+/** An activation as the mail service and the sessions get it. */
+export interface Offer extends Omit<Serving, 'store'> {
+  readonly store: MailStore;
+}
+
+export interface AssemblyOptions extends Omit<CopyOptions, 'copies' | 'returnMail'> {
+  readonly known: KnownCopies;
+  readonly gate: Gate;
+  readonly sessions: Sessions;
+  /** Takes the channel of another copy that asks for a body which is damaged there. */
+  readonly acceptRepair: (channel: Channel) => void;
+  /** Where two parts meet that have no port between them, the simulation watches and plants bugs. */
+  readonly wrapOffer?: (serving: Serving) => Offer;
+  readonly wrapReturn?: (returnMail: ReturnMail) => ReturnMail;
+}
+
+export class AssembledCopy {
+  readonly copy: Copy;
+  readonly copies: CopyHosts;
+  readonly #options: AssemblyOptions;
+  readonly #mail: CopyService;
+
+  constructor(options: AssemblyOptions) {
+    this.#options = options;
+    this.#mail = new CopyService(options);
+    this.copies = new CopyHosts(options.host, options.known);
+    const returnMail: ReturnMail = (host) =>
+      returnMailTo(host, { ...options, answerTimeoutMs: replicationLimits.returnAnswerMs });
+    this.copy = new Copy({
+      ...options,
+      copies: this.copies,
+      returnMail: options.wrapReturn?.(returnMail) ?? returnMail,
+      onServing: (serving) => this.#onServing(serving),
+    });
+  }
+
+  /** Hosts that ask it for mail. */
+  get callers(): readonly string[] {
+    return this.#mail.callers;
+  }
+
+  /** Once the copy is open. Returns what closes the door. */
+  listen(network: Pick<Network, 'listen'>): () => void {
+    const { host, storageGroup } = this.#options;
+    const door = new CopyDoor({ ...this.#options, copy: this.copy, mail: this.#mail });
+    return network.listen(copyEndpoint(host, storageGroup), (channel) => door.accept(channel));
+  }
+
+  #onServing(serving: Serving | undefined): void {
+    const { wrapOffer, sessions, onServing } = this.#options;
+    const offer = serving && (wrapOffer?.(serving) ?? serving);
+    if (offer === undefined) this.#mail.deactivate(this.copy.view().epochSeen);
+    else this.#mail.activate(offer);
+    sessions.serve(offer?.store);
+    onServing(serving);
+  }
+}
