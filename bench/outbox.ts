@@ -176,7 +176,8 @@ async function waysOf({ cluster, sender, probed }: World, isOver: () => boolean)
     const [outcome] = await client.send({ sender: sender.user, recipients: ['bo@probe.test'] }, mail);
     if (outcome !== 'acknowledged') throw new Error(`The message is ${outcome}`);
     ways.push((await arrived) - startMs);
-    await pause(PROBE_EVERY_MS);
+    // People keep no beat, into whose gaps a backlog could fit.
+    await pause(machineRandom.below(2 * PROBE_EVERY_MS));
   }
   client.close();
   return ways;

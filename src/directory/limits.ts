@@ -82,6 +82,9 @@ export const directoryLimits = {
   /** So many of all backlogs one question of a hub gets, for so long after other mail has left. */
   backlogAtOnce: 2,
   backlogYieldsMs: 1_000,
+  /** Meanwhile so many more leave than come, and so many that did not leave are made up for. */
+  backlogPerSecond: 30,
+  backlogCredit: 50,
   /** Reports to senders that one question of a hub makes, and how long a sender without room is left alone. */
   maxReportsAtOnce: 10,
   reportRetryMs: 15 * 60_000,

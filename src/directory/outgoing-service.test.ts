@@ -299,19 +299,41 @@ test('outgoing service: one domain of a message is held, another says later: tha
   assert.deepEqual((await take()).work[0]?.recipients, [CY]);
 });
 
-test('outgoing service: a backlog: leaves in small steps while other mail does, and at full speed after that', async () => {
+/** Messages to BO, of which 50 have left at full speed. `next` is a hub's question, and says who gets mail by it. */
+async function withBacklog() {
   const { clock, take, send } = await world();
   const held: number[] = [];
   const next = async (): Promise<string[]> => {
-    const { work } = await take(held, 0, { perDomain: 50 });
+    const { work } = await take(held, 0, { perDomain: 1_000 });
     held.push(...work.map(({ id }) => id));
     return work.flatMap(({ recipients }) => recipients);
   };
-  for (let id = 1; id <= 150; id++) await send(id, [BO]);
-  assert.equal((await next()).length, 10);
-  await send(151, [CY]);
-  assert.deepEqual(await next(), [BO, CY, BO]);
-  assert.deepEqual(await next(), [BO, BO]);
+  let lastId = 0;
+  const sendTo = (address: string) => send(++lastId, [address]);
+  while (lastId < 200) await sendTo(BO);
+  for (let question = 0; question < 5; question++) assert.equal((await next()).length, 10);
+  return { clock, next, sendTo };
+}
+
+test('outgoing service: a backlog: goes behind other mail in small steps, and at full speed after that', async () => {
+  const { clock, next, sendTo } = await withBacklog();
+  await clock.advance(100);
+  await sendTo(CY);
+  assert.deepEqual([await next(), await next(), await next(), await next()], [[CY], [BO, BO], [BO], []]);
+  await sendTo(BO);
+  assert.deepEqual(await next(), [BO], 'as much as comes');
   await clock.advance(1_000);
   assert.equal((await next()).length, 10);
+});
+
+test('outgoing service: a backlog, and other mail with every question: it leaves all the same', async () => {
+  const { clock, next, sendTo } = await withBacklog();
+  const left: string[] = [];
+  for (let question = 0; question < 30; question++) {
+    await clock.advance(100);
+    await sendTo(CY);
+    left.push(...(await next()));
+  }
+  assert.equal(left.filter((address) => address === CY).length, 30);
+  assert.ok(left.filter((address) => address === BO).length >= 20);
 });

@@ -30,7 +30,7 @@ import type { MailStore } from '../store/mail-store.ts';
 import { directoryLimits } from './limits.ts';
 import { OutgoingIndex } from './outgoing-index.ts';
 import { OutgoingLeases } from './outgoing-leases.ts';
-import { OutgoingPace } from './outgoing-pace.ts';
+import { isBacklog, OutgoingPace } from './outgoing-pace.ts';
 import { OutgoingPlaces, type PlaceLimits } from './outgoing-places.ts';
 import type { OutgoingWorkItem } from './outgoing-protocol.ts';
 import { heldDomains, OutgoingQueues } from './outgoing-queues.ts';
@@ -83,8 +83,8 @@ export class OutgoingWork {
     for (const id of kept) places.take(this.#index.steps.get(id)?.domains ?? []);
     const work: OutgoingWorkItem[] = [];
     let leftBytes = request.roomBytes;
-    this.#pace.begin(this.#options.clock.monotonicMs());
-    for (const domain of this.#index.domains()) {
+    this.#pace.begin(this.#options.clock.monotonicMs(), this.#options.store.outbox.lastId);
+    for (const domain of this.#turns()) {
       if (work.length >= request.room) break;
       const waiting = this.#index.dueTo(domain);
       const first = places.isFree(domain) && this.#pace.allows(domain, waiting) ? this.#index.first(domain) : undefined;
@@ -108,6 +108,13 @@ export class OutgoingWork {
       leftBytes -= step.sizeBytes;
     }
     return { kept, work };
+  }
+
+  /** One turn for each domain without a backlog, so that the pace knows of other mail; then all of them in turn. */
+  *#turns(): Iterable<string> {
+    const first = Iterator.from(this.#index.domains()).take(directoryLimits.maxHeldMessages);
+    if (!this.#pace.isOverdue) yield* first.filter((domain) => !isBacklog(this.#index.dueTo(domain))).toArray();
+    yield* this.#index.domains();
   }
 
   /** As mailboxes of other storage groups get it. */
