@@ -47,7 +47,7 @@ export const adminLimits = {
   signOfLifeMs: 10_000,
   /** Pages that watch the cluster live, at each port, and the time between two signs of life to each. */
   watchers: 50,
-  watcherSignMs: 1_000,
+  watcherSignMs: 5_000,
   /** Of everybody; what the bounds of strangers leave is for administrators. */
   httpConnections: 1_000,
 };

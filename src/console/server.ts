@@ -5,8 +5,8 @@ import type { HistoryPoint, Period } from '../admin/picture/history.ts';
 import { EventReader, type ServerEvent } from './event-reader.ts';
 import { Patience } from './patience.ts';
 
-/** The host sends a sign of life every second while it is watched, and every ten seconds of a long command. */
-const SILENCE_MS = { watching: 6_000, command: 30_000 };
+/** The host sends a sign of life every five seconds while it is watched, and every ten seconds of a long command. */
+const SILENCE_MS = { watching: 10_000, command: 30_000 };
 
 export type Value = string | number | boolean | null | readonly string[];
 export type Row = Readonly<Record<string, Value>>;

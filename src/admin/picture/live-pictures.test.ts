@@ -7,7 +7,7 @@ import { ClusterWatch } from './cluster-watch.ts';
 import { LivePictures, liveLimits } from './live-pictures.ts';
 
 const PAGES = 3;
-const SIGN_MS = 1_000;
+const SIGN_MS = 5_000;
 const STEP_MS = 100;
 const MINUTE_MS = 60_000;
 /** From what the host notices until somebody looks. */
@@ -46,12 +46,12 @@ async function openPages(prepare: (cluster: FakeCluster) => void = () => undefin
     await Promise.all(pages);
     assert.equal(clock.pending, 0);
   };
-  return { cluster, clock, live, shown, looksWithin, close };
+  return { cluster, watch, clock, live, shown, looksWithin, close };
 }
 
 test('live pictures: a quiet cluster: seldom looked at, however many pages are open', async () => {
   const { looksWithin, close } = await openPages();
-  assert.equal(await looksWithin(MINUTE_MS), MINUTE_MS / liveLimits.quietMs);
+  assert.equal(await looksWithin(2 * liveLimits.quietMs), 2);
   await close();
 });
 
@@ -64,7 +64,7 @@ test('live pictures: the host notices something: a look at once, then every seco
     assert.equal(await looksWithin(SOON_MS), 1, `${sinceLookMs} ms after the last look`);
     assert.ok((await looksWithin(liveLimits.watchfulMs)) >= liveLimits.watchfulMs / liveLimits.busyMs - 1);
     await clock.advance(liveLimits.quietMs);
-    assert.equal(await looksWithin(MINUTE_MS), MINUTE_MS / liveLimits.quietMs);
+    assert.equal(await looksWithin(2 * liveLimits.quietMs), 2);
   }
   await close();
 });
@@ -102,4 +102,17 @@ test('live pictures: nobody has a page open: what is noticed makes nobody look',
   await close();
   live.noticed();
   assert.equal(await looksWithin(MINUTE_MS), 0);
+});
+
+test('live pictures: the host looks once a minute for its plots: pages cost no look, and see that one at once', async () => {
+  const { cluster, watch, clock, live, shown, looksWithin, close } = await openPages();
+  for (let minute = 0; minute < 5; minute++) {
+    live.saw(await watch.picture());
+    assert.equal(await looksWithin(MINUTE_MS), 0);
+  }
+  cluster.acceptorFailures.set('witness', 'gone');
+  live.saw(await watch.picture());
+  await clock.advance(0);
+  assert.match(shown.at(-1) ?? '', /needs your care/);
+  await close();
 });

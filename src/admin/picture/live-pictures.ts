@@ -1,7 +1,8 @@
 /**
  * The pictures for pages that are open. To look costs every host something, and a cluster at rest is to pay nothing for
- * being watched: so the next look comes late while nothing happens, every second while something does, and at once when
- * this host notices something by itself. However many pages are open, they share the looks.
+ * being watched. So while nothing happens, pages get the looks that this host takes anyway, for its plots and alerts.
+ * They get one every second while something happens, and at once when this host notices something by itself. However
+ * many pages are open, they share the looks.
  */
 import type { Cancel, Clock } from '../../base/clock.ts';
 import type { ClusterPicture, CopyPicture } from './cluster-picture.ts';
@@ -11,8 +12,8 @@ export const liveLimits = {
   busyMs: 1_000,
   /** While something is wrong: somebody may be mending it, and the host does not notice every end by itself. */
   troubledMs: 2_000,
-  /** While all is well. Numbers may be as old. */
-  quietMs: 30_000,
+  /** While all is well: a little longer than between two looks for the plots. */
+  quietMs: 65_000,
   /** What has changed once is watched closely for so long. */
   watchfulMs: 15_000,
 };
@@ -42,6 +43,15 @@ export class LivePictures {
     for (const wake of this.#resting) wake();
   }
 
+  /** The host has looked for a reason of its own. */
+  saw(picture: ClusterPicture): void {
+    if (this.#isLooking) return;
+    this.#lookedMs = this.#options.clock.monotonicMs();
+    this.#latest = Promise.resolve(picture);
+    this.#plan(picture);
+    for (const wake of this.#resting) wake();
+  }
+
   /** The last one, or a new one when its time has come. */
   latest(): Promise<ClusterPicture> {
     const nowMs = this.#options.clock.monotonicMs();
@@ -55,12 +65,12 @@ export class LivePictures {
     return this.#latest;
   }
 
-  /** Resolves when a new look is due, and after `limitMs` at the latest. */
+  /** Resolves when there is a new look or one is due, and after `limitMs` at the latest. */
   async rest(limitMs: number): Promise<void> {
     const { clock } = this.#options;
     const endMs = clock.monotonicMs() + limitMs;
-    for (let nowMs = clock.monotonicMs(); nowMs < Math.min(endMs, this.#dueMs); nowMs = clock.monotonicMs())
-      await this.#untilWoken(Math.min(endMs, this.#dueMs) - nowMs);
+    const leftMs = (): number => Math.min(endMs, this.#dueMs) - clock.monotonicMs();
+    for (const shown = this.#latest; shown === this.#latest && leftMs() > 0; ) await this.#untilWoken(leftMs());
   }
 
   get #dueMs(): number {
@@ -87,12 +97,17 @@ export class LivePictures {
 
   async #look(): Promise<ClusterPicture> {
     const picture = await this.#options.picture();
+    this.#plan(picture);
+    return picture;
+  }
+
+  /** When to look next. */
+  #plan(picture: ClusterPicture): void {
     const states = statesIn(picture);
     if (states !== this.#lastStates) this.#beWatchful();
     this.#lastStates = states;
     const isWatchful = this.#options.clock.monotonicMs() < this.#watchfulUntilMs;
     this.#restMs = isWatchful || isAtWork(picture) ? liveLimits.busyMs : restAfter(picture);
-    return picture;
   }
 }
 

@@ -53,7 +53,7 @@ import { watchHostList } from './host-list-watch.ts';
 import { openHostNetworks } from './host-networks.ts';
 import { watchHostReach } from './host-reach.ts';
 import { endOnInternalError } from './lifeline.ts';
-import { localVote, openVote, voteHandler } from './open-votes.ts';
+import { localVote, noticing, openVote, voteHandler } from './open-votes.ts';
 import { notePostmaster } from './postmaster-note.ts';
 import { noteSettings } from './settings-note.ts';
 import { ShareVotes } from './share-votes.ts';
@@ -300,7 +300,7 @@ function openRegister({ config, dataFolder, identity, logger, fail }: HostParts,
   const register = new AcceptorSet({
     clusterId: config.cluster.id,
     first: memory.known,
-    openVote: (place) => openVote(config, place, links, local, shares),
+    openVote: (place) => noticing(openVote(config, place, links, local, shares), onChange),
     onLearned: (set) => memory.learn(set),
     proposer: config.host,
     clock: machineClock,

@@ -11,7 +11,7 @@ import { formCluster } from '../../cluster/register/changes.ts';
 import { evictNode } from '../../cluster/register/configuration-changes.ts';
 import { encodeRegisterValue, parseRegisterValue } from '../../cluster/register/register-value.ts';
 import { acceptorPortSuite } from '../../cluster/testing/acceptor.port-suite.ts';
-import { type AcceptorReply, acceptorFrom } from '../../cluster/votes/acceptor.ts';
+import { type AcceptorReply, acceptorFrom, NO_BALLOT } from '../../cluster/votes/acceptor.ts';
 import { loadConfig } from '../../host/config.ts';
 import { FileAcceptor } from '../../host/file-acceptor.ts';
 import { identityFolders, readIdentity } from '../../host/identity.ts';
@@ -22,7 +22,7 @@ import { clusterFiles } from '../provision/cluster-files.ts';
 import { formClusterIn } from '../provision/form-cluster.ts';
 import { gateBy } from './host-callers.ts';
 import { HostLinks } from './host-links.ts';
-import { openVote, voteHandler } from './open-votes.ts';
+import { noticing, openVote, voteHandler } from './open-votes.ts';
 
 const noShares = { ask: () => assert.fail('no vote is on a share') };
 const ADDRESS = '127.0.0.1';
@@ -109,4 +109,20 @@ test('witness process: a node that was evicted looks at the register: it reads t
   await assert.rejects(ask('mbx01-node9', 'prepare'), { code: 'NotAllowed' });
   await assert.rejects(ask('mbx01-node8', 'peek'), { code: 'NotAllowed' }, 'nobody has heard of it');
   assert.equal((await ask(NODE, 'prepare')).kind, 'promised');
+});
+
+test('votes: a share is gone and comes back: each is noticed once', async () => {
+  let isThere = true;
+  let changes = 0;
+  const ask = async () => {
+    if (!isThere) throw new Error('gone');
+    return { kind: 'state', promised: NO_BALLOT, accepted: undefined } as const;
+  };
+  const vote = noticing({ name: 'witness', ask }, () => changes++);
+  const seen = [];
+  for (isThere of [true, false, false, true, true]) {
+    await Promise.allSettled([vote.ask({ kind: 'peek', identity: { clusterId: 'c', incarnation: 1 } })]);
+    seen.push(changes);
+  }
+  assert.deepEqual(seen, [0, 1, 1, 2, 2]);
 });

@@ -44,6 +44,26 @@ export function openVote(
   return { name, ask };
 }
 
+/** Tells when the vote stops answering, or answers again. Every host asks every vote every few seconds anyway. */
+export function noticing(vote: Vote, onChange: () => void): Vote {
+  let didAnswer = true;
+  const note = (doesAnswer: boolean): void => {
+    if (doesAnswer !== didAnswer) onChange();
+    didAnswer = doesAnswer;
+  };
+  const ask: Vote['ask'] = (request) => {
+    const reply = vote.ask(request);
+    // Only a look: a change may also fail because another host was faster.
+    if (request.kind === 'peek')
+      reply.then(
+        ({ kind }) => note(kind === 'state'),
+        () => note(false),
+      );
+    return reply;
+  };
+  return { name: vote.name, ask };
+}
+
 /**
  * This host's vote, for the other hosts of the cluster. A node that was evicted while it was dead looks at the votes
  * when it is back: it is told that it was evicted, and nothing else of what they hold.

@@ -99,7 +99,12 @@ export async function runAccess(dataFolder: string): Promise<void> {
 
 /** What the console shows: the cluster now, as it goes on, and as it was. */
 function openPictures({ finders, logger }: RoleParts, path: string, look: AdminApiOptions['picture']) {
-  const history = new HistoryKeeper({ path, picture: look, clock: machineClock, logger });
+  const sharedLook = async (): Promise<ClusterPicture> => {
+    const seen = await look();
+    live.saw(seen);
+    return seen;
+  };
+  const history = new HistoryKeeper({ path, picture: sharedLook, clock: machineClock, logger });
   const picture = () => history.picture();
   const live = new LivePictures({ picture, clock: machineClock });
   // They hear first that a copy serves, or does no more; on a host without copies nobody else does.
