@@ -248,6 +248,20 @@ test('vote: a lost one is given back; one that counts, or that nobody knows, is 
   assert.deepEqual(cluster.admitted, ['witness']);
 });
 
+test('vote: given back to a node that formed the cluster: its key is noted only at a level that has a field for it', async () => {
+  const keysAt = async (level: number) => {
+    const cluster = new FakeCluster();
+    cluster.formatLevel = level;
+    cluster.acceptorFailures.set(PASSIVE, 'it holds no state');
+    await run(cluster, 'Restore-ClusterVote', { Identity: PASSIVE });
+    assert.deepEqual(cluster.admitted, [PASSIVE]);
+    return cluster.keys;
+  };
+  assert.equal(await keysAt(1), undefined);
+  assert.equal(await keysAt(2), undefined);
+  assert.deepEqual(await keysAt(3), { [PASSIVE]: `key of ${PASSIVE}` });
+});
+
 test('transport: defaults of 2007; set, warned of when one message would push all others out, and shown as it is typed', async () => {
   const cluster = new FakeCluster();
   const shown = async () => (await run(cluster, 'Get-TransportConfig'))[0];

@@ -15,11 +15,12 @@ export function keyOfHost(document: RegisterDocument, host: string): string | un
   return member(document.places ?? {}, host)?.key ?? member(document.keys ?? {}, host);
 }
 
-/** It takes the place of the one before. */
+/** It takes the place of the one before. Undefined also where the format level has no field for it. */
 export function setKey(document: RegisterDocument, host: string, key: string): Changed {
   if (keyOfHost(document, host) === key) return undefined;
   const place = member(document.places ?? {}, host);
   if (place !== undefined) return placeNode(document, host, { ...place, key });
+  if (formatLevelOf(document) < THIRD_LEVEL && keyOfHost(document, host) === undefined) return undefined;
   return { ...next(document), keys: { ...document.keys, [host]: key } };
 }
 
