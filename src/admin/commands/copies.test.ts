@@ -314,6 +314,7 @@ test('shared storage: one more node: it finds what the others have, and may serv
 
 test('shared storage: every host reaches the folder, and the register has it; one that does not: refused, nothing made', async () => {
   const cluster = new FakeCluster();
+  cluster.formatLevel = 3;
   cluster.answers['prepare-copy'] = { port: 3345, isShared: true };
   const second = 'Second';
   const given = { Identity: second, SharedStoragePath: '/mnt/mail/second', FenceCommand: 'off' };
@@ -336,6 +337,7 @@ test('shared storage: every host reaches the folder, and the register has it; on
 
 test('shared storage: it forgets locks: refused without a fence command, nothing made; said with one, which stays', async () => {
   const cluster = withThirdNode();
+  cluster.formatLevel = 3;
   cluster.answers['prepare-copy'] = { port: 3345, isShared: true };
   cluster.onAskHost = ({ method, body }) => {
     const isTry = method === 'lock-storage' && (body as { step: string }).step === 'try';
@@ -364,6 +366,7 @@ test('shared storage: it forgets locks: refused without a fence command, nothing
 
 test('shared storage: the lock was let go before all had tried, or a host is of an earlier version: not taken for forgetting', async () => {
   const cluster = new FakeCluster();
+  cluster.formatLevel = 3;
   cluster.answers['prepare-copy'] = { port: 3345, isShared: true };
   cluster.answers['lock-storage'] = { isHeld: false };
   const given = { Identity: 'Second', SharedStoragePath: '/mnt/mail/second' };
@@ -373,4 +376,12 @@ test('shared storage: the lock was let go before all had tried, or a host is of 
   };
   await run(cluster, 'New-StorageGroup', given);
   assert.ok(cluster.progress.some((line) => line.includes('earlier version')));
+});
+
+test('shared storage: before Set-ClusterVersion: refused, and no host is asked', async () => {
+  const cluster = new FakeCluster();
+  cluster.answers['prepare-copy'] = { port: 3345, isShared: true };
+  const given = { Identity: 'Second', SharedStoragePath: '/mnt/mail/second', FenceCommand: 'off' };
+  await assert.rejects(run(cluster, 'New-StorageGroup', given), { code: 'FormatLevelTooLow' });
+  assert.deepEqual(cluster.asked, []);
 });

@@ -6,6 +6,7 @@ import { Problem } from '../../base/problem.ts';
 import { assignStorageGroup } from '../../cluster/register/configuration-changes.ts';
 import type { RegisterDocument } from '../../cluster/register/register-document.ts';
 import { declareCommand } from '../command.ts';
+import { mustWriteThirdLevel } from '../local-copy.ts';
 import { type ClusteredMailboxServer, findServer } from '../objects.ts';
 import { fenceCommand, fenceOf, name } from '../schemas.ts';
 import { machinesNamed, makeStorageGroup, newStorageGroupName, refused, refuseTaken } from '../storage-group-list.ts';
@@ -57,6 +58,7 @@ export const newStorageGroup = declareCommand({
     if (fence !== undefined && sharedPath === undefined)
       throw refused(storageGroup, 'make', '-FenceCommand is for shared storage. Give -SharedStoragePath too');
     const shared = sharedPath === undefined ? undefined : { folder: sharedPath, fence: fenceOf(fence ?? '') };
+    if (shared !== undefined) mustWriteThirdLevel(document, `Cannot make ${storageGroup} on shared storage`);
     await makeStorageGroup(context, { name: storageGroup, copies, mode, shared }, [
       (each) => assignStorageGroup(each, server.name, storageGroup),
     ]);
