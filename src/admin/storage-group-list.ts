@@ -10,6 +10,7 @@ import { addCopy, addStorageGroup, setFenceCommand, setTraits } from '../cluster
 import { type RegisterDocument, type ReplicationMode, traitsOf } from '../cluster/register/register-document.ts';
 import { tellHosts } from './cluster-nodes.ts';
 import type { AdminContext } from './context.ts';
+import { localFolders } from './local-copy.ts';
 import { hostNotFound, isCalled, type StorageGroup, sameName, storageGroupsOf } from './objects.ts';
 import { name as nameParameter } from './schemas.ts';
 import { mustKeepLocks } from './storage-locks.ts';
@@ -44,8 +45,9 @@ export async function withStorageGroup(
   const shared = place === undefined ? {} : { folder: place.folder, sharedToken: randomUUID() };
   const { copyPorts, storageGroups } = present(context);
   const next: Record<string, Readonly<Record<string, number>>> = { ...copyPorts };
+  const document = await context.register();
   for (const host of hosts) {
-    const order = { storageGroup, copy: host, ...shared };
+    const order = { storageGroup, copy: host, ...shared, ...(place && { others: localFolders(document, host) }) };
     const { port, isShared } = (await context.askHost(host, 'prepare-copy', order)) as Prepared;
     if (place !== undefined && host !== hosts[0] && isShared !== true) {
       const state = `${host} finds another folder there than ${hosts[0] ?? ''}. Mount the same storage on both`;

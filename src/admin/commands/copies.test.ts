@@ -385,3 +385,16 @@ test('shared storage: before Set-ClusterVersion: refused, and no host is asked',
   await assert.rejects(run(cluster, 'New-StorageGroup', given), { code: 'FormatLevelTooLow' });
   assert.deepEqual(cluster.asked, []);
 });
+
+test('shared storage: other copies have folders of their own: each host is told those that it must keep clear of', async () => {
+  const cluster = new FakeCluster();
+  cluster.formatLevel = 3;
+  cluster.answers['prepare-copy'] = { port: 3345, isShared: true };
+  cluster.group = { ...cluster.group, traits: { 'mbx01-node2': { folder: '/mnt/first' } } };
+  await run(cluster, 'New-StorageGroup', { Identity: 'Second', SharedStoragePath: '/mnt/second', FenceCommand: 'off' });
+  const orders = cluster.asked.filter(({ method }) => method === 'prepare-copy');
+  assert.deepEqual(
+    orders.map(({ body }) => (body as { others?: string[] }).others),
+    [[], ['/mnt/first']],
+  );
+});
