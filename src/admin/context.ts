@@ -338,7 +338,7 @@ export interface AdminContext {
   authority(): { readonly certificate: string; readonly key: string | undefined };
   /** By storage group: what this host has found out since it started. */
   readonly storageTrials: Map<string, StorageTrial>;
-  /** One line for whoever runs the command, while it runs. */
+  /** One line for whoever runs the command, while it runs. One that begins with "Warning" is in the answer, too. */
   reportProgress(line: string): void;
   /** What DNS has at this name; undefined when it does not answer. */
   textRecords(name: string): Promise<readonly string[] | undefined>;

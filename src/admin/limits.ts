@@ -33,6 +33,8 @@ export const adminLimits = {
   requestBytes: 64 * 1024,
   /** Over HTTP: a command's parameters as JSON. A list of people may be among them. */
   commandBytes: 16 * 1024 * 1024,
+  /** Further ones are lines of progress only. */
+  warningsInAnswer: 100,
   /** Command-line words that are looked at. */
   maxArguments: 200,
   /** A seed of a big database takes its time; everything else ends long before. */

@@ -48,7 +48,7 @@ export async function prepareLocalCopy(context: AdminContext, order: LocalCopyOr
   const { folder, port, isSameDisk } = (await context.askHost(host, 'prepare-copy', question)) as Prepared;
   if (isSameDisk) {
     context.reportProgress(
-      `${folder} is on the same disk as the first copy: what that disk dies of, both die of. Take another disk for it`,
+      `Warning: ${folder} is on the same disk as the first copy: what that disk dies of, both die of. Take another disk for it`,
     );
   }
   await tellPort(context, host, copyName(group.name, LOCAL_PLACE), port);

@@ -68,6 +68,7 @@ function answerSchema(command: Command): object {
     properties: {
       rows: { type: 'array', items: { type: 'object', properties } },
       whatIf: { type: 'string' },
+      warnings: { type: 'array', items: { type: 'string' } },
     },
   };
 }

@@ -138,6 +138,8 @@ export interface AdminAnswer {
   readonly rows: readonly Row[];
   /** With -WhatIf: what would have been done. */
   readonly whatIf?: string;
+  /** Absent without any (warnings.ts). */
+  readonly warnings?: readonly string[];
 }
 
 class Registry implements Catalog {

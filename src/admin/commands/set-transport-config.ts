@@ -79,7 +79,7 @@ export const setTransportConfig = declareCommand({
     const maxDumpsterMs = time === undefined ? undefined : parseDuration(time, DAY_MS);
     if (maxDumpsterBytes !== undefined && maxDumpsterBytes < ADVISED_BYTES) {
       context.reportProgress(
-        `${printSize(maxDumpsterBytes)} is less than 1.5 times the largest message: one of ${printSize(LARGEST_MESSAGE_BYTES)} pushes the others out. ${printSize(ADVISED_BYTES)} is enough`,
+        `Warning: ${printSize(maxDumpsterBytes)} is less than 1.5 times the largest message: one of ${printSize(LARGEST_MESSAGE_BYTES)} pushes the others out. ${printSize(ADVISED_BYTES)} is enough`,
       );
     }
     await context.changeRegister((document) =>

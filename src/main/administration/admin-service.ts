@@ -12,6 +12,7 @@ import type { AdminContext, CopyMethod, CopyReport, HostMethod, HostReport } fro
 import { ClusterWatch } from '../../admin/picture/cluster-watch.ts';
 import { execute } from '../../admin/registry.ts';
 import type { StorageGroupList } from '../../admin/storage-group-list.ts';
+import { withWarnings } from '../../admin/warnings.ts';
 import { type Clock, sleep } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import type { Network } from '../../base/network.ts';
@@ -213,10 +214,9 @@ export class AdminService {
     const { request, caller } = callerIn(JSON.parse(body.toString('utf8')));
     const by = caller.name === null ? {} : { administrator: caller.name };
     this.#options.logger.info({ from: remoteHost, ...by, ...loggedParts(request) }, 'command');
-    const answer = await execute(
-      { ...this.context((line) => notify(PROGRESS_NOTICE, line)), caller },
-      request,
-      caller.permission,
+    const answer = await withWarnings(
+      (line) => notify(PROGRESS_NOTICE, line),
+      (report) => execute({ ...this.context(report), caller }, request, caller.permission),
     );
     return Buffer.from(JSON.stringify(answer));
   }
