@@ -91,3 +91,16 @@ test('plan: addresses that cannot be, or that two have: refused with the field a
   for (const [text, message] of refused) assert.throws(() => planOf(text), { code: 'PlanInvalid', message });
   assert.equal(planOf(clean.replace('address: 192.0.2.2 }', 'address: node2.example.test }')).hosts.length, 3);
 });
+
+test('plan: a second disk, a standby copy, shared storage: taken; what does not go together is refused', () => {
+  const given = (host: string, field: string) => clean.replace(`name: ${host},`, `name: ${host}, ${field},`);
+  const shared = 'sharedStorage: { folder: /mnt/mail }';
+  assert.equal(planOf(given('node1', 'secondDisk: /disk2')).hosts[0]?.secondDisk, '/disk2');
+  const late = given('node2', 'standby: { replayLag: 1h }');
+  assert.deepEqual(planOf(late).hosts[1]?.standby, { replayLagMs: 3_600_000, truncationLagMs: 0 });
+  assert.deepEqual(planOf(clean + shared).sharedStorage, { folder: '/mnt/mail' });
+  assert.throws(() => planOf(given('node1', 'secondDisk: disk2')), /a whole path/);
+  assert.throws(() => planOf(given('node2', 'standby: { replayLag: 8d }')), /up to 7 days/);
+  assert.throws(() => planOf(given('node1', 'standby: {}')), /Put a host that serves before it/);
+  assert.throws(() => planOf(late + shared), /node2 has copies of its own beside sharedStorage/);
+});
