@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { generateKeyPairSync } from 'node:crypto';
 import { type TestContext, test } from 'node:test';
+import { sealMessage } from 'mailauth';
 import { dkimVerify } from 'mailauth/lib/dkim/verify.js';
 import { silentLogger } from '../../base/logger.ts';
 import { realClock } from '../../base/testing/real-clock.ts';
@@ -118,4 +119,18 @@ test('mail authentication: by servers of our own, after a login, or switched off
   for (const address of ['127.0.0.1', '::1', '::ffff:192.168.1.1', 'fe80::1%eth0', 'unknown'])
     assert.ok(isNear(address));
   for (const address of ['192.0.2.1', '172.32.0.1', '2001:db8::1']) assert.ok(!isNear(address), address);
+});
+
+test('mail authentication: sealed by a forwarder (ARC): passes, and fails when it was changed since', async (t) => {
+  const dns = new DnsServer();
+  const authentication = start(t, { dnsServers: [await dns.start()] });
+  t.after(() => dns.stop());
+  const key = { ...makeKey('s1', 'rsa'), domain: 'list.test' };
+  dns.texts.set(dkimName(key), dkimText(key));
+  const signer = { signingDomain: key.domain, selector: key.selector, privateKey: key.privateKey };
+  const seal = await sealMessage(MESSAGE, { ...signer, authResults: 'list.test; spf=pass', cv: 'none' });
+  const resultsOf = async (...parts: Buffer[]) =>
+    (await authentication.check({ ...RECEIVED, bytes: Buffer.concat(parts) })).results ?? '';
+  assert.match(await resultsOf(seal, MESSAGE), /; arc=pass/);
+  assert.match(await resultsOf(seal, MESSAGE, Buffer.from('more\r\n')), /; arc=fail/);
 });
