@@ -84,3 +84,8 @@ test('mbox writer: folders are called as files of other kinds are: each is found
     assert.deepEqual(found.map(({ folderName }) => folderName).sort(), names);
   }
 });
+
+test('mbox writer: a name begins with a dot, and another one with what stands for it: they stay apart', () => {
+  const found = foundAgain(['.x', '_x', '.x/old', '_x/old'], ['Subject: x\r\n\r\nx\r\n']);
+  assert.equal(new Set(found.map(({ folderName }) => folderName)).size, 4);
+});

@@ -90,10 +90,10 @@ function asctime(timeMs: number): string {
   return `${weekday} ${month} ${String(Number(day)).padStart(2)} ${time} ${year}`;
 }
 
-/** Hidden files are no mail to programs. */
+/** Hidden files are no mail to programs. A name that is changed gets a mark: another folder may be called so. */
 function fileName(level: string): string {
   const name = level.replace(/^\./, '_');
-  if (Buffer.byteLength(name) <= MAX_NAME_BYTES) return name;
-  const mark = sha256(Buffer.from(name)).toString('hex').slice(0, 16);
+  if (name === level && Buffer.byteLength(name) <= MAX_NAME_BYTES) return name;
+  const mark = sha256(Buffer.from(level)).toString('hex').slice(0, 16);
   return `${name.slice(0, MAX_NAME_BYTES / 4).toWellFormed()} ${mark}`;
 }
