@@ -5,9 +5,12 @@
  */
 import { mkdirSync, utimesSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { sha256 } from '../../base/checksum.ts';
 import { FLAG_ANSWERED, FLAG_DELETED, FLAG_DRAFT, FLAG_FLAGGED, FLAG_SEEN } from '../../mail/flags.ts';
 import { encodeModifiedUtf7, INBOX } from '../../mail/mailbox-name.ts';
 
+/** What file systems take. */
+const MAX_NAME_BYTES = 255;
 const KEYWORD_LETTERS = 'abcdefghijklmnopqrstuvwxyz';
 /** In the order that Maildir wants: alphabetical. */
 const FLAG_LETTERS: readonly (readonly [number, string])[] = [
@@ -54,7 +57,7 @@ export class MaildirWriter implements MailboxWriter {
   }
 
   folder(name: string): { add(message: WrittenMessage): void; close(): void } {
-    const path = join(this.#target, name === INBOX ? '' : maildirName(name));
+    const path = join(this.#target, name === INBOX ? '' : maildirName(fittingName(name)));
     for (const part of ['cur', 'new', 'tmp']) mkdirSync(join(path, part), { recursive: true, mode: 0o700 });
     const letters = new Map<string, string>();
     this.#folders += 1;
@@ -68,7 +71,7 @@ export class MaildirWriter implements MailboxWriter {
   }
 
   subscribe(names: readonly string[]): void {
-    const lines = names.map((name) => `${encodeModifiedUtf7(name)}\n`);
+    const lines = names.map((name) => `${encodeModifiedUtf7(fittingName(name))}\n`);
     writeFileSync(join(this.#target, 'subscriptions'), lines.join(''));
   }
 
@@ -100,6 +103,16 @@ function lettersIn(own: readonly string[]): string {
   return KEYWORD_LETTERS.split('')
     .filter((letter) => own.includes(letter))
     .join('');
+}
+
+/** All levels stand in the name of one file. One that is cut gets a mark: others may begin like it. */
+function fittingName(name: string): string {
+  const fits = (each: string): boolean => maildirName(each).length <= MAX_NAME_BYTES;
+  if (fits(name)) return name;
+  const mark = ` ${sha256(Buffer.from(name)).toString('hex').slice(0, 16)}`;
+  const kept = Array.from(name).slice(0, MAX_NAME_BYTES);
+  while (!fits(kept.join('') + mark)) kept.pop();
+  return kept.join('') + mark;
 }
 
 /** Maildir++: a dot between the levels, and one in front; a dot within a name as modified UTF-7 may write it. */
