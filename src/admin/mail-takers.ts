@@ -39,21 +39,26 @@ export async function takersNamed(
 ): Promise<NamedTakers> {
   const outside = identities.filter((identity) => isOutside(context, identity));
   await refuseWithoutWay(context, outside);
-  const others = storageGroupsOf(await context.register()).filter(({ name }) => name !== group.name);
-  const people = new PeopleOfAll(context, [group, ...others]);
+  const groups = await ownFirst(context, group);
+  const people = new PeopleOfAll(context, groups);
   const addresses: string[] = [];
   const known: FoundMailbox[] = [];
   for (const identity of identities) {
     // Its copy looks itself.
-    const isForCopy = others.length === 0 && isAddress(identity);
+    const isForCopy = groups.length === 1 && isAddress(identity);
     const found = outside.includes(identity) || isForCopy ? undefined : await people.named(identity);
     if (found !== undefined) known.push(found);
     addresses.push(found?.mailbox.address ?? identity);
   }
-  if (others.length > 0) await refuseCircle(people, address, known);
+  if (groups.length > 1) await refuseCircle(people, address, known);
   const away = known.filter((each) => each.group.name !== group.name).map(({ mailbox }) => mailbox.address);
   const elsewhere = [...away, ...outside];
   return { addresses, ...(elsewhere.length > 0 && { elsewhere }) };
+}
+
+/** All storage groups, in the order in which a name is looked for. */
+async function ownFirst(context: AdminContext, own: StorageGroup): Promise<readonly StorageGroup[]> {
+  return [own, ...storageGroupsOf(await context.register()).filter(({ name }) => name !== own.name)];
 }
 
 /** Is it an address of another domain? */
@@ -110,12 +115,10 @@ async function undoIfCircle(
   added: readonly string[],
   undo: () => Promise<unknown>,
 ): Promise<void> {
+  const inside = added.filter((each) => !isOutside(context, each));
+  if (inside.length === 0) return;
   try {
-    await takersNamed(
-      context,
-      { group, address },
-      added.filter((each) => !isOutside(context, each)),
-    );
+    await takersNamed(context, { group, address }, inside);
   } catch (error) {
     if (isProblem(error, 'MailLoop')) await undo();
     throw error;
@@ -129,8 +132,7 @@ async function membersNamed(
   identities: readonly string[],
 ): Promise<readonly string[]> {
   if (identities.length === 0) return [];
-  const others = storageGroupsOf(await context.register()).filter(({ name }) => name !== group.name);
-  const people = new PeopleOfAll(context, [group, ...others]);
+  const people = new PeopleOfAll(context, await ownFirst(context, group));
   const members = new Map(
     (await people.membersOf(group, mailbox.address)).map((each) => [canonicalAddress(each), each]),
   );
