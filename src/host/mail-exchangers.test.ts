@@ -65,3 +65,10 @@ test('mail exchangers: thousands of servers: a few are asked for', async () => {
   const a = Object.fromEntries(names.map(([, name]) => [name, ['192.0.2.1']]));
   assert.equal((await found({ mx: { 'outside.test': names }, a })).split(' ').length, 10);
 });
+
+test('mail exchangers: DNS fails for one kind of address: those of the other kind; without any: later', async () => {
+  const failing = { 'outside.test': 'ESERVFAIL' };
+  assert.equal(await found({ a: { 'outside.test': ['192.0.2.1'] }, aaaa: failing }), 'outside.test=192.0.2.1:25');
+  assert.equal(await found({ a: failing, aaaa: { 'outside.test': ['2001:db8::1'] } }), 'outside.test=2001:db8::1:25');
+  assert.equal(await found({ aaaa: failing }), 'deferred 4.4.3');
+});

@@ -46,7 +46,7 @@ export class DnsMailExchangers implements MailExchangers {
     const hosts = records.toSorted((left, right) => left.priority - right.priority).map(({ exchange }) => exchange);
     // RFC 5321 5.1: without any the domain itself is meant.
     const asked = hosts.length === 0 ? [name] : hosts.slice(0, MAX_EXCHANGERS);
-    const answers = await Promise.allSettled(asked.map((host) => this.#targetsOf(host)));
+    const answers = await Promise.allSettled(asked.flatMap((host) => this.#targetsOf(host)));
     const found = answers.flatMap((answer) => (answer.status === 'fulfilled' ? answer.value : []));
     const targets = found.filter(({ address }) => !THIS_MACHINE.test(address));
     if (targets.length > 0) return { kind: 'found', targets };
@@ -57,13 +57,11 @@ export class DnsMailExchangers implements MailExchangers {
     return { kind: 'refused', reply: `5.1.2 ${what}` };
   }
 
-  async #targetsOf(host: string): Promise<readonly SendTarget[]> {
-    const [four, six] = await Promise.all([orNothing(this.#dns.resolve4(host)), orNothing(this.#dns.resolve6(host))]);
-    return [...four.slice(0, MAX_ADDRESSES), ...six.slice(0, MAX_ADDRESSES)].map((address) => ({
-      host,
-      address,
-      port: SMTP_PORT,
-    }));
+  /** Each kind by itself: some name servers fail at the question for IPv6 alone (RFC 4074). */
+  #targetsOf(host: string): readonly Promise<readonly SendTarget[]>[] {
+    return [this.#dns.resolve4(host), this.#dns.resolve6(host)].map(async (answer) =>
+      (await orNothing(answer)).slice(0, MAX_ADDRESSES).map((address) => ({ host, address, port: SMTP_PORT })),
+    );
   }
 }
 
