@@ -236,3 +236,19 @@ test('smtp sender: a domain that takes no mail: refused without a connection', a
   const [result] = await sender.send(jobFor(connectorTo(0, { smartHosts: [] })));
   assert.deepEqual(result, { address: BO, outcome: 'refused', reply: '5.1.10 The domain takes no mail' });
 });
+
+test('smtp sender: a recipient is turned down, and then the message: his own answer counts for him', async (t) => {
+  const sender = senderWith();
+  t.after(() => sender.close());
+  for (const [replies, outcomes] of [
+    [['250 ok', '250 ok', '450 later', '354 go on', '552 no room'], 'refused deferred'],
+    [['250 ok', '250 ok', '550 nobody', '451 later'], 'deferred refused'],
+    // What follows a refused sender says nothing of recipients.
+    [['451 later', '503 MAIL first', '503 MAIL first', '503 MAIL first'], 'deferred deferred'],
+  ] as const) {
+    const server = await serverSaying(['220 hello', '250-hello\r\n250 PIPELINING', ...replies]);
+    t.after(() => server.close());
+    const results = await sender.send(jobFor(connectorTo(server.port), { recipients: [BO, CY] }));
+    assert.equal(results.map(({ outcome }) => outcome).join(' '), outcomes, replies.join());
+  }
+});

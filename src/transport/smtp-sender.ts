@@ -41,6 +41,7 @@ interface Idle {
 interface SmtpError extends Error {
   readonly response?: string;
   readonly code?: string;
+  readonly command?: string;
   readonly rejectedErrors?: readonly (SmtpError & { readonly recipient?: string })[];
 }
 
@@ -246,10 +247,16 @@ function transaction(connection: SMTPConnection, job: OutgoingJob, progress: { i
     connection.once('end', onEnd);
     connection.send(envelope, Readable.from(pieces(job, progress)), (error, info) => {
       connection.off('end', onEnd);
-      if (error) reject(error);
+      if (error) reject(withRejected(error as SmtpError, envelope));
       else resolve(info as Accepted);
     });
   });
+}
+
+/** When the message fails, what single recipients were told before is only in nodemailer's notes on the envelope. */
+function withRejected(error: SmtpError, envelope: object): SmtpError {
+  if (error.command !== 'DATA' || !('rejectedErrors' in envelope)) return error;
+  return Object.assign(error, { rejectedErrors: envelope.rejectedErrors });
 }
 
 /** The last one leaves only while the message is ours. */
