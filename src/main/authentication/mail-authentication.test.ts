@@ -134,3 +134,19 @@ test('mail authentication: sealed by a forwarder (ARC): passes, and fails when i
   assert.match(await resultsOf(seal, MESSAGE), /; arc=pass/);
   assert.match(await resultsOf(seal, MESSAGE, Buffer.from('more\r\n')), /; arc=fail/);
 });
+
+test('mail authentication: a header beyond all measure: neither checked nor signed, so that it holds up no other mail', async (t) => {
+  const dns = new DnsServer();
+  const authentication = start(t, { dnsServers: [await dns.start()] });
+  t.after(() => dns.stop());
+  const keys = [{ ...makeKey('s1', 'ed25519'), signing: 'Always' } as const];
+  const withField = (field: string) => Buffer.from(`From: anna@example.test\r\n${field}\r\n\r\nx\r\n`);
+  for (const field of [`X: y${'\r\n y'.repeat(5_000)}`, `X: ${'y'.repeat(200_000)}`, `From: ${'g:'.repeat(5_000)}`]) {
+    const bytes = withField(field);
+    const results = 'our.test; dmarc=permerror; spf=permerror; dkim=permerror';
+    assert.equal((await authentication.check({ ...RECEIVED, bytes })).results, results);
+    assert.equal((await authentication.sign(bytes, keys)).length, 0);
+  }
+  const toMany = withField(`To: ${'Somebody Else <somebody.else@outside.test>,\r\n '.repeat(1_000)}bo@outside.test`);
+  assert.match((await authentication.sign(toMany, keys)).toString(), /^DKIM-Signature: /);
+});

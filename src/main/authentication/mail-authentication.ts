@@ -7,6 +7,7 @@ import type { MailSigner } from '../../transport/mail-signer.ts';
 import type { CheckedMessage, ReceivedMessage, SenderChecks } from '../../transport/sender-checks.ts';
 import type { AuthenticationWorker } from './authentication-worker.ts';
 import { isNear } from './near-address.ts';
+import { hasOrdinaryHeader } from './ordinary-header.ts';
 import { PublishedKeys } from './published-keys.ts';
 
 /** A sender waits for his answer meanwhile. */
@@ -16,6 +17,7 @@ const CHECK_MS = DNS_MS + 1_000;
 /** Once DNS was silent, nobody waits for it as long again within a minute. */
 const IMPATIENT_DNS_MS = 300;
 const IMPATIENCE_MS = 60_000;
+const UNREADABLE = ['dmarc=permerror', 'spf=permerror', 'dkim=permerror'];
 const TOO_LATE = ['dmarc=temperror', 'spf=temperror', 'dkim=temperror'];
 
 export interface MailAuthenticationOptions {
@@ -43,7 +45,7 @@ export class MailAuthentication implements MailSigner, SenderChecks {
     const own = domain === undefined ? [] : keysFor(keys, domain);
     const seen = await Promise.all(own.map(async (key) => key.signing === 'Auto' && (await this.#published.has(key))));
     const signers = signersOf(own, (key) => seen[own.indexOf(key)] === true);
-    if (signers.length === 0) return Buffer.alloc(0);
+    if (signers.length === 0 || !hasOrdinaryHeader(message)) return Buffer.alloc(0);
     return Buffer.from((await this.#options.worker.ask({ kind: 'sign', message, keys: signers })).join(''));
   }
 
@@ -54,6 +56,7 @@ export class MailAuthentication implements MailSigner, SenderChecks {
     const server = nameOf();
     const bytes = withoutForgedResults(given, server);
     if (isSubmitted) return { bytes, results: undefined };
+    if (!hasOrdinaryHeader(bytes)) return { bytes, results: printResults(server, UNREADABLE) };
     const startedMs = clock.monotonicMs();
     const dnsMs = startedMs < this.#impatientUntilMs ? IMPATIENT_DNS_MS : DNS_MS;
     const job = { kind: 'check', message: bytes, server, dnsMs, ...from } as const;
