@@ -39,3 +39,9 @@ test('authentication results: what strangers have put into them: ends no word an
     'example.org; spf=fail smtp.helo=a b ',
   );
 });
+
+test('authentication results: our name behind a long comment: left out all the same', () => {
+  const rest = 'Subject: x\r\n\r\nx\r\n';
+  const forged = `Authentication-Results: (${'word\r\n '.repeat(1_000)}) example.org; dmarc=pass\r\n`;
+  assert.equal(withoutForgedResults(Buffer.from(forged + rest), 'example.org').toString(), rest);
+});

@@ -8,8 +8,8 @@ import { headerText, parseHeader } from './header.ts';
 import { MAX_TRACE_WORD_BYTES } from './limits.ts';
 
 const FIELD = 'authentication-results';
-/** Of a value, as much as is looked at for the name: comments may stand before it. */
-const MAX_NAME_BYTES = 1_000;
+/** Of a value, as much as is looked at for the name, behind the comments that may stand before it. */
+const MAX_NAME_CHARACTERS = 1_000;
 const MAX_RESULTS_BYTES = 2_000;
 
 /**
@@ -31,7 +31,7 @@ export function printResults(server: string, findings: readonly string[]): strin
 /** The message without those of its fields that speak in the name of `server`; itself when there is none. */
 export function withoutForgedResults(message: Buffer, server: string): Buffer {
   const forged = parseHeader(message).filter(
-    (field) => field.lowerName === FIELD && isBy(headerText(message, field, MAX_NAME_BYTES), server),
+    (field) => field.lowerName === FIELD && isBy(headerText(message, field), server),
   );
   if (forged.length === 0) return message;
   const starts = [0, ...forged.map(({ end }) => end)];
@@ -40,7 +40,7 @@ export function withoutForgedResults(message: Buffer, server: string): Buffer {
 }
 
 function isBy(value: string, server: string): boolean {
-  const name = /^"?([^\s;"(]*)/.exec(behindComments(value))?.[1] ?? '';
+  const name = /^"?([^\s;"(]*)/.exec(behindComments(value).slice(0, MAX_NAME_CHARACTERS))?.[1] ?? '';
   return canonicalDomain(name) === canonicalDomain(server);
 }
 
