@@ -143,3 +143,7 @@ test('arguments: any words: parsed or refused with a Problem, and no name reache
     }),
   );
 });
+
+test('arguments: Import-Mailbox -Credential: who logs in to the old server', () => {
+  assert.deepEqual(parse('Import-Mailbox', '-Credential', 'anna.b').parameters, { User: 'anna.b' });
+});

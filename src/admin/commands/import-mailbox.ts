@@ -40,7 +40,7 @@ export const importMailbox = declareCommand({
       Server: name('The host that has the files; the one that is asked unless it is given.').optional(),
     }),
   positional: ['Identity', 'From'],
-  aliases: { FilePath: 'From', TargetRootFolder: 'TargetFolder' },
+  aliases: { FilePath: 'From', TargetRootFolder: 'TargetFolder', Credential: 'User' },
   permission: 'Server Administrator',
   change: {
     asks: false,
