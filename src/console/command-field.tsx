@@ -34,8 +34,8 @@ export function Field({ name, property, isRequired, value, onType }: FieldProps)
         <input
           {...common}
           type="checkbox"
-          checked={value === 'true'}
-          onChange={(event) => onType(event.currentTarget.checked ? 'true' : '')}
+          checked={value === '' ? property.default === true : value === 'true'}
+          onChange={({ currentTarget: { checked } }) => onType(checked === property.default ? '' : String(checked))}
         />
       ) : property.format === 'file' ? (
         <input {...common} type="file" onChange={(event) => void readFile(event.currentTarget.files?.[0], onType)} />

@@ -129,3 +129,16 @@ test('console: the host dies under a command: the page says that it may be done 
   await page.getByText('The command may go on, or be done: look, then try again.').waitFor();
   await page.getByText('This host does not answer.').waitFor();
 });
+
+test('console: a form: what is on unless one says otherwise: is shown so, and can be turned off', {
+  skip,
+}, async () => {
+  const { newPage, goTo } = await open(new FakeCluster());
+  const page = await newPage();
+  await goTo(page, 'commands/Remove-Message?Identity=abc');
+  assert.equal(await page.getByLabel('WithNDR').isChecked(), true);
+  await page.getByLabel('WithNDR').uncheck();
+  await page.getByText('holdfast Remove-Message -Identity abc -WithNDR:false').waitFor();
+  await page.getByLabel('WithNDR').check();
+  await page.getByText('holdfast Remove-Message -Identity abc', { exact: true }).waitFor();
+});
