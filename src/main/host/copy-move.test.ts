@@ -51,7 +51,8 @@ for (const [disk, place] of [
     const copies = { whenEnded: async (_own: unknown, version: number) => void ended.push(version) };
     const parts = { dataFolder, copies, clock: machineClock, logger: silentLogger, readRegister };
     const order = { storageGroup: GROUP, copy: HOST, from: null, to };
-    const step = (name: CopyMoveOrder['step']) => moveCopy(parts, { ...order, step: name }, () => undefined);
+    const told: string[] = [];
+    const step = (name: CopyMoveOrder['step']) => moveCopy(parts, { ...order, step: name }, (line) => told.push(line));
 
     await step('begin');
     // Its process still runs.
@@ -59,6 +60,7 @@ for (const [disk, place] of [
     rmSync(join(usual, 'packs', '1'));
     writeFileSync(join(usual, 'packs', '3'), 'd');
     await step('finish');
+    assert.match(told.at(-1) ?? '', /^100 % of .* 0 s left$/);
     const { ino } = statSync(join(to, 'packs', '3'));
     await step('finish');
     assert.equal(statSync(join(to, 'packs', '3')).ino, ino, 'what is there is not copied again');

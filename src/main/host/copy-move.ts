@@ -3,9 +3,10 @@
  * stay as they are: a move that fails, or is killed, has changed nothing. On the same disk files are linked, which
  * takes no time and no room; elsewhere packs, which only grow, are copied before the copy's process ends.
  */
-import { constants, existsSync } from 'node:fs';
+import { constants, existsSync, type Stats } from 'node:fs';
 import { copyFile, link, mkdir, open, readdir, readFile, rename, rm, stat, utimes, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
+import { ByteProgress } from '../../base/byte-progress.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { Problem } from '../../base/problem.ts';
@@ -43,7 +44,6 @@ interface Parts {
 /** In the new folder, until the old one is deleted: a command that is given again need not know that one. */
 const MOVED_FROM = 'moved-from';
 
-const MIB = 1024 * 1024;
 /** Files are given the time of others in whole milliseconds, and have finer ones themselves. */
 const TIMES_ARE_WHOLE_MS = 1;
 
@@ -58,7 +58,7 @@ export async function moveCopy(
   const usual = hostFiles.copy(dataFolder, storageGroup);
   const [from, to] = [order.from ?? usual, order.to ?? usual];
   if (step === 'begin') {
-    if (!(await isSameDisk(from, to))) await bring({ from, to, part: 'packs', onProgress });
+    if (!(await isSameDisk(from, to))) await bring({ from, to, part: 'packs', clock, onProgress });
     return {};
   }
   const document = await parts.readRegister();
@@ -74,7 +74,7 @@ export async function moveCopy(
   await copies.whenEnded({ storageGroup, copy }, document.version);
   const lock = await takeFolder({ folder: from, dataFolder, clock, logger });
   try {
-    await bring({ from, to, part: '', onProgress });
+    await bring({ from, to, part: '', clock, onProgress });
     await writeFile(join(to, MOVED_FROM), from, { mode: 0o600 });
   } finally {
     lock.release();
@@ -106,11 +106,12 @@ interface Bringing {
   readonly to: string;
   /** Below both; '' is everything. */
   readonly part: string;
+  readonly clock: Clock;
   readonly onProgress: (line: string) => void;
 }
 
 /** Afterwards `to` has what `from` has. What is there already, by size and time, is left. Problem('DiskFull' | …) */
-async function bring({ from, to, part, onProgress }: Bringing): Promise<void> {
+async function bring({ from, to, part, clock, onProgress }: Bringing): Promise<void> {
   try {
     await mkdir(join(to, part), { recursive: true, mode: 0o700 });
     const wanted = (await readdir(join(from, part), { withFileTypes: true, recursive: true })).map((entry) => ({
@@ -122,11 +123,19 @@ async function bring({ from, to, part, onProgress }: Bringing): Promise<void> {
       const path = join(entry.parentPath, entry.name).slice(to.length + 1);
       if (!names.has(path) && !isOfLock(path)) await rm(join(to, path), { recursive: true, force: true });
     }
-    let copiedBytes = 0;
+    const files: { path: string; sizeBytes: number }[] = [];
     for (const { path, isFolder } of wanted) {
       if (isFolder) await mkdir(join(to, path), { recursive: true, mode: 0o700 });
-      else if (!isOfLock(path)) copiedBytes += await bringFile(join(from, path), join(to, path));
-      if (copiedBytes > 0) onProgress(`${Math.ceil(copiedBytes / MIB)} MB are in ${to}`);
+      else if (!isOfLock(path)) {
+        const source = await unlessThere(join(from, path), join(to, path));
+        files.push({ path, sizeBytes: source?.size ?? 0 });
+      }
+    }
+    const totalBytes = files.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0);
+    const progress = totalBytes === 0 ? undefined : new ByteProgress(clock, totalBytes, onProgress);
+    for (const { path, sizeBytes } of files) {
+      await bringFile(join(from, path), join(to, path));
+      progress?.add(sizeBytes);
     }
     const folders = wanted.filter(({ isFolder }) => isFolder).map(({ path }) => join(to, path));
     for (const folder of [...folders, join(to, part), dirname(to)]) await syncFolderOnPool(folder);
@@ -139,19 +148,25 @@ function isOfLock(path: string): boolean {
   return path.startsWith(FOLDER_LOCK_NAME);
 }
 
-/** Returns how many bytes were copied. One that is gone by now is none. */
-async function bringFile(from: string, to: string): Promise<number> {
+/** Of `from`. Undefined when it is gone by now, or `to` is like it. */
+async function unlessThere(from: string, to: string): Promise<Stats | undefined> {
   const source = await stat(from).catch(unlessGone);
-  if (source === undefined) return 0;
+  if (source === undefined) return undefined;
   const target = await stat(to).catch(unlessGone);
-  if (target?.ino === source.ino && target.dev === source.dev) return 0;
-  if (target?.size === source.size && Math.abs(target.mtimeMs - source.mtimeMs) < TIMES_ARE_WHOLE_MS) return 0;
+  if (target?.ino === source.ino && target.dev === source.dev) return undefined;
+  if (target?.size === source.size && Math.abs(target.mtimeMs - source.mtimeMs) < TIMES_ARE_WHOLE_MS) return undefined;
+  return source;
+}
+
+async function bringFile(from: string, to: string): Promise<void> {
+  const source = await unlessThere(from, to);
+  if (source === undefined) return;
   await rm(to, { force: true });
   try {
     await link(from, to);
-    return 0;
+    return;
   } catch (error) {
-    if (errorCode(error) === 'ENOENT') return 0;
+    if (errorCode(error) === 'ENOENT') return;
     // Another disk, or one without links.
   }
   const partial = `${to}.part`;
@@ -164,7 +179,6 @@ async function bringFile(from: string, to: string): Promise<number> {
     await file.close();
   }
   await rename(partial, to);
-  return source.size;
 }
 
 function unlessGone(error: unknown): undefined {
