@@ -46,8 +46,9 @@ async function story(onAsked: Asked = () => undefined, messages = 700, largeByte
     void settle().then(() => clock.advance(1_000));
   };
   const port = { askSource: askOf(here), askTarget: askOf(there), passSource, clock };
-  const run = () => new MailboxMove(order, port).run(() => undefined);
-  return { here, there, mailbox, inbox, run };
+  const told: string[] = [];
+  const run = () => new MailboxMove(order, port).run((line) => told.push(line));
+  return { here, there, mailbox, inbox, run, clock, told };
 }
 
 function textsIn(store: StorageGroup): readonly string[] {
@@ -128,4 +129,13 @@ test('move mailbox: groups and forwardings that lead to it, and where its own ma
   assert.deepEqual(here.people.takers(idOf(SALES)), { keepsCopy: false, takerIds: [bo.id], elsewhere: [ANNA] });
   const anna = there.mailboxByAddress(ANNA)?.id ?? 0;
   assert.deepEqual(there.people.takers(anna), { keepsCopy: true, takerIds: [], elsewhere: [cy.address] });
+});
+
+test('move mailbox: page by page: it says how many of all messages are there, and the time left', async () => {
+  const { run, clock, told } = await story(async (_store, method): Promise<void> => {
+    if (method === copyMethods.takeMessages) await clock.advance(1_000);
+  });
+  await run();
+  assert.match(told[0] ?? '', /^anna@example.test: \d+ of 602 messages, \d+ a second, \d+ (s|min) left$/);
+  assert.equal(told.at(-1), `${ANNA}: 602 of 602 messages`);
 });

@@ -23,6 +23,7 @@ import type { MovedFolder, MovedMailbox } from '../../store/moving-mailbox.ts';
 import { mayHelp, patiently } from '../restore/merge-mailbox.ts';
 import { changeRegister } from './admin-orders.ts';
 import { ActiveCopy, type ActiveCopyParts } from './merge-threads.ts';
+import { MoveProgress } from './move-progress.ts';
 
 export interface MoveOrder {
   readonly guid: string;
@@ -139,7 +140,7 @@ export class MailboxMove {
       if (leftFor === storageGroup) return { leftMs: beginMs, address };
       if (leftFor !== null) throw elsewhere(address, leftFor);
       this.#checkTies(mailbox);
-      await this.#copy(mailbox, round === 0 ? (line) => onProgress(`${address}: ${line}`) : () => undefined);
+      await this.#copy(mailbox, round === 0 ? await this.#count(mailbox, onProgress) : undefined);
       await this.#askTarget(copyMethods.expectMailbox, description);
       const leftMs = this.#clock.monotonicMs();
       const isEnough = round >= ROUNDS_IN_USE && leftMs - beginMs < MAX_PAUSE_MS;
@@ -180,7 +181,16 @@ export class MailboxMove {
     );
   }
 
-  async #copy(mailbox: MovedMailbox, onProgress: (line: string) => void): Promise<void> {
+  async #count({ address, folders }: MovedMailbox, onProgress: (line: string) => void): Promise<MoveProgress> {
+    const progress = new MoveProgress(this.#clock, (line) => onProgress(`${address}: ${line}`));
+    for (const { id, name, uidValidity } of folders) {
+      const place = encodeBody({ guid: this.#order.guid, id, name, uidValidity });
+      if (uidValidity !== null) progress.expect(id, await this.#askSource(copyMethods.giveOutline, place));
+    }
+    return progress;
+  }
+
+  async #copy(mailbox: MovedMailbox, progress?: MoveProgress): Promise<void> {
     const prepared = decodeBody(preparedFoldersSchema, await this.#prepare(mailbox));
     const begins = new Map(prepared.map(({ id, uidNext }) => [id, uidNext]));
     for (const folder of mailbox.folders) {
@@ -190,7 +200,7 @@ export class MailboxMove {
       const place = { guid: this.#order.guid, id, name, uidValidity };
       if (uidValidity !== null) {
         const wanted = { ...place, sinceModseq: before?.modseq ?? 0, newFrom: begins.get(id) ?? 1 };
-        await this.#bringMessages(wanted, (uid) => onProgress(`${name}: messages up to ${uid} are there`));
+        await this.#bringMessages(wanted, (uid) => progress?.onCopied(id, uid));
       }
       await this.#bringItems(place);
       this.#copied.set(id, { version, modseq });
@@ -228,7 +238,7 @@ export class MailboxMove {
     for (let afterUid = 0; afterUid < MAX_UID; ) {
       const page = await this.#askSource(copyMethods.giveMessages, encodeBody({ ...wanted, afterUid }));
       const { throughUid } = decodeBody(throughUidSchema, await this.#askTarget(copyMethods.takeMessages, page));
-      if (throughUid < MAX_UID) onProgress(throughUid);
+      onProgress(throughUid);
       afterUid = throughUid;
     }
   }
@@ -248,7 +258,7 @@ export class MailboxMove {
   async #arrive(): Promise<void> {
     try {
       const { description, mailbox } = await this.#look();
-      await this.#copy(mailbox, () => undefined);
+      await this.#copy(mailbox);
       await this.#askTarget(copyMethods.arriveMailbox, description);
     } catch (error) {
       if (!isProblem(error) || mayHelp(error)) throw error;
