@@ -4,9 +4,10 @@
  */
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
+import type { CopyReport } from '../../src/admin/context.ts';
 import { FakeCluster, GROUP, IDENTITY } from '../../src/admin/testing/fake-cluster.ts';
 import { createAuthority } from '../../src/host/certificates.ts';
-import { barriers, openBrowser, STEP_LIMIT_MS, serveConsole, TOKEN } from '../support/console-page.ts';
+import { barriers, openBrowser, STEP_LIMIT_MS, serveConsole, TOKEN, withPageText } from '../support/console-page.ts';
 import { skipWithout } from '../support/skip-without.ts';
 
 const MAILBOXES = 10_000;
@@ -64,8 +65,15 @@ test('console: in Chromium: from the login to a command, with a failure in betwe
   await page.getByRole('link', { name: 'Mailboxes' }).press('Enter');
   await page.getByRole('cell', { name: EVIL }).waitFor();
   assert.notEqual(await page.title(), '1', 'what people typed stays text');
+  await page.getByRole('button', { name: 'Next' }).press('Enter');
+  await page.getByText('2 of 200').waitFor();
+  assert.equal(await page.getByRole('cell', { name: EVIL }).count(), 0);
   await page.getByLabel('Search').fill('postm');
   await page.getByText(`1 of ${MAILBOXES}`).waitFor();
+  assert.deepEqual(await barriers(page), []);
+
+  await page.getByRole('link', { name: 'Copies' }).press('Enter');
+  await page.getByRole('cell', { name: 'ServiceDown' }).waitFor();
   assert.deepEqual(await barriers(page), []);
 
   await page.getByRole('link', { name: 'History' }).press('Enter');
@@ -147,4 +155,59 @@ test('console: in Chromium: a page that nobody sees asks the host for nothing, a
   await show('visible');
   await again;
   await page.getByText('Live, seen by').waitFor();
+});
+
+/** Its passive copy has every kind of long work at once. */
+class WorkingCluster extends FakeCluster {
+  percent = 0;
+
+  override async copyReports(): Promise<readonly CopyReport[]> {
+    const { percent } = this;
+    const left = 100 - percent;
+    this.changeView('mbx01-node2', { replayQueueLength: 4 * left, seeding: left > 0 });
+    const seed = { totalBytes: 100, doneBytes: percent, fetchedBytes: 0, bytesPerSecond: 1, secondsLeft: left };
+    const upkeep = {
+      backups: { latestFullMs: null, latestIncrementalMs: null },
+      contentIndex: { state: 'Crawling', backlog: 200 * left, indexedLsn: 0, databaseLsn: 0, failure: null },
+      seed: left === 0 ? null : { ...seed, reason: 'its database is damaged' },
+    };
+    const defragmentation = { progress: left === 0 ? null : `${percent} % of 100.0 MiB, ${left} s left`, lastMs: null };
+    const maintenance = { damage: [], repairedBodies: 0, lastScrubMs: null, comparisons: [], defragmentation };
+    const reports = await super.copyReports();
+    return reports.map((report) => (report.host === 'mbx01-node2' ? { ...report, upkeep, maintenance } : report));
+  }
+}
+
+test('console: in Chromium: repair, index and defragmentation: bars that move and go, with the time left; then a wrong clock', {
+  skip: skipWithout(['chromium']),
+}, async () => {
+  const cluster = new WorkingCluster();
+  const { port, close } = await serveConsole(cluster);
+  after(close);
+  const browser = await openBrowser();
+  after(() => browser.close());
+  const page = await browser.newPage();
+  page.setDefaultTimeout(STEP_LIMIT_MS);
+  const shareOf = (name: RegExp): Promise<unknown> =>
+    page.getByRole('progressbar', { name }).evaluate((bar) => Reflect.get(bar, 'position'));
+  await page.goto(`http://127.0.0.1:${port}/#login/${TOKEN}`);
+  await withPageText(page, async () => {
+    assert.equal(await shareOf(/^400 log files to work off$/), 0);
+    cluster.percent = 75;
+    await page.getByText('is made anew: 75 %, 25 s left').waitFor();
+    for (const name of [
+      /^The copy on mbx01-node2 is made anew$/,
+      /^100 log files to work off, .+ left$/,
+      /^5000 messages to index for search, .+ left$/,
+      /^gives space back: 75 % of 100.0 MiB, 25 s left$/,
+    ])
+      assert.equal(await shareOf(name), 0.75, name.source);
+    assert.deepEqual(await barriers(page), []);
+
+    cluster.percent = 100;
+    cluster.clocksAheadMs = { 'mbx01-node2': 3_600_000 };
+    await page.getByRole('progressbar').first().waitFor({ state: 'detached' });
+    await page.getByRole('heading', { name: 'A clock is wrong' }).waitFor();
+    await page.getByText('Set the clock of that host').waitFor();
+  });
 });
