@@ -3,6 +3,7 @@
  * takes for the end of a message and another does not), so they are found here, in bytes cut anywhere, before anything
  * is accepted. Counting and looking only: nothing is ever repaired and passed on.
  */
+import { ControlBytes } from './control-bytes.ts';
 
 const LF = 0x0a;
 const CR = 0x0d;
@@ -62,21 +63,18 @@ export class ContentScanner {
     return chunk.length;
   }
 
-  /** From line end to line end: a look at each byte takes three times as long. */
   #addBody(chunk: Buffer, from: number): void {
     let at = from;
     if (this.#afterCr && chunk[at] === LF) at += 1;
     else if (this.#afterCr) this.#isClean = false;
-    if (chunk.includes(NUL, at)) this.#isClean = false;
     // A CR at the end may still get its LF.
     this.#afterCr = at < chunk.length && chunk[chunk.length - 1] === CR;
-    const body = chunk.subarray(0, chunk.length - (this.#afterCr ? 1 : 0));
-    while (this.#isClean) {
-      const lf = body.indexOf(LF, at);
-      const cr = body.indexOf(CR, at);
-      if (lf === -1 && cr === -1) return;
-      this.#isClean = cr !== -1 && lf === cr + 1;
-      at = lf + 1;
+    const end = chunk.length - (this.#afterCr ? 1 : 0);
+    const controls = new ControlBytes(chunk);
+    for (at = controls.next(at, end); at < end && this.#isClean; at = controls.next(at + 1, end)) {
+      const byte = chunk[at];
+      if (byte === CR && chunk[at + 1] === LF) at += 1;
+      else this.#isClean = byte !== CR && byte !== LF && byte !== NUL;
     }
   }
 

@@ -12,6 +12,7 @@
 import { present } from '../base/assert.ts';
 import { BYTES_A_TURN, type GiveWay } from '../base/turns.ts';
 import { OpenBoundaries } from './boundaries.ts';
+import { ControlBytes } from './control-bytes.ts';
 import { type Envelope, readEnvelope } from './envelope.ts';
 import { parseHeader } from './header.ts';
 import { MAX_BOUNDARY_BYTES, MAX_PART_DEPTH, MAX_PARTS } from './limits.ts';
@@ -93,6 +94,7 @@ const DASH = 0x2d;
 
 class StructureScanner {
   readonly #bytes: Buffer;
+  readonly #controls: ControlBytes;
   #position = 0;
   /** Line ends before `#position`. */
   #lineFeeds = 0;
@@ -105,6 +107,7 @@ class StructureScanner {
 
   constructor(bytes: Buffer) {
     this.#bytes = bytes;
+    this.#controls = new ControlBytes(bytes);
     this.#openMessage((message) => {
       this.#structure = message;
     });
@@ -147,7 +150,7 @@ class StructureScanner {
         const delimiter = this.#delimiterAt(index);
         if (delimiter !== undefined) return delimiter;
       }
-      const lineFeed = first === LF ? index : bytes.indexOf(LF, index + 1);
+      const lineFeed = first === LF ? index : this.#controls.nextLineFeed(index + 1);
       if (lineFeed !== -1) this.#lineFeeds += 1;
       index = lineFeed === -1 ? length : lineFeed + 1;
     }

@@ -1,0 +1,24 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import fc from 'fast-check';
+import { ControlBytes } from './control-bytes.ts';
+
+/** Runs of any length, of bytes beside the bounds at which a borrow could go wrong. */
+const run = fc.tuple(
+  fc.constantFrom(0, 9, 10, 13, 14, 15, 0x7f, 0x80, 0x8a, 0x8d, 0x8e, 0xff),
+  fc.oneof(fc.nat(3), fc.nat(200)),
+);
+const anyBytes = fc.array(run).map((runs) => Buffer.concat(runs.map(([byte, length]) => Buffer.alloc(length, byte))));
+
+test('control bytes: any bytes, from any place: found where a look at each byte finds them', () => {
+  const property = fc.property(anyBytes, fc.nat(3), (whole, skipped) => {
+    const bytes = whole.subarray(skipped);
+    const controls = new ControlBytes(bytes);
+    for (let from = bytes.length, first = bytes.length; from >= 0; from--) {
+      if ((bytes[from] ?? 14) < 14) first = from;
+      assert.equal(controls.next(from, bytes.length), first);
+      assert.equal(controls.nextLineFeed(from), bytes.indexOf(10, from));
+    }
+  });
+  fc.assert(property, { seed: 1, numRuns: 500 });
+});
