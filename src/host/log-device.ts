@@ -40,7 +40,7 @@ interface Operation {
 export class ThreadLogDevice implements LogDevice {
   readonly #root: string;
   readonly #worker: Worker;
-  readonly #staging = new Uint8Array(new SharedArrayBuffer(STAGING_BYTES));
+  readonly #staging = Buffer.from(new SharedArrayBuffer(STAGING_BYTES));
   readonly #ring = new StagingRing(STAGING_BYTES);
   readonly #ended = deferred<void>();
   #waiting: Operation[] = [];
@@ -138,8 +138,8 @@ export class ThreadLogDevice implements LogDevice {
     request.from = from;
     let at = from;
     for (const chunk of operation.chunks) {
-      this.#staging.set(chunk, at);
-      at += chunk.length;
+      // Not `set`: into shared memory it goes byte by byte, unless both sides happen to be aligned alike.
+      at += Buffer.from(chunk.buffer, chunk.byteOffset, chunk.length).copy(this.#staging, at);
     }
     return true;
   }

@@ -10,6 +10,7 @@ import { assert } from '../base/assert.ts';
 import { DrainWaiters } from '../base/drain-waiters.ts';
 import { type Channel, type Frame, frameLength, frameParts, networkLimits } from '../base/network.ts';
 import { messageOf } from '../base/problem.ts';
+import { ReusedBlocks } from '../base/reused-blocks.ts';
 import { ByteQueue } from './byte-queue.ts';
 import { FrameDecoder } from './frame-decoder.ts';
 import { keyOfCertificate } from './identity.ts';
@@ -24,6 +25,8 @@ const TURN_BYTES = 256 * 1024;
 
 /** Less is copied into one piece as quickly. */
 const LEAST_GATHERED_BYTES = 16 * 1024;
+/** For all connections of the process. */
+const blocks = new ReusedBlocks(TURN_BYTES, 4);
 
 /** Whom a certificate of the cluster's authority names. */
 export type Holder =
@@ -131,8 +134,8 @@ export class TlsChannel implements Channel {
     const taken = (): void => this.#onWritten(length, isLast);
     const [first] = parts;
     if (parts.length === 1 && first !== undefined) return void this.#socket.write(first, taken);
-    if (this.#socket instanceof TLSSocket || length < LEAST_GATHERED_BYTES)
-      return void this.#socket.write(Buffer.concat(parts, length), taken);
+    if (length < LEAST_GATHERED_BYTES) return void this.#socket.write(Buffer.concat(parts, length), taken);
+    if (this.#socket instanceof TLSSocket) return this.#writeJoined(parts, length, taken);
     // The system gathers them, and nothing is copied here.
     this.#socket.cork();
     for (const [index, part] of parts.entries())
@@ -140,15 +143,29 @@ export class TlsChannel implements Channel {
     this.#socket.uncork();
   }
 
+  /** TLS wants one piece. A block for each of many pieces that wait would be far more memory than they are. */
+  #writeJoined(parts: readonly Uint8Array[], length: number, taken: () => void): void {
+    const block = this.#socket.writableLength < TURN_BYTES / 4 ? blocks.take() : Buffer.allocUnsafeSlow(length);
+    let at = 0;
+    for (const part of parts) {
+      block.set(part, at);
+      at += part.length;
+    }
+    this.#socket.write(block.subarray(0, length), () => {
+      blocks.giveBack(block);
+      taken();
+    });
+  }
+
   #onWritten(bytes: number, isLast: boolean): void {
     this.#writtenBytes += bytes;
     while ((this.#toBeTaken[0]?.endBytes ?? Number.POSITIVE_INFINITY) <= this.#writtenBytes)
       this.#toBeTaken.shift()?.taken();
+    this.#releaseDrained();
     if (!isLast) this.#onPieceTaken();
   }
 
   #onPieceTaken(): void {
-    this.#releaseDrained();
     setImmediate(() => {
       this.#isPieceUnderWay = false;
       this.#flush();
