@@ -13,6 +13,7 @@ import { SMTPConnection } from 'smtp-server/lib/smtp-connection.js';
 import type { Clock } from '../base/clock.ts';
 import type { Logger } from '../base/logger.ts';
 import { messageOf } from '../base/problem.ts';
+import { BYTES_A_TURN } from '../base/turns.ts';
 import type { Verdict } from './acceptance.ts';
 import { DotDecoder } from './dot-decoder.ts';
 import type { ReceptionLimits } from './limits.ts';
@@ -21,6 +22,7 @@ import type { OpenNamelessFile } from './received-bytes.ts';
 import type { ReceivingMemory } from './receiving-memory.ts';
 import { type Reply, replies } from './replies.ts';
 import type { Login, LoginExchange, LoginOutcome } from './smtp-listener.ts';
+import { SharedTurns } from './smtp-turns.ts';
 
 /** `5.7.1 text`: then the library adds no code of its own. */
 const ENHANCED = /^[245]\.\d{1,3}\.\d{1,3} /;
@@ -253,14 +255,22 @@ export class SmtpSession extends SMTPConnection {
   }
 }
 
+/** So much of each message is read at once, whatever others send. */
+const SHORT_MESSAGE_BYTES = 64 * 1024;
+/** For all connections, since they have one thread. */
+const turns = new SharedTurns();
+
 /** For one message, in place of the library's own way (dot-decoder.ts says why). */
 function decodeInto(stream: DataStream, parser: Parser): void {
   const decoder = new DotDecoder();
+  let sizeBytes = 0;
   parser._feedDataStream = (chunk, done) => {
+    sizeBytes += chunk.length;
     const { content, rest, dots } = decoder.decode(chunk);
     if (rest !== undefined) return parser._endDataMode(content, rest, done);
     const goOn = (): void => {
-      if (dots > DOTS_A_TURN) setImmediate(done);
+      if (dots > DOTS_A_TURN) turns.spend(BYTES_A_TURN, done);
+      else if (sizeBytes > SHORT_MESSAGE_BYTES) turns.spend(chunk.length, done);
       else done();
     };
     if (stream.writable) stream.write(content, goOn);

@@ -1,0 +1,24 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { setImmediate as turn } from 'node:timers/promises';
+import { BYTES_A_TURN } from '../base/turns.ts';
+import { SharedTurns } from './smtp-turns.ts';
+
+const CHUNK_BYTES = 64 * 1024;
+const CHUNKS = 100;
+
+for (const senders of [1, 5, 64, 500])
+  test(`shared turns: ${senders} send as quickly as they are read: a turn is bounded, and all come to their end`, async () => {
+    const turns = new SharedTurns();
+    let readBytes = 0;
+    const read = (left: number): void => {
+      readBytes += CHUNK_BYTES;
+      if (left > 1) turns.spend(CHUNK_BYTES, () => read(left - 1));
+    };
+    for (let sender = 0; sender < senders; sender++) read(CHUNKS);
+    while (readBytes < senders * CHUNKS * CHUNK_BYTES) {
+      const before = readBytes;
+      await turn();
+      assert.ok(readBytes > before && readBytes - before <= 2 * BYTES_A_TURN, `${readBytes - before} bytes`);
+    }
+  });

@@ -1,0 +1,37 @@
+/**
+ * Long messages that come at once share one turn. Node reads up to 2 MiB from each socket before it goes on. With 64
+ * quick senders a turn took a third of a second, and a short message needs several. So a connection is read on only
+ * while the turn has room. Otherwise it stands in line, and TCP makes its sender wait.
+ */
+import { BYTES_A_TURN } from '../base/turns.ts';
+
+export class SharedTurns {
+  /** At most one for each connection. */
+  readonly #waiting: { readonly bytes: number; readonly readOn: () => void }[] = [];
+  #spentBytes = 0;
+  #isPlanned = false;
+
+  /** A connection has made the work of `bytes`, and is likely to make as much with its next chunk. */
+  spend(bytes: number, readOn: () => void): void {
+    this.#spentBytes += bytes;
+    this.#plan();
+    if (this.#spentBytes < BYTES_A_TURN && this.#waiting.length === 0) readOn();
+    else this.#waiting.push({ bytes, readOn });
+  }
+
+  #plan(): void {
+    if (this.#isPlanned) return;
+    this.#isPlanned = true;
+    setImmediate(() => this.#nextTurn());
+  }
+
+  #nextTurn(): void {
+    this.#isPlanned = false;
+    this.#spentBytes = 0;
+    let count = 0;
+    for (let bytes = 0; bytes < BYTES_A_TURN && count < this.#waiting.length; count++)
+      bytes += this.#waiting[count]?.bytes ?? 0;
+    for (const { readOn } of this.#waiting.splice(0, count)) readOn();
+    if (this.#waiting.length > 0) this.#plan();
+  }
+}
