@@ -12,7 +12,7 @@ import type net from 'node:net';
 import tls from 'node:tls';
 import { type Cancel, type Clock, sleep } from '../base/clock.ts';
 import type { Logger } from '../base/logger.ts';
-import { type Channel, frameLength, networkLimits } from '../base/network.ts';
+import { type Channel, frameLength } from '../base/network.ts';
 import { messageOf } from '../base/problem.ts';
 import { type ActiveCopy, type CopyFinder, mayLackSince } from '../directory/copy-finder.ts';
 import type { CopyLanes } from '../directory/copy-lanes.ts';
@@ -45,6 +45,8 @@ export const imapConnectionLimits = {
   closeTimeoutMs: 5_000,
   /** Unread bytes for the client, above which the session is made to wait. */
   highWaterBytes: 1024 * 1024,
+  /** Bytes of the client that wait for its session, above which it is not read. Each connection may have as many. */
+  unsentBytes: 64 * 1024,
 };
 
 export interface ImapConnectionOptions {
@@ -383,9 +385,9 @@ export class ImapConnection {
     const channel = this.#channel;
     if (channel === undefined) return;
     this.#say(channel, bytes);
-    if (channel.unsentBytes <= networkLimits.highWaterBytes) return;
+    if (channel.unsentBytes <= imapConnectionLimits.unsentBytes) return;
     this.#socket.pause();
-    void channel.drained().then(() => {
+    void channel.drained(imapConnectionLimits.unsentBytes).then(() => {
       // A channel that ends is drained too. What was read before there is another one would go nowhere.
       if (this.#channel === channel) this.#socket.resume();
     });

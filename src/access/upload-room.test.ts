@@ -6,20 +6,20 @@ import { UploadRoom, uploadLimits } from './upload-room.ts';
 
 const MIB = 1024 * 1024;
 
-test('upload room: forty people stop in the middle of a large message: a bounded part is held, and others get their turn', async () => {
+test('upload room: forty sessions stop in the middle of a large message: a bounded part is held, and others get their turn', async () => {
   const world = await makeWorld();
   const uploads = new UploadRoom(world.clock);
   const clients = Array.from({ length: 40 }, () => new Client(world, { uploads }));
   const begun = clients.map((client) => client.say(`a APPEND INBOX {${20 * MIB}}`));
   for (const client of clients) await client.settle();
-  assert.ok(uploads.bytes <= uploadLimits.maxBytes && uploads.bytes > uploadLimits.maxBytes / 2);
+  assert.ok(uploads.bytes <= uploadLimits.shareBytes && uploads.bytes > uploadLimits.shareBytes / 2);
   // Whoever sends little goes by.
   const quick = new Client(world, { uploads });
   assert.match(await quick.say('a APPEND INBOX {5+}', 'hello'), /^a OK/m);
   const last = new Client(world, { uploads });
-  const message = Buffer.alloc(MIB, 'x').toString('latin1');
+  const message = Buffer.alloc(5 * MIB, 'x').toString('latin1');
   let isTaken = false;
-  const taken = last.say(`a APPEND INBOX {${MIB}+}`, message).then((answer) => {
+  const taken = last.say(`a APPEND INBOX {${5 * MIB}+}`, message).then((answer) => {
     isTaken = true;
     return answer;
   });
@@ -35,9 +35,12 @@ test('upload room: forty people stop in the middle of a large message: a bounded
   assert.equal(uploads.bytes, 0);
 });
 
+let lastMailboxId = 0;
+
 /** Somebody who uploads, and leaves when he is told to give way. */
-function uploaderIn(uploads: UploadRoom) {
+function uploaderIn(uploads: UploadRoom, mailboxId = ++lastMailboxId) {
   const uploader = {
+    mailboxId,
     isGone: false,
     giveWay() {
       uploader.isGone = true;
@@ -75,4 +78,18 @@ test('upload room: a client whose message is whole is never told that nothing mo
   await clock.advance(uploadLimits.silenceMs + uploadLimits.lookMs);
   await taken;
   assert.deepEqual([whole.isGone, stopped.isGone], [false, true]);
+});
+
+test('upload room: one person stops in the middle of 34 large messages: another one does not wait for him', async () => {
+  const uploads = new UploadRoom(new ManualClock());
+  const his = Array.from({ length: 34 }, () => uploaderIn(uploads, 1_000));
+  for (const uploader of his) void uploads.reserve(50 * MIB, uploader);
+  assert.equal(uploads.bytes, 50 * MIB);
+  void uploads.reserve(45 * MIB, uploaderIn(uploads));
+  assert.equal(uploads.bytes, 95 * MIB);
+  for (const uploader of his) {
+    assert.equal(uploads.bytes, 95 * MIB, 'his next one has its turn');
+    uploads.release(uploader);
+  }
+  assert.equal(uploads.bytes, 45 * MIB);
 });

@@ -3,12 +3,16 @@
  * has it. Who finds no room waits, and his connection with him; nobody is refused for it. Who holds room and has
  * fallen silent gives way when others wait. One APPEND may bring several messages: when all who hold room wait for
  * more of it, the last one gives way.
+ *
+ * One person has a share of the room. What he uploads beyond it waits for his own messages, and others go by.
  */
 import type { Clock } from '../base/clock.ts';
 
 export const uploadLimits = {
   /** Two of the largest messages, and more of all others. */
   maxBytes: 128 * 1024 * 1024,
+  /** Of one mailbox's sessions. */
+  shareBytes: 64 * 1024 * 1024,
   /** Smaller ones do not wait. */
   smallBytes: 64 * 1024,
   silenceMs: 30_000,
@@ -16,6 +20,7 @@ export const uploadLimits = {
 };
 
 export interface Uploader {
+  readonly mailboxId: number;
   giveWay(): void;
 }
 
@@ -33,6 +38,8 @@ interface Wait {
 export class UploadRoom {
   readonly #clock: Clock;
   readonly #held = new Map<Uploader, Hold>();
+  /** By mailbox; the holders oldest first. */
+  readonly #shares = new Map<number, { bytes: number; readonly holders: Set<Uploader> }>();
   /** In the order in which they came. */
   readonly #waiting = new Map<Uploader, Wait>();
   #bytes = 0;
@@ -49,13 +56,10 @@ export class UploadRoom {
   /** Resolves when there is room, or the uploader has left or gives way. One at a time for each uploader. */
   reserve(bytes: number, uploader: Uploader): Promise<void> {
     if (bytes < uploadLimits.smallBytes) return Promise.resolve();
-    if (this.#waiting.size === 0 && this.#fits(bytes)) {
-      this.#hold(bytes, uploader);
-      return Promise.resolve();
-    }
-    this.#look();
     return new Promise((go) => {
       this.#waiting.set(uploader, { bytes, go });
+      this.#letIn();
+      if (this.#waiting.has(uploader)) this.#look();
     });
   }
 
@@ -73,8 +77,13 @@ export class UploadRoom {
 
   /** The storage group has it, or it will not come any more. */
   release(uploader: Uploader): void {
-    this.#bytes -= this.#held.get(uploader)?.bytes ?? 0;
+    if (!this.#held.has(uploader) && !this.#waiting.has(uploader)) return;
+    const bytes = this.#held.get(uploader)?.bytes ?? 0;
+    this.#bytes -= bytes;
     this.#held.delete(uploader);
+    const share = this.#shares.get(uploader.mailboxId);
+    if (share?.holders.delete(uploader) === true) share.bytes -= bytes;
+    if (share?.holders.size === 0) this.#shares.delete(uploader.mailboxId);
     this.#endWait(uploader);
     this.#letIn();
   }
@@ -83,8 +92,18 @@ export class UploadRoom {
     return this.#held.size === 0 || this.#bytes + bytes <= uploadLimits.maxBytes;
   }
 
+  /** The first of his sessions always is, or they could all wait for each other. */
+  #isWithinShare(bytes: number, uploader: Uploader): boolean {
+    const share = this.#shares.get(uploader.mailboxId);
+    if (share === undefined) return true;
+    const [first] = share.holders;
+    return first === uploader || share.bytes + bytes <= uploadLimits.shareBytes;
+  }
+
   #hold(bytes: number, uploader: Uploader): void {
     this.#bytes += bytes;
+    const share = this.#shares.get(uploader.mailboxId) ?? { bytes: 0, holders: new Set() };
+    this.#shares.set(uploader.mailboxId, { bytes: share.bytes + bytes, holders: share.holders.add(uploader) });
     const hold = this.#held.get(uploader) ?? { bytes: 0, heardMs: 0 };
     this.#held.set(uploader, { bytes: hold.bytes + bytes, heardMs: this.#clock.monotonicMs() });
   }
@@ -98,6 +117,7 @@ export class UploadRoom {
   /** One after the other: a large one that others pass by would never find room. */
   #letIn(): void {
     for (const [uploader, { bytes }] of this.#waiting) {
+      if (!this.#isWithinShare(bytes, uploader)) continue;
       if (!this.#fits(bytes)) return;
       this.#hold(bytes, uploader);
       this.#endWait(uploader);

@@ -16,7 +16,7 @@ import type { ReusedBlocks } from '../../base/reused-blocks.ts';
 import type { Once } from '../../store/command-memory.ts';
 import type { MailStore } from '../../store/mail-store.ts';
 import { type SessionLimits, sessionLimits } from '../limits.ts';
-import type { UploadRoom } from '../upload-room.ts';
+import type { Uploader, UploadRoom } from '../upload-room.ts';
 import { capabilitiesAfterLogin } from './capability.ts';
 import type { Completion, SessionContext } from './command.ts';
 import { Continuity } from './continuity.ts';
@@ -95,7 +95,7 @@ export class ImapSession implements SessionContext {
   readonly #onRest: ImapSessionOptions['onRest'];
   readonly #continuity: Continuity;
   readonly #uploads: UploadRoom | undefined;
-  readonly #uploader = { giveWay: () => void this.bye('Nothing more came of the message') };
+  readonly #uploader: Uploader;
   readonly #silence: Silence;
 
   constructor(options: ImapSessionOptions) {
@@ -110,6 +110,7 @@ export class ImapSession implements SessionContext {
     this.#onRest = options.onRest;
     this.#continuity = new Continuity(options.store, options.connectionId);
     this.#uploads = options.uploads;
+    this.#uploader = { mailboxId: options.mailboxId, giveWay: () => void this.bye('Nothing more came of the message') };
     this.#reader = new CommandReader(this.limits.command);
     this.slice = new Slice(options.clock, this.limits.sliceMs, options.yieldTurn);
     this.out = new Output({
