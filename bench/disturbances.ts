@@ -2,10 +2,11 @@
  * What one user does that is much work, in a thread of its own: whoever measures the others meanwhile must not wait for
  * it himself. The thread is told a name from DISTURBANCES, and says when it is done.
  */
+import { setTimeout as pause } from 'node:timers/promises';
 import { isMainThread, parentPort, workerData } from 'node:worker_threads';
 import { ImapClient } from '../tests/support/imap-client.ts';
 import { LineSocket } from '../tests/support/line-socket.ts';
-import { SmtpClient } from '../tests/support/smtp-client.ts';
+import type { SmtpClient } from '../tests/support/smtp-client.ts';
 
 export interface Place {
   readonly address: string;
@@ -17,9 +18,12 @@ export interface Place {
 const LINE = 'The quick brown fox jumps over the lazy dog, and nobody is awake to see it.\r\n';
 const PARTS = 250;
 const ANSWER_TIMEOUT_MS = 60_000;
+const LARGEST_BYTES = 50_000_000;
+/** Of those who have stopped in the middle. */
+const SILENCE_MS = 3_000;
 
-function mailOf(bytes: number): string {
-  return `Subject: large\r\n\r\n${LINE.repeat(Math.ceil(bytes / LINE.length))}`;
+function mailOf(bytes: number, line = LINE): string {
+  return `Subject: large\r\n\r\n${line.repeat(Math.ceil(bytes / line.length))}`;
 }
 
 function mailWithParts(): string {
@@ -40,12 +44,16 @@ export async function deliver(client: SmtpClient, user: string, mail: string): P
   if (outcome !== 'acknowledged') throw new Error(`The delivery is ${outcome}`);
 }
 
-function large(bytes: number) {
-  return async ({ address, ports, user }: Place, begin: () => void): Promise<void> => {
-    const smtp = new SmtpClient({ address, port: ports['smtp'] ?? 0, protocol: 'smtp' });
+/** `line`: as it is on the wire. */
+function large(bytes: number, line = LINE) {
+  return async (place: Place, begin: () => void): Promise<void> => {
+    const mail = Buffer.from(`${mailOf(bytes, line)}.\r\n`);
+    const socket = await atData(place);
     begin();
-    await deliver(smtp, user, mailOf(bytes));
-    smtp.close();
+    socket.write(mail);
+    const reply = await socket.readLine();
+    if (!reply.startsWith('250')) throw new Error(`The mail is answered with ${reply}`);
+    socket.destroy();
   };
 }
 
@@ -61,15 +69,64 @@ function ask(mail: () => string, command: string) {
   };
 }
 
-/** Without waiting for any answer but the last. */
-async function flood({ address, ports, user, password }: Place, begin: () => void): Promise<void> {
+async function loggedIn({ address, ports, user, password }: Place): Promise<LineSocket> {
   const socket = await LineSocket.open(address, ports['imap'] ?? 0, ANSWER_TIMEOUT_MS);
   socket.write(`a LOGIN "${user}" "${password}"\r\n`);
   while (!(await socket.readLine()).startsWith('a OK'));
+  return socket;
+}
+
+/** Without waiting for any answer but the last. */
+async function flood(place: Place, begin: () => void): Promise<void> {
+  const socket = await loggedIn(place);
   begin();
   socket.write(`${'n NOOP\r\n'.repeat(100_000)}last NOOP\r\n`);
   while (!(await socket.readLine()).startsWith('last OK'));
   socket.destroy();
+}
+
+/** A connection that may send its message now. */
+async function atData({ address, ports, user }: Place): Promise<LineSocket> {
+  const socket = await LineSocket.open(address, ports['smtp'] ?? 0, ANSWER_TIMEOUT_MS);
+  await socket.readLine();
+  for (const command of ['HELO bench.test', 'MAIL FROM:<bench@bench.test>', `RCPT TO:<${user}>`, 'DATA']) {
+    socket.write(`${command}\r\n`);
+    const reply = await socket.readLine();
+    if (!/^[23]/.test(reply)) throw new Error(`${command} is answered with ${reply}`);
+  }
+  return socket;
+}
+
+async function halfMails(place: Place, begin: () => void): Promise<void> {
+  const half = Buffer.from(mailOf(LARGEST_BYTES / 2));
+  const sockets = await Promise.all(Array.from({ length: 64 }, () => atData(place)));
+  begin();
+  await Promise.all(sockets.map((socket) => socket.written(half)));
+  await pause(SILENCE_MS);
+  for (const socket of sockets) socket.destroy();
+}
+
+/** Those for whom there is no room are not read, so nobody waits until all is written. */
+async function halfUploads(place: Place, begin: () => void): Promise<void> {
+  const half = Buffer.from(mailOf(LARGEST_BYTES / 2));
+  const sockets: LineSocket[] = [];
+  while (sockets.length < 34) sockets.push(await loggedIn(place));
+  begin();
+  for (const socket of sockets) {
+    socket.write(`b APPEND INBOX {${LARGEST_BYTES}+}\r\n`);
+    socket.write(half);
+  }
+  await pause(2 * SILENCE_MS);
+  for (const socket of sockets) socket.destroy();
+}
+
+async function guesses({ address, ports, user }: Place, begin: () => void): Promise<void> {
+  const open = () => LineSocket.open(address, ports['imap'] ?? 0, ANSWER_TIMEOUT_MS);
+  const sockets = await Promise.all(Array.from({ length: 150 }, open));
+  begin();
+  for (const [index, socket] of sockets.entries()) socket.write(`a LOGIN "${user}" "guess ${index}"\r\n`);
+  await pause(SILENCE_MS);
+  for (const socket of sockets) socket.destroy();
 }
 
 const words = Array.from({ length: 75 }, (_, index) => `NOT TEXT "word${index}"`);
@@ -82,7 +139,7 @@ type Disturbance = (place: Place, begin: () => void) => Promise<void>;
 export const DISTURBANCES: Readonly<Record<string, Disturbance>> = {
   'nothing else': async (_place, begin) => {
     begin();
-    await new Promise((resolve) => setTimeout(resolve, 3_000));
+    await pause(3_000);
   },
   'a mail of 12 MB comes': large(12_000_000),
   'a mail of 45 MB comes': large(45_000_000),
@@ -90,6 +147,10 @@ export const DISTURBANCES: Readonly<Record<string, Disturbance>> = {
   'FETCH of 250 choices of header fields': ask(mailWithParts, `FETCH * (${headers.join(' ')})`),
   'FETCH of 250 part headers': ask(mailWithParts, `FETCH * (${parts.join(' ')})`),
   '1 MB of NOOPs at once': flood,
+  'a mail of 12 MB whose lines are dots': large(12_000_000, '..\r\n'),
+  '64 mails of 50 MB stop in the middle': halfMails,
+  '34 APPENDs of 50 MB stop in the middle': halfUploads,
+  '150 wrong logins': guesses,
 };
 
 if (!isMainThread && parentPort !== null) {

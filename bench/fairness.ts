@@ -8,13 +8,16 @@ import { SmtpClient } from '../tests/support/smtp-client.ts';
 import { DemoCluster, pause } from './demo-cluster.ts';
 import { DISTURBANCES, deliver, logIn, type Place } from './disturbances.ts';
 import type { PartOptions } from './part.ts';
-import { type Cell, milliseconds, printTable } from './table.ts';
+import { forgetPeak, type ProcessFacts, peakBytes } from './processes.ts';
+import { type Cell, milliseconds, printTable, whole } from './table.ts';
 
 export const NOOP_EVERY_MS = 20;
 export const DELIVERY_EVERY_MS = 100;
 export const SMALL_MAIL = 'Subject: small\r\n\r\nhello\r\n';
 /** What was begun is waited for. */
 const AFTERMATH_MS = 500;
+/** Of these the largest memory is told. */
+const ROLES = ['copy', 'hub', 'access'];
 
 interface Waits {
   readonly noopMs: number;
@@ -32,17 +35,24 @@ export async function benchFairness({ folder }: PartOptions): Promise<void> {
     if (!reader || !disturber || !receiver) throw new Error('The cluster has too few users');
     const rows: Cell[][] = [];
     for (const name of Object.keys(DISTURBANCES)) {
+      const processes = cluster.processes();
+      for (const { pid } of processes) forgetPeak(pid);
       const { noopMs, deliveryMs, tookMs } = await measure({ reader, disturber, receiver }, name);
-      rows.push([name, milliseconds(noopMs), milliseconds(deliveryMs), milliseconds(tookMs)]);
+      const peaks = ROLES.map((role) => whole(peakOf(processes, role) / 1e6));
+      rows.push([name, ...[noopMs, deliveryMs, tookMs].map(milliseconds), ...peaks]);
     }
     printTable(
       'fairness: the longest that others wait while one user does this',
-      ['what', 'NOOP ms', 'delivery ms', 'it takes ms'],
+      ['what', 'NOOP ms', 'delivery ms', 'it takes ms', ...ROLES.map((role) => `${role} MB`)],
       rows,
     );
   } finally {
     await cluster.stop();
   }
+}
+
+function peakOf(processes: readonly ProcessFacts[], role: string): number {
+  return Math.max(...processes.filter((each) => each.role === role).map(({ pid }) => peakBytes(pid)));
 }
 
 async function measure(

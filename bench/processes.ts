@@ -3,7 +3,7 @@
  */
 
 import { execFileSync } from 'node:child_process';
-import { readdirSync, readFileSync } from 'node:fs';
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { KIB } from './table.ts';
 
 export interface ProcessFacts {
@@ -45,6 +45,11 @@ export function residentBytes(pid: number): number {
 export function peakBytes(pid: number): number {
   const line = /VmHWM:\s+(\d+) kB/.exec(read(`/proc/${pid}/status`));
   return Number(line?.[1] ?? 0) * KIB;
+}
+
+/** `peakBytes` counts from now on (proc(5), clear_refs). */
+export function forgetPeak(pid: number): void {
+  writeFileSync(`/proc/${pid}/clear_refs`, '5');
 }
 
 export function processorTimes(pid: number): ProcessorTimes {

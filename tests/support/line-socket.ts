@@ -61,6 +61,11 @@ export class LineSocket {
     this.#socket.write(bytes);
   }
 
+  /** Resolves when the system has taken all of it, or the connection has ended. */
+  written(bytes: Uint8Array): Promise<void> {
+    return new Promise((resolve) => this.#socket.write(bytes, () => resolve()));
+  }
+
   /** Without its line end, as latin1. */
   async readLine(): Promise<string> {
     const end = await this.#until((buffer) => {
