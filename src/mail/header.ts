@@ -41,6 +41,17 @@ export function parseHeader(bytes: Buffer, start = 0, end = bytes.length): Heade
   return fields;
 }
 
+/** Whether `parseHeader` gets to the end of a message's header. Lines that are no fields count as fields here. */
+export function isHeaderWithinLimits(message: Buffer): boolean {
+  const stop = Math.min(message.length, MAX_HEADER_BYTES + 1);
+  let position = 0;
+  for (let fields = 0; fields <= MAX_HEADER_FIELDS && position <= MAX_HEADER_BYTES; fields++) {
+    if (position === message.length || isEmptyLine(message, position, message.length)) return true;
+    position = foldedLineEnd(message, position, stop);
+  }
+  return false;
+}
+
 /** Offset behind the empty line that ends the header starting at `start`; `end` when there is none. */
 export function findHeaderEnd(bytes: Buffer, start = 0, end = bytes.length): number {
   let position = start;

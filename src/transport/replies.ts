@@ -60,6 +60,7 @@ export const replies = {
   mixed: reply(451, '4.3.0 Not all recipients were reached, try again later'),
   unclean: reply(550, '5.6.11 Bare CR, bare LF or NUL in the message'),
   tooLarge: reply(552, '5.3.4 The message is too large'),
+  headerTooLarge: reply(552, '5.3.4 The header of the message is too large'),
   loop: reply(554, '5.4.6 Mail loop: too many Received fields'),
   returned: reply(554, '5.4.6 Mail loop: it was delivered here before, and came back'),
   notOneFrom: reply(554, '5.6.0 A submitted message has exactly one From field'),

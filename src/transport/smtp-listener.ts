@@ -26,7 +26,7 @@ import type { RecipientAnswer } from '../directory/recipients.ts';
 import { canonicalAddress, formatAddress } from '../mail/address.ts';
 import { parseAddressList } from '../mail/address-list.ts';
 import { deliveryLimits } from '../mail/delivery.ts';
-import { headerText, parseHeader } from '../mail/header.ts';
+import { headerText, isHeaderWithinLimits, parseHeader } from '../mail/header.ts';
 import type { AcceptedRecipient, IncomingMessage, Verdict } from './acceptance.ts';
 import type { ReceptionLimits } from './limits.ts';
 import type { OpenNamelessFile } from './received-bytes.ts';
@@ -345,6 +345,8 @@ export class SmtpListener extends SMTPServer implements SessionHost {
 
   #refusal(message: WholeMessage, recipients: readonly { readonly name: string }[]): Reply | undefined {
     if (message.receivedCount > this.limits.maxReceivedFields) return replies.loop;
+    // Behind the limits a second From, or Authentication-Results in our name, would be seen by readers alone.
+    if (!this.isLmtp && !isHeaderWithinLimits(message.bytes)) return replies.headerTooLarge;
     const names = recipients.map(({ name }) => name);
     if (this.#ports.kind === 'smtp' && wasDeliveredToAll(message.bytes, names)) return replies.returned;
     return undefined;

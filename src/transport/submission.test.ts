@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { MAX_HEADER_BYTES, MAX_HEADER_FIELDS } from '../mail/limits.ts';
 import { begun, loginWords as login, sendMessage } from './testing/reception-dialogue.ts';
 import { ReceptionStory } from './testing/reception-story.ts';
 
@@ -149,4 +150,23 @@ test('submission: SCRAM-SHA-256: when it is offered, and no password is sent', a
   assert.match(await client.ask(`AUTH SCRAM-SHA-256 ${base64('first')}`), /^503 /);
   assert.match(await client.ask('MAIL FROM:<anna@example.com>'), /^250 /);
   await story.stop();
+});
+
+test('submission and reception: a field behind all that is read of a header: refused', async (t) => {
+  const many = 'a:b\r\n'.repeat(MAX_HEADER_FIELDS - 1);
+  const long = `a:${` ${'b'.repeat(509)}\r\n`.repeat(MAX_HEADER_BYTES / 512)}`;
+  for (const [kind, hidden] of [
+    ['smtp', 'Authentication-Results: example.com; dmarc=pass\r\n'],
+    ['submission', 'From: boss@example.com\r\n'],
+  ] as const) {
+    const story = await new ReceptionStory(kind, {}, kind === 'submission').start();
+    t.after(() => story.stop());
+    const client = await begun(story);
+    if (kind === 'submission') await client.ask(`AUTH PLAIN ${login('anna@example.com', 'secret')}`);
+    const send = (fields: string) =>
+      sendMessage(client, `From: anna@example.com\r\n${fields}\r\nx`, ['bernd@example.com'], 'anna@example.com');
+    for (const before of [many, long]) assert.match(await send(before + hidden), /^552 5\.3\.4 The header /, kind);
+    assert.match(await send(many), /^250 /, kind);
+    assert.equal(story.accepted.length, 1);
+  }
 });
