@@ -1,11 +1,13 @@
 /** The thread behind authentication-worker.ts: whatever needs the library mailauth. */
 import { Resolver } from 'node:dns/promises';
+import { Readable } from 'node:stream';
 import { parentPort, workerData } from 'node:worker_threads';
 import { authenticate, dkimSign } from 'mailauth';
 import { getPolicy } from 'mailauth/lib/mta-sts.js';
 import { present } from '../../base/assert.ts';
 import { messageOf } from '../../base/problem.ts';
 import type { SigningKey } from '../../mail/dkim-key.ts';
+import { messagePieces } from './message-pieces.ts';
 import { isNear } from './near-address.ts';
 
 export interface SigningJob {
@@ -57,18 +59,23 @@ const dns = new Resolver({ timeout: QUESTION_MS, tries: 2 });
 const { dnsServers } = workerData as ThreadSettings;
 if (dnsServers !== undefined) dns.setServers(dnsServers);
 
+function streamOf({ buffer, byteOffset, length }: Uint8Array): Readable {
+  const pieces = messagePieces(Buffer.from(buffer, byteOffset, length), { monotonicMs: () => performance.now() });
+  return Readable.from(pieces);
+}
+
 async function sign({ message, keys }: SigningJob): Promise<Answer> {
   const signatureData = keys.map(({ domain, selector, privateKey }) => {
     return { signingDomain: domain, selector, privateKey };
   });
   const [first] = signatureData;
   if (first === undefined) return { texts: [], problems: [] };
-  const { signatures, errors } = await dkimSign(Buffer.from(message), { ...first, signatureData });
+  const { signatures, errors } = await dkimSign(streamOf(message), { ...first, signatureData });
   return { texts: [signatures], problems: errors.map(({ err, selector }) => `${selector}: ${messageOf(err)}`) };
 }
 
 async function check({ message, sender, clientAddress, clientName, server, dnsMs }: CheckingJob): Promise<Answer> {
-  const { dkim, spf, dmarc, arc } = await authenticate(Buffer.from(message), {
+  const { dkim, spf, dmarc, arc } = await authenticate(streamOf(message), {
     sender,
     ip: clientAddress,
     helo: clientName,

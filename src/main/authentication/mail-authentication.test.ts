@@ -1,12 +1,14 @@
 import assert from 'node:assert/strict';
-import { generateKeyPairSync } from 'node:crypto';
+import { generateKeyPairSync, hash } from 'node:crypto';
 import { type TestContext, test } from 'node:test';
 import { sealMessage } from 'mailauth';
 import { dkimVerify } from 'mailauth/lib/dkim/verify.js';
 import { silentLogger } from '../../base/logger.ts';
+import { ManualClock } from '../../base/testing/manual-clock.ts';
 import { realClock } from '../../base/testing/real-clock.ts';
 import { dkimName, dkimText, type SigningKey } from '../../mail/dkim-key.ts';
 import { AuthenticationWorker } from './authentication-worker.ts';
+import { MESSAGE_WORK_MS } from './limits.ts';
 import { MailAuthentication, type MailAuthenticationOptions } from './mail-authentication.ts';
 import type { ThreadSettings } from './mail-authentication-thread.ts';
 import { isNear } from './near-address.ts';
@@ -14,7 +16,7 @@ import { DnsServer } from './testing/dns-server.ts';
 
 const MESSAGE = Buffer.from('From: Anna <anna@example.test>\r\nSubject: grüße\r\n\r\nhello  you \r\n\r\n\r\n');
 
-const common = { clock: realClock, server: () => 'our.test', checksSenders: () => true };
+const common = { clock: realClock, logger: silentLogger, server: () => 'our.test', checksSenders: () => true };
 
 /** With a thread of its own, which ends with the test. */
 function start(
@@ -149,4 +151,51 @@ test('mail authentication: a header beyond all measure: neither checked nor sign
   }
   const toMany = withField(`To: ${'Somebody Else <somebody.else@outside.test>,\r\n '.repeat(1_000)}bo@outside.test`);
   assert.match((await authentication.sign(toMany, keys)).toString(), /^DKIM-Signature: /);
+});
+
+test('mail authentication: too large a header, or no signature in time: it leaves unsigned, and the log says why', async (t) => {
+  const clock = new ManualClock();
+  const warned: object[] = [];
+  const authentication = start(t, { clock, logger: { ...silentLogger, warn: (fields) => warned.push(fields) } });
+  const keys = [{ ...makeKey('s1', 'ed25519'), signing: 'Always' } as const];
+  const large = Buffer.concat([Buffer.from('X: y\r\n'.repeat(5_000)), MESSAGE]);
+  assert.equal((await authentication.sign(large, [])).length, 0, 'without a key nothing is missed');
+  assert.equal((await authentication.sign(large, keys)).length, 0);
+  const late = authentication.sign(MESSAGE, keys);
+  // No event is heard meanwhile, so no answer of the thread either.
+  await clock.advance(MESSAGE_WORK_MS);
+  assert.equal((await late).length, 0);
+  assert.deepEqual(warned, [
+    { domain: 'example.test', sizeBytes: large.length, reason: 'its header is too large' },
+    { domain: 'example.test', sizeBytes: MESSAGE.length, reason: 'signing takes too long' },
+  ]);
+});
+
+test('mail authentication: bodies that are large, one line, or nested deeply: signed and checked to their last byte', async (t) => {
+  const dns = new DnsServer();
+  const authentication = start(t, { dnsServers: [await dns.start()], clock: new ManualClock() });
+  t.after(() => dns.stop());
+  const key = { ...makeKey('s1', 'ed25519'), signing: 'Always' } as const;
+  dns.texts.set(dkimName(key), dkimText(key));
+  const multipart = (level: number) => `Content-Type: multipart/mixed; boundary=b${level}\r\n\r\n`;
+  const bodies = {
+    large: `${'x'.repeat(78)}\r\n`.repeat(50_000),
+    line: `${'x'.repeat(4_000_000)}\r\n`,
+    parts: `${Array.from({ length: 10_000 }, (_, level) => `--b${level}\r\n${multipart(level + 1)}`).join('')}x\r\n`,
+    messages: `--b0\r\n${'Content-Type: message/rfc822\r\n\r\n'.repeat(10_000)}x\r\n`,
+  };
+  for (const [name, body] of Object.entries(bodies)) {
+    const message = Buffer.from(`From: anna@example.test\r\n${multipart(0)}${body}`);
+    const signature = await authentication.sign(message, [key]);
+    assert.ok(
+      signature
+        .toString()
+        .replace(/\s/g, '')
+        .includes(`bh=${hash('sha256', body, 'base64')};`),
+      name,
+    );
+    const { results = '' } = await authentication.check({ ...RECEIVED, bytes: Buffer.concat([signature, message]) });
+    // The key is asked for only when the body is right. A slow machine has no time left for DNS by then.
+    assert.match(results, /; dkim=(pass|temperror .*DNS)/, name);
+  }
 });

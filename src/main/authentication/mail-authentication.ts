@@ -1,11 +1,13 @@
 /** Proofs of whose mail it is: signatures under what leaves, and what others say of what comes in. */
 import type { Clock } from '../../base/clock.ts';
+import type { Logger } from '../../base/logger.ts';
 import { type TextLookup, textLookup } from '../../host/text-records.ts';
 import { printResults, withoutForgedResults } from '../../mail/authentication-results.ts';
 import { authorDomain, keysFor, type SigningKey, signersOf } from '../../mail/dkim-key.ts';
 import type { MailSigner } from '../../transport/mail-signer.ts';
 import type { CheckedMessage, ReceivedMessage, SenderChecks } from '../../transport/sender-checks.ts';
 import type { AuthenticationWorker } from './authentication-worker.ts';
+import { MESSAGE_WORK_MS } from './limits.ts';
 import { isNear } from './near-address.ts';
 import { hasOrdinaryHeader } from './ordinary-header.ts';
 import { PublishedKeys } from './published-keys.ts';
@@ -23,6 +25,7 @@ const TOO_LATE = ['dmarc=temperror', 'spf=temperror', 'dkim=temperror'];
 export interface MailAuthenticationOptions {
   readonly worker: AuthenticationWorker;
   readonly clock: Clock;
+  readonly logger: Logger;
   /** As we call ourselves in what we say of a message: the main domain, in the form of DNS. */
   readonly server: () => string;
   /** Whether what comes in is looked at. */
@@ -45,8 +48,17 @@ export class MailAuthentication implements MailSigner, SenderChecks {
     const own = domain === undefined ? [] : keysFor(keys, domain);
     const seen = await Promise.all(own.map(async (key) => key.signing === 'Auto' && (await this.#published.has(key))));
     const signers = signersOf(own, (key) => seen[own.indexOf(key)] === true);
-    if (signers.length === 0 || !hasOrdinaryHeader(message)) return Buffer.alloc(0);
-    return Buffer.from((await this.#options.worker.ask({ kind: 'sign', message, keys: signers })).join(''));
+    if (signers.length === 0) return Buffer.alloc(0);
+    const { worker, logger } = this.#options;
+    const unsigned = (reason: string): Buffer => {
+      logger.warn({ domain, sizeBytes: message.length, reason }, 'outgoing: a message leaves unsigned');
+      return Buffer.alloc(0);
+    };
+    if (!hasOrdinaryHeader(message)) return unsigned('its header is too large');
+    const fields = await this.#within(MESSAGE_WORK_MS, worker.ask({ kind: 'sign', message, keys: signers }));
+    if (fields === undefined) return unsigned('signing takes too long');
+    const signatures = Buffer.from(fields.join(''));
+    return signatures.length === 0 ? unsigned('signing has failed') : signatures;
   }
 
   /** Servers of one's own have looked already, or have none to look for: what they say stays. */

@@ -125,6 +125,7 @@ function judgesOf(
   const authentication = new MailAuthentication({
     worker,
     clock: machineClock,
+    logger,
     server: () => mainDomainOf(config),
     checksSenders: () => settings().checksSenders,
   });
