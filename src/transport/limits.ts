@@ -143,6 +143,8 @@ export const smtpSenderLimits = {
   /** Servers that one attempt asks: a domain may name thousands. */
   maxTargets: 5,
   connectMs: 30_000,
+  /** Until a connection is ready for a message, however often the server says a little meanwhile. */
+  openingMs: 10 * 60_000,
   /** So often in a row a server was not reached, until the next messages believe it, and for so long they do. */
   failuresUntilBelieved: 3,
   believedMs: 15_000,

@@ -28,6 +28,8 @@ export interface SmtpSenderOptions {
   readonly exchangers: MailExchangers;
   /** Absent: what domains say of their servers is not asked for. */
   readonly policies?: MailServerPolicies;
+  /** Those that the SMTP client measures by timers of its own. Absent: as in limits.ts. */
+  readonly limits?: Partial<Pick<typeof smtpSenderLimits, 'connectMs' | 'silenceMs'>>;
   readonly clock: Clock;
   readonly logger: Logger;
 }
@@ -129,13 +131,13 @@ export class SmtpSender implements OutgoingTransport {
 
   async #connect(target: SendTarget, connector: SendConnector): Promise<SMTPConnection | string> {
     try {
-      return await openConnection(target, connector, this.#options.hostName, true);
+      return await openConnection(target, connector, this.#options, true);
     } catch (error) {
       const mayBeClear = !connector.requiresTls && !needsProof(target, connector);
       if ((error as SmtpError).code !== TLS_FAILED || !mayBeClear) return messageOf(error);
     }
     try {
-      return await openConnection(target, connector, this.#options.hostName, false);
+      return await openConnection(target, connector, this.#options, false);
     } catch (error) {
       return messageOf(error);
     }
@@ -192,10 +194,11 @@ function needsProof({ address, mustProveName }: SendTarget, { user }: SendConnec
 function openConnection(
   target: SendTarget,
   connector: SendConnector,
-  hostName: string,
+  { hostName, limits, clock }: SmtpSenderOptions,
   withTls: boolean,
 ): Promise<SMTPConnection> {
   const { host, address, port } = target;
+  const { connectMs, silenceMs } = { ...smtpSenderLimits, ...limits };
   const isProven = needsProof(target, connector);
   const connection = new SMTPConnection({
     host: address,
@@ -205,18 +208,20 @@ function openConnection(
     secure: port === SMTPS_PORT,
     ...(isProven || connector.requiresTls ? { requireTLS: true } : { opportunisticTLS: true, ignoreTLS: !withTls }),
     tls: { rejectUnauthorized: isProven },
-    connectionTimeout: smtpSenderLimits.connectMs,
-    greetingTimeout: smtpSenderLimits.connectMs,
-    socketTimeout: smtpSenderLimits.silenceMs,
+    connectionTimeout: connectMs,
+    greetingTimeout: connectMs,
+    socketTimeout: silenceMs,
     maxResponseSize: smtpSenderLimits.maxResponseBytes,
   });
-  return new Promise((resolve, reject) => {
+  let cancel: Cancel | undefined;
+  return new Promise<SMTPConnection>((resolve, reject) => {
     const fail = (error: unknown): void => {
       // A handshake fails with whatever the socket says.
       const code = connection.upgrading === true ? { code: TLS_FAILED } : {};
       connection.close();
       reject(Object.assign(error instanceof Error ? error : new Error(messageOf(error)), code));
     };
+    cancel = clock.after(smtpSenderLimits.openingMs, () => fail(new Error('it does not get ready for a message')));
     // It stays: whatever happens to the connection later, its transaction or the next one meets.
     connection.on('error', fail);
     connection.connect((error) => {
@@ -225,7 +230,7 @@ function openConnection(
       if (user === null) return resolve(connection);
       connection.login({ user, pass: password ?? '' }, (problem) => (problem ? fail(problem) : resolve(connection)));
     });
-  });
+  }).finally(() => cancel?.());
 }
 
 interface Accepted {

@@ -66,8 +66,8 @@ export class MailSink {
   }
 
   /** The port. */
-  async start(): Promise<number> {
-    await new Promise<void>((resolve) => this.#server.listen(0, '127.0.0.1', resolve));
+  async start(address: '127.0.0.1' | '::1' = '127.0.0.1'): Promise<number> {
+    await new Promise<void>((resolve) => this.#server.listen(0, address, resolve));
     return (this.#server.server.address() as AddressInfo).port;
   }
 
