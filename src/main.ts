@@ -11,6 +11,7 @@ import {
   serviceCommands,
   usage,
 } from './main/administration/command-line.ts';
+import { CommandOutput } from './main/administration/command-output.ts';
 import { errorLine } from './main/administration/error-line.ts';
 
 async function run(words: readonly string[]): Promise<void> {
@@ -63,8 +64,15 @@ async function printOverview(): Promise<void> {
 }
 
 async function runCommand(words: readonly string[]): Promise<void> {
-  const out = (text: string) => process.stdout.write(text);
-  const error = (text: string) => process.stderr.write(text);
+  const output = new CommandOutput(process.stdout, process.stderr, process.env['TERM']);
+  try {
+    await runCommandInto(output, words);
+  } finally {
+    output.endBar();
+  }
+}
+
+async function runCommandInto({ out, error }: CommandOutput, words: readonly string[]): Promise<void> {
   process.exitCode = await (await import('./main/nearby/ask-nearby.ts')).askNearby(words, { out, error });
   if (process.exitCode !== undefined) return;
   const { askOnTerminal, runShell } = await import('./main/administration/shell.ts');

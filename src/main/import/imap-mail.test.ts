@@ -52,6 +52,8 @@ test('imap mail: everything comes once, with folders, flags and dates; what is n
     }
   };
   assert.deepEqual(await run(), { restored: 4, alreadyThere: 0, inBackup: 4 });
+  assert.match(fetched[0] ?? '', /^2 of 4 messages read, \d+ a second, .+ left$/);
+  assert.equal(fetched.at(-1), '4 of 4 messages read');
   const inbox = store.folderByName(mailbox.id, 'INBOX');
   assert.deepEqual(
     store
@@ -62,7 +64,7 @@ test('imap mail: everything comes once, with folders, flags and dates; what is n
   assert.equal(store.folderByName(mailbox.id, 'Bücher/2019')?.messageCount, 1);
   await old.store.append(old.store.folderByName(old.mailboxId, 'INBOX')?.id ?? 0, [newMessage('new')]);
   assert.deepEqual(await run(), { restored: 1, alreadyThere: 4, inBackup: 5 });
-  assert.deepEqual(fetched, ['INBOX: 1 of 1 messages read'], 'the others were known');
+  assert.deepEqual(fetched, ['1 of 1 messages read'], 'the others were known');
   assert.deepEqual(await run('lost.json'), { restored: 0, alreadyThere: 5, inBackup: 5 });
 
   // It was known, and is gone here: it is fetched once more.

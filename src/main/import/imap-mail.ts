@@ -15,6 +15,7 @@ import { MAX_MESSAGE_BYTES } from '../../store/limits.ts';
 import type { MailSource, SourceMessage } from '../restore/merge-mailbox.ts';
 import { folderNameOf } from './folder-names.ts';
 import type { LeftOut } from './found-mail.ts';
+import { progressLine } from './progress-line.ts';
 import type { ReadBefore } from './read-before.ts';
 
 export interface ImapAccount {
@@ -34,6 +35,14 @@ interface RemoteMessage extends SourceMessage {
   readonly path: string | undefined;
 }
 
+/** What is to be fetched of one folder. */
+interface Wanted {
+  readonly box: string;
+  readonly folderName: string;
+  readonly uidValidity: bigint;
+  readonly uids: readonly number[];
+}
+
 const THIS_MACHINE = /^(localhost|127\.\d+\.\d+\.\d+|::1)$/;
 /** They show again what lies in other folders. */
 const VIEWS = new Set(['\\All', '\\Flagged', '\\Important']);
@@ -48,6 +57,7 @@ export class ImapMail implements MailSource<RemoteMessage> {
   readonly #client: ImapFlow;
   readonly #folder: string;
   readonly #readBefore: ReadBefore;
+  readonly #wanted: Wanted[] = [];
   #fetched = 0;
 
   /** `folder`: for what is fetched; whoever gave it removes it. */
@@ -69,7 +79,7 @@ export class ImapMail implements MailSource<RemoteMessage> {
     this.#client.on('error', () => undefined);
   }
 
-  /** Problem('SourceUnreachable' | 'SourceRefused' | 'SourceLost') */
+  /** Problem('SourceUnreachable' | 'SourceRefused' | 'SourceLost' | 'SourceChanged') */
   async open(onProgress: (line: string) => void): Promise<void> {
     mkdirSync(this.#folder, { recursive: true, mode: 0o700 });
     try {
@@ -78,7 +88,16 @@ export class ImapMail implements MailSource<RemoteMessage> {
       throw cannotOpen(error);
     }
     await this.#orLost(async () => {
-      for (const box of await this.#client.list()) await this.#readBox(box, onProgress);
+      // All folders are counted first, so that the time left is that of the whole account.
+      for (const box of await this.#client.list()) await this.#countBox(box);
+      const total = this.#wanted.reduce((sum, { uids }) => sum + uids.length, 0);
+      const startMs = performance.now();
+      let done = 0;
+      const onFetched = (count: number): void => {
+        done += count;
+        onProgress(progressLine(done, total, performance.now() - startMs, 'messages read'));
+      };
+      for (const wanted of this.#wanted) await this.#fetchBox(wanted, onFetched);
     });
     this.#readBefore.save();
   }
@@ -91,17 +110,29 @@ export class ImapMail implements MailSource<RemoteMessage> {
     this.#client.close();
   }
 
-  async #readBox(box: ListResponse, onProgress: (line: string) => void): Promise<void> {
+  async #countBox(box: ListResponse): Promise<void> {
     if (box.flags.has('\\Noselect') || box.flags.has('\\NonExistent')) return;
     if (VIEWS.has(box.specialUse ?? '')) return this.#leaveOut(box.path, 'it shows what lies in other folders');
     const folderName = folderNameOf(levelsOf(box));
     if (folderName === undefined) return this.#leaveOut(box.path, 'no folder can be called so');
     const lock = await this.#client.getMailboxLock(box.path, { readOnly: true });
     try {
-      const wanted = await this.#listBox(box.path, folderName);
-      for (let from = 0; from < wanted.length; from += FETCHED_AT_ONCE) {
-        await this.#fetch(box.path, folderName, wanted.slice(from, from + FETCHED_AT_ONCE));
-        onProgress(`${box.path}: ${Math.min(from + FETCHED_AT_ONCE, wanted.length)} of ${wanted.length} messages read`);
+      const uids = await this.#listBox(box.path, folderName);
+      if (uids.length > 0) this.#wanted.push({ box: box.path, folderName, uidValidity: this.#uidValidity, uids });
+    } finally {
+      lock.release();
+    }
+  }
+
+  async #fetchBox({ box, folderName, uidValidity, uids }: Wanted, onFetched: (count: number) => void): Promise<void> {
+    const lock = await this.#client.getMailboxLock(box, { readOnly: true });
+    try {
+      if (this.#uidValidity !== uidValidity)
+        throw new Problem('SourceChanged', `Cannot read ${box}: it was made anew since. Run the command again.`);
+      for (let from = 0; from < uids.length; from += FETCHED_AT_ONCE) {
+        const some = uids.slice(from, from + FETCHED_AT_ONCE);
+        await this.#fetch(box, folderName, some);
+        onFetched(some.length);
       }
     } finally {
       lock.release();
@@ -152,8 +183,12 @@ export class ImapMail implements MailSource<RemoteMessage> {
 
   /** Of the folder that is open. */
   #placeOf(box: string, uid: number): string {
+    return `${this.#uidValidity} ${uid} ${box}`;
+  }
+
+  get #uidValidity(): bigint {
     const { mailbox } = this.#client;
-    return `${mailbox === false ? 0 : mailbox.uidValidity} ${uid} ${box}`;
+    return mailbox === false ? 0n : mailbox.uidValidity;
   }
 
   #leaveOut(place: string, why: string): void {

@@ -1,8 +1,8 @@
 /** How far something is that takes its time: `1200 of 20000 messages, 350 a second, 54 s left`. */
-export function progressLine(done: number, total: number, elapsedMs: number): string {
+export function progressLine(done: number, total: number, elapsedMs: number, what = 'messages'): string {
   const perSecond = elapsedMs > 0 ? (done * 1000) / elapsedMs : 0;
   const left = perSecond > 0 ? `, ${Math.round(perSecond)} a second, ${duration((total - done) / perSecond)} left` : '';
-  return `${done} of ${total} messages${done < total ? left : ''}`;
+  return `${done} of ${total} ${what}${done < total ? left : ''}`;
 }
 
 function duration(seconds: number): string {
