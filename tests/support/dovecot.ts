@@ -37,10 +37,11 @@ export interface MaildirFacts {
   readonly dateMs: number;
 }
 
-/** Undefined where it is not installed, or we are not root. */
+/** Undefined where it is not installed, or we are not root. Only a Maildir can be `filled`. */
 export async function startDovecot(
   parent: string,
   filled: readonly FilledFolder[] = [],
+  format: 'maildir' | 'mdbox' | 'sdbox' = 'maildir',
 ): Promise<PrivateDovecot | undefined> {
   if (!existsSync(DOVECOT) || process.getuid?.() !== 0) return undefined;
   const folder = join(parent, 'dovecot');
@@ -50,7 +51,7 @@ export async function startDovecot(
   spawnSync('chmod', ['a+x', parent, folder]);
   const [imapPort, lmtpPort] = [await freePort(), await freePort()];
   const file = join(folder, 'dovecot.conf');
-  writeFileSync(file, configuration(folder, imapPort, lmtpPort));
+  writeFileSync(file, configuration(folder, format, imapPort, lmtpPort));
   const server = spawn(DOVECOT, ['-F', '-c', file], { stdio: ['ignore', 'inherit', 'inherit'] });
   await untilAnswers(file);
   return { imapPort, lmtpPort, password: PASSWORD, stop: () => end(server) };
@@ -67,7 +68,7 @@ function fillMaildir(path: string, { messages, factsOf }: FilledFolder): void {
   }
 }
 
-function configuration(folder: string, imapPort: number, lmtpPort: number): string {
+function configuration(folder: string, format: string, imapPort: number, lmtpPort: number): string {
   return `
 protocols = imap lmtp
 base_dir = ${folder}/run
@@ -76,7 +77,7 @@ log_path = ${folder}/dovecot.log
 listen = 127.0.0.1
 ssl = no
 disable_plaintext_auth = no
-mail_location = maildir:${folder}/mail/%u
+mail_location = ${format}:${folder}/mail/%u
 mail_fsync = always
 mail_uid = mail
 mail_gid = mail

@@ -59,3 +59,25 @@ test('Import-Mailbox: somebody who is not here, or nothing to import from: refus
   assert.equal(cluster.asked.filter(({ method }) => method === 'import-mailbox').length, 0);
   assert.equal((await run(cluster, { Identity: 'anna', From: '/srv/anna' }))[0]?.['Imported'], 2);
 });
+
+test('Import-Mailbox -FromCsv: hundreds of people: each once with his own password, and a row in his place', async () => {
+  const cluster = clusterWithPeople();
+  const people = Array.from({ length: 300 }, (_, index) => ({
+    address: `user${index}@example.test`,
+    password: index % 7 === 0 ? 'wrong' : `p;${index}`,
+  }));
+  for (const { address } of people) cluster.mailboxes.push({ guid: address, address, displayName: '', createdMs: 0 });
+  const logins: typeof people = [];
+  cluster.onAskHost = ({ body }) => {
+    const { target, from } = body as { target: { address: string }; from: { account: { password: string } } };
+    logins.push({ address: target.address, password: from.account.password });
+    if (from.account.password === 'wrong') throw new Problem('SourceRefused', 'Cannot log in to the old server.');
+  };
+  const list = ['Email;Password', ...people.map(({ address, password }) => `${address};"${password}"`)].join('\r\n');
+  const rows = await run(cluster, { FromCsv: list, From: 'imaps://old.test' });
+  assert.deepEqual(
+    rows.map((row) => [row['Identity'], row['Error'] !== null]),
+    people.map(({ address, password }) => [address, password === 'wrong']),
+  );
+  assert.deepEqual(new Set(logins), new Set(people));
+});

@@ -86,8 +86,7 @@ export function openRole(dataFolder: string, role: 'hub' | 'access'): RoleParts 
       return config.acceptedDomains[0];
     },
     loginKey: readLoginKey(dataFolder, logger),
-    // A directory that checks passwords itself has no keys for it.
-    wantsScram: () => imap().offersScram && people.isNone,
+    wantsScram: () => wantsScram(imap(), people),
     clock: machineClock,
     random: machineRandom,
     logger,
@@ -106,6 +105,11 @@ export function openRole(dataFolder: string, role: 'hub' | 'access'): RoleParts 
   });
   const common = { config, clients, logger, network, copies, finders, people, login, traffic };
   return { ...common, rereadHosts, report, certificate, watchCertificate };
+}
+
+/** A directory that checks passwords itself has no keys for it, and clients choose the strongest that is announced. */
+export function wantsScram(settings: { readonly offersScram: boolean }, people: OrganisationPeople): boolean {
+  return settings.offersScram && people.isNone;
 }
 
 function countedLogins(authenticator: Authenticator, traffic: RoleTraffic): Logins {
