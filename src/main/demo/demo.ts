@@ -297,7 +297,9 @@ async function movingAddressesOf(client: AdminClient): Promise<readonly string[]
   return Array.isArray(addresses) ? addresses.map((each) => String(each).replace(/[/ ].*$/, '')) : [];
 }
 
-async function copiesOf(client: AdminClient): Promise<Pick<Summary, 'activeHost' | 'passiveCopy' | 'isStandby'>> {
+async function copiesOf(
+  client: AdminClient,
+): Promise<Pick<Summary, 'activeHost' | 'passiveCopy' | 'isStandby' | 'sharedFolder'>> {
   const { rows } = await client.run({ command: 'Get-StorageGroup', parameters: { Server: SERVER_NAME } });
   const [group] = rows;
   const active = String(group?.['ActiveCopy'] ?? '');
@@ -305,5 +307,11 @@ async function copiesOf(client: AdminClient): Promise<Pick<Summary, 'activeHost'
   const passiveCopy = Array.isArray(copies) ? String(copies.find((copy) => copy !== active) ?? '') : '';
   const standby = group?.['StandbyCopies'];
   const isStandby = Array.isArray(standby) && standby.includes(passiveCopy);
-  return { activeHost: hostOf(active), passiveCopy, isStandby };
+  const sharedFolder = group?.['SharedStoragePath'];
+  return {
+    activeHost: hostOf(active),
+    passiveCopy,
+    isStandby,
+    ...(typeof sharedFolder === 'string' && { sharedFolder }),
+  };
 }

@@ -22,6 +22,8 @@ export interface Summary {
   readonly passiveCopy: string;
   /** It leads only when somebody says so. */
   readonly isStandby: boolean;
+  /** The one folder of all nodes; absent: each has a copy. */
+  readonly sharedFolder?: string;
   /** Of the HTTP interface. */
   readonly token: string;
 }
@@ -100,9 +102,33 @@ function nextRows(summary: Summary): readonly TableRow[] {
   return [
     // Behind the # it reaches no server and no log; the page takes it out of the address.
     ['Try next', 'watch it in a browser', `http://${clients.address}:${clients.api}/#login/${token}`],
-    ['', 'see replication', `${PROGRAM_NAME} Get-StorageGroupCopyStatus${data}`],
+    ...lookRows(summary, data),
     ...changeRows(summary, data),
+    ...sharedRows(summary, data, group),
     ['', 'kill the active', `kill -9 -- -${group}; ${PROGRAM_NAME} Get-ClusteredMailboxServerStatus${data}`],
+  ];
+}
+
+function lookRows({ sharedFolder }: Summary, data: string): readonly TableRow[] {
+  if (sharedFolder === undefined) return [['', 'see replication', `${PROGRAM_NAME} Get-StorageGroupCopyStatus${data}`]];
+  return [['', 'see who has the files', `${PROGRAM_NAME} Get-StorageGroup${data}; ls ${shellWord(sharedFolder)}`]];
+}
+
+/** `group`: the process group of the active host. */
+function sharedRows(
+  { sharedFolder, activeHost, passiveCopy }: Summary,
+  data: string,
+  group: number,
+): readonly TableRow[] {
+  if (sharedFolder === undefined || passiveCopy === '') return [];
+  const place = `-Machines ${passiveCopy},${activeHost} -SharedStoragePath ${shellWord(resolve(sharedFolder, '../Sales'))}`;
+  return [
+    ['', 'add a second server', `${PROGRAM_NAME} New-ClusteredMailboxServer mbx02 -StorageGroup Sales ${place}${data}`],
+    [
+      '',
+      'get the active fenced',
+      `kill -s STOP -- -${group}; sleep 10; ${PROGRAM_NAME} Get-ClusteredMailboxServerStatus${data}`,
+    ],
   ];
 }
 

@@ -99,6 +99,8 @@ export interface ClusterSpecification {
    * without it one in the cluster's folder.
    */
   readonly witnessShare?: string;
+  /** The same of a `disk`. */
+  readonly quorumDisk?: string;
   /** One set of files for each storage group, which all mailbox hosts reach by this path, instead of copies. */
   readonly sharedStorage?: SharedStoragePlan;
   /** The mailbox hosts have a copy of every storage group, in this order of preference. */
@@ -210,7 +212,8 @@ async function fill(folder: string, specification: ClusterSpecification, cluster
   await makeAuthorityAndAdministrator(folder, specification, authority, token);
   if (specification.witness === 'share' && specification.witnessShare === undefined)
     mkdirSync(clusterFiles.witness(folder), { mode: 0o700 });
-  if (specification.witness === 'disk') mkdirSync(clusterFiles.quorumDisk(folder), { mode: 0o700 });
+  if (specification.witness === 'disk' && specification.quorumDisk === undefined)
+    mkdirSync(clusterFiles.quorumDisk(folder), { mode: 0o700 });
   const tokenSha256 = sha256Of(token);
   const addresses = (specification.addresses ?? []).map((address) => address.replace(/\/.*$/, ''));
   const configurations = configurationsOf(folder, specification, clusterId);
@@ -382,10 +385,10 @@ function copiesOn(
 
 function witnessOf(
   folder: string,
-  { witness, witnessShare, hosts }: ClusterSpecification,
+  { witness, witnessShare, quorumDisk, hosts }: ClusterSpecification,
 ): Pick<HostConfig, 'witness' | 'quorumDisk'> {
   if (witness === 'none') return {};
-  if (witness === 'disk') return { quorumDisk: clusterFiles.quorumDisk(folder) };
+  if (witness === 'disk') return { quorumDisk: quorumDisk ?? clusterFiles.quorumDisk(folder) };
   if (witness === 'share') return { witness: { share: witnessShare ?? clusterFiles.witness(folder) } };
   const host = hosts.find(({ roles }) => roles.includes('witness'))?.name;
   assert(host !== undefined, 'A witness process runs on a host with the role witness');

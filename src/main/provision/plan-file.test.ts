@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
+import { configurationsOf, formClusterIn } from './form-cluster.ts';
 import { readPlan } from './plan-file.ts';
 
 const root = mkdtempSync(join(tmpdir(), 'holdfast-plan-'));
@@ -103,4 +104,20 @@ test('plan: a second disk, a standby copy, shared storage: taken; what does not 
   assert.throws(() => planOf(given('node2', 'standby: { replayLag: 8d }')), /up to 7 days/);
   assert.throws(() => planOf(given('node1', 'standby: {}')), /Put a host that serves before it/);
   assert.throws(() => planOf(late + shared), /node2 has copies of its own beside sharedStorage/);
+});
+
+test('plan: a quorum disk: every host names it, and it has the vote; missing, relative or beside a witness: refused', async () => {
+  const disk = mkdtempSync(join(root, 'quorum-'));
+  const withDisk = (path: string) =>
+    planOf(clean.replace(', witness]', ']').replace('witness: { host: hub1 }', `quorumDisk: ${path}`));
+  const folder = mkdtempSync(join(root, 'corp-'));
+  await formClusterIn(folder, withDisk(disk));
+  assert.deepEqual(
+    configurationsOf(folder, withDisk(disk), '').map(({ quorumDisk }) => quorumDisk),
+    [disk, disk, disk],
+  );
+  assert.notDeepEqual(readdirSync(disk), []);
+  assert.throws(() => withDisk(join(disk, 'none')), /quorumDisk: .* is not a directory here/);
+  assert.throws(() => withDisk('quorum'), /a whole path/);
+  assert.throws(() => planOf(`${clean}quorumDisk: ${disk}`), /Leave one of the two out/);
 });

@@ -80,6 +80,8 @@ const planSchema = z.strictObject({
       error: ({ input }) => witnessFault(input),
     })
     .optional(),
+  /** A directory that every host reaches by this path; it alone votes. In place of a witness. */
+  quorumDisk: z.string().startsWith('/', 'a whole path, such as /mnt/quorum').exactOptional(),
   /** Added to every port; 0 = the well-known ones. */
   basePort: writtenNumber(z.int().min(0).max(HIGHEST_BASE_PORT)).default(0),
   allowPlaintextLogin: writtenTruth().default(false),
@@ -107,17 +109,27 @@ export function readPlan(path: string): ClusterSpecification {
     ...(networks === undefined ? {} : { networks }),
     ...(addresses === undefined ? {} : { addresses }),
   };
+  if (plan.quorumDisk !== undefined) {
+    if (witness !== undefined)
+      throw invalid(path, 'quorumDisk: it alone votes, and there is a witness too. Leave one of the two out');
+    mustBeDirectory('quorumDisk', plan.quorumDisk, path);
+    return { ...specification, witness: 'disk' };
+  }
   if (witness === undefined) return { ...specification, witness: 'none' };
   if ('host' in witness) {
     mustBeWitness(hosts, witness.host, path);
     return { ...specification, witness: 'process' };
   }
-  if (existsSync(witness.share) && statSync(witness.share).isDirectory()) {
-    return { ...specification, witness: 'share', witnessShare: witness.share };
-  }
+  mustBeDirectory('witness.share', witness.share, path);
+  return { ...specification, witness: 'share', witnessShare: witness.share };
+}
+
+/** The first vote is written there when the cluster is formed. */
+function mustBeDirectory(field: string, folder: string, path: string): void {
+  if (existsSync(folder) && statSync(folder).isDirectory()) return;
   throw invalid(
     path,
-    `witness.share: ${witness.share} is not a directory here. Mount it on this machine too, by the path that the hosts use`,
+    `${field}: ${folder} is not a directory here. Mount it on this machine too, by the path that the hosts use`,
   );
 }
 
