@@ -19,7 +19,7 @@ export function markShared(root: string): void {
 }
 
 /** A path, or a URI that SQLite understands. */
-export function databaseIn(root: string): string {
-  const path = join(root, DATABASE_NAME);
+export function databaseIn(root: string, name = DATABASE_NAME): string {
+  const path = join(root, name);
   return existsSync(join(root, SHARED_MARK)) ? `${pathToFileURL(path).href}?vfs=unix-excl` : path;
 }

@@ -5,7 +5,9 @@
  * when it is complete. Both survive a restart.
  */
 import { renameSync, rmSync } from 'node:fs';
+import { basename, dirname } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
+import { databaseIn } from '../../host/database-location.ts';
 import { SearchIndex } from '../../store/search-index.ts';
 
 export interface OpenIndex {
@@ -46,7 +48,7 @@ export function removeIndexes(path: string): void {
 }
 
 function openIndex(path: string, signature: Uint8Array): OpenIndex {
-  const connection = new DatabaseSync(path);
+  const connection = new DatabaseSync(databaseIn(dirname(path), basename(path)));
   try {
     return { connection, index: new SearchIndex(connection, signature) };
   } catch (error) {
