@@ -6,13 +6,13 @@ import { copyView, documentOf, GROUP } from '../testing/documents.ts';
 import { ReachWatch } from './reach-watch.ts';
 
 /** A serves, and a hub on a machine of its own is the only door. `doorsAtB`: undefined when B does not answer. */
-function storyOf(doorsAtA: readonly string[], doorsAtB: readonly string[] | undefined) {
+function storyOf(doorsAtA: readonly string[], doorsAtB: readonly string[] | undefined, sharedStorage = false) {
   const moves: string[] = [];
   const clock = new ManualClock();
   const watch = new ReachWatch({
     doorHosts: () => ['hub1'],
     cluster: {
-      status: () => ({ document: documentOf() }) as never,
+      status: () => ({ document: documentOf({ sharedStorage }) }) as never,
       handOff: async (_storageGroup, target) => {
         moves.push(target);
         return { kind: 'moved' };
@@ -23,6 +23,7 @@ function storyOf(doorsAtA: readonly string[], doorsAtB: readonly string[] | unde
       view: () => copyView({ state: 'active', doors: doorsAtA }),
     },
     askView: async () => doorsAtB && copyView({ doors: doorsAtB }),
+    doorlessPatienceMs: 3_000,
     clock,
     logger: silentLogger,
   });
@@ -46,4 +47,10 @@ test('reach: people reach it, or nobody could do better: it stays', async () => 
   assert.deepEqual(await storyOf(['hub1'], ['hub1']).lookTwice(), []);
   assert.deepEqual(await storyOf([], []).lookTwice(), []);
   assert.deepEqual(await storyOf([], undefined).lookTwice(), []);
+});
+
+test('reach: shared storage, and no door is connected: it stays for as long as doors take to start again', async () => {
+  const { lookTwice } = storyOf([], ['hub1'], true);
+  assert.deepEqual(await lookTwice(), []);
+  assert.deepEqual(await lookTwice(), ['B']);
 });

@@ -7,7 +7,7 @@ import type { Logger } from '../../base/logger.ts';
 import type { DoorState } from '../addresses/door-state.ts';
 import type { ClusterService } from '../cluster-service.ts';
 import type { CopyView } from '../copy-control.ts';
-import type { RegisterDocument } from '../register/register-document.ts';
+import { member, type RegisterDocument } from '../register/register-document.ts';
 import { type Periodical, runPeriodically } from '../run-periodically.ts';
 import { betterReached, heirsOf, reachOf } from './reach.ts';
 
@@ -32,6 +32,11 @@ export interface ReachWatchOptions {
   };
   /** Of another host; undefined when that does not answer. */
   readonly askView: (copy: WatchedCopy) => Promise<CopyView | undefined>;
+  /**
+   * Of shared storage: so long it stays while no door at all is connected. Its heirs have no process that a door could
+   * find, so a move is a guess, and a wrong one while the doors start again. Absent: no longer than any other.
+   */
+  readonly doorlessPatienceMs?: number;
   readonly clock: Clock;
   readonly logger: Logger;
 }
@@ -71,6 +76,8 @@ export class ReachWatch {
     const sinceMs = this.#sinceMs.get(storageGroup) ?? nowMs;
     this.#sinceMs.set(storageGroup, sinceMs);
     if (nowMs - sinceMs < PATIENCE_MS) return;
+    const isGuess = member(document.storageGroups, storageGroup)?.sharedStorage === true && view.doors?.length === 0;
+    if (isGuess && nowMs - sinceMs < (this.#options.doorlessPatienceMs ?? 0)) return;
     const target = betterReached(here, await this.#reachOfHeirs(document, storageGroup));
     if (target === undefined) return;
     logger.warn({ storageGroup, target }, 'people do not reach this copy: handing over');

@@ -14,6 +14,8 @@ import type { HostCopies } from './host-copies.ts';
 import type { HostLinks } from './host-links.ts';
 
 const ANSWER_TIMEOUT_MS = 1_000;
+/** Doors start again within this time, also on a busy machine. */
+const DOORLESS_PATIENCE_MS = 15_000;
 
 export interface HostReachOptions {
   readonly config: HostConfig;
@@ -29,6 +31,7 @@ export function watchHostReach({ config, links, ...parts }: HostReachOptions): P
   return watchReach({
     ...parts,
     doorHosts: () => config.hosts.filter(isDoor).map(({ name }) => name),
+    doorlessPatienceMs: DOORLESS_PATIENCE_MS,
     askView: (copy) => viewOf(links, copy),
   });
 }
