@@ -53,6 +53,20 @@ export const fenceCommand = comment(
   'Of shared storage: a shell command that a host runs before it takes over from another one, whose name is in HOLDFAST_FENCE_HOST. It ends with 0 when that machine surely writes no more: it is switched off, or cut off from the storage. none: people do that.',
 );
 
+export const attachCommand = storageCommand(
+  'mounts it. The owner runs it, after fencing and before it opens the files.',
+);
+export const detachCommand = storageCommand(
+  'unmounts it. It ends with 0 when the file system is not mounted on this machine, also if it was not before.',
+);
+
+function storageCommand(does: string) {
+  return comment(`Of a file system that one machine mounts at a time: a shell command that ${does}`).refine(
+    (command) => fenceOf(command) !== null,
+    'a shell command is wanted',
+  );
+}
+
 export function fenceOf(command: string): string | null {
   return command.trim() === '' || command.toLowerCase() === NO_COMMAND ? null : command;
 }

@@ -7,7 +7,12 @@ import { isProblem, Problem } from '../base/problem.ts';
 import { hostOf } from '../cluster/copy-name.ts';
 import { compose } from '../cluster/register/changes.ts';
 import { addCopy, addStorageGroup, setFenceCommand, setTraits } from '../cluster/register/configuration-changes.ts';
-import { type RegisterDocument, type ReplicationMode, traitsOf } from '../cluster/register/register-document.ts';
+import {
+  type Attachment,
+  type RegisterDocument,
+  type ReplicationMode,
+  traitsOf,
+} from '../cluster/register/register-document.ts';
 import { tellHosts } from './cluster-nodes.ts';
 import type { AdminContext } from './context.ts';
 import { localFolders } from './local-copy.ts';
@@ -42,6 +47,8 @@ export async function withStorageGroup(
   hosts: readonly string[],
   place?: SharedStorage,
 ): Promise<StorageGroupList> {
+  if (place?.attachment !== undefined)
+    return await withAttached(context, storageGroup, hosts, place.folder, place.attachment.detach);
   const shared = place === undefined ? {} : { folder: place.folder, sharedToken: randomUUID() };
   const { copyPorts, storageGroups } = present(context);
   const next: Record<string, Readonly<Record<string, number>>> = { ...copyPorts };
@@ -59,27 +66,49 @@ export async function withStorageGroup(
   return { storageGroups: [...new Set([...storageGroups, storageGroup])], copyPorts: next };
 }
 
+/** The first host has it mounted by hand. It is asked last, so that it still has when another one refuses. */
+async function withAttached(
+  context: AdminContext,
+  storageGroup: string,
+  hosts: readonly string[],
+  folder: string,
+  detach: string,
+): Promise<StorageGroupList> {
+  const { copyPorts, storageGroups } = present(context);
+  const next = { ...copyPorts };
+  const document = await context.register();
+  for (const copy of hosts.toReversed()) {
+    const attached = copy === hosts[0] ? { detach } : {};
+    const order = { storageGroup, copy, folder, attached, others: localFolders(document, copy) };
+    const { port } = (await context.askHost(copy, 'prepare-copy', order)) as Prepared;
+    next[copy] = { ...next[copy], [storageGroup]: port };
+  }
+  return { storageGroups: [...new Set([...storageGroups, storageGroup])], copyPorts: next };
+}
+
 /**
  * One more host reaches the files of a storage group on shared storage, and may serve it from now on. Another folder of
  * the same name, where nothing is mounted, would be an empty storage group.
  * Problem('HostsSilent' | 'StorageNotShared' | 'StorageForgetsLocks')
  */
 export async function shareWithHost(context: AdminContext, group: StorageGroup, host: string): Promise<void> {
-  const { copies, active, fenceCommand = null } = group.record;
+  const { copies, active, fenceCommand = null, attachment } = group.record;
+  // Only the owner sees an attached file system. A host that mounts another one finds no files, and gives it up.
+  const isOnAll = attachment === undefined;
   const owner = active ?? copies[0] ?? '';
   const { folder = '' } = traitsOf(group.record, owner);
   const ask = async (copy: string, inUse: 'leave' | 'find'): Promise<Prepared> => {
-    const order = { storageGroup: group.name, copy, folder, sharedToken, inUse };
+    const order = { storageGroup: group.name, copy, folder, sharedToken, ...(isOnAll ? { inUse } : { attached: {} }) };
     return (await context.askHost(copy, 'prepare-copy', order)) as Prepared;
   };
   const sharedToken = randomUUID();
-  await ask(owner, 'leave');
+  if (isOnAll) await ask(owner, 'leave');
   const { port, isShared } = await ask(host, 'find');
-  if (isShared !== true) {
+  if (isOnAll && isShared !== true) {
     const state = `${host} does not find there what ${owner} has. Mount the same storage on both`;
     throw new Problem('StorageNotShared', `Cannot share ${folder}: ${state}.`);
   }
-  await mustKeepLocks(context, { folder, hosts: [owner, host] }, fenceCommand);
+  if (isOnAll) await mustKeepLocks(context, { folder, hosts: [owner, host] }, fenceCommand);
   const { storageGroups, copyPorts } = present(context);
   const ports = { ...copyPorts, [host]: { ...copyPorts[host], [group.name]: port } };
   await tellStorageGroups(context, { storageGroups, copyPorts: ports });
@@ -98,6 +127,8 @@ export interface MadeStorageGroup {
 export interface SharedStorage {
   readonly folder: string;
   readonly fence: string | null;
+  /** Absent: all have it mounted. */
+  readonly attachment?: Attachment;
 }
 
 type Change = (document: RegisterDocument) => RegisterDocument | undefined;
@@ -116,7 +147,7 @@ export async function makeStorageGroup(
   const group = { name, copies, mode, sharedStorage: shared !== undefined, circularLogging: true };
   await context.changeRegister((current) =>
     compose(current, [
-      (each) => addStorageGroup(each, group),
+      (each) => addStorageGroup(each, { ...group, attachment: shared?.attachment }),
       ...changes,
       ...(shared === undefined ? [] : placeFiles(name, copies, shared)),
     ]),

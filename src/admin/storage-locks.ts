@@ -40,7 +40,11 @@ export async function mustKeepLocks(context: AdminContext, place: SharedPlace, f
  */
 export async function storageLockChecks(context: AdminContext, facts: ClusterFacts): Promise<readonly CheckResult[]> {
   const groups = storageGroupsOf(facts.document).filter(
-    ({ record }) => record.sharedStorage && record.fenceCommand === undefined && record.copies.length > 1,
+    ({ record }) =>
+      record.sharedStorage &&
+      record.fenceCommand === undefined &&
+      record.attachment === undefined &&
+      record.copies.length > 1,
   );
   const checks: CheckResult[] = [];
   for (const group of groups) {

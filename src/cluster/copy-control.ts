@@ -30,6 +30,8 @@ export interface CopyView {
   readonly doors?: readonly string[];
   /** On shared storage: no process of this host has the files open. */
   readonly isClosed?: boolean;
+  /** Of an attached file system: this machine may write to it, also without a process. */
+  readonly mayBeMounted?: boolean;
 }
 
 /** Of a copy without a process. */

@@ -47,3 +47,7 @@ export const MAX_BALLOT_COUNTER = 2 ** 48;
  * a minute would get there in four years.
  */
 export const MAX_EPOCH = 2 ** 21 - 1;
+/** Between attempts to unmount an attached file system. */
+export const DETACH_RETRY_MS = 2_000;
+/** An owner that steps down has so much longer to unmount before it is fenced. */
+export const DETACH_PATIENCE_MS = 10_000;

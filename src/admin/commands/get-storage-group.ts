@@ -71,6 +71,8 @@ export const getStorageGroup = declareCommand({
       type: 'text',
       description: 'Of shared storage: what cuts a host off from the files before another one takes over.',
     },
+    { name: 'AttachCommand', type: 'text', description: 'Of an attached file system: what mounts it on its owner.' },
+    { name: 'DetachCommand', type: 'text', description: 'Of an attached file system: what unmounts it.' },
     { name: 'LogFilePrefix', type: 'text', description: 'What the names of its log files begin with.' },
     { name: 'Epoch', type: 'number', description: 'Raised by every activation.' },
   ],
@@ -105,6 +107,8 @@ function rowOf(facts: ClusterFacts, { identity, name: groupName, shownName, serv
     AutomaticSeedingEnabled: record.automaticSeeding ?? true,
     SharedStoragePath: sharedPathOf(record),
     FenceCommand: record.fenceCommand ?? null,
+    AttachCommand: record.attachment?.attach ?? null,
+    DetachCommand: record.attachment?.detach ?? null,
     LogFilePrefix: 'E00',
     Epoch: record.epoch,
   };

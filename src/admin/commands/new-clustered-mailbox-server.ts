@@ -10,6 +10,7 @@ import { declareCommand } from '../command.ts';
 import { findServer, refuseServerName, serverRefused } from '../objects.ts';
 import { name, nameOfHost } from '../schemas.ts';
 import { serverColumns, serverRow, serverTable } from '../server-row.ts';
+import { sharedStorageOf, sharedStorageParameters } from '../shared-storage.ts';
 import { machinesNamed, makeStorageGroup, newStorageGroupName, refuseTaken } from '../storage-group-list.ts';
 
 export const newClusteredMailboxServer = declareCommand({
@@ -27,6 +28,7 @@ export const newClusteredMailboxServer = declareCommand({
         .max(16)
         .describe('The machines that may serve it; the first one begins. Without it all that have the role mailbox.')
         .optional(),
+      ...sharedStorageParameters(),
     }),
   positional: ['Identity'],
   aliases: { Name: 'Identity', RedundantMachines: 'Machines' },
@@ -39,8 +41,12 @@ export const newClusteredMailboxServer = declareCommand({
       line: "New-ClusteredMailboxServer mbx02 -StorageGroup 'Sales' -Machines mbx01-node2,mbx01-node1",
       what: 'Makes a server that the second node serves, and the first one when that fails.',
     },
+    {
+      line: "New-ClusteredMailboxServer mbx02 -StorageGroup 'Sales' -Machines mbx01-node2,mbx01-node1 -SharedStoragePath /mnt/mail/sales -FenceCommand /etc/holdfast/switch-off",
+      what: 'The same with one set of files on shared storage.',
+    },
   ],
-  handler: async (context, { Identity: server, StorageGroup: storageGroup, Machines: wanted }) => {
+  handler: async (context, { Identity: server, StorageGroup: storageGroup, Machines: wanted, ...storage }) => {
     const document = await context.register();
     await refuseTaken(context, document, storageGroup);
     refuseServerName(context, document, server, 'make');
@@ -48,7 +54,8 @@ export const newClusteredMailboxServer = declareCommand({
       throw serverRefused(server, 'make', `there are ${MAX_CLUSTERED_MAILBOX_SERVERS}, and more are not possible`);
     const nodes = context.configuration.hosts.filter(({ roles }) => roles.includes('mailbox')).map((host) => host.name);
     const redundantMachines = wanted === undefined ? nodes : machinesNamed(context, wanted);
-    const group = { name: storageGroup, copies: redundantMachines, mode: 'sync', shared: undefined } as const;
+    const shared = sharedStorageOf(document, storageGroup, storage);
+    const group = { name: storageGroup, copies: redundantMachines, mode: 'sync', shared } as const;
     await makeStorageGroup(context, group, [
       (each) => addServer(each, { name: server, storageGroups: [storageGroup], redundantMachines }),
     ]);

@@ -6,10 +6,10 @@ import { Problem } from '../../base/problem.ts';
 import { assignStorageGroup } from '../../cluster/register/configuration-changes.ts';
 import type { RegisterDocument } from '../../cluster/register/register-document.ts';
 import { declareCommand } from '../command.ts';
-import { mustWriteThirdLevel } from '../local-copy.ts';
 import { type ClusteredMailboxServer, findServer } from '../objects.ts';
-import { fenceCommand, fenceOf, name } from '../schemas.ts';
-import { machinesNamed, makeStorageGroup, newStorageGroupName, refused, refuseTaken } from '../storage-group-list.ts';
+import { name } from '../schemas.ts';
+import { sharedStorageOf, sharedStorageParameters } from '../shared-storage.ts';
+import { machinesNamed, makeStorageGroup, newStorageGroupName, refuseTaken } from '../storage-group-list.ts';
 
 export const newStorageGroup = declareCommand({
   name: 'New-StorageGroup',
@@ -30,10 +30,7 @@ export const newStorageGroup = declareCommand({
         .enum(['sync', 'sync-strict', 'async'])
         .default('sync')
         .describe('When a change counts as done.'),
-      SharedStoragePath: name(
-        'A new folder on storage that all these machines reach by this path: they have one set of files there, and no copies.',
-      ).optional(),
-      FenceCommand: fenceCommand.optional(),
+      ...sharedStorageParameters(),
     }),
   positional: ['Identity'],
   aliases: { Name: 'Identity' },
@@ -54,11 +51,7 @@ export const newStorageGroup = declareCommand({
     const server = serverFor(document, parameters.Server);
     const copies =
       parameters.Machines === undefined ? server.record.redundantMachines : machinesNamed(context, parameters.Machines);
-    const { SharedStoragePath: sharedPath, FenceCommand: fence } = parameters;
-    if (fence !== undefined && sharedPath === undefined)
-      throw refused(storageGroup, 'make', '-FenceCommand is for shared storage. Give -SharedStoragePath too');
-    const shared = sharedPath === undefined ? undefined : { folder: sharedPath, fence: fenceOf(fence ?? '') };
-    if (shared !== undefined) mustWriteThirdLevel(document, `Cannot make ${storageGroup} on shared storage`);
+    const shared = sharedStorageOf(document, storageGroup, parameters);
     await makeStorageGroup(context, { name: storageGroup, copies, mode, shared }, [
       (each) => assignStorageGroup(each, server.name, storageGroup),
     ]);

@@ -4,6 +4,7 @@ import { Problem } from '../../base/problem.ts';
 import { compose } from '../../cluster/register/changes.ts';
 import {
   renameStorageGroup,
+  setAttachment,
   setAutomaticSeeding,
   setCircularLogging,
   setFenceCommand,
@@ -13,7 +14,7 @@ import { member, traitsOf } from '../../cluster/register/register-document.ts';
 import { declareCommand } from '../command.ts';
 import type { AdminContext } from '../context.ts';
 import { findStorageGroup, isCalled, type StorageGroup, storageGroupsOf } from '../objects.ts';
-import { fenceCommand, fenceOf, force, storageGroupIdentity } from '../schemas.ts';
+import { attachCommand, detachCommand, fenceCommand, fenceOf, force, storageGroupIdentity } from '../schemas.ts';
 import { newStorageGroupName, refused } from '../storage-group-list.ts';
 import { mustKeepLocks } from '../storage-locks.ts';
 
@@ -35,6 +36,8 @@ export const setStorageGroup = declareCommand({
         .describe('Whether a copy that was away for too long is made anew by itself.')
         .optional(),
       FenceCommand: fenceCommand.optional(),
+      AttachCommand: attachCommand.optional(),
+      DetachCommand: detachCommand.optional(),
       Force: force,
     }),
   positional: ['Identity'],
@@ -50,6 +53,8 @@ export const setStorageGroup = declareCommand({
         ...(circular === undefined ? [] : [`circular logging ${circular ? 'on' : 'off'}`]),
         ...(seeding === undefined ? [] : [`automatic seeding ${seeding ? 'on' : 'off'}`]),
         ...(fence === undefined ? [] : [`fence command ${fence}`]),
+        ...(parameters.AttachCommand === undefined ? [] : [`attach command ${parameters.AttachCommand}`]),
+        ...(parameters.DetachCommand === undefined ? [] : [`detach command ${parameters.DetachCommand}`]),
       ];
       return `Set ${identity}: ${parts.join(', ')}`;
     },
@@ -68,18 +73,19 @@ export const setStorageGroup = declareCommand({
   ],
   handler: async (context, parameters) => {
     const { ReplicationMode: mode, CircularLoggingEnabled: circular, AutomaticSeedingEnabled: seeding } = parameters;
-    const { FenceCommand: fence, Name: newName } = parameters;
+    const { FenceCommand: fence, AttachCommand: attach, DetachCommand: detach, Name: newName } = parameters;
     const group = findStorageGroup(await context.register(), parameters.Identity);
     const cannot = `Cannot change ${group.identity}`;
-    if ([mode, circular, seeding, fence, newName].every((given) => given === undefined)) {
+    if ([mode, circular, seeding, fence, attach, detach, newName].every((given) => given === undefined)) {
       throw new Problem(
         'NothingToSet',
-        `${cannot}: nothing was given. Give -Name, -ReplicationMode, -CircularLoggingEnabled, -AutomaticSeedingEnabled or -FenceCommand.`,
+        `${cannot}: nothing was given. Give -Name, -ReplicationMode, -CircularLoggingEnabled, -AutomaticSeedingEnabled, -AttachCommand, -DetachCommand or -FenceCommand.`,
       );
     }
     if (fence !== undefined && !group.record.sharedStorage) {
       throw new Problem('NotShared', `${cannot}: -FenceCommand is for shared storage, and its copies share nothing.`);
     }
+    if ((attach ?? detach) !== undefined) mustBeAttached(group);
     if (fence !== undefined && fenceOf(fence) === null) await mustDoWithoutFence(context, group);
     let isRefused = false;
     let namesake: StorageGroup | undefined;
@@ -95,6 +101,8 @@ export const setStorageGroup = declareCommand({
         (current) => (circular === undefined ? undefined : setCircularLogging(current, group.name, circular)),
         (current) => (seeding === undefined ? undefined : setAutomaticSeeding(current, group.name, seeding)),
         (current) => (fence === undefined ? undefined : setFenceCommand(current, group.name, fenceOf(fence))),
+        (current) => (attach === undefined ? undefined : setAttachment(current, group.name, 'attach', attach)),
+        (current) => (detach === undefined ? undefined : setAttachment(current, group.name, 'detach', detach)),
       ]);
     });
     if (namesake !== undefined)
@@ -116,8 +124,15 @@ export const setStorageGroup = declareCommand({
   },
 });
 
+function mustBeAttached({ record, shownName }: StorageGroup): void {
+  if (record.attachment !== undefined) return;
+  const next = 'Make another storage group with them, and Move-Mailbox brings the mail there';
+  throw refused(shownName, 'change', `it was made without -AttachCommand and -DetachCommand. ${next}`);
+}
+
 /** Only hosts that answer can try. Problem('StorageForgetsLocks' | …) */
 async function mustDoWithoutFence(context: AdminContext, { record }: StorageGroup): Promise<void> {
+  if (record.attachment !== undefined) return; // no two hosts see each other's locks there
   const reports = await context.hostReports();
   const hosts = record.copies.filter((copy) => reports.some(({ host, reachable }) => host === copy && reachable));
   const { folder = '' } = traitsOf(record, record.copies[0] ?? '');

@@ -12,6 +12,7 @@
  * hold back a little, so that they do not duel. Only a courtesy: the register's compare decides.
  */
 import type { CopyView } from '../copy-control.ts';
+import { DETACH_PATIENCE_MS } from '../limits.ts';
 import {
   activatesItself,
   hasHeir,
@@ -78,7 +79,8 @@ export function decideTakeOver(facts: TakeOverFacts, timing: ClusterTiming): Tak
   const [other] = openElsewhere(group, facts.copy);
   if (other === undefined) return decision;
   // Whoever steps down closes the files, and says so within moments. And one host that switches it off is enough.
-  const patienceMs = timing.graceMs + rankOf(facts.copy, group) * FENCE_TURN_MS;
+  const detachMs = group.attachment === undefined ? 0 : DETACH_PATIENCE_MS;
+  const patienceMs = timing.graceMs + detachMs + rankOf(facts.copy, group) * FENCE_TURN_MS;
   if (facts.stoodStillMs < patienceMs) return { kind: 'wait', reason: `${other} closes the files, or is cut off` };
   return { kind: 'fence', copy: other };
 }

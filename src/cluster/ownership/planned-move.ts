@@ -45,7 +45,9 @@ export class PlannedMove {
     const startedMs = clock.monotonicMs();
     if (!(await this.#drained(seat, target))) {
       resume(seat, epoch);
-      return { kind: 'not-moved', reason: `${target} did not get everything in time` };
+      const { mayBeMounted, failedMessage } = control.view();
+      const fault = mayBeMounted === true ? failedMessage?.replace(/\.$/, '') : undefined;
+      return { kind: 'not-moved', reason: fault ?? `${target} did not get everything in time` };
     }
     const { durableLsn: lsn, generation } = control.view();
     const claim = { storageGroup, host, epoch, target, hint: { lsn, generation } };

@@ -77,7 +77,8 @@ export class SteppingDown {
   async giveUp(seat: Seat, epoch: number, reason: string): Promise<RequestAnswer> {
     const { host, logger, session } = this.#options;
     const { storageGroup } = seat;
-    const isClosed = seat.isDetached || seat.control.view().isClosed === true;
+    const view = seat.control.view();
+    const isClosed = (seat.isDetached && view.mayBeMounted !== true) || view.isClosed === true;
     const claim = { storageGroup, host, epoch, isClosed, reason };
     this.#givenUp.set(storageGroup, claim);
     this.#abstain(seat);

@@ -190,6 +190,7 @@ const storageGroup: Check = (value, where) => {
         : truth(value['automaticSeeding'], `${where}.automaticSeeding`),
       truth(value['sharedStorage'], `${where}.sharedStorage`),
       value['openedBy'] === undefined ? undefined : names(value['openedBy'], `${where}.openedBy`),
+      value['attachment'] === undefined ? undefined : attachment(value['attachment'], `${where}.attachment`),
       ...['renamedTo', 'replacedBy', 'fenceCommand'].map((key) =>
         value[key] === undefined ? undefined : comment(value[key], `${where}.${key}`),
       ),
@@ -201,6 +202,11 @@ const storageGroup: Check = (value, where) => {
       value['lossy'] === undefined ? undefined : lossy(value['lossy'], `${where}.lossy`),
     ]) ?? groupRelations(value, where)
   );
+};
+
+const attachment: Check = (value, where) => {
+  if (!isObject(value)) return `${where} is not an object`;
+  return firstFault(['attach', 'detach'].map((key) => comment(value[key], `${where}.${key}`)));
 };
 
 const copyTraits: Check = (value, where) => {

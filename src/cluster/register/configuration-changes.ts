@@ -26,6 +26,7 @@ export interface NewStorageGroup {
   readonly copies: readonly string[];
   readonly mode: ReplicationMode;
   readonly sharedStorage: boolean;
+  readonly attachment?: StorageGroupRecord['attachment'];
   readonly circularLogging: boolean;
 }
 
@@ -42,6 +43,7 @@ export function addStorageGroup(document: RegisterDocument, group: NewStorageGro
     mode: group.mode,
     copies: group.copies,
     sharedStorage: group.sharedStorage,
+    ...(group.attachment === undefined ? {} : { attachment: group.attachment }),
     circularLogging: group.circularLogging,
     suspended: {},
   });
@@ -177,6 +179,20 @@ export function setFenceCommand(document: RegisterDocument, storageGroup: string
     !group.sharedStorage || (fenceCommand ?? null) === command
       ? undefined
       : { ...group, ...(command === null ? {} : { fenceCommand: command }) },
+  );
+}
+
+/** Whether a storage group is attached is settled when it is made: its hosts look at that once. */
+export function setAttachment(
+  document: RegisterDocument,
+  storageGroup: string,
+  step: 'attach' | 'detach',
+  command: string,
+): Changed {
+  return changeGroup(document, storageGroup, ({ attachment, ...group }) =>
+    attachment === undefined || attachment[step] === command
+      ? undefined
+      : { ...group, attachment: { ...attachment, [step]: command } },
   );
 }
 

@@ -107,6 +107,8 @@ export interface StorageGroupRecord {
    * Of shared storage: what a host runs to cut another one off before it takes over from it. Absent: people do that.
    */
   readonly fenceCommand?: string;
+  /** Of shared storage that only its owner mounts. Absent: all have it mounted. From format level 5 on. */
+  readonly attachment?: Attachment;
   readonly circularLogging: boolean;
   /** A copy that was away for too long is made anew by itself. Absent: yes. */
   readonly automaticSeeding?: boolean;
@@ -295,4 +297,10 @@ export function serverOf(
     if (record.storageGroups.includes(storageGroup)) return { name, record };
   }
   return undefined;
+}
+
+/** Shell commands (ownership/attached-copy.ts). */
+export interface Attachment {
+  readonly attach: string;
+  readonly detach: string;
 }

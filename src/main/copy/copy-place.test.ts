@@ -64,3 +64,19 @@ test('a place on shared storage: the second host finds what the first one left; 
   assert.equal((await ask('node3', 'one')).isShared, false);
   assert.equal((await ask('node3', 'another attempt')).isShared, false);
 });
+
+test('a place on an attached file system: the first host has it and unmounts it, no other has it', {
+  skip: process.platform !== 'linux' && 'needs flock(1)',
+}, async () => {
+  const folder = join(root, 'attached');
+  const ask = (attached: { detach?: string }) =>
+    prepareCopyPlace(config, dataFolder, { storageGroup, copy: config.host, folder, attached });
+  const detach = 'mv "$HOLDFAST_FOLDER" "$HOLDFAST_FOLDER.away"';
+  await assert.rejects(ask({ detach }), /Mount the file system there/);
+  mkdirSync(folder);
+  await assert.rejects(ask({}), /is not the owner/);
+  await assert.rejects(ask({ detach: 'false' }), { code: 'StorageCommandFailed' });
+  await ask({ detach });
+  await ask({});
+  assert.ok(existsSync(join(`${folder}.away`, 'shared-storage')));
+});

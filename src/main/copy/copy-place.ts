@@ -15,13 +15,14 @@ import {
 import { basename, dirname, isAbsolute, join, relative, resolve } from 'node:path';
 import { messageOf, Problem } from '../../base/problem.ts';
 import { type HostConfig, hostEntry } from '../../host/config.ts';
-import { SHARED_MARK } from '../../host/database-location.ts';
+import { markShared, SHARED_MARK } from '../../host/database-location.ts';
 import { errorCode } from '../../host/disk-problem.ts';
 import { copyPortName } from '../../host/endpoints.ts';
 import { makeFolder } from '../../host/folders.ts';
 import { isPortFree } from '../../host/own-address.ts';
 import { remoteDiskOf } from '../../host/remote-folder.ts';
 import { hostFiles } from '../provision/cluster-files.ts';
+import { runStorageStep } from './attach-storage.ts';
 import { LOCK_TRIAL_NAME } from './storage-lock.ts';
 
 export interface CopyPlaceOrder {
@@ -33,6 +34,11 @@ export interface CopyPlaceOrder {
   readonly sharedToken?: string;
   /** The files are there and in use: a host that reaches them leaves the token, and one more is to find it. */
   readonly inUse?: 'leave' | 'find';
+  /**
+   * The folder is on a file system that one host mounts at a time. With `detach`, the command for that: people have
+   * mounted it here, and it is marked and unmounted. Without: it must not be mounted here.
+   */
+  readonly attached?: { readonly detach?: string };
   /** Folders of other copies on this host. */
   readonly others?: readonly string[];
 }
@@ -56,7 +62,7 @@ const OWN_DISK =
 /** Ports above the present ones that are looked at. */
 const MAX_PORTS = 100;
 
-/** Problem('FolderUnfit' | 'PortInUse') */
+/** Problem('FolderUnfit' | 'PortInUse' | 'StorageCommandFailed') */
 export async function prepareCopyPlace(
   config: HostConfig,
   dataFolder: string,
@@ -65,6 +71,11 @@ export async function prepareCopyPlace(
   const { folder: wanted, others = [], storageGroup, sharedToken, inUse } = order;
   const usual = hostFiles.copy(dataFolder, storageGroup);
   if (wanted === undefined || sharedToken !== undefined) makeFolder(usual);
+  if (wanted !== undefined && order.attached !== undefined) {
+    const port = await portFor(config, order);
+    await prepareAttached(config.host, dataFolder, wanted, order);
+    return { folder: wanted, port, isSameDisk: false, isShared: false };
+  }
   if (wanted !== undefined && sharedToken !== undefined && inUse !== undefined) {
     const isShared = isInUse(wanted, sharedToken, inUse);
     return { folder: wanted, port: await portFor(config, order), isSameDisk: false, isShared };
@@ -76,6 +87,27 @@ export async function prepareCopyPlace(
   const port = await portFor(config, order);
   const isShared = sharedToken !== undefined && meetsOthers(folder, sharedToken);
   return { folder, port, isSameDisk: first?.dev === statSync(folder).dev, isShared };
+}
+
+/** Nothing is mounted to have a look: that is for an owner, and only the register makes one. */
+async function prepareAttached(host: string, dataFolder: string, folder: string, order: CopyPlaceOrder): Promise<void> {
+  const { storageGroup, others = [] } = order;
+  const command = order.attached?.detach;
+  const unfit = (state: string): Problem =>
+    new Problem('FolderUnfit', `Cannot have ${storageGroup} in ${folder}: ${state}.`);
+  if (!isAbsolute(folder)) throw unfit('it is relative. Give the whole path');
+  if (command === undefined) {
+    if (!existsSync(folder)) return;
+    throw unfit(
+      `${host} has this folder, and is not the owner. Unmount it there, or give a folder below the mount point`,
+    );
+  }
+  if (!existsSync(folder))
+    throw unfit(`${host} has no such folder. Mount the file system there, and make the folder on it`);
+  markShared(emptyFolder(folder, { storageGroup, isForAll: true }, [dataFolder, ...others]));
+  const ownFolder = hostFiles.copy(dataFolder, storageGroup);
+  makeFolder(ownFolder);
+  await runStorageStep({ step: 'detach', command, host, storageGroup, folder, ownFolder });
 }
 
 /** Where nothing is mounted, nothing is made. */

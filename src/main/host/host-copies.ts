@@ -7,6 +7,7 @@
 import type { ChildProcess } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import type { CopyMaintenanceReport } from '../../admin/context.ts';
+import { present } from '../../base/assert.ts';
 import { type Clock, sleep } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { messageOf, Problem } from '../../base/problem.ts';
@@ -14,6 +15,7 @@ import type { TurnTimes } from '../../base/turns.ts';
 import type { ClusterService } from '../../cluster/cluster-service.ts';
 import type { CopyView } from '../../cluster/copy-control.ts';
 import { STOPPED } from '../../cluster/copy-control.ts';
+import { AttachedCopy } from '../../cluster/ownership/attached-copy.ts';
 import { type OpenFiles, SharedCopy } from '../../cluster/ownership/shared-copy.ts';
 import { formatLevelOf, formatRange, reads } from '../../cluster/register/format-level.ts';
 import {
@@ -29,6 +31,7 @@ import { IpcChannel } from '../../host/ipc-channel.ts';
 import type { CopySettings } from '../../replication/copy-options.ts';
 import type { UpkeepFacts } from '../../replication/upkeep/copy-upkeep.ts';
 import type { LogMarks } from '../../replication/upkeep/log-marks.ts';
+import { runStorageStep } from '../copy/attach-storage.ts';
 import { RemoteCopy } from '../copy/copy-ipc.ts';
 import type { CopyArguments } from '../copy/copy-process.ts';
 import { folderMissing } from '../copy/missing-folder.ts';
@@ -168,7 +171,10 @@ export class HostCopies {
     const { cluster, clock, logger, dataFolder } = this.#options;
     const { storageGroup, copy } = own;
     const attach = (): void => cluster.attach(storageGroup, shared, copy);
-    const shared = new SharedCopy({ copy, open: () => this.#openShared(entry, group), onClosed: attach });
+    const options = { ...own, clock, logger, open: () => this.#openShared(entry, group), onClosed: attach };
+    const attached =
+      group.attachment && new AttachedCopy({ ...options, run: (step) => this.#runStep(own, group, step) });
+    const shared = attached ?? new SharedCopy(options);
     const entry: Entry = {
       ...own,
       shared,
@@ -180,11 +186,22 @@ export class HostCopies {
     this.#entries.set(keyOf(own), entry);
     try {
       (await takeFolder({ folder: hostFiles.copy(dataFolder, storageGroup), dataFolder, clock, logger })).release();
+      await attached?.start();
       if (!entry.isEnding && !this.#isStopping) attach();
     } catch (error) {
       logger.error({ storageGroup, reason: messageOf(error) }, 'an earlier process may have the files open');
       this.#entries.delete(keyOf(own)); // it is tried again
     }
+  }
+
+  /** With the command as it is by now: a wrong one may have been mended. */
+  async #runStep({ storageGroup, copy }: OwnCopy, group: StorageGroupRecord, step: 'attach' | 'detach'): Promise<void> {
+    const { cluster, dataFolder, config } = this.#options;
+    const latest = member(cluster.status().document?.storageGroups ?? {}, storageGroup);
+    const command = present(latest?.attachment ?? group.attachment, 'Only attached storage has steps')[step];
+    const folder = present(traitsOf(group, copy).folder, 'Shared storage has a folder');
+    const ownFolder = hostFiles.copy(dataFolder, storageGroup);
+    await runStorageStep({ step, command, host: config.host, storageGroup, folder, ownFolder });
   }
 
   #openShared(entry: Entry, group: StorageGroupRecord): Promise<OpenFiles> {
@@ -203,6 +220,8 @@ export class HostCopies {
         entry.remote = undefined;
       },
       onDied: async () => {
+        // Given up while it is mounted, it would cost this machine its power.
+        if (group.attachment !== undefined) await entry.stop();
         await this.#died(entry);
         this.#entries.delete(keyOf(entry)); // a new one begins closed
       },
