@@ -3,7 +3,7 @@ import { isProblem, Problem } from '../base/problem.ts';
 import { compose } from '../cluster/register/changes.ts';
 import type { RegisterDocument } from '../cluster/register/register-document.ts';
 import { type AcceptorPlace, placesOf, type Witness } from '../cluster/votes/acceptor-places.ts';
-import type { AcceptorReport, AdminContext, HostMethod } from './context.ts';
+import type { AcceptorReport, AdminContext, HostMethod, HostReport } from './context.ts';
 import { describePlaces, nodesOf, type WitnessParameters, witnessFrom } from './quorum.ts';
 
 /** A witness as it is to be from now on. `named`: by this command, and so to be written down. */
@@ -100,4 +100,49 @@ export async function tellHosts(
   const isOwn = (host: string): number => (host === context.hostName ? 1 : 0);
   for (const host of hosts.toSorted((left, right) => isOwn(left) - isOwn(right)))
     await context.askHost(host, method, order);
+}
+
+/** What a host knows after it has read the register's description of the cluster. */
+export interface Learned {
+  readonly acceptedDomains: readonly string[];
+  readonly listsNetworks: boolean;
+  /** What it could not take over. */
+  readonly faults: readonly string[];
+}
+
+export async function letLearn(context: AdminContext, host: string): Promise<Learned> {
+  return (await context.askHost(host, 'learn-description', {})) as Learned;
+}
+
+/**
+ * The register has a change, and every host would find it within seconds; those that answer obey it when this returns.
+ * It is decided, so no host makes it fail. Returns whether all know it.
+ */
+export async function spreadDescription(context: AdminContext): Promise<boolean> {
+  const isOwn = ({ host }: HostReport): number => (host === context.hostName ? 1 : 0);
+  const lines: string[] = [];
+  // This host last: its doors, by which the command may have come, start again for a storage group.
+  for (const report of (await context.hostReports()).toSorted((left, right) => isOwn(left) - isOwn(right))) {
+    const said = report.reachable ? await warningsOf(context, report.host) : [silenceOf(report)];
+    for (const line of said) context.reportProgress(line);
+    lines.push(...said);
+  }
+  return lines.length === 0;
+}
+
+function silenceOf({ host, roles }: HostReport): string {
+  const line = `${host} will hear of it from the register`;
+  return roles.includes('hub')
+    ? `Warning: ${line}. If it runs and is cut off, it takes and refuses mail as before`
+    : line;
+}
+
+async function warningsOf(context: AdminContext, host: string): Promise<readonly string[]> {
+  const warning = (fault: string): string => `Warning: ${host} is behind, and tries again by itself: ${fault}`;
+  try {
+    return (await letLearn(context, host)).faults.map(warning);
+  } catch (error) {
+    if (!isProblem(error)) throw error;
+    return [warning(error.message)];
+  }
 }

@@ -240,6 +240,7 @@ export type HostMethod =
   | 'change-storage-groups'
   | 'copy-sending-settings'
   | 'change-accepted-domains'
+  | 'learn-description'
   | 'ask-directory'
   | 'export-message'
   | 'log-files'

@@ -13,7 +13,7 @@ import { findStorageGroup, quoted, type StorageGroup, sameName } from './objects
 import type { PassiveCopy } from './passive-copy.ts';
 import { orderSeed, type SeedParameters } from './seed-order.ts';
 import { lagOf } from './standby-lag.ts';
-import { shareWithHost } from './storage-group-list.ts';
+import { prepareHost, shareWithHost } from './storage-group-list.ts';
 
 const NOT_SEEDED = 'It is new and not seeded yet: Update-StorageGroupCopy';
 
@@ -95,6 +95,7 @@ async function newCopy(context: AdminContext, group: StorageGroup, place: CopyOr
   if (folder === undefined) {
     if (standby !== undefined) mustWriteThirdLevel(await context.register(), `Cannot make a standby copy on ${host}`);
     const copy = await hostForCopy(context, group, host, standby !== undefined);
+    await prepareHost(context, group, copy);
     return standby === undefined ? { copy } : { copy, traits: { standby } };
   }
   if (standby !== undefined) {

@@ -1,19 +1,21 @@
 /**
- * The storage groups as every host's holdfast.yaml lists them, with the port of each copy. A hub and an access role
- * must know a storage group before it takes mail, so every host hears of a change, or none does.
+ * The storage groups with the port of each copy. The register has them, and every host's holdfast.yaml follows. Below
+ * format level 5 only the files have the ports, so every host hears of a change, or none does.
  */
+
 import { randomUUID } from 'node:crypto';
 import { isProblem, Problem } from '../base/problem.ts';
 import { hostOf } from '../cluster/copy-name.ts';
 import { compose } from '../cluster/register/changes.ts';
 import { addCopy, addStorageGroup, setFenceCommand, setTraits } from '../cluster/register/configuration-changes.ts';
+import { describesCluster, forgetPorts, setPorts } from '../cluster/register/description.ts';
 import {
   type Attachment,
   type RegisterDocument,
   type ReplicationMode,
   traitsOf,
 } from '../cluster/register/register-document.ts';
-import { tellHosts } from './cluster-nodes.ts';
+import { spreadDescription, tellHosts } from './cluster-nodes.ts';
 import type { AdminContext } from './context.ts';
 import { localFolders } from './local-copy.ts';
 import { hostNotFound, isCalled, type StorageGroup, sameName, storageGroupsOf } from './objects.ts';
@@ -32,7 +34,7 @@ interface Prepared {
 }
 
 /** Problem('HostsSilent') when somebody does not answer, before any is told. */
-export async function tellStorageGroups(context: AdminContext, list: StorageGroupList): Promise<void> {
+async function tellStorageGroups(context: AdminContext, list: StorageGroupList): Promise<void> {
   const names = context.configuration.hosts.map(({ name }) => name);
   await tellHosts(context, names, 'change-storage-groups', list);
 }
@@ -109,10 +111,32 @@ export async function shareWithHost(context: AdminContext, group: StorageGroup, 
     throw new Problem('StorageNotShared', `Cannot share ${folder}: ${state}.`);
   }
   if (isOnAll) await mustKeepLocks(context, { folder, hosts: [owner, host] }, fenceCommand);
-  const { storageGroups, copyPorts } = present(context);
-  const ports = { ...copyPorts, [host]: { ...copyPorts[host], [group.name]: port } };
-  await tellStorageGroups(context, { storageGroups, copyPorts: ports });
+  await notePort(context, group.name, host, port);
   await context.changeRegister((document) => addCopy(document, group.name, host, undefined, { folder }));
+}
+
+/** A host that was left out when the storage group was made has neither a folder nor a port for it. */
+export async function prepareHost(context: AdminContext, { name, record }: StorageGroup, host: string): Promise<void> {
+  const isListed = present(context).copyPorts[host]?.[name] !== undefined;
+  if (isListed && (record.ports === undefined || Object.hasOwn(record.ports, host))) return;
+  const { port } = (await context.askHost(host, 'prepare-copy', { storageGroup: name, copy: host })) as Prepared;
+  await notePort(context, name, host, port);
+}
+
+async function notePort(context: AdminContext, storageGroup: string, host: string, port: number): Promise<void> {
+  if (await context.changeRegister((document) => setPorts(document, storageGroup, { [host]: port }))) {
+    await spreadDescription(context);
+    return;
+  }
+  const { storageGroups, copyPorts } = present(context);
+  const ports = { ...copyPorts, [host]: { ...copyPorts[host], [storageGroup]: port } };
+  await tellStorageGroups(context, { storageGroups, copyPorts: ports });
+}
+
+/** The register has it no more. Problem('HostsSilent') */
+export async function unlistStorageGroup(context: AdminContext, storageGroup: string): Promise<void> {
+  if (describesCluster(await context.register())) await spreadDescription(context);
+  else await tellStorageGroups(context, withoutStorageGroup(context, storageGroup));
 }
 
 export interface MadeStorageGroup {
@@ -134,25 +158,42 @@ export interface SharedStorage {
 type Change = (document: RegisterDocument) => RegisterDocument | undefined;
 
 /**
- * First every host hears of it, then the register decides that it is there, together with `changes`: a hub that did not
- * know it would refuse the mail of its first mailbox.
+ * The register decides that it is there, together with `changes`. Hosts that cannot learn it there hear of it first: a
+ * hub that did not know it would refuse the mail of its first mailbox.
  */
 export async function makeStorageGroup(
   context: AdminContext,
   { name, copies, mode, shared }: MadeStorageGroup,
   changes: readonly Change[],
 ): Promise<void> {
-  await tellStorageGroups(context, await withStorageGroup(context, name, copies, shared));
-  context.reportProgress(`every host knows ${name}`);
+  const isDescribed = describesCluster(await context.register());
+  if (isDescribed) await mustAnswer(context, name, copies);
+  const list = await withStorageGroup(context, name, copies, shared);
+  if (!isDescribed) await tellStorageGroups(context, list);
+  const ports = Object.fromEntries(copies.map((host) => [host, list.copyPorts[host]![name]!]));
   const group = { name, copies, mode, sharedStorage: shared !== undefined, circularLogging: true };
   await context.changeRegister((current) =>
     compose(current, [
+      (each) => forgetPorts(each, name),
       (each) => addStorageGroup(each, { ...group, attachment: shared?.attachment }),
+      (each) => setPorts(each, name, ports),
       ...changes,
       ...(shared === undefined ? [] : placeFiles(name, copies, shared)),
     ]),
   );
+  if (!isDescribed || (await spreadDescription(context))) context.reportProgress(`every host knows ${name}`);
   await adoptSendingSettings(context, name);
+}
+
+/** Only a host itself can make the folder of its copy, and say which port is free. Problem('HostsSilent') */
+async function mustAnswer(context: AdminContext, name: string, hosts: readonly string[]): Promise<void> {
+  const silent = (await context.hostReports()).filter(({ host, reachable }) => hosts.includes(host) && !reachable);
+  if (silent.length === 0) return;
+  throw new Problem(
+    'HostsSilent',
+    `Cannot make storage group ${name}: no answer from ${silent.map(({ host }) => host).join(', ')}, where a copy is to be. Start what is down, or name only machines that run; Enable-StorageGroupCopy adds the others later.`,
+    { temporary: true },
+  );
 }
 
 function placeFiles(name: string, copies: readonly string[], { folder, fence }: SharedStorage): readonly Change[] {
@@ -202,7 +243,7 @@ export function machinesNamed({ configuration }: AdminContext, wanted: readonly 
   return [...new Set(machines)];
 }
 
-export function withoutStorageGroup(context: AdminContext, storageGroup: string): StorageGroupList {
+function withoutStorageGroup(context: AdminContext, storageGroup: string): StorageGroupList {
   const { copyPorts, storageGroups } = present(context);
   const without = (ports: Readonly<Record<string, number>>): Record<string, number> =>
     Object.fromEntries(Object.entries(ports).filter(([name]) => hostOf(name) !== storageGroup));

@@ -25,6 +25,8 @@ export const MAX_FAILOVER_TESTS = 5;
 /** They stand in the register with the hashes of their passwords, and each has at most so many keys. */
 export const MAX_ADMINISTRATORS = 50;
 export const MAX_SECURITY_KEYS = 5;
+/** The list of accepted domains as JSON: 500 names of 60 letters. It is written again with every renewal. */
+export const MAX_ACCEPTED_DOMAINS_BYTES = 32 * 1024;
 /** The register's value as text. Checked before it is parsed and before it is written. */
 export const MAX_REGISTER_VALUE_BYTES = 1024 * 1024;
 /** What an acceptor stores: the value, escaped as JSON, and a little around it. */

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { stringify } from 'yaml';
 import { adoptHosts } from './adopt-hosts.ts';
 import { parseConfig } from './config.ts';
-import { textWithDomain, textWithHost, textWithNetworks, textWithoutHost } from './config-edit.ts';
+import { textWithDomains, textWithHost, textWithNetworks, textWithoutHost } from './config-edit.ts';
 
 const PATH = '/x/holdfast.yaml';
 const like = { roles: ['mailbox' as const], clusterPort: 5343, copyPorts: { 'First Storage Group': 5344 } };
@@ -105,10 +105,8 @@ test('configuration: networks change: the role, a second network and its end sta
 });
 
 test('configuration: accepted domains come and go, and a process that runs has them at once', () => {
-  const change = (text: string, what: 'add' | 'remove'): string => {
-    const isIt = (entry: string): boolean => entry === 'example.org';
-    return textWithDomain(text, PATH, { what, domain: 'example.org', isIt });
-  };
+  const change = (text: string, what: 'add' | 'remove'): string =>
+    textWithDomains(text, PATH, { [what]: ['example.org'], canonical: (domain) => domain });
   const more = change(change(TEXT, 'add'), 'add');
   const config = parseConfig(TEXT, PATH);
   const { acceptedDomains } = config;

@@ -39,12 +39,12 @@ export function textWithoutHost(text: string, path: string, name: string, witnes
 }
 
 /** Problem('ConfigInvalid' | 'NetworksUnfit' | 'NetworksNotListed') */
-export function textWithNetworks(text: string, path: string, change: NetworkChange): string {
+export function textWithNetworks(text: string, path: string, ...changes: readonly NetworkChange[]): string {
   const config = parseWrittenConfig(text, path);
   const before = config.networks;
   if (before === undefined) throw networksNotListed(path);
   const document = editable(text, config);
-  const after = changeNetworks(before, change);
+  const after = changes.reduce<readonly ClusterNetwork[]>(changeNetworks, before);
   for (const [index, network] of [...before.entries()].reverse()) {
     const next = after.find(({ name }) => name === network.name);
     if (next === undefined) document.deleteIn(['networks', index]);
@@ -84,21 +84,28 @@ export function textWithStorageGroups(text: string, path: string, list: NewStora
   return readable(document, config, path);
 }
 
-export interface ChangedDomain {
-  readonly what: 'add' | 'remove';
-  readonly domain: string;
-  /** Whether an entry of the list is this domain, in whatever form. */
-  readonly isIt: (entry: string) => boolean;
+export interface ChangedDomains {
+  readonly add?: readonly string[];
+  readonly remove?: readonly string[];
+  /** The same for all forms of a domain. */
+  readonly canonical: (domain: string) => string;
 }
 
 /** A domain that is there, or gone, already is no error. Problem('ConfigInvalid') */
-export function textWithDomain(text: string, path: string, { what, domain, isIt }: ChangedDomain): string {
+export function textWithDomains(
+  text: string,
+  path: string,
+  { add = [], remove = [], canonical }: ChangedDomains,
+): string {
   const config = parseWrittenConfig(text, path);
-  const index = config.acceptedDomains.findIndex(isIt);
-  if ((index === -1) === (what === 'remove')) return text;
+  const listed = config.acceptedDomains.map(canonical);
+  const unwanted = new Set(remove.map(canonical));
+  const going = listed.flatMap((domain, index) => (unwanted.has(domain) ? [index] : []));
+  const coming = add.filter((domain) => !listed.includes(canonical(domain)));
+  if (going.length + coming.length === 0) return text;
   const document = editable(text, config);
-  if (what === 'remove') document.deleteIn(['acceptedDomains', index]);
-  else document.addIn(['acceptedDomains'], domain);
+  for (const index of going.toReversed()) document.deleteIn(['acceptedDomains', index]);
+  for (const domain of coming) document.addIn(['acceptedDomains'], domain);
   return readable(document, config, path);
 }
 

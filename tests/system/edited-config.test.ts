@@ -59,6 +59,32 @@ test('edited configuration: what a command would refuse: the host starts all the
   assert.ok(domains.some(({ DomainName: name }) => name === 'example.org'));
 });
 
+test('edited configuration: a node is dead while the cluster changes: it learns all of it, and its old file undoes nothing', {
+  timeout: LIMIT_MS,
+}, async () => {
+  const active = await demo.waitUntilHealthy();
+  const dead = NODES.find((node) => node !== active) ?? assert.fail();
+  await demo.kill(dead);
+  await demo.cmdlet('Add-AcceptedDomain', { DomainName: 'example.net' });
+  await demo.cmdlet('Set-ClusterNetwork', { Identity: 'Public', ToleratedHeartbeats: 12 });
+  await assert.rejects(demo.cmdlet('New-StorageGroup', { Identity: 'Second' }), new RegExp(`no answer from ${dead}`));
+  await demo.cmdlet('New-StorageGroup', { Identity: 'Second', Machines: [active] });
+  await demo.startHost(dead);
+  await everywhere(
+    'the domain, the heartbeats, the storage group and its port are known',
+    ({ acceptedDomains, networks = [], clusteredMailboxServer, hosts }) =>
+      acceptedDomains.includes('example.net') &&
+      networks.some(({ heartbeat }) => heartbeat.toleratedMissed === 12) &&
+      clusteredMailboxServer.storageGroups.includes('Second') &&
+      hosts.some(({ copyPorts }) => 'Second' in copyPorts),
+  );
+  await waitFor(`${dead} gets its copy`, SOON_MS, () =>
+    demo.cmdlet('Enable-StorageGroupCopy', { Identity: 'Second', StandbyMachine: dead }),
+  );
+  await demo.cmdlet('Remove-StorageGroup', { Identity: 'Second' });
+  await everywhere('it is gone', (config) => !JSON.stringify(config).includes('Second'));
+});
+
 test('edited configuration: a node has another address, in its own file only: the others find it there', {
   timeout: LIMIT_MS,
 }, async () => {

@@ -1,7 +1,6 @@
 /** Add-AcceptedDomain: from now on mail to a further domain is taken. */
 import { z } from 'zod';
-import { acceptedDomain, type DomainChange, domainRefused } from '../accepted-domains.ts';
-import { tellHosts } from '../cluster-nodes.ts';
+import { acceptedDomain, changeDomains, describedDomains, domainRefused } from '../accepted-domains.ts';
 import { declareCommand } from '../command.ts';
 import { adminLimits } from '../limits.ts';
 
@@ -9,7 +8,7 @@ export const addAcceptedDomain = declareCommand({
   name: 'Add-AcceptedDomain',
   synopsis: 'Takes mail for a further domain.',
   description:
-    'From now on mailboxes and groups can have addresses in the domain, and mail to it is taken, without a restart. All hosts must answer. Exchange calls this New-AcceptedDomain. Point the MX records of the domain to your hubs afterwards.',
+    'From now on mailboxes and groups can have addresses in the domain, and mail to it is taken, without a restart. A host that is down learns it when it is back; below format level 5 all hosts must answer. Exchange calls this New-AcceptedDomain. Point the MX records of the domain to your hubs afterwards.',
   parameters: () => z.strictObject({ DomainName: acceptedDomain }),
   positional: ['DomainName'],
   aliases: { Name: 'DomainName', Identity: 'DomainName' },
@@ -27,13 +26,7 @@ export const addAcceptedDomain = declareCommand({
         `there are ${adminLimits.acceptedDomains} domains, and more are not possible`,
       );
     // Also when this host knows it: an earlier command may have been interrupted.
-    const order: DomainChange = { what: 'add', domain };
-    await tellHosts(
-      context,
-      context.configuration.hosts.map(({ name }) => name),
-      'change-accepted-domains',
-      order,
-    );
+    await changeDomains(context, await describedDomains(context), { what: 'add', domain });
     return [];
   },
 });

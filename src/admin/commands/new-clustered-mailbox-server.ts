@@ -17,7 +17,7 @@ export const newClusteredMailboxServer = declareCommand({
   name: 'New-ClusteredMailboxServer',
   synopsis: 'Makes a further clustered mailbox server.',
   description:
-    'Makes a clustered mailbox server with its first storage group, on machines of this cluster, while everything runs. Several servers can be active on different machines, and each is moved, stopped and started by itself. People go on connecting to the same hosts and addresses. All hosts must answer. An interrupted command is simply given again.',
+    'Makes a clustered mailbox server with its first storage group, on machines of this cluster, while everything runs. Several servers can be active on different machines, and each is moved, stopped and started by itself. People go on connecting to the same hosts and addresses. Its machines must answer; below format level 5 all hosts must. An interrupted command is simply given again.',
   parameters: () =>
     z.strictObject({
       Identity: nameOfHost('Its name; no other server and no host has it.'),

@@ -1,7 +1,13 @@
 /** Remove-AcceptedDomain: mail to a domain is not taken any more. Nobody may have an address in it. */
 import { z } from 'zod';
-import { acceptedDomain, type DomainChange, domainRefused, isIn, knownDomain } from '../accepted-domains.ts';
-import { tellHosts } from '../cluster-nodes.ts';
+import {
+  acceptedDomain,
+  changeDomains,
+  describedDomains,
+  domainRefused,
+  isIn,
+  knownDomain,
+} from '../accepted-domains.ts';
 import { declareCommand } from '../command.ts';
 import type { AdminContext } from '../context.ts';
 import { groupsIn } from '../groups.ts';
@@ -14,7 +20,7 @@ export const removeAcceptedDomain = declareCommand({
   name: 'Remove-AcceptedDomain',
   synopsis: 'Takes no more mail for a domain.',
   description:
-    'From now on mail to the domain leaves as mail to any other domain does, or is refused. No mailbox and no distribution group may have an address in it any more. The default domain stays. All hosts must answer.',
+    'From now on mail to the domain leaves as mail to any other domain does, or is refused. No mailbox and no distribution group may have an address in it any more. The default domain stays. A host that is down learns it when it is back; below format level 5 all hosts must answer.',
   parameters: () => z.strictObject({ Identity: acceptedDomain }),
   positional: ['Identity'],
   aliases: { DomainName: 'Identity' },
@@ -24,12 +30,11 @@ export const removeAcceptedDomain = declareCommand({
   table: [],
   examples: [{ line: 'Remove-AcceptedDomain example.org', what: 'Asks, then takes no more mail for it.' }],
   handler: async (context, { Identity: wanted }) => {
-    const domain = knownDomain(context, wanted);
+    const described = await describedDomains(context);
+    const domain = knownDomain(context, wanted) ?? knownDomain({ acceptedDomains: described ?? [] }, wanted);
     if (domain !== undefined) await mustBeUnused(context, domain);
     // Another host may still have it: an earlier command may have been interrupted.
-    const order: DomainChange = { what: 'remove', domain: domain ?? wanted };
-    const hosts = context.configuration.hosts.map(({ name }) => name);
-    await tellHosts(context, hosts, 'change-accepted-domains', order);
+    await changeDomains(context, described, { what: 'remove', domain: domain ?? wanted });
     if (domain === undefined) context.reportProgress(`${wanted} was not an accepted domain here`);
     return [];
   },

@@ -10,13 +10,13 @@ import { declareCommand } from '../command.ts';
 import type { AdminContext, CopyMethod } from '../context.ts';
 import { findStorageGroup, type StorageGroup, sameName, storageGroupsOf } from '../objects.ts';
 import { force, storageGroupIdentity } from '../schemas.ts';
-import { refused, tellStorageGroups, withoutStorageGroup } from '../storage-group-list.ts';
+import { refused, unlistStorageGroup } from '../storage-group-list.ts';
 
 export const removeStorageGroup = declareCommand({
   name: 'Remove-StorageGroup',
   synopsis: 'Removes a storage group without mailboxes.',
   description:
-    'Takes a storage group out of the cluster. It has no mailboxes and no distribution groups any more, and it is not the last one. Mailboxes that were removed from it cannot be brought back afterwards. It is mounted, so that this can be seen, and all hosts answer. Its files stay in copies/ of each host; delete them by hand.',
+    'Takes a storage group out of the cluster. It has no mailboxes and no distribution groups any more, and it is not the last one. Mailboxes that were removed from it cannot be brought back afterwards. It is mounted, so that this can be seen. A host that is down learns it when it is back; below format level 5 all hosts must answer. Its files stay in copies/ of each host; delete them by hand.',
   parameters: () => z.strictObject({ Identity: storageGroupIdentity, Force: force }),
   positional: ['Identity'],
   permission: 'Server Administrator',
@@ -39,7 +39,7 @@ export const removeStorageGroup = declareCommand({
         context.reportProgress(`${group.server} serves nothing now; Remove-ClusteredMailboxServer removes it`);
     }
     const name = leftOver ?? findStorageGroup(document, identity).name;
-    await tellStorageGroups(context, withoutStorageGroup(context, name));
+    await unlistStorageGroup(context, name);
     return [];
   },
 });

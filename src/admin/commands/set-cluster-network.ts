@@ -9,7 +9,7 @@ import {
   MIN_TOLERATED_HEARTBEATS,
 } from '../../cluster/limits.ts';
 import type { HeartbeatSettings } from '../../cluster/networks/cluster-network.ts';
-import { applyToNetworks } from '../cluster-networks.ts';
+import { setNetwork } from '../cluster-networks.ts';
 import { declareCommand } from '../command.ts';
 import { mustWriteThirdLevel } from '../local-copy.ts';
 import { networkCalled } from '../network-facts.ts';
@@ -23,7 +23,7 @@ export const setClusterNetwork = declareCommand({
   name: 'Set-ClusterNetwork',
   synopsis: 'Changes the role, the priority or the heartbeats of a network.',
   description:
-    'Every host writes it into its holdfast.yaml (comments stay) and obeys it at once: connections that would take another network from now on are formed again there. A priority that another network has is exchanged with it. What leaves nodes or clients without a way is refused; what leaves one network on which everything depends is done with a warning. Every host must answer. Heartbeats say which network works, and never who serves: for that there is Set-Cluster.',
+    'Every host writes it into its holdfast.yaml (comments stay) and obeys it at once: connections that would take another network from now on are formed again there. A priority that another network has is exchanged with it. What leaves nodes or clients without a way is refused; what leaves one network on which everything depends is done with a warning. A host that is down learns it when it is back; below format level 5 all hosts must answer. Heartbeats say which network works, and never who serves: for that there is Set-Cluster.',
   parameters: () =>
     z.strictObject({
       Identity: name('The network.'),
@@ -83,8 +83,8 @@ export const setClusterNetwork = declareCommand({
       mustWriteThirdLevel(await context.register(), `Cannot change the heartbeats of ${network}`);
     }
     const change = { what: 'set', network, role, priority } as const;
-    await applyToNetworks(context, heartbeat === undefined ? change : { ...change, heartbeat });
-    context.reportProgress(`every host knows ${network} so`);
+    const isKnown = await setNetwork(context, heartbeat === undefined ? change : { ...change, heartbeat });
+    if (isKnown) context.reportProgress(`every host knows ${network} so`);
     return [];
   },
 });

@@ -1,4 +1,5 @@
 /** Set-ClusterVersion: the end of an update. From then on records are written that the version before does not read. */
+
 import { z } from 'zod';
 import { Problem } from '../../base/problem.ts';
 import {
@@ -8,6 +9,7 @@ import {
   whoDoesNotRead,
 } from '../../cluster/register/format-level.ts';
 import type { RegisterDocument } from '../../cluster/register/register-document.ts';
+import { takeDomainsOver } from '../accepted-domains.ts';
 import { declareCommand } from '../command.ts';
 import { force } from '../schemas.ts';
 
@@ -43,6 +45,7 @@ export const setClusterVersion = declareCommand({
     const isRaised = await context.changeRegister((current) => raiseFormatLevel(current, level));
     if (!isRaised) refuseUnlessRise(await context.register(), level);
     context.reportProgress(`The cluster writes at format level ${level} from now on`);
+    await takeDomainsOver(context);
     return [];
   },
 });

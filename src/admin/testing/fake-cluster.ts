@@ -183,6 +183,7 @@ export class FakeCluster implements AdminContext {
   failoverTests: RegisterDocument['failoverTests'];
   takeoverMs: number | undefined;
   joining: RegisterDocument['joining'];
+  described: Pick<RegisterDocument, 'acceptedDomains' | 'networks'> = {};
   readonly admitted: string[] = [];
   witness: Witness | undefined = { share: '/mnt/witness' };
   views: Record<string, CopyView> = { [ACTIVE]: { ...passiveView, state: 'active' }, [PASSIVE]: passiveView };
@@ -211,6 +212,7 @@ export class FakeCluster implements AdminContext {
       ...(this.failoverTests === undefined ? {} : { failoverTests: this.failoverTests }),
       ...(this.takeoverMs === undefined ? {} : { takeoverMs: this.takeoverMs }),
       ...(this.joining === undefined ? {} : { joining: this.joining }),
+      ...this.described,
       nodes: this.nodes,
       storageGroups: { ...this.others, [GROUP]: this.group },
       clusteredMailboxServers: { mbx01: this.server, ...this.otherServers },
@@ -248,6 +250,8 @@ export class FakeCluster implements AdminContext {
     this.takeoverMs = takeoverMs;
     this.failoverTests = failoverTests;
     this.joining = joining;
+    const { acceptedDomains, networks } = changed;
+    this.described = { ...(acceptedDomains && { acceptedDomains }), ...(networks && { networks }) };
     const { [GROUP]: group, ...others } = storageGroups;
     this.group = present(group, 'The storage group stays');
     this.others = others;

@@ -5,11 +5,13 @@
  */
 import { MAX_TRUSTED_ADDRESSES } from '../../base/connection-limits.ts';
 import {
+  MAX_ACCEPTED_DOMAINS_BYTES,
   MAX_ADMINISTRATORS,
   MAX_CLUSTERED_MAILBOX_SERVERS,
   MAX_COMMENT_LENGTH,
   MAX_EPOCH,
   MAX_FAILOVER_TESTS,
+  MAX_NETWORK_PRIORITY,
   MAX_NODES,
   MAX_PAST_TAKEOVERS,
   MAX_SECURITY_KEYS,
@@ -55,9 +57,28 @@ export function checkDocument(value: unknown): string | undefined {
       value['takeoverMs'] === undefined ? undefined : grace(value['takeoverMs'], 'takeoverMs'),
       value['joining'] === undefined ? undefined : namedRecords(value['joining'], 'joining', MAX_NODES, joinRecord),
       value['votes'] === undefined || isVoteSet(value['votes']) ? undefined : 'votes is not a set of votes',
+      description(value),
     ]) ?? oneServerPerGroup(value)
   );
 }
+
+function description({ acceptedDomains = [], networks = [] }: Fields): string | undefined {
+  return firstFault([
+    shortList(comment, MAX_ACCEPTED_DOMAINS_BYTES)(acceptedDomains, 'acceptedDomains'),
+    shortList(network, MAX_NETWORK_PRIORITY)(networks, 'networks'),
+  ]);
+}
+
+const network: Check = (value, where) => {
+  if (!isObject(value) || !isObject(value['heartbeat'])) return `${where} is not a network`;
+  return firstFault([
+    comment(value['name'], `${where}.name`),
+    oneOf(['private', 'public', 'mixed'])(value['role'], `${where}.role`),
+    whole(value['priority'], `${where}.priority`),
+    whole(value['heartbeat']['intervalMs'], `${where}.heartbeat.intervalMs`),
+    whole(value['heartbeat']['toleratedMissed'], `${where}.heartbeat.toleratedMissed`),
+  ]);
+};
 
 const place: Check = (value, where) => {
   if (!isObject(value)) return `${where} is not an object`;
@@ -188,6 +209,7 @@ const storageGroup: Check = (value, where) => {
       value['automaticSeeding'] === undefined
         ? undefined
         : truth(value['automaticSeeding'], `${where}.automaticSeeding`),
+      value['ports'] === undefined ? undefined : namedRecords(value['ports'], `${where}.ports`, MAX_NODES, whole),
       truth(value['sharedStorage'], `${where}.sharedStorage`),
       value['openedBy'] === undefined ? undefined : names(value['openedBy'], `${where}.openedBy`),
       value['attachment'] === undefined ? undefined : attachment(value['attachment'], `${where}.attachment`),

@@ -11,11 +11,13 @@
  *   in async one host alone is in inSync, unless the storage is shared: others may be close, but hold not everything
  *   every name is a possible key: none that every object already answers to ("__proto__", "constructor")
  */
+
 import type { ConnectionLimits } from '../../base/connection-limits.ts';
 import { Problem } from '../../base/problem.ts';
 import type { DoorState } from '../addresses/door-state.ts';
 import { isOn } from '../copy-name.ts';
 import type { JoinRecord } from '../joining/join-records.ts';
+import type { ClusterNetwork } from '../networks/cluster-network.ts';
 import type { TakeoverTimes } from '../timing.ts';
 import type { AdministratorRecord } from './administrators.ts';
 import { checkDocument } from './check-document.ts';
@@ -99,6 +101,8 @@ export interface StorageGroupRecord {
   readonly copies: readonly string[];
   /** By copy. Absent: none has any. From format level 3 on. */
   readonly traits?: Readonly<Record<string, CopyTraits>>;
+  /** By host: where its copy listens. Absent: as the hosts' files say. From format level 5 on. */
+  readonly ports?: Readonly<Record<string, number>>;
   /** One set of files that all `copies` reach (SCC): whoever owns it has everything. */
   readonly sharedStorage: boolean;
   /** Of shared storage: copies whose process may have the files open. Absent: none. From format level 3 on. */
@@ -201,6 +205,10 @@ export interface RegisterDocument {
   readonly places?: Readonly<Record<string, HostPlace>>;
   /** The same as `key` there, of hosts that have no place here (host-keys.ts). From format level 3 on. */
   readonly keys?: Readonly<Record<string, string>>;
+  /** Absent: as the hosts' files say (description.ts). From format level 5 on. */
+  readonly acceptedDomains?: readonly string[];
+  /** The same of the settings of networks. */
+  readonly networks?: readonly Pick<ClusterNetwork, 'name' | 'role' | 'priority' | 'heartbeat'>[];
   /** What administrators set for all hubs; what is not there is as by default. From format level 3 on. */
   readonly transport?: HubSettings;
   /** The same for the doors of mail programs. */

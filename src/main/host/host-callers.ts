@@ -2,7 +2,7 @@
 import { type CallerRole, type Gate, gateOf, memberCalled } from '../../base/callers.ts';
 import type { RpcHandler } from '../../base/rpc.ts';
 import { commandHosts } from '../../directory/copy-callers.ts';
-import type { HostConfig } from '../../host/config.ts';
+import { type HostConfig, hostEntry } from '../../host/config.ts';
 
 const everyHost: readonly CallerRole[] = ['mailbox', 'hub', 'access', 'witness'];
 
@@ -34,6 +34,7 @@ export const hostCallers = {
   'change-storage-groups': commandHosts,
   'copy-sending-settings': commandHosts,
   'change-accepted-domains': commandHosts,
+  'learn-description': commandHosts,
   'ask-directory': commandHosts,
   'remove-host': commandHosts,
   'update-copy': commandHosts,
@@ -68,4 +69,9 @@ export function gateBy(config: HostConfig): Gate {
 /** Whether there is a host of this name, and the certificate with `key` is its present one. */
 export function belongsTo(config: HostConfig): (host: string, key?: string) => boolean {
   return (host, key) => memberCalled(config.hosts, host, key) !== undefined;
+}
+
+/** A host that runs nothing but its vote does not. */
+export function takesCommands(config: HostConfig): boolean {
+  return hostEntry(config, config.host).roles.some((role) => commandHosts.includes(role));
 }

@@ -1,7 +1,8 @@
 /**
  * The doors of a host: the processes of the roles hub and access, by which people and other mail servers come in. On a
  * node they begin after its copies: without these there is nothing behind them, and after a power cut every moment of
- * the processor counts.
+ * the processor counts. And after the first look at the register: a hub that was away would refuse the mail of a new
+ * domain or storage group for good.
  */
 import type { Cancel, Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
@@ -27,6 +28,7 @@ export class HostDoors {
   readonly processes: readonly DoorProcess[];
   readonly #options: HostDoorsOptions;
   #cancel: Cancel | undefined;
+  #hasLooked = false;
 
   constructor(options: HostDoorsOptions) {
     const { config, dataFolder, clock, logger } = options;
@@ -53,9 +55,13 @@ export class HostDoors {
 
   #startWithin(deadlineMs: number): void {
     const { clock, areCopiesOpen } = this.#options;
-    if (areCopiesOpen() || clock.monotonicMs() >= deadlineMs) {
+    if ((this.#hasLooked && areCopiesOpen()) || clock.monotonicMs() >= deadlineMs) {
       for (const { process } of this.processes) process.start();
     } else this.#cancel = clock.after(COPIES_POLL_MS, () => this.#startWithin(deadlineMs));
+  }
+
+  onLooked(): void {
+    this.#hasLooked = true;
   }
 
   hostsChanged(): void {

@@ -1,21 +1,26 @@
 /**
  * A host that was down, or cut off, when a node came or went learns it from the register, and so needs no order:
  * Add-ClusterNode and Remove-ClusterNode go on without it. What is seen may never have been decided; then the list
- * names a host too many for a moment.
+ * names a host too many for a moment. Domains, storage groups and the settings of networks decide about mail: there a
+ * look only tells that it is time to read what was decided.
  */
+import type { Learned } from '../../admin/cluster-nodes.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
+import { Problem } from '../../base/problem.ts';
 import { hostsToLearn, withPorts } from '../../cluster/register/known-hosts.ts';
 import type { Register } from '../../cluster/register/register.ts';
 import { isEvicted, type RegisterDocument } from '../../cluster/register/register-document.ts';
 import { type Periodical, runPeriodically } from '../../cluster/run-periodically.ts';
 import { type HostConfig, rolesSchema } from '../../host/config.ts';
 import { addressesOf } from './config-edits.ts';
+import { takesCommands } from './host-callers.ts';
 import type { HostKeys } from './host-keys.ts';
 import type { HostList } from './host-list.ts';
 
 const LOOK_INTERVAL_MS = 3_000;
 const PEEK_TIMEOUT_MS = 2_000;
+const READ_TIMEOUT_MS = 3_000;
 
 export interface HostListWatchOptions {
   readonly config: HostConfig;
@@ -28,11 +33,41 @@ export interface HostListWatchOptions {
   readonly logger: Logger;
 }
 
-/** Looks from now on. */
-export function watchHostList(options: HostListWatchOptions): Periodical {
+type Learner = Pick<HostListWatchOptions, 'config' | 'hostList'> & { readonly register: Register };
+
+/** Looks from now on. `onLooked`: after each look, whatever came of it. */
+export function watchHostList(options: HostListWatchOptions & Learner, onLooked: () => void): Periodical {
   const { clock, logger } = options;
   const period = { clock, logger, name: 'list of hosts', intervalMs: LOOK_INTERVAL_MS };
-  return runPeriodically(period, () => learnHosts(options));
+  return runPeriodically(period, () => look(options).finally(onLooked));
+}
+
+/** Problem('NoQuorum'), or of HostList. */
+export async function look(options: HostListWatchOptions & Learner): Promise<void> {
+  let isBehind = false;
+  const onSeen = (document: RegisterDocument): void => {
+    isBehind = options.hostList.hasToLearn(document);
+    options.onSeen?.(document);
+  };
+  try {
+    await learnHosts({ ...options, onSeen });
+  } finally {
+    if (isBehind) await learnDescription(options);
+  }
+}
+
+/** Also on a command's word, which says no more than that, and so is never stale. Problem('NoQuorum') */
+export async function learnDescription({ config, register, hostList }: Learner): Promise<Learned> {
+  const within = { timeoutMs: READ_TIMEOUT_MS };
+  // A mere witness may only look. It has no mail, and its next look mends what was never decided.
+  const read = await (takesCommands(config) ? register.change(() => undefined, within) : register.peek(within));
+  if (read === undefined || !('document' in read) || read.document === undefined) {
+    const message = `Cannot read the cluster register on ${config.host}: no majority of its acceptors answers. See Get-ClusterQuorum.`;
+    throw new Problem('NoQuorum', message, { temporary: true });
+  }
+  hostList.learn(read.document);
+  const { acceptedDomains, networks } = config;
+  return { acceptedDomains, listsNetworks: networks !== undefined, faults: hostList.unlearned };
 }
 
 /** Problem of HostList, which the next look may not have. */

@@ -3,18 +3,19 @@
  * while everything runs: the file first, whole and synced, then the note of what holds, then what this process reads,
  * then whoever else is to hear of it. A host that missed the order has an older list, and the order may be given again.
  */
+
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import type { DomainChange } from '../../admin/accepted-domains.ts';
 import type { StorageGroupList } from '../../admin/storage-group-list.ts';
 import type { Logger } from '../../base/logger.ts';
-import { messageOf, Problem } from '../../base/problem.ts';
+import { isProblem, messageOf, Problem } from '../../base/problem.ts';
 import type { NetworkChange } from '../../cluster/networks/network-changes.ts';
 import { member, type RegisterDocument } from '../../cluster/register/register-document.ts';
 import type { Witness } from '../../cluster/votes/acceptor-places.ts';
 import { adoptHosts } from '../../host/adopt-hosts.ts';
 import { type HostConfig, type HostEntry, hostEntry, parseConfig } from '../../host/config.ts';
 import {
-  textWithDomain,
+  textWithDomains,
   textWithHost,
   textWithKeys,
   textWithNetworks,
@@ -27,6 +28,7 @@ import { canonicalDomain } from '../../mail/address.ts';
 import { hostFiles } from '../provision/cluster-files.ts';
 import { replaceFile } from '../provision/cluster-marker.ts';
 import { changeAgreed, readAgreed } from './agreed-config.ts';
+import { lessonsOf } from './description-lessons.ts';
 
 export interface AddHostOrder {
   readonly entry: HostEntry;
@@ -80,6 +82,8 @@ export class HostList {
   readonly #pastPlaces = new Map<string, string>();
   /** Perhaps: the note knows it, and is looked at until it says no. */
   #hasMoved = true;
+  #learnedVersion = 0;
+  #unlearned: readonly string[] = [];
 
   constructor(options: HostListOptions) {
     this.#options = options;
@@ -133,10 +137,35 @@ export class HostList {
   }
 
   /** Problem('ConfigInvalid' | 'ConfigNotWritten') */
-  changeDomains(change: DomainChange): void {
-    const wanted = canonicalDomain(change.domain);
-    const isIt = (entry: string): boolean => canonicalDomain(entry) === wanted;
-    this.#change(change.domain, (text, path) => textWithDomain(text, path, { ...change, isIt }));
+  changeDomains({ what, domain }: DomainChange): void {
+    this.#change(domain, (text, path) => textWithDomains(text, path, { [what]: [domain], canonical: canonicalDomain }));
+  }
+
+  /** Whether `document` may describe the cluster otherwise than this host knows it. */
+  hasToLearn(document: RegisterDocument): boolean {
+    const { config, moved = [] } = this.#options;
+    return this.#unlearned.length > 0 || lessonsOf(document, config, moved).length > 0;
+  }
+
+  /** An older document than the last one is past. A part that cannot be taken over keeps no other from it. */
+  learn(document: RegisterDocument): void {
+    if (document.version < this.#learnedVersion) return;
+    const { config, moved = [] } = this.#options;
+    this.#learnedVersion = document.version;
+    this.#unlearned = lessonsOf(document, config, moved).flatMap(({ what, change }) => {
+      try {
+        this.#change(what, change);
+        return [];
+      } catch (error) {
+        if (!isProblem(error)) throw error;
+        return [`the register has other ${what}. ${error.message}`];
+      }
+    });
+  }
+
+  /** What the register says and this host could not take over; each with the reason. */
+  get unlearned(): readonly string[] {
+    return this.#unlearned;
   }
 
   /** A host that is not there is no error. Problem('ConfigInvalid' | 'NetworksUnfit' | 'ConfigNotWritten') */

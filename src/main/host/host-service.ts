@@ -20,7 +20,6 @@ import { RegisterNews } from '../../cluster/register/register-news.ts';
 import type { Periodical } from '../../cluster/run-periodically.ts';
 import { defaultTiming } from '../../cluster/timing.ts';
 import { AcceptorSet } from '../../cluster/votes/acceptor-set.ts';
-import { commandHosts } from '../../directory/copy-callers.ts';
 import { type HostConfig, hostEntry, loadWrittenConfig } from '../../host/config.ts';
 import { locateEndpoint } from '../../host/endpoints.ts';
 import { machineClock, machineRandom } from '../../host/machine.ts';
@@ -41,7 +40,7 @@ import { EditedConfig, startConfig } from './edited-config.ts';
 import { endProcess } from './end-process.ts';
 import { lockFolder } from './folder-lock.ts';
 import { HostAddresses } from './host-addresses.ts';
-import { belongsTo, gateBy, hostCallers } from './host-callers.ts';
+import { belongsTo, gateBy, hostCallers, takesCommands } from './host-callers.ts';
 import { HostConditions } from './host-conditions.ts';
 import { HostCopies } from './host-copies.ts';
 import { HostDoors } from './host-doors.ts';
@@ -148,7 +147,8 @@ function openHost(parts: HostParts): { start(): Promise<void>; stop(): Promise<v
   /** After the answer to whoever gave the order. */
   const onEvicted = (): void => void machineClock.after(EVICTED_ANSWER_MS, () => process.kill(process.pid, 'SIGTERM'));
   const hostList = new HostList({ ...parts, onChanged, onEvicted });
-  const asked = { roles: doors.processes, addressFault: () => addresses.fault, configFaults: () => edited.faults() };
+  const configFaults = (): readonly string[] => [...edited.faults(), ...hostList.unlearned];
+  const asked = { roles: doors.processes, addressFault: () => addresses.fault, configFaults };
   const conditions = new HostConditions({ config, dataFolder, links, ...asked, clock: machineClock });
   const common = { config, dataFolder, register, cluster, copies, links, network, networks, hostList, conditions };
   const onSeen = (document: RegisterDocument): void => {
@@ -172,7 +172,7 @@ function openHost(parts: HostParts): { start(): Promise<void>; stop(): Promise<v
         watches.push(watchHostReach({ config, cluster, copies, links, clock: machineClock, logger }));
       }
       doors.start();
-      watches.push(watchHostList({ config, register, hostList, keys, clock: machineClock, logger, onSeen }));
+      watches.push(watchHostList({ ...common, keys, clock: machineClock, logger, onSeen }, () => doors.onLooked()));
       if (takesCommands(config)) watches.push(edited.watch());
     },
     stop: async () => {
@@ -187,11 +187,6 @@ function openHost(parts: HostParts): { start(): Promise<void>; stop(): Promise<v
       shares.stop();
     },
   };
-}
-
-/** A host that runs nothing but its vote does not. */
-function takesCommands(config: HostConfig): boolean {
-  return hostEntry(config, config.host).roles.some((role) => commandHosts.includes(role));
 }
 
 function openEdited(parts: HostParts, hostList: HostList, admin: AdminService): EditedConfig {

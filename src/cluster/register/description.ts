@@ -1,0 +1,83 @@
+/**
+ * From format level 5 on the register describes what all hosts have in common: accepted domains, storage groups with
+ * their ports, and the settings of networks. A host's file is the cache of it for the start. What the register does not
+ * say yet is as the files have it.
+ */
+import { hostOf } from '../copy-name.ts';
+import { MAX_ACCEPTED_DOMAINS_BYTES } from '../limits.ts';
+import type { ClusterNetwork } from '../networks/cluster-network.ts';
+import type { NetworkChange } from '../networks/network-changes.ts';
+import { FIFTH_LEVEL, formatLevelOf } from './format-level.ts';
+import { member, type RegisterDocument } from './register-document.ts';
+
+type Changed = RegisterDocument | undefined;
+type Ports = Readonly<Record<string, number>>;
+
+export function describesCluster(document: RegisterDocument): boolean {
+  return formatLevelOf(document) >= FIFTH_LEVEL;
+}
+
+export function domainsFit(domains: readonly string[]): boolean {
+  return Buffer.byteLength(JSON.stringify(domains)) <= MAX_ACCEPTED_DOMAINS_BYTES;
+}
+
+export function setDomains(document: RegisterDocument, acceptedDomains: readonly string[]): Changed {
+  if (JSON.stringify(acceptedDomains) === JSON.stringify(document.acceptedDomains)) return undefined;
+  return { ...document, version: document.version + 1, acceptedDomains };
+}
+
+/** `ports`: by host. Those of other hosts stay. */
+export function setPorts(document: RegisterDocument, storageGroup: string, ports: Ports): Changed {
+  const group = member(document.storageGroups, storageGroup);
+  if (group === undefined || !describesCluster(document)) return undefined;
+  const storageGroups = {
+    ...document.storageGroups,
+    [storageGroup]: { ...group, ports: { ...group.ports, ...ports } },
+  };
+  return { ...document, version: document.version + 1, storageGroups };
+}
+
+/** Before a storage group is made: the places of hosts may have the ports of an earlier one of its name. */
+export function forgetPorts(document: RegisterDocument, storageGroup: string): Changed {
+  if (document.places === undefined || Object.hasOwn(document.storageGroups, storageGroup)) return undefined;
+  const places = Object.entries(document.places).map(([host, place]) => {
+    const others = Object.entries(place.copyPorts).filter(([name]) => hostOf(name) !== storageGroup);
+    return [host, { ...place, copyPorts: Object.fromEntries(others) }];
+  });
+  return { ...document, version: document.version + 1, places: Object.fromEntries(places) };
+}
+
+/** By storage group, of those that name one for `host`. What its place says is later: it has moved, or came anew. */
+export function portsOf({ storageGroups, places = {} }: RegisterDocument, host: string): Ports {
+  const placed = member(places, host)?.copyPorts ?? {};
+  return Object.fromEntries(
+    Object.entries(storageGroups).flatMap(([name, { ports = {} }]) => {
+      const port = member(ports, host);
+      return port === undefined ? [] : [[name, member(placed, name) ?? port]];
+    }),
+  );
+}
+
+export function setNetworks(document: RegisterDocument, all: readonly ClusterNetwork[]): Changed {
+  const networks = all.map(({ name, role, priority, heartbeat }) => ({ name, role, priority, heartbeat }));
+  if (JSON.stringify(networks) === JSON.stringify(document.networks)) return undefined;
+  return { ...document, version: document.version + 1, networks };
+}
+
+/** What gives `known` the settings of the register: only those that differ, so that an edit of another one stays. */
+export function networksToLearn(
+  document: RegisterDocument,
+  known: readonly ClusterNetwork[],
+): readonly NetworkChange[] {
+  return (document.networks ?? []).flatMap(({ name, role, priority, heartbeat }) => {
+    const before = known.find((network) => network.name === name);
+    if (before === undefined) return [];
+    const { intervalMs, toleratedMissed } = before.heartbeat;
+    const settings = {
+      ...(role !== before.role && { role }),
+      ...(priority !== before.priority && { priority }),
+      ...((heartbeat.intervalMs !== intervalMs || heartbeat.toleratedMissed !== toleratedMissed) && { heartbeat }),
+    };
+    return Object.keys(settings).length === 0 ? [] : [{ what: 'set', network: name, ...settings }];
+  });
+}
