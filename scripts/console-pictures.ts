@@ -80,6 +80,10 @@ async function makePictures(page: Page, base: string, cluster: FakeCluster): Pro
   await page.getByRole('heading', { name: `${GROUP} went to ${B}` }).waitFor();
   await page.getByRole('img').first().waitFor();
   await keep(page, 'console-history');
+  await page.getByRole('heading', { name: 'History' }).evaluate((heading) => heading.scrollIntoView());
+  await page.getByRole('img').first().hover();
+  await page.getByText(/^\d+ on /).waitFor();
+  await keep(page, 'console-plots');
   await page.goto(`${base}#commands/Suspend-StorageGroupCopy`);
   await page.getByLabel('Identity').fill(IDENTITY);
   await page.getByLabel('SuspendComment').fill('new disk');

@@ -3,6 +3,7 @@ import { useEffect, useState } from 'preact/hooks';
 import type { TakeOverStory } from '../admin/past-takeovers.ts';
 import type { HistoryPoint, Measure, Period } from '../admin/picture/history.ts';
 import { CommandTable } from './objects.tsx';
+import { Plot } from './plot.tsx';
 import { useIsSeen } from './seen.ts';
 import { type Command, type Server, sentenceOf } from './server.ts';
 import { TakeOvers } from './takeovers.tsx';
@@ -28,7 +29,6 @@ const plots: Readonly<Record<Measure, { readonly title: string; readonly show: (
 };
 
 const REFRESH_MS = 60_000;
-const [WIDTH, HEIGHT] = [600, 100];
 
 interface HistoryProps {
   readonly server: Server;
@@ -78,61 +78,13 @@ export function History({ server, latest, tests }: HistoryProps) {
       {points?.length === 0 && <p>Nothing is known yet. The first point comes within a minute.</p>}
       {points !== undefined && points.length > 0 && (
         <div class="plots">
-          {Object.keys(plots).map((name) => (
-            <Plot key={name} measure={name as Measure} period={period} points={points} />
+          {Object.entries(plots).map(([name, plot]) => (
+            <Plot key={name} measure={name as Measure} {...plot} period={periods[period]} points={points} />
           ))}
         </div>
       )}
     </>
   );
-}
-
-interface PlotProps {
-  readonly measure: Measure;
-  readonly period: Period;
-  readonly points: readonly HistoryPoint[];
-}
-
-function Plot({ measure, period, points }: PlotProps) {
-  const { title, show } = plots[measure];
-  const known = points.flatMap(({ atMs, values }) => {
-    const value = values[measure];
-    return value === null ? [] : [{ atMs, value }];
-  });
-  const last = known.at(-1);
-  const most = Math.max(...known.map(({ value }) => value));
-  const toMs = points.at(-1)?.atMs ?? 0;
-  // Where no mail has come since, nobody knows how long it would take now.
-  const when = toMs - (last?.atMs ?? 0) > periods[period].gapMs ? 'last' : 'now';
-  const story = last === undefined ? 'nothing known' : `${when} ${show(last.value)}, at most ${show(most)}`;
-  return (
-    <figure>
-      <figcaption>
-        {title}
-        <span class="quiet">{story}</span>
-      </figcaption>
-      <svg viewBox={`0 0 ${WIDTH} ${HEIGHT}`} preserveAspectRatio="none" role="img" aria-label={`${title}: ${story}`}>
-        <path d={pathOf(known, { ...periods[period], toMs, most })} />
-      </svg>
-    </figure>
-  );
-}
-
-/** Where nobody looked, the line has a gap. */
-export function pathOf(
-  points: readonly { readonly atMs: number; readonly value: number }[],
-  { lengthMs, gapMs, toMs, most }: { lengthMs: number; gapMs: number; toMs: number; most: number },
-): string {
-  const steps = points.map(({ atMs, value }, index) => {
-    const x = WIDTH - ((toMs - atMs) / lengthMs) * WIDTH;
-    const y = HEIGHT - (value / Math.max(most, 1)) * HEIGHT;
-    const before = points[index - 1];
-    const isNew = before === undefined || atMs - before.atMs > gapMs;
-    // One that stands alone is a dot: a line without length, with round ends.
-    const place = `${x.toFixed(1)} ${y.toFixed(1)}`;
-    return isNew ? `M${place}L${place}` : `L${place}`;
-  });
-  return steps.join('');
 }
 
 function count(value: number): string {

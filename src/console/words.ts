@@ -7,7 +7,8 @@ const HOUR_SECONDS = 3_600;
 export function size(bytes: number): string {
   const units = ['bytes', 'KB', 'MB', 'GB', 'TB'];
   const power = Math.min(units.length - 1, Math.max(0, Math.floor(Math.log10(Math.max(1, bytes)) / 3)));
-  return `${Math.round(bytes / 1_000 ** power)} ${units[power] ?? ''}`;
+  const amount = bytes / 1_000 ** power;
+  return `${Number(amount.toFixed(amount < 10 ? 1 : 0))} ${units[power] ?? ''}`;
 }
 
 export function duration(seconds: number): string {

@@ -9,6 +9,7 @@ import { FakeCluster, GROUP, IDENTITY } from '../../src/admin/testing/fake-clust
 import { createAuthority } from '../../src/host/certificates.ts';
 import { barriers, openBrowser, STEP_LIMIT_MS, serveConsole, TOKEN, withPageText } from '../support/console-page.ts';
 import { skipWithout } from '../support/skip-without.ts';
+import { waitFor } from '../support/wait.ts';
 
 const MAILBOXES = 10_000;
 const EVIL = '<img src=x onerror="document.title=1"><script>document.title=1</script>';
@@ -210,4 +211,43 @@ test('console: in Chromium: repair, index and defragmentation: bars that move an
     await page.getByRole('heading', { name: 'A clock is wrong' }).waitFor();
     await page.getByText('Set the clock of that host').waitFor();
   });
+});
+
+test('console: in Chromium: a plot tells what is under the cursor, and follows the night and a narrow window', {
+  skip: skipWithout(['chromium']),
+}, async () => {
+  const { port, close } = await serveConsole(new FakeCluster());
+  after(close);
+  const browser = await openBrowser();
+  after(() => browser.close());
+  const page = await browser.newPage({ hasTouch: true });
+  page.setDefaultTimeout(STEP_LIMIT_MS);
+  const faults: string[] = [];
+  page.on('pageerror', (error) => faults.push(error.message));
+  // What the page's policy refuses is told only here.
+  page.on('console', (message) => message.type() === 'error' && faults.push(message.text()));
+  const until = (what: string, script: string) =>
+    waitFor(what, STEP_LIMIT_MS, async () => (await page.evaluate<boolean>(script)) || undefined);
+  const pixels = "document.querySelector('canvas').getContext('2d').getImageData(0, 0, 300, 140).data.join()";
+  await page.goto(`http://127.0.0.1:${port}/#login/${TOKEN}`);
+  await page.getByRole('link', { name: 'History' }).tap();
+  const area = page.getByRole('img', { name: /^Free disk/ }).locator('.u-over');
+  // Each minute the plots are drawn anew, without a cursor.
+  const pointUntil = (text: RegExp, point: () => Promise<void>) =>
+    waitFor(text.source, STEP_LIMIT_MS, async () => {
+      await point();
+      return (await page.getByText(text).isVisible()) || undefined;
+    });
+  await area.waitFor();
+  await until('the line is dark blue', `${pixels}.includes('11,87,164,255')`);
+  await page.emulateMedia({ colorScheme: 'dark' });
+  await until('the line is light blue', `${pixels}.includes('140,194,255,255')`);
+  await page.setViewportSize({ width: 320, height: 700 });
+  await until('nothing is wider than the window', 'document.documentElement.scrollWidth <= 320');
+  const { width } = (await area.boundingBox()) ?? assert.fail();
+  await pointUntil(/^nothing known on /, () => area.tap({ position: { x: (width * 21) / 60, y: 20 } }));
+  // The mouse comes last: one that rests elsewhere takes the cursor away from a finger.
+  await pointUntil(/^50 GB on .*\d:\d\d/, () => area.hover());
+  assert.deepEqual(faults, []);
+  assert.deepEqual(await barriers(page), []);
 });
