@@ -8,6 +8,7 @@ import { commandLine, type Given } from './command-line.ts';
 import { BusyButton, useLostFocus } from './focus.tsx';
 import type { Typed } from './form-links.tsx';
 import { ObjectsTable } from './objects.tsx';
+import { newsSince, type Preview, previewOf } from './preview.ts';
 import { type Answer, type Command, type Server, sentenceOf } from './server.ts';
 import { shareIn } from './words.ts';
 
@@ -20,7 +21,7 @@ export function CommandForm({ server, command, known }: { server: Server; comman
   /** What is typed while the answer is on its way was not asked about. */
   const [asked, setAsked] = useState<Typed>();
   const title = useLostFocus<HTMLHeadingElement>();
-  const { answer, fault, isBusy, isNews, progress, ask, act, forget } = useAnswer(server, name);
+  const { answer, preview, news, fault, isBusy, progress, run, show, act, forget } = useAnswer(server, name);
   const given = givenOf(parameters.properties, typed);
   // It stands for the yes of somebody who was told what will happen: here that is the second button.
   const hasForce = Object.hasOwn(parameters.properties, 'Force');
@@ -28,7 +29,7 @@ export function CommandForm({ server, command, known }: { server: Server; comman
   const submit = (event: Event): void => {
     event.preventDefault();
     setAsked(typed);
-    void ask(changes ? { ...given, WhatIf: true } : given);
+    void (changes ? show(given) : run(given));
   };
   return (
     <>
@@ -65,56 +66,76 @@ export function CommandForm({ server, command, known }: { server: Server; comman
       </form>
       {fault !== '' && <Fault text={fault} />}
       {isBusy && <HowFar line={progress} />}
-      {answer?.whatIf !== undefined && asked === typed && (
+      {preview !== undefined && asked === typed && (
         <section class="confirm" aria-label="Confirmation">
-          {isNews && <p role="alert">Something has changed since you looked. Nothing was done yet. It would now:</p>}
-          <p role="status">{answer.whatIf}.</p>
-          <BusyButton
-            class="does"
-            isBusy={isBusy}
-            onClick={() => void (hasForce ? act(given, answer.whatIf) : ask(given))}
-          >
+          {news !== undefined && <News changes={news} />}
+          <p role="status">{preview.whatIf}.</p>
+          {preview.unread !== undefined && <p>What holds now is not known. {preview.unread}</p>}
+          <BusyButton class="does" isBusy={isBusy} onClick={() => void act(given, preview, hasForce)}>
             Do it
           </BusyButton>
         </section>
       )}
-      {answer !== undefined && answer.whatIf === undefined && <Done command={command} answer={answer} />}
+      {answer !== undefined && <Done command={command} answer={answer} />}
     </>
   );
 }
 
+interface Outcome {
+  readonly answer?: Answer;
+  readonly preview?: Preview;
+  /** Why there is a preview once more, and no answer. */
+  readonly news?: readonly string[];
+}
+
 function useAnswer(server: Server, name: string) {
-  const [answer, setAnswer] = useState<Answer>();
+  const [outcome, setOutcome] = useState<Outcome>({});
   const [fault, setFault] = useState('');
   const [isBusy, setIsBusy] = useState(false);
-  const [isNews, setIsNews] = useState(false);
   const [progress, setProgress] = useState('');
   const forget = (): void => {
-    setAnswer(undefined);
+    setOutcome({});
     setFault('');
   };
-  const ask = async (given: Given): Promise<Answer | undefined> => {
-    let heard: Answer | undefined;
+  const ask = async (asking: () => Promise<Outcome>): Promise<void> => {
     setIsBusy(true);
-    setIsNews(false);
+    setOutcome(({ news, ...others }) => others);
     setProgress('');
     setFault('');
     try {
-      heard = await server.run(name, given, setProgress);
+      setOutcome(await asking());
     } catch (error) {
+      setOutcome({});
       setFault(sentenceOf(error));
     }
-    setAnswer(heard);
     setIsBusy(false);
-    return heard;
   };
-  /** `told`: what it would do. Where somebody else has changed that, it is told again instead. */
-  const act = async (given: Given, told: string | undefined): Promise<void> => {
-    const now = await ask({ ...given, WhatIf: true });
-    if (now?.whatIf === told) await ask({ ...given, Force: true });
-    else setIsNews(true);
-  };
-  return { answer, fault, isBusy, isNews, progress, ask, act, forget };
+  const answerTo = async (given: Given): Promise<Outcome> => ({ answer: await server.run(name, given, setProgress) });
+  const run = (given: Given) => ask(() => answerTo(given));
+  const show = (given: Given) => ask(async () => ({ preview: await previewOf(server, name, given) }));
+  /** Where somebody else has changed what was `told`, it is told again instead. */
+  const act = (given: Given, told: Preview, hasForce: boolean) =>
+    ask(async () => {
+      if (!hasForce && told.settings === undefined) return await answerTo(given);
+      const preview = await previewOf(server, name, given);
+      const news = newsSince(told, preview);
+      return news === undefined ? await answerTo(hasForce ? { ...given, Force: true } : given) : { preview, news };
+    });
+  return { ...outcome, fault, isBusy, progress, run, show, act, forget };
+}
+
+function News({ changes }: { changes: readonly string[] }) {
+  return (
+    <div role="alert">
+      <p>Something has changed since you looked. Nothing was done yet.</p>
+      {changes.map((change) => (
+        <p key={change} class="detail">
+          {change}
+        </p>
+      ))}
+      <p>It would now:</p>
+    </div>
+  );
 }
 
 /** Of a command that is at work, as it says it itself. */
@@ -148,12 +169,12 @@ function Done({ command, answer }: { command: Command; answer: Answer }) {
 }
 
 export function CommandLine({ line }: { line: string }) {
-  const [isCopied, setIsCopied] = useState(false);
+  const [copied, setCopied] = useState<string>();
   // Only a page that came by TLS or from this machine may write there.
   const { clipboard } = navigator as { clipboard?: Clipboard };
   const copy = async (): Promise<void> => {
     await clipboard?.writeText(line);
-    setIsCopied(true);
+    setCopied(line);
   };
   return (
     <p class="line">
@@ -167,7 +188,7 @@ export function CommandLine({ line }: { line: string }) {
       </code>
       {clipboard !== undefined && (
         <button type="button" onClick={() => void copy()}>
-          {isCopied ? 'Copied' : 'Copy'}
+          {copied === line ? 'Copied' : 'Copy'}
         </button>
       )}
     </p>

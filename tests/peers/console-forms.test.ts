@@ -5,6 +5,7 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import type { Browser, Page } from 'playwright-core';
+import { execute } from '../../src/admin/registry.ts';
 import { FakeCluster, GROUP, IDENTITY } from '../../src/admin/testing/fake-cluster.ts';
 import { barriers, openBrowser, STEP_LIMIT_MS, serveConsole, TOKEN, withPageText } from '../support/console-page.ts';
 import { skipWithout } from '../support/skip-without.ts';
@@ -113,6 +114,79 @@ test('console: two administrators: who comes second is told what has changed, be
   await bert.getByRole('button', { name: 'Do it' }).press('Enter');
   await bert.getByText('Move-ClusteredMailboxServer').waitFor();
   assert.equal(orders(), 1);
+});
+
+test('console: two administrators set the same thing: the second is told what holds, and may then overrule it', {
+  skip,
+}, async () => {
+  const cluster = new FakeCluster();
+  const { newPage, goTo } = await open(cluster);
+  const previewed = async (dial: string): Promise<Page> => {
+    const page = await newPage();
+    await goTo(page, `commands/Set-MailboxServer?Identity=mbx01&AutoDatabaseMountDial=${dial}`);
+    await page.getByRole('button', { name: 'Show what it would do' }).press('Enter');
+    await page.getByRole('button', { name: 'Do it' }).waitFor();
+    return page;
+  };
+  const dial = async (): Promise<unknown> => {
+    const { rows } = await execute(cluster, { command: 'Get-MailboxServer', parameters: {} }, 'Server Administrator');
+    return rows[0]?.['AutoDatabaseMountDial'];
+  };
+  const [anna, bert] = [await previewed('GoodAvailability'), await previewed('Lossless')];
+  await anna.getByRole('button', { name: 'Do it' }).press('Enter');
+  await anna.getByText('Done.').waitFor();
+  await bert.getByRole('button', { name: 'Do it' }).press('Enter');
+  await bert.getByRole('alert').getByText('AutoDatabaseMountDial is "GoodAvailability" now; it was').waitFor();
+  assert.equal(await dial(), 'GoodAvailability');
+  assert.deepEqual(await barriers(bert), []);
+  await bert.getByRole('button', { name: 'Do it' }).press('Enter');
+  await bert.getByText('Done.').waitFor();
+  assert.equal(await dial(), 'Lossless');
+});
+
+test('console: a mailbox is removed after the preview of a change: the page says so', { skip }, async () => {
+  const cluster = new FakeCluster();
+  cluster.mailboxes.push({ guid: '1'.repeat(32), address: 'eve@example.test', displayName: 'Eve', createdMs: 0 });
+  const { newPage, goTo } = await open(cluster);
+  const page = await newPage();
+  await goTo(page, 'commands/Set-Mailbox?Identity=eve&DisplayName=Eva');
+  await page.getByRole('button', { name: 'Show what it would do' }).press('Enter');
+  await page.getByRole('button', { name: 'Do it' }).waitFor();
+  cluster.mailboxes.pop();
+  await page.getByRole('button', { name: 'Do it' }).press('Enter');
+  await withPageText(page, async () => {
+    await page.getByText('Something has changed since you looked.').waitFor();
+    await page.getByText(/^What holds now is not known\. .*eve/).waitFor();
+  });
+});
+
+test('console: mail waits: Queues says where and why, and the command for it is copied as it stands', {
+  skip,
+}, async () => {
+  const cluster = new FakeCluster();
+  const queue = { messages: 2, isHeld: false, nextAttemptMs: 60_000, lastReply: '451 <b>later</b>' };
+  cluster.copyAnswers['outgoing-queues'] = ['a.test', 'b.test'].map((domain) => ({ ...queue, domain }));
+  const { newPage, goTo } = await open(cluster);
+  const page = await newPage();
+  await page.context().grantPermissions(['clipboard-read', 'clipboard-write']);
+  await withPageText(page, async () => {
+    await page.getByRole('link', { name: 'Queues' }).press('Enter');
+    await page.getByLabel('Search').fill('b.test');
+    await page.getByText('1 of 2').waitFor();
+    await page.getByRole('row', { name: /^b\.test Retry 2 .* 451 <b>later<.b>$/ }).waitFor();
+    assert.deepEqual(await barriers(page), []);
+    cluster.copyAnswers['outgoing-queues'] = [];
+    await page.getByRole('button', { name: 'Look again' }).press('Enter');
+    await page.getByText('Nothing is there.').waitFor();
+
+    await goTo(page, 'commands/Get-Queue');
+    for (const domain of ['a.test', 'b.test']) {
+      await page.getByLabel('Identity').fill(domain);
+      await page.getByRole('button', { name: 'Copy', exact: true }).press('Enter');
+      await page.getByRole('button', { name: 'Copied' }).waitFor();
+      assert.equal(await page.evaluate('navigator.clipboard.readText()'), `holdfast Get-Queue -Identity ${domain}`);
+    }
+  });
 });
 
 test('console: the host dies under a command: the page says that it may be done all the same', { skip }, async () => {
