@@ -75,6 +75,8 @@ export interface Command {
   readonly needsCluster: boolean;
   /** Whether these objects, of a command that could run, are a failure for the shell's exit code. */
   readonly isFailure: ((parameters: Readonly<Record<string, unknown>>, rows: readonly Row[]) => boolean) | undefined;
+  /** Whether a shell leaves standard output empty, and prints objects, if there are any, on standard error. */
+  readonly isQuiet: ((parameters: Readonly<Record<string, unknown>>) => boolean) | undefined;
   readonly handler: (
     context: AdminContext,
     parameters: Readonly<Record<string, unknown>>,
@@ -105,6 +107,7 @@ export interface CommandDeclaration<Shape extends z.ZodRawShape> {
   readonly defaultFormat?: Format;
   readonly examples: readonly Example[];
   readonly needsCluster?: boolean;
+  readonly isQuiet?: (parameters: Readonly<Record<string, unknown>>) => boolean;
   readonly isFailure?: (parameters: Readonly<Record<string, unknown>>, rows: readonly Row[]) => boolean;
   readonly handler: (
     context: AdminContext,
@@ -133,6 +136,7 @@ export function declareCommand<Shape extends z.ZodRawShape>(declaration: Command
     defaultFormat: declaration.defaultFormat ?? 'Table',
     needsCluster: declaration.needsCluster ?? true,
     isFailure: declaration.isFailure,
+    isQuiet: declaration.isQuiet,
     change: change && untypedChange(change, typed),
     handler: (context, values, catalog) => handler(context, typed(values), catalog),
   };

@@ -9,10 +9,12 @@ export const testReplicationHealth = declareCommand({
   name: 'Test-ReplicationHealth',
   synopsis: 'Checks replication, cluster and quorum.',
   description:
-    'Runs all checks and shows each with its result: Passed or *FAILED*, and what is wrong. Works also without a quorum; then only what can be said without the register is checked. With -Quiet it shows only what has failed, and the exit code is 1 when something has.',
+    'Runs all checks and shows each with its result: Passed or *FAILED*, and what is wrong. Works also without a quorum; then only what can be said without the register is checked. With -Quiet it shows only what has failed, in a shell on standard error, and the exit code is 1 when something has.',
   parameters: () =>
     z.strictObject({
-      Quiet: flag('Shows only what has failed. The exit code is 1 then, and 0 when every check has passed.'),
+      Quiet: flag(
+        'Shows only what has failed, in a shell on standard error. The exit code is 1 then, and 0 when every check has passed.',
+      ),
     }),
   permission: 'View-Only Administrator',
   columns: [
@@ -26,6 +28,7 @@ export const testReplicationHealth = declareCommand({
     { line: 'Test-ReplicationHealth', what: 'Shows whether the cluster could stand a failure now.' },
     { line: 'Test-ReplicationHealth -Quiet', what: 'For a script: it says nothing as long as all is well.' },
   ],
+  isQuiet: ({ Quiet: quiet }) => quiet === true,
   isFailure: ({ Quiet: quiet }, rows) => quiet === true && rows.length > 0,
   handler: async (context, { Quiet: quiet }) => {
     const results = await runChecks(context);

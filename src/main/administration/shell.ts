@@ -58,7 +58,8 @@ async function runGiven(
   const accepted = await withConsequence(command, given, streams);
   if (accepted === undefined) return nothingDone(streams);
   const answered = await answer(command, await withSecrets(accepted, streams), streams);
-  streams.out(print(command, given, answered));
+  if (command.isQuiet?.(given.parameters) === true) streams.error(printQuietly(command, given, answered));
+  else streams.out(print(command, given, answered));
   return answered.rows;
 }
 
@@ -74,6 +75,11 @@ function findCommand(name: string): Command {
     'CommandUnknown',
     `Cannot run ${JSON.stringify(name)}: there is no such command. Did you mean ${near}?`,
   );
+}
+
+/** Empty without objects, in every format: cron mails whatever is printed. */
+export function printQuietly(command: Command, given: ParsedArguments, answered: AdminAnswer): string {
+  return answered.rows.length === 0 ? '' : print(command, given, answered);
 }
 
 function print(command: Command, given: ParsedArguments, answered: AdminAnswer): string {

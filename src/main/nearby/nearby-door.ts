@@ -14,7 +14,7 @@ import type { Logger } from '../../base/logger.ts';
 import { isProblem, messageOf, Problem } from '../../base/problem.ts';
 import { removeFile } from '../../host/folders.ts';
 import { answerTimeoutMs } from '../administration/admin-client.ts';
-import { readWords, runShell, wantsTerminal } from '../administration/shell.ts';
+import { printQuietly, readWords, runShell, wantsTerminal } from '../administration/shell.ts';
 import { nearbyLimits, type Said, splitLines, type Typed } from './nearby-protocol.ts';
 
 export interface NearbyDoorOptions {
@@ -118,9 +118,12 @@ export class NearbyDoor {
     for (const warning of given.warnings) error(`Warning: ${warning}\n`);
     const body = Buffer.from(JSON.stringify(request));
     const answer = Buffer.from(await this.#options.command(body, (line) => error(`${line}\n`))).toString('utf8');
-    const { columns, table, defaultFormat, isFailure } = command;
-    say({ type: 'answer', columns, table, format: given.format ?? defaultFormat });
-    sayLine(answer);
+    const { columns, table, defaultFormat, isFailure, isQuiet } = command;
+    if (isQuiet?.(given.parameters) === true) error(printQuietly(command, given, JSON.parse(answer) as AdminAnswer));
+    else {
+      say({ type: 'answer', columns, table, format: given.format ?? defaultFormat });
+      sayLine(answer);
+    }
     const hasFailed = isFailure?.(given.parameters, (JSON.parse(answer) as AdminAnswer).rows) === true;
     return { type: 'ends', code: hasFailed ? 1 : 0 };
   }

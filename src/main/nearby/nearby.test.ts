@@ -83,7 +83,14 @@ test('command nearby: the host refuses, or a check fails: exit code 1', async (c
   });
   assert.deepEqual(await ask(['Get-Mailbox']), { code: 1, out: '', error: 'Cannot find it: there is\\u{a}none.\n' });
   assert.equal((await ask(['Test-ReplicationHealth'])).code, 0);
-  assert.equal((await ask(['Test-ReplicationHealth', '-Quiet'])).code, 1);
+  const quiet = await ask(['Test-ReplicationHealth', '-Quiet']);
+  assert.deepEqual([quiet.code, quiet.out], [1, '']);
+  assert.match(quiet.error, /^Server +Check.*\n.*\na/);
+});
+
+test('command nearby: -Quiet and all is well: not a word, also as JSON', async (context) => {
+  await openDoor(context, answering({ rows: [] }));
+  assert.deepEqual(await ask(['Test-ReplicationHealth', '-Quiet', '-Format', 'Json']), { code: 0, out: '', error: '' });
 });
 
 test('command nearby: help: the same text as without a host', async (context) => {
