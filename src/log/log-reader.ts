@@ -78,6 +78,15 @@ export class LogReader {
     return undefined;
   }
 
+  /** Of the whole files from `generation` to the one that holds `lsn`. Nothing is read for it. */
+  sizeBytesUpTo(generation: number, lsn: number): number {
+    const last = this.#files.holding(lsn)?.header.generation ?? generation;
+    let sizeBytes = 0;
+    for (let next = generation; next <= last; next++)
+      sizeBytes += this.#files.byGeneration(next)?.header.sizeBytes ?? 0;
+    return sizeBytes;
+  }
+
   /** The crc of the record `lsn`: equal on two copies exactly if their histories up to it are. */
   async chainAt(lsn: number): Promise<number | undefined> {
     return (await this.find(lsn))?.chain;

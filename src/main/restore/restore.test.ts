@@ -171,14 +171,16 @@ test('backup: full and incremental: restored, the digest is that of the copy', a
   const full = await world.backUp('Full', (line) => said.push(line));
   assert.match(
     said.join('\n'),
-    /^taking a snapshot\n0 % of [\d.]+ MiB\n(.*\n)*100 % of .* 0 s left\ncopying the log from /,
+    /^taking a snapshot\n0 % of [\d.]+ MiB\n(.*\n)*100 % of .* 0 s left\ncopying the log from .*\n0 % of (.*\n)+100 % of .*$/,
   );
   assert.equal((await world.restore('first')).digest, await world.digestAt(full.endLsn));
   await world.work(2);
   await world.backUp('Incremental');
   await world.startEpoch(3);
   await world.work(3);
-  const last = await world.backUp('Incremental');
+  const told: string[] = [];
+  const last = await world.backUp('Incremental', (line) => told.push(line));
+  assert.match(told.join('\n'), /^copying the log from .*\n0 % of .*\n(\d0 % of .*\n)+100 % of .* 0 s left$/);
   assert.equal(last.endLsn, world.files.endLsn);
   const restored = await world.restore('second');
   assert.deepEqual([restored.lsn, restored.digest], [last.endLsn, await world.digestAt(last.endLsn)]);

@@ -6,6 +6,7 @@
  * It holds what is committed and nothing else. A passive copy's log may go further than what it has applied; that part
  * may yet be withdrawn.
  */
+import { ByteProgress } from '../../base/byte-progress.ts';
 import type { Clock } from '../../base/clock.ts';
 import { isProblem, Problem } from '../../base/problem.ts';
 import { closedName, decodeHeader } from '../../log/log-file.ts';
@@ -150,8 +151,12 @@ async function copyLog(source: BackupSource, place: BackupPlace, id: string, sta
   const first = await generationOf(source, startLsn);
   const items = new FileCutter(source.reader.readFile(first), limitLsn);
   const files: BackupFile[] = [];
+  const totalBytes = source.reader.sizeBytesUpTo(first, limitLsn);
+  const progress = new ByteProgress(source.clock, totalBytes, (line) => source.onProgress(line));
   for (let file = await items.nextFile(); file !== undefined; file = await items.nextFile()) {
-    files.push(await place.write(id, `log/${closedName(file.generation)}`, file.chunks));
+    const written = await place.write(id, `log/${closedName(file.generation)}`, file.chunks);
+    files.push(written);
+    progress.add(written.sizeBytes);
   }
   // A record of the base's end is in the first file unless that file begins right behind it.
   const { endLsn, endChain } = items;
