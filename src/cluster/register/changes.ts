@@ -185,7 +185,7 @@ export function closeFiles(
 /**
  * Case 16: the owner, drained, hands over. The in-sync set stays: the old owner holds everything up to this point, and
  * every later commit needs it until the new owner shrinks the set, so the move exposes nothing. In async the target is
- * the new and only holder. Of shared storage the drained owner has closed the files.
+ * the new and only holder. Of shared storage all stay holders, and the drained owner has closed the files.
  */
 export function moveTo(
   document: RegisterDocument,
@@ -198,7 +198,7 @@ export function moveTo(
     ...group,
     epoch: group.epoch + 1,
     active: claim.target,
-    inSync: group.mode === 'async' ? [claim.target] : group.inSync,
+    inSync: group.mode === 'async' && !group.sharedStorage ? [claim.target] : group.inSync,
     ...(group.sharedStorage ? { openedBy: [] } : {}),
     hint: claim.hint.lsn > group.hint.lsn ? claim.hint : group.hint,
   });
