@@ -22,6 +22,7 @@ import {
   type RegisterDocument,
   type StorageGroupRecord,
   serverOf,
+  traitsOf,
 } from '../register/register-document.ts';
 import type { ClusterTiming } from '../timing.ts';
 import { estimateLoss, isWithinDial, type LossEstimate } from './estimate-loss.ts';
@@ -143,13 +144,21 @@ function decideAsOwner(
     (obstacle.isLasting && facts.ownedIdleMs >= patienceMs) ||
     (isUnready(obstacle) && facts.ownedIdleMs >= timing.ownerPatienceMs);
   const mayInherit = hasHeir(group, facts.copy) || (group.mode === 'async' && hasCandidate(group, facts.copy));
-  return isHopeless && mayInherit
+  return isHopeless && (mayInherit || makesWayForStandby(group, facts.copy))
     ? { kind: 'give-up', reason: obstacle.reason }
     : { kind: 'wait', reason: obstacle.reason };
 }
 
 function hasCandidate(group: StorageGroupRecord, copy: string): boolean {
   return group.copies.some((other) => other !== copy && activatesItself(group, other));
+}
+
+/**
+ * A host renews one lease for all that it has, so a standby copy would wait for ever for an owner whose disk alone is
+ * dead. One that recovers first takes the group back, which is why it must be able to do that by itself.
+ */
+function makesWayForStandby(group: StorageGroupRecord, owner: string): boolean {
+  return activatesItself(group, owner) && group.copies.some((copy) => traitsOf(group, copy).standby !== undefined);
 }
 
 function isUnready(obstacle: MayNotMount): boolean {
