@@ -17,6 +17,8 @@ export interface ClusterOptions {
   readonly traits?: Readonly<Record<string, CopyTraits>>;
   /** All nodes reach one set of files (SCC), and nobody but the owner opens them. */
   readonly sharedStorage?: SharedStorageOptions;
+  /** The share is the only vote. */
+  readonly quorumDisk?: boolean;
   /** Every node has one, and the server an address that moves; otherwise clients go to the copies themselves. */
   readonly doors?: boolean;
   /** Networks between the nodes, the preferred one first; clients and the share are on the last one. */

@@ -3,6 +3,7 @@
  * watches; in the end everything is mended, and the cluster must become well with everything that was promised.
  */
 import assert from 'node:assert/strict';
+import { resumeCopy, suspendCopy } from '../cluster/register/configuration-changes.ts';
 import { INBOX } from '../mail/mailbox-name.ts';
 import { allCheckers } from './checkers/all.ts';
 import { tailsAreSettled } from './checkers/quarantine-returns.ts';
@@ -11,7 +12,7 @@ import { foldStory } from './fold-story.ts';
 import type { Outcome } from './history.ts';
 import { healEverything } from './nemesis.ts';
 import type { SeenFolder } from './session-service.ts';
-import { SERVER, SimulatedCluster } from './simulated-cluster.ts';
+import { SERVER, SimulatedCluster, STORAGE_GROUP } from './simulated-cluster.ts';
 import type { SimulatedHost } from './simulated-host.ts';
 
 const WELL_LIMIT_MS = 30_000;
@@ -141,6 +142,23 @@ export class Stage {
     assert.equal(answer.kind, 'moved', `${SERVER} is moved`);
   }
 
+  /** Restore-StorageGroupCopy -Force: `host` leads with what it has. */
+  async activate(host: SimulatedHost): Promise<void> {
+    const answer = await this.cluster.administrator.activate(host);
+    assert.equal(answer.kind, 'moved', JSON.stringify(answer));
+  }
+
+  /** Suspend-StorageGroupCopy: the register says so, and the copy takes no more log. */
+  async suspend({ name, copy }: SimulatedHost): Promise<void> {
+    await this.cluster.administrator.order((document) => suspendCopy(document, STORAGE_GROUP, name, 'by hand'));
+    await copy.setSuspended('by hand');
+  }
+
+  async resume({ name, copy }: SimulatedHost): Promise<void> {
+    await this.cluster.administrator.order((document) => resumeCopy(document, STORAGE_GROUP, name));
+    await copy.setSuspended(null);
+  }
+
   /** The disk does not give one page of the database that is in use. */
   failDatabaseRead({ name, copy }: SimulatedHost): void {
     this.cluster.story.tell(name, 'a page of its database cannot be read');
@@ -180,6 +198,11 @@ export class Stage {
       () => [...(this.cluster.group?.inSync ?? [])].sort().join() === wanted,
       withinMs,
     );
+  }
+
+  /** `host` has all of the active copy's log on its disk. */
+  catchesUp(host: SimulatedHost, withinMs: number): Promise<void> {
+    return this.becomes(`${host.name} has the log`, () => host.view?.durableLsn === this.active.view?.endLsn, withinMs);
   }
 
   well(withinMs = WELL_LIMIT_MS): Promise<void> {

@@ -103,7 +103,7 @@ export class SimulatedCluster {
   readonly client: SimulatedClient;
   readonly administrator: Administrator;
   readonly register: TrueRegister;
-  /** The witness that votes beside two nodes, and one that can take its place. */
+  /** The witness that votes beside an even number of nodes, and one that can take its place. */
   readonly share = SHARE;
   readonly spareVote = SPARE_SHARE;
   readonly #movingVotes: MovingVotes | undefined;
@@ -137,13 +137,13 @@ export class SimulatedCluster {
     const names = options.networks ?? ['Public'];
     this.network = new SimulatedNetwork(this.time, this.#chance(), { names, nodes }, options.ports?.network);
     this.story = new Story(this.time);
-    this.votes = nodes.length === 2 ? [...nodes, SHARE] : nodes;
+    const voters = options.quorumDisk === true ? [] : nodes;
+    this.votes = voters.length % 2 === 0 ? [...voters, SHARE] : voters;
     if (options.movesVotes === true) this.#movingVotes = new MovingVotes(IDENTITY, this.#firstPlaces(), this.#onChosen);
     this.hosts = this.#makeHosts({ ...options, timing, fileSizeBytes, nodes, locals });
     const share = this.#share(SHARE);
     if (this.#movingVotes !== undefined) this.#share(SPARE_SHARE);
-    const disks = this.hosts.slice(0, nodes.length).map(({ disk }) => disk);
-    const votes = nodes.length === 2 ? [...disks, share.disk] : disks;
+    const votes = this.votes.map((name) => (name === SHARE ? share : this.host(name)).disk);
     this.register = new TrueRegister(votes, 'cluster/vote', this.#onChosen, this.#movingVotes);
     const hub = {
       time: this.time,

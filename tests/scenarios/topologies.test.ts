@@ -4,16 +4,11 @@
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { type Stage, scenario } from '../../src/sim/scenario.ts';
+import { scenario } from '../../src/sim/scenario.ts';
 
 const LOCAL = 'node1:local';
 const folder = '/disk2';
 const nodes = ['node1', 'node2', 'node3'];
-
-async function activate(stage: Stage, copy: string): Promise<void> {
-  const answer = await stage.cluster.administrator.activate(stage.cluster.host(copy));
-  assert.equal(answer.kind, 'moved', JSON.stringify(answer));
-}
 
 test('two disks: the one that serves dies under load: nobody serves until somebody says so, and nothing is lost', async () => {
   await scenario(
@@ -28,7 +23,7 @@ test('two disks: the one that serves dies under load: nobody serves until somebo
       first.failDisk();
       await stage.sleep(8_000);
       assert.equal(cluster.serving, undefined);
-      await activate(stage, LOCAL);
+      await stage.activate(local);
       await stage.servesOn(local, 1_000);
       await stage.well();
       await stage.inSync([first, local], 5_000);
@@ -131,7 +126,7 @@ test('standby: all other copies are lost: by a word it leads with everything tha
       for (const host of cluster.hosts) if (host !== standby) host.failDisk();
       await stage.sleep(5_000);
       assert.equal(cluster.serving, undefined);
-      await activate(stage, standby.name);
+      await stage.activate(standby);
       await stage.servesOn(standby, 2_000);
       assert.equal((await stage.look()).messages.length, 10);
       assert.equal(cluster.group?.traits?.[standby.name]?.standby, undefined, 'from then on it is an ordinary copy');
@@ -157,5 +152,72 @@ test('two disks: the places are changed under load before a disk is taken out: n
       assert.deepEqual(refused, []);
     },
     { nodes: ['node1'], locals: [LOCAL], traits: { [LOCAL]: { folder, isManual: true } } },
+  );
+});
+
+test('two disks: the second one is suspended for maintenance: mail goes on, nothing reaches it, and resumed it may lead', async () => {
+  await scenario(
+    async (stage) => {
+      const { active, passive: local } = stage;
+      await stage.deliver(3);
+      await stage.suspend(local);
+      const { durableLsn } = local;
+      await stage.deliver(5);
+      assert.equal(local.durableLsn, durableLsn);
+      await stage.inSync([active], 0);
+      await stage.resume(local);
+      await stage.well(5_000);
+      await stage.move(local);
+      await stage.sleep(1_000);
+      assert.equal((await stage.look()).messages.length, 8);
+    },
+    { nodes: ['node1'], locals: [LOCAL], traits: { [LOCAL]: { folder, isManual: true } } },
+  );
+});
+
+test('two disks: their machine loses its power: mail waits in the queue, and the first disk serves again without a word', async () => {
+  await scenario(
+    async (stage) => {
+      const { active, cluster } = stage;
+      await stage.send(3);
+      active.losePower();
+      await stage.send(2);
+      assert.equal(cluster.queuedMessages, 2);
+      active.start();
+      await stage.servesOn(active, 8_000);
+    },
+    { nodes: ['node1'], locals: [LOCAL], traits: { [LOCAL]: { folder, isManual: true } } },
+  );
+});
+
+test('standby: the disk of its only source dies, and that host lives on with the address: by a word it leads all the same', async () => {
+  await scenario(
+    async (stage) => {
+      const { active, passive: standby, cluster } = stage;
+      await stage.deliver(3);
+      await stage.sleep(2_000);
+      active.failDisk();
+      await stage.stays('nobody serves', () => cluster.serving === undefined, 5_000);
+      await stage.activate(standby);
+      await stage.sleep(1_000);
+      assert.equal((await stage.look()).messages.length, 3);
+    },
+    { doors: true, traits: { node2: { standby: { replayLagMs: 60_000, truncationLagMs: 0 } } } },
+  );
+});
+
+test('standby: its only source cannot open its files for a while: that makes way, and goes on without a word or a loss when it can', async () => {
+  await scenario(
+    async (stage) => {
+      const { active, cluster } = stage;
+      await stage.deliver(3);
+      active.killCopy('its disk is full');
+      active.disk.isFull = true;
+      await stage.becomes('nobody owns it', () => cluster.group?.active === null, 20_000);
+      active.disk.isFull = false;
+      await stage.servesOn(active, 30_000);
+      assert.equal(cluster.group?.lossy, undefined);
+    },
+    { traits: { node2: { standby: { replayLagMs: 60_000, truncationLagMs: 0 } } } },
   );
 });
