@@ -14,7 +14,7 @@ import { runningGroup } from '../../src/main/demo/processes.ts';
 import { endDemo, hostGroups } from './end-demo.ts';
 import { freePortBase } from './free-ports.ts';
 import { lastWords } from './last-words.ts';
-import { HOLDFAST, runHoldfast } from './program.ts';
+import { HOLDFAST, runHoldfast, runProgram } from './program.ts';
 import type { Account } from './read-mail.ts';
 import { waitFor } from './wait.ts';
 
@@ -212,8 +212,8 @@ export class Demo {
     );
   }
 
-  async startHost(host: string): Promise<void> {
-    const { code, stderr } = await runHoldfast(['demo', 'start-host', host, '--data', this.folder]);
+  async startHost(host: string, program = HOLDFAST): Promise<void> {
+    const { code, stderr } = await runProgram(program, ['demo', 'start-host', host, '--data', this.folder]);
     if (code !== 0) throw new Error(`start-host ${host}: ${stderr}`);
   }
 

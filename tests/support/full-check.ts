@@ -21,7 +21,7 @@ export async function fullCheck(server: ImapServer, users: readonly Account[], h
   }
 }
 
-async function readAll(server: ImapServer, users: readonly Account[]): Promise<readonly PresentMessage[]> {
+export async function readAll(server: ImapServer, users: readonly Account[]): Promise<readonly PresentMessage[]> {
   const found: PresentMessage[] = [];
   for (const user of users) found.push(...(await readMailbox(server, user)));
   return found;

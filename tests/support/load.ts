@@ -11,6 +11,7 @@ import { makeMessage } from './make-message.ts';
 import { Probe } from './probe.ts';
 import type { Account, ImapServer } from './read-mail.ts';
 import { SmtpClient, type SmtpTarget } from './smtp-client.ts';
+import { waitFor } from './wait.ts';
 
 const SENDERS = { smtp: 4, lmtp: 2 } as const;
 const MAILBOX_WRITERS = 4;
@@ -18,6 +19,7 @@ const SENDER_PACE_MS = 40;
 const WRITER_PACE_MS = 25;
 /** Longer than the server's own patience, so that a probe's failure is the server's answer. */
 const PROBE_TIMEOUT_MS = 15_000;
+const PROGRESS_TIMEOUT_MS = 90_000;
 const PROBE_MESSAGE_BYTES = 100;
 
 export class Load {
@@ -65,6 +67,17 @@ export class Load {
 
   resume(): void {
     this.#gate.open();
+  }
+
+  /** Resolves when so many more messages have been acknowledged over each of SMTP, LMTP and IMAP. */
+  async progress(count = 10): Promise<void> {
+    const { messages } = this.history;
+    const before = messages.length;
+    const isThrough = (way: string): boolean =>
+      messages.slice(before).filter(({ via, outcome }) => via === way && outcome === 'acknowledged').length >= count;
+    await waitFor('clients are served', PROGRESS_TIMEOUT_MS, async () =>
+      ['smtp', 'lmtp', 'append'].every(isThrough) ? true : undefined,
+    );
   }
 
   async end(): Promise<void> {
