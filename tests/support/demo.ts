@@ -214,7 +214,7 @@ export class Demo {
 
   async startHost(host: string, program = HOLDFAST): Promise<void> {
     const { code, stderr } = await runProgram(program, ['demo', 'start-host', host, '--data', this.folder]);
-    if (code !== 0) throw new Error(`start-host ${host}: ${stderr}`);
+    if (code !== 0) throw new Error(`start-host ${host}: ${stderr}\n${lastWords(this.folder)}`);
   }
 
   /**

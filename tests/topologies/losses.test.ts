@@ -164,6 +164,22 @@ test('standby, async: its source is killed again and again: it never leads by it
   await nothingIsLost(demo, load);
 });
 
+/** If its database has what the standby copy lacked, it asks for a seed, and its mail comes back on request. */
+async function bringSourceBack(demo: Demo): Promise<void> {
+  await demo.startHost(FIRST);
+  const needsSeed = await waitFor('it follows, or says what it needs', WITHIN_MS, async () => {
+    const { SummaryCopyStatus, FailedMessage } = await demo.copyStatus();
+    if (String(FailedMessage).includes('Update-StorageGroupCopy')) return true;
+    return SummaryCopyStatus === 'Healthy' ? false : undefined;
+  });
+  console.log(`# the old source ${needsSeed ? 'needs a seed' : 'follows'}`);
+  if (!needsSeed) return;
+  await demo.cmdlet('Suspend-StorageGroupCopy', { Identity });
+  await demo.cmdlet('Update-StorageGroupCopy', { Identity, Force: true });
+  await demo.waitForStatus('Healthy', WITHIN_MS);
+  await demo.cmdlet('Restore-QuarantinedMail', { Identity, Server: FIRST });
+}
+
 for (const mode of ['sync', 'async'] as const) {
   test(`standby, ${mode}: it is behind and activated under load: the loss is reported, and with the old source every message is back`, async (t) => {
     const { demo, load } = await underLoad(t, { topology: 'scr', mode });
@@ -177,8 +193,7 @@ for (const mode of ['sync', 'async'] as const) {
     // Only async has a dumpster.
     const { lost } = await mailIsBack(load, (line) => mode === 'sync' || isAppend(line));
     assert.ok(lost.length > 0, 'it was behind');
-    await demo.startHost(FIRST);
-    await demo.waitForStatus('Healthy', WITHIN_MS);
+    await bringSourceBack(demo);
     await mailIsBack(load, () => false);
     const messages = new Set(lost.map((line) => line.split(' ')[1])).size;
     await until(
