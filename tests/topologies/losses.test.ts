@@ -185,6 +185,8 @@ for (const mode of ['sync', 'async'] as const) {
     const { demo, load } = await underLoad(t, { topology: 'scr', mode });
     await copied(demo, load);
     await leaveBehind(demo, load, STANDBY);
+    // Long enough for the source to commit its database.
+    if (mode === 'sync') await load.progress(100);
     await demo.kill(FIRST);
     await activate(demo, STANDBY);
     await load.progress();
