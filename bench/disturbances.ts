@@ -21,6 +21,8 @@ const ANSWER_TIMEOUT_MS = 60_000;
 const LARGEST_BYTES = 50_000_000;
 /** Of those who have stopped in the middle. */
 const SILENCE_MS = 3_000;
+/** By then Linux has written to the disk what nobody has synced. */
+const WRITE_BACK_MS = 35_000;
 
 function mailOf(bytes: number, line = LINE): string {
   return `Subject: large\r\n\r\n${line.repeat(Math.ceil(bytes / line.length))}`;
@@ -102,7 +104,7 @@ async function halfMails(place: Place, begin: () => void): Promise<void> {
   const sockets = await Promise.all(Array.from({ length: 64 }, () => atData(place)));
   begin();
   await Promise.all(sockets.map((socket) => socket.written(half)));
-  await pause(SILENCE_MS);
+  await pause(WRITE_BACK_MS);
   for (const socket of sockets) socket.destroy();
 }
 

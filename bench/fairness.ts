@@ -25,7 +25,7 @@ interface Waits {
   readonly tookMs: number;
 }
 
-export async function benchFairness({ folder }: PartOptions): Promise<void> {
+export async function benchFairness({ folder, only }: PartOptions): Promise<void> {
   const cluster = await DemoCluster.start(folder, 4);
   try {
     await cluster.settled();
@@ -34,7 +34,7 @@ export async function benchFairness({ folder }: PartOptions): Promise<void> {
     const [reader, disturber, receiver] = places;
     if (!reader || !disturber || !receiver) throw new Error('The cluster has too few users');
     const rows: Cell[][] = [];
-    for (const name of Object.keys(DISTURBANCES)) {
+    for (const name of Object.keys(DISTURBANCES).filter((each) => each.toLowerCase().includes(only.toLowerCase()))) {
       const processes = cluster.processes();
       for (const { pid } of processes) forgetPeak(pid);
       const { noopMs, deliveryMs, tookMs } = await measure({ reader, disturber, receiver }, name);

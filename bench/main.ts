@@ -78,7 +78,7 @@ ${Object.entries(PARTS)
 Options
   --quick       fewer rows, shorter times
   --peer        gives Dovecot the same work (imap, delivery); it must be installed
-  --only TEXT   only the rows whose names contain TEXT (imap)
+  --only TEXT   only the rows whose names contain TEXT (imap, fairness)
   --data DIR    measures the disk on which DIR lies (default: the system's temporary folder)
 `;
 

@@ -1,6 +1,7 @@
 /**
  * Files of no name, for what comes of long messages: each loses its name as soon as it is open, so nothing of it is
- * left when the process ends. They are never synced: a message that is not answered for may be lost.
+ * left when the process ends. A message that is not answered for may be lost, and yet they are synced now and then.
+ * Otherwise the system writes gigabytes of them at once, and the syncs of log and votes wait for seconds behind that.
  */
 import { randomUUID } from 'node:crypto';
 import { type FileHandle, open, unlink } from 'node:fs/promises';
@@ -11,25 +12,34 @@ import { makeFolder, removeFolder } from './folders.ts';
 
 const ACTION = 'keep a message that is coming';
 const READ_BYTES = 1024 * 1024;
+/** Of all files together. Beyond it a file that grows is synced, unless it has only little to write. */
+const MAX_UNSYNCED_BYTES = 16 * 1024 * 1024;
+const LEAST_SYNCED_BYTES = 256 * 1024;
 
 /** `folder` is for them alone. What a process that was killed has left there is removed. */
 export function namelessFiles(folder: string): OpenNamelessFile {
   removeFolder(folder);
   makeFolder(folder);
+  const all = { unsyncedBytes: 0 };
   return async () => {
     try {
       const path = join(folder, randomUUID());
       const handle = await open(path, 'wx+', 0o600);
       await unlink(path);
-      return fileOf(handle);
+      return fileOf(handle, all);
     } catch (error) {
       throw diskProblem(error, ACTION);
     }
   };
 }
 
-function fileOf(handle: FileHandle): NamelessFile {
+function fileOf(handle: FileHandle, all: { unsyncedBytes: number }): NamelessFile {
   let sizeBytes = 0;
+  let syncedBytes = 0;
+  const countAsSynced = (): void => {
+    all.unsyncedBytes -= sizeBytes - syncedBytes;
+    syncedBytes = sizeBytes;
+  };
   let last: Promise<unknown> = Promise.resolve();
   const inOrder = <T>(work: () => Promise<T>): Promise<T> => {
     const result = last.then(work).catch((error: unknown) => {
@@ -43,10 +53,14 @@ function fileOf(handle: FileHandle): NamelessFile {
       inOrder(async () => {
         const position = sizeBytes;
         sizeBytes += chunks.reduce((sum, { length }) => sum + length, 0);
+        all.unsyncedBytes += sizeBytes - position;
         if (sizeBytes > position) await writeAll(handle, chunks, position);
+        if (all.unsyncedBytes <= MAX_UNSYNCED_BYTES || sizeBytes - syncedBytes < LEAST_SYNCED_BYTES) return;
+        countAsSynced();
+        await handle.datasync();
       }),
     read: (length) => inOrder(() => readAll(handle, length)),
-    close: () => inOrder(() => handle.close()),
+    close: () => inOrder(() => handle.close().finally(countAsSynced)),
   };
 }
 

@@ -31,7 +31,7 @@ export const receptionLimits = {
   /** Bytes of messages that are being received, over all connections. */
   maxReceivingBytes: 2 * 1024 * MIB,
   /** So many of them are in memory. The rest, and what is long, lies in files. */
-  maxInMemoryBytes: 32 * MIB,
+  maxInMemoryBytes: 16 * MIB,
   /** Of messages that come back from files to be delivered; there is room for the largest one. */
   maxWholeBytes: 64 * MIB,
   /** When they are used up, messages that have been coming for longer than this give way. */

@@ -133,9 +133,14 @@ export class MessageReader implements SlowMessage {
     }
   }
 
-  #putAway(): Promise<void> {
-    this.#options.memory.inMemoryBytes -= this.#received.inMemoryBytes;
-    return this.#received.store();
+  /** It counts as memory until the file has it. */
+  async #putAway(): Promise<void> {
+    const { inMemoryBytes } = this.#received;
+    try {
+      await this.#received.store();
+    } finally {
+      this.#options.memory.inMemoryBytes -= inMemoryBytes;
+    }
   }
 
   #isTooLarge(): boolean {
