@@ -2,9 +2,10 @@
  * How long an IMAP client waits for what costs a server most: large folders, whole messages, many small commands. With
  * --peer the same client asks Dovecot for the same, turn by turn.
  */
-import { AdminClient, findCluster } from '../src/main/administration/admin-client.ts';
+
 import { type PrivateDovecot, startDovecot } from '../tests/support/dovecot.ts';
-import { DemoCluster, pause } from './demo-cluster.ts';
+import { DemoCluster } from './demo-cluster.ts';
+import { indexed } from './indexed.ts';
 import type { PartOptions } from './part.ts';
 import { median } from './percentiles.ts';
 import { type ImapServer, QuickImap } from './quick-imap.ts';
@@ -25,7 +26,6 @@ interface Sizes {
 
 const TURNS = 3;
 const FILLING_SESSIONS = 16;
-const INDEX_LOOKS = 6;
 const SMALL_COMMANDS = 1_000;
 const LINE = 'The quick brown fox jumps over the lazy dog, and nobody minds at all today.\r\n';
 const WORDS = 1_000;
@@ -88,23 +88,6 @@ export async function benchImap({ folder, isQuick, withPeer, only }: PartOptions
 
 function imapOf({ imapPort, password }: PrivateDovecot, user: string): ImapServer {
   return { address: '127.0.0.1', port: imapPort, user, password };
-}
-
-/** It works beside everything else after so much mail. */
-async function indexed(cluster: DemoCluster): Promise<void> {
-  const startMs = performance.now();
-  const admin = new AdminClient(findCluster(cluster.folder));
-  // What it has to do is told with each commit of the database: once nothing is not enough.
-  let doneMs = performance.now();
-  for (let idle = 0; idle < INDEX_LOOKS; ) {
-    await pause(1_000);
-    const { rows } = await admin.run({ command: 'Get-ContentIndexStatus', parameters: {} });
-    const isDone = rows.every((row) => row['ContentIndexBacklog'] === 0);
-    idle = isDone ? idle + 1 : 0;
-    if (!isDone) doneMs = performance.now();
-  }
-  const seconds = whole((doneMs - startMs) / 1_000);
-  process.stdout.write(`The content indexes were done ${seconds} s after the last message\n`);
 }
 
 /** The middle one of each server's turns. */

@@ -23,6 +23,7 @@ import { SmtpClient } from '../tests/support/smtp-client.ts';
 import { DemoCluster, pause } from './demo-cluster.ts';
 import { deliver, logIn, type Place } from './disturbances.ts';
 import { DELIVERY_EVERY_MS, longest, NOOP_EVERY_MS, SMALL_MAIL } from './fairness.ts';
+import { indexed } from './indexed.ts';
 import type { PartOptions } from './part.ts';
 import { percentiles } from './percentiles.ts';
 import { residentBytes } from './processes.ts';
@@ -70,6 +71,7 @@ export async function benchOutbox({ folder, isQuick }: PartOptions): Promise<voi
       );
     await order('Suspend');
     const taken = await fill(world, isQuick ? QUICK_MESSAGES : MESSAGES);
+    await indexed(cluster);
     await order('Resume');
     rows.push(await measure(world, 'half of it dead', taken));
     printTable(
