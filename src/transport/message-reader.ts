@@ -17,7 +17,7 @@ import { type OpenNamelessFile, ReceivedBytes } from './received-bytes.ts';
 import type { ReceivingMemory, SlowMessage } from './receiving-memory.ts';
 
 /** Of a message that has a file. */
-const STORED_AT_ONCE_BYTES = 256 * 1024;
+const STORED_AT_ONCE_BYTES = 128 * 1024;
 
 export type ReadMessage =
   | { readonly kind: 'message'; readonly bytes: Buffer; readonly receivedCount: number }
