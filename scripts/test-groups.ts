@@ -119,15 +119,6 @@ export const testGroups: readonly TestGroup[] = [
     isOnRequest: true,
   },
   {
-    name: 'storage',
-    files: ['tests/storage/**/*.test.ts'],
-    nodeOptions: ['--test-concurrency=1'],
-    testLimitMs: 10 * minuteMs,
-    limitMs: 30 * minuteMs,
-    needsPrograms: false,
-    isOnRequest: true,
-  },
-  {
     name: 'crash-every',
     files: ['tests/crash/**/*.test.ts'],
     nodeOptions: ['--test-concurrency=2'],

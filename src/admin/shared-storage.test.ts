@@ -9,6 +9,7 @@ function clusterAt(formatLevel: number) {
   const cluster = new FakeCluster();
   cluster.formatLevel = formatLevel;
   cluster.answers['prepare-copy'] = { port: 3345, isShared: true };
+  cluster.answers['learn-description'] = { faults: [] };
   const run = (command: string, parameters: Record<string, unknown>) =>
     execute(cluster, { command, parameters }, 'Server Administrator');
   return { cluster, run };

@@ -99,7 +99,7 @@ function useAnswer(server: Server, name: string) {
   };
   const ask = async (asking: () => Promise<Outcome>): Promise<void> => {
     setIsBusy(true);
-    setOutcome(({ news, ...others }) => others);
+    setOutcome(({ news: _news, ...others }) => others);
     setProgress('');
     setFault('');
     try {

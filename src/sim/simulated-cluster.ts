@@ -137,8 +137,8 @@ export class SimulatedCluster {
     const names = options.networks ?? ['Public'];
     this.network = new SimulatedNetwork(this.time, this.#chance(), { names, nodes }, options.ports?.network);
     this.story = new Story(this.time);
-    const voters = options.quorumDisk === true ? [] : nodes;
-    this.votes = voters.length % 2 === 0 ? [...voters, SHARE] : voters;
+    const acceptors = options.quorumDisk === true ? [] : nodes;
+    this.votes = acceptors.length % 2 === 0 ? [...acceptors, SHARE] : acceptors;
     if (options.movesVotes === true) this.#movingVotes = new MovingVotes(IDENTITY, this.#firstPlaces(), this.#onChosen);
     this.hosts = this.#makeHosts({ ...options, timing, fileSizeBytes, nodes, locals });
     const share = this.#share(SHARE);
