@@ -61,6 +61,11 @@ const BEYOND: readonly { readonly file: string; readonly block: string; readonly
     block: 'return decideSetBack(facts, group);',
     why: 'an administrator asks for an earlier point in time; stories tell of it',
   },
+  {
+    file: 'decisions/take-over.ts',
+    block: ': DETACH_PATIENCE_MS',
+    why: 'simulated hosts mount nothing; unit tests, and stories on real processes',
+  },
   { file: 'decisions/mount.ts', block: "?? 'no reason is known'", why: 'a failed copy says why' },
   {
     file: 'decisions/mount.ts',
