@@ -166,3 +166,11 @@ test('force: never over a living owner; with the loss on record; and not with a 
   assert.equal(story({ view: { state: 'failed' } }).kind, 'wait');
   assert.equal(story({ host: 'C' }).kind, 'wait');
 });
+
+test('take over: an attached file system: its owner has ten seconds more to unmount before it is fenced', () => {
+  const shared = { sharedStorage: true, openedBy: ['A'], fenceCommand: 'off' };
+  const group = { ...shared, attachment: { attach: 'mount', detach: 'umount' } };
+  assert.equal(decide({ group: shared }).kind, 'fence');
+  assert.equal(decide({ group, facts: { stoodStillMs: 11_899 } }).kind, 'wait');
+  assert.equal(decide({ group, facts: { stoodStillMs: 11_900 } }).kind, 'fence');
+});
