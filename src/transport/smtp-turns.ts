@@ -1,7 +1,7 @@
 /**
  * Long messages that come at once share one turn. Node reads up to 2 MiB from each socket before it goes on. With 64
- * quick senders a turn took a third of a second, and a short message needs several. So a connection is read on only
- * while the turn has room. Otherwise it stands in line, and TCP makes its sender wait.
+ * quick senders that makes long turns, and a short message needs several. So a connection is read on only while the
+ * turn has room. Otherwise it stands in line, and TCP makes its sender wait.
  */
 import { BYTES_A_TURN } from '../base/turns.ts';
 
