@@ -84,7 +84,7 @@ function optionsOf(place: HTMLElement, drawing: Drawing): UPlot.Options {
     height: HEIGHT_PIXELS,
     ms: 1,
     legend: { show: false },
-    cursor: { y: false, drag: { x: false, y: false }, points: { size: 8 } },
+    cursor: { y: false, drag: { x: false, y: false }, points: { size: 8 }, bind: { mouseleave: unlessTapped } },
     scales: {
       x: { range: [toMs - lengthMs, toMs] },
       y: { range: (_plot, _least, most) => [0, Math.max(1, most * 1.1)] },
@@ -97,6 +97,17 @@ function optionsOf(place: HTMLElement, drawing: Drawing): UPlot.Options {
     hooks: { setCursor: [({ cursor }) => onCursor(textAt(drawing, cursor.idx ?? -1))] },
   };
 }
+
+/** A browser tells a tap as a mouse that comes, and may say at once that it has left. What was tapped is to stay. */
+const unlessTapped: UPlot.Cursor.MouseListenerFactory = (_plot, area, leave) => {
+  let isTapped = false;
+  for (const name of ['pointerdown', 'pointermove'] as const) {
+    area.addEventListener(name, ({ pointerType }) => {
+      isTapped = pointerType === 'touch';
+    });
+  }
+  return (event) => (isTapped ? null : leave(event));
+};
 
 function textAt({ line: [timesMs, values], show }: Drawing, index: number): string | undefined {
   const [atMs, value = null] = [timesMs[index], values[index]];

@@ -244,10 +244,13 @@ test('console: in Chromium: a plot tells what is under the cursor, and follows t
   await until('the line is light blue', `${pixels}.includes('140,194,255,255')`);
   await page.setViewportSize({ width: 320, height: 700 });
   await until('nothing is wider than the window', 'document.documentElement.scrollWidth <= 320');
-  const { width } = (await area.boundingBox()) ?? assert.fail();
-  await pointUntil(/^nothing known on /, () => area.tap({ position: { x: (width * 21) / 60, y: 20 } }));
-  // The mouse comes last: one that rests elsewhere takes the cursor away from a finger.
+  await pointUntil(/^nothing known on /, async () => {
+    const { width } = (await area.boundingBox()) ?? { width: 0 };
+    await area.tap({ position: { x: (width * 21) / 60, y: 20 } });
+    await area.dispatchEvent('mouseleave');
+  });
   await pointUntil(/^50 GB on .*\d:\d\d/, () => area.hover());
+  await pointUntil(/^now 50 GB, at most/, () => page.mouse.move(0, 0));
   assert.deepEqual(faults, []);
   assert.deepEqual(await barriers(page), []);
 });
