@@ -6,7 +6,7 @@ import { Problem } from '../../base/problem.ts';
 import type { ClusterService } from '../../cluster/cluster-service.ts';
 import { MAX_SECURITY_KEYS } from '../../cluster/limits.ts';
 import { addSecurityKey } from '../../cluster/register/administrators.ts';
-import type { Register } from '../../cluster/register/register.ts';
+import type { ChangeOutcome, Decide, Register } from '../../cluster/register/register.ts';
 import { member, type RegisterDocument } from '../../cluster/register/register-document.ts';
 import type { HostConfig } from '../../host/config.ts';
 import type { HostCopies } from '../host/host-copies.ts';
@@ -15,13 +15,22 @@ import type { CopyQuestion } from './step-orders.ts';
 
 const REGISTER_TIMEOUT_MS = 3_000;
 
+/**
+ * A vote has a second to answer, which suits a lease. One slow sync of a disk takes as long, and a person would be told
+ * to start hosts that run. So a command asks once more, where it is certain that nothing has happened.
+ */
+export async function askRegister(register: Pick<Register, 'change'>, decide: Decide): Promise<ChangeOutcome> {
+  const outcome = await register.change(decide, { timeoutMs: REGISTER_TIMEOUT_MS });
+  return outcome.kind === 'unavailable' ? register.change(decide, { timeoutMs: REGISTER_TIMEOUT_MS }) : outcome;
+}
+
 /** True when it was changed; `onChanged` gets what it is now. Problem('NoQuorum' | 'OutcomeUnknown') */
 export async function changeRegister(
   register: Register,
   change: (document: RegisterDocument) => RegisterDocument | undefined,
   onChanged: (document: RegisterDocument) => void = () => undefined,
 ): Promise<boolean> {
-  const outcome = await register.change((document) => document && change(document), { timeoutMs: REGISTER_TIMEOUT_MS });
+  const outcome = await askRegister(register, (document) => document && change(document));
   if (outcome.kind === 'changed') {
     onChanged(outcome.document);
     return true;

@@ -46,7 +46,7 @@ import { reportVotes } from '../host/vote-reports.ts';
 import { clusterAuthority } from '../join/cluster-authority.ts';
 import { askDirectory, type DirectoryQuestion } from '../ldap/directory-question.ts';
 import { PROGRESS_NOTICE } from './admin-client.ts';
-import { changeRegister, keepSecurityKey, type RestoreQuestion, restoreCopy } from './admin-orders.ts';
+import { askRegister, changeRegister, keepSecurityKey, type RestoreQuestion, restoreCopy } from './admin-orders.ts';
 import type { BackupNotice } from './backup-orders.ts';
 import { type ExportMessageOrder, exportMessage } from './export-message-order.ts';
 import type { MailboxImports } from './import-orders.ts';
@@ -278,7 +278,7 @@ export class AdminService {
   // ── facts ────────────────────────────────────────────────────────────────────────────────────────────────────────
 
   async #readRegister(): Promise<RegisterDocument> {
-    const outcome = await this.#options.register.change(() => undefined, { timeoutMs: REGISTER_TIMEOUT_MS });
+    const outcome = await askRegister(this.#options.register, () => undefined);
     if (outcome.kind === 'unchanged' && outcome.document !== undefined) return outcome.document;
     if (this.#options.cluster.status().isEvicted) throw evicted(this.#options.config.host);
     const said = 'reason' in outcome && outcome.reason !== '' ? ` (${outcome.reason})` : '';
