@@ -151,8 +151,8 @@ export class MessageWriter {
     this.#deleteFolder = prepare('DELETE FROM folder WHERE id = ?');
     this.#rememberDelivery = prepare('INSERT OR REPLACE INTO delivery VALUES (?, ?, ?, ?)');
     const deliveries = 'SELECT id, lsn FROM delivery WHERE accepted_ms';
-    this.#oldestDeliveries = prepare(`${deliveries} < ? ORDER BY accepted_ms, id LIMIT ?`);
-    this.#latestDeliveries = prepare(`${deliveries} > ? ORDER BY accepted_ms DESC, id LIMIT ?`);
+    this.#oldestDeliveries = prepare(`${deliveries} < ? ORDER BY accepted_ms, id LIMIT +?`);
+    this.#latestDeliveries = prepare(`${deliveries} > ? ORDER BY accepted_ms DESC, id LIMIT +?`);
     this.#forgetDelivery = prepare('DELETE FROM delivery WHERE id = ?');
   }
 

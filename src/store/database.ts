@@ -171,6 +171,8 @@ export class Database {
    * sake is a Problem('DiskFull' | 'DiskFailed' | 'DatabaseDamaged').
    */
   prepare(sql: string): StatementSync {
+    // SQLite plans with the value of a bare parameter there, and so compiles the statement anew at each use.
+    assert(!sql.includes('LIMIT ?'), 'A kept statement says LIMIT +?');
     const statement = this.#compile(sql);
     statement.setReturnArrays(true);
     return explained(statement, (error) => this.#explain(error));

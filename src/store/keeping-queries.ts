@@ -48,7 +48,7 @@ export class KeepingQueries {
     this.#usage = prepare(`SELECT ${wholeRow('mailbox_usage')} FROM mailbox_usage WHERE mailbox = ?`);
     this.#limits = prepare(`SELECT ${wholeRow('mailbox_limit')} FROM mailbox_limit WHERE mailbox = ?`);
     this.#deletedItems = prepare(
-      `SELECT ${DELETED_ITEM} FROM retained WHERE mailbox = ? ORDER BY removed_ms DESC, folder DESC, uid DESC LIMIT ?`,
+      `SELECT ${DELETED_ITEM} FROM retained WHERE mailbox = ? ORDER BY removed_ms DESC, folder DESC, uid DESC LIMIT +?`,
     );
     this.#deletedItem = prepare(`SELECT ${DELETED_ITEM} FROM retained WHERE folder = ? AND uid = ? AND mailbox = ?`);
     this.#rights = prepare(`SELECT ${wholeRow('folder_right')} FROM folder_right WHERE folder = ? ORDER BY grantee`);
@@ -73,7 +73,7 @@ export class KeepingQueries {
       `SELECT ${wholeRow('annotation')} FROM annotation WHERE mailbox = ? AND folder = ? AND owner = ? ORDER BY name`,
     );
     const dated = `SELECT ${DELETED_ITEM} FROM retained WHERE mailbox = ?1 AND removed_ms`;
-    this.#expired = prepare(`${dated} < ?2 UNION ALL ${dated} > ?3 LIMIT ?4`);
+    this.#expired = prepare(`${dated} < ?2 UNION ALL ${dated} > ?3 LIMIT +?4`);
     this.#periods = prepare(`SELECT ${wholeRow('meta')} FROM meta WHERE name = '${PERIODS_ROW}'`);
   }
 

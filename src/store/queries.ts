@@ -86,21 +86,21 @@ export class Queries {
     );
     this.#uids = prepare(uidList('folder = ?'));
     this.#uidsBetween = prepare(uidList('folder = ? AND uid BETWEEN ? AND ?'));
-    this.#deletedUids = prepare(uidList('folder = ? AND flags & 8 AND uid > ?', 'LIMIT ?'));
+    this.#deletedUids = prepare(uidList('folder = ? AND flags & 8 AND uid > ?', 'LIMIT +?'));
     this.#deletedSum = prepare(
       'SELECT count(*), cast(total(size_bytes) AS INTEGER) FROM message WHERE folder = ? AND flags & 8',
     );
-    this.#firstUids = prepare(uidList('folder = ?', 'LIMIT ?'));
+    this.#firstUids = prepare(uidList('folder = ?', 'LIMIT +?'));
     this.#sizeBetween = prepare(
       'SELECT cast(total(size_bytes) AS INTEGER) FROM message WHERE folder = ? AND uid BETWEEN ? AND ?',
     );
     this.#keywords = prepare('SELECT DISTINCT keywords FROM message WHERE folder = ? AND keywords IS NOT NULL');
     this.#message = prepare(`SELECT ${MESSAGE} FROM message WHERE folder = ? AND uid = ?`);
     this.#messages = prepare(
-      `SELECT ${MESSAGE} FROM message WHERE folder = ? AND uid BETWEEN ? AND ? ORDER BY uid LIMIT ?`,
+      `SELECT ${MESSAGE} FROM message WHERE folder = ? AND uid BETWEEN ? AND ? ORDER BY uid LIMIT +?`,
     );
     this.#changedMessages = prepare(
-      `SELECT ${MESSAGE} FROM message WHERE folder = ? AND uid > ? AND (modseq > ? OR uid >= ?) ORDER BY uid LIMIT ?`,
+      `SELECT ${MESSAGE} FROM message WHERE folder = ? AND uid > ? AND (modseq > ? OR uid >= ?) ORDER BY uid LIMIT +?`,
     );
     this.#body = prepare(`SELECT ${wholeRow('body')} FROM body WHERE id = ?`);
     const columns = wholeRow('body').replace('body.structure', 'length(body.structure)');
