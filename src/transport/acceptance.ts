@@ -84,7 +84,8 @@ export class Acceptance {
   /** Undefined when no answer may be given. */
   async #take(message: IncomingMessage, whole: Delivery): Promise<Answers | undefined> {
     const [outgoing, incoming] = partition(message.recipients, (recipient) => recipient.isOutgoing === true);
-    const parts = [...this.#partsOf(incoming, whole), ...this.#partsOf(outgoing, outgoingOf(whole))];
+    const leaving = outgoing.length === 0 ? [] : this.#partsOf(outgoing, outgoingOf(whole));
+    const parts = [...this.#partsOf(incoming, whole), ...leaving];
     const all = await Promise.all(parts.map((part) => answersOf(part, parts, this.#routes)));
     if (!all.every((answers) => answers !== undefined)) return undefined;
     const answers = new Map(all.flatMap((each) => [...each]));

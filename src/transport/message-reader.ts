@@ -35,7 +35,11 @@ export interface MessageReaderOptions {
 export class MessageReader implements SlowMessage {
   readonly #scanner = new ContentScanner();
   readonly #options: MessageReaderOptions;
-  readonly #result = Promise.withResolvers<ReadMessage>();
+  /**
+   * Let go as soon as it is settled. This reader stood in a Map, and V8 keeps what was deleted from a busy Map until it
+   * goes through the whole heap. With the message it would have to do so several times a second.
+   */
+  #result: PromiseWithResolvers<ReadMessage> | undefined;
   readonly #received: ReceivedBytes;
   #heldBytes = 0;
   /** A large message is there as a whole, and others wait for that. */
@@ -54,6 +58,8 @@ export class MessageReader implements SlowMessage {
   /** Call `release` when the message is not needed any more. */
   read(stream: Readable): Promise<ReadMessage> {
     const { limits, memory } = this.#options;
+    const result = Promise.withResolvers<ReadMessage>();
+    this.#result = result;
     memory.begin(this);
     this.#watchPace();
     stream.on('data', (chunk: Buffer) => {
@@ -65,7 +71,7 @@ export class MessageReader implements SlowMessage {
     stream.on('end', () => !this.#isOver && this.#end(this.#whole()));
     stream.on('error', () => this.#end({ kind: 'gone' }));
     stream.on('close', () => this.#end({ kind: 'gone' }));
-    return this.#result.promise;
+    return result.promise;
   }
 
   release(): void {
@@ -88,7 +94,8 @@ export class MessageReader implements SlowMessage {
     this.#isOver = true;
     this.#cancelPace?.();
     this.#options.memory.end(this);
-    this.#result.resolve(result);
+    this.#result?.resolve(result);
+    this.#result = undefined;
   }
 
   #watchPace(sizeBytes = 0): void {
@@ -125,7 +132,7 @@ export class MessageReader implements SlowMessage {
     try {
       await this.#putAway();
     } catch (error) {
-      if (!isProblem(error)) this.#result.reject(error);
+      if (!isProblem(error)) this.#result?.reject(error);
       this.#noMemory = true;
       this.release();
     } finally {

@@ -55,13 +55,18 @@ export class ReceivedBytes {
     await file.append(chunks);
   }
 
-  /** Everything that was added: all of it is in the file, or none. Problems as of NamelessFile. */
+  /** Everything that was added, once: all of it is in the file, or none. Problems as of NamelessFile. */
   async whole(giveWay: GiveWay): Promise<Buffer> {
     if (this.#file !== undefined) return this.#file.read(this.#sizeBytes);
     assert(!this.#isCleared && this.#inMemoryBytes === this.#sizeBytes, 'What is in no file is in memory');
-    if (this.#sizeBytes <= BYTES_A_TURN) return Buffer.concat(this.#chunks);
+    // Kept until the reply, they would grow old, and old garbage is the dear one.
+    const chunks = this.#chunks.splice(0);
+    const [first] = chunks;
+    // The message may be kept for long, and must not hold much more memory than it is.
+    if (first?.length === this.#sizeBytes && first.buffer.byteLength <= 2 * first.length) return first;
+    if (this.#sizeBytes <= BYTES_A_TURN) return Buffer.concat(chunks);
     const bytes = Buffer.allocUnsafeSlow(this.#sizeBytes);
-    await copyInTurns(this.#chunks, bytes, giveWay);
+    await copyInTurns(chunks, bytes, giveWay);
     return bytes;
   }
 
