@@ -16,12 +16,12 @@ function decoded(wire: string, sizes: readonly number[]): { content: string; res
   return undefined;
 }
 
-const cuts = fc.array(fc.integer({ min: 1, max: 12 }), { minLength: 1 });
+const cuts = fc.array(fc.oneof(fc.integer({ min: 1, max: 12 }), fc.constant(100)), { minLength: 1 });
 const textOf = (...units: string[]) => fc.string({ unit: fc.constantFrom(...units), maxLength: 30, size: 'max' });
 
 test('dots: any lines, sent as RFC 5321 has it and cut anywhere: come back the same, and so does the next command', () => {
   fc.assert(
-    fc.property(textOf('.', 'a', '\r\n'), cuts, (text, sizes) => {
+    fc.property(textOf('.', 'a', 'a longer line', '\r\n'), cuts, (text, sizes) => {
       const content = text === '' ? '' : `${text}\r\n`;
       assert.deepEqual(decoded(`${content.replace(/^\./gm, '..')}.\r\nQUIT\r\n`, sizes), { content, rest: 'QUIT\r\n' });
     }),

@@ -6,6 +6,8 @@
  */
 const [CR, LF, DOT] = [0x0d, 0x0a, 0x2e];
 const LF_DOT = Buffer.from('\n.');
+/** To go through so many by hand is quicker than a call into Node, and a message may have millions of such lines. */
+const FEW_BYTES = 16;
 const NOTHING: Buffer = Buffer.alloc(0);
 
 export interface DecodedChunk {
@@ -55,11 +57,17 @@ export class DotDecoder {
 }
 
 function nextDot(bytes: Buffer, from: number): number {
+  const near = Math.min(bytes.length, from + FEW_BYTES);
+  for (let at = from + 1; at < near; at++) if (bytes[at] === DOT && bytes[at - 1] === LF) return at;
   const found = bytes.indexOf(LF_DOT, from);
   return found < 0 ? found : found + 1;
 }
 
 function without(bytes: Buffer, places: readonly number[]): Buffer {
-  for (const [index, at] of places.entries()) bytes.copyWithin(at - index, at + 1, places[index + 1]);
+  places.forEach((dot, index) => {
+    const end = places[index + 1] ?? bytes.length;
+    if (end - dot > FEW_BYTES) bytes.copyWithin(dot - index, dot + 1, end);
+    else for (let at = dot + 1; at < end; at++) bytes[at - index - 1] = bytes[at] as number;
+  });
   return bytes.subarray(0, bytes.length - places.length);
 }
