@@ -83,8 +83,8 @@ export function behindTraceHeader(shown: Buffer): Buffer | undefined {
 
 /** At a character's end. */
 function cut(value: string, maxBytes: number): string {
+  if (Buffer.byteLength(value) <= maxBytes) return value;
   const bytes = Buffer.from(value);
-  if (bytes.length <= maxBytes) return value;
   let end = maxBytes;
   while (((bytes[end] as number) & 0xc0) === 0x80) end -= 1;
   return bytes.toString('utf8', 0, end);
