@@ -1,7 +1,8 @@
 /**
  * One connection to one directory server. The library (ldapts) speaks the protocol; what it leaves open is closed here.
- * It would gather an endless answer. And when a connection has ended, it makes another one by itself, without StartTLS:
- * a password would leave in the clear. So here a connection ends once.
+ * It would gather an endless answer, and what it throws while it reads would end the process. And when a connection has
+ * ended, it makes another one by itself, without StartTLS: a password would leave in the clear. So here a connection
+ * ends once.
  */
 import net from 'node:net';
 import tls from 'node:tls';
@@ -154,6 +155,7 @@ export class LdapConnection {
     socket.once('close', () => {
       this.#state = 'ended';
     });
+    endOnThrow(socket);
     return socket;
   }
 
@@ -164,4 +166,18 @@ export class LdapConnection {
       { temporary: true, cause: error },
     );
   }
+}
+
+/** The library reads each message of a chunk one call deeper: some thousand tiny ones overflow the stack. */
+function endOnThrow(socket: net.Socket): void {
+  const emit = socket.emit.bind(socket) as (event: string | symbol, ...values: unknown[]) => boolean;
+  socket.emit = (event: string | symbol, ...values: unknown[]): boolean => {
+    try {
+      return emit(event, ...values);
+    } catch (error) {
+      if (event !== 'data') throw error;
+      socket.destroy(new Error(`its answer cannot be read: ${messageOf(error)}`));
+      return true;
+    }
+  };
 }

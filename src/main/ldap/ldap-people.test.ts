@@ -2,7 +2,8 @@
 import assert from 'node:assert/strict';
 import { type AddressInfo, createServer, type Socket } from 'node:net';
 import { type TestContext, test } from 'node:test';
-import { BerWriter } from 'ldapts';
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import { BerWriter, MessageParser } from 'ldapts';
 import { machineClock } from '../../host/machine.ts';
 import { LdapPeople } from './ldap-people.ts';
 import { ldapLimits } from './limits.ts';
@@ -116,11 +117,19 @@ for (const [what, answer] of Object.entries(answers)) {
     const startedMs = performance.now();
     await assert.rejects(people.resolve('anna@example.com'), { code: 'DirectoryAway' });
     assert.ok(performance.now() - startedMs < 5_000);
-    const againMs = performance.now();
-    await assert.rejects(people.resolve('anna@example.com'), { code: 'DirectoryAway' });
-    assert.ok(performance.now() - againMs < 100, 'it is left alone for a while');
+    const again = Promise.race([people.resolve('anna@example.com'), nextTurn()]);
+    await assert.rejects(again, { code: 'DirectoryAway' }, 'it is left alone for a while');
   });
 }
+
+// Whether the tiny messages above overflow the stack depends on how far V8 has compiled the library.
+test('directory: the library throws while it reads an answer: the question fails, and the process lives', async (t) => {
+  t.mock.method(MessageParser.prototype, 'read', () => {
+    throw new RangeError('Maximum call stack size exceeded');
+  });
+  const people = await peopleAt(t, (socket, { id }) => socket.write(result(id, BIND_RESPONSE)));
+  await assert.rejects(people.resolve('anna@example.com'), { code: 'DirectoryAway', message: /cannot be read/ });
+});
 
 test('directory: a server that answers with somebody else: nobody was found, and nobody gets in', async (t) => {
   const people = await peopleAt(t, (socket, { id, isBind }) => {
