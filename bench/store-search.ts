@@ -7,8 +7,10 @@ import { join } from 'node:path';
 import { KnownStructures } from '../src/access/imap/known-structures.ts';
 import { RecentRegistry } from '../src/access/imap/recent.ts';
 import { ImapSession } from '../src/access/imap/session.ts';
+import { UploadRoom } from '../src/access/upload-room.ts';
 import { present } from '../src/base/assert.ts';
 import { silentLogger } from '../src/base/logger.ts';
+import { openMemoryFile } from '../src/base/testing/memory-file.ts';
 import { ThreadContentIndex } from '../src/host/content-index.ts';
 import { machineClock, yieldTurn } from '../src/host/machine.ts';
 import { parseMessage } from '../src/mail/mime.ts';
@@ -32,6 +34,7 @@ export class BenchClient {
 
   constructor(store: StorageGroup, mailboxId: number) {
     this.#session = new ImapSession({
+      uploads: new UploadRoom(machineClock, openMemoryFile),
       store,
       mailboxId,
       recent: new RecentRegistry({ store, clock: machineClock, logger: silentLogger }),

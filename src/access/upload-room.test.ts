@@ -1,14 +1,16 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ManualClock } from '../base/testing/manual-clock.ts';
+import { openMemoryFile } from '../base/testing/memory-file.ts';
 import { Client, makeWorld } from './imap/testing/imap-world.ts';
 import { UploadRoom, uploadLimits } from './upload-room.ts';
 
 const MIB = 1024 * 1024;
+const SMALL_ROOM_BYTES = 128 * MIB;
 
 test('upload room: forty sessions stop in the middle of a large message: a bounded part is held, and others get their turn', async () => {
   const world = await makeWorld();
-  const uploads = new UploadRoom(world.clock);
+  const uploads = world.uploads;
   const clients = Array.from({ length: 40 }, () => new Client(world, { uploads }));
   const begun = clients.map((client) => client.say(`a APPEND INBOX {${20 * MIB}}`));
   for (const client of clients) await client.settle();
@@ -52,7 +54,7 @@ function uploaderIn(uploads: UploadRoom, mailboxId = ++lastMailboxId) {
 
 test('upload room: when all who hold room wait for more, one gives way and the others go on', async () => {
   const clock = new ManualClock();
-  const uploads = new UploadRoom(clock);
+  const uploads = new UploadRoom(clock, openMemoryFile, SMALL_ROOM_BYTES);
   const uploaders = Array.from({ length: 3 }, () => uploaderIn(uploads));
   for (const uploader of uploaders) await uploads.reserve(42 * MIB, uploader);
   const more = uploaders.map((uploader) => uploads.reserve(5 * MIB, uploader));
@@ -67,7 +69,7 @@ test('upload room: when all who hold room wait for more, one gives way and the o
 
 test('upload room: a client whose message is whole is never told that nothing more came of it', async () => {
   const clock = new ManualClock();
-  const uploads = new UploadRoom(clock);
+  const uploads = new UploadRoom(clock, openMemoryFile, SMALL_ROOM_BYTES);
   const whole = uploaderIn(uploads);
   const stopped = uploaderIn(uploads);
   for (const uploader of [whole, stopped]) await uploads.reserve(50 * MIB, uploader);
@@ -81,7 +83,7 @@ test('upload room: a client whose message is whole is never told that nothing mo
 });
 
 test('upload room: one person stops in the middle of 34 large messages: another one does not wait for him', async () => {
-  const uploads = new UploadRoom(new ManualClock());
+  const uploads = new UploadRoom(new ManualClock(), openMemoryFile);
   const his = Array.from({ length: 34 }, () => uploaderIn(uploads, 1_000));
   for (const uploader of his) void uploads.reserve(50 * MIB, uploader);
   assert.equal(uploads.bytes, 50 * MIB);

@@ -1,20 +1,27 @@
 /**
- * Room for messages that clients upload by APPEND, over all sessions of a process: each is held until the storage group
- * has it. Who finds no room waits, and his connection with him; nobody is refused for it. Who holds room and has
- * fallen silent gives way when others wait. One APPEND may bring several messages: when all who hold room wait for
- * more of it, the last one gives way.
+ * Room for messages that clients upload by APPEND, over all sessions of a process: each lies in a file until the
+ * storage group has it (imap/upload.ts). Who finds no room waits, and his connection with him; nobody is refused for
+ * it. Who holds room and has fallen silent gives way when others wait. One APPEND may bring several messages: when all
+ * who hold room wait for more of it, the last one gives way.
  *
  * One person has a share of the room. What he uploads beyond it waits for his own messages, and others go by.
  */
 import type { Clock } from '../base/clock.ts';
+import type { OpenNamelessFile } from '../base/nameless-file.ts';
+import { Turnstile } from '../base/turnstile.ts';
+
+const KIB = 1024;
+const MIB = 1024 * KIB;
 
 export const uploadLimits = {
-  /** Two of the largest messages, and more of all others. */
-  maxBytes: 128 * 1024 * 1024,
+  /** In files, as much as a hub has for mail that comes. */
+  maxBytes: 2 * 1024 * MIB,
   /** Of one mailbox's sessions. */
-  shareBytes: 64 * 1024 * 1024,
-  /** Smaller ones do not wait. */
-  smallBytes: 64 * 1024,
+  shareBytes: 64 * MIB,
+  /** So much of one command needs no file, and does not wait. */
+  inMemoryBytes: 256 * KIB,
+  /** Of those that come back from their files to be stored; there is room for the largest one. */
+  maxWholeBytes: 64 * MIB,
   silenceMs: 30_000,
   lookMs: 5_000,
 };
@@ -36,7 +43,10 @@ interface Wait {
 }
 
 export class UploadRoom {
+  readonly openFile: OpenNamelessFile;
   readonly #clock: Clock;
+  readonly #maxBytes: number;
+  readonly #whole = new Turnstile({ maxInside: Number.POSITIVE_INFINITY, maxInsideBytes: uploadLimits.maxWholeBytes });
   readonly #held = new Map<Uploader, Hold>();
   /** By mailbox; the holders oldest first. */
   readonly #shares = new Map<number, { bytes: number; readonly holders: Set<Uploader> }>();
@@ -45,8 +55,10 @@ export class UploadRoom {
   #bytes = 0;
   #isLooking = false;
 
-  constructor(clock: Clock) {
+  constructor(clock: Clock, openFile: OpenNamelessFile, maxBytes = uploadLimits.maxBytes) {
+    this.openFile = openFile;
     this.#clock = clock;
+    this.#maxBytes = maxBytes;
   }
 
   get bytes(): number {
@@ -55,7 +67,6 @@ export class UploadRoom {
 
   /** Resolves when there is room, or the uploader has left or gives way. One at a time for each uploader. */
   reserve(bytes: number, uploader: Uploader): Promise<void> {
-    if (bytes < uploadLimits.smallBytes) return Promise.resolve();
     return new Promise((go) => {
       this.#waiting.set(uploader, { bytes, go });
       this.#letIn();
@@ -75,6 +86,11 @@ export class UploadRoom {
     if (hold !== undefined) hold.heardMs = Number.POSITIVE_INFINITY;
   }
 
+  /** For work that has so many bytes of a file in memory. */
+  inTurn<T>(bytes: number, work: () => Promise<T>): Promise<T> {
+    return this.#whole.pass(bytes, work);
+  }
+
   /** The storage group has it, or it will not come any more. */
   release(uploader: Uploader): void {
     if (!this.#held.has(uploader) && !this.#waiting.has(uploader)) return;
@@ -89,7 +105,7 @@ export class UploadRoom {
   }
 
   #fits(bytes: number): boolean {
-    return this.#held.size === 0 || this.#bytes + bytes <= uploadLimits.maxBytes;
+    return this.#held.size === 0 || this.#bytes + bytes <= this.#maxBytes;
   }
 
   /** The first of his sessions always is, or they could all wait for each other. */

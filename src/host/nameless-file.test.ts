@@ -4,7 +4,7 @@ import { open } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { testNamelessFile } from '../transport/nameless-file.port-suite.ts';
+import { testNamelessFile } from '../base/nameless-file.port-suite.ts';
 import { removeFolder } from './folders.ts';
 import { namelessFiles } from './nameless-file.ts';
 

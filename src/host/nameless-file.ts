@@ -6,7 +6,7 @@
 import { randomUUID } from 'node:crypto';
 import { type FileHandle, open, unlink } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { NamelessFile, OpenNamelessFile } from '../transport/received-bytes.ts';
+import type { NamelessFile, OpenNamelessFile } from '../base/nameless-file.ts';
 import { diskProblem } from './disk-problem.ts';
 import { makeFolder, removeFolder } from './folders.ts';
 
@@ -16,13 +16,20 @@ const READ_BYTES = 1024 * 1024;
 const MAX_UNSYNCED_BYTES = 16 * 1024 * 1024;
 const LEAST_SYNCED_BYTES = 256 * 1024;
 
-/** `folder` is for them alone. What a process that was killed has left there is removed. */
+/**
+ * `folder` is for them alone. It is made anew for the first file, without what a killed process has left there. Not
+ * earlier: a process must start on a full disk, too.
+ */
 export function namelessFiles(folder: string): OpenNamelessFile {
-  removeFolder(folder);
-  makeFolder(folder);
   const all = { unsyncedBytes: 0 };
+  let isMade = false;
   return async () => {
     try {
+      if (!isMade) {
+        removeFolder(folder);
+        makeFolder(folder);
+        isMade = true;
+      }
       const path = join(folder, randomUUID());
       const handle = await open(path, 'wx+', 0o600);
       await unlink(path);

@@ -6,11 +6,11 @@
 import type { Clock } from '../base/clock.ts';
 import { type Frame, frameLength } from '../base/network.ts';
 import type { Problem } from '../base/problem.ts';
+import { Turnstile } from '../base/turnstile.ts';
 import type { ActiveCopy, CopyFinder } from '../directory/copy-finder.ts';
 import type { DeliveryResult } from '../mail/delivery.ts';
 import { attemptDelivery, changeOrDelay } from './delivery-attempt.ts';
 import type { DeliveryClientLimits } from './limits.ts';
-import { Turnstile } from './turnstile.ts';
 
 export type DeliveryOutcome =
   | { readonly kind: 'answered'; readonly results: readonly DeliveryResult[]; readonly epoch: number }

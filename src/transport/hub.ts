@@ -2,10 +2,10 @@
 import type { Server } from 'node:net';
 import { type ConnectionLimits, defaultSmtpConnections } from '../base/connection-limits.ts';
 import { ConnectionRoom } from '../base/connection-room.ts';
+import type { OpenNamelessFile } from '../base/nameless-file.ts';
 import type { IncomingMessage, Verdict } from './acceptance.ts';
 import { HubCore, type HubCoreOptions, type HubStatus } from './hub-core.ts';
 import { receptionLimits } from './limits.ts';
-import type { OpenNamelessFile } from './received-bytes.ts';
 import { ReceivingMemory } from './receiving-memory.ts';
 import { type ReceptionKind, type ReceptionPorts, type ServerCertificate, SmtpListener } from './smtp-listener.ts';
 

@@ -2,13 +2,13 @@ import assert from 'node:assert/strict';
 import { PassThrough, Readable } from 'node:stream';
 import { test } from 'node:test';
 import { setImmediate } from 'node:timers/promises';
+import { testNamelessFile } from '../base/nameless-file.port-suite.ts';
 import { Problem } from '../base/problem.ts';
 import { ManualClock } from '../base/testing/manual-clock.ts';
+import { openMemoryFile } from '../base/testing/memory-file.ts';
 import { receptionLimits } from './limits.ts';
 import { MessageReader } from './message-reader.ts';
-import { testNamelessFile } from './nameless-file.port-suite.ts';
 import { ReceivingMemory } from './receiving-memory.ts';
-import { openMemoryFile } from './testing/memory-file.ts';
 
 const MINUTE_MS = 60_000;
 

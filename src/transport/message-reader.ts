@@ -9,11 +9,12 @@
  */
 import type { Readable } from 'node:stream';
 import { type Cancel, type Clock, sleep } from '../base/clock.ts';
+import type { OpenNamelessFile } from '../base/nameless-file.ts';
 import { isProblem } from '../base/problem.ts';
 import { BYTES_A_TURN } from '../base/turns.ts';
 import { ContentScanner } from '../mail/content.ts';
 import type { ReceptionLimits } from './limits.ts';
-import { type OpenNamelessFile, ReceivedBytes } from './received-bytes.ts';
+import { ReceivedBytes } from './received-bytes.ts';
 import type { ReceivingMemory, SlowMessage } from './receiving-memory.ts';
 
 /** Of a message that has a file. */

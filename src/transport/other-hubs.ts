@@ -6,12 +6,12 @@ import type { Cancel, Clock } from '../base/clock.ts';
 import type { Logger } from '../base/logger.ts';
 import type { Network } from '../base/network.ts';
 import { isProblem, messageOf } from '../base/problem.ts';
+import { Turnstile } from '../base/turnstile.ts';
 import { HubLink } from './hub-link.ts';
 import type { ShadowedQueue } from './hub-shadows.ts';
 import { shadowLimits } from './limits.ts';
 import type { QueuedMessage } from './queue.ts';
 import { decodeIds, encodeIds, encodeShadowMessage, shadowMethods } from './shadow-protocol.ts';
-import { Turnstile } from './turnstile.ts';
 
 export interface OtherHubsOptions {
   readonly network: Network;

@@ -3,19 +3,8 @@
  * has stopped in the middle, holds no memory; it comes back as a whole when it is its turn to be delivered.
  */
 import { assert } from '../base/assert.ts';
+import type { NamelessFile, OpenNamelessFile } from '../base/nameless-file.ts';
 import { BYTES_A_TURN, copyInTurns, type GiveWay } from '../base/turns.ts';
-
-/** Nobody else finds it, and it is gone with whoever has it open. */
-export interface NamelessFile {
-  /** Behind what is there. Problem('DiskFull' | 'DiskFailed' | …) */
-  append(chunks: readonly Buffer[]): Promise<void>;
-  /** All of it, in pieces. */
-  read(sizeBytes: number): Promise<Buffer>;
-  /** What is under way ends first. */
-  close(): Promise<void>;
-}
-
-export type OpenNamelessFile = () => Promise<NamelessFile>;
 
 export class ReceivedBytes {
   readonly #openFile: OpenNamelessFile;

@@ -4,8 +4,8 @@
  * has fallen silent gives way, and then whoever has taken longest.
  */
 import type { Clock } from '../base/clock.ts';
+import { Turnstile } from '../base/turnstile.ts';
 import type { ReceptionLimits } from './limits.ts';
-import { Turnstile } from './turnstile.ts';
 
 export interface SlowMessage {
   /** Ends it, and gives back what it holds. */

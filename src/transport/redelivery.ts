@@ -7,6 +7,7 @@ import type { Cancel, Clock } from '../base/clock.ts';
 import { type Deferred, deferred } from '../base/deferred.ts';
 import type { Logger } from '../base/logger.ts';
 import { isProblem, messageOf, type Problem } from '../base/problem.ts';
+import { Turnstile } from '../base/turnstile.ts';
 import type { ActiveCopy, CopyFinder } from '../directory/copy-finder.ts';
 import { type DeliveryResult, decodeDelivery, encodeDelivery } from '../mail/delivery.ts';
 import { attemptDelivery, changeOrDelay } from './delivery-attempt.ts';
@@ -15,7 +16,6 @@ import type { OwedReports } from './owed-reports.ts';
 import { movedRecipients, passedOn } from './passing-on.ts';
 import type { DeliveryQueue, QueuedMessage } from './queue.ts';
 import { RoomForOwed } from './room-for-owed.ts';
-import { Turnstile } from './turnstile.ts';
 
 export interface RedeliveryOptions {
   readonly queue: DeliveryQueue;

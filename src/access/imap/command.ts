@@ -13,6 +13,7 @@ import type { Output } from './output.ts';
 import type { RecentRegistry } from './recent.ts';
 import type { SelectedFolder } from './selected-folder.ts';
 import type { Slice } from './slice.ts';
+import type { Upload } from './upload.ts';
 import type { ArgumentReader } from './wire/arguments.ts';
 
 /** What a command sees of its session. */
@@ -27,6 +28,7 @@ export interface SessionContext {
   readonly enabled: EnabledExtensions;
   readonly out: Output;
   readonly slice: Slice;
+  readonly upload: Pick<Upload, 'withFile'>;
   /** Of the command under way. */
   readonly tag: string;
   /** By it the store knows the command under way when it is said again. Undefined: it is never said again. */

@@ -149,6 +149,7 @@ export class GreetingSession {
         this.#reader.acceptLiteral();
         return true;
       case 'upload':
+      case 'piece':
         assert(false, 'Before a login no literal is a message');
         return false;
       case 'refused':

@@ -16,7 +16,7 @@ import type { ReusedBlocks } from '../../base/reused-blocks.ts';
 import type { Once } from '../../store/command-memory.ts';
 import type { MailStore } from '../../store/mail-store.ts';
 import { type SessionLimits, sessionLimits } from '../limits.ts';
-import type { Uploader, UploadRoom } from '../upload-room.ts';
+import type { UploadRoom } from '../upload-room.ts';
 import { capabilitiesAfterLogin } from './capability.ts';
 import type { Completion, SessionContext } from './command.ts';
 import { Continuity } from './continuity.ts';
@@ -32,6 +32,7 @@ import { SelectedFolder } from './selected-folder.ts';
 import { type SaidBefore, type SessionAtRest, type ToldAtRest, viewOf } from './session-at-rest.ts';
 import { Silence } from './silence.ts';
 import { Slice } from './slice.ts';
+import { Upload } from './upload.ts';
 import { ArgumentReader } from './wire/arguments.ts';
 import { CommandReader, type ReaderEvent } from './wire/command-reader.ts';
 import { tagged, untagged } from './wire/print.ts';
@@ -58,8 +59,8 @@ export interface ImapSessionOptions {
   /** Lets the process do something else and comes back: setImmediate in production. */
   readonly yieldTurn: () => Promise<void>;
   readonly limits?: SessionLimits;
-  /** One for all sessions of the process; absent: there is always room. */
-  readonly uploads?: UploadRoom;
+  /** One for all sessions of the process. */
+  readonly uploads: UploadRoom;
   /** Told by and by, when nothing more is said. */
   readonly onRest?: (state: ToldAtRest) => void;
   /** 16 bytes of the client's connection, the same for the sessions that go on with it. Absent: none will. */
@@ -76,6 +77,7 @@ export class ImapSession implements SessionContext {
   readonly limits: SessionLimits;
   readonly out: Output;
   readonly slice: Slice;
+  readonly upload: Upload;
   readonly enabled: EnabledExtensions = { condstore: false, qresync: false };
   readonly #close: () => void;
   readonly #reader: CommandReader;
@@ -94,8 +96,6 @@ export class ImapSession implements SessionContext {
   #cancelRest: Cancel = () => undefined;
   readonly #onRest: ImapSessionOptions['onRest'];
   readonly #continuity: Continuity;
-  readonly #uploads: UploadRoom | undefined;
-  readonly #uploader: Uploader;
   readonly #silence: Silence;
 
   constructor(options: ImapSessionOptions) {
@@ -109,8 +109,8 @@ export class ImapSession implements SessionContext {
     this.#close = options.close;
     this.#onRest = options.onRest;
     this.#continuity = new Continuity(options.store, options.connectionId);
-    this.#uploads = options.uploads;
-    this.#uploader = { mailboxId: options.mailboxId, giveWay: () => void this.bye('Nothing more came of the message') };
+    const giveWay = (): void => void this.bye('Nothing more came of the message');
+    this.upload = new Upload(options.uploads, { mailboxId: options.mailboxId, giveWay });
     this.#reader = new CommandReader(this.limits.command);
     this.slice = new Slice(options.clock, this.limits.sliceMs, options.yieldTurn);
     this.out = new Output({
@@ -196,7 +196,7 @@ export class ImapSession implements SessionContext {
     if (this.#isClosed) return Promise.resolve();
     this.#watchInactivity();
     this.#silence.broken();
-    this.#uploads?.heard(this.#uploader);
+    this.upload.heard();
     this.#heardBytes += bytes.length;
     this.#reader.push(bytes);
     if (this.#openTurns > 0 && this.#reader.pendingBytes > this.limits.pendingInputBytes) this.#end();
@@ -271,7 +271,7 @@ export class ImapSession implements SessionContext {
     this.#cancelInactivity();
     this.#cancelRest();
     this.#silence.stop();
-    this.#uploads?.release(this.#uploader);
+    this.upload.close();
     this.select(undefined);
     this.#close();
   }
@@ -292,18 +292,17 @@ export class ImapSession implements SessionContext {
     this.out.beginAnswer();
     switch (event.type) {
       case 'command':
-        this.#uploads?.whole(this.#uploader);
         await this.#onCommand(event.command);
-        return this.#uploads?.release(this.#uploader);
+        return this.upload.end();
       case 'continuation':
-        await this.#uploads?.reserve(event.sizeBytes, this.#uploader);
-        this.#reader.acceptLiteral();
+        this.#reader.acceptLiteral(await this.upload.announce(event.sizeBytes));
         return this.#invite();
       case 'upload':
-        await this.#uploads?.reserve(event.sizeBytes, this.#uploader);
-        return this.#reader.acceptLiteral();
+        return this.#reader.acceptLiteral(await this.upload.announce(event.sizeBytes));
+      case 'piece':
+        return this.upload.add(event.bytes);
       case 'refused':
-        this.#uploads?.release(this.#uploader);
+        this.upload.end();
         if (event.fatal) return this.#bye(event.text);
         return this.#refuse(event.tag ?? '*', event);
     }

@@ -3,7 +3,7 @@
  * import goes on when whoever gave the command has gone, so the same command given again often meets the first one.
  */
 import { Problem } from '../../base/problem.ts';
-import { Turnstile } from '../../transport/turnstile.ts';
+import { Turnstile } from '../../base/turnstile.ts';
 
 /** Each has a thread, and the list of its messages in memory. */
 const MAX_AT_ONCE = 4;

@@ -9,7 +9,9 @@ import { KnownStructures } from '../../access/imap/known-structures.ts';
 import { RecentRegistry } from '../../access/imap/recent.ts';
 import { Client } from '../../access/imap/testing/imap-world.ts';
 import { ManualClock } from '../../access/imap/testing/manual-clock.ts';
+import { UploadRoom } from '../../access/upload-room.ts';
 import { silentLogger } from '../../base/logger.ts';
+import { openMemoryFile } from '../../base/testing/memory-file.ts';
 import { CONTENT_INDEX_NAME, ThreadContentIndex } from '../../host/content-index.ts';
 import { machineClock, machineRandom } from '../../host/machine.ts';
 import { FilePackDevice } from '../../host/pack-device.ts';
@@ -69,6 +71,7 @@ class World {
       packs: new MemoryPacks(),
       clock,
       mailboxId: 1,
+      uploads: new UploadRoom(clock, openMemoryFile),
       recent: new RecentRegistry({ store: this.store, clock, logger: silentLogger }),
       structures: new KnownStructures(),
     });

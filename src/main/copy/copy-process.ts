@@ -22,6 +22,7 @@ import { identityFolders, readIdentity } from '../../host/identity.ts';
 import { IpcChannel } from '../../host/ipc-channel.ts';
 import { LocalSockets } from '../../host/local-sockets.ts';
 import { machineClock, machineRandom, yieldTurn } from '../../host/machine.ts';
+import { namelessFiles } from '../../host/nameless-file.ts';
 import { pinoLogger } from '../../host/pino-logger.ts';
 import { TlsNetwork } from '../../host/tls-network.ts';
 import type { CopySettings } from '../../replication/copy-options.ts';
@@ -93,7 +94,7 @@ async function serveCopy(args: CopyArguments): Promise<void> {
     ...defaultTiming,
     yieldTurn,
     gate: gateBy(config),
-    sessions: new ImapSessions({ clock: machineClock, logger, yieldTurn }),
+    sessions: openSessions(args, logger),
     acceptRepair: (channel) => maintenance.accept(channel),
     onServing: () => link.sendView(),
     onFatal: (error) => stop(messageOf(error)),
@@ -140,6 +141,11 @@ async function openFolder(args: CopyArguments, root: string, logger: Logger): Pr
   if (shared !== null) markShared(root);
   const thread = new URL('./content-index-thread.ts', import.meta.url);
   return new CopyFolder(root, takeSnapshot, new ThreadContentIndex({ root, thread, ...common }));
+}
+
+function openSessions({ dataFolder, storageGroup }: CopyArguments, logger: Logger): ImapSessions {
+  const openFile = namelessFiles(hostFiles.uploads(dataFolder, storageGroup));
+  return new ImapSessions({ clock: machineClock, logger, yieldTurn, openFile });
 }
 
 function hasLog(root: string): boolean {

@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import { sessionLimits } from '../../access/limits.ts';
 import { silentLogger } from '../../base/logger.ts';
 import { ManualClock, settle } from '../../base/testing/manual-clock.ts';
+import { openMemoryFile } from '../../base/testing/memory-file.ts';
 import { MemoryNetwork } from '../../base/testing/memory-network.ts';
 import { MemoryJournal } from '../../store/testing/memory-journal.ts';
 import { makeMailbox, makeWorld } from '../../store/testing/store-world.ts';
@@ -15,6 +16,7 @@ test('imap sessions: the mailbox is removed: its sessions end, others go on, and
   const sessions = new ImapSessions({
     clock: new ManualClock(),
     logger: silentLogger,
+    openFile: openMemoryFile,
     yieldTurn: () => Promise.resolve(),
   });
   sessions.serve(store);
@@ -50,7 +52,12 @@ test('imap sessions: how another copy can go on: leaves in one frame with the an
   const { store } = makeWorld({ journal: new MemoryJournal({ formatLevel: 5 }) });
   const { mailbox } = await makeMailbox(store, 'anna@example.test');
   const clock = new ManualClock();
-  const sessions = new ImapSessions({ clock, logger: silentLogger, yieldTurn: () => Promise.resolve() });
+  const sessions = new ImapSessions({
+    clock,
+    logger: silentLogger,
+    openFile: openMemoryFile,
+    yieldTurn: () => Promise.resolve(),
+  });
   sessions.serve(store);
   const network = new MemoryNetwork();
   const restMark = 'a1'.repeat(16);

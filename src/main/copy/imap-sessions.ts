@@ -9,8 +9,7 @@ import { RecentRegistry } from '../../access/imap/recent.ts';
 import { ImapSession, type ImapSessionOptions } from '../../access/imap/session.ts';
 import { sessionLimits } from '../../access/limits.ts';
 import { UploadRoom } from '../../access/upload-room.ts';
-import type { Clock } from '../../base/clock.ts';
-import type { Logger } from '../../base/logger.ts';
+import type { OpenNamelessFile } from '../../base/nameless-file.ts';
 import type { Channel } from '../../base/network.ts';
 import { messageOf, Problem } from '../../base/problem.ts';
 import { ReusedBlocks } from '../../base/reused-blocks.ts';
@@ -63,16 +62,21 @@ const ANSWER_BLOCK_BYTES = sessionLimits.outputBytes + sessionLimits.bodyPieceBy
 /** Of all sessions. */
 const MAX_FREE_ANSWER_BLOCKS = 8;
 
+export interface ImapSessionsOptions extends Pick<ImapSessionOptions, 'clock' | 'logger' | 'yieldTurn'> {
+  /** For what comes of long messages. */
+  readonly openFile: OpenNamelessFile;
+}
+
 export class ImapSessions {
-  readonly #options: { clock: Clock; logger: Logger; yieldTurn: () => Promise<void> };
+  readonly #options: Omit<ImapSessionsOptions, 'openFile'>;
   readonly #open = new Set<Channel>();
   readonly #uploads: UploadRoom;
   readonly #answerMemory = new ReusedBlocks(ANSWER_BLOCK_BYTES, MAX_FREE_ANSWER_BLOCKS);
   #serving: Pick<ImapSessionOptions, 'store' | 'recent' | 'structures'> | undefined;
 
-  constructor(options: { clock: Clock; logger: Logger; yieldTurn: () => Promise<void> }) {
+  constructor({ openFile, ...options }: ImapSessionsOptions) {
     this.#options = options;
-    this.#uploads = new UploadRoom(options.clock);
+    this.#uploads = new UploadRoom(options.clock, openFile);
   }
 
   /** From now on sessions work on `store`; those on another one end. */

@@ -52,6 +52,8 @@ export const hostFiles = {
   queues: (dataFolder: string) => join(dataFolder, 'queues'),
   /** Of long messages, while they come to the hub. */
   coming: (dataFolder: string) => join(dataFolder, 'coming'),
+  /** Of long messages, while mail programs upload them. */
+  uploads: (dataFolder: string, storageGroup: string) => join(dataFolder, 'uploads', storageGroup),
   /** The addresses that a hub knows, for when no copy can be asked. */
   recipients: (dataFolder: string) => join(dataFolder, 'recipients'),
   /** Who takes mail for postmaster, if somebody was named. */

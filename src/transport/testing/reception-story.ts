@@ -3,6 +3,7 @@ import getTlsOptions from 'smtp-server/lib/tls-options.js';
 import { type ConnectionLimits, defaultSmtpConnections } from '../../base/connection-limits.ts';
 import { ConnectionRoom } from '../../base/connection-room.ts';
 import { silentLogger } from '../../base/logger.ts';
+import { openMemoryFile } from '../../base/testing/memory-file.ts';
 import { realClock } from '../../base/testing/real-clock.ts';
 import type { RecipientAnswer } from '../../directory/recipients.ts';
 import type { IncomingMessage, Verdict } from '../acceptance.ts';
@@ -12,7 +13,6 @@ import { replies } from '../replies.ts';
 import type { ReceivedMessage } from '../sender-checks.ts';
 import { type LoginExchange, type LoginPort, type ReceptionKind, SmtpListener } from '../smtp-listener.ts';
 import type { SpamVerdict } from '../spam-filter.ts';
-import { openMemoryFile } from './memory-file.ts';
 import { RawSmtpClient } from './raw-smtp-client.ts';
 
 /** The library's own certificate, made for tests. */

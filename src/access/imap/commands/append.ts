@@ -5,10 +5,13 @@
  * message has is taken, if need be in the form in which it can be sent (mail/mended-content.ts); all others are kept as
  * they came.
  */
+import { isProblem } from '../../../base/problem.ts';
 import { BYTES_A_TURN } from '../../../base/turns.ts';
 import { parseInternalDate, parseMessageDate } from '../../../mail/internal-date.ts';
 import { mendContent } from '../../../mail/mended-content.ts';
 import { parseMessage, parseMessageInTurns } from '../../../mail/mime.ts';
+import { refuseSaidBefore } from '../../../store/command-memory.ts';
+import type { NewMessage } from '../../../store/mail-store.ts';
 import type { SessionLimits } from '../../limits.ts';
 import { type Completion, defineCommand, type SessionContext } from '../command.ts';
 import { printUids } from '../copy-uid.ts';
@@ -17,27 +20,27 @@ import { existingFolder, orTryCreate, readFolderName } from '../folder-name.ts';
 import { rightsIn, settableFlags } from '../folder-rights.ts';
 import { type Flags, readFlagList } from '../read-flags.ts';
 import type { ArgumentReader } from '../wire/arguments.ts';
-import { SyntaxFault } from '../wire/token.ts';
+import { type PieceRange, SyntaxFault } from '../wire/token.ts';
 
-interface Upload extends Flags {
+interface GivenMessage extends Flags {
   readonly dateMs: number | undefined;
-  readonly bytes: Buffer;
+  readonly content: Buffer | PieceRange;
 }
 
-function parse(args: ArgumentReader, limits: SessionLimits): { name: string; uploads: readonly Upload[] } {
+function parse(args: ArgumentReader, limits: SessionLimits): { name: string; messages: readonly GivenMessage[] } {
   const name = readFolderName(args);
-  const uploads: Upload[] = [];
+  const messages: GivenMessage[] = [];
   do {
-    if (uploads.length >= limits.appendMessages) throw new SyntaxFault('Too many messages');
-    uploads.push(readUpload(args));
+    if (messages.length >= limits.appendMessages) throw new SyntaxFault('Too many messages');
+    messages.push(readMessage(args));
   } while (!args.atEnd);
-  return { name, uploads };
+  return { name, messages };
 }
 
-function readUpload(args: ArgumentReader): Upload {
+function readMessage(args: ArgumentReader): GivenMessage {
   const flags = args.peekKind() === 'open' ? readFlagList(args) : { flags: 0, keywords: [] };
   const dateMs = args.peeksQuoted() ? readDate(args) : undefined;
-  return { ...flags, dateMs, bytes: args.literal() };
+  return { ...flags, dateMs, content: args.literal() };
 }
 
 /** A day that never was, which old servers tell of a message without a date, counts as none. */
@@ -52,30 +55,47 @@ const LIKE_A_DATE = /^\d{1,2}-[A-Za-z]{3}-\d{2,4} \d/;
 
 async function run(
   session: SessionContext,
-  { name, uploads }: { name: string; uploads: readonly Upload[] },
+  { name, messages }: { name: string; messages: readonly GivenMessage[] },
 ): Promise<Completion> {
   const folder = existingFolder(session, name, { needs: 'i', orElse: 'TRYCREATE' });
   // RFC 3502 4: so a client calls the whole thing off.
-  if (uploads.some(({ bytes }) => bytes.length === 0)) throw new CommandRefused(undefined, 'An empty message');
-  const nowMs = session.clock.wallMs();
+  if (messages.some(({ content }) => Buffer.isBuffer(content) && content.length === 0))
+    throw new CommandRefused(undefined, 'An empty message');
   const settable = settableFlags(rightsIn(session, folder));
-  const messages = [];
-  for (const { bytes: original, dateMs, ...given } of uploads) {
-    const mending = mendContent(original);
-    let step = mending.next();
-    for (; step.done !== true; step = mending.next()) if (session.slice.isOver()) await session.slice.step();
-    const bytes = step.value;
-    // RFC 4314 4: flags that may not be set are left out.
-    const flags = given.flags & settable.flags;
-    const keywords = settable.keywords ? given.keywords : [];
-    const isLarge = bytes.length > BYTES_A_TURN;
-    const structure = isLarge ? await parseMessageInTurns(bytes, () => session.slice.step()) : parseMessage(bytes);
-    messages.push({ bytes, structure, flags, keywords, internalDateMs: dateMs ?? nowMs });
-    await session.slice.step();
+  let hasCome = false;
+  try {
+    const { uidValidity, uids } = await session.upload.withFile(async (pieces) => {
+      hasCome = true;
+      const fit: NewMessage[] = [];
+      for (const message of messages) fit.push(await madeFit(session, message, pieces, settable));
+      return orTryCreate(session.store.append(folder.id, fit, session.once));
+    });
+    // RFC 4315 3: a client that gets no APPENDUID looks for the message itself.
+    return uids.length === 0 ? {} : { code: `APPENDUID ${uidValidity} ${printUids(uids)}` };
+  } catch (error) {
+    // NO would promise that the messages never appear, and the copy before may have had room for them.
+    if (!hasCome && isProblem(error)) refuseSaidBefore(session.once);
+    throw error;
   }
-  const { uidValidity, uids } = await orTryCreate(session.store.append(folder.id, messages, session.once));
-  // RFC 4315 3: a client that gets no APPENDUID looks for the message itself.
-  return uids.length === 0 ? {} : { code: `APPENDUID ${uidValidity} ${printUids(uids)}` };
+}
+
+async function madeFit(
+  { slice, clock }: SessionContext,
+  { content, dateMs, ...given }: GivenMessage,
+  pieces: Buffer,
+  settable: ReturnType<typeof settableFlags>,
+): Promise<NewMessage> {
+  const mending = mendContent(Buffer.isBuffer(content) ? content : pieces.subarray(content.start, content.end));
+  let step = mending.next();
+  for (; step.done !== true; step = mending.next()) if (slice.isOver()) await slice.step();
+  const bytes = step.value;
+  const isLarge = bytes.length > BYTES_A_TURN;
+  const structure = isLarge ? await parseMessageInTurns(bytes, () => slice.step()) : parseMessage(bytes);
+  await slice.step();
+  // RFC 4314 4: flags that may not be set are left out.
+  const flags = given.flags & settable.flags;
+  const keywords = settable.keywords ? given.keywords : [];
+  return { bytes, structure, flags, keywords, internalDateMs: dateMs ?? clock.wallMs() };
 }
 
 export const append = defineCommand({ name: 'APPEND', parse, run });

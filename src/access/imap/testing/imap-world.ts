@@ -6,6 +6,7 @@ import type { Logger } from '../../../base/logger.ts';
 import { silentLogger } from '../../../base/logger.ts';
 import { SeededRandom } from '../../../base/random.ts';
 import { ReusedBlocks } from '../../../base/reused-blocks.ts';
+import { openMemoryFile } from '../../../base/testing/memory-file.ts';
 import { Database } from '../../../store/database.ts';
 import type { MailStore } from '../../../store/mail-store.ts';
 import { Packs } from '../../../store/packs.ts';
@@ -13,7 +14,7 @@ import { StorageGroup } from '../../../store/storage-group.ts';
 import { MemoryJournal } from '../../../store/testing/memory-journal.ts';
 import { MemoryPacks } from '../../../store/testing/memory-packs.ts';
 import { type SessionLimits, sessionLimits } from '../../limits.ts';
-import type { UploadRoom } from '../../upload-room.ts';
+import { UploadRoom } from '../../upload-room.ts';
 import { KnownStructures } from '../known-structures.ts';
 import { RecentRegistry } from '../recent.ts';
 import { ImapSession } from '../session.ts';
@@ -28,6 +29,7 @@ export interface ImapWorld {
   readonly mailboxId: number;
   readonly recent: RecentRegistry;
   readonly structures: KnownStructures;
+  readonly uploads: UploadRoom;
 }
 
 export async function makeWorld(options: { commitsAtOnce?: boolean; formatLevel?: number } = {}): Promise<ImapWorld> {
@@ -53,6 +55,7 @@ export async function makeWorld(options: { commitsAtOnce?: boolean; formatLevel?
     mailboxId: mailbox.id,
     recent: new RecentRegistry({ store, clock, logger: silentLogger }),
     structures: new KnownStructures(),
+    uploads: new UploadRoom(clock, openMemoryFile),
   };
 }
 
@@ -86,7 +89,7 @@ export class Client {
       ...(options.limits === undefined ? {} : { limits: options.limits }),
       ...(options.onRest === undefined ? {} : { onRest: options.onRest }),
       ...(options.connectionId === undefined ? {} : { connectionId: options.connectionId }),
-      ...(options.uploads === undefined ? {} : { uploads: options.uploads }),
+      uploads: options.uploads ?? world.uploads,
       answerMemory: new ReusedBlocks(2 * sessionLimits.outputBytes, 1),
       send: async (parts, taken, rest) => {
         const bytes = Buffer.concat(parts);

@@ -3,7 +3,7 @@
  * no command has to. Spaces that the grammar does not have (two for one, inside of parentheses) mean nothing and are
  * forgiven, because clients send them. What is wrong is thrown as a SyntaxFault.
  */
-import { SyntaxFault, type Token } from './token.ts';
+import { type PieceRange, SyntaxFault, type Token } from './token.ts';
 
 const utf8 = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
 const NUMBER = /^\d{1,10}$/;
@@ -103,10 +103,12 @@ export class ArgumentReader {
   }
 
   /** An APPEND's message: a literal of either synchrony (RFC 3501 9, append). */
-  literal(): Buffer {
+  literal(): Buffer | PieceRange {
     const token = this.#tokens[this.#at];
-    if (token?.kind !== 'string' || token.form !== 'literal') throw new SyntaxFault('A literal is missing');
-    return this.stringBytes();
+    if (token === undefined || !('form' in token) || token.form !== 'literal')
+      throw new SyntaxFault('A literal is missing');
+    this.#next();
+    return token.kind === 'string' ? token.bytes : token;
   }
 
   /** RFC 5464 5, value: NIL or bytes in any form, NUL included (literal8). */

@@ -11,14 +11,14 @@ function readAll(pieces: readonly Buffer[], limits: CommandLimits = commandLimit
   for (const piece of pieces) {
     reader.push(piece);
     for (let event = reader.next(); event !== undefined; event = reader.next()) {
-      if (event.type !== 'upload') seen.push(describe(event));
+      if (event.type !== 'upload' && event.type !== 'piece') seen.push(describe(event));
       if (event.type === 'continuation' || event.type === 'upload') reader.acceptLiteral();
     }
   }
   return seen;
 }
 
-function describe(event: Exclude<ReaderEvent, { type: 'upload' }>): string {
+function describe(event: Exclude<ReaderEvent, { type: 'upload' | 'piece' }>): string {
   if (event.type === 'continuation') return `+ ${event.sizeBytes}`;
   if (event.type === 'refused') {
     return `${event.tag ?? '*'} ${event.status} ${event.code ?? '-'} ${event.text}${event.fatal ? ' (fatal)' : ''}`;

@@ -20,6 +20,8 @@ export type ReaderEvent =
   | { readonly type: 'continuation'; readonly sizeBytes: number }
   /** A message is on its way already, which may take much room: call acceptLiteral() when there is some. */
   | { readonly type: 'upload'; readonly sizeBytes: number }
+  /** Of a message that was accepted in pieces. The bytes are good until the next event. */
+  | { readonly type: 'piece'; readonly bytes: Buffer }
   | Refusal;
 
 export interface Refusal {
@@ -33,11 +35,12 @@ export interface Refusal {
   readonly fatal: boolean;
 }
 
-type State = 'line' | 'verdict' | 'literal' | 'swallow' | 'dead';
+type State = 'line' | 'verdict' | 'literal' | 'pieces' | 'swallow' | 'dead';
 
 const APPEND = 'APPEND';
 /** Tokens of an APPEND before its first message can come: tag, name, mailbox. */
 const TOKENS_BEFORE_MESSAGE = 3;
+const PIECE_BYTES = 128 * 1024;
 
 export class CommandReader {
   readonly #limits: CommandLimits;
@@ -49,6 +52,9 @@ export class CommandReader {
   #messageSumBytes = 0;
   #announced: LiteralAnnouncement | undefined;
   #literal = new GrowingBytes();
+  /** Of the command: what was given out in pieces, and where the message ends that comes now. */
+  #givenBytes = 0;
+  #piecesEnd = 0;
   #swallowBytes = 0;
   #refusal: Refusal | undefined;
 
@@ -92,9 +98,14 @@ export class CommandReader {
     return Buffer.from(withoutLineEnd(line));
   }
 
-  acceptLiteral(): void {
-    assert(this.#state === 'verdict', 'No literal waits for a verdict');
-    this.#state = 'literal';
+  /** `inPieces`: if it is a message, it is given out as it comes, and not kept. */
+  acceptLiteral(inPieces = false): void {
+    assert(this.#state === 'verdict' && this.#announced !== undefined, 'No literal waits for a verdict');
+    this.#state = inPieces && this.#isMessage() ? 'pieces' : 'literal';
+    if (this.#state === 'literal') return;
+    const { sizeBytes, form, spaced } = this.#announced;
+    this.#piecesEnd = this.#givenBytes + sizeBytes;
+    this.#sink.tokens.push({ kind: 'pieces', form, spaced, start: this.#givenBytes, end: this.#piecesEnd });
   }
 
   /** The command is forgotten: a client that is told NO or BAD in place of `+` does not send the literal. */
@@ -117,6 +128,8 @@ export class CommandReader {
         return this.#onLine();
       case 'literal':
         return this.#onLiteralBytes();
+      case 'pieces':
+        return this.#onPieceBytes();
       case 'swallow':
         return this.#onSwallowedBytes();
       case 'verdict':
@@ -197,11 +210,7 @@ export class CommandReader {
   #onLiteralBytes(): ReaderEvent | undefined | 'again' {
     const announced = this.#announced;
     assert(announced !== undefined, 'A literal was announced');
-    while (this.#literal.length < announced.sizeBytes) {
-      const bytes = this.#input.some(announced.sizeBytes - this.#literal.length);
-      if (bytes === undefined) return undefined;
-      this.#literal.append(bytes);
-    }
+    if (!this.#gather(announced.sizeBytes)) return undefined;
     const bytes = this.#literal.take();
     this.#state = 'line';
     this.#announced = undefined;
@@ -213,6 +222,25 @@ export class CommandReader {
       this.#sink.tokens.push({ kind: 'string', form: announced.form, bytes, spaced: announced.spaced });
     }
     return 'again';
+  }
+
+  #onPieceBytes(): ReaderEvent | undefined {
+    if (!this.#gather(Math.min(PIECE_BYTES, this.#piecesEnd - this.#givenBytes))) return undefined;
+    const bytes = this.#literal.view();
+    this.#literal.clear();
+    this.#givenBytes += bytes.length;
+    if (this.#givenBytes === this.#piecesEnd) this.#state = 'line';
+    return { type: 'piece', bytes };
+  }
+
+  /** True when so much of a literal is here. */
+  #gather(sizeBytes: number): boolean {
+    while (this.#literal.length < sizeBytes) {
+      const bytes = this.#input.some(sizeBytes - this.#literal.length);
+      if (bytes === undefined) return false;
+      this.#literal.append(bytes);
+    }
+    return true;
   }
 
   #onSwallowedBytes(): undefined | 'again' {
@@ -265,7 +293,7 @@ export class CommandReader {
   #reset(): void {
     this.#state = 'line';
     this.#sink = this.#newSink();
-    this.#textBytes = this.#literalSumBytes = this.#messageSumBytes = this.#swallowBytes = 0;
+    this.#textBytes = this.#literalSumBytes = this.#messageSumBytes = this.#swallowBytes = this.#givenBytes = 0;
     this.#announced = undefined;
     this.#refusal = undefined;
     this.#literal = new GrowingBytes();

@@ -8,8 +8,15 @@
 export type Token =
   | { readonly kind: 'atom'; readonly text: string; readonly spaced: boolean }
   | { readonly kind: 'string'; readonly form: StringForm; readonly bytes: Buffer; readonly spaced: boolean }
+  | ({ readonly kind: 'pieces'; readonly form: StringForm; readonly spaced: boolean } & PieceRange)
   | { readonly kind: 'open'; readonly spaced: boolean }
   | { readonly kind: 'close'; readonly spaced: boolean };
+
+/** A message that was given out in pieces: where it lies among all pieces of its command. */
+export interface PieceRange {
+  readonly start: number;
+  readonly end: number;
+}
 
 export type StringForm = 'quoted' | 'literal' | 'literal8';
 

@@ -1,10 +1,10 @@
 /** A file of no name in memory. */
-import type { NamelessFile } from '../received-bytes.ts';
+import type { NamelessFile } from '../nameless-file.ts';
 
 export async function openMemoryFile(): Promise<NamelessFile> {
   const all: Buffer[] = [];
   return {
-    append: async (chunks) => void all.push(...chunks),
+    append: async (chunks) => void all.push(Buffer.concat(chunks)),
     read: async (sizeBytes) => Buffer.concat(all, sizeBytes),
     close: async () => void all.splice(0),
   };

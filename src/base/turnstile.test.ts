@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { type Deferred, deferred } from '../base/deferred.ts';
-import { settle } from '../base/testing/manual-clock.ts';
+import { type Deferred, deferred } from './deferred.ts';
+import { settle } from './testing/manual-clock.ts';
 import { Turnstile } from './turnstile.ts';
 
 /** Tasks that end when they are told to. */

@@ -1,14 +1,16 @@
 /** What every `NamelessFile` must do; run on the one in memory and on the host's. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { OpenNamelessFile } from './received-bytes.ts';
+import type { OpenNamelessFile } from './nameless-file.ts';
 
 export function testNamelessFile(name: string, openFile: OpenNamelessFile): void {
   test(`${name}: what was appended comes back as one, and two files do not know each other`, async () => {
     const [one, other] = await Promise.all([openFile(), openFile()]);
     const chunks = Array.from({ length: 40 }, (_, index) => Buffer.alloc(1 + index * 3_000, index));
     await one.append(chunks.slice(0, 10));
-    await other.append([Buffer.from('other')]);
+    const usedAgain = Buffer.from('other');
+    await other.append([usedAgain]);
+    usedAgain.fill(0);
     await one.append([]);
     await one.append(chunks.slice(10));
     const whole = Buffer.concat(chunks);

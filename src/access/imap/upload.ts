@@ -1,0 +1,84 @@
+/**
+ * The messages of the APPEND that a session is reading. Short ones stay in memory. The others come into one file, and
+ * back from it only while the storage group takes them: a client that is slow, or stops in the middle, holds no memory.
+ */
+import type { NamelessFile } from '../../base/nameless-file.ts';
+import { isProblem, type Problem } from '../../base/problem.ts';
+import { type Uploader, type UploadRoom, uploadLimits } from '../upload-room.ts';
+import { SessionEnded } from './output.ts';
+
+const NOTHING = Buffer.alloc(0);
+
+export class Upload {
+  readonly #room: UploadRoom;
+  readonly #uploader: Uploader;
+  #inMemoryBytes = 0;
+  #file: NamelessFile | undefined;
+  #inFileBytes = 0;
+  /** The rest of the command is read all the same, and dropped: none of it may be taken for commands. */
+  #problem: Problem | undefined;
+  #isClosed = false;
+
+  constructor(room: UploadRoom, uploader: Uploader) {
+    this.#room = room;
+    this.#uploader = uploader;
+  }
+
+  /** Resolves when a literal of that size may come. True: it is to come in pieces, for `add`. */
+  async announce(sizeBytes: number): Promise<boolean> {
+    const fits = this.#inMemoryBytes + sizeBytes <= uploadLimits.inMemoryBytes;
+    if (fits) this.#inMemoryBytes += sizeBytes;
+    else await this.#room.reserve(sizeBytes, this.#uploader);
+    return !fits;
+  }
+
+  /** Its client is not silent. */
+  heard(): void {
+    this.#room.heard(this.#uploader);
+  }
+
+  /** One piece after the other. What goes wrong with the disk is told by `withFile`. */
+  async add(piece: Buffer): Promise<void> {
+    if (this.#problem !== undefined) return;
+    try {
+      this.#file ??= await this.#room.openFile();
+      this.#inFileBytes += piece.length;
+      if (this.#isClosed) this.end();
+      else await this.#file.append([piece]);
+    } catch (error) {
+      if (!isProblem(error)) throw error;
+      this.end();
+      this.#problem = error;
+    }
+  }
+
+  /** `work` gets all pieces as one, when it is its turn. Problems as of NamelessFile. */
+  async withFile<T>(work: (bytes: Buffer) => Promise<T>): Promise<T> {
+    if (this.#problem !== undefined) throw this.#problem;
+    if (this.#file === undefined && !this.#isClosed) return work(NOTHING);
+    this.#room.whole(this.#uploader);
+    try {
+      return await this.#room.inTurn(this.#inFileBytes, async () => {
+        if (this.#file === undefined) throw new SessionEnded('The client is gone');
+        return work(await this.#file.read(this.#inFileBytes));
+      });
+    } finally {
+      // Not behind the answer: that may wait for a client who does not read.
+      this.end();
+    }
+  }
+
+  /** The command is over, carried out or not. */
+  end(): void {
+    void this.#file?.close();
+    this.#file = this.#problem = undefined;
+    this.#inMemoryBytes = this.#inFileBytes = 0;
+    this.#room.release(this.#uploader);
+  }
+
+  /** No further command comes. */
+  close(): void {
+    this.#isClosed = true;
+    this.end();
+  }
+}
