@@ -58,6 +58,11 @@ function printLine(line: string): void {
   process.stdout.write(`${line}\n`);
 }
 
+async function printTrace(error: unknown): Promise<void> {
+  const [{ inspect }, { SourceLines }] = await Promise.all([import('node:util'), import('./host/source-lines.ts')]);
+  process.stderr.write(`${new SourceLines().in(inspect(error))}\n`);
+}
+
 async function printOverview(): Promise<void> {
   const [{ overview }, { registry }] = await Promise.all([import('./admin/help.ts'), import('./admin/registry.ts')]);
   process.stdout.write(overview(registry.commands, usage));
@@ -97,7 +102,7 @@ try {
     ? 'The log is in the folder log of the data folder.'
     : 'Run it with NODE_DEBUG=holdfast to see where.';
   process.stderr.write(`${errorLine(error, hint)}\n`);
-  if (!isProblem(error) && (isService || process.env['NODE_DEBUG'] === 'holdfast')) console.error(error);
+  if (!isProblem(error) && (isService || process.env['NODE_DEBUG'] === 'holdfast')) await printTrace(error);
   // What it had opened by then would keep it alive, and nobody would start another one.
   if (isService) (await import('./main/host/end-process.ts')).endProcess(1);
   process.exitCode = 1;

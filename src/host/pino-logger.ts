@@ -5,6 +5,7 @@
  */
 import { type DestinationStream, pino } from 'pino';
 import type { Logger } from '../base/logger.ts';
+import { SourceLines } from './source-lines.ts';
 
 /** Beyond this much that could not be written, lines are dropped and counted. */
 const MAX_UNWRITTEN_BYTES = 1024 * 1024;
@@ -33,7 +34,11 @@ export interface LogDestination extends DestinationStream {
 }
 
 export function loggerTo(destination: LogDestination, fields: object): Logger {
-  const logger = pino({ base: { pid: process.pid, ...fields }, timestamp: pino.stdTimeFunctions.isoTime }, destination);
+  const sources = new SourceLines();
+  const traced = (value: unknown): unknown => (typeof value === 'string' ? sources.in(value) : value);
+  const base = { pid: process.pid, ...fields };
+  const serializers = { reason: traced, stack: traced };
+  const logger = pino({ base, serializers, timestamp: pino.stdTimeFunctions.isoTime }, destination);
   let droppedLines = 0;
   let isRetryPlanned = false;
   // There is no other place to tell it in.
