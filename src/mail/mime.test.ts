@@ -352,3 +352,15 @@ test('structure: a message of many mebibytes: it has the same structure when oth
   );
   assert.ok(turns >= 2, `${turns} turns for others`);
 });
+
+test('mime: very short lines, or very many parts: a turn has a bounded number of them', async () => {
+  const parts = `Content-Type: multipart/mixed; boundary=b\r\n\r\n${'--b\r\n\r\n'.repeat(5_000)}--b--\r\n`;
+  for (const text of [`\r\n${'.\r\n'.repeat(330_000)}`, parts]) {
+    let turns = 0;
+    const structure = await parseMessageInTurns(Buffer.from(text), async () => {
+      turns += 1;
+    });
+    assert.ok(text.length < BYTES_A_TURN && turns >= 20, `${turns} turns for others`);
+    assert.equal(structure.root.bodyEnd, text.length);
+  }
+});

@@ -91,6 +91,9 @@ interface Delimiter {
 const LF = 0x0a;
 const CR = 0x0d;
 const DASH = 0x2d;
+/** As much work as BYTES_A_TURN of usual lines. */
+const LINES_A_TURN = 16_384;
+const PARTS_A_TURN = 128;
 
 class StructureScanner {
   readonly #bytes: Buffer;
@@ -113,11 +116,12 @@ class StructureScanner {
     });
   }
 
-  /** Goes over the next mebibyte, to the end of its last line. Undefined: there is more. */
+  /** Goes on for one turn, to the end of a line. Undefined: there is more. */
   scanOn(): MessageStructure | undefined {
-    const turnEnd = this.#position + BYTES_A_TURN;
+    const [turnEnd, lastLine] = [this.#position + BYTES_A_TURN, this.#lineFeeds + LINES_A_TURN];
+    const lastPart = this.#partCount + PARTS_A_TURN;
     for (;;) {
-      const found = this.#scanLines(turnEnd);
+      const found = this.#partCount < lastPart ? this.#scanLines(turnEnd, lastLine) : 'turn';
       if (found === 'turn') return undefined;
       if (found === 'end') break;
       if (found === 'empty line') this.#finishHeader(this.#position);
@@ -132,14 +136,14 @@ class StructureScanner {
    * Moves to the next line that means something: a delimiter, or the empty line behind a header. Stops behind an empty
    * line and before a delimiter.
    */
-  #scanLines(turnEnd: number): Delimiter | 'empty line' | 'turn' | 'end' {
+  #scanLines(turnEnd: number, lastLine: number): Delimiter | 'empty line' | 'turn' | 'end' {
     const bytes = this.#bytes;
     const length = bytes.length;
     const inHeader = this.#pending !== undefined;
     const inMultipart = !this.#boundaries.isEmpty;
     let index = this.#position;
     const stop = Math.min(length, turnEnd);
-    while (index < stop) {
+    while (index < stop && this.#lineFeeds < lastLine) {
       const first = bytes[index];
       if (inHeader && (first === LF || (first === CR && bytes[index + 1] === LF))) {
         this.#position = index + (first === LF ? 1 : 2);

@@ -14,7 +14,6 @@ import type { Clock } from '../base/clock.ts';
 import type { Logger } from '../base/logger.ts';
 import type { OpenNamelessFile } from '../base/nameless-file.ts';
 import { messageOf } from '../base/problem.ts';
-import { BYTES_A_TURN } from '../base/turns.ts';
 import type { Verdict } from './acceptance.ts';
 import { DotDecoder } from './dot-decoder.ts';
 import type { ReceptionLimits } from './limits.ts';
@@ -22,7 +21,7 @@ import { MessageReader, type ReadMessage } from './message-reader.ts';
 import type { ReceivingMemory } from './receiving-memory.ts';
 import { type Reply, replies } from './replies.ts';
 import type { Login, LoginExchange, LoginOutcome } from './smtp-listener.ts';
-import { SharedTurns } from './smtp-turns.ts';
+import { READ_BYTES_A_TURN, SharedTurns } from './smtp-turns.ts';
 
 /** `5.7.1 text`: then the library adds no code of its own. */
 const ENHANCED = /^[245]\.\d{1,3}\.\d{1,3} /;
@@ -255,8 +254,8 @@ export class SmtpSession extends SMTPConnection {
   }
 }
 
-/** So much of each message is read at once, whatever others send. */
-const SHORT_MESSAGE_BYTES = 64 * 1024;
+/** Behind so much of a message it is read on at once, whatever others send. Less than Node reads in one chunk. */
+const SHORT_MESSAGE_BYTES = 32 * 1024;
 /** For all connections, since they have one thread. */
 const turns = new SharedTurns();
 
@@ -269,7 +268,7 @@ function decodeInto(stream: DataStream, parser: Parser): void {
     const { content, rest, dots } = decoder.decode(chunk);
     if (rest !== undefined) return parser._endDataMode(content, rest, done);
     const goOn = (): void => {
-      if (dots > DOTS_A_TURN) turns.spend(BYTES_A_TURN, done);
+      if (dots > DOTS_A_TURN) turns.spend(READ_BYTES_A_TURN, done);
       else if (sizeBytes > SHORT_MESSAGE_BYTES) turns.spend(chunk.length, done);
       else done();
     };

@@ -1,8 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setImmediate as turn } from 'node:timers/promises';
-import { BYTES_A_TURN } from '../base/turns.ts';
-import { SharedTurns } from './smtp-turns.ts';
+import { READ_BYTES_A_TURN, SharedTurns } from './smtp-turns.ts';
 
 const CHUNK_BYTES = 64 * 1024;
 const CHUNKS = 100;
@@ -19,6 +18,6 @@ for (const senders of [1, 5, 64, 500])
     while (readBytes < senders * CHUNKS * CHUNK_BYTES) {
       const before = readBytes;
       await turn();
-      assert.ok(readBytes > before && readBytes - before <= 2 * BYTES_A_TURN, `${readBytes - before} bytes`);
+      assert.ok(readBytes > before && readBytes - before <= 2 * READ_BYTES_A_TURN, `${readBytes - before} bytes`);
     }
   });

@@ -3,7 +3,9 @@
  * quick senders that makes long turns, and a short message needs several. So a connection is read on only while the
  * turn has room. Otherwise it stands in line, and TCP makes its sender wait.
  */
-import { BYTES_A_TURN } from '../base/turns.ts';
+
+/** To take a byte from a socket, look at it and put it away is several times the work of copying it. */
+export const READ_BYTES_A_TURN = 256 * 1024;
 
 export class SharedTurns {
   /** At most one for each connection. */
@@ -15,7 +17,7 @@ export class SharedTurns {
   spend(bytes: number, readOn: () => void): void {
     this.#spentBytes += bytes;
     this.#plan();
-    if (this.#spentBytes < BYTES_A_TURN && this.#waiting.length === 0) readOn();
+    if (this.#spentBytes < READ_BYTES_A_TURN && this.#waiting.length === 0) readOn();
     else this.#waiting.push({ bytes, readOn });
   }
 
@@ -29,7 +31,7 @@ export class SharedTurns {
     this.#isPlanned = false;
     this.#spentBytes = 0;
     let count = 0;
-    for (let bytes = 0; bytes < BYTES_A_TURN && count < this.#waiting.length; count++)
+    for (let bytes = 0; bytes < READ_BYTES_A_TURN && count < this.#waiting.length; count++)
       bytes += this.#waiting[count]?.bytes ?? 0;
     for (const { readOn } of this.#waiting.splice(0, count)) readOn();
     if (this.#waiting.length > 0) this.#plan();
