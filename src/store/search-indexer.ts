@@ -26,7 +26,7 @@ export interface IndexerOptions {
   readonly former?: SearchIndex | undefined;
   /** Of openReader, on the copy's database. Only this object uses it. */
   readonly reader: DatabaseSync;
-  /** The body's bytes, checked; undefined when they cannot be read. */
+  /** The body's bytes, checked, and good until the next call; undefined when they cannot be read. */
   readonly readBody: (place: BodyPlace) => Buffer | undefined;
 }
 

@@ -30,6 +30,7 @@ const SWEEP_INTERVAL_MS = 10 * 60_000;
 const RETRY_MS = 10_000;
 /** So many failures one after the other, and the file is not trusted any more. */
 const FAILURES_BEFORE_REBUILD = 3;
+const LARGE_BYTES = 256 * 1024;
 const SQLITE_CORRUPT = 11;
 const SQLITE_NOTADB = 26;
 
@@ -102,6 +103,7 @@ class Crawler {
       }
       do this.#isBehind = this.#parts.indexer.step();
       while (this.#isBehind && performance.now() - startedMs < STRETCH_MS);
+      this.#parts.packs.letGo();
       this.#failure = null;
       this.#failures = 0;
       if (!this.#isBehind && this.#parts.indexes.former !== undefined) this.#replaceFormer();
@@ -177,6 +179,7 @@ class PackReader {
   readonly #folder: string;
   #pack = 0;
   #descriptor: number | undefined;
+  #given: ArrayBuffer | undefined;
 
   constructor(folder: string) {
     this.#folder = folder;
@@ -184,11 +187,14 @@ class PackReader {
 
   /**
    * Undefined when it is not as it was: a damaged body is repaired elsewhere, here it is one that nothing is known of.
+   * The bytes are there until the next one is asked for.
    */
   body(place: BodyPlace): Buffer | undefined {
     const descriptor = this.#open(place.pack);
     if (descriptor === undefined) return undefined;
+    this.letGo();
     const bytes = Buffer.allocUnsafeSlow(place.sizeBytes);
+    if (bytes.length > LARGE_BYTES) this.#given = bytes.buffer;
     const start = place.position + PACK_HEAD_BYTES;
     for (let filled = 0; filled < bytes.length; ) {
       const count = readSync(descriptor, bytes, filled, bytes.length - filled, start + filled);
@@ -196,6 +202,12 @@ class PackReader {
       filled += count;
     }
     return crc32(bytes) === place.crc32 ? bytes : undefined;
+  }
+
+  /** Frees the last body now, if it is large. A thread that has nothing to do collects no garbage. */
+  letGo(): void {
+    this.#given?.transfer(0);
+    this.#given = undefined;
   }
 
   close(): void {
