@@ -33,6 +33,13 @@ function mailWithParts(): string {
   return `Subject: parts\r\nContent-Type: multipart/mixed; boundary=b\r\n\r\n${part.repeat(PARTS)}--b--\r\n`;
 }
 
+/** The dearest text to decode and to fold. */
+function mailWithUmlauts(): string {
+  const line = 'Der sch=C3=B6ne B=C3=A4r l=C3=A4uft =C3=BCber die Stra=C3=9Fe, und keiner sieht es.\r\n';
+  const fields = 'Content-Type: text/plain; charset=utf-8\r\nContent-Transfer-Encoding: quoted-printable\r\n';
+  return fields + mailOf(45_000_000, line);
+}
+
 export async function logIn({ address, ports, user, password }: Place): Promise<ImapClient> {
   const imap = await ImapClient.open(address, ports['imap'] ?? 0);
   await imap.login(user, password);
@@ -146,6 +153,7 @@ export const DISTURBANCES: Readonly<Record<string, Disturbance>> = {
   'a mail of 12 MB comes': large(12_000_000),
   'a mail of 45 MB comes': large(45_000_000),
   'SEARCH for 75 words in a mail of 1 MB': ask(() => mailOf(1_000_000), `SEARCH * ${words.join(' ')}`),
+  'SEARCH in a mail of 45 MB with umlauts': ask(mailWithUmlauts, 'SEARCH * BODY "keiner sieht, es"'),
   'FETCH of 250 choices of header fields': ask(mailWithParts, `FETCH * (${headers.join(' ')})`),
   'FETCH of 250 part headers': ask(mailWithParts, `FETCH * (${parts.join(' ')})`),
   '1 MB of NOOPs at once': flood,

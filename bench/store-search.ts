@@ -14,6 +14,7 @@ import { openMemoryFile } from '../src/base/testing/memory-file.ts';
 import { ThreadContentIndex } from '../src/host/content-index.ts';
 import { machineClock, yieldTurn } from '../src/host/machine.ts';
 import { parseMessage } from '../src/mail/mime.ts';
+import { ThreadSearchReader } from '../src/main/copy/search-reader.ts';
 import { findCorpus, readMessage } from '../src/main/demo/corpus.ts';
 import type { NewMessage } from '../src/store/mail-store.ts';
 import type { StorageGroup } from '../src/store/storage-group.ts';
@@ -34,6 +35,7 @@ export class BenchClient {
 
   constructor(store: StorageGroup, mailboxId: number) {
     this.#session = new ImapSession({
+      searchReader: new ThreadSearchReader(machineClock, silentLogger).search,
       uploads: new UploadRoom(machineClock, openMemoryFile),
       store,
       mailboxId,

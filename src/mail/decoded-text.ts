@@ -39,16 +39,12 @@ export function decodedHeader(header: Buffer, whole: () => Buffer): DecodedField
 
 /**
  * The texts of a message, those of embedded messages and the headers of these included, and the names
- * of its parts; at most `limit` characters. `structure`: of somebody who has parsed the bytes already.
+ * of its parts; at most `limit` characters.
  */
-export function decodedText(
-  bytes: Buffer,
-  limit = MAX_SEARCH_TEXT_CHARACTERS,
-  structure: MessageStructure = parseMessage(bytes),
-): string {
+export function decodedText(bytes: Buffer, limit = MAX_SEARCH_TEXT_CHARACTERS): string {
   const texts: string[] = [];
   const room: Room = { characters: limit, htmlCharacters: MAX_HTML_CHARACTERS };
-  const pending: OpenPart[] = [openMessage(bytes, structure, false)];
+  const pending: OpenPart[] = [openMessage(bytes, parseMessage(bytes), false)];
   for (let open = pending.pop(); open !== undefined && room.characters > 0; open = pending.pop()) {
     const enclosed = enclosedMessage(open);
     for (const text of [enclosed === undefined ? contentText(open, room) : headerTextOf(enclosed), ...namesOf(open)]) {

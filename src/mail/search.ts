@@ -19,12 +19,15 @@ export type TextKey =
   /** Any field called `name` (any case) that contains `text`; with '' the field need only be there. */
   | { readonly key: 'header'; readonly name: string; readonly text: string };
 
+/** What only the bytes of a message tell. */
+export type ContentKey = TextKey | { readonly key: 'sentbefore' | 'senton' | 'sentsince'; readonly dayMs: number };
+
 /** Dates are the start of the day in UTC. UN… keys are `not` of their opposites; NEW is `recent` and not seen. */
 export type SearchKey =
-  | TextKey
+  | ContentKey
   | { readonly key: StateKey }
   | { readonly key: 'keyword'; readonly keyword: string }
-  | { readonly key: 'before' | 'on' | 'since' | 'sentbefore' | 'senton' | 'sentsince'; readonly dayMs: number }
+  | { readonly key: 'before' | 'on' | 'since'; readonly dayMs: number }
   | { readonly key: 'larger' | 'smaller'; readonly sizeBytes: number }
   /** `*` was resolved by whoever knows the folder. */
   | { readonly key: 'uid' | 'sequence'; readonly set: UidSet }
@@ -32,6 +35,8 @@ export type SearchKey =
   | { readonly key: 'modseq'; readonly modseq: number }
   | { readonly key: 'not'; readonly child: SearchKey }
   | { readonly key: 'or' | 'and'; readonly children: readonly SearchKey[] };
+
+export type MessageContent = Pick<SearchableMessage, 'internalDateMs' | 'header' | 'foldedText' | 'subject'>;
 
 export interface SearchableMessage {
   readonly uid: number;
@@ -50,7 +55,7 @@ export interface SearchableMessage {
   /** The first Subject field, decoded, or its beginning, where that is cheaper to have than the header. */
   subject?(): string;
   /** What an index says about this message and `key`; undefined: it does not know. */
-  indexed?(key: TextKey): boolean | undefined;
+  indexed?(key: ContentKey): boolean | undefined;
 }
 
 /** Levels of `not`, `or` and `and` in `key`, counted without recursion: a parser refuses what is above its limit. */
@@ -67,7 +72,11 @@ export function searchDepth(key: SearchKey): number {
 export function needsContent(key: SearchKey): boolean {
   if ('child' in key) return needsContent(key.child);
   if ('children' in key) return key.children.some(needsContent);
-  return 'text' in key || key.key.startsWith('sent');
+  return isContentKey(key);
+}
+
+function isContentKey(key: SearchKey): key is ContentKey {
+  return 'text' in key || ('dayMs' in key && key.key.startsWith('sent'));
 }
 
 const FLAG_OF = {
@@ -98,26 +107,26 @@ export function flagTest(key: SearchKey, isNamed = false): ((flags: number) => b
   return bit === undefined ? undefined : (flags) => (flags & bit) !== 0;
 }
 
-/** The texts in `key`, wherever they stand. */
-export function textKeys(key: SearchKey): TextKey[] {
-  if ('child' in key) return textKeys(key.child);
-  if ('children' in key) return key.children.flatMap(textKeys);
-  return 'text' in key ? [key] : [];
+/** Those in `key`, wherever they stand. */
+export function contentKeys(key: SearchKey): ContentKey[] {
+  if ('child' in key) return contentKeys(key.child);
+  if ('children' in key) return key.children.flatMap(contentKeys);
+  return isContentKey(key) ? [key] : [];
 }
 
-/** `key` is at most MAX_SEARCH_DEPTH deep. */
-export function matches(key: SearchKey, message: SearchableMessage): boolean {
-  return ('text' in key ? message.indexed?.(key) : undefined) ?? holds(key, message);
-}
+/** Undefined: the message is to be looked at. */
+type Known = (key: ContentKey) => boolean | undefined;
 
-function holds(key: SearchKey, message: SearchableMessage): boolean {
+/** `key` is at most MAX_SEARCH_DEPTH deep. `known`: is asked in place of the message's index. */
+export function matches(key: SearchKey, message: SearchableMessage, known?: Known): boolean {
+  if (isContentKey(key)) return (known ? known(key) : message.indexed?.(key)) ?? contentHolds(key, message);
   switch (key.key) {
     case 'not':
-      return !matches(key.child, message);
+      return !matches(key.child, message, known);
     case 'and':
-      return cheapestFirst(key.children).every((child) => matches(child, message));
+      return cheapestFirst(key.children).every((child) => matches(child, message, known));
     case 'or':
-      return cheapestFirst(key.children).some((child) => matches(child, message));
+      return cheapestFirst(key.children).some((child) => matches(child, message, known));
     case 'keyword':
       return hasKeyword(message.keywords, key.keyword);
     case 'larger':
@@ -130,6 +139,18 @@ function holds(key: SearchKey, message: SearchableMessage): boolean {
       return key.set.has(message.sequence);
     case 'modseq':
       return message.modseq >= key.modseq;
+    case 'before':
+    case 'on':
+    case 'since':
+      return compareDay(key.key, startOfDayMs(message.internalDateMs), key.dayMs);
+    default:
+      return matchesState(key.key, message);
+  }
+}
+
+/** By looking at the message. */
+export function contentHolds(key: ContentKey, message: MessageContent): boolean {
+  switch (key.key) {
     case 'header':
       return fieldContains(message, key.name.toLowerCase(), key.text);
     case 'bcc':
@@ -146,16 +167,10 @@ function holds(key: SearchKey, message: SearchableMessage): boolean {
         message.header().some((field) => contains(`${field.lowerName}: ${field.value}`, key.text)) ||
         textContains(message, key.text)
       );
-    case 'before':
-    case 'on':
-    case 'since':
-      return compareDay(key.key, startOfDayMs(message.internalDateMs), key.dayMs);
     case 'sentbefore':
     case 'senton':
     case 'sentsince':
       return compareDay(key.key.slice('sent'.length), sentDayMs(message), key.dayMs);
-    default:
-      return matchesState(key.key, message);
   }
 }
 
@@ -189,16 +204,16 @@ function compareDay(relation: string, dayMs: number | undefined, wantedMs: numbe
 }
 
 /** A message without a readable Date field was sent when it came in, as far as anybody knows. */
-function sentDayMs(message: SearchableMessage): number {
+function sentDayMs(message: MessageContent): number {
   const date = message.header().find((field) => field.lowerName === 'date');
   return (date && parseMessageDay(date.value)) ?? startOfDayMs(message.internalDateMs);
 }
 
-function fieldContains(message: SearchableMessage, lowerName: string, text: string): boolean {
+function fieldContains(message: MessageContent, lowerName: string, text: string): boolean {
   return message.header().some((field) => field.lowerName === lowerName && contains(field.value, text));
 }
 
-function textContains(message: SearchableMessage, wanted: string): boolean {
+function textContains(message: MessageContent, wanted: string): boolean {
   return message.foldedText().includes(foldForSearch(wanted));
 }
 

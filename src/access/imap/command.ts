@@ -8,6 +8,7 @@ import type { Once } from '../../store/command-memory.ts';
 import type { MailStore } from '../../store/mail-store.ts';
 import type { SessionLimits } from '../limits.ts';
 import type { KnownStructures } from './known-structures.ts';
+import type { SearchReader } from './large-message-search.ts';
 import type { EnabledExtensions } from './modseq.ts';
 import type { Output } from './output.ts';
 import type { RecentRegistry } from './recent.ts';
@@ -25,6 +26,7 @@ export interface SessionContext {
   readonly limits: SessionLimits;
   readonly recent: RecentRegistry;
   readonly structures: KnownStructures;
+  readonly searchReader: SearchReader;
   readonly enabled: EnabledExtensions;
   readonly out: Output;
   readonly slice: Slice;

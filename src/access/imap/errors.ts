@@ -34,6 +34,7 @@ const replyByProblem: Readonly<Record<string, readonly [code: string | undefined
   TooManyRights: ['LIMIT', 'There are too many identifiers'],
   TooManyAnnotations: ['METADATA TOOMANY', 'There are too many annotations'],
   FolderFull: ['LIMIT', 'The folder takes no more messages'],
+  SearchFailed: ['LIMIT', 'A message is too much work to search'],
   BodyDamaged: ['CORRUPTION', 'A message is damaged on this copy'],
   DiskFailed: ['UNAVAILABLE', 'The disk has failed, try again later'],
   DatabaseDamaged: ['UNAVAILABLE', 'The database is damaged, try again later'],

@@ -12,7 +12,7 @@
  * After an upgrade that changed what a search finds, the index is made anew, and the old one says where a text is
  * unlikely. Those messages are read, too, unless there are so many that somebody would wait for it.
  */
-import { type SearchKey, type TextKey, textKeys } from '../../mail/search.ts';
+import { type ContentKey, contentKeys, type SearchKey, type TextKey } from '../../mail/search.ts';
 import type { FolderAnswer, TextAnswer, TextQuestion } from '../../store/content-index.ts';
 import { MAX_UNLIKELY_READ } from '../../store/limits.ts';
 import type { MailStore } from '../../store/mail-store.ts';
@@ -25,7 +25,7 @@ interface Known {
 
 export class IndexedSearch {
   readonly #uidNext: number;
-  #known: ReadonlyMap<TextKey, Known>;
+  #known: ReadonlyMap<ContentKey, Known>;
 
   private constructor(keys: readonly TextKey[], answer: FolderAnswer) {
     this.#uidNext = answer.uidNext;
@@ -34,14 +34,14 @@ export class IndexedSearch {
 
   /** Undefined when there is nothing to ask, or nobody to answer. */
   static async ask(store: MailStore, folderId: number, key: SearchKey): Promise<IndexedSearch | undefined> {
-    const keys = textKeys(key);
+    const keys = contentKeys(key).filter((each) => 'text' in each);
     if (keys.length === 0) return undefined;
     const answer = await store.searchTexts(folderId, keys.map(questionOf));
     return answer === undefined ? undefined : new IndexedSearch(keys, answer);
   }
 
   /** What is known about the message; undefined: it is to be read. */
-  tell(key: TextKey, uid: number): boolean | undefined {
+  tell(key: ContentKey, uid: number): boolean | undefined {
     const known = this.#known.get(key);
     if (known === undefined || uid >= this.#uidNext || known.open.has(uid)) return undefined;
     return known.found.has(uid);

@@ -1,65 +1,56 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { matches, type SearchableMessage, type SearchKey } from '../../mail/search.ts';
-import { matchesInTurns } from './large-message-search.ts';
-import { Slice } from './slice.ts';
+import { Problem } from '../../base/problem.ts';
+import type { SearchReader } from './large-message-search.ts';
+import { Client, literal, makeWorld } from './testing/imap-world.ts';
+import { searchHere } from './testing/search-here.ts';
 
-const TEXT = 'the quick brown fox';
-const MESSAGE: SearchableMessage = {
-  uid: 1,
-  sequence: 1,
-  flags: 0,
-  keywords: [],
-  recent: false,
-  internalDateMs: 0,
-  sizeBytes: 100_000,
-  modseq: 1,
-  header: () => [{ lowerName: 'subject', value: 'Fox' }],
-  foldedText: () => TEXT,
-};
+const HEADER = 'Date: 2 Nov 2026 10:00 +0000\r\nSubject: =?utf-8?q?B=C3=A4r?=\r\n';
+const SMALL = `${HEADER}\r\nthe quick brown fox\r\n`;
+const LONG_BODY = SMALL + '- - -\r\n'.repeat(200_000);
+const LONG_HEADER = 'X-Filler: - - -\r\n'.repeat(5_000) + SMALL;
+const MANY_TEXTS = Array.from({ length: 75 }, (_, index) => `NOT TEXT word${index}`).join(' ');
 
-const body = (text: string): SearchKey => ({ key: 'body', text });
-const not = (child: SearchKey): SearchKey => ({ key: 'not', child });
-
-/** How many turns others got, when each look at the clock takes a millisecond. */
-async function search(key: SearchKey): Promise<{ found: boolean; turns: number; texts: number }> {
-  let [nowMs, turns, texts] = [0, 0, 0];
-  const slice = new Slice({ monotonicMs: () => nowMs++, wallMs: () => 0, after: () => assert.fail() }, 1, async () => {
-    turns += 1;
-  });
-  const text = async (): Promise<string> => {
-    texts += 1;
-    return TEXT;
+async function folderWith(messages: readonly string[], reader: SearchReader = searchHere) {
+  const asked: number[] = [];
+  const searchReader: SearchReader = (question) => {
+    asked.push(question.keys.length);
+    return reader(question);
   };
-  return { found: await matchesInTurns(key, MESSAGE, text, slice), turns, texts };
+  const client = new Client({ ...(await makeWorld()), searchReader });
+  await client.say(`a APPEND INBOX ${messages.map(literal).join(' ')}`, 'b SELECT INBOX');
+  return { asked, search: async (keys: string) => (await client.say(`c SEARCH ${keys}`)).split('\n')[0] };
 }
 
 test('search in a large message: any criteria: the answer is that of a small one', async () => {
-  const keys: readonly SearchKey[] = [
-    { key: 'all' },
-    body('QUICK'),
-    body('slow'),
-    not(body('slow')),
-    { key: 'subject', text: 'fox' },
-    { key: 'text', text: 'subject: fox' },
-    { key: 'or', children: [body('slow'), not(body('fox')), { key: 'subject', text: 'fox' }] },
-    { key: 'and', children: [body('fox'), not({ key: 'or', children: [body('slow'), body('lazy')] })] },
-    { key: 'and', children: [{ key: 'seen' }, body('fox')] },
-  ];
-  for (const key of keys) assert.equal((await search(key)).found, matches(key, MESSAGE), JSON.stringify(key));
+  const { search } = await folderWith([SMALL, LONG_BODY, LONG_HEADER]);
+  const found = ['ALL', 'BODY QUICK', 'NOT BODY slow', 'SUBJECT bar', 'TEXT "subject: bar"', 'SENTON 2-Nov-2026'];
+  found.push('OR BODY slow OR NOT BODY fox SUBJECT bar', 'BODY fox NOT OR BODY slow BODY lazy', MANY_TEXTS);
+  for (const keys of found) assert.equal(await search(keys), '* SEARCH 1 2 3', keys);
+  for (const keys of ['BODY slow', 'SEEN BODY fox', 'SENTBEFORE 2-Nov-2026', 'HEADER X-None ""', `${MANY_TEXTS} TO x`])
+    assert.equal(await search(keys), '* SEARCH', keys);
 });
 
-test('search in a large message: many texts: others have a turn after each, and the message is read once', async () => {
-  const children = Array.from({ length: 75 }, (_, index) => not(body(`word${index}`)));
-  assert.deepEqual(await search({ key: 'and', children }), { found: true, turns: 75, texts: 1 });
+test('search in a large message: what is much work goes to the reader, once for a message; the rest does not', async () => {
+  const stories = [
+    [SMALL, 'BODY fox SUBJECT bar', []],
+    [SMALL, MANY_TEXTS, [75]],
+    [LONG_BODY, 'SUBJECT bar SENTON 2-Nov-2026', []],
+    [LONG_BODY, 'SEEN BODY fox', []],
+    [LONG_BODY, 'SUBJECT wolf BODY fox', []],
+    [LONG_BODY, 'BODY fox BODY quick', [2]],
+    [LONG_HEADER, 'SUBJECT bar', [1]],
+    [LONG_HEADER, 'SENTON 2-Nov-2026', [1]],
+  ] as const;
+  for (const [message, keys, wanted] of stories) {
+    const { search, asked } = await folderWith([message]);
+    await search(keys);
+    assert.deepEqual(asked, wanted, `${message.length} bytes, ${keys}`);
+  }
 });
 
-test('search in a large message: the first criterion decides: nothing else is looked for, and the message is not read', async () => {
-  assert.deepEqual(await search({ key: 'and', children: [{ key: 'seen' }, body('fox')] }), {
-    found: false,
-    turns: 0,
-    texts: 0,
-  });
-  const { turns } = await search({ key: 'or', children: [body('fox'), body('slow'), body('lazy')] });
-  assert.equal(turns, 1);
+test('search in a large message: the reader gives up: NO, and the session goes on', async () => {
+  const { search } = await folderWith([LONG_BODY], () => Promise.reject(new Problem('SearchFailed', 'too long')));
+  assert.match((await search('BODY fox')) ?? '', /^c NO \[LIMIT]/);
+  assert.equal(await search('ALL'), '* SEARCH 1');
 });

@@ -3,7 +3,7 @@
  */
 import { type DecodedField, decodedHeader, decodedText } from '../../mail/decoded-text.ts';
 import { decodeEncodedWords } from '../../mail/encoded-word.ts';
-import type { SearchableMessage, TextKey } from '../../mail/search.ts';
+import type { ContentKey, SearchableMessage } from '../../mail/search.ts';
 import { foldForSearch } from '../../mail/search-fold.ts';
 import { decodeEnvelope } from '../../mail/structure-codec.ts';
 import type { MailStore, MessageRow } from '../../store/mail-store.ts';
@@ -16,6 +16,7 @@ export class SearchedMessage implements SearchableMessage {
   readonly #row: MessageRow;
   readonly #index: IndexedSearch | undefined;
   #header: readonly DecodedField[] | undefined;
+  #headerBytes: number | undefined;
   #text: string | undefined;
   #subject: string | undefined;
 
@@ -58,6 +59,11 @@ export class SearchedMessage implements SearchableMessage {
     return this.#row.modseq;
   }
 
+  get headerBytes(): number {
+    this.#headerBytes ??= this.#store.structure(this.#row.bodyId).root.headerEnd;
+    return this.#headerBytes;
+  }
+
   header(): readonly DecodedField[] {
     this.#header ??= this.#readHeader();
     return this.#header;
@@ -68,7 +74,7 @@ export class SearchedMessage implements SearchableMessage {
     return this.#subject;
   }
 
-  indexed(key: TextKey): boolean | undefined {
+  indexed(key: ContentKey): boolean | undefined {
     return this.#index?.tell(key, this.#row.uid);
   }
 
@@ -85,7 +91,6 @@ export class SearchedMessage implements SearchableMessage {
 
   #readHeader(): readonly DecodedField[] {
     const { bodyId } = this.#row;
-    const { headerEnd } = this.#store.structure(bodyId).root;
-    return decodedHeader(this.#store.body(bodyId, 0, headerEnd), () => this.#store.body(bodyId));
+    return decodedHeader(this.#store.body(bodyId, 0, this.headerBytes), () => this.#store.body(bodyId));
   }
 }

@@ -24,6 +24,7 @@ import { findCommand } from './dispatch.ts';
 import { type Reply, replyFor } from './errors.ts';
 import { rightsIn } from './folder-rights.ts';
 import type { KnownStructures } from './known-structures.ts';
+import type { SearchReader } from './large-message-search.ts';
 import type { EnabledExtensions } from './modseq.ts';
 import { Output, SessionEnded } from './output.ts';
 import type { RecentRegistry } from './recent.ts';
@@ -59,8 +60,9 @@ export interface ImapSessionOptions {
   /** Lets the process do something else and comes back: setImmediate in production. */
   readonly yieldTurn: () => Promise<void>;
   readonly limits?: SessionLimits;
-  /** One for all sessions of the process. */
+  /** One each for all sessions of the process. */
   readonly uploads: UploadRoom;
+  readonly searchReader: SearchReader;
   /** Told by and by, when nothing more is said. */
   readonly onRest?: (state: ToldAtRest) => void;
   /** 16 bytes of the client's connection, the same for the sessions that go on with it. Absent: none will. */
@@ -78,6 +80,7 @@ export class ImapSession implements SessionContext {
   readonly out: Output;
   readonly slice: Slice;
   readonly upload: Upload;
+  readonly searchReader: SearchReader;
   readonly enabled: EnabledExtensions = { condstore: false, qresync: false };
   readonly #close: () => void;
   readonly #reader: CommandReader;
@@ -103,6 +106,7 @@ export class ImapSession implements SessionContext {
     this.mailboxId = options.mailboxId;
     this.recent = options.recent;
     this.structures = options.structures;
+    this.searchReader = options.searchReader;
     this.clock = options.clock;
     this.logger = options.logger;
     this.limits = options.limits ?? sessionLimits;

@@ -9,6 +9,7 @@ import { KnownStructures } from '../../access/imap/known-structures.ts';
 import { RecentRegistry } from '../../access/imap/recent.ts';
 import { Client } from '../../access/imap/testing/imap-world.ts';
 import { ManualClock } from '../../access/imap/testing/manual-clock.ts';
+import { searchHere } from '../../access/imap/testing/search-here.ts';
 import { UploadRoom } from '../../access/upload-room.ts';
 import { silentLogger } from '../../base/logger.ts';
 import { openMemoryFile } from '../../base/testing/memory-file.ts';
@@ -71,6 +72,7 @@ class World {
       packs: new MemoryPacks(),
       clock,
       mailboxId: 1,
+      searchReader: searchHere,
       uploads: new UploadRoom(clock, openMemoryFile),
       recent: new RecentRegistry({ store: this.store, clock, logger: silentLogger }),
       structures: new KnownStructures(),

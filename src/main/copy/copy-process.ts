@@ -36,6 +36,7 @@ import { ServiceLink } from './copy-ipc.ts';
 import { CopyMaintenance } from './copy-maintenance.ts';
 import { ImapSessions } from './imap-sessions.ts';
 import { folderMissing, storageMissing } from './missing-folder.ts';
+import { ThreadSearchReader } from './search-reader.ts';
 import { takeFolder } from './sole-process.ts';
 
 /** What the cluster service hands over at the start, as arguments of the process. */
@@ -145,7 +146,8 @@ async function openFolder(args: CopyArguments, root: string, logger: Logger): Pr
 
 function openSessions({ dataFolder, storageGroup }: CopyArguments, logger: Logger): ImapSessions {
   const openFile = namelessFiles(hostFiles.uploads(dataFolder, storageGroup));
-  return new ImapSessions({ clock: machineClock, logger, yieldTurn, openFile });
+  const searchReader = new ThreadSearchReader(machineClock, logger).search;
+  return new ImapSessions({ clock: machineClock, logger, yieldTurn, openFile, searchReader });
 }
 
 function hasLog(root: string): boolean {

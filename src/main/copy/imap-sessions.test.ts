@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { searchHere } from '../../access/imap/testing/search-here.ts';
 import { sessionLimits } from '../../access/limits.ts';
 import { silentLogger } from '../../base/logger.ts';
 import { ManualClock, settle } from '../../base/testing/manual-clock.ts';
@@ -17,6 +18,7 @@ test('imap sessions: the mailbox is removed: its sessions end, others go on, and
     clock: new ManualClock(),
     logger: silentLogger,
     openFile: openMemoryFile,
+    searchReader: searchHere,
     yieldTurn: () => Promise.resolve(),
   });
   sessions.serve(store);
@@ -56,6 +58,7 @@ test('imap sessions: how another copy can go on: leaves in one frame with the an
     clock,
     logger: silentLogger,
     openFile: openMemoryFile,
+    searchReader: searchHere,
     yieldTurn: () => Promise.resolve(),
   });
   sessions.serve(store);

@@ -62,7 +62,8 @@ const ANSWER_BLOCK_BYTES = sessionLimits.outputBytes + sessionLimits.bodyPieceBy
 /** Of all sessions. */
 const MAX_FREE_ANSWER_BLOCKS = 8;
 
-export interface ImapSessionsOptions extends Pick<ImapSessionOptions, 'clock' | 'logger' | 'yieldTurn'> {
+export interface ImapSessionsOptions
+  extends Pick<ImapSessionOptions, 'clock' | 'logger' | 'yieldTurn' | 'searchReader'> {
   /** For what comes of long messages. */
   readonly openFile: OpenNamelessFile;
 }

@@ -10,7 +10,7 @@ import { type CommandDefinition, type Completion, defineCommand, type SessionCon
 import { printUids } from '../copy-uid.ts';
 import { CommandRefused } from '../errors.ts';
 import { IndexedSearch } from '../indexed-search.ts';
-import { foldedInTurns, LARGE_MESSAGE_BYTES, matchesInTurns } from '../large-message-search.ts';
+import { LargeMessageSearch } from '../large-message-search.ts';
 import { messageRows } from '../message-rows.ts';
 import type { Numbering } from '../message-set.ts';
 import { namedMessages } from '../named-messages.ts';
@@ -100,13 +100,11 @@ async function matching(
   const found = new Uint32Array(uids.length);
   let count = 0;
   const readsContent = needsContent(key);
+  const large = new LargeMessageSearch(session, key);
   let unwatched = 0;
   for (const row of messageRows(store, folder, uids, limits.rows)) {
     const message = new SearchedMessage(store, folder, row, index);
-    const isFound =
-      !readsContent || row.sizeBytes < LARGE_MESSAGE_BYTES
-        ? matches(key, message)
-        : await matchesInTurns(key, message, () => foldedInTurns(store, row, slice), slice);
+    const isFound = large.isFor(row) ? await large.matches(message, row) : matches(key, message);
     if (isFound) found[count++] = row.uid;
     // A look at the clock costs more than one at a row.
     if ((readsContent || ++unwatched % ROWS_A_LOOK === 0) && slice.isOver()) await slice.step();

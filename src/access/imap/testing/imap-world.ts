@@ -16,10 +16,12 @@ import { MemoryPacks } from '../../../store/testing/memory-packs.ts';
 import { type SessionLimits, sessionLimits } from '../../limits.ts';
 import { UploadRoom } from '../../upload-room.ts';
 import { KnownStructures } from '../known-structures.ts';
+import type { SearchReader } from '../large-message-search.ts';
 import { RecentRegistry } from '../recent.ts';
 import { ImapSession } from '../session.ts';
 import type { ToldAtRest } from '../session-at-rest.ts';
 import { ManualClock } from './manual-clock.ts';
+import { searchHere } from './search-here.ts';
 
 export interface ImapWorld {
   readonly store: StorageGroup;
@@ -30,6 +32,7 @@ export interface ImapWorld {
   readonly recent: RecentRegistry;
   readonly structures: KnownStructures;
   readonly uploads: UploadRoom;
+  readonly searchReader: SearchReader;
 }
 
 export async function makeWorld(options: { commitsAtOnce?: boolean; formatLevel?: number } = {}): Promise<ImapWorld> {
@@ -56,6 +59,7 @@ export async function makeWorld(options: { commitsAtOnce?: boolean; formatLevel?
     recent: new RecentRegistry({ store, clock, logger: silentLogger }),
     structures: new KnownStructures(),
     uploads: new UploadRoom(clock, openMemoryFile),
+    searchReader: searchHere,
   };
 }
 
@@ -84,6 +88,7 @@ export class Client {
       mailboxId: options.mailboxId ?? world.mailboxId,
       recent: world.recent,
       structures: world.structures,
+      searchReader: world.searchReader,
       clock: world.clock,
       logger: options.logger ?? silentLogger,
       ...(options.limits === undefined ? {} : { limits: options.limits }),

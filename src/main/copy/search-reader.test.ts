@@ -1,0 +1,47 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import type { ReaderQuestion } from '../../access/imap/large-message-search.ts';
+import { silentLogger } from '../../base/logger.ts';
+import { ManualClock, settle } from '../../base/testing/manual-clock.ts';
+import type { ContentKey } from '../../mail/search.ts';
+import { searchReaderLimits, ThreadSearchReader } from './search-reader.ts';
+
+const MESSAGE = 'Subject: =?utf-8?q?B=C3=A4r?=\r\n\r\nthe quick brown fox\r\n';
+const KEYS: readonly ContentKey[] = [
+  { key: 'subject', text: 'BAR' },
+  { key: 'body', text: 'lazy' },
+  { key: 'text', text: 'Quick' },
+];
+
+function question(mailboxId: number, onRead = (): unknown => undefined, keys = KEYS): ReaderQuestion {
+  const read = async (): Promise<Buffer<ArrayBuffer>> => {
+    onRead();
+    return Buffer.allocUnsafeSlow(MESSAGE.length).fill(MESSAGE);
+  };
+  return { mailboxId, keys, internalDateMs: 0, read };
+}
+
+test('search reader: one person asks in many sessions: another one is next but one, and each is answered', async () => {
+  const clock = new ManualClock();
+  const { search } = new ThreadSearchReader(clock, silentLogger);
+  const order: number[] = [];
+  const answers = await Promise.all([1, 1, 1, 1, 2].map((who) => search(question(who, () => order.push(who)))));
+  assert.deepEqual(order, [1, 2, 1, 1, 1]);
+  for (const answer of answers) assert.deepEqual(answer, [true, false, true]);
+  await clock.advance(searchReaderLimits.idleMs);
+});
+
+test('search reader: a message takes too long, cannot be read, or ends the thread: the next one is answered', async () => {
+  const clock = new ManualClock();
+  const { search } = new ThreadSearchReader(clock, silentLogger);
+  const late = assert.rejects(search(question(1)), { code: 'SearchFailed' });
+  await settle();
+  await clock.advance(searchReaderLimits.answerMs);
+  await late;
+  await assert.rejects(search(question(1, () => assert.fail('damaged'))), /damaged/);
+  await assert.rejects(search(question(1, undefined, [{ key: 'header' } as ContentKey])), { code: 'SearchFailed' });
+  assert.deepEqual(await search(question(1)), [true, false, true]);
+  await clock.advance(searchReaderLimits.idleMs);
+  assert.deepEqual(await search(question(1)), [true, false, true], 'after a rest');
+  await clock.advance(searchReaderLimits.idleMs);
+});
