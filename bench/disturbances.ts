@@ -40,6 +40,10 @@ function mailWithUmlauts(): string {
   return fields + mailOf(45_000_000, line);
 }
 
+function mailWithFields(): string {
+  return `X-Field: ${LINE.slice(10)}`.repeat(99_000) + mailOf(0);
+}
+
 export async function logIn({ address, ports, user, password }: Place): Promise<ImapClient> {
   const imap = await ImapClient.open(address, ports['imap'] ?? 0);
   await imap.login(user, password);
@@ -53,10 +57,10 @@ export async function deliver(client: SmtpClient, user: string, mail: string): P
   if (outcome !== 'acknowledged') throw new Error(`The delivery is ${outcome}`);
 }
 
-/** `line`: as it is on the wire. */
-function large(bytes: number, line = LINE) {
+/** `text`: as it is on the wire. */
+function comes(text: () => string) {
   return async (place: Place, begin: () => void): Promise<void> => {
-    const mail = Buffer.from(`${mailOf(bytes, line)}.\r\n`);
+    const mail = Buffer.from(`${text()}.\r\n`);
     const socket = await atData(place);
     begin();
     socket.write(mail);
@@ -150,14 +154,16 @@ export const DISTURBANCES: Readonly<Record<string, Disturbance>> = {
     begin();
     await pause(3_000);
   },
-  'a mail of 12 MB comes': large(12_000_000),
-  'a mail of 45 MB comes': large(45_000_000),
+  'a mail of 12 MB comes': comes(() => mailOf(12_000_000)),
+  'a mail of 45 MB comes': comes(() => mailOf(45_000_000)),
   'SEARCH for 75 words in a mail of 1 MB': ask(() => mailOf(1_000_000), `SEARCH * ${words.join(' ')}`),
   'SEARCH in a mail of 45 MB with umlauts': ask(mailWithUmlauts, 'SEARCH * BODY "keiner sieht, es"'),
   'FETCH of 250 choices of header fields': ask(mailWithParts, `FETCH * (${headers.join(' ')})`),
   'FETCH of 250 part headers': ask(mailWithParts, `FETCH * (${parts.join(' ')})`),
   '1 MB of NOOPs at once': flood,
-  'a mail of 12 MB whose lines are dots': large(12_000_000, '..\r\n'),
+  'a mail of 12 MB whose lines are dots': comes(() => mailOf(12_000_000, '..\r\n')),
+  'a mail with 99,000 header fields comes': comes(mailWithFields),
+  'FETCH of some of 99,000 header fields': ask(mailWithFields, 'FETCH * (BODY.PEEK[HEADER.FIELDS (Subject)])'),
   '64 mails of 50 MB stop in the middle': halfMails,
   '34 APPENDs of 50 MB stop in the middle': halfUploads,
   '150 wrong logins': guesses,
