@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { setImmediate as turn } from 'node:timers/promises';
 import { deferred } from '../base/deferred.ts';
 import { HashTurns } from './hash-turns.ts';
 
@@ -35,4 +36,24 @@ test('hash turns: more than may wait, of one address and of all: told at once, a
   const answers = await Promise.all(asked);
   assert.equal(answers.slice(0, 35).filter((answer) => answer === 'checked').length, 30);
   assert.equal(answers.slice(35).filter((answer) => answer === 'checked').length, 10);
+});
+
+test('hash turns: passwords of one address: right ones are checked side by side, behind a wrong one singly', async () => {
+  for (const [isRight, wanted] of [
+    [true, 2],
+    [false, 1],
+  ] as const) {
+    const turns = new HashTurns({ ...limits, maxConcurrentHashes: 2 });
+    const atOnce: number[] = [];
+    let running = 0;
+    const check = async (): Promise<boolean> => {
+      atOnce.push(++running);
+      await turn();
+      running -= 1;
+      return isRight;
+    };
+    await Promise.all(Array.from({ length: 20 }, () => turns.run('192.0.2.1', check)));
+    assert.equal(Math.max(...atOnce.slice(2)), wanted);
+    assert.equal(atOnce.length, 20);
+  }
 });

@@ -1,7 +1,8 @@
 /**
  * Who may have a password checked now. Checking is slow on purpose, so few run at a time and the others wait.
  * The addresses take turns: somebody who guesses passwords delays himself, and a right login from elsewhere by
- * one check at most for each other address.
+ * one check at most for each other address. Once a guess was wrong, his others run one at a time: so he cannot take
+ * both processors of a small machine.
  */
 import { networkOf } from './failure-delays.ts';
 
@@ -12,12 +13,18 @@ export interface HashTurnLimits {
   readonly maxWaitingPerAddress: number;
 }
 
-type Begin = () => void;
+/** The checks of one network. */
+interface Line {
+  readonly waiting: (() => void)[];
+  running: number;
+  /** The last one that ended. */
+  wasWrong: boolean;
+}
 
 export class HashTurns {
   readonly #limits: HashTurnLimits;
   /** By network, the one whose turn is next first. */
-  readonly #waiting = new Map<string, Begin[]>();
+  readonly #lines = new Map<string, Line>();
   #waitingCount = 0;
   #running = 0;
 
@@ -25,39 +32,53 @@ export class HashTurns {
     this.#limits = limits;
   }
 
-  /** Undefined when too many wait. */
+  /** Undefined when too many wait. `check` resolves to false for a wrong password. */
   async run<T>(remoteAddress: string, check: () => Promise<T>): Promise<T | undefined> {
-    if (this.#running < this.#limits.maxConcurrentHashes) this.#running += 1;
-    else if (!(await this.#turnOf(networkOf(remoteAddress)))) return undefined;
+    const network = networkOf(remoteAddress);
+    const line = this.#lines.get(network) ?? { waiting: [], running: 0, wasWrong: false };
+    if (!this.#mayRun(line) && !this.#mayWait(line)) return undefined;
+    this.#lines.set(network, line);
+    if (this.#mayRun(line)) this.#count(line, 1);
+    else await this.#turnIn(line);
     try {
-      return await check();
+      const result = await check();
+      line.wasWrong = result === false;
+      return result;
     } finally {
-      this.#next();
+      this.#count(line, -1);
+      if (line.running === 0 && line.waiting.length === 0) this.#lines.delete(network);
+      this.#letIn();
     }
   }
 
-  /** Resolves when it is this one's turn, to false when there is no room to wait. */
-  #turnOf(network: string): Promise<boolean> {
-    const { maxWaitingHashes, maxWaitingPerAddress } = this.#limits;
-    const line = this.#waiting.get(network) ?? [];
-    if (this.#waitingCount >= maxWaitingHashes || line.length >= maxWaitingPerAddress) return Promise.resolve(false);
+  #mayRun({ running, wasWrong }: Line): boolean {
+    return this.#running < this.#limits.maxConcurrentHashes && (running === 0 || !wasWrong);
+  }
+
+  #mayWait({ waiting }: Line): boolean {
+    return this.#waitingCount < this.#limits.maxWaitingHashes && waiting.length < this.#limits.maxWaitingPerAddress;
+  }
+
+  #count(line: Line, change: number): void {
+    line.running += change;
+    this.#running += change;
+  }
+
+  #turnIn(line: Line): Promise<void> {
     this.#waitingCount += 1;
-    this.#waiting.set(network, line);
-    return new Promise((resolve) => line.push(() => resolve(true)));
+    return new Promise((begin) => line.waiting.push(begin));
   }
 
   /** Whoever has had a turn waits behind all others for the next one. */
-  #next(): void {
-    const [first] = this.#waiting;
-    if (first === undefined) {
-      this.#running -= 1;
-      return;
+  #letIn(): void {
+    for (const [network, line] of this.#lines) {
+      const begin = this.#mayRun(line) ? line.waiting.shift() : undefined;
+      if (begin === undefined) continue;
+      this.#waitingCount -= 1;
+      this.#count(line, 1);
+      this.#lines.delete(network);
+      this.#lines.set(network, line);
+      begin();
     }
-    const [network, line] = first;
-    const begin = line.shift();
-    this.#waiting.delete(network);
-    if (line.length > 0) this.#waiting.set(network, line);
-    this.#waitingCount -= 1;
-    begin?.();
   }
 }
