@@ -4,10 +4,11 @@
  * does: such fields are left out before it is stored, and nothing else ever is.
  */
 import { canonicalDomain } from './address.ts';
-import { headerText, parseHeader } from './header.ts';
+import { FieldNames } from './field-names.ts';
+import { findFields, headerText } from './header.ts';
 import { MAX_TRACE_WORD_BYTES } from './limits.ts';
 
-const FIELD = 'authentication-results';
+const RESULTS = new FieldNames(['authentication-results']);
 /** Of a value, as much as is looked at for the name, behind the comments that may stand before it. */
 const MAX_NAME_CHARACTERS = 1_000;
 const MAX_RESULTS_BYTES = 2_000;
@@ -30,9 +31,7 @@ export function printResults(server: string, findings: readonly string[]): strin
 
 /** The message without those of its fields that speak in the name of `server`; itself when there is none. */
 export function withoutForgedResults(message: Buffer, server: string): Buffer {
-  const forged = parseHeader(message).filter(
-    (field) => field.lowerName === FIELD && isBy(headerText(message, field), server),
-  );
+  const forged = findFields(message, RESULTS).filter((field) => isBy(headerText(message, field), server));
   if (forged.length === 0) return message;
   const starts = [0, ...forged.map(({ end }) => end)];
   const ends = [...forged.map(({ start }) => start), message.length];

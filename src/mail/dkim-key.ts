@@ -6,7 +6,8 @@
 import { domainToASCII } from 'node:url';
 import { canonicalDomain } from './address.ts';
 import { parseAddressList } from './address-list.ts';
-import { findField, headerText, parseHeader } from './header.ts';
+import { FROM_FIELD } from './field-names.ts';
+import { findFields, headerText } from './header.ts';
 
 export const dkimAlgorithms = ['rsa', 'ed25519'] as const;
 /** `Auto`: as soon as its line is in DNS. */
@@ -84,7 +85,7 @@ export function signersOf<K extends DkimKey>(keys: readonly K[], published: (key
 
 /** Of the first author of a message; undefined where nobody is named. */
 export function authorDomain(message: Buffer): string | undefined {
-  const from = findField(parseHeader(message), 'from');
+  const [from] = findFields(message, FROM_FIELD);
   const authors = from === undefined ? [] : parseAddressList(headerText(message, from));
   return authors.find(({ host }) => host !== null && host !== '')?.host ?? undefined;
 }

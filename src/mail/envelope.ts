@@ -3,7 +3,8 @@
  * unfolded but not decoded.
  */
 import { type EnvelopeAddress, parseAddressList } from './address-list.ts';
-import { type HeaderField, headerText, parseHeader } from './header.ts';
+import { FieldNames } from './field-names.ts';
+import { findFields, type HeaderField, headerText } from './header.ts';
 import { MAX_ADDRESSES, MAX_HEADER_TEXT_BYTES, MAX_WHOLE_ADDRESSES, MAX_WHOLE_TEXT_BYTES } from './limits.ts';
 
 export interface Envelope {
@@ -28,7 +29,10 @@ export function readEnvelope(bytes: Buffer, fields: readonly HeaderField[]): Env
 
 /** From a header, within bounds far beyond what people send. */
 export function readWholeEnvelope(header: Buffer): Envelope {
-  return read(header, parseHeader(header), { addresses: MAX_WHOLE_ADDRESSES, textBytes: MAX_WHOLE_TEXT_BYTES });
+  return read(header, findFields(header, ENVELOPE_NAMES), {
+    addresses: MAX_WHOLE_ADDRESSES,
+    textBytes: MAX_WHOLE_TEXT_BYTES,
+  });
 }
 
 /**
@@ -68,6 +72,9 @@ const LIST_FIELDS = new Map<string, ListName>([
   ['cc', 'cc'],
   ['bcc', 'bcc'],
 ]);
+
+export const ENVELOPE_FIELDS: readonly string[] = [...TEXT_FIELDS.keys(), ...LIST_FIELDS.keys()];
+const ENVELOPE_NAMES = new FieldNames(ENVELOPE_FIELDS);
 
 class EnvelopeBuilder {
   readonly #bytes: Buffer;

@@ -1,14 +1,17 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { findField, findHeaderEnd, headerText, parseHeader } from './header.ts';
+import { FieldNames } from './field-names.ts';
+import { chooseFields, findField, findFields, findHeaderEnd, headerText, parseHeader } from './header.ts';
 import { MAX_HEADER_FIELDS } from './limits.ts';
 import { rawTextBytes } from './raw-text.ts';
 import { assertLinear } from './testing/linear.ts';
 
 function fieldsOf(text: string): (readonly [string, string])[] {
   const bytes = Buffer.from(text, 'latin1');
-  return parseHeader(bytes).map((field) => [field.name, headerText(bytes, field)] as const);
+  return parseHeader(bytes).map(
+    (field) => [text.slice(field.start, field.start + field.lowerName.length), headerText(bytes, field)] as const,
+  );
 }
 
 test('header: fields with folds: unfolded text, exact byte ranges', () => {
@@ -90,4 +93,23 @@ test('header: folds, junk and colons without end: time in proportion to length',
       };
     });
   }
+});
+
+test('header: fields looked for by name: are those of the whole header that have the name', () => {
+  // `a@` and `b!` have the same hash, and `@` and its lower case by arithmetic, the backtick, are two names.
+  const name = fc.constantFrom('To', 'TO', 'to', 'T', 'Too', 'a@', 'A`', 'B!', 'X-1');
+  const line = fc.tuple(name, fc.constantFrom(': v\r\n', ' :\n', ': v\r\n\tw\r\n', ' none\r\n', ':\0'));
+  fc.assert(
+    fc.property(fc.array(line), fc.array(name), fc.boolean(), (lines, given, not) => {
+      const header = Buffer.from(lines.flat().join(''));
+      const lowerNames = given.map((each) => each.toLowerCase());
+      const [names, all] = [new FieldNames(lowerNames), parseHeader(header)];
+      const named = all.filter(({ lowerName }) => lowerNames.includes(lowerName));
+      assert.deepEqual(findFields(header, names), named);
+      const chosen = all.filter((field) => named.includes(field) !== not);
+      const text = chosen.map(({ start, end }) => header.toString('latin1', start, end)).join('');
+      assert.equal(chooseFields(header, names, not).toString(), `${text.replace(/[^\n]$/, '$&\r\n')}\r\n`);
+    }),
+    { numRuns: 500 },
+  );
 });

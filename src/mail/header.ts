@@ -3,12 +3,13 @@
  * only few of the values are ever read as text. What is no field (a line without a colon, an mbox "From " line, a
  * continuation of nothing) is passed over: stored mail cannot be refused any more. Lines may end in a bare LF.
  */
+import { ControlBytes } from './control-bytes.ts';
+import type { FieldNames } from './field-names.ts';
 import { MAX_HEADER_BYTES, MAX_HEADER_FIELDS } from './limits.ts';
 import { rawText } from './raw-text.ts';
 
 export interface HeaderField {
-  /** As written, without the blanks that obsolete syntax allows before the colon. ASCII. */
-  readonly name: string;
+  /** Without the blanks that obsolete syntax allows before the colon. ASCII. */
   readonly lowerName: string;
   /** First byte of the value: behind the colon and the blanks that follow it on that line. */
   readonly valueStart: number;
@@ -25,29 +26,67 @@ const CR = 0x0d;
 const SPACE = 0x20;
 const TAB = 0x09;
 const COLON = 0x3a;
+const CRLF = Buffer.from('\r\n');
 
 /** The fields between `start` and `end`, up to the empty line if there is one, within the limits. */
 export function parseHeader(bytes: Buffer, start = 0, end = bytes.length): HeaderField[] {
   const fields: HeaderField[] = [];
+  walkFields(bytes, start, end, (from, nameEnd, to) => {
+    fields.push(readField(bytes, bytes.toString('latin1', from, nameEnd).toLowerCase(), from, to));
+  });
+  return fields;
+}
+
+/** Those of them that have one of these names. The others cost next to nothing. */
+export function findFields(bytes: Buffer, names: FieldNames, start = 0, end = bytes.length): HeaderField[] {
+  const fields: HeaderField[] = [];
+  walkFields(bytes, start, end, (from, nameEnd, to) => {
+    const lowerName = names.at(bytes, from, nameEnd);
+    if (lowerName !== undefined) fields.push(readField(bytes, lowerName, from, to));
+  });
+  return fields;
+}
+
+/** The fields with these names, or `not` with them, byte for byte in their order, and an empty line behind them. */
+export function chooseFields(header: Buffer, names: FieldNames, not: boolean): Buffer {
+  const runs: { readonly start: number; end: number }[] = [];
+  walkFields(header, 0, header.length, (start, nameEnd, end) => {
+    if ((names.at(header, start, nameEnd) === undefined) !== not) return;
+    const last = runs.at(-1);
+    if (last?.end === start) last.end = end;
+    else runs.push({ start, end });
+  });
+  const chosen = runs.map(({ start, end }) => header.subarray(start, end));
+  if ((chosen.at(-1)?.at(-1) ?? LF) !== LF) chosen.push(CRLF);
+  return Buffer.concat([...chosen, CRLF]);
+}
+
+/** `end` of a field is behind its last line end. */
+type OnField = (start: number, nameEnd: number, end: number) => void;
+
+function walkFields(bytes: Buffer, start: number, end: number, onField: OnField): void {
   const stop = Math.min(end, start + MAX_HEADER_BYTES);
-  let position = start;
-  while (position < stop && fields.length < MAX_HEADER_FIELDS) {
+  const controls = new ControlBytes(bytes);
+  for (let position = start, count = 0; position < stop && count < MAX_HEADER_FIELDS; ) {
     if (isEmptyLine(bytes, position, stop)) break;
-    const fieldEnd = foldedLineEnd(bytes, position, stop);
-    const field = readField(bytes, position, fieldEnd);
-    if (field !== undefined) fields.push(field);
+    const fieldEnd = foldedLineEnd(bytes, controls, position, stop);
+    const nameEnd = nameEndOf(bytes, position, fieldEnd);
+    if (nameEnd > position) {
+      count += 1;
+      onField(position, nameEnd, fieldEnd);
+    }
     position = fieldEnd;
   }
-  return fields;
 }
 
 /** Whether `parseHeader` gets to the end of a message's header. Lines that are no fields count as fields here. */
 export function isHeaderWithinLimits(message: Buffer): boolean {
   const stop = Math.min(message.length, MAX_HEADER_BYTES + 1);
+  const controls = new ControlBytes(message);
   let position = 0;
   for (let fields = 0; fields <= MAX_HEADER_FIELDS && position <= MAX_HEADER_BYTES; fields++) {
     if (position === message.length || isEmptyLine(message, position, message.length)) return true;
-    position = foldedLineEnd(message, position, stop);
+    position = foldedLineEnd(message, controls, position, stop);
   }
   return false;
 }
@@ -98,8 +137,8 @@ function isEmptyLine(bytes: Buffer, position: number, end: number): boolean {
 }
 
 /** Offset behind the line at `position` and the lines that continue it. */
-function foldedLineEnd(bytes: Buffer, position: number, end: number): number {
-  for (let index = position; index < end; index++) {
+function foldedLineEnd(bytes: Buffer, controls: ControlBytes, position: number, end: number): number {
+  for (let index = controls.next(position, end); index < end; index = controls.next(index + 1, end)) {
     if (bytes[index] !== LF) continue;
     const next = index + 1 < end ? bytes[index + 1] : undefined;
     if (next !== SPACE && next !== TAB) return index + 1;
@@ -107,19 +146,25 @@ function foldedLineEnd(bytes: Buffer, position: number, end: number): number {
   return end;
 }
 
-function readField(bytes: Buffer, start: number, end: number): HeaderField | undefined {
+/** `start` when the line is no field. */
+function nameEndOf(bytes: Buffer, start: number, end: number): number {
   let nameEnd = start;
   while (nameEnd < end && isNameByte(bytes[nameEnd] as number)) nameEnd += 1;
-  if (nameEnd === start) return undefined;
-  let colon = nameEnd;
-  while (colon < end && (bytes[colon] === SPACE || bytes[colon] === TAB)) colon += 1;
-  if (colon === end || bytes[colon] !== COLON) return undefined;
+  const colon = behindBlanks(bytes, nameEnd, end);
+  return colon < end && bytes[colon] === COLON ? nameEnd : start;
+}
+
+function behindBlanks(bytes: Buffer, start: number, end: number): number {
+  let at = start;
+  while (at < end && (bytes[at] === SPACE || bytes[at] === TAB)) at += 1;
+  return at;
+}
+
+function readField(bytes: Buffer, lowerName: string, start: number, end: number): HeaderField {
+  const colon = behindBlanks(bytes, start + lowerName.length, end);
   let valueEnd = end;
   if (bytes[valueEnd - 1] === LF) valueEnd -= bytes[valueEnd - 2] === CR ? 2 : 1;
-  let valueStart = colon + 1;
-  while (valueStart < valueEnd && (bytes[valueStart] === SPACE || bytes[valueStart] === TAB)) valueStart += 1;
-  const name = bytes.toString('latin1', start, nameEnd);
-  return { name, lowerName: name.toLowerCase(), valueStart, valueEnd, start, end };
+  return { lowerName, valueStart: behindBlanks(bytes, colon + 1, valueEnd), valueEnd, start, end };
 }
 
 /** RFC 5322 2.2: printable ASCII but the colon. */

@@ -13,11 +13,12 @@ import { present } from '../base/assert.ts';
 import { BYTES_A_TURN, type GiveWay } from '../base/turns.ts';
 import { OpenBoundaries } from './boundaries.ts';
 import { ControlBytes } from './control-bytes.ts';
-import { type Envelope, readEnvelope } from './envelope.ts';
-import { parseHeader } from './header.ts';
+import { ENVELOPE_FIELDS, type Envelope, readEnvelope } from './envelope.ts';
+import { FieldNames } from './field-names.ts';
+import { findFields } from './header.ts';
 import { MAX_BOUNDARY_BYTES, MAX_PART_DEPTH, MAX_PARTS } from './limits.ts';
 import { type ContentType, parameterBytes } from './parameters.ts';
-import { EMBEDDED_MESSAGE, type PartFields, PLAIN_TEXT, readPartFields } from './part-fields.ts';
+import { EMBEDDED_MESSAGE, MIME_FIELDS, type PartFields, PLAIN_TEXT, readPartFields } from './part-fields.ts';
 
 export interface MessageStructure {
   readonly envelope: Envelope;
@@ -94,6 +95,7 @@ const DASH = 0x2d;
 /** As much work as BYTES_A_TURN of usual lines. */
 const LINES_A_TURN = 16_384;
 const PARTS_A_TURN = 128;
+const READ_FIELDS = new FieldNames([...MIME_FIELDS, ...ENVELOPE_FIELDS]);
 
 class StructureScanner {
   readonly #bytes: Buffer;
@@ -215,7 +217,7 @@ class StructureScanner {
   #finishHeader(headerEnd: number): void {
     const { headerStart, fallback, attach } = present(this.#pending, 'A header is being read');
     this.#pending = undefined;
-    const fields = parseHeader(this.#bytes, headerStart, headerEnd);
+    const fields = findFields(this.#bytes, READ_FIELDS, headerStart, headerEnd);
     const part = newPart(readPartFields(this.#bytes, fields, fallback), headerStart, headerEnd);
     const frame: Frame = { part, boundary: undefined, lineFeedsBeforeBody: this.#lineFeeds };
     this.#frames.push(frame);

@@ -38,7 +38,7 @@ export const PLAIN_TEXT: ContentType = {
 /** RFC 2046 5.1.5: the same inside a multipart/digest. */
 export const EMBEDDED_MESSAGE: ContentType = { type: 'message', subtype: 'rfc822', parameters: [] };
 
-const MIME_FIELDS = new Set([
+export const MIME_FIELDS = new Set([
   'content-type',
   'content-transfer-encoding',
   'content-id',

@@ -36,8 +36,11 @@ test('trace header: whatever strangers say: each field is one field, its value c
     fc.property(word, word, fc.string({ unit: 'binary', maxLength: 3_000 }), (sender, recipient, text) => {
       const fields = traceFields({ sender, recipient, received: `from ${text}` });
       const printed = printTraceHeader(fields, MESSAGE);
-      const found = parseHeader(Buffer.concat([printed, MESSAGE]));
-      const names = found.map(({ name }) => name).filter((name) => name !== 'Delivered-To');
+      const whole = Buffer.concat([printed, MESSAGE]);
+      const found = parseHeader(whole);
+      const names = found
+        .map(({ start }) => whole.toString('latin1', start, whole.indexOf(':', start)))
+        .filter((name) => name !== 'Delivered-To');
       assert.deepEqual(names, ['Return-Path', 'Received', 'Subject']);
       for (const line of printed.toString('latin1').split('\r\n')) {
         assert.ok(line.length <= 998 && !/[\r\n\0]/.test(line), line);
@@ -65,8 +68,8 @@ test('trace header: a message that begins with a blank: goes on with nothing tha
   const value = found[2] && headerText(whole, found[2]);
   assert.equal(value, received);
   assert.deepEqual(
-    found.slice(3).map(({ name }) => name),
-    ['Comments', 'Subject'],
+    found.slice(3).map(({ lowerName }) => lowerName),
+    ['comments', 'subject'],
   );
 });
 

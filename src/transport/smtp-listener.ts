@@ -27,7 +27,8 @@ import type { RecipientAnswer } from '../directory/recipients.ts';
 import { canonicalAddress, formatAddress } from '../mail/address.ts';
 import { parseAddressList } from '../mail/address-list.ts';
 import { deliveryLimits } from '../mail/delivery.ts';
-import { headerText, isHeaderWithinLimits, parseHeader } from '../mail/header.ts';
+import { FROM_FIELD } from '../mail/field-names.ts';
+import { findFields, headerText, isHeaderWithinLimits } from '../mail/header.ts';
 import type { AcceptedRecipient, IncomingMessage, Verdict } from './acceptance.ts';
 import type { ReceptionLimits } from './limits.ts';
 import type { ReceivingMemory } from './receiving-memory.ts';
@@ -355,7 +356,7 @@ export class SmtpListener extends SMTPServer implements SessionHost {
   /** What readers see as the sender stands in the message. Undefined: all of them are his to use. */
   async #refusalOfAuthors(message: Buffer, login: Login | undefined): Promise<Reply | undefined> {
     if (login === undefined) return undefined;
-    const [from, second] = parseHeader(message).filter((field) => field.lowerName === 'from');
+    const [from, second] = findFields(message, FROM_FIELD);
     if (from === undefined || second !== undefined) return replies.notOneFrom;
     for (const { mailbox, host } of parseAddressList(headerText(message, from))) {
       if (!mailbox || !host) continue;

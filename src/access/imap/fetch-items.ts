@@ -1,4 +1,5 @@
 /** What FETCH can be asked for (RFC 3501 6.4.5), read into values. */
+import { FieldNames } from '../../mail/field-names.ts';
 import { MAX_PART_DEPTH } from '../../mail/limits.ts';
 import type { SectionText } from '../../mail/section.ts';
 import type { ArgumentReader } from './wire/arguments.ts';
@@ -23,7 +24,7 @@ export interface SectionItem {
 }
 
 export interface HeaderFields {
-  readonly lowerNames: ReadonlySet<string>;
+  readonly names: FieldNames;
   readonly not: boolean;
 }
 
@@ -99,7 +100,7 @@ function readSection(args: ArgumentReader, { peek, spec, end }: SectionParts): S
   const names = hasFields ? readFieldNames(args) : [];
   const partial = readPartial(end ?? args.attachedWord());
   const fields = hasFields
-    ? { lowerNames: new Set(names.map((field) => field.toLowerCase())), not: name.endsWith('.NOT') }
+    ? { names: new FieldNames(names.map((field) => field.toLowerCase())), not: name.endsWith('.NOT') }
     : undefined;
   const inside = hasFields ? `${spec.toUpperCase()} ${list(names.map(astring))}` : spec.toUpperCase();
   const label = `BODY[${inside}]${partial === undefined ? '' : `<${partial.offset}>`}`;

@@ -2,15 +2,13 @@
  * The bytes of a message, or of a section of it, as a literal (RFC 3501 6.4.5). They leave in pieces, each after the
  * client has taken the one before, so a big message never lies in memory whole for a slow client.
  */
-import { parseHeader } from '../../mail/header.ts';
+import { chooseFields } from '../../mail/header.ts';
 import { type ByteRange, sectionRange } from '../../mail/section.ts';
 import type { MessageRow } from '../../store/mail-store.ts';
 import type { SessionContext } from './command.ts';
-import type { HeaderFields, SectionItem } from './fetch-items.ts';
+import type { SectionItem } from './fetch-items.ts';
 import type { FetchedMessage } from './fetched-message.ts';
 import type { AnswerBytes } from './wire/answer-bytes.ts';
-
-const CRLF = Buffer.from('\r\n');
 
 /** `label {n}bytes`, or `label NIL` when the message has no such section. Problem('BodyDamaged') */
 export async function printSection(session: SessionContext, message: FetchedMessage, item: SectionItem): Promise<void> {
@@ -60,18 +58,8 @@ async function printRange(session: SessionContext, row: MessageRow, label: strin
 }
 
 function printHeaderFields(answer: AnswerBytes, header: Buffer, item: SectionItem): void {
-  const chosen = item.fields === undefined ? header : chooseFields(header, item.fields);
+  const chosen = item.fields === undefined ? header : chooseFields(header, item.fields.names, item.fields.not);
   const { start, end } = cut({ start: 0, end: chosen.length }, item);
   answer.text(`${item.label} {${end - start}}\r\n`);
   answer.bytes(chosen.subarray(start, end));
-}
-
-/** The fields byte for byte in their order, and the empty line behind them. */
-function chooseFields(header: Buffer, { lowerNames, not }: HeaderFields): Buffer {
-  const chosen = parseHeader(header)
-    .filter((field) => lowerNames.has(field.lowerName) !== not)
-    .map((field) => header.subarray(field.start, field.end));
-  const last = chosen.at(-1);
-  if (last !== undefined && last.at(-1) !== 0x0a) chosen.push(CRLF);
-  return Buffer.concat([...chosen, CRLF]);
 }
