@@ -1,6 +1,6 @@
 /**
- * Names of header fields that somebody looks for, told from a message's bytes without making a string. A header may have
- * 100,000 fields, and two strings for each would hold the thread up for a fifth of a second.
+ * Names of header fields that somebody looks for, told from a message's bytes without making a string. A header may
+ * have 100,000 fields, and two strings for each would hold the thread up for a fifth of a second.
  */
 
 export class FieldNames {

@@ -1,5 +1,5 @@
+/** A reader on the thread of whoever asks. */
 import { searchInBytes } from '../../../mail/search-in-bytes.ts';
 import type { SearchReader } from '../large-message-search.ts';
 
-/** A reader on the thread of whoever asks. */
 export const searchHere: SearchReader = async ({ read, ...question }) => searchInBytes(await read(), question);
