@@ -1,8 +1,10 @@
 /**
  * `npm run ok`: every check that needs no other program and no patience, two at a time, in three minutes on two
- * cores. It prints the seconds of each step, and of a step that failed all that it said.
+ * cores. It prints the seconds of each step, and of a step that failed all that it said. `--no-tests` leaves out the
+ * tests and the simulation, for whoever has just run more of both.
  */
-import { globSync, readFileSync } from 'node:fs';
+import { globSync } from 'node:fs';
+import { parseArgs } from 'node:util';
 import { type Ended, runChild } from './child.ts';
 import { columns } from './columns.ts';
 import { runGroup, testGroups } from './test-groups.ts';
@@ -17,11 +19,10 @@ const stepLimitMs = 10 * 60_000;
 
 /** The longest first, so that the short ones fill the other core. */
 function steps(): Step[] {
-  const { scripts } = JSON.parse(readFileSync('package.json', 'utf8')) as { scripts: Record<string, string> };
+  const { values } = parseArgs({ options: { tests: { type: 'boolean', default: true } }, allowNegative: true });
   const simulation = program('simulation', 'npm', 'run', '--silent', 'sim', '--', '--smoke');
   return [
-    ...halvesOfTests(),
-    ...(scripts['sim'] === undefined ? [] : [simulation]),
+    ...(values.tests ? [...halvesOfTests(), simulation] : []),
     program('promises', 'oxlint', '--type-aware', '--deny-warnings', 'src', 'tests', 'bench', 'scripts'),
     program('types', 'tsc', '-p', '.'),
     program('types of the console', 'tsc', '-p', 'src/console'),
