@@ -15,6 +15,7 @@ import { fileURLToPath } from 'node:url';
 import { stringify } from 'yaml';
 import { signalHost } from '../../src/main/demo/processes.ts';
 import { endDemo } from '../support/end-demo.ts';
+import { lastWordsIn } from '../support/last-words.ts';
 import { NetworkLab } from '../support/network-lab.ts';
 import { mountDisk } from '../support/own-disk.ts';
 import { HOLDFAST, runHoldfast, runProgram } from '../support/program.ts';
@@ -145,6 +146,20 @@ export class Machines {
     return join(this.root, 'corp', host);
   }
 
+  #logOf(host: string): string {
+    return join(this.root, `${host}.out`);
+  }
+
+  /** In vain: the error tells what the hosts did meanwhile. */
+  async #waitFor<T>(what: string, look: () => Promise<T | undefined>): Promise<T> {
+    try {
+      return await waitFor(what, HEAL_MS, look);
+    } catch (error) {
+      const words = lastWordsIn([...this.#services.keys()], (host) => this.#logOf(host));
+      throw new Error(`${String(error)}\n${words}`, { cause: error });
+    }
+  }
+
   otherNode(host: string): string {
     return NODES.find((node) => node !== host) ?? host;
   }
@@ -165,7 +180,7 @@ export class Machines {
 
   /** As the machine's system does it: first what is to be mounted, seen by this machine alone. */
   start(host: string): void {
-    const output = openSync(join(this.root, `${host}.out`), 'a');
+    const output = openSync(this.#logOf(host), 'a');
     const service = [HOLDFAST, 'host', '--data', this.folder(host)];
     const hasFiles = this.#shape.sharesStorage === true && host !== this.#shape.third.name;
     const words = [
@@ -245,7 +260,7 @@ export class Machines {
 
   /** Who serves; `isIt`: whom to wait for. */
   async untilServed(isIt: (active: string) => boolean = () => true): Promise<string> {
-    return waitFor('mail is served', HEAL_MS, async () => {
+    return this.#waitFor('mail is served', async () => {
       const status = await this.status();
       if (status.state === 'Online' && status.active !== '' && isIt(status.active)) return status.active;
       throw new Error(JSON.stringify(status));
@@ -254,7 +269,7 @@ export class Machines {
 
   /** The node that serves. Asked rarely: every command is a program that the machines have to wait for. */
   async untilHealthy(): Promise<string> {
-    return waitFor('all is well', HEAL_MS, async () => {
+    return this.#waitFor('all is well', async () => {
       await pause(LOOK_MS);
       const faults = await this.#failedChecks();
       if (faults.length > 0) throw new Error(faults.map((row) => String(row['Error'])).join('; '));
@@ -271,7 +286,7 @@ export class Machines {
 
   /** What the first of these checks says of a fault, when it does, and nothing but these fails any more. */
   async untilShown(checks: readonly string[]): Promise<string> {
-    return waitFor(`${checks[0]} tells of the fault`, HEAL_MS, async () => {
+    return this.#waitFor(`${checks[0]} tells of the fault`, async () => {
       const failed = await this.#failedChecks();
       const others = failed.filter((row) => !checks.includes(String(row['Check'])));
       if (others.length > 0)
@@ -289,7 +304,7 @@ export class Machines {
 
   /** Until everybody is served again; what a fault does to people shows before `LOOK_FOR_MS`. */
   async untilCalm(fromMs: number): Promise<void> {
-    await waitFor('people are served without a break', HEAL_MS, () => {
+    await this.#waitFor('people are served without a break', () => {
       const nowMs = Date.now();
       const isCalm = WHAT.every((what) => this.gap(what, nowMs - CALM_MS, nowMs) < CALM_MS / 2);
       return Promise.resolve((nowMs - fromMs > LOOK_FOR_MS && isCalm) || undefined);

@@ -7,11 +7,18 @@ import { join } from 'node:path';
 
 const LINES_OF_HOST = 40;
 const LONGEST_LINE = 400;
+/** A minute of these would leave no room for anything else. */
+const ROUTINE = /"msg":"(message|command)"}$/;
 
 /** Of every host, oldest line first. */
 export function lastWords(folder: string): string {
   const hosts = readdirSync(folder).filter((name) => existsSync(logOf(folder, name)));
-  return hosts.map((host) => `--- ${host}\n${lastLines(logOf(folder, host))}`).join('\n');
+  return lastWordsIn(hosts, (host) => logOf(folder, host));
+}
+
+/** The same of logs that lie elsewhere. */
+export function lastWordsIn(hosts: readonly string[], pathOf: (host: string) => string): string {
+  return hosts.map((host) => `--- ${host}\n${lastLines(pathOf(host))}`).join('\n');
 }
 
 function logOf(folder: string, host: string): string {
@@ -19,6 +26,7 @@ function logOf(folder: string, host: string): string {
 }
 
 function lastLines(path: string): string {
-  const lines = readFileSync(path, 'utf8').trimEnd().split('\n').slice(-LINES_OF_HOST);
-  return lines.map((line) => line.slice(0, LONGEST_LINE)).join('\n');
+  const lines = readFileSync(path, 'utf8').trimEnd().split('\n');
+  const told = lines.filter((line) => !ROUTINE.test(line)).slice(-LINES_OF_HOST);
+  return told.map((line) => line.slice(0, LONGEST_LINE)).join('\n');
 }
