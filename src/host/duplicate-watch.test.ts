@@ -48,7 +48,7 @@ test('duplicate address: another machine answers: told once to the network, to t
   }
   assert.deepEqual([world.found, watch.faults], [[], []]);
   world.shown = recorded.other;
-  await clock.advance(3_000);
+  await clock.advance(4_500);
   assert.deepEqual(world.found, ['192.0.2.20']);
   assert.match(watch.faults.join(), /eth0 answers for 192\.0\.2\.20 too.* aa:3f:3d:97:a1:26: find it, and take /);
   await clock.advance(30_000);
@@ -57,12 +57,26 @@ test('duplicate address: another machine answers: told once to the network, to t
   await clock.advance(3_000);
   assert.deepEqual([watch.faults, watch.has('192.0.2.20')], [[], false]);
   world.shown = recorded.other;
-  await clock.advance(3_000);
+  await clock.advance(4_500);
   assert.equal(world.found.length, 2);
   held.pop();
   assert.deepEqual(watch.faults, [], 'an address that has moved on is the next holder’s concern');
   watch.stop();
   assert.equal(clock.pending, 0);
+});
+
+test('duplicate address: the next holder answers before this host has heard of it: nobody is led back here', async () => {
+  for (let tookItMs = 20_000; tookItMs < 23_000; tookItMs += 250) {
+    const { clock, world, watch, held } = watchOne();
+    world.shown = recorded.nobody;
+    await clock.advance(tookItMs);
+    world.shown = recorded.other;
+    await clock.advance(1_400);
+    assert.equal(watch.has('192.0.2.20'), false);
+    held.pop();
+    await clock.advance(10_000);
+    assert.deepEqual(world.found, []);
+  }
 });
 
 test('duplicate address: one address cannot be watched: the log says so once, and the others are watched', async () => {

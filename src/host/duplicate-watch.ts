@@ -2,7 +2,7 @@
  * Does another machine answer for an address that this host has: one that had it before and was cut off, or a stranger?
  * RFC 5227 (2.4) leaves a server its address: it says again where it is, and tells its administrator.
  */
-import type { Clock } from '../base/clock.ts';
+import type { Cancel, Clock } from '../base/clock.ts';
 import type { Logger } from '../base/logger.ts';
 import { isProblem } from '../base/problem.ts';
 import { type Periodical, runPeriodically } from '../cluster/run-periodically.ts';
@@ -11,6 +11,11 @@ import { type Periodical, runPeriodically } from '../cluster/run-periodically.ts
 const INTERVAL_MS = 3_000;
 /** The holder before this one may have it for four more seconds, and is no fault. */
 const HANDOVER_MS = 5_000;
+/**
+ * The other machine may be the next holder, of whom this host hears in a moment. To answer it would lead everybody back
+ * here, just before the address is given up. So it counts only if the address is still here after this time.
+ */
+const SUCCESSOR_MS = 1_500;
 
 export interface PlacedAddress {
   readonly text: string;
@@ -40,6 +45,8 @@ export class DuplicateWatch {
   readonly #loop: Periodical;
   /** Address to the hardware address of the other machine; undefined while nobody else has answered. */
   #asked: ReadonlyMap<string, string | undefined> = new Map();
+  /** By address, while the other machine may be the next holder. */
+  readonly #doubts = new Map<string, Cancel>();
   #hasWarned = false;
 
   constructor(options: DuplicateWatchOptions) {
@@ -49,7 +56,7 @@ export class DuplicateWatch {
   }
 
   has(address: string): boolean {
-    return this.#asked.get(address) !== undefined;
+    return this.#asked.get(address) !== undefined && !this.#doubts.has(address);
   }
 
   /** In words for the administrator, with what to do. */
@@ -62,6 +69,7 @@ export class DuplicateWatch {
 
   stop(): void {
     this.#loop.stop();
+    for (const cancel of this.#doubts.values()) cancel();
   }
 
   async #look(): Promise<void> {
@@ -71,9 +79,20 @@ export class DuplicateWatch {
     this.#asked = new Map(await Promise.all(settled.map((placed) => this.#lookAt(placed))));
     for (const [address, other] of this.#asked) {
       if (other === undefined || other === before.get(address)) continue;
-      this.#options.logger.warn({ address, hardwareAddress: other }, 'another machine answers for an address of ours');
-      this.#options.onFound(address);
+      this.#doubts.get(address)?.();
+      this.#doubts.set(
+        address,
+        clock.after(SUCCESSOR_MS, () => this.#tell(address, other)),
+      );
     }
+  }
+
+  #tell(address: string, hardwareAddress: string): void {
+    const { held, logger, onFound } = this.#options;
+    this.#doubts.delete(address);
+    if (!held().some(({ text }) => text === address)) return;
+    logger.warn({ address, hardwareAddress }, 'another machine answers for an address of ours');
+    onFound(address);
   }
 
   async #lookAt({ text, card }: PlacedAddress): Promise<readonly [string, string | undefined]> {
