@@ -26,7 +26,7 @@ export function viewOf(situation: CopySituation): CopyView {
   const { generation } = files;
   const { ownSeed } = situation;
   const followerFailure = ownSeed === undefined ? (follower?.failure ?? null) : ownSeed.failure;
-  const failedMessage = failure ?? applyFailure ?? (isPassive ? followerFailure : null);
+  const failedMessage = failure ?? applyFailure ?? (isPassive ? (files.epochs.failure ?? followerFailure) : null);
   const hold = isPassive ? (situation.follower?.hold ?? null) : null;
   return {
     state: failedMessage !== null && isPassive ? 'failed' : state,

@@ -228,9 +228,10 @@ export class Copy implements CopyControl {
     this.#lease.drop();
     if (this.#active !== undefined && this.#active.epoch <= epoch) this.#active.end(reason);
     return this.#inOrder(async () => {
-      if (this.#active === undefined || this.#active.epoch > epoch) return;
+      if (this.#active !== undefined && this.#active.epoch > epoch) return;
       await this.#endServing(reason);
-      this.#startFollowing();
+      // Also where it never served: an activation that failed half-way has stopped the follower.
+      if (this.#state === 'passive') this.#startFollowing();
     });
   }
 

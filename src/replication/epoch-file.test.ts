@@ -77,3 +77,17 @@ test('epochs: the disk does not give the file of a copy that is made anew: what 
   disk.read = read;
   assert.equal((await reopened(disk)).floor, 3);
 });
+
+test('epochs: the disk takes nothing: it is said, and nothing counts as stored until it is', async (t) => {
+  const disk = new MemoryDisk();
+  const file = await reopened(disk);
+  const { mock } = t.mock.method(disk, 'writeAtomically', () => Promise.reject(new Problem('DiskFull', 'It is full')));
+  await assert.rejects(file.use(3), { code: 'DiskFull' });
+  await assert.rejects(file.use(3), { code: 'DiskFull' });
+  await file.tryAgain();
+  assert.equal(file.failure, 'It is full');
+  mock.restore();
+  await file.tryAgain();
+  assert.equal(file.failure, null);
+  assert.equal((await reopened(disk)).floor, 3);
+});

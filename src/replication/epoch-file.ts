@@ -4,7 +4,7 @@
  * an epoch in use never is.
  */
 import { decodeNote, encodeNote } from '../base/checked-note.ts';
-import { isProblem, Problem } from '../base/problem.ts';
+import { isProblem, messageOf, Problem } from '../base/problem.ts';
 import type { Disk } from '../log/disk.ts';
 
 export const EPOCH_FILE = 'epoch.json';
@@ -19,6 +19,7 @@ export class EpochFile {
   #epochs: Epochs = { inUse: 0, promised: 0 };
   /** Writes one after the other: the file holds what was decided last. */
   #lastWrite: Promise<void> = Promise.resolve();
+  #failure: string | null = null;
 
   constructor(disk: Disk) {
     this.#disk = disk;
@@ -58,6 +59,19 @@ export class EpochFile {
     return Math.max(this.#epochs.inUse, this.#epochs.promised);
   }
 
+  /**
+   * Why the file lacks what was decided last. Such a copy cannot lead, and must say so: as the owner it would try for
+   * ever, and keep the storage group from a copy that can.
+   */
+  get failure(): string | null {
+    return this.#failure;
+  }
+
+  /** After a failure. Another one is told by `failure`. */
+  async tryAgain(): Promise<void> {
+    if (this.#failure !== null) await this.rewrite().catch(() => undefined);
+  }
+
   /** Resolves when the promise is durable; it counts from the call on. */
   promise(epoch: number): Promise<void> {
     return this.#change({ ...this.#epochs, promised: Math.max(epoch, this.#epochs.promised) });
@@ -71,7 +85,8 @@ export class EpochFile {
 
   /** Resolves when it is durable that `epoch` is in use. */
   use(epoch: number): Promise<void> {
-    if (epoch <= this.#epochs.inUse) return this.#lastWrite;
+    if (epoch <= this.#epochs.inUse)
+      return this.#lastWrite.then(() => (this.#failure === null ? undefined : this.rewrite()));
     return this.#change({ ...this.#epochs, inUse: epoch });
   }
 
@@ -83,7 +98,14 @@ export class EpochFile {
   #change(epochs: Epochs): Promise<void> {
     this.#epochs = epochs;
     const write = this.#lastWrite.then(() => this.#disk.writeAtomically(EPOCH_FILE, encodeNote({ ...this.#epochs })));
-    this.#lastWrite = write.catch(() => undefined);
+    this.#lastWrite = write.then(
+      () => {
+        this.#failure = null;
+      },
+      (error: unknown) => {
+        this.#failure = messageOf(error);
+      },
+    );
     return write;
   }
 }

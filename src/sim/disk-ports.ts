@@ -1,6 +1,8 @@
 /** The ports of log and store on a simulated disk, as one process of the machine uses them, inside one folder. */
+
 import { Problem } from '../base/problem.ts';
 import { type Disk, folderOf, type LogDevice } from '../log/disk.ts';
+import { EPOCH_FILE } from '../replication/epoch-file.ts';
 import type { PackDevice } from '../store/packs.ts';
 import type { SimulatedDisk } from './simulated-disk.ts';
 import type { SimulatedProcess } from './simulated-process.ts';
@@ -35,7 +37,11 @@ export class PortDisk implements Disk {
     const { disk } = this.#place;
     const path = this.#path(name);
     const copy = Buffer.from(bytes);
-    await this.#access(() => disk.create(`${path}.new`, copy));
+    await this.#access(() => {
+      if (name === EPOCH_FILE && disk.roomForEpochs-- <= 0)
+        throw new Problem('DiskFull', `Cannot write ${name}: the disk is full`, { temporary: true });
+      disk.create(`${path}.new`, copy);
+    });
     await this.#sync(() => disk.sync(`${path}.new`));
     await this.#access(() => disk.rename(`${path}.new`, path));
     await this.#sync(() => disk.syncFolder(folderOf(path)));

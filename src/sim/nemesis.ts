@@ -140,6 +140,7 @@ export function healEverything(cluster: SimulatedCluster): void {
 /** Its disk works again, and it runs. */
 export function mend(machine: SimulatedHost | SimulatedHub): void {
   Object.assign(machine.disk, { slowMs: 0, isFailing: false, isFull: false, isNearlyFull: false });
+  machine.disk.roomForEpochs = Number.POSITIVE_INFINITY;
   machine.disk.release();
   machine.resume();
   machine.start();

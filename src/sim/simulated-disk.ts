@@ -57,6 +57,8 @@ export class SimulatedDisk {
   isFull = false;
   /** There is room for what is under way, and for little more. */
   isNearlyFull = false;
+  /** So often the file of epochs can still be written. On a real disk that is full it is chance who finds no room. */
+  roomForEpochs = Number.POSITIVE_INFINITY;
   sizeBytes = Number.POSITIVE_INFINITY;
   #hanging: (() => void)[] | undefined;
   readonly traits: DiskTraits;

@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { scenario } from '../../src/sim/scenario.ts';
+import { twoDoors } from '../../src/sim/seed-world.ts';
 import { STORAGE_GROUP } from '../../src/sim/simulated-cluster.ts';
 
 test('case 7: one node returns alone, without share and partner: it waits', async () => {
@@ -83,6 +84,39 @@ test('both come back with full disks: neither copy can be opened, and both can w
     for (const host of [active, passive]) host.disk.isFull = false;
     await stage.well(15_000);
   });
+});
+
+// The host has the address of the server, so its lease goes on, and nobody would take the storage group from it.
+for (const [roomForEpochs, step] of ['promise', 'use'].entries())
+  test(`the process of the active copy dies, and its disk has no room to ${step} a new epoch: the other one goes on, and it follows`, async () => {
+    await scenario(async (stage) => {
+      const { active, passive } = stage;
+      await stage.sleep(3_000);
+      await stage.deliver(3);
+      active.disk.roomForEpochs = roomForEpochs;
+      active.killCopy('its disk is full');
+      await stage.servesOn(passive, 3_000);
+      await stage.deliver(3);
+      assert.match(active.view?.failedMessage ?? '', /epoch.json: the disk is full/);
+      active.disk.roomForEpochs = Number.POSITIVE_INFINITY;
+      await stage.well(5_000);
+    }, twoDoors);
+  });
+
+test('no disk takes a new epoch: nobody serves, and whoever has room again first goes on by himself', async () => {
+  for (const first of ['active', 'passive'] as const) {
+    await scenario(async (stage) => {
+      const { active, passive, cluster } = stage;
+      await stage.deliver(3);
+      for (const { disk } of [active, passive]) disk.roomForEpochs = 0;
+      active.killCopy('its disk is full');
+      await stage.stays('nobody serves', () => cluster.serving === undefined, 10_000);
+      const relieved = { active, passive }[first];
+      relieved.disk.roomForEpochs = Number.POSITIVE_INFINITY;
+      await stage.servesOn(relieved, 5_000);
+      await stage.deliver(3);
+    });
+  }
 });
 
 test('the passive node goes and comes back while no mail flows: both are Healthy again without any', async () => {

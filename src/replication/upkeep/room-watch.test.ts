@@ -6,7 +6,9 @@ import type { CopyStorage } from '../copy-storage.ts';
 import { replicationLimits } from '../limits.ts';
 import { RoomWatch, type WatchedFiles } from './room-watch.ts';
 
+const epochs = { tryAgain: () => Promise.resolve() };
 const closed: WatchedFiles = {
+  epochs,
   isOpen: false,
   get log(): never {
     throw new Error('It is not open');
@@ -46,7 +48,7 @@ test('room: a disk that tells nothing, or fails to, has room', async () => {
 test('room: the log found its disk full: it is made to look each time, and is full until it has found room', async () => {
   let looks = 0;
   const log = { isDiskFull: true, lookForRoom: () => (looks += 1) };
-  const room = watch(undefined, { isOpen: true, log });
+  const room = watch(undefined, { isOpen: true, log, epochs });
   await room.look();
   await room.look();
   assert.deepEqual([looks, room.facts.isLogFull], [2, true]);

@@ -9,11 +9,13 @@ import type { Logger } from '../../base/logger.ts';
 import { isProblem } from '../../base/problem.ts';
 import type { TransactionLog } from '../../log/transaction-log.ts';
 import type { CopyStorage } from '../copy-storage.ts';
+import type { EpochFile } from '../epoch-file.ts';
 import { replicationLimits } from '../limits.ts';
 
 /** `log` only where it is open. */
 export interface WatchedFiles {
   readonly isOpen: boolean;
+  readonly epochs: Pick<EpochFile, 'tryAgain'>;
   readonly log: Pick<TransactionLog, 'isDiskFull' | 'lookForRoom'>;
 }
 
@@ -64,11 +66,12 @@ export class RoomWatch {
     return this.#shortage;
   }
 
-  /** The log looks, too: it is said to be full until it has found room. */
+  /** The log looks, too: it is said to be full until it has found room. So does the file of epochs. */
   async look(): Promise<void> {
     const { isOpen } = this.#files;
     this.#isLogFull = isOpen && this.#files.log.isDiskFull;
     if (isOpen) this.#files.log.lookForRoom();
+    await this.#files.epochs.tryAgain();
     this.#freeBytes = await this.#ask();
     const before = this.#shortage;
     this.#shortage = nextShortage(before, this.#freeBytes);
