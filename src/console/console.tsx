@@ -3,7 +3,7 @@
  * ends in the middle of something, the login comes back and everything that was typed is still there behind it.
  */
 import { render } from 'preact';
-import { useEffect, useMemo, useState } from 'preact/hooks';
+import { useEffect, useLayoutEffect, useMemo, useState } from 'preact/hooks';
 import type { ClusterPicture } from '../admin/picture/cluster-picture.ts';
 import { AccountPage } from './account.tsx';
 import { AddMachine } from './add-machine.tsx';
@@ -145,7 +145,8 @@ function Pages({ server, isLoggedIn, onLeave }: { server: Server; isLoggedIn: bo
 /** From the part of the address behind the #, so that a page can be kept, and the browser's way back works. */
 function usePlace(): readonly [page: keyof typeof pages, detail: string] {
   const [place, setPlace] = useState(location.hash);
-  useEffect(() => {
+  // At once: useEffect runs a frame later, and would miss a change in between.
+  useLayoutEffect(() => {
     const read = (): void => setPlace(location.hash);
     addEventListener('hashchange', read);
     return () => removeEventListener('hashchange', read);

@@ -3,12 +3,13 @@
  * from what is removed, and then they would begin at the top of the page again.
  */
 import type { ButtonHTMLAttributes, RefObject } from 'preact';
-import { useEffect, useRef } from 'preact/hooks';
+import { useLayoutEffect, useRef } from 'preact/hooks';
 
 /** For an element with `tabIndex={-1}` that comes in place of what had the focus. */
 export function useLostFocus<T extends HTMLElement>(isThere = true): RefObject<T | null> {
   const place = useRef<T>(null);
-  useEffect(() => {
+  // Not useEffect, which runs a frame later: a key that is pressed in between would begin at the top of the page.
+  useLayoutEffect(() => {
     if (isThere && document.activeElement === document.body) place.current?.focus();
   }, [isThere]);
   return place;
