@@ -7,9 +7,9 @@ import { Worker } from 'node:worker_threads';
 import type { ReaderQuestion, SearchReader } from '../../access/imap/large-message-search.ts';
 import type { Cancel, Clock } from '../../base/clock.ts';
 import { type Deferred, deferred } from '../../base/deferred.ts';
+import { KeyedTurnstile } from '../../base/keyed-turnstile.ts';
 import type { Logger } from '../../base/logger.ts';
 import { messageOf, Problem } from '../../base/problem.ts';
-import { Turnstile } from '../../base/turnstile.ts';
 import type { ToSearchReader } from './search-reader-thread.ts';
 
 export const searchReaderLimits = {
@@ -21,14 +21,12 @@ export const searchReaderLimits = {
 
 /** Messages live outside of V8's heap, and their texts inside. */
 const HEAP = { maxYoungGenerationSizeMb: 2, maxOldGenerationSizeMb: 192 };
-const ONE_AT_A_TIME = { maxInside: 1, maxInsideBytes: 0 };
 
 export class ThreadSearchReader {
   readonly #clock: Clock;
   readonly #logger: Logger;
-  readonly #all = new Turnstile(ONE_AT_A_TIME);
-  /** By mailbox: one of its questions stands in the line of all. */
-  readonly #lines = new Map<number, { readonly line: Turnstile; count: number }>();
+  /** By mailbox. */
+  readonly #turnstile = new KeyedTurnstile<number>(1);
   #worker: Worker | undefined;
   #answer: Deferred<readonly boolean[]> | undefined;
   #cancelEnd: Cancel = () => undefined;
@@ -38,17 +36,7 @@ export class ThreadSearchReader {
     this.#logger = logger;
   }
 
-  readonly search: SearchReader = async (question) => {
-    const own = this.#lines.get(question.mailboxId) ?? { line: new Turnstile(ONE_AT_A_TIME), count: 0 };
-    this.#lines.set(question.mailboxId, own);
-    own.count += 1;
-    try {
-      return await own.line.pass(0, () => this.#all.pass(0, () => this.#ask(question)));
-    } finally {
-      own.count -= 1;
-      if (own.count === 0) this.#lines.delete(question.mailboxId);
-    }
-  };
+  readonly search: SearchReader = (question) => this.#turnstile.pass(question.mailboxId, () => this.#ask(question));
 
   async #ask({ keys, internalDateMs, read }: ReaderQuestion): Promise<readonly boolean[]> {
     const { buffer: message } = await read();
