@@ -254,7 +254,7 @@ export class SmtpSession extends SMTPConnection {
   }
 }
 
-/** Behind so much of a message it is read on at once, whatever others send. Less than Node reads in one chunk. */
+/** Up to this size a message is read at once, whatever others send. It is less than one chunk of Node's. */
 const SHORT_MESSAGE_BYTES = 32 * 1024;
 /** For all connections, since they have one thread. */
 const turns = new SharedTurns();

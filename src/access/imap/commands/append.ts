@@ -6,10 +6,9 @@
  * they came.
  */
 import { isProblem } from '../../../base/problem.ts';
-import { BYTES_A_TURN } from '../../../base/turns.ts';
 import { parseInternalDate, parseMessageDate } from '../../../mail/internal-date.ts';
 import { mendContent } from '../../../mail/mended-content.ts';
-import { parseMessage, parseMessageInTurns } from '../../../mail/mime.ts';
+import { parseMessageInTurns } from '../../../mail/mime.ts';
 import { refuseSaidBefore } from '../../../store/command-memory.ts';
 import type { NewMessage } from '../../../store/mail-store.ts';
 import type { SessionLimits } from '../../limits.ts';
@@ -89,8 +88,7 @@ async function madeFit(
   let step = mending.next();
   for (; step.done !== true; step = mending.next()) if (slice.isOver()) await slice.step();
   const bytes = step.value;
-  const isLarge = bytes.length > BYTES_A_TURN;
-  const structure = isLarge ? await parseMessageInTurns(bytes, () => slice.step()) : parseMessage(bytes);
+  const structure = await parseMessageInTurns(bytes, () => slice.step());
   await slice.step();
   // RFC 4314 4: flags that may not be set are left out.
   const flags = given.flags & settable.flags;
