@@ -6,6 +6,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import type { Row } from '../src/admin/command.ts';
 import { loadConfig } from '../src/host/config.ts';
 import { AdminClient, findCluster } from '../src/main/administration/admin-client.ts';
 import type { DemoDescription } from '../src/main/demo/demo-file.ts';
@@ -62,10 +63,12 @@ export class DemoCluster {
     return loadConfig(data).clients?.address ?? this.description.address;
   }
 
+  async rowsOf(command: string): Promise<readonly Row[]> {
+    return (await new AdminClient(findCluster(this.folder)).run({ command, parameters: {} })).rows;
+  }
+
   async state(): Promise<GroupState> {
-    const client = new AdminClient(findCluster(this.folder));
-    const { rows } = await client.run({ command: 'Get-StorageGroup', parameters: {} });
-    const row = rows[0] ?? {};
+    const [row = {}] = await this.rowsOf('Get-StorageGroup');
     return {
       activeHost: String(row['ActiveCopy'] ?? ''),
       inSync: row['InSyncCopies'] as readonly string[],

@@ -17,6 +17,7 @@ export interface Place {
 
 const LINE = 'The quick brown fox jumps over the lazy dog, and nobody is awake to see it.\r\n';
 const PARTS = 250;
+const SESSIONS = 100;
 const ANSWER_TIMEOUT_MS = 60_000;
 const LARGEST_BYTES = 50_000_000;
 /** Of those who have stopped in the middle. */
@@ -58,16 +59,37 @@ export async function deliver(client: SmtpClient, user: string, mail: string): P
 }
 
 /** `text`: as it is on the wire. */
-function comes(text: () => string) {
+function comes(text: () => string, senders = 1) {
   return async (place: Place, begin: () => void): Promise<void> => {
     const mail = Buffer.from(`${text()}.\r\n`);
-    const socket = await atData(place);
+    const sockets = await Promise.all(Array.from({ length: senders }, () => atData(place)));
     begin();
-    socket.write(mail);
-    const reply = await socket.readLine();
-    if (!reply.startsWith('250')) throw new Error(`The mail is answered with ${reply}`);
+    for (const socket of sockets) socket.write(mail);
+    for (const socket of sockets) {
+      const reply = await socket.readLine();
+      if (!reply.startsWith('250')) throw new Error(`The mail is answered with ${reply}`);
+      socket.destroy();
+    }
+  };
+}
+
+/** So many messages in one APPEND. */
+function uploads(text: () => string, count = 1) {
+  return async (place: Place, begin: () => void): Promise<void> => {
+    const mail = text();
+    const command = Buffer.from(`b APPEND INBOX${` {${mail.length}+}\r\n${mail}`.repeat(count)}\r\n`);
+    const socket = await loggedIn(place);
+    begin();
+    socket.write(command);
+    await untilDone(socket, 'b');
     socket.destroy();
   };
+}
+
+async function untilDone(socket: LineSocket, tag: string): Promise<void> {
+  let line = await socket.readLine();
+  while (!line.startsWith(`${tag} `)) line = await socket.readLine();
+  if (!line.startsWith(`${tag} OK`)) throw new Error(`A command is answered with ${line}`);
 }
 
 /** One command on a message that was put there before. */
@@ -85,17 +107,20 @@ function ask(mail: () => string, command: string) {
 async function loggedIn({ address, ports, user, password }: Place): Promise<LineSocket> {
   const socket = await LineSocket.open(address, ports['imap'] ?? 0, ANSWER_TIMEOUT_MS);
   socket.write(`a LOGIN "${user}" "${password}"\r\n`);
-  while (!(await socket.readLine()).startsWith('a OK'));
+  await untilDone(socket, 'a');
   return socket;
 }
 
 /** Without waiting for any answer but the last. */
-async function flood(place: Place, begin: () => void): Promise<void> {
-  const socket = await loggedIn(place);
-  begin();
-  socket.write(`${'n NOOP\r\n'.repeat(100_000)}last NOOP\r\n`);
-  while (!(await socket.readLine()).startsWith('last OK'));
-  socket.destroy();
+function flood(sessions: number) {
+  return async (place: Place, begin: () => void): Promise<void> => {
+    const sockets: LineSocket[] = [];
+    while (sockets.length < sessions) sockets.push(await loggedIn(place));
+    begin();
+    for (const socket of sockets) socket.write(`${'n NOOP\r\n'.repeat(100_000 / sessions)}last NOOP\r\n`);
+    await Promise.all(sockets.map((socket) => untilDone(socket, 'last')));
+    for (const socket of sockets) socket.destroy();
+  };
 }
 
 /** A connection that may send its message now. */
@@ -156,11 +181,17 @@ export const DISTURBANCES: Readonly<Record<string, Disturbance>> = {
   },
   'a mail of 12 MB comes': comes(() => mailOf(12_000_000)),
   'a mail of 45 MB comes': comes(() => mailOf(45_000_000)),
+  '6 mails of 45 MB come at once': comes(() => mailOf(45_000_000), 6),
+  'APPEND of 45 MB': uploads(() => mailOf(45_000_000)),
+  'APPEND of 45 MB whose lines end in LF': uploads(() => mailOf(45_000_000).replaceAll('\r', '')),
+  'APPEND of 100 mails of 450 KB': uploads(() => mailOf(450_000), 100),
+  'FETCH of a mail of 45 MB': ask(() => mailOf(45_000_000), 'FETCH * BODY.PEEK[]'),
   'SEARCH for 75 words in a mail of 1 MB': ask(() => mailOf(1_000_000), `SEARCH * ${words.join(' ')}`),
   'SEARCH in a mail of 45 MB with umlauts': ask(mailWithUmlauts, 'SEARCH * BODY "keiner sieht, es"'),
   'FETCH of 250 choices of header fields': ask(mailWithParts, `FETCH * (${headers.join(' ')})`),
   'FETCH of 250 part headers': ask(mailWithParts, `FETCH * (${parts.join(' ')})`),
-  '1 MB of NOOPs at once': flood,
+  '1 MB of NOOPs at once': flood(1),
+  'the same in 100 sessions': flood(SESSIONS),
   'a mail of 12 MB whose lines are dots': comes(() => mailOf(12_000_000, '..\r\n')),
   'a mail with 99,000 header fields comes': comes(mailWithFields),
   'FETCH of some of 99,000 header fields': ask(mailWithFields, 'FETCH * (BODY.PEEK[HEADER.FIELDS (Subject)])'),

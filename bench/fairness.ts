@@ -1,14 +1,16 @@
 /**
  * What everybody else waits while one user does something that is much work: one client's NOOP every 20 ms, and a small
  * delivery to a third person every 100 ms. The longest of each is told, and whether anybody was cut off.
+ * At the end the processes say how long their turns were, and the cluster whether it has seen a takeover.
  */
 import { once } from 'node:events';
+import { availableParallelism } from 'node:os';
 import { Worker } from 'node:worker_threads';
 import { SmtpClient } from '../tests/support/smtp-client.ts';
 import { DemoCluster, pause } from './demo-cluster.ts';
 import { DISTURBANCES, deliver, logIn, type Place } from './disturbances.ts';
 import type { PartOptions } from './part.ts';
-import { forgetPeak, type ProcessFacts, peakBytes } from './processes.ts';
+import { forgetPeak, type ProcessFacts, peakBytes, stolenSeconds } from './processes.ts';
 import { type Cell, milliseconds, printTable, whole } from './table.ts';
 
 export const NOOP_EVERY_MS = 20;
@@ -16,6 +18,8 @@ export const DELIVERY_EVERY_MS = 100;
 export const SMALL_MAIL = 'Subject: small\r\n\r\nhello\r\n';
 /** What was begun is waited for. */
 const AFTERMATH_MS = 500;
+/** By then the processes tell of their last turns, too. */
+const TURNS_TOLD_MS = 11_000;
 /** Of these the largest memory is told. */
 const ROLES = ['copy', 'hub', 'access'];
 
@@ -25,30 +29,63 @@ interface Waits {
   readonly tookMs: number;
 }
 
-export async function benchFairness({ folder, only }: PartOptions): Promise<void> {
+export async function benchFairness({ folder, only, isBusy }: PartOptions): Promise<void> {
   const cluster = await DemoCluster.start(folder, 4);
+  const others = Array.from(
+    { length: isBusy ? availableParallelism() : 0 },
+    () => new Worker('for (;;);', { eval: true }),
+  );
   try {
     await cluster.settled();
-    const { address, ports, users } = cluster.description;
-    const places = users.map(({ address: user, password }) => ({ address, ports, user, password }));
-    const [reader, disturber, receiver] = places;
-    if (!reader || !disturber || !receiver) throw new Error('The cluster has too few users');
+    const before = await epochOf(cluster);
     const rows: Cell[][] = [];
-    for (const name of Object.keys(DISTURBANCES).filter((each) => each.toLowerCase().includes(only.toLowerCase()))) {
-      const processes = cluster.processes();
-      for (const { pid } of processes) forgetPeak(pid);
-      const { noopMs, deliveryMs, tookMs } = await measure({ reader, disturber, receiver }, name);
-      const peaks = ROLES.map((role) => whole(peakOf(processes, role) / 1e6));
-      rows.push([name, ...[noopMs, deliveryMs, tookMs].map(milliseconds), ...peaks]);
-    }
+    for (const name of Object.keys(DISTURBANCES).filter((each) => each.toLowerCase().includes(only.toLowerCase())))
+      rows.push(await rowOf(cluster, name));
     printTable(
-      'fairness: the longest that others wait while one user does this',
-      ['what', 'NOOP ms', 'delivery ms', 'it takes ms', ...ROLES.map((role) => `${role} MB`)],
+      `fairness: the longest that others wait while one user does this${isBusy ? ', with every core busy' : ''}`,
+      ['what', 'NOOP ms', 'delivery ms', 'it takes ms', ...ROLES.map((role) => `${role} MB`), 'stolen %'],
       rows,
     );
+    await printTurns(cluster);
+    process.stdout.write(`takeovers: ${(await epochOf(cluster)) - before}\n`);
   } finally {
+    await Promise.all(others.map((other) => other.terminate()));
     await cluster.stop();
   }
+}
+
+async function rowOf(cluster: DemoCluster, name: string): Promise<Cell[]> {
+  const { address, ports, users } = cluster.description;
+  const [reader, disturber, receiver] = users.map(({ address: user, password }) => ({
+    address,
+    ports,
+    user,
+    password,
+  }));
+  if (!reader || !disturber || !receiver) throw new Error('The cluster has too few users');
+  const processes = cluster.processes();
+  for (const { pid } of processes) forgetPeak(pid);
+  const [startMs, stolen] = [performance.now(), stolenSeconds()];
+  const { noopMs, deliveryMs, tookMs } = await measure({ reader, disturber, receiver }, name);
+  const stolenShare = (1_000 * (stolenSeconds() - stolen)) / (performance.now() - startMs) / availableParallelism();
+  const peaks = ROLES.map((role) => whole(peakOf(processes, role) / 1e6));
+  return [name, ...[noopMs, deliveryMs, tookMs].map(milliseconds), ...peaks, whole(100 * stolenShare)];
+}
+
+async function epochOf(cluster: DemoCluster): Promise<number> {
+  const [group] = await cluster.rowsOf('Get-StorageGroup');
+  return Number(group?.['Epoch']);
+}
+
+async function printTurns(cluster: DemoCluster): Promise<void> {
+  await pause(TURNS_TOLD_MS);
+  const columns = ['Server', 'Process', 'LongestTurnMilliseconds', 'TurnPercentile999Milliseconds'];
+  const rows = (await cluster.rowsOf('Get-ProcessStatus')).filter((row) => ROLES.includes(String(row['Process'])));
+  printTable(
+    'turns, as Get-ProcessStatus tells them; to reach: 20 ms',
+    ['host', 'process', 'longest ms', '99.9 % ms'],
+    rows.map((row) => columns.map((column) => String(row[column]))),
+  );
 }
 
 function peakOf(processes: readonly ProcessFacts[], role: string): number {

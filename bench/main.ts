@@ -6,6 +6,7 @@
  *   npm run bench -- log --quick                  shorter
  *   npm run bench -- imap --peer                  beside Dovecot
  *   npm run bench -- imap --peer --only search    these rows alone
+ *   npm run bench -- fairness --busy              while other programs want all cores
  *   npm run bench -- store --data /mnt/disk       on another disk than the one of the temporary folder
  *
  * Each of several parts runs in a process of its own: memory that one has used must not be counted as another's.
@@ -68,7 +69,7 @@ const PARTS: Readonly<Record<string, Part>> = {
 };
 
 const USAGE = `Usage
-  npm run bench -- PART... [--quick] [--peer] [--only TEXT] [--data DIR]
+  npm run bench -- PART... [--quick] [--peer] [--busy] [--only TEXT] [--data DIR]
 
 Parts
 ${Object.entries(PARTS)
@@ -78,6 +79,7 @@ ${Object.entries(PARTS)
 Options
   --quick       fewer rows, shorter times
   --peer        gives Dovecot the same work (imap, delivery); it must be installed
+  --busy        other programs want all cores meanwhile (fairness)
   --only TEXT   only the rows whose names contain TEXT (imap, fairness)
   --data DIR    measures the disk on which DIR lies (default: the system's temporary folder)
 `;
@@ -86,6 +88,7 @@ interface Choice {
   readonly names: readonly string[];
   readonly isQuick: boolean;
   readonly withPeer: boolean;
+  readonly isBusy: boolean;
   readonly only: string;
   readonly parent: string;
 }
@@ -96,6 +99,7 @@ function choose(words: readonly string[]): Choice {
     options: {
       quick: { type: 'boolean' },
       peer: { type: 'boolean' },
+      busy: { type: 'boolean' },
       only: { type: 'string', default: '' },
       data: { type: 'string' },
     },
@@ -103,8 +107,8 @@ function choose(words: readonly string[]): Choice {
   });
   const unknown = positionals.find((name) => !Object.hasOwn(PARTS, name));
   if (unknown !== undefined) throw new Error(`there is no part "${unknown}"`);
-  const [isQuick, withPeer] = [values.quick === true, values.peer === true];
-  return { names: positionals, isQuick, withPeer, only: values.only, parent: resolve(values.data ?? tmpdir()) };
+  const [isQuick, withPeer, isBusy] = [values.quick === true, values.peer === true, values.busy === true];
+  return { names: positionals, isQuick, withPeer, isBusy, only: values.only, parent: resolve(values.data ?? tmpdir()) };
 }
 
 async function runPart(name: string, { parent, ...how }: Choice): Promise<void> {
@@ -119,10 +123,11 @@ async function runPart(name: string, { parent, ...how }: Choice): Promise<void> 
   }
 }
 
-async function runApart(name: string, { isQuick, withPeer, only, parent }: Choice): Promise<void> {
+async function runApart(name: string, { isQuick, withPeer, isBusy, only, parent }: Choice): Promise<void> {
   const how = [
     ...(isQuick ? ['--quick'] : []),
     ...(withPeer ? ['--peer'] : []),
+    ...(isBusy ? ['--busy'] : []),
     ...(only === '' ? [] : ['--only', only]),
   ];
   const args = [fileURLToPath(import.meta.url), name, '--data', parent, ...how];

@@ -6,6 +6,8 @@ export interface PartOptions {
   readonly isQuick: boolean;
   /** The same work is given to the server that people compare us with. */
   readonly withPeer: boolean;
+  /** Other programs want all cores meanwhile. */
+  readonly isBusy: boolean;
   /** Only rows whose name contains this, in any case; '' for all. Parts that know no rows pay no heed to it. */
   readonly only: string;
 }

@@ -64,12 +64,18 @@ export function processorTimes(pid: number): ProcessorTimes {
 
 /** What all processors of the machine have worked since its start, for whomever; also what a hypervisor took away. */
 export function busySeconds(): number {
-  const [, user = 0, nice = 0, system = 0, , , irq = 0, softIrq = 0, steal = 0] = read('/proc/stat')
-    .split('\n', 1)
-    .join('')
-    .split(/\s+/)
-    .map(Number);
-  return (user + nice + system + irq + softIrq + steal) / TICKS_PER_SECOND;
+  const [user = 0, nice = 0, system = 0, , , irq = 0, softIrq = 0] = machineTicks();
+  return (user + nice + system + irq + softIrq) / TICKS_PER_SECOND + stolenSeconds();
+}
+
+/** For so long the hypervisor has given a processor to another machine, although this one had work for it. */
+export function stolenSeconds(): number {
+  return (machineTicks()[7] ?? 0) / TICKS_PER_SECOND;
+}
+
+/** proc_stat(5), the line `cpu`. */
+function machineTicks(): number[] {
+  return read('/proc/stat').split('\n', 1).join('').split(/\s+/).slice(1).map(Number);
 }
 
 function kindOf(isFirst: boolean, name: string): ThreadKind {

@@ -7,6 +7,8 @@ import { join } from 'node:path';
 import { KnownStructures } from '../src/access/imap/known-structures.ts';
 import { RecentRegistry } from '../src/access/imap/recent.ts';
 import { ImapSession } from '../src/access/imap/session.ts';
+import { SessionTurns } from '../src/access/imap/session-turns.ts';
+import { sessionLimits } from '../src/access/limits.ts';
 import { UploadRoom } from '../src/access/upload-room.ts';
 import { present } from '../src/base/assert.ts';
 import { silentLogger } from '../src/base/logger.ts';
@@ -48,7 +50,7 @@ export class BenchClient {
         return Promise.resolve();
       },
       close: () => undefined,
-      yieldTurn,
+      turns: new SessionTurns({ clock: machineClock, sliceMs: sessionLimits.sliceMs, yieldTurn }),
     });
   }
 

@@ -14,6 +14,7 @@ import { type Cancel, type Clock, sleep } from '../base/clock.ts';
 import type { Logger } from '../base/logger.ts';
 import { type Channel, frameLength } from '../base/network.ts';
 import { messageOf } from '../base/problem.ts';
+import type { SharedReading } from '../base/shared-reading.ts';
 import { type ActiveCopy, type CopyFinder, mayLackSince } from '../directory/copy-finder.ts';
 import type { CopyLanes } from '../directory/copy-lanes.ts';
 import { copyEndpoint, encodeHello, IMAP_SERVICE } from '../directory/copy-protocol.ts';
@@ -47,6 +48,8 @@ export const imapConnectionLimits = {
   highWaterBytes: 1024 * 1024,
   /** Bytes of the client that wait for its session, above which it is not read. Each connection may have as many. */
   unsentBytes: 64 * 1024,
+  /** Who sends more at once sends in bulk, and shares the turn with others who do. */
+  shortChunkBytes: 16 * 1024,
 };
 
 export interface ImapConnectionOptions {
@@ -58,6 +61,7 @@ export interface ImapConnectionOptions {
   readonly finders: readonly CopyFinder[];
   readonly lanes: CopyLanes;
   readonly unanswered: UnansweredRoom;
+  readonly reading: SharedReading;
   readonly clock: Clock;
   readonly logger: Logger;
 }
@@ -385,12 +389,14 @@ export class ImapConnection {
     const channel = this.#channel;
     if (channel === undefined) return;
     this.#say(channel, bytes);
-    if (channel.unsentBytes <= imapConnectionLimits.unsentBytes) return;
+    const { unsentBytes, shortChunkBytes } = imapConnectionLimits;
+    if (bytes.length <= shortChunkBytes && channel.unsentBytes <= unsentBytes) return;
     this.#socket.pause();
-    void channel.drained(imapConnectionLimits.unsentBytes).then(() => {
+    const readOn = (): void => {
       // A channel that ends is drained too. What was read before there is another one would go nowhere.
       if (this.#channel === channel) this.#socket.resume();
-    });
+    };
+    void channel.drained(unsentBytes).then(() => this.#options.reading.spend(bytes.length, readOn));
   }
 }
 

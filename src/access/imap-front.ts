@@ -10,6 +10,7 @@ import { ConnectionRoom } from '../base/connection-room.ts';
 import type { Logger } from '../base/logger.ts';
 import type { Network } from '../base/network.ts';
 import { messageOf } from '../base/problem.ts';
+import { SharedReading } from '../base/shared-reading.ts';
 import type { CopyFinder } from '../directory/copy-finder.ts';
 import { CopyLanes } from '../directory/copy-lanes.ts';
 import type { Logins } from './authentication.ts';
@@ -52,8 +53,12 @@ export interface ImapFront {
 /** Rejects with the system's error when a port cannot be bound. */
 export async function startImapFront(options: ImapFrontOptions): Promise<ImapFront> {
   const clients = new ClientSet(options);
-  const lanes = new CopyLanes(options.network, options.clock);
-  const unanswered = new UnansweredRoom();
+  const shared = {
+    ...options,
+    lanes: new CopyLanes(options.network, options.clock),
+    unanswered: new UnansweredRoom(),
+    reading: new SharedReading(options.clock),
+  };
   let secureContext = contextOf(options.certificate);
   const servers: net.Server[] = [];
   const close = async () => {
@@ -66,10 +71,7 @@ export async function startImapFront(options: ImapFrontOptions): Promise<ImapFro
     for (const { address, port, implicitTls } of options.listeners) {
       const server = net.createServer({ pauseOnConnect: false }, (socket) => {
         if (clients.hasRoomFor(socket))
-          clients.add(
-            socket,
-            new ImapConnection({ ...options, lanes, unanswered, socket, implicitTls, secureContext }),
-          );
+          clients.add(socket, new ImapConnection({ ...shared, socket, implicitTls, secureContext }));
         else clients.refuse(socket, implicitTls ? secureContext : undefined);
       });
       servers.push(server);

@@ -79,7 +79,7 @@ export interface SessionLimits {
   readonly outputBytes: number;
   /** A message leaves in pieces of this size. */
   readonly bodyPieceBytes: number;
-  /** A synchronous stretch of work ends after this long. */
+  /** A synchronous stretch of work ends after this long, of all sessions together (imap/session-turns.ts). */
   readonly sliceMs: number;
   /** Rows read from the store at once. */
   readonly rows: number;

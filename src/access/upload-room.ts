@@ -20,7 +20,7 @@ export const uploadLimits = {
   shareBytes: 64 * MIB,
   /** So much of one command needs no file, and does not wait. */
   inMemoryBytes: 256 * KIB,
-  /** Of those that come back from their files to be stored; there is room for the largest one. */
+  /** Of those that are looked through and stored at the same time; there is room for the largest one. */
   maxWholeBytes: 64 * MIB,
   silenceMs: 30_000,
   lookMs: 5_000,

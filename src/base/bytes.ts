@@ -54,12 +54,11 @@ export class ByteWriter {
 
   varint(value: number): this {
     assert(Number.isSafeInteger(value) && value >= 0, `Not a safe unsigned integer: ${value}`);
-    let rest = value;
-    while (rest >= 0x80) {
-      this.u8((rest % 0x80) + 0x80);
-      rest = Math.floor(rest / 0x80);
+    for (let rest = value; ; rest = Math.floor(rest / 0x80)) {
+      const at = this.#room(1);
+      this.#buffer[at] = rest < 0x80 ? rest : (rest % 0x80) + 0x80;
+      if (rest < 0x80) return this;
     }
-    return this.u8(rest);
   }
 
   /** Bytes as they are, without a length. */
@@ -94,7 +93,7 @@ export class ByteReader {
 
   constructor(bytes: Uint8Array, start = 0, end = bytes.length) {
     assert(start >= 0 && start <= end && end <= bytes.length, 'A reader needs a range inside its bytes');
-    this.#buffer = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
+    this.#buffer = Buffer.isBuffer(bytes) ? bytes : Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
     this.#offset = start;
     this.#end = end;
   }
@@ -117,7 +116,7 @@ export class ByteReader {
   }
 
   u8(): number {
-    return this.#buffer.readUInt8(this.#take(1));
+    return this.#buffer[this.#take(1)] as number;
   }
 
   u32(): number {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Lanes, laneLimits } from './lanes.ts';
-import type { Channel } from './network.ts';
+import { type Channel, type Frame, frameParts } from './network.ts';
 import { SeededRandom } from './random.ts';
 import { MemoryNetwork } from './testing/memory-network.ts';
 
@@ -122,4 +122,24 @@ test('lanes: the carrier ends: every lane does, on both sides, and one that is o
   await Promise.all(closed);
   await new Promise((resolve) => near.open().onClose(resolve));
   assert.equal(near.size, 0);
+});
+
+test('lanes: forty lanes have much to send: a short frame of a quiet one passes all that stands in line', () => {
+  const sent: Frame[] = [];
+  const full = { unsentBytes: laneLimits.carrierBytes, drained: () => new Promise(() => undefined) };
+  const carrier = {
+    ...full,
+    send: (frame: Frame) => sent.push(frame),
+    onFrame: () => undefined,
+    onClose: () => undefined,
+  };
+  const lanes = new Lanes({ carrier: carrier as unknown as Channel });
+  const [quiet, ...busy] = Array.from({ length: 41 }, () => lanes.open());
+  sent.length = 0;
+  for (const lane of busy) for (const length of [60_000, 10]) lane.send(Buffer.alloc(length));
+  quiet?.send(Buffer.from('a NOOP'));
+  assert.deepEqual(
+    sent.map((frame) => String(frameParts(frame).at(-1))),
+    ['a NOOP'],
+  );
 });

@@ -2,6 +2,7 @@
  * Many channels in one. Thousands of sessions between two hosts would each need a handshake, a socket and signs of
  * life; as lanes of one channel they need a few bytes. Lanes take turns, so that a long answer on one of them holds the
  * others up by a few frames, and each has a window of its own, so that one whose receiver is slow holds up nobody.
+ * A short frame of a lane that was quiet does not stand in line: somebody waits for it, and it costs the others nothing.
  *
  *     lane.send ──► queue of the lane ──(its window, its turn)──► carrier ══► queue of the other end ──► its handler
  *
@@ -23,6 +24,7 @@ export const laneLimits = {
   highWaterBytes: 256 * 1024,
   /** More than this does not wait in the carrier: there nobody takes turns any more. */
   carrierBytes: 512 * 1024,
+  shortFrameBytes: 4 * 1024,
   maxReasonBytes: 1_024,
 };
 
@@ -167,7 +169,9 @@ class Lane implements Channel {
     if (this.#over !== undefined) return;
     this.#outgoing.push({ frame, taken });
     this.#outgoingBytes += frameLength(frame);
-    if (this.#underWayBytes < laneLimits.windowBytes) this.#parts.ready();
+    const isShort = this.#outgoing.length === 1 && this.#outgoingBytes <= laneLimits.shortFrameBytes;
+    if (isShort && this.#underWayBytes < laneLimits.creditBytes) this.sendOne();
+    else if (this.#underWayBytes < laneLimits.windowBytes) this.#parts.ready();
   }
 
   /** True when there is more to send. */

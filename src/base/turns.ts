@@ -2,7 +2,6 @@
  * Work on a large message, in steps. The thread that has it serves everybody else as well: after each step they have
  * their turn, however large the message is.
  */
-import { crc32 } from './checksum.ts';
 
 /** A step over so many bytes takes about a millisecond. */
 export const BYTES_A_TURN = 1024 * 1024;
@@ -10,36 +9,19 @@ export const BYTES_A_TURN = 1024 * 1024;
 /** Lets everybody else have a turn. */
 export type GiveWay = () => Promise<void>;
 
-/** Copies the parts behind each other to the place `at` of `target`; each is let go of when it was copied. */
-export async function copyInTurns(
-  parts: readonly Uint8Array[],
-  target: Uint8Array,
-  giveWay: GiveWay,
-  at = 0,
-): Promise<void> {
-  const left = parts.toReversed();
-  let place = at;
-  let copied = 0;
-  for (let part = left.pop(); part !== undefined; part = left.pop()) {
-    const room = BYTES_A_TURN - copied;
-    if (part.length > room) left.push(part.subarray(room));
-    const step = part.subarray(0, room);
-    target.set(step, place);
-    place += step.length;
-    copied += step.length;
-    if (copied < BYTES_A_TURN) continue;
+/** Work that stops where others may have a turn, and gives its result at the end. */
+export type Steps<T> = Generator<undefined, T>;
+
+export async function inTurns<T>(steps: Steps<T>, giveWay: GiveWay): Promise<T> {
+  for (let step = steps.next(); ; step = steps.next()) {
+    if (step.done === true) return step.value;
     await giveWay();
-    copied = 0;
   }
 }
 
-export async function crc32InTurns(bytes: Uint8Array, giveWay: GiveWay): Promise<number> {
-  let checksum = 0;
-  for (let at = 0; at < bytes.length; at += BYTES_A_TURN) {
-    checksum = crc32(bytes.subarray(at, at + BYTES_A_TURN), checksum);
-    await giveWay();
-  }
-  return checksum;
+/** For what is short, or for a thread that serves nobody else. */
+export function atOnce<T>(steps: Steps<T>): T {
+  for (let step = steps.next(); ; step = steps.next()) if (step.done === true) return step.value;
 }
 
 /** Of a process: how long others waited for one turn's end. */

@@ -6,12 +6,12 @@ import { copyMethods } from './copy-protocol.ts';
 import { directoryLimits } from './limits.ts';
 
 /** Of who has the message. */
-export function pieceHandlers(message: Buffer): Readonly<Record<string, RpcHandler>> {
+export function pieceHandlers({ read }: Pick<ComingBytes, 'read'>): Readonly<Record<string, RpcHandler>> {
   return {
     [copyMethods.messagePiece]: (question) => {
       const reader = new ByteReader(question);
       const offset = reader.varint();
-      return message.subarray(offset, offset + reader.varint());
+      return read(offset, reader.varint());
     },
   };
 }

@@ -12,6 +12,8 @@ const FLAGS = ['--external-memory-accounted-in-global-limit', '--external-memory
 
 /** To be called early, once. */
 export function countBuffersAsHeap(): void {
+  // The room that this process was started with is for its main thread. Each further thread would take as much.
+  setFlagsFromString('--initial-old-space-size=0');
   if (Number.parseInt(process.versions.v8, 10) < FIRST_V8) return;
   for (const flag of FLAGS) setFlagsFromString(flag);
 }

@@ -1,5 +1,5 @@
 /** The real clock and the real randomness, for the processes of a host. */
-import { randomBytes, randomInt } from 'node:crypto';
+import { randomBytes, randomFillSync, randomInt } from 'node:crypto';
 import type { Cancel, Clock } from '../base/clock.ts';
 import type { Random } from '../base/random.ts';
 
@@ -18,9 +18,24 @@ export const machineClock: Clock = {
   },
 };
 
+/** To ask the system costs as much for 16 bytes as for 4,096, and every message needs an id. */
+const drawn = Buffer.alloc(4_096);
+const MAX_DRAWN_BYTES = 16;
+let usedBytes = drawn.length;
+
+function fewBytes(length: number): Buffer {
+  if (usedBytes + length > drawn.length) {
+    randomFillSync(drawn);
+    usedBytes = 0;
+  }
+  const bytes = Buffer.alloc(length);
+  usedBytes += drawn.copy(bytes, 0, usedBytes, usedBytes + length);
+  return bytes;
+}
+
 export const machineRandom: Random = {
   below: (bound) => randomInt(bound),
-  bytes: (length) => randomBytes(length),
+  bytes: (length) => (length <= MAX_DRAWN_BYTES ? fewBytes(length) : randomBytes(length)),
 };
 
 /** Lets the event loop take its turn: input, timers and other sessions go first. */

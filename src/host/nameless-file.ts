@@ -11,7 +11,6 @@ import { diskProblem } from './disk-problem.ts';
 import { makeFolder, removeFolder } from './folders.ts';
 
 const ACTION = 'keep a message that is coming';
-const READ_BYTES = 1024 * 1024;
 /** Of all files together. Beyond it a file that grows is synced, unless it has only little to write. */
 const MAX_UNSYNCED_BYTES = 16 * 1024 * 1024;
 const LEAST_SYNCED_BYTES = 256 * 1024;
@@ -66,7 +65,11 @@ function fileOf(handle: FileHandle, all: { unsyncedBytes: number }): NamelessFil
         countAsSynced();
         await handle.datasync();
       }),
-    read: (length) => inOrder(() => readAll(handle, length)),
+    read: (offset, length, memory) =>
+      inOrder(() => {
+        const thereBytes = Math.max(0, Math.min(length, sizeBytes - offset));
+        return fill(handle, offset, memory?.subarray(0, thereBytes) ?? Buffer.allocUnsafeSlow(thereBytes));
+      }),
     close: () => inOrder(() => handle.close().finally(countAsSynced)),
   };
 }
@@ -89,11 +92,10 @@ function dropFirst(chunks: Buffer[], bytes: number): void {
   if (rest > 0 && chunks[0] !== undefined) chunks[0] = chunks[0].subarray(rest);
 }
 
-async function readAll(handle: FileHandle, length: number): Promise<Buffer> {
-  const bytes = Buffer.allocUnsafeSlow(length);
-  for (let at = 0; at < length; ) {
-    const { bytesRead } = await handle.read(bytes, at, Math.min(READ_BYTES, length - at), at);
-    if (bytesRead === 0) throw new Error(`the file ends at ${at} of ${length} bytes`);
+async function fill(handle: FileHandle, offset: number, bytes: Buffer): Promise<Buffer> {
+  for (let at = 0; at < bytes.length; ) {
+    const { bytesRead } = await handle.read(bytes, at, bytes.length - at, offset + at);
+    if (bytesRead === 0) throw new Error(`the file ends at ${offset + at} of ${offset + bytes.length} bytes`);
     at += bytesRead;
   }
   return bytes;

@@ -137,3 +137,13 @@ test('address: any text: parse of print is the same address, and the key is stab
     { seed: 5321, numRuns: 1_000 },
   );
 });
+
+test('address: a short one, and the same with a domain that makes it long: both are addresses, or neither is', () => {
+  const text = fc.string({ unit: fc.constantFrom(...'aZ0_+-.@ \n\u212a'), maxLength: 9 });
+  const more = `.${'x'.repeat(63)}`;
+  const property = fc.property(text, text, (local, domain) => {
+    const short = parseAddress(`${local}@${domain}`);
+    assert.deepEqual(short && { ...short, domain: short.domain + more }, parseAddress(`${local}@${domain}${more}`));
+  });
+  fc.assert(property, { numRuns: 5_000 });
+});

@@ -14,8 +14,15 @@ export interface Address {
   readonly domain: string;
 }
 
+/** Nearly all are like this, and too short for any limit. A delivery asks about its addresses a dozen times. */
+const USUAL = /^[\w+-]+(?:\.[\w+-]+)*@[a-z\d]+(?:(?:-+|\.)[a-z\d]+)*$/i;
+
 /** The address that `text` is, without angle brackets; undefined when it is none (RFC 5321 4.1.2 Mailbox). */
 export function parseAddress(text: string): Address | undefined {
+  if (text.length <= MAX_DOMAIN_LABEL_CHARACTERS && USUAL.test(text)) {
+    const at = text.indexOf('@');
+    return { localPart: text.slice(0, at), domain: text.slice(at + 1) };
+  }
   if (text.length > MAX_ADDRESS_BYTES || !text.isWellFormed() || hasControl(text)) return undefined;
   if (Buffer.byteLength(text) > MAX_ADDRESS_BYTES) return undefined;
   const localEnd = text.startsWith('"') ? quotedStringEnd(text) : dotStringEnd(text);
@@ -74,11 +81,12 @@ function keyOf(localPart: string, domain: string): string {
   return fold(formatAddress({ localPart, domain }));
 }
 
+const BEYOND_ASCII = /[^\0-\x7f]/;
 const HAS_TWO_FORMS = /[^\0-\x7f]|(^|\.)xn--/;
 
 /** Folding once more changes nothing: lower-casing may leave a decomposed letter, which NFC then joins. */
 function fold(text: string): string {
-  return text.normalize('NFC').toLowerCase().normalize('NFC');
+  return BEYOND_ASCII.test(text) ? text.normalize('NFC').toLowerCase().normalize('NFC') : text.toLowerCase();
 }
 
 function hasControl(text: string): boolean {

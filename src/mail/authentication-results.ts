@@ -3,15 +3,17 @@
  * filters trust the one that begins with their own server's name. So a message from outside must not bring one that
  * does: such fields are left out before it is stored, and nothing else ever is.
  */
+import type { Steps } from '../base/turns.ts';
 import { canonicalDomain } from './address.ts';
 import { FieldNames } from './field-names.ts';
-import { findFields, headerText } from './header.ts';
+import { findFieldsInSteps, type HeaderField, headerText } from './header.ts';
 import { MAX_TRACE_WORD_BYTES } from './limits.ts';
 
 const RESULTS = new FieldNames(['authentication-results']);
 /** Of a value, as much as is looked at for the name, behind the comments that may stand before it. */
 const MAX_NAME_CHARACTERS = 1_000;
 const MAX_RESULTS_BYTES = 2_000;
+const FIELDS_A_TURN = 256;
 
 /**
  * `findings`: one for each method, such as `spf=pass smtp.mailfrom=a@b.test`; those that are too much are left out.
@@ -30,8 +32,12 @@ export function printResults(server: string, findings: readonly string[]): strin
 }
 
 /** The message without those of its fields that speak in the name of `server`; itself when there is none. */
-export function withoutForgedResults(message: Buffer, server: string): Buffer {
-  const forged = findFields(message, RESULTS).filter((field) => isBy(headerText(message, field), server));
+export function* withoutForgedResults(message: Buffer, server: string): Steps<Buffer> {
+  const forged: HeaderField[] = [];
+  for (const [index, field] of (yield* findFieldsInSteps(message, RESULTS)).entries()) {
+    if (isBy(headerText(message, field), server)) forged.push(field);
+    if ((index + 1) % FIELDS_A_TURN === 0) yield;
+  }
   if (forged.length === 0) return message;
   const starts = [0, ...forged.map(({ end }) => end)];
   const ends = [...forged.map(({ start }) => start), message.length];

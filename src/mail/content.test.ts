@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
 import { ContentScanner } from './content.ts';
+import { MAX_HEADER_BYTES, MAX_HEADER_FIELDS } from './limits.ts';
 import { assertLinear } from './testing/linear.ts';
 
 function scan(chunks: readonly (string | Buffer)[]): ContentScanner {
@@ -79,5 +80,19 @@ test('content: long and many lines: time in proportion to length', () => {
       const bytes = Buffer.from(unit.repeat(size));
       return () => scan([bytes]);
     });
+  }
+});
+
+test('content: a header at its limits, and one field or one byte beyond them: told apart, wherever it is cut', () => {
+  const fields = (count: number) => 'A: b\r\n folded\r\n'.repeat(count);
+  const bytes = (count: number) => `A: ${'b'.repeat(count - 5)}\r\n`;
+  for (const [header, isWithin] of [
+    [fields(MAX_HEADER_FIELDS), true],
+    [`${fields(MAX_HEADER_FIELDS)}no field\r\n`, false],
+    [bytes(MAX_HEADER_BYTES), true],
+    [bytes(MAX_HEADER_BYTES + 1), false],
+  ] as const) {
+    const scanner = scan([header.slice(0, 6), header.slice(6), '\r', '\nB: body\r\n']);
+    assert.deepEqual([scanner.isHeaderWithinLimits, scanner.headerBytes], [isWithin, header.length]);
   }
 });

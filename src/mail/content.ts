@@ -4,10 +4,13 @@
  * is accepted. Counting and looking only: nothing is ever repaired and passed on.
  */
 import { ControlBytes } from './control-bytes.ts';
+import { MAX_HEADER_BYTES, MAX_HEADER_FIELDS } from './limits.ts';
 
 const LF = 0x0a;
 const CR = 0x0d;
 const NUL = 0;
+const SPACE = 0x20;
+const TAB = 0x09;
 
 export class ContentScanner {
   #sizeBytes = 0;
@@ -15,6 +18,11 @@ export class ContentScanner {
   #isClean = true;
   #afterCr = false;
   #inHeader = true;
+  /** Of the header's lines that have ended, without the empty one. */
+  #headerBytes = 0;
+  /** Lines that are no fields count, too. */
+  #fieldCount = 0;
+  #isLineFolded = false;
   /** Bytes of the current line of the header so far. */
   #lineBytes = 0;
   /** Whether that line has begun like `received:` so far. */
@@ -27,6 +35,16 @@ export class ContentScanner {
   /** Received fields of the header, for the limit of hops (RFC 5321 6.3). */
   get receivedCount(): number {
     return this.#receivedCount;
+  }
+
+  /** Up to the empty line. */
+  get headerBytes(): number {
+    return this.#headerBytes + this.#lineBytes;
+  }
+
+  /** Whether all of the header means something (limits.ts). */
+  get isHeaderWithinLimits(): boolean {
+    return this.#fieldCount <= MAX_HEADER_FIELDS && this.headerBytes <= MAX_HEADER_BYTES;
   }
 
   /** False from the first bare CR, bare LF or NUL on. */
@@ -48,7 +66,15 @@ export class ContentScanner {
 
   /** Returns how many bytes belong to the header. */
   #addHeader(chunk: Buffer): number {
+    const controls = new ControlBytes(chunk);
     for (let index = 0; index < chunk.length; index++) {
+      if (!this.#receivedSoFar && !this.#afterCr) {
+        // The line's beginning has been seen: only its end is of interest.
+        const next = controls.next(index, chunk.length);
+        this.#lineBytes += next - index;
+        index = next;
+        if (index === chunk.length) break;
+      }
       const byte = chunk[index] as number;
       if (byte === LF) {
         if (this.#endLine()) return index + 1;
@@ -57,6 +83,7 @@ export class ContentScanner {
       if (byte === NUL) this.#isClean = false;
       if (this.#afterCr) this.#isClean = false;
       this.#afterCr = byte === CR;
+      if (this.#lineBytes === 0) this.#isLineFolded = this.#headerBytes > 0 && (byte === SPACE || byte === TAB);
       if (this.#receivedSoFar) this.#compareName(byte);
       this.#lineBytes += 1;
     }
@@ -82,6 +109,8 @@ export class ContentScanner {
   #endLine(): boolean {
     if (!this.#afterCr) this.#isClean = false;
     const isEmpty = this.#lineBytes === (this.#afterCr ? 1 : 0);
+    if (!isEmpty) this.#headerBytes += this.#lineBytes + 1;
+    if (!isEmpty && !this.#isLineFolded) this.#fieldCount += 1;
     this.#lineBytes = 0;
     this.#afterCr = false;
     this.#receivedSoFar = true;

@@ -149,3 +149,13 @@ test('decoded text: hostile markup and quotes: time in proportion to length', ()
     });
   }
 });
+
+test('decoded text: far more text than is wanted, in few or many bytes a character: as much as is wanted, and right', () => {
+  const line = 'ü'.repeat(25);
+  const quoted = `Content-Transfer-Encoding: quoted-printable\r\n\r\n${`${'=C3=BC'.repeat(12)}=\r\n`.repeat(5_000)}`;
+  for (const message of [`\r\n${`${line}\r\n`.repeat(5_000)}`, quoted, `\r\nü\r\n${'x'.repeat(90_000)}`])
+    for (const limit of [2_000, 2_001]) {
+      const text = decodedText(Buffer.from(message), limit);
+      assert.ok(text.length > 0.9 * limit && decodedText(Buffer.from(message)).startsWith(text));
+    }
+});

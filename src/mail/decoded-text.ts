@@ -11,7 +11,8 @@ import { type Charset, decodeCharset } from './charset.ts';
 import { decodedWords, decodeEncodedWords } from './encoded-word.ts';
 import { type HeaderField, headerText, parseHeader } from './header.ts';
 import { htmlText } from './html-text.ts';
-import { MAX_HTML_CHARACTERS, MAX_SEARCH_TEXT_CHARACTERS } from './limits.ts';
+import { MAX_HEADER_BYTES, MAX_HTML_CHARACTERS, MAX_SEARCH_TEXT_CHARACTERS } from './limits.ts';
+import type { MessageBytes } from './message-bytes.ts';
 import { type MessageStructure, type Part, parseMessage } from './mime.ts';
 import { decodedParameter, findParameter } from './parameters.ts';
 import { plainText } from './plain-text.ts';
@@ -27,12 +28,19 @@ export interface DecodedField {
 const APART = '\0';
 /** As far as browsers look for a page's charset. */
 const META_BYTES = 1_024;
+/** Of a long text so much is read for each character that is wanted; the second if the first was too little. */
+const USUAL_CHARACTER_BYTES = 2;
+/** A quoted-printable UTF-8 character: no encoding in use needs more. */
+const MAX_CHARACTER_BYTES = 12;
+/** RFC 5322 2.1.1. */
+const MAX_LINE_BYTES = 1_000;
+const LF = 0x0a;
 
 /**
  * `header`: the message's own one. `whole` is asked for the message only when the
  * header has bytes of an unnamed charset.
  */
-export function decodedHeader(header: Buffer, whole: () => Buffer): DecodedField[] {
+export function decodedHeader(header: Buffer, whole: () => MessageBytes): DecodedField[] {
   const charset = once(() => textCharset(parseMessage(header).root) ?? textCharset(parseMessage(whole()).root));
   return decodedFields(header, parseHeader(header), charset);
 }
@@ -41,7 +49,7 @@ export function decodedHeader(header: Buffer, whole: () => Buffer): DecodedField
  * The texts of a message, those of embedded messages and the headers of these included, and the names
  * of its parts; at most `limit` characters.
  */
-export function decodedText(bytes: Buffer, limit = MAX_SEARCH_TEXT_CHARACTERS): string {
+export function decodedText(bytes: MessageBytes, limit = MAX_SEARCH_TEXT_CHARACTERS): string {
   const texts: string[] = [];
   const room: Room = { characters: limit, htmlCharacters: MAX_HTML_CHARACTERS };
   const pending: OpenPart[] = [openMessage(bytes, parseMessage(bytes), false)];
@@ -66,14 +74,14 @@ interface Room {
 
 interface OpenPart {
   /** In which the part's offsets count. */
-  readonly bytes: Buffer;
+  readonly bytes: MessageBytes;
   readonly part: Part;
   readonly charset: Charset;
   /** The bytes are those of a message that was encoded within the one that is read. */
   readonly wasEncoded: boolean;
 }
 
-function openMessage(bytes: Buffer, { root }: MessageStructure, wasEncoded: boolean): OpenPart {
+function openMessage(bytes: MessageBytes, { root }: MessageStructure, wasEncoded: boolean): OpenPart {
   return { bytes, part: root, charset: once(() => textCharset(root)), wasEncoded };
 }
 
@@ -101,11 +109,15 @@ function contentText({ bytes, part }: OpenPart, room: Room): string {
   if (part.type !== 'text' && part.type !== 'message') return '';
   const isHtml = part.subtype === 'html';
   const limit = isHtml ? room.htmlCharacters : room.characters;
-  // No encoding in use needs more than twelve bytes (a quoted-printable UTF-8 character) for one character.
-  const end = Math.min(part.bodyEnd, part.bodyStart + limit * 12);
-  const content = decodeTransferEncoding(bytes.subarray(part.bodyStart, end), part.encoding);
-  const charset = namedCharset(part) ?? (isHtml ? metaCharset(content) : undefined);
-  const text = decodeCharset(content, charset).slice(0, limit);
+  const [usualEnd, farthestEnd] = [
+    part.bodyStart + limit * USUAL_CHARACTER_BYTES,
+    part.bodyStart + limit * MAX_CHARACTER_BYTES,
+  ];
+  const usual = usualEnd < part.bodyEnd ? textUpTo(bytes, part, usualEnd) : '';
+  const text = (usual.length > limit ? usual : textUpTo(bytes, part, Math.min(part.bodyEnd, farthestEnd))).slice(
+    0,
+    limit,
+  );
   if (isHtml) {
     room.htmlCharacters -= text.length;
     return htmlText(text);
@@ -113,6 +125,15 @@ function contentText({ bytes, part }: OpenPart, room: Room): string {
   if (part.subtype === 'plain') return plainText(text, isDelSp(part));
   // What came back of a mail that could not be delivered (RFC 6522), headers as they were written.
   return part.subtype.endsWith('headers') ? decodeEncodedWords(text) : text;
+}
+
+function textUpTo(bytes: MessageBytes, part: Part, end: number): string {
+  const written = bytes.subarray(part.bodyStart, end);
+  // Half a character at the end would make it look like another charset.
+  const linesEnd = end === part.bodyEnd ? 0 : written.lastIndexOf(LF) + 1;
+  const lines = linesEnd > 0 && written.length - linesEnd <= MAX_LINE_BYTES ? written.subarray(0, linesEnd) : written;
+  const content = decodeTransferEncoding(lines, part.encoding);
+  return decodeCharset(content, namedCharset(part) ?? (part.subtype === 'html' ? metaCharset(content) : undefined));
 }
 
 /** Undefined, too, when it is the one that stands for none. */
@@ -136,7 +157,8 @@ function isDelSp({ parameters }: Part): boolean {
 }
 
 function headerTextOf({ bytes, part, charset }: OpenPart): string {
-  return decodedFields(bytes, parseHeader(bytes, part.headerStart, part.headerEnd), charset)
+  const header = bytes.subarray(part.headerStart, Math.min(part.headerEnd, part.headerStart + MAX_HEADER_BYTES));
+  return decodedFields(header, parseHeader(header), charset)
     .map(({ lowerName, value }) => `${lowerName}: ${value}`)
     .join('\n');
 }

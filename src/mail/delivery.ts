@@ -5,6 +5,7 @@
  */
 import { assert } from '../base/assert.ts';
 import { ByteReader, ByteWriter } from '../base/bytes.ts';
+import type { Pieces } from '../base/pieces.ts';
 import { Problem } from '../base/problem.ts';
 
 export interface Delivery {
@@ -27,12 +28,9 @@ export interface Delivery {
   readonly isOutgoing?: true;
 }
 
-/** A message that is somewhere else, and is read from the beginning to the end. */
-export interface ComingBytes {
-  readonly sizeBytes: number;
+/** A message that is somewhere else. */
+export interface ComingBytes extends Pieces {
   readonly crc32: number;
-  /** Rejects when the other side is gone. */
-  readonly read: (offset: number, length: number) => Promise<Buffer>;
 }
 
 /** Of the whole message. */
@@ -66,9 +64,14 @@ const OUTCOMES = ['delivered', 'duplicate', 'refused'] as const;
 
 /**
  * Format u8 · id 16 bytes · acceptedMs u64 · sender · recipients · trace · structure · bytes; each run with its length.
- * In two parts: what stands before the message, and the message itself, which is not copied.
  */
-export function encodeDeliveryParts(delivery: Delivery): readonly [head: Buffer, bytes: Buffer] {
+export function encodeDelivery(delivery: Delivery): Buffer {
+  assert(delivery.coming === undefined, 'All of the message is here');
+  return Buffer.concat([encodeBeforeMessage(delivery), delivery.bytes]);
+}
+
+/** The same up to the length of the message. */
+export function encodeBeforeMessage(delivery: Delivery): Buffer {
   assert(delivery.deliveryId.length === deliveryLimits.idBytes, 'A delivery id has 16 bytes');
   assert(delivery.recipients.length <= deliveryLimits.maxRecipients, 'A delivery has a bounded number of recipients');
   const roomForTexts = 64 + 4 * (delivery.sender.length + delivery.trace.length) + 520 * delivery.recipients.length;
@@ -79,13 +82,7 @@ export function encodeDeliveryParts(delivery: Delivery): readonly [head: Buffer,
     .u64(delivery.acceptedMs);
   writer.string(delivery.sender).varint(delivery.recipients.length);
   for (const recipient of delivery.recipients) writer.string(recipient);
-  writer.string(delivery.trace).bytes(delivery.structure).varint(delivery.bytes.length);
-  return [writer.finish(), delivery.bytes];
-}
-
-/** The same as one. */
-export function encodeDelivery(delivery: Delivery): Buffer {
-  return Buffer.concat(encodeDeliveryParts(delivery));
+  return writer.string(delivery.trace).bytes(delivery.structure).varint(sizeOf(delivery)).finish();
 }
 
 /** Problem('Malformed'). Message, structure and id are views into `encoded`, not copies. */

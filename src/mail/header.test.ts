@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
+import { atOnce } from '../base/turns.ts';
 import { FieldNames } from './field-names.ts';
 import { chooseFields, findField, findFields, findHeaderEnd, headerText, parseHeader } from './header.ts';
 import { MAX_HEADER_FIELDS } from './limits.ts';
@@ -108,7 +109,7 @@ test('header: fields looked for by name: are those of the whole header that have
       assert.deepEqual(findFields(header, names), named);
       const chosen = all.filter((field) => named.includes(field) !== not);
       const text = chosen.map(({ start, end }) => header.toString('latin1', start, end)).join('');
-      assert.equal(chooseFields(header, names, not).toString(), `${text.replace(/[^\n]$/, '$&\r\n')}\r\n`);
+      assert.equal(atOnce(chooseFields(header, names, not)).toString(), `${text.replace(/[^\n]$/, '$&\r\n')}\r\n`);
     }),
     { numRuns: 500 },
   );

@@ -3,6 +3,7 @@
  * only few of the values are ever read as text. What is no field (a line without a colon, an mbox "From " line, a
  * continuation of nothing) is passed over: stored mail cannot be refused any more. Lines may end in a bare LF.
  */
+import { atOnce, BYTES_A_TURN, type Steps } from '../base/turns.ts';
 import { ControlBytes } from './control-bytes.ts';
 import type { FieldNames } from './field-names.ts';
 import { MAX_HEADER_BYTES, MAX_HEADER_FIELDS } from './limits.ts';
@@ -27,36 +28,54 @@ const SPACE = 0x20;
 const TAB = 0x09;
 const COLON = 0x3a;
 const CRLF = Buffer.from('\r\n');
+/** As much work as BYTES_A_TURN of other bytes. */
+const FIELDS_A_TURN = 4_096;
 
 /** The fields between `start` and `end`, up to the empty line if there is one, within the limits. */
 export function parseHeader(bytes: Buffer, start = 0, end = bytes.length): HeaderField[] {
   const fields: HeaderField[] = [];
-  walkFields(bytes, start, end, (from, nameEnd, to) => {
+  const walk = new FieldWalk(bytes, start, end, (from, nameEnd, to) => {
     fields.push(readField(bytes, bytes.toString('latin1', from, nameEnd).toLowerCase(), from, to));
   });
+  while (walk.goesOn());
   return fields;
 }
 
 /** Those of them that have one of these names. The others cost next to nothing. */
 export function findFields(bytes: Buffer, names: FieldNames, start = 0, end = bytes.length): HeaderField[] {
+  return atOnce(findFieldsInSteps(bytes, names, start, end));
+}
+
+export function* findFieldsInSteps(
+  bytes: Buffer,
+  names: FieldNames,
+  start = 0,
+  end = bytes.length,
+): Steps<HeaderField[]> {
   const fields: HeaderField[] = [];
-  walkFields(bytes, start, end, (from, nameEnd, to) => {
+  const walk = new FieldWalk(bytes, start, end, (from, nameEnd, to) => {
     const lowerName = names.at(bytes, from, nameEnd);
     if (lowerName !== undefined) fields.push(readField(bytes, lowerName, from, to));
   });
+  while (walk.goesOn()) yield;
   return fields;
 }
 
 /** The fields with these names, or `not` with them, byte for byte in their order, and an empty line behind them. */
-export function chooseFields(header: Buffer, names: FieldNames, not: boolean): Buffer {
-  const runs: { readonly start: number; end: number }[] = [];
-  walkFields(header, 0, header.length, (start, nameEnd, end) => {
+export function* chooseFields(header: Buffer, names: FieldNames, not: boolean): Steps<Buffer> {
+  const chosen: Buffer[] = [];
+  let [runStart, runEnd] = [0, 0];
+  const endRun = (): unknown => runEnd > runStart && chosen.push(header.subarray(runStart, runEnd));
+  const walk = new FieldWalk(header, 0, header.length, (start, nameEnd, end) => {
     if ((names.at(header, start, nameEnd) === undefined) !== not) return;
-    const last = runs.at(-1);
-    if (last?.end === start) last.end = end;
-    else runs.push({ start, end });
+    if (start > runEnd) {
+      endRun();
+      runStart = start;
+    }
+    runEnd = end;
   });
-  const chosen = runs.map(({ start, end }) => header.subarray(start, end));
+  while (walk.goesOn()) yield;
+  endRun();
   if ((chosen.at(-1)?.at(-1) ?? LF) !== LF) chosen.push(CRLF);
   return Buffer.concat([...chosen, CRLF]);
 }
@@ -64,31 +83,35 @@ export function chooseFields(header: Buffer, names: FieldNames, not: boolean): B
 /** `end` of a field is behind its last line end. */
 type OnField = (start: number, nameEnd: number, end: number) => void;
 
-function walkFields(bytes: Buffer, start: number, end: number, onField: OnField): void {
-  const stop = Math.min(end, start + MAX_HEADER_BYTES);
-  const controls = new ControlBytes(bytes);
-  for (let position = start, count = 0; position < stop && count < MAX_HEADER_FIELDS; ) {
-    if (isEmptyLine(bytes, position, stop)) break;
-    const fieldEnd = foldedLineEnd(bytes, controls, position, stop);
-    const nameEnd = nameEndOf(bytes, position, fieldEnd);
-    if (nameEnd > position) {
-      count += 1;
-      onField(position, nameEnd, fieldEnd);
-    }
-    position = fieldEnd;
-  }
-}
+class FieldWalk {
+  readonly #bytes: Buffer;
+  readonly #stop: number;
+  readonly #onField: OnField;
+  #position: number;
+  #count = 0;
 
-/** Whether `parseHeader` gets to the end of a message's header. Lines that are no fields count as fields here. */
-export function isHeaderWithinLimits(message: Buffer): boolean {
-  const stop = Math.min(message.length, MAX_HEADER_BYTES + 1);
-  const controls = new ControlBytes(message);
-  let position = 0;
-  for (let fields = 0; fields <= MAX_HEADER_FIELDS && position <= MAX_HEADER_BYTES; fields++) {
-    if (position === message.length || isEmptyLine(message, position, message.length)) return true;
-    position = foldedLineEnd(message, controls, position, stop);
+  constructor(bytes: Buffer, start: number, end: number, onField: OnField) {
+    this.#bytes = bytes;
+    this.#stop = Math.min(end, start + MAX_HEADER_BYTES);
+    this.#onField = onField;
+    this.#position = start;
   }
-  return false;
+
+  /** Takes one step. False: that was the last one. */
+  goesOn(): boolean {
+    const [bytes, stop, stepEnd] = [this.#bytes, this.#stop, this.#position + BYTES_A_TURN];
+    const controls = new ControlBytes(bytes);
+    for (let lines = 0; lines < FIELDS_A_TURN && this.#position < stepEnd; lines++) {
+      const position = this.#position;
+      if (position >= stop || this.#count >= MAX_HEADER_FIELDS || isEmptyLine(bytes, position, stop)) return false;
+      this.#position = foldedLineEnd(bytes, controls, position, stop);
+      const nameEnd = nameEndOf(bytes, position, this.#position);
+      if (nameEnd === position) continue;
+      this.#count += 1;
+      this.#onField(position, nameEnd, this.#position);
+    }
+    return true;
+  }
 }
 
 /** Offset behind the empty line that ends the header starting at `start`; `end` when there is none. */

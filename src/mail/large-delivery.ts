@@ -3,35 +3,75 @@
  * it asks for the rest piece by piece: so no more of it is under way than is being written.
  */
 import { ByteWriter } from '../base/bytes.ts';
-import { type Frame, frameParts } from '../base/network.ts';
-import { crc32InTurns, type GiveWay } from '../base/turns.ts';
-import { type ComingBytes, type Delivery, decodeAnnouncedDelivery, decodeDelivery } from './delivery.ts';
+import { type Frame, frameLength, frameParts } from '../base/network.ts';
+import { crc32OfPieces, piecesOf, wholeOf } from '../base/pieces.ts';
+import type { GiveWay } from '../base/turns.ts';
+import {
+  type ComingBytes,
+  type Delivery,
+  decodeAnnouncedDelivery,
+  decodeDelivery,
+  encodeBeforeMessage,
+} from './delivery.ts';
 
 /** Enough to see how it begins. */
 const FIRST_BYTES = 1_024;
 
-export interface SplitDelivery {
+export interface LargeDelivery {
   /** Everything before the message. */
   readonly head: Uint8Array;
-  readonly bytes: Buffer;
+  readonly message: ComingBytes;
 }
 
-/** `encoded`: as of encodeDelivery, or its parts. */
-export function splitDelivery(encoded: Frame): SplitDelivery {
-  const [first = Buffer.alloc(0), second] = frameParts(encoded);
-  if (second !== undefined) return { head: first, bytes: Buffer.from(second.buffer, second.byteOffset, second.length) };
-  const { bytes } = decodeDelivery(first);
-  return { head: first.subarray(0, first.length - bytes.length), bytes };
+/** What is handed to a copy: encodeDelivery's bytes, also in parts, or a message that is not in memory. */
+export type Parcel = Frame | LargeDelivery;
+
+/** The message is not copied. */
+export function parcelOf(delivery: Delivery): Parcel {
+  const head = encodeBeforeMessage(delivery);
+  return delivery.coming === undefined ? [head, delivery.bytes] : { head, message: delivery.coming };
 }
 
-/** crc32 of the message u32 · what stands before it · its first bytes. */
-export async function announceDelivery({ head, bytes }: SplitDelivery, giveWay: GiveWay): Promise<Frame> {
-  const checksum = await crc32InTurns(bytes, giveWay);
-  return [new ByteWriter(4).u32(checksum).finish(), head, bytes.subarray(0, FIRST_BYTES)];
+export function isInMemory(parcel: Parcel): parcel is Frame {
+  return !('message' in parcel);
+}
+
+export function parcelBytes(parcel: Parcel): number {
+  return isInMemory(parcel) ? frameLength(parcel) : parcel.head.length + parcel.message.sizeBytes;
+}
+
+/** For a copy that takes it in pieces. */
+export async function asLarge(parcel: Parcel, giveWay: GiveWay): Promise<LargeDelivery> {
+  if (!isInMemory(parcel)) return parcel;
+  const [first = Buffer.alloc(0), second] = frameParts(parcel);
+  const bytes =
+    second === undefined ? decodeDelivery(first).bytes : Buffer.from(second.buffer, second.byteOffset, second.length);
+  const pieces = piecesOf(bytes);
+  const head = second === undefined ? first.subarray(0, first.length - bytes.length) : first;
+  return { head, message: { ...pieces, crc32: await crc32OfPieces(pieces, giveWay) } };
+}
+
+/** For one that does not. Problems as of Pieces. */
+export async function asFrame(parcel: Parcel, giveWay: GiveWay): Promise<Frame> {
+  return isInMemory(parcel) ? parcel : [parcel.head, await wholeOf(parcel.message, giveWay)];
+}
+
+/** crc32 of the message u32 · what stands before it · its first bytes. Problems as of Pieces. */
+export async function announceDelivery({ head, message }: LargeDelivery): Promise<Frame> {
+  return [new ByteWriter(4).u32(message.crc32).finish(), head, await message.read(0, FIRST_BYTES)];
 }
 
 /** `readerOf` gives what asks for a message of that size. Problem('Malformed') */
 export function readAnnouncement(encoded: Buffer, readerOf: (sizeBytes: number) => ComingBytes['read']): Delivery {
   const { sizeBytes, ...delivery } = decodeAnnouncedDelivery(encoded.subarray(4));
   return { ...delivery, coming: { sizeBytes, crc32: encoded.readUInt32LE(0), read: readerOf(sizeBytes) } };
+}
+
+/** The same with all of its bytes in memory. Problems as of Pieces. */
+export async function madeWhole<T extends Pick<Delivery, 'bytes' | 'coming'>>(
+  message: T,
+  giveWay: GiveWay,
+): Promise<T> {
+  const { coming } = message;
+  return coming === undefined ? message : { ...message, bytes: await wholeOf(coming, giveWay), coming: undefined };
 }

@@ -1,8 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
+import { piecesOf } from '../base/pieces.ts';
+import { BYTES_A_TURN } from '../base/turns.ts';
 import { ContentScanner } from './content.ts';
-import { mendedContent } from './mended-content.ts';
+import { mendedContent, mendPieces } from './mended-content.ts';
 import { assertLinear } from './testing/linear.ts';
 
 function mended(text: string): string {
@@ -62,5 +64,20 @@ test('mended content: long and many lines: time in proportion to length', () => 
       const bytes = Buffer.from(unit.repeat(size));
       return () => mendedContent(bytes);
     });
+  }
+});
+
+test('mended content: what is wrong stands where one piece ends and the next begins: the same as of the whole', async () => {
+  const before = `A: ${'x'.repeat(BYTES_A_TURN - 4)}`;
+  for (const rest of ['\r\n\r\n', '\r\r\n', '\rx', '\rx\n', 'x\n', '\0\r', 'xx\r']) {
+    const bytes = Buffer.from(before + rest);
+    const pieces: Buffer[] = [];
+    const put = async (piece: Buffer) => void pieces.push(piece);
+    const wasMended = await mendPieces(piecesOf(bytes), put, async () => undefined);
+    assert.equal(wasMended, mendedContent(bytes) !== bytes);
+    assert.ok(
+      Buffer.concat(wasMended ? pieces : [bytes, ...pieces]).equals(mendedContent(bytes)),
+      JSON.stringify(rest),
+    );
   }
 });

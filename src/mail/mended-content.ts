@@ -10,51 +10,47 @@
  *                            byte, and a line end there would cut a field in two: it becomes a space
  *   NUL                      a space: lengths stay, and 7-bit text stays 7-bit
  */
+import { eachPiece, type Pieces } from '../base/pieces.ts';
+import type { GiveWay } from '../base/turns.ts';
+import { ContentScanner } from './content.ts';
 
 const NUL = 0x00;
 const LF = 0x0a;
 const CR = 0x0d;
 const SPACE = 0x20;
 
-/** Bytes looked at in one step. */
-const STEP_BYTES = 256 * 1024;
+/** Bytes that are mended in one step. */
+const STEP_BYTES = 128 * 1024;
 
-/**
- * Gives the mended message at the end, `bytes` itself when nothing is wrong; between its steps others may have a turn.
- */
-export function* mendContent(bytes: Buffer): Generator<void, Buffer> {
-  for (let start = 0; start < bytes.length; start += STEP_BYTES) {
-    if (!isClean(bytes, start, Math.min(bytes.length, start + STEP_BYTES))) return yield* mend(bytes);
-    yield;
-  }
-  return bytes;
-}
-
-/** The same in one go. */
+/** `bytes` itself when nothing is wrong. */
 export function mendedContent(bytes: Buffer): Buffer {
-  const steps = mendContent(bytes);
-  for (let step = steps.next(); ; step = steps.next()) if (step.done === true) return step.value;
-}
-
-function isClean(bytes: Buffer, start: number, end: number): boolean {
-  for (let at = start; at < end; at++) {
-    const byte = bytes[at] as number;
-    if (byte > CR) continue;
-    if (byte === NUL) return false;
-    if (byte === LF && bytes[at - 1] !== CR) return false;
-    if (byte === CR && bytes[at + 1] !== LF) return false;
-  }
-  return true;
-}
-
-function* mend(bytes: Buffer): Generator<void, Buffer> {
+  const scanner = new ContentScanner();
+  scanner.add(bytes);
+  scanner.finish();
+  if (scanner.isClean) return bytes;
   const mender = new Mender(bytes.includes(LF));
-  const parts: Buffer[] = [];
-  for (let start = 0; start < bytes.length; start += STEP_BYTES) {
-    parts.push(mender.add(bytes.subarray(start, start + STEP_BYTES)));
-    yield;
+  return Buffer.concat([...mender.inSteps(bytes), mender.finish()]);
+}
+
+/** The same of a large message, which `put` gets piece by piece. False: nothing is wrong, and it gets nothing. */
+export async function mendPieces(
+  message: Pieces,
+  put: (piece: Buffer) => Promise<void>,
+  giveWay: GiveWay,
+): Promise<boolean> {
+  const scanner = new ContentScanner();
+  let hasLf = false;
+  for await (const piece of eachPiece(message, giveWay)) {
+    if (scanner.isClean) scanner.add(piece);
+    hasLf ||= piece.includes(LF);
+    if (hasLf && !scanner.isClean) break;
   }
-  return Buffer.concat([...parts, mender.finish()]);
+  scanner.finish();
+  if (scanner.isClean) return false;
+  const mender = new Mender(hasLf);
+  for await (const piece of eachPiece(message, giveWay)) for (const mended of mender.inSteps(piece)) await put(mended);
+  await put(mender.finish());
+  return true;
 }
 
 class Mender {
@@ -71,10 +67,16 @@ class Mender {
     this.#crIsStray = hasLf;
   }
 
-  add(piece: Buffer): Buffer {
+  *inSteps(bytes: Buffer): Generator<Buffer> {
+    for (let start = 0; start < bytes.length; start += STEP_BYTES)
+      yield this.#add(bytes.subarray(start, start + STEP_BYTES));
+  }
+
+  #add(piece: Buffer): Buffer {
     this.#output = Buffer.allocUnsafe(2 * (piece.length + this.#openCrs));
     this.#length = 0;
-    for (const byte of piece) {
+    for (let at = 0; at < piece.length; at++) {
+      const byte = piece[at] as number;
       if (byte === CR) this.#openCrs++;
       else if (byte === LF) this.#endLine();
       else {

@@ -1,5 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import fc from 'fast-check';
+import type { Pieces } from '../base/pieces.ts';
 import { BYTES_A_TURN } from '../base/turns.ts';
 import { MAX_PART_DEPTH, MAX_PARTS } from './limits.ts';
 import { type MessageStructure, type Part, parseMessage, parseMessageInTurns } from './mime.ts';
@@ -363,4 +365,56 @@ test('mime: very short lines, or very many parts: a turn has a bounded number of
     assert.ok(text.length < BYTES_A_TURN && turns >= 20, `${turns} turns for others`);
     assert.equal(structure.root.bodyEnd, text.length);
   }
+});
+
+/** As a file gives them: in the memory that was offered, so that nothing of an earlier window is left. */
+function inFile(bytes: Buffer, asked: number[] = []): Pieces {
+  const read: Pieces['read'] = async (offset, length, memory = Buffer.alloc(length)) => {
+    asked.push(length);
+    return memory.fill('-').subarray(0, bytes.copy(memory, 0, offset, offset + length));
+  };
+  return { sizeBytes: bytes.length, read };
+}
+
+const noTurn = async (): Promise<void> => undefined;
+const LONG_BOUNDARY = 'c'.repeat(1_000);
+const WORDS = [
+  ...['\r\n', '\r\n', '\n', '\r', '--', '--b', '\r\n--b\r\n', '\r\n--b--', 'Subject: s\r\n', ' fold', 'x'.repeat(700)],
+  ...['Content-Type: message/rfc822\r\n', 'Content-Type: multipart/digest; boundary=b\r\n', `\n--${LONG_BOUNDARY}`],
+  `Content-Type: multipart/mixed; boundary=${LONG_BOUNDARY}\r\n`,
+];
+
+test('mime: windows end anywhere, in headers, delimiters and long lines: the structure is that of the whole', async () => {
+  const words = fc.array(fc.constantFrom(...WORDS), { maxLength: 80, size: 'max' });
+  const property = fc.asyncProperty(words, fc.integer({ min: 1, max: 1_500 }), async (all, windowBytes) => {
+    const bytes = Buffer.from(`Content-Type: multipart/mixed; boundary=b\r\n${all.join('')}`);
+    const whole = parseMessage(bytes);
+    assert.deepEqual(await parseMessageInTurns(inFile(bytes), noTurn, windowBytes), whole);
+    assert.deepEqual(await parseMessageInTurns(bytes, noTurn, windowBytes), whole);
+  });
+  await fc.assert(property, { numRuns: 400 });
+});
+
+test('mime: a large message in a file: no more than a window of it is asked for, and hardly any byte twice', async () => {
+  const part = `--b\r\nContent-Type: image/png\r\n\r\n${'x'.repeat(2 * BYTES_A_TURN)}\r\n${'a line\r\n'.repeat(100_000)}`;
+  const bytes = Buffer.from(`Content-Type: multipart/mixed; boundary=b\r\n\r\n${part.repeat(3)}--b--\r\n`);
+  const asked: number[] = [];
+  assert.deepEqual(await parseMessageInTurns(inFile(bytes, asked), noTurn), parseMessage(bytes));
+  assert.ok(Math.max(...asked) < 1.01 * BYTES_A_TURN);
+  assert.ok(asked.reduce((sum, length) => sum + length) < 1.01 * bytes.length);
+});
+
+test('mime: a header of 99,000 fields: it is gone through in many turns, also the second time', async () => {
+  let turns = 0;
+  const bytes = Buffer.from(`${'A: b\r\n'.repeat(99_000)}Subject: last\r\n\r\n`);
+  const { envelope } = await parseMessageInTurns(bytes, async () => void turns++);
+  assert.equal(envelope.subject, 'last');
+  assert.ok(turns >= 24, `${turns} turns for others`);
+});
+
+test('mime: a part says that it is a message, and a delimiter ends its header: the message in it is empty', () => {
+  const lines = ['Content-Type: multipart/mixed; boundary=b', '', '--b', 'Content-Type: message/rfc822', '--b--'];
+  const [part] = parse(lines).structure.root.children;
+  const inner = part?.message?.root;
+  assert.deepEqual([inner?.type, inner?.headerStart, inner?.bodyEnd], ['text', part?.bodyStart, part?.bodyStart]);
 });

@@ -4,19 +4,24 @@
  * closed. Nothing is copied or decoded, and no line is visited again, so a message costs time in proportion to its
  * length whatever its author intended.
  *
+ * The scan sees a window of the message, and asks for the next one. Only a header that does not lie in one window is
+ * asked for again, as a whole. So a message in a file is never in memory.
+ *
  * A message is parsed once, when it is accepted, and its structure is stored with it for good. A better parser
  * does not touch what an older one has stored: RFC 3501 2.3.1.1 lets nothing but the flags of a UID change,
  * and clients have kept the old numbers of its parts. Searching reads the bytes anew (search-text.ts), so what
  * a person looks for is found there, too.
  */
-import { present } from '../base/assert.ts';
+import { assert, present } from '../base/assert.ts';
+import { type Pieces, piecesOf } from '../base/pieces.ts';
 import { BYTES_A_TURN, type GiveWay } from '../base/turns.ts';
 import { OpenBoundaries } from './boundaries.ts';
 import { ControlBytes } from './control-bytes.ts';
 import { ENVELOPE_FIELDS, type Envelope, readEnvelope } from './envelope.ts';
 import { FieldNames } from './field-names.ts';
-import { findFields } from './header.ts';
-import { MAX_BOUNDARY_BYTES, MAX_PART_DEPTH, MAX_PARTS } from './limits.ts';
+import { findFieldsInSteps } from './header.ts';
+import { MAX_BOUNDARY_BYTES, MAX_HEADER_BYTES, MAX_PART_DEPTH, MAX_PARTS } from './limits.ts';
+import type { MessageBytes } from './message-bytes.ts';
 import { type ContentType, parameterBytes } from './parameters.ts';
 import { EMBEDDED_MESSAGE, MIME_FIELDS, type PartFields, PLAIN_TEXT, readPartFields } from './part-fields.ts';
 
@@ -45,23 +50,47 @@ export interface Part extends PartFields {
 }
 
 /** Never throws. Beyond 100 levels or 10,000 parts everything is application/octet-stream. */
-export function parseMessage(bytes: Buffer): MessageStructure {
-  const scanner = new StructureScanner(bytes);
-  for (;;) {
-    const structure = scanner.scanOn();
-    if (structure !== undefined) return structure;
+export function parseMessage(bytes: MessageBytes): MessageStructure {
+  const isHere = Buffer.isBuffer(bytes);
+  const memory = isHere ? undefined : Buffer.allocUnsafeSlow(BYTES_A_TURN + MARGIN_BYTES);
+  const scan = new StructureScanner(bytes.length, isHere ? bytes : NOTHING, BYTES_A_TURN).scan();
+  for (let step = scan.next(); ; ) {
+    if (step.done === true) return step.value;
+    const wanted = step.value;
+    if (!wanted) step = scan.next();
+    else step = scan.next(bytes.subarray(wanted.start, wanted.end, wanted.isWindow ? memory : undefined));
   }
 }
 
-/** The same, with turns for others in it. */
-export async function parseMessageInTurns(bytes: Buffer, giveWay: GiveWay): Promise<MessageStructure> {
-  const scanner = new StructureScanner(bytes);
-  for (;;) {
-    const structure = scanner.scanOn();
-    if (structure !== undefined) return structure;
+/** The same, with turns for others in it. `windowBytes`: for tests. Problems as of Pieces. */
+export async function parseMessageInTurns(
+  message: Buffer | Pieces,
+  giveWay: GiveWay,
+  windowBytes = BYTES_A_TURN,
+): Promise<MessageStructure> {
+  const isHere = Buffer.isBuffer(message);
+  const { sizeBytes, read } = isHere ? piecesOf(message) : message;
+  const first = isHere ? message.subarray(0, windowBytes + MARGIN_BYTES) : NOTHING;
+  const memory = isHere ? undefined : Buffer.allocUnsafeSlow(Math.min(sizeBytes, windowBytes + MARGIN_BYTES));
+  const scan = new StructureScanner(sizeBytes, first, windowBytes).scan();
+  for (let step = scan.next(); ; ) {
+    if (step.done === true) return step.value;
     await giveWay();
+    const wanted = step.value;
+    if (!wanted) step = scan.next();
+    else step = scan.next(await read(wanted.start, wanted.end - wanted.start, wanted.isWindow ? memory : undefined));
   }
 }
+
+/** Bytes that the scan needs. `isWindow`: it looks at the window before no more. */
+interface Wanted {
+  readonly start: number;
+  readonly end: number;
+  readonly isWindow: boolean;
+}
+
+/** It stops for bytes, or only to let others have their turn. */
+type Scan<T> = Generator<Wanted | undefined, T, Buffer>;
 
 type PartDraft = { -readonly [Key in keyof Part]: Part[Key] } & { children: Part[] };
 
@@ -86,7 +115,9 @@ interface Delimiter {
   readonly frame: Frame;
   readonly close: boolean;
   readonly lineStart: number;
-  readonly lineEnd: number;
+  /** Before the line end that stands in front of it, and belongs to it. */
+  readonly contentEnd: number;
+  readonly boundaryEnd: number;
 }
 
 const LF = 0x0a;
@@ -96,10 +127,18 @@ const DASH = 0x2d;
 const LINES_A_TURN = 16_384;
 const PARTS_A_TURN = 128;
 const READ_FIELDS = new FieldNames([...MIME_FIELDS, ...ENVELOPE_FIELDS]);
+/** Of a line the scan sees the line end before it, and as much as a closing delimiter may have. */
+const BEFORE_LINE_BYTES = 2;
+const DELIMITER_BYTES = 2 + MAX_BOUNDARY_BYTES + 2;
+const MARGIN_BYTES = BEFORE_LINE_BYTES + DELIMITER_BYTES;
+const NOTHING = Buffer.alloc(0);
 
 class StructureScanner {
-  readonly #bytes: Buffer;
-  readonly #controls: ControlBytes;
+  readonly #sizeBytes: number;
+  readonly #windowBytes: number;
+  /** The bytes of the message from `#windowStart` on. */
+  #window: Buffer;
+  #windowStart = 0;
   #position = 0;
   /** Line ends before `#position`. */
   #lineFeeds = 0;
@@ -110,45 +149,66 @@ class StructureScanner {
 
   #structure: MessageStructure | undefined;
 
-  constructor(bytes: Buffer) {
-    this.#bytes = bytes;
-    this.#controls = new ControlBytes(bytes);
+  /** `first`: as much of the message's beginning as is at hand. */
+  constructor(sizeBytes: number, first: Buffer, windowBytes: number) {
+    this.#sizeBytes = sizeBytes;
+    this.#window = first;
+    this.#windowBytes = windowBytes;
     this.#openMessage((message) => {
       this.#structure = message;
     });
   }
 
-  /** Goes on for one turn, to the end of a line. Undefined: there is more. */
-  scanOn(): MessageStructure | undefined {
-    const [turnEnd, lastLine] = [this.#position + BYTES_A_TURN, this.#lineFeeds + LINES_A_TURN];
-    const lastPart = this.#partCount + PARTS_A_TURN;
-    for (;;) {
-      const found = this.#partCount < lastPart ? this.#scanLines(turnEnd, lastLine) : 'turn';
-      if (found === 'turn') return undefined;
-      if (found === 'end') break;
-      if (found === 'empty line') this.#finishHeader(this.#position);
-      else this.#takeDelimiter(found);
+  *scan(): Scan<MessageStructure> {
+    let [lastLine, lastPart] = [LINES_A_TURN, PARTS_A_TURN];
+    while (this.#position < this.#sizeBytes) {
+      if (this.#lineFeeds >= lastLine || this.#partCount >= lastPart) {
+        [lastLine, lastPart] = [this.#lineFeeds + LINES_A_TURN, this.#partCount + PARTS_A_TURN];
+        yield;
+      }
+      if (this.#position >= this.#lastLineStart) yield* this.#moveWindow();
+      const found = this.#scanLines(lastLine);
+      if (found === 'empty line') yield* this.#finishHeader(this.#position);
+      else if (found === 'long line') yield* this.#passLine();
+      else if (found !== undefined) yield* this.#takeDelimiter(found);
     }
-    this.#finishPending(this.#bytes.length);
-    while (this.#frames.length > 0) this.#closePart(this.#bytes.length, this.#bytes.length);
+    yield* this.#finishPending(this.#sizeBytes);
+    while (this.#frames.length > 0) this.#closePart(this.#sizeBytes, this.#sizeBytes);
     return present(this.#structure, 'The scan ends with the root part attached');
+  }
+
+  get #windowEnd(): number {
+    return this.#windowStart + this.#window.length;
+  }
+
+  /** Of a line that begins here or later, the window may show too little. */
+  get #lastLineStart(): number {
+    return this.#windowEnd === this.#sizeBytes ? this.#sizeBytes : this.#windowEnd - DELIMITER_BYTES;
+  }
+
+  *#moveWindow(): Scan<void> {
+    const start = Math.max(0, this.#position - BEFORE_LINE_BYTES);
+    const end = Math.min(this.#sizeBytes, start + this.#windowBytes + MARGIN_BYTES);
+    this.#window = yield { start, end, isWindow: true };
+    this.#windowStart = start;
+    assert(this.#windowEnd === end, 'There are as many bytes as was said');
   }
 
   /**
    * Moves to the next line that means something: a delimiter, or the empty line behind a header. Stops behind an empty
-   * line and before a delimiter.
+   * line, before a delimiter, and in a line that does not end in the window. Undefined: at some other line.
    */
-  #scanLines(turnEnd: number, lastLine: number): Delimiter | 'empty line' | 'turn' | 'end' {
-    const bytes = this.#bytes;
-    const length = bytes.length;
+  #scanLines(lastLine: number): Delimiter | 'empty line' | 'long line' | undefined {
+    const [bytes, start] = [this.#window, this.#windowStart];
+    const controls = new ControlBytes(bytes);
     const inHeader = this.#pending !== undefined;
     const inMultipart = !this.#boundaries.isEmpty;
-    let index = this.#position;
-    const stop = Math.min(length, turnEnd);
+    const stop = this.#lastLineStart - start;
+    let index = this.#position - start;
     while (index < stop && this.#lineFeeds < lastLine) {
       const first = bytes[index];
       if (inHeader && (first === LF || (first === CR && bytes[index + 1] === LF))) {
-        this.#position = index + (first === LF ? 1 : 2);
+        this.#position = start + index + (first === LF ? 1 : 2);
         this.#lineFeeds += 1;
         return 'empty line';
       }
@@ -156,35 +216,50 @@ class StructureScanner {
         const delimiter = this.#delimiterAt(index);
         if (delimiter !== undefined) return delimiter;
       }
-      const lineFeed = first === LF ? index : this.#controls.nextLineFeed(index + 1);
-      if (lineFeed !== -1) this.#lineFeeds += 1;
-      index = lineFeed === -1 ? length : lineFeed + 1;
+      const lineFeed = first === LF ? index : controls.nextLineFeed(index + 1);
+      if (lineFeed === -1) {
+        this.#position = this.#windowEnd;
+        return 'long line';
+      }
+      this.#lineFeeds += 1;
+      index = lineFeed + 1;
     }
-    this.#position = Math.min(index, length);
-    return index < length ? 'turn' : 'end';
+    this.#position = start + index;
+    return undefined;
   }
 
-  #delimiterAt(lineStart: number): Delimiter | undefined {
-    const bytes = this.#bytes;
-    const found = this.#boundaries.find(bytes, lineStart + 2);
+  /** From the middle of a line to the next one, through as many windows as it takes. */
+  *#passLine(): Scan<void> {
+    while (this.#position < this.#sizeBytes) {
+      if (this.#position >= this.#windowEnd) yield* this.#moveWindow();
+      const lineFeed = this.#window.indexOf(LF, this.#position - this.#windowStart);
+      this.#position = lineFeed === -1 ? this.#windowEnd : this.#windowStart + lineFeed + 1;
+      if (lineFeed === -1) continue;
+      this.#lineFeeds += 1;
+      return;
+    }
+  }
+
+  /** `index`: in the window. */
+  #delimiterAt(index: number): Delimiter | undefined {
+    const [bytes, start] = [this.#window, this.#windowStart];
+    const found = this.#boundaries.find(bytes, index + 2);
     if (found === undefined) return undefined;
-    const lineFeed = bytes.indexOf(LF, found.end);
-    const lineEnd = lineFeed === -1 ? bytes.length : lineFeed + 1;
     const close = bytes[found.end] === DASH && bytes[found.end + 1] === DASH;
-    return { frame: found.owner, close, lineStart, lineEnd };
+    const lineStart = start + index;
+    // A delimiter at the very start of a message has no line end before it.
+    const contentEnd = Math.max(0, lineStart - (bytes[index - 2] === CR ? 2 : 1));
+    return { frame: found.owner, close, lineStart, contentEnd, boundaryEnd: start + found.end };
   }
 
-  #takeDelimiter(delimiter: Delimiter): void {
-    const { frame, close, lineStart, lineEnd } = delimiter;
-    this.#finishPending(lineStart);
-    let contentEnd = lineStart;
-    // The line end before a delimiter belongs to it. A delimiter at the very start of a message has none.
-    if (contentEnd > 0) contentEnd -= this.#bytes[lineStart - 2] === CR ? 2 : 1;
+  *#takeDelimiter({ frame, close, lineStart, contentEnd, boundaryEnd }: Delimiter): Scan<void> {
+    this.#position = lineStart;
+    yield* this.#finishPending(lineStart);
     while (this.#frames.at(-1) !== frame) this.#closePart(contentEnd, lineStart);
-    this.#position = lineEnd;
-    if (this.#bytes[lineEnd - 1] === LF) this.#lineFeeds += 1;
+    this.#position = boundaryEnd;
+    yield* this.#passLine();
     if (close) this.#forgetBoundary(frame);
-    else this.#openChild(frame, lineEnd);
+    else this.#openChild(frame, this.#position);
   }
 
   #openMessage(attach: (structure: MessageStructure) => void): void {
@@ -210,18 +285,23 @@ class StructureScanner {
   }
 
   /** Ends a header that has no empty line behind it: a delimiter or the end of the message came first. */
-  #finishPending(headerEnd: number): void {
-    while (this.#pending !== undefined) this.#finishHeader(headerEnd);
+  *#finishPending(headerEnd: number): Scan<void> {
+    while (this.#pending !== undefined) yield* this.#finishHeader(headerEnd);
   }
 
-  #finishHeader(headerEnd: number): void {
-    const { headerStart, fallback, attach } = present(this.#pending, 'A header is being read');
+  *#finishHeader(headerEnd: number): Scan<void> {
+    const { headerStart: start, fallback, attach } = present(this.#pending, 'A header is being read');
     this.#pending = undefined;
-    const fields = findFields(this.#bytes, READ_FIELDS, headerStart, headerEnd);
-    const part = newPart(readPartFields(this.#bytes, fields, fallback), headerStart, headerEnd);
+    const end = Math.min(headerEnd, start + MAX_HEADER_BYTES);
+    const header =
+      start >= this.#windowStart
+        ? this.#window.subarray(start - this.#windowStart, end - this.#windowStart)
+        : yield { start, end, isWindow: false };
+    const fields = yield* findFieldsInSteps(header, READ_FIELDS);
+    const part = newPart(readPartFields(header, fields, fallback), start, headerEnd);
     const frame: Frame = { part, boundary: undefined, lineFeedsBeforeBody: this.#lineFeeds };
     this.#frames.push(frame);
-    attach(part, () => readEnvelope(this.#bytes, fields));
+    attach(part, () => readEnvelope(header, fields));
     if (this.#partCount === MAX_PARTS) makeOpaque(part);
     else if (isContainer(part)) this.#enterContainer(frame);
   }

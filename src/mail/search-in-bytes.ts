@@ -1,6 +1,6 @@
 /** The part of a search that needs a message's bytes, as plain data in and out: any thread can do it. */
 import { type DecodedField, decodedHeader, decodedText } from './decoded-text.ts';
-import { findHeaderEnd } from './header.ts';
+import { headerOf, type MessageBytes } from './message-bytes.ts';
 import { type ContentKey, contentHolds, type MessageContent } from './search.ts';
 import { foldForSearch } from './search-fold.ts';
 
@@ -10,13 +10,13 @@ export interface ContentQuestion {
 }
 
 /** For each key whether the message matches it. */
-export function searchInBytes(bytes: Buffer, { keys, internalDateMs }: ContentQuestion): boolean[] {
+export function searchInBytes(bytes: MessageBytes, { keys, internalDateMs }: ContentQuestion): boolean[] {
   let header: readonly DecodedField[] | undefined;
   let text: string | undefined;
   const content: MessageContent = {
     internalDateMs,
     header: () => {
-      header ??= decodedHeader(bytes.subarray(0, findHeaderEnd(bytes)), () => bytes);
+      header ??= decodedHeader(headerOf(bytes), () => bytes);
       return header;
     },
     foldedText: () => {

@@ -61,7 +61,7 @@ export function printTraceHeader(fields: readonly TraceField[], message: Uint8Ar
     const words = value.replace(UNSAFE, ' ').toWellFormed().trim().split(' ');
     const clean = cut(words.map((word) => cut(word, MAX_TRACE_WORD_BYTES)).join(' '), MAX_TRACE_FIELD_BYTES).trimEnd();
     const line = clean === '' ? '' : `${folded(`${name}: ${clean}`)}${CRLF}`;
-    if (Buffer.byteLength(text + line + end) > MAX_TRACE_HEADER_BYTES) break;
+    if (!isWithin(text + line + end, MAX_TRACE_HEADER_BYTES)) break;
     text += line;
   }
   return Buffer.from(text + end);
@@ -81,9 +81,14 @@ export function behindTraceHeader(shown: Buffer): Buffer | undefined {
   return header === undefined ? undefined : shown.subarray(header.length);
 }
 
+/** A short text needs no count: UTF-8 has at most three bytes for each of its units. */
+function isWithin(text: string, maxBytes: number): boolean {
+  return 3 * text.length <= maxBytes || Buffer.byteLength(text) <= maxBytes;
+}
+
 /** At a character's end. */
 function cut(value: string, maxBytes: number): string {
-  if (Buffer.byteLength(value) <= maxBytes) return value;
+  if (isWithin(value, maxBytes)) return value;
   const bytes = Buffer.from(value);
   let end = maxBytes;
   while (((bytes[end] as number) & 0xc0) === 0x80) end -= 1;
@@ -92,6 +97,7 @@ function cut(value: string, maxBytes: number): string {
 
 /** The space before the word that is too much begins the next line. The name and the first word stay together. */
 function folded(field: string): string {
+  if (field.length <= LINE_CHARACTERS) return field;
   const [name = '', first = '', ...words] = field.split(' ');
   const lines: string[] = [];
   let line = `${name} ${first}`;

@@ -1,11 +1,13 @@
 /** Adds a session's messages to a folder, once for each command, whichever way they come (append-facts.ts). */
 import { isProblem } from '../base/problem.ts';
+import { madeWhole } from '../mail/large-delivery.ts';
 import { returnIdOfCommand } from './append-facts.ts';
 import type { ChangePort } from './change-port.ts';
 import { COMMANDS_LEVEL, type CommandAnswer } from './command-facts.ts';
 import { knownAnswer, noteOf, type Once, refuseSaidBefore, uidsOf } from './command-memory.ts';
 import type { Plan } from './large-messages.ts';
 import type { AppendResult, NewMessage } from './mail-store.ts';
+import { PIECES_LEVEL } from './piece-facts.ts';
 import { folderOrProblem, type Present } from './plan-folders.ts';
 import { planAppend } from './plan-messages.ts';
 import { rememberedFromMs } from './plan-return.ts';
@@ -16,7 +18,11 @@ interface Asked {
   readonly once: Once | undefined;
 }
 
-export async function appendMessages(port: Pick<ChangePort, 'bringIn'>, asked: Asked): Promise<AppendResult> {
+type Port = Pick<ChangePort, 'bringIn' | 'present' | 'giveWay'>;
+
+export async function appendMessages(port: Port, given: Asked): Promise<AppendResult> {
+  const mustBeWhole = given.messages.some(({ coming }) => coming) && port.present().formatLevel < PIECES_LEVEL;
+  const asked = mustBeWhole ? { ...given, messages: await allMadeWhole(port, given.messages) } : given;
   const { uidValidity, pairs } = await port.bringIn(asked.messages, (present) => {
     const { once } = asked;
     const known = knownAnswer(present, once);
@@ -24,6 +30,12 @@ export async function appendMessages(port: Pick<ChangePort, 'bringIn'>, asked: A
     return once?.saidSinceLsn === undefined ? plan(present, asked, 0) : planAgain(present, asked, once);
   });
   return { uidValidity, uids: uidsOf(pairs, 'target') };
+}
+
+async function allMadeWhole(port: Port, messages: readonly NewMessage[]): Promise<NewMessage[]> {
+  const whole: NewMessage[] = [];
+  for (const message of messages) whole.push(await madeWhole(message, () => port.giveWay()));
+  return whole;
 }
 
 /** The copy before may have it in its log, and brings it back from there sooner or later. */

@@ -14,6 +14,8 @@ import { SCHEMA_VERSION_WITH_PIECES } from './schema.ts';
 export class ComingMessages {
   readonly #database: Database;
   readonly #packs: Packs;
+  /** Behind the one that was settled last: a record brings in up to a thousand, in the order in which they came. */
+  #settled: { readonly bodyId: number; readonly end: number } | undefined;
 
   constructor(database: Database, packs: Packs) {
     this.#database = database;
@@ -21,6 +23,7 @@ export class ComingMessages {
   }
 
   add(piece: MessagePiece): void {
+    this.#settled = undefined;
     this.#database.takeSchemaStep(SCHEMA_VERSION_WITH_PIECES);
     const { tally } = this.#database;
     if (piece.isFirst) this.#begin(tally);
@@ -37,7 +40,8 @@ export class ComingMessages {
   /** A record brings it in: from now on it is a message like every other. */
   settle(bodyId: number): BodyPlace {
     const { tally } = this.#database;
-    let position = tally.longEnd;
+    const before = this.#settled;
+    let position = before !== undefined && before.bodyId < bodyId ? before.end : tally.longEnd;
     while (position < tally.comingEnd) {
       const head = this.#packs.headAt(tally.longPack, position);
       if (head === undefined) break;
@@ -45,6 +49,7 @@ export class ComingMessages {
       if (end > tally.comingEnd) break;
       if (head.bodyId === bodyId) {
         if (end === tally.comingEnd) tally.longEnd = end;
+        this.#settled = { bodyId, end };
         return { ...head, pack: tally.longPack, position };
       }
       position = end;

@@ -19,7 +19,7 @@ import type { MessageStructure } from '../mail/mime.ts';
 import type { ByteRange } from '../mail/section.ts';
 import { decodeStructure } from '../mail/structure-codec.ts';
 import type { KeptStructure, MessageSource } from './mail-store.ts';
-import type { BodyPlace, Packs } from './packs.ts';
+import type { BodyPlace, LongCheck, Packs } from './packs.ts';
 
 /** A row of `body`. */
 export interface StoredBody {
@@ -105,6 +105,11 @@ export class Contents {
     const fieldsAt = this.#markBytes;
     const head = packs.read(this.#head.place, fieldsAt + start, fieldsAt + Math.min(end, headBytes));
     return body.length === 0 ? head : Buffer.concat([head, ...body]);
+  }
+
+  /** As of Packs. */
+  checkOn(packs: Pick<Packs, 'checkOn'>, check: LongCheck): boolean {
+    return packs.checkOn(this.#body.place, check);
   }
 
   /** Gives `take` the bytes [start, end), in pieces to be copied at once. Problem('BodyDamaged') */

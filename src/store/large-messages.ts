@@ -8,8 +8,8 @@
  * before it.
  */
 import { crc32 } from '../base/checksum.ts';
+import { crc32OfPieces, piecesOf } from '../base/pieces.ts';
 import { Problem } from '../base/problem.ts';
-import { crc32InTurns } from '../base/turns.ts';
 import { type ComingBytes, type Delivery, sizeOf } from '../mail/delivery.ts';
 import { carriedMessages, withBytes } from './carried-messages.ts';
 import type { ChangePort } from './change-port.ts';
@@ -118,23 +118,23 @@ export class LargeMessages {
   async #sendOne(bodyId: number, { sizeBytes, crc32: checksum, read }: ComingBytes, isFirst: boolean): Promise<void> {
     const { pieceBytes } = this.#sizes;
     const underWay: number[] = [];
+    const memory = Buffer.allocUnsafeSlow(Math.min(pieceBytes, sizeBytes));
     let seen = 0;
     for (let offset = 0; offset < sizeBytes; offset += pieceBytes) {
-      const bytes = await read(offset, pieceBytes);
+      const bytes = await read(offset, pieceBytes, memory);
       if (bytes.length !== Math.min(pieceBytes, sizeBytes - offset)) throw notAsAnnounced();
       seen = crc32(bytes, seen);
       const about = { bodyId, sizeBytes, crc32: checksum, offset, isFirst: isFirst && offset === 0 };
       underWay.push(await this.#port.change(() => this.#port.record([{ type: 'MessagePiece', ...about, bytes }])));
       const oldest = underWay.length < PIECES_UNDER_WAY ? undefined : underWay.shift();
-      await (oldest === undefined ? this.#port.giveWay() : this.#port.committed(oldest));
+      await Promise.all([this.#port.giveWay(), oldest === undefined ? undefined : this.#port.committed(oldest)]);
     }
     if (seen !== checksum) throw notAsAnnounced();
   }
 
   async #here(message: Buffer): Promise<ComingBytes> {
-    const checksum = await crc32InTurns(message, () => this.#port.giveWay());
-    const read = async (offset: number, length: number): Promise<Buffer> => message.subarray(offset, offset + length);
-    return { sizeBytes: message.length, crc32: checksum, read };
+    const pieces = piecesOf(message);
+    return { ...pieces, crc32: await crc32OfPieces(pieces, () => this.#port.giveWay()) };
   }
 }
 

@@ -64,8 +64,7 @@ export interface MessageRow {
   readonly bodyId: number;
 }
 
-export interface NewMessage {
-  readonly bytes: Buffer;
+export interface NewMessage extends Pick<Delivery, 'bytes' | 'coming'> {
   readonly structure: MessageStructure;
   readonly flags: number;
   readonly keywords: readonly string[];
@@ -136,7 +135,7 @@ export interface MailStore {
   readonly outbox: Outbox;
   readonly changes: FolderChanges;
   /** For whoever answers about whole folders. */
-  readonly stored: Pick<StoredMessages, 'flags' | 'copyBody'>;
+  readonly stored: Pick<StoredMessages, 'flags' | 'copyBody' | 'checkBody'>;
   /** Mailboxes on their way from and to another storage group. */
   readonly departing: DepartingMailboxes;
   readonly arriving: ArrivingMailboxes;

@@ -121,3 +121,21 @@ test('packs: the disk does not give the bytes of a body: it counts as damaged, a
   });
   assert.deepEqual(told, [7]);
 });
+
+test('packs: a long body from before the start: it is checked a piece at a time, and then a range costs one piece', (t) => {
+  const device = new MemoryPacks();
+  const body = Buffer.alloc(5 * BODY_PIECE_BYTES + 1, 'long');
+  const place = new Packs(device).append(emptyTally(), 1, body);
+  const stepsOf = (packs: Packs): number => {
+    let steps = 1;
+    for (const check = { checksums: [], whole: 0 }; packs.checkOn(place, check); ) steps += 1;
+    return steps;
+  };
+  const packs = new Packs(device);
+  assert.deepEqual([stepsOf(packs), stepsOf(packs)], [6, 1]);
+  const read = t.mock.method(device, 'read');
+  assert.equal(packs.read(place, 4, 8).toString(), 'long');
+  assert.equal(read.mock.callCount(), 1);
+  device.damage(1, 20 + 3 * BODY_PIECE_BYTES);
+  assert.throws(() => stepsOf(new Packs(device)), { code: 'BodyDamaged' });
+});

@@ -57,6 +57,12 @@ interface Wanted {
   readonly isLook: boolean;
 }
 
+/** How far the check of a long body has come. */
+export interface LongCheck {
+  readonly checksums: number[];
+  whole: number;
+}
+
 const MAGIC = 0x59_44_4f_42; // "BODY"
 const HEAD_BYTES = 20;
 
@@ -133,17 +139,26 @@ export class Packs {
 
   /** The bytes [start, end) of a body, cut to its length. Not to be changed by the caller. Problem('BodyDamaged') */
   read(place: BodyPlace, start = 0, end = place.sizeBytes): Buffer {
-    return this.#give(place, { start, end, isLook: false });
+    return this.#guarded(place, () => this.#read(place, { start, end, isLook: false }));
   }
 
   /** The same for whoever copies them at once: after the next look they are others. Problem('BodyDamaged') */
   look(place: BodyPlace, start: number, end: number): Buffer {
-    return this.#give(place, { start, end, isLook: true });
+    return this.#guarded(place, () => this.#read(place, { start, end, isLook: true }));
   }
 
-  #give(place: BodyPlace, wanted: Wanted): Buffer {
+  /**
+   * Takes one piece of the check that the first read of a long body would do all at once. False: none is left.
+   * Problem('BodyDamaged')
+   */
+  checkOn(place: BodyPlace, check: LongCheck): boolean {
+    if (place.sizeBytes <= LONGEST_KEPT_BYTES || this.#pieceChecksums.has(place.bodyId)) return false;
+    return this.#guarded(place, () => this.#checkPiece(place, check));
+  }
+
+  #guarded<T>(place: BodyPlace, read: () => T): T {
     try {
-      return this.#read(place, wanted);
+      return read();
     } catch (error) {
       const isUnreadable = isProblem(error, 'DiskFailed');
       if (isUnreadable || isProblem(error, 'BodyDamaged')) this.damageFound(place.bodyId);
@@ -257,17 +272,23 @@ export class Packs {
   }
 
   #checkPieces(place: BodyPlace): readonly number[] {
-    checkHead(place, this.#device.read(place.pack, place.position, HEAD_BYTES));
-    const checksums: number[] = [];
-    let whole = 0;
-    for (let piece = 0; piece * BODY_PIECE_BYTES < place.sizeBytes; piece++) {
-      const bytes = this.#readPiece(place, piece, 1);
-      whole = crc32(bytes, whole);
-      checksums.push(crc32(bytes));
-    }
-    if (whole !== place.crc32) throw damaged(place);
+    const check: LongCheck = { checksums: [], whole: 0 };
+    while (this.#checkPiece(place, check));
+    return check.checksums;
+  }
+
+  /** False: that was the last one. */
+  #checkPiece(place: BodyPlace, check: LongCheck): boolean {
+    const { checksums } = check;
+    if (checksums.length === 0) checkHead(place, this.#device.read(place.pack, place.position, HEAD_BYTES));
+    const bytes = this.#readPiece(place, checksums.length, 1);
+    const checksum = crc32(bytes);
+    checksums.push(checksum);
+    check.whole = joinedCrc32(check.whole, checksum, bytes.length);
+    if (checksums.length * BODY_PIECE_BYTES < place.sizeBytes) return true;
+    if (check.whole !== place.crc32) throw damaged(place);
     this.#rememberPieces(place.bodyId, checksums);
-    return checksums;
+    return false;
   }
 
   #readPiece(place: BodyPlace, piece: number, count: number): Buffer {

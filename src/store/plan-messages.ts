@@ -4,6 +4,7 @@
  */
 
 import { Problem } from '../base/problem.ts';
+import { sizeOf } from '../mail/delivery.ts';
 import { ALL_FLAGS, addKeywords, removeKeywords } from '../mail/flags.ts';
 import { encodeStructure } from '../mail/structure-codec.ts';
 import type { UidRange } from '../mail/uid-set.ts';
@@ -50,8 +51,11 @@ export function planAppend(
       bytes: message.bytes,
     }),
   );
-  checkSizes(planned);
-  const sizeBytes = planned.reduce((sum, { bytes }) => sum + bytes.length, 0);
+  const sizeBytes = messages.reduce((sum, message) => sum + sizeOf(message), 0);
+  checkSizes(
+    messages,
+    planned.reduce((sum, { structure }) => sum + structure.length, sizeBytes),
+  );
   checkRoom(present, folder.mailboxId, { sizeBytes, messages: planned.length });
   const wereDelivered = messages.some(({ source }) => (source?.sender ?? source?.trace ?? null) !== null);
   if (!wereDelivered) return { type: 'MessagesAppended', folderId: folder.id, messages: planned };
@@ -155,13 +159,11 @@ export function messageTooLarge(sizeBytes: number): Problem {
   );
 }
 
-function checkSizes(messages: readonly AppendedMessage[]): void {
-  let total = 0;
-  for (const { bytes, structure } of messages) {
-    if (bytes.length > MAX_STORED_MESSAGE_BYTES) throw messageTooLarge(bytes.length);
-    total += bytes.length + structure.length;
-  }
-  if (total > MAX_APPEND_BYTES) throw messageTooLarge(total);
+/** `totalBytes`: with their structures. */
+function checkSizes(messages: readonly NewMessage[], totalBytes: number): void {
+  const tooLarge = messages.map(sizeOf).find((sizeBytes) => sizeBytes > MAX_STORED_MESSAGE_BYTES);
+  if (tooLarge !== undefined) throw messageTooLarge(tooLarge);
+  if (totalBytes > MAX_APPEND_BYTES) throw messageTooLarge(totalBytes);
 }
 
 /** Neighbours with the same new flags share a run of the record. */

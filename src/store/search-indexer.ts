@@ -11,7 +11,7 @@
 import type { DatabaseSync, StatementSync } from 'node:sqlite';
 import { decodedHeader, decodedText } from '../mail/decoded-text.ts';
 import { deliveryLimits } from '../mail/delivery.ts';
-import { findHeaderEnd } from '../mail/header.ts';
+import { headerOf, type MessageBytes } from '../mail/message-bytes.ts';
 import type { FolderAnswer, TextAnswer, TextQuestion } from './content-index.ts';
 import { readHeadEntry } from './contents.ts';
 import { readTally } from './database.ts';
@@ -27,7 +27,7 @@ export interface IndexerOptions {
   /** Of openReader, on the copy's database. Only this object uses it. */
   readonly reader: DatabaseSync;
   /** The body's bytes, checked, and good until the next call; undefined when they cannot be read. */
-  readonly readBody: (place: BodyPlace) => Buffer | undefined;
+  readonly readBody: (place: BodyPlace) => MessageBytes | undefined;
 }
 
 type BodyRow = readonly [
@@ -204,8 +204,8 @@ export class SearchIndexer {
     const { index, readBody } = this.#options;
     const entry = readBody({ bodyId, pack, position, sizeBytes, crc32 });
     if (entry === undefined) return index.addUnread(bodyId, crc32, next ?? undefined);
-    const bytes = (next === null ? undefined : readHeadEntry(entry)?.fields) ?? entry;
-    const header = decodedHeader(bytes.subarray(0, findHeaderEnd(bytes)), () => bytes);
+    const bytes = (next === null ? undefined : readHeadEntry(entry.subarray(0, entry.length))?.fields) ?? entry;
+    const header = decodedHeader(headerOf(bytes), () => bytes);
     index.add({ bodyId, nextBodyId: next ?? undefined, crc32, header, text: decodedText(bytes) });
   }
 

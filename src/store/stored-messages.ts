@@ -1,4 +1,5 @@
 /** What readers are given of messages: rows, structures, bytes. Most of it is remembered for the next one who asks. */
+import type { Steps } from '../base/turns.ts';
 import type { MessageStructure } from '../mail/mime.ts';
 import type { ByteRange } from '../mail/section.ts';
 import { bodyNotFound, type Contents } from './contents.ts';
@@ -51,6 +52,15 @@ export class StoredMessages {
 
   body(bodyId: number, start?: number, end?: number): Buffer {
     return this.contents(bodyId).read(this.#packs, start, end);
+  }
+
+  /**
+   * Before any of a large message is read: all of it is checked first, and that would hold the thread. It may move to
+   * another pack between two steps. Problem('BodyDamaged' | 'BodyNotFound')
+   */
+  *checkBody(bodyId: number): Steps<void> {
+    const check = { checksums: [], whole: 0 };
+    while (this.contents(bodyId).checkOn(this.#packs, check)) yield;
   }
 
   /** Gives `take` this part of the message, in pieces to be copied at once. Problem('BodyDamaged') */

@@ -3,14 +3,19 @@
  * its recipients, answered for each recipient. What is stored is exactly what was sent; what a Received field would say
  * travels beside it.
  */
-import { sha256 } from '../base/checksum.ts';
+import { createHash } from 'node:crypto';
+import { crc32, sha256 } from '../base/checksum.ts';
 import { type Clock, sleep } from '../base/clock.ts';
 import type { Logger } from '../base/logger.ts';
-import { type Delivery, deliveryLimits } from '../mail/delivery.ts';
+import { eachPiece, type Pieces, piecesOf } from '../base/pieces.ts';
+import { isProblem } from '../base/problem.ts';
+import type { GiveWay } from '../base/turns.ts';
+import { type Delivery, deliveryLimits, sizeOf } from '../mail/delivery.ts';
 import { parseMessageInTurns } from '../mail/mime.ts';
 import { encodeStructure } from '../mail/structure-codec.ts';
 import type { DeliveryIds } from './delivery-id.ts';
 import { type Answers, answersOf, isSuccess, type Part } from './part-answers.ts';
+import type { HeldMessage } from './received-bytes.ts';
 import { type Reply, replies } from './replies.ts';
 import type { Route } from './route.ts';
 
@@ -22,10 +27,9 @@ export interface AcceptedRecipient {
   readonly isOutgoing?: true;
 }
 
-export interface IncomingMessage {
+export interface IncomingMessage extends HeldMessage {
   readonly sender: string;
   readonly recipients: readonly AcceptedRecipient[];
-  readonly bytes: Buffer;
   readonly trace: string;
   /** Of SMTP: it speaks for all recipients. LMTP has one for each. */
   readonly hasOneReply: boolean;
@@ -47,6 +51,11 @@ export interface AcceptanceOptions {
   readonly logger: Logger;
 }
 
+interface Findings extends Pick<Delivery, 'structure' | 'coming'> {
+  /** What tells it from other messages: itself, or the digest of one that is not in memory. */
+  readonly content: Buffer;
+}
+
 export class Acceptance {
   readonly #options: AcceptanceOptions;
   readonly #routes: ReadonlyMap<string, Route>;
@@ -58,16 +67,15 @@ export class Acceptance {
 
   async accept(message: IncomingMessage): Promise<Verdict> {
     const { ids, clock } = this.#options;
+    const found = await this.#lookThrough(message);
+    if (found === undefined) return { kind: 'answer', replies: message.recipients.map(() => replies.memory) };
+    const { sender, trace, bytes } = message;
+    const { structure, coming, content } = found;
     const recipients = [...new Set(message.recipients.map((recipient) => recipient.address))];
-    const sending = { sender: message.sender, recipients, bytes: message.bytes };
+    const sending = { sender, recipients, bytes: content };
     const { deliveryId, isRetry } = ids.idOf(sending);
-    const whole: Delivery = {
-      deliveryId,
-      acceptedMs: clock.wallMs(),
-      trace: message.trace,
-      ...sending,
-      structure: encodeStructure(await parseMessageInTurns(message.bytes, () => sleep(clock, 0))),
-    };
+    const acceptedMs = clock.wallMs();
+    const whole: Delivery = { deliveryId, acceptedMs, trace, sender, recipients, bytes, coming, structure };
     let answers: Answers | undefined;
     try {
       answers = await this.#take(message, whole);
@@ -79,6 +87,20 @@ export class Acceptance {
     const told = message.recipients.map(({ address }) => answers.get(address) ?? replies.internal);
     this.#log(whole, told);
     return { kind: 'answer', replies: told };
+  }
+
+  /** Undefined when its file cannot be read. */
+  async #lookThrough({ bytes, rest }: HeldMessage): Promise<Findings | undefined> {
+    const giveWay = (): Promise<void> => sleep(this.#options.clock, 0);
+    try {
+      const pieces = rest && piecesOf(bytes, rest);
+      const structure = encodeStructure(await parseMessageInTurns(pieces ?? bytes, giveWay));
+      return pieces === undefined ? { structure, content: bytes } : { structure, ...(await sumsOf(pieces, giveWay)) };
+    } catch (error) {
+      if (!isProblem(error)) throw error;
+      this.#options.logger.warn({ problem: error.code }, 'reception: a message cannot be read back from its file');
+      return undefined;
+    }
   }
 
   /** Undefined when no answer may be given. */
@@ -106,13 +128,23 @@ export class Acceptance {
     this.#options.logger.info(
       {
         deliveryId: delivery.deliveryId.toString('hex'),
-        bytes: delivery.bytes.length,
+        bytes: sizeOf(delivery),
         recipients: answers.length,
         accepted,
       },
       'message',
     );
   }
+}
+
+async function sumsOf(pieces: Pieces, giveWay: GiveWay): Promise<Omit<Findings, 'structure'>> {
+  const digest = createHash('sha256');
+  let checksum = 0;
+  for await (const piece of eachPiece(pieces, giveWay)) {
+    checksum = crc32(piece, checksum);
+    digest.update(piece);
+  }
+  return { coming: { ...pieces, crc32: checksum }, content: digest.digest() };
 }
 
 function partition<T>(all: readonly T[], isFirst: (each: T) => boolean): [first: T[], rest: T[]] {

@@ -5,7 +5,6 @@
  * active next, and whatever had happened before is found out by the store.
  */
 import { type Clock, sleep } from '../base/clock.ts';
-import { type Frame, frameLength } from '../base/network.ts';
 import { isProblem, type Problem } from '../base/problem.ts';
 import type { Rpc } from '../base/rpc.ts';
 import type { GiveWay } from '../base/turns.ts';
@@ -13,8 +12,8 @@ import type { ActiveCopy, CopyFinder } from '../directory/copy-finder.ts';
 import { copyMethods } from '../directory/copy-protocol.ts';
 import { lineTimeMs } from '../directory/line-time.ts';
 import { pieceHandlers } from '../directory/message-pieces.ts';
-import { type DeliveryResult, decodeDeliveryResults } from '../mail/delivery.ts';
-import { announceDelivery, splitDelivery } from '../mail/large-delivery.ts';
+import { type ComingBytes, type DeliveryResult, decodeDeliveryResults } from '../mail/delivery.ts';
+import { announceDelivery, asFrame, asLarge, isInMemory, type Parcel, parcelBytes } from '../mail/large-delivery.ts';
 import type { DeliveryClientLimits } from './limits.ts';
 
 export type Attempt =
@@ -52,15 +51,16 @@ export interface AttemptOptions {
 export async function attemptDelivery(
   { finder, clock, limits }: AttemptOptions,
   copy: ActiveCopy,
-  encoded: Frame,
+  parcel: Parcel,
 ): Promise<Attempt> {
   const { replaced, forget } = whenReplaced(finder, copy);
-  const isLarge = frameLength(encoded) >= limits.largeMessageBytes;
-  const timeoutMs = limits.attemptTimeoutMs + lineTimeMs(copy.rpc, frameLength(encoded));
+  const sizeBytes = parcelBytes(parcel);
+  const timeoutMs = limits.attemptTimeoutMs + lineTimeMs(copy.rpc, sizeBytes);
   try {
-    const answer = isLarge
-      ? deliverLarge(copy, encoded, timeoutMs, () => sleep(clock, 0))
-      : copy.rpc.ask(copyMethods.deliver, encoded, timeoutMs);
+    const answer =
+      isInMemory(parcel) && sizeBytes < limits.largeMessageBytes
+        ? copy.rpc.ask(copyMethods.deliver, parcel, timeoutMs)
+        : deliverLarge(copy, parcel, timeoutMs, () => sleep(clock, 0));
     const body = await Promise.race([answer, replaced]);
     if (body === undefined) {
       answer.catch(ignoreLateAnswer);
@@ -77,24 +77,24 @@ export async function attemptDelivery(
 }
 
 /** On a channel of its own: small mail and questions pass it there. The copy asks for its pieces. */
-async function deliverLarge(copy: ActiveCopy, encoded: Frame, timeoutMs: number, giveWay: GiveWay): Promise<Buffer> {
-  const message = splitDelivery(encoded);
-  const announcement = await announceDelivery(message, giveWay);
-  const line = await furtherLine(copy, message.bytes);
-  if (line === undefined) return copy.rpc.ask(copyMethods.deliver, encoded, timeoutMs);
+async function deliverLarge(copy: ActiveCopy, parcel: Parcel, timeoutMs: number, giveWay: GiveWay): Promise<Buffer> {
+  const large = await asLarge(parcel, giveWay);
+  const announcement = await announceDelivery(large);
+  const line = await furtherLine(copy, large.message);
+  if (line === undefined) return copy.rpc.ask(copyMethods.deliver, await asFrame(parcel, giveWay), timeoutMs);
   try {
     return await line.ask(copyMethods.announce, announcement, timeoutMs);
   } catch (error) {
     // An earlier copy, or one that must write what an earlier one can read.
     if (!isProblem(error, 'UnknownMethod') && !isProblem(error, 'FormatLevelTooLow')) throw error;
-    return await line.ask(copyMethods.deliver, encoded, timeoutMs);
+    return await line.ask(copyMethods.deliver, await asFrame(parcel, giveWay), timeoutMs);
   } finally {
     line.channel.close('the message was handed over');
   }
 }
 
 /** Undefined: there is none to be had, and the message goes with all others. */
-async function furtherLine(copy: ActiveCopy, message: Buffer): Promise<Rpc | undefined> {
+async function furtherLine(copy: ActiveCopy, message: ComingBytes): Promise<Rpc | undefined> {
   try {
     return await copy.further(pieceHandlers(message));
   } catch (error) {

@@ -4,11 +4,11 @@
  * `waitForActiveMs`: the caller then has a queue, or says so to the client.
  */
 import type { Clock } from '../base/clock.ts';
-import { type Frame, frameLength } from '../base/network.ts';
 import type { Problem } from '../base/problem.ts';
 import { Turnstile } from '../base/turnstile.ts';
 import type { ActiveCopy, CopyFinder } from '../directory/copy-finder.ts';
 import type { DeliveryResult } from '../mail/delivery.ts';
+import { type Parcel, parcelBytes } from '../mail/large-delivery.ts';
 import { attemptDelivery, changeOrDelay } from './delivery-attempt.ts';
 import type { DeliveryClientLimits } from './limits.ts';
 
@@ -37,14 +37,13 @@ export class DeliveryClient {
     this.#turnstileOfLarge = new Turnstile({ maxInside, maxInsideBytes });
   }
 
-  /** `encoded`: encodeDelivery's bytes, also in parts. */
-  deliver(encoded: Frame): Promise<DeliveryOutcome> {
-    const length = frameLength(encoded);
+  deliver(parcel: Parcel): Promise<DeliveryOutcome> {
+    const length = parcelBytes(parcel);
     const turnstile = length < this.#options.limits.largeMessageBytes ? this.#turnstile : this.#turnstileOfLarge;
-    return turnstile.pass(length, () => this.#deliver(encoded));
+    return turnstile.pass(length, () => this.#deliver(parcel));
   }
 
-  async #deliver(encoded: Frame): Promise<DeliveryOutcome> {
+  async #deliver(parcel: Parcel): Promise<DeliveryOutcome> {
     const { finder, clock, limits } = this.#options;
     let asked = false;
     /**
@@ -55,7 +54,7 @@ export class DeliveryClient {
     for (;;) {
       const copy: ActiveCopy | undefined = finder.active();
       if (copy !== undefined) {
-        const attempt = await attemptDelivery(this.#options, copy, encoded);
+        const attempt = await attemptDelivery(this.#options, copy, parcel);
         if (attempt.kind === 'answered') return attempt;
         // A copy may refuse what the one before it has taken: without its other copy
         // it takes nothing, and looks at no id.

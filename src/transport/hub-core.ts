@@ -231,7 +231,7 @@ async function openWay(
   const queueOf = (name: string): DeliveryQueue | undefined => queues.get(name);
   const client = new DeliveryClient({ finder, clock, limits: { ...deliveryClientLimits, ...options.limits } });
   const secondDisk = shadows?.add({ storageGroup, queue, finder });
-  const route = new Route({ storageGroup, client, queue, mode, logger, secondDisk });
+  const route = new Route({ storageGroup, client, queue, mode, clock, logger, secondDisk });
   reports.routes.set(storageGroup, route);
   return {
     storageGroup,

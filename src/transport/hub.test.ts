@@ -1,13 +1,16 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { silentLogger } from '../base/logger.ts';
+import { Problem } from '../base/problem.ts';
 import { SeededRandom } from '../base/random.ts';
 import { openMemoryFile } from '../base/testing/memory-file.ts';
 import { realClock } from '../base/testing/real-clock.ts';
+import { BYTES_A_TURN } from '../base/turns.ts';
 import { Copies, STORAGE_GROUP } from '../directory/testing/copies.ts';
 import { MemoryStore } from '../directory/testing/memory-store.ts';
 import { MemoryDisk } from '../log/testing/memory-disk.ts';
 import { TransactionLog } from '../log/transaction-log.ts';
+import { decodeStructure } from '../mail/structure-codec.ts';
 import { type HubOptions, startHub } from './hub.ts';
 import { RawSmtpClient } from './testing/raw-smtp-client.ts';
 import { testCertificate } from './testing/reception-story.ts';
@@ -170,3 +173,41 @@ test('hub: a stranger asks for mail to be passed on, in every form that ever foo
   await hub.close();
   await close();
 });
+
+const LARGE = `Subject: large\r\n\r\n${'one of many lines\r\n'.repeat(250_000)}end`;
+
+for (const way of ['in pieces', 'to an earlier copy', 'by the queue', 'by the dumpster', 'from a bad file'] as const)
+  test(`hub: a large message goes ${way}: it is read from its file a piece at a time, and is whole or refused`, async (t) => {
+    const { copies, store, finder, options, close } = await world();
+    const reads: number[] = [];
+    const openFile: HubOptions['openFile'] = async () => {
+      const file = await openMemoryFile();
+      const read: typeof file.read = async (offset, length, memory) => {
+        if (reads.push(length) > 2 && way === 'from a bad file') throw new Problem('DiskFailed', 'Cannot read it');
+        return file.read(offset, length, memory);
+      };
+      return { ...file, read };
+    };
+    const mode = () => (way === 'by the dumpster' ? 'async' : 'sync');
+    const storageGroups = options.storageGroups.map((group) => ({ ...group, mode }));
+    const hub = await startHub({ ...options, storageGroups, openFile });
+    t.after(() => hub.close().then(close));
+    store.takesPieces = way !== 'to an earlier copy';
+    copies.activate('node1', store);
+    await finder.whenActive(1_000);
+    const client = await RawSmtpClient.connect(hub.ports[0] ?? 0);
+    await client.reply();
+    await client.ask('LHLO relay');
+    await sendTo(client, ['anna@example.com'], 'first');
+    if (way === 'by the queue') copies.crash('node1');
+    const [reply] = await sendTo(client, ['anna@example.com'], LARGE);
+    if (way === 'by the queue') copies.activate('node2', store);
+    await client.until(() => hub.status().queues[0]?.queuedMessages === 0);
+    client.close();
+    const isRefused = way === 'from a bad file';
+    assert.equal(reply, isRefused ? '452 4.3.1' : '250 2.0.0');
+    assert.ok(store.messagesOf('anna@example.com').join('|') === `first\r\n${isRefused ? '' : `|${LARGE}\r\n`}`);
+    assert.ok(Math.max(...reads) < 1.01 * BYTES_A_TURN);
+    const { structure } = store.arrived.get('anna@example.com')?.at(-1) ?? assert.fail();
+    assert.equal(decodeStructure(structure).root.lines, isRefused ? 0 : 250_001);
+  });

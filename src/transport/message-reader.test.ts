@@ -172,7 +172,7 @@ async function readBuffered(chunks: readonly Buffer[], { maxInMemoryBytes = 2 **
 }
 
 for (const [what, sizes, maxInMemoryBytes] of [
-  ['a short one in a crowded hub', [100], 0],
+  ['one in a crowded hub', [40_000], 0],
   ['one that its last bytes make long', [1_000_000, 60_000], 2 ** 30],
   ['a long one', [1_100_000, 300_000], 2 ** 30],
 ] as const) {
@@ -188,3 +188,8 @@ for (const [what, sizes, maxInMemoryBytes] of [
     assert.equal((await readBuffered(chunks, { maxInMemoryBytes, failingAppend })).kind, 'no-memory');
   });
 }
+
+test('a short message in a crowded hub: it needs no file, so it waits for no disk', async () => {
+  const read = await readBuffered([Buffer.alloc(20_000, 'x')], { maxInMemoryBytes: 0, failingAppend: 1 });
+  assert.equal(read.kind, 'message');
+});

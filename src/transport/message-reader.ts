@@ -8,20 +8,34 @@
  * for clients that send a byte now and then.
  */
 import type { Readable } from 'node:stream';
-import { type Cancel, type Clock, sleep } from '../base/clock.ts';
+import type { Cancel, Clock } from '../base/clock.ts';
 import type { OpenNamelessFile } from '../base/nameless-file.ts';
 import { isProblem } from '../base/problem.ts';
 import { BYTES_A_TURN } from '../base/turns.ts';
 import { ContentScanner } from '../mail/content.ts';
-import type { ReceptionLimits } from './limits.ts';
-import { ReceivedBytes } from './received-bytes.ts';
+import { MAX_HEADER_BYTES } from '../mail/limits.ts';
+import { deliveryClientLimits, type ReceptionLimits } from './limits.ts';
+import { type HeldMessage, ReceivedBytes } from './received-bytes.ts';
 import type { ReceivingMemory, SlowMessage } from './receiving-memory.ts';
 
+/**
+ * Up to this size a message is read at once and stays in memory, whatever others send: with a file it would wait behind
+ * their writes. It is less than one chunk of Node's, which each connection may hold anyway.
+ */
+export const SHORT_MESSAGE_BYTES = 32 * 1024;
 /** Of a message that has a file. */
 const STORED_AT_ONCE_BYTES = 128 * 1024;
+/** Of a large message so much is in memory behind its header. */
+const BEHIND_HEADER_BYTES = 1_024;
+
+export interface WholeMessage extends HeldMessage {
+  readonly kind: 'message';
+  readonly receivedCount: number;
+  readonly isHeaderWithinLimits: boolean;
+}
 
 export type ReadMessage =
-  | { readonly kind: 'message'; readonly bytes: Buffer; readonly receivedCount: number }
+  | WholeMessage
   | { readonly kind: 'unclean' | 'too-large' | 'no-memory' }
   /** The client is gone, or goes on and on, or comes too slowly: it is not heard out. */
   | { readonly kind: 'gone' | 'endless' | 'too-slow' };
@@ -43,7 +57,7 @@ export class MessageReader implements SlowMessage {
   #result: PromiseWithResolvers<ReadMessage> | undefined;
   readonly #received: ReceivedBytes;
   #heldBytes = 0;
-  /** A large message is there as a whole, and others wait for that. */
+  /** A message of a file is being delivered, and others wait for that. */
   #leaveTurn: (() => void) | undefined;
   /** A paused stream still tells its end when it has given out its last chunk. */
   #storing: Promise<void> | undefined;
@@ -121,10 +135,8 @@ export class MessageReader implements SlowMessage {
 
   #isToBeStored(): boolean {
     const { inMemoryBytes, isInFile } = this.#received;
-    return (
-      inMemoryBytes > (isInFile ? STORED_AT_ONCE_BYTES : BYTES_A_TURN) ||
-      (inMemoryBytes > 0 && this.#options.memory.isCrowded)
-    );
+    if (this.#options.memory.isCrowded) return inMemoryBytes > (isInFile ? 0 : SHORT_MESSAGE_BYTES);
+    return inMemoryBytes > (isInFile ? STORED_AT_ONCE_BYTES : BYTES_A_TURN);
   }
 
   /** Nothing more is read from the client meanwhile. */
@@ -163,8 +175,10 @@ export class MessageReader implements SlowMessage {
   }
 
   async #joined(): Promise<ReadMessage> {
-    const { memory, clock } = this.#options;
-    const { sizeBytes, receivedCount } = this.#scanner;
+    const { memory } = this.#options;
+    const { sizeBytes, headerBytes, receivedCount, isHeaderWithinLimits } = this.#scanner;
+    const isLarge = sizeBytes >= deliveryClientLimits.largeMessageBytes;
+    const firstBytes = isLarge ? Math.min(headerBytes, MAX_HEADER_BYTES) + BEHIND_HEADER_BYTES : sizeBytes;
     if (this.#storing !== undefined) await this.#storing;
     if (this.#noMemory) return { kind: 'no-memory' };
     try {
@@ -172,7 +186,8 @@ export class MessageReader implements SlowMessage {
         await this.#putAway();
         this.#leaveTurn = await memory.turnFor(sizeBytes);
       }
-      return { kind: 'message', bytes: await this.#received.whole(() => sleep(clock, 0)), receivedCount };
+      const { bytes, rest } = await this.#received.message(firstBytes);
+      return { kind: 'message', bytes, rest, receivedCount, isHeaderWithinLimits };
     } catch (error) {
       if (isProblem(error)) return { kind: 'no-memory' };
       throw error;

@@ -1,10 +1,17 @@
 /**
  * What has come of a message. A short one stays in memory. A long one goes to a file, so that a sender who is slow, or
- * has stopped in the middle, holds no memory; it comes back as a whole when it is its turn to be delivered.
+ * has stopped in the middle, holds no memory; a large one is delivered from there, piece by piece.
  */
 import { assert } from '../base/assert.ts';
 import type { NamelessFile, OpenNamelessFile } from '../base/nameless-file.ts';
-import { BYTES_A_TURN, copyInTurns, type GiveWay } from '../base/turns.ts';
+import { type Pieces, partOf } from '../base/pieces.ts';
+
+export interface HeldMessage {
+  /** All of it, or the beginning of a large one: its header, as far as that means something, and a little more. */
+  readonly bytes: Buffer;
+  /** Of a large one: what follows. It is there until the client has its answer. */
+  readonly rest?: Pieces | undefined;
+}
 
 export class ReceivedBytes {
   readonly #openFile: OpenNamelessFile;
@@ -44,19 +51,25 @@ export class ReceivedBytes {
     await file.append(chunks);
   }
 
-  /** Everything that was added, once: all of it is in the file, or none. Problems as of NamelessFile. */
-  async whole(giveWay: GiveWay): Promise<Buffer> {
-    if (this.#file !== undefined) return this.#file.read(this.#sizeBytes);
+  /**
+   * Everything that was added, once: all of it is in the file, or none. At most `firstBytes` of a file come into
+   * memory. Problems as of NamelessFile.
+   */
+  async message(firstBytes: number): Promise<HeldMessage> {
+    if (this.#file === undefined) return { bytes: this.#joined() };
+    const end = Math.min(firstBytes, this.#sizeBytes);
+    const rest = end === this.#sizeBytes ? undefined : partOf(this.#file, end, this.#sizeBytes);
+    return { bytes: await this.#file.read(0, end), rest };
+  }
+
+  #joined(): Buffer {
     assert(!this.#isCleared && this.#inMemoryBytes === this.#sizeBytes, 'What is in no file is in memory');
     // Kept until the reply, they would grow old, and old garbage is the dear one.
     const chunks = this.#chunks.splice(0);
     const [first] = chunks;
     // The message may be kept for long, and must not hold much more memory than it is.
     if (first?.length === this.#sizeBytes && first.buffer.byteLength <= 2 * first.length) return first;
-    if (this.#sizeBytes <= BYTES_A_TURN) return Buffer.concat(chunks);
-    const bytes = Buffer.allocUnsafeSlow(this.#sizeBytes);
-    await copyInTurns(chunks, bytes, giveWay);
-    return bytes;
+    return Buffer.concat(chunks);
   }
 
   /** Nothing is added any more. */

@@ -4,6 +4,7 @@
  * has fallen silent gives way, and then whoever has taken longest.
  */
 import type { Clock } from '../base/clock.ts';
+import { SharedReading } from '../base/shared-reading.ts';
 import { Turnstile } from '../base/turnstile.ts';
 import type { ReceptionLimits } from './limits.ts';
 
@@ -24,6 +25,7 @@ interface Times {
 }
 
 export class ReceivingMemory {
+  readonly reading: SharedReading;
   readonly #clock: Clock;
   readonly #limits: MemoryLimits;
   /** Messages that are not here as a whole: the one that has taken longest first. */
@@ -34,6 +36,7 @@ export class ReceivingMemory {
   inMemoryBytes = 0;
 
   constructor(clock: Clock, limits: MemoryLimits) {
+    this.reading = new SharedReading(clock);
     this.#clock = clock;
     this.#limits = limits;
     this.#whole = new Turnstile({ maxInside: Number.POSITIVE_INFINITY, maxInsideBytes: limits.maxWholeBytes });
@@ -44,7 +47,10 @@ export class ReceivingMemory {
     return this.inMemoryBytes > this.#limits.maxInMemoryBytes;
   }
 
-  /** Resolves when a message of a file may be in memory as a whole, with what to call when it need not be any more. */
+  /**
+   * Resolves when a message of a file may be delivered, with what to call afterwards. It counts as a whole, since it
+   * may have to go into a queue.
+   */
   turnFor(sizeBytes: number): Promise<() => void> {
     const begun = Promise.withResolvers<() => void>();
     const over = Promise.withResolvers<void>();

@@ -15,7 +15,14 @@ test('route: async, a message is sent on to one more recipient while no copy ser
   const story = await new HubStory('async').start();
   const { clock, queue, copies } = story;
   const client = new DeliveryClient({ finder: copies.finder('hub'), clock, limits: deliveryClientLimits });
-  const route = new Route({ storageGroup: STORAGE_GROUP, client, queue, mode: () => 'async', logger: silentLogger });
+  const route = new Route({
+    storageGroup: STORAGE_GROUP,
+    client,
+    queue,
+    mode: () => 'async',
+    clock,
+    logger: silentLogger,
+  });
   const structure = encodeStructure(parseMessage(bytes));
   const message = {
     deliveryId: Buffer.alloc(16, 1),

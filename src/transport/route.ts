@@ -6,15 +6,11 @@
  *   async        the hub's log first (dumpster), the active copy at the same time; the answer stands on the log
  */
 import { sha256 } from '../base/checksum.ts';
+import { type Clock, sleep } from '../base/clock.ts';
 import type { Logger } from '../base/logger.ts';
 import { isProblem } from '../base/problem.ts';
-import {
-  type Delivery,
-  type DeliveryResult,
-  deliveryLimits,
-  encodeDelivery,
-  encodeDeliveryParts,
-} from '../mail/delivery.ts';
+import { type Delivery, type DeliveryResult, deliveryLimits, encodeDelivery } from '../mail/delivery.ts';
+import { madeWhole, parcelOf } from '../mail/large-delivery.ts';
 import type { DeliveryClient, DeliveryOutcome } from './delivery-client.ts';
 import type { CommitMode, DeliveryQueue } from './queue.ts';
 import type { Reply } from './replies.ts';
@@ -34,6 +30,7 @@ export interface RouteOptions {
   readonly client: DeliveryClient;
   readonly queue: DeliveryQueue;
   readonly mode: () => CommitMode;
+  readonly clock: Clock;
   readonly logger: Logger;
   /** Absent: one disk counts. */
   readonly secondDisk?: SecondDisk | undefined;
@@ -51,7 +48,8 @@ export class Route {
   }
 
   take(delivery: Delivery): Promise<Taken> {
-    return this.#options.mode() === 'async' ? this.#takeThroughLog(delivery) : this.#takeDirectly(delivery);
+    if (this.#options.mode() !== 'async') return this.#takeDirectly(delivery);
+    return delivery.coming === undefined ? this.#takeThroughLog(delivery) : this.#takeLargeThroughLog(delivery);
   }
 
   /**
@@ -64,7 +62,7 @@ export class Route {
     const named = isAsync ? { ...delivery, deliveryId: ownId } : delivery;
     // What an earlier attempt has left under this id may be for other recipients: then only a copy's answer counts.
     if (isAsync && !queue.has(ownId)) return this.#takeThroughLog(named);
-    const outcome = await client.deliver(encodeDeliveryParts(named));
+    const outcome = await client.deliver(parcelOf(named));
     if (outcome.kind === 'answered') return outcome;
     return outcome.kind === 'refused' ? this.#refused(delivery, outcome.problem.code) : { kind: 'unknown' };
   }
@@ -81,7 +79,7 @@ export class Route {
     // The dumpster may have the message under its own id, for the others.
     const deliveryId = sha256(delivery.deliveryId).subarray(0, deliveryLimits.idBytes);
     try {
-      await this.#options.queue.owe({ ...delivery, deliveryId }, outcomes);
+      await this.#options.queue.owe({ ...(await this.#forQueue(delivery)), deliveryId }, outcomes);
       return true;
     } catch (error) {
       if (!isProblem(error)) throw error;
@@ -92,7 +90,7 @@ export class Route {
 
   async #takeDirectly(delivery: Delivery): Promise<Taken> {
     const { client, queue, secondDisk } = this.#options;
-    const outcome = await client.deliver(encodeDeliveryParts(delivery));
+    const outcome = await client.deliver(parcelOf(delivery));
     if (outcome.kind === 'answered') {
       secondDisk?.onTaken();
       return outcome;
@@ -102,7 +100,7 @@ export class Route {
     if (this.#options.mode() === 'sync-strict')
       return outcome.asked ? { kind: 'unknown' } : { kind: 'not-taken', reason: 'no-copy' };
     try {
-      const message = { deliveryId: delivery.deliveryId, encoded: encodeDelivery(delivery) };
+      const message = { deliveryId: delivery.deliveryId, encoded: encodeDelivery(await this.#forQueue(delivery)) };
       await queue.add(message, 'waiting');
       await secondDisk?.whenSafe(message);
       return { kind: 'queued' };
@@ -111,6 +109,24 @@ export class Route {
       this.#options.logger.warn({ problem: error.code }, 'queue: cannot take a message');
       return outcome.asked ? { kind: 'unknown' } : { kind: 'not-taken', reason: 'queue-full' };
     }
+  }
+
+  /** A queue has each message in one record. */
+  #forQueue(delivery: Delivery): Promise<Delivery> {
+    return madeWhole(delivery, () => sleep(this.#options.clock, 0));
+  }
+
+  #takeLargeThroughLog(delivery: Delivery): Promise<Taken> {
+    return this.#forQueue(delivery).then(
+      (whole) => this.#takeThroughLog(whole),
+      (error: unknown) => this.#notLogged(error),
+    );
+  }
+
+  #notLogged(error: unknown): Taken {
+    if (!isProblem(error)) throw error;
+    this.#options.logger.warn({ problem: error.code }, 'dumpster: cannot take a message');
+    return { kind: 'not-taken', reason: 'queue-full' };
   }
 
   /** The copy is asked while the log syncs: together they cost the time of the slower one. */
@@ -123,10 +139,7 @@ export class Route {
       (error: unknown) => error ?? new Error('unknown'),
     );
     const full = await Promise.race([logged, Promise.resolve('under way')]);
-    if (isProblem(full)) {
-      logger.warn({ problem: full.code }, 'dumpster: cannot take a message');
-      return { kind: 'not-taken', reason: 'queue-full' };
-    }
+    if (isProblem(full)) return this.#notLogged(full);
     const [failure, outcome] = await Promise.all([logged, client.deliver(encoded)]);
     if (failure !== undefined) {
       if (!isProblem(failure)) throw failure;

@@ -1,7 +1,7 @@
 /** Looks who a message from outside is really from. The port is the hub's; who asks DNS implements it. */
+import type { HeldMessage } from './received-bytes.ts';
 
-export interface ReceivedMessage {
-  readonly bytes: Buffer;
+export interface ReceivedMessage extends HeldMessage {
   /** Of the envelope; '' for the null sender. */
   readonly sender: string;
   readonly clientAddress: string;
@@ -12,7 +12,7 @@ export interface ReceivedMessage {
 }
 
 export interface CheckedMessage {
-  /** As it is to be stored: without what it falsely says in our name. */
+  /** In place of those that were given: without what they falsely say in our name. */
   readonly bytes: Buffer;
   /** The value of the field Authentication-Results; undefined when nothing was looked for. */
   readonly results: string | undefined;

@@ -18,23 +18,25 @@ import {
   type SMTPServerSession,
 } from 'smtp-server';
 import { present } from '../base/assert.ts';
-import type { Clock } from '../base/clock.ts';
+import { type Clock, sleep } from '../base/clock.ts';
 import type { ConnectionRoom } from '../base/connection-room.ts';
 import type { Logger } from '../base/logger.ts';
 import type { OpenNamelessFile } from '../base/nameless-file.ts';
 import { messageOf } from '../base/problem.ts';
+import { inTurns } from '../base/turns.ts';
 import type { RecipientAnswer } from '../directory/recipients.ts';
 import { canonicalAddress, formatAddress } from '../mail/address.ts';
 import { parseAddressList } from '../mail/address-list.ts';
 import { deliveryLimits } from '../mail/delivery.ts';
 import { FROM_FIELD } from '../mail/field-names.ts';
-import { findFields, headerText, isHeaderWithinLimits } from '../mail/header.ts';
+import { findFieldsInSteps, headerText } from '../mail/header.ts';
 import type { AcceptedRecipient, IncomingMessage, Verdict } from './acceptance.ts';
 import type { ReceptionLimits } from './limits.ts';
+import type { WholeMessage } from './message-reader.ts';
 import type { ReceivingMemory } from './receiving-memory.ts';
 import { type Reply, replies } from './replies.ts';
 import type { CheckedMessage, ReceivedMessage, SenderChecks } from './sender-checks.ts';
-import { combine, type SessionHost, SmtpSession, type WholeMessage } from './smtp-session.ts';
+import { combine, type SessionHost, SmtpSession } from './smtp-session.ts';
 import type { SpamFilter, SpamVerdict } from './spam-filter.ts';
 import { traceOf } from './trace.ts';
 import { wasDeliveredToAll } from './was-delivered.ts';
@@ -295,7 +297,7 @@ export class SmtpListener extends SMTPServer implements SessionHost {
     if (refusal !== undefined) return { kind: 'answer', replies: rcpts.map(() => refusal) };
     const mailboxes = recipients.map(({ name, address }) => [name, address] as const);
     const sender = mailFrom === false ? '' : mailFrom.address;
-    const received = this.#receivedFrom(session, message.bytes, sender);
+    const received = this.#receivedFrom(session, message, sender);
     const [{ bytes, results }, verdict] = await Promise.all([
       this.#checked(received),
       this.#judged(received, recipients),
@@ -306,6 +308,7 @@ export class SmtpListener extends SMTPServer implements SessionHost {
       sender,
       recipients,
       bytes,
+      rest: message.rest,
       // Of a group too: one reply speaks for its members.
       hasOneReply: !this.isLmtp || recipients.length > rcpts.length,
       trace: traceOf(session, {
@@ -322,10 +325,10 @@ export class SmtpListener extends SMTPServer implements SessionHost {
     return { ...answered, replies: told };
   }
 
-  #receivedFrom(session: SMTPServerSession, bytes: Buffer, sender: string): ReceivedMessage {
+  #receivedFrom(session: SMTPServerSession, { bytes, rest }: WholeMessage, sender: string): ReceivedMessage {
     const { remoteAddress: clientAddress, hostNameAppearsAs } = session;
     const isSubmitted = this.#ports.kind === 'submission';
-    return { bytes, sender, clientAddress, clientName: String(hostNameAppearsAs), isSubmitted };
+    return { bytes, rest, sender, clientAddress, clientName: String(hostNameAppearsAs), isSubmitted };
   }
 
   /** LMTP is for servers of our own. */
@@ -347,7 +350,7 @@ export class SmtpListener extends SMTPServer implements SessionHost {
   #refusal(message: WholeMessage, recipients: readonly { readonly name: string }[]): Reply | undefined {
     if (message.receivedCount > this.limits.maxReceivedFields) return replies.loop;
     // Behind the limits a second From, or Authentication-Results in our name, would be seen by readers alone.
-    if (!this.isLmtp && !isHeaderWithinLimits(message.bytes)) return replies.headerTooLarge;
+    if (!this.isLmtp && !message.isHeaderWithinLimits) return replies.headerTooLarge;
     const names = recipients.map(({ name }) => name);
     if (this.#ports.kind === 'smtp' && wasDeliveredToAll(message.bytes, names)) return replies.returned;
     return undefined;
@@ -356,7 +359,7 @@ export class SmtpListener extends SMTPServer implements SessionHost {
   /** What readers see as the sender stands in the message. Undefined: all of them are his to use. */
   async #refusalOfAuthors(message: Buffer, login: Login | undefined): Promise<Reply | undefined> {
     if (login === undefined) return undefined;
-    const [from, second] = findFields(message, FROM_FIELD);
+    const [from, second] = await inTurns(findFieldsInSteps(message, FROM_FIELD), () => sleep(this.clock, 0));
     if (from === undefined || second !== undefined) return replies.notOneFrom;
     for (const { mailbox, host } of parseAddressList(headerText(message, from))) {
       if (!mailbox || !host) continue;

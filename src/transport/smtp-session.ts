@@ -14,14 +14,14 @@ import type { Clock } from '../base/clock.ts';
 import type { Logger } from '../base/logger.ts';
 import type { OpenNamelessFile } from '../base/nameless-file.ts';
 import { messageOf } from '../base/problem.ts';
+import { READ_BYTES_A_TURN, type SharedReading } from '../base/shared-reading.ts';
 import type { Verdict } from './acceptance.ts';
 import { DotDecoder } from './dot-decoder.ts';
 import type { ReceptionLimits } from './limits.ts';
-import { MessageReader, type ReadMessage } from './message-reader.ts';
+import { MessageReader, type ReadMessage, SHORT_MESSAGE_BYTES, type WholeMessage } from './message-reader.ts';
 import type { ReceivingMemory } from './receiving-memory.ts';
 import { type Reply, replies } from './replies.ts';
 import type { Login, LoginExchange, LoginOutcome } from './smtp-listener.ts';
-import { READ_BYTES_A_TURN, SharedTurns } from './smtp-turns.ts';
 
 /** `5.7.1 text`: then the library adds no code of its own. */
 const ENHANCED = /^[245]\.\d{1,3}\.\d{1,3} /;
@@ -44,8 +44,6 @@ const ENDING_COMMANDS = new Set([
   'PRI',
   'HOST:',
 ]);
-
-export type WholeMessage = Extract<ReadMessage, { kind: 'message' }>;
 
 /** What a session wants from the port it came in by. */
 export interface SessionHost {
@@ -179,7 +177,7 @@ export class SmtpSession extends SMTPConnection {
     if (this._parser === false) return callback();
     const stream = this._parser.startDataMode(this.#host.limits.maxMessageBytes);
     this._dataStream = stream;
-    decodeInto(stream, this._parser);
+    decodeInto(stream, this._parser, this.#host.memory.reading);
     this.#receive(stream).catch((error: unknown) => {
       this.#host.eventLog.error({ error: messageOf(error) }, 'reception: internal error');
       this._socket.destroy();
@@ -254,13 +252,8 @@ export class SmtpSession extends SMTPConnection {
   }
 }
 
-/** Up to this size a message is read at once, whatever others send. It is less than one chunk of Node's. */
-const SHORT_MESSAGE_BYTES = 32 * 1024;
-/** For all connections, since they have one thread. */
-const turns = new SharedTurns();
-
 /** For one message, in place of the library's own way (dot-decoder.ts says why). */
-function decodeInto(stream: DataStream, parser: Parser): void {
+function decodeInto(stream: DataStream, parser: Parser, reading: SharedReading): void {
   const decoder = new DotDecoder();
   let sizeBytes = 0;
   parser._feedDataStream = (chunk, done) => {
@@ -268,8 +261,8 @@ function decodeInto(stream: DataStream, parser: Parser): void {
     const { content, rest, dots } = decoder.decode(chunk);
     if (rest !== undefined) return parser._endDataMode(content, rest, done);
     const goOn = (): void => {
-      if (dots > DOTS_A_TURN) turns.spend(READ_BYTES_A_TURN, done);
-      else if (sizeBytes > SHORT_MESSAGE_BYTES) turns.spend(chunk.length, done);
+      if (dots > DOTS_A_TURN) reading.spend(READ_BYTES_A_TURN, done);
+      else if (sizeBytes > SHORT_MESSAGE_BYTES) reading.spend(chunk.length, done);
       else done();
     };
     if (stream.writable) stream.write(content, goOn);

@@ -2,9 +2,11 @@
  * The bytes of a message, or of a section of it, as a literal (RFC 3501 6.4.5). They leave in pieces, each after the
  * client has taken the one before, so a big message never lies in memory whole for a slow client.
  */
+import { type Pieces, partOf, piecesOf, wholeOf } from '../../base/pieces.ts';
+import { atOnce } from '../../base/turns.ts';
 import { chooseFields } from '../../mail/header.ts';
+import { MAX_HEADER_BYTES } from '../../mail/limits.ts';
 import { type ByteRange, sectionRange } from '../../mail/section.ts';
-import type { MessageRow } from '../../store/mail-store.ts';
 import type { SessionContext } from './command.ts';
 import type { SectionItem } from './fetch-items.ts';
 import type { FetchedMessage } from './fetched-message.ts';
@@ -12,11 +14,19 @@ import type { AnswerBytes } from './wire/answer-bytes.ts';
 
 /** `label {n}bytes`, or `label NIL` when the message has no such section. Problem('BodyDamaged') */
 export async function printSection(session: SessionContext, message: FetchedMessage, item: SectionItem): Promise<void> {
-  const range = item.fields === undefined ? rangeOf(message, item) : undefined;
-  const part = range && cut(range, item);
-  if (part === undefined || part.end - part.start <= session.limits.bodyPieceBytes)
-    printShortSection(session.out.answer, message, item);
-  else await printRange(session, message.row, item.label, part);
+  const { limits, slice } = session;
+  const range = rangeOf(message, item);
+  if (range === undefined || message.row.sizeBytes <= limits.bodyPieceBytes)
+    return printShortSection(session.out.answer, message, item);
+  await slice.through(message.check());
+  const { fields } = item;
+  let section = partOf(message, range.start, range.end);
+  if (fields !== undefined) {
+    const header = await wholeOf(partOf(section, 0, Math.min(section.sizeBytes, MAX_HEADER_BYTES)), slice.step);
+    section = piecesOf(await slice.through(chooseFields(header, fields.names, fields.not)));
+  }
+  const { start, end } = cut({ start: 0, end: section.sizeBytes }, item);
+  await printPieces(session, item.label, partOf(section, start, end));
 }
 
 /** The same at once, of a section that is short enough for it. */
@@ -42,23 +52,20 @@ function cut(range: ByteRange, { partial }: SectionItem): ByteRange {
 }
 
 /** The first piece is read before anything is said: a damaged body then costs an error and not the connection. */
-async function printRange(session: SessionContext, row: MessageRow, label: string, range: ByteRange): Promise<void> {
-  const { store, out, limits, slice } = session;
-  const pieceEnd = (start: number) => Math.min(range.end, start + limits.bodyPieceBytes);
-  let at = pieceEnd(range.start);
-  const first = store.body(row.bodyId, range.start, at);
-  out.text(`${label} {${range.end - range.start}}\r\n`);
+async function printPieces({ out, limits, slice }: SessionContext, label: string, section: Pieces): Promise<void> {
+  const { sizeBytes, read } = section;
+  const first = await read(0, limits.bodyPieceBytes);
+  out.text(`${label} {${sizeBytes}}\r\n`);
   out.bytes(first);
-  while (at < range.end) {
+  for (let at = first.length; at < sizeBytes; at += limits.bodyPieceBytes) {
     await out.flushIfLarge();
     await slice.step();
-    out.bytes(store.body(row.bodyId, at, pieceEnd(at)));
-    at = pieceEnd(at);
+    out.bytes(await read(at, limits.bodyPieceBytes));
   }
 }
 
 function printHeaderFields(answer: AnswerBytes, header: Buffer, item: SectionItem): void {
-  const chosen = item.fields === undefined ? header : chooseFields(header, item.fields.names, item.fields.not);
+  const chosen = item.fields === undefined ? header : atOnce(chooseFields(header, item.fields.names, item.fields.not));
   const { start, end } = cut({ start: 0, end: chosen.length }, item);
   answer.text(`${item.label} {${end - start}}\r\n`);
   answer.bytes(chosen.subarray(start, end));

@@ -3,7 +3,7 @@
  * third of a second, and cannot be cut into turns. So a reader beside the serving thread does it, and this thread only
  * hands it the bytes. What a session asks of small messages needs none of this: it has its turns between them.
  */
-import { BYTES_A_TURN, copyInTurns } from '../../base/turns.ts';
+import type { Pieces } from '../../base/pieces.ts';
 import { type ContentKey, contentKeys, matches, type SearchKey } from '../../mail/search.ts';
 import type { ContentQuestion } from '../../mail/search-in-bytes.ts';
 import type { MessageRow } from '../../store/mail-store.ts';
@@ -17,11 +17,10 @@ const MAX_FEW_KEYS = 16;
 export interface ReaderQuestion extends ContentQuestion {
   /** Who asks: people take turns. */
   readonly mailboxId: number;
-  /** Called when it is this question's turn. The memory is the reader's from then on. */
-  readonly read: () => Promise<Buffer<ArrayBuffer>>;
+  readonly message: Pieces;
 }
 
-/** As searchInBytes. Problem('SearchFailed'), and what `read` throws. */
+/** As searchInBytes. Problem('SearchFailed'), and what a read of the message throws. */
 export type SearchReader = (question: ReaderQuestion) => Promise<readonly boolean[]>;
 
 type Session = Pick<SessionContext, 'store' | 'slice' | 'mailboxId' | 'searchReader'>;
@@ -43,41 +42,47 @@ export class LargeMessageSearch {
 
   /** As `matches`. The message is read only if its row, the index and a short header leave the answer open. */
   async matches(message: SearchedMessage, row: MessageRow): Promise<boolean> {
-    let isOpen = false;
-    const answer = matches(this.#key, message, (key) => {
-      const known = message.indexed(key);
-      if (known !== undefined) return known;
-      if (key.key !== 'body' && key.key !== 'text' && this.#isLittle(message.headerBytes)) return undefined;
-      isOpen = true;
-      return false;
-    });
-    if (!isOpen) return answer;
-    const { searchReader, mailboxId } = this.#session;
+    const { store, slice, searchReader, mailboxId } = this.#session;
+    const unread = this.#answerBy(message, () => false);
+    if (unread !== undefined) return unread;
+    await slice.through(store.stored.checkBody(row.bodyId));
+    const isOfShortHeader = ({ key }: ContentKey) =>
+      key !== 'body' && key !== 'text' && this.#isLittle(message.headerBytes);
+    const answer = this.#answerBy(message, isOfShortHeader);
+    if (answer !== undefined) return answer;
     const keys = this.#keys.filter((key) => message.indexed(key) === undefined);
     const found = await searchReader({
       mailboxId,
       keys,
       internalDateMs: row.internalDateMs,
-      read: () => this.#read(row),
+      message: this.#piecesOf(row),
     });
     const read = new Map(keys.map((key, index) => [key, found[index]]));
     return matches(this.#key, message, (key) => read.get(key) ?? message.indexed(key));
+  }
+
+  /** Undefined when it depends on a key that the index does not know, and that may not be looked for here. */
+  #answerBy(message: SearchedMessage, mayLook: (key: ContentKey) => boolean): boolean | undefined {
+    let isOpen = false;
+    const answer = matches(this.#key, message, (key) => {
+      const known = message.indexed(key);
+      if (known !== undefined || mayLook(key)) return known;
+      isOpen = true;
+      return false;
+    });
+    return isOpen ? undefined : answer;
   }
 
   #isLittle(sizeBytes: number): boolean {
     return sizeBytes <= MAX_SMALL_BYTES && this.#keys.length <= MAX_FEW_KEYS;
   }
 
-  async #read({ bodyId, sizeBytes }: MessageRow): Promise<Buffer<ArrayBuffer>> {
+  #piecesOf({ bodyId, sizeBytes }: MessageRow): Pieces {
     const { store, slice } = this.#session;
-    const bytes = Buffer.allocUnsafeSlow(sizeBytes);
-    for (let at = 0; at < sizeBytes; at += BYTES_A_TURN)
-      await copyInTurns(
-        [store.body(bodyId, at, Math.min(at + BYTES_A_TURN, sizeBytes))],
-        bytes,
-        () => slice.step(),
-        at,
-      );
-    return bytes;
+    const read = async (offset: number, length: number): Promise<Buffer> => {
+      await slice.step();
+      return store.body(bodyId, offset, offset + length);
+    };
+    return { sizeBytes, read };
   }
 }

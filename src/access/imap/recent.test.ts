@@ -44,7 +44,7 @@ test('recent: told while a session is open: its alone, whatever it is asked', as
 });
 
 test('recent: a takeover between two sessions: the second gets what came since, and nothing twice', async () => {
-  let world = await makeWorld();
+  let world: ImapWorld = await makeWorld();
   await arrive(world);
   assert.equal(await recent(world), '1');
   world = await takenOver(world);

@@ -31,6 +31,7 @@ import type { RecentRegistry } from './recent.ts';
 import { isDone, mayRemoveMore, saidAgain } from './said-again.ts';
 import { SelectedFolder } from './selected-folder.ts';
 import { type SaidBefore, type SessionAtRest, type ToldAtRest, viewOf } from './session-at-rest.ts';
+import type { SessionTurns } from './session-turns.ts';
 import { Silence } from './silence.ts';
 import { Slice } from './slice.ts';
 import { Upload } from './upload.ts';
@@ -57,10 +58,9 @@ export interface ImapSessionOptions {
   readonly close: () => void;
   readonly clock: Clock;
   readonly logger: Logger;
-  /** Lets the process do something else and comes back: setImmediate in production. */
-  readonly yieldTurn: () => Promise<void>;
   readonly limits?: SessionLimits;
   /** One each for all sessions of the process. */
+  readonly turns: SessionTurns;
   readonly uploads: UploadRoom;
   readonly searchReader: SearchReader;
   /** Told by and by, when nothing more is said. */
@@ -116,7 +116,7 @@ export class ImapSession implements SessionContext {
     const giveWay = (): void => void this.bye('Nothing more came of the message');
     this.upload = new Upload(options.uploads, { mailboxId: options.mailboxId, giveWay });
     this.#reader = new CommandReader(this.limits.command);
-    this.slice = new Slice(options.clock, this.limits.sliceMs, options.yieldTurn);
+    this.slice = new Slice(options.clock, options.turns, options.mailboxId);
     this.out = new Output({
       store: options.store,
       mailboxId: options.mailboxId,
@@ -224,6 +224,7 @@ export class ImapSession implements SessionContext {
     this.#lastTurn = this.#lastTurn.then(async () => {
       try {
         this.slice.begin();
+        if (this.slice.isOver()) await this.slice.step();
         if (!this.#isClosed) await work();
       } catch (error) {
         this.#fail(error);

@@ -1,28 +1,32 @@
-/** Keeps one session's long command from holding the thread that serves them all. */
+/** One session's part in the turns of the thread that serves them all (session-turns.ts). */
 import type { Clock } from '../../base/clock.ts';
+import { inTurns, type Steps } from '../../base/turns.ts';
+import type { SessionTurns } from './session-turns.ts';
 
 export class Slice {
   readonly #clock: Clock;
-  readonly #lengthMs: number;
-  readonly #yieldTurn: () => Promise<void>;
+  readonly #turns: SessionTurns;
+  readonly #mailboxId: number;
   #endMs = 0;
 
-  constructor(clock: Clock, lengthMs: number, yieldTurn: () => Promise<void>) {
+  constructor(clock: Clock, turns: SessionTurns, mailboxId: number) {
     this.#clock = clock;
-    this.#lengthMs = lengthMs;
-    this.#yieldTurn = yieldTurn;
+    this.#turns = turns;
+    this.#mailboxId = mailboxId;
   }
 
-  /** A new stretch of work begins. */
+  /** A new stretch of work begins. Others may have used up its time already. */
   begin(): void {
-    this.#endMs = this.#clock.monotonicMs() + this.#lengthMs;
+    this.#endMs = this.#turns.endOfNewWork();
   }
 
   /** To be called between two small steps: lets the others have their turn when this one has lasted long enough. */
-  async step(): Promise<void> {
-    if (!this.isOver()) return;
-    await this.#yieldTurn();
-    this.begin();
+  readonly step = async (): Promise<void> => {
+    if (this.isOver()) this.#endMs = await this.#turns.next(this.#mailboxId);
+  };
+
+  through<T>(steps: Steps<T>): Promise<T> {
+    return inTurns(steps, this.step);
   }
 
   /** For hot loops, which then call `step` only when it is worth a promise. */

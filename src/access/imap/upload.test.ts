@@ -4,6 +4,7 @@ import fc from 'fast-check';
 import type { OpenNamelessFile } from '../../base/nameless-file.ts';
 import { Problem } from '../../base/problem.ts';
 import { openMemoryFile } from '../../base/testing/memory-file.ts';
+import { BYTES_A_TURN } from '../../base/turns.ts';
 import { UploadRoom, uploadLimits } from '../upload-room.ts';
 import type { ToldAtRest } from './session-at-rest.ts';
 import { Client, type ImapWorld, literal, makeWorld } from './testing/imap-world.ts';
@@ -17,13 +18,17 @@ function mailOf(sizeBytes: number, name = 'a'): string {
 
 /** A disk that has room for so many bytes, and says what lies on it. */
 function diskOf(world: ImapWorld, roomBytes = Number.POSITIVE_INFINITY) {
-  const disk = { roomBytes, files: 0, bytes: 0 };
+  const disk = { roomBytes, files: 0, bytes: 0, longestRead: 0, readsLeft: Number.POSITIVE_INFINITY };
   const openFile: OpenNamelessFile = async () => {
     const file = await openMemoryFile();
     let own = 0;
     disk.files += 1;
     return {
-      read: (sizeBytes) => file.read(sizeBytes),
+      read: async (offset, length, memory) => {
+        if (disk.readsLeft-- <= 0) throw new Problem('DiskFailed', 'It cannot be read', { temporary: true });
+        disk.longestRead = Math.max(disk.longestRead, length);
+        return file.read(offset, length, memory);
+      },
       append: async (chunks) => {
         const { length } = Buffer.concat(chunks);
         if (disk.bytes + length > disk.roomBytes) throw new Problem('DiskFull', 'It is full', { temporary: true });
@@ -125,4 +130,52 @@ test('upload: the client is gone while its file is opened: the file is closed', 
   });
   await client.say(`a APPEND INBOX ${literal(mailOf(LONG))}`);
   assert.equal(disk.files, 0);
+});
+
+const LINES = `Subject: large\n\n${'a line of an old archive\n'.repeat(130_000)}`;
+const MENDED = LINES.replaceAll('\n', '\r\n');
+
+for (const formatLevel of [3, 4])
+  test(`upload: large messages at format level ${formatLevel}, one to be mended: they leave their file in pieces, and are whole`, async () => {
+    const world = await makeWorld({ formatLevel });
+    const { disk, uploads } = diskOf(world);
+    const client = new Client(world, { uploads });
+    assert.match(await client.say(`a APPEND INBOX ${[LINES, MENDED, 'A: b\n'].map(literal).join(' ')}`), /^a OK/);
+    assert.ok(disk.longestRead < 1.01 * BYTES_A_TURN, `${disk.longestRead} bytes at once`);
+    const { id } = world.store.folderByName(world.mailboxId, 'INBOX') ?? assert.fail();
+    const rows = world.store.messages(id, 1, 3, 3);
+    assert.ok(rows.map(({ bodyId }) => world.store.body(bodyId)).join('|') === `${MENDED}|${MENDED}|A: b\r\n`);
+    assert.equal(world.store.structure(rows[0]?.bodyId ?? 0).root.lines, 130_000);
+    assert.deepEqual([disk.files, uploads.bytes], [0, 0]);
+  });
+
+test('upload: a large message does not fit into the mailbox: all of its size counts, not what is in memory', async () => {
+  const world = await makeWorld({ formatLevel: 4 });
+  await world.store.settings.setLimits(world.mailboxId, { storageBytes: MENDED.length - 1 });
+  assert.match(await new Client(world).say(`a APPEND INBOX ${literal(MENDED)}`), /^a NO \[OVERQUOTA\]/);
+});
+
+test('upload: the file cannot be read back, sooner or later: NO, nothing is there, and the next attempt works', async () => {
+  const world = await makeWorld({ formatLevel: 4 });
+  const { disk, uploads } = diskOf(world);
+  const client = new Client(world, { uploads });
+  for (const readsLeft of [0, 4, 10, 20, 30]) {
+    disk.readsLeft = readsLeft;
+    const answer = await client.say(`a APPEND INBOX ${literal(MENDED)}`, 'b STATUS INBOX (MESSAGES)');
+    assert.match(answer, /^a NO .*\n\* STATUS "?INBOX"? \(MESSAGES 0\)/);
+  }
+  disk.readsLeft = Number.POSITIVE_INFINITY;
+  assert.match(await client.say(`a APPEND INBOX ${literal(MENDED)}`), /^a OK/);
+  assert.deepEqual([disk.files, uploads.bytes], [0, 0]);
+});
+
+test('upload: a thousand messages leave their file in one command: the pack is not gone through for each', async (t) => {
+  const world = await makeWorld({ formatLevel: 4 });
+  const read = t.mock.method(world.packs, 'read');
+  const mails = Array.from({ length: 1_000 }, (_, index) => mailOf(1_400, `m${index}`));
+  const client = new Client(world);
+  assert.match(await client.say(`a APPEND INBOX ${mails.map(literal).join(' ')}`, 'b SELECT INBOX'), /^a OK/);
+  assert.ok(read.mock.callCount() <= 2 * mails.length, `${read.mock.callCount()} reads`);
+  for (const number of [1, 500, 1_000])
+    assert.ok((await client.say(`c FETCH ${number} BODY.PEEK[]`)).includes(`{1400}\n${mails[number - 1]})`));
 });

@@ -1,13 +1,16 @@
 /**
  * The messages of the APPEND that a session is reading. Short ones stay in memory. The others come into one file, and
- * back from it only while the storage group takes them: a client that is slow, or stops in the middle, holds no memory.
+ * the storage group takes them from there: a client that is slow, or stops in the middle, holds no memory.
  */
 import type { NamelessFile } from '../../base/nameless-file.ts';
 import { isProblem, type Problem } from '../../base/problem.ts';
 import { type Uploader, type UploadRoom, uploadLimits } from '../upload-room.ts';
 import { SessionEnded } from './output.ts';
 
-const NOTHING = Buffer.alloc(0);
+/** The pieces that have come, behind each other. More may be appended. */
+export interface UploadFile extends Pick<NamelessFile, 'read' | 'append'> {
+  readonly uploadedBytes: number;
+}
 
 export class Upload {
   readonly #room: UploadRoom;
@@ -52,15 +55,22 @@ export class Upload {
     }
   }
 
-  /** `work` gets all pieces as one, when it is its turn. Problems as of NamelessFile. */
-  async withFile<T>(work: (bytes: Buffer) => Promise<T>): Promise<T> {
+  /** `work` gets the file, if there is one, when it is its turn. Problems as of NamelessFile. */
+  async withFile<T>(work: (file: UploadFile | undefined) => Promise<T>): Promise<T> {
     if (this.#problem !== undefined) throw this.#problem;
-    if (this.#file === undefined && !this.#isClosed) return work(NOTHING);
+    if (this.#file === undefined && !this.#isClosed) return work(undefined);
     this.#room.whole(this.#uploader);
     try {
       return await this.#room.inTurn(this.#inFileBytes, async () => {
-        if (this.#file === undefined) throw new SessionEnded('The client is gone');
-        return work(await this.#file.read(this.#inFileBytes));
+        const file = this.#file;
+        if (file === undefined) throw new SessionEnded('The client is gone');
+        // What has begun is finished, also when the client leaves.
+        this.#file = undefined;
+        try {
+          return await work({ read: file.read, append: file.append, uploadedBytes: this.#inFileBytes });
+        } finally {
+          void file.close();
+        }
       });
     } finally {
       // Not behind the answer: that may wait for a client who does not read.

@@ -5,7 +5,11 @@ export async function openMemoryFile(): Promise<NamelessFile> {
   const all: Buffer[] = [];
   return {
     append: async (chunks) => void all.push(Buffer.concat(chunks)),
-    read: async (sizeBytes) => Buffer.concat(all, sizeBytes),
+    read: async (offset, length, memory = Buffer.alloc(length)) => {
+      if (all.length !== 1) all.push(Buffer.concat(all.splice(0)));
+      const piece = all[0]?.subarray(offset, offset + length) ?? Buffer.alloc(0);
+      return memory.subarray(0, piece.copy(memory));
+    },
     close: async () => void all.splice(0),
   };
 }

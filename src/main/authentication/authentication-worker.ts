@@ -5,13 +5,20 @@
 import { Worker } from 'node:worker_threads';
 import { type Deferred, deferred } from '../../base/deferred.ts';
 import type { Logger } from '../../base/logger.ts';
+import { type Pieces, streamOfPieces } from '../../base/pieces.ts';
 import { messageOf } from '../../base/problem.ts';
-import type { AuthenticationAnswer, AuthenticationJob, ThreadSettings } from './mail-authentication-thread.ts';
+import { PIECE_BYTES } from './limits.ts';
+import type {
+  AuthenticationAnswer,
+  AuthenticationJob,
+  AuthenticationQuestion,
+  ThreadSettings,
+} from './mail-authentication-thread.ts';
 
 /** Messages live outside of V8's heap. */
 const HEAP = { maxYoungGenerationSizeMb: 8, maxOldGenerationSizeMb: 256 };
 
-/** More than that, and what comes in is not looked at: each question holds a copy of its message. */
+/** More than that, and what comes in is not looked at: it would not be done in time. */
 const BUSY = { questions: 100, bytes: 128 * 1024 * 1024 };
 
 interface OpenQuestion {
@@ -37,13 +44,14 @@ export class AuthenticationWorker {
     return this.#open.size >= BUSY.questions || bytes >= BUSY.bytes;
   }
 
-  /** Nothing when it could not be done; the log has why. */
-  ask(job: AuthenticationJob): Promise<readonly string[]> {
+  /** Nothing when it could not be done; the log has why. The thread gets `pieces` as it reads them. */
+  ask(job: AuthenticationJob, pieces?: Pieces): Promise<readonly string[]> {
     const answer = deferred<readonly string[]>();
     const id = ++this.#lastId;
-    this.#open.set(id, { answer, sizeBytes: 'message' in job ? job.message.length : 0 });
+    this.#open.set(id, { answer, sizeBytes: pieces?.sizeBytes ?? 0 });
     this.#worker ??= this.#start();
-    this.#worker.postMessage({ id, job });
+    const message = pieces && ReadableStream.from(streamOfPieces(pieces, PIECE_BYTES));
+    this.#worker.postMessage({ id, job, message } satisfies AuthenticationQuestion, message && [message]);
     return answer.promise;
   }
 

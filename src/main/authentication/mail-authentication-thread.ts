@@ -12,13 +12,11 @@ import { isNear } from './near-address.ts';
 
 export interface SigningJob {
   readonly kind: 'sign';
-  readonly message: Uint8Array;
   readonly keys: readonly SigningKey[];
 }
 
 export interface CheckingJob {
   readonly kind: 'check';
-  readonly message: Uint8Array;
   readonly sender: string;
   readonly clientAddress: string;
   readonly clientName: string;
@@ -36,6 +34,16 @@ export interface PolicyJob {
 }
 
 export type AuthenticationJob = SigningJob | CheckingJob | PolicyJob;
+
+/** Cut anywhere. */
+type Message = AsyncIterable<Uint8Array> | undefined;
+
+export interface AuthenticationQuestion {
+  readonly id: number;
+  readonly job: AuthenticationJob;
+  /** That is signed or checked. */
+  readonly message: Message;
+}
 
 export interface AuthenticationAnswer {
   readonly id: number;
@@ -59,12 +67,13 @@ const dns = new Resolver({ timeout: QUESTION_MS, tries: 2 });
 const { dnsServers } = workerData as ThreadSettings;
 if (dnsServers !== undefined) dns.setServers(dnsServers);
 
-function streamOf({ buffer, byteOffset, length }: Uint8Array): Readable {
-  const pieces = messagePieces(Buffer.from(buffer, byteOffset, length), { monotonicMs: () => performance.now() });
-  return Readable.from(pieces);
+function streamOf(message: Message): Readable {
+  return Readable.from(
+    messagePieces(present(message, 'The job has a message'), { monotonicMs: () => performance.now() }),
+  );
 }
 
-async function sign({ message, keys }: SigningJob): Promise<Answer> {
+async function sign({ keys }: SigningJob, message: Message): Promise<Answer> {
   const signatureData = keys.map(({ domain, selector, privateKey }) => {
     return { signingDomain: domain, selector, privateKey };
   });
@@ -74,7 +83,10 @@ async function sign({ message, keys }: SigningJob): Promise<Answer> {
   return { texts: [signatures], problems: errors.map(({ err, selector }) => `${selector}: ${messageOf(err)}`) };
 }
 
-async function check({ message, sender, clientAddress, clientName, server, dnsMs }: CheckingJob): Promise<Answer> {
+async function check(
+  { sender, clientAddress, clientName, server, dnsMs }: CheckingJob,
+  message: Message,
+): Promise<Answer> {
   const { dkim, spf, dmarc, arc } = await authenticate(streamOf(message), {
     sender,
     ip: clientAddress,
@@ -115,19 +127,19 @@ async function policyOf({ domain, known }: PolicyJob): Promise<Answer> {
   return { texts: [JSON.stringify(policy)], problems: [] };
 }
 
-function carryOut(job: AuthenticationJob): Promise<Answer> {
+function carryOut(job: AuthenticationJob, message: Message): Promise<Answer> {
   switch (job.kind) {
     case 'sign':
-      return sign(job);
+      return sign(job, message);
     case 'check':
-      return check(job);
+      return check(job, message);
     case 'policy':
       return policyOf(job);
   }
 }
 
-port.on('message', ({ id, job }: { id: number; job: AuthenticationJob }) => {
-  carryOut(job).then(
+port.on('message', ({ id, job, message }: AuthenticationQuestion) => {
+  carryOut(job, message).then(
     (given) => port.postMessage({ id, ...given }),
     (error: unknown) => port.postMessage({ id, texts: [], problems: [`${job.kind}: ${messageOf(error)}`] }),
   );

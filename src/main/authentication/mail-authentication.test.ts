@@ -4,6 +4,7 @@ import { type TestContext, test } from 'node:test';
 import { sealMessage } from 'mailauth';
 import { dkimVerify } from 'mailauth/lib/dkim/verify.js';
 import { silentLogger } from '../../base/logger.ts';
+import { piecesOf } from '../../base/pieces.ts';
 import { ManualClock } from '../../base/testing/manual-clock.ts';
 import { realClock } from '../../base/testing/real-clock.ts';
 import { dkimName, dkimText, type SigningKey } from '../../mail/dkim-key.ts';
@@ -194,7 +195,8 @@ test('mail authentication: bodies that are large, one line, or nested deeply: si
         .includes(`bh=${hash('sha256', body, 'base64')};`),
       name,
     );
-    const { results = '' } = await authentication.check({ ...RECEIVED, bytes: Buffer.concat([signature, message]) });
+    const bytes = Buffer.concat([signature, message.subarray(0, 100)]);
+    const { results = '' } = await authentication.check({ ...RECEIVED, bytes, rest: piecesOf(message.subarray(100)) });
     // The key is asked for only when the body is right. A slow machine has no time left for DNS by then.
     assert.match(results, /; dkim=(pass|temperror .*DNS)/, name);
   }

@@ -1,6 +1,8 @@
 /** Proofs of whose mail it is: signatures under what leaves, and what others say of what comes in. */
-import type { Clock } from '../../base/clock.ts';
+import { type Clock, sleep } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
+import { piecesOf } from '../../base/pieces.ts';
+import { inTurns } from '../../base/turns.ts';
 import { type TextLookup, textLookup } from '../../host/text-records.ts';
 import { printResults, withoutForgedResults } from '../../mail/authentication-results.ts';
 import { authorDomain, keysFor, type SigningKey, signersOf } from '../../mail/dkim-key.ts';
@@ -55,24 +57,24 @@ export class MailAuthentication implements MailSigner, SenderChecks {
       return Buffer.alloc(0);
     };
     if (!hasOrdinaryHeader(message)) return unsigned('its header is too large');
-    const fields = await this.#within(MESSAGE_WORK_MS, worker.ask({ kind: 'sign', message, keys: signers }));
+    const fields = await this.#within(MESSAGE_WORK_MS, worker.ask({ kind: 'sign', keys: signers }, piecesOf(message)));
     if (fields === undefined) return unsigned('signing takes too long');
     const signatures = Buffer.from(fields.join(''));
     return signatures.length === 0 ? unsigned('signing has failed') : signatures;
   }
 
   /** Servers of one's own have looked already, or have none to look for: what they say stays. */
-  async check({ isSubmitted, bytes: given, ...from }: ReceivedMessage): Promise<CheckedMessage> {
+  async check({ isSubmitted, bytes: given, rest, ...from }: ReceivedMessage): Promise<CheckedMessage> {
     const { worker, clock, server: nameOf, checksSenders } = this.#options;
     if (!checksSenders() || (!isSubmitted && isNear(from.clientAddress))) return { bytes: given, results: undefined };
     const server = nameOf();
-    const bytes = withoutForgedResults(given, server);
+    const bytes = await inTurns(withoutForgedResults(given, server), () => sleep(clock, 0));
     if (isSubmitted) return { bytes, results: undefined };
     if (!hasOrdinaryHeader(bytes)) return { bytes, results: printResults(server, UNREADABLE) };
     const startedMs = clock.monotonicMs();
     const dnsMs = startedMs < this.#impatientUntilMs ? IMPATIENT_DNS_MS : DNS_MS;
-    const job = { kind: 'check', message: bytes, server, dnsMs, ...from } as const;
-    const findings = worker.isBusy ? undefined : await this.#within(CHECK_MS, worker.ask(job));
+    const job = { kind: 'check', server, dnsMs, ...from } as const;
+    const findings = worker.isBusy ? undefined : await this.#within(CHECK_MS, worker.ask(job, piecesOf(bytes, rest)));
     if (clock.monotonicMs() - startedMs >= DNS_MS) this.#impatientUntilMs = clock.monotonicMs() + IMPATIENCE_MS;
     return { bytes, results: printResults(server, findings ?? TOO_LATE) };
   }

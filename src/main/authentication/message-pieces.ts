@@ -5,19 +5,23 @@
  */
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { Clock } from '../../base/clock.ts';
-import { MESSAGE_WORK_MS, PIECE_BYTES } from './limits.ts';
+import { MESSAGE_WORK_MS } from './limits.ts';
 
 const LF = 0x0a;
 
-/** Throws once nobody waits for the outcome any more. */
-export async function* messagePieces(message: Buffer, clock: Pick<Clock, 'monotonicMs'>): AsyncGenerator<Buffer> {
+/** `chunks` are cut anywhere. Throws once nobody waits for the outcome any more. */
+export async function* messagePieces(
+  chunks: AsyncIterable<Uint8Array> | Iterable<Uint8Array>,
+  clock: Pick<Clock, 'monotonicMs'>,
+): AsyncGenerator<Buffer> {
   const deadlineMs = clock.monotonicMs() + MESSAGE_WORK_MS;
-  for (let start = 0; start < message.length; ) {
+  const unfinished: Uint8Array[] = [];
+  for await (const chunk of chunks) {
     if (clock.monotonicMs() > deadlineMs) throw new Error('reading the message takes too long');
-    const lineFeed = message.indexOf(LF, start + PIECE_BYTES);
-    const end = lineFeed === -1 ? message.length : lineFeed + 1;
-    yield message.subarray(start, end);
-    start = end;
+    const end = chunk.lastIndexOf(LF) + 1;
+    if (end > 0) yield Buffer.concat([...unfinished.splice(0), chunk.subarray(0, end)]);
+    if (end < chunk.length) unfinished.push(chunk.subarray(end));
     await nextTurn();
   }
+  if (unfinished.length > 0) yield Buffer.concat(unfinished);
 }

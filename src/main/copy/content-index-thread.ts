@@ -7,20 +7,18 @@
  * until then (content-index-files.ts). Everything else that goes wrong (a full disk, a database that cannot
  * be opened) is tried again after a while.
  */
-import { closeSync, openSync, readSync } from 'node:fs';
-import { join } from 'node:path';
 import type { DatabaseSync } from 'node:sqlite';
 import { parentPort, workerData } from 'node:worker_threads';
 import { present } from '../../base/assert.ts';
-import { crc32 } from '../../base/checksum.ts';
 import { isProblem, messageOf } from '../../base/problem.ts';
 import type { ContentIndexThreadSettings, FromContentIndex, ToContentIndex } from '../../host/content-index.ts';
 import type { ContentIndexState } from '../../store/content-index.ts';
 import { openReader } from '../../store/database.ts';
-import { type BodyPlace, PACK_HEAD_BYTES } from '../../store/packs.ts';
+import type { BodyPlace } from '../../store/packs.ts';
 import { SearchIndexer } from '../../store/search-indexer.ts';
 import { BackgroundRest } from './background-rest.ts';
 import { type OpenIndexes, openIndexes, removeIndexes, replaceFormer } from './content-index-files.ts';
+import { PackReader } from './pack-reader.ts';
 
 const STRETCH_MS = 15;
 /** In a millisecond. */
@@ -30,7 +28,6 @@ const SWEEP_INTERVAL_MS = 10 * 60_000;
 const RETRY_MS = 10_000;
 /** So many failures one after the other, and the file is not trusted any more. */
 const FAILURES_BEFORE_REBUILD = 3;
-const LARGE_BYTES = 256 * 1024;
 const SQLITE_CORRUPT = 11;
 const SQLITE_NOTADB = 26;
 
@@ -165,68 +162,12 @@ function openParts(): Parts {
   try {
     const indexes = openIndexes(settings.indexPath, Buffer.from(settings.signature, 'hex'));
     const packs = new PackReader(settings.packsFolder);
-    const readBody = (place: BodyPlace): Buffer | undefined => packs.body(place);
+    const readBody = (place: BodyPlace) => packs.body(place);
     const indexer = new SearchIndexer({ index: indexes.index, former: indexes.former?.index, reader, readBody });
     return { indexes, reader, packs, indexer };
   } catch (error) {
     reader.close();
     throw error;
-  }
-}
-
-/** Bodies for a reader beside the serving thread: whatever a committed row names has been written and synced. */
-class PackReader {
-  readonly #folder: string;
-  #pack = 0;
-  #descriptor: number | undefined;
-  #given: ArrayBuffer | undefined;
-
-  constructor(folder: string) {
-    this.#folder = folder;
-  }
-
-  /**
-   * Undefined when it is not as it was: a damaged body is repaired elsewhere, here it is one that nothing is known of.
-   * The bytes are there until the next one is asked for.
-   */
-  body(place: BodyPlace): Buffer | undefined {
-    const descriptor = this.#open(place.pack);
-    if (descriptor === undefined) return undefined;
-    this.letGo();
-    const bytes = Buffer.allocUnsafeSlow(place.sizeBytes);
-    if (bytes.length > LARGE_BYTES) this.#given = bytes.buffer;
-    const start = place.position + PACK_HEAD_BYTES;
-    for (let filled = 0; filled < bytes.length; ) {
-      const count = readSync(descriptor, bytes, filled, bytes.length - filled, start + filled);
-      if (count === 0) return undefined;
-      filled += count;
-    }
-    return crc32(bytes) === place.crc32 ? bytes : undefined;
-  }
-
-  /** Frees the last body now, if it is large. A thread that has nothing to do collects no garbage. */
-  letGo(): void {
-    this.#given?.transfer(0);
-    this.#given = undefined;
-  }
-
-  close(): void {
-    if (this.#descriptor !== undefined) closeSync(this.#descriptor);
-    this.#descriptor = undefined;
-    this.#pack = 0;
-  }
-
-  #open(pack: number): number | undefined {
-    if (this.#pack === pack) return this.#descriptor;
-    this.close();
-    try {
-      this.#descriptor = openSync(join(this.#folder, `${String(pack).padStart(8, '0')}.pack`), 'r');
-      this.#pack = pack;
-    } catch (error) {
-      // Its last body was just removed, and the pack with it.
-      if ((error as NodeJS.ErrnoException).code !== 'ENOENT') throw error;
-    }
-    return this.#descriptor;
   }
 }
 

@@ -7,6 +7,7 @@ import * as v from 'valibot';
 import { KnownStructures } from '../../access/imap/known-structures.ts';
 import { RecentRegistry } from '../../access/imap/recent.ts';
 import { ImapSession, type ImapSessionOptions } from '../../access/imap/session.ts';
+import { SessionTurns } from '../../access/imap/session-turns.ts';
 import { sessionLimits } from '../../access/limits.ts';
 import { UploadRoom } from '../../access/upload-room.ts';
 import type { OpenNamelessFile } from '../../base/nameless-file.ts';
@@ -62,8 +63,8 @@ const ANSWER_BLOCK_BYTES = sessionLimits.outputBytes + sessionLimits.bodyPieceBy
 /** Of all sessions. */
 const MAX_FREE_ANSWER_BLOCKS = 8;
 
-export interface ImapSessionsOptions
-  extends Pick<ImapSessionOptions, 'clock' | 'logger' | 'yieldTurn' | 'searchReader'> {
+export interface ImapSessionsOptions extends Pick<ImapSessionOptions, 'clock' | 'logger' | 'searchReader'> {
+  readonly yieldTurn: () => Promise<void>;
   /** For what comes of long messages. */
   readonly openFile: OpenNamelessFile;
 }
@@ -71,12 +72,14 @@ export interface ImapSessionsOptions
 export class ImapSessions {
   readonly #options: Omit<ImapSessionsOptions, 'openFile'>;
   readonly #open = new Set<Channel>();
+  readonly #turns: SessionTurns;
   readonly #uploads: UploadRoom;
   readonly #answerMemory = new ReusedBlocks(ANSWER_BLOCK_BYTES, MAX_FREE_ANSWER_BLOCKS);
   #serving: Pick<ImapSessionOptions, 'store' | 'recent' | 'structures'> | undefined;
 
   constructor({ openFile, ...options }: ImapSessionsOptions) {
     this.#options = options;
+    this.#turns = new SessionTurns({ ...options, sliceMs: sessionLimits.sliceMs });
     this.#uploads = new UploadRoom(options.clock, openFile);
   }
 
@@ -120,6 +123,7 @@ export class ImapSessions {
       ...this.#options,
       ...serving,
       mailboxId,
+      turns: this.#turns,
       uploads: this.#uploads,
       answerMemory: this.#answerMemory,
       send: (parts, taken, rest) => {

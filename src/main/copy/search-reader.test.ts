@@ -14,18 +14,18 @@ const KEYS: readonly ContentKey[] = [
 ];
 
 function question(mailboxId: number, onRead = (): unknown => undefined, keys = KEYS): ReaderQuestion {
-  const read = async (): Promise<Buffer<ArrayBuffer>> => {
+  const read = async (offset: number, length: number): Promise<Buffer> => {
     onRead();
-    return Buffer.allocUnsafeSlow(MESSAGE.length).fill(MESSAGE);
+    return Buffer.from(MESSAGE).subarray(offset, offset + length);
   };
-  return { mailboxId, keys, internalDateMs: 0, read };
+  return { mailboxId, keys, internalDateMs: 0, message: { sizeBytes: MESSAGE.length, read } };
 }
 
 test('search reader: one person asks in many sessions: another one is next but one, and each is answered', async () => {
   const clock = new ManualClock();
   const { search } = new ThreadSearchReader(clock, silentLogger);
   const order: number[] = [];
-  const answers = await Promise.all([1, 1, 1, 1, 2].map((who) => search(question(who, () => order.push(who)))));
+  const answers = await Promise.all([1, 1, 1, 1, 2].map((who) => search(question(who)).finally(() => order.push(who))));
   assert.deepEqual(order, [1, 2, 1, 1, 1]);
   for (const answer of answers) assert.deepEqual(answer, [true, false, true]);
   await clock.advance(searchReaderLimits.idleMs);
@@ -43,5 +43,24 @@ test('search reader: a message takes too long, cannot be read, or ends the threa
   assert.deepEqual(await search(question(1)), [true, false, true]);
   await clock.advance(searchReaderLimits.idleMs);
   assert.deepEqual(await search(question(1)), [true, false, true], 'after a rest');
+  await clock.advance(searchReaderLimits.idleMs);
+});
+
+test('search reader: a message of many pieces: its text is found behind a picture; its subject costs the beginning', async () => {
+  const clock = new ManualClock();
+  const { search } = new ThreadSearchReader(clock, silentLogger);
+  const picture = `--b\r\nContent-Type: image/png\r\n\r\n${'QUJD\r\n'.repeat(500_000)}`;
+  const bytes = Buffer.from(
+    `Subject: bar\r\nContent-Type: multipart/mixed; boundary=b\r\n\r\n${picture}--b\r\n\r\nlazy`,
+  );
+  let readBytes = 0;
+  const read = async (offset: number, length: number) => {
+    readBytes += length;
+    return bytes.subarray(offset, offset + length);
+  };
+  const asked = { ...question(1), message: { sizeBytes: bytes.length, read } };
+  assert.deepEqual(await search({ ...asked, keys: KEYS.slice(0, 1) }), [true]);
+  assert.ok(readBytes < bytes.length / 10);
+  assert.deepEqual(await search(asked), [true, true, false]);
   await clock.advance(searchReaderLimits.idleMs);
 });

@@ -1,6 +1,6 @@
 /**
  * The thread that looks through large messages for the sessions of a copy (access/imap/large-message-search.ts). It has
- * one message at a time, so searches hold the memory of one. People take turns, however many sessions each of them has.
+ * one message at a time, and of that the ranges that it asks for. People take turns, however many sessions each of them has.
  * The thread is there only while somebody searches.
  */
 import { Worker } from 'node:worker_threads';
@@ -10,7 +10,8 @@ import { type Deferred, deferred } from '../../base/deferred.ts';
 import { KeyedTurnstile } from '../../base/keyed-turnstile.ts';
 import type { Logger } from '../../base/logger.ts';
 import { messageOf, Problem } from '../../base/problem.ts';
-import type { ToSearchReader } from './search-reader-thread.ts';
+import { BYTES_A_TURN } from '../../base/turns.ts';
+import type { FromSearchReader, SearchReaderSettings, ToSearchReader } from './search-reader-thread.ts';
 
 export const searchReaderLimits = {
   /** For one message. */
@@ -22,13 +23,18 @@ export const searchReaderLimits = {
 /** Messages live outside of V8's heap, and their texts inside. */
 const HEAP = { maxYoungGenerationSizeMb: 2, maxOldGenerationSizeMb: 192 };
 
+interface OpenQuestion {
+  readonly read: ReaderQuestion['message']['read'];
+  readonly answer: Deferred<readonly boolean[]>;
+}
+
 export class ThreadSearchReader {
   readonly #clock: Clock;
   readonly #logger: Logger;
   /** By mailbox. */
   readonly #turnstile = new KeyedTurnstile<number>(1);
   #worker: Worker | undefined;
-  #answer: Deferred<readonly boolean[]> | undefined;
+  #open: OpenQuestion | undefined;
   #cancelEnd: Cancel = () => undefined;
 
   constructor(clock: Clock, logger: Logger) {
@@ -38,27 +44,50 @@ export class ThreadSearchReader {
 
   readonly search: SearchReader = (question) => this.#turnstile.pass(question.mailboxId, () => this.#ask(question));
 
-  async #ask({ keys, internalDateMs, read }: ReaderQuestion): Promise<readonly boolean[]> {
-    const { buffer: message } = await read();
+  #ask({ keys, internalDateMs, message: { sizeBytes, read } }: ReaderQuestion): Promise<readonly boolean[]> {
     this.#worker ??= this.#start();
-    this.#answer = deferred();
+    this.#open = { read, answer: deferred() };
     this.#endAfter(searchReaderLimits.answerMs);
     this.#worker.ref();
-    this.#worker.postMessage({ keys, internalDateMs, message } satisfies ToSearchReader, [message]);
-    return this.#answer.promise;
+    this.#worker.postMessage({ keys, internalDateMs, sizeBytes } satisfies ToSearchReader);
+    return this.#open.answer.promise;
   }
 
   #start(): Worker {
-    const worker = new Worker(new URL('./search-reader-thread.ts', import.meta.url), { resourceLimits: HEAP });
-    worker.on('message', (found: readonly boolean[]) => {
-      if (worker !== this.#worker) return;
+    const workerData: SearchReaderSettings = {
+      piece: new SharedArrayBuffer(BYTES_A_TURN),
+      isThere: new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT),
+    };
+    const thread = new URL('./search-reader-thread.ts', import.meta.url);
+    const worker = new Worker(thread, { workerData, resourceLimits: HEAP });
+    worker.on('message', (said: FromSearchReader) => {
+      const open = this.#open;
+      if (worker !== this.#worker || open === undefined) return;
+      if (said.type === 'read') return void this.#hand(open, said, workerData);
       worker.unref();
-      this.#answer?.resolve(found);
-      this.#answer = undefined;
+      open.answer.resolve(said.found);
+      this.#open = undefined;
       this.#endAfter(searchReaderLimits.idleMs);
     });
     worker.on('error', (error) => worker === this.#worker && this.#end(messageOf(error)));
     return worker;
+  }
+
+  async #hand(
+    open: OpenQuestion,
+    { offset, length }: { readonly offset: number; readonly length: number },
+    { piece, isThere }: SearchReaderSettings,
+  ): Promise<void> {
+    try {
+      (await open.read(offset, length)).copy(Buffer.from(piece));
+      Atomics.store(new Int32Array(isThere), 0, 1);
+      Atomics.notify(new Int32Array(isThere), 0);
+    } catch (error) {
+      if (open !== this.#open) return;
+      open.answer.reject(error);
+      this.#open = undefined;
+      this.#end('it waits for what cannot be read');
+    }
   }
 
   #endAfter(delayMs: number): void {
@@ -71,9 +100,9 @@ export class ThreadSearchReader {
     this.#cancelEnd();
     void this.#worker?.terminate();
     this.#worker = undefined;
-    if (this.#answer === undefined) return;
+    if (this.#open === undefined) return;
     this.#logger.warn({ reason }, 'imap: a message could not be searched');
-    this.#answer.reject(new Problem('SearchFailed', `Cannot search a message: ${reason}. Search for less.`));
-    this.#answer = undefined;
+    this.#open.answer.reject(new Problem('SearchFailed', `Cannot search a message: ${reason}. Search for less.`));
+    this.#open = undefined;
   }
 }

@@ -10,8 +10,11 @@ import { RestartPause } from '../../cluster/decisions/restart-pause.ts';
 import { neverWaitForReader } from '../../host/pino-logger.ts';
 import { ASK_REPORT, type RoleReport } from './lifeline.ts';
 
-/** Short-lived objects are collected early: a host runs several processes. */
-const SMALL_HEAP: readonly string[] = ['--max-semi-space-size=2', '--v8-pool-size=1'];
+/**
+ * Short-lived objects are collected early: a host runs several processes. But V8 does not go through all of the heap
+ * before it has 32 MiB, or 64 with its buffers. It would do so three times a second while mail of 50 KB comes in.
+ */
+const SMALL_HEAP: readonly string[] = ['--max-semi-space-size=2', '--initial-old-space-size=32', '--v8-pool-size=1'];
 /**
  * glibc: two arenas instead of one for each thread, and thresholds that stay what they are, so that freed memory goes
  * back. Above the second one each allocation is new memory, whose first use costs far more than to copy the bytes

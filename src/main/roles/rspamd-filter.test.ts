@@ -3,6 +3,7 @@ import { createServer, type IncomingHttpHeaders } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { test } from 'node:test';
 import { silentLogger } from '../../base/logger.ts';
+import { piecesOf } from '../../base/pieces.ts';
 import { RspamdFilter } from './rspamd-filter.ts';
 
 const MESSAGE = {
@@ -41,6 +42,10 @@ test('rspamd: what it says of a message: junk, clean, refused, later; without a 
   const { ip, helo, rcpt, from } = first?.headers ?? {};
   assert.deepEqual([ip, helo, rcpt], ['192.0.2.1', 'mx.outside.test', 'anna@example.test,bo@example.test']);
   assert.equal(Buffer.from(from ?? '', 'latin1').toString(), MESSAGE.sender);
+  const rest = Buffer.from('more of it\r\n'.repeat(100_000));
+  await filter.judge({ ...MESSAGE, rest: piecesOf(rest) }, []);
+  assert.ok(asked.at(-1)?.body === `${MESSAGE.bytes}${rest}`, 'a large one, from its file');
+  assert.equal(asked.at(-1)?.headers['content-length'], String(MESSAGE.bytes.length + rest.length));
   for (const nonsense of ['', 'no json', '{"action":1}']) {
     reply = nonsense;
     assert.deepEqual(await filter.judge(MESSAGE, []), { kind: 'unknown' });

@@ -4,12 +4,14 @@
  */
 import { z } from 'zod';
 import type { Logger } from '../../base/logger.ts';
+import { piecesOf, streamOfPieces } from '../../base/pieces.ts';
 import { messageOf } from '../../base/problem.ts';
 import { printSpamStatus } from '../../mail/spam-status.ts';
 import type { ReceivedMessage } from '../../transport/sender-checks.ts';
 import type { SpamFilter, SpamVerdict } from '../../transport/spam-filter.ts';
 
 const TIMEOUT_MS = 10_000;
+const PIECE_BYTES = 256 * 1024;
 
 const answerSchema = z.object({ action: z.string(), score: z.number(), required_score: z.number() });
 
@@ -29,11 +31,13 @@ export class RspamdFilter implements SpamFilter {
   async judge(message: ReceivedMessage, recipients: readonly string[]): Promise<SpamVerdict> {
     const url = this.#url();
     if (url === '') return { kind: 'unknown' };
+    const pieces = piecesOf(message.bytes, message.rest);
     try {
       const answer = await fetch(new URL('/checkv2', url), {
         method: 'POST',
-        headers: headersOf(message, recipients),
-        body: new Uint8Array(message.bytes),
+        headers: { ...headersOf(message, recipients), 'Content-Length': String(pieces.sizeBytes) },
+        body: streamOfPieces(pieces, PIECE_BYTES),
+        duplex: 'half',
         redirect: 'error',
         signal: AbortSignal.timeout(TIMEOUT_MS),
       });

@@ -123,7 +123,7 @@ export class HubStory {
     const secondDisk = shadows?.add({ storageGroup: STORAGE_GROUP, queue, finder });
     shadows?.start();
     const client = new DeliveryClient({ finder, clock, limits: deliveryClientLimits });
-    const route = new Route({ storageGroup: STORAGE_GROUP, client, queue, mode, logger, secondDisk });
+    const route = new Route({ storageGroup: STORAGE_GROUP, client, queue, mode, clock, logger, secondDisk });
     const directory = { locate: async (address: string) => this.#locate(address) };
     const reports = new OwedReports({ directory, acceptedDomains: ['example.com'], host, clock, logger });
     reports.routes.set(STORAGE_GROUP, route);

@@ -7,8 +7,6 @@
  */
 import { isProblem } from '../../../base/problem.ts';
 import { parseInternalDate, parseMessageDate } from '../../../mail/internal-date.ts';
-import { mendContent } from '../../../mail/mended-content.ts';
-import { parseMessageInTurns } from '../../../mail/mime.ts';
 import { refuseSaidBefore } from '../../../store/command-memory.ts';
 import type { NewMessage } from '../../../store/mail-store.ts';
 import type { SessionLimits } from '../../limits.ts';
@@ -18,6 +16,7 @@ import { CommandRefused } from '../errors.ts';
 import { existingFolder, orTryCreate, readFolderName } from '../folder-name.ts';
 import { rightsIn, settableFlags } from '../folder-rights.ts';
 import { type Flags, readFlagList } from '../read-flags.ts';
+import { UploadedContents } from '../uploaded-contents.ts';
 import type { ArgumentReader } from '../wire/arguments.ts';
 import { type PieceRange, SyntaxFault } from '../wire/token.ts';
 
@@ -61,19 +60,19 @@ async function run(
   if (messages.some(({ content }) => Buffer.isBuffer(content) && content.length === 0))
     throw new CommandRefused(undefined, 'An empty message');
   const settable = settableFlags(rightsIn(session, folder));
-  let hasCome = false;
+  let contents: UploadedContents | undefined;
   try {
-    const { uidValidity, uids } = await session.upload.withFile(async (pieces) => {
-      hasCome = true;
+    const { uidValidity, uids } = await session.upload.withFile(async (file) => {
+      contents = new UploadedContents(file, session.slice.step);
       const fit: NewMessage[] = [];
-      for (const message of messages) fit.push(await madeFit(session, message, pieces, settable));
+      for (const message of messages) fit.push(await madeFit(session, message, contents, settable));
       return orTryCreate(session.store.append(folder.id, fit, session.once));
     });
     // RFC 4315 3: a client that gets no APPENDUID looks for the message itself.
     return uids.length === 0 ? {} : { code: `APPENDUID ${uidValidity} ${printUids(uids)}` };
   } catch (error) {
     // NO would promise that the messages never appear, and the copy before may have had room for them.
-    if (!hasCome && isProblem(error)) refuseSaidBefore(session.once);
+    if ((contents?.hasFailed ?? true) && isProblem(error)) refuseSaidBefore(session.once);
     throw error;
   }
 }
@@ -81,19 +80,15 @@ async function run(
 async function madeFit(
   { slice, clock }: SessionContext,
   { content, dateMs, ...given }: GivenMessage,
-  pieces: Buffer,
+  contents: UploadedContents,
   settable: ReturnType<typeof settableFlags>,
 ): Promise<NewMessage> {
-  const mending = mendContent(Buffer.isBuffer(content) ? content : pieces.subarray(content.start, content.end));
-  let step = mending.next();
-  for (; step.done !== true; step = mending.next()) if (slice.isOver()) await slice.step();
-  const bytes = step.value;
-  const structure = await parseMessageInTurns(bytes, () => slice.step());
+  const fit = await contents.of(content);
   await slice.step();
   // RFC 4314 4: flags that may not be set are left out.
   const flags = given.flags & settable.flags;
   const keywords = settable.keywords ? given.keywords : [];
-  return { bytes, structure, flags, keywords, internalDateMs: dateMs ?? clock.wallMs() };
+  return { ...fit, flags, keywords, internalDateMs: dateMs ?? clock.wallMs() };
 }
 
 export const append = defineCommand({ name: 'APPEND', parse, run });

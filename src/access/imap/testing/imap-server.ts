@@ -3,9 +3,12 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { createServer, type Socket } from 'node:net';
 import type { TestContext } from 'node:test';
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import { silentLogger } from '../../../base/logger.ts';
+import { sessionLimits } from '../../limits.ts';
 import { type GreetingEffect, GreetingSession } from '../greeting-session.ts';
 import { ImapSession } from '../session.ts';
+import { SessionTurns } from '../session-turns.ts';
 import type { ImapWorld } from './imap-world.ts';
 
 class Connection {
@@ -55,7 +58,7 @@ class Connection {
           await Promise.race([once(this.#socket, 'drain'), once(this.#socket, 'close')]);
       },
       close: () => this.#socket.end(),
-      yieldTurn: () => new Promise((resolve) => setImmediate(resolve)),
+      turns: new SessionTurns({ clock: this.#world.clock, sliceMs: sessionLimits.sliceMs, yieldTurn: nextTurn }),
     });
     this.#session = session;
     void session.start(tag);

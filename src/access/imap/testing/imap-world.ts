@@ -20,6 +20,7 @@ import type { SearchReader } from '../large-message-search.ts';
 import { RecentRegistry } from '../recent.ts';
 import { ImapSession } from '../session.ts';
 import type { ToldAtRest } from '../session-at-rest.ts';
+import { SessionTurns } from '../session-turns.ts';
 import { ManualClock } from './manual-clock.ts';
 import { searchHere } from './search-here.ts';
 
@@ -35,16 +36,23 @@ export interface ImapWorld {
   readonly searchReader: SearchReader;
 }
 
-export async function makeWorld(options: { commitsAtOnce?: boolean; formatLevel?: number } = {}): Promise<ImapWorld> {
+interface MadeWorld extends ImapWorld {
+  /** As after a start: none is in memory, and none was checked. */
+  readonly forgetBodies: () => void;
+}
+
+export async function makeWorld(options: { commitsAtOnce?: boolean; formatLevel?: number } = {}): Promise<MadeWorld> {
   const journal = new MemoryJournal({
     commitsAtOnce: options.commitsAtOnce ?? true,
     formatLevel: options.formatLevel ?? 2,
   });
   const packs = new MemoryPacks();
   const clock = new ManualClock();
+  const database = new Database({ path: ':memory:', signature: Buffer.alloc(16, 1) });
+  const bodies = new Packs(packs);
   const store = new StorageGroup({
-    database: new Database({ path: ':memory:', signature: Buffer.alloc(16, 1) }),
-    packs: new Packs(packs),
+    database,
+    packs: bodies,
     journal,
     clock,
     random: new SeededRandom(1),
@@ -60,6 +68,7 @@ export async function makeWorld(options: { commitsAtOnce?: boolean; formatLevel?
     structures: new KnownStructures(),
     uploads: new UploadRoom(clock, openMemoryFile),
     searchReader: searchHere,
+    forgetBodies: () => bodies.returnTo(database.tally),
   };
 }
 
@@ -72,6 +81,8 @@ export interface ClientOptions {
   readonly onRest?: (state: ToldAtRest) => void;
   readonly connectionId?: Buffer;
   readonly uploads?: UploadRoom;
+  /** Absent: it shares the thread with nobody. */
+  readonly turns?: SessionTurns;
   /** In place of taking everything at once. */
   readonly send?: (bytes: Buffer) => Promise<void>;
 }
@@ -106,10 +117,16 @@ export class Client {
       close: () => {
         this.isClosed = true;
       },
-      yieldTurn: async () => {
-        this.turnsYielded++;
-        await nextTurn();
-      },
+      turns:
+        options.turns ??
+        new SessionTurns({
+          clock: world.clock,
+          sliceMs: (options.limits ?? sessionLimits).sliceMs,
+          yieldTurn: async () => {
+            this.turnsYielded++;
+            await nextTurn();
+          },
+        }),
     });
   }
 

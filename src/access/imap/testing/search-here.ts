@@ -2,4 +2,5 @@
 import { searchInBytes } from '../../../mail/search-in-bytes.ts';
 import type { SearchReader } from '../large-message-search.ts';
 
-export const searchHere: SearchReader = async ({ read, ...question }) => searchInBytes(await read(), question);
+export const searchHere: SearchReader = async ({ message, ...question }) =>
+  searchInBytes(await message.read(0, message.sizeBytes), question);

@@ -3,15 +3,22 @@
  * quick senders that makes long turns, and a short message needs several. So a connection is read on only while the
  * turn has room. Otherwise it stands in line, and TCP makes its sender wait.
  */
+import type { Clock } from './clock.ts';
 
 /** To take a byte from a socket, look at it and put it away is several times the work of copying it. */
 export const READ_BYTES_A_TURN = 256 * 1024;
 
-export class SharedTurns {
+/** One for all connections of a process, since they have one thread. */
+export class SharedReading {
+  readonly #clock: Pick<Clock, 'after'>;
   /** At most one for each connection. */
   readonly #waiting: { readonly bytes: number; readonly readOn: () => void }[] = [];
   #spentBytes = 0;
   #isPlanned = false;
+
+  constructor(clock: Pick<Clock, 'after'>) {
+    this.#clock = clock;
+  }
 
   /** A connection has made the work of `bytes`, and is likely to make as much with its next chunk. */
   spend(bytes: number, readOn: () => void): void {
@@ -24,7 +31,7 @@ export class SharedTurns {
   #plan(): void {
     if (this.#isPlanned) return;
     this.#isPlanned = true;
-    setImmediate(() => this.#nextTurn());
+    this.#clock.after(0, () => this.#nextTurn());
   }
 
   #nextTurn(): void {

@@ -1,0 +1,73 @@
+/**
+ * What an APPEND brings, in the form in which the storage group takes it: mended if need be, and with its structure.
+ * A large upload stays in its file. What is mended of it is written behind it there.
+ */
+import { present } from '../../base/assert.ts';
+import { crc32OfPieces, type Pieces, partOf } from '../../base/pieces.ts';
+import { BYTES_A_TURN, type GiveWay } from '../../base/turns.ts';
+import { mendedContent, mendPieces } from '../../mail/mended-content.ts';
+import { parseMessageInTurns } from '../../mail/mime.ts';
+import type { NewMessage } from '../../store/mail-store.ts';
+import type { UploadFile } from './upload.ts';
+import type { PieceRange } from './wire/token.ts';
+
+/** Of a message that stays in the file. */
+const FIRST_BYTES = 1_024;
+
+type Content = Pick<NewMessage, 'bytes' | 'coming' | 'structure'>;
+
+export class UploadedContents {
+  readonly #file: UploadFile | undefined;
+  readonly #giveWay: GiveWay;
+  #fileBytes: number;
+  /** Something went wrong with the file, whoever has asked for it. */
+  hasFailed = false;
+
+  constructor(file: UploadFile | undefined, giveWay: GiveWay) {
+    this.#file = file;
+    this.#giveWay = giveWay;
+    this.#fileBytes = file?.uploadedBytes ?? 0;
+  }
+
+  /** Problems as of NamelessFile. */
+  async of(literal: Buffer | PieceRange): Promise<Content> {
+    if (Buffer.isBuffer(literal)) return this.#inMemory(literal);
+    const uploaded = this.#part(literal.start, literal.end);
+    // All messages of a command that are in memory are in one record.
+    if (this.#fileBytes <= BYTES_A_TURN) return this.#inMemory(await uploaded.read(0, uploaded.sizeBytes));
+    const message = await this.#mended(uploaded);
+    return {
+      bytes: await message.read(0, FIRST_BYTES),
+      coming: { ...message, crc32: await crc32OfPieces(message, this.#giveWay) },
+      structure: await parseMessageInTurns(message, this.#giveWay),
+    };
+  }
+
+  async #inMemory(uploaded: Buffer): Promise<Content> {
+    const bytes = mendedContent(uploaded);
+    await this.#giveWay();
+    return { bytes, structure: await parseMessageInTurns(bytes, this.#giveWay) };
+  }
+
+  async #mended(uploaded: Pieces): Promise<Pieces> {
+    const start = this.#fileBytes;
+    const put = async (piece: Buffer): Promise<void> => {
+      await this.#withFile((file) => file.append([piece]));
+      this.#fileBytes += piece.length;
+    };
+    return (await mendPieces(uploaded, put, this.#giveWay)) ? this.#part(start, this.#fileBytes) : uploaded;
+  }
+
+  #part(start: number, end: number): Pieces {
+    return partOf({ read: (...what) => this.#withFile((file) => file.read(...what)) }, start, end);
+  }
+
+  async #withFile<T>(use: (file: UploadFile) => Promise<T>): Promise<T> {
+    try {
+      return await use(present(this.#file, 'What came in pieces is in a file'));
+    } catch (error) {
+      this.hasFailed = true;
+      throw error;
+    }
+  }
+}

@@ -1,0 +1,77 @@
+/**
+ * Bytes that are read piece by piece, because they lie in a file or with another process. Whoever works on a large
+ * message takes it this way, so his memory is bounded by a piece and not by the message.
+ */
+import { assert } from './assert.ts';
+import { crc32 } from './checksum.ts';
+import { BYTES_A_TURN, type GiveWay } from './turns.ts';
+
+export interface Pieces {
+  readonly sizeBytes: number;
+  /**
+   * Fewer than `length` only at the end. `memory` has room for them, and may be used: new buffers are what makes V8
+   * go through its heap. Rejects with a Problem when they are not to be had.
+   */
+  readonly read: (offset: number, length: number, memory?: Buffer) => Promise<Buffer>;
+}
+
+/** Of bytes that are here, and of what follows them. */
+export function piecesOf(first: Buffer, rest?: Pieces): Pieces {
+  return {
+    sizeBytes: first.length + (rest?.sizeBytes ?? 0),
+    read: async (offset, length, memory) => {
+      const here = first.subarray(offset, offset + length);
+      if (rest === undefined || here.length === length) return here;
+      if (here.length === 0) return rest.read(offset - first.length, length, memory);
+      return Buffer.concat([here, await rest.read(0, length - here.length)]);
+    },
+  };
+}
+
+export function partOf({ read }: Pick<Pieces, 'read'>, start: number, end: number): Pieces {
+  const sizeBytes = end - start;
+  return {
+    sizeBytes,
+    read: (offset, length, memory) => read(start + offset, Math.max(0, Math.min(length, sizeBytes - offset)), memory),
+  };
+}
+
+/** From the beginning to the end, with a turn for others after each. A piece is good until the next one. */
+export async function* eachPiece({ sizeBytes, read }: Pieces, giveWay: GiveWay): AsyncGenerator<Buffer> {
+  const memory = Buffer.allocUnsafeSlow(Math.min(sizeBytes, BYTES_A_TURN));
+  for (let offset = 0; offset < sizeBytes; offset += BYTES_A_TURN) {
+    yield await read(offset, Math.min(BYTES_A_TURN, sizeBytes - offset), memory);
+    await giveWay();
+  }
+}
+
+/** For a stream, whose reader keeps pieces: each is in memory of its own. */
+export async function* streamOfPieces({ sizeBytes, read }: Pieces, pieceBytes: number): AsyncGenerator<Buffer> {
+  for (let offset = 0; offset < sizeBytes; offset += pieceBytes) {
+    const memory = Buffer.allocUnsafeSlow(Math.min(pieceBytes, sizeBytes - offset));
+    yield filled(memory, await read(offset, memory.length, memory));
+  }
+}
+
+/** For what cannot work on pieces. The memory is its own. */
+export async function wholeOf({ sizeBytes, read }: Pieces, giveWay: GiveWay): Promise<Buffer<ArrayBuffer>> {
+  const whole = Buffer.allocUnsafeSlow(sizeBytes);
+  for (let offset = 0; offset < sizeBytes; offset += BYTES_A_TURN) {
+    if (offset > 0) await giveWay();
+    const memory = whole.subarray(offset, offset + BYTES_A_TURN);
+    filled(memory, await read(offset, memory.length, memory));
+  }
+  return whole;
+}
+
+export async function crc32OfPieces(pieces: Pieces, giveWay: GiveWay): Promise<number> {
+  let checksum = 0;
+  for await (const piece of eachPiece(pieces, giveWay)) checksum = crc32(piece, checksum);
+  return checksum;
+}
+
+function filled(memory: Buffer, piece: Buffer): Buffer {
+  assert(piece.length === memory.length, 'There are as many bytes as was said');
+  if (piece.buffer !== memory.buffer) piece.copy(memory);
+  return memory;
+}

@@ -1,0 +1,20 @@
+/** A message for a thread that may wait for the disk: a Buffer, or a large one of which ranges are read when needed. */
+import { findHeaderEnd } from './header.ts';
+import { MAX_HEADER_BYTES } from './limits.ts';
+
+export interface MessageBytes {
+  readonly length: number;
+  /** Cut to what is there. `memory` has room for them, and may be used. */
+  subarray(start: number, end: number, memory?: Buffer): Buffer;
+}
+
+/** Few headers are longer. */
+const USUAL_HEADER_BYTES = 64 * 1024;
+
+/** With the empty line behind it, and as far as it means something. */
+export function headerOf(message: MessageBytes): Buffer {
+  const usual = message.subarray(0, USUAL_HEADER_BYTES);
+  const isLonger = findHeaderEnd(usual) === USUAL_HEADER_BYTES;
+  const beginning = isLonger ? message.subarray(0, MAX_HEADER_BYTES) : usual;
+  return beginning.subarray(0, findHeaderEnd(beginning));
+}
