@@ -50,6 +50,8 @@ export const imapConnectionLimits = {
   unsentBytes: 64 * 1024,
   /** Who sends more at once sends in bulk, and shares the turn with others who do. */
   shortChunkBytes: 16 * 1024,
+  /** A login is as much work here as to pass on so many bytes, and shares the same turn. */
+  loginBytes: 16 * 1024,
 };
 
 export interface ImapConnectionOptions {
@@ -193,7 +195,10 @@ export class ImapConnection {
 
   #login(effect: Extract<GreetingEffect, { type: 'authenticate' | 'exchange' }>): void {
     this.#socket.pause();
-    (effect.type === 'authenticate' ? this.#tryLogin(effect.user, effect.password) : this.#goOnTalking(effect))
+    new Promise<void>((go) => this.#options.reading.spend(imapConnectionLimits.loginBytes, go))
+      .then(() =>
+        effect.type === 'authenticate' ? this.#tryLogin(effect.user, effect.password) : this.#goOnTalking(effect),
+      )
       .catch((error: unknown) => {
         this.#options.logger.error({ error: messageOf(error) }, 'imap: internal error');
         this.close('internal error');

@@ -2,11 +2,15 @@
  * Files of no name, for what comes of long messages: each loses its name as soon as it is open, so nothing of it is
  * left when the process ends. A message that is not answered for may be lost, and yet they are synced now and then.
  * Otherwise the system writes gigabytes of them at once, and the syncs of log and votes wait for seconds behind that.
+ *
+ * All files of a process take turns to be written. Otherwise the four threads of Node's pool would all be busy with
+ * them, and the thread that serves would have a fifth of the processors' time.
  */
 import { randomUUID } from 'node:crypto';
 import { type FileHandle, open, unlink } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { NamelessFile, OpenNamelessFile } from '../base/nameless-file.ts';
+import { Turnstile } from '../base/turnstile.ts';
 import { diskProblem } from './disk-problem.ts';
 import { makeFolder, removeFolder } from './folders.ts';
 
@@ -15,12 +19,20 @@ const ACTION = 'keep a message that is coming';
 const MAX_UNSYNCED_BYTES = 16 * 1024 * 1024;
 const LEAST_SYNCED_BYTES = 256 * 1024;
 
+interface AllFiles {
+  unsyncedBytes: number;
+  readonly writes: Turnstile;
+  /** Apart from the writes: a sync waits for the disk, and needs hardly any processor. */
+  readonly syncs: Turnstile;
+}
+
 /**
  * `folder` is for them alone. It is made anew for the first file, without what a killed process has left there. Not
  * earlier: a process must start on a full disk, too.
  */
 export function namelessFiles(folder: string): OpenNamelessFile {
-  const all = { unsyncedBytes: 0 };
+  const lineFor = (maxInside: number) => new Turnstile({ maxInside, maxInsideBytes: Number.POSITIVE_INFINITY });
+  const all: AllFiles = { unsyncedBytes: 0, writes: lineFor(1), syncs: lineFor(2) };
   let isMade = false;
   return async () => {
     try {
@@ -29,17 +41,20 @@ export function namelessFiles(folder: string): OpenNamelessFile {
         makeFolder(folder);
         isMade = true;
       }
-      const path = join(folder, randomUUID());
-      const handle = await open(path, 'wx+', 0o600);
-      await unlink(path);
-      return fileOf(handle, all);
+      return fileOf(await all.writes.pass(0, () => openWithoutName(join(folder, randomUUID()))), all);
     } catch (error) {
       throw diskProblem(error, ACTION);
     }
   };
 }
 
-function fileOf(handle: FileHandle, all: { unsyncedBytes: number }): NamelessFile {
+async function openWithoutName(path: string): Promise<FileHandle> {
+  const handle = await open(path, 'wx+', 0o600);
+  await unlink(path);
+  return handle;
+}
+
+function fileOf(handle: FileHandle, all: AllFiles): NamelessFile {
   let sizeBytes = 0;
   let syncedBytes = 0;
   const countAsSynced = (): void => {
@@ -60,10 +75,10 @@ function fileOf(handle: FileHandle, all: { unsyncedBytes: number }): NamelessFil
         const position = sizeBytes;
         sizeBytes += chunks.reduce((sum, { length }) => sum + length, 0);
         all.unsyncedBytes += sizeBytes - position;
-        if (sizeBytes > position) await writeAll(handle, chunks, position);
+        if (sizeBytes > position) await all.writes.pass(0, () => writeAll(handle, chunks, position));
         if (all.unsyncedBytes <= MAX_UNSYNCED_BYTES || sizeBytes - syncedBytes < LEAST_SYNCED_BYTES) return;
         countAsSynced();
-        await handle.datasync();
+        await all.syncs.pass(0, () => handle.datasync());
       }),
     read: (offset, length, memory) =>
       inOrder(() => {
