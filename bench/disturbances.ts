@@ -4,11 +4,15 @@
  */
 import { setTimeout as pause } from 'node:timers/promises';
 import { isMainThread, parentPort, workerData } from 'node:worker_threads';
+import { AdminClient, findCluster } from '../src/main/administration/admin-client.ts';
 import { ImapClient } from '../tests/support/imap-client.ts';
 import { LineSocket } from '../tests/support/line-socket.ts';
 import type { SmtpClient } from '../tests/support/smtp-client.ts';
+import { RelaySink } from './relay-sink.ts';
 
 export interface Place {
+  /** Of the cluster. */
+  readonly folder: string;
   readonly address: string;
   readonly ports: Readonly<Record<string, number>>;
   readonly user: string;
@@ -124,15 +128,45 @@ function flood(sessions: number) {
 }
 
 /** A connection that may send its message now. */
-async function atData({ address, ports, user }: Place): Promise<LineSocket> {
-  const socket = await LineSocket.open(address, ports['smtp'] ?? 0, ANSWER_TIMEOUT_MS);
+function atData({ address, ports, user }: Place): Promise<LineSocket> {
+  return afterSaying(address, ports['smtp'], ['MAIL FROM:<bench@bench.test>', `RCPT TO:<${user}>`]);
+}
+
+async function afterSaying(
+  address: string,
+  port: number | undefined,
+  envelope: readonly string[],
+): Promise<LineSocket> {
+  const socket = await LineSocket.open(address, port ?? 0, ANSWER_TIMEOUT_MS);
   await socket.readLine();
-  for (const command of ['HELO bench.test', 'MAIL FROM:<bench@bench.test>', `RCPT TO:<${user}>`, 'DATA']) {
+  for (const command of ['EHLO bench.test', ...envelope, 'DATA']) {
     socket.write(`${command}\r\n`);
-    const reply = await socket.readLine();
+    let reply = await socket.readLine();
+    while (reply[3] === '-') reply = await socket.readLine();
     if (!/^[23]/.test(reply)) throw new Error(`${command} is answered with ${reply}`);
   }
   return socket;
+}
+
+/** Submitted, and sent on to a server that takes it as quickly as it comes. */
+async function leaves({ folder, address, ports, user, password }: Place, begin: () => void): Promise<void> {
+  const sink = new RelaySink();
+  const parameters = { Name: 'out', AddressSpaces: ['*'], SmartHosts: [`127.0.0.1:${await sink.start()}`] };
+  await new AdminClient(findCluster(folder)).run({ command: 'New-SendConnector', parameters });
+  const mail = Buffer.from(`From: ${user}\r\n${mailOf(45_000_000)}.\r\n`);
+  const login = `AUTH PLAIN ${Buffer.from(`\0${user}\0${password}`).toString('base64')}`;
+  const socket = await afterSaying(address, ports['submission'], [
+    login,
+    `MAIL FROM:<${user}>`,
+    'RCPT TO:<bo@outside.test>',
+  ]);
+  const hasLeft = sink.next();
+  begin();
+  socket.write(mail);
+  const reply = await socket.readLine();
+  if (!reply.startsWith('250')) throw new Error(`The mail is answered with ${reply}`);
+  await hasLeft;
+  socket.destroy();
 }
 
 async function halfMails(place: Place, begin: () => void): Promise<void> {
@@ -182,6 +216,7 @@ export const DISTURBANCES: Readonly<Record<string, Disturbance>> = {
   'a mail of 12 MB comes': comes(() => mailOf(12_000_000)),
   'a mail of 45 MB comes': comes(() => mailOf(45_000_000)),
   '6 mails of 45 MB come at once': comes(() => mailOf(45_000_000), 6),
+  'a mail of 45 MB leaves': leaves,
   'APPEND of 45 MB': uploads(() => mailOf(45_000_000)),
   'APPEND of 45 MB whose lines end in LF': uploads(() => mailOf(45_000_000).replaceAll('\r', '')),
   'APPEND of 100 mails of 450 KB': uploads(() => mailOf(450_000), 100),

@@ -56,7 +56,9 @@ export async function benchFairness({ folder, only, isBusy }: PartOptions): Prom
 
 async function rowOf(cluster: DemoCluster, name: string): Promise<Cell[]> {
   const { address, ports, users } = cluster.description;
+  const { folder } = cluster;
   const [reader, disturber, receiver] = users.map(({ address: user, password }) => ({
+    folder,
     address,
     ports,
     user,

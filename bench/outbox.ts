@@ -59,7 +59,13 @@ export async function benchOutbox({ folder, isQuick }: PartOptions): Promise<voi
       ...dead.way,
     });
     const { address, ports, users } = cluster.description;
-    const [sender, reader, receiver] = users.map(({ address: user, password }) => ({ address, ports, user, password }));
+    const [sender, reader, receiver] = users.map(({ address: user, password }) => ({
+      folder: cluster.folder,
+      address,
+      ports,
+      user,
+      password,
+    }));
     if (!sender || !reader || !receiver) throw new Error('The cluster has too few users');
     const world: World = { cluster, sender, reader, receiver, sink, probed };
     const rows = [await measure(world, 'no queue', 0)];

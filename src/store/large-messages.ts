@@ -39,6 +39,15 @@ export type Incoming = Pick<Delivery, 'bytes' | 'coming'>;
 /** By the ids that they will have. */
 type Coming = ReadonlyMap<number, Incoming>;
 
+/** Of the messages of one change. */
+interface Way {
+  /** Pieces that are not known to be committed, oldest first. */
+  readonly underWay: { readonly lsn: number; readonly sizeBytes: number }[];
+  /** For the next piece. */
+  readonly memory: Buffer;
+  isBegun: boolean;
+}
+
 export class LargeMessages {
   readonly #port: Port;
   readonly #sizes: PieceSizes;
@@ -108,28 +117,33 @@ export class LargeMessages {
   }
 
   async #send(coming: Coming): Promise<void> {
-    let isFirst = true;
-    for (const [bodyId, message] of coming) {
-      await this.#sendOne(bodyId, message.coming ?? (await this.#here(message.bytes)), isFirst);
-      isFirst = false;
-    }
+    const way: Way = { underWay: [], memory: Buffer.allocUnsafeSlow(this.#sizes.pieceBytes), isBegun: false };
+    for (const [bodyId, message] of coming)
+      await this.#sendOne(bodyId, message.coming ?? (await this.#here(message.bytes)), way);
   }
 
-  async #sendOne(bodyId: number, { sizeBytes, crc32: checksum, read }: ComingBytes, isFirst: boolean): Promise<void> {
+  async #sendOne(bodyId: number, { sizeBytes, crc32: checksum, read }: ComingBytes, way: Way): Promise<void> {
     const { pieceBytes } = this.#sizes;
-    const underWay: number[] = [];
-    const memory = Buffer.allocUnsafeSlow(Math.min(pieceBytes, sizeBytes));
     let seen = 0;
     for (let offset = 0; offset < sizeBytes; offset += pieceBytes) {
-      const bytes = await read(offset, pieceBytes, memory);
+      const bytes = await read(offset, pieceBytes, way.memory);
       if (bytes.length !== Math.min(pieceBytes, sizeBytes - offset)) throw notAsAnnounced();
       seen = crc32(bytes, seen);
-      const about = { bodyId, sizeBytes, crc32: checksum, offset, isFirst: isFirst && offset === 0 };
-      underWay.push(await this.#port.change(() => this.#port.record([{ type: 'MessagePiece', ...about, bytes }])));
-      const oldest = underWay.length < PIECES_UNDER_WAY ? undefined : underWay.shift();
-      await Promise.all([this.#port.giveWay(), oldest === undefined ? undefined : this.#port.committed(oldest)]);
+      const about = { bodyId, sizeBytes, crc32: checksum, offset, isFirst: !way.isBegun };
+      way.isBegun = true;
+      const lsn = await this.#port.change(() => this.#port.record([{ type: 'MessagePiece', ...about, bytes }]));
+      way.underWay.push({ lsn, sizeBytes: bytes.length });
+      await Promise.all([this.#port.giveWay(), this.#roomOn(way)]);
     }
     if (seen !== checksum) throw notAsAnnounced();
+  }
+
+  /** Until another piece may follow. */
+  async #roomOn({ underWay }: Way): Promise<void> {
+    const mostBytes = (PIECES_UNDER_WAY - 1) * this.#sizes.pieceBytes;
+    let lsn: number | undefined;
+    while (underWay.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0) > mostBytes) lsn = underWay.shift()?.lsn;
+    if (lsn !== undefined) await this.#port.committed(lsn);
   }
 
   async #here(message: Buffer): Promise<ComingBytes> {

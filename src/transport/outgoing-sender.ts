@@ -5,6 +5,7 @@
  *
  * How a message travels is the transport's business. This part runs unchanged in a simulated world.
  */
+import { ByteWriter } from '../base/bytes.ts';
 import type { Clock } from '../base/clock.ts';
 import { type Deferred, deferred } from '../base/deferred.ts';
 import type { Logger } from '../base/logger.ts';
@@ -15,6 +16,7 @@ import { directoryLimits } from '../directory/limits.ts';
 import { lineTimeMs } from '../directory/line-time.ts';
 import { type OutgoingWorkItem, takeAnswerSchema } from '../directory/outgoing-protocol.ts';
 import type { SigningKey } from '../mail/dkim-key.ts';
+import { MAX_TRACE_HEADER_BYTES } from '../mail/limits.ts';
 import { type AttemptResult, domainOf } from '../mail/outgoing.ts';
 import { connectorFor, type SendConnector } from '../mail/send-connector.ts';
 import { changeOrDelay } from './delivery-attempt.ts';
@@ -27,6 +29,8 @@ import { SlowDomains } from './slow-domains.ts';
 export interface OutgoingJob {
   readonly sender: string;
   readonly recipients: readonly string[];
+  /** Fields that stand before `bytes`. To join them would take a large message's memory once more. */
+  readonly signatures?: Buffer | undefined;
   readonly bytes: Buffer;
   /** Of the recipients; with a smarthost they may have several, and it is the first one's. */
   readonly domain: string;
@@ -169,23 +173,22 @@ export class OutgoingSender {
 
   async #sendOn({ arrival, ...item }: OutgoingWorkItem): Promise<void> {
     if (arrival === undefined) return;
-    const read = (): Promise<Buffer | string | undefined> => this.#contents(item.id, { asItCame: true });
+    const read = (): Promise<Buffer | string | undefined> => this.#contents(item, { asItCame: true });
     await this.#tell(item.id, (await this.#options.sendingOn?.send({ ...item, arrival }, read)) ?? []);
   }
 
-  async #send({ id, sender, recipients }: OutgoingWorkItem, settings: SendingSettings): Promise<void> {
+  async #send({ id, sizeBytes, sender, recipients }: OutgoingWorkItem, settings: SendingSettings): Promise<void> {
     const { connectors, signingKeys = [] } = settings;
-    const contents = await this.#contents(id);
-    if (contents === undefined) return;
-    if (typeof contents === 'string') return this.#tell(id, deferAll(recipients, contents));
-    const signatures = (await this.#options.signer?.sign(contents, signingKeys)) ?? Buffer.alloc(0);
-    const bytes = signatures.length === 0 ? contents : Buffer.concat([signatures, contents]);
+    const bytes = await this.#contents({ id, sizeBytes });
+    if (bytes === undefined) return;
+    if (typeof bytes === 'string') return this.#tell(id, deferAll(recipients, bytes));
+    const signatures = await this.#options.signer?.sign(bytes, signingKeys);
     const isMine = (): boolean => (this.#held.get(id)?.untilMs ?? 0) > this.#options.clock.monotonicMs();
     const jobs = jobsFor(recipients, connectors).map(async ({ connector, ...to }) => {
       const results =
         connector === undefined
           ? deferAll(to.recipients, '4.4.4 No send connector takes mail for this domain any more')
-          : await this.#options.transport.send({ sender, ...to, connector, bytes, isMine });
+          : await this.#options.transport.send({ sender, ...to, connector, signatures, bytes, isMine });
       this.#slow.note(to.domain, results);
       await this.#tell(id, results);
     });
@@ -196,9 +199,12 @@ export class OutgoingSender {
    * Or why it cannot be read. Undefined when its copy has gone meanwhile: that says nothing about the message, which
    * the next copy gives out again.
    */
-  async #contents(id: number, form: { readonly asItCame?: true } = {}): Promise<Buffer | string | undefined> {
+  async #contents(
+    { id, sizeBytes }: Pick<OutgoingWorkItem, 'id' | 'sizeBytes'>,
+    form: { readonly asItCame?: true } = {},
+  ): Promise<Buffer | string | undefined> {
     const { finder } = this.#options;
-    const pieces: Buffer[] = [];
+    let whole: ByteWriter | undefined;
     let asked: ActiveCopy | undefined;
     try {
       for (let from = 0; ; ) {
@@ -207,9 +213,12 @@ export class OutgoingSender {
         asked = copy;
         const timeoutMs = outgoingSenderLimits.askTimeoutMs + lineTimeMs(copy.rpc, 0);
         const piece = await copy.rpc.ask(copyMethods.outgoingContents, encodeBody({ id, from, ...form }), timeoutMs);
-        pieces.push(piece);
-        from += piece.length;
-        if (piece.length < directoryLimits.outgoingPieceBytes) return Buffer.concat(pieces);
+        const isLast = piece.length < directoryLimits.outgoingPieceBytes;
+        if (isLast && whole === undefined) return piece;
+        // Each goes to its place as it comes: to join them at the end would hold this thread.
+        whole ??= new ByteWriter(sizeBytes + MAX_TRACE_HEADER_BYTES);
+        from = whole.raw(piece).length;
+        if (isLast) return whole.finish();
       }
     } catch (error) {
       if (!isProblem(error)) throw error;

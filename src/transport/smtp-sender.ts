@@ -9,6 +9,7 @@
  */
 import { isAscii } from 'node:buffer';
 import { Readable } from 'node:stream';
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import { domainToASCII } from 'node:url';
 import SMTPConnection from 'nodemailer/lib/smtp-connection';
 import type { Cancel, Clock } from '../base/clock.ts';
@@ -239,12 +240,12 @@ interface Accepted {
 }
 
 function transaction(connection: SMTPConnection, job: OutgoingJob, progress: { isWhole: boolean }): Promise<Accepted> {
-  const { sender, recipients, bytes } = job;
+  const { sender, recipients, signatures = Buffer.alloc(0), bytes } = job;
   const envelope = {
     from: onTheWire(sender),
     to: recipients.map(onTheWire),
-    size: bytes.length,
-    use8BitMime: !isAscii(bytes),
+    size: signatures.length + bytes.length,
+    use8BitMime: !isAscii(signatures) || !isAscii(bytes),
   };
   return new Promise((resolve, reject) => {
     // The answer that ended it comes in the same turn, and says more.
@@ -264,10 +265,15 @@ function withRejected(error: SmtpError, envelope: object): SmtpError {
   return Object.assign(error, { rejectedErrors: envelope.rejectedErrors });
 }
 
-/** The last one leaves only while the message is ours. */
-function* pieces({ bytes, isMine }: OutgoingJob, progress: { isWhole: boolean }): Generator<Buffer> {
+/** The last one leaves only while the message is ours. A server that takes all at once would leave others no turn. */
+async function* pieces(
+  { signatures, bytes, isMine }: OutgoingJob,
+  progress: { isWhole: boolean },
+): AsyncGenerator<Buffer> {
   const { pieceBytes } = smtpSenderLimits;
+  if (signatures !== undefined && signatures.length > 0) yield signatures;
   for (let start = 0; start < bytes.length; start += pieceBytes) {
+    if (start > 0) await nextTurn();
     const isLast = start + pieceBytes >= bytes.length;
     if (isLast && !isMine()) throw new Error('another hub may be sending it by now');
     progress.isWhole = isLast;

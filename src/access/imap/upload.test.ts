@@ -172,10 +172,10 @@ test('upload: the file cannot be read back, sooner or later: NO, nothing is ther
 test('upload: a thousand messages leave their file in one command: the pack is not gone through for each', async (t) => {
   const world = await makeWorld({ formatLevel: 4 });
   const read = t.mock.method(world.packs, 'read');
-  const mails = Array.from({ length: 1_000 }, (_, index) => mailOf(1_400, `m${index}`));
+  const mails = Array.from({ length: 1_000 }, (_, index) => mailOf(4_000, `m${index}`));
   const client = new Client(world);
   assert.match(await client.say(`a APPEND INBOX ${mails.map(literal).join(' ')}`, 'b SELECT INBOX'), /^a OK/);
   assert.ok(read.mock.callCount() <= 2 * mails.length, `${read.mock.callCount()} reads`);
   for (const number of [1, 500, 1_000])
-    assert.ok((await client.say(`c FETCH ${number} BODY.PEEK[]`)).includes(`{1400}\n${mails[number - 1]})`));
+    assert.ok((await client.say(`c FETCH ${number} BODY.PEEK[]`)).includes(`{4000}\n${mails[number - 1]})`));
 });

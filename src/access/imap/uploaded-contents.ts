@@ -3,6 +3,7 @@
  * A large upload stays in its file. What is mended of it is written behind it there.
  */
 import { present } from '../../base/assert.ts';
+import { crc32 } from '../../base/checksum.ts';
 import { crc32OfPieces, type Pieces, partOf } from '../../base/pieces.ts';
 import { BYTES_A_TURN, type GiveWay } from '../../base/turns.ts';
 import { mendedContent, mendPieces } from '../../mail/mended-content.ts';
@@ -13,6 +14,8 @@ import type { PieceRange } from './wire/token.ts';
 
 /** Of a message that stays in the file. */
 const FIRST_BYTES = 1_024;
+/** Of one command's file. They are stored by one record, in one turn. */
+const MAX_IN_MEMORY_BYTES = BYTES_A_TURN;
 
 type Content = Pick<NewMessage, 'bytes' | 'coming' | 'structure'>;
 
@@ -20,6 +23,7 @@ export class UploadedContents {
   readonly #file: UploadFile | undefined;
   readonly #giveWay: GiveWay;
   #fileBytes: number;
+  #inMemoryBytes = 0;
   /** Something went wrong with the file, whoever has asked for it. */
   hasFailed = false;
 
@@ -33,8 +37,17 @@ export class UploadedContents {
   async of(literal: Buffer | PieceRange): Promise<Content> {
     if (Buffer.isBuffer(literal)) return this.#inMemory(literal);
     const uploaded = this.#part(literal.start, literal.end);
-    // All messages of a command that are in memory are in one record.
-    if (this.#fileBytes <= BYTES_A_TURN) return this.#inMemory(await uploaded.read(0, uploaded.sizeBytes));
+    if (uploaded.sizeBytes > BYTES_A_TURN) return this.#inFile(uploaded);
+    const bytes = await uploaded.read(0, uploaded.sizeBytes);
+    const content = await this.#inMemory(bytes);
+    this.#inMemoryBytes += bytes.length;
+    if (this.#inMemoryBytes <= MAX_IN_MEMORY_BYTES) return content;
+    const message = content.bytes === bytes ? uploaded : await this.#putBehind(content.bytes);
+    const first = Buffer.from(content.bytes.subarray(0, FIRST_BYTES));
+    return { ...content, bytes: first, coming: { ...message, crc32: crc32(content.bytes) } };
+  }
+
+  async #inFile(uploaded: Pieces): Promise<Content> {
     const message = await this.#mended(uploaded);
     return {
       bytes: await message.read(0, FIRST_BYTES),
@@ -51,11 +64,14 @@ export class UploadedContents {
 
   async #mended(uploaded: Pieces): Promise<Pieces> {
     const start = this.#fileBytes;
-    const put = async (piece: Buffer): Promise<void> => {
-      await this.#withFile((file) => file.append([piece]));
-      this.#fileBytes += piece.length;
-    };
+    const put = async (piece: Buffer): Promise<void> => void (await this.#putBehind(piece));
     return (await mendPieces(uploaded, put, this.#giveWay)) ? this.#part(start, this.#fileBytes) : uploaded;
+  }
+
+  async #putBehind(bytes: Buffer): Promise<Pieces> {
+    await this.#withFile((file) => file.append([bytes]));
+    this.#fileBytes += bytes.length;
+    return this.#part(this.#fileBytes - bytes.length, this.#fileBytes);
   }
 
   #part(start: number, end: number): Pieces {
