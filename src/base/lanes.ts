@@ -2,7 +2,7 @@
  * Many channels in one. Thousands of sessions between two hosts would each need a handshake, a socket and signs of
  * life; as lanes of one channel they need a few bytes. Lanes take turns, so that a long answer on one of them holds the
  * others up by a few frames, and each has a window of its own, so that one whose receiver is slow holds up nobody.
- * A short frame of a lane that was quiet does not stand in line: somebody waits for it, and it costs the others nothing.
+ * A short frame of a quiet lane does not stand in line: somebody waits for it, and it costs the others nothing.
  *
  *     lane.send ──► queue of the lane ──(its window, its turn)──► carrier ══► queue of the other end ──► its handler
  *

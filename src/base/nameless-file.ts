@@ -6,7 +6,7 @@ import type { Pieces } from './pieces.ts';
 
 export interface NamelessFile {
   /** Behind what is there. The chunks are free again when it resolves. Problem('DiskFull' | 'DiskFailed' | …) */
-  append(chunks: readonly Buffer[]): Promise<void>;
+  readonly append: (chunks: readonly Buffer[]) => Promise<void>;
   /** Of what was appended. */
   readonly read: Pieces['read'];
   /** What is under way ends first. */

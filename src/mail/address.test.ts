@@ -139,7 +139,7 @@ test('address: any text: parse of print is the same address, and the key is stab
 });
 
 test('address: a short one, and the same with a domain that makes it long: both are addresses, or neither is', () => {
-  const text = fc.string({ unit: fc.constantFrom(...'aZ0_+-.@ \n\u212a'), maxLength: 9 });
+  const text = fc.string({ unit: fc.constantFrom(...'aZ0_+-.@ \n\u212a'.split('')), maxLength: 9 });
   const more = `.${'x'.repeat(63)}`;
   const property = fc.property(text, text, (local, domain) => {
     const short = parseAddress(`${local}@${domain}`);

@@ -379,8 +379,20 @@ function inFile(bytes: Buffer, asked: number[] = []): Pieces {
 const noTurn = async (): Promise<void> => undefined;
 const LONG_BOUNDARY = 'c'.repeat(1_000);
 const WORDS = [
-  ...['\r\n', '\r\n', '\n', '\r', '--', '--b', '\r\n--b\r\n', '\r\n--b--', 'Subject: s\r\n', ' fold', 'x'.repeat(700)],
-  ...['Content-Type: message/rfc822\r\n', 'Content-Type: multipart/digest; boundary=b\r\n', `\n--${LONG_BOUNDARY}`],
+  '\r\n',
+  '\r\n',
+  '\n',
+  '\r',
+  '--',
+  '--b',
+  '\r\n--b\r\n',
+  '\r\n--b--',
+  'Subject: s\r\n',
+  ' fold',
+  'x'.repeat(700),
+  'Content-Type: message/rfc822\r\n',
+  'Content-Type: multipart/digest; boundary=b\r\n',
+  `\n--${LONG_BOUNDARY}`,
   `Content-Type: multipart/mixed; boundary=${LONG_BOUNDARY}\r\n`,
 ];
 

@@ -99,6 +99,17 @@ test('smtp sender: a smarthost with a login: the message as it is, and each reci
   assert.deepEqual(sink.users, ['us', 'us'].slice(0, sink.users.length));
 });
 
+test('smtp sender: a signed message of many pieces: its signatures stand before it, and nothing is missing', async (t) => {
+  const sink = new MailSink({ disabledCommands: ['STARTTLS'], authOptional: true });
+  const port = await sink.start();
+  t.after(() => sink.stop());
+  const sender = senderWith();
+  t.after(() => sender.close());
+  const [signatures, text] = ['DKIM-Signature: v=1\r\n', `Subject: long\r\n\r\n${'.a line\r\n'.repeat(70_000)}`];
+  await sender.send(jobFor(connectorTo(port), { signatures: Buffer.from(signatures), bytes: Buffer.from(text) }));
+  assert.ok(sink.accepted[0]?.text === signatures + text);
+});
+
 test('smtp sender: the next message takes the same connection', async (t) => {
   let connections = 0;
   const onConnect = (_session: unknown, callback: () => void): void => {

@@ -1,6 +1,6 @@
 /**
- * Shares the serving thread among all sessions. With a slice of time for each, a hundred busy sessions would make a turn
- * of a hundred slices. So a turn of the event loop has two slices, however many sessions there are:
+ * Shares the serving thread among all sessions. With a slice of time for each, a hundred busy sessions would make a
+ * turn of a hundred slices. So a turn of the event loop has two slices, however many sessions there are:
  *
  *   new work       one slice for all commands that have just come
  *   long work      one slice for those who found their slice over, and stand in line

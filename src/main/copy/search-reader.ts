@@ -1,7 +1,7 @@
 /**
  * The thread that looks through large messages for the sessions of a copy (access/imap/large-message-search.ts). It has
- * one message at a time, and of that the ranges that it asks for. People take turns, however many sessions each of them has.
- * The thread is there only while somebody searches.
+ * one message at a time, and of that the ranges that it asks for. People take turns, however many sessions each of
+ * them has. The thread is there only while somebody searches.
  */
 import { Worker } from 'node:worker_threads';
 import type { ReaderQuestion, SearchReader } from '../../access/imap/large-message-search.ts';

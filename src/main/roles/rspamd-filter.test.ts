@@ -44,7 +44,7 @@ test('rspamd: what it says of a message: junk, clean, refused, later; without a 
   assert.equal(Buffer.from(from ?? '', 'latin1').toString(), MESSAGE.sender);
   const rest = Buffer.from('more of it\r\n'.repeat(100_000));
   await filter.judge({ ...MESSAGE, rest: piecesOf(rest) }, []);
-  assert.ok(asked.at(-1)?.body === `${MESSAGE.bytes}${rest}`, 'a large one, from its file');
+  assert.ok(asked.at(-1)?.body === Buffer.concat([MESSAGE.bytes, rest]).toString(), 'a large one, from its file');
   assert.equal(asked.at(-1)?.headers['content-length'], String(MESSAGE.bytes.length + rest.length));
   for (const nonsense of ['', 'no json', '{"action":1}']) {
     reply = nonsense;
