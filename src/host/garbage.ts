@@ -11,7 +11,7 @@ const FIRST_V8 = 14;
 const FLAGS = ['--external-memory-accounted-in-global-limit', '--external-memory-max-growing-factor=1.5'];
 
 /** To be called early, once. */
-export function countBuffersAsHeap(): void {
+export function tuneGarbageCollection(): void {
   // The room that this process was started with is for its main thread. Each further thread would take as much.
   setFlagsFromString('--initial-old-space-size=0');
   if (Number.parseInt(process.versions.v8, 10) < FIRST_V8) return;

@@ -45,6 +45,8 @@ export const replicationLimits = {
   /** Between two attempts to reach the active copy. */
   reconnectMinMs: 50,
   reconnectMaxMs: 300,
+  /** So often in a row the pause is the shortest: after a move, people wait until the copy that led follows. */
+  quickReconnects: 10,
   connectTimeoutMs: 2_000,
   /** Received records kept in memory until they are applied; beyond it they are read from the log again. */
   pendingBytes: 64 * 1024 * 1024,

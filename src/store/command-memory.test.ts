@@ -21,7 +21,7 @@ import { MemoryJournal } from './testing/memory-journal.ts';
 import { MemoryPacks } from './testing/memory-packs.ts';
 import { makeMailbox, makeWorld, newMessage, SIGNATURE, TestClock, type World } from './testing/store-world.ts';
 
-const PIECES = { wholeBytes: 300, pieceBytes: 128 };
+const PIECES = { wholeBytes: 300, pieceBytes: 128, underWayBytes: 1_024 };
 const CONNECTION = Buffer.alloc(16, 5);
 const first: Once = { id: commandId(CONNECTION, 40) };
 

@@ -29,7 +29,7 @@ import {
   type World,
 } from './testing/store-world.ts';
 
-const SIZES = { wholeBytes: 300, pieceBytes: 128 };
+const SIZES = { wholeBytes: 300, pieceBytes: 128, underWayBytes: 1_024 };
 const ADA = 'ada@example.test';
 
 function worldOf(seed = 1): World {

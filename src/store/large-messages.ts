@@ -14,7 +14,7 @@ import { type ComingBytes, type Delivery, sizeOf } from '../mail/delivery.ts';
 import { carriedMessages, withBytes } from './carried-messages.ts';
 import type { ChangePort } from './change-port.ts';
 import type { Fact } from './facts.ts';
-import { BODIES_MEANWHILE, PIECES_UNDER_WAY } from './limits.ts';
+import { BODIES_MEANWHILE } from './limits.ts';
 import { CAME_IN_PIECES, PIECES_LEVEL } from './piece-facts.ts';
 import type { Present } from './plan-folders.ts';
 
@@ -29,6 +29,8 @@ export interface PieceSizes {
   readonly wholeBytes: number;
   /** At most BODY_PIECE_BYTES, of which it is a whole part. */
   readonly pieceBytes: number;
+  /** Of pieces that are in the log and not committed. Everybody else's change waits behind them. */
+  readonly underWayBytes: number;
 }
 
 type Port = Omit<ChangePort, 'bringIn'>;
@@ -140,7 +142,7 @@ export class LargeMessages {
 
   /** Until another piece may follow. */
   async #roomOn({ underWay }: Way): Promise<void> {
-    const mostBytes = (PIECES_UNDER_WAY - 1) * this.#sizes.pieceBytes;
+    const mostBytes = this.#sizes.underWayBytes - this.#sizes.pieceBytes;
     let lsn: number | undefined;
     while (underWay.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0) > mostBytes) lsn = underWay.shift()?.lsn;
     if (lsn !== undefined) await this.#port.committed(lsn);

@@ -115,9 +115,7 @@ export const BODY_PIECE_BYTES = MIB;
  * Longer messages come into the log in pieces: what is behind one of them waits for it. Seven fit into a log file with
  * what else there is.
  */
-export const PIECE_SIZES = { wholeBytes: MIB, pieceBytes: 128 * KIB };
-/** Pieces of a message that are in the log and not committed. Everybody else's change waits behind them. */
-export const PIECES_UNDER_WAY = 3;
+export const PIECE_SIZES = { wholeBytes: MIB, pieceBytes: 128 * KIB, underWayBytes: 384 * KIB };
 /** For so many bodies there is room before a large one that is on its way: more than can come within minutes. */
 export const BODIES_MEANWHILE = 1_000_000;
 /** Long bodies whose piece checksums are remembered. */

@@ -49,7 +49,7 @@ class Session {
     this.world = makeWorld({
       seed,
       journal: new MemoryJournal({ formatLevel }),
-      pieceSizes: { wholeBytes: 200, pieceBytes: 64 },
+      pieceSizes: { wholeBytes: 200, pieceBytes: 64, underWayBytes: 512 },
     });
     this.#head = formatLevel > 1 ? HEAD : '';
     this.model.nowMs = this.world.clock.nowMs;

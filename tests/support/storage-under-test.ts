@@ -26,7 +26,7 @@ const ADDRESS = 'jo@example.test';
 /** Small, so that a few messages make a new file. */
 const FILE_BYTES = 16 * 1024;
 /** So that the longest messages come in pieces. */
-const PIECE_SIZES = { wholeBytes: 20_000, pieceBytes: 8_000 };
+const PIECE_SIZES = { wholeBytes: 20_000, pieceBytes: 8_000, underWayBytes: 64_000 };
 
 export class StorageUnderTest {
   readonly root: string;

@@ -5,8 +5,9 @@
 import { Worker } from 'node:worker_threads';
 import { type Deferred, deferred } from '../../base/deferred.ts';
 import type { Logger } from '../../base/logger.ts';
-import { type Pieces, streamOfPieces } from '../../base/pieces.ts';
+import { piecesOf, streamOfPieces } from '../../base/pieces.ts';
 import { messageOf } from '../../base/problem.ts';
+import type { HeldMessage } from '../../transport/received-bytes.ts';
 import { PIECE_BYTES } from './limits.ts';
 import type {
   AuthenticationAnswer,
@@ -44,14 +45,18 @@ export class AuthenticationWorker {
     return this.#open.size >= BUSY.questions || bytes >= BUSY.bytes;
   }
 
-  /** Nothing when it could not be done; the log has why. The thread gets `pieces` as it reads them. */
-  ask(job: AuthenticationJob, pieces?: Pieces): Promise<readonly string[]> {
+  /** Nothing when it could not be done; the log has why. */
+  ask(job: AuthenticationJob, message?: HeldMessage): Promise<readonly string[]> {
     const answer = deferred<readonly string[]>();
     const id = ++this.#lastId;
+    const pieces = message && piecesOf(message.bytes, message.rest);
     this.#open.set(id, { answer, sizeBytes: pieces?.sizeBytes ?? 0 });
     this.#worker ??= this.#start();
-    const message = pieces && ReadableStream.from(streamOfPieces(pieces, PIECE_BYTES));
-    this.#worker.postMessage({ id, job, message } satisfies AuthenticationQuestion, message && [message]);
+    // The thread gets a long one as it reads it. For a short one the stream would cost more than the copy.
+    const isLong = pieces !== undefined && (message?.rest !== undefined || pieces.sizeBytes > PIECE_BYTES);
+    const stream = isLong ? ReadableStream.from(streamOfPieces(pieces, PIECE_BYTES)) : undefined;
+    const question: AuthenticationQuestion = { id, job, message: stream ?? (message && [message.bytes]) };
+    this.#worker.postMessage(question, stream && [stream]);
     return answer.promise;
   }
 

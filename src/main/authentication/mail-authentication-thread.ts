@@ -36,7 +36,7 @@ export interface PolicyJob {
 export type AuthenticationJob = SigningJob | CheckingJob | PolicyJob;
 
 /** Cut anywhere. */
-type Message = AsyncIterable<Uint8Array> | undefined;
+type Message = AsyncIterable<Uint8Array> | readonly Uint8Array[] | undefined;
 
 export interface AuthenticationQuestion {
   readonly id: number;

@@ -1,7 +1,6 @@
 /** Proofs of whose mail it is: signatures under what leaves, and what others say of what comes in. */
 import { type Clock, sleep } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
-import { piecesOf } from '../../base/pieces.ts';
 import { inTurns } from '../../base/turns.ts';
 import { type TextLookup, textLookup } from '../../host/text-records.ts';
 import { printResults, withoutForgedResults } from '../../mail/authentication-results.ts';
@@ -57,7 +56,7 @@ export class MailAuthentication implements MailSigner, SenderChecks {
       return Buffer.alloc(0);
     };
     if (!hasOrdinaryHeader(message)) return unsigned('its header is too large');
-    const fields = await this.#within(MESSAGE_WORK_MS, worker.ask({ kind: 'sign', keys: signers }, piecesOf(message)));
+    const fields = await this.#within(MESSAGE_WORK_MS, worker.ask({ kind: 'sign', keys: signers }, { bytes: message }));
     if (fields === undefined) return unsigned('signing takes too long');
     const signatures = Buffer.from(fields.join(''));
     return signatures.length === 0 ? unsigned('signing has failed') : signatures;
@@ -74,7 +73,7 @@ export class MailAuthentication implements MailSigner, SenderChecks {
     const startedMs = clock.monotonicMs();
     const dnsMs = startedMs < this.#impatientUntilMs ? IMPATIENT_DNS_MS : DNS_MS;
     const job = { kind: 'check', server, dnsMs, ...from } as const;
-    const findings = worker.isBusy ? undefined : await this.#within(CHECK_MS, worker.ask(job, piecesOf(bytes, rest)));
+    const findings = worker.isBusy ? undefined : await this.#within(CHECK_MS, worker.ask(job, { bytes, rest }));
     if (clock.monotonicMs() - startedMs >= DNS_MS) this.#impatientUntilMs = clock.monotonicMs() + IMPATIENCE_MS;
     return { bytes, results: printResults(server, findings ?? TOO_LATE) };
   }

@@ -17,7 +17,7 @@ import { ThreadContentIndex } from '../../host/content-index.ts';
 import { CopyFolder } from '../../host/copy-folder.ts';
 import { markShared } from '../../host/database-location.ts';
 import { locateEndpoint } from '../../host/endpoints.ts';
-import { countBuffersAsHeap } from '../../host/garbage.ts';
+import { tuneGarbageCollection } from '../../host/garbage.ts';
 import { identityFolders, readIdentity } from '../../host/identity.ts';
 import { IpcChannel } from '../../host/ipc-channel.ts';
 import { LocalSockets } from '../../host/local-sockets.ts';
@@ -57,7 +57,7 @@ export interface CopyArguments extends CopySettings {
 }
 
 export async function runCopy(args: CopyArguments): Promise<void> {
-  countBuffersAsHeap();
+  tuneGarbageCollection();
   await serveCopy(args);
 }
 

@@ -11,7 +11,7 @@ import { adoptHosts } from '../../host/adopt-hosts.ts';
 import { readClientCertificate, watchClientCertificate } from '../../host/client-certificate.ts';
 import type { ClientPorts, HostConfig } from '../../host/config.ts';
 import { copiesIn, locateEndpoint } from '../../host/endpoints.ts';
-import { countBuffersAsHeap } from '../../host/garbage.ts';
+import { tuneGarbageCollection } from '../../host/garbage.ts';
 import { type Identity, identityFolders, readIdentity } from '../../host/identity.ts';
 import { LocalSockets } from '../../host/local-sockets.ts';
 import { machineClock, machineRandom } from '../../host/machine.ts';
@@ -49,7 +49,7 @@ export interface RoleParts {
 }
 
 export function openRole(dataFolder: string, role: 'hub' | 'access'): RoleParts {
-  countBuffersAsHeap();
+  tuneGarbageCollection();
   const config = loadAgreedConfig(dataFolder);
   const { clients } = config;
   assert(clients !== undefined, `A host with the role ${role} has ports for clients`);

@@ -164,14 +164,15 @@ export class Follower {
 
   async #connectLoop(): Promise<void> {
     const { copies, clock } = this.#options;
-    let delayMs = replicationLimits.reconnectMinMs;
+    const { reconnectMinMs, reconnectMaxMs, quickReconnects } = replicationLimits;
+    let [delayMs, inVain] = [reconnectMinMs, 0];
     for (let round = 0; !this.#stopped; round++) {
       const candidates = copies.others;
       const host = candidates[round % candidates.length];
       const progressBefore = this.#state.progress;
       if (host !== undefined && !this.#options.isShortOfRoom()) await this.#follow(host);
-      const wasServed = this.#state.progress !== progressBefore;
-      delayMs = wasServed ? replicationLimits.reconnectMinMs : Math.min(delayMs * 2, replicationLimits.reconnectMaxMs);
+      inVain = this.#state.progress === progressBefore ? inVain + 1 : 0;
+      delayMs = inVain <= quickReconnects ? reconnectMinMs : Math.min(delayMs * 2, reconnectMaxMs);
       this.#state = { ...this.#state, source: null, following: false, resynchronizing: false };
       if (!this.#stopped) await sleep(clock, delayMs);
     }
