@@ -8,6 +8,7 @@ import { AdminClient, findCluster } from '../src/main/administration/admin-clien
 import { ImapClient } from '../tests/support/imap-client.ts';
 import { LineSocket } from '../tests/support/line-socket.ts';
 import type { SmtpClient } from '../tests/support/smtp-client.ts';
+import type { DemoCluster } from './demo-cluster.ts';
 import { RelaySink } from './relay-sink.ts';
 
 export interface Place {
@@ -49,6 +50,11 @@ function mailWithFields(): string {
   return `X-Field: ${LINE.slice(10)}`.repeat(99_000) + mailOf(0);
 }
 
+/** One for each of its users. */
+export function placesOf({ folder, description: { address, ports, users } }: DemoCluster): Place[] {
+  return users.map(({ address: user, password }) => ({ folder, address, ports, user, password }));
+}
+
 export async function logIn({ address, ports, user, password }: Place): Promise<ImapClient> {
   const imap = await ImapClient.open(address, ports['imap'] ?? 0);
   await imap.login(user, password);
@@ -70,8 +76,7 @@ function comes(text: () => string, senders = 1) {
     begin();
     for (const socket of sockets) socket.write(mail);
     for (const socket of sockets) {
-      const reply = await socket.readLine();
-      if (!reply.startsWith('250')) throw new Error(`The mail is answered with ${reply}`);
+      await untilTaken(socket);
       socket.destroy();
     }
   };
@@ -88,6 +93,11 @@ function uploads(text: () => string, count = 1) {
     await untilDone(socket, 'b');
     socket.destroy();
   };
+}
+
+async function untilTaken(socket: LineSocket): Promise<void> {
+  const reply = await socket.readLine();
+  if (!reply.startsWith('250')) throw new Error(`The mail is answered with ${reply}`);
 }
 
 async function untilDone(socket: LineSocket, tag: string): Promise<void> {
@@ -163,8 +173,7 @@ async function leaves({ folder, address, ports, user, password }: Place, begin: 
   const hasLeft = sink.next();
   begin();
   socket.write(mail);
-  const reply = await socket.readLine();
-  if (!reply.startsWith('250')) throw new Error(`The mail is answered with ${reply}`);
+  await untilTaken(socket);
   await hasLeft;
   socket.destroy();
 }

@@ -8,7 +8,7 @@ import { availableParallelism } from 'node:os';
 import { Worker } from 'node:worker_threads';
 import { SmtpClient } from '../tests/support/smtp-client.ts';
 import { DemoCluster, pause } from './demo-cluster.ts';
-import { DISTURBANCES, deliver, logIn, type Place } from './disturbances.ts';
+import { DISTURBANCES, deliver, logIn, type Place, placesOf } from './disturbances.ts';
 import type { PartOptions } from './part.ts';
 import { forgetPeak, type ProcessFacts, peakBytes, stolenSeconds } from './processes.ts';
 import { type Cell, milliseconds, printTable, whole } from './table.ts';
@@ -55,15 +55,7 @@ export async function benchFairness({ folder, only, isBusy }: PartOptions): Prom
 }
 
 async function rowOf(cluster: DemoCluster, name: string): Promise<Cell[]> {
-  const { address, ports, users } = cluster.description;
-  const { folder } = cluster;
-  const [reader, disturber, receiver] = users.map(({ address: user, password }) => ({
-    folder,
-    address,
-    ports,
-    user,
-    password,
-  }));
+  const [reader, disturber, receiver] = placesOf(cluster);
   if (!reader || !disturber || !receiver) throw new Error('The cluster has too few users');
   const processes = cluster.processes();
   for (const { pid } of processes) forgetPeak(pid);

@@ -1,5 +1,4 @@
 /** Waits for the content indexes. Mail that comes within a minute leaves them behind, as mail of days would not. */
-import { AdminClient, findCluster } from '../src/main/administration/admin-client.ts';
 import { type DemoCluster, pause } from './demo-cluster.ts';
 import { whole } from './table.ts';
 
@@ -7,12 +6,11 @@ const INDEX_LOOKS = 6;
 
 export async function indexed(cluster: DemoCluster): Promise<void> {
   const startMs = performance.now();
-  const admin = new AdminClient(findCluster(cluster.folder));
   // What it has to do is told with each commit of the database: once nothing is not enough.
   let doneMs = performance.now();
   for (let idle = 0; idle < INDEX_LOOKS; ) {
     await pause(1_000);
-    const { rows } = await admin.run({ command: 'Get-ContentIndexStatus', parameters: {} });
+    const rows = await cluster.rowsOf('Get-ContentIndexStatus');
     const isDone = rows.every((row) => row['ContentIndexBacklog'] === 0);
     idle = isDone ? idle + 1 : 0;
     if (!isDone) doneMs = performance.now();

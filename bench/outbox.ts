@@ -21,7 +21,7 @@ import { DeliveryClient } from '../src/transport/delivery-client.ts';
 import { deliveryClientLimits } from '../src/transport/limits.ts';
 import { SmtpClient } from '../tests/support/smtp-client.ts';
 import { DemoCluster, pause } from './demo-cluster.ts';
-import { deliver, logIn, type Place } from './disturbances.ts';
+import { deliver, logIn, type Place, placesOf } from './disturbances.ts';
 import { DELIVERY_EVERY_MS, longest, NOOP_EVERY_MS, SMALL_MAIL } from './fairness.ts';
 import { indexed } from './indexed.ts';
 import type { PartOptions } from './part.ts';
@@ -58,14 +58,7 @@ export async function benchOutbox({ folder, isQuick }: PartOptions): Promise<voi
       probe: ['probe.test', await probed.start()],
       ...dead.way,
     });
-    const { address, ports, users } = cluster.description;
-    const [sender, reader, receiver] = users.map(({ address: user, password }) => ({
-      folder: cluster.folder,
-      address,
-      ports,
-      user,
-      password,
-    }));
+    const [sender, reader, receiver] = placesOf(cluster);
     if (!sender || !reader || !receiver) throw new Error('The cluster has too few users');
     const world: World = { cluster, sender, reader, receiver, sink, probed };
     const rows = [await measure(world, 'no queue', 0)];

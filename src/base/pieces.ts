@@ -54,7 +54,7 @@ export async function* streamOfPieces({ sizeBytes, read }: Pieces, pieceBytes: n
 }
 
 /** For what cannot work on pieces. The memory is its own. */
-export async function wholeOf({ sizeBytes, read }: Pieces, giveWay: GiveWay): Promise<Buffer<ArrayBuffer>> {
+export async function wholeOf({ sizeBytes, read }: Pieces, giveWay: GiveWay): Promise<Buffer> {
   const whole = Buffer.allocUnsafeSlow(sizeBytes);
   for (let offset = 0; offset < sizeBytes; offset += BYTES_A_TURN) {
     if (offset > 0) await giveWay();

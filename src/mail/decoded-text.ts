@@ -109,15 +109,7 @@ function contentText({ bytes, part }: OpenPart, room: Room): string {
   if (part.type !== 'text' && part.type !== 'message') return '';
   const isHtml = part.subtype === 'html';
   const limit = isHtml ? room.htmlCharacters : room.characters;
-  const [usualEnd, farthestEnd] = [
-    part.bodyStart + limit * USUAL_CHARACTER_BYTES,
-    part.bodyStart + limit * MAX_CHARACTER_BYTES,
-  ];
-  const usual = usualEnd < part.bodyEnd ? textUpTo(bytes, part, usualEnd) : '';
-  const text = (usual.length > limit ? usual : textUpTo(bytes, part, Math.min(part.bodyEnd, farthestEnd))).slice(
-    0,
-    limit,
-  );
+  const text = firstCharacters(bytes, part, limit);
   if (isHtml) {
     room.htmlCharacters -= text.length;
     return htmlText(text);
@@ -125,6 +117,13 @@ function contentText({ bytes, part }: OpenPart, room: Room): string {
   if (part.subtype === 'plain') return plainText(text, isDelSp(part));
   // What came back of a mail that could not be delivered (RFC 6522), headers as they were written.
   return part.subtype.endsWith('headers') ? decodeEncodedWords(text) : text;
+}
+
+function firstCharacters(bytes: MessageBytes, part: Part, limit: number): string {
+  const usualEnd = part.bodyStart + limit * USUAL_CHARACTER_BYTES;
+  const usual = usualEnd < part.bodyEnd ? textUpTo(bytes, part, usualEnd) : '';
+  if (usual.length > limit) return usual.slice(0, limit);
+  return textUpTo(bytes, part, Math.min(part.bodyEnd, part.bodyStart + limit * MAX_CHARACTER_BYTES)).slice(0, limit);
 }
 
 function textUpTo(bytes: MessageBytes, part: Part, end: number): string {

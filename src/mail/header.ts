@@ -42,18 +42,13 @@ export function parseHeader(bytes: Buffer, start = 0, end = bytes.length): Heade
 }
 
 /** Those of them that have one of these names. The others cost next to nothing. */
-export function findFields(bytes: Buffer, names: FieldNames, start = 0, end = bytes.length): HeaderField[] {
-  return atOnce(findFieldsInSteps(bytes, names, start, end));
+export function findFields(bytes: Buffer, names: FieldNames): HeaderField[] {
+  return atOnce(findFieldsInSteps(bytes, names));
 }
 
-export function* findFieldsInSteps(
-  bytes: Buffer,
-  names: FieldNames,
-  start = 0,
-  end = bytes.length,
-): Steps<HeaderField[]> {
+export function* findFieldsInSteps(bytes: Buffer, names: FieldNames): Steps<HeaderField[]> {
   const fields: HeaderField[] = [];
-  const walk = new FieldWalk(bytes, start, end, (from, nameEnd, to) => {
+  const walk = new FieldWalk(bytes, 0, bytes.length, (from, nameEnd, to) => {
     const lowerName = names.at(bytes, from, nameEnd);
     if (lowerName !== undefined) fields.push(readField(bytes, lowerName, from, to));
   });

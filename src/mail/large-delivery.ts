@@ -4,7 +4,7 @@
  */
 import { ByteWriter } from '../base/bytes.ts';
 import { type Frame, frameLength, frameParts } from '../base/network.ts';
-import { crc32OfPieces, piecesOf, wholeOf } from '../base/pieces.ts';
+import { crc32OfPieces, type Pieces, piecesOf, wholeOf } from '../base/pieces.ts';
 import type { GiveWay } from '../base/turns.ts';
 import {
   type ComingBytes,
@@ -15,7 +15,7 @@ import {
 } from './delivery.ts';
 
 /** Enough to see how it begins. */
-const FIRST_BYTES = 1_024;
+export const FIRST_BYTES = 1_024;
 
 export interface LargeDelivery {
   /** Everything before the message. */
@@ -40,15 +40,19 @@ export function parcelBytes(parcel: Parcel): number {
   return isInMemory(parcel) ? frameLength(parcel) : parcel.head.length + parcel.message.sizeBytes;
 }
 
+/** Reads all of it, for its checksum. Problems as of Pieces. */
+export async function asComing(pieces: Pieces, giveWay: GiveWay): Promise<ComingBytes> {
+  return { ...pieces, crc32: await crc32OfPieces(pieces, giveWay) };
+}
+
 /** For a copy that takes it in pieces. */
 export async function asLarge(parcel: Parcel, giveWay: GiveWay): Promise<LargeDelivery> {
   if (!isInMemory(parcel)) return parcel;
   const [first = Buffer.alloc(0), second] = frameParts(parcel);
   const bytes =
     second === undefined ? decodeDelivery(first).bytes : Buffer.from(second.buffer, second.byteOffset, second.length);
-  const pieces = piecesOf(bytes);
   const head = second === undefined ? first.subarray(0, first.length - bytes.length) : first;
-  return { head, message: { ...pieces, crc32: await crc32OfPieces(pieces, giveWay) } };
+  return { head, message: await asComing(piecesOf(bytes), giveWay) };
 }
 
 /** For one that does not. Problems as of Pieces. */

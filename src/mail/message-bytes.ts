@@ -14,7 +14,8 @@ const USUAL_HEADER_BYTES = 64 * 1024;
 /** With the empty line behind it, and as far as it means something. */
 export function headerOf(message: MessageBytes): Buffer {
   const usual = message.subarray(0, USUAL_HEADER_BYTES);
-  const isLonger = findHeaderEnd(usual) === USUAL_HEADER_BYTES;
-  const beginning = isLonger ? message.subarray(0, MAX_HEADER_BYTES) : usual;
-  return beginning.subarray(0, findHeaderEnd(beginning));
+  const end = findHeaderEnd(usual);
+  if (end < USUAL_HEADER_BYTES) return usual.subarray(0, end);
+  const longest = message.subarray(0, MAX_HEADER_BYTES);
+  return longest.subarray(0, findHeaderEnd(longest));
 }

@@ -8,9 +8,10 @@
  * before it.
  */
 import { crc32 } from '../base/checksum.ts';
-import { crc32OfPieces, piecesOf } from '../base/pieces.ts';
+import { piecesOf } from '../base/pieces.ts';
 import { Problem } from '../base/problem.ts';
 import { type ComingBytes, type Delivery, sizeOf } from '../mail/delivery.ts';
+import { asComing } from '../mail/large-delivery.ts';
 import { carriedMessages, withBytes } from './carried-messages.ts';
 import type { ChangePort } from './change-port.ts';
 import type { Fact } from './facts.ts';
@@ -148,9 +149,8 @@ export class LargeMessages {
     if (lsn !== undefined) await this.#port.committed(lsn);
   }
 
-  async #here(message: Buffer): Promise<ComingBytes> {
-    const pieces = piecesOf(message);
-    return { ...pieces, crc32: await crc32OfPieces(pieces, () => this.#port.giveWay()) };
+  #here(message: Buffer): Promise<ComingBytes> {
+    return asComing(piecesOf(message), () => this.#port.giveWay());
   }
 }
 

@@ -14,13 +14,15 @@ import type { AnswerBytes } from './wire/answer-bytes.ts';
 
 /** `label {n}bytes`, or `label NIL` when the message has no such section. Problem('BodyDamaged') */
 export async function printSection(session: SessionContext, message: FetchedMessage, item: SectionItem): Promise<void> {
-  const { limits, slice } = session;
+  const { store, limits, slice } = session;
+  const { bodyId, sizeBytes } = message.row;
   const range = rangeOf(message, item);
-  if (range === undefined || message.row.sizeBytes <= limits.bodyPieceBytes)
+  if (range === undefined || sizeBytes <= limits.bodyPieceBytes)
     return printShortSection(session.out.answer, message, item);
-  await slice.through(message.check());
+  await slice.through(store.stored.checkBody(bodyId));
   const { fields } = item;
-  let section = partOf(message, range.start, range.end);
+  const read = async (offset: number, length: number): Promise<Buffer> => store.body(bodyId, offset, offset + length);
+  let section = partOf({ read }, range.start, range.end);
   if (fields !== undefined) {
     const header = await wholeOf(partOf(section, 0, Math.min(section.sizeBytes, MAX_HEADER_BYTES)), slice.step);
     section = piecesOf(await slice.through(chooseFields(header, fields.names, fields.not)));

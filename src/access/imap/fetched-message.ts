@@ -1,5 +1,4 @@
 /** One message while FETCH answers for it: its structure is looked up once, however many parts are asked for. */
-import type { Steps } from '../../base/turns.ts';
 import type { MessageStructure } from '../../mail/mime.ts';
 import type { ByteRange } from '../../mail/section.ts';
 import type { KeptStructure, MailStore, MessageRow } from '../../store/mail-store.ts';
@@ -43,15 +42,6 @@ export class FetchedMessage {
   copy(range: ByteRange, answer: AnswerBytes): void {
     this.#store.stored.copyBody(this.row.bodyId, range, (bytes) => answer.bytes(bytes));
   }
-
-  /** Before a large one is read. Problem('BodyDamaged') */
-  check(): Steps<void> {
-    return this.#store.stored.checkBody(this.row.bodyId);
-  }
-
-  /** As of Pieces. Problem('BodyDamaged') */
-  readonly read = async (offset: number, length: number): Promise<Buffer> =>
-    this.#store.body(this.row.bodyId, offset, offset + length);
 
   /** Problem('BodyDamaged') */
   readonly readHeader = (start: number, end: number): Buffer => this.#store.body(this.row.bodyId, start, end);

@@ -4,16 +4,15 @@
  */
 import { present } from '../../base/assert.ts';
 import { crc32 } from '../../base/checksum.ts';
-import { crc32OfPieces, type Pieces, partOf } from '../../base/pieces.ts';
+import { type Pieces, partOf } from '../../base/pieces.ts';
 import { BYTES_A_TURN, type GiveWay } from '../../base/turns.ts';
+import { asComing, FIRST_BYTES } from '../../mail/large-delivery.ts';
 import { mendedContent, mendPieces } from '../../mail/mended-content.ts';
 import { parseMessageInTurns } from '../../mail/mime.ts';
 import type { NewMessage } from '../../store/mail-store.ts';
 import type { UploadFile } from './upload.ts';
 import type { PieceRange } from './wire/token.ts';
 
-/** Of a message that stays in the file. */
-const FIRST_BYTES = 1_024;
 /** Of one command's file. They are stored by one record, in one turn. */
 const MAX_IN_MEMORY_BYTES = BYTES_A_TURN;
 
@@ -51,7 +50,7 @@ export class UploadedContents {
     const message = await this.#mended(uploaded);
     return {
       bytes: await message.read(0, FIRST_BYTES),
-      coming: { ...message, crc32: await crc32OfPieces(message, this.#giveWay) },
+      coming: await asComing(message, this.#giveWay),
       structure: await parseMessageInTurns(message, this.#giveWay),
     };
   }
