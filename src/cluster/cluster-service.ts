@@ -409,7 +409,8 @@ export class ClusterService implements CopyRequests {
   async #activate(seat: Seat, { group, formatLevel, sent, previousActive, calledMs }: Taken): Promise<void> {
     if (seat.isDetached || this.#isStopped || this.#session.isSuperseded) return;
     const { epoch, inSync, mode, lossy = null } = group;
-    seat.active = { ...knownCopies(group), epoch, inSync, mode, formatLevel, lossy, previousActive };
+    const needsFirstHint = group.hint.lsn === 0 && inSync.length === 1 && !group.sharedStorage;
+    seat.active = { ...knownCopies(group), epoch, inSync, mode, formatLevel, lossy, previousActive, needsFirstHint };
     seat.waitReason = undefined;
     this.#renewal.extend(seat, epoch, sent);
     try {

@@ -67,6 +67,8 @@ export interface ActivationGrant extends Partial<Omit<KnownCopies, 'copies'>> {
    */
   readonly lossy: LossyTakeOver | null;
   readonly previousActive: string | null;
+  /** The register knows of no log, and no other copy has this one: it must hear of it before anything is answered. */
+  readonly needsFirstHint?: boolean;
 }
 
 /**

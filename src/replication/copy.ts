@@ -15,6 +15,7 @@ import type { KnownCopies } from '../cluster/register/register-document.ts';
 import { StorageGroup } from '../store/storage-group.ts';
 import { ActiveCopy } from './active/active-copy.ts';
 import { EarlyFollowers } from './active/early-followers.ts';
+import { publishFirstHint, publishHint } from './active/hints.ts';
 import { CopyFiles } from './copy-files.ts';
 import type { CopyOptions, CopySettings, Serving } from './copy-options.ts';
 import { CopyParts } from './copy-parts.ts';
@@ -389,6 +390,8 @@ export class Copy implements CopyControl {
     const { kind, payload } = epochStart({ ...this.#options, epoch: grant.epoch, isLossy, log: files.log });
     files.startEpoch(grant.epoch, kind, payload);
     await files.applyAll();
+    if (grant.needsFirstHint)
+      await publishFirstHint(this.#options, grant.epoch, { lsn: files.log.durableLsn, generation: files.generation });
     const active = new ActiveCopy({
       ...this.#options,
       ...grant,
@@ -468,7 +471,8 @@ export class Copy implements CopyControl {
     try {
       await this.#purge?.run(serving.store.deletedItems);
       await this.#files.commitMounted(serving.store);
-      this.#publishHint(serving.epoch);
+      const lsn = this.#active?.committedLsn;
+      if (lsn !== undefined) publishHint(this.#options, serving.epoch, { lsn, generation: this.#files.generation });
       if ((await this.#truncateLog()) > 0) this.#active?.logTruncated();
     } catch (error) {
       if (!isProblem(error, 'NotActive')) throw error;
@@ -479,17 +483,6 @@ export class Copy implements CopyControl {
   #truncateLog(): Promise<number> {
     const needs = [...othersNeeds(this.#files, this.#active, this.#follower), ...this.#lag.logNeeds];
     return this.#files.truncateLog(needs, this.upkeep.room.facts.freeBytes);
-  }
-
-  /** Rides on the next renewal of the lease, which nobody waits for here. */
-  #publishHint(epoch: number): void {
-    const { requests, storageGroup, logger } = this.#options;
-    const active = this.#active;
-    if (active === undefined) return;
-    const hint = { lsn: active.committedLsn, generation: this.#files.generation };
-    requests.publishHint(storageGroup, epoch, hint).catch((error: unknown) => {
-      logger.warn({ reason: messageOf(error) }, 'the end of the log could not be published');
-    });
   }
 
   #inOrder<T>(step: () => Promise<T>): Promise<T> {

@@ -21,8 +21,6 @@ async function fallBehind(stage: Stage): Promise<void> {
 async function loseDisk(stage: Stage): Promise<void> {
   const { active, passive, cluster } = stage;
   await stage.sleep(1_000);
-  // Until the first hint, an empty disk looks like a storage group that never had a record (docs/guarantees.md).
-  await stage.becomes('the register knows of the log', () => (cluster.group?.hint.lsn ?? 0) > 0, 2_000);
   active.failDisk();
   await passive.copy.setSuspended(null);
   await stage.stays('nobody serves', () => cluster.serving === undefined, 8_000);

@@ -32,6 +32,24 @@ test('two disks: the one that serves dies under load: nobody serves until somebo
   );
 });
 
+for (const delayMs of [0, 300, 1_000]) {
+  test(`two disks, async: the first one dies ${delayMs} ms after the first mail of all: it does not begin again empty`, async () => {
+    await scenario(
+      async (stage) => {
+        const { cluster, active, passive } = stage;
+        await stage.deliver();
+        await stage.catchesUp(passive, 1_000);
+        await stage.sleep(delayMs);
+        active.failDisk();
+        await stage.stays('nobody serves', () => cluster.serving === undefined, 8_000);
+        await stage.activate(passive);
+        assert.equal((await stage.look()).messages.length, 1);
+      },
+      { mode: 'async', nodes: ['node1'], locals: [LOCAL], traits: { [LOCAL]: { folder, isManual: true } } },
+    );
+  });
+}
+
 test('two disks: the second one may go on by itself: it serves within seconds, and the first one is made anew', async () => {
   await scenario(
     async (stage) => {

@@ -1,5 +1,7 @@
 /** Planted bugs of ownership: who may act, for how long, and who may take over with what. */
+
 import type { Clock } from '../../base/clock.ts';
+import type { CopyRequests } from '../../cluster/copy-control.ts';
 import type { Register } from '../../cluster/register/register.ts';
 import type { AutoDatabaseMountDial, NodeRecord, RegisterDocument } from '../../cluster/register/register-document.ts';
 import { defaultTiming } from '../../cluster/timing.ts';
@@ -8,6 +10,11 @@ import { altered, type PlantedBug, type PortPlace } from './planted-bug.ts';
 import { rewritten, rewrittenGroups, shown, shownGroups, withoutHint } from './register-changes.ts';
 
 const DAY_MS = 86_400_000;
+
+/** Where the register hides its hints, a first activation would never end. */
+function withHintsTakenForHeard(requests: CopyRequests): CopyRequests {
+  return altered(requests, { publishHint: (...hint) => requests.publishHint(...hint).then(() => 'changed') });
+}
 
 /** The renewals of other hosts look like the first one, however many there were. */
 function withoutRenewals(register: Register, { host }: PortPlace): Register {
@@ -165,6 +172,7 @@ export const ownershipBugs: readonly PlantedBug[] = [
     mode: 'sync',
     ports: {
       wrapRegister: withoutHint,
+      wrapRequests: withHintsTakenForHeard,
       wrapControl: (control) =>
         altered(control, {
           view: () => {
@@ -183,6 +191,7 @@ export const ownershipBugs: readonly PlantedBug[] = [
     mode: 'sync',
     ports: {
       wrapRegister: withoutHint,
+      wrapRequests: withHintsTakenForHeard,
       wrapControl: (control) => altered(control, { view: () => ({ ...control.view(), restored: false }) }),
     },
   },
