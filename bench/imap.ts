@@ -67,6 +67,7 @@ export async function benchImap({ folder, isQuick, withPeer, only }: PartOptions
     const { address: user = '', password = '' } = users[0] ?? {};
     const ours = { address, port: cluster.port('imap'), user, password };
     await fill(ours, sizes);
+    await indexed(cluster);
     if (withPeer) {
       const own = { user, folder: '', messages: everybodys(sizes.messages, smallBytes) };
       const bodies = { user, folder: '.Bodies', messages: everybodys(sizes.bodies, largeBytes) };
@@ -74,7 +75,6 @@ export async function benchImap({ folder, isQuick, withPeer, only }: PartOptions
       if (dovecot === undefined) process.stdout.write('Dovecot is not installed, or this is not root\n');
     }
     const servers = [ours, ...(dovecot === undefined ? [] : [imapOf(dovecot, user)])];
-    await indexed(cluster);
     const rows: Cell[][] = [];
     for (const measure of measures) rows.push(await compare(measure, servers));
     const head = ['what', 'ms', ...(dovecot === undefined ? [] : ['Dovecot ms', 'ours / theirs', 'to reach'])];

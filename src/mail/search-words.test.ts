@@ -5,6 +5,9 @@ import { foldForSearch } from './search-fold.ts';
 import { MAX_WORD_CHARACTERS, searchPieces, wordsOf } from './search-words.ts';
 import { assertLinear } from './testing/linear.ts';
 
+/** As FTS5's tokenizer reads them. */
+const listOf = (folded: string) => wordsOf(folded).text.match(/[a-z0-9\u0080-\uffff]+/g) ?? [];
+
 test('search fold: case, accents, width, ligatures and special letters are the same to a search', () => {
   const folded: readonly (readonly [string, string])[] = [
     ['Café ÉTÉ', 'cafe ete'],
@@ -50,7 +53,7 @@ test('search fold: whatever stands around it: a text that is there is found', ()
 
 test('search words: scripts without spaces are cut into pairs, and a run ends where the script changes', () => {
   assert.equal(wordsOf('東京都 でweb東京, 메일').text, '東京 京都 で web 東京 메일');
-  assert.equal(wordsOf('foo_bar-42@example.test').text, 'foo bar 42 example test');
+  assert.deepEqual(listOf('foo_bar-42@example.test'), ['foo', 'bar', '42', 'example', 'test']);
 });
 
 test('search words: a word that is too long is cut, and it says so', () => {
@@ -84,7 +87,7 @@ test('search words: a search text within one word: in the text exactly if a word
     fc.property(shortText, fc.string({ unit: letters, minLength: 1, maxLength: 3 }), (text, wanted) => {
       const [folded, needle] = [foldForSearch(text), foldForSearch(wanted)];
       if (!searchPieces(needle).isOneWord) return;
-      const words = [...wordsOf(folded).distinct];
+      const words = listOf(folded);
       assert.equal(
         words.some((word) => word.includes(needle)),
         folded.includes(needle),
@@ -99,4 +102,24 @@ test('search words: hostile text: the time stays linear', () => {
     const text = '東a.'.repeat(size / 8);
     return () => wordsOf(foldForSearch(text));
   });
+});
+
+test('search words: words of about the longest length, anywhere in plain text: just those beyond it are cut', () => {
+  const lengths = fc.array(fc.oneof(fc.nat(5), fc.integer({ min: 60, max: 68 })), { maxLength: 8 });
+  fc.assert(
+    fc.property(lengths, fc.constantFrom(' ', '\0', '--'), (each, between) => {
+      const folded = each.map((length) => 'x'.repeat(length)).join(between);
+      const kept = each.filter((length) => length > 0).map((length) => Math.min(length, MAX_WORD_CHARACTERS));
+      assert.deepEqual(
+        listOf(folded).map(({ length }) => length),
+        kept,
+      );
+      assert.equal(
+        wordsOf(folded).isWhole,
+        each.every((length) => length <= MAX_WORD_CHARACTERS),
+      );
+      assert.ok(!wordsOf(folded).text.includes('\0'));
+    }),
+    { numRuns: 1_000 },
+  );
 });

@@ -23,19 +23,36 @@ const ASCII = /^\p{ASCII}*$/u;
 export const MAX_WORD_CHARACTERS = 64;
 
 export interface Words {
-  /** One behind the other with single spaces between: nothing but letters, digits and spaces. */
+  /** One behind the other. Between them stands what is no part of a word (isWordUnit), but no NUL. */
   readonly text: string;
-  readonly distinct: ReadonlySet<string>;
   /** False when words were cut. */
   readonly isWhole: boolean;
 }
 
+/** Of UTF-16, in the text of Words: as FTS5's tokenizer `ascii` has it. */
+export function isWordUnit(unit: number): boolean {
+  return unit >= 0x61 ? unit <= 0x7a || unit >= 0x80 : unit >= 0x30 && unit <= 0x39;
+}
+
 /** `folded`: of foldForSearch. */
 export function wordsOf(folded: string): Words {
+  if (isPlain(folded)) return { text: folded.replaceAll('\0', ' '), isWhole: true };
   const whole = pieces(folded);
   const isWhole = whole.every((word) => word.length <= MAX_WORD_CHARACTERS);
   const words = isWhole ? whole : whole.map((word) => word.slice(0, MAX_WORD_CHARACTERS));
-  return { text: words.join(' '), distinct: new Set(words), isWhole };
+  return { text: words.join(' '), isWhole };
+}
+
+/** Whether its words are right as they stand: it is ASCII, and none is too long. */
+function isPlain(folded: string): boolean {
+  if (Buffer.byteLength(folded) !== folded.length) return false;
+  // Back to where a word ends, and from there as far ahead as the longest one reaches: few characters are looked at.
+  for (let at = MAX_WORD_CHARACTERS; at < folded.length; at += MAX_WORD_CHARACTERS + 1) {
+    const earliest = at - MAX_WORD_CHARACTERS;
+    while (at >= earliest && isWordUnit(folded.charCodeAt(at))) at -= 1;
+    if (at < earliest) return false;
+  }
+  return true;
 }
 
 /** What a search text is to the index. */
@@ -61,7 +78,7 @@ export function searchPieces(folded: string): SearchPieces {
 }
 
 function pieces(folded: string): readonly string[] {
-  // Most of what the index does, so without an object for each word.
+  // Without an object for each word.
   if (ASCII.test(folded)) return folded.match(ASCII_WORDS) ?? [];
   const words: string[] = [];
   for (const [run, paired] of folded.matchAll(RUNS)) {

@@ -93,7 +93,7 @@ test('contents: spam: goes into the folder Junk, and says why; without such a fo
 });
 
 test('contents: a message too long to be kept in memory: its pieces are those of both as one', () => {
-  const [fields, body] = [Buffer.from('Return-Path: <>\r\n'), Buffer.alloc(3 * BODY_PIECE_BYTES + 5, 'long ')];
+  const [fields, body] = [Buffer.from('Return-Path: <>\r\n'), Buffer.alloc(24 * BODY_PIECE_BYTES + 5, 'long ')];
   const { contents, packs } = stored(fields, body);
   const whole = Buffer.concat([fields, body]);
   for (let start = 0; start < whole.length; start += 100_001)

@@ -108,8 +108,8 @@ export const PACK_BYTES = 256 * MIB;
  * Bodies kept in memory after their checksum was found right. A longer one than a quarter of it is never kept whole.
  */
 export const BODY_CACHE_BYTES = 8 * MIB;
-/** Bodies too long for the cache are checked, and then read, in pieces of this size. */
-export const BODY_PIECE_BYTES = MIB;
+/** Bodies too long for the cache are checked, and then read, in pieces of this size: whoever wants a part reads them whole. */
+export const BODY_PIECE_BYTES = 128 * KIB;
 
 /**
  * Longer messages come into the log in pieces: what is behind one of them waits for it. Seven fit into a log file with
@@ -126,15 +126,18 @@ export const PAGE_CACHE_KIB = 4 * KIB;
 /** What is left of the write-ahead file after it was carried over. */
 export const WAL_KEPT_BYTES = 64 * MIB;
 
+/** Addresses of which an active copy remembers whether they take every message. */
+export const PLAIN_ADDRESSES_KEPT = 10_000;
+
 /** Bodies that the content index takes in one transaction: some milliseconds' work. */
-export const INDEX_BATCH_MESSAGES = 64;
-export const INDEX_BATCH_BYTES = 256 * KIB;
+export const INDEX_BATCH_MESSAGES = 128;
+export const INDEX_BATCH_BYTES = 512 * KIB;
 /** Bodies that are compared with the content index in one step, to find what is gone. */
 export const INDEX_SWEEP_BODIES = 5_000;
 /** The content index's page cache. */
 export const INDEX_CACHE_KIB = 4 * KIB;
 /** Words of which the indexer remembers that the vocabulary has them. */
-export const WORDS_KEPT_IN_MEMORY = 10_000;
+export const WORDS_KEPT_IN_MEMORY = 16_384;
 /** Words that may contain a search text; with more of them, messages are read instead. */
 export const MAX_SEARCHED_WORDS = 20_000;
 /** Words in one question to FTS5. */

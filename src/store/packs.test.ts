@@ -74,6 +74,15 @@ test('packs: a long body: ranges are checked by pieces, also those that rot afte
   );
 });
 
+test('packs: a long body is sent in parts that begin anywhere: little more is read than is sent', (t) => {
+  const device = new MemoryPacks();
+  const packs = new Packs(device);
+  const place = packs.append(emptyTally(), 1, Buffer.alloc(BODY_CACHE_BYTES));
+  const read = t.mock.method(device, 'read');
+  for (let start = 100; start < place.sizeBytes; start += 256 * 1024) packs.look(place, start, start + 256 * 1024);
+  assert.ok(read.mock.calls.reduce((sum, call) => sum + call.arguments[2], 0) <= 1.5 * place.sizeBytes);
+});
+
 test('packs: a body of no bytes, and ranges beyond the end: give what there is', () => {
   const packs = new Packs(new MemoryPacks());
   const tally = emptyTally();
@@ -124,7 +133,7 @@ test('packs: the disk does not give the bytes of a body: it counts as damaged, a
 
 test('packs: a long body from before the start: it is checked a piece at a time, and then a range costs one piece', (t) => {
   const device = new MemoryPacks();
-  const body = Buffer.alloc(5 * BODY_PIECE_BYTES + 1, 'long');
+  const body = Buffer.alloc(20 * BODY_PIECE_BYTES + 1, 'long');
   const place = new Packs(device).append(emptyTally(), 1, body);
   const stepsOf = (packs: Packs): number => {
     let steps = 1;
@@ -132,7 +141,7 @@ test('packs: a long body from before the start: it is checked a piece at a time,
     return steps;
   };
   const packs = new Packs(device);
-  assert.deepEqual([stepsOf(packs), stepsOf(packs)], [6, 1]);
+  assert.deepEqual([stepsOf(packs), stepsOf(packs)], [21, 1]);
   const read = t.mock.method(device, 'read');
   assert.equal(packs.read(place, 4, 8).toString(), 'long');
   assert.equal(read.mock.callCount(), 1);

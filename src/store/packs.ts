@@ -174,7 +174,7 @@ export class Packs {
       this.#keep(place.bodyId, kept);
       return kept.subarray(start, last);
     }
-    if (place.sizeBytes > LONGEST_KEPT_BYTES) return this.#readPieces(place, start, last);
+    if (place.sizeBytes > LONGEST_KEPT_BYTES) return this.#readPieces(place, { start, end: last, isLook });
     // Who has all of it seldom comes again.
     if (last - start === place.sizeBytes) return this.#readWhole(place, isLook);
     const whole = this.#readWhole(place);
@@ -234,12 +234,17 @@ export class Packs {
   }
 
   #readWhole(place: BodyPlace, isLook = false): Buffer {
-    const where = [place.pack, place.position, HEAD_BYTES + place.sizeBytes] as const;
-    const entry = (isLook ? this.#device.look?.(...where) : undefined) ?? this.#device.read(...where);
+    const entry = this.#fromDevice(place, { start: 0, end: HEAD_BYTES + place.sizeBytes, isLook });
     checkHead(place, entry);
     const bytes = entry.subarray(HEAD_BYTES);
     if (bytes.length !== place.sizeBytes || crc32(bytes) !== place.crc32) throw damaged(place);
     return bytes;
+  }
+
+  /** Counted from the entry's head. */
+  #fromDevice({ pack, position }: BodyPlace, { start, end, isLook }: Wanted): Buffer {
+    const where = [pack, position + start, end - start] as const;
+    return (isLook ? this.#device.look?.(...where) : undefined) ?? this.#device.read(...where);
   }
 
   #keep(bodyId: number, bytes: Buffer): void {
@@ -258,11 +263,11 @@ export class Packs {
     this.#pieceChecksums.delete(bodyId);
   }
 
-  #readPieces(place: BodyPlace, start: number, end: number): Buffer {
+  #readPieces(place: BodyPlace, { start, end, isLook }: Wanted): Buffer {
     const checksums = this.#pieceChecksums.get(place.bodyId) ?? this.#checkPieces(place);
     const first = Math.floor(start / BODY_PIECE_BYTES);
     const last = Math.floor((end - 1) / BODY_PIECE_BYTES);
-    const bytes = this.#readPiece(place, first, last - first + 1);
+    const bytes = this.#readPiece(place, first, last - first + 1, isLook);
     for (let piece = first; piece <= last; piece++) {
       const at = (piece - first) * BODY_PIECE_BYTES;
       const checksum = crc32(bytes.subarray(at, at + BODY_PIECE_BYTES));
@@ -281,7 +286,7 @@ export class Packs {
   #checkPiece(place: BodyPlace, check: LongCheck): boolean {
     const { checksums } = check;
     if (checksums.length === 0) checkHead(place, this.#device.read(place.pack, place.position, HEAD_BYTES));
-    const bytes = this.#readPiece(place, checksums.length, 1);
+    const bytes = this.#readPiece(place, checksums.length, 1, true);
     const checksum = crc32(bytes);
     checksums.push(checksum);
     check.whole = joinedCrc32(check.whole, checksum, bytes.length);
@@ -291,11 +296,11 @@ export class Packs {
     return false;
   }
 
-  #readPiece(place: BodyPlace, piece: number, count: number): Buffer {
-    const start = piece * BODY_PIECE_BYTES;
-    const length = Math.min(count * BODY_PIECE_BYTES, place.sizeBytes - start);
-    const bytes = this.#device.read(place.pack, place.position + HEAD_BYTES + start, length);
-    if (bytes.length !== length) throw damaged(place);
+  #readPiece(place: BodyPlace, piece: number, count: number, isLook: boolean): Buffer {
+    const start = HEAD_BYTES + piece * BODY_PIECE_BYTES;
+    const end = Math.min(start + count * BODY_PIECE_BYTES, HEAD_BYTES + place.sizeBytes);
+    const bytes = this.#fromDevice(place, { start, end, isLook });
+    if (bytes.length !== end - start) throw damaged(place);
     return bytes;
   }
 }

@@ -11,6 +11,7 @@
  * Whole headers have a table and a vocabulary of their own: their ids and signatures would make a walk over
  * the words of the texts ten times as long.
  */
+
 import type { DatabaseSync, StatementSync } from 'node:sqlite';
 import { present } from '../base/assert.ts';
 import { Problem } from '../base/problem.ts';
@@ -18,7 +19,8 @@ import type { DecodedField } from '../mail/decoded-text.ts';
 import { foldForSearch } from '../mail/search-fold.ts';
 import { searchPieces, type Words, wordsOf } from '../mail/search-words.ts';
 import type { TextField } from './content-index.ts';
-import { INDEX_CACHE_KIB, MAX_SEARCHED_WORDS, WORDS_KEPT_IN_MEMORY, WORDS_PER_MATCH } from './limits.ts';
+import { KnownWords } from './known-words.ts';
+import { INDEX_CACHE_KIB, MAX_SEARCHED_WORDS, WORDS_PER_MATCH } from './limits.ts';
 
 /** Raised whenever a message's words are made in another way: search-fold.ts, search-words.ts, decoded-text.ts. */
 const INDEX_VERSION = 2;
@@ -193,8 +195,8 @@ export class SearchIndex {
     const texts = columns.map(({ text }) => text);
     this.#insertText.run(bodyId, ...texts);
     this.#insertHeader.run(bodyId, whole.text);
-    for (const { distinct } of columns) this.#tables.text.learn(distinct);
-    this.#tables.header.learn(whole.distinct);
+    for (const text of texts) this.#tables.text.learn(text);
+    this.#tables.header.learn(whole.text);
     const isWhole = whole.isWhole && columns.every((column) => column.isWhole);
     this.#insertDocument.run(bodyId, message.crc32, isWhole ? 1 : 0);
     if (message.nextBodyId !== undefined) this.#insertHead.run(bodyId, message.nextBodyId);
@@ -300,7 +302,7 @@ class TableStatements {
   readonly #insertWords: StatementSync;
   readonly #wordsWith: StatementSync;
   readonly #match: StatementSync;
-  readonly #known = new Set<string>();
+  readonly #known = new KnownWords();
 
   constructor(insertWords: StatementSync, wordsWith: StatementSync, match: StatementSync) {
     this.#insertWords = insertWords;
@@ -308,17 +310,14 @@ class TableStatements {
     this.#match = match;
   }
 
-  learn(words: ReadonlySet<string>): void {
-    const news = [...words].filter((word) => !this.#known.has(word));
-    if (news.length === 0) return;
-    this.#insertWords.run(JSON.stringify(news.map((word) => word.toWellFormed())));
-    if (this.#known.size > WORDS_KEPT_IN_MEMORY) this.#known.clear();
-    for (const word of news) this.#known.add(word);
+  learn(text: string): void {
+    const news = this.#known.newsIn(text);
+    if (news.length > 0) this.#insertWords.run(JSON.stringify(news.map((word) => word.toWellFormed())));
   }
 
   /** After a rollback nothing is sure any more. */
   forget(): void {
-    this.#known.clear();
+    this.#known.forget();
   }
 
   /** Undefined: too many to ask for. */

@@ -106,9 +106,16 @@ for (const [name, { mail, says, sessions = 1 }] of Object.entries(DISTURBANCES))
     void Promise.all(busy.map((one) => feed(one, says()))).finally(() => {
       isOver = true;
     });
+    let isAsking = false;
+    const ask = async (askedMs = clock.monotonicMs()): Promise<number> => {
+      isAsking = true;
+      await other.say('n NOOP');
+      isAsking = false;
+      return clock.monotonicMs() - askedMs;
+    };
     while (!isOver) {
-      const askedMs = clock.monotonicMs();
-      waits.push(other.say('n NOOP').then(() => clock.monotonicMs() - askedMs));
+      // As a mail program does: the next one when the last one is answered.
+      if (!isAsking) waits.push(ask());
       await nextTurn();
       longestMs = Math.max(longestMs, clock.monotonicMs() - turnEndMs);
       turnEndMs = clock.monotonicMs();

@@ -5,14 +5,14 @@
  */
 import { cpus } from 'node:os';
 
-/** So many times the processor's time of the stretch: then a third of one processor is used. */
-const LEAST_REST = 2;
-/** Then it is a twentieth. */
-const MOST_REST = 20;
-/** Up to this part of all processors being busy it rests the least. */
-const QUIET_SHARE = 0.5;
-/** The shares are those of the last second or so. */
-const LOOK_INTERVAL_MS = 1_000;
+/** So many times the processor's time of the stretch: then two thirds of one processor are used. */
+const LEAST_REST = 0.5;
+/** Then it is a fortieth. */
+const MOST_REST = 40;
+/** Up to this part of all processors being busy, with this work too, it rests the least. */
+const QUIET_SHARE = 0.8;
+/** The shares are those of so long a time or more. The system counts in steps of 10 ms. */
+const LOOK_INTERVAL_MS = 250;
 
 /** Since the machine's start, all processors together, in any unit. */
 export interface ProcessorTimes {
@@ -35,7 +35,8 @@ export class BackgroundRest {
   after(processorMs: number, nowMs: number): number {
     if (nowMs - this.#lookedAtMs >= LOOK_INTERVAL_MS) this.#look(nowMs);
     const crowd = Math.max(0, this.#busyShare - QUIET_SHARE) / (1 - QUIET_SHARE);
-    return processorMs * (LEAST_REST + (MOST_REST - LEAST_REST) * crowd);
+    // Squared: a machine that is a little too busy gets a little more rest, and does not swing between the ends.
+    return processorMs * (LEAST_REST + (MOST_REST - LEAST_REST) * crowd ** 2);
   }
 
   #look(nowMs: number): void {
