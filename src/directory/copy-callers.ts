@@ -97,5 +97,7 @@ export const copyMethodCallers: Readonly<
   [copyMethods.setPeopleSettings]: commandHosts,
   [copyMethods.ping]: commandHosts,
   [copyMethods.copyState]: [],
+  [copyMethods.takesEverything]: [],
+  [copyMethods.roomChanged]: [],
   [copyMethods.loginSeen]: ['access'],
 };

@@ -17,6 +17,8 @@ export interface ActiveCopy {
   readonly lossy: boolean;
   readonly mode: CopyState['mode'];
   readonly rpc: Rpc;
+  /** Addresses of which it has said that no message is refused to them. */
+  readonly takingEverything: ReadonlySet<string>;
   /**
    * One more channel, which is the caller's: behind a message of 50 MB everything else would wait. `handlers`: for what
    * the copy asks.
@@ -139,6 +141,7 @@ export class CopyFinder {
           lossy: state.lossy,
           mode: state.mode,
           rpc,
+          takingEverything: peer.takingEverything,
           further: (handlers) => peer.further(handlers),
         };
       }

@@ -35,6 +35,8 @@ export class CopyPeer {
   readonly #options: CopyPeerOptions;
   #rpc: Rpc | undefined;
   #state: CopyState | undefined;
+  /** Addresses that take everything, as the copy has said since its last state. It bounds their number. */
+  readonly takingEverything = new Set<string>();
   #backoffMs = directoryLimits.reconnectMinMs;
   #cancelTimer: Cancel | undefined;
   #closed = false;
@@ -77,6 +79,8 @@ export class CopyPeer {
         clock,
         notices: {
           [copyMethods.copyState]: (body) => this.#onState(rpc, body),
+          [copyMethods.takesEverything]: (body) => rpc === this.#rpc && this.takingEverything.add(body.toString()),
+          [copyMethods.roomChanged]: () => this.takingEverything.clear(),
           [copyMethods.loginSeen]: this.#options.onLoginSeen,
         },
         onClose: (reason) => this.#lost(rpc, reason),
@@ -92,6 +96,7 @@ export class CopyPeer {
 
   #onState(rpc: Rpc, body: Buffer): void {
     if (rpc !== this.#rpc) return;
+    this.takingEverything.clear();
     try {
       this.#state = decodeBody(copyStateSchema, body);
     } catch (error) {

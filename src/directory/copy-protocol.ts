@@ -120,6 +120,9 @@ export const copyMethods = {
   ping: 'ping',
   /** A notice, from the copy. */
   copyState: 'copy-state',
+  /** Notices from the copy: nobody need ask `room` for this address, and that holds for none any more. */
+  takesEverything: 'takes-everything',
+  roomChanged: 'room-changed',
   /** A notice from a door, which the copy tells the other ones (access/known-logins.ts). */
   loginSeen: 'login-seen',
 } as const;

@@ -95,11 +95,13 @@ export class CopyService {
 
   /** Takes over a channel whose hello named the mail service; the client hears the state at once. */
   serve(channel: Channel): void {
+    const onRoomChange = (): void => rpc.notify(copyMethods.roomChanged, Buffer.alloc(0));
     const rpc: Rpc = new Rpc(channel, {
       clock: this.#options.clock,
       handlers: guarded(
         {
           ...this.#handlers(),
+          [copyMethods.room]: (body) => this.#room(body, rpc, onRoomChange),
           [copyMethods.announce]: (body) =>
             this.#take(() => readAnnouncement(body, (sizeBytes) => piecesFrom(rpc, sizeBytes))),
         },
@@ -157,7 +159,6 @@ export class CopyService {
     return {
       [copyMethods.deliver]: (body) => this.#take(() => decodeDelivery(body)),
       [copyMethods.resolve]: (body) => this.#resolve(body),
-      [copyMethods.room]: (body) => this.#room(body),
       [copyMethods.credential]: (body) => this.#credential(body),
       [copyMethods.mailboxes]: (body) => this.#mailboxes(body),
       [copyMethods.createMailbox]: (body) => this.#createMailbox(body),
@@ -226,10 +227,12 @@ export class CopyService {
   }
 
   /** That there is room promises nothing, so it waits for nothing; a refusal is an answer like others. */
-  async #room(body: Buffer): Promise<Buffer> {
+  async #room(body: Buffer, asker: Rpc, onChange: () => void): Promise<Buffer> {
     const store = this.#activeStore();
     const { address, sizeBytes } = decodeBody(roomQuestionSchema, body);
-    const problem = store.people.refusal(address, sizeBytes);
+    const takesEverything = store.people.takesEverything(address, onChange);
+    if (takesEverything) asker.notify(copyMethods.takesEverything, Buffer.from(address));
+    const problem = takesEverything ? undefined : store.people.refusal(address, sizeBytes);
     if (problem !== undefined) await store.settled();
     return encodeBody({ problem: problem ?? null });
   }

@@ -1,10 +1,11 @@
 import assert from 'node:assert/strict';
-import { test } from 'node:test';
+import { mock, test } from 'node:test';
 import { silentLogger } from '../base/logger.ts';
 import { Problem } from '../base/problem.ts';
 import { Rpc } from '../base/rpc.ts';
 import { ManualClock, settle } from '../base/testing/manual-clock.ts';
 import { MemoryNetwork } from '../base/testing/memory-network.ts';
+import { makeMailbox, makeWorld } from '../store/testing/store-world.ts';
 import { decodeDirectory, encodeDirectory } from './cached-directory.ts';
 import { directoryLimits } from './limits.ts';
 import type { FoundPeople, Person } from './people-directory.ts';
@@ -201,6 +202,29 @@ test('recipients: a mailbox without room: refused at once, for now or for good, 
   await clock.advance(1);
 });
 
+test('recipients: a mailbox without limits: the copy is asked once, and again after each change that may matter', async () => {
+  const { copies, directory } = await world();
+  const { store } = makeWorld();
+  const { mailbox } = await makeMailbox(store, 'anna@example.com');
+  const questions = mock.method(store.people, 'takesEverything');
+  copies.activate('node1', store);
+  await settle();
+  const twice = async (): Promise<unknown[]> => {
+    await settle();
+    questions.mock.resetCalls();
+    const [first, second] = [await directory.resolve(mailbox.address), await directory.resolve(mailbox.address)];
+    return [first.outcome, second.outcome, questions.mock.callCount()];
+  };
+  assert.deepEqual(await twice(), ['known', 'known', 1]);
+  assert.deepEqual(await twice(), ['known', 'known', 0]);
+  await store.settings.setLimits(mailbox.id, { messages: 0 });
+  assert.deepEqual(await twice(), ['full', 'full', 2]);
+  await store.settings.setLimits(mailbox.id, { messages: null });
+  assert.deepEqual(await twice(), ['known', 'known', 1]);
+  copies.activate('node1', store);
+  assert.deepEqual(await twice(), ['known', 'known', 1], 'under another epoch');
+});
+
 test('recipients: the copy does not say whether there is room: the sender waits once, for a moment, and is accepted', async () => {
   const { clock, copies, store, directory } = await world();
   copies.activate('node1', store);
@@ -217,7 +241,15 @@ test('recipients: a copy of the first release, which does not know the question:
   const network = new MemoryNetwork();
   network.host('node1').listen('node1/copy', (channel) => void new Rpc(channel, { clock }));
   const rpc = new Rpc(await network.host('hub').connect('node1/copy', 1_000), { clock });
-  const copy = { host: 'node1', epoch: 1, lossy: false, mode: 'sync', rpc, further: async () => rpc } as const;
+  const copy = {
+    host: 'node1',
+    epoch: 1,
+    lossy: false,
+    mode: 'sync',
+    rpc,
+    takingEverything: new Set<string>(),
+    further: async () => rpc,
+  } as const;
   const finder = { active: () => copy };
   assert.equal(await new RoomQuestion(clock).ask(finder, 'anna@example.com', 1), undefined);
 });

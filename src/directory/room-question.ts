@@ -2,6 +2,8 @@
  * Has a mailbox room for a message? Asked at RCPT, where a sender can be told about each recipient. The active copy
  * alone knows, and mail must not wait for it: without an answer in time the recipient is accepted, and what does not
  * fit later is found out by the delivery.
+ *
+ * Of a mailbox without limits it is asked once. The copy says so, and takes its word back before it answers a change.
  */
 import type { Clock } from '../base/clock.ts';
 import { isProblem } from '../base/problem.ts';
@@ -21,7 +23,8 @@ export class RoomQuestion {
 
   /** Null: there is room. Undefined: nobody said anything in time. */
   async ask(finder: Pick<CopyFinder, 'active'>, address: string, sizeBytes: number): Promise<RoomAnswer | undefined> {
-    const rpc = finder.active()?.rpc;
+    const { rpc, takingEverything } = finder.active() ?? {};
+    if (takingEverything?.has(address) === true) return null;
     if (rpc === undefined || this.#clock.monotonicMs() < (this.#silentUntilMs.get(rpc) ?? 0)) return undefined;
     try {
       const question = encodeBody({ address, sizeBytes });

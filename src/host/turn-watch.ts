@@ -40,8 +40,9 @@ export class TurnWatch {
 
   /** Of the last 5 to 10 minutes. */
   report(): TurnTimes {
+    if (this.#told !== undefined) return this.#told;
     const [now, before] = [this.#now(), this.#before];
-    this.#told ??= {
+    this.#told = {
       longestMs: Math.max(now.longestMs, before.longestMs),
       most999Ms: Math.max(now.most999Ms, before.most999Ms),
     };

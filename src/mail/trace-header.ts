@@ -46,6 +46,7 @@ const CRLF = '\r\n';
 const LINE_CHARACTERS = 78;
 /** Controls, and what some programs take for the end of a line. */
 const UNSAFE = /[\p{Cc}\u2028\u2029]+/gu;
+const PRINTABLE = /^[ -~]*$/;
 const SPACE = 0x20;
 const TAB = 0x09;
 
@@ -58,13 +59,19 @@ export function printTraceHeader(fields: readonly TraceField[], message: Uint8Ar
   const end = isContinuation ? `Comments:${CRLF}` : '';
   let text = '';
   for (const { name, value } of fields) {
-    const words = value.replace(UNSAFE, ' ').toWellFormed().trim().split(' ');
-    const clean = cut(words.map((word) => cut(word, MAX_TRACE_WORD_BYTES)).join(' '), MAX_TRACE_FIELD_BYTES).trimEnd();
-    const line = clean === '' ? '' : `${folded(`${name}: ${clean}`)}${CRLF}`;
+    const clean = cleaned(value);
+    if (clean === '') continue;
+    const line = `${folded(`${name}: ${clean}`)}${CRLF}`;
     if (!isWithin(text + line + end, MAX_TRACE_HEADER_BYTES)) break;
     text += line;
   }
   return Buffer.from(text + end);
+}
+
+function cleaned(value: string): string {
+  if (value.length <= MAX_TRACE_WORD_BYTES && PRINTABLE.test(value)) return value.trim();
+  const words = value.replace(UNSAFE, ' ').toWellFormed().trim().split(' ');
+  return cut(words.map((word) => cut(word, MAX_TRACE_WORD_BYTES)).join(' '), MAX_TRACE_FIELD_BYTES).trimEnd();
 }
 
 const FIELD_END = String.raw`[^\r\n]*\r?\n(?:[ \t][^\r\n]*\r?\n)*`;

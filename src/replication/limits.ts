@@ -50,6 +50,11 @@ export const replicationLimits = {
   connectTimeoutMs: 2_000,
   /** Received records kept in memory until they are applied; beyond it they are read from the log again. */
   pendingBytes: 64 * 1024 * 1024,
+  /**
+   * Between two words on how far the log is committed, and two runs of replay. Nobody waits for either, and one of each
+   * for every message would double what both copies say to each other.
+   */
+  progressPaceMs: 50,
   /** A step of replay before other work gets its turn. */
   replaySliceMs: 8,
   /** Bytes of a file that are fetched at once while seeding. */

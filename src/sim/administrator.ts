@@ -41,10 +41,13 @@ export class Administrator {
   }
 
   /** Move-ClusteredMailboxServer. */
-  move({ name, service }: SimulatedHost, target: SimulatedHost): Promise<MoveAnswer> {
+  async move({ name, service }: SimulatedHost, target: SimulatedHost): Promise<MoveAnswer> {
     assert(service !== undefined, `${name} runs when somebody speaks to it`);
     this.#wantedActive.add(target.name);
-    return service.handOff(this.#storageGroup, target.name);
+    const answer = await service.handOff(this.#storageGroup, target.name);
+    // As the command does.
+    if (answer.kind === 'moved') target.service?.nudge();
+    return answer;
   }
 
   wantedActive(copy: string): boolean {

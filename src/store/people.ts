@@ -71,6 +71,8 @@ export interface People {
   forward(mailboxId: number, change: ForwardingChange): Promise<void>;
   /** What a recipient would hear of a message of this size now. */
   refusal(recipient: string, sizeBytes: number): ReturnType<typeof planRefusal>;
+  /** True: nothing is refused to this recipient until `onChange` is called, which is once at most. */
+  takesEverything(recipient: string, onChange: () => void): boolean;
 
   /** Its mailbox comes from another storage group and will be served here at any moment. */
   isExpected(address: string): boolean;
@@ -148,6 +150,13 @@ export class StoredPeople implements People {
 
   refusal(recipient: string, sizeBytes: number): ReturnType<typeof planRefusal> {
     return planRefusal(this.#port.present(), recipient, sizeBytes);
+  }
+
+  takesEverything(recipient: string, onChange: () => void): boolean {
+    const { plain } = this.#port.present();
+    if (plain.byAddress(recipient) === undefined) return false;
+    plain.onNextChange(onChange);
+    return true;
   }
 
   isExpected(address: string): boolean {

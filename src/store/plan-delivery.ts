@@ -139,8 +139,9 @@ function planRecipient(
   { targets, elsewhere }: Audience,
 ): DeliveryResult {
   const { recipient, sizeBytes, isJunk } = incoming;
-  const named = present.queries.mailboxByAddress(recipient);
-  const found = named === undefined ? NOBODY : takersWithInbox(present, named);
+  const plain = present.plain.byAddress(recipient);
+  const named = plain ?? present.queries.mailboxByAddress(recipient);
+  const found = plain === undefined ? takersWithInbox(present, named) : withInboxes(present, [plain], []);
   if (found === undefined) return refused(recipient, 'GroupTooLarge', WHY.GroupTooLarge);
   const { takers, away } = found;
   if (takers.length + away.length === 0) return withoutMailbox(present, recipient, served);
@@ -152,7 +153,7 @@ function planRecipient(
   if (isTooMuch || new Set([...elsewhere.keys(), ...away]).size > deliveryLimits.maxRecipients)
     return refused(recipient, 'TooManyAtOnce', WHY.TooManyAtOnce);
   const isForAll = added.length === takers.length && away.length === 0;
-  const problem = isForAll ? problemOfAll(present, added, sizeBytes) : undefined;
+  const problem = isForAll && plain === undefined ? problemOfAll(present, added, sizeBytes) : undefined;
   if (problem !== undefined) return refused(recipient, problem, WHY[problem]);
   const whyNot = away.length === 0 ? undefined : whyNotOut(present, sizeBytes);
   if (whyNot !== undefined) return { recipient, outcome: 'refused', ...whyNot };
@@ -180,8 +181,7 @@ export function planRefusal(
   recipient: string,
   sizeBytes: number,
 ): 'MailboxUnknown' | 'MailboxFull' | 'MailboxTooSmall' | undefined {
-  const named = present.queries.mailboxByAddress(recipient);
-  const found = named === undefined ? NOBODY : takersWithInbox(present, named);
+  const found = takersWithInbox(present, present.queries.mailboxByAddress(recipient));
   if (found === undefined || found.away.length > 0) return undefined;
   if (found.takers.length === 0) return isElsewhere(present, recipient) ? undefined : 'MailboxUnknown';
   return problemOfAll(present, found.takers, sizeBytes);
@@ -197,18 +197,20 @@ interface Found {
   readonly away: readonly string[];
 }
 
-const NOBODY: Found = { takers: [], away: [] };
+/** Undefined: they are too many. Most mail goes nowhere else: that costs one look. */
+function takersWithInbox(present: Present, named: Mailbox | undefined): Found | undefined {
+  if (named === undefined) return { takers: [], away: [] };
+  if (present.queries.people.takersOf(named.id) === undefined) return withInboxes(present, [named], []);
+  const found = takersOf(present.queries, [named.id]);
+  return found && withInboxes(present, found.mailboxes, found.elsewhere);
+}
 
-/** Most mail goes nowhere else: that costs one look. */
-function takersWithInbox({ queries }: Present, named: Mailbox): Found | undefined {
-  const isAlone = queries.people.takersOf(named.id) === undefined;
-  const found = isAlone ? { mailboxes: [named], elsewhere: [] } : takersOf(queries, [named.id]);
-  if (found === undefined) return undefined;
-  const takers = found.mailboxes.flatMap((mailbox) => {
+function withInboxes({ queries }: Present, mailboxes: readonly Mailbox[], away: readonly string[]): Found {
+  const takers = mailboxes.flatMap((mailbox) => {
     const inbox = queries.folderByName(mailbox.id, INBOX);
     return inbox === undefined ? [] : { mailbox, inbox };
   });
-  return { takers, away: found.elsewhere };
+  return { takers, away };
 }
 
 function withJunkFolder({ queries }: Present, { mailbox, inbox }: Taker): Taker {

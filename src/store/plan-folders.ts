@@ -6,6 +6,7 @@
  * deleted before its children only the name stays, as long as there are any (\Noselect); INBOX cannot be
  * deleted, and renaming it moves its messages away.
  */
+
 import { Problem } from '../base/problem.ts';
 import type { Random } from '../base/random.ts';
 import { canonicalAddress } from '../mail/address.ts';
@@ -32,6 +33,7 @@ import type {
 import type { KeepingQueries } from './keeping-queries.ts';
 import { MAX_FOLDERS_PER_MAILBOX, MAX_MAILBOX_TEXT_BYTES, MAX_SUBSCRIPTIONS_PER_MAILBOX } from './limits.ts';
 import type { Folder, SpecialUse } from './mail-store.ts';
+import type { PlainMailboxes } from './plain-mailboxes.ts';
 import type { Queries } from './queries.ts';
 import { FREE_FOLDERS_LEVEL } from './record-formats.ts';
 
@@ -40,6 +42,7 @@ export interface Present {
   readonly queries: Queries;
   readonly keeping: KeepingQueries;
   readonly commands: CommandQueries;
+  readonly plain: PlainMailboxes;
   readonly tally: Readonly<Tally>;
   readonly wallMs: number;
   /** Of the cluster (record-formats.ts). */

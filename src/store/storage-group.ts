@@ -6,6 +6,7 @@
  * If anything goes wrong between applying and appending, the database is ahead of the log. Then this object refuses
  * everything, for good; whoever mounted it makes a Replayer of the same database, which goes back to the last commit.
  */
+
 import { assert, present as mustBe } from '../base/assert.ts';
 import { type Clock, sleep } from '../base/clock.ts';
 import { type Deferred, deferred } from '../base/deferred.ts';
@@ -60,6 +61,7 @@ import { StoredSettings } from './mailbox-settings.ts';
 import { type Outbox, StoredOutbox } from './outbox.ts';
 import type { Packs } from './packs.ts';
 import { type People, StoredPeople } from './people.ts';
+import { PlainMailboxes } from './plain-mailboxes.ts';
 import { planDelivery } from './plan-delivery.ts';
 import {
   folderOrProblem,
@@ -115,6 +117,7 @@ export class StorageGroup implements MailStore {
   readonly arriving: ArrivingMailboxes;
   readonly #keeping: KeepingQueries;
   readonly #commands: CommandQueries;
+  readonly #plain: PlainMailboxes;
   readonly #port: ChangePort;
   readonly #keywords: FolderKeywords;
   readonly #lastChanges: LastChanges;
@@ -135,6 +138,7 @@ export class StorageGroup implements MailStore {
     this.#listeners = new Listeners(logger, this.stored.note);
     this.#keeping = new KeepingQueries(database);
     this.#commands = new CommandQueries(database);
+    this.#plain = new PlainMailboxes(this.#queries, this.#keeping);
     this.#keywords = new FolderKeywords(this.#queries);
     this.#lastChanges = new LastChanges(database.appliedLsn, (id) => this.#queries.folderById(id)?.mailboxId);
     this.changes = new StoredChanges(database, this.#queries);
@@ -389,6 +393,7 @@ export class StorageGroup implements MailStore {
       queries: this.#queries,
       keeping: this.#keeping,
       commands: this.#commands,
+      plain: this.#plain,
       tally: this.#database.tally,
       wallMs: this.#clock.wallMs(),
       formatLevel: this.#journal.formatLevel ?? 1,
@@ -439,6 +444,7 @@ export class StorageGroup implements MailStore {
     );
     for (const fact of encoded) this.#listeners.tell(this.#applyAndAppend(fact));
     for (const fact of facts) this.#keywords.note(fact);
+    this.#plain.note(facts);
     const lsn = this.#database.appliedLsn;
     this.#lastChanges.note(facts, lsn);
     return lsn;

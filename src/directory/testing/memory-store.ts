@@ -55,6 +55,7 @@ export class MemoryStore implements CopyStore {
       const mailbox = this.mailboxByAddress(address);
       return mailbox === undefined ? 'MailboxUnknown' : deliveryProblem(this.#quota(mailbox.id), sizeBytes);
     },
+    takesEverything: () => false,
     isExpected: () => false,
     groupIds: () => new Set(),
     createGroup: () => Promise.reject(noFolders()),

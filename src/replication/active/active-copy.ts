@@ -304,6 +304,7 @@ export class ActiveCopy implements Journal {
       onAcknowledged: (follower) => this.#onAcknowledged(follower),
       onHigherEpoch: (epoch) => this.lose(`${copy} has seen epoch ${epoch}`),
       onClosed: (follower, reason) => this.#onSubscriptionClosed(follower, reason),
+      clock: this.#options.clock,
       logger,
     });
     this.#subscriptions.set(copy, subscription);

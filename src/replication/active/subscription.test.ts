@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { silentLogger } from '../../base/logger.ts';
 import type { Channel } from '../../base/network.ts';
-import { settle } from '../../base/testing/manual-clock.ts';
+import { ManualClock, settle } from '../../base/testing/manual-clock.ts';
 import { MemoryNetwork } from '../../base/testing/memory-network.ts';
 import { FOLDER, openWorld, writtenWorld } from '../../log/testing/log-story.ts';
 import type { MemoryDisk } from '../../log/testing/memory-disk.ts';
@@ -41,6 +41,7 @@ async function framesFor(log: TransactionLog): Promise<readonly SourceFrame[]> {
     onAcknowledged: () => undefined,
     onHigherEpoch: () => undefined,
     onClosed: () => undefined,
+    clock: new ManualClock(),
     logger: silentLogger,
   });
   const running = subscription.run();

@@ -3,8 +3,10 @@
  * common point, then streams the log from there, from the files while the copy is behind and from memory when it is
  * caught up, never more than a window ahead of what the copy has applied.
  */
+import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { type Channel, frameLength } from '../../base/network.ts';
+import { Pace } from '../../base/pace.ts';
 import { isProblem, messageOf, Problem } from '../../base/problem.ts';
 import { Signal } from '../../base/signal.ts';
 import { epochOf } from '../../log/lsn.ts';
@@ -41,6 +43,7 @@ export interface SubscriptionOptions {
   /** The other side has seen a higher epoch than ours. */
   readonly onHigherEpoch: (epoch: number) => void;
   readonly onClosed: (subscription: Subscription, reason: string) => void;
+  readonly clock: Clock;
   readonly logger: Logger;
 }
 
@@ -57,7 +60,8 @@ export class Subscription {
   /** For each batch under way: its last LSN and the stream position behind it. */
   readonly #underWay: { lsn: number; position: number }[] = [];
   #appliedPosition = 0;
-  #sentProgress = '';
+  #sentProgress: SourceProgress | undefined;
+  readonly #progressPace: Pace;
   #closed = false;
   /** True while the copy is fed from memory: it has everything but what was appended just now. */
   caughtUp = false;
@@ -68,6 +72,7 @@ export class Subscription {
   constructor(options: SubscriptionOptions) {
     this.#options = options;
     this.host = options.copy;
+    this.#progressPace = new Pace(options.clock, replicationLimits.progressPaceMs, () => this.#sendProgress());
     options.channel.onFrame((frame) => this.#onFrame(frame));
     options.channel.onClose((reason) => this.#onClose(reason));
   }
@@ -176,7 +181,7 @@ export class Subscription {
     if (items !== undefined) {
       this.caughtUp = true;
       this.#send(items);
-      this.#sendProgress();
+      this.#sendProgressSoon();
       if (items.length === 0) await this.#more.wait();
       return;
     }
@@ -227,12 +232,18 @@ export class Subscription {
     channel.send([encodeRecordsHead({ epoch, committedLsn }), ...frames]);
   }
 
+  /** At once where it is more than another end of the log. */
+  #sendProgressSoon(): void {
+    const progress = this.#options.progress(this.host);
+    if (progress.inSync !== this.#sentProgress?.inSync) this.#sendProgress();
+    else if (!isSameProgress(progress, this.#sentProgress)) this.#progressPace.want();
+  }
+
   #sendProgress(): void {
     const { channel, epoch } = this.#options;
     const progress = this.#options.progress(this.host);
-    const text = Object.values(progress).join(' ');
-    if (text === this.#sentProgress || this.#closed) return;
-    this.#sentProgress = text;
+    if (this.#closed || isSameProgress(progress, this.#sentProgress)) return;
+    this.#sentProgress = progress;
     channel.send(encodeSourceFrame({ type: 'progress', epoch, progress }));
   }
 
@@ -274,7 +285,12 @@ export class Subscription {
   #onClose(reason: string): void {
     if (this.#closed) return;
     this.#closed = true;
+    this.#progressPace.stop();
     this.#more.raise();
     this.#options.onClosed(this, reason);
   }
+}
+
+function isSameProgress(one: SourceProgress, other: SourceProgress | undefined): boolean {
+  return (Object.keys(one) as (keyof SourceProgress)[]).every((name) => one[name] === other?.[name]);
 }

@@ -8,10 +8,12 @@
  * Its database therefore never holds a record that could be withdrawn: whoever wins the next epoch, only the log's
  * tail may have to be cut, and the cut part is kept in quarantine.
  */
+
 import type { Clock } from '../../base/clock.ts';
 import { sleep } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import type { Channel, Network } from '../../base/network.ts';
+import { Pace } from '../../base/pace.ts';
 import { isProblem, messageOf, Problem } from '../../base/problem.ts';
 import { Signal } from '../../base/signal.ts';
 import type { CopyHosts } from '../copy-hosts.ts';
@@ -110,12 +112,14 @@ export class Follower {
   #applyFailure: string | null = null;
   #seedNeed: FollowerSeedNeed | undefined;
   readonly #applyWanted = new Signal();
+  readonly #applyPace: Pace;
   #applying: Promise<void> | undefined;
   /** The log is being compared, perhaps cut. */
   #beginning: Promise<void> = Promise.resolve();
 
   constructor(options: FollowerOptions) {
     this.#options = options;
+    this.#applyPace = new Pace(options.clock, replicationLimits.progressPaceMs, () => this.#applyWanted.raise());
   }
 
   get state(): FollowerState {
@@ -157,6 +161,7 @@ export class Follower {
   async stop(reason: string): Promise<void> {
     this.#stopped = true;
     this.#channel?.close(reason);
+    this.#applyPace.stop();
     this.#applyWanted.raise();
     await this.#applying;
     await this.#beginning;
@@ -279,7 +284,7 @@ export class Follower {
       return onFatal(error);
     }
     this.#acknowledge(channel, epoch, lsn);
-    this.#applyWanted.raise();
+    this.#applyPace.want();
   }
 
   /**
@@ -311,7 +316,7 @@ export class Follower {
   #onCommitted(lsn: number): void {
     if (lsn <= this.#committedLsn) return;
     this.#committedLsn = lsn;
-    this.#applyWanted.raise();
+    this.#applyPace.want();
   }
 
   async #applyLoop(): Promise<void> {
