@@ -37,12 +37,21 @@ export class DemoCluster {
   }
 
   /** In a new folder below `parent`. Tries other ports while some are in use. */
-  static async start(parent: string, users: number, doors: 'hub' | 'all' = 'hub'): Promise<DemoCluster> {
+  static async start(parent: string, users: number, doors: 'hub' | 'all' = 'hub', mode = 'sync'): Promise<DemoCluster> {
     const folder = mkdtempSync(join(parent, 'cluster-'));
     const first = Math.floor(Math.random() * BASE_PORTS);
     for (let attempt = 0; ; attempt++) {
       const basePort = FIRST_BASE_PORT + ((first + attempt) % BASE_PORTS) * BASE_PORT_STEP;
-      const { demo, output } = await launch(folder, basePort, users, doors);
+      const { demo, output } = await launch(folder, [
+        '--port',
+        String(basePort),
+        '--users',
+        String(users),
+        '--doors',
+        doors,
+        '--mode',
+        mode,
+      ]);
       if (demo !== undefined) return new DemoCluster(folder, demo);
       if (!/port \d+ is in use/.test(output) || attempt === BASE_PORTS) throw new Error(output.trim());
     }
@@ -110,22 +119,9 @@ export class DemoCluster {
 
 async function launch(
   folder: string,
-  basePort: number,
-  users: number,
-  doors: string,
+  options: readonly string[],
 ): Promise<{ demo: ChildProcess | undefined; output: string }> {
-  const args = [
-    'demo',
-    '--data',
-    folder,
-    '--port',
-    String(basePort),
-    '--users',
-    String(users),
-    '--fresh',
-    '--doors',
-    doors,
-  ];
+  const args = ['demo', '--data', folder, '--fresh', ...options];
   const demo = spawn(COMMAND, args, { stdio: ['ignore', 'pipe', 'pipe'] });
   let output = '';
   const ready = await new Promise<boolean>((resolve) => {

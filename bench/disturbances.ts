@@ -23,6 +23,7 @@ export interface Place {
 const LINE = 'The quick brown fox jumps over the lazy dog, and nobody is awake to see it.\r\n';
 const PARTS = 250;
 const SESSIONS = 100;
+const HUB_SESSIONS = 50;
 const ANSWER_TIMEOUT_MS = 60_000;
 const LARGEST_BYTES = 50_000_000;
 /** Of those who have stopped in the middle. */
@@ -137,19 +138,32 @@ function flood(sessions: number) {
   };
 }
 
+/** To a hub, from strangers. */
+async function floodsHub({ address, ports }: Place, begin: () => void): Promise<void> {
+  const sockets: LineSocket[] = [];
+  while (sockets.length < HUB_SESSIONS) sockets.push(await afterSaying(address, ports['smtp'], []));
+  begin();
+  for (const socket of sockets) socket.write(`${'NOOP\r\n'.repeat(100_000 / HUB_SESSIONS)}QUIT\r\n`);
+  const untilBye = async (socket: LineSocket): Promise<void> => {
+    while (!(await socket.readLine()).startsWith('221'));
+    socket.destroy();
+  };
+  await Promise.all(sockets.map(untilBye));
+}
+
 /** A connection that may send its message now. */
 function atData({ address, ports, user }: Place): Promise<LineSocket> {
-  return afterSaying(address, ports['smtp'], ['MAIL FROM:<bench@bench.test>', `RCPT TO:<${user}>`]);
+  return afterSaying(address, ports['smtp'], ['MAIL FROM:<bench@bench.test>', `RCPT TO:<${user}>`, 'DATA']);
 }
 
 async function afterSaying(
   address: string,
   port: number | undefined,
-  envelope: readonly string[],
+  commands: readonly string[],
 ): Promise<LineSocket> {
   const socket = await LineSocket.open(address, port ?? 0, ANSWER_TIMEOUT_MS);
   await socket.readLine();
-  for (const command of ['EHLO bench.test', ...envelope, 'DATA']) {
+  for (const command of ['EHLO bench.test', ...commands]) {
     socket.write(`${command}\r\n`);
     let reply = await socket.readLine();
     while (reply[3] === '-') reply = await socket.readLine();
@@ -169,6 +183,7 @@ async function leaves({ folder, address, ports, user, password }: Place, begin: 
     login,
     `MAIL FROM:<${user}>`,
     'RCPT TO:<bo@outside.test>',
+    'DATA',
   ]);
   const hasLeft = sink.next();
   begin();
@@ -236,6 +251,7 @@ export const DISTURBANCES: Readonly<Record<string, Disturbance>> = {
   'FETCH of 250 part headers': ask(mailWithParts, `FETCH * (${parts.join(' ')})`),
   '1 MB of NOOPs at once': flood(1),
   'the same in 100 sessions': flood(SESSIONS),
+  'the same by SMTP, in 50 sessions': floodsHub,
   'a mail of 12 MB whose lines are dots': comes(() => mailOf(12_000_000, '..\r\n')),
   'a mail with 99,000 header fields comes': comes(mailWithFields),
   'FETCH of some of 99,000 header fields': ask(mailWithFields, 'FETCH * (BODY.PEEK[HEADER.FIELDS (Subject)])'),

@@ -29,8 +29,8 @@ interface Waits {
   readonly tookMs: number;
 }
 
-export async function benchFairness({ folder, only, isBusy }: PartOptions): Promise<void> {
-  const cluster = await DemoCluster.start(folder, 4);
+export async function benchFairness({ folder, only, isBusy, mode }: PartOptions): Promise<void> {
+  const cluster = await DemoCluster.start(folder, 4, 'hub', mode);
   const others = Array.from(
     { length: isBusy ? availableParallelism() : 0 },
     () => new Worker('for (;;);', { eval: true }),
@@ -42,7 +42,7 @@ export async function benchFairness({ folder, only, isBusy }: PartOptions): Prom
     for (const name of Object.keys(DISTURBANCES).filter((each) => each.toLowerCase().includes(only.toLowerCase())))
       rows.push(await rowOf(cluster, name));
     printTable(
-      `fairness: the longest that others wait while one user does this${isBusy ? ', with every core busy' : ''}`,
+      `fairness: the longest that others wait while one user does this, in mode ${mode}${isBusy ? ', with every core busy' : ''}`,
       ['what', 'NOOP ms', 'delivery ms', 'it takes ms', ...ROLES.map((role) => `${role} MB`), 'stolen %'],
       rows,
     );

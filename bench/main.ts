@@ -7,6 +7,7 @@
  *   npm run bench -- imap --peer                  beside Dovecot
  *   npm run bench -- imap --peer --only search    these rows alone
  *   npm run bench -- fairness --busy              while other programs want all cores
+ *   npm run bench -- fairness --mode async        with every mail in the hub's log
  *   npm run bench -- store --data /mnt/disk       on another disk than the one of the temporary folder
  *
  * Each of several parts runs in a process of its own: memory that one has used must not be counted as another's.
@@ -69,7 +70,7 @@ const PARTS: Readonly<Record<string, Part>> = {
 };
 
 const USAGE = `Usage
-  npm run bench -- PART... [--quick] [--peer] [--busy] [--only TEXT] [--data DIR]
+  npm run bench -- PART... [--quick] [--peer] [--busy] [--mode MODE] [--only TEXT] [--data DIR]
 
 Parts
 ${Object.entries(PARTS)
@@ -80,6 +81,7 @@ Options
   --quick       fewer rows, shorter times
   --peer        gives Dovecot the same work (imap, delivery); it must be installed
   --busy        other programs want all cores meanwhile (fairness)
+  --mode MODE   sync, sync-strict or async (fairness; default: sync)
   --only TEXT   only the rows whose names contain TEXT (imap, fairness)
   --data DIR    measures the disk on which DIR lies (default: the system's temporary folder)
 `;
@@ -89,6 +91,7 @@ interface Choice {
   readonly isQuick: boolean;
   readonly withPeer: boolean;
   readonly isBusy: boolean;
+  readonly mode: string;
   readonly only: string;
   readonly parent: string;
 }
@@ -100,6 +103,7 @@ function choose(words: readonly string[]): Choice {
       quick: { type: 'boolean' },
       peer: { type: 'boolean' },
       busy: { type: 'boolean' },
+      mode: { type: 'string', default: 'sync' },
       only: { type: 'string', default: '' },
       data: { type: 'string' },
     },
@@ -108,7 +112,8 @@ function choose(words: readonly string[]): Choice {
   const unknown = positionals.find((name) => !Object.hasOwn(PARTS, name));
   if (unknown !== undefined) throw new Error(`there is no part "${unknown}"`);
   const [isQuick, withPeer, isBusy] = [values.quick === true, values.peer === true, values.busy === true];
-  return { names: positionals, isQuick, withPeer, isBusy, only: values.only, parent: resolve(values.data ?? tmpdir()) };
+  const { mode, only, data = tmpdir() } = values;
+  return { names: positionals, isQuick, withPeer, isBusy, mode, only, parent: resolve(data) };
 }
 
 async function runPart(name: string, { parent, ...how }: Choice): Promise<void> {
@@ -123,14 +128,14 @@ async function runPart(name: string, { parent, ...how }: Choice): Promise<void> 
   }
 }
 
-async function runApart(name: string, { isQuick, withPeer, isBusy, only, parent }: Choice): Promise<void> {
+async function runApart(name: string, { isQuick, withPeer, isBusy, mode, only, parent }: Choice): Promise<void> {
   const how = [
     ...(isQuick ? ['--quick'] : []),
     ...(withPeer ? ['--peer'] : []),
     ...(isBusy ? ['--busy'] : []),
     ...(only === '' ? [] : ['--only', only]),
   ];
-  const args = [fileURLToPath(import.meta.url), name, '--data', parent, ...how];
+  const args = [fileURLToPath(import.meta.url), name, '--data', parent, '--mode', mode, ...how];
   const child = spawn(process.execPath, args, { stdio: 'inherit' });
   const code = await new Promise<number | null>((resolveCode) => child.once('exit', resolveCode));
   if (code !== 0) throw new Error(`the part ${name} failed`);

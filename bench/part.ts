@@ -8,6 +8,8 @@ export interface PartOptions {
   readonly withPeer: boolean;
   /** Other programs want all cores meanwhile. */
   readonly isBusy: boolean;
+  /** Of the storage group. */
+  readonly mode: string;
   /** Only rows whose name contains this, in any case; '' for all. Parts that know no rows pay no heed to it. */
   readonly only: string;
 }

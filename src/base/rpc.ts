@@ -85,7 +85,7 @@ export class Rpc {
     return answer.promise;
   }
 
-  notify(method: string, body: Uint8Array): void {
+  notify(method: string, body: Frame): void {
     if (this.#closed === undefined) this.#send(encodeFrame(KIND_NOTICE, 0, method, body));
   }
 

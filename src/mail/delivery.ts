@@ -114,6 +114,9 @@ function readBeforeMessage(reader: ByteReader): Omit<Delivery, 'bytes'> {
   return isOutgoing ? { ...delivery, isOutgoing } : delivery;
 }
 
+/** Of encodeDelivery's bytes, as many as deliveryHeadOf reads. */
+export const DELIVERY_HEAD_BYTES = 1 + deliveryLimits.idBytes + 8;
+
 /** For whoever only needs to know which message it is. Problem('Malformed') */
 export function deliveryHeadOf(encoded: Uint8Array): Pick<Delivery, 'deliveryId' | 'acceptedMs'> {
   const reader = new ByteReader(encoded);

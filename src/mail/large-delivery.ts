@@ -32,6 +32,11 @@ export function parcelOf(delivery: Delivery): Parcel {
   return delivery.coming === undefined ? [head, delivery.bytes] : { head, message: delivery.coming };
 }
 
+/** What encodeDelivery would make, and nothing is copied. */
+export function encodedInPieces(delivery: Delivery): Pieces {
+  return piecesOf(encodeBeforeMessage(delivery), delivery.coming ?? piecesOf(delivery.bytes));
+}
+
 export function isInMemory(parcel: Parcel): parcel is Frame {
   return !('message' in parcel);
 }

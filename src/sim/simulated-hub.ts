@@ -11,6 +11,7 @@ import type { Random } from '../base/random.ts';
 import { SeededRandom } from '../base/random.ts';
 import { Rpc } from '../base/rpc.ts';
 import { RestartPause } from '../cluster/decisions/restart-pause.ts';
+import { formatRange } from '../cluster/register/format-level.ts';
 import { CopyFinder } from '../directory/copy-finder.ts';
 import type { ChannelPace } from '../directory/limits.ts';
 import type { DirectoryCache } from '../directory/recipients.ts';
@@ -21,7 +22,7 @@ import { type ModeFile, ModeMemory } from '../transport/mode-memory.ts';
 import type { QueueStatus } from '../transport/queue.ts';
 import { type Reply, replies } from '../transport/replies.ts';
 import { PortDisk, PortLogDevice } from './disk-ports.ts';
-import { LARGE_MESSAGE_BYTES } from './piece-sizes.ts';
+import { LARGE_MESSAGE_BYTES, QUEUE_PIECES } from './piece-sizes.ts';
 import { MachineClock } from './simulated-clock.ts';
 import { type DiskTraits, SimulatedDisk } from './simulated-disk.ts';
 import type { SimulatedNetwork } from './simulated-network.ts';
@@ -148,7 +149,8 @@ export class SimulatedHub {
       storageGroups: [{ finder, log, mode: modes.modeOf(finder) }],
       acceptedDomains: [acceptedDomain],
       directoryCache: this.#directoryCache(process),
-      limits: { largeMessageBytes: LARGE_MESSAGE_BYTES, ...this.#options.limits },
+      limits: { largeMessageBytes: LARGE_MESSAGE_BYTES, ...QUEUE_PIECES, ...this.#options.limits },
+      formatLevel: () => formatRange.highest,
       clock,
       random: this.#derivedRandom(),
       logger,

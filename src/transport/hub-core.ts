@@ -53,6 +53,8 @@ export interface HubCoreOptions
   readonly limits?: Partial<typeof deliveryClientLimits & typeof queueLimits>;
   /** Asked again and again: they may change. Absent: the defaults. */
   readonly settings?: () => TransportSettings;
+  /** Of the cluster, asked again and again. Absent: the first one. */
+  readonly formatLevel?: () => number;
   /** So that what waits here is on a second hub's disk. Absent: one disk counts. */
   readonly hubs?: HubsOptions;
 }
@@ -223,6 +225,7 @@ async function openWay(
     logger,
     mode,
     onLogFailed: onFatal,
+    formatLevel: options.formatLevel,
     limits: { ...queueLimits, ...options.limits },
     ...(options.settings && { settings: options.settings }),
     ...(options.hubs && { host: options.hubs.host }),

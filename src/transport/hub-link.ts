@@ -2,9 +2,11 @@
  * The channel to one other hub, kept up while both run: connected again after every loss, with a bounded backoff. It is
  * there for use once `greet` is through. One that is silent for longer than its answer may take is given up.
  */
+
 import type { Cancel, Clock } from '../base/clock.ts';
 import type { Logger } from '../base/logger.ts';
 import type { Network } from '../base/network.ts';
+import { type Frame, frameLength } from '../base/network.ts';
 import { isProblem, messageOf, Problem } from '../base/problem.ts';
 import { Rpc } from '../base/rpc.ts';
 import { lineTimeMs } from '../directory/line-time.ts';
@@ -47,12 +49,12 @@ export class HubLink {
   }
 
   /** Rejects with the other hub's Problem, or Problem('TimedOut' | 'ChannelClosed'): then the outcome is unknown. */
-  async ask(method: string, body: Buffer): Promise<Buffer> {
+  async ask(method: string, body: Frame): Promise<Buffer> {
     const rpc = this.#rpc;
     if (rpc === undefined)
       throw new Problem('Unreachable', `Cannot ask ${this.host} to ${method}: it is not there`, { temporary: true });
     try {
-      return await rpc.ask(method, body, shadowLimits.holdTimeoutMs + lineTimeMs(rpc, body.length));
+      return await rpc.ask(method, body, shadowLimits.holdTimeoutMs + lineTimeMs(rpc, frameLength(body)));
     } catch (error) {
       // Nobody may wait for it again. What it has done is found out by the next greeting.
       if (isProblem(error, 'TimedOut')) this.#lost(rpc, error.message);
@@ -60,7 +62,7 @@ export class HubLink {
     }
   }
 
-  notify(method: string, body: Buffer): void {
+  notify(method: string, body: Frame): void {
     if (this.isThere) this.#rpc?.notify(method, body);
   }
 

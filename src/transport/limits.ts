@@ -69,6 +69,9 @@ export const queueLimits = {
   ...defaultTransportSettings,
   /** Log files that may stand beyond what the messages in them need, before an old message is moved forward. */
   maxIdleFiles: 16,
+  /** A longer message comes into the log in pieces. Other mail waits for one of these at most. */
+  wholeBytes: MIB,
+  pieceBytes: 256 * KIB,
 };
 export type QueueLimits = typeof queueLimits;
 

@@ -8,7 +8,7 @@ import { deliveryHeadOf } from '../mail/delivery.ts';
 import type { TransportSettings } from '../mail/transport-settings.ts';
 import { Dumpster } from './dumpster.ts';
 import { OwedMail } from './owed-mail.ts';
-import type { Place } from './queue-journal.ts';
+import { type Place, placeOf } from './queue-journal.ts';
 import { decodeConfirmation, decodeStanding, queueRecordKinds } from './queue-records.ts';
 import { type Amount, ShadowCount } from './shadow-count.ts';
 import { addressesOwed, afterAttempt, afterLoss, isUntouched, type Standing, stillWaiting } from './standing.ts';
@@ -45,6 +45,8 @@ const ALONE: readonly string[] = [];
 export class QueueContents {
   /** In the order of their LSNs: the first one decides which files are needed. */
   readonly #entries = new Map<string, Entry>();
+  /** Of those in pieces, in the same order: these begin before their place. */
+  readonly #piecesFromLsns = new Map<string, number>();
   readonly #dumpster: Dumpster;
   readonly #owed = new OwedMail();
   readonly #shadows = new ShadowCount();
@@ -123,20 +125,32 @@ export class QueueContents {
     return first;
   }
 
+  /** The log is needed behind this record. Infinity: not at all. */
+  get neededBehindLsn(): number {
+    const [piecesFromLsn = Number.POSITIVE_INFINITY] = this.#piecesFromLsns.values();
+    return Math.min(piecesFromLsn, this.first()?.place.previousLsn ?? Number.POSITIVE_INFINITY);
+  }
+
   /**
    * A message that stands in the log at `place` now; one that stood elsewhere before
    * goes on as it was, at the end of the order.
    */
-  enter(encoded: Buffer, place: Place, phase: Entry['phase']): Entry {
-    const { deliveryId, acceptedMs } = deliveryHeadOf(encoded);
+  enter({ head, place }: { readonly head: Buffer; readonly place: Place }, phase: Entry['phase']): Entry {
+    const { deliveryId, acceptedMs } = deliveryHeadOf(head);
     const key = keyOf(deliveryId);
     const former = this.#entries.get(key);
     if (former === undefined) this.#queuedBytes += place.sizeBytes;
     const fresh = { acceptedMs, phase, epoch: 0, dueMs: 0, standing: undefined, hosts: ALONE, ended: undefined };
     const entry: Entry = { ...fresh, ...former, place };
-    this.#entries.delete(key);
+    this.#delete(key);
     this.#entries.set(key, entry);
+    if (place.piecesFromLsn !== undefined) this.#piecesFromLsns.set(key, place.piecesFromLsn);
     return entry;
+  }
+
+  #delete(key: string): void {
+    this.#entries.delete(key);
+    this.#piecesFromLsns.delete(key);
   }
 
   /** Of a queued message, or of a shadow. */
@@ -144,7 +158,7 @@ export class QueueContents {
     this.stand(entry, undefined);
     this.takeOver(entry);
     this.#queuedBytes -= entry.place.sizeBytes;
-    this.#entries.delete(keyOf(deliveryId));
+    this.#delete(keyOf(deliveryId));
     this.#end(deliveryId, entry);
   }
 
@@ -218,13 +232,16 @@ export class QueueContents {
 
   /** Lets go of what the dumpster need not keep. */
   shrink(): void {
-    for (const key of this.#dumpster.shrink()) this.#entries.delete(key);
+    for (const key of this.#dumpster.shrink()) this.#delete(key);
   }
 
-  /** The next record of the log. Problem('Malformed') */
-  replay({ lsn, kind, payload }: LogRecord, previousLsn: number): void {
-    if (kind === queueRecordKinds.messageQueued)
-      this.enter(payload, { lsn, previousLsn, sizeBytes: payload.length }, 'waiting');
+  /** The next record of a log that begins behind `firstLsn`. Problem('Malformed') */
+  replay(record: LogRecord, previousLsn: number, firstLsn: number): void {
+    const { kind, payload } = record;
+    const place = placeOf(record, previousLsn);
+    // Its first pieces went with their files: so it was needed no longer.
+    if ((place?.piecesFromLsn ?? firstLsn) < firstLsn) return;
+    if (place !== undefined) this.enter({ head: payload, place }, 'waiting');
     else if (kind === queueRecordKinds.messageConfirmed) this.#replayConfirmed(payload);
     else if (kind === queueRecordKinds.messageStands) {
       const { deliveryId, standing, hosts } = decodeStanding(payload);

@@ -1,15 +1,33 @@
 /** The log of a queue as the queue uses it: its records in and out, and one word to its owner when it has failed. */
+
+import { type Clock, sleep } from '../base/clock.ts';
 import type { Logger } from '../base/logger.ts';
-import { isProblem } from '../base/problem.ts';
+import { type Pieces, piecesOf, wholeOf } from '../base/pieces.ts';
+import { isProblem, Problem } from '../base/problem.ts';
+import { Turnstile } from '../base/turnstile.ts';
 import { type LogRecord, readFrame } from '../log/record.ts';
 import type { TransactionLog } from '../log/transaction-log.ts';
+import { DELIVERY_HEAD_BYTES, deliveryHeadOf } from '../mail/delivery.ts';
+import type { QueueLimits } from './limits.ts';
+import {
+  decodeInPieces,
+  decodePiece,
+  encodeInPieces,
+  encodePiece,
+  type MessageInPieces,
+  QUEUE_PIECES_LEVEL,
+} from './queue-pieces.ts';
 import { type Confirmation, encodeConfirmation, encodeStanding, queueRecordKinds } from './queue-records.ts';
 import type { Standing } from './standing.ts';
 
 export interface QueueJournalOptions {
   /** Its caller's to close, after the queue. */
   readonly log: TransactionLog;
+  readonly clock: Clock;
   readonly logger: Logger;
+  readonly limits: Pick<QueueLimits, 'wholeBytes' | 'pieceBytes'>;
+  /** Of the cluster, as it is now. Absent: the first one. */
+  readonly formatLevel?: (() => number) | undefined;
   /** The log takes nothing any more, for ever: whoever runs the queue begins anew from the disk. */
   readonly onLogFailed: (failure: Error) => void;
 }
@@ -20,11 +38,41 @@ export interface Place {
   /** The record before it: where a reader begins in order to meet it. */
   readonly previousLsn: number;
   readonly sizeBytes: number;
+  /** Of one in pieces: the record before the first of them. */
+  readonly piecesFromLsn?: number;
+}
+
+/** encodeDelivery's bytes, here or not. */
+export type EncodedMessage = Buffer | Pieces;
+
+export function sizeOfEncoded(encoded: EncodedMessage): number {
+  return Buffer.isBuffer(encoded) ? encoded.length : encoded.sizeBytes;
+}
+
+/** What a record says that brings a message into the queue. Undefined for any other. Problem('Malformed') */
+export function placeOf({ lsn, kind, payload }: LogRecord, previousLsn: number): Place | undefined {
+  if (kind === queueRecordKinds.messageQueued) return { lsn, previousLsn, sizeBytes: payload.length };
+  if (kind !== queueRecordKinds.messageInPieces) return undefined;
+  const { sizeBytes, fromLsn } = decodeInPieces(payload);
+  return { lsn, previousLsn, sizeBytes, piecesFromLsn: fromLsn };
+}
+
+/** Appends the record by which a message is in the queue. `head`: as deliveryHeadOf reads it. */
+export type AppendMessage = () => { readonly head: Buffer; readonly place: Place };
+
+export interface LoggedMessage {
+  readonly lsn: number;
+  readonly deliveryId: Buffer;
+  /** encodeDelivery's bytes. Problem('LogDamaged') */
+  read(): Promise<Buffer>;
 }
 
 export class QueueJournal {
   readonly log: TransactionLog;
   readonly #options: QueueJournalOptions;
+  /** One large message after the other: other mail would wait for a piece of each. */
+  readonly #large = new Turnstile({ maxInside: 1, maxInsideBytes: Number.POSITIVE_INFINITY });
+  #coming: Omit<MessageInPieces, 'head'> | undefined;
 
   constructor(options: QueueJournalOptions) {
     this.log = options.log;
@@ -36,12 +84,54 @@ export class QueueJournal {
     await this.log.durable(lsn);
   }
 
-  /** These three throw and reject with the log's problems. */
-  message(encoded: Buffer): Place {
-    const previousLsn = this.log.endLsn;
-    return { lsn: this.#append(queueRecordKinds.messageQueued, encoded), previousLsn, sizeBytes: encoded.length };
+  /** The message whose pieces are being written. */
+  get coming(): Omit<MessageInPieces, 'head'> | undefined {
+    return this.#coming;
   }
 
+  /**
+   * Calls `enter` as soon as one record can bring the message in: at once for a short one that is here. Much may have
+   * changed until then, so `enter` need not append it. Problems of the log, and as of Pieces.
+   */
+  message<T>(encoded: EncodedMessage, enter: (append: AppendMessage) => T): T | Promise<T> {
+    const { limits, formatLevel, clock } = this.#options;
+    const sizeBytes = sizeOfEncoded(encoded);
+    const isHere = Buffer.isBuffer(encoded);
+    if (sizeBytes > limits.wholeBytes && (formatLevel?.() ?? 1) >= QUEUE_PIECES_LEVEL)
+      return this.#large.pass(0, () => this.#inPieces(isHere ? piecesOf(encoded) : encoded, enter));
+    const enterWhole = (whole: Buffer): T =>
+      enter(() => ({ head: whole, place: { ...this.#place(queueRecordKinds.messageQueued, whole), sizeBytes } }));
+    return isHere ? enterWhole(encoded) : wholeOf(encoded, () => sleep(clock, 0)).then(enterWhole);
+  }
+
+  async #inPieces<T>({ sizeBytes, read }: Pieces, enter: (append: AppendMessage) => T): Promise<T> {
+    const { pieceBytes } = this.#options.limits;
+    const memory = Buffer.allocUnsafeSlow(pieceBytes);
+    const head = await read(0, DELIVERY_HEAD_BYTES);
+    let bytes = await read(0, pieceBytes, memory);
+    const fromLsn = this.log.endLsn;
+    this.#coming = { fromLsn, sizeBytes };
+    try {
+      for (let offset = pieceBytes; ; offset += pieceBytes) {
+        const lsn = this.#append(queueRecordKinds.messagePiece, encodePiece({ fromLsn, bytes }));
+        if (offset >= sizeBytes) break;
+        [bytes] = await Promise.all([read(offset, pieceBytes, memory), this.durable(lsn)]);
+      }
+      return enter(() => {
+        const place = this.#place(queueRecordKinds.messageInPieces, encodeInPieces({ head, fromLsn, sizeBytes }));
+        return { head, place: { ...place, sizeBytes, piecesFromLsn: fromLsn } };
+      });
+    } finally {
+      this.#coming = undefined;
+    }
+  }
+
+  #place(kind: number, payload: Buffer): Pick<Place, 'lsn' | 'previousLsn'> {
+    const previousLsn = this.log.endLsn;
+    return { lsn: this.#append(kind, payload), previousLsn };
+  }
+
+  /** These two throw the log's problems. */
   confirmation(confirmation: Confirmation): number {
     return this.#append(queueRecordKinds.messageConfirmed, encodeConfirmation(confirmation));
   }
@@ -70,12 +160,33 @@ export class QueueJournal {
   }
 
   /** Problem('LogDamaged') */
-  async *records(behindLsn: number, kind?: number): AsyncGenerator<LogRecord, void, undefined> {
-    for await (const item of this.log.reader.readFrom(behindLsn)) {
-      if (item.type !== 'record') continue;
-      const record = readFrame(item.frame);
-      if (kind === undefined || record.kind === kind) yield record;
+  async *records(behindLsn: number): AsyncGenerator<LogRecord, void, undefined> {
+    for await (const item of this.log.reader.readFrom(behindLsn))
+      if (item.type === 'record') yield readFrame(item.frame);
+  }
+
+  /** Also those that are not needed any more. Problem('LogDamaged') */
+  async *messages(behindLsn: number): AsyncGenerator<LoggedMessage, void, undefined> {
+    for await (const { lsn, kind, payload } of this.records(behindLsn)) {
+      const isWhole = kind === queueRecordKinds.messageQueued;
+      if (!isWhole && kind !== queueRecordKinds.messageInPieces) continue;
+      const read = async (): Promise<Buffer> => (isWhole ? payload : this.#joined(decodeInPieces(payload)));
+      yield { lsn, deliveryId: deliveryHeadOf(payload).deliveryId, read };
     }
+  }
+
+  async #joined({ fromLsn, sizeBytes }: MessageInPieces): Promise<Buffer> {
+    const whole = Buffer.allocUnsafeSlow(sizeBytes);
+    let filledBytes = 0;
+    for await (const { kind, payload } of this.records(fromLsn)) {
+      const piece = kind === queueRecordKinds.messagePiece ? decodePiece(payload) : undefined;
+      if (piece?.fromLsn === fromLsn) filledBytes += piece.bytes.copy(whole, filledBytes);
+      if (filledBytes === sizeBytes) return whole;
+    }
+    throw new Problem(
+      'LogDamaged',
+      `Cannot read a queued message: ${filledBytes} of its ${sizeBytes} bytes are in the log.`,
+    );
   }
 
   #append(kind: number, payload: Buffer): number {

@@ -9,6 +9,7 @@
  * Each step may be repeated: whoever finds a folder without that last note begins with its messages again. The files
  * stay there for people to look at.
  */
+
 import { isProblem } from '../base/problem.ts';
 import { LogDamaged } from '../log/damage.ts';
 import { joinName, type LogDevice } from '../log/disk.ts';
@@ -25,6 +26,7 @@ import { type LogRecord, saltOf } from '../log/record.ts';
 import { type LogOptions, TransactionLog } from '../log/transaction-log.ts';
 import { wholeRecords } from '../log/whole-records.ts';
 import { deliveryHeadOf } from '../mail/delivery.ts';
+import { decodeInPieces, decodePiece } from './queue-pieces.ts';
 import { decodeConfirmation, decodeStanding, queueRecordKinds } from './queue-records.ts';
 
 export interface QueueLogOptions extends Omit<LogOptions, 'device' | 'ifMissing'> {
@@ -127,10 +129,10 @@ async function rescue(options: QueueLogOptions, aside: string, log: TransactionL
   const wanted = await reading.messages();
   if (log.generation === 0) log.startEpoch(1, queueRecordKinds.started, Buffer.alloc(0));
   let waitingBytes = 0;
-  for await (const record of reading.records()) {
-    if (!wanted.has(record.lsn)) continue;
-    log.append(record.kind, record.payload);
-    waitingBytes += record.payload.length;
+  for await (const { lsn, kind, payload } of withPiecesJoined(reading.records())) {
+    if (!wanted.has(lsn)) continue;
+    log.append(kind, payload);
+    waitingBytes += payload.length;
     if (waitingBytes < RESCUED_AT_ONCE_BYTES) continue;
     await log.durable(log.endLsn);
     waitingBytes = 0;
@@ -140,6 +142,25 @@ async function rescue(options: QueueLogOptions, aside: string, log: TransactionL
   const { unreadableRecords, unreadableFiles } = reading;
   const keptRecords = wanted.size;
   logger.error({ aside, keptRecords, unreadableRecords, unreadableFiles }, 'queue: what could be read is kept');
+}
+
+/** A message in pieces comes as a whole one, under the LSN of its last record. One that lacks a piece does not come. */
+async function* withPiecesJoined(
+  records: AsyncIterable<LogRecord>,
+): AsyncGenerator<Pick<LogRecord, 'lsn' | 'kind' | 'payload'>> {
+  // One message is written after the other.
+  let last: { readonly fromLsn: number; readonly pieces: Buffer[] } | undefined;
+  for await (const { lsn, kind, payload } of records) {
+    if (kind === queueRecordKinds.messagePiece) {
+      const { fromLsn, bytes } = decodePiece(payload);
+      if (last?.fromLsn !== fromLsn) last = { fromLsn, pieces: [] };
+      last.pieces.push(bytes);
+    } else if (kind === queueRecordKinds.messageInPieces) {
+      const { fromLsn, sizeBytes } = decodeInPieces(payload);
+      const whole = Buffer.concat(last?.fromLsn === fromLsn ? last.pieces : []);
+      if (whole.length === sizeBytes) yield { lsn, kind: queueRecordKinds.messageQueued, payload: whole };
+    } else yield { lsn, kind, payload };
+  }
 }
 
 /** The files of one log, of which any part may be damaged. */
@@ -160,7 +181,7 @@ class DamagedLog {
    */
   async messages(): Promise<ReadonlySet<number>> {
     const kept = new Map<string, { queued: number; stands?: number; confirmed?: number }>();
-    for await (const { lsn, kind, payload } of this.records()) {
+    for await (const { lsn, kind, payload } of withPiecesJoined(this.records())) {
       if (kind === queueRecordKinds.messageQueued) {
         const key = deliveryHeadOf(payload).deliveryId.toString('latin1');
         kept.set(key, { ...kept.get(key), queued: lsn });

@@ -1,7 +1,8 @@
 /**
  * The record kinds of the hub's own log, one per storage group: a message came in, all its recipients have it, or they
  * stand differently. The first three are those of the first release, and are still written: a hub that is taken back to
- * it reads its queue, and passes over the fourth, which costs attempts and no message.
+ * it reads its queue, and passes over the fourth, which costs attempts and no message. The last two are written only
+ * when no hub can be taken back (queue-pieces.ts).
  */
 import { ByteReader, ByteWriter } from '../base/bytes.ts';
 import { Problem } from '../base/problem.ts';
@@ -19,6 +20,10 @@ export const queueRecordKinds = {
   messageConfirmed: 3,
   /** encodeStanding's bytes. The last one counts. */
   messageStands: 4,
+  /** encodePiece's bytes. */
+  messagePiece: 5,
+  /** encodeInPieces' bytes. It counts as messageQueued does. */
+  messageInPieces: 6,
 } as const;
 
 export interface Confirmation {

@@ -5,12 +5,11 @@
  * once, so one attempt too many costs nothing, and one too few would cost a message.
  */
 import { Problem } from '../base/problem.ts';
-import { decodeDelivery, deliveryHeadOf } from '../mail/delivery.ts';
+import { decodeDelivery } from '../mail/delivery.ts';
 import type { QueueLimits } from './limits.ts';
 import type { QueuedMessage } from './queue.ts';
 import { type Entry, idOf, keyOf, type QueueContents } from './queue-contents.ts';
 import type { QueueJournal } from './queue-journal.ts';
-import { queueRecordKinds } from './queue-records.ts';
 import { firstStanding } from './standing.ts';
 
 export interface QueueShadowsOptions {
@@ -107,10 +106,9 @@ export class QueueShadows {
       phase === 'waiting' && standing === undefined && !hosts.some((each) => each !== host && isThere(each));
     const first = contents.all().find(isAlone);
     if (first === undefined) return;
-    for await (const { lsn, payload } of journal.records(first.place.previousLsn, queueRecordKinds.messageQueued)) {
-      const { deliveryId } = deliveryHeadOf(payload);
+    for await (const { lsn, deliveryId, read } of journal.messages(first.place.previousLsn)) {
       const entry = contents.get(deliveryId);
-      if (entry?.place.lsn === lsn && isAlone(entry)) yield { deliveryId, encoded: payload };
+      if (entry?.place.lsn === lsn && isAlone(entry)) yield { deliveryId, encoded: await read() };
     }
   }
 
@@ -122,11 +120,14 @@ export class QueueShadows {
     const { deliveryId, recipients, acceptedMs } = decodeDelivery(encoded);
     if (contents.get(deliveryId) === undefined) {
       this.#refuseWhenFull(encoded.length);
-      // Between the two there is no wait, in which it would look like a message of our own.
-      const entry = contents.enter(encoded, journal.message(encoded), 'waiting');
-      contents.lie(entry, [owner, host]);
-      // Without this record it is ours after a restart, which costs an attempt.
-      journal.note(() => journal.standing(deliveryId, firstStanding(recipients, acceptedMs), entry.hosts));
+      await journal.message(encoded, (append) => {
+        if (contents.get(deliveryId) !== undefined) return;
+        // Between the two there is no wait, in which it would look like a message of our own.
+        const entry = contents.enter(append(), 'waiting');
+        contents.lie(entry, [owner, host]);
+        // Without this record it is ours after a restart, which costs an attempt.
+        journal.note(() => journal.standing(deliveryId, firstStanding(recipients, acceptedMs), entry.hosts));
+      });
     }
     await journal.durable();
   }

@@ -13,24 +13,18 @@
  * Memory holds the places, and how a message stands where its recipients fare differently (standing.ts); the messages
  * are read back from the log, in its order.
  */
+
 import { assert } from '../base/assert.ts';
-import type { Clock } from '../base/clock.ts';
 import { type Deferred, deferred } from '../base/deferred.ts';
 import { messageOf, Problem } from '../base/problem.ts';
 import { DEFAULT_FILE_SIZE_BYTES } from '../log/limits.ts';
-import {
-  type Delivery,
-  type DeliveryResult,
-  decodeDelivery,
-  deliveryHeadOf,
-  encodeDelivery,
-} from '../mail/delivery.ts';
+import { type Delivery, type DeliveryResult, decodeDelivery } from '../mail/delivery.ts';
+import { encodedInPieces } from '../mail/large-delivery.ts';
 import type { SendingTimes } from '../mail/outgoing.ts';
 import type { TransportSettings } from '../mail/transport-settings.ts';
 import type { QueueLimits } from './limits.ts';
-import { type Entry, QueueContents, type QueueStatus } from './queue-contents.ts';
-import { QueueJournal, type QueueJournalOptions } from './queue-journal.ts';
-import { queueRecordKinds } from './queue-records.ts';
+import { type Entry, keyOf, QueueContents, type QueueStatus } from './queue-contents.ts';
+import { type EncodedMessage, QueueJournal, type QueueJournalOptions, sizeOfEncoded } from './queue-journal.ts';
 import { QueueShadows } from './queue-shadows.ts';
 import {
   addressesOwed,
@@ -53,7 +47,6 @@ export type { QueueStatus };
 export type CommitMode = 'sync' | 'sync-strict' | 'async';
 
 export interface QueueOptions extends QueueJournalOptions {
-  readonly clock: Clock;
   readonly limits: QueueLimits;
   /** Of the dumpster, as they are set now. Absent: as in `limits`. */
   readonly settings?: () => TransportSettings;
@@ -74,6 +67,8 @@ export class DeliveryQueue {
   readonly #options: QueueOptions;
   readonly #journal: QueueJournal;
   readonly #contents: QueueContents;
+  /** Messages on their way into the log, by keyOf. */
+  readonly #coming = new Map<string, Promise<void>>();
   #knownEpoch = 0;
   /** A confirmation of an earlier epoch may have been lost. */
   #cleanSinceEpoch = 0;
@@ -106,9 +101,9 @@ export class DeliveryQueue {
     return this.#contents.queuedMessages === 0;
   }
 
-  /** Waiting, in the dumpster, or as a shadow. */
+  /** Coming, waiting, in the dumpster, or as a shadow. */
   has(deliveryId: Buffer): boolean {
-    return this.#contents.get(deliveryId) !== undefined;
+    return this.#contents.get(deliveryId) !== undefined || this.#coming.has(keyOf(deliveryId));
   }
 
   /** So much that the mailbox counts as full. */
@@ -121,14 +116,35 @@ export class DeliveryQueue {
    * ended (confirm, release, withdraw); `waiting`: the queue's own loop does. A message that is in the queue already
    * is not appended again. Problem('QueueFull') and the log's; then it is not in the queue.
    */
-  async add(message: QueuedMessage, phase: 'delivering' | 'waiting'): Promise<void> {
-    let entry = this.#contents.get(message.deliveryId);
-    if (entry === undefined) {
-      this.#refuseWhenFull(message.encoded.length);
-      entry = this.#append(message.encoded, phase);
-    }
-    await this.#journal.durable(entry.place.lsn);
-    if (phase === 'waiting') this.release(message.deliveryId);
+  async add(
+    { deliveryId, encoded }: { readonly deliveryId: Buffer; readonly encoded: EncodedMessage },
+    phase: 'delivering' | 'waiting',
+  ): Promise<void> {
+    if (!this.has(deliveryId)) this.#refuseWhenFull(sizeOfEncoded(encoded));
+    const coming = this.#enter(deliveryId, encoded, phase);
+    if (coming !== undefined) await coming;
+    await this.#journal.durable(this.#contents.get(deliveryId)?.place.lsn);
+    if (phase === 'waiting') this.release(deliveryId);
+  }
+
+  /** Unless it is here. Undefined: it is done. `onEntered` comes before anybody else sees it. */
+  #enter(
+    deliveryId: Buffer,
+    encoded: EncodedMessage,
+    phase: Entry['phase'],
+    onEntered?: (entry: Entry) => void,
+  ): Promise<void> | undefined {
+    const key = keyOf(deliveryId);
+    if (this.has(deliveryId)) return this.#coming.get(key);
+    const entered = this.#journal.message(encoded, (append): undefined => {
+      // Another hub may have brought its shadow meanwhile.
+      if (this.#contents.get(deliveryId) !== undefined) return;
+      const entry = this.#contents.enter(append(), phase);
+      onEntered?.(entry);
+    });
+    const coming = entered?.finally(() => this.#coming.delete(key));
+    if (coming !== undefined) this.#coming.set(key, coming);
+    return coming;
   }
 
   /**
@@ -137,10 +153,10 @@ export class DeliveryQueue {
    * bound at RCPT (`owesMuchTo`).
    */
   async owe(delivery: Delivery, outcomes: readonly Outcome[]): Promise<void> {
-    if (this.#contents.get(delivery.deliveryId) === undefined) {
-      const entry = this.#append(encodeDelivery(delivery), 'delivering');
-      this.#settle(delivery.deliveryId, entry, firstStanding(delivery.recipients, delivery.acceptedMs), outcomes);
-    }
+    const { deliveryId, recipients, acceptedMs } = delivery;
+    await this.#enter(deliveryId, encodedInPieces(delivery), 'delivering', (entry) =>
+      this.#settle(deliveryId, entry, firstStanding(recipients, acceptedMs), outcomes),
+    );
     await this.#journal.durable();
   }
 
@@ -275,14 +291,10 @@ export class DeliveryQueue {
   async *waiting(): AsyncGenerator<QueuedMessage, void, undefined> {
     const first = this.#firstWaiting();
     if (first === undefined) return;
-    for await (const { lsn, payload } of this.#journal.records(
-      first.place.previousLsn,
-      queueRecordKinds.messageQueued,
-    )) {
-      const { deliveryId } = deliveryHeadOf(payload);
+    for await (const { lsn, deliveryId, read } of this.#journal.messages(first.place.previousLsn)) {
       const entry = this.#contents.get(deliveryId);
       if (entry?.place.lsn !== lsn || entry.phase !== 'waiting') continue;
-      for (const encoded of deliveriesFor(payload, entry.standing)) yield { deliveryId, encoded };
+      for (const encoded of deliveriesFor(await read(), entry.standing)) yield { deliveryId, encoded };
     }
   }
 
@@ -301,10 +313,6 @@ export class DeliveryQueue {
       `Cannot queue a message: ${queuedMessages} messages wait already. Bring a copy back.`,
       { temporary: true },
     );
-  }
-
-  #append(encoded: Buffer, phase: Entry['phase']): Entry {
-    return this.#contents.enter(encoded, this.#journal.message(encoded), phase);
   }
 
   #settle(deliveryId: Buffer, entry: Entry, before: Standing, outcomes: readonly Outcome[]): void {
@@ -329,9 +337,10 @@ export class DeliveryQueue {
   }
 
   async #rebuild(): Promise<void> {
-    let previousLsn = this.#journal.log.firstReadableLsn;
-    for await (const record of this.#journal.records(previousLsn)) {
-      this.#contents.replay(record, previousLsn);
+    const firstLsn = this.#journal.log.firstReadableLsn;
+    let previousLsn = firstLsn;
+    for await (const record of this.#journal.records(firstLsn)) {
+      this.#contents.replay(record, previousLsn, firstLsn);
       previousLsn = record.lsn;
     }
     this.#tidy();
@@ -353,31 +362,32 @@ export class DeliveryQueue {
   }
 
   async #removeFiles(): Promise<void> {
-    const { log } = this.#journal;
+    const { log, coming } = this.#journal;
     const first = this.#contents.first();
-    await log.removeBelow(first === undefined ? log.durableLsn : first.place.lsn - 1);
+    await log.removeBelow(Math.min(log.durableLsn, this.#contents.neededBehindLsn, coming?.fromLsn ?? log.durableLsn));
     if (first !== undefined && this.#isPinnedByFew()) await this.#moveForward(first);
   }
 
   /** One message that nobody takes would keep every file behind it. */
   #isPinnedByFew(): boolean {
     const files = this.#journal.log.generation - this.#journal.log.firstGeneration;
-    const neededFiles = (2 * this.#contents.bytes) / DEFAULT_FILE_SIZE_BYTES;
+    const neededFiles = (2 * (this.#contents.bytes + (this.#journal.coming?.sizeBytes ?? 0))) / DEFAULT_FILE_SIZE_BYTES;
     return files > this.#options.limits.maxIdleFiles + neededFiles;
   }
 
   async #moveForward(entry: Entry): Promise<void> {
-    for await (const record of this.#journal.records(entry.place.previousLsn, queueRecordKinds.messageQueued)) {
-      if (record.lsn !== entry.place.lsn) continue;
-      const payload = Buffer.from(record.payload);
-      const { deliveryId, recipients, acceptedMs } = decodeDelivery(payload);
-      if (this.#contents.get(deliveryId) !== entry) return;
-      const { phase, epoch, standing, hosts } = this.#append(payload, entry.phase);
-      if (standing !== undefined || hosts.length > 0)
-        this.#journal.standing(deliveryId, standing ?? firstStanding(recipients, acceptedMs), hosts);
-      if (phase === 'retained') this.#journal.confirmation({ deliveryId, epoch, retained: true });
-      await this.#journal.durable();
-      return;
+    for await (const { lsn, read } of this.#journal.messages(entry.place.previousLsn)) {
+      if (lsn !== entry.place.lsn) continue;
+      const encoded = await read();
+      const { deliveryId, recipients, acceptedMs } = decodeDelivery(encoded);
+      await this.#journal.message(encoded, (append) => {
+        if (this.#contents.get(deliveryId) !== entry) return;
+        const { phase, epoch, standing, hosts } = this.#contents.enter(append(), entry.phase);
+        if (standing !== undefined || hosts.length > 0)
+          this.#journal.standing(deliveryId, standing ?? firstStanding(recipients, acceptedMs), hosts);
+        if (phase === 'retained') this.#journal.confirmation({ deliveryId, epoch, retained: true });
+      });
+      return await this.#journal.durable();
     }
     assert(this.#contents.first() !== entry, 'A queued message is in the log');
   }

@@ -26,6 +26,8 @@ interface Times {
 
 export class ReceivingMemory {
   readonly reading: SharedReading;
+  /** A line of its own: each recipient of a message would stand behind all long messages once more. */
+  readonly commands: SharedReading;
   readonly #clock: Clock;
   readonly #limits: MemoryLimits;
   /** Messages that are not here as a whole: the one that has taken longest first. */
@@ -37,6 +39,7 @@ export class ReceivingMemory {
 
   constructor(clock: Clock, limits: MemoryLimits) {
     this.reading = new SharedReading(clock);
+    this.commands = new SharedReading(clock);
     this.#clock = clock;
     this.#limits = limits;
     this.#whole = new Turnstile({ maxInside: Number.POSITIVE_INFINITY, maxInsideBytes: limits.maxWholeBytes });

@@ -290,9 +290,15 @@ test('reception: a whole dialogue before the greeting: nothing of it is carried 
 });
 
 test('reception: commands behind STARTTLS: not carried out inside TLS, whether in its packet or the next', async () => {
-  for (const cut of [false, true]) {
+  for (const [cut, noops] of [
+    [false, 0],
+    [true, 0],
+    [false, 20],
+  ] as const) {
     const story = await new ReceptionStory('smtp').start();
     const client = await begun(story);
+    // After many commands a connection stands in line with each further one.
+    for (let count = 0; count < noops; count++) await client.ask('NOOP');
     const from = client.heard.length;
     if (!cut) await client.send('STARTTLS\r\nMAIL FROM:<evil@example.org>\r\nRCPT TO:<anna@example.com>\r\n');
     else {

@@ -5,12 +5,14 @@
  *   sync-strict  the active copy answers, or nobody does
  *   async        the hub's log first (dumpster), the active copy at the same time; the answer stands on the log
  */
+
 import { sha256 } from '../base/checksum.ts';
 import { type Clock, sleep } from '../base/clock.ts';
 import type { Logger } from '../base/logger.ts';
+import { wholeOf } from '../base/pieces.ts';
 import { isProblem } from '../base/problem.ts';
 import { type Delivery, type DeliveryResult, deliveryLimits, encodeDelivery } from '../mail/delivery.ts';
-import { madeWhole, parcelOf } from '../mail/large-delivery.ts';
+import { encodedInPieces, parcelOf } from '../mail/large-delivery.ts';
 import type { DeliveryClient, DeliveryOutcome } from './delivery-client.ts';
 import type { CommitMode, DeliveryQueue } from './queue.ts';
 import type { Reply } from './replies.ts';
@@ -48,8 +50,7 @@ export class Route {
   }
 
   take(delivery: Delivery): Promise<Taken> {
-    if (this.#options.mode() !== 'async') return this.#takeDirectly(delivery);
-    return delivery.coming === undefined ? this.#takeThroughLog(delivery) : this.#takeLargeThroughLog(delivery);
+    return this.#options.mode() === 'async' ? this.#takeThroughLog(delivery) : this.#takeDirectly(delivery);
   }
 
   /**
@@ -79,7 +80,7 @@ export class Route {
     // The dumpster may have the message under its own id, for the others.
     const deliveryId = sha256(delivery.deliveryId).subarray(0, deliveryLimits.idBytes);
     try {
-      await this.#options.queue.owe({ ...(await this.#forQueue(delivery)), deliveryId }, outcomes);
+      await this.#options.queue.owe({ ...delivery, deliveryId }, outcomes);
       return true;
     } catch (error) {
       if (!isProblem(error)) throw error;
@@ -89,7 +90,7 @@ export class Route {
   }
 
   async #takeDirectly(delivery: Delivery): Promise<Taken> {
-    const { client, queue, secondDisk } = this.#options;
+    const { client, queue, secondDisk, clock } = this.#options;
     const outcome = await client.deliver(parcelOf(delivery));
     if (outcome.kind === 'answered') {
       secondDisk?.onTaken();
@@ -100,7 +101,9 @@ export class Route {
     if (this.#options.mode() === 'sync-strict')
       return outcome.asked ? { kind: 'unknown' } : { kind: 'not-taken', reason: 'no-copy' };
     try {
-      const message = { deliveryId: delivery.deliveryId, encoded: encodeDelivery(await this.#forQueue(delivery)) };
+      // Another hub takes it in one frame.
+      const encoded = await wholeOf(encodedInPieces(delivery), () => sleep(clock, 0));
+      const message = { deliveryId: delivery.deliveryId, encoded };
       await queue.add(message, 'waiting');
       await secondDisk?.whenSafe(message);
       return { kind: 'queued' };
@@ -111,36 +114,21 @@ export class Route {
     }
   }
 
-  /** A queue has each message in one record. */
-  #forQueue(delivery: Delivery): Promise<Delivery> {
-    return madeWhole(delivery, () => sleep(this.#options.clock, 0));
-  }
-
-  #takeLargeThroughLog(delivery: Delivery): Promise<Taken> {
-    return this.#forQueue(delivery).then(
-      (whole) => this.#takeThroughLog(whole),
-      (error: unknown) => this.#notLogged(error),
-    );
-  }
-
-  #notLogged(error: unknown): Taken {
-    if (!isProblem(error)) throw error;
-    this.#options.logger.warn({ problem: error.code }, 'dumpster: cannot take a message');
-    return { kind: 'not-taken', reason: 'queue-full' };
-  }
-
   /** The copy is asked while the log syncs: together they cost the time of the slower one. */
   async #takeThroughLog(delivery: Delivery): Promise<Taken> {
     const { queue, client, logger } = this.#options;
-    const encoded = encodeDelivery(delivery);
+    const encoded = delivery.coming === undefined ? encodeDelivery(delivery) : encodedInPieces(delivery);
     const message = { deliveryId: delivery.deliveryId, encoded };
     const logged = queue.add(message, 'delivering').then(
       () => undefined,
       (error: unknown) => error ?? new Error('unknown'),
     );
     const full = await Promise.race([logged, Promise.resolve('under way')]);
-    if (isProblem(full)) return this.#notLogged(full);
-    const [failure, outcome] = await Promise.all([logged, client.deliver(encoded)]);
+    if (isProblem(full)) {
+      logger.warn({ problem: full.code }, 'dumpster: cannot take a message');
+      return { kind: 'not-taken', reason: 'queue-full' };
+    }
+    const [failure, outcome] = await Promise.all([logged, client.deliver(parcelOf(delivery))]);
     if (failure !== undefined) {
       if (!isProblem(failure)) throw failure;
       logger.error({ problem: failure.code }, 'dumpster: the log failed');

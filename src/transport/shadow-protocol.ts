@@ -4,8 +4,10 @@
  *
  * Every body begins with the name of the storage group, a string.
  */
+
 import { ByteReader, ByteWriter } from '../base/bytes.ts';
 import type { CallerRole } from '../base/callers.ts';
+import type { Frame } from '../base/network.ts';
 import { Problem } from '../base/problem.ts';
 import { deliveryLimits } from '../mail/delivery.ts';
 import { shadowLimits } from './limits.ts';
@@ -34,8 +36,9 @@ export interface ShadowMessage {
   readonly rest: Buffer;
 }
 
-export function encodeShadowMessage({ storageGroup, rest }: ShadowMessage): Buffer {
-  return new ByteWriter(64 + storageGroup.length * 3 + rest.length).string(storageGroup).raw(rest).finish();
+/** The rest is not copied. */
+export function encodeShadowMessage({ storageGroup, rest }: ShadowMessage): Frame {
+  return [new ByteWriter(64).string(storageGroup).finish(), rest];
 }
 
 /** Problem('Malformed'). The rest is a view into `body`. */

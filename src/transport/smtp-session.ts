@@ -71,12 +71,21 @@ type DataStream = ReturnType<Parser['startDataMode']>;
 
 /** After a chunk with more lines that begin with a dot, others have their turn. */
 const DOTS_A_TURN = 500;
+/**
+ * So many commands for one message stand in no line. Further ones share a turn with those of all other connections: the
+ * library would give a hundred to each of them.
+ */
+const FREE_COMMANDS = 8;
+/** A command and the system call for its reply are about as much work as so many bytes of a message. */
+const COMMAND_WORK_BYTES = 16 * 1024;
 
 type SocketAndOptions = ConstructorParameters<typeof SMTPConnection> extends [unknown, ...infer Rest] ? Rest : never;
 
 export class SmtpSession extends SMTPConnection {
   readonly #host: SessionHost;
   #errors = 0;
+  /** Since its last message. */
+  #commands = 0;
   /** Corked: what it was told waits for the end of this turn. */
   #corked: SMTPConnection['_socket'] | undefined;
 
@@ -116,7 +125,12 @@ export class SmtpSession extends SMTPConnection {
       const verb = command.toString('latin1', 0, 8).split(' ', 1)[0] ?? '';
       if (ENDING_COMMANDS.has(verb.toUpperCase())) return this.#end(replies.notHere);
     }
-    super._onCommand(command, callback);
+    this.#commands += 1;
+    // What was sent behind STARTTLS is thrown away while the handshake lasts: it must not wait until that is over.
+    if (this._upgrading || this.#commands <= FREE_COMMANDS) return super._onCommand(command, callback);
+    this.#host.memory.commands.spend(COMMAND_WORK_BYTES, () =>
+      this._closing || this._closed ? callback?.() : super._onCommand(command, callback),
+    );
   }
 
   /**
@@ -227,6 +241,7 @@ export class SmtpSession extends SMTPConnection {
     }
     this._dataStream = false;
     for (const reply of this.#host.isLmtp ? verdict.replies : [combine(verdict.replies)]) this.#say(reply);
+    this.#commands = 0;
     this._transactionCounter++;
     this._unrecognizedCommands = 0;
     this._resetSession();

@@ -31,9 +31,10 @@ export const FIRST_LEVEL = 1;
 export const SECOND_LEVEL = 2;
 export const THIRD_LEVEL = 3;
 export const FIFTH_LEVEL = 5;
+const SIXTH_LEVEL = 6;
 
 /** What this version of the software reads; it writes at any of these levels. */
-export const formatRange: FormatRange = { lowest: FIRST_LEVEL, highest: FIFTH_LEVEL };
+export const formatRange: FormatRange = { lowest: FIRST_LEVEL, highest: SIXTH_LEVEL };
 
 export function formatLevelOf(document: RegisterDocument): number {
   return document.formatLevel ?? FIRST_LEVEL;

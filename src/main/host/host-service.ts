@@ -13,7 +13,7 @@ import { Rpc, type RpcHandler } from '../../base/rpc.ts';
 import type { AddressPort } from '../../cluster/addresses/address-keeper.ts';
 import { ClusterService, type ClusterServiceOptions } from '../../cluster/cluster-service.ts';
 import { forgetOldRecords } from '../../cluster/joining/join-records.ts';
-import { formatRange } from '../../cluster/register/format-level.ts';
+import { formatLevelOf, formatRange } from '../../cluster/register/format-level.ts';
 import type { Register } from '../../cluster/register/register.ts';
 import type { RegisterDocument } from '../../cluster/register/register-document.ts';
 import { RegisterNews } from '../../cluster/register/register-news.ts';
@@ -104,6 +104,7 @@ interface HostParts {
 function noteSeen(dataFolder: string, document: RegisterDocument, register: Register): void {
   notePostmaster(hostFiles.postmaster(dataFolder), document);
   noteSettings(hostFiles.transport(dataFolder), document.transport);
+  noteSettings(hostFiles.formatLevel(dataFolder), { level: formatLevelOf(document) });
   noteSettings(hostFiles.imap(dataFolder), document.imap);
   noteAdministrators(hostFiles.administrators(dataFolder), document);
   const nowMs = machineClock.wallMs();

@@ -61,6 +61,8 @@ export const hostFiles = {
   /** What administrators set for all hubs. */
   transport: (dataFolder: string) => join(dataFolder, 'transport.json'),
   imap: (dataFolder: string) => join(dataFolder, 'imap.json'),
+  /** At which the cluster writes, for the queues. */
+  formatLevel: (dataFolder: string) => join(dataFolder, 'format-level.json'),
   /** Who logs in to the HTTP interface by name. */
   administrators: (dataFolder: string) => join(dataFolder, 'administrators.json'),
   /** How each storage group commits, as last told. */

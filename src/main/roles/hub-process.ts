@@ -1,12 +1,14 @@
 /**
  * The process of the role hub: SMTP, LMTP and submission in, deliveries to the active copies out, its queue between.
  */
+
 import { existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { domainToASCII } from 'node:url';
 import { defaultSmtpConnections } from '../../base/connection-limits.ts';
 import type { Logger } from '../../base/logger.ts';
 import { messageOf } from '../../base/problem.ts';
+import { FIRST_LEVEL } from '../../cluster/register/format-level.ts';
 import type { ClientPorts, HostConfig } from '../../host/config.ts';
 import { FileDirectoryCache } from '../../host/directory-cache.ts';
 import { FileSystemDisk } from '../../host/disk.ts';
@@ -49,6 +51,7 @@ export async function runHub(dataFolder: string): Promise<void> {
   const policies = new PublishedPolicies(worker, machineClock);
   const outgoing = new SmtpSender({ hostName: fullNameOf(config), exchangers, policies, clock: machineClock, logger });
   const settings = notedSettings(hostFiles.transport(dataFolder), defaultTransportSettings, machineClock);
+  const written = notedSettings(hostFiles.formatLevel(dataFolder), { level: FIRST_LEVEL }, machineClock);
   const judges = judgesOf(config, settings, worker, logger);
   const hub = await startHub({
     storageGroups: finders.map((finder, index) => ({ finder, log: queues[index]!.log, mode: modes.modeOf(finder) })),
@@ -57,6 +60,7 @@ export async function runHub(dataFolder: string): Promise<void> {
     people: parts.people,
     postmaster: () => readPostmaster(hostFiles.postmaster(dataFolder)),
     settings,
+    formatLevel: () => written().level,
     connections: () => ({ ...defaultSmtpConnections, ...settings().connections }),
     directoryCache: new FileDirectoryCache(hostFiles.recipients(dataFolder)),
     listeners: listenersOf(clients),
@@ -79,15 +83,7 @@ export async function runHub(dataFolder: string): Promise<void> {
   traffic.hub = () => hub.status();
   const watch = parts.watchCertificate((renewed) => hub.showCertificate(renewed));
   logger.info({ ports: hub.ports }, 'the hub takes mail');
-  const scrub = new QueueScrub({
-    queues,
-    clock: machineClock,
-    logger,
-    onDamaged: () => {
-      logger.error({}, 'the log of a queue is damaged: the process ends, and the next one keeps what can be read');
-      endProcess(1);
-    },
-  });
+  const scrub = new QueueScrub({ queues, clock: machineClock, logger, onDamaged: () => endWithDamagedLog(logger) });
   endWithService(logger, {
     stop: async () => {
       watch.stop();
@@ -107,6 +103,11 @@ export async function runHub(dataFolder: string): Promise<void> {
     onAddresses: (addresses) => further.listenAt(addresses),
     report: parts.report,
   });
+}
+
+function endWithDamagedLog(logger: Logger): void {
+  logger.error({}, 'the log of a queue is damaged: the process ends, and the next one keeps what can be read');
+  endProcess(1);
 }
 
 /** What clients were not told yet they will ask again; the next process begins from what is on the disk. */
