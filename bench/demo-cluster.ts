@@ -30,9 +30,11 @@ export interface GroupState {
 export class DemoCluster {
   readonly folder: string;
   readonly #demo: ChildProcess;
+  readonly #mode: string;
 
-  private constructor(folder: string, demo: ChildProcess) {
+  private constructor(folder: string, demo: ChildProcess, mode: string) {
     this.folder = folder;
+    this.#mode = mode;
     this.#demo = demo;
   }
 
@@ -52,7 +54,7 @@ export class DemoCluster {
         '--mode',
         mode,
       ]);
-      if (demo !== undefined) return new DemoCluster(folder, demo);
+      if (demo !== undefined) return new DemoCluster(folder, demo, mode);
       if (!/port \d+ is in use/.test(output) || attempt === BASE_PORTS) throw new Error(output.trim());
     }
   }
@@ -85,12 +87,13 @@ export class DemoCluster {
     };
   }
 
-  /** Until both copies hold everything again. */
+  /** Until both copies hold everything again. In async mode none is said to: there, until one serves. */
   async settled(): Promise<GroupState> {
     const deadline = performance.now() + SETTLE_LIMIT_MS;
     for (;;) {
       const state = await this.state();
-      if (state.activeHost !== '' && state.inSync.length === state.copies.length) return state;
+      const isWhole = this.#mode === 'async' || state.inSync.length === state.copies.length;
+      if (state.activeHost !== '' && isWhole) return state;
       if (performance.now() > deadline) throw new Error(`In sync is still only ${state.inSync.join(', ')}`);
       await pause(POLL_MS);
     }
