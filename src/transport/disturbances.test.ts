@@ -50,7 +50,7 @@ for (const [what, senders, content] of [
   test(`disturbances of a hub: ${what}: no turn looks through more than its share, and a chunk of each sender`, async (t) => {
     const clients = await clientsAfter(t, senders, ENVELOPE);
     const { work, most } = countInTurns(t);
-    const { add } = ContentScanner.prototype;
+    const add = Reflect.get(ContentScanner.prototype, 'add');
     t.mock.method(ContentScanner.prototype, 'add', function (this: ContentScanner, chunk: Buffer) {
       work(chunk.length);
       add.call(this, chunk);

@@ -64,7 +64,7 @@ export interface LoggedMessage {
   readonly lsn: number;
   readonly deliveryId: Buffer;
   /** encodeDelivery's bytes. Problem('LogDamaged') */
-  read(): Promise<Buffer>;
+  readonly read: () => Promise<Buffer>;
 }
 
 export class QueueJournal {
