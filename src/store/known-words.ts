@@ -8,7 +8,7 @@ import { isWordUnit } from '../mail/search-words.ts';
 import { WORDS_KEPT_IN_MEMORY } from './limits.ts';
 
 export class KnownWords {
-  readonly #words = new Array<string>(WORDS_KEPT_IN_MEMORY).fill('');
+  readonly #words = Array.from({ length: WORDS_KEPT_IN_MEMORY }, () => '');
 
   /** `text`: as wordsOf gives it. They are known from now on. */
   newsIn(text: string): string[] {

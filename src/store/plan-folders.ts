@@ -6,7 +6,6 @@
  * deleted before its children only the name stays, as long as there are any (\Noselect); INBOX cannot be
  * deleted, and renaming it moves its messages away.
  */
-
 import { Problem } from '../base/problem.ts';
 import type { Random } from '../base/random.ts';
 import { canonicalAddress } from '../mail/address.ts';

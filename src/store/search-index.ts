@@ -11,7 +11,6 @@
  * Whole headers have a table and a vocabulary of their own: their ids and signatures would make a walk over
  * the words of the texts ten times as long.
  */
-
 import type { DatabaseSync, StatementSync } from 'node:sqlite';
 import { present } from '../base/assert.ts';
 import { Problem } from '../base/problem.ts';

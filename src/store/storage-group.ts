@@ -6,7 +6,6 @@
  * If anything goes wrong between applying and appending, the database is ahead of the log. Then this object refuses
  * everything, for good; whoever mounted it makes a Replayer of the same database, which goes back to the last commit.
  */
-
 import { assert, present as mustBe } from '../base/assert.ts';
 import { type Clock, sleep } from '../base/clock.ts';
 import { type Deferred, deferred } from '../base/deferred.ts';

@@ -1,5 +1,4 @@
 /** The log of a queue as the queue uses it: its records in and out, and one word to its owner when it has failed. */
-
 import { type Clock, sleep } from '../base/clock.ts';
 import type { Logger } from '../base/logger.ts';
 import { type Pieces, piecesOf, wholeOf } from '../base/pieces.ts';

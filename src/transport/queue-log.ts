@@ -9,7 +9,6 @@
  * Each step may be repeated: whoever finds a folder without that last note begins with its messages again. The files
  * stay there for people to look at.
  */
-
 import { isProblem } from '../base/problem.ts';
 import { LogDamaged } from '../log/damage.ts';
 import { joinName, type LogDevice } from '../log/disk.ts';

@@ -13,7 +13,6 @@
  * Memory holds the places, and how a message stands where its recipients fare differently (standing.ts); the messages
  * are read back from the log, in its order.
  */
-
 import { assert } from '../base/assert.ts';
 import { type Deferred, deferred } from '../base/deferred.ts';
 import { messageOf, Problem } from '../base/problem.ts';

@@ -5,7 +5,6 @@
  *   sync-strict  the active copy answers, or nobody does
  *   async        the hub's log first (dumpster), the active copy at the same time; the answer stands on the log
  */
-
 import { sha256 } from '../base/checksum.ts';
 import { type Clock, sleep } from '../base/clock.ts';
 import type { Logger } from '../base/logger.ts';

@@ -4,7 +4,6 @@
  *
  * Every body begins with the name of the storage group, a string.
  */
-
 import { ByteReader, ByteWriter } from '../base/bytes.ts';
 import type { CallerRole } from '../base/callers.ts';
 import type { Frame } from '../base/network.ts';

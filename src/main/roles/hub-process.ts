@@ -1,7 +1,6 @@
 /**
  * The process of the role hub: SMTP, LMTP and submission in, deliveries to the active copies out, its queue between.
  */
-
 import { existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { domainToASCII } from 'node:url';

@@ -8,7 +8,6 @@
  * Its database therefore never holds a record that could be withdrawn: whoever wins the next epoch, only the log's
  * tail may have to be cut, and the cut part is kept in quarantine.
  */
-
 import type { Clock } from '../../base/clock.ts';
 import { sleep } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';

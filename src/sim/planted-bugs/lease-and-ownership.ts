@@ -1,5 +1,4 @@
 /** Planted bugs of ownership: who may act, for how long, and who may take over with what. */
-
 import type { Clock } from '../../base/clock.ts';
 import type { CopyRequests } from '../../cluster/copy-control.ts';
 import type { Register } from '../../cluster/register/register.ts';
