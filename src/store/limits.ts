@@ -108,7 +108,7 @@ export const PACK_BYTES = 256 * MIB;
  * Bodies kept in memory after their checksum was found right. A longer one than a quarter of it is never kept whole.
  */
 export const BODY_CACHE_BYTES = 8 * MIB;
-/** Bodies too long for the cache are checked, and then read, in pieces of this size: whoever wants a part reads them whole. */
+/** Bodies too long for the cache are checked, and then read, in pieces of this size. A part costs all that it meets. */
 export const BODY_PIECE_BYTES = 128 * KIB;
 
 /**
