@@ -174,7 +174,7 @@ export class Packs {
       this.#keep(place.bodyId, kept);
       return kept.subarray(start, last);
     }
-    if (place.sizeBytes > LONGEST_KEPT_BYTES) return this.#readPieces(place, { start, end: last, isLook });
+    if (place.sizeBytes > LONGEST_KEPT_BYTES) return this.#readPieces(place, start, last);
     // Who has all of it seldom comes again.
     if (last - start === place.sizeBytes) return this.#readWhole(place, isLook);
     const whole = this.#readWhole(place);
@@ -263,11 +263,11 @@ export class Packs {
     this.#pieceChecksums.delete(bodyId);
   }
 
-  #readPieces(place: BodyPlace, { start, end, isLook }: Wanted): Buffer {
+  #readPieces(place: BodyPlace, start: number, end: number): Buffer {
     const checksums = this.#pieceChecksums.get(place.bodyId) ?? this.#checkPieces(place);
     const first = Math.floor(start / BODY_PIECE_BYTES);
     const last = Math.floor((end - 1) / BODY_PIECE_BYTES);
-    const bytes = this.#readPiece(place, first, last - first + 1, isLook);
+    const bytes = this.#readPiece(place, first, last - first + 1);
     for (let piece = first; piece <= last; piece++) {
       const at = (piece - first) * BODY_PIECE_BYTES;
       const checksum = crc32(bytes.subarray(at, at + BODY_PIECE_BYTES));
@@ -296,7 +296,7 @@ export class Packs {
     return false;
   }
 
-  #readPiece(place: BodyPlace, piece: number, count: number, isLook: boolean): Buffer {
+  #readPiece(place: BodyPlace, piece: number, count: number, isLook = false): Buffer {
     const start = HEAD_BYTES + piece * BODY_PIECE_BYTES;
     const end = Math.min(start + count * BODY_PIECE_BYTES, HEAD_BYTES + place.sizeBytes);
     const bytes = this.#fromDevice(place, { start, end, isLook });

@@ -4,8 +4,7 @@
  */
 import type { Cancel, Clock } from '../base/clock.ts';
 import type { Logger } from '../base/logger.ts';
-import type { Network } from '../base/network.ts';
-import { type Frame, frameLength } from '../base/network.ts';
+import { type Frame, frameLength, type Network } from '../base/network.ts';
 import { isProblem, messageOf, Problem } from '../base/problem.ts';
 import { Rpc } from '../base/rpc.ts';
 import { lineTimeMs } from '../directory/line-time.ts';

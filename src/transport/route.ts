@@ -127,7 +127,8 @@ export class Route {
       logger.warn({ problem: full.code }, 'dumpster: cannot take a message');
       return { kind: 'not-taken', reason: 'queue-full' };
     }
-    const [failure, outcome] = await Promise.all([logged, client.deliver(parcelOf(delivery))]);
+    const parcel = Buffer.isBuffer(encoded) ? encoded : parcelOf(delivery);
+    const [failure, outcome] = await Promise.all([logged, client.deliver(parcel)]);
     if (failure !== undefined) {
       if (!isProblem(failure)) throw failure;
       logger.error({ problem: failure.code }, 'dumpster: the log failed');

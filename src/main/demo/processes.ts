@@ -48,7 +48,7 @@ export function runningGroup(dataFolder: string): number | undefined {
 function isGroupRunning(group: number, dataFolder: string): boolean {
   if (!existsSync('/proc/self/stat')) return canSignal(group);
   // Mostly it is the service, and a look at all processes of a machine takes milliseconds.
-  if (isMember(String(group), group, dataFolder)) return true;
+  if (isServiceRunning(group, dataFolder)) return true;
   return readdirSync('/proc').some((entry) => /^\d+$/.test(entry) && isMember(entry, group, dataFolder));
 }
 
