@@ -5,6 +5,7 @@ import { settle } from '../base/testing/manual-clock.ts';
 import { MemoryStore } from '../directory/testing/memory-store.ts';
 import type { Delivery } from '../mail/delivery.ts';
 import { deliveryClientLimits, redeliveryLimits } from './limits.ts';
+import { QUEUE_PIECES_LEVEL } from './queue-pieces.ts';
 import { ANNA, BERND, HubStory } from './testing/hub-story.ts';
 
 const WAIT_MS = deliveryClientLimits.waitForActiveMs;
@@ -225,6 +226,22 @@ test('delivery: the queue is full: 452', async () => {
   assert.equal(await after(story, WAIT_MS, story.send('does not')), '452');
   await story.stop();
 });
+
+for (const formatLevel of [1, QUEUE_PIECES_LEVEL])
+  test(`delivery: async at level ${formatLevel}, the disk of the hub becomes full under large mail: 452, and no copy has it`, async () => {
+    const story = new HubStory('async');
+    story.limits = { ...story.limits, wholeBytes: 8_192, pieceBytes: 4_096 };
+    story.formatLevel = formatLevel;
+    await story.start();
+    story.copies.activate('node1', story.store);
+    await story.calm();
+    story.disk.freeBytes = 0;
+    const codes: string[] = [];
+    for (let number = 0; number < 12; number++) codes.push(await story.send(`${number} ${'x'.repeat(30_000)}`));
+    assert.deepEqual([...new Set(codes)], ['250', '452']);
+    assert.equal(story.bodies().length, codes.filter((code) => code === '250').length);
+    await story.stop();
+  });
 
 test('delivery: a queued message is not taken by the copy: it is kept, tried again, and does not stop the others', async () => {
   const story = await new HubStory().start();

@@ -126,6 +126,12 @@ export class DeliveryQueue {
     if (phase === 'waiting') this.release(deliveryId);
   }
 
+  /** Resolves when a message that is being added stands in the log, durable or not, or never will. */
+  async whenEntered(deliveryId: Buffer): Promise<void> {
+    // Why not is told by `add`.
+    await Promise.allSettled([this.#coming.get(keyOf(deliveryId))]);
+  }
+
   /** Unless it is here. Undefined: it is done. `onEntered` comes before anybody else sees it. */
   #enter(
     deliveryId: Buffer,

@@ -113,7 +113,10 @@ export class Route {
     }
   }
 
-  /** The copy is asked while the log syncs: together they cost the time of the slower one. */
+  /**
+   * The copy is asked while the log syncs: together they cost the time of the slower one. But not before the log has
+   * the message. Until then it may run out of room, and the sender can be told so only while nobody else may have it.
+   */
   async #takeThroughLog(delivery: Delivery): Promise<Taken> {
     const { queue, client, logger } = this.#options;
     const encoded = delivery.coming === undefined ? encodeDelivery(delivery) : encodedInPieces(delivery);
@@ -122,7 +125,8 @@ export class Route {
       () => undefined,
       (error: unknown) => error ?? new Error('unknown'),
     );
-    const full = await Promise.race([logged, Promise.resolve('under way')]);
+    await queue.whenEntered(delivery.deliveryId);
+    const full = queue.has(delivery.deliveryId) ? undefined : await logged;
     if (isProblem(full)) {
       logger.warn({ problem: full.code }, 'dumpster: cannot take a message');
       return { kind: 'not-taken', reason: 'queue-full' };

@@ -47,6 +47,7 @@ export class HubStory {
   /** By mailbox: as senders call it. */
   names: ReadonlyMap<string, string> = new Map();
   limits = { ...queueLimits };
+  formatLevel = 1;
   disk = new MemoryDisk();
   /** What the queue's owner was told. */
   readonly logFailures: Error[] = [];
@@ -116,7 +117,8 @@ export class HubStory {
     const mode = () => this.mode;
     const onLogFailed = (failure: Error) => void this.logFailures.push(failure);
     const { host, others, limits } = this;
-    const queue = await DeliveryQueue.open({ log, clock, logger, mode, limits, onLogFailed, host });
+    const formatLevel = () => this.formatLevel;
+    const queue = await DeliveryQueue.open({ log, clock, logger, mode, limits, onLogFailed, host, formatLevel });
     const finder = this.copies.finder(host);
     const network = this.copies.network.host(host);
     const shadows = others && new HubShadows({ host, others, network, gate: () => undefined, clock, logger });
