@@ -2,22 +2,35 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { BackgroundRest } from './background-rest.ts';
 
-test('rest: little on a machine with nothing else to do, long on a busy one, by what the last moments were like', () => {
-  const times = { idle: 1_000, total: 5_000 };
-  const pass = (idle = 0, busy = 0) => {
-    times.idle += idle;
-    times.total += idle + busy;
+function machineOf(processors: number) {
+  const now = { idleMs: 5_000, atMs: 0 };
+  const rest = new BackgroundRest(() => ({ idleMs: now.idleMs, processors }));
+  rest.after(0, 0);
+  /** The rest behind a stretch of `workedMs`, in so many times that. */
+  return ({ passedMs = 1_000, idleMs = 0, workedMs = 10 }) => {
+    now.idleMs += idleMs;
+    now.atMs += passedMs;
+    return rest.after(workedMs, now.atMs) / workedMs;
   };
-  const rest = new BackgroundRest(() => ({ ...times }));
-  pass(600, 400);
-  assert.equal(rest.after(10, 1_000), 5);
-  pass(0, 1_000);
-  assert.equal(rest.after(10, 1_100), 5, 'it has looked just now');
-  pass(0, 1_000);
-  assert.equal(rest.after(10, 2_000), 400);
-  pass(100, 900);
-  assert.equal(Math.round(rest.after(16, 3_000)), 166);
-  assert.equal(Math.round(rest.after(16, 4_000)), 166, 'no time has passed by that clock');
+}
+
+test('rest: little while others leave a processor, long on a busy machine, by what the last moments were like', () => {
+  const restAfter = machineOf(2);
+  assert.equal(restAfter({ idleMs: 1_200 }), 0.5);
+  assert.equal(restAfter({ passedMs: 100 }), 0.5, 'it has looked just now');
+  assert.equal(restAfter({}), 40);
+  assert.equal(Math.round(restAfter({ idleMs: 690 })), 10);
+});
+
+test('rest: its own work: does not make the machine busy, and the gaps of a busy one are not for it', () => {
+  const restAfter = machineOf(2);
+  assert.equal(restAfter({ idleMs: 400, workedMs: 660 }), 0.5);
+  assert.equal(restAfter({ idleMs: 250, workedMs: 130 }), 40);
+});
+
+test('rest: a single processor with little else to do, and many of which most are busy: it rests little', () => {
+  assert.equal(machineOf(1)({ idleMs: 200, workedMs: 660 }), 0.5);
+  assert.equal(machineOf(16)({ idleMs: 2_000 }), 0.5);
 });
 
 test("rest: by the machine's own clock: a number within its bounds", () => {

@@ -9,51 +9,55 @@ import { cpus } from 'node:os';
 const LEAST_REST = 0.5;
 /** Then it is a fortieth. */
 const MOST_REST = 40;
-/** Up to this part of all processors being busy, with this work too, it rests the least. */
-const QUIET_SHARE = 0.8;
-/** The shares are those of so long a time or more. The system counts in steps of 10 ms. */
+/** While others leave so many processors or more, it rests the least. */
+const PLENTY_PROCESSORS = 1;
+/**
+ * With so few it rests the most. A machine at its limit is never quite busy: those who serve wait for each other and
+ * for the disk, and whoever takes these gaps is in their way when they go on.
+ */
+const SCARCE_PROCESSORS = 0.4;
+/** What others leave is measured over so long a time or more. The system counts in steps of 10 ms. */
 const LOOK_INTERVAL_MS = 250;
 
-/** Since the machine's start, all processors together, in any unit. */
 export interface ProcessorTimes {
-  readonly idle: number;
-  readonly total: number;
+  /** Since the machine's start, all processors together. */
+  readonly idleMs: number;
+  readonly processors: number;
 }
 
 export class BackgroundRest {
   readonly #timesNow: () => ProcessorTimes;
-  #times: ProcessorTimes;
-  #lookedAtMs = Number.NEGATIVE_INFINITY;
-  #busyShare = 0;
+  #last: { readonly idleMs: number; readonly atMs: number } | undefined;
+  /** Its own, since then. */
+  #workedMs = 0;
+  #crowd = 0;
 
   constructor(timesNow: () => ProcessorTimes = machineTimes) {
     this.#timesNow = timesNow;
-    this.#times = timesNow();
   }
 
   /** `processorMs`: what the stretch took of a processor. */
   after(processorMs: number, nowMs: number): number {
-    if (nowMs - this.#lookedAtMs >= LOOK_INTERVAL_MS) this.#look(nowMs);
-    const crowd = Math.max(0, this.#busyShare - QUIET_SHARE) / (1 - QUIET_SHARE);
+    this.#workedMs += processorMs;
+    if (this.#last === undefined || nowMs - this.#last.atMs >= LOOK_INTERVAL_MS) this.#look(nowMs);
     // Squared: a machine that is a little too busy gets a little more rest, and does not swing between the ends.
-    return processorMs * (LEAST_REST + (MOST_REST - LEAST_REST) * crowd ** 2);
+    return processorMs * (LEAST_REST + (MOST_REST - LEAST_REST) * this.#crowd ** 2);
   }
 
   #look(nowMs: number): void {
-    const { idle, total } = this.#timesNow();
-    const passed = total - this.#times.total;
-    if (passed > 0) this.#busyShare = 1 - (idle - this.#times.idle) / passed;
-    this.#times = { idle, total };
-    this.#lookedAtMs = nowMs;
+    const { idleMs, processors } = this.#timesNow();
+    if (this.#last !== undefined) {
+      const left = (idleMs - this.#last.idleMs + this.#workedMs) / (nowMs - this.#last.atMs);
+      // Of a single processor nobody leaves all.
+      const plenty = Math.min(PLENTY_PROCESSORS, processors * 0.75);
+      this.#crowd = Math.min(1, Math.max(0, (plenty - left) / (plenty - SCARCE_PROCESSORS)));
+    }
+    this.#last = { idleMs, atMs: nowMs };
+    this.#workedMs = 0;
   }
 }
 
 function machineTimes(): ProcessorTimes {
-  const times = cpus().map(
-    ({ times: { user, nice, sys, idle, irq } }) => [idle, user + nice + sys + idle + irq] as const,
-  );
-  return {
-    idle: times.reduce((sum, [idle]) => sum + idle, 0),
-    total: times.reduce((sum, [, all]) => sum + all, 0),
-  };
+  const all = cpus();
+  return { idleMs: all.reduce((sum, { times }) => sum + times.idle, 0), processors: all.length };
 }
