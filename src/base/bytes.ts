@@ -18,6 +18,11 @@ export class ByteWriter {
     return this.#length;
   }
 
+  /** All of it, also what is not written yet. */
+  get memory(): Buffer {
+    return this.#buffer;
+  }
+
   /** Where the next bytes go. It may replace the memory, so it is called before `#buffer` is looked at. */
   #room(bytes: number): number {
     const start = this.#length;

@@ -19,6 +19,7 @@ export interface Channel {
   /**
    * Queues one frame, at most `maxFrameBytes` long, whose bytes do not change any more. After the close it does
    * nothing. `taken`: they may change again. It is not called by every kind of channel, nor always after the close.
+   * They may be discarded at any time: a channel copies them, or holds them (discard.ts).
    */
   send(frame: Frame, taken?: () => void): void;
   /** Bytes queued and not yet handed to the network: the measure for back-pressure. */
@@ -30,7 +31,7 @@ export interface Channel {
   resume?(): void;
   /** One handler each, set synchronously by whoever gets the channel; frames arrive in order, never after the close. */
   onFrame(handler: (frame: Buffer) => void): void;
-  /** Where frames are lent (ConnectOptions): nobody looks at this one any more. */
+  /** Nobody looks at this one any more, and its bytes are gone. A must where frames are lent (ConnectOptions). */
   giveBack?(frame: Uint8Array): void;
   onClose(handler: (reason: string) => void): void;
   /** Flushes what was sent, then closes. The close handler is called on both sides. */

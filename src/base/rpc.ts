@@ -24,6 +24,8 @@ export type RpcHandler = (body: Buffer, remoteHost: string) => Promise<Uint8Arra
 export interface RpcOptions {
   readonly clock: Clock;
   readonly handlers?: Readonly<Record<string, RpcHandler>>;
+  /** Methods whose handlers keep nothing of the question once they have answered. */
+  readonly keepNothing?: readonly string[];
   readonly notices?: Readonly<Record<string, (body: Buffer) => void>>;
   readonly onClose?: (reason: string) => void;
   /** An exception that is not a Problem: ours. It is reported here; the asker gets a fixed text. */
@@ -106,7 +108,7 @@ export class Rpc {
       if (notice !== undefined && Object.hasOwn(notice, method)) notice[method]?.(body);
       return;
     }
-    void this.#answer(id, method, body);
+    void this.#answer(id, method, body, frame);
   }
 
   #onAnswer(kind: number, id: number, body: Buffer): void {
@@ -119,7 +121,7 @@ export class Rpc {
     else question.answer.reject(decodeProblem(body));
   }
 
-  async #answer(id: number, method: string, body: Buffer): Promise<void> {
+  async #answer(id: number, method: string, body: Buffer, frame: Buffer): Promise<void> {
     try {
       const handlers = this.#options.handlers;
       const handler = handlers !== undefined && Object.hasOwn(handlers, method) ? handlers[method] : undefined;
@@ -127,6 +129,7 @@ export class Rpc {
         throw new Problem('UnknownMethod', `Cannot answer ${method}: this endpoint does not know it`);
       const answer = await handler(body, this.channel.remoteHost);
       this.#send(encodeFrame(KIND_ANSWER, id, undefined, answer));
+      if (this.#options.keepNothing?.includes(method) === true) this.channel.giveBack?.(frame);
     } catch (error) {
       if (!isProblem(error)) this.#options.onInternalError?.(method, error);
       this.#send(encodeFrame(KIND_PROBLEM, id, undefined, encodeProblem(error)));

@@ -108,6 +108,7 @@ export class CopyService {
         copyMethodCallers,
         this.#options.gate,
       ),
+      keepNothing: [copyMethods.deliver],
       notices: { [copyMethods.loginSeen]: (body) => this.#passOn(rpc, body) },
       onClose: () => this.#clients.delete(rpc),
       onInternalError: (method, error) =>

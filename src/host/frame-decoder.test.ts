@@ -13,15 +13,16 @@ function framed(bytes: Buffer): Buffer {
 }
 
 test('frame decoder: a stream is cut anywhere: large and small frames come out as they went in', () => {
-  const frames = [10, LARGE_BYTES, 0, LARGE_BYTES + 1, 3, 256 * 1024].map((length, index) =>
+  const frames = [10, LARGE_BYTES, 0, LARGE_BYTES + 1, 3, 256 * 1024, 20_000, 50_000, 20_000].map((length, index) =>
     Buffer.alloc(length, index + 1),
   );
   const stream = Buffer.concat(frames.map(framed));
-  for (const chunkBytes of [2, 999, 65_536, LARGE_BYTES, stream.length]) {
+  for (const chunkBytes of [2, 999, 18_000, 65_536, LARGE_BYTES, stream.length]) {
     const decoder = new FrameDecoder();
     const found: Buffer[] = [];
     for (let at = 0; at < stream.length; at += chunkBytes) {
-      decoder.push(stream.subarray(at, at + chunkBytes));
+      // In memory of its own, as a socket gives it.
+      decoder.push(Buffer.from(new Uint8Array(stream.subarray(at, at + chunkBytes)).buffer));
       for (let frame = decoder.next(); frame !== undefined; frame = decoder.next()) found.push(frame);
     }
     assert.equal(found.length, frames.length);

@@ -1,14 +1,13 @@
 /**
- * Cuts a byte stream into frames, without copying a frame more than once and without trusting its length. A large frame
- * gets its memory when it begins and is copied there as it comes: no turn copies it whole, and what has not come yet
- * was never touched, so it takes no memory.
+ * Cuts a byte stream into frames, without copying a frame more than once and without trusting its length. A frame that
+ * lies in one chunk is given out as it lies there. Any other gets its memory when it begins and is copied there as it
+ * comes: no turn copies it whole, and what has not come yet was never touched, so it takes no memory.
  */
-import { assert } from '../base/assert.ts';
+import { discard } from '../base/discard.ts';
 import { networkLimits } from '../base/network.ts';
 import { Problem } from '../base/problem.ts';
 
-/** From here on a frame is large. */
-const LARGE_FRAME_BYTES = 256 * 1024;
+const LENGTH_BYTES = 4;
 
 /** Problem('FrameTooLarge') */
 export function checkFrameLength(length: number, maxBytes = networkLimits.maxFrameBytes): void {
@@ -17,82 +16,74 @@ export function checkFrameLength(length: number, maxBytes = networkLimits.maxFra
 }
 
 export class FrameDecoder {
-  #chunks: Buffer[] = [];
-  #bytes = 0;
-  /** A large frame of which `#filled` bytes have come. */
-  #large: Buffer | undefined;
-  #filled = 0;
   readonly #maxFrameBytes: number;
+  readonly #chunks: Buffer[] = [];
+  /** In the first chunk: where the next byte is, and whether a frame lies in it. */
+  #at = 0;
+  #isChunkShared = false;
+  readonly #length = Buffer.alloc(LENGTH_BYTES);
+  /** Undefined while its length comes. `#filled` bytes are there, of the one or the other. */
+  #frame: Buffer | undefined;
+  #filled = 0;
 
   constructor(maxFrameBytes = networkLimits.maxFrameBytes) {
     this.#maxFrameBytes = maxFrameBytes;
   }
 
+  /** The chunk is nobody else's from now on. */
   push(chunk: Buffer): void {
-    const rest = this.#large === undefined ? chunk : chunk.subarray(this.#fill(this.#large, chunk));
-    if (rest.length === 0) return;
-    this.#chunks.push(rest);
-    this.#bytes += rest.length;
-  }
-
-  #fill(large: Buffer, bytes: Buffer): number {
-    const copied = bytes.copy(large, this.#filled);
-    this.#filled += copied;
-    return copied;
+    this.#chunks.push(chunk);
   }
 
   /** The next whole frame (empty = heartbeat), or undefined. Problem('FrameTooLarge') */
   next(): Buffer | undefined {
-    if (this.#large !== undefined) return this.#takeLarge(this.#large);
-    if (this.#bytes < 4) return undefined;
-    const length = this.#peekLength();
-    checkFrameLength(length, this.#maxFrameBytes);
-    if (this.#bytes >= 4 + length) return this.#take(4 + length).subarray(4);
-    if (length >= LARGE_FRAME_BYTES) this.#beginLarge(length);
-    return undefined;
+    if (this.#frame === undefined) {
+      if (!this.#fill(this.#length)) return undefined;
+      const length = this.#length.readUInt32LE(0);
+      checkFrameLength(length, this.#maxFrameBytes);
+      const whole = this.#inFirstChunk(length);
+      if (whole !== undefined) return whole;
+      this.#frame = Buffer.allocUnsafe(length);
+    }
+    const frame = this.#frame;
+    if (!this.#fill(frame)) return undefined;
+    this.#frame = undefined;
+    return frame;
   }
 
-  #beginLarge(length: number): void {
-    this.#large = Buffer.allocUnsafeSlow(length);
+  /** Nobody looks at it any more. */
+  giveBack(frame: Uint8Array): void {
+    discard(frame);
+  }
+
+  #inFirstChunk(length: number): Buffer | undefined {
+    const [chunk] = this.#chunks;
+    if (chunk === undefined || this.#at + length > chunk.length) return undefined;
+    const frame = chunk.subarray(this.#at, this.#at + length);
+    this.#isChunkShared = true;
+    this.#pass(chunk, length);
+    return frame;
+  }
+
+  /** True when it is full. */
+  #fill(memory: Buffer): boolean {
+    while (this.#filled < memory.length) {
+      const [chunk] = this.#chunks;
+      if (chunk === undefined) return false;
+      const copied = chunk.copy(memory, this.#filled, this.#at);
+      this.#filled += copied;
+      this.#pass(chunk, copied);
+    }
     this.#filled = 0;
-    this.#fill(this.#large, this.#take(this.#bytes).subarray(4));
+    return true;
   }
 
-  #takeLarge(large: Buffer): Buffer | undefined {
-    if (this.#filled < large.length) return undefined;
-    this.#large = undefined;
-    return large;
-  }
-
-  #peekLength(): number {
-    const first = this.#chunks[0];
-    if (first !== undefined && first.length >= 4) return first.readUInt32LE(0);
-    const joined = Buffer.concat(this.#chunks);
-    this.#chunks = [joined];
-    return joined.readUInt32LE(0);
-  }
-
-  #take(length: number): Buffer {
-    const first = this.#chunks[0];
-    assert(first !== undefined, 'A frame that is whole has bytes');
-    this.#bytes -= length;
-    if (first.length >= length) {
-      if (first.length === length) this.#chunks.shift();
-      else this.#chunks[0] = first.subarray(length);
-      return first.subarray(0, length);
-    }
-    const pieces: Buffer[] = [];
-    let missing = length;
-    let used = 0;
-    for (const chunk of this.#chunks) {
-      if (missing === 0) break;
-      const piece = chunk.subarray(0, missing);
-      pieces.push(piece);
-      missing -= piece.length;
-      if (piece.length === chunk.length) used += 1;
-      else this.#chunks[used] = chunk.subarray(piece.length);
-    }
-    this.#chunks.splice(0, used);
-    return Buffer.concat(pieces, length);
+  #pass(chunk: Buffer, bytes: number): void {
+    this.#at += bytes;
+    if (this.#at < chunk.length) return;
+    this.#chunks.shift();
+    if (!this.#isChunkShared) discard(chunk);
+    this.#at = 0;
+    this.#isChunkShared = false;
   }
 }

@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { deferred } from '../base/deferred.ts';
+import { discard } from '../base/discard.ts';
 import { silentLogger } from '../base/logger.ts';
 import type { Channel, Network } from '../base/network.ts';
 import { LocalSockets } from './local-sockets.ts';
@@ -61,6 +62,22 @@ test('local sockets: two processes of one host: frames of all sizes arrive whole
   there.onClose((reason) => closed.resolve(reason));
   channel.close('done');
   await closed.promise;
+});
+
+test('local sockets: bytes are discarded before the socket has taken them: they arrive whole, and can be discarded then', async (context) => {
+  const folder = makeFolder(context);
+  const { accepted } = await listening(context, folder);
+  const channel = await processOf('one', folder).ways.connect(ENDPOINT, 1_000);
+  const [arrived, taken] = [deferred<Buffer>(), deferred<void>()];
+  (await accepted).onFrame((frame) => arrived.resolve(frame));
+  const bytes = Buffer.alloc(3_000_000, 'a');
+  channel.send(bytes, () => taken.resolve());
+  discard(bytes);
+  assert.ok((await arrived.promise).equals(Buffer.alloc(3_000_000, 'a')));
+  await taken.promise;
+  discard(bytes);
+  assert.equal(bytes.length, 0);
+  channel.close('done');
 });
 
 test('local sockets: frames are lent: those that are held stay as they came, and the end of the other side is heard', async (context) => {

@@ -11,9 +11,11 @@
 import { Worker } from 'node:worker_threads';
 import { assert } from '../base/assert.ts';
 import { type Deferred, deferred } from '../base/deferred.ts';
+import { bytesInBlockBefore, FILE_BLOCK_BYTES, wholeBlocks } from '../base/file-blocks.ts';
 import { isProblem, messageOf } from '../base/problem.ts';
 import type { LogDevice } from '../log/disk.ts';
 import { ByteQueue } from './byte-queue.ts';
+import { alignedMemory } from './direct-file.ts';
 import { pathInside } from './disk.ts';
 import { diskProblem, problemFromCode } from './disk-problem.ts';
 import type { LogWriterReply, LogWriterRequest, LogWriterSettings } from './log-writer-thread.ts';
@@ -22,8 +24,11 @@ import { StagingRing } from './staging-ring.ts';
 
 /** Several log files of the usual size. */
 const STAGING_BYTES = 4 * 1024 * 1024;
-/** While one is written, the next one is filled. */
-const PIECE_BYTES = STAGING_BYTES / 2;
+/**
+ * While one is written, the next one is filled. Whole blocks: a file that is written again from its beginning must not
+ * get zeros behind a piece, where it has records.
+ */
+const PIECE_BYTES = STAGING_BYTES / 2 - FILE_BLOCK_BYTES;
 
 /** The thread moves bytes that lie outside of its heap; V8 would reserve it as much as a main thread. */
 const WRITER_HEAP = { maxYoungGenerationSizeMb: 1, maxOldGenerationSizeMb: 32 };
@@ -40,7 +45,7 @@ interface Operation {
 export class ThreadLogDevice implements LogDevice {
   readonly #root: string;
   readonly #worker: Worker;
-  readonly #staging = Buffer.from(new SharedArrayBuffer(STAGING_BYTES));
+  readonly #staging = Buffer.from(alignedMemory(STAGING_BYTES), 0, STAGING_BYTES);
   readonly #ring = new StagingRing(STAGING_BYTES);
   readonly #ended = deferred<void>();
   #waiting: Operation[] = [];
@@ -132,11 +137,12 @@ export class ThreadLogDevice implements LogDevice {
   /** False: there is no room until the thread has written something. */
   #stage(operation: Operation, request: LogWriterRequest & { type: 'append' }): boolean {
     if (request.length === 0) return true;
-    const from = this.#ring.take(request.length);
+    const before = bytesInBlockBefore(request.position);
+    const from = this.#ring.take(wholeBlocks(before + request.length));
     if (from === undefined) return false;
     operation.isStaged = true;
     request.from = from;
-    let at = from;
+    let at = from + before;
     for (const chunk of operation.chunks) {
       // Not `set`: into shared memory it goes byte by byte, unless both sides happen to be aligned alike.
       at += Buffer.from(chunk.buffer, chunk.byteOffset, chunk.length).copy(this.#staging, at);

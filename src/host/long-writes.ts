@@ -1,13 +1,12 @@
 /**
  * Large messages on their way into packs, oldest first. They are written in pieces, so that the thread that has them is
- * never held by one of them for long; until a piece is in its file, readers get it from here. The bytes are those of
- * the log's records, which do not change: nothing is copied.
+ * never held by one of them for long; until a piece is in its file, readers get it from here.
  */
 
 export interface LongWrite {
   readonly pack: number;
   readonly position: number;
-  readonly bytes: Uint8Array;
+  readonly bytes: Buffer;
 }
 
 export class LongWrites {

@@ -6,6 +6,7 @@ import { test } from 'node:test';
 import { isProblem } from '../base/problem.ts';
 import { SeededRandom } from '../base/random.ts';
 import { MemoryPacks } from '../store/testing/memory-packs.ts';
+import { yieldTurn } from './machine.ts';
 import { FilePackDevice } from './pack-device.ts';
 
 async function withFolder(use: (folder: string) => Promise<void>): Promise<void> {
@@ -17,44 +18,68 @@ async function withFolder(use: (folder: string) => Promise<void>): Promise<void>
   }
 }
 
-test('pack device: random use: reads what a device in memory reads, before and after a sync and a reopening', async () => {
-  await withFolder(async (folder) => {
-    const random = new SeededRandom(11);
-    let device = new FilePackDevice(folder);
-    const model = new MemoryPacks();
-    const ends = new Map<number, number>();
-    for (let step = 0; step < 1_500; step++) {
-      const pack = 1 + random.below(3);
-      const end = ends.get(pack) ?? 0;
-      const what = random.below(40);
-      if (what < 25) {
-        const bytes = random.bytes(random.below(100) === 0 ? 1_200_000 : random.below(3_000));
-        for (const one of [device, model]) one.append(pack, end, bytes);
-        ends.set(pack, end + bytes.length);
-      } else if (what < 37) {
-        const position = random.below(end + 10);
-        const length = random.below(5_000);
-        assert.ok(device.read(pack, position, length).equals(model.read(pack, position, length)));
-        // Neighbours, as somebody who goes through a folder.
-        for (let at = position; at <= position + 5 * length; at += length + 1)
-          assert.ok(device.look(pack, at, length).equals(model.read(pack, at, length)));
-      } else if (what === 37) {
-        const length = random.below(end + 1);
-        for (const one of [device, model]) one.truncate(pack, length);
-        ends.set(pack, length);
-      } else if (what === 38) {
-        await device.sync();
-      } else if (random.below(5) === 0) {
-        await device.sync();
-        device.close();
-        device = new FilePackDevice(folder);
+/** Its thread runs, and nothing is in it. */
+async function readyForFloods(folder: string): Promise<FilePackDevice> {
+  const device = new FilePackDevice(folder);
+  device.append(99, 0, Buffer.alloc(1024 * 1024));
+  while (!device.isReadyForFloods) await yieldTurn();
+  device.remove(99);
+  return device;
+}
+
+const USES = [
+  {
+    what: 'random use',
+    steps: 1_500,
+    packs: 3,
+    mostBytes: 3_000,
+    open: async (folder: string) => new FilePackDevice(folder),
+  },
+  { what: 'a flood', steps: 600, packs: 1, mostBytes: 900_000, open: readyForFloods },
+];
+
+for (const { what: use, steps, packs, mostBytes, open } of USES)
+  test(`pack device: ${use}: reads what a device in memory reads, before and after a sync and a reopening`, async () => {
+    await withFolder(async (folder) => {
+      const random = new SeededRandom(11);
+      let device = await open(folder);
+      const noise = random.bytes(1_300_000);
+      const model = new MemoryPacks();
+      const ends = new Map<number, number>();
+      for (let step = 0; step < steps; step++) {
+        const pack = random.below(8) === 0 ? 4 : 1 + random.below(packs);
+        const end = ends.get(pack) ?? 0;
+        const what = random.below(40);
+        if (what < 25) {
+          const bytes = noise.subarray(step, step + (random.below(100) === 0 ? 1_200_000 : random.below(mostBytes)));
+          for (const one of [device, model]) one.append(pack, end, bytes);
+          ends.set(pack, end + bytes.length);
+        } else if (what < 37) {
+          const position =
+            random.below(2) === 0 ? random.below(end + 10) : Math.max(0, end - random.below(3 * mostBytes));
+          const length = random.below(5_000);
+          assert.ok(device.read(pack, position, length).equals(model.read(pack, position, length)));
+          // Neighbours, as somebody who goes through a folder.
+          for (let at = position; at <= position + 5 * length; at += length + 1)
+            assert.ok(device.look(pack, at, length).equals(model.read(pack, at, length)));
+        } else if (what === 37) {
+          const length = random.below(end + 1);
+          for (const one of [device, model]) one.truncate(pack, length);
+          ends.set(pack, length);
+        } else if (what === 38) {
+          await device.sync();
+        } else if (random.below(5) === 0) {
+          await device.sync();
+          device.close();
+          device = await open(folder);
+        }
       }
-    }
-    const byPack = (a: { pack: number }, b: { pack: number }) => a.pack - b.pack;
-    assert.deepEqual([...device.list()].sort(byPack), [...model.list()].sort(byPack));
-    device.close();
+      for (const [pack, end] of ends) assert.ok(device.read(pack, 0, end + 1).equals(model.read(pack, 0, end + 1)));
+      const byPack = (a: { pack: number }, b: { pack: number }) => a.pack - b.pack;
+      assert.deepEqual([...device.list()].sort(byPack), [...model.list()].sort(byPack));
+      device.close();
+    });
   });
-});
 
 test('pack device: what was read ahead is mended, by whomever: the next look shows it', async () => {
   await withFolder(async (folder) => {
@@ -154,5 +179,19 @@ test('pack device: a long message: it is written piece by piece, can be read at 
       [1],
     );
     device.close();
+  });
+});
+
+test('pack device: it is closed in a flood, and another one writes to the same place: nothing of the first comes late', async () => {
+  await withFolder(async (folder) => {
+    const [first, run] = [await readyForFloods(folder), Buffer.alloc(1024 * 1024, 'a')];
+    for (let index = 0; index < 7; index++) first.append(1, index * run.length, run);
+    first.close();
+    const second = new FilePackDevice(folder);
+    second.truncate(1, 0);
+    second.append(1, 0, Buffer.from('new'));
+    await second.sync();
+    assert.equal(readFileSync(join(folder, '00000001.pack'), 'utf8'), 'new');
+    second.close();
   });
 });

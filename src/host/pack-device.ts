@@ -1,8 +1,9 @@
 /**
  * The `PackDevice` port on the machine's file system: `packs/00000001.pack` and so on. Appends gather in memory and
  * leave in runs of a mebibyte, because a write for each message would be a system call for each; the log has them on
- * the disk long before. A longer message is written piece by piece, with turns for others between the pieces. `sync` is
- * called once per database commit, and runs on libuv's pool: nobody's answer waits.
+ * the disk long before. Full runs go to a thread (pack-writer.ts). A longer message is written piece by piece, with
+ * turns for others between the pieces. `sync` is called once per database commit, and runs on libuv's pool: nobody's
+ * answer waits.
  *
  * After an error of a write or a sync nobody knows what is on the disk, so the first one is final.
  */
@@ -21,12 +22,14 @@ import {
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { present } from '../base/assert.ts';
+import { bytesInBlockBefore } from '../base/file-blocks.ts';
 import type { PackDevice } from '../store/packs.ts';
 import { diskProblem, errorCode } from './disk-problem.ts';
 import { removeFile } from './folders.ts';
 import { type LongWrite, LongWrites } from './long-writes.ts';
 import { yieldTurn } from './machine.ts';
-import { ReadAhead } from './read-ahead.ts';
+import { PackWriter } from './pack-writer.ts';
+import { ReadAhead, WINDOW_BYTES } from './read-ahead.ts';
 
 const fdatasyncOnPool = promisify(fdatasync);
 const fsyncOnPool = promisify(fsync);
@@ -41,6 +44,7 @@ const PACK_NAME = /^(\d{8,})\.pack$/;
 interface Run {
   readonly pack: number;
   readonly position: number;
+  /** So long that it ends with a block: the next one then has whole blocks alone. */
   readonly memory: Buffer;
   length: number;
 }
@@ -56,6 +60,8 @@ export class FilePackDevice implements PackDevice {
   #leaving: number[] = [];
   #isNameNew = false;
   #run: Run | undefined;
+  #memory: Buffer | undefined;
+  #writer: PackWriter | undefined;
   readonly #ahead = new ReadAhead();
   readonly #long = new LongWrites();
   #isWritingOn = false;
@@ -67,6 +73,11 @@ export class FilePackDevice implements PackDevice {
     this.#onBodyDamaged = onBodyDamaged;
   }
 
+  /** Full runs go to the thread, which the first one has started. */
+  get isReadyForFloods(): boolean {
+    return this.#writer?.isReady === true;
+  }
+
   bodyDamaged(bodyId: number): void {
     // Whoever mends it may be another process.
     this.#ahead.forget();
@@ -75,18 +86,23 @@ export class FilePackDevice implements PackDevice {
 
   append(pack: number, position: number, bytes: Uint8Array): void {
     this.#checkHealth();
+    const isLong = bytes.length > RUN_BYTES;
     const run = this.#run;
-    const isNext = run !== undefined && run.pack === pack && run.position + run.length === position;
-    if (isNext && run.length + bytes.length <= RUN_BYTES) {
-      run.memory.set(bytes, run.length);
-      run.length += bytes.length;
-      return;
-    }
-    this.#flush();
-    if (bytes.length > RUN_BYTES) return this.#appendLong({ pack, position, bytes });
-    const memory = run?.memory ?? Buffer.allocUnsafeSlow(RUN_BYTES);
-    memory.set(bytes, 0);
-    this.#run = { pack, position, memory, length: bytes.length };
+    if (isLong || run?.pack !== pack || run.position + run.length !== position) this.#flush();
+    if (isLong) return this.#appendLong({ pack, position, bytes: Buffer.from(bytes) });
+    for (let at = 0; at < bytes.length; ) at += this.#gather(pack, position + at, bytes.subarray(at));
+  }
+
+  /** Returns how many of `bytes` the run had room for. */
+  #gather(pack: number, position: number, bytes: Uint8Array): number {
+    this.#memory ??= Buffer.allocUnsafeSlow(RUN_BYTES);
+    this.#run ??= { pack, position, memory: this.#memory.subarray(bytesInBlockBefore(position)), length: 0 };
+    const run = this.#run;
+    const count = Math.min(bytes.length, run.memory.length - run.length);
+    run.memory.set(bytes.subarray(0, count), run.length);
+    run.length += count;
+    if (run.length === run.memory.length) this.#flush();
+    return count;
   }
 
   #appendLong(write: LongWrite): void {
@@ -142,6 +158,8 @@ export class FilePackDevice implements PackDevice {
       if (start >= 0) return Buffer.from(run.memory.subarray(start, Math.min(start + length, run.length)));
       this.#flush();
     }
+    if (this.#writer?.isBusy === true) this.#writer.waitFor(this.#path(pack), position + length + WINDOW_BYTES);
+    this.#checkHealth();
     return undefined;
   }
 
@@ -159,7 +177,9 @@ export class FilePackDevice implements PackDevice {
     this.#isNameNew = false;
     this.#syncs += 1;
     try {
-      await Promise.all([...packs].map((pack) => fdatasyncOnPool(this.#descriptor(pack))));
+      const descriptors = [...packs].map((pack) => this.#descriptor(pack));
+      await this.#writer?.written();
+      await Promise.all(descriptors.map((descriptor) => fdatasyncOnPool(descriptor)));
       if (isNameNew) await this.#syncFolder();
     } catch (error) {
       throw this.#fail(error, 'sync the folder packs and its packs');
@@ -187,6 +207,7 @@ export class FilePackDevice implements PackDevice {
   remove(pack: number): void {
     this.#checkHealth();
     this.#writeLong(0);
+    this.#writer?.waitForAll();
     if (this.#run?.pack === pack) this.#run = undefined;
     this.#dirty.delete(pack);
     this.#ahead.changed(pack, 0);
@@ -212,6 +233,8 @@ export class FilePackDevice implements PackDevice {
 
   close(): void {
     this.#long.clear();
+    this.#writer?.close();
+    this.#writer = undefined;
     for (const pack of this.#open.keys()) this.#close(pack);
     this.#run = undefined;
   }
@@ -219,20 +242,27 @@ export class FilePackDevice implements PackDevice {
   #flushAll(): void {
     this.#writeLong(0);
     this.#flush();
+    this.#writer?.waitForAll();
+    this.#checkHealth();
   }
 
   #flush(): void {
     const run = this.#run;
     if (run === undefined) return;
     this.#run = undefined;
-    this.#write(run.pack, run.position, run.memory.subarray(0, run.length));
+    const isFull = run.length === run.memory.length;
+    if (isFull) this.#writer ??= new PackWriter((failure) => (this.#failure ??= failure));
+    this.#write(run.pack, run.position, run.memory.subarray(0, run.length), isFull);
   }
 
-  #write(pack: number, position: number, bytes: Uint8Array): void {
+  #write(pack: number, position: number, bytes: Buffer, isFullRun = false): void {
     try {
       const descriptor = this.#descriptor(pack);
       this.#dirty.add(pack);
       this.#ahead.changed(pack, position);
+      const writer = this.#writer;
+      if (writer?.isReady === true && (isFullRun || writer.isBusy))
+        return writer.write(this.#path(pack), position, bytes, `write ${nameOf(pack)}`);
       for (let written = 0; written < bytes.length; ) {
         written += writeSync(descriptor, bytes, written, bytes.length - written, position + written);
       }

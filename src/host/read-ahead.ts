@@ -3,7 +3,7 @@
  * call and new memory for each cost more than their bytes. So from the second neighbour on more is read than was asked
  * for. What is looked at here is of use until the next look.
  */
-const WINDOW_BYTES = 256 * 1024;
+export const WINDOW_BYTES = 256 * 1024;
 /** Apart from each other, in either direction: a message and its head are read one after the other. */
 const NEAR_BYTES = 64 * 1024;
 

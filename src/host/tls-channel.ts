@@ -7,6 +7,7 @@
 import type { Socket } from 'node:net';
 import { TLSSocket } from 'node:tls';
 import { assert } from '../base/assert.ts';
+import { hold } from '../base/discard.ts';
 import { DrainWaiters } from '../base/drain-waiters.ts';
 import { type Channel, type Frame, frameLength, frameParts, networkLimits } from '../base/network.ts';
 import { messageOf } from '../base/problem.ts';
@@ -28,6 +29,13 @@ const LEAST_GATHERED_BYTES = 16 * 1024;
 /** For all connections of the process. */
 const blocks = new ReusedBlocks(TURN_BYTES, 4);
 
+interface FrameOnItsWay {
+  /** Where it ends, in bytes since the connection's beginning. */
+  readonly endBytes: number;
+  readonly letGo: () => void;
+  readonly taken: (() => void) | undefined;
+}
+
 /** Whom a certificate of the cluster's authority names. */
 export type Holder =
   | { readonly host: string; readonly administrator?: never }
@@ -47,8 +55,8 @@ export class TlsChannel implements Channel {
   readonly #socket: Socket;
   readonly #decoder: FrameDecoder | LentFrames;
   readonly #outgoing = new ByteQueue();
-  /** Who wants to know when everything up to here was written. In bytes since the beginning, as the two below. */
-  readonly #toBeTaken: { readonly endBytes: number; readonly taken: () => void }[] = [];
+  /** Oldest first. */
+  readonly #toBeTaken: FrameOnItsWay[] = [];
   #queuedBytes = 0;
   #writtenBytes = 0;
   #isFlushPlanned = false;
@@ -107,9 +115,10 @@ export class TlsChannel implements Channel {
     const head = Buffer.allocUnsafe(4);
     head.writeUInt32LE(length);
     this.#outgoing.push(head);
-    for (const part of frameParts(frame)) this.#outgoing.push(part);
+    const parts = frameParts(frame);
+    for (const part of parts) this.#outgoing.push(part);
     this.#queuedBytes += head.length + length;
-    if (taken !== undefined) this.#toBeTaken.push({ endBytes: this.#queuedBytes, taken });
+    this.#toBeTaken.push({ endBytes: this.#queuedBytes, letGo: hold(parts), taken });
     this.#planFlush();
   }
 
@@ -159,8 +168,11 @@ export class TlsChannel implements Channel {
 
   #onWritten(bytes: number, isLast: boolean): void {
     this.#writtenBytes += bytes;
-    while ((this.#toBeTaken[0]?.endBytes ?? Number.POSITIVE_INFINITY) <= this.#writtenBytes)
-      this.#toBeTaken.shift()?.taken();
+    const next = this.#toBeTaken.findIndex(({ endBytes }) => endBytes > this.#writtenBytes);
+    for (const { letGo, taken } of this.#toBeTaken.splice(0, next === -1 ? this.#toBeTaken.length : next)) {
+      letGo();
+      taken?.();
+    }
     this.#releaseDrained();
     if (!isLast) this.#onPieceTaken();
   }
@@ -216,7 +228,7 @@ export class TlsChannel implements Channel {
   }
 
   giveBack(frame: Uint8Array): void {
-    if (this.#decoder instanceof LentFrames) this.#decoder.giveBack(frame);
+    this.#decoder.giveBack(frame);
   }
 
   #onBytes(): void {

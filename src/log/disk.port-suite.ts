@@ -91,6 +91,23 @@ export function diskPortSuite(name: string, make: () => Promise<Storage>): void 
     },
   );
 
+  story(
+    'device: a write in the middle of a block: keeps what is before it, and clears the rest of that block',
+    async (storage) => {
+      const { disk, device } = storage;
+      await disk.makeFolder('log');
+      await device.prepare('log/file', 3 * 4096);
+      await device.append('log/file', 0, [Buffer.alloc(3 * 4096, 'o')]);
+      await device.close();
+      const next = storage.reopenDevice();
+      await next.append('log/file', 4000, [Buffer.alloc(100, 'a')]);
+      await next.append('log/file', 4100, [Buffer.from('mark')]);
+      await next.append('log/file', 4100, [Buffer.from('b')]);
+      const wanted = `${'o'.repeat(4000)}${'a'.repeat(100)}b`.padEnd(2 * 4096, '\0') + 'o'.repeat(4096);
+      assert.equal((await disk.read('log/file', 0, 20_000)).toString(), wanted);
+    },
+  );
+
   story('device: calls made at once: are carried out in order, through renames', async ({ disk, device }) => {
     await disk.makeFolder('log');
     await Promise.all([device.prepare('log/next', 4096), device.prepare('log/next2', 4096)]);

@@ -5,6 +5,8 @@
  *
  * Names are relative paths with '/', inside one root folder that the implementation was given.
  */
+import { wholeBlocks } from '../base/file-blocks.ts';
+
 export interface Disk {
   /** Names (not paths) of the files and folders directly in `folder`, in no order; none if there is no such folder. */
   list(folder: string): Promise<string[]>;
@@ -46,8 +48,8 @@ export interface LogDevice {
    */
   prepare(name: string, sizeBytes: number): Promise<void>;
   /**
-   * Writes `chunks` one behind the other from `position`, then fdatasync; resolves
-   * when durable. No chunks: only the sync.
+   * Writes `chunks` one behind the other from `position`, and zeros up to the end of their last block
+   * (FILE_BLOCK_BYTES). Then fdatasync; resolves when durable. No chunks: only the sync.
    */
   append(name: string, position: number, chunks: Uint8Array[]): Promise<void>;
   /**
@@ -72,4 +74,10 @@ export function folderOf(name: string): string {
 /** All of a file, as long as it is at that moment. Problem as of `read`. */
 export async function readFile(disk: Pick<Disk, 'read' | 'size'>, name: string): Promise<Buffer> {
   return disk.read(name, 0, (await disk.size(name)) ?? 0);
+}
+
+/** What `LogDevice.append` writes at `position`. */
+export function upToBlockEnd(position: number, chunks: readonly Uint8Array[]): Buffer {
+  const sizeBytes = chunks.reduce((sum, chunk) => sum + chunk.length, 0);
+  return Buffer.concat(chunks, sizeBytes === 0 ? 0 : wholeBlocks(position + sizeBytes) - position);
 }

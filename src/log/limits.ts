@@ -8,9 +8,6 @@ const MIB = 1024 * KIB;
  */
 export const DEFAULT_FILE_SIZE_BYTES = MIB;
 
-/** Files are made in whole blocks of this size, so that the last block of a file is never extended by a write. */
-export const FILE_BLOCK_BYTES = 4 * KIB;
-
 /** One record's payload at most: a message of the largest size that transport accepts, with its facts around it. */
 export const MAX_PAYLOAD_BYTES = 160 * MIB;
 

@@ -14,8 +14,9 @@
  * Every file belongs to one epoch: an epoch begins with a file.
  */
 import { crc32 } from '../base/checksum.ts';
+import { FILE_BLOCK_BYTES } from '../base/file-blocks.ts';
 import { Problem } from '../base/problem.ts';
-import { FILE_BLOCK_BYTES, MAX_PAYLOAD_BYTES } from './limits.ts';
+import { MAX_PAYLOAD_BYTES } from './limits.ts';
 import { epochOf, MAX_EPOCH, makeLsn } from './lsn.ts';
 import { readU64, saltOf, writeU64 } from './record.ts';
 

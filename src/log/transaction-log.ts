@@ -12,13 +12,14 @@
  */
 import { assert, present } from '../base/assert.ts';
 import type { Clock } from '../base/clock.ts';
+import { FILE_BLOCK_BYTES, wholeBlocks } from '../base/file-blocks.ts';
 import type { Logger } from '../base/logger.ts';
 import { Problem } from '../base/problem.ts';
 import type { Random } from '../base/random.ts';
 import { type ClosedFileState, closedFileState, isFile, replaceClosedFile } from './closed-file.ts';
 import type { Disk, LogDevice } from './disk.ts';
 import { GroupCommit } from './group-commit.ts';
-import { DEFAULT_FILE_SIZE_BYTES, FILE_BLOCK_BYTES, MAX_QUEUED_BYTES } from './limits.ts';
+import { DEFAULT_FILE_SIZE_BYTES, MAX_QUEUED_BYTES } from './limits.ts';
 import {
   decodeHeader,
   emptyLogFile,
@@ -421,10 +422,6 @@ export class TransactionLog {
   #emit(item: LogItem): void {
     for (const listener of this.#listeners) listener(item);
   }
-}
-
-function wholeBlocks(bytes: number): number {
-  return Math.ceil(bytes / FILE_BLOCK_BYTES) * FILE_BLOCK_BYTES;
 }
 
 function mismatch(action: string, state: string): Problem {

@@ -369,8 +369,8 @@ export class CopyFiles {
     this.#openStore(this.log.signature);
   }
 
-  /** `frames`: whole records. Returns the last LSN. Problem('LogMismatch' | 'Malformed' | 'UnknownRecordKind') */
-  appendFrames(frames: Buffer): number {
+  /** As FollowedCopy has it. Problem('LogMismatch' | 'Malformed' | 'UnknownRecordKind') */
+  appendFrames(frames: Buffer, onApplied?: () => void): number {
     const { formats = recordFormats } = this.#options;
     let lsn = this.log.endLsn;
     for (const frame of splitFrames(frames)) {
@@ -378,7 +378,7 @@ export class CopyFiles {
       lsn = this.log.appendFrame(frame);
       this.#pending.push({ lsn, generation: this.log.generation, frame });
     }
-    this.#pending.keepBound();
+    this.#pending.endBatch(onApplied);
     return lsn;
   }
 

@@ -2,7 +2,7 @@
 export const replicationLimits = {
   /** Log bytes sent to a copy beyond what it has applied. */
   windowBytes: 16 * 1024 * 1024,
-  /** Newest frames kept in memory for copies that are caught up (block mode). */
+  /** Committed frames kept in memory for copies that are caught up (block mode). */
   recentBytes: 1024 * 1024,
   /** A batch that is read from the log files at once (file mode). */
   fileBatchBytes: 1024 * 1024,
@@ -55,6 +55,8 @@ export const replicationLimits = {
    * for every message would double what both copies say to each other.
    */
   progressPaceMs: 50,
+  /** So much is replayed without that pause: the window would be full before its end. */
+  replayAtOnceBytes: 1024 * 1024,
   /** A step of replay before other work gets its turn. */
   replaySliceMs: 8,
   /** Bytes of a file that are fetched at once while seeding. */

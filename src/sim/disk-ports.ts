@@ -1,7 +1,7 @@
 /** The ports of log and store on a simulated disk, as one process of the machine uses them, inside one folder. */
 
 import { Problem } from '../base/problem.ts';
-import { type Disk, folderOf, type LogDevice } from '../log/disk.ts';
+import { type Disk, folderOf, type LogDevice, upToBlockEnd } from '../log/disk.ts';
 import { EPOCH_FILE } from '../replication/epoch-file.ts';
 import type { PackDevice } from '../store/packs.ts';
 import type { SimulatedDisk } from './simulated-disk.ts';
@@ -127,7 +127,7 @@ export class PortLogDevice implements LogDevice {
   append(name: string, position: number, chunks: Uint8Array[]): Promise<void> {
     const { disk } = this.#place;
     const path = this.#path(name);
-    const bytes = Buffer.concat(chunks);
+    const bytes = upToBlockEnd(position, chunks);
     return this.#inOrder(async () => {
       await this.#access(() => disk.write(path, position, bytes));
       await this.#sync(() => disk.sync(path));

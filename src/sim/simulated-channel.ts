@@ -100,6 +100,11 @@ export class SimulatedChannel implements Channel {
     for (const frame of this.#early.splice(0)) handler(frame);
   }
 
+  /** Whoever looks at it again finds nonsense, whatever its size. */
+  giveBack(frame: Uint8Array): void {
+    frame.fill(0xde);
+  }
+
   onClose(handler: (reason: string) => void): void {
     this.#closeHandler = handler;
     if (this.#closed !== undefined) this.#tellClosed(this.#closed);

@@ -349,6 +349,8 @@ export function formatLevelOfKind(kind: number): number | undefined {
 export interface EncodedFact {
   readonly kind: number;
   readonly payload: Buffer;
+  /** In which it lies. */
+  readonly memory: Buffer;
 }
 
 /** `capacityBytes`: about how long the payload will be; right for a fact with a message in it, it saves a copy. */
@@ -356,7 +358,7 @@ export function encodeFact(fact: Fact, capacityBytes = 256): EncodedFact {
   const kind = kindOf(fact);
   const writer = new ByteWriter(capacityBytes);
   kind.write(writer, fact);
-  return { kind: kind.kind, payload: writer.finish() };
+  return { kind: kind.kind, payload: writer.finish(), memory: writer.memory };
 }
 
 function kindOf(fact: Fact): Kind<Fact> {

@@ -19,6 +19,7 @@ export interface Journal {
   nextLsn(): number;
   /**
    * Puts a record into the log's queue, synchronously. The store has applied it already, under exactly this LSN.
+   * `payload` is gone after the call.
    */
   append(kind: number, payload: Uint8Array): number;
   /**

@@ -16,9 +16,7 @@ import { BODY_CACHE_BYTES, BODY_PIECE_BYTES, LONG_BODIES_REMEMBERED, PACK_BYTES 
 
 /** Where packs lie: the host's disk, or a simulated one. Numbers of packs begin at 1. */
 export interface PackDevice {
-  /**
-   * `bytes` do not change any more; a read sees them at once. Throws when the device failed: that is final.
-   */
+  /** A read sees `bytes` at once. They may be gone after the call. Throws when the device failed: that is final. */
   append(pack: number, position: number, bytes: Uint8Array): void;
   /** Fewer bytes than asked for only where the pack ends; none if there is no such pack. */
   read(pack: number, position: number, length: number): Buffer;

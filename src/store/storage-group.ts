@@ -9,6 +9,7 @@
 import { assert, present as mustBe } from '../base/assert.ts';
 import { type Clock, sleep } from '../base/clock.ts';
 import { type Deferred, deferred } from '../base/deferred.ts';
+import { discard } from '../base/discard.ts';
 import { type Logger, silentLogger } from '../base/logger.ts';
 import { messageOf, Problem } from '../base/problem.ts';
 import type { Random } from '../base/random.ts';
@@ -449,12 +450,13 @@ export class StorageGroup implements MailStore {
     return lsn;
   }
 
-  #applyAndAppend({ kind, payload }: EncodedFact): readonly FolderEvent[] {
+  #applyAndAppend({ kind, payload, memory }: EncodedFact): readonly FolderEvent[] {
     try {
       const lsn = this.#journal.nextLsn();
       const events = this.#applier.apply({ lsn, kind, payload });
       const given = this.#journal.append(kind, payload);
       assert(given === lsn, 'The journal gives the LSN that it promised');
+      discard(memory);
       return events;
     } catch (error) {
       this.stop(`a change was not recorded (${messageOf(error)})`);

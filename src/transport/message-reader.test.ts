@@ -165,7 +165,7 @@ async function readBuffered(chunks: readonly Buffer[], { maxInMemoryBytes = 2 **
   const clock = new ManualClock();
   const memory = new ReceivingMemory(clock, { ...receptionLimits, maxInMemoryBytes });
   const stream = new Readable({ objectMode: true, read: () => undefined });
-  for (const chunk of [...chunks, null]) stream.push(chunk);
+  for (const chunk of [...chunks.map((each) => Buffer.from(each)), null]) stream.push(chunk);
   const read = new MessageReader({ limits: receptionLimits, memory, openFile, clock }).read(stream);
   for (let turn = 0; turn < 20; turn++) await setImmediate().then(() => clock.advance(1));
   return read;

@@ -3,6 +3,7 @@
  * has stopped in the middle, holds no memory; a large one is delivered from there, piece by piece.
  */
 import { assert } from '../base/assert.ts';
+import { discard } from '../base/discard.ts';
 import type { NamelessFile, OpenNamelessFile } from '../base/nameless-file.ts';
 import { type Pieces, partOf } from '../base/pieces.ts';
 
@@ -33,6 +34,7 @@ export class ReceivedBytes {
     return this.#inMemoryBytes;
   }
 
+  /** The chunk is nobody else's from now on. */
   add(chunk: Buffer): void {
     this.#chunks.push(chunk);
     this.#sizeBytes += chunk.length;
@@ -49,6 +51,7 @@ export class ReceivedBytes {
     if (this.#isCleared) return file.close();
     this.#file = file;
     await file.append(chunks);
+    chunks.forEach(discard);
   }
 
   /**
@@ -69,7 +72,9 @@ export class ReceivedBytes {
     const [first] = chunks;
     // The message may be kept for long, and must not hold much more memory than it is.
     if (first?.length === this.#sizeBytes && first.buffer.byteLength <= 2 * first.length) return first;
-    return Buffer.concat(chunks);
+    const joined = Buffer.concat(chunks);
+    chunks.forEach(discard);
+    return joined;
   }
 
   /** Nothing is added any more. */

@@ -11,6 +11,7 @@
 import type { SMTPServer, SMTPServerSession } from 'smtp-server';
 import { SMTPConnection } from 'smtp-server/lib/smtp-connection.js';
 import type { Clock } from '../base/clock.ts';
+import { discard } from '../base/discard.ts';
 import type { Logger } from '../base/logger.ts';
 import type { OpenNamelessFile } from '../base/nameless-file.ts';
 import { messageOf } from '../base/problem.ts';
@@ -59,6 +60,7 @@ export interface SessionHost {
    * RCPTs of the transaction that were answered 250, repeated ones too: the library's envelope has each address once.
    */
   acceptedRecipients(session: SMTPServerSession): number;
+  /** The message is gone when this has resolved. */
   accept(message: WholeMessage, session: SMTPServerSession): Promise<Verdict>;
   /** undefined: the library knows this method, or nobody does. */
   beginExchange(method: string, session: SMTPServerSession): LoginExchange | undefined;
@@ -224,7 +226,8 @@ export class SmtpSession extends SMTPConnection {
       case 'no-memory':
         return this.#answer({ kind: 'answer', replies: this.#forAll(replies.memory) });
       case 'message':
-        return this.#answer(await this.#host.accept(message, this.session));
+        this.#answer(await this.#host.accept(message, this.session));
+        return discard(message.bytes);
     }
   }
 
@@ -272,12 +275,13 @@ function decodeInto(stream: DataStream, parser: Parser, reading: SharedReading):
   const decoder = new DotDecoder();
   let sizeBytes = 0;
   parser._feedDataStream = (chunk, done) => {
-    sizeBytes += chunk.length;
+    const { length } = chunk;
+    sizeBytes += length;
     const { content, rest, dots } = decoder.decode(chunk);
     if (rest !== undefined) return parser._endDataMode(content, rest, done);
     const goOn = (): void => {
       if (dots > DOTS_A_TURN) reading.spend(READ_BYTES_A_TURN, done);
-      else if (sizeBytes > SHORT_MESSAGE_BYTES) reading.spend(chunk.length, done);
+      else if (sizeBytes > SHORT_MESSAGE_BYTES) reading.spend(length, done);
       else done();
     };
     if (stream.writable) stream.write(content, goOn);

@@ -41,7 +41,7 @@ static int ever, trace = -1, failure;
 static char order[800];
 
 static const struct { const char *name; int code; } failures[] = {
-  { "EIO", EIO }, { "ENOSPC", ENOSPC }, { "EROFS", EROFS }, { "EMFILE", EMFILE },
+  { "EIO", EIO }, { "ENOSPC", ENOSPC }, { "EROFS", EROFS }, { "EMFILE", EMFILE }, { "EINVAL", EINVAL },
 };
 
 static int code_of(const char *name) {

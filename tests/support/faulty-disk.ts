@@ -5,7 +5,16 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
-export type FaultAction = 'kill-before' | 'kill-after' | 'kill-half' | 'short' | 'EIO' | 'ENOSPC' | 'EROFS' | 'EMFILE';
+export type FaultAction =
+  | 'kill-before'
+  | 'kill-after'
+  | 'kill-half'
+  | 'short'
+  | 'EIO'
+  | 'ENOSPC'
+  | 'EROFS'
+  | 'EMFILE'
+  | 'EINVAL';
 
 export interface FaultyDisk {
   /** Of its own; the caller removes it. */

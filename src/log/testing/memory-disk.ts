@@ -11,7 +11,7 @@
 import { present } from '../../base/assert.ts';
 import { Problem } from '../../base/problem.ts';
 import type { Random } from '../../base/random.ts';
-import { type Disk, folderOf, type LogDevice } from '../disk.ts';
+import { type Disk, folderOf, type LogDevice, upToBlockEnd } from '../disk.ts';
 
 const SECTOR_BYTES = 512;
 
@@ -289,7 +289,7 @@ export class MemoryLogDevice implements LogDevice {
       await this.#disk.step();
       const inode = this.#disk.inode(name);
       this.appendedChunks.push(chunks.length);
-      write(inode, position, Buffer.concat(chunks));
+      write(inode, position, upToBlockEnd(position, chunks));
       await this.#disk.step();
       syncInode(inode);
       this.#underWay -= 1;

@@ -31,7 +31,7 @@ import { CommitWaiters } from './commit-waiters.ts';
 import { DatabaseGate } from './database-gate.ts';
 import { InSyncMembership } from './in-sync-membership.ts';
 import { notActive, notRedundant, shortOfRoom } from './journal-problems.ts';
-import { RecentItems } from './recent-items.ts';
+import { type LogMarks, RecentItems } from './recent-items.ts';
 import { type LossyEpoch, Subscription } from './subscription.ts';
 
 export interface ActiveCopyOptions {
@@ -92,7 +92,11 @@ export class ActiveCopy implements Journal {
     const startLsn = options.inSync.length === 1 ? this.#log.durableLsn : 0;
     this.#commit = new CommitPoint({ ...options, startLsn });
     this.#commitTimes = new CommitTimes(options.clock);
-    this.#recent = new RecentItems({ limitBytes: replicationLimits.recentBytes, endLsn: this.#log.endLsn });
+    this.#recent = new RecentItems({
+      limitBytes: replicationLimits.recentBytes,
+      uncommittedBytes: replicationLimits.windowBytes,
+      endLsn: this.#log.endLsn,
+    });
     // The epoch's own first records are durable already, and without traffic nothing else would say so.
     this.#commit.localDurable(this.#log.durableLsn);
     this.#databaseGate = new DatabaseGate({
@@ -115,7 +119,7 @@ export class ActiveCopy implements Journal {
     });
     this.copiesChanged();
     this.#stopListening = this.#log.onAppended((item) => {
-      this.#recent.push(item, this.#log.durableLsn);
+      this.#recent.push(item, this.#marks);
       if (item.type === 'record') this.#commitTimes.appended(item.lsn);
       this.#trackDurability();
       this.#pokeAll();
@@ -266,7 +270,12 @@ export class ActiveCopy implements Journal {
     );
   }
 
+  get #marks(): LogMarks {
+    return { durableLsn: this.#log.durableLsn, committedLsn: this.#commit.committed };
+  }
+
   #onCommitted(): void {
+    this.#recent.trim(this.#marks);
     this.#commitTimes.committedTo(this.#commit.committed);
     this.#waiters.committedTo(this.#commit.committed);
     this.#pokeAll();

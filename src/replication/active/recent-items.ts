@@ -3,6 +3,7 @@
  * on their way to this disk. A copy that falls behind its end reads the log files instead (file mode), and comes back
  * here when it has caught up; nobody decides that by hand.
  */
+import { discard } from '../../base/discard.ts';
 import type { LogItem } from '../../log/transaction-log.ts';
 
 interface Entry {
@@ -12,8 +13,21 @@ interface Entry {
   readonly bytes: number;
 }
 
+export interface RecentOptions {
+  readonly limitBytes: number;
+  /** So much is kept of what a commit still waits for: a copy that is in sync has yet to get it. */
+  readonly uncommittedBytes: number;
+  readonly endLsn: number;
+}
+
+/** How far the log is. */
+export interface LogMarks {
+  readonly durableLsn: number;
+  readonly committedLsn: number;
+}
+
 export class RecentItems {
-  readonly #limitBytes: number;
+  readonly #options: RecentOptions;
   /** Entries before #head are gone; they are cut off in bulk, and hold their bytes until then. */
   #entries: Entry[] = [];
   #head = 0;
@@ -21,29 +35,33 @@ export class RecentItems {
   #bytes = 0;
   #endLsn: number;
 
-  constructor(options: { limitBytes: number; endLsn: number }) {
-    this.#limitBytes = options.limitBytes;
+  constructor(options: RecentOptions) {
+    this.#options = options;
     this.#endLsn = options.endLsn;
   }
 
-  /** What is not durable yet cannot be read from the files, so it is kept whatever its size. */
-  push(item: LogItem, durableLsn: number): void {
+  /** A record's frame is nobody else's once it is durable. */
+  push(item: LogItem, marks: LogMarks): void {
     const bytes = item.type === 'file' ? item.header.length : item.frame.length;
     this.#entries.push({ item, afterLsn: this.#endLsn, bytes });
     this.#bytes += bytes;
     if (item.type === 'record') this.#endLsn = item.lsn;
-    this.#trim(durableLsn);
+    this.trim(marks);
   }
 
-  #trim(durableLsn: number): void {
-    while (this.#bytes > this.#limitBytes) {
+  /** What is not durable yet cannot be read from the files, so it is kept whatever its size. */
+  trim({ durableLsn, committedLsn }: LogMarks): void {
+    const { limitBytes, uncommittedBytes } = this.#options;
+    while (this.#bytes > limitBytes) {
       const oldest = this.#entries[this.#head];
       if (oldest === undefined || oldest.afterLsn >= durableLsn) break;
+      if (oldest.afterLsn >= committedLsn && this.#bytes <= uncommittedBytes) break;
+      if (oldest.item.type === 'record') discard(oldest.item.frame);
       this.#bytes -= oldest.bytes;
       this.#goneBytes += oldest.bytes;
       this.#head += 1;
     }
-    if (this.#goneBytes > this.#limitBytes) {
+    if (this.#goneBytes > limitBytes) {
       this.#entries = this.#entries.slice(this.#head);
       this.#head = 0;
       this.#goneBytes = 0;

@@ -35,7 +35,7 @@ async function framesFor(log: TransactionLog): Promise<readonly SourceFrame[]> {
     hello: emptyHello(EPOCH),
     epoch: EPOCH,
     log,
-    recent: new RecentItems({ limitBytes: 1, endLsn: log.endLsn }),
+    recent: new RecentItems({ limitBytes: 1, uncommittedBytes: 1, endLsn: log.endLsn }),
     progress: () => progress,
     lossy: null,
     onAcknowledged: () => undefined,

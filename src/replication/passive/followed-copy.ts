@@ -15,7 +15,7 @@ export function followedCopy(files: CopyFiles, hello: () => ReplicationHello, re
     storeEpoch: (epoch) => files.epochs.use(epoch),
     continueFrom: (end) => files.continueFrom(end, epochFloor()),
     startFile: (header) => files.startFile(header),
-    appendFrames: (frames) => files.appendFrames(frames),
+    appendFrames: (frames, onApplied) => files.appendFrames(frames, onApplied),
     durable: (lsn) => files.log.durable(lsn),
     applyUpTo: (committedLsn) => files.applyUpTo(Math.min(committedLsn, replayLimit())),
     get endLsn() {

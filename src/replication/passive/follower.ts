@@ -40,8 +40,11 @@ export interface FollowedCopy {
    */
   continueFrom(end: SharedEnd): Promise<void>;
   startFile(header: Buffer): void;
-  /** Checks and queues whole record frames; returns the last LSN. Problem('LogMismatch') */
-  appendFrames(frames: Buffer): number;
+  /**
+   * Checks and queues whole record frames; returns the last LSN. `onApplied`: nobody looks at their bytes any more. It
+   * need not be called. Problem('LogMismatch')
+   */
+  appendFrames(frames: Buffer, onApplied: () => void): number;
   durable(lsn: number): Promise<void>;
   /** Applies what is durable here up to `committedLsn`, in slices; resolves when it has. */
   applyUpTo(committedLsn: number): Promise<void>;
@@ -112,6 +115,8 @@ export class Follower {
   #seedNeed: FollowerSeedNeed | undefined;
   readonly #applyWanted = new Signal();
   readonly #applyPace: Pace;
+  /** Of records that have come since replay last began. */
+  #gatheredBytes = 0;
   #applying: Promise<void> | undefined;
   /** The log is being compared, perhaps cut. */
   #beginning: Promise<void> = Promise.resolve();
@@ -221,11 +226,11 @@ export class Follower {
         throw new Problem('Malformed', `Cannot follow ${host}: its log begins elsewhere than at its beginning`);
       }
       isFirst = false;
-      await this.#onFrame(channel, host, frame);
+      await this.#onFrame(channel, host, frame, bytes);
     }
   }
 
-  async #onFrame(channel: Channel, host: string, frame: SourceFrame): Promise<void> {
+  async #onFrame(channel: Channel, host: string, frame: SourceFrame, bytes: Buffer): Promise<void> {
     const { copy, logger } = this.#options;
     switch (frame.type) {
       case 'start': {
@@ -245,7 +250,8 @@ export class Follower {
       case 'file':
         return copy.startFile(frame.header);
       case 'records': {
-        const lsn = copy.appendFrames(frame.frames);
+        const lsn = copy.appendFrames(frame.frames, () => channel.giveBack?.(bytes));
+        this.#gatheredBytes += frame.frames.length;
         this.#onCommitted(frame.committedLsn);
         void this.#acknowledgeWhenDurable(channel, frame.epoch, lsn);
         return;
@@ -315,7 +321,8 @@ export class Follower {
   #onCommitted(lsn: number): void {
     if (lsn <= this.#committedLsn) return;
     this.#committedLsn = lsn;
-    this.#applyPace.want();
+    if (this.#gatheredBytes >= replicationLimits.replayAtOnceBytes) this.#applyWanted.raise();
+    else this.#applyPace.want();
   }
 
   async #applyLoop(): Promise<void> {
@@ -323,6 +330,7 @@ export class Follower {
     while (!this.#stopped) {
       await this.#applyWanted.wait();
       if (this.#stopped) return;
+      this.#gatheredBytes = 0;
       const before = copy.appliedLsn;
       try {
         await copy.applyUpTo(this.#committedLsn);

@@ -8,6 +8,8 @@ export interface PendingRecord {
   readonly lsn: number;
   readonly generation: number;
   readonly frame: Buffer;
+  /** Of the last one of a batch. */
+  onTaken?: (() => void) | undefined;
 }
 
 export class PendingRecords {
@@ -23,8 +25,10 @@ export class PendingRecords {
     this.#bytes += record.frame.length;
   }
 
-  /** Once a batch is in. */
-  keepBound(): void {
+  /** Once a batch is in. `onTaken` is told when `take` has handed over all of it. */
+  endBatch(onTaken?: () => void): void {
+    const last = this.#records.at(-1);
+    if (last !== undefined) last.onTaken ??= onTaken;
     if (this.#bytes > replicationLimits.pendingBytes) this.clear();
   }
 
@@ -41,7 +45,7 @@ export class PendingRecords {
       use(record);
       count += 1;
     }
-    this.#remove(count);
+    for (const { onTaken } of this.#remove(count)) onTaken?.();
   }
 
   /**
@@ -53,7 +57,9 @@ export class PendingRecords {
     this.#remove(next === -1 ? this.#records.length : next);
   }
 
-  #remove(count: number): void {
-    for (const { frame } of this.#records.splice(0, count)) this.#bytes -= frame.length;
+  #remove(count: number): readonly PendingRecord[] {
+    const removed = this.#records.splice(0, count);
+    for (const { frame } of removed) this.#bytes -= frame.length;
+    return removed;
   }
 }
