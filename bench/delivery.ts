@@ -3,9 +3,11 @@
  * two synced copies. Hub, both mailbox nodes and the load generator share the cores of this machine and its one disk,
  * so a second machine would only make these figures better.
  *
- * With --peer Dovecot is given the same right after, with its one copy on the same disk.
+ * With --peer Dovecot is given the same, with its one copy on the same disk. The two take several short turns: a
+ * shared machine changes its speed by a half within a minute.
  */
 
+import { availableParallelism } from 'node:os';
 import { startDovecot } from '../tests/support/dovecot.ts';
 import { DemoCluster, pause } from './demo-cluster.ts';
 import { Load } from './load.ts';
@@ -19,6 +21,7 @@ import {
   peakBytes,
   processorTimes,
   residentBytes,
+  stolenSeconds,
   THREAD_KINDS,
 } from './processes.ts';
 import { type Cell, MIB, milliseconds, oneDecimal, printTable, sizeName, twoDecimals, whole } from './table.ts';
@@ -57,6 +60,8 @@ const QUICK: readonly Setting[] = [
 const WARM_UP_MS = 1_500;
 /** A server that runs for months has long been compiled for what it does. */
 const PEER_WARM_UP_MS = 6_000;
+const PEER_TURNS = 5;
+const PEER_TURN_MS = 2_500;
 
 /** Our rate for one of Dovecot's. */
 const PEER_SETTINGS: readonly (Setting & { readonly target: number })[] = [
@@ -72,35 +77,65 @@ export async function benchDelivery(options: PartOptions): Promise<void> {
 }
 
 async function besideDovecot({ folder, isQuick }: PartOptions): Promise<void> {
-  const measureMs = isQuick ? 3_000 : 6_000;
   const cluster = await DemoCluster.start(folder, USERS, 'all');
   const dovecot = await startDovecot(folder);
   try {
     if (dovecot === undefined) throw new Error('Dovecot is not installed, or this is not root');
-    const recipients = cluster.description.users.map((user) => user.address);
-    const rateAt = async (place: Pick<LoadTask, 'address' | 'port'>, setting: Setting): Promise<number> => {
-      const { messageBytes, connections } = setting;
-      const task = { ...place, messageBytes, connections, recipients, warmUpMs: PEER_WARM_UP_MS, measureMs, rate: 0 };
-      const { acknowledged, failed, firstFailure, seconds } = await new Load(task).result();
-      if (failed > 0) process.stdout.write(`port ${place.port}: ${failed} failed, the first: ${firstFailure}\n`);
-      return acknowledged / seconds;
-    };
     const rows: Cell[][] = [];
     for (const setting of PEER_SETTINGS) {
-      const { activeHost } = await cluster.settled();
-      // Where the server's address leads.
-      const own = await rateAt({ address: cluster.addressOf(activeHost), port: cluster.port('lmtp') }, setting);
-      await cluster.settled();
-      const theirs = await rateAt({ address: '127.0.0.1', port: dovecot.lmtpPort }, setting);
+      const [stolenBefore, startMs] = [stolenSeconds(), performance.now()];
+      const turns = await takeTurns(cluster, dovecot.lmtpPort, setting, isQuick ? 1 : PEER_TURNS);
+      const stolen =
+        (stolenSeconds() - stolenBefore) / availableParallelism() / ((performance.now() - startMs) / 1_000);
+      const own = turns.reduce((sum, turn) => sum + turn.own, 0) / turns.length;
+      const theirs = turns.reduce((sum, turn) => sum + turn.theirs, 0) / turns.length;
+      const ratios = turns.map((turn) => turn.own / turn.theirs);
+      const spread = `${twoDecimals(Math.min(...ratios))} to ${twoDecimals(Math.max(...ratios))}`;
       const { messageBytes, connections, target } = setting;
-      rows.push([sizeName(messageBytes), connections, whole(own), whole(theirs), twoDecimals(own / theirs), target]);
+      const rates = [whole(own), whole(theirs), twoDecimals(own / theirs)];
+      rows.push([sizeName(messageBytes), connections, ...rates, target, spread, whole(100 * stolen)]);
     }
-    const head = ['message', 'connections', 'messages/s', "Dovecot's", 'ours / theirs', 'to reach'];
+    const head = [
+      'message',
+      'connections',
+      'messages/s',
+      "Dovecot's",
+      'ours / theirs',
+      'to reach',
+      'single turns',
+      'stolen %',
+    ];
     printTable('delivery: LMTP, ours on two synced copies, Dovecot on one', head, rows);
   } finally {
     await dovecot?.stop();
     await cluster.stop();
   }
+}
+
+/** Messages a second, of both in each turn. */
+async function takeTurns(
+  cluster: DemoCluster,
+  dovecotPort: number,
+  { messageBytes, connections }: Setting,
+  count: number,
+): Promise<{ own: number; theirs: number }[]> {
+  const recipients = cluster.description.users.map((user) => user.address);
+  const rateAt = async (place: Pick<LoadTask, 'address' | 'port'>, warmUpMs: number): Promise<number> => {
+    const task = { ...place, messageBytes, connections, recipients, warmUpMs, measureMs: PEER_TURN_MS, rate: 0 };
+    const { acknowledged, failed, firstFailure, seconds } = await new Load(task).result();
+    if (failed > 0) process.stdout.write(`port ${place.port}: ${failed} failed, the first: ${firstFailure}\n`);
+    return acknowledged / seconds;
+  };
+  const turns: { own: number; theirs: number }[] = [];
+  while (turns.length < count) {
+    const warmUpMs = turns.length === 0 ? PEER_WARM_UP_MS : WARM_UP_MS;
+    const { activeHost } = await cluster.settled();
+    // Where the server's address leads.
+    const own = await rateAt({ address: cluster.addressOf(activeHost), port: cluster.port('lmtp') }, warmUpMs);
+    await cluster.settled();
+    turns.push({ own, theirs: await rateAt({ address: '127.0.0.1', port: dovecotPort }, warmUpMs) });
+  }
+  return turns;
 }
 
 async function ours({ folder, isQuick }: PartOptions): Promise<void> {

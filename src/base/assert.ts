@@ -10,6 +10,11 @@ export function assert(condition: unknown, message: string): asserts condition {
   if (!condition) throw new AssertionError(message);
 }
 
+/** Its message is made only when it fails: this is asked for every number that is written. */
+export function assertUnsigned(value: number): void {
+  if (!Number.isSafeInteger(value) || value < 0) throw new AssertionError(`Not a safe unsigned integer: ${value}`);
+}
+
 /** The value, when the program's own logic says that it must be there. */
 export function present<T>(value: T | undefined | null, message: string): T {
   assert(value !== undefined && value !== null, message);

@@ -3,8 +3,11 @@
  * and strings with a varint length in front. The reader checks every length before it touches a byte, so a hostile or
  * damaged payload ends in a `Problem('Malformed')`, never in a crash or a huge allocation.
  */
-import { assert } from './assert.ts';
+import { assert, assertUnsigned } from './assert.ts';
 import { Problem } from './problem.ts';
+
+/** To copy so many characters by hand is quicker than two calls into Node. Their number takes one byte. */
+const SHORT_TEXT = 64;
 
 export class ByteWriter {
   #buffer: Buffer;
@@ -50,7 +53,7 @@ export class ByteWriter {
 
   /** A safe integer in eight bytes. */
   u64(value: number): this {
-    assert(Number.isSafeInteger(value) && value >= 0, `Not a safe unsigned integer: ${value}`);
+    assertUnsigned(value);
     const at = this.#room(8);
     this.#buffer.writeUInt32LE(value % 0x1_0000_0000, at);
     this.#buffer.writeUInt32LE(Math.floor(value / 0x1_0000_0000), at + 4);
@@ -58,7 +61,7 @@ export class ByteWriter {
   }
 
   varint(value: number): this {
-    assert(Number.isSafeInteger(value) && value >= 0, `Not a safe unsigned integer: ${value}`);
+    assertUnsigned(value);
     for (let rest = value; ; rest = Math.floor(rest / 0x80)) {
       const at = this.#room(1);
       this.#buffer[at] = rest < 0x80 ? rest : (rest % 0x80) + 0x80;
@@ -78,11 +81,27 @@ export class ByteWriter {
   }
 
   string(text: string): this {
+    if (text.length <= SHORT_TEXT && this.#ascii(text)) return this;
     const length = Buffer.byteLength(text);
     this.varint(length);
     const at = this.#room(length);
     this.#buffer.write(text, at, 'utf8');
     return this;
+  }
+
+  /** False: it is something else, and nothing was written. */
+  #ascii(text: string): boolean {
+    const at = this.#room(1 + text.length);
+    const buffer = this.#buffer;
+    let all = 0;
+    buffer[at] = text.length;
+    for (let index = 0; index < text.length; index++) {
+      const code = text.charCodeAt(index);
+      buffer[at + 1 + index] = code;
+      all |= code;
+    }
+    if (all >= 0x80) this.#length = at;
+    return all < 0x80;
   }
 
   /** What was written, as a view of the writer's own memory: the writer must not be used again. */

@@ -1,6 +1,6 @@
 /**
- * One connection of the TLS network, or of a local socket (local-sockets.ts). Frames of one turn of the event loop
- * leave together, in one TLS record and one system call. A large frame leaves in pieces: to encrypt 50 MB holds this
+ * One connection of the TLS network, or of a local socket (local-sockets.ts). Small frames of one turn of the event
+ * loop leave together, in one TLS record and one call. A large frame leaves in pieces: to encrypt 50 MB holds this
  * thread for as long as a hundred small questions take, so the next piece waits until the socket has taken the one
  * before and others have had their turn. Frames keep their order all the same.
  */
@@ -23,6 +23,8 @@ const SILENCE_LIMIT_MS = 4_000;
 const CLOSE_LIMIT_MS = 5_000;
 /** So much leaves in one turn. */
 const TURN_BYTES = 256 * 1024;
+/** Such a frame is worth its own system call. The other side works on it while this one makes the next. */
+const AT_ONCE_BYTES = 32 * 1024;
 
 /** Less is copied into one piece as quickly. */
 const LEAST_GATHERED_BYTES = 16 * 1024;
@@ -119,7 +121,8 @@ export class TlsChannel implements Channel {
     for (const part of parts) this.#outgoing.push(part);
     this.#queuedBytes += head.length + length;
     this.#toBeTaken.push({ endBytes: this.#queuedBytes, letGo: hold(parts), taken });
-    this.#planFlush();
+    if (length >= AT_ONCE_BYTES && this.#outgoing.length <= TURN_BYTES) this.#flush();
+    else this.#planFlush();
   }
 
   #planFlush(): void {

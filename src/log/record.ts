@@ -18,7 +18,7 @@
  * are lower. But where the end is must be told from a record that was torn, so each write there ends with a mark of 8
  * bytes, which the next record overwrites: a length of 0, then a checksum of what that record will chain to.
  */
-import { assert } from '../base/assert.ts';
+import { assert, assertUnsigned } from '../base/assert.ts';
 import { crc32 } from '../base/checksum.ts';
 import { MAX_PAYLOAD_BYTES } from './limits.ts';
 
@@ -56,7 +56,7 @@ export function frameBytes(payloadBytes: number): number {
 
 export function encodeRecord(fields: RecordFields, salt: number): Buffer {
   const { payload } = fields;
-  assert(payload.length <= MAX_PAYLOAD_BYTES, `Too long for a record: ${payload.length} bytes`);
+  assert(payload.length <= MAX_PAYLOAD_BYTES, 'A payload fits into a record');
   const length = RECORD_HEAD_BYTES + payload.length;
   // Not from the shared pool: a frame is kept for a while, and would keep the whole slab with what else is in it.
   const frame = Buffer.allocUnsafeSlow(padded(length));
@@ -127,7 +127,7 @@ function padded(length: number): number {
 }
 
 export function writeU64(bytes: Buffer, value: number, at: number): void {
-  assert(Number.isSafeInteger(value) && value >= 0, `Not a safe unsigned integer: ${value}`);
+  assertUnsigned(value);
   bytes.writeUInt32LE(value % 0x1_0000_0000, at);
   bytes.writeUInt32LE(Math.floor(value / 0x1_0000_0000), at + 4);
 }

@@ -10,6 +10,16 @@ const run = fc.tuple(
 );
 const anyBytes = fc.array(run).map((runs) => Buffer.concat(runs.map(([byte, length]) => Buffer.alloc(length, byte))));
 
+test('control bytes: any range of any bytes: has as many line feeds as a look at each byte finds', () => {
+  const property = fc.property(anyBytes, fc.nat(9), fc.nat(9), (some, from, cut) => {
+    const bytes = Buffer.concat([some, Buffer.alloc(600, 10), some]);
+    const range = bytes.subarray(from, bytes.length - cut);
+    const counted = new ControlBytes(bytes).countLineFeeds(from, bytes.length - cut);
+    assert.equal(counted, range.filter((byte) => byte === 10).length);
+  });
+  fc.assert(property, { seed: 1, numRuns: 500 });
+});
+
 test('control bytes: any bytes, from any place: found where a look at each byte finds them', () => {
   const property = fc.property(anyBytes, fc.nat(3), (whole, skipped) => {
     const bytes = whole.subarray(skipped);

@@ -7,6 +7,9 @@ const LF = 0x0a;
 const FIRST_PLAIN = 0x0e;
 const EACH_FIRST_PLAIN = 0x0e_0e_0e_0e;
 const EACH_HIGH_BIT = 0x80_80_80_80 | 0;
+const EACH_LOW_BITS = 0x7f_7f_7f_7f;
+const EACH_LF = 0x0a_0a_0a_0a;
+const EACH_ONE = 0x01_01_01_01;
 /** In a longer line `indexOf` is quicker. */
 const SHORT_LINE_BYTES = 160;
 
@@ -31,6 +34,25 @@ export class ControlBytes {
     }
     for (; at < end; at++) if (words.getUint8(at) < FIRST_PLAIN) return at;
     return end;
+  }
+
+  /** How many LF stand from `from` up to `end`. Twice as quick as to stop at each. */
+  countLineFeeds(from: number, end: number): number {
+    const words = this.#words;
+    let count = 0;
+    let at = from;
+    while (at + 4 <= end) {
+      // A count for each of the four places in a word. Their sum must fit into one byte.
+      let counts = 0;
+      for (const stop = Math.min(end - 3, at + 4 * 63); at < stop; at += 4) {
+        const others = words.getInt32(at, true) ^ EACH_LF;
+        // Only a byte that is 0 now has no high bit of its own, and gets none from the sum.
+        counts += (~(((others & EACH_LOW_BITS) + EACH_LOW_BITS) | others) & EACH_HIGH_BIT) >>> 7;
+      }
+      count += Math.imul(counts, EACH_ONE) >>> 24;
+    }
+    for (; at < end; at++) if (words.getUint8(at) === LF) count += 1;
+    return count;
   }
 
   /** As `indexOf(LF, from)`. */

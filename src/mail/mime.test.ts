@@ -357,7 +357,9 @@ test('structure: a message of many mebibytes: it has the same structure when oth
 
 test('mime: very short lines, or very many parts: a turn has a bounded number of them', async () => {
   const parts = `Content-Type: multipart/mixed; boundary=b\r\n\r\n${'--b\r\n\r\n'.repeat(5_000)}--b--\r\n`;
-  for (const text of [`\r\n${'.\r\n'.repeat(330_000)}`, parts]) {
+  // Without dashes they are counted, and not looked at.
+  const lines = `Content-Type: multipart/mixed; boundary=b\r\n\r\n${'--\n'.repeat(330_000)}`;
+  for (const text of [lines, parts]) {
     let turns = 0;
     const structure = await parseMessageInTurns(Buffer.from(text), async () => {
       turns += 1;
@@ -365,6 +367,25 @@ test('mime: very short lines, or very many parts: a turn has a bounded number of
     assert.ok(text.length < BYTES_A_TURN && turns >= 20, `${turns} turns for others`);
     assert.equal(structure.root.bodyEnd, text.length);
   }
+});
+
+test('mime: long bodies with dashes anywhere, in windows of any size: each part has the lines and bytes that it was given', async () => {
+  const line = fc.oneof(
+    fc.constantFrom('', '-', '--', '--c', 'a --b'),
+    fc.nat(700).map((length) => 'x'.repeat(length)),
+  );
+  const bodies = fc.array(fc.array(line, { minLength: 1, maxLength: 40, size: 'max' }), { minLength: 1, maxLength: 4 });
+  const property = fc.asyncProperty(bodies, fc.integer({ min: 1, max: 6_000 }), async (all, windowBytes) => {
+    const texts = all.map((lines) => `first\r\n${lines.join('\r\n')}`);
+    const parts = texts.map((text) => `--b\r\n\r\n${text}\r\n`).join('');
+    const message = Buffer.from(`Content-Type: multipart/mixed; boundary=b\r\n\r\n${parts}--b--\r\n`);
+    const { root } = await parseMessageInTurns(message, () => Promise.resolve(), windowBytes);
+    assert.deepEqual(
+      root.children.map(({ lines, sizeBytes }) => [lines, sizeBytes]),
+      all.map((lines, index) => [lines.length, texts[index]?.length]),
+    );
+  });
+  await fc.assert(property, { seed: 1, numRuns: 300 });
 });
 
 /** As a file gives them: in the memory that was offered, so that nothing of an earlier window is left. */

@@ -123,6 +123,9 @@ interface Delimiter {
 const LF = 0x0a;
 const CR = 0x0d;
 const DASH = 0x2d;
+const TWO_DASHES = Buffer.from('--');
+/** A body is leapt over up to its next dashes. That costs three calls, so between two leaps so much goes line by line. */
+const NO_LEAP_BYTES = 512;
 /** As much work as BYTES_A_TURN of usual lines. */
 const LINES_A_TURN = 16_384;
 const PARTS_A_TURN = 128;
@@ -205,7 +208,17 @@ class StructureScanner {
     const inMultipart = !this.#boundaries.isEmpty;
     const stop = this.#lastLineStart - start;
     let index = this.#position - start;
+    let nextLeap = inHeader ? stop : index + NO_LEAP_BYTES;
     while (index < stop && this.#lineFeeds < lastLine) {
+      if (index >= nextLeap) {
+        const lineStart = lineWithDashes(
+          bytes.subarray(index, Math.min(stop - 1, index + this.#windowBytes)),
+          inMultipart,
+        );
+        this.#lineFeeds += controls.countLineFeeds(index, index + lineStart);
+        index += lineStart;
+        nextLeap = index + NO_LEAP_BYTES;
+      }
       const first = bytes[index];
       if (inHeader && (first === LF || (first === CR && bytes[index + 1] === LF))) {
         this.#position = start + index + (first === LF ? 1 : 2);
@@ -345,6 +358,12 @@ class StructureScanner {
     part.lines = this.#lineFeeds - frame.lineFeedsBeforeBody - (part.bodyEnd < lineStart ? 1 : 0);
     if (part.type === 'multipart' && part.children.length === 0) part.children.push(impliedChild(part));
   }
+}
+
+/** Where the first line of `lines` begins that may be a delimiter; their last one if none may. */
+function lineWithDashes(lines: Buffer, inMultipart: boolean): number {
+  const dashes = inMultipart ? lines.indexOf(TWO_DASHES) : -1;
+  return lines.lastIndexOf(LF, dashes) + 1;
 }
 
 /** RFC 2046 5.1.1: a boundary does not end in a blank, whatever its parameter says. */

@@ -41,6 +41,8 @@ type BodyRow = readonly [
 
 const BODY = `id, pack, position, size_bytes, crc32, ${NEXT_BODY}`;
 
+const NONE_COUNTED = { count: 0, lastId: 0 };
+
 export class SearchIndexer {
   readonly #options: IndexerOptions;
   readonly #bodiesBehind: StatementSync;
@@ -53,6 +55,8 @@ export class SearchIndexer {
   /** Where the sweep under way goes on; undefined between two. */
   #sweptTo: number | undefined = 0;
   #isSwept = false;
+  /** As far as they were counted. */
+  #waiting = NONE_COUNTED;
 
   constructor(options: IndexerOptions) {
     this.#options = options;
@@ -64,7 +68,7 @@ export class SearchIndexer {
     this.#bodiesBehind = prepare(`SELECT ${BODY} FROM body WHERE id > ? ORDER BY id LIMIT ?`);
     this.#body = prepare(`SELECT ${BODY} FROM body WHERE id = ?`);
     this.#checksums = prepare('SELECT id, crc32 FROM body WHERE id > ? ORDER BY id LIMIT ?');
-    this.#backlog = prepare('SELECT count(*) FROM body WHERE id > ?');
+    this.#backlog = prepare('SELECT count(*), max(id) FROM body WHERE id > ?');
     this.#folder = prepare(
       'SELECT f.uid_next, min(m.body), max(m.body) FROM folder f LEFT JOIN message m ON m.folder = f.id WHERE f.id = ?',
     );
@@ -94,10 +98,17 @@ export class SearchIndexer {
     this.#sweptTo ??= 0;
   }
 
-  /** Bodies that are committed and not in the index. */
+  /**
+   * Bodies that are committed and not in the index. Each is counted once: to count all of them every time would be more
+   * work than the index has time for. So one that is deleted while it waits still counts, until the index is past it.
+   */
   backlog(): number {
-    const row: unknown = this.#backlog.get(this.#options.index.lastBodyId);
-    return (row as readonly [number])[0];
+    const { lastBodyId } = this.#options.index;
+    if (this.#waiting.lastId <= lastBodyId) this.#waiting = { count: 0, lastId: lastBodyId };
+    const row: unknown = this.#backlog.get(this.#waiting.lastId);
+    const [count, lastId] = row as readonly [number, number | null];
+    this.#waiting = { count: this.#waiting.count + count, lastId: lastId ?? this.#waiting.lastId };
+    return this.#waiting.count;
   }
 
   databaseLsn(): number {
@@ -164,6 +175,7 @@ export class SearchIndexer {
       ...oneBatch(this.#bodiesBehind.all(index.lastBodyId, INDEX_BATCH_MESSAGES + 1)),
       tally: readTally(this.#options.reader),
     }));
+    this.#waiting = isAll ? NONE_COUNTED : { ...this.#waiting, count: Math.max(0, this.#waiting.count - rows.length) };
     if (rows.length === 0 && tally.appliedLsn === index.indexedLsn) return false;
     index.change(() => {
       for (const row of rows) this.#add(row);

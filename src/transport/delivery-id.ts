@@ -22,6 +22,9 @@ export interface Sending {
   readonly bytes: Uint8Array;
 }
 
+/** The time in an id counts in such steps, and begins anew after 13 years. */
+const ID_STEP_MS = 100;
+
 export class DeliveryIds {
   readonly #clock: Clock;
   readonly #random: Random;
@@ -41,7 +44,7 @@ export class DeliveryIds {
     const earlier = keys.map((key) => this.#unanswered.get(key)?.deliveryId);
     const [first] = earlier;
     if (first === undefined || !earlier.every((id) => id?.equals(first) === true))
-      return { deliveryId: this.#random.bytes(deliveryLimits.idBytes), isRetry: false };
+      return { deliveryId: this.#newId(), isRetry: false };
     for (const key of keys) this.#unanswered.delete(key);
     return { deliveryId: first, isRetry: true };
   }
@@ -53,6 +56,16 @@ export class DeliveryIds {
       this.#unanswered.set(key, { deliveryId, sinceMs: this.#clock.monotonicMs() });
     }
     this.#forget();
+  }
+
+  /**
+   * It begins with the time, so that it lands beside the last ones in a store's table of ids. Otherwise each message
+   * would read and write a page of its own there. The other 12 bytes are enough to tell all from each other.
+   */
+  #newId(): Buffer {
+    const id = this.#random.bytes(deliveryLimits.idBytes);
+    id.writeUInt32BE(Math.floor(this.#clock.wallMs() / ID_STEP_MS) >>> 0);
+    return id;
   }
 
   #forget(): void {

@@ -1,5 +1,4 @@
 import assert from 'node:assert/strict';
-import { PassThrough, Readable } from 'node:stream';
 import { test } from 'node:test';
 import { setImmediate } from 'node:timers/promises';
 import { testNamelessFile } from '../base/nameless-file.port-suite.ts';
@@ -13,24 +12,24 @@ import { ReceivingMemory } from './receiving-memory.ts';
 const MINUTE_MS = 60_000;
 
 class Line {
-  readonly stream = new PassThrough();
   readonly reader: MessageReader;
   kind = 'coming';
 
   constructor(memory: ReceivingMemory, clock: ManualClock) {
     this.reader = new MessageReader({ limits: receptionLimits, memory, openFile: openMemoryFile, clock });
-    void this.reader.read(this.stream).then((message) => {
+    void this.reader.read().then((message) => {
       this.kind = message.kind;
     });
   }
 
   async send(bytes: number): Promise<void> {
-    this.stream.write('x'.repeat(bytes));
+    await this.reader.add(Buffer.alloc(bytes, 'x'));
     await setImmediate();
   }
 
   async end(): Promise<void> {
-    this.stream.end('\r\n');
+    void this.reader.add(Buffer.from('\r\n'));
+    this.reader.finish();
     await setImmediate();
   }
 }
@@ -139,17 +138,16 @@ test('a long message for whose file there is no room: 452 at its end, and nothin
   const { memory, clock } = world();
   const full = new Problem('DiskFull', 'Cannot keep it: the disk is full.', { temporary: true });
   const reader = new MessageReader({ limits: receptionLimits, memory, openFile: () => Promise.reject(full), clock });
-  const stream = new PassThrough();
-  const read = reader.read(stream);
-  for (let part = 0; part < 4; part++) stream.write('x'.repeat(1_000_000));
-  stream.end('\r\n');
+  const read = reader.read();
+  for (let part = 0; part < 4; part++) await reader.add(Buffer.alloc(1_000_000, 'x'));
+  reader.finish();
   assert.deepEqual(await read, { kind: 'no-memory' });
   assert.deepEqual([memory.bytes, memory.inMemoryBytes], [0, 0]);
 });
 
 testNamelessFile('files without a name in memory', openMemoryFile);
 
-/** All of it waits in the stream. So its end is told right behind the last chunk, whether it is paused or not. */
+/** Its end is told right behind the last chunk, whether that is in its file or not. */
 async function readBuffered(chunks: readonly Buffer[], { maxInMemoryBytes = 2 ** 30, failingAppend = 0 }) {
   let appends = 0;
   const openFile = async () => {
@@ -164,9 +162,14 @@ async function readBuffered(chunks: readonly Buffer[], { maxInMemoryBytes = 2 **
   };
   const clock = new ManualClock();
   const memory = new ReceivingMemory(clock, { ...receptionLimits, maxInMemoryBytes });
-  const stream = new Readable({ objectMode: true, read: () => undefined });
-  for (const chunk of [...chunks.map((each) => Buffer.from(each)), null]) stream.push(chunk);
-  const read = new MessageReader({ limits: receptionLimits, memory, openFile, clock }).read(stream);
+  const reader = new MessageReader({ limits: receptionLimits, memory, openFile, clock });
+  const read = reader.read();
+  let storing: Promise<void> | undefined;
+  for (const chunk of chunks) {
+    await storing;
+    storing = reader.add(Buffer.from(chunk));
+  }
+  reader.finish();
   for (let turn = 0; turn < 20; turn++) await setImmediate().then(() => clock.advance(1));
   return read;
 }

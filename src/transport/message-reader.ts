@@ -7,7 +7,6 @@
  * for each piece and not the whole. Silence ends the connection (idleTimeoutMs); the least pace is
  * for clients that send a byte now and then.
  */
-import type { Readable } from 'node:stream';
 import type { Cancel, Clock } from '../base/clock.ts';
 import type { OpenNamelessFile } from '../base/nameless-file.ts';
 import { isProblem } from '../base/problem.ts';
@@ -59,7 +58,6 @@ export class MessageReader implements SlowMessage {
   #heldBytes = 0;
   /** A message of a file is being delivered, and others wait for that. */
   #leaveTurn: (() => void) | undefined;
-  /** A paused stream still tells its end when it has given out its last chunk. */
   #storing: Promise<void> | undefined;
   #noMemory = false;
   #isOver = false;
@@ -70,23 +68,32 @@ export class MessageReader implements SlowMessage {
     this.#received = new ReceivedBytes(options.openFile);
   }
 
-  /** Call `release` when the message is not needed any more. */
-  read(stream: Readable): Promise<ReadMessage> {
-    const { limits, memory } = this.#options;
-    const result = Promise.withResolvers<ReadMessage>();
-    this.#result = result;
-    memory.begin(this);
+  /** Begins. Call `release` when the message is not needed any more. */
+  read(): Promise<ReadMessage> {
+    this.#result = Promise.withResolvers<ReadMessage>();
+    this.#options.memory.begin(this);
     this.#watchPace();
-    stream.on('data', (chunk: Buffer) => {
-      if (this.#isOver) return;
-      this.#onChunk(chunk);
-      if (this.#isToBeStored()) this.#storing = this.#store(stream);
-      if (this.#scanner.sizeBytes > limits.maxMessageBytes + limits.maxExcessBytes) this.#end({ kind: 'endless' });
-    });
-    stream.on('end', () => !this.#isOver && this.#end(this.#whole()));
-    stream.on('error', () => this.#end({ kind: 'gone' }));
-    stream.on('close', () => this.#end({ kind: 'gone' }));
-    return result.promise;
+    return this.#result.promise;
+  }
+
+  /** The chunk is nobody else's from now on. With a promise, nothing more is added until it resolves; it never rejects. */
+  add(chunk: Buffer): Promise<void> | undefined {
+    if (this.#isOver || chunk.length === 0) return undefined;
+    const { limits } = this.#options;
+    this.#onChunk(chunk);
+    this.#storing = this.#isToBeStored() ? this.#store() : undefined;
+    if (this.#scanner.sizeBytes > limits.maxMessageBytes + limits.maxExcessBytes) this.#end({ kind: 'endless' });
+    return this.#storing;
+  }
+
+  /** That was all. It need not wait for the last chunk's promise. */
+  finish(): void {
+    if (!this.#isOver) this.#end(this.#whole());
+  }
+
+  /** The client is gone. */
+  abandon(): void {
+    this.#end({ kind: 'gone' });
   }
 
   release(): void {
@@ -139,17 +146,13 @@ export class MessageReader implements SlowMessage {
     return inMemoryBytes > (isInFile ? STORED_AT_ONCE_BYTES : BYTES_A_TURN);
   }
 
-  /** Nothing more is read from the client meanwhile. */
-  async #store(stream: Readable): Promise<void> {
-    stream.pause();
+  async #store(): Promise<void> {
     try {
       await this.#putAway();
     } catch (error) {
       if (!isProblem(error)) this.#result?.reject(error);
       this.#noMemory = true;
       this.release();
-    } finally {
-      stream.resume();
     }
   }
 

@@ -174,7 +174,8 @@ export class SmtpListener extends SMTPServer implements SessionHost {
   async stop(): Promise<void> {
     const closed = new Promise<void>((resolve) => this.close(resolve));
     for (const connection of this.connections) {
-      if (connection._dataStream === false) connection.send(replies.closing.code, replies.closing.text);
+      if (connection instanceof SmtpSession && !connection.isInMessage)
+        connection.send(replies.closing.code, replies.closing.text);
     }
     await closed;
     for (const socket of this.#sockets) socket.destroy();

@@ -15,7 +15,7 @@ import { discard } from '../base/discard.ts';
 import type { Logger } from '../base/logger.ts';
 import type { OpenNamelessFile } from '../base/nameless-file.ts';
 import { messageOf } from '../base/problem.ts';
-import { READ_BYTES_A_TURN, type SharedReading } from '../base/shared-reading.ts';
+import { READ_BYTES_A_TURN } from '../base/shared-reading.ts';
 import type { Verdict } from './acceptance.ts';
 import { DotDecoder } from './dot-decoder.ts';
 import type { ReceptionLimits } from './limits.ts';
@@ -69,7 +69,6 @@ export interface SessionHost {
 }
 
 type Parser = Exclude<SMTPConnection['_parser'], false>;
-type DataStream = ReturnType<Parser['startDataMode']>;
 
 /** After a chunk with more lines that begin with a dot, others have their turn. */
 const DOTS_A_TURN = 500;
@@ -91,9 +90,30 @@ export class SmtpSession extends SMTPConnection {
   /** Corked: what it was told waits for the end of this turn. */
   #corked: SMTPConnection['_socket'] | undefined;
 
+  /** From DATA to its answer. */
+  #reader: MessageReader | undefined;
+  /** Once the message is whole: goes on with what the client has sent behind it. */
+  #readOn: (() => void) | undefined;
+
   constructor(host: SessionHost & SMTPServer, ...rest: SocketAndOptions) {
     super(host, ...rest);
     this.#host = host;
+  }
+
+  /** A message comes, or waits for its answer. */
+  get isInMessage(): boolean {
+    return this.#reader !== undefined;
+  }
+
+  override _onClose(): void {
+    this.#reader?.abandon();
+    super._onClose();
+  }
+
+  /** A client that waits for us is not idle. */
+  override _onTimeout(): void {
+    if (this.#readOn === undefined || this._closing) super._onTimeout();
+    else this._armTimeout();
   }
 
   override send(code: number, data?: string | string[] | null, context?: string | false): void {
@@ -191,10 +211,10 @@ export class SmtpSession extends SMTPConnection {
       return callback();
     }
     if (this._parser === false) return callback();
-    const stream = this._parser.startDataMode(this.#host.limits.maxMessageBytes);
-    this._dataStream = stream;
-    decodeInto(stream, this._parser, this.#host.memory.reading);
-    this.#receive(stream).catch((error: unknown) => {
+    const reader = new MessageReader(this.#host);
+    this.#reader = reader;
+    this.#decodeInto(reader, this._parser);
+    this.#receive(reader).catch((error: unknown) => {
       this.#host.eventLog.error({ error: messageOf(error) }, 'reception: internal error');
       this._socket.destroy();
     });
@@ -202,10 +222,35 @@ export class SmtpSession extends SMTPConnection {
     callback();
   }
 
-  async #receive(stream: DataStream): Promise<void> {
-    const reader = new MessageReader(this.#host);
+  /** For one message, in place of the library's own way (dot-decoder.ts says why) and its stream. */
+  #decodeInto(reader: MessageReader, parser: Parser): void {
+    const { reading } = this.#host.memory;
+    const decoder = new DotDecoder();
+    let sizeBytes = 0;
+    parser._dataMode = true;
+    parser._feedDataStream = (chunk, done) => {
+      const { length } = chunk;
+      sizeBytes += length;
+      const { content, rest, dots } = decoder.decode(chunk);
+      const storing = reader.add(content);
+      if (rest !== undefined) {
+        parser._dataMode = false;
+        this.#readOn = () => parser._write(rest, 'binary', done);
+        return reader.finish();
+      }
+      const goOn = (): void => {
+        if (dots > DOTS_A_TURN) reading.spend(READ_BYTES_A_TURN, done);
+        else if (sizeBytes > SHORT_MESSAGE_BYTES) reading.spend(length, done);
+        else done();
+      };
+      if (storing === undefined) goOn();
+      else void storing.then(goOn);
+    };
+  }
+
+  async #receive(reader: MessageReader): Promise<void> {
     try {
-      await this.#onMessage(await reader.read(stream));
+      await this.#onMessage(await reader.read());
     } finally {
       reader.release();
     }
@@ -242,13 +287,15 @@ export class SmtpSession extends SMTPConnection {
       this._socket.destroy();
       return;
     }
-    this._dataStream = false;
+    const readOn = this.#readOn;
+    this.#reader = undefined;
+    this.#readOn = undefined;
     for (const reply of this.#host.isLmtp ? verdict.replies : [combine(verdict.replies)]) this.#say(reply);
     this.#commands = 0;
     this._transactionCounter++;
     this._unrecognizedCommands = 0;
     this._resetSession();
-    this._parser.continue();
+    readOn?.();
   }
 
   #say(reply: Reply): void {
@@ -264,29 +311,9 @@ export class SmtpSession extends SMTPConnection {
 
   /** One for each recipient where the client waits for as many (RFC 2033 4.2). */
   #endForAll(reply: Reply): void {
-    this._dataStream = false;
     if (this.#host.isLmtp) for (const each of this.#forAll(reply).slice(1)) this.#say(each);
     this.#end(reply);
   }
-}
-
-/** For one message, in place of the library's own way (dot-decoder.ts says why). */
-function decodeInto(stream: DataStream, parser: Parser, reading: SharedReading): void {
-  const decoder = new DotDecoder();
-  let sizeBytes = 0;
-  parser._feedDataStream = (chunk, done) => {
-    const { length } = chunk;
-    sizeBytes += length;
-    const { content, rest, dots } = decoder.decode(chunk);
-    if (rest !== undefined) return parser._endDataMode(content, rest, done);
-    const goOn = (): void => {
-      if (dots > DOTS_A_TURN) reading.spend(READ_BYTES_A_TURN, done);
-      else if (sizeBytes > SHORT_MESSAGE_BYTES) reading.spend(length, done);
-      else done();
-    };
-    if (stream.writable) stream.write(content, goOn);
-    else goOn();
-  };
 }
 
 /** One reply for several recipients. Either all have the message, or the hub answers for it, or nobody has it. */

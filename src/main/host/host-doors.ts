@@ -11,6 +11,9 @@ import type { DoorProcess } from './host-conditions.ts';
 import { CLUSTER_NEWS, HOSTS_CHANGED, LISTEN_AT } from './lifeline.ts';
 import { RoleProcess } from './role-process.ts';
 
+/** With less room V8 moves what each waiting message has, twice: a seventh of a busy hub's work. */
+const HUB_YOUNG_MIB = 8;
+
 /** A copy that takes longer to open keeps nobody out: the other node's may serve. */
 const COPIES_LIMIT_MS = 5_000;
 const COPIES_POLL_MS = 50;
@@ -40,6 +43,7 @@ export class HostDoors {
         role,
         process: new RoleProcess({
           name: role,
+          youngMib: role === 'hub' ? HUB_YOUNG_MIB : undefined,
           args: () => [role, '--data', dataFolder],
           clock,
           logger,

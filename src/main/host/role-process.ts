@@ -14,7 +14,8 @@ import { ASK_REPORT, type RoleReport } from './lifeline.ts';
  * Short-lived objects are collected early: a host runs several processes. But V8 does not go through all of the heap
  * before it has 32 MiB, or 64 with its buffers. It would do so three times a second while mail of 50 KB comes in.
  */
-const SMALL_HEAP: readonly string[] = ['--max-semi-space-size=2', '--initial-old-space-size=32', '--v8-pool-size=1'];
+const SMALL_HEAP: readonly string[] = ['--initial-old-space-size=32', '--v8-pool-size=1'];
+const YOUNG_MIB = 2;
 /**
  * glibc: two arenas instead of one for each thread, and thresholds that stay what they are, so that freed memory goes
  * back. Above the second one each allocation is new memory, whose first use costs far more than to copy the bytes
@@ -35,6 +36,8 @@ export interface RoleProcessOptions {
   readonly name: string;
   /** Arguments of main.ts; asked before every start. */
   readonly args: () => readonly string[];
+  /** So much of new objects V8 lets gather before it collects them, where the usual is too little. */
+  readonly youngMib?: number | undefined;
   readonly clock: Clock;
   readonly logger: Logger;
   readonly onStarted: (child: ChildProcess) => void;
@@ -57,12 +60,12 @@ export class RoleProcess {
   }
 
   start(): void {
-    const { name, clock, logger } = this.#options;
+    const { name, clock, logger, youngMib = YOUNG_MIB } = this.#options;
     const startedMs = clock.monotonicMs();
     const main = new URL('../../main.ts', import.meta.url);
     const child = fork(main, this.#options.args(), {
       serialization: 'advanced',
-      execArgv: [...SMALL_HEAP],
+      execArgv: [`--max-semi-space-size=${youngMib}`, ...SMALL_HEAP],
       env: { ...process.env, ...SMALL_MALLOC },
       stdio: ['ignore', 'inherit', 'inherit', 'ipc'],
     });
