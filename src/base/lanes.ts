@@ -9,6 +9,7 @@
  * A frame of the carrier: kind u8 · lane u32 · for `data` the frame, for `close` why, for `credit` how many bytes u32.
  * The side that opened the carrier opens lanes, and numbers them.
  */
+import { hold } from './discard.ts';
 import { DrainWaiters } from './drain-waiters.ts';
 import { type Channel, type Frame, frameLength, frameParts } from './network.ts';
 
@@ -136,7 +137,11 @@ class Lane implements Channel {
   readonly remoteHost: string;
   readonly remoteKey?: string;
   readonly #parts: LaneParts;
-  readonly #outgoing: { readonly frame: Frame; readonly taken: (() => void) | undefined }[] = [];
+  readonly #outgoing: {
+    readonly frame: Frame;
+    readonly letGo: () => void;
+    readonly taken: (() => void) | undefined;
+  }[] = [];
   #outgoingBytes = 0;
   /** Sent, and not known to be taken. */
   #underWayBytes = 0;
@@ -167,7 +172,7 @@ class Lane implements Channel {
 
   send(frame: Frame, taken?: () => void): void {
     if (this.#over !== undefined) return;
-    this.#outgoing.push({ frame, taken });
+    this.#outgoing.push({ frame, letGo: hold(frameParts(frame)), taken });
     this.#outgoingBytes += frameLength(frame);
     const isShort = this.#outgoing.length === 1 && this.#outgoingBytes <= laneLimits.shortFrameBytes;
     if (isShort && this.#underWayBytes < laneLimits.creditBytes) this.sendOne();
@@ -181,6 +186,7 @@ class Lane implements Channel {
     if (next !== undefined) {
       const length = frameLength(next.frame);
       this.#parts.carrier.send([headOf(KIND.data, this.number), ...frameParts(next.frame)], next.taken);
+      next.letGo();
       this.#outgoingBytes -= length;
       this.#underWayBytes += length;
     }

@@ -10,10 +10,14 @@ import { setFlagsFromString } from 'node:v8';
 const FIRST_V8 = 14;
 const FLAGS = ['--external-memory-accounted-in-global-limit', '--external-memory-max-growing-factor=1.5'];
 
+/** By itself V8 lets a heap grow to four times what is alive, where the machine has much memory: 135 MB of a copy. */
+const HEAP_GROWTH = '--heap-growing-percent=150';
+
 /** To be called early, once. */
 export function tuneGarbageCollection(): void {
   // The room that this process was started with is for its main thread. Each further thread would take as much.
   setFlagsFromString('--initial-old-space-size=0');
+  setFlagsFromString(HEAP_GROWTH);
   if (Number.parseInt(process.versions.v8, 10) < FIRST_V8) return;
   for (const flag of FLAGS) setFlagsFromString(flag);
 }

@@ -16,7 +16,7 @@ import type { PackWriterSettings, RunToWrite, RunWritten } from './pack-writer-t
 import { StagingRing } from './staging-ring.ts';
 
 /** Who has more for it than this waits for the disk. */
-const STAGING_BYTES = 8 * 1024 * 1024;
+const STAGING_BYTES = 4 * 1024 * 1024;
 const WRITER_HEAP = { maxYoungGenerationSizeMb: 1, maxOldGenerationSizeMb: 32 };
 /** For one run. Then the disk counts as failed. */
 const WAIT_LIMIT_MS = 60_000;

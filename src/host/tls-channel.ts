@@ -21,7 +21,7 @@ const HEARTBEAT_INTERVAL_MS = 1_000;
 const SILENCE_LIMIT_MS = 4_000;
 /** For what was sent before the close, and for the other side to close as well. */
 const CLOSE_LIMIT_MS = 5_000;
-/** So much leaves in one turn. */
+/** So much leaves in one turn, and so much is read. */
 const TURN_BYTES = 256 * 1024;
 /** Such a frame is worth its own system call. The other side works on it while this one makes the next. */
 const AT_ONCE_BYTES = 32 * 1024;
@@ -72,6 +72,8 @@ export class TlsChannel implements Channel {
   #sentSinceHeartbeat = false;
   #heardAt = performance.now();
   #paused = false;
+  /** In this turn. */
+  #readBytes = 0;
   readonly #drainWaiters = new DrainWaiters();
   readonly #heartbeat: NodeJS.Timeout;
 
@@ -95,6 +97,7 @@ export class TlsChannel implements Channel {
     if (decoder instanceof LentFrames) decoder.onFilled(() => this.#onBytes());
     else
       socket.on('data', (chunk: Buffer) => {
+        this.#countRead(chunk.length);
         decoder.push(chunk);
         this.#onBytes();
       });
@@ -232,6 +235,19 @@ export class TlsChannel implements Channel {
 
   giveBack(frame: Uint8Array): void {
     this.#decoder.giveBack(frame);
+  }
+
+  /** Node would read 2 MiB in one turn, and a short answer needs several turns. */
+  #countRead(bytes: number): void {
+    if (bytes < LEAST_GATHERED_BYTES) return;
+    if (this.#readBytes === 0) setImmediate(() => this.#readOn());
+    this.#readBytes += bytes;
+    if (this.#readBytes >= TURN_BYTES) this.#socket.pause();
+  }
+
+  #readOn(): void {
+    if (this.#readBytes >= TURN_BYTES && !this.#paused) this.#socket.resume();
+    this.#readBytes = 0;
   }
 
   #onBytes(): void {

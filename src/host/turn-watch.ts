@@ -1,10 +1,12 @@
 /**
  * How long the turns of this process are. One thread serves everybody, so whoever asks while a turn lasts waits for its
- * end. The last minutes are told: a slow start is forgotten, and a bad moment is still there when somebody looks.
+ * end. The last minutes are told, so that a bad moment is still there when somebody looks.
  */
 import { monitorEventLoopDelay } from 'node:perf_hooks';
 import type { TurnTimes } from '../base/turns.ts';
 
+/** Then its start is forgotten: it has loaded its code, beside all other processes of its host. */
+const START_MS = 2_000;
 const PERIOD_MS = 5 * 60_000;
 /** What is told stays the same for so long: nobody wants news of it ten times a second. */
 const TOLD_AGAIN_MS = 10_000;
@@ -20,6 +22,7 @@ export class TurnWatch {
     this.#turns.enable();
     // The first measurement begins now and has the rest before the next turn in it.
     setImmediate(() => this.#turns.reset());
+    setTimeout(() => this.#turns.reset(), START_MS).unref();
     setInterval(() => this.#nextPeriod(), PERIOD_MS).unref();
     setInterval(() => {
       this.#told = undefined;

@@ -16,8 +16,8 @@ import type { FromSearchReader, SearchReaderSettings, ToSearchReader } from './s
 export const searchReaderLimits = {
   /** For one message. */
   answerMs: 30_000,
-  /** Without a question. */
-  idleMs: 10_000,
+  /** Without a question. It keeps up to 50 MB of the last message's texts until then. */
+  idleMs: 1_000,
 };
 
 /** Messages live outside of V8's heap, and their texts inside. */
