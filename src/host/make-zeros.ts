@@ -1,11 +1,15 @@
 /**
  * A file of zeros for the log, made on libuv's pool beside the log's writer: a few are made ahead, so nobody waits for
- * one while the pool is held up by something else.
+ * one while the pool is held up by something else. Only what waits for the disk goes there. Each way there and back
+ * wakes two threads, and a flood of mail needs a hundred files a second.
  */
-import { constants, open, rm } from 'node:fs/promises';
+import { closeSync, constants, fsync, open, openSync, write } from 'node:fs';
+import { rm } from 'node:fs/promises';
 import { dirname } from 'node:path';
+import { promisify } from 'node:util';
 import { alignedMemory, DIRECT, refusesDirect } from './direct-file.ts';
-import { syncFolderOnPool } from './folders.ts';
+
+const [openOnPool, writeOnPool, fsyncOnPool] = [promisify(open), promisify(write), promisify(fsync)];
 
 const ZEROS_BYTES = 1024 * 1024;
 const ZEROS = new Uint8Array(alignedMemory(ZEROS_BYTES), 0, ZEROS_BYTES);
@@ -18,7 +22,8 @@ export async function makeZeros(path: string, sizeBytes: number): Promise<void> 
       if (!refusesDirect(error)) throw error;
       return writeZeros(path, sizeBytes, ANEW);
     });
-    await syncFolderOnPool(dirname(path));
+    const folder = openSync(dirname(path), 'r');
+    await fsyncOnPool(folder).finally(() => closeSync(folder));
   } catch (error) {
     await rm(path, { force: true });
     throw error;
@@ -26,13 +31,13 @@ export async function makeZeros(path: string, sizeBytes: number): Promise<void> 
 }
 
 async function writeZeros(path: string, sizeBytes: number, flags: number): Promise<void> {
-  const file = await open(path, flags);
+  const file = await openOnPool(path, flags);
   try {
     for (let at = 0; at < sizeBytes; ) {
-      at += (await file.write(ZEROS, 0, Math.min(ZEROS_BYTES, sizeBytes - at), at)).bytesWritten;
+      at += (await writeOnPool(file, ZEROS, 0, Math.min(ZEROS_BYTES, sizeBytes - at), at)).bytesWritten;
     }
-    await file.sync();
+    await fsyncOnPool(file);
   } finally {
-    await file.close();
+    closeSync(file);
   }
 }

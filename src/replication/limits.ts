@@ -57,8 +57,8 @@ export const replicationLimits = {
   progressPaceMs: 50,
   /** So much is replayed without that pause: the window would be full before its end. */
   replayAtOnceBytes: 1024 * 1024,
-  /** A step of replay before other work gets its turn. */
-  replaySliceMs: 8,
+  /** A step of replay before other work gets its turn. The next records wait for it, and with them every commit. */
+  replaySliceMs: 0.25,
   /** Bytes of a file that are fetched at once while seeding. */
   seedChunkBytes: 1024 * 1024,
   /** Bytes of a file that are compared at once while seeding: a whole number of blocks. */

@@ -18,14 +18,14 @@ test('rest: little while others leave a processor, long on a busy machine, by wh
   const restAfter = machineOf(2);
   assert.equal(restAfter({ idleMs: 1_200 }), 0.5);
   assert.equal(restAfter({ passedMs: 100 }), 0.5, 'it has looked just now');
-  assert.equal(restAfter({}), 40);
-  assert.equal(Math.round(restAfter({ idleMs: 690 })), 10);
+  assert.equal(restAfter({}), 100);
+  assert.equal(Math.round(restAfter({ idleMs: 740 })), 25);
 });
 
 test('rest: its own work: does not make the machine busy, and the gaps of a busy one are not for it', () => {
   const restAfter = machineOf(2);
   assert.equal(restAfter({ idleMs: 400, workedMs: 660 }), 0.5);
-  assert.equal(restAfter({ idleMs: 250, workedMs: 130 }), 40);
+  assert.equal(restAfter({ idleMs: 250, workedMs: 130 }), 100);
 });
 
 test('rest: a single processor with little else to do, and many of which most are busy: it rests little', () => {
@@ -35,5 +35,5 @@ test('rest: a single processor with little else to do, and many of which most ar
 
 test("rest: by the machine's own clock: a number within its bounds", () => {
   const restMs = new BackgroundRest().after(10, 0);
-  assert.ok(restMs >= 5 && restMs <= 400, String(restMs));
+  assert.ok(restMs >= 5 && restMs <= 1_000, String(restMs));
 });

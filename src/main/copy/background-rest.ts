@@ -7,15 +7,15 @@ import { cpus } from 'node:os';
 
 /** So many times the processor's time of the stretch: then two thirds of one processor are used. */
 const LEAST_REST = 0.5;
-/** Then it is a fortieth. */
-const MOST_REST = 40;
+/** Then it is a hundredth: some dozens of messages a second. */
+const MOST_REST = 100;
 /** While others leave so many processors or more, it rests the least. */
 const PLENTY_PROCESSORS = 1;
 /**
  * With so few it rests the most. A machine at its limit is never quite busy: those who serve wait for each other and
  * for the disk, and whoever takes these gaps is in their way when they go on.
  */
-const SCARCE_PROCESSORS = 0.4;
+const SCARCE_PROCESSORS = 0.5;
 /** What others leave is measured over so long a time or more. The system counts in steps of 10 ms. */
 const LOOK_INTERVAL_MS = 250;
 
