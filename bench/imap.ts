@@ -24,7 +24,7 @@ interface Sizes {
   readonly bodies: number;
 }
 
-const TURNS = 3;
+const TURNS = 5;
 const FILLING_SESSIONS = 16;
 const SMALL_COMMANDS = 1_000;
 const LINE = 'The quick brown fox jumps over the lazy dog, and nobody minds at all today.\r\n';

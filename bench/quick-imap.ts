@@ -5,6 +5,7 @@
 import { connect, type Socket } from 'node:net';
 
 const TAIL_BYTES = 1_024;
+const READ_BYTES = 256 * 1024;
 
 export interface ImapServer {
   readonly address: string;
@@ -21,15 +22,22 @@ export class QuickImap {
   #onAnswer: (line: string) => void = () => undefined;
   #onLoss: (error: Error) => void = () => undefined;
 
-  private constructor(socket: Socket) {
+  private constructor({ address, port }: ImapServer) {
+    // Into the same memory each time: to collect the garbage of 275 MB was more work than to read them.
+    const buffer = Buffer.allocUnsafeSlow(READ_BYTES);
+    const callback = (length: number): boolean => {
+      this.#onData(buffer.subarray(0, length));
+      return true;
+    };
+    const socket = connect({ host: address, port, noDelay: true, onread: { buffer, callback } });
     this.#socket = socket;
-    socket.on('data', (bytes: Buffer) => this.#onData(bytes));
     socket.on('error', (error) => this.#onLoss(error));
     socket.on('close', () => this.#onLoss(new Error('The server ended the connection')));
   }
 
-  static async open({ address, port, user, password }: ImapServer): Promise<QuickImap> {
-    const client = new QuickImap(connect({ host: address, port, noDelay: true }));
+  static async open(server: ImapServer): Promise<QuickImap> {
+    const { user, password } = server;
+    const client = new QuickImap(server);
     await client.#answer();
     await client.run(`LOGIN "${user}" "${password}"`);
     return client;

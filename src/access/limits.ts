@@ -115,7 +115,7 @@ export const sessionLimits: SessionLimits = {
   command: commandLimitsAfterLogin,
   badCommands: 20,
   pendingInputBytes: MIB,
-  outputBytes: 64 * KIB,
+  outputBytes: 128 * KIB,
   bodyPieceBytes: 256 * KIB,
   sliceMs: 5,
   rows: 256,
