@@ -1,4 +1,6 @@
 import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import { createServer } from 'node:net';
 import { test } from 'node:test';
 import { setTimeout as pause, setImmediate as turn } from 'node:timers/promises';
 import { TurnWatch } from './turn-watch.ts';
@@ -7,6 +9,17 @@ test('turn watch: a process at rest: rest is no turn', async () => {
   const watch = new TurnWatch();
   await pause(1_000);
   assert.ok(watch.report().longestMs < 900);
+});
+
+test('turn watch: a socket is opened, and nothing comes: that rest is no turn either', async (context) => {
+  const watch = new TurnWatch();
+  for (let count = 0; count < 3; count++) await turn();
+  const server = createServer();
+  context.after(() => server.close());
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  await pause(1_000);
+  await turn();
+  assert.ok(watch.report().longestMs < 900, `${watch.report().longestMs}`);
 });
 
 test('turn watch: one long turn among short ones: it is the longest', async () => {

@@ -1,8 +1,11 @@
 /**
  * How long the turns of this process are. One thread serves everybody, so whoever asks while a turn lasts waits for its
  * end. The last minutes are told, so that a bad moment is still there when somebody looks.
+ *
+ * Node's `monitorEventLoopDelay` will not do. By its timer it wakes a process a hundred times a second. By iteration it
+ * counts a rest as a turn whenever a socket was opened, closed or paused just before.
  */
-import { monitorEventLoopDelay } from 'node:perf_hooks';
+import { createHistogram } from 'node:perf_hooks';
 import type { TurnTimes } from '../base/turns.ts';
 
 /** Then its start is forgotten: it has loaded its code, beside all other processes of its host. */
@@ -10,23 +13,30 @@ const START_MS = 2_000;
 const PERIOD_MS = 5 * 60_000;
 /** What is told stays the same for so long: nobody wants news of it ten times a second. */
 const TOLD_AGAIN_MS = 10_000;
-const NANOSECONDS_A_MS = 1e6;
+const MICROSECONDS_A_MS = 1_000;
 
 export class TurnWatch {
-  /** Before Node 26 a timer looks every 10 ms, and a shorter turn counts as that long. */
-  readonly #turns = monitorEventLoopDelay({ samplePerIteration: true, resolution: 10 });
+  /** In microseconds. */
+  readonly #turns = createHistogram({ figures: 2 });
   #before: TurnTimes = { longestMs: 0, most999Ms: 0 };
   #told: TurnTimes | undefined;
 
   constructor() {
-    this.#turns.enable();
-    // The first measurement begins now and has the rest before the next turn in it.
-    setImmediate(() => this.#turns.reset());
+    setImmediate(() => this.#watchTurn(workedMs())).unref();
     setTimeout(() => this.#turns.reset(), START_MS).unref();
     setInterval(() => this.#nextPeriod(), PERIOD_MS).unref();
     setInterval(() => {
       this.#told = undefined;
     }, TOLD_AGAIN_MS).unref();
+  }
+
+  /** An immediate that keeps nothing alive runs at the end of the next turn, and makes none of its own. */
+  #watchTurn(startMs: number): void {
+    setImmediate(() => {
+      const endMs = workedMs();
+      this.#turns.record(Math.max(1, Math.round((endMs - startMs) * MICROSECONDS_A_MS)));
+      this.#watchTurn(endMs);
+    }).unref();
   }
 
   #nextPeriod(): void {
@@ -53,6 +63,11 @@ export class TurnWatch {
   }
 }
 
-function rounded(nanoseconds: number): number {
-  return Math.round(nanoseconds / NANOSECONDS_A_MS);
+/** A clock that stands still while the thread waits for something to do. */
+function workedMs(): number {
+  return performance.now() - performance.nodeTiming.idleTime;
+}
+
+function rounded(microseconds: number): number {
+  return Math.round(microseconds / MICROSECONDS_A_MS);
 }
