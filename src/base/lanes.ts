@@ -19,6 +19,8 @@ const KIND = { open: 0, data: 1, close: 2, credit: 3 } as const;
 export const laneLimits = {
   /** Under way on one lane, until its receiver has taken some of it. */
   windowBytes: 256 * 1024,
+  /** The same towards the side that opened it. With less, a long answer stands still for a sixth of its time. */
+  answerWindowBytes: 768 * 1024,
   /** So much is taken before the sender is told. */
   creditBytes: 64 * 1024,
   /** Of one lane, above which `drained` waits. */
@@ -72,6 +74,7 @@ export class Lanes {
   #add(number: number): Lane {
     const lane: Lane = new Lane(number, {
       carrier: this.#carrier,
+      windowBytes: this.#accept === undefined ? laneLimits.windowBytes : laneLimits.answerWindowBytes,
       ready: () => this.#nowReady(lane),
       finished: (reason) => {
         this.#carrier.send([headOf(KIND.close, number), Buffer.from(reason).subarray(0, laneLimits.maxReasonBytes)]);
@@ -127,6 +130,7 @@ export class Lanes {
 
 interface LaneParts {
   readonly carrier: Channel;
+  readonly windowBytes: number;
   readonly ready: () => void;
   /** All that was sent has left, and nobody listens any more. */
   readonly finished: (reason: string) => void;
@@ -176,12 +180,12 @@ class Lane implements Channel {
     this.#outgoingBytes += frameLength(frame);
     const isShort = this.#outgoing.length === 1 && this.#outgoingBytes <= laneLimits.shortFrameBytes;
     if (isShort && this.#underWayBytes < laneLimits.creditBytes) this.sendOne();
-    else if (this.#underWayBytes < laneLimits.windowBytes) this.#parts.ready();
+    else if (this.#underWayBytes < this.#parts.windowBytes) this.#parts.ready();
   }
 
   /** True when there is more to send. */
   sendOne(): boolean {
-    if (this.#underWayBytes >= laneLimits.windowBytes) return false;
+    if (this.#underWayBytes >= this.#parts.windowBytes) return false;
     const next = this.#outgoing.shift();
     if (next !== undefined) {
       const length = frameLength(next.frame);
@@ -191,7 +195,7 @@ class Lane implements Channel {
       this.#underWayBytes += length;
     }
     this.#waiting.release(this.#outgoingBytes);
-    if (this.#outgoing.length > 0) return this.#underWayBytes < laneLimits.windowBytes;
+    if (this.#outgoing.length > 0) return this.#underWayBytes < this.#parts.windowBytes;
     if (this.#over !== undefined) this.#parts.finished(this.#over);
     return false;
   }

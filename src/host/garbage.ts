@@ -10,14 +10,17 @@ import { setFlagsFromString } from 'node:v8';
 const FIRST_V8 = 14;
 const FLAGS = ['--external-memory-accounted-in-global-limit', '--external-memory-max-growing-factor=1.5'];
 
-/** By itself V8 lets a heap grow to four times what is alive, where the machine has much memory: 135 MB of a copy. */
-const HEAP_GROWTH = '--heap-growing-percent=150';
+/**
+ * By how much a heap may grow beyond what is alive, in percent. V8's own is 300 where the machine has much memory: 135
+ * MB of a copy. A hub's objects live as long as a message waits, so many grow old, and it would collect too often.
+ */
+const HEAP_GROWTH = { copy: 50, access: 50, hub: 150 };
 
 /** To be called early, once. */
-export function tuneGarbageCollection(): void {
+export function tuneGarbageCollection(role: keyof typeof HEAP_GROWTH): void {
   // The room that this process was started with is for its main thread. Each further thread would take as much.
   setFlagsFromString('--initial-old-space-size=0');
-  setFlagsFromString(HEAP_GROWTH);
+  setFlagsFromString(`--heap-growing-percent=${HEAP_GROWTH[role]}`);
   if (Number.parseInt(process.versions.v8, 10) < FIRST_V8) return;
   for (const flag of FLAGS) setFlagsFromString(flag);
 }

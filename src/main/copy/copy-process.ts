@@ -57,7 +57,7 @@ export interface CopyArguments extends CopySettings {
 }
 
 export async function runCopy(args: CopyArguments): Promise<void> {
-  tuneGarbageCollection();
+  tuneGarbageCollection('copy');
   await serveCopy(args);
 }
 

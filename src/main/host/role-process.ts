@@ -25,7 +25,7 @@ const YOUNG_MIB = 2;
 const SMALL_MALLOC = {
   GLIBC_TUNABLES: 'glibc.malloc.hugetlb=1',
   MALLOC_ARENA_MAX: '2',
-  MALLOC_TRIM_THRESHOLD_: String(8 * 1024 * 1024),
+  MALLOC_TRIM_THRESHOLD_: String(2 * 1024 * 1024),
   MALLOC_MMAP_THRESHOLD_: String(2 * 1024 * 1024),
 };
 const STOP_LIMIT_MS = 5_000;

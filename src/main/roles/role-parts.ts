@@ -49,7 +49,7 @@ export interface RoleParts {
 }
 
 export function openRole(dataFolder: string, role: 'hub' | 'access'): RoleParts {
-  tuneGarbageCollection();
+  tuneGarbageCollection(role);
   const config = loadAgreedConfig(dataFolder);
   const { clients } = config;
   assert(clients !== undefined, `A host with the role ${role} has ports for clients`);
