@@ -124,7 +124,7 @@ const LF = 0x0a;
 const CR = 0x0d;
 const DASH = 0x2d;
 const TWO_DASHES = Buffer.from('--');
-/** A body is leapt over up to its next dashes. That costs three calls, so between two leaps so much goes line by line. */
+/** A body is leapt over up to its next dashes. That costs three calls, so this much is read between two leaps. */
 const NO_LEAP_BYTES = 512;
 /** As much work as BYTES_A_TURN of usual lines. */
 const LINES_A_TURN = 16_384;

@@ -76,7 +76,7 @@ export class MessageReader implements SlowMessage {
     return this.#result.promise;
   }
 
-  /** The chunk is nobody else's from now on. With a promise, nothing more is added until it resolves; it never rejects. */
+  /** The chunk is nobody else's from now on. With a promise, which never rejects, the next one waits for that. */
   add(chunk: Buffer): Promise<void> | undefined {
     if (this.#isOver || chunk.length === 0) return undefined;
     const { limits } = this.#options;
