@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { decodeNote } from '../../base/checked-note.ts';
+import { sleep } from '../../base/clock.ts';
 import { silentLogger } from '../../base/logger.ts';
 import { isProblem } from '../../base/problem.ts';
 import { SeededRandom } from '../../base/random.ts';
@@ -44,6 +45,7 @@ class World {
   readonly #folder = new CopyFolder(join(this.root, 'copy'), takeSnapshot);
   readonly files: CopyFiles;
   readonly upkeep: CopyUpkeep;
+  isPassive = false;
   #store: StorageGroup | undefined;
 
   constructor(context: TestContext, circularLogging = false) {
@@ -62,11 +64,10 @@ class World {
       host: 'node1',
       storageGroup: 'First Storage Group',
       files: this.files,
-      active: () => ({
-        committedLsn: this.files.durableLsn,
-        exposedChanges: null,
-        commitTimes: { count: 0, sumMs: 0 },
-      }),
+      active: () =>
+        this.isPassive
+          ? undefined
+          : { committedLsn: this.files.durableLsn, exposedChanges: null, commitTimes: { count: 0, sumMs: 0 } },
       obstacle: () => undefined,
       mounted: () => undefined,
       seed: () => null,
@@ -453,4 +454,21 @@ test('restore: the command line: wrong words are refused', async () => {
   for (const text of ['yesterday', '2026-11-22', '0', '9999999:1', '-1', '1:']) {
     assert.throws(() => parseRestorePoint(text), { code: 'ArgumentInvalid' }, text);
   }
+});
+
+test('backup: of a passive copy that has not replayed the last mail yet: it waits for that, and has it', async (context) => {
+  const world = new World(context);
+  await world.start();
+  await world.work(1);
+  await world.store.commitDatabase();
+  await world.work(2);
+  await world.store.settled();
+  await world.files.returnToCommitted();
+  world.isPassive = true;
+  const { endLsn } = world.files;
+  assert.ok(world.files.appliedLsn < endLsn);
+  const replay = sleep(world.clock, 500).then(() => world.files.applyUpTo(endLsn));
+  const taken = await world.upkeep.backUp(openBackupFolder(world.backups, world.clock), 'Full', () => undefined);
+  await replay;
+  assert.equal(taken.endLsn, endLsn);
 });

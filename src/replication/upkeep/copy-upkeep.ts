@@ -2,7 +2,7 @@
  * What is done for a copy beside its replication: backups are taken of it, its content index is looked after, a
  * seed and the room on its disk are watched, and whoever defragments its database gets a turn.
  */
-import type { Clock } from '../../base/clock.ts';
+import { type Clock, sleep } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { Problem } from '../../base/problem.ts';
 import type { ContentIndexStatus } from '../../store/content-index.ts';
@@ -14,6 +14,7 @@ import type { BackupManifest, BackupType } from '../backup/backup-manifest.ts';
 import type { BackupTaken, BackupTimes } from '../backup/backup-note.ts';
 import type { CopyFiles, Store } from '../copy-files.ts';
 import type { CopyStorage } from '../copy-storage.ts';
+import { replicationLimits } from '../limits.ts';
 import type { QuarantineFacts } from '../passive/quarantine.ts';
 import type { SeedReport } from '../seeding/seed-progress.ts';
 import { type RoomFacts, RoomWatch } from './room-watch.ts';
@@ -36,7 +37,7 @@ export interface CopyUpkeepOptions {
   readonly host: string;
   readonly storageGroup: string;
   readonly circularLogging: boolean;
-  readonly clock: Pick<Clock, 'monotonicMs' | 'wallMs'>;
+  readonly clock: Clock;
   readonly logger: Logger;
   readonly storage: CopyStorage;
   readonly files: CopyFiles;
@@ -72,6 +73,7 @@ export class CopyUpkeep {
     this.#isBackingUp = true;
     const release = files.backups.hold(0);
     try {
+      await this.#replayed(files.endLsn);
       const { reader, firstGeneration, firstReadableLsn } = files.log;
       return await takeBackup(
         {
@@ -92,6 +94,17 @@ export class CopyUpkeep {
       release();
       this.#isBackingUp = false;
     }
+  }
+
+  /**
+   * Mail that was answered for just before a backup is in the log of a passive copy, and replayed a moment later.
+   * Within a bound: a copy may be late on purpose, or never hear that its last records are committed.
+   */
+  async #replayed(lsn: number): Promise<void> {
+    const { active, files, clock } = this.#options;
+    const deadlineMs = clock.monotonicMs() + replicationLimits.backupWaitMs;
+    while (active() === undefined && files.appliedLsn < lsn && clock.monotonicMs() < deadlineMs)
+      await sleep(clock, replicationLimits.progressPaceMs);
   }
 
   /** Somebody took a backup of this storage group: the log may be cut below its end. */
