@@ -73,13 +73,15 @@ export class CopyUpkeep {
     this.#isBackingUp = true;
     const release = files.backups.hold(0);
     try {
-      await this.#replayed(files.endLsn);
+      // Before the wait: only now is the log known to be open.
       const { reader, firstGeneration, firstReadableLsn } = files.log;
+      const { signature, endLsn } = files;
+      await this.#replayed(endLsn);
       return await takeBackup(
         {
           ...this.#options,
           circularLogging: this.#options.files.circularLogging,
-          signature: files.signature,
+          signature,
           reader,
           firstGeneration,
           firstReadableLsn,
