@@ -7,7 +7,6 @@
  * shared machine changes its speed by a half within a minute.
  */
 
-import { availableParallelism } from 'node:os';
 import { startDovecot } from '../tests/support/dovecot.ts';
 import { DemoCluster, pause } from './demo-cluster.ts';
 import { Load } from './load.ts';
@@ -21,8 +20,8 @@ import {
   peakBytes,
   processorTimes,
   residentBytes,
-  stolenSeconds,
   THREAD_KINDS,
+  watchStolen,
 } from './processes.ts';
 import { type Cell, MIB, milliseconds, oneDecimal, printTable, sizeName, twoDecimals, whole } from './table.ts';
 
@@ -83,17 +82,15 @@ async function besideDovecot({ folder, isQuick }: PartOptions): Promise<void> {
     if (dovecot === undefined) throw new Error('Dovecot is not installed, or this is not root');
     const rows: Cell[][] = [];
     for (const setting of PEER_SETTINGS) {
-      const [stolenBefore, startMs] = [stolenSeconds(), performance.now()];
+      const stolen = watchStolen();
       const turns = await takeTurns(cluster, dovecot.lmtpPort, setting, isQuick ? 1 : PEER_TURNS);
-      const stolen =
-        (stolenSeconds() - stolenBefore) / availableParallelism() / ((performance.now() - startMs) / 1_000);
       const own = turns.reduce((sum, turn) => sum + turn.own, 0) / turns.length;
       const theirs = turns.reduce((sum, turn) => sum + turn.theirs, 0) / turns.length;
       const ratios = turns.map((turn) => turn.own / turn.theirs);
       const spread = `${twoDecimals(Math.min(...ratios))} to ${twoDecimals(Math.max(...ratios))}`;
       const { messageBytes, connections, target } = setting;
       const rates = [whole(own), whole(theirs), twoDecimals(own / theirs)];
-      rows.push([sizeName(messageBytes), connections, ...rates, target, spread, whole(100 * stolen)]);
+      rows.push([sizeName(messageBytes), connections, ...rates, target, spread, whole(stolen())]);
     }
     const head = [
       'message',

@@ -10,7 +10,7 @@ import { SmtpClient } from '../tests/support/smtp-client.ts';
 import { DemoCluster, pause } from './demo-cluster.ts';
 import { DISTURBANCES, deliver, logIn, type Place, placesOf } from './disturbances.ts';
 import type { PartOptions } from './part.ts';
-import { forgetPeak, type ProcessFacts, peakBytes, stolenSeconds } from './processes.ts';
+import { forgetPeak, type ProcessFacts, peakBytes, watchStolen } from './processes.ts';
 import { type Cell, milliseconds, printTable, whole } from './table.ts';
 
 export const NOOP_EVERY_MS = 20;
@@ -59,11 +59,10 @@ async function rowOf(cluster: DemoCluster, name: string): Promise<Cell[]> {
   if (!reader || !disturber || !receiver) throw new Error('The cluster has too few users');
   const processes = cluster.processes();
   for (const { pid } of processes) forgetPeak(pid);
-  const [startMs, stolen] = [performance.now(), stolenSeconds()];
+  const stolen = watchStolen();
   const { noopMs, deliveryMs, tookMs } = await measure({ reader, disturber, receiver }, name);
-  const stolenShare = (1_000 * (stolenSeconds() - stolen)) / (performance.now() - startMs) / availableParallelism();
   const peaks = ROLES.map((role) => whole(peakOf(processes, role) / 1e6));
-  return [name, ...[noopMs, deliveryMs, tookMs].map(milliseconds), ...peaks, whole(100 * stolenShare)];
+  return [name, ...[noopMs, deliveryMs, tookMs].map(milliseconds), ...peaks, whole(stolen())];
 }
 
 async function epochOf(cluster: DemoCluster): Promise<number> {

@@ -4,6 +4,7 @@
 
 import { execFileSync } from 'node:child_process';
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { availableParallelism } from 'node:os';
 import { KIB } from './table.ts';
 
 export interface ProcessFacts {
@@ -69,8 +70,14 @@ export function busySeconds(): number {
 }
 
 /** For so long the hypervisor has given a processor to another machine, although this one had work for it. */
-export function stolenSeconds(): number {
+function stolenSeconds(): number {
   return (machineTicks()[7] ?? 0) / TICKS_PER_SECOND;
+}
+
+/** From now on: which share of all processors was stolen, in percent. */
+export function watchStolen(): () => number {
+  const [startMs, before] = [performance.now(), stolenSeconds()];
+  return () => (100 * 1_000 * (stolenSeconds() - before)) / (performance.now() - startMs) / availableParallelism();
 }
 
 /** proc_stat(5), the line `cpu`. */

@@ -11,6 +11,9 @@ import { errorCode } from './disk-problem.ts';
 /** Nothing where the system has no such flag. */
 export const DIRECT: number = constants.O_DIRECT ?? 0;
 
+/** A writer's thread moves bytes that lie outside of its heap; V8 would reserve it as much as a main thread. */
+export const WRITER_HEAP = { maxYoungGenerationSizeMb: 1, maxOldGenerationSizeMb: 32 };
+
 /** Zeros that begin at a page, for any thread. V8 takes whole pages for memory that may grow. */
 export function alignedMemory(sizeBytes: number): SharedArrayBuffer {
   return new SharedArrayBuffer(sizeBytes, { maxByteLength: sizeBytes });

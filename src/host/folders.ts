@@ -2,12 +2,14 @@
  * Folders made and removed so that a failure says what it was: Node's recursive `mkdir` calls every failure of a parent
  * "no such file", its `rmSync` gives neither the error's code nor its name.
  */
-import { mkdirSync, readdirSync, rmdirSync, unlinkSync } from 'node:fs';
+import { closeSync, fsync, mkdirSync, openSync, readdirSync, rmdirSync, unlinkSync } from 'node:fs';
 import { mkdir, open } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
+import { promisify } from 'node:util';
 import { errorCode } from './disk-problem.ts';
 
 const OWNER_ONLY = 0o700;
+const fsyncOnPool = promisify(fsync);
 
 /** With its parents; one that is there is no error. */
 export function makeFolder(path: string): void {
@@ -42,6 +44,12 @@ export async function syncFolderOnPool(path: string): Promise<void> {
   } finally {
     await folder.close();
   }
+}
+
+/** The same with one way to the pool in place of three, for a folder that this thread depends on anyway. */
+export async function syncOwnFolder(path: string): Promise<void> {
+  const folder = openSync(path, 'r');
+  await fsyncOnPool(folder).finally(() => closeSync(folder));
 }
 
 /** A file that is not there is no error. */

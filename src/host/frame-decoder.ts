@@ -7,7 +7,7 @@ import { discard } from '../base/discard.ts';
 import { networkLimits } from '../base/network.ts';
 import { Problem } from '../base/problem.ts';
 
-const LENGTH_BYTES = 4;
+export const LENGTH_BYTES = 4;
 
 /** Problem('FrameTooLarge') */
 export function checkFrameLength(length: number, maxBytes = networkLimits.maxFrameBytes): void {

@@ -5,7 +5,7 @@
  * beyond which frames are copied out. Small ones always are: a few bytes must not hold a whole block.
  */
 import { ReusedBlocks } from '../base/reused-blocks.ts';
-import { checkFrameLength } from './frame-decoder.ts';
+import { checkFrameLength, LENGTH_BYTES } from './frame-decoder.ts';
 
 const BLOCK_BYTES = 512 * 1024;
 /** Behind what waits for its end a read has at least this much room. */
@@ -13,7 +13,6 @@ const LEAST_ROOM_BYTES = 128 * 1024;
 const LEAST_LENT_BYTES = 16 * 1024;
 /** Of one connection, with frames that are not back. */
 const MAX_LENT_BLOCKS = 4;
-const LENGTH_BYTES = 4;
 
 export class LentFrames {
   readonly #blocks = new ReusedBlocks(BLOCK_BYTES, MAX_LENT_BLOCKS);

@@ -15,7 +15,7 @@ import { bytesInBlockBefore, FILE_BLOCK_BYTES, wholeBlocks } from '../base/file-
 import { isProblem, messageOf } from '../base/problem.ts';
 import type { LogDevice } from '../log/disk.ts';
 import { ByteQueue } from './byte-queue.ts';
-import { alignedMemory } from './direct-file.ts';
+import { alignedMemory, WRITER_HEAP } from './direct-file.ts';
 import { pathInside } from './disk.ts';
 import { diskProblem, problemFromCode } from './disk-problem.ts';
 import type { LogWriterReply, LogWriterRequest, LogWriterSettings } from './log-writer-thread.ts';
@@ -29,9 +29,6 @@ const STAGING_BYTES = 4 * 1024 * 1024;
  * get zeros behind a piece, where it has records.
  */
 const PIECE_BYTES = STAGING_BYTES / 2 - FILE_BLOCK_BYTES;
-
-/** The thread moves bytes that lie outside of its heap; V8 would reserve it as much as a main thread. */
-const WRITER_HEAP = { maxYoungGenerationSizeMb: 1, maxOldGenerationSizeMb: 32 };
 
 interface Operation {
   action: string;

@@ -3,11 +3,12 @@
  * one while the pool is held up by something else. Only what waits for the disk goes there. Each way there and back
  * wakes two threads, and a flood of mail needs a hundred files a second.
  */
-import { closeSync, constants, fsync, open, openSync, write } from 'node:fs';
+import { closeSync, constants, fsync, open, write } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { promisify } from 'node:util';
 import { alignedMemory, DIRECT, refusesDirect } from './direct-file.ts';
+import { syncOwnFolder } from './folders.ts';
 
 const [openOnPool, writeOnPool, fsyncOnPool] = [promisify(open), promisify(write), promisify(fsync)];
 
@@ -22,8 +23,7 @@ export async function makeZeros(path: string, sizeBytes: number): Promise<void> 
       if (!refusesDirect(error)) throw error;
       return writeZeros(path, sizeBytes, ANEW);
     });
-    const folder = openSync(dirname(path), 'r');
-    await fsyncOnPool(folder).finally(() => closeSync(folder));
+    await syncOwnFolder(dirname(path));
   } catch (error) {
     await rm(path, { force: true });
     throw error;

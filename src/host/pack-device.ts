@@ -11,7 +11,6 @@ import {
   closeSync,
   fdatasync,
   fstatSync,
-  fsync,
   ftruncateSync,
   openSync,
   readdirSync,
@@ -25,14 +24,13 @@ import { present } from '../base/assert.ts';
 import { bytesInBlockBefore } from '../base/file-blocks.ts';
 import type { PackDevice } from '../store/packs.ts';
 import { diskProblem, errorCode } from './disk-problem.ts';
-import { removeFile } from './folders.ts';
+import { removeFile, syncOwnFolder } from './folders.ts';
 import { type LongWrite, LongWrites } from './long-writes.ts';
 import { yieldTurn } from './machine.ts';
 import { PackWriter } from './pack-writer.ts';
 import { ReadAhead, WINDOW_BYTES } from './read-ahead.ts';
 
 const fdatasyncOnPool = promisify(fdatasync);
-const fsyncOnPool = promisify(fsync);
 
 const RUN_BYTES = 1024 * 1024;
 /** Of long messages so much may wait to be written; more is written at once. */
@@ -180,7 +178,7 @@ export class FilePackDevice implements PackDevice {
       const descriptors = [...packs].map((pack) => this.#descriptor(pack));
       await this.#writer?.written();
       await Promise.all(descriptors.map((descriptor) => fdatasyncOnPool(descriptor)));
-      if (isNameNew) await this.#syncFolder();
+      if (isNameNew) await syncOwnFolder(this.#folder);
     } catch (error) {
       throw this.#fail(error, 'sync the folder packs and its packs');
     } finally {
@@ -345,15 +343,6 @@ export class FilePackDevice implements PackDevice {
     const leaving = this.#leaving;
     this.#leaving = [];
     for (const descriptor of leaving) closeSync(descriptor);
-  }
-
-  async #syncFolder(): Promise<void> {
-    const descriptor = openSync(this.#folder, 'r');
-    try {
-      await fsyncOnPool(descriptor);
-    } finally {
-      closeSync(descriptor);
-    }
   }
 
   #path(pack: number): string {

@@ -10,14 +10,13 @@ import { MessageChannel, receiveMessageOnPort, Worker } from 'node:worker_thread
 import { type Deferred, deferred } from '../base/deferred.ts';
 import { bytesInBlockBefore, wholeBlocks } from '../base/file-blocks.ts';
 import { messageOf } from '../base/problem.ts';
-import { alignedMemory } from './direct-file.ts';
+import { alignedMemory, WRITER_HEAP } from './direct-file.ts';
 import { problemFromCode } from './disk-problem.ts';
 import type { PackWriterSettings, RunToWrite, RunWritten } from './pack-writer-thread.ts';
 import { StagingRing } from './staging-ring.ts';
 
 /** Who has more for it than this waits for the disk. */
 const STAGING_BYTES = 4 * 1024 * 1024;
-const WRITER_HEAP = { maxYoungGenerationSizeMb: 1, maxOldGenerationSizeMb: 32 };
 /** For one run. Then the disk counts as failed. */
 const WAIT_LIMIT_MS = 60_000;
 
