@@ -43,6 +43,16 @@ test('reach: the only door has lost the copy that serves and finds the other one
   assert.deepEqual(await lookTwice(), ['B']);
 });
 
+test('reach: doors start long after the copies, and find the other copy a moment earlier: it stays', async () => {
+  const [doorsAtA, doorsAtB]: [string[], string[]] = [[], []];
+  const { watch, lookTwice } = storyOf(doorsAtA, doorsAtB);
+  await lookTwice();
+  doorsAtB.push('hub1');
+  await watch.look();
+  doorsAtA.push('hub1');
+  assert.deepEqual(await lookTwice(), []);
+});
+
 test('reach: people reach it, or nobody could do better: it stays', async () => {
   assert.deepEqual(await storyOf(['hub1'], ['hub1']).lookTwice(), []);
   assert.deepEqual(await storyOf([], []).lookTwice(), []);

@@ -50,7 +50,7 @@ export function watchReach(options: ReachWatchOptions): Periodical {
 
 export class ReachWatch {
   readonly #options: ReachWatchOptions;
-  /** Storage groups that people do not reach here as they should, since when. */
+  /** Storage groups that people would reach better elsewhere, since when. While no door runs, none would. */
   readonly #sinceMs = new Map<string, number>();
 
   constructor(options: ReachWatchOptions) {
@@ -68,7 +68,9 @@ export class ReachWatch {
     const { copies, clock, logger, cluster, doorHosts } = this.#options;
     const view = copies.view(storageGroup, copy);
     const here = reachOf(document, view, doorHosts());
-    if (view?.state !== 'active' || here === 'open') {
+    const isAmiss = view?.state === 'active' && here !== 'open';
+    const target = isAmiss ? betterReached(here, await this.#reachOfHeirs(document, storageGroup)) : undefined;
+    if (target === undefined) {
       this.#sinceMs.delete(storageGroup);
       return;
     }
@@ -76,10 +78,8 @@ export class ReachWatch {
     const sinceMs = this.#sinceMs.get(storageGroup) ?? nowMs;
     this.#sinceMs.set(storageGroup, sinceMs);
     if (nowMs - sinceMs < PATIENCE_MS) return;
-    const isGuess = member(document.storageGroups, storageGroup)?.sharedStorage === true && view.doors?.length === 0;
+    const isGuess = member(document.storageGroups, storageGroup)?.sharedStorage === true && view?.doors?.length === 0;
     if (isGuess && nowMs - sinceMs < (this.#options.doorlessPatienceMs ?? 0)) return;
-    const target = betterReached(here, await this.#reachOfHeirs(document, storageGroup));
-    if (target === undefined) return;
     logger.warn({ storageGroup, target }, 'people do not reach this copy: handing over');
     const answer = await cluster.handOff(storageGroup, target);
     if (answer.kind !== 'moved') logger.warn({ storageGroup, target, ...answer }, 'not handed over');
