@@ -26,6 +26,8 @@ const ANSWER_TIMEOUT_MS = 30_000;
 export class SmtpClient {
   readonly #target: SmtpTarget;
   #socket: LineSocket | undefined;
+  /** The server's reply, or how the connection ended: for a test that has to say why it failed. */
+  lastRefusal = '';
 
   constructor(target: SmtpTarget) {
     this.#target = target;
@@ -39,6 +41,7 @@ export class SmtpClient {
     } catch (error) {
       this.close();
       if (!(error instanceof ConnectionLost)) throw error;
+      this.lastRefusal = error.message;
       return envelope.recipients.map(() => (progress.isWhole ? 'unknown' : 'refused'));
     }
   }
@@ -65,7 +68,7 @@ export class SmtpClient {
     const replies = this.#target.protocol === 'lmtp' ? recipients.length : 1;
     const outcomes: Outcome[] = [];
     for (let index = 0; index < replies; index++) {
-      outcomes.push((await readReply(socket)) < 400 ? 'acknowledged' : 'refused');
+      outcomes.push((await this.#readReply(socket)) < 400 ? 'acknowledged' : 'refused');
     }
     return recipients.map((_, index) => outcomes[index] ?? outcomes[0] ?? 'unknown');
   }
@@ -75,7 +78,7 @@ export class SmtpClient {
     const { address, port, protocol, login, answerTimeoutMs = ANSWER_TIMEOUT_MS } = this.#target;
     const socket = await LineSocket.open(address, port, answerTimeoutMs);
     this.#socket = socket;
-    const greeting = await readReply(socket);
+    const greeting = await this.#readReply(socket);
     const hello = await this.#say(socket, `${protocol === 'lmtp' ? 'LHLO' : 'EHLO'} history.example.org`);
     if (greeting !== 220 || hello !== 250) throw new ConnectionLost(`The server does not serve: ${greeting}, ${hello}`);
     if (login !== undefined && (await this.#say(socket, `AUTH PLAIN ${login}`)) !== 235)
@@ -85,18 +88,19 @@ export class SmtpClient {
 
   async #say(socket: LineSocket, command: string): Promise<number> {
     socket.write(`${command}\r\n`);
-    return await readReply(socket);
+    return await this.#readReply(socket);
   }
-}
 
-/** The code of a reply of one or more lines. 421 ends the connection, whatever it answers. */
-async function readReply(socket: LineSocket): Promise<number> {
-  for (;;) {
-    const line = await socket.readLine();
-    const [, code = '', separator] = /^(\d{3})([ -]|$)/.exec(line) ?? [];
-    if (code === '') throw new Error(`Not a reply: ${line.slice(0, 100)}`);
-    if (code === '421') throw new ConnectionLost('The server closes: 421');
-    if (separator !== '-') return Number(code);
+  /** The code of a reply of one or more lines. 421 ends the connection, whatever it answers. */
+  async #readReply(socket: LineSocket): Promise<number> {
+    for (;;) {
+      const line = await socket.readLine();
+      const [, code = '', separator] = /^(\d{3})([ -]|$)/.exec(line) ?? [];
+      if (code === '') throw new Error(`Not a reply: ${line.slice(0, 100)}`);
+      if (code === '421') throw new ConnectionLost(`The server closes: ${line}`);
+      if (Number(code) >= 400) this.lastRefusal = line;
+      if (separator !== '-') return Number(code);
+    }
   }
 }
 

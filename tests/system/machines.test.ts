@@ -11,6 +11,7 @@ import {
   mkdirSync,
   mkdtempSync,
   openSync,
+  readdirSync,
   readFileSync,
   renameSync,
   rmSync,
@@ -31,6 +32,7 @@ import { waitFor } from '../support/wait.ts';
 
 const LIMIT_MS = 120_000;
 const HEAL_MS = 40_000;
+const LAST_LINES = 25;
 const [FIRST, SECOND, THIRD, WITNESS] = ['mbx01-node1', 'mbx01-node2', 'mbx01-node3', 'witness1'] as const;
 const REAPER = fileURLToPath(new URL('../support/reaper.ts', import.meta.url));
 const ANNA = { address: 'anna@example.org', password: 'secret1' };
@@ -53,9 +55,18 @@ class Machines {
       stdio: ['pipe', 'ignore', 'inherit'],
     });
     t.after(() => {
+      if (!t.passed) console.error(this.#lastWords());
       endDemo(this.root);
       reaper.stdin.end();
     });
+  }
+
+  /** The folders go with the test, and with them all that could tell why it failed. */
+  #lastWords(): string {
+    const outputs = readdirSync(this.root).filter((name) => name.endsWith('.out'));
+    const linesOf = (name: string): string[] => readFileSync(join(this.root, name), 'utf8').split('\n');
+    const isNews = (line: string): boolean => !line.includes('"msg":"command"');
+    return outputs.flatMap((name) => linesOf(name).filter(isNews).slice(-LAST_LINES)).join('\n');
   }
 
   dataFolder(name: Name): string {
@@ -146,7 +157,7 @@ async function sendMail(door: Name, port: number, subject: string): Promise<void
   const message = Buffer.from(`From: a@example.net\r\nSubject: ${subject}\r\n\r\nhello\r\n`);
   const outcomes = await client.send({ sender: 'a@example.net', recipients: [ANNA.address] }, message);
   client.close();
-  assert.deepEqual(outcomes, ['acknowledged']);
+  assert.deepEqual(outcomes, ['acknowledged'], client.lastRefusal);
 }
 
 test('machines: a cluster formed from a plan and carried to three machines serves through the doors of its nodes; a fourth is added, a lost one is made anew, the active one dies', {
