@@ -241,6 +241,7 @@ export type HostMethod =
   | 'copy-sending-settings'
   | 'change-accepted-domains'
   | 'learn-description'
+  | 'learn-hosts'
   | 'ask-directory'
   | 'export-message'
   | 'log-files'

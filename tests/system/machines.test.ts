@@ -5,6 +5,7 @@
  */
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
+import { X509Certificate } from 'node:crypto';
 import {
   cpSync,
   existsSync,
@@ -21,7 +22,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { fileURLToPath } from 'node:url';
-import { stringify } from 'yaml';
+import { parse, stringify } from 'yaml';
+import { keyOfCertificate } from '../../src/host/identity.ts';
 import { AdminClient, findCluster } from '../../src/main/administration/admin-client.ts';
 import { endDemo, hostGroups } from '../support/end-demo.ts';
 import { freePortBase } from '../support/free-ports.ts';
@@ -91,6 +93,15 @@ class Machines {
     for (const group of hostGroups(machine)) process.kill(-group, 'SIGKILL');
     const isDead = (): boolean => hostGroups(machine).length === 0;
     await waitFor(`${name} is dead`, HEAL_MS, () => Promise.resolve(isDead() ? true : undefined));
+  }
+
+  keyOf(name: Name): string {
+    return keyOfCertificate(new X509Certificate(readFileSync(join(this.dataFolder(name), 'tls', 'cert.pem'))));
+  }
+
+  keyKnownAt(name: Name, of: Name): string {
+    const { hosts } = parse(readFileSync(join(this.dataFolder(name), 'holdfast.yaml'), 'utf8'));
+    return hosts.find((host: Row) => host['name'] === of).key;
   }
 
   async cmdlet(command: string, parameters: Record<string, unknown> = {}): Promise<readonly Row[]> {
@@ -201,6 +212,9 @@ test('machines: a cluster formed from a plan and carried to three machines serve
     await machines.cmdlet('Restore-ClusterVote', { Identity: lost });
     return true;
   });
+  // Who does not know the new key by now will never learn it once the active node is dead.
+  const known = ([active, THIRD, WITNESS] as const).map((name) => machines.keyKnownAt(name, lost));
+  assert.deepEqual(new Set(known), new Set([machines.keyOf(lost)]));
   await machines.untilHealthy(3);
   const nodes = await machines.cmdlet('Get-ClusterNode');
   assert.deepEqual(

@@ -262,6 +262,19 @@ test('vote: given back to a node that formed the cluster: its key is noted only 
   assert.deepEqual(await keysAt(3), { [PASSIVE]: `key of ${PASSIVE}` });
 });
 
+test('vote: given back to a node made anew: the others know its key before it counts, and a silent one is named', async () => {
+  const cluster = new FakeCluster();
+  cluster.formatLevel = 3;
+  cluster.acceptorFailures.set(PASSIVE, 'it holds no state');
+  cluster.silentHosts.add('hub1');
+  cluster.onAskHost = () =>
+    assert.deepEqual([cluster.keys, cluster.admitted], [{ [PASSIVE]: `key of ${PASSIVE}` }, []]);
+  await run(cluster, 'Restore-ClusterVote', { Identity: PASSIVE });
+  assert.deepEqual(cluster.asked, [{ to: ACTIVE, method: 'learn-hosts', body: {} }]);
+  assert.deepEqual(cluster.progress, [`hub1 will hear of the key of ${PASSIVE} from the register`]);
+  assert.deepEqual(cluster.admitted, [PASSIVE]);
+});
+
 test('transport: defaults of 2007; set, warned of when one message would push all others out, and shown as it is typed', async () => {
   const cluster = new FakeCluster();
   const shown = async () => (await run(cluster, 'Get-TransportConfig'))[0];

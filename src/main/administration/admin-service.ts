@@ -39,7 +39,7 @@ import type { HostConditions } from '../host/host-conditions.ts';
 import type { HostCopies } from '../host/host-copies.ts';
 import { type HostLinks, STEP_PROGRESS_NOTICE } from '../host/host-links.ts';
 import type { AddHostOrder, HostList, RemoveHostOrder } from '../host/host-list.ts';
-import { learnDescription } from '../host/host-list-watch.ts';
+import { learnDescription, learnHosts } from '../host/host-list-watch.ts';
 import type { HostNetworks } from '../host/host-networks.ts';
 import { evicted, onlyVotes } from '../host/host-problems.ts';
 import { reportVotes } from '../host/vote-reports.ts';
@@ -185,6 +185,7 @@ export class AdminService {
         this.#options.hostList.changeDomains(change),
       ),
       'learn-description': answering(() => learnDescription(this.#options)),
+      'learn-hosts': answering(() => learnHosts(this.#options)),
       'copy-sending-settings': answering((order: SendingSettingsOrder) => copySendingSettings(this.#options, order)),
       'export-message': answering((order: ExportMessageOrder) => exportMessage(this.#options, order)),
       'ask-directory': answering((question: DirectoryQuestion) => askDirectory(question, this.#options.clock)),

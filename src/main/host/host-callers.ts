@@ -35,6 +35,7 @@ export const hostCallers = {
   'copy-sending-settings': commandHosts,
   'change-accepted-domains': commandHosts,
   'learn-description': commandHosts,
+  'learn-hosts': commandHosts,
   'ask-directory': commandHosts,
   'remove-host': commandHosts,
   'update-copy': commandHosts,
