@@ -75,13 +75,14 @@ export async function benchDelivery(options: PartOptions): Promise<void> {
   return options.withPeer ? besideDovecot(options) : ours(options);
 }
 
-async function besideDovecot({ folder, isQuick }: PartOptions): Promise<void> {
+async function besideDovecot({ folder, isQuick, only }: PartOptions): Promise<void> {
   const cluster = await DemoCluster.start(folder, USERS, 'all');
   const dovecot = await startDovecot(folder);
   try {
     if (dovecot === undefined) throw new Error('Dovecot is not installed, or this is not root');
     const rows: Cell[][] = [];
-    for (const setting of PEER_SETTINGS) {
+    const isChosen = (bytes: number): boolean => sizeName(bytes).toLowerCase().includes(only.toLowerCase());
+    for (const setting of PEER_SETTINGS.filter(({ messageBytes }) => isChosen(messageBytes))) {
       const stolen = watchStolen();
       const turns = await takeTurns(cluster, dovecot.lmtpPort, setting, isQuick ? 1 : PEER_TURNS);
       const own = turns.reduce((sum, turn) => sum + turn.own, 0) / turns.length;

@@ -82,7 +82,7 @@ Options
   --peer        gives Dovecot the same work (imap, delivery); it must be installed
   --busy        other programs want all cores meanwhile (fairness)
   --mode MODE   sync, sync-strict or async (fairness; default: sync)
-  --only TEXT   only the rows whose names contain TEXT (imap, fairness)
+  --only TEXT   only the rows whose names contain TEXT (imap, fairness, delivery with --peer)
   --data DIR    measures the disk on which DIR lies (default: the system's temporary folder)
 `;
 

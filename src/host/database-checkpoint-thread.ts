@@ -1,4 +1,4 @@
-/** The thread behind database-checkpoint.ts: one connection, one statement, and it ends. */
+/** The thread behind database-checkpoint.ts: for each message one connection and one statement. */
 import { DatabaseSync } from 'node:sqlite';
 import { parentPort, workerData } from 'node:worker_threads';
 import { present } from '../base/assert.ts';
@@ -22,4 +22,5 @@ function checkpoint(): CheckpointReply {
   }
 }
 
-present(parentPort, 'This file runs as a thread').postMessage(checkpoint());
+const port = present(parentPort, 'This file runs as a thread');
+port.on('message', () => port.postMessage(checkpoint()));

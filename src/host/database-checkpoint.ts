@@ -9,6 +9,11 @@ import { Problem } from '../base/problem.ts';
 
 /** The work is SQLite's, whose memory is not V8's. */
 const CHECKPOINT_HEAP = { maxYoungGenerationSizeMb: 1, maxOldGenerationSizeMb: 32 };
+/**
+ * A thread stays so long for the next run. To start one takes 30 ms of a processor, and changes wait for the second of
+ * two runs that follow each other. But one that stayed for good would hold 8 MB for nothing.
+ */
+const LINGER_MS = 3_000;
 
 export interface CheckpointReply {
   /** True when everything that was committed at the start is in the main file, durably. */
@@ -32,6 +37,7 @@ export class DatabaseCheckpoint {
   readonly #path: string;
   #worker: Worker | undefined;
   #current: Deferred<boolean> | undefined;
+  #linger: NodeJS.Timeout | undefined;
 
   /** `path`: of a database in WAL mode; it need not exist before the first `run`. */
   constructor(path: string) {
@@ -43,8 +49,9 @@ export class DatabaseCheckpoint {
     if (this.#current !== undefined) return this.#current.promise;
     const current = deferred<boolean>();
     this.#current = current;
-    // A thread for each run, every ten seconds or so: one that waited in between would hold 8 MB for nothing.
-    this.#worker = this.#start();
+    clearTimeout(this.#linger);
+    this.#worker ??= this.#start();
+    this.#worker.postMessage('run');
     return current.promise;
   }
 
@@ -53,13 +60,18 @@ export class DatabaseCheckpoint {
       workerData: this.#path,
       resourceLimits: CHECKPOINT_HEAP,
     });
-    worker.on('message', (reply: CheckpointReply) => this.#settle(reply));
-    worker.on('error', (error) => this.#settle(failed(String(error))));
-    worker.on('exit', () => {
+    const onEnded = (reason: string): void => {
       if (this.#worker !== worker) return;
       this.#worker = undefined;
-      this.#settle(failed('its thread has ended'));
+      this.#settle(failed(reason));
+    };
+    worker.on('message', (reply: CheckpointReply) => {
+      if (this.#worker !== worker) return;
+      this.#linger = setTimeout(() => void this.close(), LINGER_MS).unref();
+      this.#settle(reply);
     });
+    worker.on('error', (error) => onEnded(String(error)));
+    worker.on('exit', () => onEnded('its thread has ended'));
     worker.unref();
     return worker;
   }
@@ -79,7 +91,11 @@ export class DatabaseCheckpoint {
   }
 
   async close(): Promise<void> {
-    await this.#worker?.terminate();
+    const worker = this.#worker;
+    this.#worker = undefined;
+    clearTimeout(this.#linger);
+    await worker?.terminate();
+    if (this.#worker === undefined) this.#settle(failed('its thread has ended'));
   }
 }
 

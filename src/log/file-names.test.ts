@@ -2,14 +2,16 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { deferred } from '../base/deferred.ts';
+import { ManualClock, settle } from '../base/testing/manual-clock.ts';
 import type { Disk } from './disk.ts';
 import { truncateAfter } from './divergence.ts';
 import { listLogFiles, settleNames } from './folder.ts';
-import { MAX_RECYCLED_FILES, MAX_UNNAMED_FILES } from './limits.ts';
+import { MAX_UNNAMED_FILES, NAMING_PAUSE_MS, RECYCLED_FILES } from './limits.ts';
 import { closedName, isPreparedName, OPEN_NAME } from './log-file.ts';
 import { makeLsn } from './lsn.ts';
 import { contents, FOLDER, KIND, type LogWorld, openWorld, payloadOf } from './testing/log-story.ts';
 import { MemoryDisk } from './testing/memory-disk.ts';
+import type { LogOptions } from './transaction-log.ts';
 
 const RECORD_BYTES = 1_000;
 
@@ -21,7 +23,7 @@ interface HeldWorld extends LogWorld {
   syncs: () => number;
 }
 
-async function heldWorld(disk = new MemoryDisk()): Promise<HeldWorld> {
+async function heldWorld(disk = new MemoryDisk(), more: Partial<LogOptions> = {}): Promise<HeldWorld> {
   const gate = deferred<void>();
   let isHeld = false;
   let syncs = 0;
@@ -37,7 +39,7 @@ async function heldWorld(disk = new MemoryDisk()): Promise<HeldWorld> {
       return typeof value === 'function' ? value.bind(target) : value;
     },
   });
-  const world = await openWorld(disk, { disk: slow });
+  const world = await openWorld(disk, { disk: slow, ...more });
   return {
     ...world,
     hold: () => {
@@ -169,13 +171,47 @@ test('file names: old files go while newer ones are unnamed: never the one by wh
 test('file names: many old files go at once: with one sync of the folder, and a second for those that are not kept', async () => {
   const { disk, ...first } = await heldWorld();
   first.log.startEpoch(1, KIND, payloadOf(1));
-  for (let file = 0; file < MAX_RECYCLED_FILES + 10; file++) await fillFile({ disk, ...first });
+  for (let file = 0; file < RECYCLED_FILES + 10; file++) await fillFile({ disk, ...first });
   await first.log.close();
   const { log, syncs } = await heldWorld(disk);
   const before = syncs();
   assert.equal(await log.removeBelow(makeLsn(1, 20)), 6);
   assert.equal(syncs() - before, 1);
-  assert.equal(await log.removeBelow(log.endLsn), MAX_RECYCLED_FILES + 10 - 6);
+  assert.equal(await log.removeBelow(log.endLsn), RECYCLED_FILES + 10 - 6);
   assert.equal(syncs() - before, 3);
+  await log.close();
+});
+
+test('file names: files that follow each other quickly share their syncs, never wait for the pause, and are named after it', async () => {
+  const namingClock = new ManualClock();
+  const world = await heldWorld(new MemoryDisk(), { namingClock });
+  const { log, disk, syncs } = world;
+  log.startEpoch(1, KIND, payloadOf(1));
+  const [files, before] = [3 * MAX_UNNAMED_FILES + 2, syncs()];
+  for (let file = 0; file < files; file++) await fillFile(world).then(settle);
+  assert.ok(syncs() - before < files / 3, `${syncs() - before} syncs`);
+  assert.ok((await namesOf(disk)).some(isPreparedName));
+  await namingClock.advance(NAMING_PAUSE_MS);
+  assert.equal((await namesOf(disk)).filter(isPreparedName).length, 0);
+  await fillFile(world);
+  await log.close();
+  assert.deepEqual((await namesOf(disk)).slice(-2), [closedName(files + 1), OPEN_NAME]);
+});
+
+test('file names: a flood needs more files than are usually kept: none is made anew, and the surplus goes when it is over', async (t) => {
+  const world = await heldWorld();
+  const { log, disk, device } = world;
+  log.startEpoch(1, KIND, payloadOf(1));
+  const made = t.mock.method(device, 'prepare');
+  const standReady = async (): Promise<number> => (await disk.list(FOLDER)).filter(isPreparedName).length;
+  for (let round = 0; round < 3; round++) {
+    made.mock.resetCalls();
+    for (let file = 0; file < 2 * RECYCLED_FILES; file++) await fillFile(world);
+    await log.recycle(true);
+    await log.removeBelow(log.endLsn);
+  }
+  assert.equal(made.mock.callCount(), 0);
+  for (let look = 0; look < 30; look++) await log.recycle(true);
+  assert.equal(await standReady(), RECYCLED_FILES);
   await log.close();
 });

@@ -3,20 +3,23 @@
  * ready with: its header says what it is, and a recovery finds it by that (folder.ts). Its final name, or `E00.log`, it
  * gets beside the writing, and one sync of the folder makes the names of all files durable that were begun meanwhile.
  * That sync takes as long as one of a MiB of records; when each new file waited for it, it was half of what they cost.
+ * With a pause after each round, files that follow each other quickly share one, and few of them are ever `E00.log`.
  *
  * No rename here ever replaces a file, whatever part of the renames a loss of power keeps: each goes to a name that no
  * file has, and a name is used for another file only when the one before is durably gone from it.
  */
+import type { Clock } from '../base/clock.ts';
 import { type Deferred, deferred } from '../base/deferred.ts';
 import { type Disk, joinName, type LogDevice } from './disk.ts';
 import type { PreparedFile } from './file-supply.ts';
-import { MAX_UNNAMED_FILES } from './limits.ts';
+import { MAX_UNNAMED_FILES, NAMING_PAUSE_MS } from './limits.ts';
 import { closedName, type LogFile, OPEN_NAME } from './log-file.ts';
 import type { LogFiles } from './log-files.ts';
 
 export interface FileNamesOptions {
   disk: Pick<Disk, 'syncFolder'>;
   device: LogDevice;
+  namingClock?: Clock | undefined;
   folder: string;
   files: LogFiles;
   /** The name that the file stood ready with may be used again. */
@@ -47,6 +50,9 @@ export class FileNames {
   #settling: Promise<void> | undefined;
   #news: Deferred<void> = deferred();
   #hasFailed = false;
+  #endPause: (() => void) | undefined;
+  /** Somebody waits for all names. */
+  #isHurried = false;
 
   constructor(options: FileNamesOptions) {
     this.#options = options;
@@ -64,6 +70,7 @@ export class FileNames {
   started(named: NamedFile): void {
     named.isStarted = true;
     named.file.name = named.name;
+    if (this.#isCrowded) this.#endPause?.();
     this.#settle();
   }
 
@@ -79,7 +86,15 @@ export class FileNames {
 
   /** Resolves when all names are durable, or never will be. */
   async settled(): Promise<void> {
+    this.#isHurried = true;
+    this.#endPause?.();
     while (this.#settling !== undefined) await this.#settling;
+    this.#isHurried = false;
+  }
+
+  /** Long before a new file would have to wait. */
+  get #isCrowded(): boolean {
+    return this.#named.length > MAX_UNNAMED_FILES / 2;
   }
 
   #settle(): void {
@@ -92,6 +107,8 @@ export class FileNames {
       .then(() => {
         this.#settling = undefined;
         this.#tell();
+        // One may have been begun since the last look.
+        if (this.#due().length > 0) this.#settle();
       });
   }
 
@@ -101,7 +118,18 @@ export class FileNames {
       await this.#options.disk.syncFolder(this.#options.folder);
       for (const { named, to } of due) this.#onDurable(named, to);
       this.#tell();
+      if (due.some(({ to }) => to === OPEN_NAME)) await this.#pause();
     }
+  }
+
+  async #pause(): Promise<void> {
+    const { namingClock: clock } = this.#options;
+    if (clock === undefined || this.#isHurried || this.#isCrowded) return;
+    const over = deferred<void>();
+    const cancel = clock.after(NAMING_PAUSE_MS, over.resolve);
+    this.#endPause = over.resolve;
+    await over.promise;
+    cancel();
   }
 
   /** Files that another one follows get their numbers; only when there are none, the last one becomes `E00.log`. */

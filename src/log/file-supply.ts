@@ -12,7 +12,14 @@ import { type Deferred, deferred } from '../base/deferred.ts';
 import type { Logger } from '../base/logger.ts';
 import { isProblem, messageOf } from '../base/problem.ts';
 import { type Disk, joinName, type LogDevice } from './disk.ts';
-import { FILES_AHEAD, MAX_RECYCLED_FILES, RESERVE_FILES } from './limits.ts';
+import {
+  FILES_AHEAD,
+  MAX_RECYCLED_FILES,
+  RECYCLED_DECAY,
+  RECYCLED_FILES,
+  RECYCLED_FOR_LOOKS,
+  RESERVE_FILES,
+} from './limits.ts';
 import { preparedName, reserveName } from './log-file.ts';
 import type { RetiredFile } from './truncation.ts';
 
@@ -39,7 +46,8 @@ export class FileSupply {
   /** Slots of files that are there, are being made, or were taken and have not got another name yet. */
   readonly #slots = new Set<number>();
   /** Files that nobody needs are kept up to this number, to be written again. */
-  #maxRecycled = MAX_RECYCLED_FILES;
+  #maxRecycled = RECYCLED_FILES;
+  #takenSinceLook = 0;
   #making = 0;
   #filling: Promise<void> | undefined;
   /** Something has changed for those who wait for a file. */
@@ -92,6 +100,7 @@ export class FileSupply {
    */
   async take(sizeBytes: number): Promise<PreparedFile> {
     if (sizeBytes !== this.#options.fileSizeBytes) return this.#make(sizeBytes);
+    this.#takenSinceLook += 1;
     for (let isFirst = true; ; isFirst = false) {
       const file = this.#ready.shift();
       if (file !== undefined) return file;
@@ -108,9 +117,14 @@ export class FileSupply {
     this.#slots.delete(slot);
   }
 
-  /** Where the disk has little room: no more files stand ready than are made ahead. The surplus is deleted. */
+  /**
+   * At every look at the disk's room. As many files stay as the log has lately needed; with little room no more than
+   * are made ahead. The surplus is deleted.
+   */
   async recycle(isRoomy: boolean): Promise<void> {
-    this.#maxRecycled = isRoomy ? MAX_RECYCLED_FILES : FILES_AHEAD;
+    const lately = Math.max(this.#takenSinceLook * RECYCLED_FOR_LOOKS, Math.floor(this.#maxRecycled * RECYCLED_DECAY));
+    this.#takenSinceLook = 0;
+    this.#maxRecycled = isRoomy ? Math.min(MAX_RECYCLED_FILES, Math.max(RECYCLED_FILES, lately)) : FILES_AHEAD;
     const surplus = this.#ready.splice(this.#maxRecycled);
     if (surplus.length > 0) await this.#drop(surplus);
   }

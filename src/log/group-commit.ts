@@ -16,6 +16,7 @@
  * The first error ends the log: nobody who waits, and nobody who comes later, is told of a success.
  */
 import { present } from '../base/assert.ts';
+import type { Clock } from '../base/clock.ts';
 import { type Deferred, deferred } from '../base/deferred.ts';
 import type { Logger } from '../base/logger.ts';
 import { messageOf, Problem } from '../base/problem.ts';
@@ -31,6 +32,7 @@ import type { RetiredFile } from './truncation.ts';
 export interface GroupCommitOptions {
   disk: Disk;
   device: LogDevice;
+  namingClock?: Clock | undefined;
   folder: string;
   logger: Logger;
   files: LogFiles;

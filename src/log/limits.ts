@@ -35,6 +35,9 @@ export const FILES_AHEAD = 3;
 /** Files that are written to, or were, and have not durably got their names yet; the next one waits. */
 export const MAX_UNNAMED_FILES = 16;
 
+/** Between two rounds of giving files their names, each with two syncs of the folder. */
+export const NAMING_PAUSE_MS = 100;
+
 /** Files that nobody needs any more and that share one sync of the folder. */
 export const MAX_RETIRED_AT_ONCE = 128;
 
@@ -43,7 +46,14 @@ export const MAX_RETIRED_AT_ONCE = 128;
  * checkpoint or a backup: when no more than 32 of those were kept, 40 % of the next ones had to be made,
  * and zeros are as much to write as records.
  */
-export const MAX_RECYCLED_FILES = 96;
+export const RECYCLED_FILES = 96;
+
+/** In a flood of mail more are kept: as many as are used up in so many looks at the disk's room, up to a bound. */
+export const RECYCLED_FOR_LOOKS = 3;
+export const MAX_RECYCLED_FILES = 512;
+
+/** What is left of that number at the next look, when fewer are used. */
+export const RECYCLED_DECAY = 0.9;
 
 /**
  * How many times the length of the searched bytes the search behind a bad record may checksum. Honest bytes need less

@@ -45,6 +45,8 @@ export interface LogOptions {
   /** Folder of the log, relative to the root of `disk` and `device`; it exists. */
   folder: string;
   clock: Pick<Clock, 'wallMs'>;
+  /** For a pause between two rounds of giving files their names (file-names.ts). Absent: there is none. */
+  namingClock?: Clock;
   random: Pick<Random, 'bytes'>;
   logger: Logger;
   /** A multiple of 4096; default 1 MiB. */

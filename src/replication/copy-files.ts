@@ -117,18 +117,11 @@ export class CopyFiles {
   }
 
   async #openLog(): Promise<void> {
-    const { storage, committedLsn } = this.#options;
+    const { storage, clock: namingClock, onLogFailed: onFailed } = this.#options;
     const device = storage.openDevice();
     this.#device = device;
-    const opened = await TransactionLog.open({
-      ...this.#options,
-      disk: storage.disk,
-      device,
-      folder: LOG_FOLDER,
-      ifMissing: 'empty',
-      committedLsn,
-      onFailed: this.#options.onLogFailed,
-    });
+    const place = { disk: storage.disk, device, folder: LOG_FOLDER };
+    const opened = await TransactionLog.open({ ...this.#options, ...place, ifMissing: 'empty', namingClock, onFailed });
     this.#log = opened.log;
     this.#appliedGeneration = this.#log.generation;
   }
@@ -447,7 +440,7 @@ export class CopyFiles {
     return this.takeTurn(async () => {
       const replayer = this.#replayer;
       if (replayer === undefined || this.#isSettled) return;
-      await replayer.commitDatabase(this.#checkpoints.due());
+      await replayer.commitDatabase(this.#checkpoints.due(this.generation));
       this.#store?.contentIndex?.committed();
     });
   }
@@ -460,7 +453,7 @@ export class CopyFiles {
   /** Of an active copy, whose storage group commits the database. */
   async commitMounted(store: StorageGroup): Promise<void> {
     if (this.#isSettled) return;
-    const checkpoint = this.#checkpoints.due();
+    const checkpoint = this.#checkpoints.due(this.generation);
     if (checkpoint !== undefined) await this.#options.storage.checkpointDatabase();
     const committedBefore = this.committedLsn;
     await store.commitDatabase(checkpoint);

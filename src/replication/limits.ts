@@ -42,6 +42,8 @@ export const replicationLimits = {
   enoughFreeBytes: 128 * 1024 * 1024,
   /** Every how many commits the write-ahead file is carried over into the database file. */
   commitsPerCheckpoint: 10,
+  /** And sooner when the log has grown by so many files: they can be written again only after that. */
+  logFilesPerCheckpoint: 96,
   /** Between two attempts to reach the active copy. */
   reconnectMinMs: 50,
   reconnectMaxMs: 300,

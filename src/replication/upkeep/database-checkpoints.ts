@@ -1,7 +1,8 @@
 /**
  * When the write-ahead file of a copy's database is carried over: with every so-many-th commit, because only while no
- * transaction is open can it be carried over whole and start anew; on a disk with little room with every one. Most of
- * it was carried over just before, beside the serving.
+ * transaction is open can it be carried over whole and start anew. Most of it was carried over just before, beside the
+ * serving. Only then can the log be cut. So it is done sooner while the log grows quickly, and with every commit on a
+ * disk with little room.
  */
 import type { Checkpoint } from '../../store/commit.ts';
 import { replicationLimits } from '../limits.ts';
@@ -9,7 +10,9 @@ import { replicationLimits } from '../limits.ts';
 export class DatabaseCheckpoints {
   readonly #run: Checkpoint;
   readonly #committedLsn: () => number;
+  /** Since the last one was due, and the log's file then. */
   #commits = 0;
+  #generation = 0;
   /** Where a complete checkpoint left the database: a loss of power does not take it back behind this. */
   lsn = 0;
   /** The last commit was carried over. */
@@ -22,11 +25,15 @@ export class DatabaseCheckpoints {
     this.#committedLsn = committedLsn;
   }
 
-  /** Asked once for each commit: what is to be done with it, if anything. */
-  due(): Checkpoint | undefined {
+  /** Asked once for each commit, with the log's newest file: what is to be done with it, if anything. */
+  due(generation: number): Checkpoint | undefined {
     this.#commits += 1;
     this.isComplete = false;
-    if (this.#commits % replicationLimits.commitsPerCheckpoint !== 0 && !this.isUrgent) return undefined;
+    const { commitsPerCheckpoint, logFilesPerCheckpoint } = replicationLimits;
+    const hasGrown = generation - this.#generation >= logFilesPerCheckpoint;
+    if (this.#commits < commitsPerCheckpoint && !hasGrown && !this.isUrgent) return undefined;
+    this.#commits = 0;
+    this.#generation = generation;
     return async () => {
       this.isComplete = await this.#run();
       if (this.isComplete) this.lsn = this.#committedLsn();
