@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
 import { crc32 } from './checksum.ts';
-import { crc32OfPieces, partOf, piecesOf, streamOfPieces, wholeOf } from './pieces.ts';
+import { crc32OfPieces, partOf, piecesInOrder, piecesOf, streamOfPieces, wholeOf } from './pieces.ts';
 import { SeededRandom } from './random.ts';
 import { openMemoryFile } from './testing/memory-file.ts';
 import { BYTES_A_TURN } from './turns.ts';
@@ -39,4 +39,33 @@ test('pieces: some mebibytes are joined, or summed: others have a turn after eac
   assert.equal(turns, 3);
   assert.equal(await crc32OfPieces(pieces, giveWay), crc32(whole));
   assert.equal(turns, 7);
+});
+
+test('pieces: of chunks that only come in order: any reads, asked at once, are as of the whole', async () => {
+  const chunksOf = fc.array(fc.uint8Array({ maxLength: 9 }), { maxLength: 9 });
+  const rangesOf = fc.array(fc.tuple(fc.nat(60), fc.nat(20)));
+  await fc.assert(
+    fc.asyncProperty(chunksOf, rangesOf, async (chunks, ranges) => {
+      const whole = Buffer.concat(chunks);
+      const { read } = piecesInOrder(whole.length, async function* () {
+        for (const chunk of chunks) yield Buffer.from(chunk);
+      });
+      assert.deepEqual(
+        await Promise.all(ranges.map(([offset, length]) => read(offset, length))),
+        ranges.map(([offset, length]) => whole.subarray(offset, offset + length)),
+      );
+    }),
+  );
+});
+
+test('pieces: of chunks that only come in order: they are gone through once, and anew after a failure', async () => {
+  let begun = 0;
+  const { read } = piecesInOrder(6, async function* () {
+    begun += 1;
+    yield Buffer.from('abc');
+    if (begun === 1) throw new Error('unreadable');
+    yield Buffer.from('def');
+  });
+  const texts = await Promise.all([0, 2, 2, 4].map((offset) => read(offset, 2).then(String, () => 'failed')));
+  assert.deepEqual([texts, begun], [['ab', 'failed', 'cd', 'ef'], 2]);
 });

@@ -6,6 +6,8 @@ import { assert } from './assert.ts';
 import { crc32 } from './checksum.ts';
 import { BYTES_A_TURN, type GiveWay } from './turns.ts';
 
+const NOTHING: Buffer = Buffer.alloc(0);
+
 export interface Pieces {
   readonly sizeBytes: number;
   /**
@@ -33,6 +35,41 @@ export function partOf({ read }: Pick<Pieces, 'read'>, start: number, end: numbe
   return {
     sizeBytes,
     read: (offset, length, memory) => read(start + offset, Math.max(0, Math.min(length, sizeBytes - offset)), memory),
+  };
+}
+
+/**
+ * Of bytes that can only be gone through from their beginning, in chunks of any length. Reads take turns. One that
+ * goes back, or follows one that failed, begins anew.
+ */
+export function piecesInOrder(sizeBytes: number, begin: () => AsyncIterator<Buffer>): Pieces {
+  let place: { readonly chunks: AsyncIterator<Buffer>; chunk: Buffer; start: number } | undefined;
+  let last: Promise<unknown> = Promise.resolve();
+  const fill = async (offset: number, memory: Buffer): Promise<Buffer> => {
+    const here = place !== undefined && place.start <= offset ? place : { chunks: begin(), chunk: NOTHING, start: 0 };
+    place = undefined;
+    for (let at = 0; at < memory.length; ) {
+      if (offset + at < here.start + here.chunk.length) at += here.chunk.copy(memory, at, offset + at - here.start);
+      else {
+        const next = await here.chunks.next();
+        assert(next.done !== true, 'There are as many bytes as was said');
+        here.start += here.chunk.length;
+        here.chunk = next.value;
+      }
+    }
+    place = here;
+    return memory;
+  };
+  return {
+    sizeBytes,
+    read: (offset, length, memory) => {
+      const thereBytes = Math.max(0, Math.min(length, sizeBytes - offset));
+      const piece = last.then(() =>
+        fill(offset, memory?.subarray(0, thereBytes) ?? Buffer.allocUnsafeSlow(thereBytes)),
+      );
+      last = piece.catch(() => undefined); // whoever reads it is told
+      return piece;
+    },
   };
 }
 

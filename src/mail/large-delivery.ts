@@ -5,6 +5,7 @@
 import { ByteWriter } from '../base/bytes.ts';
 import { type Frame, frameLength, frameParts } from '../base/network.ts';
 import { crc32OfPieces, type Pieces, piecesOf, wholeOf } from '../base/pieces.ts';
+import { isProblem } from '../base/problem.ts';
 import type { GiveWay } from '../base/turns.ts';
 import {
   type ComingBytes,
@@ -16,6 +17,9 @@ import {
 
 /** Enough to see how it begins. */
 export const FIRST_BYTES = 1_024;
+
+/** What stands before a message is seldom longer. */
+const USUAL_HEAD_BYTES = 32 * 1024;
 
 export interface LargeDelivery {
   /** Everything before the message. */
@@ -35,6 +39,26 @@ export function parcelOf(delivery: Delivery): Parcel {
 /** What encodeDelivery would make, and nothing is copied. */
 export function encodedInPieces(delivery: Delivery): Pieces {
   return piecesOf(encodeBeforeMessage(delivery), delivery.coming ?? piecesOf(delivery.bytes));
+}
+
+/**
+ * Of encodeDelivery's bytes: all but the message, and of that at least `firstBytes`. How long the rest is, it says
+ * itself. Problem('Malformed'), and as of Pieces.
+ */
+export async function beginningOf(
+  encoded: Pieces,
+  firstBytes: number,
+): Promise<Delivery & { readonly sizeBytes: number }> {
+  for (let length = USUAL_HEAD_BYTES + firstBytes; ; length *= 2) {
+    const isAll = length >= encoded.sizeBytes;
+    const bytes = await encoded.read(0, length);
+    try {
+      const delivery = decodeAnnouncedDelivery(bytes);
+      if (isAll || delivery.bytes.length >= firstBytes) return delivery;
+    } catch (error) {
+      if (isAll || !isProblem(error, 'Malformed')) throw error;
+    }
+  }
 }
 
 export function isInMemory(parcel: Parcel): parcel is Frame {

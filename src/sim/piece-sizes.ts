@@ -7,4 +7,4 @@ export const PIECE_SIZES = { wholeBytes: 400, pieceBytes: 128, underWayBytes: 1_
 export const LARGE_MESSAGE_BYTES = 1_500;
 
 /** In the queues of hubs. */
-export const QUEUE_PIECES = { wholeBytes: LARGE_MESSAGE_BYTES, pieceBytes: 1_024 };
+export const QUEUE_PIECES = { wholeBytes: LARGE_MESSAGE_BYTES, pieceBytes: 1_024, readWholeBytes: LARGE_MESSAGE_BYTES };

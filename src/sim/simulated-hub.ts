@@ -6,10 +6,12 @@
 
 import type { Clock } from '../base/clock.ts';
 import type { Network } from '../base/network.ts';
+import { piecesOf } from '../base/pieces.ts';
 import { messageOf, Problem } from '../base/problem.ts';
 import type { Random } from '../base/random.ts';
 import { SeededRandom } from '../base/random.ts';
 import { Rpc } from '../base/rpc.ts';
+import { openMemoryFile } from '../base/testing/memory-file.ts';
 import { RestartPause } from '../cluster/decisions/restart-pause.ts';
 import { formatRange } from '../cluster/register/format-level.ts';
 import { CopyFinder } from '../directory/copy-finder.ts';
@@ -20,6 +22,7 @@ import { HubCore } from '../transport/hub-core.ts';
 import type { QueueLimits } from '../transport/limits.ts';
 import { type ModeFile, ModeMemory } from '../transport/mode-memory.ts';
 import type { QueueStatus } from '../transport/queue.ts';
+import type { HeldMessage } from '../transport/received-bytes.ts';
 import { type Reply, replies } from '../transport/replies.ts';
 import { PortDisk, PortLogDevice } from './disk-ports.ts';
 import { LARGE_MESSAGE_BYTES, QUEUE_PIECES } from './piece-sizes.ts';
@@ -149,6 +152,7 @@ export class SimulatedHub {
       storageGroups: [{ finder, log, mode: modes.modeOf(finder) }],
       acceptedDomains: [acceptedDomain],
       directoryCache: this.#directoryCache(process),
+      openFile: openMemoryFile,
       limits: { largeMessageBytes: LARGE_MESSAGE_BYTES, ...QUEUE_PIECES, ...this.#options.limits },
       formatLevel: () => formatRange.highest,
       clock,
@@ -275,11 +279,17 @@ async function receive(core: HubCore, { sender, recipient, text }: Transaction):
   const verdict = await core.accept({
     sender,
     recipients: [{ address: known.address, storageGroup: known.storageGroup }],
-    bytes: Buffer.from(text),
+    ...held(Buffer.from(text)),
     trace: 'from client by hub',
     hasOneReply: true,
   });
   const reply = verdict.kind === 'answer' ? verdict.replies[0] : undefined;
   if (reply === undefined) throw new Problem('NoAnswer', 'Cannot answer: nobody knows whether it was taken');
   return reply;
+}
+
+/** Of a large message only the beginning is in memory. */
+function held(bytes: Buffer): HeldMessage {
+  if (bytes.length <= LARGE_MESSAGE_BYTES) return { bytes };
+  return { bytes: bytes.subarray(0, LARGE_MESSAGE_BYTES), rest: piecesOf(bytes.subarray(LARGE_MESSAGE_BYTES)) };
 }

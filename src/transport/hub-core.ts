@@ -4,6 +4,7 @@
  */
 import type { Clock } from '../base/clock.ts';
 import type { Logger } from '../base/logger.ts';
+import type { OpenNamelessFile } from '../base/nameless-file.ts';
 import type { Random } from '../base/random.ts';
 import type { CopyFinder } from '../directory/copy-finder.ts';
 import {
@@ -47,6 +48,8 @@ export interface HubCoreOptions
   /** Takes mail to other domains; absent: none leaves from here. */
   readonly outgoing?: OutgoingTransport;
   readonly signer?: MailSigner;
+  /** For long messages that come or leave. */
+  readonly openFile: OpenNamelessFile;
   /** The log of a queue has failed for good: only a new process can use that disk again. */
   readonly onFatal: (error: Error) => void;
   /** Where they differ from limits.ts. */
@@ -215,7 +218,7 @@ async function openWay(
   options: HubCoreOptions,
   { queues, shadows, reports, sendingOn }: Common,
 ): Promise<Way> {
-  const { clock, onFatal, outgoing: transport, signer } = options;
+  const { clock, onFatal, outgoing: transport, signer, openFile } = options;
   const { finder, log, mode } = group;
   const { storageGroup } = finder;
   const logger = options.logger.child({ storageGroup });
@@ -242,7 +245,7 @@ async function openWay(
     redelivery: new Redelivery({ queue, finder, clock, logger, queueOf, reports }),
     route,
     finder,
-    sender: transport && new OutgoingSender({ finder, transport, sendingOn, signer, clock, logger }),
+    sender: transport && new OutgoingSender({ finder, transport, sendingOn, signer, openFile, clock, logger }),
   };
 }
 

@@ -2,14 +2,16 @@
  * The channel to one other hub, kept up while both run: connected again after every loss, with a bounded backoff. It is
  * there for use once `greet` is through. One that is silent for longer than its answer may take is given up.
  */
+import { ByteReader } from '../base/bytes.ts';
 import type { Cancel, Clock } from '../base/clock.ts';
 import type { Logger } from '../base/logger.ts';
 import { type Frame, frameLength, type Network } from '../base/network.ts';
+import type { Pieces } from '../base/pieces.ts';
 import { isProblem, messageOf, Problem } from '../base/problem.ts';
 import { Rpc } from '../base/rpc.ts';
 import { lineTimeMs } from '../directory/line-time.ts';
 import { shadowLimits } from './limits.ts';
-import { shadowEndpoint } from './shadow-protocol.ts';
+import { shadowEndpoint, shadowMethods } from './shadow-protocol.ts';
 
 export interface HubLinkOptions {
   /** The other one. */
@@ -30,6 +32,7 @@ export class HubLink {
   #backoffMs = shadowLimits.reconnectMinMs;
   #cancel: Cancel = () => undefined;
   #isClosed = false;
+  #offered: Pieces | undefined;
 
   constructor(options: HubLinkOptions) {
     this.host = options.host;
@@ -47,17 +50,34 @@ export class HubLink {
   }
 
   /** Rejects with the other hub's Problem, or Problem('TimedOut' | 'ChannelClosed'): then the outcome is unknown. */
-  async ask(method: string, body: Frame): Promise<Buffer> {
+  async ask(method: string, body: Frame, moreBytes = 0): Promise<Buffer> {
     const rpc = this.#rpc;
     if (rpc === undefined)
       throw new Problem('Unreachable', `Cannot ask ${this.host} to ${method}: it is not there`, { temporary: true });
     try {
-      return await rpc.ask(method, body, shadowLimits.holdTimeoutMs + lineTimeMs(rpc, frameLength(body)));
+      return await rpc.ask(method, body, shadowLimits.holdTimeoutMs + lineTimeMs(rpc, frameLength(body) + moreBytes));
     } catch (error) {
       // Nobody may wait for it again. What it has done is found out by the next greeting.
       if (isProblem(error, 'TimedOut')) this.#lost(rpc, error.message);
       throw error;
     }
+  }
+
+  /** The same, and the other hub may ask for `pieces` until it has answered. One at a time. */
+  async offer(method: string, body: Frame, pieces: Pieces): Promise<Buffer> {
+    this.#offered = pieces;
+    try {
+      return await this.ask(method, body, pieces.sizeBytes);
+    } finally {
+      this.#offered = undefined;
+    }
+  }
+
+  #piece(question: Buffer): Promise<Buffer> {
+    const reader = new ByteReader(question);
+    const [offset, length] = [reader.varint(), reader.varint()];
+    if (this.#offered !== undefined) return this.#offered.read(offset, length);
+    throw new Problem('NotOffered', `Cannot give ${this.host} a piece of a message: none is on its way there`);
   }
 
   notify(method: string, body: Frame): void {
@@ -76,7 +96,11 @@ export class HubLink {
     try {
       const channel = await network.connect(shadowEndpoint(this.host), shadowLimits.connectTimeoutMs);
       if (this.#isClosed) return channel.close('no longer needed');
-      const rpc: Rpc = new Rpc(channel, { clock, onClose: (reason) => this.#lost(rpc, reason) });
+      const rpc: Rpc = new Rpc(channel, {
+        clock,
+        handlers: { [shadowMethods.piece]: (question) => this.#piece(question) },
+        onClose: (reason) => this.#lost(rpc, reason),
+      });
       this.#rpc = rpc;
       void this.#greet(rpc);
     } catch (error) {

@@ -2,7 +2,6 @@
 import type { Server } from 'node:net';
 import { type ConnectionLimits, defaultSmtpConnections } from '../base/connection-limits.ts';
 import { ConnectionRoom } from '../base/connection-room.ts';
-import type { OpenNamelessFile } from '../base/nameless-file.ts';
 import type { IncomingMessage, Verdict } from './acceptance.ts';
 import { HubCore, type HubCoreOptions, type HubStatus } from './hub-core.ts';
 import { receptionLimits } from './limits.ts';
@@ -23,8 +22,6 @@ export interface HubOptions extends HubCoreOptions {
   readonly hostName: string;
   readonly certificate: ServerCertificate;
   readonly allowPlaintextLogin: boolean;
-  /** For what comes of long messages. */
-  readonly openFile: OpenNamelessFile;
   readonly login: ReceptionPorts['login'];
   readonly checks?: ReceptionPorts['checks'];
   readonly spamFilter?: ReceptionPorts['spamFilter'];

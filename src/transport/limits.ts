@@ -72,6 +72,8 @@ export const queueLimits = {
   /** A longer message comes into the log in pieces. Other mail waits for one of these at most. */
   wholeBytes: MIB,
   pieceBytes: 256 * KIB,
+  /** A longer one is also read back in pieces, and goes so to a copy or another hub. */
+  readWholeBytes: deliveryClientLimits.largeMessageBytes,
 };
 export type QueueLimits = typeof queueLimits;
 
@@ -136,6 +138,9 @@ export const outgoingSenderLimits = {
   maxSlowDomains: 500,
   /** All that are under way; there is room for the largest message. */
   maxHeldBytes: 64 * MIB,
+  /** A longer message lies in a file while it is sent. So much of it is in memory: more than a header that is signed. */
+  wholeBytes: 2 * MIB,
+  firstBytes: 256 * KIB,
   /** Who closes waits so long for answers: without them a message would be sent again. */
   closeMs: 3_000,
   /** Of what another server has answered. */

@@ -2,16 +2,17 @@
  * The other hubs, as the one sees them that has taken a message: who keeps its shadow, and who is told when it has
  * arrived. One is enough, and the first one that answers is taken.
  */
-import type { Cancel, Clock } from '../base/clock.ts';
+import { type Cancel, type Clock, sleep } from '../base/clock.ts';
 import type { Logger } from '../base/logger.ts';
 import type { Network } from '../base/network.ts';
+import { wholeOf } from '../base/pieces.ts';
 import { isProblem, messageOf } from '../base/problem.ts';
 import { Turnstile } from '../base/turnstile.ts';
 import { HubLink } from './hub-link.ts';
 import type { ShadowedQueue } from './hub-shadows.ts';
 import { shadowLimits } from './limits.ts';
-import type { QueuedMessage } from './queue.ts';
-import { decodeIds, encodeIds, encodeShadowMessage, shadowMethods } from './shadow-protocol.ts';
+import { type EncodedMessage, envelopeOf, type QueuedMessage } from './queued-message.ts';
+import { decodeIds, encodeIds, encodeNumbers, encodeShadowMessage, shadowMethods } from './shadow-protocol.ts';
 
 export interface OtherHubsOptions {
   readonly network: Network;
@@ -29,6 +30,8 @@ export class OtherHubs {
     maxInside: shadowLimits.maxConcurrent,
     maxInsideBytes: shadowLimits.maxConcurrentBytes,
   });
+  /** A line of their own: short messages pass between their pieces. */
+  readonly #large = new Turnstile({ maxInside: 1, maxInsideBytes: Number.POSITIVE_INFINITY });
   #cancelLook: Cancel = () => undefined;
   #isSpreading = false;
 
@@ -66,17 +69,9 @@ export class OtherHubs {
   }
 
   /** True when the message is on another hub's disk too, or needs that no longer. */
-  keep({ storageGroup, queue }: ShadowedQueue, message: QueuedMessage): Promise<boolean> {
-    return this.#turnstile.pass(message.encoded.length, async () => {
-      for (const link of this.#links.values()) {
-        if (link.isThere && (await this.#keepAt(link, storageGroup, message))) {
-          if (!queue.shadows.lieAt(link.host, message))
-            this.#tellArrived(storageGroup, message.deliveryId, [link.host]);
-          return true;
-        }
-      }
-      return false;
-    });
+  keep(shadowed: ShadowedQueue, { encoded }: QueuedMessage): Promise<boolean> {
+    const keep = (): Promise<boolean> => this.#keepAtFirst(shadowed, encoded);
+    return Buffer.isBuffer(encoded) ? this.#turnstile.pass(encoded.length, keep) : this.#large.pass(0, keep);
   }
 
   close(): void {
@@ -84,14 +79,33 @@ export class OtherHubs {
     for (const link of this.#links.values()) link.close();
   }
 
-  async #keepAt(link: HubLink, storageGroup: string, { encoded }: QueuedMessage): Promise<boolean> {
+  async #keepAtFirst({ storageGroup, queue }: ShadowedQueue, encoded: EncodedMessage): Promise<boolean> {
+    for (const link of this.#links.values()) {
+      if (!link.isThere) continue;
+      try {
+        const envelope = await envelopeOf(encoded);
+        await this.#keepAt(link, storageGroup, encoded);
+        if (!queue.shadows.lieAt(link.host, envelope))
+          this.#tellArrived(storageGroup, envelope.deliveryId, [link.host]);
+        return true;
+      } catch (error) {
+        if (!isProblem(error)) throw error;
+        this.#options.logger.warn({ hub: link.host, problem: error.code }, 'queue: another hub did not keep a message');
+      }
+    }
+    return false;
+  }
+
+  async #keepAt(link: HubLink, storageGroup: string, encoded: EncodedMessage): Promise<unknown> {
+    if (Buffer.isBuffer(encoded))
+      return link.ask(shadowMethods.keep, encodeShadowMessage({ storageGroup, rest: encoded }));
     try {
-      await link.ask(shadowMethods.keep, encodeShadowMessage({ storageGroup, rest: encoded }));
-      return true;
+      const body = encodeShadowMessage({ storageGroup, rest: encodeNumbers(encoded.sizeBytes) });
+      return await link.offer(shadowMethods.keepLarge, body, encoded);
     } catch (error) {
-      if (!isProblem(error)) throw error;
-      this.#options.logger.warn({ hub: link.host, problem: error.code }, 'queue: another hub did not keep a message');
-      return false;
+      if (!isProblem(error, 'UnknownMethod')) throw error;
+      // A hub of an earlier version.
+      return this.#keepAt(link, storageGroup, await wholeOf(encoded, () => sleep(this.#options.clock, 0)));
     }
   }
 

@@ -1,8 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { silentLogger } from '../base/logger.ts';
+import { piecesOf } from '../base/pieces.ts';
 import { Problem } from '../base/problem.ts';
 import { ManualClock } from '../base/testing/manual-clock.ts';
+import { openMemoryFile } from '../base/testing/memory-file.ts';
 import { copyMethods } from '../directory/copy-protocol.ts';
 import { OUTGOING_LEASE_MS } from '../directory/outgoing-leases.ts';
 import { Copies } from '../directory/testing/copies.ts';
@@ -50,13 +52,19 @@ class World {
     return this;
   }
 
-  hub(name: string): OutgoingSender {
+  hub(name: string, openFile = openMemoryFile): OutgoingSender {
     const transport = {
       send: (job: OutgoingJob): Promise<readonly AttemptResult[]> =>
         new Promise((answer) => this.attempts.push({ job, answer })),
       close: () => undefined,
     };
-    return new OutgoingSender({ finder: this.copies.finder(name), transport, clock: this.clock, logger: silentLogger });
+    return new OutgoingSender({
+      finder: this.copies.finder(name),
+      transport,
+      openFile,
+      clock: this.clock,
+      logger: silentLogger,
+    });
   }
 
   async submit(recipients: readonly string[], text = 'hello'): Promise<void> {
@@ -188,6 +196,49 @@ test('outgoing sender: a hundred servers say nothing, and nobody knows it yet: o
   await hub.close();
 });
 
+test('outgoing sender: a large message: only its beginning is in memory, and its file goes when all servers have answered', async () => {
+  const world = await new World().start();
+  let openFiles = 0;
+  const hub = world.hub('hub1', async () => {
+    openFiles += 1;
+    const close = async (): Promise<void> => {
+      openFiles -= 1;
+    };
+    return { ...(await openMemoryFile()), close };
+  });
+  await world.clock.advance(OUTGOING_LEASE_MS);
+  const text = `${'0123456789abc'.repeat(outgoingSenderLimits.wholeBytes / 8)}ü`;
+  await world.submit([BO, CY], text);
+  await world.clock.advance(3 * SECOND_MS);
+  assert.deepEqual([world.attempts.length, openFiles], [2, 1]);
+  for (const { bytes, rest } of world.attempts.map(({ job }) => job)) {
+    assert.deepEqual([bytes.length, rest?.isAscii], [outgoingSenderLimits.firstBytes, false]);
+    const { sizeBytes, read } = piecesOf(bytes, rest);
+    assert.ok((await read(0, sizeBytes)).toString() === `${HEADER}${text}\r\n`);
+  }
+  world.answerAll();
+  await world.clock.advance(SECOND_MS);
+  assert.deepEqual([world.waiting, openFiles], [0, 0]);
+  await hub.close();
+});
+
+test('outgoing sender: the disk of the hub is full: a large message stays for later, and a short one leaves', async () => {
+  const world = await new World().start();
+  const hub = world.hub('hub1', () => Promise.reject(new Problem('DiskFull', 'Cannot keep it: the disk is full')));
+  await world.clock.advance(OUTGOING_LEASE_MS);
+  await world.submit([BO], 'x'.repeat(outgoingSenderLimits.wholeBytes));
+  await world.submit([CY]);
+  await world.clock.advance(3 * SECOND_MS);
+  assert.deepEqual(
+    world.attempts.map(({ job }) => job.recipients),
+    [[CY]],
+  );
+  world.answerAll();
+  await world.clock.advance(SECOND_MS);
+  assert.equal(world.waiting, 1);
+  await hub.close();
+});
+
 test('outgoing sender: large messages: no more at once than there is room for', async () => {
   const world = await new World().start();
   const hub = world.hub('hub1');
@@ -196,7 +247,6 @@ test('outgoing sender: large messages: no more at once than there is room for', 
   for (const recipient of [BO, CY, 'di@third.test']) await world.submit([recipient], text);
   await world.clock.advance(3 * SECOND_MS);
   assert.equal(world.attempts.length, 2);
-  assert.equal(world.attempts[0]?.job.bytes.length, HEADER.length + text.length + '\r\n'.length);
   world.answerAll();
   await world.clock.advance(3 * SECOND_MS);
   assert.equal(world.attempts.length, 3);

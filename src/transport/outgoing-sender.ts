@@ -5,10 +5,11 @@
  *
  * How a message travels is the transport's business. This part runs unchanged in a simulated world.
  */
-import { ByteWriter } from '../base/bytes.ts';
+
 import type { Clock } from '../base/clock.ts';
 import { type Deferred, deferred } from '../base/deferred.ts';
 import type { Logger } from '../base/logger.ts';
+import type { OpenNamelessFile } from '../base/nameless-file.ts';
 import { isProblem, messageOf } from '../base/problem.ts';
 import type { ActiveCopy, CopyFinder } from '../directory/copy-finder.ts';
 import { copyMethods, decodeBody, encodeBody } from '../directory/copy-protocol.ts';
@@ -16,22 +17,21 @@ import { directoryLimits } from '../directory/limits.ts';
 import { lineTimeMs } from '../directory/line-time.ts';
 import { type OutgoingWorkItem, takeAnswerSchema } from '../directory/outgoing-protocol.ts';
 import type { SigningKey } from '../mail/dkim-key.ts';
-import { MAX_TRACE_HEADER_BYTES } from '../mail/limits.ts';
 import { type AttemptResult, domainOf } from '../mail/outgoing.ts';
 import { connectorFor, type SendConnector } from '../mail/send-connector.ts';
 import { changeOrDelay } from './delivery-attempt.ts';
+import { type LeavingBytes, LeavingMessage } from './leaving-message.ts';
 import { outgoingSenderLimits } from './limits.ts';
 import type { MailSigner } from './mail-signer.ts';
 import type { SendingOn } from './sending-on.ts';
 import { SlowDomains } from './slow-domains.ts';
 
 /** One attempt, for recipients that have the same way. */
-export interface OutgoingJob {
+export interface OutgoingJob extends LeavingBytes {
   readonly sender: string;
   readonly recipients: readonly string[];
-  /** Fields that stand before `bytes`. To join them would take a large message's memory once more. */
+  /** Fields that stand before the message. */
   readonly signatures?: Buffer | undefined;
-  readonly bytes: Buffer;
   /** Of the recipients; with a smarthost they may have several, and it is the first one's. */
   readonly domain: string;
   readonly connector: SendConnector;
@@ -54,6 +54,8 @@ export interface OutgoingSenderOptions {
   readonly sendingOn?: SendingOn | undefined;
   /** Absent: mail leaves as it is. */
   readonly signer?: MailSigner | undefined;
+  /** For large messages. */
+  readonly openFile: OpenNamelessFile;
   readonly clock: Clock;
   readonly logger: Logger;
 }
@@ -173,22 +175,38 @@ export class OutgoingSender {
 
   async #sendOn({ arrival, ...item }: OutgoingWorkItem): Promise<void> {
     if (arrival === undefined) return;
-    const read = (): Promise<Buffer | string | undefined> => this.#contents(item, { asItCame: true });
-    await this.#tell(item.id, (await this.#options.sendingOn?.send({ ...item, arrival }, read)) ?? []);
+    const message = new LeavingMessage(item.sizeBytes, this.#options.openFile);
+    const read = (): Promise<LeavingBytes | string | undefined> => this.#contents(item.id, message, { asItCame: true });
+    try {
+      await this.#tell(item.id, (await this.#options.sendingOn?.send({ ...item, arrival }, read)) ?? []);
+    } finally {
+      message.release();
+    }
   }
 
-  async #send({ id, sizeBytes, sender, recipients }: OutgoingWorkItem, settings: SendingSettings): Promise<void> {
-    const { connectors, signingKeys = [] } = settings;
-    const bytes = await this.#contents({ id, sizeBytes });
-    if (bytes === undefined) return;
-    if (typeof bytes === 'string') return this.#tell(id, deferAll(recipients, bytes));
-    const signatures = await this.#options.signer?.sign(bytes, signingKeys);
+  async #send(item: OutgoingWorkItem, settings: SendingSettings): Promise<void> {
+    const message = new LeavingMessage(item.sizeBytes, this.#options.openFile);
+    try {
+      const contents = await this.#contents(item.id, message);
+      if (typeof contents === 'string') await this.#tell(item.id, deferAll(item.recipients, contents));
+      else if (contents !== undefined) await this.#sendAll(item, contents, settings);
+    } finally {
+      message.release();
+    }
+  }
+
+  async #sendAll(
+    { id, sender, recipients }: OutgoingWorkItem,
+    contents: LeavingBytes,
+    { connectors, signingKeys = [] }: SendingSettings,
+  ): Promise<void> {
+    const signatures = await this.#options.signer?.sign(contents.bytes, signingKeys, contents.rest);
     const isMine = (): boolean => (this.#held.get(id)?.untilMs ?? 0) > this.#options.clock.monotonicMs();
     const jobs = jobsFor(recipients, connectors).map(async ({ connector, ...to }) => {
       const results =
         connector === undefined
           ? deferAll(to.recipients, '4.4.4 No send connector takes mail for this domain any more')
-          : await this.#options.transport.send({ sender, ...to, connector, signatures, bytes, isMine });
+          : await this.#options.transport.send({ sender, ...to, connector, signatures, ...contents, isMine });
       this.#slow.note(to.domain, results);
       await this.#tell(id, results);
     });
@@ -200,11 +218,11 @@ export class OutgoingSender {
    * the next copy gives out again.
    */
   async #contents(
-    { id, sizeBytes }: Pick<OutgoingWorkItem, 'id' | 'sizeBytes'>,
+    id: number,
+    message: LeavingMessage,
     form: { readonly asItCame?: true } = {},
-  ): Promise<Buffer | string | undefined> {
+  ): Promise<LeavingBytes | string | undefined> {
     const { finder } = this.#options;
-    let whole: ByteWriter | undefined;
     let asked: ActiveCopy | undefined;
     try {
       for (let from = 0; ; ) {
@@ -214,11 +232,9 @@ export class OutgoingSender {
         const timeoutMs = outgoingSenderLimits.askTimeoutMs + lineTimeMs(copy.rpc, 0);
         const piece = await copy.rpc.ask(copyMethods.outgoingContents, encodeBody({ id, from, ...form }), timeoutMs);
         const isLast = piece.length < directoryLimits.outgoingPieceBytes;
-        if (isLast && whole === undefined) return piece;
-        // Each goes to its place as it comes: to join them at the end would hold this thread.
-        whole ??= new ByteWriter(sizeBytes + MAX_TRACE_HEADER_BYTES);
-        from = whole.raw(piece).length;
-        if (isLast) return whole.finish();
+        from += piece.length;
+        await message.add(piece);
+        if (isLast) return await message.bytes();
       }
     } catch (error) {
       if (!isProblem(error)) throw error;

@@ -16,13 +16,14 @@ import { directoryLimits } from '../directory/limits.ts';
 import { sendingTimesSchema } from '../directory/outgoing-protocol.ts';
 import type { RecipientDirectory } from '../directory/recipients.ts';
 import { askForWayOut } from '../directory/way-out-question.ts';
-import { type Delivery, decodeDelivery, deliveryLimits } from '../mail/delivery.ts';
+import { type Delivery, deliveryLimits, sizeOf } from '../mail/delivery.ts';
 import { printReport } from '../mail/delivery-report.ts';
 import { decodeTrace } from '../mail/delivery-trace.ts';
 import { parseMessage } from '../mail/mime.ts';
 import { defaultSendingTimes, type OutgoingRecipient, type SendingTimes } from '../mail/outgoing.ts';
 import { encodeStructure } from '../mail/structure-codec.ts';
-import type { DeliveryQueue, QueuedMessage } from './queue.ts';
+import type { DeliveryQueue } from './queue.ts';
+import type { WaitingMessage } from './queued-message.ts';
 import type { Route } from './route.ts';
 import type { OwedReport } from './standing.ts';
 
@@ -51,11 +52,10 @@ export class OwedReports {
   }
 
   /** Of a message that somebody has just refused. */
-  async tell({ queue, finder }: OwingGroup, { deliveryId, encoded }: QueuedMessage): Promise<void> {
+  async tell({ queue, finder }: OwingGroup, { deliveryId, delivery }: WaitingMessage): Promise<void> {
     const times = await timesOf(finder);
     const report = queue.reportDue(deliveryId, times);
     if (report === undefined) return;
-    const delivery = decodeDelivery(encoded);
     const isTold = delivery.sender === '' || (await this.#send(finder, reportOn(delivery, report, this.#options)));
     const facts = { deliveryId: deliveryId.toString('hex'), kind: report.kind };
     this.#options.logger.info(facts, isTold ? 'queue: its sender was told' : 'queue: its sender could not be told');
@@ -98,7 +98,7 @@ async function timesOf(finder: CopyFinder): Promise<SendingTimes> {
 }
 
 function reportOn(
-  { sender, bytes, trace }: Delivery,
+  { sender, bytes, coming, trace }: Delivery,
   { kind, messageId, acceptedMs, times, recipients }: OwedReport,
   { acceptedDomains, host, clock }: OwedReportsOptions,
 ): Delivery {
@@ -115,7 +115,7 @@ function reportOn(
     id: messageId.toString('hex'),
     sender,
     acceptedMs,
-    sizeBytes: bytes.length,
+    sizeBytes: sizeOf({ bytes, coming }),
     recipients: shown,
     times,
   };

@@ -1,7 +1,7 @@
 /** The log of a queue as the queue uses it: its records in and out, and one word to its owner when it has failed. */
 import { type Clock, sleep } from '../base/clock.ts';
 import type { Logger } from '../base/logger.ts';
-import { type Pieces, piecesOf, wholeOf } from '../base/pieces.ts';
+import { type Pieces, piecesInOrder, piecesOf, wholeOf } from '../base/pieces.ts';
 import { isProblem, Problem } from '../base/problem.ts';
 import { Turnstile } from '../base/turnstile.ts';
 import { type LogRecord, readFrame } from '../log/record.ts';
@@ -17,6 +17,7 @@ import {
   QUEUE_PIECES_LEVEL,
 } from './queue-pieces.ts';
 import { type Confirmation, encodeConfirmation, encodeStanding, queueRecordKinds } from './queue-records.ts';
+import { type EncodedMessage, sizeOfEncoded, whileTheDiskReads } from './queued-message.ts';
 import type { Standing } from './standing.ts';
 
 export interface QueueJournalOptions {
@@ -24,7 +25,7 @@ export interface QueueJournalOptions {
   readonly log: TransactionLog;
   readonly clock: Clock;
   readonly logger: Logger;
-  readonly limits: Pick<QueueLimits, 'wholeBytes' | 'pieceBytes'>;
+  readonly limits: Pick<QueueLimits, 'wholeBytes' | 'pieceBytes' | 'readWholeBytes'>;
   /** Of the cluster, as it is now. Absent: the first one. */
   readonly formatLevel?: (() => number) | undefined;
   /** The log takes nothing any more, for ever: whoever runs the queue begins anew from the disk. */
@@ -41,13 +42,6 @@ export interface Place {
   readonly piecesFromLsn?: number;
 }
 
-/** encodeDelivery's bytes, here or not. */
-export type EncodedMessage = Buffer | Pieces;
-
-export function sizeOfEncoded(encoded: EncodedMessage): number {
-  return Buffer.isBuffer(encoded) ? encoded.length : encoded.sizeBytes;
-}
-
 /** What a record says that brings a message into the queue. Undefined for any other. Problem('Malformed') */
 export function placeOf({ lsn, kind, payload }: LogRecord, previousLsn: number): Place | undefined {
   if (kind === queueRecordKinds.messageQueued) return { lsn, previousLsn, sizeBytes: payload.length };
@@ -62,20 +56,23 @@ export type AppendMessage = () => { readonly head: Buffer; readonly place: Place
 export interface LoggedMessage {
   readonly lsn: number;
   readonly deliveryId: Buffer;
-  /** encodeDelivery's bytes. Problem('LogDamaged') */
-  readonly read: () => Promise<Buffer>;
+  /** Pieces are for one reader, and fail when the message has left the queue. Problem('LogDamaged') */
+  readonly read: () => Promise<EncodedMessage>;
 }
 
 export class QueueJournal {
   readonly log: TransactionLog;
   readonly #options: QueueJournalOptions;
+  readonly #placeNow: (deliveryId: Buffer) => Place | undefined;
   /** One large message after the other: other mail would wait for a piece of each. */
   readonly #large = new Turnstile({ maxInside: 1, maxInsideBytes: Number.POSITIVE_INFINITY });
   #coming: Omit<MessageInPieces, 'head'> | undefined;
 
-  constructor(options: QueueJournalOptions) {
+  /** `placeNow`: of a message that is in the queue. */
+  constructor(options: QueueJournalOptions, placeNow: (deliveryId: Buffer) => Place | undefined) {
     this.log = options.log;
     this.#options = options;
+    this.#placeNow = placeNow;
   }
 
   async begin(): Promise<void> {
@@ -169,23 +166,43 @@ export class QueueJournal {
     for await (const { lsn, kind, payload } of this.records(behindLsn)) {
       const isWhole = kind === queueRecordKinds.messageQueued;
       if (!isWhole && kind !== queueRecordKinds.messageInPieces) continue;
-      const read = async (): Promise<Buffer> => (isWhole ? payload : this.#joined(decodeInPieces(payload)));
+      const read = async (): Promise<EncodedMessage> => (isWhole ? payload : this.#read(decodeInPieces(payload)));
       yield { lsn, deliveryId: deliveryHeadOf(payload).deliveryId, read };
     }
   }
 
-  async #joined({ fromLsn, sizeBytes }: MessageInPieces): Promise<Buffer> {
-    const whole = Buffer.allocUnsafeSlow(sizeBytes);
-    let filledBytes = 0;
+  async #read(message: MessageInPieces): Promise<EncodedMessage> {
+    const pieces = piecesInOrder(message.sizeBytes, () => this.#followPieces(message));
+    return message.sizeBytes > this.#options.limits.readWholeBytes ? pieces : wholeOf(pieces, whileTheDiskReads);
+  }
+
+  /** A message that waits for long is moved forward, and its old files go. That may happen while it is read. */
+  async *#followPieces({ head, fromLsn, sizeBytes }: MessageInPieces): AsyncGenerator<Buffer, never, undefined> {
+    let givenBytes = 0;
+    for (let lsn = fromLsn; ; ) {
+      try {
+        let seenBytes = 0;
+        for await (const bytes of this.#piecesBehind(lsn)) {
+          seenBytes += bytes.length;
+          if (seenBytes <= givenBytes) continue;
+          yield bytes.subarray(givenBytes - seenBytes);
+          givenBytes = seenBytes;
+        }
+        const state = `${seenBytes} of its ${sizeBytes} bytes are in the log`;
+        throw new Problem('LogDamaged', `Cannot read a queued message: ${state}.`);
+      } catch (error) {
+        const movedLsn = this.#placeNow(deliveryHeadOf(head).deliveryId)?.piecesFromLsn ?? lsn;
+        if (movedLsn === lsn || !isProblem(error, 'LogTruncated')) throw error;
+        lsn = movedLsn;
+      }
+    }
+  }
+
+  async *#piecesBehind(fromLsn: number): AsyncGenerator<Buffer, void, undefined> {
     for await (const { kind, payload } of this.records(fromLsn)) {
       const piece = kind === queueRecordKinds.messagePiece ? decodePiece(payload) : undefined;
-      if (piece?.fromLsn === fromLsn) filledBytes += piece.bytes.copy(whole, filledBytes);
-      if (filledBytes === sizeBytes) return whole;
+      if (piece?.fromLsn === fromLsn) yield piece.bytes;
     }
-    throw new Problem(
-      'LogDamaged',
-      `Cannot read a queued message: ${filledBytes} of its ${sizeBytes} bytes are in the log.`,
-    );
   }
 
   #append(kind: number, payload: Buffer): number {

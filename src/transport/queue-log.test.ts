@@ -7,7 +7,7 @@ import { Problem } from '../base/problem.ts';
 import { SeededRandom } from '../base/random.ts';
 import { ManualClock, settle } from '../base/testing/manual-clock.ts';
 import { MemoryDisk } from '../log/testing/memory-disk.ts';
-import { decodeDelivery, encodeDelivery } from '../mail/delivery.ts';
+import { encodeDelivery } from '../mail/delivery.ts';
 import { newDelivery } from '../store/testing/store-world.ts';
 import { queueLimits } from './limits.ts';
 import { type CommitMode, DeliveryQueue } from './queue.ts';
@@ -203,7 +203,7 @@ test('queue log: one recipient has the message and another is owed it, then the 
   damage(damaged, file, 5_000, 10);
   const second = await openQueue(damaged);
   const recipients: (readonly string[])[] = [];
-  for await (const { encoded } of second.queue.waiting()) recipients.push(decodeDelivery(encoded).recipients);
+  for await (const { delivery } of second.queue.waiting()) recipients.push(delivery.recipients);
   assert.deepEqual(recipients.at(-1), ['bernd@example.test']);
   await second.close();
 });
@@ -231,7 +231,7 @@ test('queue log: of the first release: it opens whole, and what waits in it is d
   queue.onActive(2, true);
   assert.deepEqual(await numbersOf(queue), [3, 4, 1]);
   const attempts: Buffer[] = [];
-  for await (const { encoded } of queue.waiting()) attempts.push(encoded);
+  for await (const { delivery } of queue.waiting()) attempts.push(encodeDelivery(delivery));
   assert.deepEqual(
     attempts,
     [3, 4, 1].map((number) => messageOf(number).encoded),

@@ -21,7 +21,13 @@ async function openQueue(disk: MemoryDisk, mode: CommitMode = 'sync', level = QU
   const common = { clock: new ManualClock(), logger: silentLogger };
   const where = { disk, folder: 'queue', random: new SeededRandom(5), fileSizeBytes: 8_192 };
   const { log } = await openQueueLog({ ...common, ...where, openDevice: () => disk.device() });
-  const limits = { ...queueLimits, wholeBytes: 2 * PIECE_BYTES, pieceBytes: PIECE_BYTES, ...more };
+  const limits = {
+    ...queueLimits,
+    wholeBytes: 2 * PIECE_BYTES,
+    pieceBytes: PIECE_BYTES,
+    readWholeBytes: 4 * PIECE_BYTES,
+    ...more,
+  };
   const how = { limits, mode: () => mode, formatLevel: () => level, onLogFailed: assert.fail };
   const queue = await DeliveryQueue.open({ ...common, ...how, log });
   const kinds: number[] = [];
@@ -45,7 +51,10 @@ function messageOf(number: number, sizeBytes = 100) {
 const [LARGE, OTHER, SMALL] = [messageOf(1, LARGE_BYTES), messageOf(2, LARGE_BYTES + 1), messageOf(3)];
 
 async function waitingIn(queue: DeliveryQueue): Promise<string[]> {
-  return (await Array.fromAsync(queue.waiting())).map(({ encoded }) => nameOf(encoded));
+  return Array.fromAsync(queue.waiting(), async ({ delivery }) => {
+    const { sizeBytes, read } = encodedInPieces(delivery);
+    return nameOf(await read(0, sizeBytes));
+  });
 }
 
 /** Small mail that is delivered at once: files fill, and those that nobody needs go. */
@@ -121,12 +130,26 @@ for (const [what, maxIdleFiles, isMoved] of [
 ] as const) {
   test(`queue pieces: a large message waits while much other mail passes, from its first piece on: ${what}`, async () => {
     const { queue, log, close } = await openQueue(new MemoryDisk(), 'sync', QUEUE_PIECES_LEVEL, { maxIdleFiles });
-    await Promise.all([queue.add(LARGE, 'waiting'), passMail(queue, 100)]);
+    await Promise.all([queue.add(LARGE, 'waiting'), passMail(queue, 150)]);
     assert.equal(log.firstGeneration > 1, isMoved);
     const again = await openQueue(await close(), 'sync', QUEUE_PIECES_LEVEL, { maxIdleFiles: 1_000 });
     assert.deepEqual(await waitingIn(again.queue), [LARGE.name]);
   });
 }
+
+test('queue pieces: a large message is moved forward while a copy reads it, and its old files go: the copy gets it whole', async () => {
+  const { queue, log } = await openQueue(new MemoryDisk(), 'sync', QUEUE_PIECES_LEVEL, { maxIdleFiles: 8 });
+  await queue.add(LARGE, 'waiting');
+  const [waiting] = await Array.fromAsync(queue.waiting());
+  const { read, crc32: checksum } = waiting?.delivery.coming ?? assert.fail('It is read in pieces');
+  const first = await read(0, 3_333);
+  const lastOld = log.generation;
+  await passMail(queue, 100);
+  assert.ok(log.firstGeneration > lastOld);
+  const whole = Buffer.concat([first, await read(first.length, LARGE_BYTES)]);
+  assert.ok(whole.equals(LARGE.encoded.subarray(-LARGE_BYTES)));
+  assert.equal(crc32(whole), checksum);
+});
 
 test('queue pieces: the dumpster has let go of a large message, and its first files are gone: a restart does not bring it back', async () => {
   const limits = { maxDumpsterBytes: LARGE_BYTES + PIECE_BYTES };

@@ -5,11 +5,10 @@
  * once, so one attempt too many costs nothing, and one too few would cost a message.
  */
 import { Problem } from '../base/problem.ts';
-import { decodeDelivery } from '../mail/delivery.ts';
 import type { QueueLimits } from './limits.ts';
-import type { QueuedMessage } from './queue.ts';
 import { type Entry, idOf, keyOf, type QueueContents } from './queue-contents.ts';
 import type { QueueJournal } from './queue-journal.ts';
+import { type EncodedMessage, type Envelope, envelopeOf, type QueuedMessage, sizeOfEncoded } from './queued-message.ts';
 import { firstStanding } from './standing.ts';
 
 export interface QueueShadowsOptions {
@@ -56,12 +55,11 @@ export class QueueShadows {
   }
 
   /** `keeper` has the message on its disk, too. False: it is needed no longer. */
-  lieAt(keeper: string, { deliveryId, encoded }: QueuedMessage): boolean {
+  lieAt(keeper: string, { deliveryId, recipients, acceptedMs }: Envelope): boolean {
     const { host, contents, journal } = this.#options;
     const entry = contents.queued(deliveryId);
     if (entry === undefined) return false;
     contents.lie(entry, [host, keeper]);
-    const { recipients, acceptedMs } = decodeDelivery(encoded);
     const standing = entry.standing ?? firstStanding(recipients, acceptedMs);
     journal.note(() => journal.standing(deliveryId, standing, entry.hosts));
     return true;
@@ -114,12 +112,12 @@ export class QueueShadows {
 
   // ── messages of other hubs ───────────────────────────────────────────────────────────────────────────────────────
 
-  /** Resolves when it is durable here. Problem('QueueFull') and the log's; then it is not here. */
-  async keep(owner: string, encoded: Buffer): Promise<void> {
+  /** Resolves when it is durable here. Problem('QueueFull'), the log's, and as of Pieces; then it is not here. */
+  async keep(owner: string, encoded: EncodedMessage): Promise<void> {
     const { host, contents, journal } = this.#options;
-    const { deliveryId, recipients, acceptedMs } = decodeDelivery(encoded);
+    const { deliveryId, recipients, acceptedMs } = await envelopeOf(encoded);
     if (contents.get(deliveryId) === undefined) {
-      this.#refuseWhenFull(encoded.length);
+      this.#refuseWhenFull(sizeOfEncoded(encoded));
       await journal.message(encoded, (append) => {
         if (contents.get(deliveryId) !== undefined) return;
         // Between the two there is no wait, in which it would look like a message of our own.

@@ -17,14 +17,22 @@ import { assert } from '../base/assert.ts';
 import { type Deferred, deferred } from '../base/deferred.ts';
 import { messageOf, Problem } from '../base/problem.ts';
 import { DEFAULT_FILE_SIZE_BYTES } from '../log/limits.ts';
-import { type Delivery, type DeliveryResult, decodeDelivery } from '../mail/delivery.ts';
+import type { Delivery, DeliveryResult } from '../mail/delivery.ts';
 import { encodedInPieces } from '../mail/large-delivery.ts';
 import type { SendingTimes } from '../mail/outgoing.ts';
 import type { TransportSettings } from '../mail/transport-settings.ts';
 import type { QueueLimits } from './limits.ts';
 import { type Entry, keyOf, QueueContents, type QueueStatus } from './queue-contents.ts';
-import { type EncodedMessage, QueueJournal, type QueueJournalOptions, sizeOfEncoded } from './queue-journal.ts';
+import { QueueJournal, type QueueJournalOptions } from './queue-journal.ts';
 import { QueueShadows } from './queue-shadows.ts';
+import {
+  deliveryOf,
+  type EncodedMessage,
+  envelopeOf,
+  type QueuedMessage,
+  sizeOfEncoded,
+  type WaitingMessage,
+} from './queued-message.ts';
 import {
   addressesOwed,
   afterAttempt,
@@ -54,12 +62,6 @@ export interface QueueOptions extends QueueJournalOptions {
   readonly host?: string;
 }
 
-export interface QueuedMessage {
-  readonly deliveryId: Buffer;
-  /** encodeDelivery's bytes. */
-  readonly encoded: Buffer;
-}
-
 export class DeliveryQueue {
   /** What lies on the disks of two hubs. */
   readonly shadows: QueueShadows;
@@ -84,7 +86,7 @@ export class DeliveryQueue {
 
   private constructor(options: QueueOptions) {
     this.#options = options;
-    this.#journal = new QueueJournal(options);
+    this.#journal = new QueueJournal(options, (deliveryId) => this.#contents.get(deliveryId)?.place);
     const { host = '', limits, settings = () => limits } = options;
     this.#contents = new QueueContents(settings, host);
     const wake = (): void => this.#waiting.resolve();
@@ -115,10 +117,7 @@ export class DeliveryQueue {
    * ended (confirm, release, withdraw); `waiting`: the queue's own loop does. A message that is in the queue already
    * is not appended again. Problem('QueueFull') and the log's; then it is not in the queue.
    */
-  async add(
-    { deliveryId, encoded }: { readonly deliveryId: Buffer; readonly encoded: EncodedMessage },
-    phase: 'delivering' | 'waiting',
-  ): Promise<void> {
+  async add({ deliveryId, encoded }: QueuedMessage, phase: 'delivering' | 'waiting'): Promise<void> {
     if (!this.has(deliveryId)) this.#refuseWhenFull(sizeOfEncoded(encoded));
     const coming = this.#enter(deliveryId, encoded, phase);
     if (coming !== undefined) await coming;
@@ -293,13 +292,18 @@ export class DeliveryQueue {
   }
 
   /** The messages that wait, in the order of their coming, each for those who have not got it. Problem('LogDamaged') */
-  async *waiting(): AsyncGenerator<QueuedMessage, void, undefined> {
+  async *waiting(): AsyncGenerator<WaitingMessage, void, undefined> {
     const first = this.#firstWaiting();
     if (first === undefined) return;
     for await (const { lsn, deliveryId, read } of this.#journal.messages(first.place.previousLsn)) {
       const entry = this.#contents.get(deliveryId);
       if (entry?.place.lsn !== lsn || entry.phase !== 'waiting') continue;
-      for (const encoded of deliveriesFor(await read(), entry.standing)) yield { deliveryId, encoded };
+      const message = await deliveryOf(await read());
+      for (const [index, envelope] of deliveriesFor(message, entry.standing).entries()) {
+        // Attempts may run beside each other, and pieces are for one reader.
+        const own = index > 0 && message.coming !== undefined ? await deliveryOf(await read()) : message;
+        yield { deliveryId, delivery: { ...own, ...envelope } };
+      }
     }
   }
 
@@ -384,7 +388,7 @@ export class DeliveryQueue {
     for await (const { lsn, read } of this.#journal.messages(entry.place.previousLsn)) {
       if (lsn !== entry.place.lsn) continue;
       const encoded = await read();
-      const { deliveryId, recipients, acceptedMs } = decodeDelivery(encoded);
+      const { deliveryId, recipients, acceptedMs } = await envelopeOf(encoded);
       await this.#journal.message(encoded, (append) => {
         if (this.#contents.get(deliveryId) !== entry) return;
         const { phase, epoch, standing, hosts } = this.#contents.enter(append(), entry.phase);

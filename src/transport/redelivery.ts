@@ -9,12 +9,14 @@ import type { Logger } from '../base/logger.ts';
 import { isProblem, messageOf, type Problem } from '../base/problem.ts';
 import { Turnstile } from '../base/turnstile.ts';
 import type { ActiveCopy, CopyFinder } from '../directory/copy-finder.ts';
-import { type DeliveryResult, decodeDelivery, encodeDelivery } from '../mail/delivery.ts';
+import { type DeliveryResult, sizeOf } from '../mail/delivery.ts';
+import { encodedInPieces, parcelOf } from '../mail/large-delivery.ts';
 import { attemptDelivery, changeOrDelay } from './delivery-attempt.ts';
 import { deliveryClientLimits, redeliveryLimits } from './limits.ts';
 import type { OwedReports } from './owed-reports.ts';
 import { movedRecipients, passedOn } from './passing-on.ts';
-import type { DeliveryQueue, QueuedMessage } from './queue.ts';
+import type { DeliveryQueue } from './queue.ts';
+import type { WaitingMessage } from './queued-message.ts';
 import { RoomForOwed } from './room-for-owed.ts';
 
 export interface RedeliveryOptions {
@@ -105,7 +107,7 @@ export class Redelivery {
       for await (const message of this.#options.queue.waiting()) {
         if (this.#closed || interrupted) break;
         const begun = deferred<void>();
-        const delivered = this.#turnstile.pass(message.encoded.length, () => {
+        const delivered = this.#turnstile.pass(sizeOf(message.delivery), () => {
           begun.resolve();
           return this.#deliver(copy, message);
         });
@@ -127,13 +129,13 @@ export class Redelivery {
   }
 
   /** What goes after a mailbox is in the other queue before it leaves this one. */
-  async #passOn(message: QueuedMessage, results: readonly DeliveryResult[]): Promise<readonly DeliveryResult[]> {
+  async #passOn(message: WaitingMessage, results: readonly DeliveryResult[]): Promise<readonly DeliveryResult[]> {
     const passed = new Set<string>();
     for (const [storageGroup, recipients] of movedRecipients(results)) {
-      const rest = passedOn(decodeDelivery(message.encoded), recipients);
+      const rest = passedOn(message.delivery, recipients);
       try {
         const queue = this.#options.queueOf?.(storageGroup);
-        await queue?.add({ deliveryId: rest.deliveryId, encoded: encodeDelivery(rest) }, 'waiting');
+        await queue?.add({ deliveryId: rest.deliveryId, encoded: encodedInPieces(rest) }, 'waiting');
         if (queue !== undefined) for (const recipient of recipients) passed.add(recipient);
       } catch (error) {
         if (!isProblem(error)) throw error;
@@ -149,10 +151,14 @@ export class Redelivery {
   }
 
   /** True when the copy has said something about this message. */
-  async #deliver(copy: ActiveCopy, message: QueuedMessage): Promise<boolean> {
+  async #deliver(copy: ActiveCopy, message: WaitingMessage): Promise<boolean> {
     const { queue, finder, clock, logger, reports } = this.#options;
     const deliveryId = message.deliveryId.toString('hex');
-    const attempt = await attemptDelivery({ finder, clock, limits: deliveryClientLimits }, copy, message.encoded);
+    const attempt = await attemptDelivery(
+      { finder, clock, limits: deliveryClientLimits },
+      copy,
+      parcelOf(message.delivery),
+    );
     if (attempt.kind === 'unknown') return false;
     const isAnswered = attempt.kind === 'answered';
     const results = isAnswered ? await this.#passOn(message, attempt.results) : refusedByAll(message, attempt.problem);
@@ -168,6 +174,6 @@ export class Redelivery {
 }
 
 /** The copy takes it for nobody. To the sender that is the same as if each mailbox had said so. */
-function refusedByAll({ encoded }: QueuedMessage, { code, message }: Problem): readonly DeliveryResult[] {
-  return decodeDelivery(encoded).recipients.map((recipient) => ({ recipient, outcome: 'refused', code, message }));
+function refusedByAll({ delivery }: WaitingMessage, { code, message }: Problem): readonly DeliveryResult[] {
+  return delivery.recipients.map((recipient) => ({ recipient, outcome: 'refused', code, message }));
 }

@@ -100,8 +100,8 @@ export class Route {
     if (this.#options.mode() === 'sync-strict')
       return outcome.asked ? { kind: 'unknown' } : { kind: 'not-taken', reason: 'no-copy' };
     try {
-      // Another hub takes it in one frame.
-      const encoded = await wholeOf(encodedInPieces(delivery), () => sleep(clock, 0));
+      const pieces = encodedInPieces(delivery);
+      const encoded = delivery.coming === undefined ? await wholeOf(pieces, () => sleep(clock, 0)) : pieces;
       const message = { deliveryId: delivery.deliveryId, encoded };
       await queue.add(message, 'waiting');
       await secondDisk?.whenSafe(message);

@@ -8,7 +8,8 @@ import type { Clock } from '../base/clock.ts';
 import type { Logger } from '../base/logger.ts';
 import type { CopyFinder } from '../directory/copy-finder.ts';
 import { shadowLimits } from './limits.ts';
-import type { DeliveryQueue, QueuedMessage } from './queue.ts';
+import type { DeliveryQueue } from './queue.ts';
+import type { QueuedMessage } from './queued-message.ts';
 
 export interface SecondDiskOptions {
   readonly queue: DeliveryQueue;

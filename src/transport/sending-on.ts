@@ -8,14 +8,17 @@
  * messages by their ids, so there the way has one of its own.
  */
 import { type Clock, sleep } from '../base/clock.ts';
+import { piecesOf } from '../base/pieces.ts';
 import type { OutgoingWorkItem } from '../directory/outgoing-protocol.ts';
 import type { RecipientDirectory, RecipientMailbox } from '../directory/recipients.ts';
 import { type Delivery, deliveryLimits } from '../mail/delivery.ts';
 import { decodeTrace, encodeTrace } from '../mail/delivery-trace.ts';
+import { asComing } from '../mail/large-delivery.ts';
 import { parseMessageInTurns } from '../mail/mime.ts';
 import type { AttemptResult } from '../mail/outgoing.ts';
 import { encodeStructure } from '../mail/structure-codec.ts';
 import { type Answers, answersOf, isSuccess, type Part } from './part-answers.ts';
+import type { HeldMessage } from './received-bytes.ts';
 import { isForGood, type Reply, replies } from './replies.ts';
 import type { Route } from './route.ts';
 
@@ -53,16 +56,19 @@ export class SendingOn {
    * A result for each recipient of whom somebody has said something. `read`: the message as it came, or why it cannot
    * be read; undefined when nobody can say that now.
    */
-  async send(mail: MailToPeople, read: () => Promise<Buffer | string | undefined>): Promise<readonly AttemptResult[]> {
+  async send(
+    mail: MailToPeople,
+    read: () => Promise<HeldMessage | string | undefined>,
+  ): Promise<readonly AttemptResult[]> {
     const { located: all, results } = await this.#locate(mail.recipients);
     const served = await this.#servedOf(all);
     const located = all.filter(({ mailboxes }) => mailboxes.every(({ storageGroup }) => served.has(storageGroup)));
     if (located.length === 0) return results;
-    const bytes = await read();
-    if (bytes === undefined) return results;
-    if (typeof bytes === 'string')
-      return [...results, ...located.map(({ address }) => resultOf(address, { code: 451, text: bytes }))];
-    const answers = await this.#deliver(await this.#deliveryOf(mail, located, bytes), mail, located);
+    const message = await read();
+    if (message === undefined) return results;
+    if (typeof message === 'string')
+      return [...results, ...located.map(({ address }) => resultOf(address, { code: 451, text: message }))];
+    const answers = await this.#deliver(await this.#deliveryOf(mail, located, message), mail, located);
     return [...results, ...located.flatMap((each) => resultsOf(each, answers))];
   }
 
@@ -87,7 +93,13 @@ export class SendingOn {
   }
 
   /** Whoever is called otherwise by now still finds the name that the sender used. */
-  async #deliveryOf({ sender, arrival }: MailToPeople, located: readonly Located[], bytes: Buffer): Promise<Delivery> {
+  async #deliveryOf(
+    { sender, arrival }: MailToPeople,
+    located: readonly Located[],
+    { bytes, rest }: HeldMessage,
+  ): Promise<Delivery> {
+    const giveWay = (): Promise<void> => sleep(this.#options.clock, 0);
+    const pieces = rest && piecesOf(bytes, rest);
     const { names, ...trace } = decodeTrace(arrival.trace);
     const named = located.flatMap(({ address, mailboxes }) =>
       mailboxes.map((mailbox) => [mailbox.address, names.get(address) ?? address] as const),
@@ -99,7 +111,8 @@ export class SendingOn {
       recipients: [],
       trace: encodeTrace({ ...trace, names: new Map(named) }),
       bytes,
-      structure: encodeStructure(await parseMessageInTurns(bytes, () => sleep(this.#options.clock, 0))),
+      coming: pieces && (await asComing(pieces, giveWay)),
+      structure: encodeStructure(await parseMessageInTurns(pieces ?? bytes, giveWay)),
     };
   }
 

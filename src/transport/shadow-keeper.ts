@@ -2,14 +2,17 @@
  * The shadows that this hub keeps for others, and what is asked about them. As long as their hub says that it delivers,
  * they only lie here. When a copy takes mail and that hub has been silent for a while, they are delivered from here.
  */
+import { ByteReader } from '../base/bytes.ts';
 import type { Cancel, Clock } from '../base/clock.ts';
 import type { Logger } from '../base/logger.ts';
 import type { Channel } from '../base/network.ts';
+import type { Pieces } from '../base/pieces.ts';
 import { messageOf, Problem } from '../base/problem.ts';
 import { Rpc, type RpcHandler } from '../base/rpc.ts';
+import { lineTimeMs } from '../directory/line-time.ts';
 import type { ShadowedQueue } from './hub-shadows.ts';
 import { shadowLimits } from './limits.ts';
-import { decodeIds, decodeShadowMessage, encodeIds, shadowMethods } from './shadow-protocol.ts';
+import { decodeIds, decodeShadowMessage, encodeIds, encodeNumbers, shadowMethods } from './shadow-protocol.ts';
 
 export interface ShadowKeeperOptions {
   readonly clock: Clock;
@@ -49,6 +52,11 @@ export class ShadowKeeper {
       await queue.shadows.keep(from, encoded);
       return NOTHING;
     };
+    const keepLarge: RpcHandler = async (body) => {
+      const [{ queue }, rest] = this.#read(body);
+      await queue.shadows.keep(from, piecesAt(rpc, new ByteReader(rest).varint()));
+      return NOTHING;
+    };
     const compare: RpcHandler = (body) => {
       const [{ queue }, ids] = this.#read(body);
       return encodeIds(queue.shadows.compare(from, decodeIds(ids)));
@@ -62,10 +70,10 @@ export class ShadowKeeper {
       }
     };
     this.#channels.add(channel);
-    new Rpc(channel, {
+    const rpc: Rpc = new Rpc(channel, {
       clock,
       onClose: () => this.#channels.delete(channel),
-      handlers: { [shadowMethods.keep]: keep, [shadowMethods.compare]: compare },
+      handlers: { [shadowMethods.keep]: keep, [shadowMethods.keepLarge]: keepLarge, [shadowMethods.compare]: compare },
       notices: {
         [shadowMethods.arrived]: heard(({ queue }, ids) => queue.shadows.arrived(from, decodeIds(ids))),
         [shadowMethods.atWork]: heard(({ heardMs }) => heardMs.set(from, clock.monotonicMs())),
@@ -107,4 +115,17 @@ export class ShadowKeeper {
       queue.shadows.takeOver(hub);
     }
   }
+}
+
+/** Of the message that the other hub has offered. Rejects as Rpc does, or with Problem('Malformed'). */
+function piecesAt(rpc: Rpc, sizeBytes: number): Pieces {
+  const read = async (offset: number, length: number): Promise<Buffer> => {
+    const wanted = Math.max(0, Math.min(length, sizeBytes - offset));
+    // Short messages may be on the line before it.
+    const timeoutMs = shadowLimits.holdTimeoutMs + lineTimeMs(rpc, shadowLimits.maxConcurrentBytes + wanted);
+    const piece = await rpc.ask(shadowMethods.piece, encodeNumbers(offset, wanted), timeoutMs);
+    if (piece.length === wanted) return piece;
+    throw new Problem('Malformed', `Cannot keep a message for another hub: ${piece.length} of ${wanted} bytes came`);
+  };
+  return { sizeBytes, read };
 }

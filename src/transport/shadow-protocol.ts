@@ -2,7 +2,7 @@
  * What hubs say to each other about queued messages: one takes a message, the other keeps its shadow
  * (queue-shadows.ts). Each hub has a channel to every other one, for its own messages.
  *
- * Every body begins with the name of the storage group, a string.
+ * A body begins with the name of the storage group, a string.
  */
 import { ByteReader, ByteWriter } from '../base/bytes.ts';
 import type { CallerRole } from '../base/callers.ts';
@@ -22,6 +22,13 @@ export function shadowEndpoint(host: string): string {
 export const shadowMethods = {
   /** Then encodeDelivery's bytes. Answered when they are durable. */
   keep: 'keep',
+  /**
+   * The same for a large message: then only the length of these bytes, a varint. The other hub asks for them by
+   * `piece`, on the same channel. One such message at a time.
+   */
+  keepLarge: 'keep-large',
+  /** Offset and length, two varints, and no storage group. */
+  piece: 'piece',
   /** Then ids: of all that the asker delivers and the other hub keeps. The answer has those that it lacks. */
   compare: 'compare',
   /** A notice with ids: they have arrived. */
@@ -44,6 +51,10 @@ export function encodeShadowMessage({ storageGroup, rest }: ShadowMessage): Fram
 export function decodeShadowMessage(body: Uint8Array): ShadowMessage {
   const reader = new ByteReader(body);
   return { storageGroup: reader.string(), rest: reader.raw(reader.remaining) };
+}
+
+export function encodeNumbers(...numbers: readonly number[]): Buffer {
+  return numbers.reduce((writer, number) => writer.varint(number), new ByteWriter(16)).finish();
 }
 
 export function encodeIds(ids: readonly Buffer[]): Buffer {

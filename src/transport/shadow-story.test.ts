@@ -1,10 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { type Channel, frameLength } from '../base/network.ts';
 import { Rpc } from '../base/rpc.ts';
 import { MemoryDisk } from '../log/testing/memory-disk.ts';
 import { deliveryClientLimits, redeliveryLimits, shadowLimits } from './limits.ts';
 import type { CommitMode } from './queue.ts';
-import { shadowEndpoint } from './shadow-protocol.ts';
+import { QUEUE_PIECES_LEVEL } from './queue-pieces.ts';
+import { shadowEndpoint, shadowMethods } from './shadow-protocol.ts';
 import { ANNA, BERND, HubStory, hubWorld } from './testing/hub-story.ts';
 
 const WAIT_MS = deliveryClientLimits.waitForActiveMs;
@@ -256,4 +258,80 @@ test('shadow: a copy takes mail: no other hub hears of it', async () => {
   );
   await one.stop();
   await other.stop();
+});
+
+const LARGE = '0123456789abc'.repeat(deliveryClientLimits.largeMessageBytes / 12);
+
+/** Each piece and each turn of a large message needs a moment. */
+async function advanceUntil(hub: HubStory, isSo: () => boolean): Promise<void> {
+  for (let round = 0; !isSo(); round++) {
+    assert.ok(round < 2_000, 'it does not come to that');
+    await hub.clock.advance(10);
+  }
+}
+
+async function hubsWithPieces(): Promise<[one: HubStory, other: HubStory]> {
+  const hubs = await twoHubs();
+  for (const hub of hubs) hub.formatLevel = QUEUE_PIECES_LEVEL;
+  return hubs;
+}
+
+test('shadow: a large message goes to the other hub and from there to a copy: no frame is longer than a piece', async (t) => {
+  const [one, other] = await hubsWithPieces();
+  const channel: Channel = await one.copies.network.host('nobody').connect(shadowEndpoint('hub2'), 1);
+  const sent = t.mock.method(Object.getPrototypeOf(channel) as Channel, 'send');
+  const sending = one.send(LARGE);
+  await advanceUntil(one, () => queued(other)[1] === 1);
+  assert.equal(await sending, '250');
+  const longest = (): number => Math.max(...sent.mock.calls.map((call) => frameLength(call.arguments[0])));
+  assert.ok(longest() < other.limits.pieceBytes + 100, `${longest()} bytes`);
+  loseDisk(one);
+  one.copies.activate('node1', one.store);
+  await advanceUntil(one, () => one.bodies().length === 1);
+  assert.ok(one.bodies()[0] === LARGE);
+  assert.ok(longest() < LARGE.length / 4, `${longest()} bytes`);
+  await other.stop();
+});
+
+test('shadow: the hub is lost after each piece of a large message: the other one has it whole or not at all', async () => {
+  for (let pieces = 1, isWhole = false; !isWhole; pieces += 1) {
+    const [one, other] = await hubsWithPieces();
+    let records = 0;
+    other.log.onAppended((item) => {
+      if (item.type === 'record' && ++records === pieces) queueMicrotask(() => loseDisk(one));
+    });
+    void one.send(LARGE);
+    await advanceUntil(one, () => records >= pieces);
+    await one.calm();
+    isWhole = queued(other)[1] === 1;
+    one.copies.activate('node1', one.store);
+    await one.clock.advance(patienceMs + 2 * wordMs);
+    await advanceUntil(one, () => queued(other).every((count) => count === 0));
+    assert.deepEqual(
+      one.bodies().map((body) => body === LARGE),
+      isWhole ? [true] : [],
+      `after ${pieces}`,
+    );
+    await other.stop();
+  }
+});
+
+test('shadow: the other hub is of a version that takes no pieces: it gets a large message as a whole', async () => {
+  const one = new HubStory('sync', hubWorld(), 'hub1');
+  one.others = ['hub2'];
+  const kept: number[] = [];
+  const handlers = {
+    [shadowMethods.compare]: () => Buffer.alloc(0),
+    [shadowMethods.keep]: (body: Buffer) => {
+      kept.push(body.length);
+      return Buffer.alloc(0);
+    },
+  };
+  const network = one.copies.network.host('hub2');
+  network.listen(shadowEndpoint('hub2'), (channel) => new Rpc(channel, { clock: one.clock, handlers }));
+  await one.start();
+  const sending = one.send(LARGE);
+  await advanceUntil(one, () => kept.length === 1);
+  assert.deepEqual([await sending, kept.map((length) => length > LARGE.length)], ['250', [true]]);
+  await one.stop();
 });

@@ -3,6 +3,7 @@ import { createServer, type Socket } from 'node:net';
 import { test } from 'node:test';
 import getTlsOptions from 'smtp-server/lib/tls-options.js';
 import { silentLogger } from '../base/logger.ts';
+import { piecesOf } from '../base/pieces.ts';
 import { realClock } from '../base/testing/real-clock.ts';
 import type { SendConnector, SmartHost } from '../mail/send-connector.ts';
 import type { Exchangers } from './mail-exchangers.ts';
@@ -108,6 +109,22 @@ test('smtp sender: a signed message of many pieces: its signatures stand before 
   const [signatures, text] = ['DKIM-Signature: v=1\r\n', `Subject: long\r\n\r\n${'.a line\r\n'.repeat(70_000)}`];
   await sender.send(jobFor(connectorTo(port), { signatures: Buffer.from(signatures), bytes: Buffer.from(text) }));
   assert.ok(sink.accepted[0]?.text === signatures + text);
+});
+
+test('smtp sender: a message from a file arrives whole; when the file fails in the middle, nothing arrives', async (t) => {
+  const sink = new MailSink({ disabledCommands: ['STARTTLS'], authOptional: true });
+  const port = await sink.start();
+  t.after(() => sink.stop());
+  const sender = senderWith();
+  t.after(() => sender.close());
+  const [first, more] = ['Subject: long\r\n\r\n.a', '.a line\r\n'.repeat(70_000)];
+  const file = { ...piecesOf(Buffer.from(more)), isAscii: true };
+  const send = async (read = file.read) =>
+    (await sender.send(jobFor(connectorTo(port), { bytes: Buffer.from(first), rest: { ...file, read } })))[0]?.outcome;
+  const failing: typeof file.read = (offset, length) =>
+    offset + length >= more.length ? Promise.reject(new Error('unreadable')) : file.read(offset, length);
+  assert.deepEqual([await send(failing), await send()], ['deferred', 'delivered']);
+  assert.ok(sink.accepted.length === 1 && sink.accepted[0]?.text === first + more);
 });
 
 test('smtp sender: the next message takes the same connection', async (t) => {

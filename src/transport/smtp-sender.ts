@@ -14,6 +14,7 @@ import { domainToASCII } from 'node:url';
 import SMTPConnection from 'nodemailer/lib/smtp-connection';
 import type { Cancel, Clock } from '../base/clock.ts';
 import type { Logger } from '../base/logger.ts';
+import { piecesOf } from '../base/pieces.ts';
 import { messageOf } from '../base/problem.ts';
 import { allowsServer } from '../mail/mail-server-policy.ts';
 import type { AttemptResult } from '../mail/outgoing.ts';
@@ -240,12 +241,12 @@ interface Accepted {
 }
 
 function transaction(connection: SMTPConnection, job: OutgoingJob, progress: { isWhole: boolean }): Promise<Accepted> {
-  const { sender, recipients, signatures = Buffer.alloc(0), bytes } = job;
+  const { sender, recipients, signatures = Buffer.alloc(0), bytes, rest } = job;
   const envelope = {
     from: onTheWire(sender),
     to: recipients.map(onTheWire),
-    size: signatures.length + bytes.length,
-    use8BitMime: !isAscii(signatures) || !isAscii(bytes),
+    size: signatures.length + bytes.length + (rest?.sizeBytes ?? 0),
+    use8BitMime: !isAscii(signatures) || !(rest?.isAscii ?? isAscii(bytes)),
   };
   return new Promise((resolve, reject) => {
     // The answer that ended it comes in the same turn, and says more.
@@ -267,17 +268,19 @@ function withRejected(error: SmtpError, envelope: object): SmtpError {
 
 /** The last one leaves only while the message is ours. A server that takes all at once would leave others no turn. */
 async function* pieces(
-  { signatures, bytes, isMine }: OutgoingJob,
+  { signatures, bytes, rest, isMine }: OutgoingJob,
   progress: { isWhole: boolean },
 ): AsyncGenerator<Buffer> {
   const { pieceBytes } = smtpSenderLimits;
   if (signatures !== undefined && signatures.length > 0) yield signatures;
-  for (let start = 0; start < bytes.length; start += pieceBytes) {
+  const { sizeBytes, read } = piecesOf(bytes, rest);
+  for (let start = 0; start < sizeBytes; start += pieceBytes) {
     if (start > 0) await nextTurn();
-    const isLast = start + pieceBytes >= bytes.length;
+    const piece = await read(start, pieceBytes);
+    const isLast = start + pieceBytes >= sizeBytes;
     if (isLast && !isMine()) throw new Error('another hub may be sending it by now');
     progress.isWhole = isLast;
-    yield bytes.subarray(start, start + pieceBytes);
+    yield piece;
   }
 }
 

@@ -9,15 +9,10 @@
  */
 import { ByteWriter } from '../base/bytes.ts';
 import { sha256 } from '../base/checksum.ts';
-import {
-  type Delivery,
-  type DeliveryResult,
-  decodeDelivery,
-  deliveryLimits,
-  encodeDelivery,
-} from '../mail/delivery.ts';
+import { type DeliveryResult, deliveryLimits } from '../mail/delivery.ts';
 import { leastAttempts, type SendingTimes } from '../mail/outgoing.ts';
 import { redeliveryLimits } from './limits.ts';
+import type { Envelope } from './queued-message.ts';
 import { isForGood, type Reply, refusalOf } from './replies.ts';
 
 export interface Standing {
@@ -155,21 +150,17 @@ export function afterReport(standing: Standing, { kind, acceptedMs, times, recip
 }
 
 /** The deliveries that a message comes to now: one for all who wait since the same time. */
-export function deliveriesFor(encoded: Buffer, standing: Standing | undefined): readonly Buffer[] {
-  if (standing === undefined) return [encoded];
-  const message = decodeDelivery(encoded);
+export function deliveriesFor(message: Envelope, standing: Standing | undefined): readonly Envelope[] {
+  if (standing === undefined) return [message];
   const groups = Map.groupBy(stillWaiting(standing), ({ acceptedMs }) => acceptedMs);
-  return [...groups].map(([acceptedMs, recipients]) =>
-    encodeDelivery({
-      ...message,
-      deliveryId: idSince(message, acceptedMs),
-      acceptedMs,
-      recipients: recipients.map(({ address }) => address),
-    }),
-  );
+  return [...groups].map(([acceptedMs, recipients]) => ({
+    deliveryId: idSince(message, acceptedMs),
+    acceptedMs,
+    recipients: recipients.map(({ address }) => address),
+  }));
 }
 
-function idSince(message: Delivery, acceptedMs: number): Buffer {
+function idSince(message: Envelope, acceptedMs: number): Buffer {
   if (acceptedMs === message.acceptedMs) return message.deliveryId;
   return sha256(message.deliveryId, new ByteWriter(8).u64(acceptedMs).finish()).subarray(0, deliveryLimits.idBytes);
 }

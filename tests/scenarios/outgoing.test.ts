@@ -3,10 +3,12 @@
  * set, and two hubs send. The world outside takes everything and remembers it. What was acknowledged gets there, once;
  * twice only when the hub that had its answer died or was cut off with it.
  */
+
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { sleep } from '../../src/base/clock.ts';
 import { SeededRandom } from '../../src/base/random.ts';
+import { openMemoryFile } from '../../src/base/testing/memory-file.ts';
 import { CopyFinder } from '../../src/directory/copy-finder.ts';
 import { copyMethods, encodeBody } from '../../src/directory/copy-protocol.ts';
 import { encodeDelivery } from '../../src/mail/delivery.ts';
@@ -79,7 +81,13 @@ class Outside {
       await sleep(clock, this.#random.below(1_000));
       return job.recipients.map((address) => ({ address, outcome: 'delivered', reply: '250 ok' }));
     };
-    new OutgoingSender({ finder, transport: { send, close: () => undefined }, clock, logger });
+    new OutgoingSender({
+      finder,
+      transport: { send, close: () => undefined },
+      openFile: openMemoryFile,
+      clock,
+      logger,
+    });
   }
 
   /** And starts it again. */

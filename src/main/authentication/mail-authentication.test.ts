@@ -187,7 +187,7 @@ test('mail authentication: bodies that are large, one line, or nested deeply: si
   };
   for (const [name, body] of Object.entries(bodies)) {
     const message = Buffer.from(`From: anna@example.test\r\n${multipart(0)}${body}`);
-    const signature = await authentication.sign(message, [key]);
+    const signature = await authentication.sign(message.subarray(0, 1_000), [key], piecesOf(message.subarray(1_000)));
     assert.ok(
       signature
         .toString()

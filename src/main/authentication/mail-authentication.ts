@@ -1,6 +1,7 @@
 /** Proofs of whose mail it is: signatures under what leaves, and what others say of what comes in. */
 import { type Clock, sleep } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
+import type { Pieces } from '../../base/pieces.ts';
 import { inTurns } from '../../base/turns.ts';
 import { type TextLookup, textLookup } from '../../host/text-records.ts';
 import { printResults, withoutForgedResults } from '../../mail/authentication-results.ts';
@@ -44,7 +45,7 @@ export class MailAuthentication implements MailSigner, SenderChecks {
     this.#published = new PublishedKeys(options.lookUpText ?? textLookup(), options.clock);
   }
 
-  async sign(message: Buffer, keys: readonly SigningKey[]): Promise<Buffer> {
+  async sign(message: Buffer, keys: readonly SigningKey[], rest?: Pieces): Promise<Buffer> {
     const domain = keys.length === 0 ? undefined : authorDomain(message);
     const own = domain === undefined ? [] : keysFor(keys, domain);
     const seen = await Promise.all(own.map(async (key) => key.signing === 'Auto' && (await this.#published.has(key))));
@@ -52,11 +53,17 @@ export class MailAuthentication implements MailSigner, SenderChecks {
     if (signers.length === 0) return Buffer.alloc(0);
     const { worker, logger } = this.#options;
     const unsigned = (reason: string): Buffer => {
-      logger.warn({ domain, sizeBytes: message.length, reason }, 'outgoing: a message leaves unsigned');
+      logger.warn(
+        { domain, sizeBytes: message.length + (rest?.sizeBytes ?? 0), reason },
+        'outgoing: a message leaves unsigned',
+      );
       return Buffer.alloc(0);
     };
     if (!hasOrdinaryHeader(message)) return unsigned('its header is too large');
-    const fields = await this.#within(MESSAGE_WORK_MS, worker.ask({ kind: 'sign', keys: signers }, { bytes: message }));
+    const fields = await this.#within(
+      MESSAGE_WORK_MS,
+      worker.ask({ kind: 'sign', keys: signers }, { bytes: message, rest }),
+    );
     if (fields === undefined) return unsigned('signing takes too long');
     const signatures = Buffer.from(fields.join(''));
     return signatures.length === 0 ? unsigned('signing has failed') : signatures;

@@ -1,7 +1,9 @@
 /**
  * The hub's inner parts over two copies in memory and a log in memory: what the stories about delivery are told with.
  */
+
 import { silentLogger } from '../../base/logger.ts';
+import { piecesOf } from '../../base/pieces.ts';
 import { SeededRandom } from '../../base/random.ts';
 import { ManualClock, settle } from '../../base/testing/manual-clock.ts';
 import type { CopyFinder } from '../../directory/copy-finder.ts';
@@ -11,6 +13,7 @@ import { MemoryStore } from '../../directory/testing/memory-store.ts';
 import { MemoryDisk, type MemoryLogDevice } from '../../log/testing/memory-disk.ts';
 import { TransactionLog } from '../../log/transaction-log.ts';
 import { encodeTrace } from '../../mail/delivery-trace.ts';
+import { FIRST_BYTES } from '../../mail/large-delivery.ts';
 import { Acceptance, type IncomingMessage, type Verdict } from '../acceptance.ts';
 import { DeliveryClient } from '../delivery-client.ts';
 import { DeliveryIds } from '../delivery-id.ts';
@@ -187,13 +190,15 @@ export class HubStory {
     hasOneReply = false,
     sender = 'sender@example.org',
   ): Promise<Verdict> {
+    const bytes = Buffer.from(`Subject: story\r\n\r\n${text}\r\n`);
+    const isLarge = bytes.length >= deliveryClientLimits.largeMessageBytes;
     const message: IncomingMessage = {
       sender,
       recipients: recipients.map((address) => {
         const recipient = { address, storageGroup: STORAGE_GROUP };
         return address.endsWith('@outside.test') ? { ...recipient, isOutgoing: true } : recipient;
       }),
-      bytes: Buffer.from(`Subject: story\r\n\r\n${text}\r\n`),
+      ...(isLarge ? { bytes: bytes.subarray(0, FIRST_BYTES), rest: piecesOf(bytes.subarray(FIRST_BYTES)) } : { bytes }),
       trace: encodeTrace({ received: '', names: this.names }),
       hasOneReply,
     };

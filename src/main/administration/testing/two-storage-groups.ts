@@ -1,10 +1,12 @@
 /**
  * Two storage groups with true stores, and a hub that knows both: what stories about mail between them are told with.
  */
+
 import assert from 'node:assert/strict';
 import { silentLogger } from '../../../base/logger.ts';
 import { SeededRandom } from '../../../base/random.ts';
 import { ManualClock } from '../../../base/testing/manual-clock.ts';
+import { openMemoryFile } from '../../../base/testing/memory-file.ts';
 import { Copies, STORAGE_GROUP } from '../../../directory/testing/copies.ts';
 import { MemoryDisk } from '../../../log/testing/memory-disk.ts';
 import { TransactionLog } from '../../../log/transaction-log.ts';
@@ -62,6 +64,7 @@ export class TwoStorageGroups {
     const logs = await Promise.all(this.groups.map(() => queueLog(clock)));
     this.#starts += 1;
     this.#hub = await HubCore.open({
+      openFile: openMemoryFile,
       storageGroups: this.groups.map((copies, index) => {
         return { finder: copies.finder(), log: logs[index] as TransactionLog, mode: () => this.mode };
       }),
