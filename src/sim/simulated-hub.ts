@@ -11,7 +11,6 @@ import { messageOf, Problem } from '../base/problem.ts';
 import type { Random } from '../base/random.ts';
 import { SeededRandom } from '../base/random.ts';
 import { Rpc } from '../base/rpc.ts';
-import { openMemoryFile } from '../base/testing/memory-file.ts';
 import { RestartPause } from '../cluster/decisions/restart-pause.ts';
 import { formatRange } from '../cluster/register/format-level.ts';
 import { CopyFinder } from '../directory/copy-finder.ts';
@@ -152,7 +151,7 @@ export class SimulatedHub {
       storageGroups: [{ finder, log, mode: modes.modeOf(finder) }],
       acceptedDomains: [acceptedDomain],
       directoryCache: this.#directoryCache(process),
-      openFile: openMemoryFile,
+      openFile: () => Promise.reject(new Error('No mail leaves a simulated hub, and none comes by a socket')),
       limits: { largeMessageBytes: LARGE_MESSAGE_BYTES, ...QUEUE_PIECES, ...this.#options.limits },
       formatLevel: () => formatRange.highest,
       clock,

@@ -138,7 +138,7 @@ export const outgoingSenderLimits = {
   maxSlowDomains: 500,
   /** All that are under way; there is room for the largest message. */
   maxHeldBytes: 64 * MIB,
-  /** A longer message lies in a file while it is sent. So much of it is in memory: more than a header that is signed. */
+  /** A longer message lies in a file while it is sent. So much stays in memory: any header that is signed. */
   wholeBytes: 2 * MIB,
   firstBytes: 256 * KIB,
   /** Who closes waits so long for answers: without them a message would be sent again. */

@@ -35,7 +35,7 @@ export async function envelopeOf(encoded: EncodedMessage): Promise<Envelope> {
   return Buffer.isBuffer(encoded) ? decodeDelivery(encoded) : beginningOf(encoded, 0);
 }
 
-/** As it was read from the log. A large one is gone through, for its checksum. Problem('Malformed'), and as of Pieces. */
+/** As read from the log. A large one is gone through, for its checksum. Problem('Malformed'), and as of Pieces. */
 export async function deliveryOf(encoded: EncodedMessage): Promise<Delivery> {
   if (Buffer.isBuffer(encoded)) return decodeDelivery(encoded);
   const { sizeBytes, ...delivery } = await beginningOf(encoded, FIRST_BYTES);

@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { present } from '../../src/base/assert.ts';
+import { NAMING_PAUSE_MS } from '../../src/log/limits.ts';
 import { isPreparedName } from '../../src/log/log-file.ts';
 import { replicationLimits } from '../../src/replication/limits.ts';
 import { scenario } from '../../src/sim/scenario.ts';
@@ -199,6 +200,7 @@ test('the disk of the active copy was full and has room again: it goes on in its
       for (let messages = 0; hasFileAhead(); messages++) {
         assert.ok(messages < 500, 'What was made ahead is used up');
         await stage.deliver();
+        await stage.sleep(2 * NAMING_PAUSE_MS);
       }
       active.disk.isFull = false;
       await stage.sleep(replicationLimits.databaseCommitIntervalMs + 100);

@@ -1,6 +1,8 @@
 /** Outages that an administrator has a hand in: moves at a bad moment, a forgotten suspension, files out of place. */
+
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { NAMING_PAUSE_MS } from '../../src/log/limits.ts';
 import { closedName } from '../../src/log/log-file.ts';
 import { LOG_FOLDER } from '../../src/sim/checkers/read-log.ts';
 import { scenario } from '../../src/sim/scenario.ts';
@@ -81,6 +83,7 @@ for (const what of ['a stray log file is in', 'a log file is gone from']) {
       async (stage) => {
         const { active, passive } = stage;
         while ((active.view?.generation ?? 0) < 5) await stage.deliver();
+        await stage.sleep(2 * NAMING_PAUSE_MS);
         const { length } = (await stage.look()).messages;
         active.kill();
         const { disk } = active;
