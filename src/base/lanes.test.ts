@@ -143,3 +143,47 @@ test('lanes: forty lanes have much to send: a short frame of a quiet one passes 
     ['a NOOP'],
   );
 });
+
+/** A carrier whose system takes everything at once, as the buffers of a socket do. */
+function openCarrier() {
+  const story = { dataBytes: 0, hear: (_frame: Buffer): void => undefined };
+  const carrier = {
+    unsentBytes: 0,
+    send: (frame: Frame) => {
+      story.dataBytes += frameParts(frame)[1]?.length ?? 0;
+    },
+    onFrame: (handler: (frame: Buffer) => void) => {
+      story.hear = handler;
+    },
+    onClose: () => undefined,
+  };
+  const lanes = new Lanes({ carrier: carrier as unknown as Channel });
+  const sendMuch = (): void => {
+    for (let lane = 0; lane < 40; lane++) lanes.open().send(Buffer.alloc(60_000));
+  };
+  const giveReceipt = (bytes: number): void => {
+    const receipt = Buffer.from([4, 0, 0, 0, 0, 0, 0, 0, 0]);
+    receipt.writeUInt32LE(bytes, 5);
+    story.hear(receipt);
+  };
+  return { story, lanes, sendMuch, giveReceipt };
+}
+
+test('lanes: forty lanes have much to send: a short frame finds little of it in the buffers of the system', () => {
+  const { story, lanes, sendMuch, giveReceipt } = openCarrier();
+  const mostBytes = laneLimits.carrierWindows * laneLimits.windowBytes + 60_000;
+  giveReceipt(0);
+  sendMuch();
+  const first = story.dataBytes;
+  assert.ok(first > 0 && first <= mostBytes, `${first} bytes`);
+  lanes.open().send(Buffer.from('a NOOP'));
+  assert.equal(story.dataBytes, first + 'a NOOP'.length);
+  giveReceipt(story.dataBytes);
+  assert.equal(story.dataBytes, 2 * first + 'a NOOP'.length);
+});
+
+test('lanes: the other side is of a version that gives no receipts: nothing waits for them', () => {
+  const { story, sendMuch } = openCarrier();
+  sendMuch();
+  assert.equal(story.dataBytes, 40 * 60_000);
+});

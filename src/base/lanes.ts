@@ -6,7 +6,10 @@
  *
  *     lane.send ──► queue of the lane ──(its window, its turn)──► carrier ══► queue of the other end ──► its handler
  *
- * A frame of the carrier: kind u8 · lane u32 · for `data` the frame, for `close` why, for `credit` how many bytes u32.
+ * The system would take megabytes of the carrier into its buffers, where a short frame passes nobody. So all lanes
+ * together have a window too. A `receipt` opens it for what has arrived, whether its lane takes it or not.
+ *
+ * A frame of the carrier: kind u8 · lane u32 · for `data` the frame, for `close` why, else how many bytes u32.
  * The side that opened the carrier opens lanes, and numbers them.
  */
 import { hold } from './discard.ts';
@@ -14,7 +17,7 @@ import { DrainWaiters } from './drain-waiters.ts';
 import { type Channel, type Frame, frameLength, frameParts } from './network.ts';
 
 const HEAD_BYTES = 5;
-const KIND = { open: 0, data: 1, close: 2, credit: 3 } as const;
+const KIND = { open: 0, data: 1, close: 2, credit: 3, receipt: 4 } as const;
 
 export const laneLimits = {
   /** Under way on one lane, until its receiver has taken some of it. */
@@ -27,6 +30,10 @@ export const laneLimits = {
   highWaterBytes: 256 * 1024,
   /** More than this does not wait in the carrier: there nobody takes turns any more. */
   carrierBytes: 512 * 1024,
+  /** On their way in the carrier: so many windows of one lane. */
+  carrierWindows: 2,
+  /** So much arrives before the sender is told. */
+  receiptBytes: 128 * 1024,
   shortFrameBytes: 4 * 1024,
   maxReasonBytes: 1_024,
 };
@@ -44,13 +51,21 @@ export class Lanes {
   readonly #lanes = new Map<number, Lane>();
   /** Those that have something to send and may, in turn. */
   readonly #ready = new Set<Lane>();
+  readonly #windowBytes: number;
   #lastNumber = 0;
+  /** Of all lanes: sent, and not known to have arrived. */
+  #inCarrierBytes = 0;
+  /** An earlier version gives none, and then the carrier has no window. */
+  #getsReceipts = false;
+  /** Since the last receipt. Undefined: none was given yet. */
+  #arrivedBytes: number | undefined;
   #isWaiting = false;
   #closed: string | undefined;
 
   constructor({ carrier, accept, onClose }: LanesOptions) {
     this.#carrier = carrier;
     this.#accept = accept;
+    this.#windowBytes = accept === undefined ? laneLimits.windowBytes : laneLimits.answerWindowBytes;
     carrier.onFrame((frame) => this.#onFrame(frame));
     carrier.onClose((reason) => {
       this.#closed = reason;
@@ -74,7 +89,10 @@ export class Lanes {
   #add(number: number): Lane {
     const lane: Lane = new Lane(number, {
       carrier: this.#carrier,
-      windowBytes: this.#accept === undefined ? laneLimits.windowBytes : laneLimits.answerWindowBytes,
+      windowBytes: this.#windowBytes,
+      sent: (bytes) => {
+        this.#inCarrierBytes += bytes;
+      },
       ready: () => this.#nowReady(lane),
       finished: (reason) => {
         this.#carrier.send([headOf(KIND.close, number), Buffer.from(reason).subarray(0, laneLimits.maxReasonBytes)]);
@@ -99,6 +117,7 @@ export class Lanes {
   #pump(): void {
     if (this.#isWaiting) return;
     for (const lane of this.#ready) {
+      if (this.#getsReceipts && this.#inCarrierBytes >= laneLimits.carrierWindows * this.#windowBytes) return;
       if (this.#carrier.unsentBytes >= laneLimits.carrierBytes) return this.#pumpLater();
       // Whoever has more comes again behind the others.
       this.#ready.delete(lane);
@@ -120,17 +139,35 @@ export class Lanes {
     const number = frame.length < HEAD_BYTES ? 0 : frame.readUInt32LE(1);
     const lane = this.#lanes.get(number);
     const body = frame.subarray(HEAD_BYTES);
+    if (kind === KIND.data) this.#onArrived(body.length);
     if (kind === KIND.data && lane !== undefined) return lane.received(body);
     if (kind === KIND.credit && body.length === 4) lane?.credited(body.readUInt32LE());
+    else if (kind === KIND.receipt && body.length === 4) this.#onReceipt(body.readUInt32LE());
     else if (kind === KIND.close) lane?.closedThere(body.toString());
     else if (kind === KIND.open && lane === undefined && this.#accept !== undefined) this.#accept(this.#add(number));
     this.#carrier.giveBack?.(frame);
+  }
+
+  /** The first receipt is given at once: by it the other side knows that there will be more. */
+  #onArrived(bytes: number): void {
+    const isFirst = this.#arrivedBytes === undefined;
+    this.#arrivedBytes = (this.#arrivedBytes ?? 0) + bytes;
+    if (!isFirst && this.#arrivedBytes < laneLimits.receiptBytes) return;
+    this.#carrier.send(countOf(KIND.receipt, 0, this.#arrivedBytes));
+    this.#arrivedBytes = 0;
+  }
+
+  #onReceipt(bytes: number): void {
+    this.#getsReceipts = true;
+    this.#inCarrierBytes -= bytes;
+    this.#pump();
   }
 }
 
 interface LaneParts {
   readonly carrier: Channel;
   readonly windowBytes: number;
+  readonly sent: (bytes: number) => void;
   readonly ready: () => void;
   /** All that was sent has left, and nobody listens any more. */
   readonly finished: (reason: string) => void;
@@ -193,6 +230,7 @@ class Lane implements Channel {
       next.letGo();
       this.#outgoingBytes -= length;
       this.#underWayBytes += length;
+      this.#parts.sent(length);
     }
     this.#waiting.release(this.#outgoingBytes);
     if (this.#outgoing.length > 0) return this.#underWayBytes < this.#parts.windowBytes;
@@ -228,7 +266,7 @@ class Lane implements Channel {
   #hand(frame: Buffer): void {
     this.#takenBytes += frame.length;
     if (this.#takenBytes >= laneLimits.creditBytes) {
-      this.#parts.carrier.send(creditOf(this.number, this.#takenBytes));
+      this.#parts.carrier.send(countOf(KIND.credit, this.number, this.#takenBytes));
       this.#takenBytes = 0;
     }
     if (this.#over === undefined && this.#onFrame !== undefined) this.#onFrame(frame);
@@ -276,8 +314,8 @@ function headOf(kind: number, lane: number): Buffer {
   return head;
 }
 
-function creditOf(lane: number, bytes: number): Buffer {
-  const credit = Buffer.concat([headOf(KIND.credit, lane), Buffer.alloc(4)]);
-  credit.writeUInt32LE(bytes, HEAD_BYTES);
-  return credit;
+function countOf(kind: number, lane: number, bytes: number): Buffer {
+  const frame = Buffer.concat([headOf(kind, lane), Buffer.alloc(4)]);
+  frame.writeUInt32LE(bytes, HEAD_BYTES);
+  return frame;
 }
