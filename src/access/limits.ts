@@ -117,7 +117,7 @@ export const sessionLimits: SessionLimits = {
   pendingInputBytes: MIB,
   outputBytes: 128 * KIB,
   bodyPieceBytes: 256 * KIB,
-  sliceMs: 5,
+  sliceMs: 2,
   rows: 256,
   idleLineBytes: KIB,
   firstUnseenRows: 5_000,
