@@ -1,7 +1,7 @@
 /**
  * The load: a process of its own that speaks LMTP on many connections, one transaction at a time on each, the next one
  * right after the reply. It must cost little, because it shares the machine's cores with what it measures: the commands
- * before the message leave in one write (RFC 2920), buffers are made once, replies are looked at byte by byte.
+ * before the message leave in one write (RFC 2920), and buffers are made once.
  *
  * Every message is another one (a number is patched into its head and its body): the server delivers the same envelope
  * and content only once.
@@ -55,7 +55,6 @@ export type LoadOrder = { readonly type: 'mark'; readonly sinceMs: number } | { 
 
 const RETRY_PAUSE_MS = 20;
 const NUMBER_DIGITS = 16;
-const LINE_FEED = 0x0a;
 
 const task = JSON.parse(process.argv[2] ?? '{}') as LoadTask;
 const latencies: number[] = [];
@@ -122,6 +121,9 @@ const EXPECTED: Readonly<Record<Step, string>> = {
   message: '250',
 };
 
+/** All connections read into it. */
+const REPLIES = Buffer.alloc(16 * 1024);
+
 class Connection {
   readonly #head = Buffer.concat(HEAD.length + rest.length <= OWN_MESSAGE_BYTES ? [HEAD, rest] : [HEAD]);
   #socket: Socket | undefined;
@@ -132,9 +134,17 @@ class Connection {
   start(): void {
     this.#step = 'greeting';
     this.#partial = '';
-    const socket = connect({ host: task.address, port: task.port, noDelay: true });
+    const callback = (length: number): boolean => {
+      this.#onData(REPLIES.toString('latin1', 0, length));
+      return true;
+    };
+    const socket = connect({
+      host: task.address,
+      port: task.port,
+      noDelay: true,
+      onread: { buffer: REPLIES, callback },
+    });
     this.#socket = socket;
-    socket.on('data', (chunk: Buffer) => this.#onData(chunk));
     socket.on('error', (error) => note(error.message));
     socket.on('close', () => {
       if (!isStopping) setTimeout(() => this.start(), RETRY_PAUSE_MS);
@@ -145,15 +155,10 @@ class Connection {
     this.#socket?.destroy();
   }
 
-  #onData(chunk: Buffer): void {
-    let from = 0;
-    for (let end = chunk.indexOf(LINE_FEED); end !== -1; end = chunk.indexOf(LINE_FEED, from)) {
-      const line = this.#partial + chunk.toString('latin1', from, end);
-      this.#partial = '';
-      from = end + 1;
-      this.#onLine(line);
-    }
-    if (from < chunk.length) this.#partial += chunk.toString('latin1', from);
+  #onData(text: string): void {
+    const lines = (this.#partial + text).split('\n');
+    this.#partial = lines.pop() ?? '';
+    for (const line of lines) this.#onLine(line);
   }
 
   #onLine(line: string): void {

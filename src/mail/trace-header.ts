@@ -105,16 +105,17 @@ function cut(value: string, maxBytes: number): string {
 /** The space before the word that is too much begins the next line. The name and the first word stay together. */
 function folded(field: string): string {
   if (field.length <= LINE_CHARACTERS) return field;
-  const [name = '', first = '', ...words] = field.split(' ');
-  const lines: string[] = [];
-  let line = `${name} ${first}`;
-  for (const word of words) {
+  let text = '';
+  let lineStart = 0;
+  for (let space = field.indexOf(' ', field.indexOf(' ') + 1); space !== -1; ) {
+    const next = field.indexOf(' ', space + 1);
+    const wordEnd = next === -1 ? field.length : next;
     // An empty word is a second space: a line of nothing but blanks would be taken for the end of the header.
-    if (word !== '' && line.length + 1 + word.length > LINE_CHARACTERS) {
-      lines.push(line);
-      line = '';
+    if (wordEnd > space + 1 && wordEnd - lineStart > LINE_CHARACTERS) {
+      text += field.slice(lineStart, space) + CRLF;
+      lineStart = space;
     }
-    line += ` ${word}`;
+    space = next;
   }
-  return [...lines, line].join(CRLF);
+  return text + field.slice(lineStart);
 }

@@ -69,8 +69,9 @@ export class OtherHubs {
   }
 
   /** True when the message is on another hub's disk too, or needs that no longer. */
-  keep(shadowed: ShadowedQueue, { encoded }: QueuedMessage): Promise<boolean> {
-    const keep = (): Promise<boolean> => this.#keepAtFirst(shadowed, encoded);
+  keep(shadowed: ShadowedQueue, { deliveryId, encoded }: QueuedMessage): Promise<boolean> {
+    // A copy may take it while it stands in line here, and then its file is gone.
+    const keep = async (): Promise<boolean> => !shadowed.queue.has(deliveryId) || this.#keepAtFirst(shadowed, encoded);
     return Buffer.isBuffer(encoded) ? this.#turnstile.pass(encoded.length, keep) : this.#large.pass(0, keep);
   }
 

@@ -12,7 +12,7 @@ import { CLUSTER_NEWS, HOSTS_CHANGED, LISTEN_AT } from './lifeline.ts';
 import { RoleProcess } from './role-process.ts';
 
 /** With less room V8 moves what each waiting message has, twice: a seventh of a busy hub's work. */
-const HUB_YOUNG_MIB = 8;
+const HUB_YOUNG_MIB = 16;
 
 /** A copy that takes longer to open keeps nobody out: the other node's may serve. */
 const COPIES_LIMIT_MS = 5_000;

@@ -15,7 +15,7 @@ import { ASK_REPORT, type RoleReport } from './lifeline.ts';
  * before it has 32 MiB, or 64 with its buffers. It would do so three times a second while mail of 50 KB comes in.
  */
 const SMALL_HEAP: readonly string[] = ['--initial-old-space-size=32', '--v8-pool-size=1'];
-const YOUNG_MIB = 2;
+const YOUNG_MIB = 4;
 /**
  * glibc: two arenas instead of one for each thread, and thresholds that stay what they are, so that freed memory goes
  * back. Above the second one each allocation is new memory, whose first use costs far more than to copy the bytes
