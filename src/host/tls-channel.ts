@@ -1,7 +1,7 @@
 /**
  * One connection of the TLS network, or of a local socket (local-sockets.ts). Small frames of one turn of the event
- * loop leave together, in one TLS record and one call. A large frame leaves in pieces: to encrypt 50 MB holds this
- * thread for as long as a hundred small questions take, so the next piece waits until the socket has taken the one
+ * loop leave a few together, in one TLS record and one call. A large frame leaves in pieces: to encrypt 50 MB holds
+ * this thread for as long as a hundred small questions take, so the next piece waits until the socket has taken the one
  * before and others have had their turn. Frames keep their order all the same.
  */
 import type { Socket } from 'node:net';
@@ -25,6 +25,8 @@ const CLOSE_LIMIT_MS = 5_000;
 const TURN_BYTES = 256 * 1024;
 /** Such a frame is worth its own system call. The other side works on it while this one makes the next. */
 const AT_ONCE_BYTES = 32 * 1024;
+/** So are this many. With all of a long turn, hub and copies would work one after the other, and not side by side. */
+const AT_ONCE_FRAMES = 4;
 
 /** Less is copied into one piece as quickly. */
 const LEAST_GATHERED_BYTES = 16 * 1024;
@@ -62,6 +64,8 @@ export class TlsChannel implements Channel {
   #queuedBytes = 0;
   #writtenBytes = 0;
   #isFlushPlanned = false;
+  /** Since the last write. */
+  #gatheredFrames = 0;
   /** The socket takes a piece, and more is to follow. */
   #isPieceUnderWay = false;
   /** It closes when all that was sent has left. */
@@ -124,7 +128,9 @@ export class TlsChannel implements Channel {
     for (const part of parts) this.#outgoing.push(part);
     this.#queuedBytes += head.length + length;
     this.#toBeTaken.push({ endBytes: this.#queuedBytes, letGo: hold(parts), taken });
-    if (length >= AT_ONCE_BYTES && this.#outgoing.length <= TURN_BYTES) this.#flush();
+    this.#gatheredFrames += 1;
+    const isWorthACall = length >= AT_ONCE_BYTES || this.#gatheredFrames >= AT_ONCE_FRAMES;
+    if (isWorthACall && this.#outgoing.length <= TURN_BYTES) this.#flush();
     else this.#planFlush();
   }
 
@@ -144,6 +150,7 @@ export class TlsChannel implements Channel {
 
   #write(parts: readonly Uint8Array[], length: number): void {
     this.#sentSinceHeartbeat = true;
+    this.#gatheredFrames = 0;
     const isLast = this.#outgoing.length === 0;
     this.#isPieceUnderWay = !isLast;
     const taken = (): void => this.#onWritten(length, isLast);
