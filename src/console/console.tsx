@@ -82,7 +82,7 @@ function Pages({ server, isLoggedIn, onLeave }: { server: Server; isLoggedIn: bo
   const { picture, happenings, fault } = usePictures(server, isLoggedIn && isSeen);
   const [page, detail] = usePlace();
   const place = useLostFocus<HTMLElement>(isLoggedIn);
-  const commands = useCommands(server);
+  const commands = useCommands(server, isLoggedIn);
   const table = Object.hasOwn(tables, page) ? tables[page] : undefined;
   const commandCalled = (wanted: string | undefined) => commands.find(({ name }) => name === wanted);
   const command = commandCalled(table?.command);
@@ -155,12 +155,20 @@ function usePlace(): readonly [page: keyof typeof pages, detail: string] {
   return [Object.hasOwn(pages, page) ? (page as keyof typeof pages) : 'overview', detail];
 }
 
-function useCommands(server: Server): readonly Command[] {
+/** Asks until it has them: without them there is no table and no form. */
+function useCommands(server: Server, isLoggedIn: boolean): readonly Command[] {
   const [commands, setCommands] = useState<readonly Command[]>([]);
   useEffect(() => {
-    // Whoever cannot be asked is not live either, and that is said.
-    server.commands().then(setCommands, () => setCommands([]));
-  }, [server]);
+    let isWanted = isLoggedIn;
+    const ask = (): void => {
+      // Whoever cannot be asked for long is not live either, and that is said.
+      if (isWanted) server.commands().then(setCommands, () => setTimeout(ask, RETRY_MS));
+    };
+    ask();
+    return () => {
+      isWanted = false;
+    };
+  }, [server, isLoggedIn]);
   return commands;
 }
 

@@ -64,7 +64,7 @@ test('console: in Chromium: from the login to a command, with a failure in betwe
   assert.deepEqual(await barriers(page), []);
 
   await page.getByRole('link', { name: 'Mailboxes' }).press('Enter');
-  await page.getByRole('cell', { name: EVIL }).waitFor();
+  await withPageText(page, () => page.getByRole('cell', { name: EVIL }).waitFor());
   assert.notEqual(await page.title(), '1', 'what people typed stays text');
   await page.getByRole('button', { name: 'Next' }).press('Enter');
   await page.getByText('2 of 200').waitFor();
@@ -253,4 +253,20 @@ test('console: in Chromium: a plot tells what is under the cursor, and follows t
   await pointUntil(/^now 50 GB, at most/, () => page.mouse.move(0, 0));
   assert.deepEqual(faults, []);
   assert.deepEqual(await barriers(page), []);
+});
+
+test('console: in Chromium: the question for the commands is lost once: the tables come all the same', {
+  skip: skipWithout(['chromium']),
+}, async () => {
+  const { port, close } = await serveConsole(new FakeCluster());
+  after(close);
+  const browser = await openBrowser();
+  after(() => browser.close());
+  const page = await browser.newPage();
+  page.setDefaultTimeout(STEP_LIMIT_MS);
+  await page.route('**/api/v1/commands', (route) => route.abort(), { times: 1 });
+  await page.goto(`http://127.0.0.1:${port}/#copies`);
+  await page.getByLabel("The administrator's token").fill(TOKEN);
+  await page.keyboard.press('Enter');
+  await withPageText(page, () => page.getByRole('cell', { name: 'Healthy' }).first().waitFor());
 });
