@@ -1,5 +1,5 @@
 /**
- * A file for what has come of a long message. Whoever is slow, or has stopped in the middle, then holds no memory.
+ * A file for a long message that comes or leaves. Whoever is slow, or has stopped in the middle, then holds no memory.
  * Nobody else finds the file, and it is gone with whoever has it open.
  */
 import type { Pieces } from './pieces.ts';

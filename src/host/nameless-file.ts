@@ -14,7 +14,7 @@ import { Turnstile } from '../base/turnstile.ts';
 import { diskProblem } from './disk-problem.ts';
 import { makeFolder, removeFolder } from './folders.ts';
 
-const ACTION = 'keep a message that is coming';
+const ACTION = 'keep a long message in a file';
 /** Of all files together. Beyond it a file that grows is synced, unless it has only little to write. */
 const MAX_UNSYNCED_BYTES = 16 * 1024 * 1024;
 const LEAST_SYNCED_BYTES = 256 * 1024;

@@ -125,7 +125,7 @@ export class FileNames {
   async #pause(): Promise<void> {
     const { namingClock: clock } = this.#options;
     if (clock === undefined || this.#isHurried || this.#isCrowded) return;
-    const over = deferred<void>();
+    const over = Promise.withResolvers<void>();
     const cancel = clock.after(NAMING_PAUSE_MS, over.resolve);
     this.#endPause = over.resolve;
     await over.promise;

@@ -51,8 +51,8 @@ export class ReceivingMemory {
   }
 
   /**
-   * Resolves when a message of a file may be delivered, with what to call afterwards. It counts as a whole, since it
-   * may have to go into a queue.
+   * Resolves when a message of a file may be delivered, with what to call afterwards. It counts as a whole: a copy or a
+   * hub of an earlier version takes it only so.
    */
   turnFor(sizeBytes: number): Promise<() => void> {
     const begun = Promise.withResolvers<() => void>();
