@@ -10,7 +10,7 @@ import { Problem } from '../base/problem.ts';
 /** The work is SQLite's, whose memory is not V8's. */
 const CHECKPOINT_HEAP = { maxYoungGenerationSizeMb: 1, maxOldGenerationSizeMb: 32 };
 /**
- * A thread stays so long for the next run. To start one takes 30 ms of a processor, and changes wait for the second of
+ * A thread stays so long for the next run. It takes time to start one, and changes wait for the second of
  * two runs that follow each other. But one that stayed for good would hold 8 MB for nothing.
  */
 const LINGER_MS = 3_000;

@@ -14,6 +14,17 @@ import { waitFor } from '../support/wait.ts';
 const MAILBOXES = 10_000;
 const EVIL = '<img src=x onerror="document.title=1"><script>document.title=1</script>';
 
+/** An empty page, and the port of a console whose cluster is well. */
+async function pageAtQuietCluster() {
+  const { port, close } = await serveConsole(new FakeCluster());
+  after(close);
+  const browser = await openBrowser();
+  after(() => browser.close());
+  const page = await browser.newPage();
+  page.setDefaultTimeout(STEP_LIMIT_MS);
+  return { page, port };
+}
+
 test('console: in Chromium: from the login to a command, with a failure in between', {
   skip: skipWithout(['chromium']),
 }, async () => {
@@ -127,12 +138,7 @@ test('console: in Chromium: from the login to a command, with a failure in betwe
 test('console: in Chromium: a page that nobody sees asks the host for nothing, and is live again when it is seen', {
   skip: skipWithout(['chromium']),
 }, async () => {
-  const { port, close } = await serveConsole(new FakeCluster());
-  after(close);
-  const browser = await openBrowser();
-  after(() => browser.close());
-  const page = await browser.newPage();
-  page.setDefaultTimeout(STEP_LIMIT_MS);
+  const { page, port } = await pageAtQuietCluster();
   await page.clock.install();
   const show = async (state: 'hidden' | 'visible'): Promise<void> => {
     const hide = `Object.defineProperty(document, 'visibilityState', { value: '${state}', configurable: true })`;
@@ -258,12 +264,7 @@ test('console: in Chromium: a plot tells what is under the cursor, and follows t
 test('console: in Chromium: the question for the commands is lost once: the tables come all the same', {
   skip: skipWithout(['chromium']),
 }, async () => {
-  const { port, close } = await serveConsole(new FakeCluster());
-  after(close);
-  const browser = await openBrowser();
-  after(() => browser.close());
-  const page = await browser.newPage();
-  page.setDefaultTimeout(STEP_LIMIT_MS);
+  const { page, port } = await pageAtQuietCluster();
   await page.route('**/api/v1/commands', (route) => route.abort(), { times: 1 });
   await page.goto(`http://127.0.0.1:${port}/#copies`);
   await page.getByLabel("The administrator's token").fill(TOKEN);
