@@ -199,7 +199,7 @@ test("network share: a second copy there: refused, for it is another machine's d
   const name = freshShare();
   const said = await printedBy(`
     const { prepareCopyPlace } = await import(${source('main/copy/copy-place.ts')});
-    const { configurationsOf } = await import(${source('main/provision/form-cluster.ts')});
+    const { configurationsOf } = await import(${source('main/provision/cluster-specification.ts')});
     const { demoSpecification } = await import(${source('main/demo/specification.ts')});
     const [config] = configurationsOf(${JSON.stringify(root)}, demoSpecification(13_000, { mode: 'sync' }), '');
     const order = { storageGroup: 'First', copy: 'mbx01-node1:local', folder: ${JSON.stringify(join(here, name))} };

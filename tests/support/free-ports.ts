@@ -2,7 +2,7 @@
 import { createServer } from 'node:net';
 import { portsOf } from '../../src/main/demo/ports.ts';
 import { demoSpecification } from '../../src/main/demo/specification.ts';
-import { configurationsOf } from '../../src/main/provision/form-cluster.ts';
+import { configurationsOf } from '../../src/main/provision/cluster-specification.ts';
 
 /** Below the range from which Linux takes the ports of outgoing connections, so that none of these gets in the way. */
 const LOWEST_BASE = 4_000;

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { demoSpecification } from '../demo/specification.ts';
-import { configurationsOf } from '../provision/form-cluster.ts';
+import { configurationsOf } from '../provision/cluster-specification.ts';
 import { prepareCopyPlace } from './copy-place.ts';
 
 const root = mkdtempSync(join(tmpdir(), 'holdfast-place-'));

@@ -9,7 +9,7 @@ import fc from 'fast-check';
 import { Problem } from '../../base/problem.ts';
 import { ManualClock } from '../../base/testing/manual-clock.ts';
 import { clusterFiles, hostFiles } from '../provision/cluster-files.ts';
-import { configurationsOf } from '../provision/form-cluster.ts';
+import { configurationsOf } from '../provision/cluster-specification.ts';
 import { findCorpus, readMessage, toWireFormat } from './corpus.ts';
 import { removeDescription, updateProcessGroup, writeDescription, writeProcessGroup } from './demo-file.ts';
 import { parseDemoOptions, parseHostOptions } from './options.ts';

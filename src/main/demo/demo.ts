@@ -12,9 +12,8 @@ import { explainSystemError } from '../administration/error-line.ts';
 import { type FolderLock, lockFolder } from '../host/folder-lock.ts';
 import { clusterFiles } from '../provision/cluster-files.ts';
 import { type ClusterMarker, writeMarker } from '../provision/cluster-marker.ts';
+import { type ClusterSpecification, configurationsOf } from '../provision/cluster-specification.ts';
 import {
-  type ClusterSpecification,
-  configurationsOf,
   forgetCluster,
   formClusterIn,
   inspectFolder,

@@ -4,7 +4,7 @@ import { type ParseArgsConfig, parseArgs } from 'node:util';
 import { messageOf, Problem } from '../../base/problem.ts';
 import type { ReplicationMode } from '../../cluster/register/register-document.ts';
 import { DEFAULT_DATA_FOLDER } from '../administration/default-data-folder.ts';
-import { HIGHEST_PORT_OFFSET } from '../provision/form-cluster.ts';
+import { HIGHEST_PORT_OFFSET } from '../provision/cluster-specification.ts';
 import { demoLimits } from './limits.ts';
 import { MAX_NODES } from './specification.ts';
 

@@ -5,7 +5,7 @@
  * be lost.
  */
 import { defaultHeartbeat } from '../../cluster/networks/cluster-network.ts';
-import type { ClusterSpecification } from '../provision/form-cluster.ts';
+import type { ClusterSpecification } from '../provision/cluster-specification.ts';
 
 export const MAIL_DOMAIN = 'example.test';
 export const PASSWORD = 'demo';

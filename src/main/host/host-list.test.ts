@@ -73,9 +73,11 @@ test('host list: this host is evicted: it ends, and its folder is not started ag
 test('host list: the register says that this host was evicted: a folder with a vote ends for good, a new one waits to be added', () => {
   const dataFolder = clusterFiles.host(root, 'mbx01-node1');
   let ends = 0;
+  const formed = loadConfig(dataFolder);
+  const config = { ...formed, hosts: formed.hosts.map(({ key: _key, ...host }) => host) };
   const list = (folder: string): HostList =>
     new HostList({
-      config: loadConfig(dataFolder),
+      config,
       dataFolder: folder,
       logger: silentLogger,
       onChanged: () => assert.fail('nothing that it would need'),

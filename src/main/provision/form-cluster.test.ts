@@ -19,7 +19,7 @@ import type { Decide } from '../../cluster/register/register.ts';
 import { CasPaxosRegister } from '../../cluster/votes/caspaxos-register.ts';
 import { loadConfig, placesIn } from '../../host/config.ts';
 import { FileAcceptor } from '../../host/file-acceptor.ts';
-import { readIdentity } from '../../host/identity.ts';
+import { identityFolders, keyOfCertificate, readIdentity } from '../../host/identity.ts';
 import { machineClock, machineRandom } from '../../host/machine.ts';
 import { ShareAcceptor } from '../../host/share-acceptor.ts';
 import { AdminClient, findCluster } from '../administration/admin-client.ts';
@@ -28,13 +28,8 @@ import { demoSpecification } from '../demo/specification.ts';
 import { FOLDER_LOCK_NAME, lockFolder } from '../host/folder-lock.ts';
 import { clusterFiles, hostFiles } from './cluster-files.ts';
 import { readMarker, writeMarker } from './cluster-marker.ts';
-import {
-  type ClusterSpecification,
-  forgetCluster,
-  formClusterIn,
-  inspectFolder,
-  networkFindings,
-} from './form-cluster.ts';
+import type { ClusterSpecification } from './cluster-specification.ts';
+import { forgetCluster, formClusterIn, inspectFolder, networkFindings } from './form-cluster.ts';
 
 const root = mkdtempSync(join(tmpdir(), 'holdfast-form-'));
 after(() => rmSync(root, { recursive: true }));
@@ -68,13 +63,25 @@ test('form: configurations: each host can read its own, with the ports of BASE',
     api: 2080,
     apiTls: 2443,
   });
-  assert.deepEqual(hosts[1], {
+  const { key: _key, ...node } = hosts[1] ?? assert.fail();
+  assert.deepEqual(node, {
     name: 'mbx01-node2',
     roles: ['mailbox'],
     address: '127.0.0.3',
     clusterPort: 5343,
     copyPorts: { 'First Storage Group': 5344 },
   });
+});
+
+test('form: configurations: each host knows the keys of all, before it has heard of anybody', () => {
+  const keyOf = (host: string) =>
+    keyOfCertificate(
+      new X509Certificate(readIdentity(join(clusterFiles.host(formed, host), identityFolders.host)).certificate),
+    );
+  for (const host of marker.hosts) {
+    const known = loadConfig(clusterFiles.host(formed, host)).hosts.map(({ key }) => key);
+    assert.deepEqual(known, marker.hosts.map(keyOf), host);
+  }
 });
 
 test('form: register: a majority of any two votes reads the first decisions', async () => {

@@ -8,13 +8,11 @@
 
 import { createHash, randomBytes, X509Certificate } from 'node:crypto';
 import { existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
-import { isAbsolute, join, resolve } from 'node:path';
+import { isAbsolute, resolve } from 'node:path';
 import { stringify } from 'yaml';
-import { assert } from '../../base/assert.ts';
+import { assert, present } from '../../base/assert.ts';
 import { Problem } from '../../base/problem.ts';
 import { setAddresses } from '../../cluster/addresses/address-changes.ts';
-import { isDoor } from '../../cluster/addresses/door-state.ts';
-import { copyName, LOCAL_PLACE } from '../../cluster/copy-name.ts';
 import { HEARTBEAT_KEY_BYTES } from '../../cluster/heartbeat/datagram.ts';
 import { checkNetworks, type NetworkFindings } from '../../cluster/networks/check-networks.ts';
 import { compose, formCluster } from '../../cluster/register/changes.ts';
@@ -26,12 +24,7 @@ import {
   setTraits,
 } from '../../cluster/register/configuration-changes.ts';
 import { setKey } from '../../cluster/register/host-keys.ts';
-import type {
-  CopyTraits,
-  RegisterDocument,
-  ReplicationMode,
-  StandbyLag,
-} from '../../cluster/register/register-document.ts';
+import type { RegisterDocument } from '../../cluster/register/register-document.ts';
 import type { Acceptor } from '../../cluster/votes/acceptor.ts';
 import { NO_BALLOT } from '../../cluster/votes/acceptor.ts';
 import type { AcceptorPlace } from '../../cluster/votes/acceptor-places.ts';
@@ -42,8 +35,7 @@ import {
   createAuthority,
   issueCertificate,
 } from '../../host/certificates.ts';
-import { type ClientPorts, type HostConfig, parseConfig, placesIn } from '../../host/config.ts';
-import { copyPortName } from '../../host/endpoints.ts';
+import { type HostConfig, parseConfig, placesIn } from '../../host/config.ts';
 import { FileAcceptor } from '../../host/file-acceptor.ts';
 import { type Identity, identityFolders, keyOfCertificate, readIdentity, writeIdentity } from '../../host/identity.ts';
 import { machineClock, machineRandom } from '../../host/machine.ts';
@@ -51,79 +43,11 @@ import { ShareAcceptor } from '../../host/share-acceptor.ts';
 import { FOLDER_LOCK_NAME } from '../host/folder-lock.ts';
 import { clusterFiles, hostFiles } from './cluster-files.ts';
 import { type ClusterMarker, readMarker, replaceFile, writeMarker } from './cluster-marker.ts';
+import { type ClusterSpecification, configurationsOf, copiesOn } from './cluster-specification.ts';
 
 const REGISTER_TIMEOUT_MS = 10_000;
 const TOKEN_BYTES = 32;
 const CLUSTER_ID_BYTES = 16;
-
-export interface HostSpecification {
-  readonly name: string;
-  readonly roles: readonly HostConfig['hosts'][number]['roles'][number][];
-  readonly address: string;
-  /** Its copies are standby ones. */
-  readonly standby?: StandbyLag;
-  /** A folder on another disk of it, for a second copy of each storage group. */
-  readonly secondDisk?: string;
-}
-
-export interface SharedStoragePlan {
-  /** With a folder for each storage group. */
-  readonly folder: string;
-  readonly fenceCommand?: string;
-}
-
-export interface ClusterSpecification {
-  readonly clusterName: string;
-  /** The clustered mailbox server. */
-  readonly server: string;
-  readonly storageGroups: readonly string[];
-  readonly mode: ReplicationMode;
-  /** Every port is this plus the well-known one. */
-  readonly basePort: number;
-  readonly acceptedDomains: readonly string[];
-  /** That move to the node where people reach the mail (Set-ClusteredMailboxServer); absent: none. */
-  readonly addresses?: readonly string[];
-  readonly addressCommand?: string;
-  /** The address that takes mail for postmaster; its mailbox may be made later. */
-  readonly postmaster?: string;
-  readonly allowPlaintextLogin: boolean;
-  /** The HTTP interface without TLS beyond loopback; absent: no. */
-  readonly allowPlaintextApi?: boolean;
-  /**
-   * The vote beside the nodes': a directory of the cluster's folder, or the host that has the role witness. With `disk`
-   * a directory is the only vote.
-   */
-  readonly witness: ClusterMarker['witness'];
-  /**
-   * The directory of a witness `share`, where every host and this machine reach it;
-   * without it one in the cluster's folder.
-   */
-  readonly witnessShare?: string;
-  /** The same of a `disk`. */
-  readonly quorumDisk?: string;
-  /** One set of files for each storage group, which all mailbox hosts reach by this path, instead of copies. */
-  readonly sharedStorage?: SharedStoragePlan;
-  /** The mailbox hosts have a copy of every storage group, in this order of preference. */
-  readonly hosts: readonly HostSpecification[];
-  /** Without it there is one mixed network, on the hosts' addresses. */
-  readonly networks?: NonNullable<HostConfig['networks']>;
-}
-
-/** Offsets of the cluster's own ports; the ports of further copies follow the first. */
-const CLUSTER_PORT = 3343;
-const FIRST_COPY_PORT = 3344;
-const clientPortOffsets = {
-  smtp: 25,
-  lmtp: 24,
-  submission: 587,
-  submissions: 465,
-  imap: 143,
-  imaps: 993,
-  api: 80,
-  apiTls: 443,
-} as const;
-
-export const HIGHEST_PORT_OFFSET = FIRST_COPY_PORT;
 
 /**
  * What the folder is to us. Problem('DataFolderForeign') when it holds something that we did not make: it is never
@@ -218,11 +142,21 @@ async function fill(folder: string, specification: ClusterSpecification, cluster
   const addresses = (specification.addresses ?? []).map((address) => address.replace(/\/.*$/, ''));
   const configurations = configurationsOf(folder, specification, clusterId);
   const issue = issuedBy(authority);
+  const keys = new Map<string, string>();
   for (const config of configurations) {
-    await makeHost(clusterFiles.host(folder, config.host), config, { issue, tokenSha256, addresses });
-    writeFileSync(hostFiles.heartbeatKey(clusterFiles.host(folder, config.host)), heartbeatKey, { mode: 0o600 });
+    const dataFolder = clusterFiles.host(folder, config.host);
+    await makeHost(dataFolder, config, { issue, tokenSha256, addresses });
+    writeFileSync(hostFiles.heartbeatKey(dataFolder), heartbeatKey, { mode: 0o600 });
+    keys.set(config.host, keyIn(dataFolder));
   }
-  await makeRegister(folder, specification, configurations);
+  for (const config of configurations) writeConfiguration(folder, withKeys(config, keys));
+  await makeRegister(folder, specification, configurations, keys);
+}
+
+/** The register has them too. But until a host has reached a majority, it would take any certificate of a true name. */
+function withKeys(config: HostConfig, keys: ReadonlyMap<string, string>): HostConfig {
+  const hosts = config.hosts.map((host) => ({ ...host, key: present(keys.get(host.name), 'Every host was made') }));
+  return { ...config, hosts };
 }
 
 /** Its certificate and key, from whoever can sign. */
@@ -244,6 +178,7 @@ export async function makeHostFolder(
 ): Promise<void> {
   parseConfig(stringify(config), hostFiles.config(dataFolder));
   await makeHost(dataFolder, config, { issue, tokenSha256, addresses: [] });
+  writeConfigurationIn(dataFolder, config);
 }
 
 function sha256Of(token: string): string {
@@ -273,6 +208,7 @@ interface HostSecrets {
   readonly addresses: readonly string[];
 }
 
+/** Everything but its configuration. */
 async function makeHost(dataFolder: string, config: HostConfig, secrets: HostSecrets): Promise<void> {
   mkdirSync(hostFiles.logFolder(dataFolder), { recursive: true, mode: 0o700 });
   const names = { name: config.host, role: 'host', alternativeNames: [] } as const;
@@ -282,7 +218,6 @@ async function makeHost(dataFolder: string, config: HostConfig, secrets: HostSec
     mkdirSync(hostFiles.copy(dataFolder, storageGroup), { recursive: true, mode: 0o700 });
   }
   if (config.clients !== undefined) await makeClientSide(dataFolder, config, config.clients.address, secrets);
-  writeConfigurationIn(dataFolder, config);
 }
 
 async function makeClientSide(
@@ -318,108 +253,12 @@ function writeConfigurationIn(dataFolder: string, config: HostConfig): void {
   replaceFile(path, text);
 }
 
-/** Each host's configuration, for this folder and these ports. */
-export function configurationsOf(
-  folder: string,
-  specification: ClusterSpecification,
-  clusterId: string,
-): readonly HostConfig[] {
-  const { basePort, storageGroups } = specification;
-  const hosts = specification.hosts.map((host) => ({
-    name: host.name,
-    roles: [...host.roles],
-    address: host.address,
-    clusterPort: basePort + CLUSTER_PORT,
-    copyPorts: Object.fromEntries(
-      copiesOn(host, specification).map(({ copy, storageGroup }, index) => [
-        copyPortName(storageGroup, copy),
-        basePort + FIRST_COPY_PORT + index,
-      ]),
-    ),
-  }));
-  return specification.hosts.map((host) => ({
-    format: 1,
-    cluster: { id: clusterId, name: specification.clusterName },
-    host: host.name,
-    hosts,
-    ...(specification.networks === undefined ? {} : { networks: structuredClone(specification.networks) }),
-    ...witnessOf(folder, specification),
-    clusteredMailboxServer: { name: specification.server, storageGroups: [...storageGroups] },
-    ...(isDoor(host) ? { clients: clientPorts(host.address, basePort) } : {}),
-    acceptedDomains: [...specification.acceptedDomains],
-    allowPlaintextLogin: specification.allowPlaintextLogin,
-    allowPlaintextApi: specification.allowPlaintextApi ?? false,
-  }));
-}
-
-interface FormedCopy {
-  readonly storageGroup: string;
-  readonly copy: string;
-  readonly traits?: CopyTraits;
-}
-
-/** The first copies first, so that they have the same ports everywhere. */
-function copiesOn(
-  host: HostSpecification,
-  { storageGroups, sharedStorage }: Pick<ClusterSpecification, 'storageGroups' | 'sharedStorage'>,
-): readonly FormedCopy[] {
-  const { name, roles, standby, secondDisk } = host;
-  if (!roles.includes('mailbox')) return [];
-  if (sharedStorage !== undefined) {
-    const { folder } = sharedStorage;
-    return storageGroups.map((group) => ({ storageGroup: group, copy: name, traits: { folder: join(folder, group) } }));
-  }
-  const first = storageGroups.map((storageGroup) => ({
-    storageGroup,
-    copy: name,
-    ...(standby === undefined ? {} : { traits: { standby } }),
-  }));
-  if (secondDisk === undefined) return first;
-  const second = storageGroups.map((storageGroup) => ({
-    storageGroup,
-    copy: copyName(name, LOCAL_PLACE),
-    traits: { folder: join(secondDisk, storageGroup), isManual: true },
-  }));
-  return [...first, ...second];
-}
-
-function witnessOf(
-  folder: string,
-  { witness, witnessShare, quorumDisk, hosts }: ClusterSpecification,
-): Pick<HostConfig, 'witness' | 'quorumDisk'> {
-  if (witness === 'none') return {};
-  if (witness === 'disk') return { quorumDisk: quorumDisk ?? clusterFiles.quorumDisk(folder) };
-  if (witness === 'share') return { witness: { share: witnessShare ?? clusterFiles.witness(folder) } };
-  const host = hosts.find(({ roles }) => roles.includes('witness'))?.name;
-  assert(host !== undefined, 'A witness process runs on a host with the role witness');
-  return { witness: { host } };
-}
-
-/** Of a host whose configuration is lost, as it was formed. */
-export function clientPortsOf({ address, clusterPort }: HostConfig['hosts'][number]): ClientPorts {
-  return clientPorts(address, clusterPort - CLUSTER_PORT);
-}
-
-function clientPorts(address: string, basePort: number): ClientPorts {
-  const { smtp, lmtp, submission, submissions, imap, imaps, api, apiTls } = clientPortOffsets;
-  return {
-    address,
-    smtp: basePort + smtp,
-    lmtp: basePort + lmtp,
-    submission: basePort + submission,
-    submissions: basePort + submissions,
-    imap: basePort + imap,
-    imaps: basePort + imaps,
-    api: basePort + api,
-    apiTls: basePort + apiTls,
-  };
-}
-
 /** Every acceptor gets its first state, all of them or none count: the register is formed only through a majority. */
 async function makeRegister(
   folder: string,
   specification: ClusterSpecification,
   configurations: readonly HostConfig[],
+  keys: ReadonlyMap<string, string>,
 ): Promise<void> {
   const [config] = configurations;
   assert(config !== undefined, 'A cluster has hosts');
@@ -432,7 +271,6 @@ async function makeRegister(
     clock: machineClock,
     random: machineRandom,
   });
-  const keys = new Map(configurations.map(({ host }) => [host, keyIn(clusterFiles.host(folder, host))]));
   const outcome = await register.change((document) => firstDocument(document, specification, id, keys), {
     timeoutMs: REGISTER_TIMEOUT_MS,
   });

@@ -11,13 +11,8 @@ import { explainSystemError } from '../administration/error-line.ts';
 import { PROGRAM_NAME } from '../administration/own-name.ts';
 import { lockFolder } from '../host/folder-lock.ts';
 import { clusterFiles } from './cluster-files.ts';
-import {
-  type ClusterSpecification,
-  configurationsOf,
-  formClusterIn,
-  inspectFolder,
-  networkFindings,
-} from './form-cluster.ts';
+import { type ClusterSpecification, configurationsOf } from './cluster-specification.ts';
+import { formClusterIn, inspectFolder, networkFindings } from './form-cluster.ts';
 import { readPlan } from './plan-file.ts';
 import { parseWords } from './words.ts';
 

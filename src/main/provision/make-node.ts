@@ -10,7 +10,8 @@ import { isDoor } from '../../cluster/addresses/door-state.ts';
 import { type HostConfig, type HostEntry, hostEntry } from '../../host/config.ts';
 import type { Identity } from '../../host/identity.ts';
 import { hostFiles } from './cluster-files.ts';
-import { clientPortsOf, issuedBy, makeHostFolder } from './form-cluster.ts';
+import { clientPortsOf } from './cluster-specification.ts';
+import { issuedBy, makeHostFolder } from './form-cluster.ts';
 
 export interface NewNode {
   readonly name: string;

@@ -3,7 +3,8 @@ import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
-import { configurationsOf, formClusterIn } from './form-cluster.ts';
+import { configurationsOf } from './cluster-specification.ts';
+import { formClusterIn } from './form-cluster.ts';
 import { readPlan } from './plan-file.ts';
 
 const root = mkdtempSync(join(tmpdir(), 'holdfast-plan-'));

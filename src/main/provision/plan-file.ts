@@ -16,7 +16,7 @@ import { hostNameSchema, networkSchema, rolesSchema } from '../../host/config.ts
 import { fieldFault } from '../../host/field-fault.ts';
 import { writtenNumber, writtenTruth, writtenWord } from '../../host/written-values.ts';
 import { parseYaml, textOf } from '../../host/yaml-text.ts';
-import type { ClusterSpecification, HostSpecification } from './form-cluster.ts';
+import type { ClusterSpecification, HostSpecification } from './cluster-specification.ts';
 import { plannedFault } from './plan-addresses.ts';
 
 /** So that every port stays one. */
