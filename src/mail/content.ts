@@ -97,12 +97,7 @@ export class ContentScanner {
     // A CR at the end may still get its LF.
     this.#afterCr = at < chunk.length && chunk[chunk.length - 1] === CR;
     const end = chunk.length - (this.#afterCr ? 1 : 0);
-    const controls = new ControlBytes(chunk);
-    for (at = controls.next(at, end); at < end && this.#isClean; at = controls.next(at + 1, end)) {
-      const byte = chunk[at];
-      if (byte === CR && chunk[at + 1] === LF) at += 1;
-      else this.#isClean = byte !== CR && byte !== LF && byte !== NUL;
-    }
+    if (this.#isClean && new ControlBytes(chunk).hasStray(at, end)) this.#isClean = false;
   }
 
   /** Returns whether it was the one that ends the header. */

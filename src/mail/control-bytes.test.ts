@@ -20,6 +20,24 @@ test('control bytes: any range of any bytes: has as many line feeds as a look at
   fc.assert(property, { seed: 1, numRuns: 500 });
 });
 
+test('control bytes: lines of any length, with up to two bytes changed: strays are found as a regular expression finds them', () => {
+  const change = fc.tuple(fc.nat(), fc.constantFrom(0, 9, 10, 13, 0x8a, 0x8d));
+  const lengths = fc.array(fc.oneof(fc.nat(2), fc.nat(90)), { maxLength: 30, size: 'max' });
+  const property = fc.property(
+    lengths,
+    fc.array(change, { maxLength: 2 }),
+    fc.nat(2),
+    fc.nat(2),
+    (all, changes, from, cut) => {
+      const bytes = Buffer.from(`..${all.map((length) => `${'x'.repeat(length)}\r\n`).join('')}.`);
+      for (const [at, byte] of changes) bytes[at % bytes.length] = byte;
+      const text = bytes.toString('latin1', from, bytes.length - cut);
+      assert.equal(new ControlBytes(bytes).hasStray(from, bytes.length - cut), /\0|\r(?!\n)|(?<!\r)\n/.test(text));
+    },
+  );
+  fc.assert(property, { seed: 1, numRuns: 3_000 });
+});
+
 test('control bytes: any bytes, from any place: found where a look at each byte finds them', () => {
   const property = fc.property(anyBytes, fc.nat(3), (whole, skipped) => {
     const bytes = whole.subarray(skipped);

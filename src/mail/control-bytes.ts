@@ -1,15 +1,15 @@
 /**
- * Finds line ends in mail, four bytes at a step. Lines are short, and a call of `Buffer.indexOf` costs more than to
- * look through one: three such calls for each line were a third of a hub's work for large mail.
+ * Finds line ends in mail, four bytes at a step, or sixteen where many lines are looked at together. Lines are short,
+ * and a call of `Buffer.indexOf` costs more than to look through one: three such calls for each line were a third of a
+ * hub's work for large mail.
  */
-const LF = 0x0a;
+import { type Vectors, vectorLimits, vectors } from '../base/vectors.ts';
+
+const [NUL, LF, CR] = [0, 0x0a, 0x0d];
 /** NUL, LF and CR are below it. */
 const FIRST_PLAIN = 0x0e;
 const EACH_FIRST_PLAIN = 0x0e_0e_0e_0e;
 const EACH_HIGH_BIT = 0x80_80_80_80 | 0;
-const EACH_LOW_BITS = 0x7f_7f_7f_7f;
-const EACH_LF = 0x0a_0a_0a_0a;
-const EACH_ONE = 0x01_01_01_01;
 /** In a longer line `indexOf` is quicker. */
 const SHORT_LINE_BYTES = 160;
 
@@ -36,23 +36,26 @@ export class ControlBytes {
     return end;
   }
 
-  /** How many LF stand from `from` up to `end`. Twice as quick as to stop at each. */
+  /** How many LF stand from `from` up to `end`. */
   countLineFeeds(from: number, end: number): number {
-    const words = this.#words;
+    const quick = vectorsFor(end - from);
+    if (quick !== undefined) return quick.countLineFeeds(this.#bytes, from, end);
     let count = 0;
-    let at = from;
-    while (at + 4 <= end) {
-      // A count for each of the four places in a word. Their sum must fit into one byte.
-      let counts = 0;
-      for (const stop = Math.min(end - 3, at + 4 * 63); at < stop; at += 4) {
-        const others = words.getInt32(at, true) ^ EACH_LF;
-        // Only a byte that is 0 now has no high bit of its own, and gets none from the sum.
-        counts += (~(((others & EACH_LOW_BITS) + EACH_LOW_BITS) | others) & EACH_HIGH_BIT) >>> 7;
-      }
-      count += Math.imul(counts, EACH_ONE) >>> 24;
-    }
-    for (; at < end; at++) if (words.getUint8(at) === LF) count += 1;
+    for (let at = this.next(from, end); at < end; at = this.next(at + 1, end)) if (this.#bytes[at] === LF) count += 1;
     return count;
+  }
+
+  /** Whether there is a NUL from `from` up to `end`, or a CR or LF that is no part of a CR LF there. */
+  hasStray(from: number, end: number): boolean {
+    const bytes = this.#bytes;
+    const quick = vectorsFor(end - from);
+    if (quick !== undefined) return quick.hasStray(bytes, from, end);
+    for (let at = this.next(from, end); at < end; at = this.next(at + 1, end)) {
+      const byte = bytes[at];
+      if (byte === CR && at + 1 < end && bytes[at + 1] === LF) at += 1;
+      else if (byte === CR || byte === LF || byte === NUL) return true;
+    }
+    return false;
   }
 
   /** As `indexOf(LF, from)`. */
@@ -62,4 +65,8 @@ export class ControlBytes {
     for (let at = this.next(from, end); at < end; at = this.next(at + 1, end)) if (bytes[at] === LF) return at;
     return bytes.indexOf(LF, end);
   }
+}
+
+function vectorsFor(lengthBytes: number): Vectors | undefined {
+  return lengthBytes < vectorLimits.leastLookBytes ? undefined : vectors();
 }

@@ -1,0 +1,132 @@
+/**
+ * What looks at every byte of mail, with the processor's vector instructions: checksums and line ends. In JavaScript,
+ * and in Node's zlib, these were a fifth of all work for large mail. WebAssembly has the instructions and needs no
+ * native module. It sees only its own memory, so the bytes are copied there, a window at a time.
+ *
+ * Whoever uses this has a plain way as well: for short runs, and for a machine that cannot run it.
+ */
+import { crc32 as zlibCrc32 } from 'node:zlib';
+import { VECTORS_BINARY } from './vectors-binary.ts';
+
+interface Loops {
+  readonly memory: { readonly buffer: ArrayBuffer };
+  fold(input: number, before: number, out: number, length: number): void;
+  countLineFeeds(at: number, end: number): number;
+  hasStray(at: number, end: number): number;
+}
+
+/** As far as it is used here. Node's types leave it out. */
+interface WebAssemblyEngine {
+  validate(binary: Uint8Array): boolean;
+  Module: new (binary: Uint8Array) => object;
+  Instance: new (module: object) => { readonly exports: object };
+}
+
+const STEP_BYTES = 16;
+/** How far back `fold` looks, and so what is left of a run for zlib. */
+const FOLD_BYTES = 2_400;
+const WINDOW_AT = 4_096;
+const WINDOW_BYTES = 64 * 1024;
+/** Behind the window, and behind the zeros that may follow it. */
+const REST_AT = WINDOW_AT + WINDOW_BYTES + FOLD_BYTES;
+const [CR, SPACE] = [0x0d, 0x20];
+
+/** Below it the plain ways are as quick. */
+export const vectorLimits = { leastChecksumBytes: 2 * FOLD_BYTES, leastLookBytes: 256 } as const;
+
+export class Vectors {
+  readonly #loops: Loops;
+  readonly #memory: Uint8Array;
+  readonly #words: DataView;
+
+  constructor(loops: Loops) {
+    this.#loops = loops;
+    this.#memory = new Uint8Array(loops.memory.buffer);
+    this.#words = new DataView(loops.memory.buffer);
+  }
+
+  /**
+   * As zlib's, of `leastChecksumBytes` or more. CRC-32's polynomial divides x^300 + x^155 + x^117 + x^89 + 1, also
+   * with x^64 in place of x (Sam Russell's "Chorba", arXiv 2412.16398). So a word of 64 bits may be left out when it is
+   * added to four later ones. That is done with all but the last 300, and zlib gets those.
+   */
+  crc32(bytes: Uint8Array, seed: number): number {
+    const memory = this.#memory;
+    const foldedBytes = bytes.length - FOLD_BYTES - (bytes.length % STEP_BYTES);
+    let end = WINDOW_AT;
+    memory.fill(0, WINDOW_AT - FOLD_BYTES, WINDOW_AT);
+    for (let from = 0; from < foldedBytes; from += WINDOW_BYTES) {
+      if (from > 0) memory.copyWithin(WINDOW_AT - FOLD_BYTES, end - FOLD_BYTES, end);
+      end = this.#bring(bytes, from, Math.min(from + WINDOW_BYTES, foldedBytes));
+      // What a CRC has seen before counts as if it were added to the next four bytes.
+      if (from === 0) this.#words.setInt32(WINDOW_AT, this.#words.getInt32(WINDOW_AT, true) ^ ~seed, true);
+      this.#loops.fold(WINDOW_AT, WINDOW_AT, WINDOW_AT, end - WINDOW_AT);
+    }
+    // The last ones are added to no others.
+    memory.fill(0, end, end + FOLD_BYTES);
+    const rest = viewOf(bytes, foldedBytes, bytes.length);
+    memory.set(rest, REST_AT);
+    this.#loops.fold(REST_AT, end, REST_AT, FOLD_BYTES);
+    return zlibCrc32(viewOf(memory, REST_AT, REST_AT + rest.length), 0xff_ff_ff_ff);
+  }
+
+  /** From `from` up to `end`. */
+  countLineFeeds(bytes: Uint8Array, from: number, end: number): number {
+    let count = 0;
+    for (let at = from; at < end; at += WINDOW_BYTES)
+      count += this.#loops.countLineFeeds(WINDOW_AT, this.#bringText(bytes, at, Math.min(at + WINDOW_BYTES, end)));
+    return count;
+  }
+
+  /** Whether there is a NUL from `from` up to `end`, or a CR or LF that is no part of a CR LF there. */
+  hasStray(bytes: Uint8Array, from: number, end: number): boolean {
+    for (let at = from; at < end; ) {
+      let stop = Math.min(at + WINDOW_BYTES, end);
+      if (stop < end && bytes[stop - 1] === CR) stop -= 1;
+      if (this.#loops.hasStray(WINDOW_AT - 1, this.#bringText(bytes, at, stop)) !== 0) return true;
+      at = stop;
+    }
+    return false;
+  }
+
+  /** Returns where they end in the window. */
+  #bring(bytes: Uint8Array, from: number, end: number): number {
+    this.#memory.set(viewOf(bytes, from, end), WINDOW_AT);
+    return WINDOW_AT + end - from;
+  }
+
+  /** With spaces around them, as far as a loop may look. */
+  #bringText(bytes: Uint8Array, from: number, end: number): number {
+    const stop = this.#bring(bytes, from, end);
+    this.#memory[WINDOW_AT - 1] = SPACE;
+    for (let at = stop; at < stop + STEP_BYTES; at++) this.#memory[at] = SPACE;
+    return stop;
+  }
+}
+
+/** Buffer's own `subarray` takes three times as long. */
+function viewOf(bytes: Uint8Array, from: number, end: number): Uint8Array {
+  return new Uint8Array(bytes.buffer, bytes.byteOffset + from, end - from);
+}
+
+let loaded: { readonly vectors: Vectors | undefined } | undefined;
+
+/** Of this thread. Undefined where the machine cannot run them. */
+export function vectors(): Vectors | undefined {
+  loaded ??= { vectors: load() };
+  return loaded.vectors;
+}
+
+function load(): Vectors | undefined {
+  const binary = Buffer.from(VECTORS_BINARY, 'hex');
+  const engine = (globalThis as { WebAssembly?: WebAssemblyEngine }).WebAssembly;
+  // Node without a compiler (--jitless), or a processor without SSE 4.1, as some hypervisors show it by default.
+  if (engine === undefined || !engine.validate(binary)) return undefined;
+  try {
+    return new Vectors(new engine.Instance(new engine.Module(binary)).exports as Loops);
+  } catch (error) {
+    // V8 reserves gigabytes of addresses around such memory, and `ulimit -v` may not allow that.
+    if (error instanceof RangeError) return undefined;
+    throw error;
+  }
+}
