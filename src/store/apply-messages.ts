@@ -87,6 +87,7 @@ export class MessageWriter {
   readonly #deleteTombstones: StatementSync;
   readonly #setTombstones: StatementSync;
   readonly #deleteFolder: StatementSync;
+  readonly #rememberNew: StatementSync;
   readonly #rememberDelivery: StatementSync;
   readonly #oldestDeliveries: StatementSync;
   readonly #latestDeliveries: StatementSync;
@@ -149,6 +150,7 @@ export class MessageWriter {
       'UPDATE folder SET tombstone_runs = tombstone_runs - ?, tombstone_floor = ? WHERE id = ?',
     );
     this.#deleteFolder = prepare('DELETE FROM folder WHERE id = ?');
+    this.#rememberNew = prepare('INSERT INTO delivery VALUES (?, ?, ?, ?) ON CONFLICT DO NOTHING');
     this.#rememberDelivery = prepare('INSERT OR REPLACE INTO delivery VALUES (?, ?, ?, ?)');
     const deliveries = 'SELECT id, lsn FROM delivery WHERE accepted_ms';
     this.#oldestDeliveries = prepare(`${deliveries} < ? ORDER BY accepted_ms, id LIMIT +?`);
@@ -344,9 +346,12 @@ export class MessageWriter {
 
   #remember(fact: MessageDelivered, lsn: number): void {
     const { deliveryId, acceptedMs, targets } = fact;
-    const served = mailboxesServed(this.#queries.delivery(deliveryId), acceptedMs);
-    for (const { mailboxId } of targets) served.add(mailboxId);
-    this.#rememberDelivery.run(deliveryId, acceptedMs, lsn, encodeMailboxes(served));
+    const served = new Set(targets.map(({ mailboxId }) => mailboxId));
+    // Nearly every id is new, so nobody asks first.
+    if (Number(this.#rememberNew.run(deliveryId, acceptedMs, lsn, encodeMailboxes(served)).changes) === 0) {
+      const before = mailboxesServed(this.#queries.delivery(deliveryId), acceptedMs);
+      this.#rememberDelivery.run(deliveryId, acceptedMs, lsn, encodeMailboxes(served.union(before)));
+    }
     const { tally } = this.#database;
     // The format level at which deliveries have heads is that at which time is counted.
     const canCount = targets.some(({ head }) => head !== undefined);

@@ -11,14 +11,14 @@ import { sha256 } from '../base/checksum.ts';
 import { Problem } from '../base/problem.ts';
 import { type Delivery, type DeliveryResult, deliveryLimits, MAILBOX_MOVED, sizeOf } from '../mail/delivery.ts';
 import { decodeTrace, encodeTrace } from '../mail/delivery-trace.ts';
-import { INBOX } from '../mail/mailbox-name.ts';
 import { saysSpam } from '../mail/spam-status.ts';
 import { printTraceHeader, traceFields } from '../mail/trace-header.ts';
 import { type DeliveryTarget, deliveredWithHeads, type MessageDelivered } from './delivery-facts.ts';
 import { mailboxesServed } from './delivery-memory.ts';
 import type { Fact } from './facts.ts';
+import type { FolderEnd } from './inbox-ends.ts';
 import { MAX_DELIVERY_INBOXES, MAX_MESSAGE_BYTES } from './limits.ts';
-import type { Folder, Mailbox } from './mail-store.ts';
+import type { Mailbox } from './mail-store.ts';
 import { takersOf } from './mail-takers.ts';
 import type { Present } from './plan-folders.ts';
 import { messageTooLarge } from './plan-messages.ts';
@@ -125,7 +125,7 @@ interface Incoming {
 
 interface Taker {
   readonly mailbox: Mailbox;
-  readonly inbox: Folder;
+  readonly inbox: FolderEnd;
 }
 
 /**
@@ -205,9 +205,9 @@ function takersWithInbox(present: Present, named: Mailbox | undefined): Found | 
   return found && withInboxes(present, found.mailboxes, found.elsewhere);
 }
 
-function withInboxes({ queries }: Present, mailboxes: readonly Mailbox[], away: readonly string[]): Found {
+function withInboxes({ inboxes }: Present, mailboxes: readonly Mailbox[], away: readonly string[]): Found {
   const takers = mailboxes.flatMap((mailbox) => {
-    const inbox = queries.folderByName(mailbox.id, INBOX);
+    const inbox = inboxes.of(mailbox.id);
     return inbox === undefined ? [] : { mailbox, inbox };
   });
   return { takers, away };
@@ -241,7 +241,7 @@ function targetOf(
   checkUidsLeft(inbox, 1);
   const name = isNamed ? recipient : mailbox.address;
   const target = { mailboxId: mailbox.id, folderId: inbox.id, uid: inbox.uidNext, recipient: name };
-  return fields === undefined ? target : { ...target, head: { bodyId: firstHeadId + index, fields } };
+  return fields === undefined ? target : { head: { bodyId: firstHeadId + index, fields }, ...target };
 }
 
 function refused(recipient: string, code: string, why: string): DeliveryResult {

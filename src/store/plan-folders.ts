@@ -29,6 +29,7 @@ import type {
   NewFolder,
   SubscriptionSet,
 } from './facts.ts';
+import type { InboxEnds } from './inbox-ends.ts';
 import type { KeepingQueries } from './keeping-queries.ts';
 import { MAX_FOLDERS_PER_MAILBOX, MAX_MAILBOX_TEXT_BYTES, MAX_SUBSCRIPTIONS_PER_MAILBOX } from './limits.ts';
 import type { Folder, SpecialUse } from './mail-store.ts';
@@ -42,6 +43,7 @@ export interface Present {
   readonly keeping: KeepingQueries;
   readonly commands: CommandQueries;
   readonly plain: PlainMailboxes;
+  readonly inboxes: InboxEnds;
   readonly tally: Readonly<Tally>;
   readonly wallMs: number;
   /** Of the cluster (record-formats.ts). */

@@ -38,7 +38,7 @@ export function checkRoom(present: Present, mailboxId: number, growth: Growth): 
   throw new Problem('MailboxFull', 'Cannot add to the mailbox: it is full. Delete messages, or raise its limit.');
 }
 
-export function checkUidsLeft(folder: Folder, count: number): void {
+export function checkUidsLeft(folder: Pick<Folder, 'name' | 'uidNext'>, count: number): void {
   if (folder.uidNext + count <= MAX_UID) return;
   throw new Problem(
     'FolderFull',

@@ -34,6 +34,7 @@ import { capacityFor } from './fact-capacity.ts';
 import { type EncodedFact, encodeFact, type Fact } from './facts.ts';
 import { type FolderChanges, StoredChanges } from './folder-changes.ts';
 import { FolderKeywords } from './folder-keywords.ts';
+import { InboxEnds } from './inbox-ends.ts';
 import type { Journal } from './journal.ts';
 import { KeepingQueries } from './keeping-queries.ts';
 import { LargeMessages, type PieceSizes } from './large-messages.ts';
@@ -118,6 +119,7 @@ export class StorageGroup implements MailStore {
   readonly #keeping: KeepingQueries;
   readonly #commands: CommandQueries;
   readonly #plain: PlainMailboxes;
+  readonly #inboxes: InboxEnds;
   readonly #port: ChangePort;
   readonly #keywords: FolderKeywords;
   readonly #lastChanges: LastChanges;
@@ -139,6 +141,7 @@ export class StorageGroup implements MailStore {
     this.#keeping = new KeepingQueries(database);
     this.#commands = new CommandQueries(database);
     this.#plain = new PlainMailboxes(this.#queries, this.#keeping);
+    this.#inboxes = new InboxEnds(this.#queries, this.#database);
     this.#keywords = new FolderKeywords(this.#queries);
     this.#lastChanges = new LastChanges(database.appliedLsn, (id) => this.#queries.folderById(id)?.mailboxId);
     this.changes = new StoredChanges(database, this.#queries);
@@ -394,6 +397,7 @@ export class StorageGroup implements MailStore {
       keeping: this.#keeping,
       commands: this.#commands,
       plain: this.#plain,
+      inboxes: this.#inboxes,
       tally: this.#database.tally,
       wallMs: this.#clock.wallMs(),
       formatLevel: this.#journal.formatLevel ?? 1,
@@ -445,6 +449,7 @@ export class StorageGroup implements MailStore {
     for (const fact of encoded) this.#listeners.tell(this.#applyAndAppend(fact));
     for (const fact of facts) this.#keywords.note(fact);
     this.#plain.note(facts);
+    this.#inboxes.note(facts);
     const lsn = this.#database.appliedLsn;
     this.#lastChanges.note(facts, lsn);
     return lsn;
