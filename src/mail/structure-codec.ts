@@ -25,6 +25,7 @@ import {
 } from './structure-words.ts';
 
 const WORD_INDEX = new Map<string, number>(WORDS.map((word, index) => [word, index]));
+const LONGEST_WORD = Math.max(...WORDS.map(({ length }) => length));
 
 export function encodeStructure(structure: MessageStructure): Buffer {
   const writer = new ByteWriter(512);
@@ -299,7 +300,8 @@ function writeText(writer: ByteWriter, text: string | null): void {
     writer.u8(NULL_CODE);
     return;
   }
-  const word = WORD_INDEX.get(text);
+  // V8 enters whatever a Map is asked for into its table of strings, where it is dear to collect.
+  const word = text.length > LONGEST_WORD ? undefined : WORD_INDEX.get(text);
   if (word !== undefined) writer.u8(FIRST_WORD_CODE + word);
   else if (text.isWellFormed()) writer.u8(STRING_CODE).string(text);
   else writer.u8(STRING_CODE).bytes(rawTextBytes(text));

@@ -121,6 +121,8 @@ const SCRAM = 'SCRAM-SHA-256';
 /** Shutdown: so long a message that is being accepted may take to get its answer. */
 const CLOSE_TIMEOUT_MS = 2_000;
 
+const NOT_JUDGED: SpamVerdict = { kind: 'unknown' };
+
 interface SessionState {
   failedLogins: number;
   /** By each RCPT of the transaction that was accepted; `name`: as it was given. A group gives several to one. */
@@ -240,7 +242,9 @@ export class SmtpListener extends SMTPServer implements SessionHost {
   }
 
   override onMailFrom(sender: SMTPServerAddress, session: SMTPServerSession, callback: Callback): void {
-    Object.assign(this.#stateOf(session), { recipients: [], rcpts: [] });
+    const state = this.#stateOf(session);
+    state.recipients = [];
+    state.rcpts = [];
     if (this.#ports.kind !== 'submission') return callback();
     const login = loginOf(session);
     if (login === undefined) return callback(errorOf(replies.loginFirst));
@@ -293,16 +297,16 @@ export class SmtpListener extends SMTPServer implements SessionHost {
   async accept(message: WholeMessage, session: SMTPServerSession): Promise<Verdict> {
     const { mailFrom } = session.envelope;
     const { recipients, rcpts } = this.#stateOf(session);
+    const login = loginOf(session);
     const refusal =
-      this.#refusal(message, recipients) ?? (await this.#refusalOfAuthors(message.bytes, loginOf(session)));
+      this.#refusal(message, recipients) ?? (login && (await this.#refusalOfAuthors(message.bytes, login)));
     if (refusal !== undefined) return { kind: 'answer', replies: rcpts.map(() => refusal) };
     const mailboxes = recipients.map(({ name, address }) => [name, address] as const);
     const sender = mailFrom === false ? '' : mailFrom.address;
-    const received = this.#receivedFrom(session, message, sender);
-    const [{ bytes, results }, verdict] = await Promise.all([
-      this.#checked(received),
-      this.#judged(received, recipients),
-    ]);
+    // LMTP is for servers of our own.
+    const [{ bytes, results }, verdict] = this.isLmtp
+      ? [{ bytes: message.bytes, results: undefined }, NOT_JUDGED]
+      : await this.#examined(this.#receivedFrom(session, message, sender), recipients);
     if (verdict.kind === 'refused' || verdict.kind === 'later')
       return { kind: 'answer', replies: rcpts.map(() => replies.spam[verdict.kind]) };
     const answered = await this.#ports.accept({
@@ -313,7 +317,7 @@ export class SmtpListener extends SMTPServer implements SessionHost {
       // Of a group too: one reply speaks for its members.
       hasOneReply: !this.isLmtp || recipients.length > rcpts.length,
       trace: traceOf(session, {
-        login: loginOf(session)?.address,
+        login: login?.address,
         hostName: this.#ports.hostName,
         wallMs: this.clock.wallMs(),
         mailboxes,
@@ -332,20 +336,17 @@ export class SmtpListener extends SMTPServer implements SessionHost {
     return { bytes, rest, sender, clientAddress, clientName: String(hostNameAppearsAs), isSubmitted };
   }
 
-  /** LMTP is for servers of our own. */
-  async #checked(message: ReceivedMessage): Promise<CheckedMessage> {
-    const { checks } = this.#ports;
-    return checks === undefined || this.isLmtp ? { ...message, results: undefined } : checks.check(message);
-  }
-
-  /** Only what strangers bring. */
-  async #judged(message: ReceivedMessage, recipients: readonly AcceptedRecipient[]): Promise<SpamVerdict> {
-    const { spamFilter, kind } = this.#ports;
-    if (spamFilter === undefined || kind !== 'smtp') return { kind: 'unknown' };
-    return spamFilter.judge(
-      message,
-      recipients.map(({ address }) => address),
-    );
+  /** The spam filter sees only what strangers bring. */
+  #examined(
+    message: ReceivedMessage,
+    recipients: readonly AcceptedRecipient[],
+  ): Promise<[CheckedMessage, SpamVerdict]> {
+    const { checks, spamFilter, kind } = this.#ports;
+    const addresses = recipients.map(({ address }) => address);
+    return Promise.all([
+      checks?.check(message) ?? { ...message, results: undefined },
+      spamFilter !== undefined && kind === 'smtp' ? spamFilter.judge(message, addresses) : NOT_JUDGED,
+    ]);
   }
 
   #refusal(message: WholeMessage, recipients: readonly { readonly name: string }[]): Reply | undefined {
@@ -358,8 +359,7 @@ export class SmtpListener extends SMTPServer implements SessionHost {
   }
 
   /** What readers see as the sender stands in the message. Undefined: all of them are his to use. */
-  async #refusalOfAuthors(message: Buffer, login: Login | undefined): Promise<Reply | undefined> {
-    if (login === undefined) return undefined;
+  async #refusalOfAuthors(message: Buffer, login: Login): Promise<Reply | undefined> {
     const [from, second] = await inTurns(findFieldsInSteps(message, FROM_FIELD), () => sleep(this.clock, 0));
     if (from === undefined || second !== undefined) return replies.notOneFrom;
     for (const { mailbox, host } of parseAddressList(headerText(message, from))) {

@@ -20,6 +20,7 @@ import type { Verdict } from './acceptance.ts';
 import { DotDecoder } from './dot-decoder.ts';
 import type { ReceptionLimits } from './limits.ts';
 import { MessageReader, type ReadMessage, SHORT_MESSAGE_BYTES, type WholeMessage } from './message-reader.ts';
+import { plainAddressIn } from './plain-address.ts';
 import type { ReceivingMemory } from './receiving-memory.ts';
 import { type Reply, replies } from './replies.ts';
 import type { Login, LoginExchange, LoginOutcome } from './smtp-listener.ts';
@@ -31,20 +32,7 @@ const ENHANCED = /^[245]\.\d{1,3}\.\d{1,3} /;
  * A browser that was sent here by a foreign page (ALPACA), or a client that
  * would go on with bytes that are no commands.
  */
-const ENDING_COMMANDS = new Set([
-  'BDAT',
-  'GET',
-  'HEAD',
-  'POST',
-  'PUT',
-  'DELETE',
-  'OPTIONS',
-  'PATCH',
-  'CONNECT',
-  'TRACE',
-  'PRI',
-  'HOST:',
-]);
+const ENDING_COMMAND = /^(?:BDAT|GET|HEAD|POST|PUT|DELETE|OPTIONS|PATCH|CONNECT|TRACE|PRI|HOST:)(?: |$)/i;
 
 /** What a session wants from the port it came in by. */
 export interface SessionHost {
@@ -143,10 +131,8 @@ export class SmtpSession extends SMTPConnection {
 
   override _onCommand(command: Buffer, callback?: () => void): void {
     if (command.includes(0x0d) || command.includes(0)) return this.#end(replies.badLine);
-    if (!this._upgrading && this._nextHandler === false) {
-      const verb = command.toString('latin1', 0, 8).split(' ', 1)[0] ?? '';
-      if (ENDING_COMMANDS.has(verb.toUpperCase())) return this.#end(replies.notHere);
-    }
+    const isCommand = !this._upgrading && this._nextHandler === false;
+    if (isCommand && ENDING_COMMAND.test(command.toString('latin1', 0, 8))) return this.#end(replies.notHere);
     this.#commands += 1;
     // What was sent behind STARTTLS is thrown away while the handshake lasts: it must not wait until that is over.
     if (this._upgrading || this.#commands <= FREE_COMMANDS) return super._onCommand(command, callback);
@@ -163,8 +149,11 @@ export class SmtpSession extends SMTPConnection {
     name: string,
     command: Buffer | string,
   ): ReturnType<SMTPConnection['_parseAddressCommand']> {
-    const parsed = super._parseAddressCommand(name, command);
-    const [, written] = /<(?:@[^:>]*:)?([^<>]*)>/.exec(command.toString()) ?? [];
+    const line = command.toString();
+    const plain = plainAddressIn(name, line);
+    if (plain !== undefined) return { address: plain, args: false };
+    const parsed = super._parseAddressCommand(name, line);
+    const [, written] = /<(?:@[^:>]*:)?([^<>]*)>/.exec(line) ?? [];
     return parsed === false || written === undefined || name !== 'rcpt to' ? parsed : { ...parsed, address: written };
   }
 
