@@ -16,11 +16,11 @@ interface Loops {
 }
 
 /** As far as it is used here. Node's types leave it out. */
-interface WebAssemblyEngine {
+declare const WebAssembly: {
   validate(binary: Uint8Array): boolean;
   Module: new (binary: Uint8Array) => object;
   Instance: new (module: object) => { readonly exports: object };
-}
+};
 
 const STEP_BYTES = 16;
 /** How far back `fold` looks, and so what is left of a run for zlib. */
@@ -119,11 +119,10 @@ export function vectors(): Vectors | undefined {
 
 function load(): Vectors | undefined {
   const binary = Buffer.from(VECTORS_BINARY, 'hex');
-  const engine = (globalThis as { WebAssembly?: WebAssemblyEngine }).WebAssembly;
   // Node without a compiler (--jitless), or a processor without SSE 4.1, as some hypervisors show it by default.
-  if (engine === undefined || !engine.validate(binary)) return undefined;
+  if (typeof WebAssembly === 'undefined' || !WebAssembly.validate(binary)) return undefined;
   try {
-    return new Vectors(new engine.Instance(new engine.Module(binary)).exports as Loops);
+    return new Vectors(new WebAssembly.Instance(new WebAssembly.Module(binary)).exports as Loops);
   } catch (error) {
     // V8 reserves gigabytes of addresses around such memory, and `ulimit -v` may not allow that.
     if (error instanceof RangeError) return undefined;

@@ -15,7 +15,7 @@ test('inbox ends: deliveries between other ways into the inbox: each gets the ne
   await deliverTwo();
   await store.commitDatabase();
   await deliverTwo();
-  assert.deepEqual(store.uids(inbox.id), [1, 2, 3, 4, 5, 6, 7]);
+  assert.deepEqual([...store.uids(inbox.id)], [1, 2, 3, 4, 5, 6, 7]);
   await store.renameFolder(mailbox.id, INBOX, 'Old');
   await deliverTwo();
   assert.equal(store.folderByName(mailbox.id, INBOX)?.messageCount, 2);

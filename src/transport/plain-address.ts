@@ -1,6 +1,6 @@
 /**
- * MAIL and RCPT as they mostly are: a simple address and nothing else. smtp-server takes each apart and puts it together
- * again, which was a thirtieth of a hub's work for short mail. Whatever is not plain is left to it.
+ * MAIL and RCPT as they mostly are: a simple address and nothing else. smtp-server takes each apart and puts it
+ * together again, which was a thirtieth of a hub's work for short mail. Whatever is not plain is left to it.
  */
 const PLAIN = /^(MAIL FROM|RCPT TO):<([\w+=-]+(?:\.[\w+=-]+)*@[a-z0-9]+(?:[.-][a-z0-9]+)*)>$/i;
 /** Well below the 254 that an address may have (RFC 5321 4.5.3.1.3). */
