@@ -9,7 +9,9 @@ import type { Clock } from '../base/clock.ts';
 import type { Logger } from '../base/logger.ts';
 import { messageOf } from '../base/problem.ts';
 import type { ContentIndex, ContentIndexStatus, FolderAnswer, TextQuestion } from '../store/content-index.ts';
+import { INDEX_BATCH_MESSAGES } from '../store/limits.ts';
 import { databaseIn } from './database-location.ts';
+import { errorCode } from './disk-problem.ts';
 
 export const CONTENT_INDEX_NAME = 'content-index.sqlite';
 
@@ -17,7 +19,7 @@ export const CONTENT_INDEX_NAME = 'content-index.sqlite';
 const INDEXER_HEAP = { maxYoungGenerationSizeMb: 2, maxOldGenerationSizeMb: 48 };
 const ANSWER_LIMIT_MS = 2_000;
 const CLOSE_LIMIT_MS = 5_000;
-/** Doubled with every death without a success between: a message that kills the thread must not kill it all day. */
+/** Doubled with every death without a success between. */
 const RESTART_FIRST_MS = 5_000;
 const RESTART_MAX_MS = 10 * 60_000;
 
@@ -27,6 +29,10 @@ export interface ContentIndexThreadSettings {
   readonly packsFolder: string;
   /** Hex. */
   readonly signature: string;
+  /** One number, which the thread keeps: the id of the body that it is reading, or 0. */
+  readonly reading: Float64Array<SharedArrayBuffer>;
+  /** Ids of bodies for which an earlier thread had too little memory. They are left to each search. */
+  readonly tooLarge: readonly number[];
 }
 
 export type ToContentIndex =
@@ -69,6 +75,7 @@ export class ThreadContentIndex implements ContentIndex {
   #status = NOT_RUNNING;
   readonly #asked = new Map<number, Answered>();
   #lastId = 0;
+  #tooLarge: readonly number[] = [];
   #restartMs = RESTART_FIRST_MS;
 
   constructor(options: ThreadContentIndexOptions) {
@@ -127,13 +134,18 @@ export class ThreadContentIndex implements ContentIndex {
       databasePath: databaseIn(root),
       packsFolder: join(root, 'packs'),
       signature,
+      reading: new Float64Array(new SharedArrayBuffer(Float64Array.BYTES_PER_ELEMENT)),
+      tooLarge: this.#tooLarge,
     };
     const worker = new Worker(thread, { workerData, resourceLimits: INDEXER_HEAP });
     this.#worker = worker;
     this.#status = { ...NOT_RUNNING, state: 'Crawling' };
     worker.on('message', (message: FromContentIndex) => this.#onMessage(message));
     worker.on('error', (error) => {
-      logger.error({ reason: messageOf(error) }, 'the content index stops');
+      const [bodyId = 0] = workerData.reading;
+      logger.error({ reason: messageOf(error), bodyId }, 'the content index stops');
+      if (errorCode(error) === 'ERR_WORKER_OUT_OF_MEMORY')
+        this.#tooLarge = [bodyId, ...this.#tooLarge].slice(0, INDEX_BATCH_MESSAGES);
       this.#status = { ...this.#status, state: 'Failed', failure: messageOf(error) };
     });
     worker.on('exit', () => this.#onExit(worker));

@@ -42,7 +42,7 @@ const LF = 0x0a;
  */
 export function decodedHeader(header: Buffer, whole: () => MessageBytes): DecodedField[] {
   const charset = once(() => textCharset(parseMessage(header).root) ?? textCharset(parseMessage(whole()).root));
-  return decodedFields(header, parseHeader(header), charset);
+  return parseHeader(header).map((field) => decodedField(header, field, charset));
 }
 
 /**
@@ -55,7 +55,8 @@ export function decodedText(bytes: MessageBytes, limit = MAX_SEARCH_TEXT_CHARACT
   const pending: OpenPart[] = [openMessage(bytes, parseMessage(bytes), false)];
   for (let open = pending.pop(); open !== undefined && room.characters > 0; open = pending.pop()) {
     const enclosed = enclosedMessage(open);
-    for (const text of [enclosed === undefined ? contentText(open, room) : headerTextOf(enclosed), ...namesOf(open)]) {
+    const content = enclosed === undefined ? contentText(open, room) : headerTextOf(enclosed, room);
+    for (const text of [content, ...namesOf(open)]) {
       if (text === '' || room.characters === 0) continue;
       texts.push(text.slice(0, room.characters));
       room.characters -= Math.min(room.characters, text.length);
@@ -155,18 +156,19 @@ function isDelSp({ parameters }: Part): boolean {
   return is('format', 'flowed') && is('delsp', 'yes');
 }
 
-function headerTextOf({ bytes, part, charset }: OpenPart): string {
+function headerTextOf({ bytes, part, charset }: OpenPart, room: Room): string {
   const header = bytes.subarray(part.headerStart, Math.min(part.headerEnd, part.headerStart + MAX_HEADER_BYTES));
-  return decodedFields(header, parseHeader(header), charset)
-    .map(({ lowerName, value }) => `${lowerName}: ${value}`)
-    .join('\n');
+  let text = '';
+  for (const field of parseHeader(header)) {
+    if (text.length >= room.characters) break;
+    const { lowerName, value } = decodedField(header, field, charset);
+    text += `${text === '' ? '' : '\n'}${lowerName}: ${value}`;
+  }
+  return text;
 }
 
-function decodedFields(bytes: Buffer, fields: readonly HeaderField[], charset: Charset): DecodedField[] {
-  return fields.map((field) => ({
-    lowerName: field.lowerName,
-    value: decodedWords(headerText(bytes, field), charset),
-  }));
+function decodedField(header: Buffer, field: HeaderField, charset: Charset): DecodedField {
+  return { lowerName: field.lowerName, value: decodedWords(headerText(header, field), charset) };
 }
 
 /** Of the first text that names one: a multipart has none itself. */

@@ -60,6 +60,10 @@ const BLANKS_IN_UNSPACED = new RegExp(`(^|[${UNSPACED}])\\s+(?=[${UNSPACED}])|([
 /** Every run of blanks but a single space, which is what it becomes. */
 const BLANKS = / \s+|[^\S ]\s*/g;
 
+/** One sign may stand for so many letters: U+FDFA (UAX #15, on the expansion of NFKD). */
+const MOST_GROWTH = 18;
+const SLICE_CHARACTERS = 4_096;
+
 /** Folding twice is folding once. */
 export function foldForSearch(text: string): string {
   if (ASCII.test(text)) return text.replace(BLANKS, ' ').toLowerCase();
@@ -68,6 +72,15 @@ export function foldForSearch(text: string): string {
   const plain = decomposed(decomposed(withPlainMarks(joined)).toLowerCase());
   const letters = withPlainMarks(plain).replace(SPECIAL_LETTERS, (letter) => LETTERS[letter] ?? letter);
   return withoutLineEnds(letters.normalize('NFC'));
+}
+
+/** Whether `text` has at most `limit` characters at any time while it is folded. */
+export function foldsWithin(text: string, limit: number): boolean {
+  if (text.length * MOST_GROWTH <= limit) return true;
+  let length = 0;
+  for (let at = 0; at < text.length && length <= limit; at += SLICE_CHARACTERS)
+    length += text.slice(at, at + SLICE_CHARACTERS).normalize('NFKD').length;
+  return length <= limit;
 }
 
 function decomposed(text: string): string {

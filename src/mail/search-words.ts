@@ -22,10 +22,13 @@ const ASCII = /^\p{ASCII}*$/u;
 /** Longer words are cut, and the message is looked at whenever the index cannot tell. */
 export const MAX_WORD_CHARACTERS = 64;
 
+/** So are the words of a text that is not plain: each takes memory. A long novel has fewer. */
+export const MAX_WORDS = 250_000;
+
 export interface Words {
   /** One behind the other. Between them stands what is no part of a word (isWordUnit), but no NUL. */
   readonly text: string;
-  /** False when words were cut. */
+  /** False when words were cut, or left out. */
   readonly isWhole: boolean;
 }
 
@@ -38,7 +41,7 @@ export function isWordUnit(unit: number): boolean {
 export function wordsOf(folded: string): Words {
   if (isPlain(folded)) return { text: folded.replaceAll('\0', ' '), isWhole: true };
   const whole = pieces(folded);
-  const isWhole = whole.every((word) => word.length <= MAX_WORD_CHARACTERS);
+  const isWhole = whole.length < MAX_WORDS && whole.every((word) => word.length <= MAX_WORD_CHARACTERS);
   const words = isWhole ? whole : whole.map((word) => word.slice(0, MAX_WORD_CHARACTERS));
   return { text: words.join(' '), isWhole };
 }
@@ -77,13 +80,13 @@ export function searchPieces(folded: string): SearchPieces {
   };
 }
 
+/** The first MAX_WORDS. */
 function pieces(folded: string): readonly string[] {
   // Without an object for each word.
-  if (ASCII.test(folded)) return folded.match(ASCII_WORDS) ?? [];
+  if (ASCII.test(folded)) return folded.match(ASCII_WORDS)?.slice(0, MAX_WORDS) ?? [];
   const words: string[] = [];
   for (const [run, paired] of folded.matchAll(RUNS)) {
-    if (paired === undefined) words.push(run);
-    else for (const pair of pairs(paired)) words.push(pair);
+    for (const word of paired === undefined ? [run] : pairs(paired)) if (words.push(word) === MAX_WORDS) return words;
   }
   return words;
 }

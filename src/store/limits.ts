@@ -132,6 +132,9 @@ export const PLAIN_ADDRESSES_KEPT = 10_000;
 /** Bodies that the content index takes in one transaction: some milliseconds' work. */
 export const INDEX_BATCH_MESSAGES = 128;
 export const INDEX_BATCH_BYTES = 512 * KIB;
+/** A message with a longer header, or a text that is longer while it is folded, is read by each search instead. */
+export const MAX_INDEXED_HEADER_BYTES = 256 * KIB;
+export const MAX_INDEXED_CHARACTERS = 1_500_000;
 /** Bodies that are compared with the content index in one step, to find what is gone. */
 export const INDEX_SWEEP_BODIES = 5_000;
 /** The content index's page cache. */

@@ -15,11 +15,11 @@ import type { DatabaseSync, StatementSync } from 'node:sqlite';
 import { present } from '../base/assert.ts';
 import { Problem } from '../base/problem.ts';
 import type { DecodedField } from '../mail/decoded-text.ts';
-import { foldForSearch } from '../mail/search-fold.ts';
+import { foldForSearch, foldsWithin } from '../mail/search-fold.ts';
 import { searchPieces, type Words, wordsOf } from '../mail/search-words.ts';
 import type { TextField } from './content-index.ts';
 import { KnownWords } from './known-words.ts';
-import { INDEX_CACHE_KIB, MAX_SEARCHED_WORDS, WORDS_PER_MATCH } from './limits.ts';
+import { INDEX_CACHE_KIB, MAX_INDEXED_CHARACTERS, MAX_SEARCHED_WORDS, WORDS_PER_MATCH } from './limits.ts';
 
 /** Raised whenever a message's words are made in another way: search-fold.ts, search-words.ts, decoded-text.ts. */
 const INDEX_VERSION = 2;
@@ -189,7 +189,7 @@ export class SearchIndex {
     const { bodyId, header } = message;
     this.remove(bodyId);
     const valuesOf = (name: string): Words => fieldWords(header.filter((field) => field.lowerName === name));
-    const columns = [...['subject', 'from', 'to', 'cc', 'bcc'].map(valuesOf), wordsOf(foldForSearch(message.text))];
+    const columns = [...['subject', 'from', 'to', 'cc', 'bcc'].map(valuesOf), textWords([message.text])];
     const whole = fieldWords(header, true);
     const texts = columns.map(({ text }) => text);
     this.#insertText.run(bodyId, ...texts);
@@ -332,8 +332,13 @@ class TableStatements {
 }
 
 function fieldWords(fields: readonly DecodedField[], withNames = false): Words {
-  const lines = fields.map(({ lowerName, value }) => foldForSearch(withNames ? `${lowerName}: ${value}` : value));
-  return wordsOf(lines.join('\n'));
+  return textWords(fields.map(({ lowerName, value }) => (withNames ? `${lowerName}: ${value}` : value)));
+}
+
+/** None of what would not fit into the indexer's memory. A search reads such a message itself. */
+function textWords(lines: readonly string[]): Words {
+  if (!foldsWithin(lines.join('\n'), MAX_INDEXED_CHARACTERS)) return { text: '', isWhole: false };
+  return wordsOf(lines.map(foldForSearch).join('\n'));
 }
 
 /** FTS5's query language is spoken in quoted strings only (its words are letters, digits and spaces by now). */

@@ -15,7 +15,7 @@ import { headerOf, type MessageBytes } from '../mail/message-bytes.ts';
 import type { FolderAnswer, TextAnswer, TextQuestion } from './content-index.ts';
 import { readHeadEntry } from './contents.ts';
 import { readTally } from './database.ts';
-import { INDEX_BATCH_BYTES, INDEX_BATCH_MESSAGES, INDEX_SWEEP_BODIES } from './limits.ts';
+import { INDEX_BATCH_BYTES, INDEX_BATCH_MESSAGES, INDEX_SWEEP_BODIES, MAX_INDEXED_HEADER_BYTES } from './limits.ts';
 import type { BodyPlace } from './packs.ts';
 import { NEXT_BODY } from './schema.ts';
 import type { BodyRange, SearchIndex } from './search-index.ts';
@@ -217,7 +217,9 @@ export class SearchIndexer {
     const entry = readBody({ bodyId, pack, position, sizeBytes, crc32 });
     if (entry === undefined) return index.addUnread(bodyId, crc32, next ?? undefined);
     const bytes = (next === null ? undefined : readHeadEntry(entry.subarray(0, entry.length))?.fields) ?? entry;
-    const header = decodedHeader(headerOf(bytes), () => bytes);
+    const written = headerOf(bytes);
+    if (written.length > MAX_INDEXED_HEADER_BYTES) return index.addUnread(bodyId, crc32, next ?? undefined);
+    const header = decodedHeader(written, () => bytes);
     index.add({ bodyId, nextBodyId: next ?? undefined, crc32, header, text: decodedText(bytes) });
   }
 

@@ -101,6 +101,7 @@ class Crawler {
       do this.#isBehind = this.#parts.indexer.step();
       while (this.#isBehind && performance.now() - startedMs < STRETCH_MS);
       this.#parts.packs.letGo();
+      settings.reading[0] = 0;
       this.#failure = null;
       this.#failures = 0;
       if (!this.#isBehind && this.#parts.indexes.former !== undefined) this.#replaceFormer();
@@ -162,7 +163,10 @@ function openParts(): Parts {
   try {
     const indexes = openIndexes(settings.indexPath, Buffer.from(settings.signature, 'hex'));
     const packs = new PackReader(settings.packsFolder);
-    const readBody = (place: BodyPlace) => packs.body(place);
+    const readBody = (place: BodyPlace) => {
+      settings.reading[0] = place.bodyId;
+      return settings.tooLarge.includes(place.bodyId) ? undefined : packs.body(place);
+    };
     const indexer = new SearchIndexer({ index: indexes.index, former: indexes.former?.index, reader, readBody });
     return { indexes, reader, packs, indexer };
   } catch (error) {

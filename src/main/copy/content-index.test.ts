@@ -13,10 +13,11 @@ import { searchHere } from '../../access/imap/testing/search-here.ts';
 import { UploadRoom } from '../../access/upload-room.ts';
 import { silentLogger } from '../../base/logger.ts';
 import { openMemoryFile } from '../../base/testing/memory-file.ts';
-import { CONTENT_INDEX_NAME, ThreadContentIndex } from '../../host/content-index.ts';
+import { CONTENT_INDEX_NAME, ThreadContentIndex, type ThreadContentIndexOptions } from '../../host/content-index.ts';
 import { machineClock, machineRandom } from '../../host/machine.ts';
 import { FilePackDevice } from '../../host/pack-device.ts';
 import { parseMessage } from '../../mail/mime.ts';
+import { DEAR_MESSAGES } from '../../mail/testing/dear-messages.ts';
 import { UidSet } from '../../mail/uid-set.ts';
 import { Database, openReader } from '../../store/database.ts';
 import { INDEX_BATCH_MESSAGES } from '../../store/limits.ts';
@@ -31,11 +32,12 @@ import { openIndexes } from './content-index-files.ts';
 const SIGNATURE = Buffer.alloc(16, 7);
 const thread = new URL('./content-index-thread.ts', import.meta.url);
 const PATIENCE_MS = 20_000;
+const UTF8 = 'Content-Type: text/plain; charset=utf-8\r\n';
 
 /** A storage group on a real disk with its index, and an IMAP client that has selected its one inbox. */
 class World {
   readonly root = mkdtempSync(join(tmpdir(), 'holdfast-index-'));
-  readonly index = new ThreadContentIndex({ root: this.root, thread, clock: machineClock, logger: silentLogger });
+  readonly index: ThreadContentIndex;
   readonly #database: Database;
   readonly #packs: Packs;
   readonly journal = new MemoryJournal({ formatLevel: 2 });
@@ -43,7 +45,14 @@ class World {
   folderId = 0;
   #client: Client | undefined;
 
-  constructor(context: TestContext) {
+  constructor(context: TestContext, options: Partial<ThreadContentIndexOptions> = {}) {
+    this.index = new ThreadContentIndex({
+      root: this.root,
+      thread,
+      clock: machineClock,
+      logger: silentLogger,
+      ...options,
+    });
     mkdirSync(join(this.root, 'packs'));
     this.#database = new Database({ path: join(this.root, 'database.sqlite'), signature: SIGNATURE });
     this.#packs = new Packs(new FilePackDevice(join(this.root, 'packs')));
@@ -87,11 +96,15 @@ class World {
     this.index.open(SIGNATURE);
   }
 
-  async append(...texts: readonly string[]): Promise<void> {
+  append(...texts: readonly string[]): Promise<void> {
+    return this.appendWhole(
+      ...texts.map((text) => `From: a@example.test\r\nSubject: ${text}\r\n${UTF8}\r\n${text}\r\n`),
+    );
+  }
+
+  async appendWhole(...texts: readonly string[]): Promise<void> {
     const messages = texts.map((text) => {
-      const bytes = Buffer.from(
-        `From: a@example.test\r\nSubject: ${text}\r\nContent-Type: text/plain; charset=utf-8\r\n\r\n${text}\r\n`,
-      );
+      const bytes = Buffer.from(text);
       return { bytes, structure: parseMessage(bytes), flags: 0, keywords: [], internalDateMs: 0 };
     });
     await this.store.append(this.folderId, messages);
@@ -295,4 +308,40 @@ test('content index: a damaged body: nothing is claimed about it', async (contex
   closeSync(pack);
   await world.commit();
   assert.deepEqual(await world.ask('good'), { found: [2], open: [1] });
+});
+
+for (const [name, message] of Object.entries(DEAR_MESSAGES)) {
+  test(`content index: ${name}: it is found, and the index goes on with the next message`, async (context) => {
+    const world = new World(context);
+    await world.start();
+    await world.appendWhole(message);
+    await world.append('an invoice');
+    await world.commit();
+    assert.deepEqual((await world.ask('invoice'))?.found, [2]);
+    assert.equal(await world.search('TEXT needle'), '1');
+  });
+}
+
+test('content index: two messages take more memory than the thread has: searches read them, and all others are indexed', async (context) => {
+  const greedy = `const { normalize } = String.prototype;
+    String.prototype.normalize = function (form) {
+      for (const kept = []; this.includes('gr\\u00fcn'); ) kept.push([kept.length]);
+      return normalize.call(this, form);
+    };
+    await import(${JSON.stringify(thread)});`;
+  const clock = new ManualClock();
+  const world = new World(context, { thread: new URL(`data:text/javascript,${encodeURIComponent(greedy)}`), clock });
+  await world.start();
+  await world.append('an invoice', 'grün', 'another invoice', 'auch grün', 'the last invoice');
+  const committed = world.commit();
+  for (let deaths = 0; deaths < 2; deaths++) {
+    await until(() => world.index.status().state === 'Failed');
+    while (world.index.status().state === 'Failed') {
+      clock.advance(10_000);
+      await pause(10);
+    }
+  }
+  await committed;
+  assert.deepEqual(await world.ask('invoice'), { found: [1, 3, 5], open: [2, 4] });
+  assert.equal(await world.search('BODY grun'), '2 4');
 });

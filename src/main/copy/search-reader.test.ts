@@ -4,6 +4,7 @@ import type { ReaderQuestion } from '../../access/imap/large-message-search.ts';
 import { silentLogger } from '../../base/logger.ts';
 import { ManualClock, settle } from '../../base/testing/manual-clock.ts';
 import type { ContentKey } from '../../mail/search.ts';
+import { DEAR_MESSAGES } from '../../mail/testing/dear-messages.ts';
 import { searchReaderLimits, ThreadSearchReader } from './search-reader.ts';
 
 const MESSAGE = 'Subject: =?utf-8?q?B=C3=A4r?=\r\n\r\nthe quick brown fox\r\n';
@@ -62,5 +63,18 @@ test('search reader: a message of many pieces: its text is found behind a pictur
   assert.deepEqual(await search({ ...asked, keys: KEYS.slice(0, 1) }), [true]);
   assert.ok(readBytes < bytes.length / 10);
   assert.deepEqual(await search(asked), [true, true, false]);
+  await clock.advance(searchReaderLimits.idleMs);
+});
+
+test('search reader: the messages that take the most memory: each is answered', async () => {
+  const clock = new ManualClock();
+  const { search } = new ThreadSearchReader(clock, silentLogger);
+  for (const [name, text] of Object.entries(DEAR_MESSAGES)) {
+    const bytes = Buffer.from(text);
+    const read = async (offset: number, length: number) => bytes.subarray(offset, offset + length);
+    const keys = ['needle', 'haystack'].map((word): ContentKey => ({ key: 'text', text: word }));
+    const found = await search({ mailboxId: 1, keys, internalDateMs: 0, message: { sizeBytes: bytes.length, read } });
+    assert.deepEqual(found, [true, false], name);
+  }
   await clock.advance(searchReaderLimits.idleMs);
 });
