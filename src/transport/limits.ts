@@ -164,7 +164,8 @@ export const smtpSenderLimits = {
   /** A connection waits so long for the next message. */
   idleMs: 2_000,
   maxResponseBytes: 64 * KIB,
-  pieceBytes: 256 * KIB,
+  /** nodemailer goes through each byte, and before V8 has compiled that it takes 50 ns for one. */
+  pieceBytes: 64 * KIB,
 };
 
 /** Sendings that the hub could not answer, for their retries. */
