@@ -72,11 +72,17 @@ async function epochOf(cluster: DemoCluster): Promise<number> {
 
 async function printTurns(cluster: DemoCluster): Promise<void> {
   await pause(TURNS_TOLD_MS);
-  const columns = ['Server', 'Process', 'LongestTurnMilliseconds', 'TurnPercentile999Milliseconds'];
+  const columns = [
+    'Server',
+    'Process',
+    'LongestTurnMilliseconds',
+    'MostTurnProcessorMilliseconds',
+    'TurnPercentile999Milliseconds',
+  ];
   const rows = (await cluster.rowsOf('Get-ProcessStatus')).filter((row) => ROLES.includes(String(row['Process'])));
   printTable(
     'turns, as Get-ProcessStatus tells them; to reach: 20 ms',
-    ['host', 'process', 'longest ms', '99.9 % ms'],
+    ['host', 'process', 'longest ms', 'on a processor ms', '99.9 % ms'],
     rows.map((row) => columns.map((column) => String(row[column]))),
   );
 }

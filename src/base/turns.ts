@@ -29,4 +29,6 @@ export interface TurnTimes {
   readonly longestMs: number;
   /** All but one in a thousand took at most so long. */
   readonly most999Ms: number;
+  /** The most that one turn has run on a processor. An earlier version does not tell it. */
+  readonly mostProcessorMs?: number;
 }

@@ -24,7 +24,7 @@ test('turn watch: a socket is opened, and nothing comes: that rest is no turn ei
 
 test('turn watch: one long turn among short ones: it is the longest', async () => {
   const watch = new TurnWatch();
-  assert.deepEqual(new TurnWatch().report(), { longestMs: 0, most999Ms: 0 });
+  assert.deepEqual(new TurnWatch().report(), { longestMs: 0, most999Ms: 0, mostProcessorMs: 0 });
   for (let count = 0; count < 3; count++) await turn();
   const untilMs = performance.now() + 60;
   while (performance.now() < untilMs);
@@ -32,4 +32,17 @@ test('turn watch: one long turn among short ones: it is the longest', async () =
   const { longestMs, most999Ms } = watch.report();
   assert.ok(longestMs >= 50, `${longestMs}`);
   assert.ok(most999Ms <= longestMs + 1);
+});
+
+test('turn watch: one turn works and a longer one waits: the processor time is that of the first', async () => {
+  const watch = new TurnWatch();
+  for (let count = 0; count < 3; count++) await turn();
+  const before = process.threadCpuUsage();
+  for (let used = { user: 0, system: 0 }; used.user + used.system < 30_000; ) used = process.threadCpuUsage(before);
+  for (let count = 0; count < 3; count++) await turn();
+  Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 400);
+  for (let count = 0; count < 3; count++) await turn();
+  const { longestMs, mostProcessorMs = 0 } = watch.report();
+  assert.ok(longestMs >= 390, `${longestMs}`);
+  assert.ok(mostProcessorMs >= 29 && mostProcessorMs < 300, `${mostProcessorMs}`);
 });

@@ -29,8 +29,21 @@ export const getProcessStatus = declareCommand({
       type: 'number',
       description: 'What 999 of 1,000 turns of these minutes took at most.',
     },
+    {
+      name: 'MostTurnProcessorMilliseconds',
+      type: 'number',
+      description:
+        'The most processor time of one turn. Far below the longest turn: the machine or its disk held it up.',
+    },
   ],
-  table: ['Server', 'Process', 'StorageGroupName', 'LongestTurnMilliseconds', 'TurnPercentile999Milliseconds'],
+  table: [
+    'Server',
+    'Process',
+    'StorageGroupName',
+    'LongestTurnMilliseconds',
+    'TurnPercentile999Milliseconds',
+    'MostTurnProcessorMilliseconds',
+  ],
   examples: [{ line: 'Get-ProcessStatus', what: 'Shows the processes of all hosts that answer.' }],
   handler: async (context, { Server: server }) => {
     const [facts, conditions] = await Promise.all([gatherFacts(context), context.hostConditions()]);
@@ -55,5 +68,6 @@ function rowOf(host: string, process: string, turns: TurnTimes | null | undefine
     StorageGroupName: group,
     LongestTurnMilliseconds: turns?.longestMs ?? null,
     TurnPercentile999Milliseconds: turns?.most999Ms ?? null,
+    MostTurnProcessorMilliseconds: turns?.mostProcessorMs ?? null,
   };
 }
