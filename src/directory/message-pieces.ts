@@ -5,15 +5,19 @@ import type { ComingBytes } from '../mail/delivery.ts';
 import { copyMethods } from './copy-protocol.ts';
 import { directoryLimits } from './limits.ts';
 
+export function pieceQuestion(offset: number, length: number): Buffer {
+  return new ByteWriter(16).varint(offset).varint(length).finish();
+}
+
+export function answerPieceQuestion(question: Buffer, read: ComingBytes['read']): Promise<Buffer> {
+  const reader = new ByteReader(question);
+  const offset = reader.varint();
+  return read(offset, reader.varint());
+}
+
 /** Of who has the message. */
 export function pieceHandlers({ read }: Pick<ComingBytes, 'read'>): Readonly<Record<string, RpcHandler>> {
-  return {
-    [copyMethods.messagePiece]: (question) => {
-      const reader = new ByteReader(question);
-      const offset = reader.varint();
-      return read(offset, reader.varint());
-    },
-  };
+  return { [copyMethods.messagePiece]: (question) => answerPieceQuestion(question, read) };
 }
 
 /** Of the copy. It reads from the beginning to the end; the next pieces are asked for ahead. Rejects as Rpc does. */
@@ -21,11 +25,7 @@ export function piecesFrom(rpc: Pick<Rpc, 'ask'>, sizeBytes: number): ComingByte
   const { piecesAhead, pieceTimeoutMs } = directoryLimits;
   const asked = new Map<number, Promise<Buffer>>();
   const ask = (offset: number, length: number): Promise<Buffer> => {
-    const piece = rpc.ask(
-      copyMethods.messagePiece,
-      new ByteWriter(16).varint(offset).varint(length).finish(),
-      pieceTimeoutMs,
-    );
+    const piece = rpc.ask(copyMethods.messagePiece, pieceQuestion(offset, length), pieceTimeoutMs);
     piece.catch(() => undefined); // whoever reads it is told
     return piece;
   };

@@ -2,7 +2,6 @@
  * The channel to one other hub, kept up while both run: connected again after every loss, with a bounded backoff. It is
  * there for use once `greet` is through. One that is silent for longer than its answer may take is given up.
  */
-import { ByteReader } from '../base/bytes.ts';
 import type { Cancel, Clock } from '../base/clock.ts';
 import type { Logger } from '../base/logger.ts';
 import { type Frame, frameLength, type Network } from '../base/network.ts';
@@ -10,6 +9,7 @@ import type { Pieces } from '../base/pieces.ts';
 import { isProblem, messageOf, Problem } from '../base/problem.ts';
 import { Rpc } from '../base/rpc.ts';
 import { lineTimeMs } from '../directory/line-time.ts';
+import { answerPieceQuestion } from '../directory/message-pieces.ts';
 import { shadowLimits } from './limits.ts';
 import { shadowEndpoint, shadowMethods } from './shadow-protocol.ts';
 
@@ -74,9 +74,7 @@ export class HubLink {
   }
 
   #piece(question: Buffer): Promise<Buffer> {
-    const reader = new ByteReader(question);
-    const [offset, length] = [reader.varint(), reader.varint()];
-    if (this.#offered !== undefined) return this.#offered.read(offset, length);
+    if (this.#offered !== undefined) return answerPieceQuestion(question, this.#offered.read);
     throw new Problem('NotOffered', `Cannot give ${this.host} a piece of a message: none is on its way there`);
   }
 

@@ -12,7 +12,7 @@ import { HubLink } from './hub-link.ts';
 import type { ShadowedQueue } from './hub-shadows.ts';
 import { shadowLimits } from './limits.ts';
 import { type EncodedMessage, envelopeOf, type QueuedMessage } from './queued-message.ts';
-import { decodeIds, encodeIds, encodeNumbers, encodeShadowMessage, shadowMethods } from './shadow-protocol.ts';
+import { decodeIds, encodeIds, encodeShadowMessage, encodeSize, shadowMethods } from './shadow-protocol.ts';
 
 export interface OtherHubsOptions {
   readonly network: Network;
@@ -101,7 +101,7 @@ export class OtherHubs {
     if (Buffer.isBuffer(encoded))
       return link.ask(shadowMethods.keep, encodeShadowMessage({ storageGroup, rest: encoded }));
     try {
-      const body = encodeShadowMessage({ storageGroup, rest: encodeNumbers(encoded.sizeBytes) });
+      const body = encodeShadowMessage({ storageGroup, rest: encodeSize(encoded.sizeBytes) });
       return await link.offer(shadowMethods.keepLarge, body, encoded);
     } catch (error) {
       if (!isProblem(error, 'UnknownMethod')) throw error;

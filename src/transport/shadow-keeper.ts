@@ -10,9 +10,10 @@ import type { Pieces } from '../base/pieces.ts';
 import { messageOf, Problem } from '../base/problem.ts';
 import { Rpc, type RpcHandler } from '../base/rpc.ts';
 import { lineTimeMs } from '../directory/line-time.ts';
+import { pieceQuestion } from '../directory/message-pieces.ts';
 import type { ShadowedQueue } from './hub-shadows.ts';
 import { shadowLimits } from './limits.ts';
-import { decodeIds, decodeShadowMessage, encodeIds, encodeNumbers, shadowMethods } from './shadow-protocol.ts';
+import { decodeIds, decodeShadowMessage, encodeIds, shadowMethods } from './shadow-protocol.ts';
 
 export interface ShadowKeeperOptions {
   readonly clock: Clock;
@@ -123,7 +124,7 @@ function piecesAt(rpc: Rpc, sizeBytes: number): Pieces {
     const wanted = Math.max(0, Math.min(length, sizeBytes - offset));
     // Short messages may be on the line before it.
     const timeoutMs = shadowLimits.holdTimeoutMs + lineTimeMs(rpc, shadowLimits.maxConcurrentBytes + wanted);
-    const piece = await rpc.ask(shadowMethods.piece, encodeNumbers(offset, wanted), timeoutMs);
+    const piece = await rpc.ask(shadowMethods.piece, pieceQuestion(offset, wanted), timeoutMs);
     if (piece.length === wanted) return piece;
     throw new Problem('Malformed', `Cannot keep a message for another hub: ${piece.length} of ${wanted} bytes came`);
   };

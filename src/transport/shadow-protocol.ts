@@ -53,8 +53,8 @@ export function decodeShadowMessage(body: Uint8Array): ShadowMessage {
   return { storageGroup: reader.string(), rest: reader.raw(reader.remaining) };
 }
 
-export function encodeNumbers(...numbers: readonly number[]): Buffer {
-  return numbers.reduce((writer, number) => writer.varint(number), new ByteWriter(16)).finish();
+export function encodeSize(sizeBytes: number): Buffer {
+  return new ByteWriter(8).varint(sizeBytes).finish();
 }
 
 export function encodeIds(ids: readonly Buffer[]): Buffer {
