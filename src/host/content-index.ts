@@ -9,7 +9,6 @@ import type { Clock } from '../base/clock.ts';
 import type { Logger } from '../base/logger.ts';
 import { messageOf } from '../base/problem.ts';
 import type { ContentIndex, ContentIndexStatus, FolderAnswer, TextQuestion } from '../store/content-index.ts';
-import { INDEX_BATCH_MESSAGES } from '../store/limits.ts';
 import { databaseIn } from './database-location.ts';
 import { errorCode } from './disk-problem.ts';
 
@@ -22,6 +21,8 @@ const CLOSE_LIMIT_MS = 5_000;
 /** Doubled with every death without a success between. */
 const RESTART_FIRST_MS = 5_000;
 const RESTART_MAX_MS = 10 * 60_000;
+/** Only those of the transaction under way matter: once it is committed, the index knows them as unread. */
+const MAX_TOO_LARGE = 256;
 
 export interface ContentIndexThreadSettings {
   readonly indexPath: string;
@@ -145,7 +146,7 @@ export class ThreadContentIndex implements ContentIndex {
       const [bodyId = 0] = workerData.reading;
       logger.error({ reason: messageOf(error), bodyId }, 'the content index stops');
       if (errorCode(error) === 'ERR_WORKER_OUT_OF_MEMORY')
-        this.#tooLarge = [bodyId, ...this.#tooLarge].slice(0, INDEX_BATCH_MESSAGES);
+        this.#tooLarge = [bodyId, ...this.#tooLarge].slice(0, MAX_TOO_LARGE);
       this.#status = { ...this.#status, state: 'Failed', failure: messageOf(error) };
     });
     worker.on('exit', () => this.#onExit(worker));
