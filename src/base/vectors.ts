@@ -1,6 +1,6 @@
 /**
  * What looks at every byte of mail, with the processor's vector instructions: checksums and line ends. In JavaScript,
- * and in Node's zlib, these were a fifth of all work for large mail. WebAssembly has the instructions and needs no
+ * and in Node's zlib, these were a tenth of all work for large mail. WebAssembly has the instructions and needs no
  * native module. It sees only its own memory, so the bytes are copied there, a window at a time.
  *
  * Whoever uses this has a plain way as well: for short runs, and for a machine that cannot run it.
@@ -104,7 +104,6 @@ export class Vectors {
   }
 }
 
-/** Buffer's own `subarray` takes three times as long. */
 function viewOf(bytes: Uint8Array, from: number, end: number): Uint8Array {
   return new Uint8Array(bytes.buffer, bytes.byteOffset + from, end - from);
 }

@@ -22,7 +22,7 @@ const ASCII = /^\p{ASCII}*$/u;
 /** Longer words are cut, and the message is looked at whenever the index cannot tell. */
 export const MAX_WORD_CHARACTERS = 64;
 
-/** So are the words of a text that is not plain: each takes memory. A long novel has fewer. */
+/** Of a text that is not plain, where each word takes memory. Further ones are left out. A long novel has fewer. */
 export const MAX_WORDS = 250_000;
 
 export interface Words {
