@@ -13,6 +13,7 @@ import { join } from 'node:path';
 import type { LogDevice } from '../log/disk.ts';
 import type { CopyStorage, PackLengths } from '../replication/copy-storage.ts';
 import type { SeedSnapshot } from '../replication/seeding/seed-manifest.ts';
+import type { WalRestart } from '../store/commit.ts';
 import type { ContentIndex } from '../store/content-index.ts';
 import type { PackDevice } from '../store/packs.ts';
 import type { Snapshot } from '../store/snapshot.ts';
@@ -98,8 +99,8 @@ export class CopyFolder implements CopyStorage {
     }
   }
 
-  checkpointDatabase(): Promise<boolean> {
-    return this.#checkpoint.run();
+  checkpointDatabase(restart?: WalRestart): Promise<boolean> {
+    return this.#checkpoint.run(restart);
   }
 
   close(): Promise<void> {

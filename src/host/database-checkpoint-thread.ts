@@ -1,18 +1,21 @@
-/** The thread behind database-checkpoint.ts: for each message one connection and one statement. */
+/** The thread behind database-checkpoint.ts: for each message one connection and one checkpoint. */
 import { DatabaseSync } from 'node:sqlite';
 import { parentPort, workerData } from 'node:worker_threads';
 import { present } from '../base/assert.ts';
 import { messageOf } from '../base/problem.ts';
+import type { WalRestart } from '../store/commit.ts';
 import type { CheckpointReply } from './database-checkpoint.ts';
 
 const BUSY_TIMEOUT_MS = 5_000;
 
-function checkpoint(): CheckpointReply {
+function checkpoint(restart: WalRestart | undefined): CheckpointReply {
   try {
     const database = new DatabaseSync(String(workerData), { timeout: BUSY_TIMEOUT_MS });
     try {
       const row = database.prepare('PRAGMA wal_checkpoint(PASSIVE)').get();
-      return { complete: row?.['busy'] === 0 && row['log'] === row['checkpointed'], failure: undefined };
+      const complete = row?.['busy'] === 0 && row['log'] === row['checkpointed'];
+      if (complete && restart !== undefined) beginAnew(database, restart);
+      return { complete, failure: undefined };
     } finally {
       database.close();
     }
@@ -22,5 +25,23 @@ function checkpoint(): CheckpointReply {
   }
 }
 
+/**
+ * The first writer after a checkpoint begins the write-ahead file anew: it syncs its header and cuts it. That would hold
+ * the serving thread for as long as the disk takes. So this thread is the first, with a write that changes nothing.
+ */
+function beginAnew(database: DatabaseSync, { keptBytes }: WalRestart): void {
+  try {
+    const version = Number(database.prepare('PRAGMA user_version').get()?.['user_version']);
+    database.exec(`
+      PRAGMA busy_timeout = 0;
+      PRAGMA synchronous = NORMAL;
+      PRAGMA journal_size_limit = ${keptBytes};
+      PRAGMA user_version = ${version};
+    `);
+  } catch {
+    // The checkpoint holds, and a full disk needs it to cut the log. The next commit tries the same, and tells why not.
+  }
+}
+
 const port = present(parentPort, 'This file runs as a thread');
-port.on('message', () => port.postMessage(checkpoint()));
+port.on('message', (restart: WalRestart | undefined) => port.postMessage(checkpoint(restart)));

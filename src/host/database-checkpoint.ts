@@ -6,6 +6,7 @@ import { basename } from 'node:path';
 import { Worker } from 'node:worker_threads';
 import { type Deferred, deferred } from '../base/deferred.ts';
 import { Problem } from '../base/problem.ts';
+import type { WalRestart } from '../store/commit.ts';
 
 /** The work is SQLite's, whose memory is not V8's. */
 const CHECKPOINT_HEAP = { maxYoungGenerationSizeMb: 1, maxOldGenerationSizeMb: 32 };
@@ -44,14 +45,14 @@ export class DatabaseCheckpoint {
     this.#path = path;
   }
 
-  /** One at a time. Problem('CheckpointFailed') */
-  run(): Promise<boolean> {
+  /** One at a time. `restart`: as `CopyStorage` has it. Problem('CheckpointFailed') */
+  run(restart?: WalRestart): Promise<boolean> {
     if (this.#current !== undefined) return this.#current.promise;
     const current = deferred<boolean>();
     this.#current = current;
     clearTimeout(this.#linger);
     this.#worker ??= this.#start();
-    this.#worker.postMessage('run');
+    this.#worker.postMessage(restart);
     return current.promise;
   }
 

@@ -8,7 +8,13 @@ import { setFlagsFromString } from 'node:v8';
 
 /** The first V8 that has the flags. An earlier one would only complain of them. */
 const FIRST_V8 = 14;
-const FLAGS = ['--external-memory-accounted-in-global-limit', '--external-memory-max-growing-factor=1.5'];
+const FLAGS = [
+  '--external-memory-accounted-in-global-limit',
+  '--external-memory-max-growing-factor=1.5',
+  // Nobody is served while V8 moves old objects together. Its own 4 and 12 MB at a time take 9 ms and more.
+  '--compaction-max-evacuated-bytes-mb=1',
+  '--compaction-max-evacuated-bytes-mb-for-reduce-memory=2',
+];
 
 /**
  * By how much a heap may grow beyond what is alive, in percent. V8's own is 300 where the machine has much memory: 135

@@ -13,6 +13,7 @@ import { removeEmptyLog, truncateAfter } from '../log/divergence.ts';
 import { formatLsn } from '../log/lsn.ts';
 import { readFrame } from '../log/record.ts';
 import { TransactionLog } from '../log/transaction-log.ts';
+import { WAL_RESTART } from '../store/commit.ts';
 import type { ContentIndex } from '../store/content-index.ts';
 import { Database } from '../store/database.ts';
 import { Packs } from '../store/packs.ts';
@@ -91,7 +92,7 @@ export class CopyFiles {
     this.epochs = new EpochFile(options.storage.disk);
     this.backups = new BackupNote(options.storage.disk);
     this.circularLogging = options.circularLogging;
-    const checkpoint = () => options.storage.checkpointDatabase();
+    const checkpoint = () => options.storage.checkpointDatabase(WAL_RESTART);
     this.#checkpoints = new DatabaseCheckpoints(checkpoint, () => this.committedLsn);
   }
 

@@ -1,5 +1,6 @@
 /** Where a copy lives, as a port: a folder of a real disk, or of a simulated one. */
 import type { Disk, LogDevice } from '../log/disk.ts';
+import type { WalRestart } from '../store/commit.ts';
 import type { ContentIndex } from '../store/content-index.ts';
 import type { Database } from '../store/database.ts';
 import type { PackDevice } from '../store/packs.ts';
@@ -28,8 +29,9 @@ export interface CopyStorage {
   /**
    * Carries what the database has committed over into its main file, durably, off the serving thread. True when
    * everything committed before the call is there: then a loss of power does not take the database back behind it.
+   * `restart`: only from a caller who writes nothing until this ends.
    */
-  checkpointDatabase(): Promise<boolean>;
+  checkpointDatabase(restart?: WalRestart): Promise<boolean>;
   /** Room on the disk, for a copy's owner. */
   freeBytes?(): Promise<number>;
   /** The full-text index of this copy, built beside the database; a simulated disk has none. */

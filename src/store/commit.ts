@@ -6,6 +6,7 @@
  * commit, and the log's files are needed from there on. What was carried over by a complete checkpoint stays.
  */
 import type { Database } from './database.ts';
+import { WAL_KEPT_BYTES } from './limits.ts';
 import type { Packs } from './packs.ts';
 import type { Queries } from './queries.ts';
 
@@ -14,6 +15,13 @@ import type { Queries } from './queries.ts';
  * transaction is open while it runs here, and only then does the write-ahead file start anew: without it, it grows.
  */
 export type Checkpoint = () => Promise<boolean>;
+
+/** How the write-ahead file is begun anew, by whoever has carried all of it over. */
+export interface WalRestart {
+  readonly keptBytes: number;
+}
+
+export const WAL_RESTART: WalRestart = { keptBytes: WAL_KEPT_BYTES };
 
 /** Everything applied is committed in the log, and its bodies are synced. Resolves to the LSN committed. */
 export async function commitStore(

@@ -15,6 +15,7 @@ import { CopyFiles } from '../../src/replication/copy-files.ts';
 import { sumsOf } from '../../src/replication/seeding/seed-manifest.ts';
 import { SeedPlace } from '../../src/replication/seeding/seed-place.ts';
 import { CopyUpkeep } from '../../src/replication/upkeep/copy-upkeep.ts';
+import { WAL_RESTART } from '../../src/store/commit.ts';
 import { encodeFact } from '../../src/store/facts.ts';
 import type { Journal } from '../../src/store/journal.ts';
 import { PIECES_LEVEL } from '../../src/store/piece-facts.ts';
@@ -134,7 +135,7 @@ export class StorageUnderTest {
     const store = this.#serving();
     let isComplete = false;
     const lsn = await store.commitDatabase(async () => {
-      isComplete = await this.#folder.checkpointDatabase();
+      isComplete = await this.#folder.checkpointDatabase(WAL_RESTART);
       return isComplete;
     });
     if (isComplete) this.#checkpointedLsn = lsn;

@@ -7,6 +7,7 @@
  * one frame, because a copy may die between any two.
  */
 import type { ToldAtRest } from '../../access/imap/session-at-rest.ts';
+import { AnswerBytes } from '../../access/imap/wire/answer-bytes.ts';
 import { type Channel, frameLength } from '../../base/network.ts';
 
 const GATHERED_BYTES = 32 * 1024;
@@ -21,12 +22,10 @@ export interface GatheredAnswersOptions {
 export class GatheredAnswers {
   readonly #options: GatheredAnswersOptions;
   #isFirst = true;
-  #parts: Uint8Array[] = [];
-  #bytes = 0;
-  /** Behind the last of the parts. */
+  /** A copy. Thousands of small buffers that wait for the socket would grow old, and V8 would go through its heap. */
+  #gathered: AnswerBytes | undefined;
+  /** Behind what is gathered. */
   #rest: ToldAtRest | undefined;
-  /** Of the parts. */
-  #taken: (() => void)[] = [];
 
   constructor(options: GatheredAnswersOptions) {
     this.#options = options;
@@ -43,25 +42,26 @@ export class GatheredAnswers {
       });
       return;
     }
-    this.#parts.push(...parts);
-    this.#bytes += frameLength(parts);
+    if ((this.#gathered?.length ?? 0) + frameLength(parts) >= GATHERED_BYTES) {
+      this.#leave([...this.#take(), ...parts], taken, rest);
+      return;
+    }
+    this.#gathered ??= new AnswerBytes();
+    for (const part of parts) this.#gathered.bytes(part);
     this.#rest = rest;
-    if (taken !== undefined) this.#taken.push(taken);
-    if (this.#bytes >= GATHERED_BYTES) this.leave();
+    taken?.();
   }
 
   /** To be called before anything else is done to the channel. */
   leave(): void {
-    if (this.#bytes === 0) return;
-    const parts = this.#parts;
-    this.#parts = [];
-    this.#bytes = 0;
-    const taken = this.#taken;
-    this.#taken = [];
-    const allTaken = (): void => {
-      for (const one of taken) one();
-    };
-    this.#leave(parts, allTaken, this.#rest);
+    const parts = this.#take();
+    if (parts.length > 0) this.#leave(parts, undefined, this.#rest);
+  }
+
+  #take(): Buffer[] {
+    const gathered = this.#gathered;
+    this.#gathered = undefined;
+    return gathered === undefined || gathered.length === 0 ? [] : [gathered.take()];
   }
 
   /** There is nothing new for the client. */

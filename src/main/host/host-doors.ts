@@ -9,10 +9,8 @@ import type { Logger } from '../../base/logger.ts';
 import { type HostConfig, hostEntry } from '../../host/config.ts';
 import type { DoorProcess } from './host-conditions.ts';
 import { CLUSTER_NEWS, HOSTS_CHANGED, LISTEN_AT } from './lifeline.ts';
+import { roleMemory } from './role-memory.ts';
 import { RoleProcess } from './role-process.ts';
-
-/** With less room V8 moves what each waiting message has, twice: a seventh of a busy hub's work. */
-const HUB_YOUNG_MIB = 16;
 
 /** A copy that takes longer to open keeps nobody out: the other node's may serve. */
 const COPIES_LIMIT_MS = 5_000;
@@ -43,7 +41,7 @@ export class HostDoors {
         role,
         process: new RoleProcess({
           name: role,
-          youngMib: role === 'hub' ? HUB_YOUNG_MIB : undefined,
+          memory: roleMemory[role],
           args: () => [role, '--data', dataFolder],
           clock,
           logger,

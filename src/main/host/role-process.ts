@@ -9,25 +9,8 @@ import { messageOf } from '../../base/problem.ts';
 import { RestartPause } from '../../cluster/decisions/restart-pause.ts';
 import { neverWaitForReader } from '../../host/pino-logger.ts';
 import { ASK_REPORT, type RoleReport } from './lifeline.ts';
+import { mallocEnvironmentFor, nodeOptionsFor, type RoleMemory, roleMemory } from './role-memory.ts';
 
-/**
- * Short-lived objects are collected early: a host runs several processes. But V8 does not go through all of the heap
- * before it has 32 MiB, or 64 with its buffers. It would do so three times a second while mail of 50 KB comes in.
- */
-const SMALL_HEAP: readonly string[] = ['--initial-old-space-size=32', '--v8-pool-size=1'];
-const YOUNG_MIB = 4;
-/**
- * glibc: two arenas instead of one for each thread, and thresholds that stay what they are, so that freed memory goes
- * back. Above the second one each allocation is new memory, whose first use costs far more than to copy the bytes
- * there: 0.6 ms for 256 KiB. So only large messages are above it, in huge pages (from glibc 2.35 on), which cost a
- * tenth.
- */
-const SMALL_MALLOC = {
-  GLIBC_TUNABLES: 'glibc.malloc.hugetlb=1',
-  MALLOC_ARENA_MAX: '2',
-  MALLOC_TRIM_THRESHOLD_: String(2 * 1024 * 1024),
-  MALLOC_MMAP_THRESHOLD_: String(2 * 1024 * 1024),
-};
 const STOP_LIMIT_MS = 5_000;
 /** One that was killed and is still there waits for a disk or a share, and nobody can end it. */
 const KILLED_LIMIT_MS = 1_000;
@@ -36,8 +19,8 @@ export interface RoleProcessOptions {
   readonly name: string;
   /** Arguments of main.ts; asked before every start. */
   readonly args: () => readonly string[];
-  /** So much of new objects V8 lets gather before it collects them, where the usual is too little. */
-  readonly youngMib?: number | undefined;
+  /** Where the usual will not do. */
+  readonly memory?: RoleMemory;
   readonly clock: Clock;
   readonly logger: Logger;
   readonly onStarted: (child: ChildProcess) => void;
@@ -60,13 +43,13 @@ export class RoleProcess {
   }
 
   start(): void {
-    const { name, clock, logger, youngMib = YOUNG_MIB } = this.#options;
+    const { name, clock, logger, memory = roleMemory.usual } = this.#options;
     const startedMs = clock.monotonicMs();
     const main = new URL('../../main.ts', import.meta.url);
     const child = fork(main, this.#options.args(), {
       serialization: 'advanced',
-      execArgv: [`--max-semi-space-size=${youngMib}`, ...SMALL_HEAP],
-      env: { ...process.env, ...SMALL_MALLOC },
+      execArgv: nodeOptionsFor(memory),
+      env: { ...process.env, ...mallocEnvironmentFor(memory) },
       stdio: ['ignore', 'inherit', 'inherit', 'ipc'],
     });
     this.#child = child;

@@ -1,0 +1,46 @@
+/**
+ * How a role process gets its memory. V8 and glibc take these settings only at the start of a process. A host runs
+ * several processes, so each is kept small. But new memory is dear: its first use costs 0.6 ms for 256 KiB, far more
+ * than to copy the bytes there. So what is needed again and again is kept.
+ *
+ * Huge pages (`glibc.malloc.hugetlb`) would make new memory cheaper. But the thread that touches one first waits for
+ * all of it, up to 25 ms in a virtual machine, and with it everybody whom it serves.
+ */
+
+export interface RoleMemory {
+  /** So much of new objects V8 lets gather before it collects them. */
+  readonly youngMib: number;
+  /** A larger block is new memory each time, and goes back to the system when it is freed. */
+  readonly blockMib: number;
+  /** So much that is free malloc keeps at the end of an arena. */
+  readonly keptMib: number;
+}
+
+const USUAL: RoleMemory = { youngMib: 4, blockMib: 2, keptMib: 8 };
+
+export const roleMemory = {
+  usual: USUAL,
+  /** With less room V8 moves what each waiting message has, twice: a seventh of a busy hub's work. */
+  hub: { ...USUAL, youngMib: 16 },
+  /** Each check of a password fills 19 MiB, and takes a fifth longer in new memory. */
+  access: { ...USUAL, blockMib: 20, keptMib: 24 },
+} as const;
+
+const MIB = 1024 * 1024;
+
+/**
+ * V8 does not go through all of the heap before it has 32 MiB, or 64 with its buffers. It would do so three times a
+ * second while mail of 50 KB comes in.
+ */
+export function nodeOptionsFor({ youngMib }: RoleMemory): string[] {
+  return [`--max-semi-space-size=${youngMib}`, '--initial-old-space-size=32', '--v8-pool-size=1'];
+}
+
+/** For glibc: two arenas instead of one for each thread, and thresholds that do not grow with the blocks that it sees. */
+export function mallocEnvironmentFor({ blockMib, keptMib }: RoleMemory): Record<string, string> {
+  return {
+    MALLOC_ARENA_MAX: '2',
+    MALLOC_TRIM_THRESHOLD_: String(keptMib * MIB),
+    MALLOC_MMAP_THRESHOLD_: String(blockMib * MIB),
+  };
+}
