@@ -107,7 +107,8 @@ export async function crc32OfPieces(pieces: Pieces, giveWay: GiveWay): Promise<n
   return checksum;
 }
 
-function filled(memory: Buffer, piece: Buffer): Buffer {
+/** `piece`: what a read has given that was offered `memory`. */
+export function filled(memory: Buffer, piece: Buffer): Buffer {
   assert(piece.length === memory.length, 'There are as many bytes as was said');
   if (piece.buffer !== memory.buffer) piece.copy(memory);
   return memory;

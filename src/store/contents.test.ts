@@ -100,6 +100,23 @@ test('contents: a message too long to be kept in memory: its pieces are those of
     assert.ok(contents.read(packs, start, start + 100_001).equals(whole.subarray(start, start + 100_001)));
 });
 
+test('contents: a long message is read into memory of the caller: as much as there is room for, and no more than there is', async () => {
+  const { store } = atLevel(2);
+  const { inbox } = await makeMailbox(store, 'anna@example.test');
+  const lines = Array.from({ length: 300_000 }, (_, index) => `line ${index}\r\n`);
+  const bytes = Buffer.from(`\r\n${lines.join('')}`);
+  const structure = encodeStructure(parseMessage(bytes));
+  await store.deliver(newDelivery(1, ['anna@example.test'], { bytes, structure }));
+  const { bodyId, sizeBytes } = present(store.message(inbox.id, 1), 'It was delivered');
+  const whole = store.body(bodyId);
+  assert.ok(sizeBytes > 24 * BODY_PIECE_BYTES);
+  const memory = Buffer.alloc(3 * BODY_PIECE_BYTES + 7);
+  for (const start of [0, 5, BODY_PIECE_BYTES, 1_000_001, sizeBytes - 9, sizeBytes, sizeBytes + 1]) {
+    const part = store.stored.bodyInto(bodyId, start, memory);
+    assert.ok(part.buffer === memory.buffer && part.equals(whole.subarray(start, start + memory.length)), `${start}`);
+  }
+});
+
 test('contents: the structure of a message with a head: is the one that parsing both as one gives', () => {
   const head = Buffer.from('Return-Path: <a@b.test>\r\nReceived: from x\r\n by y\r\n');
   const part = 'Content-Type: message/rfc822\r\n\r\nSubject: inner\r\n\r\ninner';

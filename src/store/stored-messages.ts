@@ -5,6 +5,7 @@ import type { ByteRange } from '../mail/section.ts';
 import { bodyNotFound, type Contents } from './contents.ts';
 import { FolderUids } from './folder-uids.ts';
 import { KnownBodies } from './known-bodies.ts';
+import { BODY_PIECE_BYTES } from './limits.ts';
 import type { FolderEvent, KeptStructure, MessageRow } from './mail-store.ts';
 import { MessageBlocks } from './message-blocks.ts';
 import type { Packs } from './packs.ts';
@@ -66,6 +67,20 @@ export class StoredMessages {
   /** Gives `take` this part of the message, in pieces to be copied at once. Problem('BodyDamaged') */
   copyBody(bodyId: number, range: ByteRange, take: (bytes: Uint8Array) => void): void {
     this.contents(bodyId).copy(this.#packs, range, take);
+  }
+
+  /** Fills `memory` from `start` on, as far as the message goes, and leaves no garbage. Problem('BodyDamaged') */
+  bodyInto(bodyId: number, start: number, memory: Buffer): Buffer {
+    const contents = this.contents(bodyId);
+    const end = Math.min(start + memory.length, contents.sizeBytes);
+    let filled = 0;
+    const take = (bytes: Uint8Array): void => {
+      memory.set(bytes, filled);
+      filled += bytes.length;
+    };
+    for (let at = start; at < end; at += BODY_PIECE_BYTES)
+      contents.copy(this.#packs, { start: at, end: Math.min(at + BODY_PIECE_BYTES, end) }, take);
+    return memory.subarray(0, filled);
   }
 
   contents(bodyId: number): Contents {

@@ -79,9 +79,9 @@ export class LargeMessageSearch {
 
   #piecesOf({ bodyId, sizeBytes }: MessageRow): Pieces {
     const { store, slice } = this.#session;
-    const read = async (offset: number, length: number): Promise<Buffer> => {
+    const read: Pieces['read'] = async (offset, length, memory = Buffer.allocUnsafe(length)) => {
       await slice.step();
-      return store.body(bodyId, offset, offset + length);
+      return store.stored.bodyInto(bodyId, offset, memory.subarray(0, length));
     };
     return { sizeBytes, read };
   }

@@ -9,6 +9,7 @@ import type { Cancel, Clock } from '../../base/clock.ts';
 import { type Deferred, deferred } from '../../base/deferred.ts';
 import { KeyedTurnstile } from '../../base/keyed-turnstile.ts';
 import type { Logger } from '../../base/logger.ts';
+import { filled } from '../../base/pieces.ts';
 import { messageOf, Problem } from '../../base/problem.ts';
 import { BYTES_A_TURN } from '../../base/turns.ts';
 import type { FromSearchReader, SearchReaderSettings, ToSearchReader } from './search-reader-thread.ts';
@@ -79,7 +80,8 @@ export class ThreadSearchReader {
     { piece, isThere }: SearchReaderSettings,
   ): Promise<void> {
     try {
-      (await open.read(offset, length)).copy(Buffer.from(piece));
+      const memory = Buffer.from(piece, 0, length);
+      filled(memory, await open.read(offset, length, memory));
       Atomics.store(new Int32Array(isThere), 0, 1);
       Atomics.notify(new Int32Array(isThere), 0);
     } catch (error) {
