@@ -273,8 +273,9 @@ class Lane implements Channel {
     else this.giveBack(frame);
   }
 
-  giveBack(frame: Uint8Array): void {
-    this.#parts.carrier.giveBack?.(frame);
+  /** With the head that it came behind: a carrier frees only what is all of its memory. */
+  giveBack({ buffer, byteOffset, length }: Uint8Array): void {
+    this.#parts.carrier.giveBack?.(new Uint8Array(buffer, byteOffset - HEAD_BYTES, HEAD_BYTES + length));
   }
 
   onFrame(handler: (frame: Buffer) => void): void {

@@ -195,7 +195,10 @@ export class ImapSession implements SessionContext {
     });
   }
 
-  /** Resolves when the commands in `bytes` are answered; until then the caller reads nothing more from the client. */
+  /**
+   * Resolves when the commands in `bytes` are answered; until then the caller reads nothing more from the client. After
+   * it nobody looks at `bytes`: the beginning of a command that they end with is copied.
+   */
   feed(bytes: Buffer): Promise<void> {
     if (this.#isClosed) return Promise.resolve();
     this.#watchInactivity();

@@ -88,3 +88,41 @@ test('imap sessions: how another copy can go on: leaves in one frame with the an
   assert.equal(answer, 'b OK NOOP completed\r\n');
   assert.match(apart ?? '', new RegExp(`${state.source}$`));
 });
+
+test('imap sessions: uploads, cut into frames of any size: each frame is given back, and what is stored is whole', async () => {
+  const { store } = makeWorld({ journal: new MemoryJournal({ formatLevel: 5 }) });
+  const { mailbox, inbox } = await makeMailbox(store, 'anna@example.test');
+  const sessions = new ImapSessions({
+    clock: new ManualClock(),
+    logger: silentLogger,
+    openFile: openMemoryFile,
+    searchReader: searchHere,
+    yieldTurn: () => Promise.resolve(),
+  });
+  sessions.serve(store);
+  const network = new MemoryNetwork();
+  let framesOut = 0;
+  network.host('node1').listen('node1/imap', (channel) => {
+    channel.giveBack = (frame) => {
+      frame.fill(0xde);
+      framesOut -= 1;
+    };
+    sessions.join(channel, { service: 'imap', mailboxId: mailbox.id, tag: 'a' });
+  });
+  const channel = await network.host('client').connect('node1/imap', 1_000);
+  let heard = '';
+  channel.onFrame((frame) => {
+    heard += frame.toString('latin1');
+  });
+  const cases = [1, 7, 64, 65_536].map((frameBytes) => ({ frameBytes, lines: frameBytes < 65_536 ? 9 : 200_000 }));
+  for (const [index, { frameBytes, lines }] of cases.entries()) {
+    const mail = `Subject: cut\r\n\r\n${Array.from({ length: lines }, (_, line) => `line ${line}\r\n`).join('')}`;
+    const said = `b APPEND INBOX {${mail.length}+}\r\n${mail}\r\nc IDLE\r\nDONE\r\nd${index} NOOP\r\n`;
+    for (let at = 0; at < said.length; at += frameBytes, framesOut++)
+      channel.send(Buffer.from(said.slice(at, at + frameBytes)));
+    for (let rounds = 0; rounds < 1_000 && framesOut > 0; rounds++) await settle();
+    assert.match(heard, new RegExp(`\nd${index} OK`));
+    assert.equal(framesOut, 0);
+    assert.ok(store.body(store.message(inbox.id, index + 1)?.bodyId ?? 0).toString() === mail);
+  }
+});

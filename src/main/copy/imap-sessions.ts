@@ -181,6 +181,8 @@ class SessionInput {
     this.#last = this.#last.then(async () => {
       await this.#session.feed(bytes);
       this.#waitingBytes -= bytes.length;
+      // As garbage, the frames of one upload would take up to 40 MB.
+      this.#channel.giveBack?.(bytes);
       this.#pause(this.#waitingBytes > MAX_WAITING_BYTES);
     });
   }
