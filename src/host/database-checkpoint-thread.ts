@@ -7,6 +7,8 @@ import type { WalRestart } from '../store/commit.ts';
 import type { CheckpointReply } from './database-checkpoint.ts';
 
 const BUSY_TIMEOUT_MS = 5_000;
+const SQLITE_BUSY = 5;
+const SQLITE_FULL = 13;
 
 function checkpoint(restart: WalRestart | undefined): CheckpointReply {
   try {
@@ -20,14 +22,13 @@ function checkpoint(restart: WalRestart | undefined): CheckpointReply {
       database.close();
     }
   } catch (error) {
-    const code = error instanceof Error && 'errcode' in error ? Number(error.errcode) % 256 : 0;
-    return { complete: false, failure: { reason: messageOf(error), code } };
+    return { complete: false, failure: { reason: messageOf(error), code: codeOf(error) } };
   }
 }
 
 /**
- * The first writer after a checkpoint begins the write-ahead file anew: it syncs its header and cuts it. That would hold
- * the serving thread for as long as the disk takes. So this thread is the first, with a write that changes nothing.
+ * The first writer after a checkpoint begins the write-ahead file anew: it syncs the header and cuts the file. That
+ * would hold the serving thread for as long as the disk takes. So this thread is the first, and changes nothing.
  */
 function beginAnew(database: DatabaseSync, { keptBytes }: WalRestart): void {
   try {
@@ -38,9 +39,14 @@ function beginAnew(database: DatabaseSync, { keptBytes }: WalRestart): void {
       PRAGMA journal_size_limit = ${keptBytes};
       PRAGMA user_version = ${version};
     `);
-  } catch {
-    // The checkpoint holds, and a full disk needs it to cut the log. The next commit tries the same, and tells why not.
+  } catch (error) {
+    // The checkpoint holds all the same, and a full disk needs it to cut the log. The next writer begins the file.
+    if (codeOf(error) !== SQLITE_BUSY && codeOf(error) !== SQLITE_FULL) throw error;
   }
+}
+
+function codeOf(error: unknown): number {
+  return error instanceof Error && 'errcode' in error ? Number(error.errcode) % 256 : 0;
 }
 
 const port = present(parentPort, 'This file runs as a thread');

@@ -36,7 +36,7 @@ export function nodeOptionsFor({ youngMib }: RoleMemory): string[] {
   return [`--max-semi-space-size=${youngMib}`, '--initial-old-space-size=32', '--v8-pool-size=1'];
 }
 
-/** For glibc: two arenas instead of one for each thread, and thresholds that do not grow with the blocks that it sees. */
+/** For glibc: two arenas instead of one for each thread, and thresholds that stay what they are. */
 export function mallocEnvironmentFor({ blockMib, keptMib }: RoleMemory): Record<string, string> {
   return {
     MALLOC_ARENA_MAX: '2',
