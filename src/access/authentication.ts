@@ -53,6 +53,8 @@ export interface LoginRequest {
 export const authenticationLimits = {
   /** Hashes being computed: each takes one of the four threads of libuv's pool for about 60 ms. */
   maxConcurrentHashes: 2,
+  /** Two at once would take both processors of a small machine, for somebody who may only guess. */
+  maxFirstHashes: 1,
   /** Passwords that a directory of people is checking. */
   maxDirectoryChecks: 8,
   /** Logins that wait for their hash, all and of one address; more are told to come back. */
@@ -105,6 +107,7 @@ export class Authenticator {
   readonly #directoryTurns = new HashTurns({
     ...authenticationLimits,
     maxConcurrentHashes: authenticationLimits.maxDirectoryChecks,
+    maxFirstHashes: authenticationLimits.maxDirectoryChecks,
   });
 
   constructor(options: AuthenticatorOptions) {

@@ -38,12 +38,12 @@ test('hash turns: more than may wait, of one address and of all: told at once, a
   assert.equal(answers.slice(35).filter((answer) => answer === 'checked').length, 10);
 });
 
-test('hash turns: passwords of one address: right ones are checked side by side, behind a wrong one singly', async () => {
+test('hash turns: passwords of one address: the first alone, behind a right one side by side, behind a wrong one singly', async () => {
   for (const [isRight, wanted] of [
     [true, 2],
     [false, 1],
   ] as const) {
-    const turns = new HashTurns({ ...limits, maxConcurrentHashes: 2 });
+    const turns = new HashTurns({ ...limits, maxConcurrentHashes: 2, maxFirstHashes: 1 });
     const atOnce: number[] = [];
     let running = 0;
     const check = async (): Promise<boolean> => {
@@ -53,7 +53,7 @@ test('hash turns: passwords of one address: right ones are checked side by side,
       return isRight;
     };
     await Promise.all(Array.from({ length: 20 }, () => turns.run('192.0.2.1', check)));
-    assert.equal(Math.max(...atOnce.slice(2)), wanted);
+    assert.deepEqual([...atOnce.slice(0, 2), Math.max(...atOnce)], [1, 1, wanted]);
     assert.equal(atOnce.length, 20);
   }
 });

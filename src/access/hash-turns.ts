@@ -8,6 +8,8 @@ import { networkOf } from './failure-delays.ts';
 
 export interface HashTurnLimits {
   readonly maxConcurrentHashes: number;
+  /** Of one address, until the first of them has ended. Absent: as many as of all. */
+  readonly maxFirstHashes?: number;
   /** All together, and of one address. */
   readonly maxWaitingHashes: number;
   readonly maxWaitingPerAddress: number;
@@ -17,8 +19,8 @@ export interface HashTurnLimits {
 interface Line {
   readonly waiting: (() => void)[];
   running: number;
-  /** The last one that ended. */
-  wasWrong: boolean;
+  /** By how the last one ended. */
+  maxRunning: number;
 }
 
 export class HashTurns {
@@ -35,14 +37,15 @@ export class HashTurns {
   /** Undefined when too many wait. `check` resolves to false for a wrong password. */
   async run<T>(remoteAddress: string, check: () => Promise<T>): Promise<T | undefined> {
     const network = networkOf(remoteAddress);
-    const line = this.#lines.get(network) ?? { waiting: [], running: 0, wasWrong: false };
+    const { maxConcurrentHashes, maxFirstHashes = maxConcurrentHashes } = this.#limits;
+    const line = this.#lines.get(network) ?? { waiting: [], running: 0, maxRunning: maxFirstHashes };
     if (!this.#mayRun(line) && !this.#mayWait(line)) return undefined;
     this.#lines.set(network, line);
     if (this.#mayRun(line)) this.#count(line, 1);
     else await this.#turnIn(line);
     try {
       const result = await check();
-      line.wasWrong = result === false;
+      line.maxRunning = result === false ? 1 : maxConcurrentHashes;
       return result;
     } finally {
       this.#count(line, -1);
@@ -51,8 +54,8 @@ export class HashTurns {
     }
   }
 
-  #mayRun({ running, wasWrong }: Line): boolean {
-    return this.#running < this.#limits.maxConcurrentHashes && (running === 0 || !wasWrong);
+  #mayRun({ running, maxRunning }: Line): boolean {
+    return this.#running < this.#limits.maxConcurrentHashes && running < maxRunning;
   }
 
   #mayWait({ waiting }: Line): boolean {
