@@ -6,22 +6,28 @@ import { silentLogger } from '../../base/logger.ts';
 import { ManualClock, settle } from '../../base/testing/manual-clock.ts';
 import { openMemoryFile } from '../../base/testing/memory-file.ts';
 import { MemoryNetwork } from '../../base/testing/memory-network.ts';
+import type { MailStore } from '../../store/mail-store.ts';
 import { MemoryJournal } from '../../store/testing/memory-journal.ts';
 import { makeMailbox, makeWorld } from '../../store/testing/store-world.ts';
 import { ImapSessions } from './imap-sessions.ts';
 
-test('imap sessions: the mailbox is removed: its sessions end, others go on, and none is opened', async () => {
-  const { store } = makeWorld();
-  const anna = await makeMailbox(store, 'anna@example.test');
-  const bo = await makeMailbox(store, 'bo@example.test');
+function sessionsOf(store: MailStore, clock = new ManualClock()): ImapSessions {
   const sessions = new ImapSessions({
-    clock: new ManualClock(),
+    clock,
     logger: silentLogger,
     openFile: openMemoryFile,
     searchReader: searchHere,
     yieldTurn: () => Promise.resolve(),
   });
   sessions.serve(store);
+  return sessions;
+}
+
+test('imap sessions: the mailbox is removed: its sessions end, others go on, and none is opened', async () => {
+  const { store } = makeWorld();
+  const anna = await makeMailbox(store, 'anna@example.test');
+  const bo = await makeMailbox(store, 'bo@example.test');
+  const sessions = sessionsOf(store);
   const network = new MemoryNetwork();
   const refused: string[] = [];
   const open = async (mailboxId: number) => {
@@ -54,14 +60,7 @@ test('imap sessions: how another copy can go on: leaves in one frame with the an
   const { store } = makeWorld({ journal: new MemoryJournal({ formatLevel: 5 }) });
   const { mailbox } = await makeMailbox(store, 'anna@example.test');
   const clock = new ManualClock();
-  const sessions = new ImapSessions({
-    clock,
-    logger: silentLogger,
-    openFile: openMemoryFile,
-    searchReader: searchHere,
-    yieldTurn: () => Promise.resolve(),
-  });
-  sessions.serve(store);
+  const sessions = sessionsOf(store, clock);
   const network = new MemoryNetwork();
   const restMark = 'a1'.repeat(16);
   const framesFor = async (door: object): Promise<string[]> => {
@@ -92,14 +91,7 @@ test('imap sessions: how another copy can go on: leaves in one frame with the an
 test('imap sessions: uploads, cut into frames of any size: each frame is given back, and what is stored is whole', async () => {
   const { store } = makeWorld({ journal: new MemoryJournal({ formatLevel: 5 }) });
   const { mailbox, inbox } = await makeMailbox(store, 'anna@example.test');
-  const sessions = new ImapSessions({
-    clock: new ManualClock(),
-    logger: silentLogger,
-    openFile: openMemoryFile,
-    searchReader: searchHere,
-    yieldTurn: () => Promise.resolve(),
-  });
-  sessions.serve(store);
+  const sessions = sessionsOf(store);
   const network = new MemoryNetwork();
   let framesOut = 0;
   network.host('node1').listen('node1/imap', (channel) => {
