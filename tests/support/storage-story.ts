@@ -2,9 +2,11 @@
  * What a storage group's storage does in the tests of stops and failing disks, in a fixed order, and the question that
  * follows: is everything there that was promised? A promise is told when the server would answer.
  */
+
 import assert from 'node:assert/strict';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
+import { isProblem } from '../../src/base/problem.ts';
 import { machineClock } from '../../src/host/machine.ts';
 import { openBackupFolder } from '../../src/main/administration/backup-folder.ts';
 import { StorageUnderTest } from './storage-under-test.ts';
@@ -37,7 +39,9 @@ export async function storageStory(storage: StorageUnderTest, tell: PromiseListe
   const deliver = async (count: number): Promise<void> => {
     const one = async (): Promise<void> => tell({ message: await storage.deliver() });
     const ends = await Promise.allSettled(Array.from({ length: count }, one));
-    for (const end of ends) if (end.status === 'rejected') throw end.reason;
+    const reasons = ends.flatMap((end) => (end.status === 'rejected' ? [end.reason] : []));
+    // The one that meets the fault stops the storage group. Those before it hear only of that.
+    if (reasons.length > 0) throw reasons.find((reason) => !isProblem(reason, 'NotActive')) ?? reasons[0];
   };
   await storage.open();
   await deliver(6);
