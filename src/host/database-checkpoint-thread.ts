@@ -3,12 +3,11 @@ import { DatabaseSync } from 'node:sqlite';
 import { parentPort, workerData } from 'node:worker_threads';
 import { present } from '../base/assert.ts';
 import { messageOf } from '../base/problem.ts';
+import { primaryCodeOf, sqliteCodes } from '../base/sqlite-codes.ts';
 import type { WalRestart } from '../store/commit.ts';
 import type { CheckpointReply } from './database-checkpoint.ts';
 
 const BUSY_TIMEOUT_MS = 5_000;
-const SQLITE_BUSY = 5;
-const SQLITE_FULL = 13;
 
 function checkpoint(restart: WalRestart | undefined): CheckpointReply {
   try {
@@ -22,7 +21,7 @@ function checkpoint(restart: WalRestart | undefined): CheckpointReply {
       database.close();
     }
   } catch (error) {
-    return { complete: false, failure: { reason: messageOf(error), code: codeOf(error) } };
+    return { complete: false, failure: { reason: messageOf(error), code: primaryCodeOf(error) } };
   }
 }
 
@@ -41,12 +40,9 @@ function beginAnew(database: DatabaseSync, { keptBytes }: WalRestart): void {
     `);
   } catch (error) {
     // The checkpoint holds all the same, and a full disk needs it to cut the log. The next writer begins the file.
-    if (codeOf(error) !== SQLITE_BUSY && codeOf(error) !== SQLITE_FULL) throw error;
+    const code = primaryCodeOf(error);
+    if (code !== sqliteCodes.busy && code !== sqliteCodes.full) throw error;
   }
-}
-
-function codeOf(error: unknown): number {
-  return error instanceof Error && 'errcode' in error ? Number(error.errcode) % 256 : 0;
 }
 
 const port = present(parentPort, 'This file runs as a thread');

@@ -6,6 +6,7 @@ import { basename } from 'node:path';
 import { Worker } from 'node:worker_threads';
 import { type Deferred, deferred } from '../base/deferred.ts';
 import { Problem } from '../base/problem.ts';
+import { sqliteCodes } from '../base/sqlite-codes.ts';
 import type { WalRestart } from '../store/commit.ts';
 
 /** The work is SQLite's, whose memory is not V8's. */
@@ -28,10 +29,10 @@ export interface CheckpointFailure {
   readonly code: number;
 }
 
-/** Primary result codes of sqlite3.h for which there is something else to do than to look at the disk. */
+/** Result codes for which there is something else to do than to look at the disk. */
 const NEXT_STEPS: Readonly<Record<number, string>> = {
-  13: 'Make room on the disk.',
-  14: 'Check the disk, and how many files may be open (ulimit -n).',
+  [sqliteCodes.full]: 'Make room on the disk.',
+  [sqliteCodes.cannotOpen]: 'Check the disk, and how many files may be open (ulimit -n).',
 };
 
 export class DatabaseCheckpoint {

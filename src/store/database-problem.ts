@@ -4,34 +4,29 @@
  */
 import type { StatementSync } from 'node:sqlite';
 import { messageOf, Problem } from '../base/problem.ts';
+import { extendedCodeOf, primaryCodeOf, sqliteCodes } from '../base/sqlite-codes.ts';
 
-/** Primary result codes of sqlite3.h. */
-const READONLY = 8;
-const IOERR = 10;
-const CORRUPT = 11;
-const FULL = 13;
-const CANTOPEN = 14;
-const NOTADB = 26;
-/** Extended ones: bytes that are there and cannot be had. */
-const IOERR_READ = 266;
-const IOERR_SHORT_READ = 522;
-const IOERR_CORRUPTFS = 8458;
-
-const UNREADABLE = [CORRUPT, NOTADB, IOERR_READ, IOERR_SHORT_READ, IOERR_CORRUPTFS];
+const UNREADABLE: readonly number[] = [
+  sqliteCodes.corrupt,
+  sqliteCodes.notADatabase,
+  sqliteCodes.ioErrorRead,
+  sqliteCodes.ioErrorShortRead,
+  sqliteCodes.ioErrorCorruptFileSystem,
+];
 
 /** `action` completes "Cannot …"; undefined when the disk is not the reason. Problem('DiskFull' | 'DiskFailed') */
 export function diskProblemOf(error: unknown, action: string, path: string): Problem | undefined {
   const place = placeOf(action, path);
-  switch (resultCode(error) % 256) {
-    case FULL:
+  switch (primaryCodeOf(error)) {
+    case sqliteCodes.full:
       return new Problem('DiskFull', `Cannot ${place}: the disk is full. Make room on it.`, {
         temporary: true,
         cause: error,
       });
-    case IOERR:
-    case READONLY:
+    case sqliteCodes.ioError:
+    case sqliteCodes.readOnly:
       return new Problem('DiskFailed', `Cannot ${place}: ${messageOf(error)}. Check the disk.`, { cause: error });
-    case CANTOPEN:
+    case sqliteCodes.cannotOpen:
       // Of a limit on open files SQLite says no more than this.
       return new Problem(
         'DiskFailed',
@@ -49,8 +44,7 @@ export function diskProblemOf(error: unknown, action: string, path: string): Pro
  */
 export function isUnreadable(error: unknown): boolean {
   if (error instanceof Error && 'code' in error && error.code === 'ERR_OUT_OF_RANGE') return true;
-  const code = resultCode(error);
-  return UNREADABLE.includes(code) || UNREADABLE.includes(code % 256);
+  return UNREADABLE.includes(extendedCodeOf(error)) || UNREADABLE.includes(primaryCodeOf(error));
 }
 
 /** Of a database that was good when it was opened, Problem('DatabaseDamaged') too; any other error as it is. */
@@ -84,9 +78,4 @@ export function explained(statement: StatementSync, explain: (error: unknown) =>
 
 function placeOf(action: string, path: string): string {
   return `${action} (${path.slice(path.lastIndexOf('/') + 1)})`;
-}
-
-/** SQLite's extended code; 0 when it is none of SQLite's errors. */
-function resultCode(error: unknown): number {
-  return error instanceof Error && 'errcode' in error && typeof error.errcode === 'number' ? error.errcode : 0;
 }

@@ -2,7 +2,6 @@
  * What a storage group's storage does in the tests of stops and failing disks, in a fixed order, and the question that
  * follows: is everything there that was promised? A promise is told when the server would answer.
  */
-
 import assert from 'node:assert/strict';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';

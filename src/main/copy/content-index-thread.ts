@@ -11,6 +11,7 @@ import type { DatabaseSync } from 'node:sqlite';
 import { parentPort, workerData } from 'node:worker_threads';
 import { present } from '../../base/assert.ts';
 import { isProblem, messageOf } from '../../base/problem.ts';
+import { primaryCodeOf, sqliteCodes } from '../../base/sqlite-codes.ts';
 import type { ContentIndexThreadSettings, FromContentIndex, ToContentIndex } from '../../host/content-index.ts';
 import type { ContentIndexState } from '../../store/content-index.ts';
 import { openReader } from '../../store/database.ts';
@@ -28,8 +29,6 @@ const SWEEP_INTERVAL_MS = 10 * 60_000;
 const RETRY_MS = 10_000;
 /** So many failures one after the other, and the file is not trusted any more. */
 const FAILURES_BEFORE_REBUILD = 3;
-const SQLITE_CORRUPT = 11;
-const SQLITE_NOTADB = 26;
 
 const port = present(parentPort, 'This file runs as a thread');
 const settings = workerData as ContentIndexThreadSettings;
@@ -176,9 +175,8 @@ function openParts(): Parts {
 }
 
 function isWorthless(error: unknown): boolean {
-  const code = (error as { errcode?: unknown }).errcode;
-  const primary = typeof code === 'number' ? code % 256 : 0;
-  return primary === SQLITE_CORRUPT || primary === SQLITE_NOTADB || isProblem(error, 'IndexUnusable');
+  const code = primaryCodeOf(error);
+  return code === sqliteCodes.corrupt || code === sqliteCodes.notADatabase || isProblem(error, 'IndexUnusable');
 }
 
 function send(message: FromContentIndex): void {
