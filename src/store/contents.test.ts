@@ -112,7 +112,7 @@ test('contents: a long message is read into memory of the caller: as much as the
   assert.ok(sizeBytes > 24 * BODY_PIECE_BYTES);
   const memory = Buffer.alloc(3 * BODY_PIECE_BYTES + 7);
   for (const start of [0, 5, BODY_PIECE_BYTES, 1_000_001, sizeBytes - 9, sizeBytes, sizeBytes + 1]) {
-    const part = store.stored.bodyInto(bodyId, start, memory);
+    const part = await store.stored.pieces(bodyId).read(start, memory.length, memory);
     assert.ok(part.buffer === memory.buffer && part.equals(whole.subarray(start, start + memory.length)), `${start}`);
   }
 });

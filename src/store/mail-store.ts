@@ -135,7 +135,7 @@ export interface MailStore {
   readonly outbox: Outbox;
   readonly changes: FolderChanges;
   /** For whoever answers about whole folders. */
-  readonly stored: Pick<StoredMessages, 'flags' | 'copyBody' | 'bodyInto' | 'checkBody'>;
+  readonly stored: Pick<StoredMessages, 'flags' | 'copyBody' | 'pieces' | 'checkBody'>;
   /** Mailboxes on their way from and to another storage group. */
   readonly departing: DepartingMailboxes;
   readonly arriving: ArrivingMailboxes;

@@ -1,4 +1,5 @@
 /** What readers are given of messages: rows, structures, bytes. Most of it is remembered for the next one who asks. */
+import type { Pieces } from '../base/pieces.ts';
 import type { Steps } from '../base/turns.ts';
 import type { MessageStructure } from '../mail/mime.ts';
 import type { ByteRange } from '../mail/section.ts';
@@ -69,8 +70,19 @@ export class StoredMessages {
     this.contents(bodyId).copy(this.#packs, range, take);
   }
 
-  /** Fills `memory` from `start` on, as far as the message goes, and leaves no garbage. Problem('BodyDamaged') */
-  bodyInto(bodyId: number, start: number, memory: Buffer): Buffer {
+  /** A read into the reader's own memory leaves no garbage. Problem('BodyDamaged' | 'BodyNotFound') */
+  pieces(bodyId: number): Pieces {
+    return {
+      sizeBytes: this.contents(bodyId).sizeBytes,
+      read: async (offset, length, memory) =>
+        memory === undefined
+          ? this.body(bodyId, offset, offset + length)
+          : this.#fill(bodyId, offset, memory.subarray(0, length)),
+    };
+  }
+
+  /** From `start` on, as far as the message goes. */
+  #fill(bodyId: number, start: number, memory: Buffer): Buffer {
     const contents = this.contents(bodyId);
     const end = Math.min(start + memory.length, contents.sizeBytes);
     let filled = 0;

@@ -21,8 +21,7 @@ export async function printSection(session: SessionContext, message: FetchedMess
     return printShortSection(session.out.answer, message, item);
   await slice.through(store.stored.checkBody(bodyId));
   const { fields } = item;
-  const read = async (offset: number, length: number): Promise<Buffer> => store.body(bodyId, offset, offset + length);
-  let section = partOf({ read }, range.start, range.end);
+  let section = partOf(store.stored.pieces(bodyId), range.start, range.end);
   if (fields !== undefined) {
     const header = await wholeOf(partOf(section, 0, Math.min(section.sizeBytes, MAX_HEADER_BYTES)), slice.step);
     section = piecesOf(await slice.through(chooseFields(header, fields.names, fields.not)));

@@ -55,7 +55,7 @@ export class LargeMessageSearch {
       mailboxId,
       keys,
       internalDateMs: row.internalDateMs,
-      message: this.#piecesOf(row),
+      message: this.#inTurns(store.stored.pieces(row.bodyId)),
     });
     const read = new Map(keys.map((key, index) => [key, found[index]]));
     return matches(this.#key, message, (key) => read.get(key) ?? message.indexed(key));
@@ -77,12 +77,11 @@ export class LargeMessageSearch {
     return sizeBytes <= MAX_SMALL_BYTES && this.#keys.length <= MAX_FEW_KEYS;
   }
 
-  #piecesOf({ bodyId, sizeBytes }: MessageRow): Pieces {
-    const { store, slice } = this.#session;
-    const read: Pieces['read'] = async (offset, length, memory = Buffer.allocUnsafe(length)) => {
-      await slice.step();
-      return store.stored.bodyInto(bodyId, offset, memory.subarray(0, length));
+  #inTurns({ sizeBytes, read }: Pieces): Pieces {
+    const readInTurn: Pieces['read'] = async (offset, length, memory) => {
+      await this.#session.slice.step();
+      return await read(offset, length, memory);
     };
-    return { sizeBytes, read };
+    return { sizeBytes, read: readInTurn };
   }
 }
