@@ -4,7 +4,7 @@ import { setImmediate as turn } from 'node:timers/promises';
 import { deferred } from '../base/deferred.ts';
 import { HashTurns } from './hash-turns.ts';
 
-const limits = { maxConcurrentHashes: 1, maxWaitingHashes: 40, maxWaitingPerAddress: 30 };
+const limits = { maxConcurrentHashes: 1, maxFirstHashes: 1, maxWaitingHashes: 40, maxWaitingPerAddress: 30 };
 
 test('hash turns: one address guesses passwords: a login from another one is next but one', async () => {
   const turns = new HashTurns(limits);
@@ -43,7 +43,7 @@ test('hash turns: passwords of one address: the first alone, behind a right one 
     [true, 2],
     [false, 1],
   ] as const) {
-    const turns = new HashTurns({ ...limits, maxConcurrentHashes: 2, maxFirstHashes: 1 });
+    const turns = new HashTurns({ ...limits, maxConcurrentHashes: 2 });
     const atOnce: number[] = [];
     let running = 0;
     const check = async (): Promise<boolean> => {

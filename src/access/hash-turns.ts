@@ -8,8 +8,8 @@ import { networkOf } from './failure-delays.ts';
 
 export interface HashTurnLimits {
   readonly maxConcurrentHashes: number;
-  /** Of one address, until the first of them has ended. Absent: as many as of all. */
-  readonly maxFirstHashes?: number;
+  /** Of one address, until the first of them has ended. */
+  readonly maxFirstHashes: number;
   /** All together, and of one address. */
   readonly maxWaitingHashes: number;
   readonly maxWaitingPerAddress: number;
@@ -37,7 +37,7 @@ export class HashTurns {
   /** Undefined when too many wait. `check` resolves to false for a wrong password. */
   async run<T>(remoteAddress: string, check: () => Promise<T>): Promise<T | undefined> {
     const network = networkOf(remoteAddress);
-    const { maxConcurrentHashes, maxFirstHashes = maxConcurrentHashes } = this.#limits;
+    const { maxConcurrentHashes, maxFirstHashes } = this.#limits;
     const line = this.#lines.get(network) ?? { waiting: [], running: 0, maxRunning: maxFirstHashes };
     if (!this.#mayRun(line) && !this.#mayWait(line)) return undefined;
     this.#lines.set(network, line);

@@ -32,6 +32,7 @@ export const scramLimits = {
   askEveryMs: 10_000,
   /** Keys are made behind the logins' back, one after the other. Who finds no place gets them next time. */
   maxConcurrentHashes: 1,
+  maxFirstHashes: 1,
   maxWaitingHashes: 1_000,
   maxWaitingPerAddress: 1_000,
 };

@@ -8,7 +8,7 @@ import { type Clock, sleep } from '../../base/clock.ts';
 import { Problem } from '../../base/problem.ts';
 import type { Random } from '../../base/random.ts';
 
-const turns = { maxConcurrentHashes: 1, maxWaitingHashes: 8, maxWaitingPerAddress: 1 };
+const turns = { maxConcurrentHashes: 1, maxFirstHashes: 1, maxWaitingHashes: 8, maxWaitingPerAddress: 1 };
 
 export class OwnPasswords {
   readonly #clock: Clock;

@@ -19,6 +19,7 @@ import type { SecurityKeys } from './security-keys.ts';
 const hashLimits = {
   /** Mail programs log in beside it, in the same four threads of libuv. */
   maxConcurrentHashes: 1,
+  maxFirstHashes: 1,
   maxWaitingHashes: 32,
   maxWaitingPerAddress: 8,
 };
