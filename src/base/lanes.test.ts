@@ -91,12 +91,13 @@ test('lanes: a receiver who takes nothing: his sender waits, and the others go o
   assert.equal(isDrained, true);
 });
 
-test('lanes: a carrier that lends its frames: it gets each one back, also those of lanes that close in the middle', async () => {
+test('lanes: a carrier that lends its frames: it gets each one back whole, also those of lanes that close in the middle', async () => {
   const { near, accepted, carrier } = await ends();
   let out = 0;
   const lanes = [near.open(), near.open(), near.open()];
+  // A carrier can free only a whole frame, with the head that a lane has put before it.
   const giveBack = ({ length }: Uint8Array): void => {
-    if (length >= 30_000) out -= 1;
+    if (length > 30_000) out -= 1;
   };
   Object.assign(carrier, { giveBack });
   for (const lane of lanes) lane.onFrame((frame) => lane.giveBack?.(frame));
