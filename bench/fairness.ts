@@ -11,6 +11,7 @@ import { DemoCluster, pause } from './demo-cluster.ts';
 import { DISTURBANCES, deliver, logIn, type Place, placesOf } from './disturbances.ts';
 import type { PartOptions } from './part.ts';
 import { forgetPeak, type ProcessFacts, peakBytes, watchStolen } from './processes.ts';
+import { Sleeper } from './sleeper.ts';
 import { type Cell, milliseconds, printTable, whole } from './table.ts';
 
 export const NOOP_EVERY_MS = 20;
@@ -35,8 +36,10 @@ export async function benchFairness({ folder, only, isBusy, mode }: PartOptions)
     { length: isBusy ? availableParallelism() : 0 },
     () => new Worker('for (;;);', { eval: true }),
   );
+  let sleeper: Sleeper | undefined;
   try {
     await cluster.settled();
+    sleeper = new Sleeper();
     const before = await epochOf(cluster);
     const rows: Cell[][] = [];
     for (const name of Object.keys(DISTURBANCES).filter((each) => each.toLowerCase().includes(only.toLowerCase())))
@@ -47,8 +50,10 @@ export async function benchFairness({ folder, only, isBusy, mode }: PartOptions)
       rows,
     );
     await printTurns(cluster);
+    process.stdout.write(`a thread that only sleeps woke up to ${sleeper.latestMs} ms late\n`);
     process.stdout.write(`takeovers: ${(await epochOf(cluster)) - before}\n`);
   } finally {
+    await sleeper?.stop();
     await Promise.all(others.map((other) => other.terminate()));
     await cluster.stop();
   }
