@@ -10,6 +10,7 @@ import { MemoryStore } from '../directory/testing/memory-store.ts';
 import { makeWorld } from '../store/testing/store-world.ts';
 import { Authenticator, authenticationLimits } from './authentication.ts';
 import { FailureDelays, failureDelayLimits } from './failure-delays.ts';
+import { PasswordCheck } from './password-check.ts';
 import { hashPassword, verifyPassword } from './password-hash.ts';
 
 const random = new SeededRandom(3);
@@ -112,12 +113,11 @@ test('authentication: no copy is active: unavailable, and not a failure of the u
   assert.deepEqual(await login('anna@example.com', 'secret'), { outcome: 'unavailable' });
 });
 
-test('authentication: the second login of many: no hashing; a changed password counts at once', async () => {
+test('authentication: the second login of many: no hashing; a changed password counts at once', async (context) => {
   const { store, anna, login } = await world();
-  await login('anna@example.com', 'secret');
-  const before = performance.now();
+  const hashes = context.mock.method(PasswordCheck.prototype, 'isRight').mock;
   for (let number = 0; number < 20; number++) assert.equal((await login('anna@example.com', 'secret')).outcome, 'ok');
-  assert.ok(performance.now() - before < 500, 'twenty hashes would take more than a second');
+  assert.equal(hashes.callCount(), 1);
   await store.setCredential(anna.id, await hashPassword('changed', random));
   assert.equal((await login('anna@example.com', 'secret')).outcome, 'wrong');
   assert.equal((await login('anna@example.com', 'changed')).outcome, 'ok');
