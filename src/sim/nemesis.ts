@@ -128,6 +128,7 @@ export async function runNemesis(cluster: SimulatedCluster, plan: NemesisPlan, l
 export function healEverything(cluster: SimulatedCluster): void {
   cluster.story.tell('world', 'everything is mended');
   cluster.network.healAll();
+  cluster.power.attend(cluster.timing.graceMs);
   for (const host of cluster.hosts) host.isGivenUp = false;
   for (const machine of [...cluster.hosts, cluster.hub]) mend(machine);
   for (const door of cluster.doors?.all ?? []) {

@@ -3,7 +3,7 @@
  * All chance comes from one seed, all time from one queue, so the same seed tells the same story.
  */
 import { assert } from '../base/assert.ts';
-import { isProblem, Problem } from '../base/problem.ts';
+import { isProblem } from '../base/problem.ts';
 import { SeededRandom } from '../base/random.ts';
 import { setAddresses } from '../cluster/addresses/address-changes.ts';
 import { hostOf } from '../cluster/copy-name.ts';
@@ -33,6 +33,7 @@ import { Doors, SERVER_ADDRESS } from './doors/doors.ts';
 import { History } from './history.ts';
 import { MovingVotes } from './moving-votes.ts';
 import type { BugPorts } from './planted-bugs/planted-bug.ts';
+import { PowerSwitch } from './power-switch.ts';
 import { MachineClock } from './simulated-clock.ts';
 import { SimulatedDisk } from './simulated-disk.ts';
 import { SimulatedHost } from './simulated-host.ts';
@@ -47,8 +48,6 @@ import { TrueRegister } from './true-register.ts';
 
 export const STORAGE_GROUP = 'First Storage Group';
 export const SERVER = 'mbx01';
-/** From the command that switches a machine off until it is off. */
-const FENCE_MS = 500;
 const SHARE = 'share';
 const SPARE_SHARE = 'share2';
 /** The machine of clients and administrators. */
@@ -96,6 +95,7 @@ export class SimulatedCluster {
   readonly time: SimulatedTime;
   readonly network: SimulatedNetwork;
   readonly story: Story;
+  readonly power: PowerSwitch;
   readonly history = new History();
   readonly hosts: readonly SimulatedHost[];
   readonly hub: SimulatedHub;
@@ -137,6 +137,7 @@ export class SimulatedCluster {
     const names = options.networks ?? ['Public'];
     this.network = new SimulatedNetwork(this.time, this.#chance(), { names, nodes }, options.ports?.network);
     this.story = new Story(this.time);
+    this.power = new PowerSwitch(this.time, this.#shared?.fence);
     const acceptors = options.quorumDisk === true ? [] : nodes;
     this.votes = acceptors.length % 2 === 0 ? [...acceptors, SHARE] : acceptors;
     if (options.movesVotes === true) this.#movingVotes = new MovingVotes(IDENTITY, this.#firstPlaces(), this.#onChosen);
@@ -178,7 +179,7 @@ export class SimulatedCluster {
       votes: this.votes,
       copies: [...nodes, ...locals],
       sharedHome: this.#shared && this.#sharedHome(),
-      fence: (name: string) => this.#fence(name),
+      fence: (name: string) => this.power.switchOff(this.host(name)),
       storageGroup: STORAGE_GROUP,
       ports: options.ports ?? {},
       software: options.software ?? presentSoftware,
@@ -205,13 +206,6 @@ export class SimulatedCluster {
   #sharedHome(): CopyHome {
     const disk = new SimulatedDisk(this.time, this.#chance(), { syncMs: 2 });
     return new CopyHome(disk, (what) => this.break(new Violation('S24', what)));
-  }
-
-  /** As a command that switches the power of a machine off. */
-  async #fence(name: string): Promise<void> {
-    await this.sleep(FENCE_MS);
-    if (this.#shared?.fence === 'fails') throw new Problem('FenceFailed', 'the switch does not answer');
-    this.host(name).losePower();
   }
 
   readonly #onChosen = (before: RegisterDocument | undefined, after: RegisterDocument): void =>

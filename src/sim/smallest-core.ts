@@ -42,6 +42,7 @@ export async function liveInCore(
   const votes = cluster.votes.filter((vote) => vote !== core.outside);
   cluster.story.tell('world', `only ${votes.join(' and ')} are mended`);
   cluster.network.healAll();
+  cluster.power.attend(cluster.timing.graceMs);
   leaveBroken(cluster, core.outside, random);
   for (const machine of [...core.hosts, cluster.hub]) mend(machine);
   if (await cluster.until(() => isServed(cluster, core), limitMs)) return 'lived';

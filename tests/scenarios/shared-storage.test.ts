@@ -6,7 +6,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { SeededRandom } from '../../src/base/random.ts';
 import { FaultLog } from '../../src/sim/fault-log.ts';
-import { planNemesis, runNemesis } from '../../src/sim/nemesis.ts';
+import { healEverything, planNemesis, runNemesis } from '../../src/sim/nemesis.ts';
 import { type Stage, scenario, type Waiting } from '../../src/sim/scenario.ts';
 import { machineFaults } from '../../src/sim/seed-world.ts';
 import { STORAGE_GROUP } from '../../src/sim/simulated-cluster.ts';
@@ -253,5 +253,22 @@ test('shared storage: async, the owner dies after a move: another one takes over
       assert.equal(cluster.group?.lossy, undefined);
     },
     { mode: 'async', fileSizeBytes: 8_192, sharedStorage: { fence: 'works' } },
+  );
+});
+
+test('shared storage: a cut heals while the owner is being switched off: it is switched on again, and all is well', async () => {
+  await scenario(
+    async (stage) => {
+      const { active, cluster } = stage;
+      const others = cluster.hosts.filter((host) => host !== active);
+      stage.cut(active.name, ...others.map(({ name }) => name));
+      const isFencing = ({ service }: (typeof others)[number]): boolean =>
+        service?.status().seats.get(STORAGE_GROUP)?.waitReason === `${active.name} is cut off from the files`;
+      await stage.becomes('the fence command runs', () => others.some(isFencing), 6_000);
+      healEverything(cluster);
+      await stage.becomes('the owner is off', () => !active.isUp, 1_000);
+      await stage.well();
+    },
+    { nodes: nodeNames(3), sharedStorage: { fence: 'works' } },
   );
 });
