@@ -114,6 +114,24 @@ test('divergent tail: what a session added: comes back once, with flags and date
   assert.equal(await won.store.returnMessage(inboxOf(won), returned), false);
 });
 
+test('divergent tail: what had come back to a folder: goes to that folder again, under its id and with its flags', async () => {
+  const { lost, tail, queries } = await parting();
+  const mailbox = present(lost.store.mailboxByAddress('ada@example.test'), 'The mailbox is there');
+  const folder = await lost.store.createFolder(mailbox.id, 'Work');
+  const returnId = Buffer.alloc(16, 7);
+  const marks = { flags: FLAG_FLAGGED, keywords: ['work'] };
+  await lost.store.returnMessage(folder.id, { ...newMessage('draft', marks), returnId });
+  const found = tail();
+  const message = present(found.messages[0], 'One message');
+  const place = { address: 'ada@example.test', folderName: 'Work' };
+  assert.deepEqual(found.stateOf(message, queries()), { state: 'missing', recipients: [], place });
+  assert.deepEqual([message.deliveryId, message.marks], [returnId, marks]);
+  assert.deepEqual(
+    found.changes.map(({ type }) => type),
+    ['FoldersCreated'],
+  );
+});
+
 test('divergent tail: a message that the tail itself removes, also from where it was moved to: does not come back', async () => {
   const { lost, tail, queries } = await parting();
   const { store } = lost;

@@ -13,6 +13,7 @@ import type { MessageDelivered } from './delivery-facts.ts';
 import { mailboxesServed, remembersSince } from './delivery-memory.ts';
 import type { AppendedMessage, Fact, FactOf, MergedMessage, UidPairs } from './facts.ts';
 import { RETURN_WITHIN_MS } from './limits.ts';
+import { returnedTo } from './plan-return.ts';
 import type { Queries } from './queries.ts';
 import { isAboutToldMessages } from './told-messages.ts';
 
@@ -33,8 +34,10 @@ export interface TailMessage {
   readonly sender: string;
   /** Of a delivery. */
   readonly recipients: readonly string[];
-  /** Where it was put, of what was added; undefined for a delivery. */
+  /** Where it was put, of what was added or had come back; undefined for a delivery. */
   readonly folderId: number | undefined;
+  /** Of what had come back from a quarantine before: the record behind its own has them. */
+  marks?: Pick<AppendedMessage, 'flags' | 'keywords'>;
   /** The tail removes it again, everywhere. */
   isRemoved: boolean;
 }
@@ -89,6 +92,7 @@ export class DivergentTail {
   readonly #places = new Map<number, Map<number, TailMessage>>();
   /** In how many places each of them is. */
   readonly #placeCounts = new Map<TailMessage, number>();
+  #lastReturned: { readonly lsn: number; readonly folderId: number; readonly uid: number } | undefined;
 
   constructor(window: TailWindow) {
     this.#window = window;
@@ -105,9 +109,21 @@ export class DivergentTail {
       for (const [index, message] of fact.messages.entries()) this.#added(record, fact.folderId, index, message);
       return;
     }
+    if (fact.type === 'FlagsChanged' && this.#marksReturned(lsn, fact)) return;
     this.#noteNames(fact);
     this.#followMessages(fact);
     this.#noteChange(() => ({ lsn, type: fact.type, ...subjectOf(fact), what: describe(fact) }));
+  }
+
+  /** Whether the record only gives a message that has come back the flags that it had (plan-return.ts). */
+  #marksReturned(lsn: number, { folderId, groups }: FactOf<'FlagsChanged'>): boolean {
+    const returned = this.#lastReturned;
+    const [group] = groups;
+    if (returned?.lsn !== lsn - 1 || returned.folderId !== folderId || group === undefined) return false;
+    if (uidsText(groups.flatMap(({ ranges }) => ranges)) !== `${returned.uid}`) return false;
+    const message = this.#places.get(folderId)?.get(returned.uid);
+    if (message !== undefined) message.marks = { flags: group.flags, keywords: group.keywords };
+    return true;
   }
 
   #noteChange(change: () => TailChange): void {
@@ -127,6 +143,8 @@ export class DivergentTail {
   }
 
   #delivered(lsn: number, fact: MessageDelivered): void {
+    const returned = returnedTo(fact);
+    this.#lastReturned = returned && { lsn, ...returned };
     if (!this.#isKept()) return;
     const { deliveryId, acceptedMs, sender, targets, bytes } = fact;
     const message: TailMessage = {
@@ -139,7 +157,7 @@ export class DivergentTail {
       acceptedMs,
       sender,
       recipients: targets.map(({ recipient }) => recipient),
-      folderId: undefined,
+      folderId: returned?.folderId,
       isRemoved: false,
     };
     this.messages.push(message);

@@ -5,6 +5,7 @@
  * whoever deletes it in between has deleted it.
  */
 import { present as mustBe } from '../base/assert.ts';
+import type { DeliveryTarget, MessageDelivered } from './delivery-facts.ts';
 import type { Fact } from './facts.ts';
 import type { Folder, ReturnedMessage } from './mail-store.ts';
 import type { Present } from './plan-folders.ts';
@@ -33,6 +34,21 @@ export function planReturn(present: Present, folder: Folder, message: ReturnedMe
   if (flags === 0 && keywords.length === 0) return [delivered];
   const groups = [{ ranges: [{ first: uid, last: uid }], flags, keywords }];
   return [delivered, { type: 'FlagsChanged', folderId: folder.id, groups }];
+}
+
+/**
+ * Where a record of `planReturn` has put its message; undefined for a delivery. That has heads, or, from before there
+ * were any, a trace and the time of its acceptance as its date.
+ */
+export function returnedTo({
+  targets,
+  trace,
+  acceptedMs,
+  internalDateMs,
+}: MessageDelivered): DeliveryTarget | undefined {
+  const [target] = targets;
+  const isDelivery = target?.head !== undefined || (trace !== '' && internalDateMs === acceptedMs);
+  return isDelivery || targets.length > 1 ? undefined : target;
 }
 
 /** From now on. The clock of this copy must not say when: one that is ahead would have all other ids forgotten. */

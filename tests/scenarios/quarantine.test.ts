@@ -4,6 +4,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { present } from '../../src/base/assert.ts';
 import { deferred } from '../../src/base/deferred.ts';
+import { Problem } from '../../src/base/problem.ts';
 import type { ReturnMail } from '../../src/replication/passive/quarantine.ts';
 import { type Stage, scenario } from '../../src/sim/scenario.ts';
 import { STORAGE_GROUP } from '../../src/sim/simulated-cluster.ts';
@@ -232,5 +233,80 @@ test('S20: a tail that an ordered seed has put aside: its mail stays there until
       assert.equal((await stage.look()).messages.length, delivered);
     },
     { ...ASYNC, fileSizeBytes: 12_288 },
+  );
+});
+
+/** As an active copy whose disk is nearly full: it refuses as a whole, and not recipient by recipient. */
+function refusingWhile(isRefusing: () => boolean): (returnMail: ReturnMail) => ReturnMail {
+  const refuse = (): Promise<never> => Promise.reject(new Problem('DiskFull', 'the disk is nearly full'));
+  return (returnMail) => async (host) => {
+    const mail = await returnMail(host);
+    return {
+      close: () => mail.close(),
+      deliver: (delivery) => (isRefusing() ? refuse() : mail.deliver(delivery)),
+      put: (place, message) => (isRefusing() ? refuse() : mail.put(place, message)),
+    };
+  };
+}
+
+function saysBack({ cluster }: Stage): boolean {
+  return cluster.story.lines.some((line) => line.includes('the mail in quarantine is back'));
+}
+
+test('S20: the active copy takes nothing for a while: all that waits is counted, and is not said to be back before it is', async () => {
+  let isRefusing = true;
+  await scenario(
+    async (stage) => {
+      const { lost } = await partWith(stage, () => Promise.all([stage.deliver(2), stage.cluster.client.append()]));
+      lost.start();
+      await stage.well();
+      await stage.becomes('three messages wait', () => waiting(lost) === 3, 15_000);
+      for (const { what } of await lost.copy.quarantine.changes()) assert.match(what, /not taken: .* nearly full/);
+      assert(!saysBack(stage));
+      isRefusing = false;
+      await isBack(stage, lost, 3, 20_000);
+      assert(saysBack(stage));
+    },
+    { ...ASYNC, ports: { wrapReturn: refusingWhile(() => isRefusing) } },
+  );
+});
+
+test('S20: the active copy cannot be called: what waits is counted all the same', async () => {
+  let isAway = true;
+  const wrapReturn: (returnMail: ReturnMail) => ReturnMail = (returnMail) => (host) =>
+    isAway ? Promise.reject(new Problem('Unreachable', 'no answer in time')) : returnMail(host);
+  await scenario(
+    async (stage) => {
+      const { lost } = await partWith(stage, () => stage.deliver(2));
+      lost.start();
+      await stage.well();
+      await stage.becomes('two messages wait', () => waiting(lost) === 2, 15_000);
+      isAway = false;
+    },
+    { ...ASYNC, ports: { wrapReturn } },
+  );
+});
+
+test('S20: what a session added has come back, and a second takeover loses it again: it comes back as it was', async () => {
+  let isRefusing = true;
+  await scenario(
+    async (stage) => {
+      const { lost, won } = await partWith(stage, () => stage.cluster.client.append());
+      lost.start();
+      await stage.well();
+      await stage.becomes('it waits', () => waiting(lost) === 1, 15_000);
+      won.losePower();
+      await stage.servesOn(lost, 8_000);
+      isRefusing = false;
+      await isBack(stage, lost, 1, 20_000);
+      const added = (await stage.look()).messages.at(-1);
+      lost.losePower();
+      won.start();
+      await stage.servesOn(won, 8_000);
+      lost.start();
+      await isBack(stage, lost, 2, 20_000);
+      assert.equal((await stage.look()).messages.at(-1)?.sha256, added?.sha256);
+    },
+    { ...ASYNC, ports: { wrapReturn: refusingWhile(() => isRefusing) } },
   );
 });

@@ -6,6 +6,7 @@
 import { z } from 'zod';
 import type { LossyTakeOver } from '../../cluster/register/register-document.ts';
 import { formatLsn } from '../../log/lsn.ts';
+import type { QuarantineFacts } from '../../replication/passive/quarantine.ts';
 import { type ClusterFacts, gatherFacts, reportOf } from '../cluster-facts.ts';
 import { declareCommand, type Row } from '../command.ts';
 import { describeMissing, lossCauses } from '../loss.ts';
@@ -38,6 +39,11 @@ export const getLossReport = declareCommand({
       description: 'Messages in the quarantines of the copies that answer, of this takeover and earlier ones.',
     },
     {
+      name: 'UnreturnedMessages',
+      type: 'number',
+      description: 'Those of them that are not back: they wait, were put aside, are too old, or their folder is gone.',
+    },
+    {
       name: 'QuarantinedChanges',
       type: 'number',
       description: 'Other changes there. Get-QuarantinedChange lists both.',
@@ -68,8 +74,13 @@ function rowOf(facts: ClusterFacts, { identity, name, record }: StorageGroup): R
     LastPromisedLog: lossy?.hint.generation ?? null,
     LastPromisedRecord: lossy === undefined ? null : formatLsn(lossy.hint.lsn),
     QuarantinedMessages: quarantines.reduce((sum, found) => sum + (found?.messages ?? 0), 0),
+    UnreturnedMessages: quarantines.reduce((sum, found) => sum + (found === undefined ? 0 : unreturned(found)), 0),
     QuarantinedChanges: quarantines.reduce((sum, found) => sum + (found?.changes ?? 0), 0),
   };
+}
+
+function unreturned({ waiting, aside, tooOld, placeless = 0 }: QuarantineFacts): number {
+  return waiting + aside + tooOld + placeless;
 }
 
 function sentence(lossy: LossyTakeOver): string {

@@ -124,6 +124,13 @@ test('Get-LossReport: counts what is in the quarantines of the copies', async ()
   assert.deepEqual([row?.['QuarantinedMessages'], row?.['QuarantinedChanges']], [5, 1]);
 });
 
+test('Get-LossReport: mail that is not back: is counted, whatever keeps it', async () => {
+  const quarantine = { messages: 20, tooOld: 1, placeless: 2, changes: 0, waiting: 4, aside: 8 };
+  const order = { command: 'Get-LossReport', parameters: {} };
+  const [row] = (await execute(new UpkeptCluster({ quarantine }), order, 'Server Administrator')).rows;
+  assert.equal(row?.['UnreturnedMessages'], 15);
+});
+
 test('Test-ReplicationHealth: mail in quarantine that nobody takes: fails the check of that copy', async () => {
   const order = { command: 'Test-ReplicationHealth', parameters: {} };
   const { rows } = await execute(new UpkeptCluster(waiting), order, 'Server Administrator');

@@ -23,6 +23,8 @@ export interface TailCounts {
   readonly messages: number;
   /** Of them, those that did not come back: their id may have been forgotten. */
   readonly tooOld: number;
+  /** And those whose folder is gone. Earlier versions do not count them. */
+  readonly placeless?: number;
   /** Records that added no message. */
   readonly changes: number;
 }
@@ -78,9 +80,9 @@ export async function listTails(disk: Disk): Promise<readonly Tail[]> {
 
 /** A note that is damaged counts for none: then the tail is looked at again, which changes nothing. */
 function countsOf(note: Readonly<Record<string, unknown>> | undefined): TailCounts | undefined {
-  const { messages, tooOld, changes } = note ?? {};
+  const { messages, tooOld, placeless, changes } = note ?? {};
   if (typeof messages !== 'number' || typeof tooOld !== 'number' || typeof changes !== 'number') return undefined;
-  return { messages, tooOld, changes };
+  return { messages, tooOld, changes, ...(typeof placeless === 'number' && { placeless }) };
 }
 
 async function readNote(disk: Disk, path: string): Promise<Readonly<Record<string, unknown>> | undefined> {

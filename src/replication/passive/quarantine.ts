@@ -62,7 +62,7 @@ export interface QuarantineFacts extends TailCounts {
   readonly aside: number;
 }
 
-const NOTHING: QuarantineFacts = { messages: 0, tooOld: 0, changes: 0, waiting: 0, aside: 0 };
+const NOTHING: Required<QuarantineFacts> = { messages: 0, tooOld: 0, placeless: 0, changes: 0, waiting: 0, aside: 0 };
 
 /** A record of a tail, for people. */
 export interface QuarantinedChange {
@@ -85,6 +85,7 @@ interface Progress {
   readonly refusals: Map<string, string>;
   broughtBack: number;
   tooOld: number;
+  placeless: number;
 }
 
 interface Part {
@@ -104,8 +105,8 @@ export class Quarantine {
   #queries: { readonly database: Store['database']; readonly queries: Queries } | undefined;
   #running: Promise<void> | undefined;
   #isStopped = false;
-  #facts = NOTHING;
-  /** Why the last pass ended early; it is told once. */
+  #facts: QuarantineFacts = NOTHING;
+  /** Why a pass did not get through; it is told once. */
   #failure = '';
   /** Of tails that do not return, by folder: they are read once. */
   readonly #asideCounts = new Map<string, Partial<QuarantineFacts>>();
@@ -147,7 +148,7 @@ export class Quarantine {
   }
 
   async #run(host: string): Promise<void> {
-    const { clock, logger, storage, replayLagMs } = this.#options;
+    const { clock, storage, replayLagMs } = this.#options;
     this.#readMs = 0;
     try {
       let facts = NOTHING;
@@ -157,17 +158,25 @@ export class Quarantine {
         facts = sumOf(facts, counts);
       }
       this.#facts = facts;
-      this.#failure = '';
-      if (facts.waiting === 0) return;
+      if (facts.waiting === 0) {
+        this.#failure = '';
+        return;
+      }
     } catch (error) {
-      if (!isProblem(error)) throw error;
-      const { code, message: reason } = error;
-      if (reason !== this.#failure) logger.warn({ code, reason }, 'mail in quarantine could not be brought back');
-      this.#failure = reason;
+      this.#noteFailure(error);
     }
     this.#mayHaveWork = true;
     const { returnRetryMs, returnRestFactor } = replicationLimits;
     this.#nextMs = clock.monotonicMs() + Math.max(returnRetryMs, this.#readMs * returnRestFactor, replayLagMs());
+  }
+
+  /** Throws what is no Problem. */
+  #noteFailure(error: unknown): void {
+    if (!isProblem(error)) throw error;
+    const { code, message: reason } = error;
+    if (reason !== this.#failure)
+      this.#options.logger.warn({ code, reason }, 'mail in quarantine could not be brought back');
+    this.#failure = reason;
   }
 
   async #countAside(tail: Tail): Promise<Partial<QuarantineFacts>> {
@@ -189,19 +198,25 @@ export class Quarantine {
       const found = await this.#survey(tail, first, replicationLimits.returnWindowMessages);
       const part = { tail, found, progress };
       waiting += await this.#bringBack(part, host);
-      const counts = { messages: found.messageCount, tooOld: progress.tooOld, changes: found.changeCount };
+      const { tooOld, placeless, broughtBack } = progress;
+      const counts = { messages: found.messageCount, tooOld, placeless, changes: found.changeCount };
       if (this.#isStopped) return { ...counts, waiting };
       if (first + found.messages.length < found.messageCount) continue;
       if (waiting > 0) return { ...counts, waiting };
       await noteSettled(storage.disk, tail, counts);
       this.#progress.delete(folder);
-      logger.warn({ folder, ...counts, broughtBack: progress.broughtBack }, 'the mail in quarantine is back');
+      const outcome =
+        tooOld + placeless === 0
+          ? 'the mail in quarantine is back'
+          : 'some mail stays in quarantine: Get-QuarantinedChange lists it';
+      logger.warn({ folder, ...counts, broughtBack }, outcome);
       return counts;
     }
   }
 
   #progressOf(folder: string): Progress {
-    const progress = this.#progress.get(folder) ?? { seen: new Set(), refusals: new Map(), broughtBack: 0, tooOld: 0 };
+    const counts = { broughtBack: 0, tooOld: 0, placeless: 0 };
+    const progress = this.#progress.get(folder) ?? { seen: new Set(), refusals: new Map(), ...counts };
     this.#progress.set(folder, progress);
     return progress;
   }
@@ -239,6 +254,7 @@ export class Quarantine {
       }
       progress.seen.add(keyOf(message));
       if (state.state === 'too-old') progress.tooOld += 1;
+      if (state.state === 'placeless') progress.placeless += 1;
     }
     return missing;
   }
@@ -260,7 +276,12 @@ export class Quarantine {
     const { found, progress } = part;
     const missing = await this.#missing(part, found.messages);
     if (missing.length === 0) return 0;
-    await this.#send(part, missing, host);
+    try {
+      await this.#send(part, missing, host);
+    } catch (error) {
+      this.#noteFailure(error);
+      return missing.length;
+    }
     const untilMs = clock.monotonicMs() + replicationLimits.returnSeenMs;
     const isTaken = (message: TailMessage): boolean => !progress.refusals.has(keyOf(message));
     for (;;) {
@@ -384,15 +405,15 @@ function partsOf(fact: Fact | undefined): readonly TailPart[] {
 
 /** Undefined when it was taken; otherwise why not. Problem when nobody knows. */
 async function sendOne(mail: MailReturn, message: Missing, part: TailPart): Promise<string | undefined> {
-  if ('targets' in part) {
-    const results = await mail.deliver({ ...part, recipients: message.recipients });
-    const refused = results.find(({ outcome }) => outcome === 'refused');
-    return refused?.outcome === 'refused' ? refused.message : undefined;
-  }
-  const place = present(message.place, 'What was added is asked for where its place is known');
-  const source = 'sender' in part ? { sender: part.sender, trace: part.trace } : { sender: null, trace: null };
+  const { place, recipients, marks, deliveryId: returnId } = message;
   try {
-    await mail.put(place, { ...part, returnId: message.deliveryId, source });
+    if ('targets' in part && place === undefined) {
+      const results = await mail.deliver({ ...part, recipients });
+      return results.find((result) => result.outcome === 'refused')?.message;
+    }
+    const source = 'sender' in part ? { sender: part.sender, trace: part.trace } : { sender: null, trace: null };
+    const returned = { flags: 0, keywords: [], ...part, ...marks, returnId, source };
+    await mail.put(present(place, 'What was added is asked for where its place is known'), returned);
     return undefined;
   } catch (error) {
     if (!isProblem(error) || isUnknown(error)) throw error;
@@ -405,11 +426,12 @@ function isUnknown(error: Problem): boolean {
   return ['NotActive', 'OutcomeUnknown', 'TimedOut', 'ChannelClosed', 'Unreachable'].includes(error.code);
 }
 
-function sumOf(sum: QuarantineFacts, counts: Partial<QuarantineFacts>): QuarantineFacts {
-  const { messages, tooOld, changes, waiting, aside } = { ...NOTHING, ...counts };
+function sumOf(sum: Required<QuarantineFacts>, counts: Partial<QuarantineFacts>): Required<QuarantineFacts> {
+  const { messages, tooOld, placeless, changes, waiting, aside } = { ...NOTHING, ...counts };
   return {
     messages: sum.messages + messages,
     tooOld: sum.tooOld + tooOld,
+    placeless: sum.placeless + placeless,
     changes: sum.changes + changes,
     waiting: sum.waiting + waiting,
     aside: sum.aside + aside,
