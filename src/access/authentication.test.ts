@@ -113,6 +113,28 @@ test('authentication: no copy is active: unavailable, and not a failure of the u
   assert.deepEqual(await login('anna@example.com', 'secret'), { outcome: 'unavailable' });
 });
 
+test('authentication: the door has not heard of a storage group: its people get in all the same', async () => {
+  const { clock, copies } = await world();
+  const second = new Copies(clock, undefined, 'Second');
+  const store = new MemoryStore([]);
+  store.add('eva@example.com', PHC);
+  second.activate('node1', store);
+  const finders = [copies.finder()];
+  const catchUp = async (): Promise<boolean> => finders.push(second.finder()) > 0;
+  const authenticator = new Authenticator({ finders, catchUp, clock, random, logger: silentLogger });
+  const result = await authenticator.verify({ user: 'eva@example.com', password: 'secret', remoteAddress: '' });
+  assert.equal(result.outcome === 'ok' && result.storageGroup, 'Second');
+});
+
+test('authentication: nobody serves another storage group: no time passes for that', async () => {
+  const { clock, copies } = await world();
+  const finders = [new Copies(clock, undefined, 'Second').finder(), copies.finder()];
+  await settle();
+  const authenticator = new Authenticator({ finders, clock, random, logger: silentLogger });
+  const result = await authenticator.verify({ user: 'anna@example.com', password: 'secret', remoteAddress: '' });
+  assert.equal(result.outcome, 'ok');
+});
+
 test('authentication: the second login of many: no hashing; a changed password counts at once', async (context) => {
   const { store, anna, login } = await world();
   const hashes = context.mock.method(PasswordCheck.prototype, 'isRight').mock;

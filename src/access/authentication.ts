@@ -14,6 +14,7 @@ import { isProblem } from '../base/problem.ts';
 import type { Random } from '../base/random.ts';
 import type { CopyFinder } from '../directory/copy-finder.ts';
 import { copyMethods, credentialAnswerSchema, decodeBody, encodeBody } from '../directory/copy-protocol.ts';
+import { askAllGroups, type KnownGroups } from '../directory/known-groups.ts';
 import { splitCredential } from '../directory/login-keys.ts';
 import { mailboxOfPerson } from '../directory/mailbox-of-person.ts';
 import type { PeopleDirectory } from '../directory/people-directory.ts';
@@ -68,9 +69,7 @@ export const authenticationLimits = {
 /** An address is shorter. */
 const MAX_USER_CHARACTERS = 512;
 
-export interface AuthenticatorOptions {
-  /** One for each storage group. */
-  readonly finders: readonly CopyFinder[];
+export interface AuthenticatorOptions extends KnownGroups {
   /** Of users who type their name without one. */
   readonly mainDomain?: string | undefined;
   /** Absent: everybody has his password here. */
@@ -120,15 +119,34 @@ export class Authenticator {
       isWanted: wantsScram,
       find: (user) => this.#findKeys(user),
       canonical: (user) => canonicalAddress(this.#addressOf(user)),
-      refuse: (remoteAddress) => this.#wrong(remoteAddress),
+      refuse: (remoteAddress) => this.#refuseExchange(remoteAddress),
       secret: loginKey,
     });
     this.#known = new KnownLogins({ key: loginKey, clock, finders });
   }
 
+  /** `finders` has one more. */
+  onStorageGroup(finder: CopyFinder): void {
+    this.#known.listenTo(finder);
+  }
+
   /** Checks one login. `unavailable`: nobody can say at the moment; it does not count as a failure. */
   async verify(request: LoginRequest): Promise<LoginResult> {
     if (Buffer.byteLength(request.password) > MAX_PASSWORD_BYTES) return this.#wrong(request.remoteAddress);
+    // After a wrong password too: neither time nor answer tells it from an unknown user.
+    const result = await askAllGroups(this.#options, () => this.#verify(request), isWrong);
+    return result === 'undecided' || isWrong(result) ? this.#wrong(request.remoteAddress) : result;
+  }
+
+  /** An exchange cannot be made once more for a storage group that was missing: its client is told to come back. */
+  async #refuseExchange(remoteAddress: string): Promise<LoginResult> {
+    const { finders, catchUp } = this.#options;
+    const asked = [...finders];
+    await catchUp?.();
+    return finders.every((finder) => asked.includes(finder)) ? this.#wrong(remoteAddress) : { outcome: 'unavailable' };
+  }
+
+  async #verify(request: LoginRequest): Promise<LoginResult> {
     const address = this.#addressOf(request.user);
     const mailbox = await this.#find(address);
     if (mailbox === 'unavailable') return { outcome: 'unavailable' };
@@ -138,14 +156,14 @@ export class Authenticator {
     const found = hasPassword(mailbox) ? mailbox : undefined;
     const isRight = await this.#check(request, found);
     if (isRight === undefined) return { outcome: 'unavailable' };
-    if (!isRight || found === undefined) return this.#wrong(request.remoteAddress);
+    if (!isRight || found === undefined) return { outcome: 'wrong' };
     this.scram.noteLogin(found, request.password);
     return accepted(found);
   }
 
   /** Whose password the directory of people has found right. */
   async #findPerson(request: LoginRequest, address: string): Promise<LoginMailbox | undefined | 'unavailable'> {
-    const { people, finders } = this.#options;
+    const { people, finders, catchUp } = this.#options;
     if (people === undefined || request.password === '') return undefined;
     const user = request.user.trim();
     try {
@@ -156,7 +174,7 @@ export class Authenticator {
       const { result: person } = checked;
       if (person === undefined || person === 'wrong') return undefined;
       const { directory, acceptedDomains } = people;
-      const parts = { purpose: 'login', people: directory, acceptedDomains, finders } as const;
+      const parts = { purpose: 'login', people: directory, acceptedDomains, finders, catchUp } as const;
       const place = await mailboxOfPerson(parts, person, address);
       if (place === 'unknown') return undefined;
       const mailbox = place === 'undecided' ? 'unavailable' : await this.#ask(place.finder, place.address);
@@ -192,7 +210,14 @@ export class Authenticator {
 
   /** The first storage group that knows the user; `unavailable` when one that might could not be asked. */
   async #find(user: string): Promise<LoginMailbox | undefined | 'unavailable'> {
-    const answers = await Promise.all(this.#options.finders.map((finder) => this.#ask(finder, user)));
+    const { finders } = this.#options;
+    const served = finders.filter((finder) => finder.active() !== undefined);
+    const unserved = finders.filter((finder) => !served.includes(finder));
+    const askEach = (some: readonly CopyFinder[]) => Promise.all(some.map((finder) => this.#ask(finder, user)));
+    const answers = await askEach(served);
+    // A storage group that nobody serves keeps only its own people waiting.
+    if (!answers.some((answer) => answer !== 'unavailable' && hasPassword(answer)))
+      answers.push(...(await askEach(unserved)));
     const all = answers.filter((answer) => typeof answer === 'object');
     const known = all.find(hasPassword) ?? all[0];
     return known ?? (answers.includes('unavailable') ? 'unavailable' : undefined);
@@ -235,6 +260,10 @@ export class Authenticator {
     }
     return await check;
   }
+}
+
+function isWrong({ outcome }: LoginResult): boolean {
+  return outcome === 'wrong';
 }
 
 function hasPassword(mailbox: LoginMailbox | undefined): mailbox is Credential {

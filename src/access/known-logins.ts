@@ -38,11 +38,15 @@ export class KnownLogins {
     this.#key = options.key;
     this.#clock = options.clock;
     this.#finders = options.finders;
-    for (const finder of options.finders)
-      finder.onLoginSeen((body) => {
-        const { mailboxId, proof } = decodeBody(loginSeenSchema, body);
-        this.#keep(nameOf({ mailboxId, storageGroup: finder.storageGroup }), Buffer.from(proof, 'hex'));
-      });
+    for (const finder of options.finders) this.listenTo(finder);
+  }
+
+  /** For what other doors have seen. */
+  listenTo(finder: CopyFinder): void {
+    finder.onLoginSeen((body) => {
+      const { mailboxId, proof } = decodeBody(loginSeenSchema, body);
+      this.#keep(nameOf({ mailboxId, storageGroup: finder.storageGroup }), Buffer.from(proof, 'hex'));
+    });
   }
 
   /** Bound to the stored hash. */

@@ -119,10 +119,8 @@ export async function letLearn(context: AdminContext, host: string): Promise<Lea
  * It is decided, so no host makes it fail. Returns whether all know it.
  */
 export async function spreadDescription(context: AdminContext): Promise<boolean> {
-  const isOwn = ({ host }: HostReport): number => (host === context.hostName ? 1 : 0);
   const lines: string[] = [];
-  // This host last: its doors, by which the command may have come, start again for a storage group.
-  for (const report of (await context.hostReports()).toSorted((left, right) => isOwn(left) - isOwn(right))) {
+  for (const report of await context.hostReports()) {
     const said = report.reachable ? await warningsOf(context, report.host) : [silenceOf(report)];
     for (const line of said) context.reportProgress(line);
     lines.push(...said);

@@ -16,10 +16,11 @@ export interface FoundMailbox {
  * answered. `waitMs`: for a copy to become active; with 0 only those are asked that are.
  */
 export async function askForMailbox(
-  finders: readonly CopyFinder[],
+  changing: readonly CopyFinder[],
   names: readonly string[],
   waitMs: number,
 ): Promise<FoundMailbox | 'unknown' | 'undecided'> {
+  const finders = [...changing];
   // A copy of the first release looks for nothing but what it is asked for: it is asked for every form of a name.
   const addresses = names.flatMap(addressKeys).slice(0, directoryLimits.maxAddressesPerQuestion);
   const answers = await Promise.all(finders.map((finder) => askOne(finder, addresses, waitMs)));

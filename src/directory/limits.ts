@@ -22,6 +22,10 @@ export const directoryLimits = {
   maxOpenLookups: 64,
   /** How long a recipient that is not in the remembered list waits for an active copy. */
   lookupWaitMs: 1_000,
+  /** Whether there are storage groups that a door does not know: its host has so long to say it, */
+  catchUpTimeoutMs: 3_000,
+  /** and is left alone for so long afterwards. */
+  catchUpPauseMs: 50,
   /** A sender waits no longer than this for the word whether a mailbox has room; */
   roomTimeoutMs: 250,
   /** and a copy that did not say it in time is not asked again for so long. */

@@ -9,13 +9,13 @@ import { canonicalAddress, canonicalDomain, parseAddress } from '../mail/address
 import { askForMailbox, type FoundMailbox } from './address-question.ts';
 import type { CopyFinder } from './copy-finder.ts';
 import { copyMethods, encodeBody } from './copy-protocol.ts';
+import { askAllGroups, type KnownGroups } from './known-groups.ts';
 import { directoryLimits } from './limits.ts';
 import type { PeopleDirectory, Person } from './people-directory.ts';
 
-export interface MailboxOfPersonParts {
+export interface MailboxOfPersonParts extends KnownGroups {
   readonly purpose: 'mail' | 'login';
   readonly people: PeopleDirectory;
-  readonly finders: readonly CopyFinder[];
   readonly acceptedDomains: readonly string[];
   /** What is known without asking a copy, if anything is. */
   readonly recall?: (address: string) => FoundMailbox | undefined;
@@ -33,8 +33,8 @@ export async function mailboxOfPerson(
   const addresses = addressesHere(parts, person);
   const [primary] = addresses;
   if (primary === undefined) return 'unknown';
-  const found =
-    recalled(parts, addresses) ?? (await askForMailbox(parts.finders, addresses, directoryLimits.lookupWaitMs));
+  const ask = () => askForMailbox(parts.finders, addresses, directoryLimits.lookupWaitMs);
+  const found = recalled(parts, addresses) ?? (await askAllGroups(parts, ask, (answer) => answer === 'unknown'));
   if (typeof found === 'object') {
     await mustBeHis(parts, person, found.address, wanted);
     return found;

@@ -23,6 +23,7 @@ import {
 import { askForMailbox, type FoundMailbox } from './address-question.ts';
 import { decodeDirectory, encodeDirectory } from './cached-directory.ts';
 import type { CopyFinder } from './copy-finder.ts';
+import { askAllGroups, type KnownGroups } from './known-groups.ts';
 import { directoryLimits } from './limits.ts';
 import { MailboxList } from './mailbox-list.ts';
 import { mailboxOfPerson } from './mailbox-of-person.ts';
@@ -52,7 +53,7 @@ export type RecipientAnswer =
 
 const OUTCOMES = { MailboxUnknown: 'unknown', MailboxFull: 'full', MailboxTooSmall: 'too-small' } as const;
 
-export interface RecipientDirectoryOptions {
+export interface RecipientDirectoryOptions extends Pick<KnownGroups, 'catchUp'> {
   /** The first is the main one. Looked at each time: it changes in place (host/adopt-hosts.ts). */
   readonly acceptedDomains: readonly string[];
   /** Between a name and its tag; '' where there are no tags. */
@@ -61,7 +62,7 @@ export interface RecipientDirectoryOptions {
   readonly postmaster?: (() => string | undefined) | undefined;
   /** Asked for whom no mailbox takes mail. */
   readonly people?: PeopleDirectory | undefined;
-  /** One for each storage group. */
+  /** One for each storage group that there is to begin with. */
   readonly finders: readonly CopyFinder[];
   readonly cache: DirectoryCache;
   readonly clock: Clock;
@@ -70,9 +71,11 @@ export interface RecipientDirectoryOptions {
 
 export class RecipientDirectory {
   readonly #options: RecipientDirectoryOptions;
-  readonly #lists: readonly MailboxList[];
+  /** Changes in place, for those who are in the middle of asking. */
+  readonly #finders: CopyFinder[];
+  #lists: readonly MailboxList[];
   readonly #room: RoomQuestion;
-  readonly #undo: (() => void)[] = [];
+  readonly #undo = new Map<CopyFinder, () => void>();
   #openLookups = 0;
   #makingPostmaster: Promise<boolean> | undefined;
   #cancelRefresh: Cancel | undefined;
@@ -82,6 +85,7 @@ export class RecipientDirectory {
 
   constructor(options: RecipientDirectoryOptions) {
     this.#options = options;
+    this.#finders = [...options.finders];
     this.#lists = options.finders.map((finder) => new MailboxList(finder));
     this.#room = new RoomQuestion(options.clock);
   }
@@ -89,18 +93,32 @@ export class RecipientDirectory {
   /** Reads the remembered list; from then on the list follows the active copies. */
   async start(): Promise<void> {
     await this.#load();
-    for (const list of this.#lists) {
-      this.#undo.push(list.finder.onChange((active) => active !== undefined && this.#refresh(list)));
-      this.#refresh(list);
-    }
+    for (const list of this.#lists) this.#follow(list);
     this.#refreshLater();
+  }
+
+  /** After `start`. */
+  addStorageGroup(finder: CopyFinder): void {
+    const list = new MailboxList(finder);
+    this.#finders.push(finder);
+    this.#lists = [...this.#lists, list];
+    this.#follow(list);
+  }
+
+  /** One that it has. */
+  removeStorageGroup(finder: CopyFinder): void {
+    this.#undo.get(finder)?.();
+    this.#undo.delete(finder);
+    this.#finders.splice(this.#finders.indexOf(finder), 1);
+    this.#lists = this.#lists.filter((list) => list.finder !== finder);
+    this.#save();
   }
 
   /** Stops following, and waits until what is known has been saved. */
   async close(): Promise<void> {
     this.#closed = true;
     this.#cancelRefresh?.();
-    for (const undo of this.#undo) undo();
+    for (const undo of this.#undo.values()) undo();
     await this.#saving;
   }
 
@@ -123,14 +141,22 @@ export class RecipientDirectory {
 
   /** The same, whether there is room or not. */
   async locate(recipient: string): Promise<RecipientAnswer> {
-    const here = await this.#find(recipient);
-    return isSettled(here) ? here : ((await this.#findPeople(recipient)) ?? here);
+    const ask = async (): Promise<RecipientAnswer> => {
+      const here = await this.#find(recipient);
+      return isSettled(here) ? here : ((await this.#findPeople(recipient)) ?? here);
+    };
+    const answer = await askAllGroups(this.#groups, ask, ({ outcome }) => outcome === 'unknown');
+    return answer === 'undecided' ? { outcome: answer } : answer;
   }
 
   /** Of mailboxes, in their order: the first that exists takes the mail for this address. None: it is not ours. */
   namesFor(recipient: string): readonly string[] {
     const parsed = parseAddress(this.#withDomain(recipient));
     return parsed !== undefined && this.#isOurs(canonicalDomain(parsed.domain)) ? this.#namesOf(parsed) : [];
+  }
+
+  get #groups(): KnownGroups {
+    return { finders: this.#finders, catchUp: this.#options.catchUp };
   }
 
   async #find(recipient: string): Promise<RecipientAnswer> {
@@ -169,9 +195,9 @@ export class RecipientDirectory {
 
   /** All of them or nobody: whoever is left out would never hear of it. */
   async #mailboxesOf(people: PeopleDirectory, members: readonly Person[], wanted: string): Promise<RecipientAnswer> {
-    const { finders, acceptedDomains } = this.#options;
+    const { acceptedDomains } = this.#options;
     const recall = (address: string): FoundMailbox | undefined => this.#recall(address);
-    const parts = { purpose: 'mail', people, finders, acceptedDomains, recall } as const;
+    const parts = { purpose: 'mail', people, ...this.#groups, acceptedDomains, recall } as const;
     const found = new Map<string, RecipientMailbox>();
     for (const member of members) {
       const mailbox = await mailboxOfPerson(parts, member, wanted);
@@ -201,7 +227,7 @@ export class RecipientDirectory {
 
   /** Only when every storage group has said that it has none. */
   async #newPostmaster(): Promise<RecipientAnswer> {
-    const [finder] = this.#options.finders;
+    const [finder] = this.#finders;
     if (finder === undefined) return { outcome: 'unknown' };
     const address = this.#mainPostmaster;
     this.#makingPostmaster ??= makePostmaster(finder, address).finally(() => {
@@ -237,7 +263,7 @@ export class RecipientDirectory {
     if (this.#openLookups >= directoryLimits.maxOpenLookups) return 'undecided';
     this.#openLookups += 1;
     try {
-      const found = await askForMailbox(this.#options.finders, names, waitMs);
+      const found = await askForMailbox(this.#finders, names, waitMs);
       if (typeof found === 'object') this.#add(found);
       return found;
     } finally {
@@ -248,6 +274,12 @@ export class RecipientDirectory {
   #add({ finder, address }: FoundMailbox): void {
     this.#lists.find((list) => list.finder === finder)?.add(address);
     this.#save();
+  }
+
+  #follow(list: MailboxList): void {
+    const undo = list.finder.onChange((active) => active !== undefined && this.#refresh(list));
+    this.#undo.set(list.finder, undo);
+    this.#refresh(list);
   }
 
   #refreshLater(): void {

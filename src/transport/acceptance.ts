@@ -45,7 +45,8 @@ export type Verdict =
   | { readonly kind: 'no-answer' };
 
 export interface AcceptanceOptions {
-  readonly routes: readonly Route[];
+  /** By storage group, as they are at the moment. */
+  readonly routes: ReadonlyMap<string, Route>;
   readonly ids: DeliveryIds;
   readonly clock: Clock;
   readonly logger: Logger;
@@ -62,7 +63,7 @@ export class Acceptance {
 
   constructor(options: AcceptanceOptions) {
     this.#options = options;
-    this.#routes = new Map(options.routes.map((route) => [route.storageGroup, route]));
+    this.#routes = options.routes;
   }
 
   async accept(message: IncomingMessage): Promise<Verdict> {

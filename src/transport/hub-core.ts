@@ -5,6 +5,7 @@
 import type { Clock } from '../base/clock.ts';
 import type { Logger } from '../base/logger.ts';
 import type { OpenNamelessFile } from '../base/nameless-file.ts';
+import { isProblem } from '../base/problem.ts';
 import type { Random } from '../base/random.ts';
 import type { CopyFinder } from '../directory/copy-finder.ts';
 import {
@@ -22,6 +23,7 @@ import { Acceptance, type IncomingMessage, type Verdict } from './acceptance.ts'
 import { DeliveryClient } from './delivery-client.ts';
 import { DeliveryIds } from './delivery-id.ts';
 import { HubShadows, type HubsOptions } from './hub-shadows.ts';
+import { passOnLeftBehind } from './left-behind.ts';
 import { deliveryClientLimits, queueLimits } from './limits.ts';
 import type { MailSigner } from './mail-signer.ts';
 import { OutgoingSender, type OutgoingTransport } from './outgoing-sender.ts';
@@ -39,7 +41,8 @@ export interface HubStorageGroup {
 }
 
 export interface HubCoreOptions
-  extends Pick<RecipientDirectoryOptions, 'acceptedDomains' | 'tagSeparator' | 'postmaster' | 'people'> {
+  extends Pick<RecipientDirectoryOptions, 'acceptedDomains' | 'tagSeparator' | 'postmaster' | 'people' | 'catchUp'> {
+  /** To begin with. */
   readonly storageGroups: readonly HubStorageGroup[];
   readonly directoryCache: DirectoryCache;
   readonly clock: Clock;
@@ -89,65 +92,56 @@ interface Way {
 }
 
 export class HubCore {
+  readonly #options: HubCoreOptions;
   readonly #directory: RecipientDirectory;
-  readonly #ways: readonly Way[];
+  /** By storage group. */
+  readonly #ways = new Map<string, Way>();
   readonly #acceptance: Acceptance;
   readonly #shadows: HubShadows | undefined;
+  readonly #common: Common;
 
   /** Rejects when a queue cannot be read. */
   static async open(options: HubCoreOptions): Promise<HubCore> {
-    const queues = new Map<string, DeliveryQueue>();
-    const { hubs, clock, logger } = options;
-    const shadows = hubs && new HubShadows({ ...hubs, clock, logger });
-    const directory = directoryOf(options);
-    const { acceptedDomains } = options;
-    const host = hubs?.host ?? '';
-    const reports = new OwedReports({ directory, acceptedDomains, host, clock, logger });
-    const finders = new Map(options.storageGroups.map(({ finder }) => [finder.storageGroup, finder]));
-    const isServed = async (storageGroup: string): Promise<boolean> =>
-      (await finders.get(storageGroup)?.whenActive(deliveryClientLimits.waitForActiveMs)) !== undefined;
-    const sendingOn = new SendingOn({ directory, routes: reports.routes, isServed, clock });
-    const common = { queues, shadows, reports, sendingOn };
-    const ways = await Promise.all(options.storageGroups.map((group) => openWay(group, options, common)));
-    const core = new HubCore(options, directory, ways, shadows);
+    const core = new HubCore(options);
+    const ways = await Promise.all(options.storageGroups.map((group) => openWay(group, options, core.#common)));
+    for (const way of ways) core.#ways.set(way.storageGroup, way);
     await core.#directory.start();
-    shadows?.start();
+    core.#shadows?.start();
     return core;
   }
 
-  private constructor(
-    { clock, logger, random }: HubCoreOptions,
-    directory: RecipientDirectory,
-    ways: readonly Way[],
-    shadows: HubShadows | undefined,
-  ) {
-    this.#ways = ways;
-    this.#shadows = shadows;
+  private constructor(options: HubCoreOptions) {
+    const { hubs, acceptedDomains, clock, logger, random } = options;
+    const directory = directoryOf(options);
+    const reports = new OwedReports({ directory, acceptedDomains, host: hubs?.host ?? '', clock, logger });
+    const { routes } = reports;
+    const isServed = async (storageGroup: string): Promise<boolean> =>
+      (await this.#ways.get(storageGroup)?.finder.whenActive(deliveryClientLimits.waitForActiveMs)) !== undefined;
+    const sendingOn = new SendingOn({ directory, routes, isServed, clock });
+    this.#options = options;
     this.#directory = directory;
-    this.#acceptance = new Acceptance({
-      routes: ways.map((way) => way.route),
-      ids: new DeliveryIds(clock, random),
-      clock,
-      logger,
-    });
+    this.#shadows = hubs && new HubShadows({ ...hubs, clock, logger });
+    this.#common = { queues: new Map(), shadows: this.#shadows, reports, sendingOn };
+    this.#acceptance = new Acceptance({ routes, ids: new DeliveryIds(clock, random), clock, logger });
   }
 
   async resolve(recipient: string, sizeBytes = 0): Promise<RecipientAnswer> {
     const answer = await this.#directory.resolve(recipient, sizeBytes);
     if (answer.outcome !== 'known') return answer;
-    const queue = this.#ways.find(({ storageGroup }) => storageGroup === answer.storageGroup)?.queue;
+    const queue = this.#ways.get(answer.storageGroup)?.queue;
     return queue?.owesMuchTo(answer.address) === true ? { outcome: 'full' } : answer;
   }
 
   /** May somebody of this storage group send to an address in another domain? */
   async wayOut(recipient: string, storageGroup: string): Promise<'open' | 'closed' | 'invalid' | 'undecided'> {
-    const way = this.#ways.find((each) => each.storageGroup === storageGroup);
-    return way?.sender === undefined ? 'closed' : askForWayOut(way.finder, recipient);
+    const way = this.#ways.get(storageGroup);
+    if (way === undefined) return 'undecided';
+    return way.sender === undefined ? 'closed' : askForWayOut(way.finder, recipient);
   }
 
   /** May this user send from an address that is none of his own? */
   async maySendAs(sender: string, login: SendingUser): Promise<SendAsAnswer> {
-    const finders = this.#ways.map(({ finder }) => finder);
+    const finders = [...this.#ways.values()].map(({ finder }) => finder);
     const answer = await askForSendAs(finders, login, this.#directory.namesFor(sender));
     return answer === 'denied' && (await this.#getsMailFor(sender, login)) ? 'allowed' : answer;
   }
@@ -162,7 +156,7 @@ export class HubCore {
   async accept(message: IncomingMessage): Promise<Verdict> {
     const verdict = await this.#acceptance.accept(message);
     const groups = new Set(message.recipients.flatMap((each) => (each.isOutgoing ? each.storageGroup : [])));
-    for (const { storageGroup, sender } of this.#ways) if (groups.has(storageGroup)) sender?.wake();
+    for (const storageGroup of groups) this.#ways.get(storageGroup)?.sender?.wake();
     return verdict;
   }
 
@@ -170,11 +164,50 @@ export class HubCore {
     return {
       mailboxes: this.#directory.mailboxCount,
       ...(this.#shadows && { otherHubs: this.#shadows.otherHubs }),
-      queues: this.#ways.map(({ storageGroup, queue }) => {
+      queues: [...this.#ways.values()].map(({ storageGroup, queue }) => {
         const { status } = queue;
         return { storageGroup, ...status, exposedMessages: this.#shadows?.exposedIn(queue) ?? status.queuedMessages };
       }),
     };
+  }
+
+  /** Takes its mail from now on. Rejects when its queue cannot be read; nothing has changed then. */
+  async addStorageGroup(group: HubStorageGroup): Promise<void> {
+    this.#ways.set(group.finder.storageGroup, await openWay(group, this.#options, this.#common));
+    this.#directory.addStorageGroup(group.finder);
+  }
+
+  /** What waits for its former mailboxes goes after them. Afterwards its log may be closed. */
+  async removeStorageGroup(storageGroup: string): Promise<void> {
+    const way = this.#ways.get(storageGroup);
+    if (way === undefined) return;
+    const { queues, reports } = this.#common;
+    this.#directory.removeStorageGroup(way.finder);
+    for (const each of [this.#ways, queues, reports.routes]) each.delete(storageGroup);
+    this.#shadows?.remove(storageGroup);
+    const routeClosed = way.route.close();
+    await way.sender?.close();
+    await way.redelivery.close();
+    await this.#passOnFrom(way);
+    // Replies that waited for a second disk are given now, and more may have come meanwhile.
+    await routeClosed;
+    await this.#passOnFrom(way);
+    await way.queue.close();
+    const { queuedMessages } = way.queue.status;
+    if (queuedMessages > 0)
+      this.#options.logger.warn(
+        { storageGroup, queuedMessages },
+        'queue: mail stays behind in a removed storage group',
+      );
+  }
+
+  async #passOnFrom({ storageGroup, queue }: Way): Promise<void> {
+    try {
+      await passOnLeftBehind({ queue, directory: this.#directory, queueOf: (name) => this.#ways.get(name)?.queue });
+    } catch (error) {
+      if (!isProblem(error)) throw error;
+      this.#options.logger.warn({ storageGroup, problem: error.code }, 'queue: a message cannot go after its mailbox');
+    }
   }
 
   /** Hubs have come or gone. */
@@ -185,7 +218,7 @@ export class HubCore {
   /** Queues stay for the next start. */
   async close(): Promise<void> {
     this.#shadows?.close();
-    await Promise.all(this.#ways.map(closeWay));
+    await Promise.all([...this.#ways.values()].map(closeWay));
     await this.#directory.close();
   }
 }
@@ -197,6 +230,7 @@ function directoryOf(options: HubCoreOptions): RecipientDirectory {
     tagSeparator,
     postmaster,
     people,
+    catchUp: options.catchUp,
     finders: storageGroups.map((group) => group.finder),
     cache: options.directoryCache,
     clock,

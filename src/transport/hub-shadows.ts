@@ -45,7 +45,7 @@ export class HubShadows {
     this.#keeper = new ShadowKeeper(options);
   }
 
-  /** Before `start`. Returns what a reply waits for while no copy takes mail. */
+  /** Returns what a reply waits for while no copy takes mail. */
   add(shadowed: ShadowedQueue): SecondDisk {
     this.#others.add(shadowed);
     this.#keeper.add(shadowed);
@@ -60,6 +60,11 @@ export class HubShadows {
       clock,
       logger,
     });
+  }
+
+  remove(storageGroup: string): void {
+    this.#others.remove(storageGroup);
+    this.#keeper.remove(storageGroup);
   }
 
   start(): void {

@@ -33,7 +33,7 @@ export interface HubOptions extends HubCoreOptions {
   readonly limits?: HubCoreOptions['limits'] & Partial<typeof receptionLimits>;
 }
 
-export interface Hub {
+export interface Hub extends Pick<HubCore, 'addStorageGroup' | 'removeStorageGroup'> {
   /** Ports as bound, in the order of `listeners`. */
   readonly ports: readonly number[];
   /** In the same order. They take clients from other sockets too, as connections. */
@@ -63,9 +63,16 @@ export async function startHub(options: HubOptions): Promise<Hub> {
     const showCertificate: Hub['showCertificate'] = ({ certificate: cert, key }) => {
       for (const listener of listeners) listener.updateSecureContext({ cert, key });
     };
-    const servers = listeners.map((listener) => listener.server);
-    const lookOnHubs: Hub['lookOnHubs'] = (others) => core.lookOnHubs(others);
-    return { ports, servers, close, status: () => core.status(), lookOnHubs, showCertificate };
+    return {
+      ports,
+      servers: listeners.map((listener) => listener.server),
+      close,
+      showCertificate,
+      status: () => core.status(),
+      lookOnHubs: (others) => core.lookOnHubs(others),
+      addStorageGroup: (group) => core.addStorageGroup(group),
+      removeStorageGroup: (storageGroup) => core.removeStorageGroup(storageGroup),
+    };
   } catch (error) {
     await close();
     throw error;

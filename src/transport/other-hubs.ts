@@ -24,7 +24,7 @@ const NOTHING = Buffer.alloc(0);
 
 export class OtherHubs {
   readonly #options: OtherHubsOptions;
-  readonly #queues: ShadowedQueue[] = [];
+  #queues: ShadowedQueue[] = [];
   readonly #links = new Map<string, HubLink>();
   readonly #turnstile = new Turnstile({
     maxInside: shadowLimits.maxConcurrent,
@@ -44,6 +44,10 @@ export class OtherHubs {
     this.#queues.push(shadowed);
     const { storageGroup, queue } = shadowed;
     queue.shadows.onEnded((deliveryId, hosts) => this.#tellArrived(storageGroup, deliveryId, hosts));
+  }
+
+  remove(storageGroup: string): void {
+    this.#queues = this.#queues.filter((each) => each.storageGroup !== storageGroup);
   }
 
   /** These from now on, and no others. */
@@ -113,9 +117,15 @@ export class OtherHubs {
   /** Either of the two may have missed something, or lost its disk. */
   async #compare(link: HubLink): Promise<void> {
     for (const { storageGroup, queue } of this.#queues) {
-      const rest = encodeIds(queue.shadows.keptBy(link.host));
-      const answer = await link.ask(shadowMethods.compare, encodeShadowMessage({ storageGroup, rest }));
-      queue.shadows.lieHereAlone(decodeIds(answer));
+      const kept = queue.shadows.keptBy(link.host);
+      try {
+        const question = encodeShadowMessage({ storageGroup, rest: encodeIds(kept) });
+        queue.shadows.lieHereAlone(decodeIds(await link.ask(shadowMethods.compare, question)));
+      } catch (error) {
+        // It has not heard of that one yet, and keeps the mail of the others all the same.
+        if (!isProblem(error, 'StorageGroupUnknown')) throw error;
+        queue.shadows.lieHereAlone(kept);
+      }
     }
   }
 

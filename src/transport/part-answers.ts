@@ -23,8 +23,9 @@ export async function answersOf<R extends Pick<Route, 'take'>>(
   routes: ReadonlyMap<string, R>,
   passed = 0,
 ): Promise<Answers | undefined> {
-  const taken = await route?.take(delivery);
-  if (taken === undefined || taken.kind === 'unknown') return undefined;
+  // Without a route the storage group has just come or gone, and the next attempt finds the way.
+  const taken: Taken = (await route?.take(delivery)) ?? { kind: 'not-taken', reason: 'no-copy' };
+  if (taken.kind === 'unknown') return undefined;
   const answers = answersTo(taken, delivery);
   const moved = taken.kind === 'answered' && passed < MAX_PASSED_ON ? movedRecipients(taken.results) : new Map();
   for (const [storageGroup, recipients] of moved) {

@@ -26,6 +26,8 @@ export type Taken =
   /** Nobody knows whether it was: no answer may be given (guarantees: no answer means unknown). */
   | { readonly kind: 'unknown' };
 
+const NO_COPY: Taken = { kind: 'not-taken', reason: 'no-copy' };
+
 export interface RouteOptions {
   readonly storageGroup: string;
   readonly client: DeliveryClient;
@@ -39,6 +41,8 @@ export interface RouteOptions {
 
 export class Route {
   readonly #options: RouteOptions;
+  readonly #underWay = new Set<Promise<unknown>>();
+  #isClosed = false;
 
   constructor(options: RouteOptions) {
     this.#options = options;
@@ -49,14 +53,36 @@ export class Route {
   }
 
   take(delivery: Delivery): Promise<Taken> {
-    return this.#options.mode() === 'async' ? this.#takeThroughLog(delivery) : this.#takeDirectly(delivery);
+    const isAsync = this.#options.mode() === 'async';
+    return this.#whileOpen(NO_COPY, () => (isAsync ? this.#takeThroughLog(delivery) : this.#takeDirectly(delivery)));
+  }
+
+  /** Its storage group is gone. Resolves when nobody writes into the queue by this way any more. */
+  async close(): Promise<void> {
+    this.#isClosed = true;
+    await Promise.allSettled(this.#underWay);
+  }
+
+  async #whileOpen<T>(otherwise: T, work: () => Promise<T>): Promise<T> {
+    if (this.#isClosed) return otherwise;
+    const done = work();
+    this.#underWay.add(done);
+    try {
+      return await done;
+    } finally {
+      this.#underWay.delete(done);
+    }
   }
 
   /**
    * A message that another storage group keeps until it is here: no queue has to. `ownId`: under which the dumpster
    * knows it, which may have the same message for others.
    */
-  async takeOver(delivery: Delivery, ownId: Buffer): Promise<Taken> {
+  takeOver(delivery: Delivery, ownId: Buffer): Promise<Taken> {
+    return this.#whileOpen(NO_COPY, () => this.#takeOver(delivery, ownId));
+  }
+
+  async #takeOver(delivery: Delivery, ownId: Buffer): Promise<Taken> {
     const { mode, queue, client } = this.#options;
     const isAsync = mode() === 'async';
     const named = isAsync ? { ...delivery, deliveryId: ownId } : delivery;
@@ -71,7 +97,11 @@ export class Route {
    * Others have the message, and these recipients did not take it: it is kept for them, whatever the mode, because no
    * reply could tell the sender the truth about both. False: it could not be kept, and no answer may be given.
    */
-  async owe(delivery: Delivery, replies: ReadonlyMap<string, Reply>): Promise<boolean> {
+  owe(delivery: Delivery, replies: ReadonlyMap<string, Reply>): Promise<boolean> {
+    return this.#whileOpen(false, () => this.#owe(delivery, replies));
+  }
+
+  async #owe(delivery: Delivery, replies: ReadonlyMap<string, Reply>): Promise<boolean> {
     const outcomes = delivery.recipients.flatMap((address) => {
       const reply = replies.get(address);
       return reply === undefined ? [] : [{ address, state: { kind: 'refused', reply } } as const];
@@ -97,8 +127,7 @@ export class Route {
     }
     if (outcome.kind === 'refused') return this.#refused(delivery, outcome.problem.code);
     // The mode may have become another one while we waited.
-    if (this.#options.mode() === 'sync-strict')
-      return outcome.asked ? { kind: 'unknown' } : { kind: 'not-taken', reason: 'no-copy' };
+    if (this.#options.mode() === 'sync-strict' || this.#isClosed) return outcome.asked ? { kind: 'unknown' } : NO_COPY;
     try {
       const pieces = encodedInPieces(delivery);
       const encoded = delivery.coming === undefined ? await wholeOf(pieces, () => sleep(clock, 0)) : pieces;

@@ -7,7 +7,7 @@ import type { Cancel, Clock } from '../base/clock.ts';
 import type { Logger } from '../base/logger.ts';
 import type { Channel } from '../base/network.ts';
 import type { Pieces } from '../base/pieces.ts';
-import { messageOf, Problem } from '../base/problem.ts';
+import { isProblem, messageOf, Problem } from '../base/problem.ts';
 import { Rpc, type RpcHandler } from '../base/rpc.ts';
 import { lineTimeMs } from '../directory/line-time.ts';
 import { pieceQuestion } from '../directory/message-pieces.ts';
@@ -31,7 +31,7 @@ const NOTHING = Buffer.alloc(0);
 
 export class ShadowKeeper {
   readonly #options: ShadowKeeperOptions;
-  readonly #queues: KeptQueue[] = [];
+  #queues: KeptQueue[] = [];
   readonly #channels = new Set<Channel>();
   #cancel: Cancel = () => undefined;
 
@@ -42,6 +42,10 @@ export class ShadowKeeper {
 
   add(shadowed: ShadowedQueue): void {
     this.#queues.push({ ...shadowed, heardMs: new Map(), servedSinceMs: undefined });
+  }
+
+  remove(storageGroup: string): void {
+    this.#queues = this.#queues.filter((each) => each.storageGroup !== storageGroup);
   }
 
   /** From a hub of this cluster. */
@@ -66,6 +70,8 @@ export class ShadowKeeper {
       try {
         tell(...this.#read(body));
       } catch (error) {
+        // One of the two hears of a change first.
+        if (isProblem(error, 'StorageGroupUnknown')) return;
         logger.warn({ hub: from, reason: messageOf(error) }, 'queue: a hub said what cannot be');
         channel.close(messageOf(error));
       }

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type Channel, frameLength } from '../base/network.ts';
+import { Problem } from '../base/problem.ts';
 import { Rpc } from '../base/rpc.ts';
 import { MemoryDisk } from '../log/testing/memory-disk.ts';
 import { deliveryClientLimits, redeliveryLimits, shadowLimits } from './limits.ts';
@@ -225,6 +226,21 @@ test('shadow: the other hub is of a version that does not know the question: it 
   one.copies.activate('node1', one.store);
   await one.calm();
   assert.deepEqual(one.bodies(), ['first']);
+  await one.stop();
+});
+
+test('shadow: the other hub has not heard of a storage group: it counts as there, and keeps mail once it has', async () => {
+  const one = new HubStory('sync', hubWorld(), 'hub1');
+  one.others = ['hub2'];
+  const compare = (): never => {
+    throw new Problem('StorageGroupUnknown', 'Cannot keep mail: this hub does not know it');
+  };
+  const handlers = { [shadowMethods.compare]: compare, [shadowMethods.keep]: () => Buffer.alloc(0) };
+  const accept = (channel: Channel) => new Rpc(channel, { clock: one.clock, handlers });
+  one.copies.network.host('hub2').listen(shadowEndpoint('hub2'), accept);
+  await one.start();
+  await one.clock.advance(shadowLimits.reconnectMaxMs);
+  assert.equal(await sendWithin(WAIT_MS, one, 'first'), '250');
   await one.stop();
 });
 

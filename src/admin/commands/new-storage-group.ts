@@ -15,7 +15,7 @@ export const newStorageGroup = declareCommand({
   name: 'New-StorageGroup',
   synopsis: 'Makes a storage group.',
   description:
-    'Makes a storage group with a copy on each redundant machine of its server, while everything runs. The first machine serves it; with -Machines you say which have a copy, and in which order, so that each machine can serve a part of the mail. Its machines must answer; below format level 5 all hosts must. Every door starts again to look after the new storage group, so that mail programs and senders connect once more after a second or two. Put mailboxes into it with New-Mailbox -StorageGroup. An interrupted command is simply given again.',
+    'Makes a storage group with a copy on each redundant machine of its server, while everything runs. The first machine serves it; with -Machines you say which have a copy, and in which order, so that each machine can serve a part of the mail. Its machines must answer; below format level 5 all hosts must. No mail program and no sender loses a connection. Put mailboxes into it with New-Mailbox -StorageGroup. An interrupted command is simply given again.',
   parameters: () =>
     z.strictObject({
       Identity: newStorageGroupName('Its name.'),

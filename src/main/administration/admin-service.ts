@@ -39,7 +39,7 @@ import type { HostConditions } from '../host/host-conditions.ts';
 import type { HostCopies } from '../host/host-copies.ts';
 import { type HostLinks, STEP_PROGRESS_NOTICE } from '../host/host-links.ts';
 import type { AddHostOrder, HostList, RemoveHostOrder } from '../host/host-list.ts';
-import { learnDescription, learnHosts } from '../host/host-list-watch.ts';
+import { learnDescription, learnHosts, learnStorageGroups } from '../host/host-list-watch.ts';
 import type { HostNetworks } from '../host/host-networks.ts';
 import { evicted, onlyVotes } from '../host/host-problems.ts';
 import { reportVotes } from '../host/vote-reports.ts';
@@ -135,7 +135,7 @@ export class AdminService {
 
   /** For the services of other hosts; who may ask what stands in host-callers.ts. */
   handlers(): Omit<HostHandlers, LongQuestion> {
-    const { cluster } = this.#options;
+    const { cluster, hostList } = this.#options;
     return {
       picture: answering(() => this.#watch.picture()),
       ping: answering(async () => ({
@@ -173,23 +173,20 @@ export class AdminService {
       'backup-taken': answering((notice: BackupNotice) => this.#copyIn(notice).noteBackup(notice.taken)),
       'rebuild-content-index': answering((args: CopyQuestion) => this.#copyIn(args).rebuildContentIndex()),
       'hand-off': answering((args: HandOffRequest) => this.#handOff(args)),
-      'add-host': answering(async (args: AddHostOrder) => this.#options.hostList.add(args)),
+      'add-host': answering(async (args: AddHostOrder) => hostList.add(args)),
       'check-addresses': answering(async (question: AddressQuestion) => ({
         fault: (await addressFault({ ...question, host: this.#options.config.host })) ?? null,
       })),
-      'change-networks': answering((args: NetworkChange) => this.#options.hostList.changeNetworks(args)),
-      'change-storage-groups': answering(async (list: StorageGroupList) =>
-        this.#options.hostList.changeStorageGroups(list),
-      ),
-      'change-accepted-domains': answering(async (change: DomainChange) =>
-        this.#options.hostList.changeDomains(change),
-      ),
+      'change-networks': answering((args: NetworkChange) => hostList.changeNetworks(args)),
+      'change-storage-groups': answering(async (list: StorageGroupList) => hostList.changeStorageGroups(list)),
+      'change-accepted-domains': answering(async (change: DomainChange) => hostList.changeDomains(change)),
       'learn-description': answering(() => learnDescription(this.#options)),
       'learn-hosts': answering(() => learnHosts(this.#options)),
+      'storage-groups': answering(() => learnStorageGroups(this.#options)),
       'copy-sending-settings': answering((order: SendingSettingsOrder) => copySendingSettings(this.#options, order)),
       'export-message': answering((order: ExportMessageOrder) => exportMessage(this.#options, order)),
       'ask-directory': answering((question: DirectoryQuestion) => askDirectory(question, this.#options.clock)),
-      'remove-host': answering(async (args: RemoveHostOrder) => this.#options.hostList.remove(args)),
+      'remove-host': answering(async (args: RemoveHostOrder) => hostList.remove(args)),
     };
   }
 

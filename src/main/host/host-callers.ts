@@ -36,6 +36,8 @@ export const hostCallers = {
   'change-accepted-domains': commandHosts,
   'learn-description': commandHosts,
   'learn-hosts': commandHosts,
+  // A door, before it says that there is nobody of some name.
+  'storage-groups': ['hub', 'access'],
   'ask-directory': commandHosts,
   'remove-host': commandHosts,
   'update-copy': commandHosts,

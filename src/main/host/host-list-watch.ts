@@ -8,6 +8,7 @@ import type { Learned } from '../../admin/cluster-nodes.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { Problem } from '../../base/problem.ts';
+import { describesCluster } from '../../cluster/register/description.ts';
 import { hostsToLearn, withPorts } from '../../cluster/register/known-hosts.ts';
 import type { Register } from '../../cluster/register/register.ts';
 import { isEvicted, type RegisterDocument } from '../../cluster/register/register-document.ts';
@@ -61,13 +62,29 @@ export async function learnDescription({ config, register, hostList }: Learner):
   const within = { timeoutMs: READ_TIMEOUT_MS };
   // A mere witness may only look. It has no mail, and its next look mends what was never decided.
   const read = await (takesCommands(config) ? register.change(() => undefined, within) : register.peek(within));
-  if (read === undefined || !('document' in read) || read.document === undefined) {
-    const message = `Cannot read the cluster register on ${config.host}: no majority of its acceptors answers. See Get-ClusterQuorum.`;
-    throw new Problem('NoQuorum', message, { temporary: true });
-  }
+  if (read === undefined || !('document' in read) || read.document === undefined) throw noQuorum(config);
   hostList.learn(read.document);
   const { acceptedDomains, networks } = config;
   return { acceptedDomains, listsNetworks: networks !== undefined, faults: hostList.unlearned };
+}
+
+/**
+ * Those that the cluster has now; this host knows them afterwards, if it can. Strangers make a door ask for it, so it
+ * takes no ballot unless there is something to learn. Problem('NoQuorum')
+ */
+export async function learnStorageGroups(learner: Learner): Promise<readonly string[]> {
+  const { config, register } = learner;
+  const peeked = await register.peek({ timeoutMs: PEEK_TIMEOUT_MS });
+  if (peeked === undefined) throw noQuorum(config);
+  const names = Object.keys(peeked.document.storageGroups);
+  const known = config.clusteredMailboxServer.storageGroups;
+  if (names.some((name) => !known.includes(name)) && describesCluster(peeked.document)) await learnDescription(learner);
+  return names;
+}
+
+function noQuorum({ host }: HostConfig): Problem {
+  const message = `Cannot read the cluster register on ${host}: no majority of its acceptors answers. See Get-ClusterQuorum.`;
+  return new Problem('NoQuorum', message, { temporary: true });
 }
 
 /** Problem of HostList, which the next look may not have. */

@@ -31,7 +31,7 @@ const machine = { clock: machineClock, random: machineRandom };
 /** Problem('PortInUse' | ...) */
 export async function runAccess(dataFolder: string): Promise<void> {
   const parts = openRole(dataFolder, 'access');
-  const { config, clients, logger, copies, finders, certificate } = parts;
+  const { config, clients, logger, copies, groups, certificate } = parts;
   const front = await startImapFront({
     listeners: [
       { address: clients.address, port: clients.imap, implicitTls: false },
@@ -40,7 +40,7 @@ export async function runAccess(dataFolder: string): Promise<void> {
     certificate,
     allowPlaintextLogin: config.allowPlaintextLogin,
     verify: parts.login,
-    finders,
+    finders: groups.finders,
     network: copies,
     clock: machineClock,
     logger,
@@ -85,9 +85,9 @@ export async function runAccess(dataFolder: string): Promise<void> {
       further.close();
       await Promise.all([front.close(), api.close()]);
       parts.people.close();
-      for (const finder of finders) finder.close();
+      groups.close();
     },
-    onHostsChanged: parts.rereadHosts,
+    onHostsChanged: () => groups.reread(),
     onClusterNews: () => live.noticed(),
     onAddresses: (addresses) => {
       api.isAlsoAt(addresses);
@@ -98,7 +98,7 @@ export async function runAccess(dataFolder: string): Promise<void> {
 }
 
 /** What the console shows: the cluster now, as it goes on, and as it was. */
-function openPictures({ finders, logger }: RoleParts, path: string, look: AdminApiOptions['picture']) {
+function openPictures({ groups, logger }: RoleParts, path: string, look: AdminApiOptions['picture']) {
   const sharedLook = async (): Promise<ClusterPicture> => {
     const seen = await look();
     live.saw(seen);
@@ -108,7 +108,7 @@ function openPictures({ finders, logger }: RoleParts, path: string, look: AdminA
   const picture = () => history.picture();
   const live = new LivePictures({ picture, clock: machineClock });
   // They hear first that a copy serves, or does no more; on a host without copies nobody else does.
-  for (const finder of finders) finder.onChange(() => live.noticed());
+  groups.follow({ onAdded: (finder) => void finder.onChange(() => live.noticed()) });
   return { history, picture, live };
 }
 

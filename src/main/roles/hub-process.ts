@@ -17,7 +17,6 @@ import { ThreadLogDevice } from '../../host/log-device.ts';
 import { machineClock, machineRandom } from '../../host/machine.ts';
 import { DnsMailExchangers } from '../../host/mail-exchangers.ts';
 import { namelessFiles } from '../../host/nameless-file.ts';
-import type { TransactionLog } from '../../log/transaction-log.ts';
 import { defaultTransportSettings, type TransportSettings } from '../../mail/transport-settings.ts';
 import { type HubListener, type HubOptions, startHub } from '../../transport/hub.ts';
 import { type ModeFile, ModeMemory } from '../../transport/mode-memory.ts';
@@ -34,17 +33,17 @@ import { readPostmaster } from '../host/postmaster-note.ts';
 import { notedSettings } from '../host/settings-note.ts';
 import { hostFiles } from '../provision/cluster-files.ts';
 import { replaceFile } from '../provision/cluster-marker.ts';
-import { QueueScrub, type ScrubbedQueue } from './queue-scrub.ts';
+import { HubQueues, type QueueLog } from './hub-queues.ts';
+import { QueueScrub } from './queue-scrub.ts';
 import { openRole, type RoleParts } from './role-parts.ts';
 import { RspamdFilter } from './rspamd-filter.ts';
 
 /** Problem('PortInUse' | 'LogDamaged' | ...) */
 export async function runHub(dataFolder: string): Promise<void> {
   const parts = openRole(dataFolder, 'hub');
-  const { config, clients, logger, finders, traffic, certificate } = parts;
+  const { config, clients, logger, groups, traffic, certificate } = parts;
   await takeFolder({ folder: hostFiles.queues(dataFolder), dataFolder, clock: machineClock, logger });
-  const queues = await Promise.all(finders.map((finder) => openQueue(dataFolder, finder.storageGroup, parts)));
-  const modes = new ModeMemory({ file: modeFile(hostFiles.modes(dataFolder)), logger });
+  const queues = queuesOf(dataFolder, parts);
   const exchangers = new DnsMailExchangers();
   const worker = new AuthenticationWorker({}, logger);
   const policies = new PublishedPolicies(worker, machineClock);
@@ -53,7 +52,8 @@ export async function runHub(dataFolder: string): Promise<void> {
   const written = notedSettings(hostFiles.formatLevel(dataFolder), { level: FIRST_LEVEL }, machineClock);
   const judges = judgesOf(config, settings, worker, logger);
   const hub = await startHub({
-    storageGroups: finders.map((finder, index) => ({ finder, log: queues[index]!.log, mode: modes.modeOf(finder) })),
+    storageGroups: await queues.openFirst(),
+    catchUp: () => queues.catchUp(),
     acceptedDomains: config.acceptedDomains,
     tagSeparator: config.tagSeparator,
     people: parts.people,
@@ -77,31 +77,38 @@ export async function runHub(dataFolder: string): Promise<void> {
     onAnswered: (verdict, elapsedMs) => traffic.answered(verdict, elapsedMs),
     onFatal: (error) => endWithFailedLog(error, logger),
   });
+  queues.follow(hub);
   const doors = hub.servers.map((server, index) => ({ port: hub.ports[index] ?? 0, server: () => server }));
   const further = new FurtherListeners({ doors, logger });
   traffic.hub = () => hub.status();
   const watch = parts.watchCertificate((renewed) => hub.showCertificate(renewed));
   logger.info({ ports: hub.ports }, 'the hub takes mail');
-  const scrub = new QueueScrub({ queues, clock: machineClock, logger, onDamaged: () => endWithDamagedLog(logger) });
+  const scrub = scrubOf(queues, logger);
   endWithService(logger, {
     stop: async () => {
       watch.stop();
       scrub.stop();
       further.close();
+      await queues.stop();
       await hub.close();
       outgoing.close();
       await worker.close();
       parts.people.close();
-      for (const finder of finders) finder.close();
-      for (const queue of queues) await queue.close();
+      groups.close();
+      await queues.close();
     },
     onHostsChanged: () => {
-      parts.rereadHosts();
+      groups.reread();
       hub.lookOnHubs(otherHubs(config));
     },
     onAddresses: (addresses) => further.listenAt(addresses),
     report: parts.report,
   });
+}
+
+function scrubOf(queues: HubQueues, logger: Logger): QueueScrub {
+  const onDamaged = (): void => endWithDamagedLog(logger);
+  return new QueueScrub({ queues: () => queues.logs, clock: machineClock, logger, onDamaged });
 }
 
 function endWithDamagedLog(logger: Logger): void {
@@ -160,9 +167,11 @@ function modeFile(path: string): ModeFile {
   };
 }
 
-interface QueueLog extends ScrubbedQueue {
-  readonly log: TransactionLog;
-  close(): Promise<void>;
+function queuesOf(dataFolder: string, parts: RoleParts): HubQueues {
+  const { groups, logger } = parts;
+  const modes = new ModeMemory({ file: modeFile(hostFiles.modes(dataFolder)), logger });
+  const openLog = (storageGroup: string): Promise<QueueLog> => openQueue(dataFolder, storageGroup, parts);
+  return new HubQueues({ groups, openLog, modes, clock: machineClock, logger });
 }
 
 async function openQueue(dataFolder: string, storageGroup: string, parts: RoleParts): Promise<QueueLog> {

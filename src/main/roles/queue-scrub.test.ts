@@ -39,7 +39,7 @@ test('queue scrub: a closed file of a queue rots: file and range are told at the
   const onDamaged = (): void => {
     damaged += 1;
   };
-  const scrub = new QueueScrub({ queues, clock, logger: loggerTo(lines), onDamaged });
+  const scrub = new QueueScrub({ queues: () => queues, clock, logger: loggerTo(lines), onDamaged });
   await clock.advance(DAY_MS / 2);
   assert.deepEqual([lines, damaged], [[], 0]);
   const { current } = rotten.inode('E0000000002.log');

@@ -18,7 +18,8 @@ export interface ScrubbedQueue {
 }
 
 export interface QueueScrubOptions {
-  readonly queues: readonly ScrubbedQueue[];
+  /** Asked at each pass. */
+  readonly queues: () => readonly ScrubbedQueue[];
   readonly clock: Clock;
   readonly logger: Logger;
   readonly onDamaged: () => void;
@@ -52,7 +53,7 @@ export class QueueScrub {
   async #pass(): Promise<void> {
     const { queues, logger, onDamaged } = this.#options;
     let isDamaged = false;
-    for (const { storageGroup, disk } of queues) {
+    for (const { storageGroup, disk } of queues()) {
       try {
         const { findings, readBytes } = await checkLog(disk, '', { pace: (bytes) => this.#rest(bytes) });
         for (const finding of findings) logger.error({ storageGroup, ...finding }, 'the scrub found damage in a queue');

@@ -7,6 +7,8 @@ import type { Logger } from '../../base/logger.ts';
 import type { Network } from '../../base/network.ts';
 import type { Periodical } from '../../cluster/run-periodically.ts';
 import { CopyFinder } from '../../directory/copy-finder.ts';
+import { GroupFinders } from '../../directory/known-groups.ts';
+import { directoryLimits } from '../../directory/limits.ts';
 import { adoptHosts } from '../../host/adopt-hosts.ts';
 import { readClientCertificate, watchClientCertificate } from '../../host/client-certificate.ts';
 import type { ClientPorts, HostConfig } from '../../host/config.ts';
@@ -20,6 +22,7 @@ import { TlsNetwork } from '../../host/tls-network.ts';
 import { loadAgreedConfig } from '../host/agreed-config.ts';
 import { readLoginKey } from '../host/heartbeat-key.ts';
 import { belongsTo } from '../host/host-callers.ts';
+import { HostLinks } from '../host/host-links.ts';
 import { endOnInternalError, type RoleReport } from '../host/lifeline.ts';
 import { notedSettings } from '../host/settings-note.ts';
 import { OrganisationPeople } from '../ldap/organisation-people.ts';
@@ -33,13 +36,12 @@ export interface RoleParts {
   readonly network: TlsNetwork;
   /** The same, with a shorter way to this host's own copies. */
   readonly copies: Network;
-  readonly finders: readonly CopyFinder[];
+  /** Told to reread when hosts, storage groups or domains are others: it takes them all into `config`. */
+  readonly groups: GroupFinders;
   /** Where people are kept by somebody else, if they are. */
   readonly people: OrganisationPeople;
   readonly login: Logins;
   readonly traffic: RoleTraffic;
-  /** Nodes have come or gone: the file says which. */
-  readonly rereadHosts: () => void;
   /** What it says of itself to the service. */
   readonly report: () => RoleReport;
   /** What clients are shown to begin with. */
@@ -64,23 +66,14 @@ export function openRole(dataFolder: string, role: 'hub' | 'access'): RoleParts 
     onListenError: (endpoint, problem) => logger.error({ endpoint, reason: problem.message }, 'a port cannot be used'),
   });
   const copies = new LocalSockets({ network, host: config.host, folder: hostFiles.sockets(dataFolder), logger });
-  const finders = config.clusteredMailboxServer.storageGroups.map((storageGroup) => {
-    const hosts = copiesIn(config, storageGroup);
-    return new CopyFinder({ network: copies, clock: machineClock, logger, storageGroup, hosts });
-  });
-  const rereadHosts = (): void => {
-    adoptHosts(config, loadAgreedConfig(dataFolder), network);
-    const { storageGroups } = config.clusteredMailboxServer;
-    const isSame = storageGroups.join('\n') === finders.map((finder) => finder.storageGroup).join('\n');
-    // Queues and sessions are made for storage groups at the start. The service starts the process again at once.
-    if (!isSame) process.kill(process.pid, 'SIGTERM');
-    for (const finder of finders) finder.lookOn(copiesIn(config, finder.storageGroup));
-  };
+  const groups = findGroups(dataFolder, { config, network, copies, logger });
+  const { finders, catchUp } = groups;
   const people = new OrganisationPeople({ finders, clock: machineClock, logger });
   people.start();
   const imap = notedSettings(hostFiles.imap(dataFolder), { offersScram: false }, machineClock);
   const authenticator = new Authenticator({
     finders,
+    catchUp,
     people: { directory: people, acceptedDomains: config.acceptedDomains },
     get mainDomain() {
       return config.acceptedDomains[0];
@@ -91,6 +84,7 @@ export function openRole(dataFolder: string, role: 'hub' | 'access'): RoleParts 
     random: machineRandom,
     logger,
   });
+  groups.follow({ onAdded: (finder) => authenticator.onStorageGroup(finder) });
   const place = { folder: join(dataFolder, identityFolders.clients), clock: machineClock, logger };
   const certificate = readClientCertificate(place);
   const watchCertificate: RoleParts['watchCertificate'] = (onRenewed) =>
@@ -103,8 +97,27 @@ export function openRole(dataFolder: string, role: 'hub' | 'access'): RoleParts 
     ...(people.fault !== undefined && { directoryFault: people.fault }),
     lost: finders.filter((finder) => finder.active() === undefined).map((finder) => finder.storageGroup),
   });
-  const common = { config, clients, logger, network, copies, finders, people, login, traffic };
-  return { ...common, rereadHosts, report, certificate, watchCertificate };
+  const common = { config, clients, logger, network, copies, groups, people, login, traffic };
+  return { ...common, report, certificate, watchCertificate };
+}
+
+function findGroups(
+  dataFolder: string,
+  { config, network, copies, logger }: Pick<RoleParts, 'config' | 'network' | 'copies' | 'logger'>,
+): GroupFinders {
+  const clock = machineClock;
+  const links = new HostLinks({ network, clock });
+  return new GroupFinders({
+    read: () => {
+      adoptHosts(config, loadAgreedConfig(dataFolder), network);
+      return new Map(config.clusteredMailboxServer.storageGroups.map((name) => [name, copiesIn(config, name)]));
+    },
+    askCluster: async () =>
+      (await links.ask(config.host, 'storage-groups', {}, directoryLimits.catchUpTimeoutMs)) as readonly string[],
+    open: (storageGroup, hosts) => new CopyFinder({ network: copies, clock, logger, storageGroup, hosts }),
+    clock,
+    logger,
+  });
 }
 
 /** A directory that checks passwords itself has no keys for it, and clients choose the strongest that is announced. */

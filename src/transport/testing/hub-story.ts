@@ -134,7 +134,7 @@ export class HubStory {
     reports.routes.set(STORAGE_GROUP, route);
     const redelivery = new Redelivery({ queue, finder, clock, logger, reports });
     const ids = new DeliveryIds(clock, new SeededRandom(++this.#starts));
-    const acceptance = new Acceptance({ routes: [route], ids, clock, logger });
+    const acceptance = new Acceptance({ routes: new Map([[route.storageGroup, route]]), ids, clock, logger });
     this.#running = { log, queue, redelivery, finder, acceptance, device, shadows };
     await settle();
     return this;

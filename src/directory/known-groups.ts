@@ -1,0 +1,127 @@
+/**
+ * Storage groups come and go while a door runs, and it hears of that a moment later. Who is found needs no more than
+ * his own storage group. But "there is nobody of that name" is a word about all of them, and a sender gives up on it
+ * (RFC 5321 3.3). So it is said only after the door has made sure that it knew them all.
+ */
+import { type Clock, sleep } from '../base/clock.ts';
+import type { Logger } from '../base/logger.ts';
+import { isProblem } from '../base/problem.ts';
+import type { CopyFinder } from './copy-finder.ts';
+import { directoryLimits } from './limits.ts';
+
+export interface KnownGroups {
+  /** One for each storage group. It changes in place. */
+  readonly finders: readonly CopyFinder[];
+  /** True when `finders` has every storage group that there was at the call. Absent: there are never others. */
+  readonly catchUp?: (() => Promise<boolean>) | undefined;
+}
+
+/** What `ask` says, asked once more if it found nobody and a storage group was missing. */
+export async function askAllGroups<T>(
+  { finders, catchUp }: KnownGroups,
+  ask: () => Promise<T>,
+  isNobody: (answer: T) => boolean,
+): Promise<T | 'undecided'> {
+  const asked = [...finders];
+  const answer = await ask();
+  if (catchUp === undefined || !isNobody(answer)) return answer;
+  if (!(await catchUp())) return 'undecided';
+  return finders.every((finder) => asked.includes(finder)) ? answer : await ask();
+}
+
+export interface GroupFindersOptions {
+  /** By storage group: its copies, as the host knows them now. */
+  readonly read: () => ReadonlyMap<string, readonly string[]>;
+  /** The storage groups that the cluster has now; the host knows them afterwards, if it can. Rejects with a Problem. */
+  readonly askCluster: () => Promise<readonly string[]>;
+  readonly open: (storageGroup: string, copies: readonly string[]) => CopyFinder;
+  readonly clock: Clock;
+  readonly logger: Logger;
+}
+
+export interface GroupListener {
+  readonly onAdded: (finder: CopyFinder) => void;
+  /** The finder is closed already. */
+  readonly onRemoved?: (finder: CopyFinder) => void;
+}
+
+/** The finders of one process. */
+export class GroupFinders implements KnownGroups {
+  readonly finders: CopyFinder[] = [];
+  readonly #options: GroupFindersOptions;
+  readonly #listeners: GroupListener[] = [];
+  /** Has not begun yet, so its answer is good for all who come until then. */
+  #nextLook: Promise<boolean> | undefined;
+  #rested: Promise<unknown> = Promise.resolve();
+  #isClosed = false;
+
+  constructor(options: GroupFindersOptions) {
+    this.#options = options;
+    this.reread();
+  }
+
+  /** `listener` hears of those that are there, and of every change from now on. */
+  follow(listener: GroupListener): void {
+    this.#listeners.push(listener);
+    for (const finder of this.finders) listener.onAdded(finder);
+  }
+
+  /** The host knows other storage groups or copies than before. */
+  reread(): void {
+    if (this.#isClosed) return;
+    const wanted = this.#options.read();
+    for (const finder of this.finders.filter(({ storageGroup }) => !wanted.has(storageGroup))) this.#remove(finder);
+    for (const [storageGroup, copies] of wanted) {
+      const finder = this.#finderOf(storageGroup);
+      if (finder === undefined) this.#add(this.#options.open(storageGroup, copies));
+      else finder.lookOn(copies);
+    }
+  }
+
+  /** Strangers make the door ask, so one question is under way at most, with a pause behind it. */
+  readonly catchUp = (): Promise<boolean> => {
+    this.#nextLook ??= this.#rested.then(() => {
+      this.#nextLook = undefined;
+      const look = this.#look();
+      this.#rested = Promise.allSettled([look]).then(() => sleep(this.#options.clock, directoryLimits.catchUpPauseMs));
+      return look;
+    });
+    return this.#nextLook;
+  };
+
+  close(): void {
+    this.#isClosed = true;
+    for (const finder of this.finders) finder.close();
+  }
+
+  async #look(): Promise<boolean> {
+    try {
+      const storageGroups = await this.#options.askCluster();
+      const knowsAll = (): boolean => storageGroups.every((name) => this.#finderOf(name) !== undefined);
+      if (!knowsAll()) this.reread();
+      return knowsAll();
+    } catch (error) {
+      if (!isProblem(error)) throw error;
+      this.#options.logger.warn(
+        { reason: error.message },
+        'directory: the storage groups of the cluster are not known',
+      );
+      return false;
+    }
+  }
+
+  #finderOf(storageGroup: string): CopyFinder | undefined {
+    return this.finders.find((finder) => finder.storageGroup === storageGroup);
+  }
+
+  #add(finder: CopyFinder): void {
+    this.finders.push(finder);
+    for (const { onAdded } of this.#listeners) onAdded(finder);
+  }
+
+  #remove(finder: CopyFinder): void {
+    this.finders.splice(this.finders.indexOf(finder), 1);
+    finder.close();
+    for (const { onRemoved } of this.#listeners) onRemoved?.(finder);
+  }
+}
