@@ -4,17 +4,12 @@ import type { CopyView } from '../cluster/copy-control.ts';
 import { type CopyFacts, copyFacts, type SummaryCopyStatus, summaryCopyStatus } from '../cluster/copy-status.ts';
 import { mountObstacle } from '../cluster/decisions/mount.ts';
 import { reachOf } from '../cluster/ownership/reach.ts';
-import { activatesItself, type RegisterDocument, serverOf } from '../cluster/register/register-document.ts';
+import { activatesItself, serverOf } from '../cluster/register/register-document.ts';
 import { type ServerStatus, serverStatus } from '../cluster/server-status.ts';
-import type { AdminContext, ClusterNetworks, CopyReport, HostReport } from './context.ts';
+import type { AdminContext, ClusterFacts, CopyReport } from './context.ts';
 import { type StorageGroup, storageGroupsOf } from './objects.ts';
 
-export interface ClusterFacts {
-  readonly document: RegisterDocument;
-  readonly copies: readonly CopyReport[];
-  readonly hosts: readonly HostReport[];
-  readonly networks: ClusterNetworks;
-}
+export type { ClusterFacts };
 
 export async function gatherFacts(context: AdminContext): Promise<ClusterFacts> {
   const [document, copies, hosts] = await Promise.all([

@@ -289,6 +289,14 @@ export interface CommandCaller {
   readonly session?: string;
 }
 
+/** What is known about the cluster at one moment. */
+export interface ClusterFacts {
+  readonly document: RegisterDocument;
+  readonly copies: readonly CopyReport[];
+  readonly hosts: readonly HostReport[];
+  readonly networks: ClusterNetworks;
+}
+
 export interface AdminContext {
   readonly caller: CommandCaller;
   /** The host that was asked. */
@@ -304,6 +312,8 @@ export interface AdminContext {
   changeRegister(change: (document: RegisterDocument) => RegisterDocument | undefined): Promise<boolean>;
   /** Waits until the register is so. False when it is not within a bound that outlasts every lease. */
   untilRegister(isSo: (document: RegisterDocument) => boolean): Promise<boolean>;
+  /** Waits until the cluster is so. False when it is not within `adminLimits.obeyedWithinMs`. Problem('NoQuorum') */
+  untilFacts(isSo: (facts: ClusterFacts) => boolean): Promise<boolean>;
   /** One for each copy that the register names, the unreachable ones included. */
   copyReports(): Promise<readonly CopyReport[]>;
   hostReports(): Promise<readonly HostReport[]>;

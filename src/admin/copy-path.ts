@@ -1,7 +1,7 @@
 /**
  * The files of a copy go to another folder of their host (main/host/copy-move.ts). The register says first that they
- * are on their way, so that nobody starts the copy, and then where they are. Whoever is killed in between gives the
- * command again, for the same folder.
+ * are on their way, so that nobody starts the copy, and then where they are. If the command is killed in between, the
+ * host ends the move by itself (main/host/copy-moves.ts), unless the command is given again first.
  */
 import { z } from 'zod';
 import { isProblem, Problem } from '../base/problem.ts';
@@ -9,14 +9,18 @@ import { hostOf, placeOf } from '../cluster/copy-name.ts';
 import { setTraits } from '../cluster/register/configuration-changes.ts';
 import { type CopyTraits, hasHeir, traitsOf } from '../cluster/register/register-document.ts';
 import type { AdminContext } from './context.ts';
+import {
+  advanceMove,
+  type CopyMove,
+  MOVING_COMMENT,
+  type MoveState,
+  moveState,
+  USUAL_FOLDER,
+} from './copy-move-state.ts';
 import { localFolders, mustWriteThirdLevel } from './local-copy.ts';
 import { findStorageGroup, type StorageGroup, sameName } from './objects.ts';
 import { flag, name, storageGroupIdentity } from './schemas.ts';
-
-/** As a person writes it who wants the folder in the host's data folder. */
-const USUAL = 'default';
-
-const COMMENT = 'its files are being moved';
+import { untilServed } from './until-obeyed.ts';
 
 export const copyPathParameters = {
   Identity: storageGroupIdentity,
@@ -27,7 +31,7 @@ export const copyPathParameters = {
 };
 
 export const folderPath = (description: string) =>
-  name(`${description} A whole path on that host, new or empty; ${USUAL}: in the data folder of the host.`);
+  name(`${description} A whole path on that host, new or empty; ${USUAL_FOLDER}: in the data folder of the host.`);
 
 interface PathOrder {
   readonly identity: string;
@@ -43,13 +47,13 @@ export async function moveCopyPath(context: AdminContext, order: PathOrder): Pro
   mustWriteThirdLevel(document, `Cannot move the files of ${group.identity}`);
   const copy = chooseCopy(group, order.server);
   const traits = traitsOf(group.record, copy);
-  const wanted = order.folder.toLowerCase() === USUAL ? null : order.folder;
+  const wanted = order.folder.toLowerCase() === USUAL_FOLDER ? null : order.folder;
   if (wanted === null && placeOf(copy) !== undefined)
     throw refused(group, copy, 'a second copy of a host has no place in its data folder. Give a path');
   if (order.configurationOnly) return writeDown(context, { group, copy, traits }, wanted);
   const { movingTo, ...present } = traits;
   const isThere = movingTo === undefined && wanted === (present.folder ?? null);
-  if ((isThere || group.record.suspended[copy] === COMMENT) && movingTo === undefined) {
+  if ((isThere || group.record.suspended[copy] === MOVING_COMMENT) && movingTo === undefined) {
     const wasUnfinished = await endEarlierMove(context, { group, copy, traits: present });
     if (isThere && wasUnfinished) return;
   }
@@ -57,9 +61,13 @@ export async function moveCopyPath(context: AdminContext, order: PathOrder): Pro
   const question = { storageGroup: group.name, copy };
   const others = localFolders(document, hostOf(copy)).filter((folder) => folder !== movingTo);
   const place = wanted === null ? question : { ...question, folder: wanted, others };
-  const isGoingOn = movingTo !== undefined && movingTo === (wanted ?? USUAL);
+  const isGoingOn = movingTo !== undefined && movingTo === (wanted ?? USUAL_FOLDER);
   if (movingTo !== undefined && !isGoingOn)
-    throw refused(group, copy, `its move to ${movingTo} was interrupted. Give the command for that folder again first`);
+    throw refused(
+      group,
+      copy,
+      `its move to ${movingTo} was interrupted or is under way. Try again when its host has ended it`,
+    );
   const answer = isGoingOn ? { folder: movingTo } : await context.askHost(hostOf(copy), 'prepare-copy', place);
   const to = wanted === null ? null : z.object({ folder: z.string() }).parse(answer).folder;
   if (to === (present.folder ?? null)) throw refused(group, copy, 'they are there already');
@@ -73,39 +81,45 @@ interface Moved {
   readonly traits: CopyTraits;
 }
 
-async function carryOut(context: AdminContext, moved: Moved, to: string | null): Promise<void> {
-  const { group, copy, traits } = moved;
-  const order = { storageGroup: group.name, copy, from: traits.folder ?? null, to };
-  const ask = (step: 'begin' | 'finish' | 'tidy', places: object = order) =>
+async function carryOut(context: AdminContext, { group, copy, traits }: Moved, to: string | null): Promise<void> {
+  const move = { storageGroup: group.name, copy, from: traits.folder ?? null, to };
+  const ask = (step: 'begin' | 'finish' | 'tidy', places: object = move) =>
     context.askHost(hostOf(copy), 'move-copy', { ...places, step }, (line) => context.reportProgress(line));
   const isActive = group.record.active === copy;
-  const suspension = { storageGroup: group.name, host: copy, comment: COMMENT };
+  const suspension = { storageGroup: group.name, host: copy, comment: MOVING_COMMENT };
   await ask('begin');
   if (isActive) context.reportProgress(`Nobody serves ${group.identity} until its files are there`);
   else await context.askHost(hostOf(copy), 'suspend-copy', suspension);
-  await setPlace(context, moved, { ...traits, movingTo: to ?? USUAL });
+  await advance(context, move, 'on-the-way');
   try {
     await ask('finish');
-    await setPlace(context, moved, withFolder(traits, to));
   } catch (error) {
-    // Who does not answer may still be at it: then the command is given again.
+    // Who does not answer may still be at it, and ends the move by itself.
     if (!isProblem(error) || error.temporary) throw error;
-    await setPlace(context, moved, traits);
-    await ask('tidy', { ...order, from: to, to: order.from });
+    if (await advance(context, move, 'at-start')) await ask('tidy', { ...move, from: to, to: move.from });
     if (!isActive) await context.askHost(hostOf(copy), 'resume-copy', suspension);
     throw error;
   }
+  if (!(await advance(context, move, 'at-end')))
+    throw refused(group, copy, 'its host has taken the move back meanwhile, and its log says why. Try again');
   await ask('tidy');
-  if (!isActive) await context.askHost(hostOf(copy), 'resume-copy', suspension);
+  if (isActive) await untilServed(context, [group.name]);
+  else await context.askHost(hostOf(copy), 'resume-copy', suspension);
   context.reportProgress(`${copy} has ${group.identity} in ${to ?? 'its data folder'}`);
+}
+
+/** True when the move is there afterwards, whoever has brought it there. */
+async function advance(context: AdminContext, move: CopyMove, next: Exclude<MoveState, 'elsewhere'>): Promise<boolean> {
+  const isChanged = await context.changeRegister((document) => advanceMove(document, move, next));
+  return isChanged || moveState(await context.register(), move) === next;
 }
 
 /** A command was interrupted behind the register's word: the old files may be left, and the copy suspended. */
 async function endEarlierMove(context: AdminContext, { group, copy, traits }: Moved): Promise<boolean> {
   const order = { storageGroup: group.name, copy, to: traits.folder ?? null, step: 'tidy' };
   const { wasLeft = false } = (await context.askHost(hostOf(copy), 'move-copy', order)) as { wasLeft?: boolean };
-  const isSuspended = group.record.suspended[copy] === COMMENT;
-  const suspension = { storageGroup: group.name, host: copy, comment: COMMENT };
+  const isSuspended = group.record.suspended[copy] === MOVING_COMMENT;
+  const suspension = { storageGroup: group.name, host: copy, comment: MOVING_COMMENT };
   if (isSuspended) await context.askHost(hostOf(copy), 'resume-copy', suspension);
   return wasLeft || isSuspended;
 }
@@ -121,15 +135,11 @@ async function writeDown(context: AdminContext, moved: Moved, to: string | null)
       `${host.host} runs and has them open. Stop it, move them, give this again, and start it`,
     );
   const { movingTo: _given, ...present } = traits;
-  await setPlace(context, moved, withFolder(present, to));
+  await context.changeRegister((document) => setTraits(document, group.name, copy, withFolder(present, to)));
 }
 
 function withFolder({ folder: _before, ...others }: CopyTraits, folder: string | null): CopyTraits {
   return folder === null ? others : { ...others, folder };
-}
-
-async function setPlace(context: AdminContext, { group, copy }: Moved, traits: CopyTraits): Promise<void> {
-  await context.changeRegister((document) => setTraits(document, group.name, copy, traits));
 }
 
 /** Problem('PathRefused') */

@@ -2,6 +2,8 @@
 export const adminLimits = {
   /** Clocks of two hosts that are further apart are told of. */
   clockDifferenceMs: 5_000,
+  /** A command waits so long until hosts do what it has written into the register. */
+  obeyedWithinMs: 30_000,
   /** Certificates that end sooner are told of: who renews them by hand needs the time. */
   certificateNoticeMs: 30 * 24 * 60 * 60_000,
   /** Exchange 2010 and later bound the suspend comment so; the move comment has the same bound here. */

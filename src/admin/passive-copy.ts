@@ -1,9 +1,10 @@
 /** Which copy a command is about: replication commands are always about a passive one. */
-import { isProblem, Problem } from '../base/problem.ts';
+import { Problem } from '../base/problem.ts';
 import { hostOf, isOn } from '../cluster/copy-name.ts';
 import type { RegisterDocument } from '../cluster/register/register-document.ts';
 import type { AdminContext, HostMethod } from './context.ts';
 import { findStorageGroup, type StorageGroup, sameName } from './objects.ts';
+import { isUnanswered } from './unanswered.ts';
 
 export interface PassiveCopy {
   readonly group: StorageGroup;
@@ -49,9 +50,6 @@ function passiveOn(group: StorageGroup, machine: string, cannot: string): string
   throw new Problem('CopyActive', `${cannot} on ${host}: it is the active one. ${next} makes it passive.`);
 }
 
-/** Such an order may have been carried out; giving it once more does no harm. */
-const unanswered: ReadonlySet<string> = new Set(['Unreachable', 'TimedOut', 'ChannelClosed']);
-
 /** For orders that end up in the register: the copy's own host first, the active one's when that is away. */
 export async function askHostOrPeer(
   context: AdminContext,
@@ -64,8 +62,8 @@ export async function askHostOrPeer(
     return await context.askHost(host, method, body);
   } catch (error) {
     const { active } = group.record;
-    const isAway = isProblem(error) && unanswered.has(error.code);
-    if (!isAway || active === null || active === host) throw error;
+    // Such an order may have been carried out; giving it once more does no harm.
+    if (!isUnanswered(error) || active === null || active === host) throw error;
     return await context.askHost(active, method, body);
   }
 }

@@ -124,6 +124,7 @@ import type { AdminContext } from './context.ts';
 import { nearestNames } from './nearest-names.ts';
 import { parametersOf, withoutBlanks } from './parameters.ts';
 import { suggestCommands } from './suggest-commands.ts';
+import { isUnanswered, withNextStep } from './unanswered.ts';
 
 const MAX_NAME_CHARACTERS = 80;
 
@@ -302,7 +303,11 @@ export async function execute(context: AdminContext, request: unknown, held: Per
   const { whatIf, ...given } = takeWhatIf(command, values);
   const parameters = validate(command, given.values);
   if (whatIf) return { rows: [], whatIf: await whatWouldBeDone(context, command, parameters) };
-  return { rows: await command.handler(context, parameters, registry) };
+  try {
+    return { rows: await command.handler(context, parameters, registry) };
+  } catch (error) {
+    throw isUnanswered(error) ? withNextStep(error, command.change !== undefined) : error;
+  }
 }
 
 async function whatWouldBeDone(

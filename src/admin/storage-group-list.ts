@@ -21,6 +21,7 @@ import { localFolders } from './local-copy.ts';
 import { hostNotFound, isCalled, type StorageGroup, sameName, storageGroupsOf } from './objects.ts';
 import { name as nameParameter } from './schemas.ts';
 import { mustKeepLocks } from './storage-locks.ts';
+import { untilServed } from './until-obeyed.ts';
 
 export interface StorageGroupList {
   readonly storageGroups: readonly string[];
@@ -183,6 +184,7 @@ export async function makeStorageGroup(
   );
   if (!isDescribed || (await spreadDescription(context))) context.reportProgress(`every host knows ${name}`);
   await adoptSendingSettings(context, name);
+  await untilServed(context, [name]);
 }
 
 /** Only a host itself can make the folder of its copy, and say which port is free. Problem('HostsSilent') */

@@ -23,6 +23,8 @@ export type RpcHandler = (body: Buffer, remoteHost: string) => Promise<Uint8Arra
 
 export interface RpcOptions {
   readonly clock: Clock;
+  /** As errors call the other side. Absent: by its host. */
+  readonly peer?: string;
   readonly handlers?: Readonly<Record<string, RpcHandler>>;
   /** Methods whose handlers keep nothing of the question once they have answered. */
   readonly keepNothing?: readonly string[];
@@ -33,6 +35,7 @@ export interface RpcOptions {
 }
 
 interface OpenQuestion {
+  readonly method: string;
   readonly answer: Deferred<Buffer>;
   readonly cancelTimeout: Cancel;
   /** Bytes that had been sent when it was. */
@@ -66,23 +69,18 @@ export class Rpc {
 
   /** Rejects with the other side's Problem, or Problem('TimedOut' | 'ChannelClosed'): then the outcome is unknown. */
   ask(method: string, body: Frame, timeoutMs: number): Promise<Buffer> {
-    if (this.#closed !== undefined) return Promise.reject(channelClosed(method, this.#closed));
-    if (this.#open.size >= MAX_OPEN_QUESTIONS) {
-      return Promise.reject(
-        new Problem('Busy', `Cannot ask ${method}: too many questions are open`, { temporary: true }),
-      );
-    }
+    if (this.#closed !== undefined) return Promise.reject(this.#channelClosed(method, this.#closed));
+    if (this.#open.size >= MAX_OPEN_QUESTIONS)
+      return Promise.reject(this.#cannotAsk('Busy', method, 'too many questions are open'));
     const id = this.#nextId;
     this.#nextId = id >= 0xffff_ffff ? 1 : id + 1;
     const answer = deferred<Buffer>();
     const frame = encodeFrame(KIND_QUESTION, id, method, body);
     const cancelTimeout = this.#options.clock.after(timeoutMs, () => {
       this.#open.delete(id);
-      answer.reject(
-        new Problem('TimedOut', `Cannot ask ${method}: no answer within ${timeoutMs} ms`, { temporary: true }),
-      );
+      answer.reject(this.#cannotAsk('TimedOut', method, `no answer within ${timeoutMs} ms`));
     });
-    this.#open.set(id, { answer, cancelTimeout, sentBytes: this.#sentBytes + frameLength(frame) });
+    this.#open.set(id, { method, answer, cancelTimeout, sentBytes: this.#sentBytes + frameLength(frame) });
     this.#send(frame);
     return answer.promise;
   }
@@ -142,9 +140,19 @@ export class Rpc {
     this.#open.clear();
     for (const question of open) {
       question.cancelTimeout();
-      question.answer.reject(channelClosed('', reason));
+      question.answer.reject(this.#channelClosed(question.method, reason));
     }
     this.#options.onClose?.(reason);
+  }
+
+  #channelClosed(method: string, reason: string): Problem {
+    return this.#cannotAsk('ChannelClosed', method, `the connection is closed (${reason})`);
+  }
+
+  /** What is to be done depends on who hears of it, and is added there. */
+  #cannotAsk(code: string, method: string, state: string): Problem {
+    const peer = this.#options.peer ?? this.channel.remoteHost;
+    return new Problem(code, `Cannot ask ${peer} for ${method}: ${state}`, { temporary: true });
   }
 }
 
@@ -155,12 +163,6 @@ function encodeFrame(kind: number, id: number, method: string | undefined, body:
     writer.u8(method.length).raw(Buffer.from(method, 'latin1'));
   }
   return [writer.finish(), ...frameParts(body)];
-}
-
-function channelClosed(method: string, reason: string): Problem {
-  return new Problem('ChannelClosed', `Cannot ask ${method}: the connection is closed (${reason})`, {
-    temporary: true,
-  });
 }
 
 function encodeProblem(error: unknown): Buffer {

@@ -56,8 +56,7 @@ async function messagesOf(name: string): Promise<number> {
 }
 
 async function newMailbox(name: string, storageGroup: string): Promise<void> {
-  const parameters = { Identity: name, Password: PASSWORD, StorageGroup: storageGroup };
-  await waitFor(`${name} is made`, SOON_MS, () => demo.cmdlet('New-Mailbox', parameters));
+  await demo.cmdlet('New-Mailbox', { Identity: name, Password: PASSWORD, StorageGroup: storageGroup });
 }
 
 /** Neither client ever connects again. */

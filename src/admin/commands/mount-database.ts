@@ -7,12 +7,13 @@ import { setMounted } from '../../cluster/register/configuration-changes.ts';
 import { declareCommand } from '../command.ts';
 import { findStorageGroup } from '../objects.ts';
 import { storageGroupIdentity } from '../schemas.ts';
+import { untilMounted } from '../until-obeyed.ts';
 
 export const mountDatabase = declareCommand({
   name: 'Mount-Database',
   synopsis: 'Lets a storage group be served again.',
   description:
-    'Takes back Dismount-Database: the storage group is served as soon as a copy may lead it. Mounting what is mounted is no error. Get-ClusteredMailboxServerStatus says whether it is served, and why not.',
+    'Takes back Dismount-Database: the storage group is served as soon as a copy may lead it. It returns when it is served, or fails after 30 seconds; the order stands then. Where no copy may lead without your help, it warns and says why. Mounting what is mounted is no error.',
   parameters: () => z.strictObject({ Identity: storageGroupIdentity }),
   positional: ['Identity'],
   permission: 'Server Administrator',
@@ -23,6 +24,7 @@ export const mountDatabase = declareCommand({
   handler: async (context, { Identity: identity }) => {
     const { name } = findStorageGroup(await context.register(), identity);
     await context.changeRegister((document) => setMounted(document, name, true));
+    await untilMounted(context, [name]);
     return [];
   },
 });

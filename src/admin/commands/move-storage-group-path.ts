@@ -8,7 +8,7 @@ export const moveStorageGroupPath = declareCommand({
   name: 'Move-StorageGroupPath',
   synopsis: 'Moves the files of a copy to another folder of its host.',
   description:
-    'Moves the files of a copy, its log and its database, to another folder of its host, while the other copies go on. A copy that serves is refused as long as another one can serve instead. Where there is only one, its mail waits until the files are there: a moment on the same disk. If it fails, everything is where it was. An interrupted command is given again for the same folder.',
+    'Moves the files of a copy, its log and its database, to another folder of its host, while the other copies go on. A copy that serves is refused as long as another one can serve instead. Where there is only one, its mail waits until the files are there: a moment on the same disk. If it fails, everything is where it was. If it is interrupted, the host of the copy finishes the move or takes it back by itself.',
   parameters: () =>
     z.strictObject({
       ...copyPathParameters,

@@ -12,6 +12,7 @@ import type { RegisterDocument } from '../../cluster/register/register-document.
 import { takeDomainsOver } from '../accepted-domains.ts';
 import { declareCommand } from '../command.ts';
 import { force } from '../schemas.ts';
+import { untilServed } from '../until-obeyed.ts';
 
 export const setClusterVersion = declareCommand({
   name: 'Set-ClusterVersion',
@@ -46,6 +47,7 @@ export const setClusterVersion = declareCommand({
     if (!isRaised) refuseUnlessRise(await context.register(), level);
     context.reportProgress(`The cluster writes at format level ${level} from now on`);
     await takeDomainsOver(context);
+    await untilServed(context, Object.keys(document.storageGroups), document);
     return [];
   },
 });

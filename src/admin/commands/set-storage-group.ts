@@ -17,6 +17,7 @@ import { findStorageGroup, isCalled, type StorageGroup, storageGroupsOf } from '
 import { attachCommand, detachCommand, fenceCommand, fenceOf, force, storageGroupIdentity } from '../schemas.ts';
 import { newStorageGroupName, refused } from '../storage-group-list.ts';
 import { mustKeepLocks } from '../storage-locks.ts';
+import { untilServed } from '../until-obeyed.ts';
 
 export const setStorageGroup = declareCommand({
   name: 'Set-StorageGroup',
@@ -74,7 +75,8 @@ export const setStorageGroup = declareCommand({
   handler: async (context, parameters) => {
     const { ReplicationMode: mode, CircularLoggingEnabled: circular, AutomaticSeedingEnabled: seeding } = parameters;
     const { FenceCommand: fence, AttachCommand: attach, DetachCommand: detach, Name: newName } = parameters;
-    const group = findStorageGroup(await context.register(), parameters.Identity);
+    const before = await context.register();
+    const group = findStorageGroup(before, parameters.Identity);
     const cannot = `Cannot change ${group.identity}`;
     if ([mode, circular, seeding, fence, attach, detach, newName].every((given) => given === undefined)) {
       throw new Problem(
@@ -120,6 +122,7 @@ export const setStorageGroup = declareCommand({
         },
       );
     }
+    if (mode !== undefined && mode !== group.record.mode) await untilServed(context, [group.name], before);
     return [];
   },
 });

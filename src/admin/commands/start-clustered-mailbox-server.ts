@@ -5,12 +5,13 @@ import { startServer } from '../../cluster/register/configuration-changes.ts';
 import { declareCommand } from '../command.ts';
 import { findServer } from '../objects.ts';
 import { name } from '../schemas.ts';
+import { untilMounted } from '../until-obeyed.ts';
 
 export const startClusteredMailboxServer = declareCommand({
   name: 'Start-ClusteredMailboxServer',
   synopsis: 'Starts a clustered mailbox server that was stopped.',
   description:
-    'Lets a clustered mailbox server be served again after Stop-ClusteredMailboxServer. That it ends without an error does not mean that every storage group is served: one that was dismounted stays so. Get-ClusteredMailboxServerStatus says how it is. Refused when it was not stopped.',
+    'Lets a clustered mailbox server be served again after Stop-ClusteredMailboxServer. It returns when its storage groups are served, or fails after 30 seconds; the order stands then. It warns of one that was dismounted, which stays so, or that no copy may lead without your help. Refused when it was not stopped.',
   parameters: () => z.strictObject({ Identity: name('The clustered mailbox server.') }),
   positional: ['Identity'],
   permission: 'Server Administrator',
@@ -27,6 +28,7 @@ export const startClusteredMailboxServer = declareCommand({
       );
     }
     await context.changeRegister((document) => startServer(document, server.name));
+    await untilMounted(context, server.record.storageGroups);
     return [];
   },
 });

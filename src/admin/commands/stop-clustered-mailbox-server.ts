@@ -5,12 +5,13 @@ import { stopServer } from '../../cluster/register/configuration-changes.ts';
 import { declareCommand } from '../command.ts';
 import { findServer } from '../objects.ts';
 import { comment, force, name } from '../schemas.ts';
+import { untilDismounted } from '../until-obeyed.ts';
 
 export const stopClusteredMailboxServer = declareCommand({
   name: 'Stop-ClusteredMailboxServer',
   synopsis: 'Stops a clustered mailbox server until it is started again.',
   description:
-    'Takes a clustered mailbox server down cleanly, with all its storage groups, and keeps it down through restarts and failovers until Start-ClusteredMailboxServer. The reason is kept in the register and shown wherever the server is found not to be served. Refused when it is stopped already.',
+    'Takes a clustered mailbox server down cleanly, with all its storage groups, and keeps it down through restarts and failovers until Start-ClusteredMailboxServer. The reason is kept in the register and shown wherever the server is found not to be served. It returns when nothing of it is served any more, or fails after 30 seconds; the order stands then. Refused when it is stopped already.',
   parameters: () =>
     z.strictObject({
       Identity: name('The clustered mailbox server.'),
@@ -37,6 +38,7 @@ export const stopClusteredMailboxServer = declareCommand({
       );
     }
     await context.changeRegister((document) => stopServer(document, server.name, reason));
+    await untilDismounted(context, server.record.storageGroups);
     return [];
   },
 });

@@ -13,6 +13,7 @@ import {
 } from '../../cluster/register/register-document.ts';
 import type { AcceptorPlace, Witness } from '../../cluster/votes/acceptor-places.ts';
 import type { LogMarks } from '../../replication/upkeep/log-marks.ts';
+import { type ClusterFacts, gatherFacts } from '../cluster-facts.ts';
 import type {
   AcceptorReport,
   AdminContext,
@@ -192,6 +193,9 @@ export class FakeCluster implements AdminContext {
   /** Called with every order to a host; a story may change the facts. */
   onAskHost: (asked: Asked, onProgress: (line: string) => void) => void = () => undefined;
 
+  /** What happens before each look of a command that waits. Absent: the hosts obey at once, and it need not look. */
+  meanwhile: readonly (() => void)[] | undefined;
+
   /** Storage groups and servers that commands have made. */
   others: RegisterDocument['storageGroups'] = {};
   otherServers: RegisterDocument['clusteredMailboxServers'] = {};
@@ -280,6 +284,14 @@ export class FakeCluster implements AdminContext {
 
   async untilRegister(isSo: (document: RegisterDocument) => boolean): Promise<boolean> {
     return isSo(await this.register());
+  }
+
+  async untilFacts(isSo: (facts: ClusterFacts) => boolean): Promise<boolean> {
+    for (const happen of this.meanwhile ?? []) {
+      happen();
+      if (isSo(await gatherFacts(this))) return true;
+    }
+    return this.meanwhile === undefined;
   }
 
   async copyReports(): Promise<readonly CopyReport[]> {

@@ -23,6 +23,8 @@ import { PROGRAM_NAME, START_COMMAND } from './own-name.ts';
 
 const CONNECT_TIMEOUT_MS = 1_500;
 const ANSWER_TIMEOUT_MS = 120_000;
+/** At most, by the monotonic clock. */
+const TIMERS_ARE_EARLY_MS = 100;
 /** They take as long as the database, or the mail, is large. */
 const LONG_COMMANDS = /^((update|enable|backup|optimize|restore|import|export)-|move-(mailbox|\w+path)$)/i;
 /** As long as a list is. */
@@ -110,13 +112,16 @@ export class AdminClient {
   async run(request: AdminRequest): Promise<AdminAnswer> {
     const connection = await this.#connect();
     const timeoutMs = answerTimeoutMs(request);
+    const lateMs = machineClock.monotonicMs() + timeoutMs - TIMERS_ARE_EARLY_MS;
     try {
       const answer = await connection.ask('admin', Buffer.from(JSON.stringify(request)), timeoutMs);
       return understand(answer);
     } catch (error) {
-      if (isProblem(error, 'ChannelClosed') || isProblem(error, 'TimedOut'))
-        throw outcomeUnknown(request.command, error);
-      throw error;
+      if (!isProblem(error) || !['ChannelClosed', 'TimedOut'].includes(error.code)) throw error;
+      if (connection.isClosed || machineClock.monotonicMs() >= lateMs)
+        throw outcomeUnknown(request.command, connection.channel.remoteHost, error);
+      // This host has answered: it names another one that has not.
+      throw new Problem('OutcomeUnknown', error.message, { temporary: true, cause: error });
     } finally {
       connection.channel.close('done');
     }

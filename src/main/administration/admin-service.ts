@@ -8,12 +8,14 @@ import { loginCredential } from '../../access/login-credential.ts';
 import { hashPassword } from '../../access/password-hash.ts';
 import type { DomainChange } from '../../admin/accepted-domains.ts';
 import type { AddressQuestion } from '../../admin/address-checks.ts';
+import { gatherFacts } from '../../admin/cluster-facts.ts';
 import type { AdminContext, CopyMethod, CopyReport, HostMethod, HostReport } from '../../admin/context.ts';
+import { adminLimits } from '../../admin/limits.ts';
 import { ClusterWatch } from '../../admin/picture/cluster-watch.ts';
 import { execute } from '../../admin/registry.ts';
 import type { StorageGroupList } from '../../admin/storage-group-list.ts';
 import { withWarnings } from '../../admin/warnings.ts';
-import { type Clock, sleep } from '../../base/clock.ts';
+import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import type { Network } from '../../base/network.ts';
 import { isProblem, Problem } from '../../base/problem.ts';
@@ -34,6 +36,7 @@ import { textLookup } from '../../host/text-records.ts';
 import type { RemoteCopy } from '../copy/copy-ipc.ts';
 import { type CopyPlaceOrder, prepareCopyPlace } from '../copy/copy-place.ts';
 import { type StorageLockOrder, StorageLocks } from '../copy/storage-lock.ts';
+import type { CopyMoves } from '../host/copy-moves.ts';
 import type { HostHandlers } from '../host/host-callers.ts';
 import type { HostConditions } from '../host/host-conditions.ts';
 import type { HostCopies } from '../host/host-copies.ts';
@@ -51,6 +54,7 @@ import type { BackupNotice } from './backup-orders.ts';
 import { type ExportMessageOrder, exportMessage } from './export-message-order.ts';
 import type { MailboxImports } from './import-orders.ts';
 import { callerIn, loggedParts } from './logged-command.ts';
+import { lookUntil } from './look-until.ts';
 import type { MailboxMoves } from './mailbox-moves.ts';
 import { OwnPasswords } from './own-passwords.ts';
 import type { MailboxRestores } from './restore-orders.ts';
@@ -69,10 +73,9 @@ const LONG_METHODS: ReadonlySet<HostMethod> = new Set([
   'export-message',
 ]);
 const HOST_START_LIMIT_MS = 30_000;
-const HOST_POLL_MS = 200;
-const REGISTER_WAIT_LIMIT_MS = 90_000;
-const MOVED_POLL_MS = 25;
-const MOVED_LIMIT_MS = 15_000;
+const REGISTER_WAIT = { limitMs: 90_000, pauseMs: 200 };
+const MOVED_WAIT = { limitMs: 15_000, pauseMs: 25 };
+const OBEYED_WAIT = { limitMs: adminLimits.obeyedWithinMs, pauseMs: 100 };
 
 type LongQuestion = 'admin' | StepMethod;
 type Notify = (notice: string, line: string) => void;
@@ -89,6 +92,7 @@ export interface AdminServiceOptions {
   readonly mailboxRestores: MailboxRestores;
   readonly mailboxImports: MailboxImports;
   readonly mailboxMoves: MailboxMoves;
+  readonly copyMoves: CopyMoves;
   readonly conditions: HostConditions;
   readonly hostList: HostList;
   /** The register, after a command has changed it: what this host notes of it need not wait for its next look. */
@@ -222,7 +226,7 @@ export class AdminService {
   }
 
   context(reportProgress: (line: string) => void): AdminContext {
-    const { config, links } = this.#options;
+    const { config, links, clock } = this.#options;
     return {
       caller: { name: null },
       hostName: config.host,
@@ -235,6 +239,7 @@ export class AdminService {
       },
       register: () => this.#readRegister(),
       untilRegister: (isSo) => this.#untilRegister(isSo),
+      untilFacts: (isSo) => lookUntil(clock, OBEYED_WAIT, async () => isSo(await gatherFacts(this.#watchingContext()))),
       copyReports: async () => this.#copyReports(await this.#readRegister()),
       hostReports: () => this.#hostReports(),
       hostConditions: () => this.#options.conditions.all(),
@@ -287,15 +292,12 @@ export class AdminService {
     );
   }
 
-  async #untilRegister(isSo: (document: RegisterDocument) => boolean): Promise<boolean> {
+  #untilRegister(isSo: (document: RegisterDocument) => boolean): Promise<boolean> {
     const { register, clock } = this.#options;
-    const deadlineMs = clock.monotonicMs() + REGISTER_WAIT_LIMIT_MS;
-    while (clock.monotonicMs() < deadlineMs) {
+    return lookUntil(clock, REGISTER_WAIT, async () => {
       const peeked = await register.peek({ timeoutMs: REPORT_TIMEOUT_MS });
-      if (peeked !== undefined && isSo(peeked.document)) return true;
-      await sleep(clock, HOST_POLL_MS);
-    }
-    return false;
+      return peeked !== undefined && isSo(peeked.document);
+    });
   }
 
   #localReports(): CopyReport[] {
@@ -388,7 +390,7 @@ export class AdminService {
         temporary: true,
       });
     const channel = await network.connect(copyEndpoint(active, storageGroup), REPORT_TIMEOUT_MS);
-    const rpc = new Rpc(channel, { clock });
+    const rpc = new Rpc(channel, { clock, peer: `the copy of ${storageGroup} on ${active}` });
     channel.send(encodeHello({ service: MAIL_SERVICE }));
     try {
       const name = method === 'mailboxes' ? copyMethods.listMailboxes : method;
@@ -461,17 +463,14 @@ export class AdminService {
   }
 
   async #untilActive(storageGroup: string, copy: string): Promise<void> {
-    const { clock } = this.#options;
-    const deadlineMs = clock.monotonicMs() + MOVED_LIMIT_MS;
-    while (clock.monotonicMs() < deadlineMs) {
+    const isActive = async (): Promise<boolean> => {
       const reports = await this.#reportsOf(hostOf(copy));
-      const report = reports.find((each) => each.storageGroup === storageGroup && each.host === copy);
-      if (report?.view?.state === 'active') return;
-      await sleep(clock, MOVED_POLL_MS);
-    }
+      return reports.find((each) => each.storageGroup === storageGroup && each.host === copy)?.view?.state === 'active';
+    };
+    if (await lookUntil(this.#options.clock, MOVED_WAIT, isActive)) return;
     throw new Problem(
       'MoveUnfinished',
-      `Cannot say that ${storageGroup} serves on ${copy} yet: it was moved, but is not active after ${MOVED_LIMIT_MS} ms. See Get-StorageGroupCopyStatus.`,
+      `Cannot say that ${storageGroup} serves on ${copy} yet: it was moved, but is not active after ${MOVED_WAIT.limitMs} ms. See Get-StorageGroupCopyStatus.`,
     );
   }
 

@@ -6,7 +6,8 @@ import type { HostMethod } from '../../admin/context.ts';
 import { Problem } from '../../base/problem.ts';
 import { member, type RegisterDocument } from '../../cluster/register/register-document.ts';
 import { type DrillWish, runDrill } from '../drill/run-drill.ts';
-import { type CopyMoveOrder, moveCopy } from '../host/copy-move.ts';
+import type { CopyMoveOrder } from '../host/copy-move.ts';
+import type { CopyMoves } from '../host/copy-moves.ts';
 import { type BackupOrder, type BackupParts, backUpCopy } from './backup-orders.ts';
 import type { MailboxExportOrder, MailboxImportOrder, MailboxImports } from './import-orders.ts';
 import type { MailboxMoves, MoveOrder } from './mailbox-moves.ts';
@@ -48,7 +49,7 @@ interface UpdateOrder extends CopyQuestion {
 }
 
 interface Parts extends BackupParts {
-  readonly dataFolder: string;
+  readonly copyMoves: CopyMoves;
   readonly mailboxRestores: MailboxRestores;
   readonly mailboxImports: MailboxImports;
   readonly mailboxMoves: MailboxMoves;
@@ -69,7 +70,7 @@ export function stepOrders(parts: Parts): StepOrders {
     'restore-mailbox': (order, onProgress) => mailboxRestores.run(order as MailboxRestoreOrder, onProgress),
     'import-mailbox': (order, onProgress) => mailboxImports.run(order as MailboxImportOrder, onProgress),
     'export-mailbox': (order, onProgress) => mailboxImports.export(order as MailboxExportOrder, onProgress),
-    'move-copy': (order, onProgress) => moveCopy(parts, order as CopyMoveOrder, onProgress),
+    'move-copy': (order, onProgress) => parts.copyMoves.run(order as CopyMoveOrder, onProgress),
     'move-mailbox': (order, onProgress) => mailboxMoves.run(order as MoveOrder, onProgress),
     'run-drill': (order, onProgress) => runDrill(parts.config, order as DrillWish, onProgress),
   };

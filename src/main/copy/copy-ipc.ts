@@ -112,6 +112,7 @@ export class RemoteCopy implements Omit<ControlledCopy, 'logFileNeeds' | 'upkeep
         json(await handle(parsed(body)));
     this.#rpc = new Rpc(options.channel, {
       clock: options.clock,
+      peer: `the process of a copy of ${storageGroup}`,
       handlers: {
         shrink: answer((args: { epoch: number; inSync: string[] }) =>
           requests.requestShrink(storageGroup, args.epoch, args.inSync),

@@ -44,7 +44,7 @@ for (const [disk, place] of [
     writeFileSync(join(usual, 'log', 'E00.log'), 'log');
     let folder: string | undefined;
     const readRegister = async () => {
-      const group = { copies: [HOST], traits: { [HOST]: folder === undefined ? {} : { folder } } };
+      const group = { copies: [HOST], traits: { [HOST]: folder === undefined ? { movingTo: to } : { folder } } };
       return { version: 2, storageGroups: { [GROUP]: group } } as unknown as RegisterDocument;
     };
     const ended: number[] = [];

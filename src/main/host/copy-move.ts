@@ -6,6 +6,7 @@
 import { constants, existsSync, type Stats } from 'node:fs';
 import { copyFile, link, mkdir, open, readdir, readFile, rename, rm, stat, utimes, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
+import { type CopyMove, moveState } from '../../admin/copy-move-state.ts';
 import { ByteProgress } from '../../base/byte-progress.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
@@ -32,7 +33,7 @@ export interface CopyMoveOrder {
   readonly step: 'begin' | 'finish' | 'tidy';
 }
 
-interface Parts {
+export interface CopyMoveParts {
   readonly dataFolder: string;
   readonly copies: Pick<HostCopies, 'whenEnded'>;
   readonly clock: Clock;
@@ -47,9 +48,9 @@ const MOVED_FROM = 'moved-from';
 /** Files are given the time of others in whole milliseconds, and have finer ones themselves. */
 const TIMES_ARE_WHOLE_MS = 1;
 
-/** Problem('DiskFull' | 'DiskFailed' | 'CopyNotEnded' | 'FolderInUse') */
+/** Problem('DiskFull' | 'DiskFailed' | 'CopyNotEnded' | 'FolderInUse' | 'PathRefused') */
 export async function moveCopy(
-  parts: Parts,
+  parts: CopyMoveParts,
   order: CopyMoveOrder,
   onProgress: (line: string) => void,
 ): Promise<object> {
@@ -67,9 +68,17 @@ export async function moveCopy(
     if (old === undefined) return { wasLeft: false };
     if (foldersIn(document, hostOf(copy), dataFolder).includes(old))
       throw new Problem('FolderInUse', `Cannot delete ${old}: a copy of this host lies there.`);
-    if (isOfCopy(old)) removeFolder(old);
+    // Where the disk of the copy is missing, these may be its last files.
+    if (isOfCopy(old) && isOfCopy(to)) removeFolder(old);
     await rm(join(to, MOVED_FROM), { force: true });
     return { wasLeft: true };
+  }
+  // Whoever comes late must not bring an old folder, which may be empty by now, over the one in use.
+  const state = moveState(document, { storageGroup, copy, from: order.from ?? null, to: order.to });
+  if (state === 'at-end') return {};
+  if (state !== 'on-the-way') {
+    const message = `Cannot move the files of ${storageGroup} on ${copy}: the move was taken back meanwhile. Try again.`;
+    throw new Problem('PathRefused', message, { temporary: true });
   }
   await copies.whenEnded({ storageGroup, copy }, document.version);
   const lock = await takeFolder({ folder: from, dataFolder, clock, logger });
@@ -80,6 +89,12 @@ export async function moveCopy(
     lock.release();
   }
   return {};
+}
+
+/** After a restart either disk may not be mounted: then nothing is made in its place. */
+export function canGoOn(dataFolder: string, { storageGroup, from, to }: CopyMove): boolean {
+  const usual = hostFiles.copy(dataFolder, storageGroup);
+  return isOfCopy(from ?? usual) && existsSync(to ?? usual);
 }
 
 async function notedIn(folder: string): Promise<string | undefined> {

@@ -36,6 +36,7 @@ import { NearbyDoor } from '../nearby/nearby-door.ts';
 import { nearbySocket, ownBuild } from '../nearby/nearby-protocol.ts';
 import { hostFiles } from '../provision/cluster-files.ts';
 import { noteAdministrators } from './administrators-note.ts';
+import { CopyMoves } from './copy-moves.ts';
 import { EditedConfig, startConfig } from './edited-config.ts';
 import { endProcess } from './end-process.ts';
 import { lockFolder } from './folder-lock.ts';
@@ -154,10 +155,11 @@ function openHost(parts: HostParts): { start(): Promise<void>; stop(): Promise<v
   const common = { config, dataFolder, register, cluster, copies, links, network, networks, hostList, conditions };
   const onSeen = (document: RegisterDocument): void => {
     onPeeked(document);
+    void orders.copyMoves.look(document);
     noteSeen(dataFolder, document, register);
   };
   const keys = new HostKeys({ ...common, identity: parts.identity, logger });
-  const orders = mailboxOrders(common);
+  const orders = { ...mailboxOrders(common), copyMoves: openCopyMoves(parts, copies, () => admin) };
   const admin = new AdminService({ ...common, ...orders, onChanged: onSeen, clock: machineClock, logger });
   const edited = openEdited(parts, hostList, admin);
   const stopListening = listenForQuestions(parts, admin, { network, local });
@@ -188,6 +190,24 @@ function openHost(parts: HostParts): { start(): Promise<void>; stop(): Promise<v
       shares.stop();
     },
   };
+}
+
+function openCopyMoves(
+  { config, dataFolder, logger }: HostParts,
+  copies: HostCopies,
+  admin: () => AdminService,
+): CopyMoves {
+  const context = () => admin().context(() => undefined);
+  return new CopyMoves({
+    host: config.host,
+    dataFolder,
+    copies,
+    readRegister: () => context().register(),
+    changeRegister: (change) => context().changeRegister(change),
+    resume: (storageGroup, host) => context().askHost(config.host, 'resume-copy', { storageGroup, host }),
+    clock: machineClock,
+    logger,
+  });
 }
 
 function openEdited(parts: HostParts, hostList: HostList, admin: AdminService): EditedConfig {

@@ -76,6 +76,7 @@ async function withHost<T>(
   const socket = await connected(place);
   const rpc = new Rpc(new TlsChannel(socket, undefined, ''), {
     clock: machineClock,
+    peer: `${place.address}:${place.port}`,
     notices: { [JOIN_PROGRESS_NOTICE]: (line) => reportProgress(line.toString('utf8')) },
   });
   try {

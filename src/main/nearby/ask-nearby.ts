@@ -128,7 +128,7 @@ class Conversation {
   /** A service that was halted may still read the words when it goes on. */
   #giveUp(): void {
     if (this.#command === undefined) this.#ended.resolve('nobody');
-    else this.#ended.reject(outcomeUnknown(this.#command));
+    else this.#ended.reject(outcomeUnknown(this.#command, 'the service of this host'));
   }
 
   #hear(line: string): void {

@@ -39,6 +39,8 @@ export const hostFiles = {
   votes: (dataFolder: string) => join(dataFolder, 'votes.json'),
   /** While its machine joins: the keys that it has made, and who it is to be. */
   joining: (dataFolder: string) => join(dataFolder, 'joining.json'),
+  /** While the files of a copy go to another folder. */
+  moving: (dataFolder: string) => join(dataFolder, 'moving.json'),
   /** Once it was evicted. */
   evicted: (dataFolder: string) => join(dataFolder, 'evicted'),
   /** Through which its processes reach each other. */

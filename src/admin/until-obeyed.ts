@@ -1,0 +1,93 @@
+/**
+ * A command writes a wish into the register, and the hosts obey at their next look. It returns when they have: the next
+ * command of a script counts on that. The wish stands whatever comes of the wait.
+ */
+import { Problem } from '../base/problem.ts';
+import { hostOf } from '../cluster/copy-name.ts';
+import { member, type RegisterDocument, serverOf } from '../cluster/register/register-document.ts';
+import { blockedReason, type ClusterFacts, isServing, reachableHosts, viewOf } from './cluster-facts.ts';
+import type { AdminContext } from './context.ts';
+import { adminLimits } from './limits.ts';
+import { type StorageGroup, storageGroupsOf } from './objects.ts';
+
+/** `warning`: it is not as it was wished, or nobody knows, and waiting will not change that. */
+type Standing = { readonly waitsFor: string } | { readonly warning?: string };
+type Look = (facts: ClusterFacts, group: StorageGroup) => Standing;
+
+const NEXT = 'Get-ClusteredMailboxServerStatus says how it goes on';
+
+/** Problem('NotObeyed' | 'NoQuorum') */
+export async function untilDismounted(context: AdminContext, names: readonly string[]): Promise<void> {
+  mustBeOver(await untilSettled(context, names, dismounting), 'dismounted');
+}
+
+/** What cannot be served without somebody's help is a warning. Problem('NotObeyed' | 'NoQuorum') */
+export async function untilMounted(context: AdminContext, names: readonly string[]): Promise<void> {
+  mustBeOver(await untilSettled(context, names, mounting), 'mounted');
+}
+
+/**
+ * After a command that has done its own work, and has made or interrupted these storage groups on the way. `before`:
+ * the change ends the epochs that this document has. What takes too long is a warning.
+ */
+export async function untilServed(
+  context: AdminContext,
+  names: readonly string[],
+  before?: RegisterDocument,
+): Promise<void> {
+  const look: Look = (facts, group) => {
+    if (wishAgainst(facts, group) !== undefined) return {};
+    const isOldEpoch = group.record.epoch === member(before?.storageGroups ?? {}, group.name)?.epoch;
+    if (isOldEpoch && isServing(facts, group)) return { waitsFor: `${group.identity} has not begun a new epoch` };
+    return mounting(facts, group);
+  };
+  for (const state of await untilSettled(context, names, look)) context.reportProgress(`Warning: ${state}. ${NEXT}`);
+}
+
+/** Returns what was still waited for at the bound. */
+async function untilSettled(context: AdminContext, names: readonly string[], look: Look): Promise<readonly string[]> {
+  let standings: readonly Standing[] = [];
+  await context.untilFacts((facts) => {
+    const groups = storageGroupsOf(facts.document).filter(({ name }) => names.includes(name));
+    standings = groups.map((group) => look(facts, group));
+    return standings.every((standing) => !('waitsFor' in standing));
+  });
+  for (const standing of standings) if ('warning' in standing) context.reportProgress(`Warning: ${standing.warning}`);
+  return standings.flatMap((standing) => ('waitsFor' in standing ? standing.waitsFor : []));
+}
+
+function mustBeOver(states: readonly string[], wish: string): void {
+  if (states.length === 0) return;
+  const state = `after ${adminLimits.obeyedWithinMs / 1_000} s ${states.join(', and ')}`;
+  throw new Problem('NotObeyed', `Cannot say that it is ${wish} yet: ${state}. The order stands; ${NEXT}.`, {
+    temporary: true,
+  });
+}
+
+function dismounting(facts: ClusterFacts, group: StorageGroup): Standing {
+  const { active, copies } = group.record;
+  const serving = copies.find((copy) => viewOf(facts, group.name, copy)?.state === 'active');
+  if (serving !== undefined) return { waitsFor: `${serving} still serves ${group.identity}` };
+  if (active === null || reachableHosts(facts).has(hostOf(active))) return {};
+  return { warning: `${active} does not answer. If it runs, it stops serving ${group.identity} within its lease` };
+}
+
+function mounting(facts: ClusterFacts, group: StorageGroup): Standing {
+  if (isServing(facts, group)) return {};
+  const blocked = blockedReason(facts, group);
+  const reason = wishAgainst(facts, group) ?? (isStarting(facts, group) ? undefined : blocked);
+  if (reason !== undefined) return { warning: `${group.identity} is not served: ${reason}` };
+  return { waitsFor: `nobody serves ${group.identity}${blocked === undefined ? '' : ` (${blocked})`}` };
+}
+
+function wishAgainst({ document }: ClusterFacts, { name, record }: StorageGroup): string | undefined {
+  if (serverOf(document, name)?.record.stopped !== undefined)
+    return 'its server is stopped. Start-ClusteredMailboxServer starts it';
+  return record.mounted ? undefined : 'it is dismounted. Mount-Database mounts it';
+}
+
+/** A host answers, and has no process for its copy yet. */
+function isStarting(facts: ClusterFacts, { name, record }: StorageGroup): boolean {
+  const reachable = reachableHosts(facts);
+  return record.copies.some((copy) => reachable.has(hostOf(copy)) && viewOf(facts, name, copy) === undefined);
+}

@@ -1,0 +1,16 @@
+/** How a command waits for other hosts: by looking again, within a bound. */
+import { type Clock, sleep } from '../../base/clock.ts';
+
+/** False when it is not so within `limitMs`. */
+export async function lookUntil(
+  clock: Clock,
+  { limitMs, pauseMs }: { readonly limitMs: number; readonly pauseMs: number },
+  isSo: () => Promise<boolean>,
+): Promise<boolean> {
+  const deadlineMs = clock.monotonicMs() + limitMs;
+  while (clock.monotonicMs() < deadlineMs) {
+    if (await isSo()) return true;
+    await sleep(clock, pauseMs);
+  }
+  return false;
+}
