@@ -124,6 +124,8 @@ export interface QueueTraffic {
   /** Delivered, and kept for a takeover that loses records. */
   readonly dumpsterMessages?: number;
   readonly dumpsterBytes?: number;
+  /** Those of them that this hub took and no other one within reach keeps. Absent: an earlier version. */
+  readonly exposedDumpsterMessages?: number;
 }
 
 /** What came in by a door since its process started. A number that falls tells of a new process. */

@@ -54,10 +54,12 @@ function queueChecks({ host: server, freeBytes, doors }: HostCondition): readonl
   return [space, { server, check: 'QueueRedundancy', error: loneQueue(traffic) }];
 }
 
-/** Mail that waits for a copy is to be on two hubs' disks. */
+/** Mail that waits for a copy, or is kept for a takeover with loss, is to be on two hubs' disks. */
 function loneQueue({ queues, otherHubs }: DoorTraffic): string | undefined {
   const messages = queues.reduce((sum, { exposedMessages = 0 }) => sum + exposedMessages, 0);
   if (messages > 0) return `mail that was answered for waits for a copy on this disk alone (messages: ${messages})`;
+  const delivered = queues.reduce((sum, { exposedDumpsterMessages = 0 }) => sum + exposedDumpsterMessages, 0);
+  if (delivered > 0) return `delivered mail is in the transport dumpster of this hub alone (messages: ${delivered})`;
   if (otherHubs === undefined || otherHubs.known === 0 || otherHubs.reached > 0) return undefined;
   return 'no other hub can keep mail that waits here: check that one runs, and the port below the cluster port';
 }

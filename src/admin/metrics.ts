@@ -252,6 +252,17 @@ const metrics: readonly Metric[] = [
     ),
   },
   {
+    name: 'holdfast_dumpster_exposed_messages',
+    type: 'gauge',
+    help: 'Messages that the hub took in async mode and that are in the transport dumpster of no other hub.',
+    samples: ofDoors(({ traffic }) =>
+      (traffic?.queues ?? []).map(({ storageGroup, exposedDumpsterMessages }) => [
+        { storage_group: storageGroup },
+        exposedDumpsterMessages,
+      ]),
+    ),
+  },
+  {
     name: 'holdfast_queue_bytes',
     type: 'gauge',
     help: 'Their size.',

@@ -73,6 +73,8 @@ export interface HubStatus {
     readonly storageGroup: string;
     /** Messages that are answered for and lie on no other disk within reach. */
     readonly exposedMessages: number;
+    /** The same of those in the dumpster. */
+    readonly exposedDumpsterMessages: number;
   } & QueueStatus)[];
 }
 
@@ -166,7 +168,9 @@ export class HubCore {
       ...(this.#shadows && { otherHubs: this.#shadows.otherHubs }),
       queues: [...this.#ways.values()].map(({ storageGroup, queue }) => {
         const { status } = queue;
-        return { storageGroup, ...status, exposedMessages: this.#shadows?.exposedIn(queue) ?? status.queuedMessages };
+        const exposedMessages = this.#shadows?.exposedIn(queue) ?? status.queuedMessages;
+        const exposedDumpsterMessages = this.#shadows?.exposedInDumpster(queue) ?? 0;
+        return { storageGroup, ...status, exposedMessages, exposedDumpsterMessages };
       }),
     };
   }

@@ -29,6 +29,7 @@ export class HubLink {
   #rpc: Rpc | undefined;
   #isGreeted = false;
   #lostMs = Number.NEGATIVE_INFINITY;
+  readonly #madeMs: number;
   #backoffMs = shadowLimits.reconnectMinMs;
   #cancel: Cancel = () => undefined;
   #isClosed = false;
@@ -37,6 +38,7 @@ export class HubLink {
   constructor(options: HubLinkOptions) {
     this.host = options.host;
     this.#options = options;
+    this.#madeMs = options.clock.monotonicMs();
     void this.#connect();
   }
 
@@ -47,6 +49,12 @@ export class HubLink {
   /** Or was a moment ago: it may be back in another. */
   get wasThere(): boolean {
     return this.isThere || this.#options.clock.monotonicMs() - this.#lostMs < shadowLimits.patienceMs;
+  }
+
+  /** It has been looked for only for a moment: that is no reason yet to go on without it. */
+  get isExpected(): boolean {
+    const awayMs = this.#options.clock.monotonicMs() - Math.max(this.#madeMs, this.#lostMs);
+    return !this.isThere && awayMs < shadowLimits.maxDumpsterWaitMs;
   }
 
   /** Rejects with the other hub's Problem, or Problem('TimedOut' | 'ChannelClosed'): then the outcome is unknown. */

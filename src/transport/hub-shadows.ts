@@ -45,7 +45,7 @@ export class HubShadows {
     this.#keeper = new ShadowKeeper(options);
   }
 
-  /** Returns what a reply waits for while no copy takes mail. */
+  /** Returns what a reply waits for while no copy takes mail, and in async mode. */
   add(shadowed: ShadowedQueue): SecondDisk {
     this.#others.add(shadowed);
     this.#keeper.add(shadowed);
@@ -55,7 +55,8 @@ export class HubShadows {
     return new SecondDisk({
       queue,
       finder,
-      keep: (message) => others.keep(shadowed, message),
+      keep: (message, isLate) => others.keep(shadowed, message, isLate),
+      expectsOther: () => others.expectsOne,
       hasOthers: () => others.count.known > 0,
       clock,
       logger,
@@ -90,6 +91,11 @@ export class HubShadows {
   /** Messages that this hub has answered for and that lie on no other disk within reach. */
   exposedIn(queue: DeliveryQueue): number {
     return queue.shadows.exposed((host) => this.#others.isThere(host));
+  }
+
+  /** The same of the dumpster. None where the cluster has chosen to have one hub. */
+  exposedInDumpster({ dumpster }: DeliveryQueue): number {
+    return this.#others.count.known === 0 ? 0 : dumpster.exposed((host) => this.#others.keepsDumpster(host));
   }
 
   close(): void {

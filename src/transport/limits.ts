@@ -92,6 +92,11 @@ export const shadowLimits = {
   maxReplyWaitMs: 30_000,
   /** So often it is tried meanwhile whether another hub is there. */
   retryMs: 500,
+  /** In async mode a reply waits so long for a second hub, and looks so often for one that was there just now. */
+  maxDumpsterWaitMs: 1_000,
+  dumpsterRetryMs: 50,
+  /** Messages that were on one disk and are on their way to a second one at one time. */
+  maxSpreading: 16,
   /** A hub that delivers says so this often. When it has said nothing for longer, who has the shadows does it. */
   wordMs: 1_000,
   patienceMs: 5_000,

@@ -1,6 +1,6 @@
 /**
- * The other hubs, as the one sees them that has taken a message: who keeps its shadow, and who is told when it has
- * arrived. One is enough, and the first one that answers is taken.
+ * The other hubs, as the one sees them that has taken a message: who keeps its shadow or its place in the
+ * dumpster, and who is told when it has arrived. One is enough, and the first one that answers is taken.
  */
 import { type Cancel, type Clock, sleep } from '../base/clock.ts';
 import type { Logger } from '../base/logger.ts';
@@ -11,8 +11,16 @@ import { Turnstile } from '../base/turnstile.ts';
 import { HubLink } from './hub-link.ts';
 import type { ShadowedQueue } from './hub-shadows.ts';
 import { shadowLimits } from './limits.ts';
-import { type EncodedMessage, envelopeOf, type QueuedMessage } from './queued-message.ts';
-import { decodeIds, encodeIds, encodeShadowMessage, encodeSize, shadowMethods } from './shadow-protocol.ts';
+import {
+  deliveryOf,
+  type EncodedMessage,
+  encodedOf,
+  envelopeOf,
+  type QueuedMessage,
+  sizeOfEncoded,
+} from './queued-message.ts';
+import { decodeIds, encodeIds, encodeShadowMessage, shadowMethods } from './shadow-protocol.ts';
+import type { Delivered } from './shared-dumpster.ts';
 
 export interface OtherHubsOptions {
   readonly network: Network;
@@ -33,7 +41,9 @@ export class OtherHubs {
   /** A line of their own: short messages pass between their pieces. */
   readonly #large = new Turnstile({ maxInside: 1, maxInsideBytes: Number.POSITIVE_INFINITY });
   #cancelLook: Cancel = () => undefined;
-  #isSpreading = false;
+  /** Those whose version can keep the dumpster, as of their last greeting. */
+  readonly #dumpsterKeepers = new WeakSet<HubLink>();
+  readonly #spreading = new Set<ShadowedQueue>();
 
   constructor(options: OtherHubsOptions) {
     this.#options = options;
@@ -42,8 +52,7 @@ export class OtherHubs {
 
   add(shadowed: ShadowedQueue): void {
     this.#queues.push(shadowed);
-    const { storageGroup, queue } = shadowed;
-    queue.shadows.onEnded((deliveryId, hosts) => this.#tellArrived(storageGroup, deliveryId, hosts));
+    shadowed.queue.shadows.onEnded((deliveryId, hosts) => this.#tellArrived(shadowed, deliveryId, hosts));
   }
 
   remove(storageGroup: string): void {
@@ -72,10 +81,21 @@ export class OtherHubs {
     return this.#links.get(host)?.isThere === true;
   }
 
+  keepsDumpster(host: string): boolean {
+    const link = this.#links.get(host);
+    return link?.isThere === true && this.#dumpsterKeepers.has(link);
+  }
+
+  get expectsOne(): boolean {
+    return this.#links.values().some(({ isExpected }) => isExpected);
+  }
+
   /** True when the message is on another hub's disk too, or needs that no longer. */
-  keep(shadowed: ShadowedQueue, { deliveryId, encoded }: QueuedMessage): Promise<boolean> {
+  keep(shadowed: ShadowedQueue, message: QueuedMessage, isLate = (): boolean => false): Promise<boolean> {
+    const { deliveryId, encoded } = message;
     // A copy may take it while it stands in line here, and then its file is gone.
-    const keep = async (): Promise<boolean> => !shadowed.queue.has(deliveryId) || this.#keepAtFirst(shadowed, encoded);
+    const keep = async (): Promise<boolean> =>
+      !shadowed.queue.has(deliveryId) || (!isLate() && this.#keepAtFirst(shadowed, message));
     return Buffer.isBuffer(encoded) ? this.#turnstile.pass(encoded.length, keep) : this.#large.pass(0, keep);
   }
 
@@ -84,14 +104,18 @@ export class OtherHubs {
     for (const link of this.#links.values()) link.close();
   }
 
-  async #keepAtFirst({ storageGroup, queue }: ShadowedQueue, encoded: EncodedMessage): Promise<boolean> {
+  async #keepAtFirst(shadowed: ShadowedQueue, { deliveryId, encoded }: QueuedMessage): Promise<boolean> {
+    const { storageGroup, queue } = shadowed;
     for (const link of this.#links.values()) {
-      if (!link.isThere) continue;
+      const delivered = queue.dumpster.delivered(deliveryId);
+      if (!(delivered === undefined ? link.isThere : this.keepsDumpster(link.host))) continue;
       try {
         const envelope = await envelopeOf(encoded);
-        await this.#keepAt(link, storageGroup, encoded);
-        if (!queue.shadows.lieAt(link.host, envelope))
-          this.#tellArrived(storageGroup, envelope.deliveryId, [link.host]);
+        if (delivered === undefined) await this.#keepAt(link, storageGroup, encoded);
+        else await retainAt(link, storageGroup, encoded, delivered);
+        const isWaiting = queue.shadows.lieAt(link.host, envelope);
+        const isAsTold = delivered === undefined ? isWaiting : queue.has(deliveryId);
+        if (!isAsTold) this.#tellArrived(shadowed, deliveryId, [link.host]);
         return true;
       } catch (error) {
         if (!isProblem(error)) throw error;
@@ -105,7 +129,7 @@ export class OtherHubs {
     if (Buffer.isBuffer(encoded))
       return link.ask(shadowMethods.keep, encodeShadowMessage({ storageGroup, rest: encoded }));
     try {
-      const body = encodeShadowMessage({ storageGroup, rest: encodeSize(encoded.sizeBytes) });
+      const body = encodeShadowMessage({ storageGroup, rest: NOTHING }, encoded.sizeBytes);
       return await link.offer(shadowMethods.keepLarge, body, encoded);
     } catch (error) {
       if (!isProblem(error, 'UnknownMethod')) throw error;
@@ -118,28 +142,35 @@ export class OtherHubs {
   async #compare(link: HubLink): Promise<void> {
     for (const { storageGroup, queue } of this.#queues) {
       const kept = queue.shadows.keptBy(link.host);
-      try {
-        const question = encodeShadowMessage({ storageGroup, rest: encodeIds(kept) });
-        queue.shadows.lieHereAlone(decodeIds(await link.ask(shadowMethods.compare, question)));
-      } catch (error) {
-        // It has not heard of that one yet, and keeps the mail of the others all the same.
-        if (!isProblem(error, 'StorageGroupUnknown')) throw error;
-        queue.shadows.lieHereAlone(kept);
-      }
+      queue.shadows.lieHereAlone(await lackingAt(link, shadowMethods.compare, storageGroup, kept));
+    }
+    try {
+      for (const shadowed of this.#queues) await compareDumpster(link, shadowed);
+      this.#dumpsterKeepers.add(link);
+    } catch (error) {
+      if (!isProblem(error, 'UnknownMethod')) throw error;
+      // A hub of an earlier version.
+      this.#dumpsterKeepers.delete(link);
     }
   }
 
-  #tellArrived(storageGroup: string, deliveryId: Buffer, hosts: readonly string[]): void {
-    const body = encodeShadowMessage({ storageGroup, rest: deliveryId });
-    for (const host of hosts) this.#links.get(host)?.notify(shadowMethods.arrived, body);
+  /** What is in the dumpster here goes into that of the others. Of anything else they let go. */
+  #tellArrived({ storageGroup, queue }: ShadowedQueue, deliveryId: Buffer, hosts: readonly string[]): void {
+    const message = { storageGroup, rest: deliveryId };
+    const epoch = queue.dumpster.delivered(deliveryId)?.epoch;
+    for (const host of hosts) {
+      const link = this.#links.get(host);
+      if (epoch !== undefined && this.keepsDumpster(host))
+        link?.notify(shadowMethods.retained, encodeShadowMessage(message, epoch));
+      else link?.notify(shadowMethods.arrived, encodeShadowMessage(message));
+    }
   }
 
   #lookLater(): void {
     this.#cancelLook = this.#options.clock.after(shadowLimits.wordMs, () => {
       for (const shadowed of this.#queues) {
-        if (shadowed.queue.isEmpty) continue;
-        if (shadowed.finder.active() !== undefined) this.#sayAtWork(shadowed);
-        else if (this.count.reached > 0) void this.#spread(shadowed);
+        if (!shadowed.queue.isEmpty && shadowed.finder.active() !== undefined) this.#sayAtWork(shadowed);
+        if (this.count.reached > 0) void this.#spread(shadowed);
       }
       this.#lookLater();
     });
@@ -153,16 +184,78 @@ export class OtherHubs {
 
   /** What was answered for while no other hub was there, or lay on one that is gone. Never rejects. */
   async #spread(shadowed: ShadowedQueue): Promise<void> {
-    const { queue, storageGroup } = shadowed;
-    if (this.#isSpreading) return;
-    this.#isSpreading = true;
+    const { storageGroup } = shadowed;
+    if (this.#spreading.has(shadowed)) return;
+    this.#spreading.add(shadowed);
     try {
-      for await (const message of queue.shadows.alone((host) => this.#links.get(host)?.wasThere === true))
-        if (shadowed.finder.active() !== undefined || !(await this.keep(shadowed, message))) break;
+      await this.#spreadQueue(shadowed);
+      if (this.#links.keys().some((host) => this.keepsDumpster(host))) await this.#spreadDumpster(shadowed);
     } catch (error) {
       this.#options.logger.error({ storageGroup, error: messageOf(error) }, 'queue: not everything is on two disks');
     } finally {
-      this.#isSpreading = false;
+      this.#spreading.delete(shadowed);
     }
+  }
+
+  /** While no copy takes it. */
+  async #spreadQueue(shadowed: ShadowedQueue): Promise<void> {
+    const { queue, finder } = shadowed;
+    if (queue.isEmpty || finder.active() !== undefined) return;
+    for await (const message of queue.shadows.alone((host) => this.#links.get(host)?.wasThere === true))
+      if (finder.active() !== undefined || !(await this.keep(shadowed, message))) break;
+  }
+
+  /** Several messages share a sync of the other hub's log. */
+  async #spreadDumpster(shadowed: ShadowedQueue): Promise<void> {
+    const keeps = (host: string): boolean => {
+      const link = this.#links.get(host);
+      return link?.wasThere === true && this.#dumpsterKeepers.has(link);
+    };
+    const some: QueuedMessage[] = [];
+    const areKept = async (): Promise<boolean> =>
+      (await Promise.all(some.splice(0).map((message) => this.keep(shadowed, message)))).every(Boolean);
+    for await (const message of shadowed.queue.dumpster.alone(keeps)) {
+      some.push(message);
+      if (some.length >= shadowLimits.maxSpreading && !(await areKept())) return;
+    }
+    await areKept();
+  }
+}
+
+/** For those who have it, and for nobody who was told no. Rejects as the link does, and as of Pieces. */
+async function retainAt(
+  link: HubLink,
+  storageGroup: string,
+  whole: EncodedMessage,
+  { epoch, recipients }: Delivered,
+): Promise<unknown> {
+  const encoded = recipients === undefined ? whole : encodedOf({ ...(await deliveryOf(whole)), recipients });
+  const rest = Buffer.isBuffer(encoded) ? encoded : NOTHING;
+  const body = encodeShadowMessage({ storageGroup, rest }, epoch, sizeOfEncoded(encoded));
+  const method = shadowMethods.keepRetained;
+  return Buffer.isBuffer(encoded) ? link.ask(method, body) : link.offer(method, body, encoded);
+}
+
+/** It asks at least once: the answer shows that the other hub knows the question. */
+async function compareDumpster(link: HubLink, { storageGroup, queue }: ShadowedQueue): Promise<void> {
+  const ids = queue.dumpster.keptBy(link.host);
+  for (let first = 0; first === 0 || first < ids.length; first += shadowLimits.maxIds) {
+    const some = ids.slice(first, first + shadowLimits.maxIds);
+    queue.shadows.lieHereAlone(await lackingAt(link, shadowMethods.compareDumpster, storageGroup, some));
+  }
+}
+
+async function lackingAt(
+  link: HubLink,
+  method: string,
+  storageGroup: string,
+  ids: readonly Buffer[],
+): Promise<readonly Buffer[]> {
+  try {
+    return decodeIds(await link.ask(method, encodeShadowMessage({ storageGroup, rest: encodeIds(ids) })));
+  } catch (error) {
+    // It has not heard of that one yet, and keeps the mail of the others all the same.
+    if (!isProblem(error, 'StorageGroupUnknown')) throw error;
+    return ids;
   }
 }

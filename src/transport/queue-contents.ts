@@ -8,8 +8,9 @@ import { deliveryHeadOf } from '../mail/delivery.ts';
 import type { TransportSettings } from '../mail/transport-settings.ts';
 import { Dumpster } from './dumpster.ts';
 import { OwedMail } from './owed-mail.ts';
-import { type Place, placeOf } from './queue-journal.ts';
+import { type Place, placeOf, type QueueJournal } from './queue-journal.ts';
 import { decodeConfirmation, decodeStanding, queueRecordKinds } from './queue-records.ts';
+import type { QueuedMessage } from './queued-message.ts';
 import { type Amount, ShadowCount } from './shadow-count.ts';
 import { addressesOwed, afterAttempt, afterLoss, isUntouched, type Standing, stillWaiting } from './standing.ts';
 
@@ -18,7 +19,7 @@ export interface Entry {
   readonly acceptedMs: number;
   /** `shadow`: another hub delivers it, and this one only if that one does not (queue-shadows.ts). */
   phase: 'delivering' | 'waiting' | 'parked' | 'retained' | 'shadow';
-  /** Of a retained message: the epoch whose active copy has it. */
+  /** Of a retained message: the epoch whose active copy has it. It stays when a takeover has lost that. */
   epoch: number;
   /** Of a parked one: when it is tried again. */
   dueMs: number;
@@ -26,7 +27,7 @@ export interface Entry {
   standing: Standing | undefined;
   /** Hubs on whose disks the message lies, first the one that delivers it; none: on this one alone. */
   hosts: readonly string[];
-  /** While a reply waits for a second disk: resolved when the message needs this queue no longer. */
+  /** While a reply waits for a second disk: resolved when a copy has the message, or nobody is to. */
   ended: Deferred<void> | undefined;
 }
 
@@ -54,12 +55,12 @@ export class QueueContents {
   readonly #hostLists = new Map<string, readonly string[]>();
   readonly #host: string;
   #queuedBytes = 0;
-  /** Of a message that lies on other hubs' disks too: they need it no longer. */
+  /** Of a message that lies on other hubs' disks too: a copy has it, or they need it no longer. */
   onEnded: (deliveryId: Buffer, hosts: readonly string[]) => void = () => undefined;
 
   /** `host`: this one. */
   constructor(settings: () => TransportSettings, host: string) {
-    this.#dumpster = new Dumpster(settings);
+    this.#dumpster = new Dumpster(settings, host);
     this.#host = host;
   }
 
@@ -120,6 +121,19 @@ export class QueueContents {
     return this.#entries;
   }
 
+  /** Those that are wanted when their turn comes, in the order of their coming. Problem('LogDamaged') */
+  async *read(
+    journal: QueueJournal,
+    isWanted: (entry: Entry) => boolean,
+  ): AsyncGenerator<QueuedMessage, void, undefined> {
+    const first = this.all().find(isWanted);
+    if (first === undefined) return;
+    for await (const { lsn, deliveryId, read } of journal.messages(first.place.previousLsn)) {
+      const entry = this.get(deliveryId);
+      if (entry?.place.lsn === lsn && isWanted(entry)) yield { deliveryId, encoded: await read() };
+    }
+  }
+
   first(): Entry | undefined {
     const [first] = this.#entries.values();
     return first;
@@ -153,13 +167,19 @@ export class QueueContents {
     this.#piecesFromLsns.delete(key);
   }
 
-  /** Of a queued message, or of a shadow. */
   drop(deliveryId: Buffer, entry: Entry): void {
     this.stand(entry, undefined);
     this.takeOver(entry);
-    this.#queuedBytes -= entry.place.sizeBytes;
+    if (entry.phase === 'retained') this.#dumpster.delete(keyOf(deliveryId));
+    else this.#queuedBytes -= entry.place.sizeBytes;
     this.#delete(keyOf(deliveryId));
-    this.#end(deliveryId, entry);
+    entry.ended?.resolve();
+    this.lieAlone(deliveryId, entry);
+  }
+
+  /** The hub that took it. */
+  ownerOf({ hosts }: Entry): string {
+    return hosts[0] ?? this.#host;
   }
 
   /** `hosts`: on whose disks it lies. Where another one comes first, it becomes a shadow here. */
@@ -185,11 +205,6 @@ export class QueueContents {
     this.#shadows.remove(first, entry.place.sizeBytes);
   }
 
-  #end(deliveryId: Buffer, entry: Entry): void {
-    entry.ended?.resolve();
-    this.lieAlone(deliveryId, entry);
-  }
-
   /** Other hubs need it no longer. */
   lieAlone(deliveryId: Buffer, entry: Entry): void {
     if (entry.hosts.length > 0) this.onEnded(deliveryId, entry.hosts);
@@ -202,7 +217,7 @@ export class QueueContents {
     this.#owed.add(addressesOwed(standing), entry.place.sizeBytes);
   }
 
-  /** All who were left of a queued message have it. */
+  /** All who were left of a queued message have it. It goes on lying where it does. */
   retain(deliveryId: Buffer, entry: Entry, epoch: number): void {
     this.takeOver(entry);
     const { standing, place } = entry;
@@ -214,13 +229,14 @@ export class QueueContents {
     entry.phase = 'retained';
     entry.epoch = epoch;
     this.#queuedBytes -= place.sizeBytes;
-    this.#dumpster.add(keyOf(deliveryId), { sizeBytes: place.sizeBytes, acceptedMs: lastAcceptedMs(entry) });
-    this.#end(deliveryId, entry);
+    const retained = { sizeBytes: place.sizeBytes, acceptedMs: lastAcceptedMs(entry) };
+    this.#dumpster.add(keyOf(deliveryId), this.ownerOf(entry), retained);
+    entry.ended?.resolve();
   }
 
   /** A takeover to `epoch` may have lost what earlier epochs had: it waits again. */
-  lose(epoch: number): void {
-    for (const [key, entry] of this.#entries) {
+  lose(epoch: number, entries = this.entries()): void {
+    for (const [key, entry] of entries) {
       if (entry.standing !== undefined) this.stand(entry, afterLoss(entry.standing, epoch));
       const isWhole = entry.standing === undefined ? entry.epoch >= epoch : stillWaiting(entry.standing).length === 0;
       if (entry.phase !== 'retained' || isWhole) continue;
@@ -230,9 +246,13 @@ export class QueueContents {
     }
   }
 
-  /** Lets go of what the dumpster need not keep. */
+  /** Lets go of what the dumpster need not keep. Only the hub that took a message says so to the other one. */
   shrink(): void {
-    for (const key of this.#dumpster.shrink()) this.#delete(key);
+    for (const key of this.#dumpster.shrink()) {
+      const entry = this.#entries.get(key);
+      this.#delete(key);
+      if (entry?.hosts[0] === this.#host) this.lieAlone(idOf(key), entry);
+    }
   }
 
   /** The next record of a log that begins behind `firstLsn`. Problem('Malformed') */
@@ -258,9 +278,9 @@ export class QueueContents {
     const { deliveryId, epoch, retained } = decodeConfirmation(payload);
     const entry = this.get(deliveryId);
     if (entry === undefined) return;
-    if (entry.phase === 'retained') entry.epoch = Math.max(entry.epoch, epoch);
-    else if (retained) this.retain(deliveryId, entry, epoch);
-    else this.drop(deliveryId, entry);
+    if (!retained) this.drop(deliveryId, entry);
+    else if (entry.phase === 'retained') entry.epoch = Math.max(entry.epoch, epoch);
+    else this.retain(deliveryId, entry, epoch);
   }
 }
 

@@ -35,7 +35,7 @@ export class QueueShadows {
 
   // ── messages of this hub that others keep too ────────────────────────────────────────────────────────────────────
 
-  /** `listener` hears of each message that lies elsewhere too and is needed here no longer. */
+  /** `listener` hears of each message that lies elsewhere too when a copy has it, and when it is gone here. */
   onEnded(listener: (deliveryId: Buffer, hosts: readonly string[]) => void): void {
     this.#options.contents.onEnded = listener;
   }
@@ -48,29 +48,43 @@ export class QueueShadows {
     await entry.ended.promise;
   }
 
+  /** Its reply waits, whatever becomes of it. */
+  awaited(deliveryId: Buffer): void {
+    const entry = this.#options.contents.get(deliveryId);
+    if (entry !== undefined) entry.ended ??= Promise.withResolvers<void>();
+  }
+
   /** Its reply waits no longer. */
   answered(deliveryId: Buffer): void {
-    const entry = this.#options.contents.queued(deliveryId);
+    const entry = this.#options.contents.get(deliveryId);
     if (entry !== undefined) entry.ended = undefined;
   }
 
-  /** `keeper` has the message on its disk, too. False: it is needed no longer. */
+  /** `keeper` has the message on its disk, too. False: it does not wait for a copy any more. */
   lieAt(keeper: string, { deliveryId, recipients, acceptedMs }: Envelope): boolean {
     const { host, contents, journal } = this.#options;
-    const entry = contents.queued(deliveryId);
-    if (entry === undefined) return false;
+    const entry = contents.get(deliveryId);
+    if (entry === undefined || entry.phase === 'shadow') return false;
     contents.lie(entry, [host, keeper]);
     const standing = entry.standing ?? firstStanding(recipients, acceptedMs);
     journal.note(() => journal.standing(deliveryId, standing, entry.hosts));
-    return true;
+    return entry.phase !== 'retained';
+  }
+
+  /** As it stands in the log; undefined when it is gone. Problem('LogDamaged') */
+  async logged(deliveryId: Buffer): Promise<EncodedMessage | undefined> {
+    const { contents, journal } = this.#options;
+    const isIt = (entry: Entry): boolean => entry === contents.get(deliveryId);
+    for await (const { encoded } of contents.read(journal, isIt)) return encoded;
+    return undefined;
   }
 
   /** The ids of what this hub delivers and `keeper` keeps. */
   keptBy(keeper: string): readonly Buffer[] {
     const { host, contents } = this.#options;
     const ids: Buffer[] = [];
-    for (const [key, { hosts }] of contents.entries())
-      if (hosts[0] === host && hosts.includes(keeper)) ids.push(idOf(key));
+    for (const [key, { phase, hosts }] of contents.entries())
+      if (phase !== 'retained' && hosts[0] === host && hosts.includes(keeper)) ids.push(idOf(key));
     return ids;
   }
 
@@ -78,8 +92,8 @@ export class QueueShadows {
   lieHereAlone(deliveryIds: readonly Buffer[]): void {
     const { contents } = this.#options;
     for (const deliveryId of deliveryIds) {
-      const entry = contents.queued(deliveryId);
-      if (entry !== undefined) contents.lie(entry, []);
+      const entry = contents.get(deliveryId);
+      if (entry !== undefined && entry.phase !== 'shadow') contents.lie(entry, []);
     }
   }
 
@@ -88,7 +102,7 @@ export class QueueShadows {
     const { host, contents } = this.#options;
     let messages = 0;
     for (const { phase, hosts, ended } of contents.all()) {
-      const isAnswered = phase !== 'retained' && phase !== 'shadow' && ended === undefined;
+      const isAnswered = (phase === 'waiting' || phase === 'parked') && ended === undefined;
       if (isAnswered && !hosts.some((each) => each !== host && isThere(each))) messages += 1;
     }
     return messages;
@@ -98,16 +112,11 @@ export class QueueShadows {
    * Messages of this hub that no hub keeps of which `isThere` is true, in the order of their coming. What a mailbox
    * has refused is not among them: how that stands is known here alone. Problem('LogDamaged')
    */
-  async *alone(isThere: (host: string) => boolean): AsyncGenerator<QueuedMessage, void, undefined> {
+  alone(isThere: (host: string) => boolean): AsyncGenerator<QueuedMessage, void, undefined> {
     const { host, contents, journal } = this.#options;
     const isAlone = ({ phase, standing, hosts }: Entry): boolean =>
       phase === 'waiting' && standing === undefined && !hosts.some((each) => each !== host && isThere(each));
-    const first = contents.all().find(isAlone);
-    if (first === undefined) return;
-    for await (const { lsn, deliveryId, read } of journal.messages(first.place.previousLsn)) {
-      const entry = contents.get(deliveryId);
-      if (entry?.place.lsn === lsn && isAlone(entry)) yield { deliveryId, encoded: await read() };
-    }
+    return contents.read(journal, isAlone);
   }
 
   // ── messages of other hubs ───────────────────────────────────────────────────────────────────────────────────────
@@ -130,12 +139,13 @@ export class QueueShadows {
     await journal.durable();
   }
 
-  /** `teller`, which has them too, says that they have arrived. */
+  /** `teller`, which has them too, says that they have arrived. Of the dumpster: that its own are too old. */
   arrived(teller: string, deliveryIds: readonly Buffer[]): void {
     const { contents, journal } = this.#options;
     for (const deliveryId of deliveryIds) {
       const entry = contents.get(deliveryId);
-      if (entry === undefined || entry.phase === 'retained' || !entry.hosts.includes(teller)) continue;
+      if (entry?.hosts.includes(teller) !== true) continue;
+      if (entry.phase === 'retained' && entry.hosts[0] !== teller) continue;
       journal.note(() => journal.confirmation({ deliveryId, epoch: 0, retained: false }));
       // Who told it need not be told.
       contents.lie(entry, []);
@@ -144,14 +154,14 @@ export class QueueShadows {
   }
 
   /**
-   * `owner` still delivers these, and counts on us. Everything else that is here for it is ours from now on: it may
+   * `owner` still delivers these, and counts on us. Everything else that waits here for it is ours from now on: it may
    * have arrived without our hearing of it, or `owner` has lost its disk. Returns those that are not here.
    */
   compare(owner: string, deliveryIds: readonly Buffer[]): readonly Buffer[] {
     const { contents, wake } = this.#options;
     const its = new Set(deliveryIds.map(keyOf));
     for (const [key, entry] of contents.entries())
-      if (entry.hosts[0] === owner && !its.has(key)) contents.lie(entry, []);
+      if (entry.hosts[0] === owner && entry.epoch === 0 && !its.has(key)) contents.lie(entry, []);
     wake();
     return deliveryIds.filter((id) => contents.get(id) === undefined);
   }

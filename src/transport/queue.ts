@@ -33,6 +33,7 @@ import {
   sizeOfEncoded,
   type WaitingMessage,
 } from './queued-message.ts';
+import { SharedDumpster } from './shared-dumpster.ts';
 import {
   addressesOwed,
   afterAttempt,
@@ -65,6 +66,7 @@ export interface QueueOptions extends QueueJournalOptions {
 export class DeliveryQueue {
   /** What lies on the disks of two hubs. */
   readonly shadows: QueueShadows;
+  readonly dumpster: SharedDumpster;
   readonly #options: QueueOptions;
   readonly #journal: QueueJournal;
   readonly #contents: QueueContents;
@@ -91,6 +93,13 @@ export class DeliveryQueue {
     this.#contents = new QueueContents(settings, host);
     const wake = (): void => this.#waiting.resolve();
     this.shadows = new QueueShadows({ host, limits, journal: this.#journal, contents: this.#contents, wake });
+    this.dumpster = new SharedDumpster({
+      host,
+      journal: this.#journal,
+      contents: this.#contents,
+      isNeeded: () => options.mode() === 'async',
+      retain: (deliveryId, entry, epoch) => this.#retain(deliveryId, entry, epoch),
+    });
   }
 
   get status(): QueueStatus {
@@ -178,11 +187,31 @@ export class DeliveryQueue {
     if (entry === undefined) return;
     // A takeover that may have lost records came between the copy's answer and now.
     if (epoch < this.#cleanSinceEpoch) return this.release(deliveryId);
-    const retained = this.#options.mode() === 'async';
-    this.#journal.note(() => this.#journal.confirmation({ deliveryId, epoch, retained }));
-    if (retained) this.#contents.retain(deliveryId, entry, epoch);
-    else this.#contents.drop(deliveryId, entry);
+    if (this.#options.mode() === 'async') {
+      this.#retain(deliveryId, entry, epoch);
+      if (entry.hosts.length > 0 && this.has(deliveryId)) this.#contents.onEnded(deliveryId, entry.hosts);
+      return;
+    }
+    this.#journal.note(() => this.#journal.confirmation({ deliveryId, epoch, retained: false }));
+    this.#contents.drop(deliveryId, entry);
     this.#tidy();
+  }
+
+  #retain(deliveryId: Buffer, entry: Entry, epoch: number): void {
+    this.#journal.note(() => this.#journal.confirmation({ deliveryId, epoch, retained: true }));
+    this.#contents.retain(deliveryId, entry, epoch);
+    // Another hub's word may be older than the last takeover.
+    if (epoch < this.#cleanSinceEpoch) {
+      this.#contents.lose(this.#cleanSinceEpoch, [[keyOf(deliveryId), entry]]);
+      this.#wakeWhenDurable();
+    }
+    this.#tidy();
+  }
+
+  /** The loop reads only what is durable. A log that fails tells its owner. */
+  #wakeWhenDurable(): void {
+    const wake = (): void => this.#waiting.resolve();
+    this.#journal.durable().then(wake, wake);
   }
 
   /**
@@ -326,8 +355,8 @@ export class DeliveryQueue {
 
   #settle(deliveryId: Buffer, entry: Entry, before: Standing, outcomes: readonly Outcome[]): void {
     const standing = afterAttempt(before, outcomes, this.#options.clock.wallMs());
-    // Others do not know who has it.
-    this.#contents.lieAlone(deliveryId, entry);
+    // Others do not know who has it. What comes from the dumpster they deliver themselves, and find out.
+    if (entry.epoch === 0) this.#contents.lieAlone(deliveryId, entry);
     this.#journal.note(() => this.#journal.standing(deliveryId, standing, entry.hosts));
     this.#contents.stand(entry, standing);
     if (standing.refusals > before.refusals) this.#park(entry, pauseAfter(standing.refusals));
@@ -392,7 +421,9 @@ export class DeliveryQueue {
       await this.#journal.message(encoded, (append) => {
         if (this.#contents.get(deliveryId) !== entry) return;
         const { phase, epoch, standing, hosts } = this.#contents.enter(append(), entry.phase);
-        if (standing !== undefined || hosts.length > 0)
+        // With hosts, one in which all wait would be taken to say no more than where the message lies.
+        if (standing !== undefined) this.#journal.standing(deliveryId, standing, []);
+        if (hosts.length > 0)
           this.#journal.standing(deliveryId, standing ?? firstStanding(recipients, acceptedMs), hosts);
         if (phase === 'retained') this.#journal.confirmation({ deliveryId, epoch, retained: true });
       });

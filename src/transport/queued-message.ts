@@ -1,8 +1,8 @@
 /** A message of a hub's queue on its way in or out. A short one is in memory, a large one is read piece by piece. */
 import { type Pieces, partOf } from '../base/pieces.ts';
 import type { GiveWay } from '../base/turns.ts';
-import { type Delivery, decodeDelivery } from '../mail/delivery.ts';
-import { asComing, beginningOf } from '../mail/large-delivery.ts';
+import { type Delivery, decodeDelivery, encodeDelivery } from '../mail/delivery.ts';
+import { asComing, beginningOf, encodedInPieces } from '../mail/large-delivery.ts';
 
 /** encodeDelivery's bytes, here or not. */
 export type EncodedMessage = Buffer | Pieces;
@@ -41,4 +41,9 @@ export async function deliveryOf(encoded: EncodedMessage): Promise<Delivery> {
   const { sizeBytes, ...delivery } = await beginningOf(encoded, FIRST_BYTES);
   const message = partOf(encoded, encoded.sizeBytes - sizeBytes, encoded.sizeBytes);
   return { ...delivery, coming: await asComing(message, whileTheDiskReads) };
+}
+
+/** A short one is copied, a large one is not. */
+export function encodedOf(delivery: Delivery): EncodedMessage {
+  return delivery.coming === undefined ? encodeDelivery(delivery) : encodedInPieces(delivery);
 }

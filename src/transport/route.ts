@@ -3,17 +3,18 @@
  *
  *   sync         the active copy answers, or the queues of two hubs take it (second-disk.ts)
  *   sync-strict  the active copy answers, or nobody does
- *   async        the hub's log first (dumpster), the active copy at the same time; the answer stands on the log
+ *   async        the hub's log first (dumpster), the active copy at the same time; then the log of a second hub
  */
 import { sha256 } from '../base/checksum.ts';
 import { type Clock, sleep } from '../base/clock.ts';
 import type { Logger } from '../base/logger.ts';
 import { wholeOf } from '../base/pieces.ts';
 import { isProblem } from '../base/problem.ts';
-import { type Delivery, type DeliveryResult, deliveryLimits, encodeDelivery } from '../mail/delivery.ts';
+import { type Delivery, type DeliveryResult, deliveryLimits } from '../mail/delivery.ts';
 import { encodedInPieces, parcelOf } from '../mail/large-delivery.ts';
 import type { DeliveryClient, DeliveryOutcome } from './delivery-client.ts';
 import type { CommitMode, DeliveryQueue } from './queue.ts';
+import { encodedOf } from './queued-message.ts';
 import type { Reply } from './replies.ts';
 import type { SecondDisk } from './second-disk.ts';
 
@@ -147,8 +148,8 @@ export class Route {
    * the message. Until then it may run out of room, and the sender can be told so only while nobody else may have it.
    */
   async #takeThroughLog(delivery: Delivery): Promise<Taken> {
-    const { queue, client, logger } = this.#options;
-    const encoded = delivery.coming === undefined ? encodeDelivery(delivery) : encodedInPieces(delivery);
+    const { queue, client, secondDisk, logger } = this.#options;
+    const encoded = encodedOf(delivery);
     const message = { deliveryId: delivery.deliveryId, encoded };
     const logged = queue.add(message, 'delivering').then(
       () => undefined,
@@ -167,7 +168,9 @@ export class Route {
       logger.error({ problem: failure.code }, 'dumpster: the log failed');
       return { kind: 'unknown' };
     }
-    return this.#settle(delivery, outcome);
+    const taken = await this.#settle(delivery, outcome);
+    if (queue.has(delivery.deliveryId)) await secondDisk?.whenKept(message);
+    return taken;
   }
 
   /** The message is durable in the log; what the copy said decides whether it stays there. */

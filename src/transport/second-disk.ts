@@ -3,9 +3,13 @@
  * it. Where there is no other hub the reply waits for the copy, because a takeover takes seconds. Only when neither has
  * taken anything for long does one disk count: senders would give up, or send everything again. A cluster that was made
  * with one hub has chosen that disk.
+ *
+ * In async mode a copy's word is not enough, and speed comes first: the reply waits for another hub, and for a second
+ * at most. What it has not got by then is brought to it later (other-hubs.ts).
  */
-import type { Clock } from '../base/clock.ts';
+import { type Clock, sleep } from '../base/clock.ts';
 import type { Logger } from '../base/logger.ts';
+import { isProblem } from '../base/problem.ts';
 import type { CopyFinder } from '../directory/copy-finder.ts';
 import { shadowLimits } from './limits.ts';
 import type { DeliveryQueue } from './queue.ts';
@@ -14,8 +18,10 @@ import type { QueuedMessage } from './queued-message.ts';
 export interface SecondDiskOptions {
   readonly queue: DeliveryQueue;
   readonly finder: CopyFinder;
-  /** True when another hub keeps the message, too. Within a bound. */
-  readonly keep: (message: QueuedMessage) => Promise<boolean>;
+  /** True when another hub keeps the message, too. Within a bound. One that `isLate` when its turn comes is not sent. */
+  readonly keep: (message: QueuedMessage, isLate?: () => boolean) => Promise<boolean>;
+  /** Whether another hub was there a moment ago, or has only just been called. */
+  readonly expectsOther: () => boolean;
   /** Whether there is another hub at all, within reach or not. */
   readonly hasOthers: () => boolean;
   readonly clock: Clock;
@@ -45,6 +51,37 @@ export class SecondDisk {
       await this.#whenSafe(message);
     } finally {
       this.#options.queue.shadows.answered(message.deliveryId);
+    }
+  }
+
+  /** Of a message in the queue or the dumpster, in async mode. Never rejects for the world's errors. */
+  async whenKept(message: QueuedMessage): Promise<void> {
+    const { queue, hasOthers, clock } = this.#options;
+    if (!hasOthers()) return;
+    let isLate = false;
+    const late = Promise.withResolvers<void>();
+    const cancel = clock.after(shadowLimits.maxDumpsterWaitMs, late.resolve);
+    queue.shadows.awaited(message.deliveryId);
+    try {
+      await Promise.race([this.#keepInTime(message, () => isLate), late.promise]);
+    } finally {
+      isLate = true;
+      cancel();
+      queue.shadows.answered(message.deliveryId);
+    }
+  }
+
+  async #keepInTime({ deliveryId, encoded: received }: QueuedMessage, isLate: () => boolean): Promise<void> {
+    const { queue, keep, expectsOther, clock, logger } = this.#options;
+    try {
+      // The file of a large message ends with the reply, and its way to the other hub may not.
+      const encoded = Buffer.isBuffer(received) ? received : await queue.shadows.logged(deliveryId);
+      if (encoded === undefined) return;
+      while (!(await keep({ deliveryId, encoded }, isLate)) && !isLate() && expectsOther())
+        await sleep(clock, shadowLimits.dumpsterRetryMs);
+    } catch (error) {
+      if (!isProblem(error)) throw error;
+      logger.warn({ problem: error.code }, 'dumpster: a message cannot be read for another hub');
     }
   }
 

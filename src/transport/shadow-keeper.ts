@@ -13,6 +13,7 @@ import { lineTimeMs } from '../directory/line-time.ts';
 import { pieceQuestion } from '../directory/message-pieces.ts';
 import type { ShadowedQueue } from './hub-shadows.ts';
 import { shadowLimits } from './limits.ts';
+import type { DeliveryQueue } from './queue.ts';
 import { decodeIds, decodeShadowMessage, encodeIds, shadowMethods } from './shadow-protocol.ts';
 
 export interface ShadowKeeperOptions {
@@ -52,20 +53,6 @@ export class ShadowKeeper {
   accept(channel: Channel): void {
     const { clock, logger } = this.#options;
     const from = channel.remoteHost;
-    const keep: RpcHandler = async (body) => {
-      const [{ queue }, encoded] = this.#read(body);
-      await queue.shadows.keep(from, encoded);
-      return NOTHING;
-    };
-    const keepLarge: RpcHandler = async (body) => {
-      const [{ queue }, rest] = this.#read(body);
-      await queue.shadows.keep(from, piecesAt(rpc, new ByteReader(rest).varint()));
-      return NOTHING;
-    };
-    const compare: RpcHandler = (body) => {
-      const [{ queue }, ids] = this.#read(body);
-      return encodeIds(queue.shadows.compare(from, decodeIds(ids)));
-    };
     const heard = (tell: (queue: KeptQueue, rest: Buffer) => void) => (body: Buffer) => {
       try {
         tell(...this.#read(body));
@@ -80,13 +67,42 @@ export class ShadowKeeper {
     const rpc: Rpc = new Rpc(channel, {
       clock,
       onClose: () => this.#channels.delete(channel),
-      handlers: { [shadowMethods.keep]: keep, [shadowMethods.keepLarge]: keepLarge, [shadowMethods.compare]: compare },
+      handlers: this.#handlers(from, (sizeBytes) => piecesAt(rpc, sizeBytes)),
       notices: {
         [shadowMethods.arrived]: heard(({ queue }, ids) => queue.shadows.arrived(from, decodeIds(ids))),
         [shadowMethods.atWork]: heard(({ heardMs }) => heardMs.set(from, clock.monotonicMs())),
+        [shadowMethods.retained]: heard(({ queue }, rest) => {
+          const reader = new ByteReader(rest);
+          const epoch = reader.varint();
+          for (const id of decodeIds(reader.raw(reader.remaining))) queue.dumpster.onRetained(from, id, epoch);
+        }),
       },
       onInternalError: (method, error) => logger.error({ method, error: messageOf(error) }, 'queue: internal error'),
     });
+  }
+
+  /** `offered`: the large message that `from` has announced. */
+  #handlers(from: string, offered: (sizeBytes: number) => Pieces): Readonly<Record<string, RpcHandler>> {
+    const handler =
+      (answer: (queue: DeliveryQueue, rest: Buffer) => Promise<unknown> | Buffer): RpcHandler =>
+      async (body) => {
+        const [{ queue }, rest] = this.#read(body);
+        const result = await answer(queue, rest);
+        return Buffer.isBuffer(result) ? result : NOTHING;
+      };
+    return {
+      [shadowMethods.keep]: handler(({ shadows }, encoded) => shadows.keep(from, encoded)),
+      [shadowMethods.keepLarge]: handler(({ shadows }, size) =>
+        shadows.keep(from, offered(new ByteReader(size).varint())),
+      ),
+      [shadowMethods.compare]: handler(({ shadows }, ids) => encodeIds(shadows.compare(from, decodeIds(ids)))),
+      [shadowMethods.compareDumpster]: handler(({ dumpster }, ids) => dumpster.lacking(decodeIds(ids)).then(encodeIds)),
+      [shadowMethods.keepRetained]: handler(({ dumpster }, rest) => {
+        const reader = new ByteReader(rest);
+        const [epoch, sizeBytes] = [reader.varint(), reader.varint()];
+        return dumpster.keep(from, epoch, reader.remaining === 0 ? offered(sizeBytes) : reader.raw(sizeBytes));
+      }),
+    };
   }
 
   /** Before the queues: nobody may count on what they take no more. */

@@ -1,6 +1,7 @@
 /**
  * What hubs say to each other about queued messages: one takes a message, the other keeps its shadow
- * (queue-shadows.ts). Each hub has a channel to every other one, for its own messages.
+ * (queue-shadows.ts), and in async mode its place in the dumpster (shared-dumpster.ts). Each hub has a channel to every
+ * other one, for its own messages.
  *
  * A body begins with the name of the storage group, a string.
  */
@@ -35,6 +36,18 @@ export const shadowMethods = {
   arrived: 'arrived',
   /** A notice: the sender finds the active copy, and delivers. */
   atWork: 'at-work',
+  /**
+   * Then ids: of messages in the asker's dumpster that the other hub keeps. The answer has those that it lacks. Only
+   * a hub that knows this question is told the next two.
+   */
+  compareDumpster: 'compare-dumpster',
+  /**
+   * Then two varints, the epoch of the copy that has the message and the length of encodeDelivery's bytes, and these;
+   * those of a large one are asked for by `piece`. Answered when it is durable in the dumpster.
+   */
+  keepRetained: 'keep-retained',
+  /** A notice with an epoch, a varint, and an id: that copy has the message, and it belongs into the dumpster. */
+  retained: 'retained',
 } as const;
 
 export interface ShadowMessage {
@@ -42,19 +55,17 @@ export interface ShadowMessage {
   readonly rest: Buffer;
 }
 
-/** The rest is not copied. */
-export function encodeShadowMessage({ storageGroup, rest }: ShadowMessage): Frame {
-  return [new ByteWriter(64).string(storageGroup).finish(), rest];
+/** `varints` stand before the rest, which is not copied. */
+export function encodeShadowMessage({ storageGroup, rest }: ShadowMessage, ...varints: readonly number[]): Frame {
+  const writer = new ByteWriter(64).string(storageGroup);
+  for (const value of varints) writer.varint(value);
+  return [writer.finish(), rest];
 }
 
 /** Problem('Malformed'). The rest is a view into `body`. */
 export function decodeShadowMessage(body: Uint8Array): ShadowMessage {
   const reader = new ByteReader(body);
   return { storageGroup: reader.string(), rest: reader.raw(reader.remaining) };
-}
-
-export function encodeSize(sizeBytes: number): Buffer {
-  return new ByteWriter(8).varint(sizeBytes).finish();
 }
 
 export function encodeIds(ids: readonly Buffer[]): Buffer {

@@ -88,6 +88,15 @@ test('health: mail that waits on one disk alone, and a hub that is the only one:
   assert.match((await failed(cluster)).join(), /^hub1 QueueRedundancy: no other hub can keep mail that waits here/);
 });
 
+test('health: delivered mail that is in one dumpster alone: its hub says how much, although it reaches another one', async () => {
+  const cluster = new FakeCluster();
+  const queue = { storageGroup: GROUP, messages: 0, bytes: 0, exposedMessages: 0, exposedDumpsterMessages: 4 };
+  const traffic = { ...noTraffic, queues: [queue], otherHubs: { known: 1, reached: 1 } };
+  cluster.conditions['hub1'] = { doors: [{ role: 'hub', faults: [], lost: [], traffic }] };
+  const alone = 'delivered mail is in the transport dumpster of this hub alone (messages: 4)';
+  assert.deepEqual(await failed(cluster), [`hub1 QueueRedundancy: ${alone}`]);
+});
+
 test('Get-ExchangeCertificate: by host, with what is wrong', async () => {
   const cluster = new FakeCluster();
   const wrong = { ...certificate('clients', 'hub1'), fault: 'key.pem is not its key. Put the two together' };

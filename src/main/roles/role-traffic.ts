@@ -40,9 +40,9 @@ export class RoleTraffic {
         sumSeconds: this.#sumSeconds,
       },
       queues: queues.map(({ storageGroup, queuedMessages, queuedBytes, ...rest }) => {
-        const { exposedMessages, dumpsterMessages, dumpsterBytes } = rest;
+        const { exposedMessages, dumpsterMessages, dumpsterBytes, exposedDumpsterMessages } = rest;
         const waiting = { messages: queuedMessages, bytes: queuedBytes, exposedMessages };
-        return { storageGroup, ...waiting, dumpsterMessages, dumpsterBytes };
+        return { storageGroup, ...waiting, dumpsterMessages, dumpsterBytes, exposedDumpsterMessages };
       }),
       ...(otherHubs && { otherHubs }),
     };

@@ -84,6 +84,11 @@ export class HubStory {
     return this.#parts.shadows?.exposedIn(this.queue) ?? 0;
   }
 
+  /** The same of the dumpster. */
+  get exposedInDumpster(): number {
+    return this.#parts.shadows?.exposedInDumpster(this.queue) ?? 0;
+  }
+
   get log(): TransactionLog {
     return this.#parts.log;
   }
