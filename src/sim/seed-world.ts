@@ -79,10 +79,18 @@ const doorFaultKinds = [
   'doors lose the active copy',
 ] as const satisfies readonly FaultKind[];
 
+/** A hub counts the days of its dumpster by its clock, and here that is the node's: it does not jump by a year. */
+const twoDumpsters: SeedWorld = {
+  topology: twoDoors,
+  mode: 'async',
+  faults: [...machineFaults.filter((kind) => kind !== 'clock set'), ...doorFaultKinds, 'active lost with its hub'],
+};
+
 export function drawWorld(seed: number): SeedWorld | undefined {
   const random = new SeededRandom(seed ^ 0x5cc0);
   if (random.below(APART) > 0) return undefined;
   const topology = topologies[random.below(topologies.length)];
+  if (topology === twoDoors && random.below(2) === 0) return twoDumpsters;
   const faults = topology === twoDoors ? [...machineFaults, ...doorFaultKinds] : machineFaults;
   return topology && { topology, mode: 'sync', faults };
 }

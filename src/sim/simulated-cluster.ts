@@ -386,12 +386,12 @@ export class SimulatedCluster {
     this.break(new Violation(isProblem(error) ? 'unhandled problem' : 'internal error', what));
   }
 
-  /** In all queues; undefined while one of them cannot be read. */
+  /** In all queues, and in dumpsters on their way to a second hub; undefined while one of them cannot be read. */
   get queuedMessages(): number | undefined {
     const queues = [this.hub, ...(this.doors?.all ?? []).map(({ hub }) => hub)].map(({ queue }) => queue);
     return queues.includes(undefined)
       ? undefined
-      : queues.reduce((sum, queue) => sum + (queue?.queuedMessages ?? 0), 0);
+      : queues.reduce((sum, queue) => sum + (queue?.queuedMessages ?? 0) + (queue?.exposedDumpsterMessages ?? 0), 0);
   }
 
   // ── looking ──────────────────────────────────────────────────────────────────────────────────────────────────────

@@ -17,10 +17,9 @@ import { CopyFinder } from '../directory/copy-finder.ts';
 import type { ChannelPace } from '../directory/limits.ts';
 import type { DirectoryCache } from '../directory/recipients.ts';
 import { TransactionLog } from '../log/transaction-log.ts';
-import { HubCore } from '../transport/hub-core.ts';
+import { HubCore, type HubStatus } from '../transport/hub-core.ts';
 import type { QueueLimits } from '../transport/limits.ts';
 import { type ModeFile, ModeMemory } from '../transport/mode-memory.ts';
-import type { QueueStatus } from '../transport/queue.ts';
 import type { HeldMessage } from '../transport/received-bytes.ts';
 import { type Reply, replies } from '../transport/replies.ts';
 import { PortDisk, PortLogDevice } from './disk-ports.ts';
@@ -62,6 +61,8 @@ export interface HubOptions {
   /** It is the door of this machine, and has its clock; otherwise a machine of its own. */
   readonly host?: string;
   readonly hostClock?: MachineClock;
+  /** Hubs that keep its mail too. Absent: one disk counts. */
+  readonly others?: readonly string[];
   readonly wrapNetwork?: (network: Network) => Network;
   readonly onOpen?: (parts: HubParts) => void;
   readonly time: SimulatedTime;
@@ -95,6 +96,8 @@ export class SimulatedHub {
   #isKept = false;
   readonly #restartPause = new RestartPause();
   #startedMs = 0;
+  #exposedAtEnd = 0;
+  hasLostDisk = false;
 
   constructor(options: HubOptions) {
     this.#options = options;
@@ -115,8 +118,14 @@ export class SimulatedHub {
   }
 
   /** Of its one queue; undefined while it is down or begins. */
-  get queue(): QueueStatus | undefined {
+  get queue(): HubStatus['queues'][number] | undefined {
     return this.#core?.status().queues[0];
+  }
+
+  /** What its status says lies on no other disk, of queue and dumpster; while it is down, what it said last. */
+  get exposedMessages(): number {
+    const { queue } = this;
+    return queue === undefined ? this.#exposedAtEnd : queue.exposedMessages + queue.exposedDumpsterMessages;
   }
 
   /** Of the copy that it takes for the active one, if it knows of one. */
@@ -138,7 +147,7 @@ export class SimulatedHub {
   }
 
   async #open(process: SimulatedProcess): Promise<void> {
-    const { network, story, storageGroup, copies, acceptedDomain, pace } = this.#options;
+    const { network, story, storageGroup, copies, acceptedDomain, pace, others } = this.#options;
     const clock = this.clock.of(process);
     const { wrapNetwork = (own: Network): Network => own } = this.#options;
     const port = wrapNetwork(network.of(this.name, process));
@@ -154,6 +163,7 @@ export class SimulatedHub {
       openFile: () => Promise.reject(new Error('No mail leaves a simulated hub, and none comes by a socket')),
       limits: { largeMessageBytes: LARGE_MESSAGE_BYTES, ...QUEUE_PIECES, ...this.#options.limits },
       formatLevel: () => formatRange.highest,
+      ...(others && { hubs: { host: this.name, others, network: port, gate: () => undefined } }),
       clock,
       random: this.#derivedRandom(),
       logger,
@@ -244,6 +254,13 @@ export class SimulatedHub {
     this.disk.losePower();
   }
 
+  /** While it is down. There is an empty one in its place. */
+  loseDisk(): void {
+    this.disk.loseFolder(QUEUE_FOLDER);
+    this.hasLostDisk = true;
+    this.#options.story.tell(this.#who, 'the disk with its queue is lost');
+  }
+
   pause(): void {
     if (this.#process === undefined) return;
     this.#options.story.tell(this.#who, 'stopped (SIGSTOP)');
@@ -260,6 +277,7 @@ export class SimulatedHub {
   #end(): void {
     const process = this.#process;
     if (process === undefined) return;
+    this.#exposedAtEnd = this.exposedMessages;
     process.kill();
     this.#options.network.processDied(process);
     this.#process = undefined;

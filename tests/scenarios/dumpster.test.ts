@@ -104,3 +104,36 @@ test('dumpster: the lost mail came through two hubs: both give theirs back', asy
     { mode: 'async', doors: true, traits: { node2: { standby: { replayLagMs: 0, truncationLagMs: 0 } } } },
   );
 });
+
+const TWO_DOORS = { mode: 'async', doors: true } as const;
+
+test('H6: the active node is lost for good with the disk of its hub: the other hub gives back all mail, once', async () => {
+  await scenario(async (stage) => {
+    const { active, passive, cluster } = stage;
+    await stage.send(2);
+    await stage.catchesUp(passive, 1_000);
+    passive.home.disk.hang();
+    await stage.send(8);
+    const sent = (await stage.look()).messages.map(({ sha256 }) => sha256);
+    active.losePower();
+    active.door?.hub.loseDisk();
+    passive.home.disk.release();
+    await stage.servesOn(passive, 8_000);
+    assert.ok(cluster.story.lines.some((line) => line.includes('how="dial"')));
+    assert.deepEqual((await inbox(stage)).toSorted(), sent.toSorted());
+    assert.equal(sent.length, 10);
+  }, TWO_DOORS);
+});
+
+test('H7: one hub is away: mail is taken and counted as lying on one disk, until that hub is back', async () => {
+  await scenario(async (stage) => {
+    const [here, away] = [stage.active.door?.hub, stage.passive.door?.hub];
+    assert.ok(here && away);
+    away.kill();
+    await stage.send(3);
+    assert.equal(here.exposedMessages, 3);
+    away.start();
+    await stage.becomes('it is on two disks', () => here.exposedMessages === 0, 8_000);
+    assert.equal(away.queue?.dumpsterMessages, 3);
+  }, TWO_DOORS);
+});

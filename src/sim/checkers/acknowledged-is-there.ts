@@ -3,7 +3,8 @@
  * and with the flag that it was given; what was expunged or refused is not there; what is unknown is there at most
  * once. M2: a UID means the same message for ever. After a takeover that may have lost records (async mode) only what
  * was acknowledged since then is sure, and the mail that came through the hub: its dumpster gives that back at once,
- * before the old active copy can come back with it.
+ * before the old active copy can come back with it. H6: also while the hub that took it is dead, but for as many
+ * messages as that hub's status said to lie on its disk alone.
  */
 import { isProblem } from '../../base/problem.ts';
 import { FLAG_FLAGGED } from '../../mail/flags.ts';
@@ -15,6 +16,7 @@ import type { Fate, Operation } from '../history.ts';
 import { readMailbox, type SeenFolder } from '../session-service.ts';
 import { type Checker, type SimulatedCluster, Violation } from '../simulated-cluster.ts';
 import type { SimulatedHost } from '../simulated-host.ts';
+import type { SimulatedHub } from '../simulated-hub.ts';
 
 interface Found {
   readonly folder: string;
@@ -29,7 +31,7 @@ export class AcknowledgedIsThere implements Checker {
   #hasEnded = false;
   /** What was acknowledged before may have been lost since. */
   #lossyMs = Number.NEGATIVE_INFINITY;
-  /** The last epoch under which the hub was seen to have nothing more to deliver. */
+  /** The last epoch under which the hubs were seen to have nothing more to deliver. */
   #drainedEpoch = 0;
 
   constructor(cluster: SimulatedCluster) {
@@ -43,23 +45,28 @@ export class AcknowledgedIsThere implements Checker {
   }
 
   sampled(): void {
-    const { serving: host, hub, group, isLossAccepted } = this.#cluster;
+    const { serving: host, hub, doors, group, isLossAccepted } = this.#cluster;
     const serving = host?.serving;
     if (serving === undefined || serving.epoch !== group?.epoch || serving.epoch === this.#drainedEpoch) return;
-    if (hub.activeEpoch !== serving.epoch || hub.queue?.queuedMessages !== 0) return;
-    this.#drainedEpoch = serving.epoch;
+    const hubs = doors?.all.map((door) => door.hub) ?? [hub];
+    const excused = excusedMessages(hubs, serving.epoch);
+    if (excused === undefined) return;
+    if (excused === 0) this.#drainedEpoch = serving.epoch;
     if (this.#lossyMs > 0 && !isLossAccepted)
-      this.#compareMail(`${host?.name} in epoch ${serving.epoch}`, serving.store);
+      this.#compareMail(`${host?.name} in epoch ${serving.epoch}`, serving.store, excused);
   }
 
-  /** What came through the hub, when the hub says that all of it is delivered. */
-  #compareMail(where: string, store: MailStore): void {
+  /** What came through hubs, when those that run say that all of it is delivered. */
+  #compareMail(where: string, store: MailStore, excused: number): void {
     const found = messagesOf(readable(where, store));
-    for (const { kind, number, sha256, outcome, fate } of this.#cluster.history.operations) {
-      const isSure = kind === 'mail' && outcome === 'acknowledged' && fate.expunged === 'no';
-      if (isSure && !found.has(sha256))
-        throw new Violation('M1', `${where}: mail ${number} was acknowledged, and the dumpster does not give it back`);
-    }
+    const missing = this.#cluster.history.operations.filter(
+      ({ kind, sha256, outcome, fate }) =>
+        kind === 'mail' && outcome === 'acknowledged' && fate.expunged === 'no' && !found.has(sha256),
+    );
+    if (missing.length <= excused) return;
+    const numbers = missing.map(({ number }) => number).join(', ');
+    const state = `no dumpster gives it back, and ${excused} messages were said to lie on one disk`;
+    throw new Violation('M1', `${where}: mail ${numbers} was acknowledged, ${state}`);
   }
 
   ended(): void {
@@ -151,6 +158,18 @@ export class AcknowledgedIsThere implements Checker {
       throw new Violation('M2', `${who} was shown UID ${uid} of ${folder} for two messages`);
     this.#uids.set(key, sha256);
   }
+}
+
+/**
+ * How much acknowledged mail may be missing: what the hubs that do not run have said that they alone keep. Undefined
+ * while the others have more to deliver, or while none runs that has the disk it began with.
+ */
+function excusedMessages(hubs: readonly SimulatedHub[], epoch: number): number | undefined {
+  const running = hubs.filter(({ isOpen }) => isOpen);
+  const isDrained = ({ activeEpoch, queue }: SimulatedHub): boolean =>
+    activeEpoch === epoch && queue?.queuedMessages === 0 && queue.shadowMessages === 0;
+  if (running.every(({ hasLostDisk }) => hasLostDisk) || !running.every(isDrained)) return undefined;
+  return hubs.reduce((sum, { isOpen, exposedMessages }) => sum + (isOpen ? 0 : exposedMessages), 0);
 }
 
 /** What cannot be read any more is lost. */

@@ -11,7 +11,31 @@ function anyDoor({ all, address }: Doors, random: Random): SimulatedDoor {
   return used ?? oneOf(random, all);
 }
 
+/** For so long at most the other copies get nothing before the active one is lost. */
+const BEHIND_MS = 800;
+
 export const doorFaults = {
+  /**
+   * The other copies are behind, and the hubs are not. Once in a run the hub's disk is gone for good, if its status
+   * says that nothing lies there alone.
+   */
+  'active lost with its hub': ({ doors, serving: host, hosts, time }, random) => {
+    const hub = host?.door?.hub;
+    if (doors === undefined || host === undefined || hub === undefined) return nothing;
+    const behind = hosts.filter((other) => other !== host).map(({ home }) => home.disk);
+    for (const disk of behind) disk.hang();
+    let isOver = false;
+    time.after(random.below(BEHIND_MS), () => {
+      const isSparable = hub.isOpen && hub.exposedMessages === 0 && !doors.all.some((door) => door.hub.hasLostDisk);
+      if (!isOver) host.losePower();
+      if (!isOver && isSparable) hub.loseDisk();
+      for (const disk of behind) disk.release();
+    });
+    return () => {
+      isOver = true;
+      host.start();
+    };
+  },
   'door closed': ({ doors }, random) => {
     if (doors === undefined) return nothing;
     const door = anyDoor(doors, random);

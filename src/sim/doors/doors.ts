@@ -28,7 +28,11 @@ export class Doors {
   constructor({ machines, hub, random, ports, people }: DoorsOptions) {
     const { address } = this;
     this.#random = random;
-    this.all = machines.map((machine) => new SimulatedDoor({ ...hub, machine, nodes: () => machines, address, ports }));
+    this.all = machines.map((machine) => {
+      const known = machines.filter((other) => other !== machine).map(({ name }) => name);
+      const others = ports.wrapOtherHubs?.(known) ?? known;
+      return new SimulatedDoor({ ...hub, machine, others, nodes: () => machines, address, ports });
+    });
     for (const [index, machine] of machines.entries()) machine.door = this.all[index];
     this.people = new People({ ...people, address });
   }

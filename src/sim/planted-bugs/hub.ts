@@ -1,4 +1,5 @@
 /** Planted bugs of the hub: what it keeps for a copy that cannot take it now, or that has lost it. */
+import { twoDoors } from '../seed-world.ts';
 import type { PlantedBug } from './planted-bug.ts';
 
 export const hubBugs: readonly PlantedBug[] = [
@@ -28,5 +29,15 @@ export const hubBugs: readonly PlantedBug[] = [
     faults: ['link between nodes cut', 'power loss', 'active lost behind a cut'],
     mode: 'async',
     ports: { hubLimits: { maxDumpsterBytes: 0 } },
+  },
+  {
+    name: 'dumpster on one hub',
+    what: 'only the hub that took a message keeps it, and that hub dies with the active copy',
+    breaks: 'H6',
+    budgetSeeds: 20,
+    faults: ['active lost with its hub'],
+    mode: 'async',
+    topology: twoDoors,
+    ports: { wrapOtherHubs: () => [] },
   },
 ];

@@ -34,6 +34,8 @@ export interface BugPorts {
   /** Of the hub's machine. */
   readonly hubDisk?: Partial<DiskTraits>;
   readonly hubLimits?: Partial<QueueLimits>;
+  /** Those that the hub of a door knows of. */
+  readonly wrapOtherHubs?: (hosts: readonly string[]) => readonly string[];
   readonly network?: { readonly isUnsealed: boolean };
   readonly clockJumpMs?: number;
   readonly wrapClock?: (clock: Clock) => Clock;
