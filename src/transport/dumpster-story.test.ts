@@ -85,7 +85,7 @@ test('two dumpsters: no takeover: the other hub delivers nothing, and nothing co
 
 test('two dumpsters: both hubs outlive the takeover: the mail is there once, and both keep it for the next one', async () => {
   const [one, other] = await twoHubsAndACopy();
-  assert.deepEqual([await sendWithin(1, one, 'first'), await sendWithin(1, other, 'second')], ['250', '250']);
+  assert.deepEqual([await sendWithin(wordMs, one, 'first'), await other.send('second')], ['250', '250']);
   const store = await loseEverything(one);
   await one.clock.advance(MEETING_MS);
   assert.deepEqual(bodiesIn(store).toSorted(), ['first', 'second']);

@@ -18,7 +18,7 @@ import type { QueuedMessage } from './queued-message.ts';
 export interface SecondDiskOptions {
   readonly queue: DeliveryQueue;
   readonly finder: CopyFinder;
-  /** True when another hub keeps the message, too. Within a bound. One that `isLate` when its turn comes is not sent. */
+  /** True when another hub keeps the message, too. Within a bound. It is not sent when it `isLate` at its turn. */
   readonly keep: (message: QueuedMessage, isLate?: () => boolean) => Promise<boolean>;
   /** Whether another hub was there a moment ago, or has only just been called. */
   readonly expectsOther: () => boolean;

@@ -112,10 +112,8 @@ function deliveredOf({ phase, epoch, standing, acceptedMs }: Entry): Delivered |
   if (phase !== 'retained') return undefined;
   if (standing === undefined) return { epoch, recipients: undefined };
   const atRisk = standing.recipients.flatMap(({ state, ...recipient }) =>
-    state.kind === 'delivered' && state.epoch > 0 && recipient.acceptedMs === acceptedMs
-      ? { address: recipient.address, epoch: state.epoch }
-      : [],
+    state.kind === 'delivered' && state.epoch > 0 ? { ...recipient, epoch: state.epoch } : [],
   );
-  if (atRisk.length === 0) return undefined;
+  if (atRisk.length === 0 || atRisk.some((each) => each.acceptedMs !== acceptedMs)) return undefined;
   return { epoch: Math.min(...atRisk.map((each) => each.epoch)), recipients: atRisk.map(({ address }) => address) };
 }

@@ -17,6 +17,7 @@ const QUARANTINE = 'tests/scenarios/quarantine.test.ts';
 const DECISIONS = 'tests/scenarios/decisions.test.ts';
 const DELIVERY = 'src/transport/delivery-story.test.ts';
 const SHADOW = 'src/transport/shadow-story.test.ts';
+const DUMPSTERS = 'src/transport/dumpster-story.test.ts';
 const HOST_CHECKS = 'src/admin/commands/host-conditions.test.ts';
 const FORCE = 'src/admin/commands/decisions.test.ts';
 const ACCEPTORS = 'src/main/host/acceptor-set.test.ts';
@@ -106,6 +107,15 @@ const table: readonly [sentence: string, file: string, story: string][] = [
   ['The hub queues nothing', DELIVERY, 'delivery: sync-strict and no copy: 451'],
   ['The exception is a message that others have', OWED, 'owed mail: one of two mailboxes is full'],
   ['Success means: synced on the active copy', DELIVERY, 'dumpster: async mode:'],
+  ['The hub that took the mail may die', 'tests/scenarios/dumpster.test.ts', 'H6: the active node is lost for good'],
+  ['The other hub gives the mail back', DUMPSTERS, 'two dumpsters: the hub that took the mail dies'],
+  ['When no second hub has the message', DUMPSTERS, 'two dumpsters: the other hub hangs:'],
+  ['While the others are known to be away', DUMPSTERS, 'two dumpsters: the other hub hangs:'],
+  [
+    'Test-ReplicationHealth says how many messages are in one',
+    HOST_CHECKS,
+    'health: delivered mail that is in one dumpster',
+  ],
   ['After an unplanned failover', 'tests/scenarios/clocks-and-losses.test.ts', 'N25: a takeover in async mode'],
   ['Mail comes back from the dumpster', 'tests/scenarios/clocks-and-losses.test.ts', 'N25: a takeover in async mode'],
   ['Other changes', 'tests/scenarios/clocks-and-losses.test.ts', 'N25: a takeover in async mode'],
