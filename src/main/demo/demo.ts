@@ -24,6 +24,7 @@ import { addHost } from './add-host.ts';
 import { findCorpus } from './corpus.ts';
 import { describePorts, removeDescription, writeDescription } from './demo-file.ts';
 import { setFence } from './fence.ts';
+import { firstGroup } from './first-group.ts';
 import { DemoHosts } from './hosts.ts';
 import { killHost } from './kill-host.ts';
 import { demoLimits } from './limits.ts';
@@ -35,7 +36,7 @@ import { runningGroup } from './processes.ts';
 import { ProgressBar } from './progress-bar.ts';
 import { waitUntilReady } from './readiness.ts';
 import { sendMail } from './send-mail.ts';
-import { demoSpecification, HUB_NAME, PASSWORD, SERVER_NAME } from './specification.ts';
+import { demoSpecification, HUB_NAME, PASSWORD } from './specification.ts';
 import { startHost } from './start-host.ts';
 import { type Summary, summaryText } from './summary.ts';
 import { makeUsers } from './users.ts';
@@ -299,14 +300,13 @@ async function movingAddressesOf(client: AdminClient): Promise<readonly string[]
 async function copiesOf(
   client: AdminClient,
 ): Promise<Pick<Summary, 'activeHost' | 'passiveCopy' | 'isStandby' | 'sharedFolder'>> {
-  const { rows } = await client.run({ command: 'Get-StorageGroup', parameters: { Server: SERVER_NAME } });
-  const [group] = rows;
-  const active = String(group?.['ActiveCopy'] ?? '');
-  const copies = group?.['Copies'];
+  const group = await firstGroup(client);
+  const active = String(group['ActiveCopy'] ?? '');
+  const copies = group['Copies'];
   const passiveCopy = Array.isArray(copies) ? String(copies.find((copy) => copy !== active) ?? '') : '';
-  const standby = group?.['StandbyCopies'];
+  const standby = group['StandbyCopies'];
   const isStandby = Array.isArray(standby) && standby.includes(passiveCopy);
-  const sharedFolder = group?.['SharedStoragePath'];
+  const sharedFolder = group['SharedStoragePath'];
   return {
     activeHost: hostOf(active),
     passiveCopy,

@@ -4,16 +4,16 @@
  */
 import { fileURLToPath } from 'node:url';
 import type { AdminClient } from '../administration/admin-client.ts';
-import { STORAGE_GROUP } from './specification.ts';
+import { firstGroup } from './first-group.ts';
 
 const PROGRAM = fileURLToPath(new URL('../../main.ts', import.meta.url));
 
 export async function setFence(client: AdminClient, folder: string): Promise<void> {
-  const { rows } = await client.run({ command: 'Get-StorageGroup', parameters: { Identity: STORAGE_GROUP } });
-  if ((rows[0]?.['SharedStoragePath'] ?? null) === null) return;
+  const { Identity, SharedStoragePath: path = null } = await firstGroup(client);
+  if (path === null) return;
   const words = [process.execPath, PROGRAM, 'demo', 'kill-host', '--data', folder].map(quotedForShell);
   const FenceCommand = `${words.join(' ')} "$HOLDFAST_FENCE_HOST"`;
-  await client.run({ command: 'Set-StorageGroup', parameters: { Identity: STORAGE_GROUP, FenceCommand, Force: true } });
+  await client.run({ command: 'Set-StorageGroup', parameters: { Identity, FenceCommand, Force: true } });
 }
 
 function quotedForShell(word: string): string {

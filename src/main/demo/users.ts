@@ -1,6 +1,7 @@
 /** The demo's users: those that are missing are made by New-Mailbox, like any mailbox. */
 import { isProblem } from '../../base/problem.ts';
 import type { AdminClient } from '../administration/admin-client.ts';
+import { firstGroup } from './first-group.ts';
 import { demoLimits } from './limits.ts';
 import { forEachAtATime, untilDone } from './patience.ts';
 import { PASSWORD, userAddress } from './specification.ts';
@@ -12,7 +13,8 @@ export async function makeUsers(client: AdminClient, count: number): Promise<rea
   const wanted = Array.from({ length: count }, (_, index) => userAddress(index + 1));
   const existing = await existingAddresses(client);
   const missing = wanted.filter((address) => !existing.has(address));
-  await forEachAtATime(missing, demoLimits.usersAtATime, (address) => makeUser(client, address));
+  const storageGroup = String((await firstGroup(client))['Identity']);
+  await forEachAtATime(missing, demoLimits.usersAtATime, (address) => makeUser(client, address, storageGroup));
   return wanted;
 }
 
@@ -22,9 +24,9 @@ async function existingAddresses(client: AdminClient): Promise<ReadonlySet<strin
   return new Set(rows.map((row) => String(row['PrimarySmtpAddress'])));
 }
 
-async function makeUser(client: AdminClient, address: string): Promise<void> {
+async function makeUser(client: AdminClient, address: string, storageGroup: string): Promise<void> {
   const displayName = `User ${/\d+/.exec(address)?.[0] ?? ''}`;
-  const parameters = { Identity: address, DisplayName: displayName, Password: PASSWORD };
+  const parameters = { Identity: address, DisplayName: displayName, Password: PASSWORD, StorageGroup: storageGroup };
   try {
     await untilDone(() => client.run({ command: 'New-Mailbox', parameters }), RETRY);
   } catch (error) {
