@@ -1,22 +1,31 @@
 /**
  * What earlier versions have stored opens, whole: the folders that they left, tests/released, each started as its owner
- * would after an upgrade, are compared with what a mail client saw then.
+ * would after an upgrade, are compared with what a mail client and an administrator saw then.
  */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { fileURLToPath } from 'node:url';
-import { Demo } from '../support/demo.ts';
+import { isProblem } from '../../src/base/problem.ts';
+import { Demo, type Row } from '../support/demo.ts';
 import { sha256Of } from '../support/history.ts';
 import { ImapClient, type Untagged } from '../support/imap-client.ts';
+import { beginningAt } from '../support/other-date.ts';
 import { runHoldfast } from '../support/program.ts';
+import { waitFor } from '../support/wait.ts';
 
-const FIRST = fileURLToPath(new URL('../released/c0bb041/', import.meta.url));
+const RELEASED = fileURLToPath(new URL('../released/', import.meta.url));
+/** By the folder's name: soon after it was made. Later, mail that waits in it is returned, and mailboxes differ. */
+const STARTED_AT: Readonly<Record<string, string>> = {
+  c0bb041: '2026-12-18T17:00:00Z',
+  '95774a1': '2026-12-27T04:30:00Z',
+};
 const PASSWORDS: Readonly<Record<string, string>> = { 'anna@example.test': 'secret1' };
 const LIMIT_MS = 300_000;
+const SHOWN_WITHIN_MS = 30_000;
 
 const root = mkdtempSync(join(tmpdir(), 'holdfast-released-'));
 after(() => rmSync(root, { recursive: true, force: true }));
@@ -36,12 +45,15 @@ interface StoredMailbox {
   readonly subscribed: readonly string[];
 }
 
-const expected = JSON.parse(readFileSync(join(FIRST, 'expected.json'), 'utf8')) as Record<string, StoredMailbox>;
+function read(release: string, name: string): string {
+  return readFileSync(join(RELEASED, release, name), 'utf8');
+}
 
 /** The folder that the archive holds. */
-function unpack(name: string): string {
-  execFileSync('tar', ['xJf', join(FIRST, `${name}.tar.xz`), '-C', root]);
-  return join(root, name);
+function unpack(release: string, name: string): string {
+  const place = mkdtempSync(join(root, 'r'));
+  execFileSync('tar', ['xJf', join(RELEASED, release, `${name}.tar.xz`), '-C', place]);
+  return join(place, name);
 }
 
 async function readMailbox(demo: Demo, address: string): Promise<StoredMailbox> {
@@ -90,38 +102,94 @@ function messageOf({ text, literals }: Untagged): StoredMessage {
   };
 }
 
-for (const [name, how] of [
-  ['demo', 'stopped in good order'],
-  ['killed', 'killed at once'],
-] as const) {
-  test(`released: the first version's cluster, ${how}: goes on, whole, also at the next format level and on the other node`, {
-    timeout: LIMIT_MS,
-  }, async (t) => {
-    const demo = await Demo.start({ users: 3 }, unpack(name));
-    t.after(() => demo.stop());
-    const active = await demo.waitUntilHealthy();
-    for (const [address, mailbox] of Object.entries(expected)) {
-      assert.deepEqual(await readMailbox(demo, address), mailbox, address);
-    }
-    await demo.cmdlet('Set-ClusterVersion');
-    await demo.waitUntilHealthy();
-    await demo.kill(active);
-    await demo.waitForActive();
-    const [address = ''] = Object.keys(expected);
-    assert.deepEqual(await readMailbox(demo, address), expected[address]);
+/** Each command line of described.json shows these rows and no others; a row may have more properties by now. */
+async function assertDescribed(demo: Demo, release: string): Promise<void> {
+  const described = JSON.parse(read(release, 'described.json')) as Record<string, readonly Row[]>;
+  for (const [line, rows] of Object.entries(described)) {
+    const [command = '', Identity] = line.split(' ');
+    const properties = Object.keys(rows[0] ?? {});
+    const texts = (all: readonly Row[]) => all.map((row) => JSON.stringify(row, properties)).toSorted();
+    const shown = await demo.cmdlet(command, Identity === undefined ? {} : { Identity });
+    assert.deepEqual(texts(shown), texts(rows), line);
+  }
+  const login = await fetch(`http://${demo.description.address}:${demo.description.ports.api}/api/v1/session`, {
+    method: 'POST',
+    headers: { 'content-type': 'application/json' },
+    body: JSON.stringify({ name: 'helpdesk', password: 'twelve letters' }),
+  });
+  assert.equal(login.status, 200, await login.text());
+}
+
+/** Some are there only once each host has reported. */
+async function assertMetrics(demo: Demo, release: string): Promise<void> {
+  const { address, ports } = demo.description;
+  const authorization = `Bearer ${readFileSync(join(demo.folder, 'admin', 'token'), 'utf8').trim()}`;
+  const wanted = read(release, 'metrics.txt').trim().split('\n');
+  await waitFor('every metric is there, with its type', SHOWN_WITHIN_MS, async () => {
+    const page = await (await fetch(`http://${address}:${ports.api}/metrics`, { headers: { authorization } })).text();
+    assert.deepEqual(
+      wanted.filter((line) => !page.includes(`# TYPE ${line}\n`)),
+      [],
+    );
+    return true;
   });
 }
 
-test('released: a backup of the first version: a mailbox comes out of it, whole', async () => {
-  const from = unpack('backup');
-  const to = join(root, 'mail');
-  const address = 'user1@example.test';
-  const { code, stderr } = await runHoldfast(['restore', '--from', from, '--to', to, '--mailbox', address]);
-  assert.equal(code, 0, stderr);
-  const found = execFileSync('find', [to, '-type', 'f', '-path', '*/cur/*'], { encoding: 'utf8' }).trim().split('\n');
-  const stored = Object.values(expected[address]?.folders ?? {}).flatMap(({ messages }) => messages);
-  assert.deepEqual(
-    found.map((path) => sha256Of(readFileSync(path))).toSorted(),
-    stored.map(({ sha256 }) => sha256).toSorted(),
-  );
-});
+async function raiseFormatLevel(demo: Demo): Promise<void> {
+  try {
+    await demo.cmdlet('Set-ClusterVersion');
+  } catch (error) {
+    // The last release may have the level of this version.
+    if (!isProblem(error, 'FormatLevelNotRaised')) throw error;
+  }
+}
+
+for (const release of readdirSync(RELEASED)) {
+  const expected = JSON.parse(read(release, 'expected.json')) as Record<string, StoredMailbox>;
+  const has = (name: string): boolean => existsSync(join(RELEASED, release, name));
+
+  for (const [name, how] of [
+    ['demo', 'stopped in good order'],
+    ['killed', 'killed at once'],
+  ] as const) {
+    test(`released: the cluster of ${release}, ${how}: goes on, whole, also at the highest format level and on the other node`, {
+      timeout: LIMIT_MS,
+    }, async (t) => {
+      const env = beginningAt(STARTED_AT[release] ?? assert.fail(`STARTED_AT has no time for ${release}`));
+      // The demo makes one more user, whichever storage groups there are.
+      const demo = await Demo.start({ users: 4, env }, unpack(release, name));
+      t.after(() => demo.stop());
+      const active = await demo.waitUntilHealthy();
+      for (const [address, mailbox] of Object.entries(expected)) {
+        assert.deepEqual(await readMailbox(demo, address), mailbox, address);
+      }
+      if (has('described.json')) {
+        await demo.cmdlet('Remove-Mailbox', { Identity: 'user4@example.test' });
+        await assertDescribed(demo, release);
+      }
+      if (has('metrics.txt')) await assertMetrics(demo, release);
+      await raiseFormatLevel(demo);
+      await demo.waitUntilHealthy();
+      await demo.kill(active);
+      await demo.waitForActive();
+      for (const [address, mailbox] of Object.entries(expected).slice(0, 2)) {
+        assert.deepEqual(await readMailbox(demo, address), mailbox, address);
+      }
+    });
+  }
+
+  test(`released: a backup of ${release}: a mailbox comes out of it, whole`, async () => {
+    const backup = unpack(release, 'backup');
+    const to = join(backup, '..', 'mail');
+    const address = 'user1@example.test';
+    const from = join(backup, 'First Storage Group');
+    const { code, stderr } = await runHoldfast(['restore', '--from', from, '--to', to, '--mailbox', address]);
+    assert.equal(code, 0, stderr);
+    const found = execFileSync('find', [to, '-type', 'f', '-path', '*/cur/*'], { encoding: 'utf8' }).trim().split('\n');
+    const stored = Object.values(expected[address]?.folders ?? {}).flatMap(({ messages }) => messages);
+    assert.deepEqual(
+      found.map((path) => sha256Of(readFileSync(path))).toSorted(),
+      stored.map(({ sha256 }) => sha256).toSorted(),
+    );
+  });
+}

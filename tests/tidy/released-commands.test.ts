@@ -11,9 +11,11 @@ import { registry } from '../../src/admin/registry.ts';
 interface Released {
   readonly parameters: Readonly<Record<string, { type: string; enum?: readonly string[] }>>;
   readonly required: readonly string[];
-  /** By name: its type or types. */
-  readonly properties: Readonly<Record<string, string | readonly string[]>>;
+  /** By name: its type or types; in later lists as a schema. */
+  readonly properties: Readonly<Record<string, Types | { readonly type: Types }>>;
 }
+
+type Types = string | readonly string[];
 
 interface Schema {
   readonly type?: unknown;
@@ -52,7 +54,8 @@ for (const file of globSync('tests/released/*/commands.json')) {
         name,
       );
       const rows = operation.responses['200']?.content[JSON_TYPE]?.schema.properties?.['rows'];
-      for (const [property, type] of Object.entries(released.properties)) {
+      for (const [property, listed] of Object.entries(released.properties)) {
+        const type = typeof listed === 'object' && 'type' in listed ? listed.type : listed;
         assert.deepEqual(rows?.items?.properties?.[property]?.type, type, `${name}: ${property}`);
       }
     }
