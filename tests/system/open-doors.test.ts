@@ -6,7 +6,7 @@ import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { after, test } from 'node:test';
 import { runningGroup } from '../../src/main/demo/processes.ts';
-import { Demo, HUB, otherNode } from '../support/demo.ts';
+import { Demo, HUB, otherNode, STORAGE_GROUP } from '../support/demo.ts';
 import { ImapClient } from '../support/imap-client.ts';
 import { LineSocket } from '../support/line-socket.ts';
 import { waitFor } from '../support/wait.ts';
@@ -17,7 +17,7 @@ const PASSWORD = 'secret1';
 
 const demo = await Demo.start({ users: 1, doors: 'all' });
 after(() => demo.stop());
-const active = await demo.waitUntilHealthy();
+await demo.waitUntilHealthy();
 const { address, ports, users } = demo.description;
 const [user = assert.fail()] = users;
 
@@ -42,6 +42,14 @@ async function send(recipient: string): Promise<string> {
   if (code !== '250') return code;
   await say('DATA');
   return await say('Subject: hello\r\n\r\nhello\r\n.');
+}
+
+/** As a sender does, who comes again after a 451. */
+function sendUntilAnswered(recipient: string): Promise<string> {
+  return waitFor(`mail for ${recipient} is put off no more`, SOON_MS, async () => {
+    const code = await send(recipient);
+    return code === '451' ? undefined : code;
+  });
 }
 
 async function messagesOf(name: string): Promise<number> {
@@ -83,7 +91,7 @@ test('open doors: a storage group, a domain and settings come: they serve at onc
   await demo.cmdlet('Set-ClusterNetwork', { Identity: 'Public', ToleratedHeartbeats: 12 });
   await demo.cmdlet('New-StorageGroup', { Identity: 'Second' });
   await newMailbox('eva@example.org', 'Second');
-  assert.deepEqual([await send('eva@example.org'), await send('nobody@example.org')], ['250', '550']);
+  assert.deepEqual([await send('eva@example.org'), await sendUntilAnswered('nobody@example.org')], ['250', '550']);
   assert.equal(await messagesOf('eva@example.org'), 1);
   await nobodyHasNoticed();
 });
@@ -91,7 +99,7 @@ test('open doors: a storage group, a domain and settings come: they serve at onc
 test('open doors: a storage group goes: mail follows its mailbox', LIMIT, async () => {
   await demo.cmdlet('Move-Mailbox', { Identity: ['eva@example.org'], TargetDatabase: 'First Storage Group' });
   await demo.cmdlet('Remove-StorageGroup', { Identity: 'Second' });
-  assert.deepEqual([await send('eva@example.org'), await send('nobody@example.org')], ['250', '550']);
+  assert.deepEqual([await send('eva@example.org'), await sendUntilAnswered('nobody@example.org')], ['250', '550']);
   assert.equal(await messagesOf('eva@example.org'), 2);
   await nobodyHasNoticed();
 });
@@ -106,17 +114,15 @@ test('open doors: their host has not heard of a storage group: its mail is put o
   } finally {
     process.kill(service, 'SIGCONT');
   }
-  const finalCode = await waitFor('the mail is put off no more', SOON_MS, async () => {
-    const code = await send('ida@example.test');
-    return code === '451' ? undefined : code;
-  });
-  assert.equal(finalCode, '250');
+  assert.equal(await sendUntilAnswered('ida@example.test'), '250');
   assert.equal(await messagesOf('ida@example.test'), 1);
   await nobodyHasNoticed();
 });
 
 test('open doors: the node that serves dies when a storage group has just been made', LIMIT, async () => {
-  assert.equal(await demo.waitUntilHealthy(), active);
+  await demo.waitUntilHealthy();
+  const [first] = await demo.cmdlet('Get-StorageGroup', { Identity: STORAGE_GROUP });
+  const active = String(first?.['ActiveCopy']);
   await demo.cmdlet('New-StorageGroup', { Identity: 'Fourth', Machines: [otherNode(active), active] });
   await demo.kill(active);
   await nobodyHasNoticed();

@@ -39,6 +39,12 @@ const table: readonly [sentence: string, file: string, story: string][] = [
   ['The hub then keeps the message', OWED, 'owed mail: one of two mailboxes is full'],
   ['The hub then keeps the message', REPORTS, 'owed mail: a mailbox stays full'],
   ['That is after two days', REPORTS, 'owed mail: a mailbox stays full'],
+  [
+    'Connections stay when',
+    'tests/system/open-doors.test.ts',
+    'open doors: a storage group, a domain and settings come:',
+  ],
+  ['A hub calls an address unknown', 'src/main/roles/hub-queues.test.ts', 'hub queues: nobody can say which'],
   ['What anyone can see', GUARANTEES, 'guarantee: What anyone can see is already promised:'],
   ['A read waits', GUARANTEES, 'guarantee: What anyone can see is already promised:'],
   ['Bytes come back exactly', 'src/store/packs.test.ts', 'packs: one flipped bit anywhere in an entry:'],

@@ -39,7 +39,7 @@ export interface CopyMoveParts {
   readonly clock: Clock;
   readonly logger: Logger;
   /** Problem('NoQuorum') */
-  readRegister(): Promise<RegisterDocument>;
+  readonly readRegister: () => Promise<RegisterDocument>;
 }
 
 /** In the new folder, until the old one is deleted: a command that is given again need not know that one. */

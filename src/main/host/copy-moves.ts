@@ -24,7 +24,7 @@ export const ABANDONED_AFTER_MS = 10_000;
 
 export interface CopyMovesOptions extends CopyMoveParts, Pick<AdminContext, 'changeRegister'> {
   readonly host: string;
-  resume(storageGroup: string, copy: string): Promise<unknown>;
+  readonly resume: (storageGroup: string, copy: string) => Promise<unknown>;
 }
 
 type OwnCopy = Pick<CopyMove, 'storageGroup' | 'copy'>;

@@ -62,7 +62,7 @@ async function world(known: readonly string[]) {
   copies.Second.activate('node1', stores.Second);
   const within = async <T>(ms: number, work?: Promise<T>): Promise<T | undefined> => {
     for (let passedMs = 0; passedMs < ms; passedMs += 50) await clock.advance(50);
-    return await Promise.race([work, undefined]);
+    return await Promise.race([Promise.resolve(work), Promise.resolve(undefined)]);
   };
   const send = async (address: string, storageGroup: string): Promise<number | undefined> => {
     const message = { sender: '', bytes: Buffer.from('\r\nhello\r\n'), trace: '', hasOneReply: true };
