@@ -55,7 +55,8 @@ export function peopleSettingsHandlers(activeStore: () => SettingsStore): Readon
 /** Null: there is no such directory. Undefined: no copy can say it now. */
 export async function askForPeopleSettings(finders: readonly CopyFinder[]): Promise<PeopleSettings | null | undefined> {
   const answers = await Promise.all(finders.map(askOne));
-  return answers.find((answer) => answer) ?? answers.find((answer) => answer === null);
+  // A storage group that was just made has not got them yet, and speaks for no other.
+  return answers.find((answer) => answer) ?? (answers.includes(undefined) ? undefined : null);
 }
 
 async function askOne(finder: CopyFinder): Promise<PeopleSettings | null | undefined> {
