@@ -310,3 +310,23 @@ test('S20: what a session added has come back, and a second takeover loses it ag
     { ...ASYNC, ports: { wrapReturn: refusingWhile(() => isRefusing) } },
   );
 });
+
+test('S20: a copy looks at its tail before it has replayed the making of the folder: the mail is not given up for that', async () => {
+  const replayLagMs = 15_000;
+  await scenario(
+    async (stage) => {
+      const standby = stage.cluster.host('node3');
+      await partWith(stage, async () => {
+        await stage.cluster.client.append();
+        await stage.catchesUp(standby, 1_000);
+      });
+      await stage.sleep(3 * replayLagMs);
+      assert.equal((await stage.look()).messages.length, 3);
+    },
+    {
+      ...ASYNC,
+      nodes: ['node1', 'node2', 'node3'],
+      traits: { node3: { standby: { replayLagMs, truncationLagMs: 0 } } },
+    },
+  );
+});

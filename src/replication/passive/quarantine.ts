@@ -197,7 +197,8 @@ export class Quarantine {
     for (let first = 0; ; first += replicationLimits.returnWindowMessages) {
       const found = await this.#survey(tail, first, replicationLimits.returnWindowMessages);
       const part = { tail, found, progress };
-      waiting += await this.#bringBack(part, host);
+      await this.#bringBack(part, host);
+      waiting += found.messages.filter((message) => !progress.seen.has(keyOf(message))).length;
       const { tooOld, placeless, broughtBack } = progress;
       const counts = { messages: found.messageCount, tooOld, placeless, changes: found.changeCount };
       if (this.#isStopped) return { ...counts, waiting };
@@ -242,12 +243,13 @@ export class Quarantine {
     return found;
   }
 
-  async #missing({ found, progress }: Part, messages: readonly TailMessage[]): Promise<readonly Missing[]> {
+  async #missing({ tail, found, progress }: Part, messages: readonly TailMessage[]): Promise<readonly Missing[]> {
     const missing: Missing[] = [];
     for (const message of messages) {
       if (this.#isStopped) return missing;
       if (progress.seen.has(keyOf(message))) continue;
-      const state = await this.#stateOf(found, message);
+      const state = await this.#stateOf(tail, found, message);
+      if (state === undefined) continue;
       if (state.state === 'missing') {
         missing.push({ ...message, ...state });
         continue;
@@ -259,8 +261,12 @@ export class Quarantine {
     return missing;
   }
 
-  #stateOf(found: DivergentTail, message: TailMessage): Promise<TailMessageState> {
-    return this.#ask((queries) => found.stateOf(message, queries));
+  /** Undefined: nobody can say yet. */
+  #stateOf(tail: Tail, found: DivergentTail, message: TailMessage): Promise<TailMessageState | undefined> {
+    return this.#ask((queries) => {
+      const state = found.stateOf(message, queries);
+      return isPremature(state, tail, queries) ? undefined : state;
+    });
   }
 
   #ask<T>(question: (queries: Queries) => T): Promise<T> {
@@ -270,17 +276,16 @@ export class Quarantine {
     });
   }
 
-  /** Resolves with how many are not in the database of this copy then. */
-  async #bringBack(part: Part, host: string): Promise<number> {
+  /** Those that are in the database of this copy then count as seen. */
+  async #bringBack(part: Part, host: string): Promise<void> {
     const { clock } = this.#options;
     const { found, progress } = part;
     const missing = await this.#missing(part, found.messages);
-    if (missing.length === 0) return 0;
+    if (missing.length === 0) return;
     try {
       await this.#send(part, missing, host);
     } catch (error) {
-      this.#noteFailure(error);
-      return missing.length;
+      return this.#noteFailure(error);
     }
     const untilMs = clock.monotonicMs() + replicationLimits.returnSeenMs;
     const isTaken = (message: TailMessage): boolean => !progress.refusals.has(keyOf(message));
@@ -288,7 +293,7 @@ export class Quarantine {
       const left = await this.#missing(part, missing);
       if (!left.some(isTaken) || this.#isStopped || clock.monotonicMs() > untilMs) {
         progress.broughtBack += missing.length - left.length;
-        return left.length;
+        return;
       }
       await sleep(clock, replicationLimits.returnLookMs);
     }
@@ -353,7 +358,8 @@ export class Quarantine {
     const progress = this.#progress.get(tail.folder);
     const isSeen = tail.settled !== undefined || progress?.seen.has(keyOf(message)) === true;
     return await this.#ask((queries) => {
-      const { state } = found.stateOf(message, queries);
+      const known = found.stateOf(message, queries);
+      const state = isPremature(known, tail, queries) ? 'missing' : known.state;
       const place = folderId === undefined ? undefined : found.placeOf(folderId, queries);
       const refusal = progress?.refusals.get(keyOf(message));
       const from = folderId === undefined ? `a message from <${sender}> was delivered` : 'a message was added';
@@ -382,6 +388,11 @@ function changeRow(
   const place = folderId === undefined ? undefined : found.placeOf(folderId, queries);
   const address = place?.address ?? (mailboxId === undefined ? undefined : found.addressOf(mailboxId, queries));
   return { lsn, type, mailbox: address ?? null, mailFolder: place?.folderName ?? null, what, state: 'Lost' };
+}
+
+/** A database that has not replayed the log up to the tail lacks folders that nobody has removed. */
+function isPremature({ state }: TailMessageState, { behindLsn }: Tail, { tally }: Queries): boolean {
+  return state === 'placeless' && tally.appliedLsn < behindLsn;
 }
 
 function messageState(state: TailMessageState['state'], isSeen: boolean): QuarantinedChange['state'] {
