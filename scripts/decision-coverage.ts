@@ -21,10 +21,10 @@ const RUN = '2';
 
 const CLUSTER = new URL('../src/cluster/', import.meta.url);
 const DECISIONS = [
-  'decisions/commit-stall.ts',
   'decisions/estimate-loss.ts',
   'decisions/failback.ts',
   'decisions/grow.ts',
+  'decisions/hang.ts',
   'ownership/lease.ts',
   'decisions/mount.ts',
   'decisions/restart.ts',

@@ -2,7 +2,7 @@
  * The command line. It chooses one part and loads only that: an administrator's question must not wait for the code of
  * a mail server. Whatever goes wrong ends as one line on stderr and an exit code that is not 0.
  */
-import { isProblem } from './base/problem.ts';
+import { isProblem, messageOf } from './base/problem.ts';
 import {
   checkRuntime,
   copyArguments,
@@ -13,10 +13,12 @@ import {
 } from './main/administration/command-line.ts';
 import { CommandOutput } from './main/administration/command-output.ts';
 import { errorLine } from './main/administration/error-line.ts';
+import { sendLastWords, sendPulses } from './main/host/pulse.ts';
 
 async function run(words: readonly string[]): Promise<void> {
   checkRuntime(process.versions);
   const [first = '--help', ...rest] = words;
+  if (serviceCommands.includes(first)) sendPulses();
   switch (first) {
     case '--help':
     case '-h':
@@ -101,6 +103,7 @@ try {
   const hint = isService
     ? 'The log is in the folder log of the data folder.'
     : 'Run it with NODE_DEBUG=holdfast to see where.';
+  if (isService) sendLastWords(messageOf(error));
   process.stderr.write(`${errorLine(error, hint)}\n`);
   if (!isProblem(error) && (isService || process.env['NODE_DEBUG'] === 'holdfast')) await printTrace(error);
   // What it had opened by then would keep it alive, and nobody would start another one.

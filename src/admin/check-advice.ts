@@ -120,6 +120,7 @@ const advice: Readonly<Record<string, Advice>> = {
     next: 'Do what the reason says, or write into the file what Get-AcceptedDomain, Get-ClusterNetwork and the others show.',
     page: 'docs/settings.md',
   },
+  HostLog: failures('The log of a host cannot be written', 'hung', 'Check the disk that it lies on. Mail goes on.'),
   QueueDiskSpace: failures('A disk is nearly full', 'disk-full', 'Make room on that disk. Delete nothing in queues/.'),
   QueueRedundancy: failures(
     'Mail that waits would be on one disk alone',

@@ -47,6 +47,8 @@ export interface CopyReport {
   readonly upkeep?: CopyUpkeepReport | null;
   /** Of its process. Absent: an earlier version does not say it. */
   readonly turns?: TurnTimes | null;
+  /** Why it does not lead although nobody does, as its host sees it. */
+  readonly waitReason?: string;
 }
 
 /**
@@ -163,6 +165,24 @@ export interface DoorReport {
 }
 
 /** What a host says of itself, beside its copies. */
+/** A read in a storage group through one door. */
+export interface DoorProbe {
+  readonly role: DoorReport['role'];
+  readonly storageGroup: string;
+  /** Why it failed. Null: it has read, or was not asked to. */
+  readonly fault: string | null;
+  /** Since it last did, of a storage group that is to be served. */
+  readonly unreadMs: number;
+}
+
+/** What a host finds when it tries storage groups out. */
+export interface HostProbe {
+  readonly host: string;
+  readonly doors: readonly DoorProbe[];
+  /** Of copies that are active there and whose disk has not synced. */
+  readonly disks: readonly { readonly storageGroup: string; readonly fault: string }[];
+}
+
 export interface HostCondition {
   readonly host: string;
   /** By its own clock, milliseconds since 1970. */
@@ -179,6 +199,8 @@ export interface HostCondition {
   readonly turns?: TurnTimes;
   /** Why it does not have an address of a server that it should have, or not alone (Set-ClusteredMailboxServer). */
   readonly addressFault?: string;
+  /** A line for its log has been waiting for the disk for seconds. */
+  readonly isLogHung?: boolean;
 }
 
 /** The networks of the cluster and the hosts that they join, as configured. */
@@ -217,6 +239,7 @@ export interface AcceptorReport {
 
 export type HostMethod =
   | 'copy-report'
+  | 'release-copy'
   | 'suspend-copy'
   | 'resume-copy'
   | 'update-copy'
@@ -321,6 +344,8 @@ export interface AdminContext {
   hostReports(): Promise<readonly HostReport[]>;
   /** Of those that answer and are of a version that says it. */
   hostConditions(): Promise<readonly HostCondition[]>;
+  /** These hosts try these storage groups out, now. Of those that answer and are of a version that does. */
+  probe(hosts: readonly string[], storageGroups: readonly string[]): Promise<readonly HostProbe[]>;
   acceptorReports(): Promise<readonly AcceptorReport[]>;
   /**
    * Gives its vote back to an acceptor that is empty. Problem('CannotAdmit' | 'AcceptorOutbid' |

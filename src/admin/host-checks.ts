@@ -8,6 +8,7 @@ import { adminLimits } from './limits.ts';
 import { type CheckResult, joined, lowRoom } from './replication-checks.ts';
 
 const DAY_MS = 24 * 60 * 60_000;
+const LOG_HUNG = 'the disk with the log of this host hangs: lines wait, and beyond 1 MiB they are dropped';
 
 /** `served`: storage groups that have a serving copy, so that a door must find it. */
 export function hostChecks(
@@ -29,6 +30,7 @@ export function hostChecks(
       { server, check: 'Certificates', error: joined(condition.certificates.flatMap(certificateError(condition))) },
       ...(roles.includes('hub') ? queueChecks(condition) : []),
       ...configurationChecks(condition),
+      ...(condition.isLogHung === true ? [{ server, check: 'HostLog', error: LOG_HUNG }] : []),
     ];
   });
 }

@@ -1,5 +1,8 @@
 /** The bounds of administration, in one place. */
 export const adminLimits = {
+  /** A storage group that nobody has read for longer is not pending but failed; or for so many takeover times. */
+  pendingMs: 15_000,
+  pendingGraces: 4,
   /** Clocks of two hosts that are further apart are told of. */
   clockDifferenceMs: 5_000,
   /** A command waits so long until hosts do what it has written into the register. */

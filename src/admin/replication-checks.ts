@@ -1,24 +1,16 @@
 /** The checks of Test-ReplicationHealth, each a pure function from facts to what is wrong; undefined = nothing. */
+
 import { hostOf } from '../cluster/copy-name.ts';
 import { HEALTHY_COPY_QUEUE } from '../cluster/copy-status.ts';
 import { checkNetworks } from '../cluster/networks/check-networks.ts';
 import { traitsOf } from '../cluster/register/register-document.ts';
 import { clockFault } from './clock-check.ts';
-import {
-  blockedReason,
-  type ClusterFacts,
-  copyFactsAt,
-  isServing,
-  passiveHosts,
-  reachableHosts,
-  reportOf,
-  serverStatusOf,
-  viewOf,
-} from './cluster-facts.ts';
+import { type ClusterFacts, copyFactsAt, passiveHosts, reachableHosts, reportOf, viewOf } from './cluster-facts.ts';
 import type { AcceptorReport, ClusterNetworks, HostReport } from './context.ts';
 import { adminLimits } from './limits.ts';
 import { lostNetworks } from './network-facts.ts';
 import { type StorageGroup, storageGroupsOf } from './objects.ts';
+import { type ServiceFacts, serverStatusOf, serviceStateOf } from './service-state.ts';
 
 /**
  * Log files inspected and not replayed above which a takeover would be slow (the figure of 2010's best copy selection).
@@ -99,7 +91,7 @@ function faults(acceptors: readonly AcceptorReport[]): string {
   return acceptors.flatMap(({ name, failure }) => (failure === null ? [] : [`${name}: ${failure}`])).join('; ');
 }
 
-export function serverChecks(facts: ClusterFacts): readonly CheckResult[] {
+export function serverChecks(facts: ServiceFacts): readonly CheckResult[] {
   return Object.keys(facts.document.clusteredMailboxServers).flatMap((server) => {
     const groups = storageGroupsOf(facts.document).filter((group) => group.server === server);
     return [
@@ -110,14 +102,15 @@ export function serverChecks(facts: ClusterFacts): readonly CheckResult[] {
   });
 }
 
-function serverFault(facts: ClusterFacts, server: string): string | undefined {
+function serverFault(facts: ServiceFacts, server: string): string | undefined {
   const status = serverStatusOf(facts, server);
   return status === undefined || status.state === 'Online' ? undefined : `${server} is ${status.state}`;
 }
 
-function mountFault(facts: ClusterFacts, group: StorageGroup): string | undefined {
-  if (!group.record.mounted || isServing(facts, group)) return undefined;
-  return `not served now (${blockedReason(facts, group) ?? 'it is being mounted'})`;
+function mountFault(facts: ServiceFacts, group: StorageGroup): string | undefined {
+  const state = serviceStateOf(facts, group);
+  if (!group.record.mounted || state.kind === 'online') return undefined;
+  return `not served now (${state.cause ?? 'it is being mounted'})`;
 }
 
 function redundancyFault(facts: ClusterFacts, group: StorageGroup): string | undefined {

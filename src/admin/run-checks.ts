@@ -1,10 +1,11 @@
 /** Every check that there is, on the facts of this moment. */
 import { isProblem } from '../base/problem.ts';
-import { gatherFacts, servedGroups } from './cluster-facts.ts';
+import { servedGroups } from './cluster-facts.ts';
 import type { AcceptorReport, AdminContext, HostCondition } from './context.ts';
 import { hostChecks } from './host-checks.ts';
 import { postmasterChecks } from './postmaster.ts';
 import { type CheckResult, machineChecks, quorumChecks, serverChecks } from './replication-checks.ts';
+import { gatherServiceFacts } from './service-state.ts';
 import { storageLockChecks } from './storage-locks.ts';
 
 export interface Looked {
@@ -22,7 +23,7 @@ export async function lookAround(context: AdminContext): Promise<Looked> {
 export async function runChecks(context: AdminContext, looked?: Looked): Promise<readonly CheckResult[]> {
   const [hosts, { acceptors, conditions }] = await Promise.all([context.hostReports(), looked ?? lookAround(context)]);
   try {
-    const facts = await gatherFacts(context);
+    const facts = await gatherServiceFacts(context);
     return [
       ...quorumChecks(context.hostName, hosts, acceptors, undefined, context.networks),
       ...serverChecks(facts),

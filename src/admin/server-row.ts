@@ -1,10 +1,11 @@
 /** A clustered mailbox server as Get-ClusteredMailboxServerStatus prints it, and Move-… after the move. */
 import { present } from '../base/assert.ts';
-import { type ClusterFacts, reachableHosts, serverStatusOf } from './cluster-facts.ts';
+import { reachableHosts } from './cluster-facts.ts';
 import type { Column, Row } from './command.ts';
 import { shownAddresses } from './moving-addresses.ts';
 import { replicationNames } from './network-facts.ts';
 import type { ClusteredMailboxServer } from './objects.ts';
+import { type ServiceFacts, serverStatusOf } from './service-state.ts';
 
 export const serverColumns: readonly Column[] = [
   { name: 'Identity', type: 'text', description: 'The clustered mailbox server.' },
@@ -24,7 +25,11 @@ export const serverColumns: readonly Column[] = [
     type: 'list',
     description: 'Its addresses that move, each with the machine that has it now; see Set-ClusteredMailboxServer.',
   },
-  { name: 'FailedResources', type: 'list', description: 'Storage groups that nobody can lead, and why.' },
+  {
+    name: 'FailedResources',
+    type: 'list',
+    description: 'Storage groups that people do not get at: why, and what to do.',
+  },
   { name: 'OperationalReplicationHostNames', type: 'list', description: 'Names of replication that answer.' },
   { name: 'FailedReplicationHostNames', type: 'list', description: 'Names of replication that do not answer.' },
   { name: 'InUseReplicationHostNames', type: 'list', description: 'Names over which replication runs now.' },
@@ -32,7 +37,7 @@ export const serverColumns: readonly Column[] = [
 
 export const serverTable: readonly string[] = ['Identity', 'State', 'OperationalMachines'];
 
-export function serverRow(facts: ClusterFacts, server: ClusteredMailboxServer): Row {
+export function serverRow(facts: ServiceFacts, server: ClusteredMailboxServer): Row {
   const status = present(serverStatusOf(facts, server.name), 'A server that was found in the register has a status');
   const reachable = reachableHosts(facts);
   const machines = server.record.redundantMachines;

@@ -11,15 +11,16 @@
  * The order that must not be broken: fence, change, lease, activate (C4); and for the way back: step down, then give
  * up. An outcome that is unknown leaves the copy fenced until a later change ends as 'changed' or 'unchanged'.
  */
+
 import type { Clock } from '../base/clock.ts';
 import type { Logger } from '../base/logger.ts';
 import { messageOf, type Problem } from '../base/problem.ts';
 import { AddressKeeper, type AddressPort } from './addresses/address-keeper.ts';
 import type { ActivationGrant, CopyControl, CopyRequests, RequestAnswer } from './copy-control.ts';
 import { isOn } from './copy-name.ts';
-import { decideRestart } from './decisions/restart.ts';
 import { decideForced, decideTakeOver } from './decisions/take-over.ts';
 import { ActiveCare } from './ownership/active-care.ts';
+import { FailedCopies } from './ownership/failed-copies.ts';
 import { type FenceHost, Fencing } from './ownership/fencing.ts';
 import { leaseMarkOf } from './ownership/lease.ts';
 import { LeaseRenewal } from './ownership/lease-renewal.ts';
@@ -33,7 +34,6 @@ import { closeFiles, growInSync, type OwnerClaim, shrinkInSync } from './registe
 import { formatLevelOf, type SoftwareFormats } from './register/format-level.ts';
 import type { ChangeOutcome, Register } from './register/register.ts';
 import {
-  hasHeir,
   isEvicted,
   knownCopies,
   type LogPosition,
@@ -82,8 +82,6 @@ export interface ServiceStatus {
 
 /** A copy that is called to lead begins within this time, unless something is wrong with it. */
 const CALLED_MS = 1_000;
-/** Deaths of copies' processes that are remembered per storage group. */
-const MAX_REMEMBERED_DEATHS = 16;
 
 export class ClusterService implements CopyRequests {
   readonly #host: string;
@@ -102,7 +100,7 @@ export class ClusterService implements CopyRequests {
   readonly #timing: ClusterTiming;
   /** By copy and storage group. */
   readonly #seats = new Map<string, Seat>();
-  readonly #deathsMs = new Map<string, number[]>();
+  readonly #failed: FailedCopies;
   #peeked: { document: RegisterDocument; seenAtMs: number } | undefined;
   #loops: Periodical[] = [];
   #isStopped = false;
@@ -146,14 +144,21 @@ export class ClusterService implements CopyRequests {
     this.#renewal = new LeaseRenewal({ ...options, session, timing, steppingDown, seats: this.#seats, addresses });
     this.#plannedMove = new PlannedMove({ ...options, session, timing, steppingDown });
     this.#fencing = new Fencing({ ...options, session });
+    const groupOf = (seat: Seat) => member(this.#peeked?.document.storageGroups ?? {}, seat.storageGroup);
+    const hasBusySibling = (seat: Seat): boolean => this.#hasBusySibling(seat);
+    this.#failed = new FailedCopies({ ...options, timing, steppingDown, groupOf, hasBusySibling });
     this.#care = new ActiveCare({
       ...options,
       timing,
-      stepDown: (seat, reason) => steppingDown.stepDown(seat, reason),
-      giveUp: (seat, epoch, reason) => steppingDown.giveUp(seat, epoch, reason),
+      steppingDown,
       handOff: (storageGroup, target) => this.handOff(storageGroup, target),
       change: (decide) => this.#session.change(decide),
     });
+  }
+
+  /** As they are obeyed now. */
+  get timing(): ClusterTiming {
+    return this.#timing;
   }
 
   start(): void {
@@ -202,20 +207,19 @@ export class ClusterService implements CopyRequests {
   }
 
   /** Case 18. Detaches the copy; 'give-up' has been asked of the register when it resolves. */
-  async copyDied(storageGroup: string, copy = this.#host): Promise<'restart' | 'give-up'> {
+  async copyDied(storageGroup: string, copy = this.#host, hasHung = false): Promise<'restart' | 'give-up'> {
     const key = keyOf(storageGroup, copy);
     const seat = this.#seats.get(key);
     const epoch = seat?.active?.epoch;
     this.detach(storageGroup, copy);
-    const nowMs = this.#clock.monotonicMs();
-    const deathsMs = [...(this.#deathsMs.get(key) ?? []), nowMs].slice(-MAX_REMEMBERED_DEATHS);
-    this.#deathsMs.set(key, deathsMs);
-    const group = this.#peeked && member(this.#peeked.document.storageGroups, storageGroup);
-    const isInherited = group !== undefined && hasHeir(group, copy);
-    const decision = decideRestart({ deathsMs, nowMs, hasHeir: isInherited }, this.#timing);
-    if (decision === 'give-up' && seat !== undefined && epoch !== undefined)
-      await this.#steppingDown.giveUp(seat, epoch, 'its process died again');
-    return decision;
+    return seat === undefined ? 'restart' : await this.#failed.died(key, seat, { hasHung, epoch });
+  }
+
+  /** An owner that has failed makes way for the copy that an administrator names. */
+  async release(storageGroup: string, copy = this.#host): Promise<RequestAnswer> {
+    const key = keyOf(storageGroup, copy);
+    const seat = this.#seats.get(key) ?? this.#failed.lastSeat(key);
+    return seat === undefined ? 'refused' : await this.#failed.release(seat);
   }
 
   /** Of all copies of the storage group on this host the one that leads; without one the first. */
@@ -369,7 +373,7 @@ export class ClusterService implements CopyRequests {
     else if (decision.kind === 'fence' && group !== undefined)
       this.#inBackground(seat, this.#fencing.cutOff(seat, group, decision.copy));
     else if (decision.kind === 'give-up' && group !== undefined && !isGivenUp) {
-      this.#inBackground(seat, this.#steppingDown.giveUp(seat, group.epoch, decision.reason));
+      this.#inBackground(seat, this.#steppingDown.giveUpFailed(seat, group.epoch, decision.reason));
     } else if (seat.unsettledEpoch !== undefined) this.#inBackground(seat, this.#settle(seat, seat.unsettledEpoch));
   }
 
@@ -407,7 +411,8 @@ export class ClusterService implements CopyRequests {
    * The lease is told first, so that a copy that is quick may serve at once. Recovery may take long; renewals go on.
    */
   async #activate(seat: Seat, { group, formatLevel, sent, previousActive, calledMs }: Taken): Promise<void> {
-    if (seat.isDetached || this.#isStopped || this.#session.isSuperseded) return;
+    const isGivenUp = this.#steppingDown.isGivenUp(seat.storageGroup, group.epoch);
+    if (seat.isDetached || isGivenUp || this.#isStopped || this.#session.isSuperseded) return;
     const { epoch, inSync, mode, lossy = null } = group;
     const needsFirstHint = group.hint.lsn === 0 && inSync.length === 1 && !group.sharedStorage;
     seat.active = { ...knownCopies(group), epoch, inSync, mode, formatLevel, lossy, previousActive, needsFirstHint };

@@ -26,6 +26,8 @@ export interface CopyView {
   readonly mayTakeOver: boolean;
   /** It comes from a backup, so it may lack what was acknowledged although its log reaches the hint. */
   readonly restored?: boolean;
+  /** Its host sees no progress of it, and says so here: all else may be old. `isHung`: it counts as failed. */
+  readonly stall?: { readonly reason: string; readonly isHung: boolean };
   /** Hosts whose doors are connected to it. Absent: it does not say. */
   readonly doors?: readonly string[];
   /** On shared storage: no process of this host has the files open. */

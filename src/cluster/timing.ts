@@ -30,8 +30,8 @@ export interface ClusterTiming {
   readonly restartPeriodMs: number;
   /** How long the owner may keep a storage group that it does not manage to serve, when another copy could. */
   readonly ownerPatienceMs: number;
-  /** How long the active copy may owe a sync without progress, when another copy in sync could serve. */
-  readonly commitPatienceMs: number;
+  /** How long a process, or its disk, may make no progress before it counts as hung (case 21). */
+  readonly hangMs: number;
   /** How long a preferred copy must have been in sync without a break before a storage group moves back to it. */
   readonly failbackAfterMs: number;
 }
@@ -48,7 +48,7 @@ export const defaultTiming: ClusterTiming = {
   abstainMs: 5_000,
   restartPeriodMs: 600_000,
   ownerPatienceMs: 10_000,
-  commitPatienceMs: 8_000,
+  hangMs: 5_000,
   failbackAfterMs: 600_000,
 };
 

@@ -3,14 +3,16 @@
  * and this end, which pokes it after a commit and asks it. No message's bytes pass through the serving thread, and when
  * the thread dies, hangs or loses its file, a search has to read messages: nothing else happens.
  */
+
 import { join } from 'node:path';
-import { Worker } from 'node:worker_threads';
+import type { Worker } from 'node:worker_threads';
 import type { Clock } from '../base/clock.ts';
 import type { Logger } from '../base/logger.ts';
 import { messageOf } from '../base/problem.ts';
 import type { ContentIndex, ContentIndexStatus, FolderAnswer, TextQuestion } from '../store/content-index.ts';
 import { databaseIn } from './database-location.ts';
 import { errorCode } from './disk-problem.ts';
+import { startThread, threadLimits } from './threads.ts';
 
 export const CONTENT_INDEX_NAME = 'content-index.sqlite';
 
@@ -138,7 +140,12 @@ export class ThreadContentIndex implements ContentIndex {
       reading: new Float64Array(new SharedArrayBuffer(Float64Array.BYTES_PER_ELEMENT)),
       tooLarge: this.#tooLarge,
     };
-    const worker = new Worker(thread, { workerData, resourceLimits: INDEXER_HEAP });
+    const worker = startThread(thread, {
+      name: 'index',
+      limitMs: threadLimits.patientMs,
+      workerData,
+      resourceLimits: INDEXER_HEAP,
+    });
     this.#worker = worker;
     this.#status = { ...NOT_RUNNING, state: 'Crawling' };
     worker.on('message', (message: FromContentIndex) => this.#onMessage(message));

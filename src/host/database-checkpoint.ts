@@ -2,12 +2,14 @@
  * SQLite's checkpoints, in a thread of their own with a connection of their own: in the serving thread one stalled it
  * for 150 ms. A passive checkpoint never makes the writer wait; it carries over what is committed and syncs it.
  */
+
 import { basename } from 'node:path';
-import { Worker } from 'node:worker_threads';
+import type { Worker } from 'node:worker_threads';
 import { type Deferred, deferred } from '../base/deferred.ts';
-import { Problem } from '../base/problem.ts';
+import { messageOf, Problem } from '../base/problem.ts';
 import { sqliteCodes } from '../base/sqlite-codes.ts';
 import type { WalRestart } from '../store/commit.ts';
+import { startThread, threadLimits } from './threads.ts';
 
 /** The work is SQLite's, whose memory is not V8's. */
 const CHECKPOINT_HEAP = { maxYoungGenerationSizeMb: 1, maxOldGenerationSizeMb: 32 };
@@ -58,7 +60,9 @@ export class DatabaseCheckpoint {
   }
 
   #start(): Worker {
-    const worker = new Worker(new URL('./database-checkpoint-thread.ts', import.meta.url), {
+    const worker = startThread(new URL('./database-checkpoint-thread.ts', import.meta.url), {
+      name: 'checkpoint',
+      limitMs: threadLimits.urgentMs,
       workerData: this.#path,
       resourceLimits: CHECKPOINT_HEAP,
     });
@@ -72,7 +76,7 @@ export class DatabaseCheckpoint {
       this.#linger = setTimeout(() => void this.close(), LINGER_MS).unref();
       this.#settle(reply);
     });
-    worker.on('error', (error) => onEnded(String(error)));
+    worker.on('error', (error) => onEnded(messageOf(error)));
     worker.on('exit', () => onEnded('its thread has ended'));
     worker.unref();
     return worker;

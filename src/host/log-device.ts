@@ -8,7 +8,8 @@
  * the last one is synced: memory for all of it at once would be new memory each time, and to fill it would hold this
  * thread for long.
  */
-import { Worker } from 'node:worker_threads';
+
+import type { Worker } from 'node:worker_threads';
 import { assert } from '../base/assert.ts';
 import { type Deferred, deferred } from '../base/deferred.ts';
 import { bytesInBlockBefore, FILE_BLOCK_BYTES, wholeBlocks } from '../base/file-blocks.ts';
@@ -21,6 +22,7 @@ import { diskProblem, problemFromCode } from './disk-problem.ts';
 import type { LogWriterReply, LogWriterRequest, LogWriterSettings } from './log-writer-thread.ts';
 import { makeZeros } from './make-zeros.ts';
 import { StagingRing } from './staging-ring.ts';
+import { startThread, threadLimits } from './threads.ts';
 
 /** Several log files of the usual size. */
 const STAGING_BYTES = 4 * 1024 * 1024;
@@ -55,7 +57,9 @@ export class ThreadLogDevice implements LogDevice {
   constructor(root: string) {
     this.#root = root;
     const workerData: LogWriterSettings = { root, staging: this.#staging.buffer };
-    this.#worker = new Worker(new URL('./log-writer-thread.ts', import.meta.url), {
+    this.#worker = startThread(new URL('./log-writer-thread.ts', import.meta.url), {
+      name: 'log',
+      limitMs: threadLimits.urgentMs,
       workerData,
       resourceLimits: WRITER_HEAP,
     });

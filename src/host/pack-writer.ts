@@ -6,7 +6,8 @@
  * The pool of libuv would not do. Who cuts a pack, or lets go of it, must know at once that nothing is written to it
  * any more, and only a thread can be waited for. For the same reason nobody else writes while this one `isBusy`.
  */
-import { MessageChannel, receiveMessageOnPort, Worker } from 'node:worker_threads';
+
+import { MessageChannel, receiveMessageOnPort, type Worker } from 'node:worker_threads';
 import { type Deferred, deferred } from '../base/deferred.ts';
 import { bytesInBlockBefore, wholeBlocks } from '../base/file-blocks.ts';
 import { messageOf } from '../base/problem.ts';
@@ -14,6 +15,7 @@ import { alignedMemory, WRITER_HEAP } from './direct-file.ts';
 import { problemFromCode } from './disk-problem.ts';
 import type { PackWriterSettings, RunToWrite, RunWritten } from './pack-writer-thread.ts';
 import { StagingRing } from './staging-ring.ts';
+import { startThread, threadLimits } from './threads.ts';
 
 /** Who has more for it than this waits for the disk. */
 const STAGING_BYTES = 4 * 1024 * 1024;
@@ -43,7 +45,13 @@ export class PackWriter {
     const { port1: ours, port2: replies } = this.#channel;
     const workerData: PackWriterSettings = { staging: this.#staging.buffer, answered: this.#answered.buffer, replies };
     const thread = new URL('./pack-writer-thread.ts', import.meta.url);
-    this.#worker = new Worker(thread, { workerData, transferList: [replies], resourceLimits: WRITER_HEAP });
+    this.#worker = startThread(thread, {
+      name: 'packs',
+      limitMs: threadLimits.urgentMs,
+      workerData,
+      transferList: [replies],
+      resourceLimits: WRITER_HEAP,
+    });
     this.#worker.once('message', () => {
       this.#isReady = true;
     });

@@ -1,10 +1,13 @@
 /**
- * The log of a host's processes: JSON lines on standard output, written at once, so that a killed process loses none. A
- * log that cannot be written (its disk is full, or whoever reads it has stopped) ends nobody and holds nobody up: a hub
- * that says 452 and a copy that is read are worth more. Lines wait then, up to a bound, and go out when there is room.
+ * The log of a host's processes: JSON lines on standard output. A log that cannot be written (its disk is full or hangs,
+ * or whoever reads it has stopped) ends nobody and holds nobody up: a hub that says 452 and a copy that is read are
+ * worth more. Lines wait then, up to a bound, and go out when there is room.
  */
+import { fstatSync } from 'node:fs';
 import { type DestinationStream, pino } from 'pino';
 import type { Logger } from '../base/logger.ts';
+import { LogFile } from './log-file.ts';
+import { machineClock } from './machine.ts';
 import { SourceLines } from './source-lines.ts';
 
 /** Beyond this much that could not be written, lines are dropped and counted. */
@@ -12,11 +15,30 @@ const MAX_UNWRITTEN_BYTES = 1024 * 1024;
 /** Until what waits is tried again, when no line comes in between. */
 const RETRY_MS = 1_000;
 
+/** Of this process, where its log is no pipe. */
+let file: LogFile | undefined;
+
 export function pinoLogger(fields: object): Logger {
+  const output = fstatSync(1);
+  if (!output.isFIFO() && !output.isSocket()) {
+    file ??= openLogFile();
+    return loggerTo(file, fields);
+  }
   neverWaitForReader();
   // A full pipe counts as a failure, like a full disk. The default is to sleep until it is read.
   const retryEAGAIN = (): boolean => false;
   return loggerTo(pino.destination({ dest: 1, sync: true, maxLength: MAX_UNWRITTEN_BYTES, retryEAGAIN }), fields);
+}
+
+function openLogFile(): LogFile {
+  const opened = new LogFile(1, MAX_UNWRITTEN_BYTES, machineClock);
+  process.once('exit', () => opened.flush());
+  return opened;
+}
+
+/** For how long a line of this process has been waiting for the disk of the log. */
+export function logWaitedMs(): number {
+  return file?.waitedMs ?? 0;
 }
 
 /**

@@ -180,6 +180,11 @@ export class Copy implements CopyControl {
     });
   }
 
+  /** For the watchdog. A suspended copy leaves its disk alone. */
+  async probe(): Promise<void> {
+    if (!this.isSuspended || this.#active !== undefined) await this.upkeep.probe();
+  }
+
   /** The ends of the pipeline, in log files, for the status. */
   logMarks(): LogMarks {
     return logMarksOf(this.#files, this.#follower?.state.progress?.generation ?? 0);

@@ -2,11 +2,13 @@
  * What goes wrong, by chance: each kind of fault is a pair of a beginning and an end. A run uses a random half of the
  * kinds (swarm testing: a rare combination needs the others out of its way), some faults one at a time, some at once.
  */
+
 import { type Random, SeededRandom } from '../base/random.ts';
 import { doorFaults } from './doors/door-faults.ts';
 import { oneOf } from './fault.ts';
 import type { FaultLog } from './fault-log.ts';
 import { faults } from './faults.ts';
+import { hangFaults } from './hang-faults.ts';
 import { recoveryFaults } from './recovery-faults.ts';
 import type { SimulatedCluster } from './simulated-cluster.ts';
 import type { SimulatedHost } from './simulated-host.ts';
@@ -15,7 +17,7 @@ import { versionFaults } from './version-faults.ts';
 import { voteFaults } from './vote-faults.ts';
 
 /** Those of other files have plans of their own there. */
-const allFaults = { ...faults, ...versionFaults, ...recoveryFaults, ...voteFaults, ...doorFaults };
+const allFaults = { ...faults, ...versionFaults, ...recoveryFaults, ...voteFaults, ...doorFaults, ...hangFaults };
 
 export type FaultKind = keyof typeof allFaults;
 

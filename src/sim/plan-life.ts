@@ -25,9 +25,12 @@ const LONG_LIFE_SLOWNESS = 20;
 /** A preferred node gets its storage group back after seconds instead of minutes: a storm does not last longer. */
 const FAILBACK_AFTER_MS = 4_000;
 
+const LONG_FAULTS: NemesisPace = { durationMs: 80_000, meanPauseMs: 15_000, longestMs: [8_000, 30_000, 30_000] };
+
 /** A world of its own has storms only. */
 export function planLife(seed: number, world: SeedWorld | undefined): LifePlan {
   const random = new SeededRandom(seed ^ 0x11fe);
+  if (world?.hasLongFaults === true) return { slowness: 1, pace: LONG_FAULTS, longestMailPauseMs: 1_000 };
   if (world !== undefined || random.below(LONG_LIVES) > 0) {
     return { slowness: 1, pace: stormPace(random), longestMailPauseMs: 400 };
   }

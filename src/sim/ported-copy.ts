@@ -1,8 +1,11 @@
 /** The simulated world around a copy's process: every port at which a planted bug can stand. */
+
 import type { Clock } from '../base/clock.ts';
 import type { Random } from '../base/random.ts';
+import { Watchdog } from '../base/watchdog.ts';
 import type { CopyControl, CopyRequests } from '../cluster/copy-control.ts';
 import { hostOf } from '../cluster/copy-name.ts';
+import { hangLimitMs } from '../cluster/decisions/hang.ts';
 import type { HostOptions } from './host-options.ts';
 import { PIECE_SIZES } from './piece-sizes.ts';
 import type { MachineClock } from './simulated-clock.ts';
@@ -32,6 +35,8 @@ export interface PortedCopyOptions extends Pick<SimulatedCopyOptions, 'onServing
   readonly software: SimulatedSoftware;
   readonly incarnation: number;
   readonly onLease: (forMs: number) => void;
+  /** Its service ends it. */
+  readonly onHung: () => void;
 }
 
 /** `control`: as the cluster service sees it. */
@@ -69,5 +74,17 @@ export function portedCopy(options: PortedCopyOptions): { copy: SimulatedCopy; c
   const watched = withLeasesWatched(copy.copy, { clock: options.machineClock, timing, onLease });
   const control = ports.wrapControl?.(watched, { host: name, clock }) ?? watched;
   const viewIntervalMs = timing.watchMs / REPORTS_PER_WATCH;
-  return { copy, control: new PipedCopy({ ...pipe, control, viewIntervalMs }) };
+  const probe = (): Promise<void> => copy.copy.probe();
+  return { copy, control: new PipedCopy({ ...pipe, control, viewIntervalMs, watchdog: watchdogOf(options), probe }) };
+}
+
+function watchdogOf({ host, service, process, machineClock, onHung }: PortedCopyOptions): Watchdog {
+  const clock = machineClock.of(service);
+  const watchdog = new Watchdog({
+    clock,
+    limitMs: () => hangLimitMs(host.timing),
+    effort: () => ({ state: process.isStuck ? 'disk' : 'other', processorMs: 0, runQueueMs: 0, ioBytes: 0 }),
+    onDead: () => process.whenUnstuck(onHung),
+  });
+  return host.ports.wrapWatchdog?.(watchdog, { host: host.name, clock }) ?? watchdog;
 }

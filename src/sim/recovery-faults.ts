@@ -10,10 +10,24 @@ import type {
   RegisterDocument,
   ReplicationMode,
 } from '../cluster/register/register-document.ts';
+import type { CopyBackup } from './copy-backup.ts';
 import { anyHost, bothWays, cut, type Fault, isSparable, nothing } from './fault.ts';
 import type { FaultKind, PlannedFault } from './nemesis.ts';
 import { SERVER, type SimulatedCluster, STORAGE_GROUP } from './simulated-cluster.ts';
 import type { SimulatedHost } from './simulated-host.ts';
+
+/** Of its copy as it is now; undefined while that has no log. */
+export function backupOf({ view, home }: SimulatedHost): CopyBackup | undefined {
+  const { endLsn = 0 } = view ?? {};
+  return endLsn === 0 ? undefined : home.takeBackup(endLsn);
+}
+
+/** The disk with its copy is lost, and in its place is what a backup had. */
+export function restoreCopy({ story }: SimulatedCluster, host: SimulatedHost, backup: CopyBackup): void {
+  host.loseCopyDisk();
+  host.home.putBack(backup);
+  story.tell(host.name, `its copy comes from a backup that ends at ${backup.lsn}`);
+}
 
 /**
  * One run of so many has a copy that comes back from a backup, or one that is made
@@ -27,12 +41,12 @@ const INSIST_MS = 150;
 export const recoveryFaults = {
   /** The backups are of the beginning, a disk is lost at the end. */
   'copy restored': (cluster, random) => {
-    const backups = new Map(cluster.hosts.map((host) => [host, host.takeBackup()]));
+    const backups = new Map(cluster.hosts.map((host) => [host, backupOf(host)]));
     return () => {
       const host = anyHost(cluster, random);
       const backup = backups.get(host);
       if (backup === undefined || !isSparable(cluster, host)) return;
-      host.restoreCopy(backup);
+      restoreCopy(cluster, host, backup);
       host.start();
     };
   },

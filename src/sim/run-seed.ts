@@ -178,6 +178,10 @@ function planFurther(
     ...planApart('noisy link', durationMs, new SeededRandom(seed ^ 0x2015e)),
     ...planApart('swizzle', durationMs, new SeededRandom(seed ^ 0x5f12)),
     ...planApart('disk nearly full', durationMs, new SeededRandom(seed ^ 0xd15c)),
+    ...planApart('copy stopped', durationMs, new SeededRandom(seed ^ 0x5709)),
+    ...planApart('service stopped', durationMs, new SeededRandom(seed ^ 0x5e57)),
+    ...planApart('disk frozen', durationMs, new SeededRandom(seed ^ 0xf2ee)),
+    ...planApart("hub's disk hangs", durationMs, new SeededRandom(seed ^ 0x4bd1)),
     ...planRecovery(seed, { mode: cluster.mode, isStorm, durationMs }),
     ...(cluster.hasMovingVotes ? planVotes(seed, cluster.hosts.length, durationMs) : []),
   ];

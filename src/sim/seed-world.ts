@@ -17,6 +17,8 @@ export interface SeedWorld {
   readonly mode?: ReplicationMode;
   /** Two nodes, unless it says otherwise. */
   readonly topology?: Topology;
+  /** Faults are few, and last long: the cluster must help itself meanwhile. */
+  readonly hasLongFaults?: boolean;
   /** Only the smallest core is left for a while (smallest-core.ts). */
   readonly livesInCore?: boolean;
   /** Copies are away for long while the log is truncated (plan-truncation.ts). */
@@ -86,11 +88,22 @@ const twoDumpsters: SeedWorld = {
   faults: [...machineFaults.filter((kind) => kind !== 'clock set'), ...doorFaultKinds, 'active lost with its hub'],
 };
 
+/** Whatever hangs there, people who come by the address of the server must be served. */
+export const hangs: SeedWorld = {
+  topology: twoDoors,
+  hasLongFaults: true,
+  faults: ['copy stopped', 'service stopped', 'door stopped', 'disk frozen', 'hung disk', 'move'],
+};
+/** One seed of so many lives there. */
+const HANGS = 16;
+
 export function drawWorld(seed: number): SeedWorld | undefined {
+  const hanging = new SeededRandom(seed ^ 0x4a26);
+  if (hanging.below(HANGS) === 0) return { ...hangs, mode: hanging.below(4) === 0 ? 'async' : 'sync' };
   const random = new SeededRandom(seed ^ 0x5cc0);
   if (random.below(APART) > 0) return undefined;
   const topology = topologies[random.below(topologies.length)];
   if (topology === twoDoors && random.below(2) === 0) return twoDumpsters;
-  const faults = topology === twoDoors ? [...machineFaults, ...doorFaultKinds] : machineFaults;
+  const faults = [...machineFaults, 'copy stopped' as const, ...(topology === twoDoors ? doorFaultKinds : [])];
   return topology && { topology, mode: 'sync', faults };
 }

@@ -97,6 +97,10 @@ export class SimulatedDisk {
     this.#hanging ??= [];
   }
 
+  get isHung(): boolean {
+    return this.#hanging !== undefined;
+  }
+
   release(): void {
     const waiting = this.#hanging ?? [];
     this.#hanging = undefined;

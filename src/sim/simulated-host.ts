@@ -18,7 +18,6 @@ import { stepAcceptor } from '../cluster/votes/acceptor-state.ts';
 import type { Copy } from '../replication/copy.ts';
 import type { Serving } from '../replication/copy-options.ts';
 import type { Database } from '../store/database.ts';
-import type { CopyBackup } from './copy-backup.ts';
 import { CopyHome } from './copy-home.ts';
 import { PortDisk } from './disk-ports.ts';
 import type { SimulatedDoor } from './doors/simulated-door.ts';
@@ -83,6 +82,11 @@ export class SimulatedHost {
 
   get isPaused(): boolean {
     return this.#service !== undefined && !this.#service.isRunning;
+  }
+
+  /** For faults that befall one of them alone. */
+  get processes(): Readonly<Record<'service' | 'copy', SimulatedProcess | undefined>> {
+    return { service: this.#service, copy: this.#copyProcess };
   }
 
   get refusedHeartbeats(): number {
@@ -306,6 +310,7 @@ export class SimulatedHost {
       onAnswer: (epoch, lsn) => this.#options.onAnswer(this, epoch, lsn),
       onFatal: (error) => time.after(0, () => this.#copyFailed(process, error)),
       onLease: (forMs) => this.#options.onLease(this, forMs),
+      onHung: () => process.isAlive && this.killCopy('it hangs', true),
     });
     this.#copy = copy;
     return { control, process, opened: copy.open() };
@@ -342,7 +347,7 @@ export class SimulatedHost {
   // ── what can happen to it ────────────────────────────────────────────────────────────────────────────────────────
 
   /** The copy's process ends; its supervisor notices, and starts it again when the cluster service agrees. */
-  killCopy(why: string): void {
+  killCopy(why: string, hasHung = false): void {
     const [process, service, clusterService] = [this.#copyProcess, this.#service, this.#clusterService];
     if (process === undefined || service === undefined || clusterService === undefined || !process.isAlive) return;
     const { time, story, storageGroup } = this.#options;
@@ -355,7 +360,7 @@ export class SimulatedHost {
       if (this.#copyProcess === process) this.#startCopy(clusterService, service);
     };
     service.run(() => {
-      clusterService.copyDied(storageGroup, this.name).then(
+      clusterService.copyDied(storageGroup, this.name, hasHung).then(
         () => time.after(pauseMs, () => service.run(startAgain)),
         (error: unknown) => story.tell(this.name, `error: ${messageOf(error)}`),
       );
@@ -413,19 +418,6 @@ export class SimulatedHost {
     this.home.loseEverything();
     this.losses.disks += 1;
     this.#options.story.tell(this.name, 'the disk with its copy is lost');
-  }
-
-  /** Of its copy as it is now; undefined while that has no log. */
-  takeBackup(): CopyBackup | undefined {
-    const { endLsn = 0 } = this.view ?? {};
-    return endLsn === 0 ? undefined : this.home.takeBackup(endLsn);
-  }
-
-  /** The disk with its copy is lost, and in its place is what a backup had. */
-  restoreCopy(backup: CopyBackup): void {
-    this.loseCopyDisk();
-    this.home.putBack(backup);
-    this.#options.story.tell(this.name, `its copy comes from a backup that ends at ${backup.lsn}`);
   }
 
   /** A loss of power that the disk with its vote does not survive. */

@@ -2,8 +2,11 @@
  * The pipe between a host's cluster service and a copy's process: calls arrive in order, a moment later, and what the
  * service knows of the copy is as old as the last report. When one side is gone the other's calls fail.
  */
+
 import { Problem } from '../base/problem.ts';
+import type { Watchdog } from '../base/watchdog.ts';
 import type { ActivationGrant, CopyControl, CopyRequests, CopyView, RequestAnswer } from '../cluster/copy-control.ts';
+import { watchedView } from '../cluster/decisions/hang.ts';
 import type { KnownCopies, LogPosition } from '../cluster/register/register-document.ts';
 import type { SimulatedProcess } from './simulated-process.ts';
 import type { SimulatedTime } from './simulated-time.ts';
@@ -59,23 +62,38 @@ class Calls {
   }
 }
 
+export interface PipedCopyOptions extends PipeOptions {
+  readonly control: CopyControl;
+  /** Between two looks whether there is something new to report. Each is a pulse, too. */
+  readonly viewIntervalMs: number;
+  /** The service's. */
+  readonly watchdog: Watchdog;
+  readonly probe: () => Promise<void>;
+}
+
 /** The copy as the service sees it. */
 export class PipedCopy implements CopyControl {
   readonly #calls: Calls;
   readonly #copy: CopyControl;
+  readonly #watchdog: Watchdog;
+  readonly #process: SimulatedProcess;
   #view: CopyView;
   /** The newest view that was sent, and how many were. */
   #sentText = '';
   #sent = 0;
 
-  /** `viewIntervalMs`: between two looks whether there is something new to report. */
-  constructor(options: PipeOptions & { readonly control: CopyControl; readonly viewIntervalMs: number }) {
-    const { time, service, copy, control } = options;
+  constructor(options: PipedCopyOptions) {
+    const { time, service, copy, control, watchdog } = options;
     this.#calls = new Calls(time, service, copy);
+    this.#watchdog = watchdog;
+    this.#process = copy;
+    watchdog.probeWith(() => this.#calls.call(options.probe));
+    copy.onDeath(() => watchdog.stop());
     this.#copy = control;
     this.#view = control.view();
     const report = (): void => {
       time.after(options.viewIntervalMs, () => copy.run(report));
+      watchdog.heard();
       const view = control.view();
       if (!this.#isNews(view)) return;
       const number = this.#sent;
@@ -96,7 +114,7 @@ export class PipedCopy implements CopyControl {
   }
 
   view(): CopyView {
-    return this.#view;
+    return watchedView(this.#view, this.#process.isAlive ? this.#watchdog.stall : undefined, 'its copy');
   }
 
   fence(epoch: number): Promise<boolean> {

@@ -8,6 +8,7 @@ export class SimulatedProcess {
   readonly name: string;
   #state: 'running' | 'paused' | 'dead' = 'running';
   #held: (() => void)[] = [];
+  #onUnstuck: (() => void)[] | undefined;
   readonly #onDeath = new Set<() => void>();
 
   constructor(name: string) {
@@ -35,7 +36,7 @@ export class SimulatedProcess {
    * What was held back happens now, in order, each piece in a turn of its own; what comes meanwhile waits behind it.
    */
   resume(later: (work: () => void) => void): void {
-    if (this.#state !== 'paused') return;
+    if (this.#state !== 'paused' || this.isStuck) return;
     this.#state = 'running';
     const next = (): void => {
       if (this.#state !== 'running') return;
@@ -46,6 +47,28 @@ export class SimulatedProcess {
       if (this.#held.length > 0) later(next);
     };
     later(next);
+  }
+
+  /** It waits for a disk that hangs: it stands still, and cannot be ended. */
+  get isStuck(): boolean {
+    return this.#onUnstuck !== undefined;
+  }
+
+  stick(): void {
+    this.pause();
+    this.#onUnstuck ??= [];
+  }
+
+  /** The disk answers. It is still to be resumed. */
+  unstick(): void {
+    const waiting = this.#onUnstuck ?? [];
+    this.#onUnstuck = undefined;
+    for (const work of waiting) work();
+  }
+
+  whenUnstuck(work: () => void): void {
+    if (this.#onUnstuck === undefined) work();
+    else this.#onUnstuck.push(work);
   }
 
   kill(): void {

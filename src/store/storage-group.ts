@@ -107,6 +107,7 @@ export class StorageGroup implements MailStore {
   readonly stored: StoredMessages;
   readonly #contentIndex: Pick<ContentIndex, 'search'> | undefined;
   /** Changes wait for it while the database commits. */
+  #committing: Promise<unknown> | undefined;
   #gate: Deferred<void> | undefined;
   readonly deletedItems: DeletedItems;
   readonly settings: MailboxSettings;
@@ -196,10 +197,17 @@ export class StorageGroup implements MailStore {
       const lsn = this.#database.appliedLsn;
       await this.#journal.committed(lsn);
       if (!(await this.#journal.mayEnterDatabase(lsn))) return this.#database.committedLsn;
-      return await this.#commit(checkpoint);
+      const committing = this.#commit(checkpoint);
+      this.#committing = committing.catch(() => undefined); // its caller hears why
+      return await committing;
     } finally {
       this.#openGate();
     }
+  }
+
+  /** Resolves when the disk has done the commit of the database that changes wait for now, if there is one. */
+  async databaseWritten(): Promise<void> {
+    await this.#committing;
   }
 
   /** Work on the database that is no change of what it holds, in turn with the changes. It must be short. */

@@ -61,6 +61,8 @@ export const deliveryClientLimits = {
 export type DeliveryClientLimits = typeof deliveryClientLimits;
 
 export const queueLimits = {
+  /** Its disk has synced nothing for so long while somebody waits; then clients hear 451 4.3.0. */
+  hangMs: 5_000,
   /** Unconfirmed messages of one storage group; then clients hear 452 4.3.1. */
   maxQueuedBytes: 1024 * MIB,
   maxQueuedMessages: 200_000,

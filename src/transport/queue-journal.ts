@@ -25,7 +25,7 @@ export interface QueueJournalOptions {
   readonly log: TransactionLog;
   readonly clock: Clock;
   readonly logger: Logger;
-  readonly limits: Pick<QueueLimits, 'wholeBytes' | 'pieceBytes' | 'readWholeBytes'>;
+  readonly limits: Pick<QueueLimits, 'wholeBytes' | 'pieceBytes' | 'readWholeBytes' | 'hangMs'>;
   /** Of the cluster, as it is now. Absent: the first one. */
   readonly formatLevel?: (() => number) | undefined;
   /** The log takes nothing any more, for ever: whoever runs the queue begins anew from the disk. */
@@ -67,6 +67,8 @@ export class QueueJournal {
   /** One large message after the other: other mail would wait for a piece of each. */
   readonly #large = new Turnstile({ maxInside: 1, maxInsideBytes: Number.POSITIVE_INFINITY });
   #coming: Omit<MessageInPieces, 'head'> | undefined;
+  /** Since when somebody waits for the log to get beyond this record. */
+  #awaited = { durableLsn: -1, sinceMs: 0 };
 
   /** `placeNow`: of a message that is in the queue. */
   constructor(options: QueueJournalOptions, placeNow: (deliveryId: Buffer) => Place | undefined) {
@@ -146,7 +148,20 @@ export class QueueJournal {
     }
   }
 
+  /** A sender who is refused tries the next hub; one who waits does so for minutes. Problem('QueueHung') */
+  refuseWhileHung(): void {
+    const { clock, limits } = this.#options;
+    const { durableLsn, sinceMs } = this.#awaited;
+    if (durableLsn !== this.log.durableLsn || clock.monotonicMs() - sinceMs < limits.hangMs) return;
+    throw new Problem('QueueHung', 'Cannot queue a message: the disk of the queue hangs. Check that disk.', {
+      temporary: true,
+    });
+  }
+
   async durable(lsn = this.log.endLsn): Promise<void> {
+    const { durableLsn } = this.log;
+    if (lsn > durableLsn && this.#awaited.durableLsn !== durableLsn)
+      this.#awaited = { durableLsn, sinceMs: this.#options.clock.monotonicMs() };
     try {
       await this.log.durable(lsn);
     } catch (error) {

@@ -121,11 +121,12 @@ export class QueueShadows {
 
   // ── messages of other hubs ───────────────────────────────────────────────────────────────────────────────────────
 
-  /** Resolves when it is durable here. Problem('QueueFull'), the log's, and as of Pieces; then it is not here. */
+  /** Resolves when it is durable here. Problem('QueueFull' | 'QueueHung'), the log's, and as of Pieces. */
   async keep(owner: string, encoded: EncodedMessage): Promise<void> {
     const { host, contents, journal } = this.#options;
     const { deliveryId, recipients, acceptedMs } = await envelopeOf(encoded);
     if (contents.get(deliveryId) === undefined) {
+      journal.refuseWhileHung();
       this.#refuseWhenFull(sizeOfEncoded(encoded));
       await journal.message(encoded, (append) => {
         if (contents.get(deliveryId) !== undefined) return;

@@ -124,10 +124,13 @@ export class DeliveryQueue {
   /**
    * Resolves when the message is durable here. `delivering`: the caller tries to deliver it and will say how that
    * ended (confirm, release, withdraw); `waiting`: the queue's own loop does. A message that is in the queue already
-   * is not appended again. Problem('QueueFull') and the log's; then it is not in the queue.
+   * is not appended again. Problem('QueueFull' | 'QueueHung') and the log's; then it is not in the queue.
    */
   async add({ deliveryId, encoded }: QueuedMessage, phase: 'delivering' | 'waiting'): Promise<void> {
-    if (!this.has(deliveryId)) this.#refuseWhenFull(sizeOfEncoded(encoded));
+    if (!this.has(deliveryId)) {
+      this.#journal.refuseWhileHung();
+      this.#refuseWhenFull(sizeOfEncoded(encoded));
+    }
     const coming = this.#enter(deliveryId, encoded, phase);
     if (coming !== undefined) await coming;
     await this.#journal.durable(this.#contents.get(deliveryId)?.place.lsn);

@@ -24,6 +24,7 @@ export const replies = {
   refused: reply(550, '5.2.0 The mailbox does not take this message'),
   notTaken: {
     'no-copy': reply(451, '4.4.0 No storage can take the message now, try again later'),
+    'queue-hung': reply(451, '4.3.0 The disk of the queue does not answer, try another server or again later'),
     'queue-full': reply(452, '4.3.1 The queue is full, try again later'),
     refused: reply(451, '4.3.0 The storage did not take the message, try again later'),
   },

@@ -9,7 +9,7 @@ import { sha256 } from '../base/checksum.ts';
 import { type Clock, sleep } from '../base/clock.ts';
 import type { Logger } from '../base/logger.ts';
 import { wholeOf } from '../base/pieces.ts';
-import { isProblem } from '../base/problem.ts';
+import { isProblem, type Problem } from '../base/problem.ts';
 import { type Delivery, type DeliveryResult, deliveryLimits } from '../mail/delivery.ts';
 import { encodedInPieces, parcelOf } from '../mail/large-delivery.ts';
 import type { DeliveryClient, DeliveryOutcome } from './delivery-client.ts';
@@ -23,11 +23,15 @@ export type Taken =
   /** In the queue, durably, for all recipients. */
   | { readonly kind: 'queued' }
   /** Certainly not taken. */
-  | { readonly kind: 'not-taken'; readonly reason: 'no-copy' | 'queue-full' | 'refused' }
+  | { readonly kind: 'not-taken'; readonly reason: 'no-copy' | 'queue-full' | 'queue-hung' | 'refused' }
   /** Nobody knows whether it was: no answer may be given (guarantees: no answer means unknown). */
   | { readonly kind: 'unknown' };
 
 const NO_COPY: Taken = { kind: 'not-taken', reason: 'no-copy' };
+
+function notQueued({ code }: Problem): Taken {
+  return { kind: 'not-taken', reason: code === 'QueueHung' ? 'queue-hung' : 'queue-full' };
+}
 
 export interface RouteOptions {
   readonly storageGroup: string;
@@ -139,7 +143,7 @@ export class Route {
     } catch (error) {
       if (!isProblem(error)) throw error;
       this.#options.logger.warn({ problem: error.code }, 'queue: cannot take a message');
-      return outcome.asked ? { kind: 'unknown' } : { kind: 'not-taken', reason: 'queue-full' };
+      return outcome.asked ? { kind: 'unknown' } : notQueued(error);
     }
   }
 
@@ -159,7 +163,7 @@ export class Route {
     const full = queue.has(delivery.deliveryId) ? undefined : await logged;
     if (isProblem(full)) {
       logger.warn({ problem: full.code }, 'dumpster: cannot take a message');
-      return { kind: 'not-taken', reason: 'queue-full' };
+      return notQueued(full);
     }
     const parcel = Buffer.isBuffer(encoded) ? encoded : parcelOf(delivery);
     const [failure, outcome] = await Promise.all([logged, client.deliver(parcel)]);

@@ -6,7 +6,7 @@ import { availableParallelism, loadavg } from 'node:os';
 import type { TestContext } from 'node:test';
 import { waitFor } from '../support/wait.ts';
 import type { Fault, Where } from './faults.ts';
-import { Machines } from './machines.ts';
+import { Machines, type Shape } from './machines.ts';
 
 const SERVER = ['192.0.2.20', '2001:db8::20'] as const;
 const MOVED_MS = 60_000;
@@ -18,18 +18,19 @@ const LONGEST_GAP_MS = 5_000;
 const MOST_LOAD = 3;
 
 /** Where other work takes the processors nobody can say: there only what is lost counts. */
-export function isTooLong(gapMs: number): boolean {
+export function isTooLong(gapMs: number, longestMs = LONGEST_GAP_MS): boolean {
   const [lastMinute = 0] = loadavg();
-  return gapMs > LONGEST_GAP_MS && lastMinute < MOST_LOAD * availableParallelism();
+  return gapMs > longestMs && lastMinute < MOST_LOAD * availableParallelism();
 }
 
-export function startMachines(t: TestContext): Promise<Machines> {
+export function startMachines(t: TestContext, shape: Partial<Shape> = {}): Promise<Machines> {
   return Machines.start(t, {
     reachedAt: SERVER,
     moving: ['192.0.2.20/24', '2001:db8::20/64'],
     nodeRoles: ['mailbox', 'hub', 'access'],
     third: { name: 'witness1', roles: ['witness'] },
     diskMiB: DISK_MIB,
+    ...shape,
   });
 }
 

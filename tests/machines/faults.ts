@@ -1,6 +1,6 @@
 /** What can happen to a machine, its cables and its disk: how it begins, how it is over, and who serves meanwhile. */
 import { join } from 'node:path';
-import { fillDisk, freeze, makeRoom, unfreeze } from '../support/own-disk.ts';
+import { fillDisk, lockFolder, makeRoom, unlockFolder } from '../support/own-disk.ts';
 import type { Machines } from './machines.ts';
 
 /** What a fault makes go to the other node, at least. */
@@ -60,8 +60,8 @@ const diskFull = (moves: Moved): Fault => ({
 const voteOf = (machines: Machines, host: string): string => join(machines.folder(host), 'acceptor');
 
 const voteUnwritable: Fault = {
-  begin: (machines, host) => freeze(voteOf(machines, host)),
-  end: (machines, host) => unfreeze(voteOf(machines, host)),
+  begin: (machines, host) => lockFolder(voteOf(machines, host)),
+  end: (machines, host) => unlockFolder(voteOf(machines, host)),
   moves: 'nothing',
 };
 

@@ -49,6 +49,12 @@ export interface Shape {
   readonly sharesStorage?: boolean;
   /** Of each machine, for all that Holdfast writes. Absent: they share that of the test. */
   readonly diskMiB?: number;
+  /** Below a machine's folder: each has a disk of its own, of the same size. The log of the host is then in `log`. */
+  readonly furtherDisks?: readonly string[];
+  /** Of the processes of each machine. */
+  readonly environment?: (folder: string) => NodeJS.ProcessEnv;
+  /** The client reads there, too, and is not always served. */
+  readonly alsoReadAt?: readonly string[];
 }
 
 function planOf({ moving, nodeRoles, third, sharesStorage = false }: Shape, root: string): object {
@@ -124,7 +130,7 @@ export class Machines {
     for (const host of hosts) machines.start(host);
     await (shape.sharesStorage === true ? machines.untilServed() : machines.untilHealthy());
     await machines.cmdlet('New-Mailbox', ANNA.address, '-DisplayName', 'Anna', '-Password', ANNA.password);
-    const client = machines.#client('load', ...shape.reachedAt);
+    const client = machines.#client('load', ...shape.reachedAt, ...(shape.alsoReadAt ?? []).map((each) => `+${each}`));
     machines.#load = client;
     t.after(() => client.kill('SIGKILL'));
     assert(client.stdout !== null);
@@ -147,7 +153,8 @@ export class Machines {
   }
 
   #logOf(host: string): string {
-    return join(this.root, `${host}.out`);
+    const hasDisk = this.#shape.furtherDisks?.includes('log') === true;
+    return hasDisk ? join(this.folder(host), 'log', 'host.log') : join(this.root, `${host}.out`);
   }
 
   /** In vain: the error tells what the hosts did meanwhile. */
@@ -174,7 +181,12 @@ export class Machines {
     cpSync(join(this.root, 'corp', 'admin'), join(this.#administrator, 'admin'), { recursive: true });
     for (const host of hosts) {
       cpSync(join(this.root, 'corp', 'admin'), join(this.folder(host), 'admin'), { recursive: true });
-      if (this.#shape.diskMiB !== undefined) mountDisk(this.folder(host), this.#shape.diskMiB);
+      const { diskMiB, furtherDisks = [] } = this.#shape;
+      if (diskMiB === undefined) continue;
+      for (const place of ['', ...furtherDisks].map((name) => join(this.folder(host), name))) {
+        mkdirSync(place, { recursive: true });
+        mountDisk(place, diskMiB);
+      }
     }
   }
 
@@ -190,7 +202,20 @@ export class Machines {
       ...(hasFiles ? [join(this.root, 'mounted')] : []),
       ...service,
     ];
-    this.#services.set(host, spawn('ip', words, { detached: true, stdio: ['ignore', output, output] }));
+    const env = { ...process.env, ...this.#shape.environment?.(this.folder(host)) };
+    this.#services.set(host, spawn('ip', words, { detached: true, env, stdio: ['ignore', output, output] }));
+  }
+
+  /** The id of its service. */
+  processGroup(host: string): number {
+    return this.#services.get(host)?.pid ?? assert.fail(`${host} was not started`);
+  }
+
+  /** Nobody sends or reads until the function that is returned is called. */
+  async rest(): Promise<() => void> {
+    this.#load?.kill('SIGUSR2');
+    await pause(CALM_MS);
+    return () => void this.#load?.kill('SIGUSR2');
   }
 
   /** The files lie in `files`. */
@@ -252,10 +277,11 @@ export class Machines {
     return JSON.parse(stdout.toString('utf8') || '[]') as Row[];
   }
 
-  async status(): Promise<{ state: unknown; active: string; holder: string }> {
+  async status(): Promise<{ state: unknown; active: string; holder: string; failed: string }> {
     const [row] = await this.cmdlet('Get-ClusteredMailboxServerStatus');
     const active = /([^\s,]+) <Active/.exec(String(row?.['OperationalMachines']))?.[1] ?? '';
-    return { state: row?.['State'], active, holder: /<(.*?)>/.exec(String(row?.['Addresses']))?.[1] ?? '' };
+    const holder = /<(.*?)>/.exec(String(row?.['Addresses']))?.[1] ?? '';
+    return { state: row?.['State'], active, holder, failed: String(row?.['FailedResources']) };
   }
 
   /** Who serves; `isIt`: whom to wait for. */
@@ -320,6 +346,17 @@ export class Machines {
       return Math.max(...all.slice(1).map((endMs, index) => endMs - (all[index] ?? endMs)));
     });
     return Math.max(...gaps);
+  }
+
+  /** Whoever read saw all that had been acknowledged when he began. */
+  assertNothingOld(): void {
+    const sentMs = this.attempts
+      .filter(({ what, outcome }) => what === 'send' && outcome === 'acknowledged')
+      .map(({ endMs }) => endMs);
+    const old = this.attempts.filter(
+      ({ messages, startMs }) => messages !== undefined && messages < sentMs.filter((endMs) => endMs < startMs).length,
+    );
+    assert.deepEqual(old, []);
   }
 
   /** The client ends. Every acknowledged message is there once; one that was refused is not. */

@@ -88,11 +88,26 @@ test('packages: Debian’s, below systemd: one line makes the machine a node, an
   assert.equal(await run('stat', '--format', '%U', '/var/lib/holdfast/holdfast.yaml'), 'holdfast\n');
   await waitFor('the new node is up', STEP_MS, isUp);
 
-  await run('systemctl', 'kill', '--signal', 'SIGKILL', 'holdfast');
-  await waitFor('systemd has started it again', STEP_MS, async () => {
-    const shown = await run('systemctl', 'show', 'holdfast', '--property', 'NRestarts,ActiveState');
-    return /NRestarts=1/.test(shown) && /ActiveState=active/.test(shown) ? true : undefined;
-  });
-  await waitFor('the new node is up again', STEP_MS, isUp);
+  await killAndStop(run, () => waitFor('the new node is up again', STEP_MS, isUp));
   await run('systemctl', 'stop', 'holdfast');
 });
+
+/** Its service dies, and later it hangs: both times systemd starts it again, and not in between. */
+async function killAndStop(run: (...words: string[]) => Promise<string>, untilUp: () => Promise<unknown>) {
+  const show = async (name: string) => (await run('systemctl', 'show', 'holdfast', '--value', '-p', name)).trim();
+  const untilRestart = async (count: string): Promise<void> => {
+    await waitFor('systemd has started it again', STEP_MS, async () =>
+      (await show('NRestarts')) === count && (await show('ActiveState')) === 'active' ? true : undefined,
+    );
+    await untilUp();
+  };
+  await run('systemctl', 'kill', '--signal', 'SIGKILL', 'holdfast');
+  await untilRestart('1');
+  const heard = await show('WatchdogTimestampMonotonic');
+  await waitFor('systemd hears of the service', STEP_MS, async () =>
+    (await show('WatchdogTimestampMonotonic')) === heard ? undefined : true,
+  );
+  assert.equal(await show('NRestarts'), '1');
+  await run('kill', '-STOP', await show('MainPID'));
+  await untilRestart('2');
+}

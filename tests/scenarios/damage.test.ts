@@ -1,6 +1,8 @@
 /** A disk that gives back something else than it was given: the copy is made whole from the other one, by itself. */
+
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { backupOf, restoreCopy } from '../../src/sim/recovery-faults.ts';
 import { type Stage, scenario } from '../../src/sim/scenario.ts';
 import { STORAGE_GROUP } from '../../src/sim/simulated-cluster.ts';
 import type { SimulatedHost } from '../../src/sim/simulated-host.ts';
@@ -122,10 +124,10 @@ for (const role of ['passive', 'active'] as const) {
       await fill(stage, 2);
       const host = stage[role];
       const other = stage.active === host ? stage.passive : stage.active;
-      const backup = host.takeBackup();
+      const backup = backupOf(host);
       assert(backup !== undefined);
       await fill(stage, 2);
-      host.restoreCopy(backup);
+      restoreCopy(stage.cluster, host, backup);
       host.start();
       await stage.servesOn(other, 10_000);
       await isWholeAgain(stage, host);
@@ -138,11 +140,11 @@ test('the only copy left comes from a backup: it waits, says for what, and the o
   await scenario(async (stage) => {
     await fill(stage, 2);
     const { active, passive, cluster } = stage;
-    const backup = active.takeBackup();
+    const backup = backupOf(active);
     assert(backup !== undefined);
     await stage.deliver(3);
     passive.losePower();
-    active.restoreCopy(backup);
+    restoreCopy(stage.cluster, active, backup);
     active.start();
     await stage.stays('nobody serves', () => cluster.serving === undefined, 20_000);
     const reason = active.service?.status().seats.get(STORAGE_GROUP)?.waitReason ?? '';

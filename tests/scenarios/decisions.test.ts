@@ -30,7 +30,7 @@ test('hung disk: the active copy lives and completes no commit: it gives up with
     await stage.deliver(3);
     active.disk.hang();
     const mail = stage.startDelivery();
-    await stage.servesOn(passive, defaultTiming.commitPatienceMs + 5_000);
+    await stage.servesOn(passive, 10_000);
     await mail.ended;
     active.disk.release();
     await stage.well();

@@ -1,5 +1,5 @@
 /** The two disks of the demo with one machine (LCR), taken away and replaced. */
-import { mkdirSync, readdirSync, readFileSync, renameSync } from 'node:fs';
+import { mkdirSync, readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Demo } from './demo.ts';
 
@@ -34,16 +34,19 @@ export class Disks {
     return copy === FIRST ? join(folder, FIRST, 'copies', name) : join(folder, 'second-disk', name);
   }
 
-  /** With everything on it; the process that had it open does not live on. */
-  takeAway(copy: string): void {
+  /** With everything on it; the process that had it open does not live on. `isDead`: nothing can be made there. */
+  takeAway(copy: string, isDead = false): void {
     const folder = this.folderOf(copy);
     const process_ = processWith(folder);
     renameSync(folder, join(this.#demo.folder, `lost-disk-${++this.#lost}`));
+    if (isDead) writeFileSync(folder, '');
     if (process_ !== undefined) process.kill(process_, 'SIGKILL');
   }
 
   replace(copy: string): void {
-    mkdirSync(this.folderOf(copy), { recursive: true });
+    const folder = this.folderOf(copy);
+    if (statSync(folder, { throwIfNoEntry: false })?.isFile() === true) rmSync(folder);
+    mkdirSync(folder, { recursive: true });
   }
 }
 

@@ -3,7 +3,7 @@
  * can fill it to the last byte, and nobody else notices. It is in memory where there is room, so that what others write
  * keeps no sync waiting. Linux, and root.
  */
-import { execFileSync } from 'node:child_process';
+import { execFileSync, spawnSync } from 'node:child_process';
 import { appendFileSync, existsSync, mkdtempSync, readFileSync, rmSync, statfsSync } from 'node:fs';
 import { join } from 'node:path';
 import { folderInMemory } from '../../scripts/test-groups.ts';
@@ -51,14 +51,24 @@ export function unmountBelow(folder: string): void {
     .split('\n')
     .map((line) => line.split(' ')[1] ?? '')
     .filter((place) => place.startsWith(`${folder}/`));
-  for (const place of places) run('umount', '--lazy', place);
+  for (const place of places.toReversed()) {
+    // Whoever is caught in a frozen one could never end. Most are not frozen, and refuse.
+    spawnSync('fsfreeze', ['--unfreeze', place], { stdio: 'ignore' });
+    run('umount', '--lazy', place);
+  }
+}
+
+/** Whoever writes to this disk waits in the kernel, and cannot be ended. Returns what thaws it. */
+export function freezeDisk(folder: string): () => void {
+  run('fsfreeze', '--freeze', folder);
+  return () => run('fsfreeze', '--unfreeze', folder);
 }
 
 /** Nothing can be written there any more, whoever tries. */
-export function freeze(folder: string): void {
+export function lockFolder(folder: string): void {
   run('chattr', '+i', folder);
 }
 
-export function unfreeze(folder: string): void {
+export function unlockFolder(folder: string): void {
   run('chattr', '-i', folder);
 }

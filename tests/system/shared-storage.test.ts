@@ -1,4 +1,5 @@
 /** One set of files that both nodes reach: a new cluster serves from them, and the other node goes on with them. */
+
 import assert from 'node:assert/strict';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
@@ -6,6 +7,7 @@ import { after, test } from 'node:test';
 import { Demo } from '../support/demo.ts';
 import { readMailbox } from '../support/read-mail.ts';
 import { SmtpClient } from '../support/smtp-client.ts';
+import { waitFor } from '../support/wait.ts';
 
 const demo = await Demo.start({ users: 1, topology: 'scc' });
 after(() => demo.stop());
@@ -40,4 +42,19 @@ test('shared storage: without a fence command: the health check has a result for
   const locks = checks.filter(({ Check }) => Check === 'SharedStorageLocks');
   assert.ok(locks.length > 0);
   assert.deepEqual([...new Set(locks.map(({ Result }) => Result))], ['Passed']);
+});
+
+test('shared storage: without a fence command its owner dies: the status says so, and the command that it names helps', async () => {
+  const groups = await demo.cmdlet('Get-StorageGroup');
+  await demo.kill(String(groups.find(({ Name }) => Name === 'First Storage Group')?.['ActiveCopy']));
+  await waitFor('the status says that it needs help', 60_000, async () => {
+    const [row] = await demo.cmdlet('Get-ClusteredMailboxServerStatus');
+    assert.match(String(row?.['FailedResources']), /First Storage Group: [^:]* no fence command[^:]*Restore-Storage/);
+    assert.notEqual(row?.['State'], 'Online Pending');
+    return true;
+  });
+  // It is refused until the lease of the owner is over.
+  await waitFor('the other node serves', 60_000, () =>
+    demo.cmdlet('Restore-StorageGroupCopy', { Identity: 'First Storage Group', Force: true }),
+  );
 });

@@ -5,6 +5,7 @@
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { setTimeout as pause } from 'node:timers/promises';
 import { Demo, STORAGE_GROUP } from '../support/demo.ts';
 import { activeCopy, Disks, FIRST, SECOND } from '../support/disks.ts';
 import { fullCheck } from '../support/full-check.ts';
@@ -15,6 +16,19 @@ import { waitFor } from '../support/wait.ts';
 const ROUNDS = Math.min(10, Number(process.env['HOLDFAST_ROUNDS'] ?? 2));
 const LIMIT_MS = 9 * 60_000;
 const SERVED_WITHIN_MS = 30_000;
+
+/** Its process ends at each start. That is one failure, which names the disk, and not a start now and then. */
+async function failsSteadily(demo: Demo, folder: string): Promise<void> {
+  const namesDisk = async (): Promise<boolean> => {
+    const [server] = await demo.cmdlet('Get-ClusteredMailboxServerStatus');
+    return server?.['State'] === 'Failed' && String(server['FailedResources']).includes(folder);
+  };
+  await waitFor('the status names the disk', SERVED_WITHIN_MS, async () => (await namesDisk()) || undefined);
+  for (let look = 0; look < 10; look++) {
+    await pause(200);
+    assert.ok(await namesDisk(), `look ${look}`);
+  }
+}
 
 test('two disks: the one that serves is lost under load: the other one goes on with everything', {
   timeout: LIMIT_MS,
@@ -30,7 +44,8 @@ test('two disks: the one that serves is lost under load: the other one goes on w
     const lost = String(await activeCopy(demo));
     const other = lost === FIRST ? SECOND : FIRST;
     const lostMs = performance.now();
-    disks.takeAway(lost);
+    disks.takeAway(lost, round === 0);
+    if (round === 0) await failsSteadily(demo, disks.folderOf(lost));
     if (lost === FIRST) {
       await waitFor('it waits for a word, and says so', SERVED_WITHIN_MS, async () => {
         const [server] = await demo.cmdlet('Get-ClusteredMailboxServerStatus');

@@ -197,7 +197,7 @@ test('server status: the only copy that holds everything is away: Failed, and it
   const [row] = await run(cluster, 'Get-ClusteredMailboxServerStatus');
   assert.equal(row?.['State'], 'Failed');
   assert.deepEqual(row?.['FailedResources'], [
-    'First Storage Group: mbx01-node1 holds everything acknowledged and does not answer',
+    'First Storage Group: mbx01-node1 holds everything acknowledged and does not answer. Mend that, or let mbx01-node2 serve with what it has: Restore-StorageGroupCopy -StandbyMachine mbx01-node2',
   ]);
 });
 

@@ -4,12 +4,12 @@
  * and once more by the host that does it.
  */
 import { z } from 'zod';
-import { gatherFacts } from '../cluster-facts.ts';
 import { declareCommand } from '../command.ts';
 import { checkMove, handOff } from '../move-server.ts';
 import { findServer, sameName } from '../objects.ts';
 import { comment, flag, force, name } from '../schemas.ts';
 import { serverColumns, serverRow, serverTable } from '../server-row.ts';
+import { gatherServiceFacts } from '../service-state.ts';
 
 export const moveClusteredMailboxServer = declareCommand({
   name: 'Move-ClusteredMailboxServer',
@@ -41,13 +41,13 @@ export const moveClusteredMailboxServer = declareCommand({
     },
   ],
   handler: async (context, parameters) => {
-    const facts = await gatherFacts(context);
+    const facts = await gatherServiceFacts(context);
     const server = findServer(facts.document, parameters.Identity);
     const target = sameName(server.record.redundantMachines, parameters.TargetMachine) ?? parameters.TargetMachine;
     const move = { server, target, comment: parameters.MoveComment };
     const sources = checkMove(facts, move, parameters.IgnoreDismounted);
     if (!parameters.ValidateOnly) await handOff(context, move, sources);
-    const after = parameters.ValidateOnly ? facts : await gatherFacts(context);
+    const after = parameters.ValidateOnly ? facts : await gatherServiceFacts(context);
     return [serverRow(after, findServer(after.document, server.name))];
   },
 });

@@ -5,11 +5,11 @@
 import { z } from 'zod';
 import { MAX_CLUSTERED_MAILBOX_SERVERS } from '../../cluster/limits.ts';
 import { addServer } from '../../cluster/register/configuration-changes.ts';
-import { gatherFacts } from '../cluster-facts.ts';
 import { declareCommand } from '../command.ts';
 import { findServer, refuseServerName, serverRefused } from '../objects.ts';
 import { name, nameOfHost } from '../schemas.ts';
 import { serverColumns, serverRow, serverTable } from '../server-row.ts';
+import { gatherServiceFacts } from '../service-state.ts';
 import { sharedStorageOf, sharedStorageParameters } from '../shared-storage.ts';
 import { machinesNamed, makeStorageGroup, newStorageGroupName, refuseTaken } from '../storage-group-list.ts';
 
@@ -60,7 +60,7 @@ export const newClusteredMailboxServer = declareCommand({
       (each) => addServer(each, { name: server, storageGroups: [storageGroup], redundantMachines }),
     ]);
     context.reportProgress(`${redundantMachines[0] ?? ''} serves ${server}\\${storageGroup}`);
-    const facts = await gatherFacts(context);
+    const facts = await gatherServiceFacts(context);
     return [serverRow(facts, findServer(facts.document, server))];
   },
 });

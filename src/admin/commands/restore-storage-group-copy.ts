@@ -5,7 +5,7 @@
  * host of the copy watches the lease itself, and refuses while it may hold.
  */
 import { z } from 'zod';
-import { Problem } from '../../base/problem.ts';
+import { isProblem, Problem } from '../../base/problem.ts';
 import { hostOf, isOn } from '../../cluster/copy-name.ts';
 import { estimateLoss } from '../../cluster/decisions/estimate-loss.ts';
 import { mountObstacle } from '../../cluster/decisions/mount.ts';
@@ -25,6 +25,8 @@ interface Candidate {
   readonly loss: string;
   /** The active copy gives everything before. */
   readonly isPlanned: boolean;
+  /** The copy that owns the storage group and cannot serve it, while its host answers. */
+  readonly failedOwner?: string;
 }
 
 export const restoreStorageGroupCopy = declareCommand({
@@ -76,7 +78,7 @@ export const restoreStorageGroupCopy = declareCommand({
     },
   ],
   handler: async (context, parameters) => {
-    const { group, host, loss, isPlanned } = await chooseCandidate(context, parameters);
+    const { group, host, loss, isPlanned, failedOwner } = await chooseCandidate(context, parameters);
     if (!parameters.Force && !isPlanned) {
       throw new Problem(
         'LossNotAccepted',
@@ -87,7 +89,10 @@ export const restoreStorageGroupCopy = declareCommand({
     const order = { storageGroup: group.name, ...(restorePoint === undefined ? {} : { restorePoint }) };
     const note = (copy: string | undefined) => context.changeRegister((now) => setReplacedBy(now, group.name, copy));
     if (meansOtherDisk(parameters)) await note(host);
-    if (!isPlanned || host !== group.record.active) await context.askHost(host, 'restore-copy', order);
+    const released =
+      failedOwner === undefined || failedOwner === host ? {} : await release(context, group, failedOwner);
+    if (!isPlanned || host !== group.record.active)
+      await context.askHost(host, 'restore-copy', { ...order, ...released });
     if (meansOtherDisk(parameters)) await note(undefined);
     return [{ Identity: group.identity, ActiveCopy: host, Loss: loss }];
   },
@@ -115,7 +120,22 @@ async function chooseCandidate(context: AdminContext, wanted: Wanted): Promise<C
   const named = isOnSameHost ? siblingOf(group, machine, cannot) : machine;
   const host = named === undefined ? onlyUsable(facts, group, cannot) : usableOn(facts, group, named, cannot);
   const loss = isPlanned ? 'nothing is lost: the active copy gives everything before' : lossAt(facts, group, host);
-  return { group, host, loss, isPlanned };
+  const hasFailed = active !== null && viewOf(facts, group.name, active)?.state === 'failed';
+  return { group, host, loss, isPlanned, ...(hasFailed && { failedOwner: active }) };
+}
+
+/**
+ * An owner that hangs or has failed keeps the storage group while no copy may lead by itself, and its host goes on
+ * renewing the lease. So that host is asked to give it up.
+ */
+async function release(context: AdminContext, group: StorageGroup, owner: string): Promise<{ version: number }> {
+  try {
+    await context.askHost(owner, 'release-copy', { storageGroup: group.name });
+  } catch (error) {
+    // An earlier version does not know it; there the lease decides.
+    if (!isProblem(error, 'UnknownMethod')) throw error;
+  }
+  return { version: (await context.register()).version };
 }
 
 /** Which one that is changes with the command itself, so it is noted in the register until the command ends. */

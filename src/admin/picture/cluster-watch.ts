@@ -6,10 +6,11 @@
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { isProblem, messageOf } from '../../base/problem.ts';
-import { type ClusterFacts, gatherFacts } from '../cluster-facts.ts';
+import type { ClusterFacts } from '../cluster-facts.ts';
 import type { AdminContext } from '../context.ts';
 import type { CheckResult } from '../replication-checks.ts';
 import { type Looked, lookAround, runChecks } from '../run-checks.ts';
+import { gatherServiceFacts, type ServiceFacts } from '../service-state.ts';
 import { Backlogs } from './backlogs.ts';
 import type { ClusterPicture } from './cluster-picture.ts';
 import { drawPicture } from './draw-picture.ts';
@@ -125,9 +126,9 @@ export class ClusterWatch {
 
 async function readCluster(
   context: AdminContext,
-): Promise<{ cluster: ClusterFacts | undefined; registerFault: string | null }> {
+): Promise<{ cluster: ServiceFacts | undefined; registerFault: string | null }> {
   try {
-    return { cluster: await gatherFacts(context), registerFault: null };
+    return { cluster: await gatherServiceFacts(context), registerFault: null };
   } catch (error) {
     if (!isProblem(error)) throw error;
     return { cluster: undefined, registerFault: error.message };

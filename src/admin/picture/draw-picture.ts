@@ -1,21 +1,15 @@
 /** From the facts of one moment to the picture of the cluster. Pure. */
+
 import { hostOf } from '../../cluster/copy-name.ts';
 import { networkStatus } from '../../cluster/networks/network-status.ts';
 import { member, traitsOf } from '../../cluster/register/register-document.ts';
-import {
-  blockedReason,
-  type ClusterFacts,
-  copyStatusAt,
-  isServing,
-  reportOf,
-  serverStatusOf,
-  viewOf,
-} from '../cluster-facts.ts';
+import { type ClusterFacts, copyStatusAt, isServing, reportOf, viewOf } from '../cluster-facts.ts';
 import type { AcceptorReport, ClusterNetworks, CopyReport, HostCondition, HostReport } from '../context.ts';
 import { heardByLiving } from '../network-facts.ts';
 import { type StorageGroup, storageGroupsOf } from '../objects.ts';
 import { takeOverStories } from '../past-takeovers.ts';
 import type { CheckResult } from '../replication-checks.ts';
+import { type ServiceFacts, serverStatusOf, serviceStateOf } from '../service-state.ts';
 import type {
   BacklogPicture,
   CheckPicture,
@@ -36,7 +30,7 @@ export interface PictureFacts {
   readonly atMs: number;
   readonly seenBy: string;
   /** Undefined when the register cannot be read; `registerFault` says why. */
-  readonly cluster: ClusterFacts | undefined;
+  readonly cluster: ServiceFacts | undefined;
   readonly registerFault: string | null;
   readonly hosts: readonly HostReport[];
   readonly networks: ClusterNetworks;
@@ -84,15 +78,17 @@ export function drawPicture(facts: PictureFacts): ClusterPicture {
   };
 }
 
-function drawServers(cluster: ClusterFacts): ClusterPicture['servers'] {
+function drawServers(cluster: ServiceFacts): ClusterPicture['servers'] {
   return Object.keys(cluster.document.clusteredMailboxServers).map((name) => {
     return { name, state: serverStatusOf(cluster, name)?.state ?? '' };
   });
 }
 
-function drawGroup(cluster: ClusterFacts, group: StorageGroup): Omit<GroupPicture, 'outgoingMessages' | 'copies'> {
+function drawGroup(cluster: ServiceFacts, group: StorageGroup): Omit<GroupPicture, 'outgoingMessages' | 'copies'> {
   const { record, name, shownName, identity } = group;
-  const blocked = blockedReason(cluster, group) ?? null;
+  const state = serviceStateOf(cluster, group);
+  // That people do not reach a copy which serves is told of the doors.
+  const blocked = state.kind === 'failed' && !isServing(cluster, group) ? state.cause : null;
   const active = record.active === null ? undefined : reportOf(cluster, name, record.active);
   return {
     name,

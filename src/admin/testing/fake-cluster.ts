@@ -22,6 +22,7 @@ import type {
   ClusterNetworks,
   CopyReport,
   HostCondition,
+  HostProbe,
 } from '../context.ts';
 
 export const GROUP = 'First Storage Group';
@@ -149,6 +150,8 @@ export class FakeCluster implements AdminContext {
   linkStates: Record<string, LinkState> = {};
   /** Where a host says otherwise than that all is well with it. */
   conditions: Record<string, Partial<HostCondition>> = {};
+  /** What the doors find when they read, and the active copy when it syncs. */
+  probed: { fault: string | null; unreadMs: number; disk: string | null } = { fault: null, unreadMs: 0, disk: null };
   hasQuorum = true;
   /** Null: the copies say nothing of what is done for them. */
   exposedChanges: number | null = null;
@@ -332,6 +335,18 @@ export class FakeCluster implements AdminContext {
       const clockAheadMs = this.clocksAheadMs[host] ?? 0;
       return { host, roles: rolesOf(isNode), reachable, links: this.#linksOf(host), clockAheadMs };
     });
+  }
+
+  async probe(hosts: readonly string[], storageGroups: readonly string[]): Promise<readonly HostProbe[]> {
+    const { fault, unreadMs, disk } = this.probed;
+    const isTried = storageGroups.includes(GROUP);
+    return hosts.map((host) => ({
+      host,
+      doors: (host === this.hostName ? (['hub', 'access'] as const) : []).map((role) => {
+        return { role, storageGroup: GROUP, fault: isTried ? fault : null, unreadMs };
+      }),
+      disks: isTried && disk !== null && host === this.group.active ? [{ storageGroup: GROUP, fault: disk }] : [],
+    }));
   }
 
   async hostConditions(): Promise<readonly HostCondition[]> {

@@ -143,14 +143,15 @@ function decideAsOwner(
   const isHopeless =
     (obstacle.isLasting && facts.ownedIdleMs >= patienceMs) ||
     (isUnready(obstacle) && facts.ownedIdleMs >= timing.ownerPatienceMs);
-  const mayInherit = hasHeir(group, facts.copy) || (group.mode === 'async' && hasCandidate(group, facts.copy));
-  return isHopeless && (mayInherit || makesWayForStandby(group, facts.copy))
+  return isHopeless && (mayBeInherited(group, facts.copy) || makesWayForStandby(group, facts.copy))
     ? { kind: 'give-up', reason: obstacle.reason }
     : { kind: 'wait', reason: obstacle.reason };
 }
 
-function hasCandidate(group: StorageGroupRecord, copy: string): boolean {
-  return group.copies.some((other) => other !== copy && activatesItself(group, other));
+/** Whether another copy may lead by itself once `owner` has given up. In async that one looks at the dial. */
+export function mayBeInherited(group: StorageGroupRecord, owner: string): boolean {
+  const isCandidate = (other: string): boolean => other !== owner && activatesItself(group, other);
+  return hasHeir(group, owner) || (group.mode === 'async' && group.copies.some(isCandidate));
 }
 
 /**

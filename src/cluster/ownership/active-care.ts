@@ -1,33 +1,31 @@
 /**
- * What a host does for the storage groups that it leads, at every look at the register: gives one up whose commits hang
+ * What a host does for the storage groups that it leads, at every look at the register: gives one up whose copy hangs
  * while another copy could serve, and moves one back to the node that is preferred.
  */
-import { type Clock, sleep } from '../../base/clock.ts';
+import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
-import { messageOf } from '../../base/problem.ts';
 import { hostOf } from '../copy-name.ts';
-import { decideStall, StallWatch } from '../decisions/commit-stall.ts';
 import { decideFailback, InSyncWatch } from '../decisions/failback.ts';
+import { decideHang } from '../decisions/hang.ts';
 import { recordMove } from '../register/configuration-changes.ts';
 import type { ChangeOutcome } from '../register/register.ts';
-import { hasHeir, member, type RegisterDocument, serverOf } from '../register/register-document.ts';
-import { CLOCK_DRIFT, type ClusterTiming, longestLeaseMs } from '../timing.ts';
+import { member, type RegisterDocument, serverOf } from '../register/register-document.ts';
+import type { ClusterTiming } from '../timing.ts';
 import type { Seat } from './seat.ts';
+import type { SteppingDown } from './stepping-down.ts';
 
 export interface ActiveCareOptions {
   readonly host: string;
   readonly clock: Clock;
   readonly logger: Logger;
   readonly timing: ClusterTiming;
-  readonly stepDown: (seat: Seat, reason: string) => Promise<void>;
-  readonly giveUp: (seat: Seat, epoch: number, reason: string) => Promise<unknown>;
+  readonly steppingDown: SteppingDown;
   readonly handOff: (storageGroup: string, target: string) => Promise<{ readonly kind: string }>;
   readonly change: (decide: (document: RegisterDocument) => RegisterDocument | undefined) => Promise<ChangeOutcome>;
 }
 
 interface Watches {
   readonly epoch: number;
-  readonly stall: StallWatch;
   readonly inSync: InSyncWatch;
 }
 
@@ -40,15 +38,16 @@ export class ActiveCare {
   }
 
   /** What is to be done for this seat now; resolves when it is done. undefined: nothing. */
-  look(seat: Seat, document: RegisterDocument, nowMs: number): Promise<void> | undefined {
+  look(seat: Seat, document: RegisterDocument, nowMs: number): Promise<unknown> | undefined {
     const group = member(document.storageGroups, seat.storageGroup);
-    if (seat.active === undefined || seat.isBusy || group === undefined) return undefined;
-    const { timing, clock } = this.#options;
+    if (seat.active === undefined || group === undefined) return undefined;
+    const { timing, clock, steppingDown } = this.#options;
+    const view = seat.control.view();
+    // Also while it is busy: it may hang in its activation, or in a move.
+    if (decideHang(view, group, seat.copy) === 'give-up')
+      return steppingDown.giveUpFailed(seat, seat.active.epoch, view.failedMessage ?? '');
+    if (seat.isBusy) return undefined;
     const watches = this.#watchesOf(seat, seat.active.epoch);
-    const stalledMs = watches.stall.observe(seat.control.view(), nowMs);
-    if (decideStall({ stalledMs, hasHeir: hasHeir(group, seat.copy) }, timing) === 'give-up') {
-      return this.#giveUpHanging(seat, seat.active.epoch, stalledMs);
-    }
     watches.inSync.observe(group.inSync, nowMs);
     const inSyncForMs = (other: string): number => watches.inSync.forMs(other, nowMs);
     const facts = { document, storageGroup: seat.storageGroup, copy: seat.copy, inSyncForMs, wallMs: clock.wallMs() };
@@ -59,32 +58,9 @@ export class ActiveCare {
   #watchesOf(seat: Seat, epoch: number): Watches {
     const known = this.#watches.get(seat);
     if (known?.epoch === epoch) return known;
-    const fresh = { epoch, stall: new StallWatch(), inSync: new InSyncWatch() };
+    const fresh = { epoch, inSync: new InSyncWatch() };
     this.#watches.set(seat, fresh);
     return fresh;
-  }
-
-  /**
-   * A copy whose disk hangs may not come to an end with stepping down. It need not: from here on its lease is not
-   * extended, and when that has run out it answers nobody, whatever it still does. Only then is the group given up.
-   */
-  async #giveUpHanging(seat: Seat, epoch: number, stalledMs: number): Promise<void> {
-    const { clock, logger, timing, stepDown, giveUp } = this.#options;
-    const { storageGroup } = seat;
-    const reason = `no commit was completed for ${Math.round(stalledMs)} ms`;
-    // Its last lease may be from before Set-Cluster made them shorter, and every grace outlasts it.
-    const leaseMs = Math.max(timing.leaseMs, longestLeaseMs(timing.graceMs));
-    seat.isBusy = true;
-    try {
-      const ended = stepDown(seat, reason).catch((error: unknown) => {
-        logger.error({ storageGroup, epoch, error: messageOf(error) }, 'a copy that hangs did not step down');
-        return sleep(clock, leaseMs * (1 + CLOCK_DRIFT));
-      });
-      await Promise.race([ended, sleep(clock, leaseMs * (1 + CLOCK_DRIFT))]);
-      await giveUp(seat, epoch, reason);
-    } finally {
-      seat.isBusy = false;
-    }
   }
 
   async #failBack(seat: Seat, document: RegisterDocument, target: string): Promise<void> {

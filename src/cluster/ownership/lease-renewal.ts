@@ -75,8 +75,10 @@ export class LeaseRenewal {
   /** `sent`: when the change that holds the lease was sent. It is one for all that this host has. */
   extend(seat: Seat, epoch: number, sent: ClockReading): void {
     const { monotonicMs: sentMs } = sent;
-    this.#options.addresses?.leaseHeldUntil(sentMs + this.#options.timing.leaseMs);
-    seat.control.leaseHeldUntil(sentMs + this.#options.timing.leaseMs, epoch, wallOffsetMs(sent), sentMs);
+    const untilMs = sentMs + this.#options.timing.leaseMs;
+    this.#options.addresses?.leaseHeldUntil(untilMs);
+    seat.leasedUntilMs = Math.max(seat.leasedUntilMs, untilMs);
+    seat.control.leaseHeldUntil(untilMs, epoch, wallOffsetMs(sent), sentMs);
   }
 
   #isNeeded(): boolean {

@@ -12,8 +12,9 @@ export class Seat {
   readonly watcher = new LeaseWatcher();
   /** Set while this run leads the group: from the moment the register says so until it stepped down. */
   active: ActivationGrant | undefined;
-  /** A takeover or a move is under way; nothing else is begun. */
-  isBusy = false;
+  /** On the monotonic clock: the copy may answer until then, unless it has said that it has stepped down. */
+  leasedUntilMs = Number.NEGATIVE_INFINITY;
+  #changesUnderWay = 0;
   /** Outcome of a takeover that is not known: it stays fenced at this epoch. */
   unsettledEpoch: number | undefined;
   /** The last epoch that was settled: asking once more would bring nothing new. */
@@ -36,12 +37,17 @@ export class Seat {
     this.control = control;
   }
 
+  /** A takeover or a move is under way; nothing else is begun, but the way back of a copy that hangs in it. */
+  get isBusy(): boolean {
+    return this.#changesUnderWay > 0;
+  }
+
   async whileBusy<T>(work: () => Promise<T>): Promise<T> {
-    this.isBusy = true;
+    this.#changesUnderWay += 1;
     try {
       return await work();
     } finally {
-      this.isBusy = false;
+      this.#changesUnderWay -= 1;
     }
   }
 

@@ -6,7 +6,7 @@
  * What was given up stays noted until the register certainly says so, and rides
  * on every change of the lease until then.
  */
-import type { Clock } from '../../base/clock.ts';
+import { type Clock, sleep } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { messageOf } from '../../base/problem.ts';
 import type { RequestAnswer } from '../copy-control.ts';
@@ -15,6 +15,9 @@ import type { RegisterDocument } from '../register/register-document.ts';
 import type { ClusterTiming } from '../timing.ts';
 import type { NodeSession } from './node-session.ts';
 import type { Seat } from './seat.ts';
+
+/** Beyond the end of a lease: a timer may fire a millisecond early. */
+const LEASE_END_MS = 10;
 
 export interface SteppingDownOptions {
   readonly host: string;
@@ -54,7 +57,9 @@ export class SteppingDown {
     if (epoch === undefined) return;
     seat.active = undefined;
     this.#options.logger.warn({ storageGroup: seat.storageGroup, epoch, reason }, 'stepping down');
+    const { leasedUntilMs } = seat;
     await seat.control.stepDown(epoch, reason);
+    if (seat.leasedUntilMs === leasedUntilMs) seat.leasedUntilMs = Number.NEGATIVE_INFINITY;
   }
 
   /** If stepping down fails, nothing is given up: the lease, no longer extended, ends what may still run. */
@@ -71,6 +76,24 @@ export class SteppingDown {
       return;
     }
     await this.giveUp(seat, epoch, reason);
+  }
+
+  /**
+   * For a copy that may hang, and so never come to an end with stepping down. It need not: from here on its lease is
+   * not extended, and when that has run out it answers nobody, whatever it still does. Only then is the group given up.
+   */
+  async giveUpFailed(seat: Seat, epoch: number, reason: string): Promise<RequestAnswer> {
+    const { clock, logger } = this.#options;
+    return await seat.whileBusy(async () => {
+      const leaseOver = sleep(clock, Math.max(0, seat.leasedUntilMs - clock.monotonicMs()) + LEASE_END_MS);
+      const isServing = seat.active !== undefined;
+      const ended = this.stepDown(seat, reason).catch((error: unknown) => {
+        logger.warn({ storageGroup: seat.storageGroup, epoch, error: messageOf(error) }, 'copy did not step down');
+        return leaseOver;
+      });
+      await (isServing ? Promise.race([ended, leaseOver]) : leaseOver);
+      return await this.giveUp(seat, epoch, reason);
+    });
   }
 
   /** Nothing here answers under `epoch` any more. */

@@ -180,8 +180,10 @@ export class TakeOverDriver {
   }
 
   async #unfence(seat: Seat, epoch: number): Promise<void> {
+    // A copy that hangs must not keep its seat busy. It hears its orders in their order when it goes on.
+    const deadlineMs = this.#clock.monotonicMs() + this.#timing.registerTimeoutMs;
     try {
-      await seat.control.unfence(epoch);
+      await withinTime(this.#clock, deadlineMs, 'unfence the copy', seat.control.unfence(epoch));
     } catch (error) {
       this.#logger.warn({ storageGroup: seat.storageGroup, epoch, error: messageOf(error) }, 'copy not unfenced');
     }

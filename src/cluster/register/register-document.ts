@@ -296,6 +296,12 @@ export function hasHeir(group: StorageGroupRecord, copy: string): boolean {
   );
 }
 
+/** Whether administrators want it served. */
+export function isWanted(document: RegisterDocument, storageGroup: string): boolean {
+  const isMounted = member(document.storageGroups, storageGroup)?.mounted === true;
+  return isMounted && serverOf(document, storageGroup)?.record.stopped === undefined;
+}
+
 /** The clustered mailbox server that serves `storageGroup`, with its name. */
 export function serverOf(
   document: RegisterDocument,

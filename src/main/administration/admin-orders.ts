@@ -70,6 +70,8 @@ export interface RestoreParts {
 export interface RestoreQuestion extends CopyQuestion {
   /** The point to which it goes back before: a time, or an LSN. Absent: it leads with everything that it has. */
   readonly restorePoint?: string;
+  /** Of the register, in which the owner before has given up. */
+  readonly version?: number;
 }
 
 /**
@@ -81,6 +83,7 @@ export async function restoreCopy(parts: RestoreParts, question: RestoreQuestion
   const { config, copies, logger } = parts;
   const { storageGroup, copy = config.host, restorePoint } = question;
   logger.warn({ storageGroup, restorePoint, event: 'forced' }, 'an administrator makes this copy the active one');
+  await copies.whenSeen(question.version ?? 0);
   if (restorePoint === undefined) return activateCopy(parts, storageGroup, copy);
   const point = parseRestorePoint(restorePoint);
   const remote = copies.remote(storageGroup, copy);

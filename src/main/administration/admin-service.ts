@@ -9,20 +9,16 @@ import { hashPassword } from '../../access/password-hash.ts';
 import type { DomainChange } from '../../admin/accepted-domains.ts';
 import type { AddressQuestion } from '../../admin/address-checks.ts';
 import { gatherFacts } from '../../admin/cluster-facts.ts';
-import type { AdminContext, CopyMethod, CopyReport, HostMethod, HostReport } from '../../admin/context.ts';
+import type { AdminContext, CopyMethod, CopyReport, HostMethod } from '../../admin/context.ts';
 import { adminLimits } from '../../admin/limits.ts';
 import { ClusterWatch } from '../../admin/picture/cluster-watch.ts';
 import { execute } from '../../admin/registry.ts';
 import type { StorageGroupList } from '../../admin/storage-group-list.ts';
 import { withWarnings } from '../../admin/warnings.ts';
-import type { Clock } from '../../base/clock.ts';
-import type { Logger } from '../../base/logger.ts';
 import type { Network } from '../../base/network.ts';
 import { isProblem, Problem } from '../../base/problem.ts';
 import { Rpc, type RpcHandler } from '../../base/rpc.ts';
-import type { ClusterService } from '../../cluster/cluster-service.ts';
 import { hostOf, isOn } from '../../cluster/copy-name.ts';
-import type { LinkStatus } from '../../cluster/heartbeat/heartbeats.ts';
 import type { NetworkChange } from '../../cluster/networks/network-changes.ts';
 import { recordMove, resumeCopy, suspendCopy } from '../../cluster/register/configuration-changes.ts';
 import { member, type RegisterDocument } from '../../cluster/register/register-document.ts';
@@ -30,7 +26,7 @@ import type { AcceptorSet } from '../../cluster/votes/acceptor-set.ts';
 import { commandHosts } from '../../directory/copy-callers.ts';
 import { copyEndpoint, copyMethods, encodeHello, MAIL_SERVICE } from '../../directory/copy-protocol.ts';
 import { addressFault } from '../../host/address-fitness.ts';
-import { type HostConfig, hostEntry, networkHosts, networksOf } from '../../host/config.ts';
+import { hostEntry, networkHosts, networksOf } from '../../host/config.ts';
 import { machineRandom } from '../../host/machine.ts';
 import { textLookup } from '../../host/text-records.ts';
 import type { RemoteCopy } from '../copy/copy-ipc.ts';
@@ -39,11 +35,9 @@ import { type StorageLockOrder, StorageLocks } from '../copy/storage-lock.ts';
 import type { CopyMoves } from '../host/copy-moves.ts';
 import type { HostHandlers } from '../host/host-callers.ts';
 import type { HostConditions } from '../host/host-conditions.ts';
-import type { HostCopies } from '../host/host-copies.ts';
-import { type HostLinks, STEP_PROGRESS_NOTICE } from '../host/host-links.ts';
+import { STEP_PROGRESS_NOTICE } from '../host/host-links.ts';
 import type { AddHostOrder, HostList, RemoveHostOrder } from '../host/host-list.ts';
 import { learnDescription, learnHosts, learnStorageGroups } from '../host/host-list-watch.ts';
-import type { HostNetworks } from '../host/host-networks.ts';
 import { evicted, onlyVotes } from '../host/host-problems.ts';
 import { reportVotes } from '../host/vote-reports.ts';
 import { clusterAuthority } from '../join/cluster-authority.ts';
@@ -51,6 +45,7 @@ import { askDirectory, type DirectoryQuestion } from '../ldap/directory-question
 import { PROGRESS_NOTICE } from './admin-client.ts';
 import { askRegister, changeRegister, keepSecurityKey, type RestoreQuestion, restoreCopy } from './admin-orders.ts';
 import type { BackupNotice } from './backup-orders.ts';
+import { ClusterReports, type ClusterReportsOptions, REPORT_TIMEOUT_MS } from './cluster-reports.ts';
 import { type ExportMessageOrder, exportMessage } from './export-message-order.ts';
 import type { MailboxImports } from './import-orders.ts';
 import { callerIn, loggedParts } from './logged-command.ts';
@@ -62,7 +57,6 @@ import { copySendingSettings, type SendingSettingsOrder } from './sending-settin
 import { type CopyQuestion, isStepMethod, type StepMethod, type StepOrders, stepOrders } from './step-orders.ts';
 
 const REGISTER_TIMEOUT_MS = 3_000;
-const REPORT_TIMEOUT_MS = 1_500;
 const COPY_TIMEOUT_MS = 10_000;
 /** A move drains the log to the target, which may have to catch up. */
 const MOVE_TIMEOUT_MS = 60_000;
@@ -80,15 +74,10 @@ const OBEYED_WAIT = { limitMs: adminLimits.obeyedWithinMs, pauseMs: 100 };
 type LongQuestion = 'admin' | StepMethod;
 type Notify = (notice: string, line: string) => void;
 
-export interface AdminServiceOptions {
-  readonly config: HostConfig;
+export interface AdminServiceOptions extends ClusterReportsOptions {
   readonly dataFolder: string;
   readonly register: AcceptorSet;
-  readonly cluster: ClusterService;
-  readonly copies: HostCopies;
-  readonly links: HostLinks;
   readonly network: Network;
-  readonly networks: HostNetworks;
   readonly mailboxRestores: MailboxRestores;
   readonly mailboxImports: MailboxImports;
   readonly mailboxMoves: MailboxMoves;
@@ -97,15 +86,6 @@ export interface AdminServiceOptions {
   readonly hostList: HostList;
   /** The register, after a command has changed it: what this host notes of it need not wait for its next look. */
   readonly onChanged: (document: RegisterDocument) => void;
-  readonly clock: Clock;
-  readonly logger: Logger;
-}
-
-/** An older version says less. */
-interface PingAnswer {
-  readonly links?: readonly LinkStatus[];
-  readonly wallMs?: number;
-  readonly storageGroups?: readonly string[];
 }
 
 export class AdminService {
@@ -115,11 +95,11 @@ export class AdminService {
   readonly #passwords: OwnPasswords;
   readonly #storageLocks: StorageLocks;
   readonly #storageTrials: AdminContext['storageTrials'] = new Map();
-  /** Hosts of which it was said: somebody who watches asks every second. */
-  readonly #silent = new Set<string>();
+  readonly #reports: ClusterReports;
 
   constructor(options: AdminServiceOptions) {
     this.#options = options;
+    this.#reports = new ClusterReports(options);
     this.#storageLocks = new StorageLocks(options.clock);
     this.#passwords = new OwnPasswords({ ...options, random: machineRandom });
     this.#watch = new ClusterWatch({ ...options, context: () => this.#watchingContext() });
@@ -154,7 +134,9 @@ export class AdminService {
         cluster.nudge();
         return {};
       }),
-      'copy-report': answering(async () => this.#localReports()),
+      'copy-report': answering(async () => this.#reports.local()),
+      probe: answering((storageGroups: readonly string[]) => this.#reports.localProbe(storageGroups)),
+      'release-copy': answering(({ storageGroup, copy }: CopyQuestion) => cluster.release(storageGroup, copy)),
       'host-condition': answering(() => this.#options.conditions.own()),
       'suspend-copy': answering((args: SuspendRequest) =>
         this.#setSuspended(args.storageGroup, args.host, args.comment),
@@ -240,8 +222,9 @@ export class AdminService {
       register: () => this.#readRegister(),
       untilRegister: (isSo) => this.#untilRegister(isSo),
       untilFacts: (isSo) => lookUntil(clock, OBEYED_WAIT, async () => isSo(await gatherFacts(this.#watchingContext()))),
-      copyReports: async () => this.#copyReports(await this.#readRegister()),
-      hostReports: () => this.#hostReports(),
+      copyReports: async () => this.#reports.ofCopies(await this.#readRegister()),
+      hostReports: () => this.#reports.ofHosts(),
+      probe: (hosts, storageGroups) => this.#reports.probe(hosts, storageGroups),
       hostConditions: () => this.#options.conditions.all(),
       changeRegister: (change) => this.#changeRegister(change),
       acceptorReports: () => reportVotes(this.#options.register, this.#options.clock),
@@ -274,7 +257,7 @@ export class AdminService {
       const peeked = await this.#options.register.peek({ timeoutMs: REPORT_TIMEOUT_MS });
       return peeked?.document ?? this.#readRegister();
     };
-    const copyReports = async (): Promise<readonly CopyReport[]> => this.#copyReports(await register());
+    const copyReports = async (): Promise<readonly CopyReport[]> => this.#reports.ofCopies(await register());
     return { ...this.context(() => undefined), register, copyReports };
   }
 
@@ -298,64 +281,6 @@ export class AdminService {
       const peeked = await register.peek({ timeoutMs: REPORT_TIMEOUT_MS });
       return peeked !== undefined && isSo(peeked.document);
     });
-  }
-
-  #localReports(): CopyReport[] {
-    const { copies } = this.#options;
-    return copies.all.map((own) => {
-      const { view = null, logs = null, maintenance = null, upkeep = null, turns = null } = copies.facts(own) ?? {};
-      return { storageGroup: own.storageGroup, host: own.copy, view, logs, maintenance, upkeep, turns };
-    });
-  }
-
-  async #copyReports(document: RegisterDocument): Promise<readonly CopyReport[]> {
-    const hosts = new Set(Object.values(document.storageGroups).flatMap((group) => group.copies.map(hostOf)));
-    const byHost = new Map(
-      await Promise.all([...hosts].map(async (host) => [host, await this.#reportsOf(host)] as const)),
-    );
-    return Object.entries(document.storageGroups).flatMap(([storageGroup, group]) =>
-      group.copies.map((copy) => {
-        const reports = byHost.get(hostOf(copy)) ?? [];
-        const found = reports.find((report) => report.storageGroup === storageGroup && report.host === copy);
-        return found ?? { storageGroup, host: copy, view: null, logs: null };
-      }),
-    );
-  }
-
-  async #reportsOf(host: string): Promise<readonly CopyReport[]> {
-    const { config, links, logger } = this.#options;
-    if (host === config.host) return this.#localReports();
-    try {
-      const reports = (await links.ask(host, 'copy-report', {}, REPORT_TIMEOUT_MS)) as CopyReport[];
-      this.#silent.delete(host);
-      return reports;
-    } catch (error) {
-      if (!isProblem(error)) throw error;
-      if (!this.#silent.has(host)) logger.info({ peer: host, reason: error.message }, 'a host did not report');
-      this.#silent.add(host);
-      return [];
-    }
-  }
-
-  #hostReports(): Promise<readonly HostReport[]> {
-    const { config, links, networks, clock } = this.#options;
-    return Promise.all(
-      config.hosts.map(async ({ name, roles }) => {
-        if (name === config.host)
-          return { host: name, reachable: true, roles, links: networks.status(), clockAheadMs: 0 };
-        try {
-          const askedMs = clock.wallMs();
-          const answer = (await links.ask(name, 'ping', {}, REPORT_TIMEOUT_MS)) as PingAnswer;
-          const { wallMs, links: heard = [], storageGroups } = answer;
-          const clockAheadMs = wallMs === undefined ? {} : { clockAheadMs: wallMs - (askedMs + clock.wallMs()) / 2 };
-          const listed = storageGroups === undefined ? {} : { storageGroups };
-          return { host: name, reachable: true, roles, links: heard, ...clockAheadMs, ...listed };
-        } catch (error) {
-          if (!isProblem(error)) throw error;
-          return { host: name, reachable: false, roles };
-        }
-      }),
-    );
   }
 
   // ── orders ───────────────────────────────────────────────────────────────────────────────────────────────────────
@@ -464,7 +389,7 @@ export class AdminService {
 
   async #untilActive(storageGroup: string, copy: string): Promise<void> {
     const isActive = async (): Promise<boolean> => {
-      const reports = await this.#reportsOf(hostOf(copy));
+      const reports = await this.#reports.ofCopiesOn(hostOf(copy));
       return reports.find((each) => each.storageGroup === storageGroup && each.host === copy)?.view?.state === 'active';
     };
     if (await lookUntil(this.#options.clock, MOVED_WAIT, isActive)) return;

@@ -2,7 +2,7 @@
  * Runs a thread that merges mail into a mailbox (restore/merge-thread.ts). What it asks of the active copy goes through
  * here.
  */
-import { Worker } from 'node:worker_threads';
+
 import type { Clock } from '../../base/clock.ts';
 import type { Network } from '../../base/network.ts';
 import { isProblem, messageOf, Problem } from '../../base/problem.ts';
@@ -10,6 +10,7 @@ import { Rpc } from '../../base/rpc.ts';
 import type { Register } from '../../cluster/register/register.ts';
 import { member } from '../../cluster/register/register-document.ts';
 import { copyEndpoint, encodeHello, MAIL_SERVICE } from '../../directory/copy-protocol.ts';
+import { startThread, threadLimits } from '../../host/threads.ts';
 import type { ToThread } from '../restore/merge-thread.ts';
 import { resultOf } from './thread-result.ts';
 
@@ -31,7 +32,7 @@ export async function runMergeThread(
   copy: ActiveCopy,
   onProgress: (line: string) => void,
 ): Promise<unknown> {
-  return await resultOf(new Worker(thread, { workerData }), {
+  return await resultOf(startThread(thread, { name: 'merge', limitMs: threadLimits.patientMs, workerData }), {
     onProgress,
     answer: (method, body) => answerOf(copy, method, body),
     failed: (reason) => new Problem('MergeFailed', `Cannot bring the mail: ${reason}. Run it again.`),

@@ -25,11 +25,16 @@ export async function resultOf(worker: Worker, { onProgress, answer, failed }: T
   worker.on('message', (message: FromThread) => {
     carryOut(message).catch((error: unknown) => done.reject(error));
   });
-  worker.once('error', (error) => done.reject(failed(messageOf(error))));
+  let hasFailed = false;
+  worker.on('error', (error) => {
+    hasFailed = true;
+    done.reject(failed(messageOf(error)));
+  });
   worker.once('exit', (code) => done.reject(failed(`its thread has ended (${code})`)));
   try {
     return await done.promise;
   } finally {
-    await worker.terminate();
+    // One that has failed ends by itself, and one that hangs perhaps never.
+    if (!hasFailed) await worker.terminate();
   }
 }

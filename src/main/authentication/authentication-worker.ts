@@ -2,11 +2,13 @@
  * The thread for mailauth. The library takes 40 MB and a third of a second to load, and a large message keeps a
  * processor busy for as long; so it is loaded there, and with the first question.
  */
-import { Worker } from 'node:worker_threads';
+
+import type { Worker } from 'node:worker_threads';
 import { type Deferred, deferred } from '../../base/deferred.ts';
 import type { Logger } from '../../base/logger.ts';
 import { piecesOf, streamOfPieces } from '../../base/pieces.ts';
 import { messageOf } from '../../base/problem.ts';
+import { startThread, threadLimits } from '../../host/threads.ts';
 import type { HeldMessage } from '../../transport/received-bytes.ts';
 import { PIECE_BYTES } from './limits.ts';
 import type {
@@ -65,7 +67,9 @@ export class AuthenticationWorker {
   }
 
   #start(): Worker {
-    const worker = new Worker(new URL('./mail-authentication-thread.ts', import.meta.url), {
+    const worker = startThread(new URL('./mail-authentication-thread.ts', import.meta.url), {
+      name: 'mailauth',
+      limitMs: threadLimits.urgentMs,
       resourceLimits: HEAP,
       workerData: this.#settings,
     });
@@ -75,15 +79,20 @@ export class AuthenticationWorker {
       this.#open.get(id)?.answer.resolve(texts);
       this.#open.delete(id);
     });
-    worker.on('error', (error) =>
-      this.#logger.error({ reason: messageOf(error) }, 'authentication of mail: a thread failed'),
-    );
-    worker.on('exit', () => {
-      this.#worker = undefined;
-      for (const { answer } of this.#open.values()) answer.resolve([]);
-      this.#open.clear();
+    worker.on('error', (error) => {
+      this.#logger.error({ reason: messageOf(error) }, 'authentication of mail: a thread failed');
+      this.#forget(worker);
     });
+    worker.on('exit', () => this.#forget(worker));
     worker.unref();
     return worker;
+  }
+
+  /** The next question gets a new thread. */
+  #forget(worker: Worker): void {
+    if (this.#worker !== worker) return;
+    this.#worker = undefined;
+    for (const { answer } of this.#open.values()) answer.resolve([]);
+    this.#open.clear();
   }
 }

@@ -5,6 +5,7 @@ import type { Channel } from '../../base/network.ts';
 import { isProblem } from '../../base/problem.ts';
 import { ManualClock } from '../../base/testing/manual-clock.ts';
 import { MemoryNetwork } from '../../base/testing/memory-network.ts';
+import { Watchdog } from '../../base/watchdog.ts';
 import type { CopyRequests } from '../../cluster/copy-control.ts';
 import { type ControlledCopy, type ControlledMaintenance, RemoteCopy, ServiceLink } from './copy-ipc.ts';
 
@@ -38,7 +39,8 @@ async function pipe(lost: string[] = [], back: string[] = []): Promise<{ remote:
   const accepted: Channel[] = [];
   network.host('copy').listen('copy/pipe', (channel) => accepted.push(channel));
   const channel = await network.host('service').connect('copy/pipe', 1_000);
-  const remote = new RemoteCopy({ channel, clock, storageGroup: 'g', requests });
+  const watchdog = new Watchdog({ clock, limitMs: () => 5_000, onDead: () => undefined });
+  const remote = new RemoteCopy({ channel, clock, storageGroup: 'g', folder: '/copy', requests, watchdog });
   const link = new ServiceLink({
     channel: present(accepted[0], 'the other end'),
     clock,

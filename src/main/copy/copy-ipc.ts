@@ -11,6 +11,7 @@ import type { Channel } from '../../base/network.ts';
 import { Problem } from '../../base/problem.ts';
 import { Rpc, type RpcHandler } from '../../base/rpc.ts';
 import type { TurnTimes } from '../../base/turns.ts';
+import type { Watchdog } from '../../base/watchdog.ts';
 import type {
   ActivationGrant,
   CopyControl,
@@ -19,6 +20,7 @@ import type {
   RequestAnswer,
 } from '../../cluster/copy-control.ts';
 import { STOPPED } from '../../cluster/copy-control.ts';
+import { watchedView } from '../../cluster/decisions/hang.ts';
 import type { KnownCopies, LogPosition } from '../../cluster/register/register-document.ts';
 import type { HostConfig } from '../../host/config.ts';
 import { TurnWatch } from '../../host/turn-watch.ts';
@@ -39,6 +41,8 @@ import { openBackupFolder } from '../administration/backup-folder.ts';
 const SHORT_STEP_MS = 10_000;
 const LONG_STEP_MS = 10 * 60_000;
 const REQUEST_MS = 10_000;
+/** The watchdog has its own limit, and must not send a second probe to a disk that holds the first. */
+const PROBE_MS = 24 * 60 * 60_000;
 const SEED_MS = 24 * 60 * 60_000;
 const BACKUP_MS = 24 * 60 * 60_000;
 const DEFRAGMENT_MS = 24 * 60 * 60_000;
@@ -58,6 +62,7 @@ function parsed<T>(body: Buffer): T {
 
 /** A copy as the cluster service sees it, with what administrators ask of it. */
 export interface ControlledCopy extends CopyControl {
+  probe(): Promise<void>;
   setSuspended(comment: string | null): Promise<void>;
   configure(settings: CopySettings): void;
   seed(order: SeedOrder, onProgress: (line: string) => void): Promise<void>;
@@ -96,16 +101,33 @@ interface CopyNews {
 
 const NO_NEWS: CopyNews = { view: STOPPED, logs: null, maintenance: null, upkeep: null, turns: null };
 
+export interface RemoteCopyOptions {
+  readonly channel: Channel;
+  readonly clock: Clock;
+  readonly storageGroup: string;
+  readonly folder: string;
+  readonly requests: CopyRequests;
+  /** Of its process. */
+  readonly watchdog: Watchdog;
+}
+
 /** The service's end. The process at the other end is ours and of our version: its messages are taken as they are. */
 export class RemoteCopy implements Omit<ControlledCopy, 'logFileNeeds' | 'upkeep' | 'quarantine' | 'parts'> {
+  readonly #options: RemoteCopyOptions;
   readonly #rpc: Rpc;
   #news: CopyNews = { ...NO_NEWS, view: { ...STOPPED, state: 'starting', initializing: true } };
   #onSeedProgress: ((line: string) => void) | undefined;
   #onBackupProgress: ((line: string) => void) | undefined;
   #onDefragmentProgress: ((line: string) => void) | undefined;
 
-  constructor(options: { channel: Channel; clock: Clock; storageGroup: string; requests: CopyRequests }) {
-    const { requests, storageGroup } = options;
+  constructor(options: RemoteCopyOptions) {
+    const { requests, storageGroup, watchdog } = options;
+    this.#options = options;
+    // A process that has ended is no disk that fails.
+    const unlessEnded = (error: unknown): void => {
+      if (!this.#rpc.isClosed) throw error;
+    };
+    watchdog.probeWith(() => this.#ask('probe', {}, PROBE_MS).catch(unlessEnded));
     const answer =
       (handle: (args: never) => Promise<RequestAnswer>): RpcHandler =>
       async (body) =>
@@ -143,7 +165,13 @@ export class RemoteCopy implements Omit<ControlledCopy, 'logFileNeeds' | 'upkeep
   }
 
   view(): CopyView {
-    return this.#news.view;
+    const { watchdog, folder } = this.#options;
+    return watchedView(this.#news.view, this.#rpc.isClosed ? undefined : watchdog.stall, folder);
+  }
+
+  /** Resolves when its disk has synced, or has failed: the view tells. */
+  probe(): Promise<void> {
+    return this.#options.watchdog.probe();
   }
 
   async fence(epoch: number): Promise<boolean> {
@@ -352,6 +380,7 @@ export class ServiceLink implements CopyRequests {
         return carryOutOn(this.#copy, carryOut, body);
       };
     return {
+      probe: idle((copy) => copy.probe()),
       fence: idle((copy, args: { epoch: number }) => copy.fence(args.epoch)),
       unfence: idle((copy, args: { epoch: number }) => copy.unfence(args.epoch)),
       activate: step((copy, args: ActivationGrant) => copy.activate(args)),

@@ -3,6 +3,7 @@
  * what the cluster service tells it through the pipe, and ends with it: a copy whose service is gone cannot know
  * whether it still owns anything.
  */
+
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { AssembledCopy } from '../../assembly/assembled-copy.ts';
@@ -31,6 +32,7 @@ import { takeSnapshot } from '../../store/snapshot.ts';
 import { endProcess } from '../host/end-process.ts';
 import { belongsTo, gateBy } from '../host/host-callers.ts';
 import { endOnInternalError } from '../host/lifeline.ts';
+import { sendLastWords } from '../host/pulse.ts';
 import { hostFiles } from '../provision/cluster-files.ts';
 import { ServiceLink } from './copy-ipc.ts';
 import { CopyMaintenance } from './copy-maintenance.ts';
@@ -66,6 +68,7 @@ async function serveCopy(args: CopyArguments): Promise<void> {
   const logger = pinoLogger({ host: args.copy, role: 'copy', storageGroup });
   const stop = (reason: string): void => {
     logger.error({ reason }, 'the copy process ends');
+    sendLastWords(reason);
     endProcess(1);
   };
   const link = new ServiceLink({

@@ -3,7 +3,8 @@
  * one message at a time, and of that the ranges that it asks for. People take turns, however many sessions each of
  * them has. The thread is there only while somebody searches.
  */
-import { Worker } from 'node:worker_threads';
+
+import type { Worker } from 'node:worker_threads';
 import type { ReaderQuestion, SearchReader } from '../../access/imap/large-message-search.ts';
 import type { Cancel, Clock } from '../../base/clock.ts';
 import { type Deferred, deferred } from '../../base/deferred.ts';
@@ -12,6 +13,7 @@ import type { Logger } from '../../base/logger.ts';
 import { filled } from '../../base/pieces.ts';
 import { messageOf, Problem } from '../../base/problem.ts';
 import { BYTES_A_TURN } from '../../base/turns.ts';
+import { startThread, threadLimits } from '../../host/threads.ts';
 import type { FromSearchReader, SearchReaderSettings, ToSearchReader } from './search-reader-thread.ts';
 
 export const searchReaderLimits = {
@@ -60,7 +62,12 @@ export class ThreadSearchReader {
       isThere: new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT),
     };
     const thread = new URL('./search-reader-thread.ts', import.meta.url);
-    const worker = new Worker(thread, { workerData, resourceLimits: HEAP });
+    const worker = startThread(thread, {
+      name: 'search',
+      limitMs: threadLimits.patientMs,
+      workerData,
+      resourceLimits: HEAP,
+    });
     worker.on('message', (said: FromSearchReader) => {
       const open = this.#open;
       if (worker !== this.#worker || open === undefined) return;

@@ -17,7 +17,9 @@ const OPEN_POLL_MS = 25;
 
 export interface SharedCopyProcessOptions {
   readonly storageGroup: string;
+  readonly folder: string;
   readonly args: () => readonly string[];
+  readonly hangMs: () => number;
   readonly requests: CopyRequests;
   readonly clock: Clock;
   readonly logger: Logger;
@@ -25,22 +27,23 @@ export interface SharedCopyProcessOptions {
   /** Also when it was closed. */
   readonly onEnded: () => void;
   /** Nobody had asked for its end. */
-  readonly onDied: () => Promise<unknown>;
+  readonly onDied: (hasHung: boolean, lastWords: string | undefined) => Promise<unknown>;
 }
 
 /** Resolves when it has opened the files. Problem('CopyNotRunning') */
 export async function openSharedCopy(options: SharedCopyProcessOptions): Promise<OpenFiles> {
-  const { storageGroup, clock, logger, requests } = options;
+  const { storageGroup, clock, logger, hangMs } = options;
   const ended = deferred<void>();
   const life = { hasEnded: false };
   let remote: RemoteCopy | undefined;
-  const process = new RoleProcess({
+  const process: RoleProcess = new RoleProcess({
     name: `copy of ${storageGroup}`,
     args: options.args,
     clock,
     logger,
-    onStarted: (child) => {
-      remote = new RemoteCopy({ channel: new IpcChannel(child, storageGroup), clock, storageGroup, requests });
+    hangMs,
+    onStarted: (child, watchdog) => {
+      remote = new RemoteCopy({ ...options, channel: new IpcChannel(child, storageGroup), watchdog });
       options.onStarted(remote, () => process.kill());
       child.once('exit', () => {
         life.hasEnded = true;
@@ -48,9 +51,9 @@ export async function openSharedCopy(options: SharedCopyProcessOptions): Promise
         ended.resolve();
       });
     },
-    onEnded: async () => {
+    onEnded: async (hasHung) => {
       void process.stop();
-      await options.onDied();
+      await options.onDied(hasHung, process.lastWords);
     },
   });
   process.start();
@@ -58,7 +61,7 @@ export async function openSharedCopy(options: SharedCopyProcessOptions): Promise
   if (remote === undefined || life.hasEnded) {
     throw new Problem(
       'CopyNotRunning',
-      `Cannot open the files of ${storageGroup}: the process of the copy ended. The log of this host says why.`,
+      `Cannot open the files of ${storageGroup}: ${process.lastWords ?? 'the process of the copy ended. The log of this host says why'}.`,
       { temporary: true },
     );
   }

@@ -1,7 +1,8 @@
 /** A drill as the service of a host with doors carries it out: its clients come in through these doors. */
-import { Worker } from 'node:worker_threads';
+
 import { Problem } from '../../base/problem.ts';
 import type { HostConfig } from '../../host/config.ts';
+import { startThread, threadLimits } from '../../host/threads.ts';
 import { resultOf } from '../administration/thread-result.ts';
 import type { DrillOrder } from './drill-thread.ts';
 
@@ -16,7 +17,8 @@ export function runDrill(
   if (clients === undefined) throw new Problem('NoDoors', `Cannot test from ${host}: nobody comes in there.`);
   const { address, smtp: smtpPort, imaps: imapsPort } = clients;
   const workerData: DrillOrder = { ...wish, host: address, smtpPort, imapsPort };
-  return resultOf(new Worker(new URL('./drill-thread.ts', import.meta.url), { workerData }), {
+  const thread = new URL('./drill-thread.ts', import.meta.url);
+  return resultOf(startThread(thread, { name: 'drill', limitMs: threadLimits.patientMs, workerData }), {
     onProgress,
     failed: (reason) => new Problem('DrillFailed', `Cannot finish the test: ${reason}.`),
   });

@@ -48,10 +48,14 @@ export class HostAddresses implements AddressPort {
     this.#loop = runPeriodically({ clock, logger, name: 'doors', intervalMs: LOOK_INTERVAL_MS }, () => this.#look());
   }
 
-  /** A door that cannot have the address is as good as any other for whoever knows the host by name. */
+  /**
+   * A door that cannot have the address is as good as any other for whoever knows the host by name. One whose disk
+   * hangs still leads to the active copy.
+   */
   door(): DoorState | undefined {
     const { state } = this.#steady;
-    return state === 'open' && this.#held.fault !== undefined ? 'doubtful' : state;
+    const isImpaired = this.#held.fault !== undefined || this.#options.doors.hasHungDisk;
+    return state === 'open' && isImpaired ? 'doubtful' : state;
   }
 
   hold(addresses: readonly MovingAddress[]): void {

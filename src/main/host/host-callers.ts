@@ -17,6 +17,8 @@ export const hostCallers = {
   nudge: ['mailbox'],
   'copy-report': commandHosts,
   'host-condition': commandHosts,
+  probe: commandHosts,
+  'release-copy': commandHosts,
   'suspend-copy': commandHosts,
   'resume-copy': commandHosts,
   'copy-suspended': commandHosts,

@@ -8,26 +8,23 @@ import { join } from 'node:path';
 import type { CertificateReport, DoorReport, HostCondition } from '../../admin/context.ts';
 import type { Clock } from '../../base/clock.ts';
 import { isProblem } from '../../base/problem.ts';
+import { defaultTiming } from '../../cluster/timing.ts';
 import { askDoor, type MailDoor } from '../../host/ask-door.ts';
 import { reportCertificate } from '../../host/certificate-report.ts';
 import { objectionTo, unusable } from '../../host/client-certificate.ts';
 import type { ClientPorts, HostConfig } from '../../host/config.ts';
 import { identityFolders } from '../../host/identity.ts';
+import { logWaitedMs } from '../../host/pino-logger.ts';
 import { TurnWatch } from '../../host/turn-watch.ts';
+import type { DoorProcess } from './door-process.ts';
 import { hostCertificateFault } from './host-identity.ts';
 import type { HostLinks } from './host-links.ts';
-import type { RoleProcess } from './role-process.ts';
 
 /** A look is good for this long. */
 const FRESH_MS = 1_000;
 const DOOR_TIMEOUT_MS = 1_000;
 /** Above the time that a look takes at most. */
 const ANSWER_TIMEOUT_MS = 2_500;
-
-export interface DoorProcess {
-  readonly role: DoorReport['role'];
-  readonly process: Pick<RoleProcess, 'start' | 'stop' | 'tell' | 'report' | 'pid'>;
-}
 
 export interface HostConditionsOptions {
   readonly config: HostConfig;
@@ -90,6 +87,7 @@ export class HostConditions {
       doors,
       configFaults: this.#options.configFaults(),
       turns: this.#turns.report(),
+      isLogHung: logWaitedMs() > defaultTiming.hangMs,
     };
     return fault === undefined ? own : { ...own, addressFault: fault };
   }
@@ -104,14 +102,16 @@ async function freeBytesOf(folder: string): Promise<number | null> {
   }
 }
 
-async function lookAtDoor({ role, process }: DoorProcess, clients: ClientPorts | undefined): Promise<DoorReport> {
+async function lookAtDoor(process: DoorProcess, clients: ClientPorts | undefined): Promise<DoorReport> {
+  const { role } = process;
   const doors = clients === undefined ? [] : mailDoors(role, clients);
   const [report, ...faults] = await Promise.all([
     process.report(DOOR_TIMEOUT_MS),
     ...doors.map((door) => askDoor(door, DOOR_TIMEOUT_MS)),
   ]);
   const { lost = null, ...rest } = report ?? {};
-  return { role, faults: faults.filter((fault) => fault !== undefined), lost, ...rest };
+  const own = process.fault && `the role ${role}: ${process.fault}`;
+  return { role, faults: [own, ...faults].filter((fault) => fault !== undefined), lost, ...rest };
 }
 
 /** LMTP is for programs of the same host, and stands and falls with SMTP. */

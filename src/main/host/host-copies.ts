@@ -5,7 +5,6 @@
  */
 
 import type { ChildProcess } from 'node:child_process';
-import { existsSync } from 'node:fs';
 import type { CopyMaintenanceReport } from '../../admin/context.ts';
 import { present } from '../../base/assert.ts';
 import { type Clock, sleep } from '../../base/clock.ts';
@@ -15,6 +14,7 @@ import type { TurnTimes } from '../../base/turns.ts';
 import type { ClusterService } from '../../cluster/cluster-service.ts';
 import type { CopyView } from '../../cluster/copy-control.ts';
 import { STOPPED } from '../../cluster/copy-control.ts';
+import { hangLimitMs } from '../../cluster/decisions/hang.ts';
 import { AttachedCopy } from '../../cluster/ownership/attached-copy.ts';
 import { type OpenFiles, SharedCopy } from '../../cluster/ownership/shared-copy.ts';
 import { formatLevelOf, formatRange, reads } from '../../cluster/register/format-level.ts';
@@ -32,9 +32,8 @@ import type { CopySettings } from '../../replication/copy-options.ts';
 import type { UpkeepFacts } from '../../replication/upkeep/copy-upkeep.ts';
 import type { LogMarks } from '../../replication/upkeep/log-marks.ts';
 import { runStorageStep } from '../copy/attach-storage.ts';
-import { RemoteCopy } from '../copy/copy-ipc.ts';
+import { RemoteCopy, type RemoteCopyOptions } from '../copy/copy-ipc.ts';
 import type { CopyArguments } from '../copy/copy-process.ts';
-import { folderMissing } from '../copy/missing-folder.ts';
 import { openSharedCopy } from '../copy/shared-copy-process.ts';
 import { takeFolder } from '../copy/sole-process.ts';
 import { hostFiles } from '../provision/cluster-files.ts';
@@ -46,6 +45,8 @@ const OPEN_LIMIT_MS = 60_000;
 /** From the register's word until the copy serves. */
 const ACTIVE_LIMIT_MS = 15_000;
 const ACTIVE_POLL_MS = 25;
+/** From a change of the register until this host has looked at it. */
+const SEEN_LIMIT_MS = 3_000;
 /** The copies' processes learn settings that were changed in the register this often. */
 const SETTINGS_INTERVAL_MS = 1_000;
 
@@ -76,6 +77,8 @@ interface Entry extends OwnCopy {
 export class HostCopies {
   readonly #options: HostCopiesOptions;
   readonly #entries = new Map<string, Entry>();
+  /** Why the last process of a copy ended, until one has opened the files again. */
+  readonly #failures = new Map<string, string>();
   #isStopping = false;
 
   constructor(options: HostCopiesOptions) {
@@ -120,6 +123,7 @@ export class HostCopies {
     const entry = this.#entries.get(keyOf(own));
     const isHere = group?.copies.includes(own.copy) === true && traitsOf(group, own.copy).movingTo === undefined;
     if (!isHere) return entry && this.#endCopy(entry);
+    if (hasOpened(entry?.remote)) this.#failures.delete(keyOf(own));
     if (entry === undefined) this.#startCopy(own, group);
     else entry.remote?.configure(settingsOf(group, own.copy));
   }
@@ -130,6 +134,7 @@ export class HostCopies {
     const { cluster, logger } = this.#options;
     const { storageGroup, copy } = entry;
     entry.isEnding = true;
+    this.#failures.delete(keyOf(entry));
     logger.warn({ storageGroup, copy }, 'this copy was removed, or its files are moved: its process is ended');
     cluster.detach(storageGroup, copy);
     void entry.stop().then(() => {
@@ -139,14 +144,15 @@ export class HostCopies {
 
   #startCopy(own: OwnCopy, group: StorageGroupRecord): void {
     if (group.sharedStorage) return void this.#attachShared(own, group);
-    const { clock, logger } = this.#options;
-    const process = new RoleProcess({
+    const { cluster, clock, logger } = this.#options;
+    const process: RoleProcess = new RoleProcess({
       name: `copy of ${own.storageGroup}`,
       args: () => this.#argumentsOf(own, group),
       clock,
       logger,
-      onStarted: (child) => this.#attach(entry, child),
-      onEnded: () => this.#died(entry),
+      hangMs: () => hangLimitMs(cluster.timing),
+      onStarted: (child, watchdog) => this.#attach(entry, child, { watchdog, folder: this.#folderOf(own, group) }),
+      onEnded: (hasHung) => this.#died(entry, hasHung, process.lastWords),
     });
     const entry: Entry = {
       ...own,
@@ -159,10 +165,11 @@ export class HostCopies {
     process.start();
   }
 
-  async #died(entry: Entry): Promise<void> {
+  async #died(entry: Entry, hasHung: boolean, lastWords: string | undefined): Promise<void> {
     const { storageGroup, copy } = entry;
     entry.remote = undefined;
-    const decision = await this.#options.cluster.copyDied(storageGroup, copy);
+    if (lastWords !== undefined) this.#failures.set(keyOf(entry), lastWords);
+    const decision = await this.#options.cluster.copyDied(storageGroup, copy, hasHung);
     this.#options.logger.warn({ storageGroup, decision, copy }, 'the process of a copy ended');
   }
 
@@ -208,7 +215,9 @@ export class HostCopies {
     const { cluster, clock, logger } = this.#options;
     return openSharedCopy({
       storageGroup: entry.storageGroup,
+      folder: this.#folderOf(entry, group),
       args: () => this.#argumentsOf(entry, group),
+      hangMs: () => hangLimitMs(cluster.timing),
       requests: cluster,
       clock,
       logger,
@@ -219,10 +228,10 @@ export class HostCopies {
       onEnded: () => {
         entry.remote = undefined;
       },
-      onDied: async () => {
+      onDied: async (hasHung, lastWords) => {
         // Given up while it is mounted, it would cost this machine its power.
         if (group.attachment !== undefined) await entry.stop();
-        await this.#died(entry);
+        await this.#died(entry, hasHung, lastWords);
         this.#entries.delete(keyOf(entry)); // a new one begins closed
       },
     });
@@ -236,7 +245,7 @@ export class HostCopies {
       dataFolder,
       storageGroup,
       copy,
-      folder: traitsOf(latest, copy).folder ?? hostFiles.copy(dataFolder, storageGroup),
+      folder: this.#folderOf({ storageGroup, copy }, latest),
       known: latest.sharedStorage ? { copies: [copy], reserve: [], standby: [] } : knownCopies(latest),
       shared: latest.sharedStorage ? { hasLog: latest.hint.lsn > 0 } : null,
       incarnation: Math.floor(clock.wallMs()),
@@ -246,11 +255,15 @@ export class HostCopies {
     return ['copy', JSON.stringify(args)];
   }
 
-  #attach(entry: Entry, child: ChildProcess): void {
+  #folderOf({ storageGroup, copy }: OwnCopy, group: StorageGroupRecord): string {
+    return traitsOf(group, copy).folder ?? hostFiles.copy(this.#options.dataFolder, storageGroup);
+  }
+
+  #attach(entry: Entry, child: ChildProcess, watched: Pick<RemoteCopyOptions, 'watchdog' | 'folder'>): void {
     const { cluster, clock } = this.#options;
     const { storageGroup, copy } = entry;
     const channel = new IpcChannel(child, storageGroup);
-    entry.remote = new RemoteCopy({ channel, clock, storageGroup, requests: cluster });
+    entry.remote = new RemoteCopy({ channel, clock, storageGroup, requests: cluster, ...watched });
     cluster.attach(storageGroup, entry.remote, copy);
   }
 
@@ -289,26 +302,29 @@ export class HostCopies {
       }
     | undefined {
     const { remote, shared } = this.#entries.get(keyOf(own)) ?? {};
-    if (remote === undefined && shared !== undefined)
-      return { view: shared.view(), logs: null, maintenance: null, upkeep: null };
-    return remote === undefined
-      ? this.#factsWithoutFolder(own)
-      : {
-          view: remote.view(),
-          logs: remote.logMarks(),
-          maintenance: remote.maintenance(),
-          upkeep: remote.upkeep(),
-          turns: remote.turns(),
-        };
+    const silent = { logs: null, maintenance: null, upkeep: null };
+    if (remote === undefined && shared !== undefined) return { ...silent, view: shared.view() };
+    // One that ends at each start is failed all the time, and not starting now and then.
+    const failure = this.failureOf(own);
+    if (failure !== undefined) return { ...silent, view: { ...STOPPED, state: 'failed', failedMessage: failure } };
+    if (remote === undefined) return undefined;
+    const [view, logs, turns] = [remote.view(), remote.logMarks(), remote.turns()];
+    return { view, logs, maintenance: remote.maintenance(), upkeep: remote.upkeep(), turns };
   }
 
-  /** Its process does not begin without its disk. */
-  #factsWithoutFolder({ storageGroup, copy }: OwnCopy): ReturnType<HostCopies['facts']> {
-    const group = member(this.#options.cluster.status().document?.storageGroups ?? {}, storageGroup);
-    const folder = group && traitsOf(group, copy).folder;
-    if (folder === undefined || existsSync(folder)) return undefined;
-    const view: CopyView = { ...STOPPED, state: 'failed', failedMessage: folderMissing(folder) };
-    return { view, logs: null, maintenance: null, upkeep: null };
+  /** Why its last process ended, while none has opened the files since. */
+  failureOf(own: OwnCopy): string | undefined {
+    return hasOpened(this.#entries.get(keyOf(own))?.remote) ? undefined : this.#failures.get(keyOf(own));
+  }
+
+  /** Why the copy that is active here has not synced its disk within `limitMs`. Undefined: it has, or none is. */
+  async probe(storageGroup: string, limitMs: number): Promise<string | undefined> {
+    const { clock } = this.#options;
+    const entries = [...this.#entries.values()].filter((entry) => entry.storageGroup === storageGroup);
+    const remote = entries.find((entry) => entry.remote?.view().state === 'active')?.remote;
+    if (remote === undefined) return undefined;
+    const hasEnded = await Promise.race([remote.probe().then(() => true), sleep(clock, limitMs)]);
+    return remote.view().stall?.reason ?? (hasEnded === true ? undefined : `it has not synced within ${limitMs} ms`);
   }
 
   /** Problem('CopyNotRunning') */
@@ -355,6 +371,14 @@ export class HostCopies {
     }
   }
 
+  /** Within a bound: then whoever goes on finds the register as it was before, and says so. */
+  async whenSeen(version: number): Promise<void> {
+    const { clock, cluster } = this.#options;
+    const deadlineMs = clock.monotonicMs() + SEEN_LIMIT_MS;
+    while ((cluster.status().document?.version ?? 0) < version && clock.monotonicMs() < deadlineMs)
+      await sleep(clock, ACTIVE_POLL_MS);
+  }
+
   /** Problem('MoveUnfinished') */
   async whenActive(storageGroup: string, copy: string): Promise<void> {
     const { clock } = this.#options;
@@ -388,6 +412,10 @@ export class HostCopies {
         this.#options.logger.error({ reason: messageOf(result.reason) }, 'a copy did not stop');
     }
   }
+}
+
+function hasOpened(remote: RemoteCopy | undefined): boolean {
+  return remote !== undefined && !['starting', 'stopped'].includes(remote.view().state);
 }
 
 function keyOf({ storageGroup, copy }: OwnCopy): string {

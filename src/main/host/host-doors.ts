@@ -4,17 +4,21 @@
  * the processor counts. And after the first look at the register: a hub that was away would refuse the mail of a new
  * domain or storage group for good.
  */
+
+import type { DoorProbe } from '../../admin/context.ts';
 import type { Cancel, Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
+import { isWanted, type RegisterDocument } from '../../cluster/register/register-document.ts';
+import { type Periodical, runPeriodically } from '../../cluster/run-periodically.ts';
 import { type HostConfig, hostEntry } from '../../host/config.ts';
-import type { DoorProcess } from './host-conditions.ts';
+import { DoorProcess } from './door-process.ts';
 import { CLUSTER_NEWS, HOSTS_CHANGED, LISTEN_AT } from './lifeline.ts';
-import { roleMemory } from './role-memory.ts';
-import { RoleProcess } from './role-process.ts';
 
 /** A copy that takes longer to open keeps nobody out: the other node's may serve. */
 const COPIES_LIMIT_MS = 5_000;
 const COPIES_POLL_MS = 50;
+/** Each door reads in each storage group this often, and has as long for it. */
+const READ_INTERVAL_MS = 2_000;
 
 export interface HostDoorsOptions {
   readonly config: HostConfig;
@@ -30,6 +34,8 @@ export class HostDoors {
   readonly #options: HostDoorsOptions;
   #cancel: Cancel | undefined;
   #hasLooked = false;
+  #wanted: readonly string[] = [];
+  #reading: Periodical | undefined;
 
   constructor(options: HostDoorsOptions) {
     const { config, dataFolder, clock, logger } = options;
@@ -37,22 +43,15 @@ export class HostDoors {
     this.#options = options;
     this.processes = (['hub', 'access'] as const)
       .filter((role) => roles.includes(role))
-      .map((role) => ({
-        role,
-        process: new RoleProcess({
-          name: role,
-          memory: roleMemory[role],
-          args: () => [role, '--data', dataFolder],
-          clock,
-          logger,
-          onStarted: () => undefined,
-          onEnded: () => Promise.resolve(),
-        }),
-      }));
+      .map((role) => new DoorProcess({ role, dataFolder, clock, logger }));
   }
 
   start(): void {
-    this.#startWithin(this.#options.clock.monotonicMs() + COPIES_LIMIT_MS);
+    const { clock, logger } = this.#options;
+    this.#startWithin(clock.monotonicMs() + COPIES_LIMIT_MS);
+    this.#reading = runPeriodically({ clock, logger, name: 'probes', intervalMs: READ_INTERVAL_MS }, async () => {
+      await this.probe(this.#wanted, READ_INTERVAL_MS);
+    });
   }
 
   #startWithin(deadlineMs: number): void {
@@ -82,13 +81,35 @@ export class HostDoors {
 
   /** Whether each of them runs and says something within `limitMs`. */
   async answer(limitMs: number): Promise<boolean> {
-    if (this.processes.some(({ process }) => process.pid === undefined)) return false;
-    const reports = await Promise.all(this.processes.map(({ process }) => process.report(limitMs)));
+    const reports = await Promise.all(this.processes.map((door) => door.report(limitMs)));
     return reports.every((report) => report !== undefined);
+  }
+
+  /** People are better off at another door: a hub cannot keep mail here. */
+  get hasHungDisk(): boolean {
+    return this.processes.some(({ stall }) => stall?.of === 'disk' && stall.isHung);
+  }
+
+  /** What the register says: nobody waits for a storage group that is not to be served. */
+  seen(document: RegisterDocument): void {
+    const all = Object.keys(document.storageGroups);
+    this.#wanted = all.filter((storageGroup) => isWanted(document, storageGroup));
+    for (const door of this.processes) door.keepOnly(this.#wanted);
+  }
+
+  /** Each door reads in these storage groups now. Of the others it is told when it last did. */
+  probe(storageGroups: readonly string[], limitMs: number): Promise<readonly DoorProbe[]> {
+    const others = this.#wanted.filter((storageGroup) => !storageGroups.includes(storageGroup));
+    const probes = this.processes.flatMap((door) => [
+      ...storageGroups.map((storageGroup) => door.read({ storageGroup, limitMs })),
+      ...others.map(async (storageGroup) => door.lastRead(storageGroup)),
+    ]);
+    return Promise.all(probes);
   }
 
   async stop(): Promise<void> {
     this.#cancel?.();
+    this.#reading?.stop();
     await Promise.all(this.processes.map(({ process }) => process.stop()));
   }
 }

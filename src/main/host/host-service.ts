@@ -3,6 +3,7 @@
  * processes, and the door for administrators and other hosts. No mail passes through here, so that nothing a
  * client sends can delay a renewal of the lease.
  */
+
 import { existsSync, readFileSync } from 'node:fs';
 import { execute } from '../../admin/registry.ts';
 import { type Gate, guarded } from '../../base/callers.ts';
@@ -57,6 +58,7 @@ import { localVote, noticing, openVote, voteHandler } from './open-votes.ts';
 import { notePostmaster } from './postmaster-note.ts';
 import { noteSettings } from './settings-note.ts';
 import { ShareVotes } from './share-votes.ts';
+import { notifySystemd } from './systemd-watchdog.ts';
 import { VoteMemory } from './vote-memory.ts';
 
 const EVICTED_ANSWER_MS = 500;
@@ -79,6 +81,7 @@ export async function runHost(dataFolder: string): Promise<void> {
     process.stderr.write(`${reason}\n`);
     endProcess(1);
   };
+  notifySystemd(machineClock, logger);
   const start = await startConfig(dataFolder, logger);
   const host = openHost({ ...start, dataFolder, identity, logger, fail });
   await host.start();
@@ -155,12 +158,13 @@ function openHost(parts: HostParts): { start(): Promise<void>; stop(): Promise<v
   const common = { config, dataFolder, register, cluster, copies, links, network, networks, hostList, conditions };
   const onSeen = (document: RegisterDocument): void => {
     onPeeked(document);
+    doors.seen(document);
     void orders.copyMoves.look(document);
     noteSeen(dataFolder, document, register);
   };
   const keys = new HostKeys({ ...common, identity: parts.identity, logger });
   const orders = { ...mailboxOrders(common), copyMoves: openCopyMoves(parts, copies, () => admin) };
-  const admin = new AdminService({ ...common, ...orders, onChanged: onSeen, clock: machineClock, logger });
+  const admin = new AdminService({ ...common, ...orders, doors, onChanged: onSeen, clock: machineClock, logger });
   const edited = openEdited(parts, hostList, admin);
   const stopListening = listenForQuestions(parts, admin, { network, local });
   const isMailboxHost = hostEntry(config, config.host).roles.includes('mailbox');

@@ -1,11 +1,17 @@
 /**
  * What every role process shares: it ends with the service that started it, and never goes on with an error of ours.
  */
+
 import type { DoorTraffic } from '../../admin/context.ts';
 import type { Logger } from '../../base/logger.ts';
+import { messageOf } from '../../base/problem.ts';
+import { Rpc } from '../../base/rpc.ts';
 import type { TurnTimes } from '../../base/turns.ts';
+import { IpcChannel } from '../../host/ipc-channel.ts';
+import { machineClock } from '../../host/machine.ts';
 import { TurnWatch } from '../../host/turn-watch.ts';
 import { endProcess } from './end-process.ts';
+import { sendLastWords } from './pulse.ts';
 
 /** The service's word that the hosts in holdfast.yaml are others than before. */
 export const HOSTS_CHANGED = 'hosts-changed';
@@ -16,8 +22,13 @@ export const LISTEN_AT = 'listen-at';
 /** The service's word that something in the cluster is otherwise than it was a moment ago. */
 export const CLUSTER_NEWS = 'cluster-news';
 
-/** The service's question how the process is doing. */
-export const ASK_REPORT = 'report';
+/** The service's questions: how the process is doing, whether its disk syncs, whether it can read mail. */
+export const doorMethods = { report: 'report', probe: 'probe', read: 'read' } as const;
+
+export interface ReadQuestion {
+  readonly storageGroup: string;
+  readonly limitMs: number;
+}
 
 export interface RoleReport {
   /** Storage groups whose active copy the process does not find. */
@@ -41,13 +52,17 @@ export interface RoleDuties {
   /** Who shows the cluster looks at it. Absent: the role shows nothing. */
   readonly onClusterNews?: () => void;
   readonly report: () => RoleReport;
+  /** Resolves with why it cannot; null: it has read. */
+  readonly read: (question: ReadQuestion) => Promise<string | null>;
+  /** Resolves when its disk has synced. Absent: nobody waits for its disk. */
+  readonly probe?: () => Promise<void>;
 }
 
 /** Calls `stop` once, when the service asks (SIGTERM) or is gone; then the process ends. */
 export function endWithService(logger: Logger, duties: RoleDuties): void {
-  const { stop, onHostsChanged, onAddresses, onClusterNews, report } = duties;
+  const { stop, onHostsChanged, onAddresses, onClusterNews } = duties;
   let isStopping = false;
-  const turns = new TurnWatch();
+  answerService(duties);
   const end = (why: string, code: number): void => {
     if (isStopping) return;
     isStopping = true;
@@ -70,10 +85,22 @@ export function endWithService(logger: Logger, duties: RoleDuties): void {
   process.on('message', (message) => {
     if (message === HOSTS_CHANGED) onHostsChanged();
     if (message === CLUSTER_NEWS) onClusterNews?.();
-    if (message === ASK_REPORT) process.send?.({ ...report(), turns: turns.report() });
     if (typeof message !== 'string') return;
     const [word, ...addresses] = message.split(' ');
     if (word === LISTEN_AT) onAddresses(addresses);
+  });
+}
+
+function answerService({ report, read, probe }: RoleDuties): void {
+  const turns = new TurnWatch();
+  const json = (value: unknown): Buffer => Buffer.from(JSON.stringify(value ?? null));
+  new Rpc(new IpcChannel(process, 'service'), {
+    clock: machineClock,
+    handlers: {
+      [doorMethods.report]: () => json({ ...report(), turns: turns.report() }),
+      [doorMethods.probe]: async () => json(await probe?.()),
+      [doorMethods.read]: async (body) => json(await read(JSON.parse(body.toString('utf8')) as ReadQuestion)),
+    },
   });
 }
 
@@ -81,6 +108,7 @@ export function endWithService(logger: Logger, duties: RoleDuties): void {
 export function endOnInternalError(logger: Logger, tell: (error: unknown) => void = () => undefined): void {
   const end = (error: unknown): void => {
     tell(error);
+    sendLastWords(messageOf(error));
     logger.error(
       { reason: error instanceof Error ? (error.stack ?? error.message) : String(error) },
       'internal error: the process ends',

@@ -1,19 +1,27 @@
 /**
- * A role process of a host, as its cluster service keeps it: started, watched, started again when it dies. It ends with
- * the service: the pipe between them is its lifeline.
+ * A role process of a host, as its cluster service keeps it: started, watched, ended when it hangs, started again when
+ * it has ended. It ends with the service: the pipe between them is its lifeline.
  */
 import { type ChildProcess, fork } from 'node:child_process';
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { messageOf } from '../../base/problem.ts';
+import { Watchdog } from '../../base/watchdog.ts';
 import { RestartPause } from '../../cluster/decisions/restart-pause.ts';
+import { defaultTiming } from '../../cluster/timing.ts';
 import { neverWaitForReader } from '../../host/pino-logger.ts';
-import { ASK_REPORT, type RoleReport } from './lifeline.ts';
+import { effortOf } from '../../host/thread-effort.ts';
+import { lastWordsIn } from './pulse.ts';
 import { mallocEnvironmentFor, nodeOptionsFor, type RoleMemory, roleMemory } from './role-memory.ts';
 
 const STOP_LIMIT_MS = 5_000;
 /** One that was killed and is still there waits for a disk or a share, and nobody can end it. */
 const KILLED_LIMIT_MS = 1_000;
+/**
+ * One that was ended while it computed may only have had long work, and may meet the same again. So the next one gets
+ * twice the time, up to this factor, until one has run for `defaultTiming.restartPeriodMs`.
+ */
+const MAX_LIMITS_TO_END = 64;
 
 export interface RoleProcessOptions {
   readonly name: string;
@@ -23,9 +31,11 @@ export interface RoleProcessOptions {
   readonly memory?: RoleMemory;
   readonly clock: Clock;
   readonly logger: Logger;
-  readonly onStarted: (child: ChildProcess) => void;
+  /** Without a sign of life for so long, it hangs. Absent: as at the usual takeover time. */
+  readonly hangMs?: () => number;
+  readonly onStarted: (child: ChildProcess, watchdog: Watchdog) => void;
   /** Resolves when a new one may be started. */
-  readonly onEnded: () => Promise<void>;
+  readonly onEnded: (hasHung: boolean) => Promise<void>;
 }
 
 export class RoleProcess {
@@ -33,6 +43,9 @@ export class RoleProcess {
   #child: ChildProcess | undefined;
   #isStopping = false;
   readonly #pause = new RestartPause();
+  #limitsToEnd = 1;
+  /** Why the newest process ends, if it has said so. */
+  lastWords: string | undefined;
 
   constructor(options: RoleProcessOptions) {
     this.#options = options;
@@ -53,22 +66,52 @@ export class RoleProcess {
       stdio: ['ignore', 'inherit', 'inherit', 'ipc'],
     });
     this.#child = child;
+    this.lastWords = undefined;
     neverWaitForReader();
     child.on('error', (error) =>
       logger.error({ role: name, reason: error.message }, 'a role process cannot be started'),
     );
-    child.once('exit', (code, signal) => {
+    let hasHung = false;
+    const watchdog = this.#watch(child, () => {
+      hasHung = true;
+    });
+    // Not `exit`: its last words may still be in the pipe then.
+    child.once('close', (code, signal) => {
+      const ranMs = clock.monotonicMs() - startedMs;
       this.#child = undefined;
+      watchdog.stop();
+      if (ranMs > defaultTiming.restartPeriodMs) this.#limitsToEnd = Math.min(this.#limitsToEnd, hasHung ? 2 : 1);
       if (this.#isStopping) return;
       logger.error({ role: name, code, signal }, 'a role process has ended');
-      void this.#restartLater(this.#pause.afterRun(clock.monotonicMs() - startedMs));
+      void this.#restartLater(this.#pause.afterRun(ranMs), hasHung);
     });
-    this.#options.onStarted(child);
+    this.#options.onStarted(child, watchdog);
   }
 
-  async #restartLater(pauseMs: number): Promise<void> {
+  #watch(child: ChildProcess, onHung: () => void): Watchdog {
+    const { name, clock, logger, hangMs = () => defaultTiming.hangMs } = this.#options;
+    const watchdog = new Watchdog({
+      clock,
+      limitMs: hangMs,
+      limitsToEnd: this.#limitsToEnd,
+      effort: () => (child.pid === undefined ? undefined : effortOf(child.pid)),
+      onDead: (wasComputing) => {
+        logger.error({ role: name, processId: child.pid, wasComputing }, 'a role process hangs: it is ended');
+        if (wasComputing) this.#limitsToEnd = Math.min(2 * this.#limitsToEnd, MAX_LIMITS_TO_END);
+        onHung();
+        child.kill('SIGKILL');
+      },
+    });
+    child.on('message', (message) => {
+      watchdog.heard();
+      this.lastWords = lastWordsIn(message) ?? this.lastWords;
+    });
+    return watchdog;
+  }
+
+  async #restartLater(pauseMs: number, hasHung: boolean): Promise<void> {
     try {
-      await this.#options.onEnded();
+      await this.#options.onEnded(hasHung);
     } catch (error) {
       this.#options.logger.error(
         { role: this.#options.name, reason: messageOf(error) },
@@ -89,35 +132,18 @@ export class RoleProcess {
     if (this.#child?.connected === true) this.#child.send(message);
   }
 
-  /** What a process with a role for clients says of itself; undefined when it does not, within `limitMs`. */
-  report(limitMs: number): Promise<RoleReport | undefined> {
-    const child = this.#child;
-    if (child?.connected !== true) return Promise.resolve(undefined);
-    return new Promise((resolve) => {
-      const finish = (answer: RoleReport | undefined): void => {
-        cancel();
-        child.off('message', onMessage);
-        resolve(answer);
-      };
-      const onMessage = (answer: unknown): void => finish(answer as RoleReport);
-      const cancel = this.#options.clock.after(limitMs, () => finish(undefined));
-      child.on('message', onMessage);
-      child.send(ASK_REPORT);
-    });
-  }
-
   /** Ends it cleanly, by force after a bound. */
   async stop(): Promise<void> {
     this.#isStopping = true;
     const child = this.#child;
-    if (child === undefined || child.exitCode !== null) return;
+    if (child === undefined) return;
     await new Promise<void>((resolve) => {
       const { clock } = this.#options;
       const cancels = [
         clock.after(STOP_LIMIT_MS, () => child.kill('SIGKILL')),
         clock.after(STOP_LIMIT_MS + KILLED_LIMIT_MS, resolve),
       ];
-      child.once('exit', () => {
+      child.once('close', () => {
         for (const cancel of cancels) cancel();
         resolve();
       });

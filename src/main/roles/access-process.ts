@@ -80,10 +80,8 @@ export async function runAccess(dataFolder: string): Promise<void> {
   endWithService(logger, {
     stop: async () => {
       watch.stop();
-      alerts?.stop();
-      history.stop();
       further.close();
-      await Promise.all([front.close(), api.close()]);
+      await Promise.all([alerts?.stop(), history.stop(), front.close(), api.close()]);
       parts.people.close();
       groups.close();
     },
@@ -94,6 +92,7 @@ export async function runAccess(dataFolder: string): Promise<void> {
       further.listenAt(addresses);
     },
     report: parts.report,
+    read: parts.read,
   });
 }
 
@@ -139,7 +138,7 @@ async function startAlerts(
   { config, logger }: RoleParts,
   dataFolder: string,
   picture: AdminApiOptions['picture'],
-): Promise<{ stop(): void } | undefined> {
+): Promise<{ stop(): Promise<void> } | undefined> {
   const { alerts: settings, host, acceptedDomains } = config;
   if (settings === undefined) return undefined;
   const [{ AlertTeller }, { alertWays }] = await Promise.all([import('./alert-teller.ts'), import('./alert-ways.ts')]);

@@ -19,7 +19,7 @@ import { type Clock, sleep } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { messageOf } from '../../base/problem.ts';
 import { type Periodical, runPeriodically } from '../../cluster/run-periodically.ts';
-import { replaceFile } from '../provision/cluster-marker.ts';
+import { WriteBehind } from '../../host/write-behind.ts';
 import type { AlertWay } from './alert-ways.ts';
 
 const TRIES = 3;
@@ -48,10 +48,15 @@ export class AlertTeller {
   readonly #ways: string;
   #known: readonly KnownTrouble[];
   #written: string;
+  readonly #file: WriteBehind;
   readonly #work: Periodical;
 
   constructor(options: AlertTellerOptions) {
-    const { clock, logger, host, settings } = options;
+    const { path, clock, logger, host, settings } = options;
+    this.#file = new WriteBehind(path, (error) => {
+      this.#written = '';
+      logger.warn({ path, reason: messageOf(error) }, 'what was told by alerts could not be written');
+    });
     this.#options = options;
     this.#ways = createHash('sha256').update(JSON.stringify(settings)).digest('hex');
     const note = readNote(options);
@@ -66,8 +71,9 @@ export class AlertTeller {
     this.#work = runPeriodically({ clock, logger, name, intervalMs: alertLimits.intervalMs }, () => this.#look());
   }
 
-  stop(): void {
+  async stop(): Promise<void> {
     this.#work.stop();
+    await this.#file.written();
   }
 
   async #look(): Promise<void> {
@@ -103,7 +109,7 @@ export class AlertTeller {
     const note: Note = { ways: this.#ways, told: told.map(({ trouble: { title }, sinceMs }) => ({ title, sinceMs })) };
     const text = JSON.stringify(note);
     if (text === this.#written) return;
-    replaceFile(this.#options.path, text);
+    this.#file.write(text);
     this.#written = text;
   }
 }

@@ -84,12 +84,12 @@ test('alerts: a host that tells: new ways first, then each trouble once, also ov
   cluster.acceptorFailures.set('witness', 'gone');
   await pass(200_000);
   assert.deepEqual(said, ['Holdfast hub1: alerts come here', 'Holdfast mbx01: The witness is gone']);
-  first.stop();
+  await first.stop();
   const second = open();
   await pass(200_000);
   assert.equal(said.length, 2);
   cluster.acceptorFailures.clear();
   await pass(200_000);
-  second.stop();
+  await second.stop();
   assert.deepEqual(said.slice(2), ['Holdfast mbx01: over: The witness is gone']);
 });

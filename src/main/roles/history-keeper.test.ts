@@ -21,14 +21,14 @@ test('history: the host stops and starts: it is there again; a file that is dama
   const first = open();
   await clock.advance(0);
   while (first.history.hour.length === 0) await turn();
-  first.stop();
+  await first.stop();
   const second = open();
   assert.deepEqual(second.history, first.history);
-  second.stop();
+  await second.stop();
   for (const text of ['{"hour": [', '{"hour": 1}', '']) {
     writeFileSync(path, text);
     const anew = open();
     assert.deepEqual(anew.history.day, []);
-    anew.stop();
+    await anew.stop();
   }
 });

@@ -16,7 +16,7 @@ import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { messageOf } from '../../base/problem.ts';
 import { type Periodical, runPeriodically } from '../../cluster/run-periodically.ts';
-import { replaceFile } from '../provision/cluster-marker.ts';
+import { WriteBehind } from '../../host/write-behind.ts';
 
 const LOOK_INTERVAL_MS = 60_000;
 /** A host that dies loses the plots of so many looks. */
@@ -33,11 +33,15 @@ export class HistoryKeeper {
   readonly #options: HistoryKeeperOptions;
   readonly #reader = new PictureReader();
   readonly #work: Periodical;
+  readonly #file: WriteBehind;
   #history: History;
   #unwritten = 0;
 
   constructor(options: HistoryKeeperOptions) {
-    const { clock, logger } = options;
+    const { path, clock, logger } = options;
+    this.#file = new WriteBehind(path, (error) =>
+      logger.warn({ path, reason: messageOf(error) }, 'the history for plots could not be written'),
+    );
     this.#options = options;
     this.#history = readHistory(options);
     this.#work = runPeriodically({ clock, logger, name: 'history', intervalMs: LOOK_INTERVAL_MS }, () => this.#look());
@@ -62,9 +66,10 @@ export class HistoryKeeper {
     return picture;
   }
 
-  stop(): void {
+  async stop(): Promise<void> {
     this.#work.stop();
     this.#write();
+    await this.#file.written();
   }
 
   async #look(): Promise<void> {
@@ -77,12 +82,7 @@ export class HistoryKeeper {
   #write(): void {
     if (this.#unwritten === 0) return;
     this.#unwritten = 0;
-    const { path, logger } = this.#options;
-    try {
-      replaceFile(path, JSON.stringify(this.#history));
-    } catch (error) {
-      logger.warn({ path, reason: messageOf(error) }, 'the history for plots could not be written');
-    }
+    this.#file.write(JSON.stringify(this.#history));
   }
 }
 

@@ -103,6 +103,8 @@ export async function runHub(dataFolder: string): Promise<void> {
     },
     onAddresses: (addresses) => further.listenAt(addresses),
     report: parts.report,
+    read: parts.read,
+    probe: () => queues.probe(),
   });
 }
 

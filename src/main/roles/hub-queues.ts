@@ -3,11 +3,13 @@
  * line of its own: one that is slow to close keeps no other from opening, and one that comes back under the same name
  * finds its folder free.
  */
+
 import type { Cancel, Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { messageOf } from '../../base/problem.ts';
 import type { CopyFinder } from '../../directory/copy-finder.ts';
 import type { GroupFinders } from '../../directory/known-groups.ts';
+import { probeDisk } from '../../log/disk-probe.ts';
 import type { TransactionLog } from '../../log/transaction-log.ts';
 import type { HubCore, HubStorageGroup } from '../../transport/hub-core.ts';
 import type { ModeMemory } from '../../transport/mode-memory.ts';
@@ -74,6 +76,11 @@ export class HubQueues {
     const missing = (): readonly CopyFinder[] => groups.finders.filter((finder) => !this.#open.has(finder));
     await Promise.all(missing().flatMap(({ storageGroup }) => this.#lines.get(storageGroup) ?? []));
     return missing().length === 0;
+  }
+
+  /** Resolves when the disk of each queue has synced. Problem('DiskFailed' | 'FileMissing') */
+  async probe(): Promise<void> {
+    await Promise.all(this.logs.map(({ disk, log }) => probeDisk(disk, log)));
   }
 
   /** Before the hub closes: it hears of no more changes. */

@@ -1,4 +1,5 @@
 /** The parts that the hub's and the access role's processes have in common, made from the host's configuration. */
+
 import { join } from 'node:path';
 import { Authenticator, type LoginRequest, type LoginResult, type Logins } from '../../access/authentication.ts';
 import type { LoginExchange, LoginStep } from '../../access/scram-logins.ts';
@@ -9,6 +10,7 @@ import type { Periodical } from '../../cluster/run-periodically.ts';
 import { CopyFinder } from '../../directory/copy-finder.ts';
 import { GroupFinders } from '../../directory/known-groups.ts';
 import { directoryLimits } from '../../directory/limits.ts';
+import { probeRead } from '../../directory/read-probe.ts';
 import { adoptHosts } from '../../host/adopt-hosts.ts';
 import { readClientCertificate, watchClientCertificate } from '../../host/client-certificate.ts';
 import type { ClientPorts, HostConfig } from '../../host/config.ts';
@@ -23,7 +25,7 @@ import { loadAgreedConfig } from '../host/agreed-config.ts';
 import { readLoginKey } from '../host/heartbeat-key.ts';
 import { belongsTo } from '../host/host-callers.ts';
 import { HostLinks } from '../host/host-links.ts';
-import { endOnInternalError, type RoleReport } from '../host/lifeline.ts';
+import { endOnInternalError, type RoleDuties, type RoleReport } from '../host/lifeline.ts';
 import { notedSettings } from '../host/settings-note.ts';
 import { OrganisationPeople } from '../ldap/organisation-people.ts';
 import { hostFiles } from '../provision/cluster-files.ts';
@@ -44,6 +46,7 @@ export interface RoleParts {
   readonly traffic: RoleTraffic;
   /** What it says of itself to the service. */
   readonly report: () => RoleReport;
+  readonly read: RoleDuties['read'];
   /** What clients are shown to begin with. */
   readonly certificate: Identity;
   /** Tells of each later one, from now on. */
@@ -98,7 +101,15 @@ export function openRole(dataFolder: string, role: 'hub' | 'access'): RoleParts 
     lost: finders.filter((finder) => finder.active() === undefined).map((finder) => finder.storageGroup),
   });
   const common = { config, clients, logger, network, copies, groups, people, login, traffic };
-  return { ...common, report, certificate, watchCertificate };
+  return { ...common, report, read: readerOf(groups), certificate, watchCertificate };
+}
+
+function readerOf({ finders }: GroupFinders): RoleDuties['read'] {
+  return ({ storageGroup, limitMs }) =>
+    probeRead(
+      finders.find((finder) => finder.storageGroup === storageGroup),
+      limitMs,
+    );
 }
 
 function findGroups(

@@ -1,10 +1,12 @@
 /**
  * What is done for a copy beside its replication: backups are taken of it, its content index is looked after, a
- * seed and the room on its disk are watched, and whoever defragments its database gets a turn.
+ * seed and its disk are watched, and whoever defragments its database gets a turn.
  */
+
 import { type Clock, sleep } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { Problem } from '../../base/problem.ts';
+import { probeDisk } from '../../log/disk-probe.ts';
 import type { ContentIndexStatus } from '../../store/content-index.ts';
 import type { StorageGroup } from '../../store/storage-group.ts';
 import type { ActiveCopy } from '../active/active-copy.ts';
@@ -126,6 +128,16 @@ export class CopyUpkeep {
     }
     const store = mounted();
     return store === undefined ? files.inTurn(work) : store.inTurn(() => work(files.openStore));
+  }
+
+  /**
+   * Resolves when the disk has done what a change would wait for now. Of a copy that has failed or is seeded
+   * nothing is asked. Problem('DiskFailed' | 'FileMissing')
+   */
+  async probe(): Promise<void> {
+    const { files, storage, mounted, obstacle } = this.#options;
+    if (!files.isOpen || obstacle() !== undefined) return;
+    await Promise.all([probeDisk(storage.disk, files.log), mounted()?.databaseWritten()]);
   }
 
   rebuildContentIndex(): void {

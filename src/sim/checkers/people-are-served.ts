@@ -2,7 +2,7 @@
  * L7: where people reach a door, and the door a copy that may serve, and this has been so for the grace, somebody is
  * served by the address of the server. Which door and which copy that is, is the cluster's matter.
  */
-import { serverOf } from '../../cluster/register/register-document.ts';
+import { isWanted } from '../../cluster/register/register-document.ts';
 import type { SimulatedDoor } from '../doors/simulated-door.ts';
 import { type Checker, CLIENTS, type SimulatedCluster, STORAGE_GROUP, Violation } from '../simulated-cluster.ts';
 import type { SimulatedHost } from '../simulated-host.ts';
@@ -11,12 +11,16 @@ import type { SimulatedHost } from '../simulated-host.ts';
 const PROOF_MS = 5_000;
 /** A takeover or a move takes five seconds at worst. In a storm one fault may come while the last one is dealt with. */
 const LIMIT_MS = 7_000;
+/** From the moment when something hangs: that takes longer to be told from slowness. */
+const HANG_LIMIT_MS = 10_000;
 
 export class PeopleAreServed implements Checker {
   readonly name = 'people are served';
   readonly #cluster: SimulatedCluster;
   /** Ways from people to a copy, and since when they have been open. */
   readonly #sinceMs = new Map<string, number>();
+  #hanging: readonly SimulatedHost[] = [];
+  #lastHangMs = Number.NEGATIVE_INFINITY;
 
   constructor(cluster: SimulatedCluster) {
     this.#cluster = cluster;
@@ -32,14 +36,22 @@ export class PeopleAreServed implements Checker {
         else if (!this.#sinceMs.has(way)) this.#sinceMs.set(way, time.nowMs);
       }
     }
+    this.#noteHangs();
     for (const [way, sinceMs] of this.#sinceMs) {
       const waitedMs = time.nowMs - Math.max(sinceMs + PROOF_MS, doors.people.servedMs);
-      if (waitedMs <= LIMIT_MS) continue;
+      if (waitedMs <= LIMIT_MS || time.nowMs - this.#lastHangMs <= HANG_LIMIT_MS) continue;
       throw new Violation(
         'L7',
         `people could be served by the door of ${way}, and were not for ${Math.round(waitedMs)} ms: ${this.#cluster.health()}`,
       );
     }
+  }
+
+  #noteHangs(): void {
+    const { hosts, time } = this.#cluster;
+    const hanging = hosts.filter((host) => !host.isPaused && hangs(host));
+    if (hanging.some((host) => !this.#hanging.includes(host))) this.#lastHangMs = time.nowMs;
+    this.#hanging = hanging;
   }
 
   #isOpen(door: SimulatedDoor, host: SimulatedHost): boolean {
@@ -58,9 +70,10 @@ export class PeopleAreServed implements Checker {
     const { group, register } = this.#cluster;
     const document = register.chosen();
     if (document === undefined || group === undefined) return false;
-    const isWanted = group.mounted && serverOf(document, STORAGE_GROUP)?.record.stopped === undefined;
     const { liveView } = host;
-    return isWanted && group.inSync.includes(host.name) && liveView?.mayTakeOver === true && !liveView.seeding;
+    const isFit = liveView?.mayTakeOver === true && !liveView.seeding && !hangs(host);
+    // In async any copy may, within the dial; a world with doors has too little mail to be beyond it.
+    return isWanted(document, STORAGE_GROUP) && isFit && (group.inSync.includes(host.name) || group.mode === 'async');
   }
 
   /** Together with a majority of the votes. */
@@ -68,8 +81,13 @@ export class PeopleAreServed implements Checker {
     const { votes, hosts, network } = this.#cluster;
     const answers = (vote: string): boolean => {
       const host = hosts.find((each) => each.name === vote);
-      return (host === undefined || (host.isUp && !host.isPaused)) && network.reaches(name, vote);
+      return (host === undefined || (host.isUp && !host.isPaused && !host.disk.isHung)) && network.reaches(name, vote);
     };
     return isUp && !isPaused && votes.filter(answers).length * 2 > votes.length;
   }
+}
+
+/** Its copy does, or its disk. */
+function hangs({ processes: { copy }, disk }: SimulatedHost): boolean {
+  return disk.isHung || (copy?.isAlive === true && !copy.isRunning);
 }

@@ -42,6 +42,12 @@ export const doorFaults = {
     door.hub.kill('and not started again');
     return () => door.reopen();
   },
+  'door stopped': ({ doors }, random) => {
+    if (doors === undefined) return nothing;
+    const { hub } = anyDoor(doors, random);
+    hub.pause();
+    return () => hub.resume();
+  },
   /** The card of the network that people come by, and the witness with them; the nodes have another network. */
   "clients' cable out": (cluster, random) => {
     const { doors, hosts, hub, network, share, story } = cluster;

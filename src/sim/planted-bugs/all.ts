@@ -1,6 +1,7 @@
 /** Every planted bug. The table in docs/planted-bugs.md tells them; a test holds it against this list. */
 import { doorBugs } from './doors.ts';
 import { furtherCopiesBugs } from './further-copies.ts';
+import { hangBugs } from './hangs.ts';
 import { hubBugs } from './hub.ts';
 import { leaseBugs, ownershipBugs } from './lease-and-ownership.ts';
 import { logAndDiskBugs } from './log-and-disk.ts';
@@ -25,4 +26,5 @@ export const plantedBugs: readonly PlantedBug[] = [
   ...versionBugs,
   ...hubBugs,
   ...doorBugs,
+  ...hangBugs,
 ];

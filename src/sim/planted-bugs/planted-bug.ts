@@ -3,8 +3,10 @@
  * does what a careless author would have done; nothing of it is reachable in production. A harness that no longer finds
  * one of them within its budget has gone blind there.
  */
+
 import type { Clock } from '../../base/clock.ts';
 import type { Network } from '../../base/network.ts';
+import type { Watchdog } from '../../base/watchdog.ts';
 import type { AddressPort } from '../../cluster/addresses/address-keeper.ts';
 import type { CopyControl, CopyRequests } from '../../cluster/copy-control.ts';
 import type { FenceHost } from '../../cluster/ownership/fencing.ts';
@@ -46,6 +48,8 @@ export interface BugPorts {
   readonly wrapRegister?: (register: Register, place: PortPlace) => Register;
   readonly wrapRequests?: (requests: CopyRequests) => CopyRequests;
   readonly wrapControl?: (control: CopyControl, place: PortPlace) => CopyControl;
+  /** By which a service judges the process of its copy. */
+  readonly wrapWatchdog?: (watchdog: Watchdog, place: PortPlace) => Watchdog;
   /** Of shared storage: how one machine cuts another one off, and how a copy closes its files. */
   readonly wrapFence?: (fence: FenceHost) => FenceHost;
   readonly wrapClose?: (close: () => Promise<void>) => () => Promise<void>;

@@ -1,0 +1,25 @@
+/**
+ * A read as a client's is done, to see whether it can be: through this door's channel to the active copy, in its
+ * database, and behind its commit point and its lease. It asks for a mailbox that is not there, which every version of
+ * a copy answers, and which leaves nothing in any log.
+ */
+import { isProblem } from '../base/problem.ts';
+import type { CopyFinder } from './copy-finder.ts';
+import { copyMethods, encodeBody } from './copy-protocol.ts';
+
+/** RFC 2606 keeps the domain free. */
+const QUESTION = { address: 'probe@holdfast.invalid' };
+
+/** Why it cannot be read within `limitMs`; null: it was. */
+export async function probeRead(finder: CopyFinder | undefined, limitMs: number): Promise<string | null> {
+  if (finder === undefined) return 'it has not heard of the storage group yet';
+  const active = await finder.whenActive(limitMs / 2);
+  if (active === undefined) return 'it does not find the active copy';
+  try {
+    await active.rpc.ask(copyMethods.credential, encodeBody(QUESTION), limitMs);
+    return null;
+  } catch (error) {
+    if (!isProblem(error)) throw error;
+    return `the copy on ${active.host} does not answer its read`;
+  }
+}

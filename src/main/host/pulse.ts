@@ -1,0 +1,37 @@
+/**
+ * What a role process tells its service unasked: that its thread still takes turns, and why it ends. The service judges
+ * by the pulses that do not come (role-process.ts).
+ */
+const PULSE = 'pulse';
+/** Twice between two looks of the watchdog. */
+const PULSE_INTERVAL_MS = 250;
+const MAX_LAST_WORDS_LENGTH = 500;
+
+interface LastWords {
+  readonly lastWords: string;
+}
+
+/** From now on. A process that no service has started sends none. */
+export function sendPulses(): void {
+  let isOnItsWay = false;
+  const send = (): void => {
+    // A service that stands still reads none, and they must not pile up.
+    if (isOnItsWay || !process.connected) return;
+    isOnItsWay = true;
+    process.send?.(PULSE, () => {
+      isOnItsWay = false;
+    });
+  };
+  send();
+  setInterval(send, PULSE_INTERVAL_MS).unref();
+}
+
+/** Right before the process ends: status shows it, where the log of the host may lie on the same dead disk. */
+export function sendLastWords(reason: string): void {
+  const said: LastWords = { lastWords: reason.slice(0, MAX_LAST_WORDS_LENGTH).replace(/\.$/, '') };
+  if (process.connected) process.send?.(said, () => undefined); // the service may be gone, and the log has it too
+}
+
+export function lastWordsIn(message: unknown): string | undefined {
+  return (message as Partial<LastWords> | null)?.lastWords;
+}

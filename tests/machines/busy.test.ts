@@ -1,0 +1,40 @@
+/** A busy machine is not a dead one. On request: HOLDFAST_BUSY_MINUTES=10. */
+import assert from 'node:assert/strict';
+import { spawn } from 'node:child_process';
+import { availableParallelism } from 'node:os';
+import { test } from 'node:test';
+import { setTimeout as pause } from 'node:timers/promises';
+import { skipWithoutLab } from '../support/network-lab.ts';
+import { processOf } from '../support/role-processes.ts';
+import { startMachines } from './blow.ts';
+import { WHAT } from './machines.ts';
+
+const MINUTES = Number(process.env['HOLDFAST_BUSY_MINUTES'] ?? 0);
+const LOOPS_A_CORE = 4;
+
+test('machines: under load every core is four times overbooked: nothing is taken over, and no process is ended', {
+  skip: MINUTES > 0 ? skipWithoutLab() : 'HOLDFAST_BUSY_MINUTES says for how long',
+}, async (t) => {
+  const machines = await startMachines(t);
+  const serving = await machines.untilHealthy();
+  const standing = async () => ({
+    takeOvers: await machines.cmdlet('Get-FailoverHistory'),
+    processes: [serving, machines.otherNode(serving)].flatMap((host) =>
+      (['copy', 'hub', 'access'] as const).map((role) => processOf(machines.processGroup(host), role)),
+    ),
+  });
+  const before = await standing();
+  // Each in a session of its own, as each host is: Linux may share the processors out by sessions.
+  const loops = Array.from({ length: LOOPS_A_CORE * availableParallelism() }, () =>
+    spawn('timeout', [`${MINUTES}m`, 'sh', '-c', 'while :; do :; done'], { detached: true, stdio: 'ignore' }),
+  );
+  t.after(() => {
+    for (const loop of loops) loop.kill();
+  });
+  const fromMs = Date.now();
+  await pause(MINUTES * 60_000);
+  for (const what of WHAT)
+    console.log(`# nobody could ${what} for ${machines.gap(what, fromMs, Date.now())} ms at most`);
+  assert.deepEqual(await standing(), before);
+  await machines.assertNothingLost();
+});

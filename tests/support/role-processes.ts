@@ -1,0 +1,28 @@
+/** The processes of one host, by their roles. Linux. */
+import { readdirSync, readFileSync } from 'node:fs';
+
+export type Role = 'host' | 'copy' | 'hub' | 'access' | 'share';
+
+/** `group`: the process group of the host, which is the id of its service. Undefined: none runs now. */
+export function processOf(group: number, role: Role): number | undefined {
+  const isIt = (id: string): boolean => {
+    try {
+      const stat = readFileSync(`/proc/${id}/stat`, 'latin1');
+      const [, , memberOf] = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
+      const words = readFileSync(`/proc/${id}/cmdline`, 'utf8').split('\0');
+      return Number(memberOf) === group && words[words.findIndex((word) => /main\.[jt]s$/.test(word)) + 1] === role;
+    } catch {
+      return false; // it has ended
+    }
+  };
+  const found = readdirSync('/proc').find((name) => /^\d+$/.test(name) && isIt(name));
+  return found === undefined ? undefined : Number(found);
+}
+
+/** SIGSTOP. Returns what lets it go on, if its service has not ended it by then. */
+export function stopProcess(group: number, role: Role): () => void {
+  const id = processOf(group, role);
+  if (id === undefined) throw new Error(`the host ${group} has no process ${role}`);
+  process.kill(id, 'SIGSTOP');
+  return () => void (processOf(group, role) === id && process.kill(id, 'SIGCONT'));
+}
