@@ -120,8 +120,15 @@ async function chooseCandidate(context: AdminContext, wanted: Wanted): Promise<C
   const named = isOnSameHost ? siblingOf(group, machine, cannot) : machine;
   const host = named === undefined ? onlyUsable(facts, group, cannot) : usableOn(facts, group, named, cannot);
   const loss = isPlanned ? 'nothing is lost: the active copy gives everything before' : lossAt(facts, group, host);
-  const hasFailed = active !== null && viewOf(facts, group.name, active)?.state === 'failed';
-  return { group, host, loss, isPlanned, ...(hasFailed && { failedOwner: active }) };
+  return { group, host, loss, isPlanned, ...ownerToRelease(facts, group, host) };
+}
+
+/** Of a failed copy on its own host the heir's service knows that it serves nobody, unless it hangs. */
+function ownerToRelease(facts: ClusterFacts, group: StorageGroup, heir: string): Pick<Candidate, 'failedOwner'> {
+  const { active: owner } = group.record;
+  const view = owner === null ? undefined : viewOf(facts, group.name, owner);
+  if (owner === null || view?.state !== 'failed') return {};
+  return view.stall?.isHung === true || !isOn(owner, hostOf(heir)) ? { failedOwner: owner } : {};
 }
 
 /**
