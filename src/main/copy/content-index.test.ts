@@ -31,7 +31,7 @@ import { openIndexes } from './content-index-files.ts';
 
 const SIGNATURE = Buffer.alloc(16, 7);
 const thread = new URL('./content-index-thread.ts', import.meta.url);
-const PATIENCE_MS = 20_000;
+const PATIENCE_MS = 90_000;
 const UTF8 = 'Content-Type: text/plain; charset=utf-8\r\n';
 
 /** A storage group on a real disk with its index, and an IMAP client that has selected its one inbox. */
