@@ -1,7 +1,7 @@
 /**
- * The log of a host's processes: JSON lines on standard output. A log that cannot be written (its disk is full or hangs,
- * or whoever reads it has stopped) ends nobody and holds nobody up: a hub that says 452 and a copy that is read are
- * worth more. Lines wait then, up to a bound, and go out when there is room.
+ * The log of a host's processes: JSON lines on standard output. A log that cannot be written (its disk is full or
+ * hangs, or whoever reads it has stopped) ends nobody and holds nobody up: a hub that says 452 and a copy that is read
+ * are worth more. Lines wait then, up to a bound, and go out when there is room.
  */
 import { fstatSync } from 'node:fs';
 import { type DestinationStream, pino } from 'pino';

@@ -135,13 +135,7 @@ function openHost(parts: HostParts): { start(): Promise<void>; stop(): Promise<v
   const copies = new HostCopies({ config, dataFolder, cluster, clock: machineClock, logger });
   onLost.push((peer, name) => copies.networkLost(peer, name));
   onBack.push((peer, name) => copies.networkBack(peer, name));
-  const doors = new HostDoors({
-    config,
-    dataFolder,
-    areCopiesOpen: () => areOpen(copies),
-    clock: machineClock,
-    logger,
-  });
+  const doors = new HostDoors({ ...parts, areCopiesOpen: () => areOpen(copies), clock: machineClock });
   const addresses = new HostAddresses({ config, doors, networks, clock: machineClock, logger });
   const onChanged = (): void => {
     networks.hostsChanged();
