@@ -164,7 +164,6 @@ export interface DoorReport {
   readonly directoryFault?: string | null;
 }
 
-/** What a host says of itself, beside its copies. */
 /** A read in a storage group through one door. */
 export interface DoorProbe {
   readonly role: DoorReport['role'];
@@ -183,6 +182,7 @@ export interface HostProbe {
   readonly disks: readonly { readonly storageGroup: string; readonly fault: string }[];
 }
 
+/** What a host says of itself, beside its copies. */
 export interface HostCondition {
   readonly host: string;
   /** By its own clock, milliseconds since 1970. */

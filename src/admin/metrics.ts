@@ -7,7 +7,7 @@
  * hosts, storage groups, votes, networks and checks: as many as the cluster has, never what a client sends.
  */
 import type { TurnTimes } from '../base/turns.ts';
-import type { DoorReport } from './context.ts';
+import type { DoorReport, QueueTraffic } from './context.ts';
 import type { ClusterPicture, CopyPicture } from './picture/cluster-picture.ts';
 
 export const METRICS_TYPE = 'text/plain; version=0.0.4; charset=utf-8';
@@ -59,6 +59,12 @@ function turnsOf(labels: Labels, turns: TurnTimes | null | undefined): readonly 
     [{ ...labels, quantile: '0.999' }, seconds(turns.most999Ms)],
     [{ ...labels, quantile: '1' }, seconds(turns.longestMs)],
   ];
+}
+
+function ofQueues(figure: Exclude<keyof QueueTraffic, 'storageGroup'>): Metric['samples'] {
+  return ofDoors(({ traffic }) =>
+    (traffic?.queues ?? []).map((queue) => [{ storage_group: queue.storageGroup }, queue[figure]]),
+  );
 }
 
 const metrics: readonly Metric[] = [
@@ -236,39 +242,25 @@ const metrics: readonly Metric[] = [
     name: 'holdfast_queue_messages',
     type: 'gauge',
     help: 'Messages in the queue of a hub that no copy has taken yet.',
-    samples: ofDoors(({ traffic }) =>
-      (traffic?.queues ?? []).map(({ storageGroup, messages }) => [{ storage_group: storageGroup }, messages]),
-    ),
+    samples: ofQueues('messages'),
   },
   {
     name: 'holdfast_queue_exposed_messages',
     type: 'gauge',
     help: 'Those of them that were answered for and lie on no other disk.',
-    samples: ofDoors(({ traffic }) =>
-      (traffic?.queues ?? []).map(({ storageGroup, exposedMessages }) => [
-        { storage_group: storageGroup },
-        exposedMessages,
-      ]),
-    ),
+    samples: ofQueues('exposedMessages'),
   },
   {
     name: 'holdfast_dumpster_exposed_messages',
     type: 'gauge',
     help: 'Messages that the hub took in async mode and that are in the transport dumpster of no other hub.',
-    samples: ofDoors(({ traffic }) =>
-      (traffic?.queues ?? []).map(({ storageGroup, exposedDumpsterMessages }) => [
-        { storage_group: storageGroup },
-        exposedDumpsterMessages,
-      ]),
-    ),
+    samples: ofQueues('exposedDumpsterMessages'),
   },
   {
     name: 'holdfast_queue_bytes',
     type: 'gauge',
     help: 'Their size.',
-    samples: ofDoors(({ traffic }) =>
-      (traffic?.queues ?? []).map(({ storageGroup, bytes }) => [{ storage_group: storageGroup }, bytes]),
-    ),
+    samples: ofQueues('bytes'),
   },
 ];
 

@@ -45,6 +45,8 @@ export interface WatchdogOptions {
 /** Whoever is watched gives a sign of life more often than this within the limit. */
 export const LOOKS_IN_LIMIT = 10;
 const LOOKS_PER_PROBE = 2;
+/** The watchdog has its own limit, and must not send a second probe to a disk that holds the first. */
+export const PROBE_TIMEOUT_MS = 24 * 60 * 60_000;
 /** Less than so many looks without an answer are no stall: a slow disk takes as long. */
 const LOOKS_TO_STALL = 3;
 /** One turn may read and write for so many limits. One that waits for a disk is left alone for as long. */

@@ -106,8 +106,8 @@ export class StorageGroup implements MailStore {
   readonly #listeners: Listeners;
   readonly stored: StoredMessages;
   readonly #contentIndex: Pick<ContentIndex, 'search'> | undefined;
-  /** Changes wait for it while the database commits. */
   #committing: Promise<unknown> | undefined;
+  /** Changes wait for it while the database commits. */
   #gate: Deferred<void> | undefined;
   readonly deletedItems: DeletedItems;
   readonly settings: MailboxSettings;

@@ -11,7 +11,7 @@ import type { Channel } from '../../base/network.ts';
 import { Problem } from '../../base/problem.ts';
 import { Rpc, type RpcHandler } from '../../base/rpc.ts';
 import type { TurnTimes } from '../../base/turns.ts';
-import type { Watchdog } from '../../base/watchdog.ts';
+import { PROBE_TIMEOUT_MS, type Watchdog } from '../../base/watchdog.ts';
 import type {
   ActivationGrant,
   CopyControl,
@@ -41,8 +41,6 @@ import { openBackupFolder } from '../administration/backup-folder.ts';
 const SHORT_STEP_MS = 10_000;
 const LONG_STEP_MS = 10 * 60_000;
 const REQUEST_MS = 10_000;
-/** The watchdog has its own limit, and must not send a second probe to a disk that holds the first. */
-const PROBE_MS = 24 * 60 * 60_000;
 const SEED_MS = 24 * 60 * 60_000;
 const BACKUP_MS = 24 * 60 * 60_000;
 const DEFRAGMENT_MS = 24 * 60 * 60_000;
@@ -127,7 +125,7 @@ export class RemoteCopy implements Omit<ControlledCopy, 'logFileNeeds' | 'upkeep
     const unlessEnded = (error: unknown): void => {
       if (!this.#rpc.isClosed) throw error;
     };
-    watchdog.probeWith(() => this.#ask('probe', {}, PROBE_MS).catch(unlessEnded));
+    watchdog.probeWith(() => this.#ask('probe', {}, PROBE_TIMEOUT_MS).catch(unlessEnded));
     const answer =
       (handle: (args: never) => Promise<RequestAnswer>): RpcHandler =>
       async (body) =>

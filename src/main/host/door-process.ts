@@ -8,14 +8,12 @@ import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { isProblem } from '../../base/problem.ts';
 import { Rpc } from '../../base/rpc.ts';
-import { describeStall, type Stall, type Watchdog } from '../../base/watchdog.ts';
+import { describeStall, PROBE_TIMEOUT_MS, type Stall, type Watchdog } from '../../base/watchdog.ts';
 import { IpcChannel } from '../../host/ipc-channel.ts';
 import { doorMethods, type ReadQuestion, type RoleReport } from './lifeline.ts';
 import { roleMemory } from './role-memory.ts';
 import { RoleProcess } from './role-process.ts';
 
-/** The watchdog has its own limit, and must not send a second probe to a disk that holds the first. */
-const PROBE_MS = 24 * 60 * 60_000;
 /** Beyond the limit of a read: for the process to say why it has not ended. */
 const ANSWER_MS = 250;
 const NOTHING = Buffer.alloc(0);
@@ -101,7 +99,7 @@ export class DoorProcess {
     try {
       const answer = await rpc.ask(method, body, limitMs);
       // Not before it is open: the time that it takes to begin is no fault of its disk.
-      watchdog.probeWith(() => rpc.ask(doorMethods.probe, NOTHING, PROBE_MS));
+      watchdog.probeWith(() => rpc.ask(doorMethods.probe, NOTHING, PROBE_TIMEOUT_MS));
       this.#failure = undefined;
       return JSON.parse(answer.toString('utf8'));
     } catch (error) {
