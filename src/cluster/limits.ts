@@ -20,6 +20,8 @@ export const MAX_NAME_LENGTH = 128;
 export const MAX_COMMENT_LENGTH = 512;
 /** Of the whole cluster. They are written again with every renewal, so they are few. */
 export const MAX_PAST_TAKEOVERS = 12;
+/** Of one storage group. It has one while all its copies are in sync. */
+export const MAX_SWITCH_POINTS = 12;
 /** The same of tests of a takeover. */
 export const MAX_FAILOVER_TESTS = 5;
 /** They stand in the register with the hashes of their passwords, and each has at most so many keys. */
@@ -40,6 +42,10 @@ export const MAX_INVITATIONS = 8;
 /** First and longest pause after a lost duel between proposers; the pause is drawn at random below it and doubles. */
 export const CONFLICT_BACKOFF_FIRST_MS = 8;
 export const CONFLICT_BACKOFF_MAX_MS = 200;
+/** The time of a round is added to that bound, up to this. */
+export const CONFLICT_ROUND_MAX_MS = 300;
+/** By how much the ballot of a proposer who keeps losing may exceed the highest one that he has seen. */
+export const MAX_BALLOT_LEAP = 64;
 /** Changes that may wait for the one under way in one register. Beyond it a caller is told 'unavailable' at once. */
 export const MAX_WAITING_CHANGES = 256;
 /** Ballot counters stay far inside the safe integers; one that is larger is damage. */

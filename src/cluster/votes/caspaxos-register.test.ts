@@ -8,6 +8,7 @@ import type { DuelTotals } from '../testing/duel.ts';
 import { ManualClock } from '../testing/manual-clock.ts';
 import { LossyLink } from '../testing/memory-acceptor.ts';
 import { applying, directRegister, formedVotes, identity } from '../testing/votes.ts';
+import { defaultTiming } from '../timing.ts';
 import { CasPaxosRegister } from './caspaxos-register.ts';
 
 test('register: formed, changed, read by another proposer: both see one history', async () => {
@@ -127,6 +128,31 @@ test('register: one vote is silent, and two hosts write at once: neither waits f
 test('register: slow disks, and two hosts write at once: each change comes through in time', async () => {
   const { failed, longestMs } = await twoWriters({ maxDelayMs: 60, pauseMs: 400 });
   assert(failed === 0, `${failed} failed, the longest took ${longestMs} ms`);
+});
+
+test('register: three hosts renew their leases on a busy machine: none is starved for as long as a lease', async () => {
+  const { leaseMs, renewalMs, registerTimeoutMs } = defaultTiming;
+  const clock = new ManualClock();
+  const random = new SeededRandom(3);
+  const votes = await formedVotes();
+  const endMs = clock.monotonicMs() + 50_000;
+  const longestGap = async (proposer: string): Promise<number> => {
+    const acceptors = votes.map((vote) =>
+      vote.reachedBy(identity, new LossyLink(clock, random, { lossPercent: 0, maxDelayMs: 70 })),
+    );
+    const register = new CasPaxosRegister({ acceptors, proposer, clock, random });
+    let [renewedMs, gapMs] = [clock.monotonicMs(), 0];
+    while (clock.monotonicMs() < endMs) {
+      const startMs = clock.monotonicMs();
+      const outcome = await register.change(applying(proposer), { timeoutMs: registerTimeoutMs });
+      gapMs = Math.max(gapMs, clock.monotonicMs() - renewedMs);
+      if (outcome.kind === 'changed') renewedMs = clock.monotonicMs();
+      await sleep(clock, Math.max(0, startMs + renewalMs - clock.monotonicMs()));
+    }
+    return gapMs;
+  };
+  const gapsMs = await clock.until(Promise.all(['A', 'B', 'C'].map(longestGap)));
+  assert(Math.max(...gapsMs) < leaseMs, `the longest gaps are ${gapsMs.join(', ')} ms`);
 });
 
 test('register: duelling proposers, lost and late messages, dying votes: every change happens once or as reported', async () => {

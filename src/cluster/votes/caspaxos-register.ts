@@ -8,7 +8,10 @@
  *   accept(b, next) -> majority accepted: chosen
  *
  * One register object makes its changes one after the other; several objects on several hosts duel by ballots, with
- * random pauses. Not taken: the paper's one-round-trip path (an accept that also promises the proposer's next ballot).
+ * random pauses. The loser of a duel is the one whose lease is about to end, and a winner's ballots keep growing while
+ * he pauses. So each lost round makes his next ballot leap further, and pauses grow with the time that a round takes.
+ *
+ * Not taken: the paper's one-round-trip path (an accept that also promises the proposer's next ballot).
  * It would save one sync of three on every renewal, at the price of a second way into accept to prove right.
  *
  * An accept that did not reach a majority leaves the change undecided, not undone. The next round of the same call
@@ -22,8 +25,10 @@ import type { Random } from '../../base/random.ts';
 import {
   CONFLICT_BACKOFF_FIRST_MS,
   CONFLICT_BACKOFF_MAX_MS,
+  CONFLICT_ROUND_MAX_MS,
   MAX_ACCEPTORS,
   MAX_BALLOT_COUNTER,
+  MAX_BALLOT_LEAP,
   MAX_WAITING_CHANGES,
 } from '../limits.ts';
 import { isPossibleName } from '../register/possible-name.ts';
@@ -66,6 +71,9 @@ export class CasPaxosRegister implements Register {
   readonly #clock: Clock;
   readonly #random: Random;
   #ballotCounter = 0;
+  /** Since the last round that came through, and how long that one took. */
+  #lostRounds = 0;
+  #roundMs = 0;
   #writeCounter = 0;
   #waiting = 0;
   #lastParsed: { readonly text: string; readonly value: RegisterValue } | undefined;
@@ -112,9 +120,15 @@ export class CasPaxosRegister implements Register {
 
   async #change(call: Call): Promise<ChangeOutcome> {
     for (;;) {
-      if (this.#clock.monotonicMs() >= call.deadlineMs) return undecided(call, 'it took too long');
+      const startMs = this.#clock.monotonicMs();
+      if (startMs >= call.deadlineMs) return undecided(call, 'it took too long');
       const outcome = await this.#attempt(call);
+      if (outcome?.kind === 'changed' || outcome?.kind === 'unchanged') {
+        this.#lostRounds = 0;
+        this.#roundMs = Math.min(Math.round(this.#clock.monotonicMs() - startMs), CONFLICT_ROUND_MAX_MS);
+      }
       if (outcome !== undefined) return outcome;
+      this.#lostRounds++;
       await this.#backOff(call);
     }
   }
@@ -204,7 +218,7 @@ export class CasPaxosRegister implements Register {
   }
 
   #nextBallot(): Ballot {
-    this.#ballotCounter++;
+    this.#ballotCounter += Math.min(1 + 2 * this.#lostRounds, MAX_BALLOT_LEAP);
     assert(this.#ballotCounter <= MAX_BALLOT_COUNTER, 'Ballots are not used up');
     return { counter: this.#ballotCounter, proposer: this.#ballotName };
   }
@@ -216,7 +230,7 @@ export class CasPaxosRegister implements Register {
   async #backOff(call: Call): Promise<void> {
     const boundMs = Math.min(CONFLICT_BACKOFF_FIRST_MS * 2 ** Math.min(call.conflicts, 10), CONFLICT_BACKOFF_MAX_MS);
     call.conflicts++;
-    await sleep(this.#clock, this.#random.below(boundMs));
+    await sleep(this.#clock, this.#random.below(boundMs + this.#roundMs));
   }
 }
 
