@@ -11,6 +11,8 @@ export interface CopyView {
   readonly epochSeen: number;
   /** End of its log: the LSN of the last record, inspected. */
   readonly endLsn: number;
+  /** The epoch of that record. Absent: there is none. */
+  readonly logEpoch?: number;
   /** The last LSN that is synced here. */
   readonly durableLsn: number;
   /** Generation of the log file that holds durableLsn. */

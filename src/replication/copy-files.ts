@@ -305,9 +305,9 @@ export class CopyFiles {
     await this.takeTurn(() => this.#continueFrom(commonLsn, chain, tail));
   }
 
-  /** Of a copy that follows nobody: what stands behind `lsn` goes to `folder`. */
-  endAt(lsn: number, folder: string): Promise<void> {
-    return this.takeTurn(() => this.#cutLog(lsn, { folder, returns: false }));
+  /** Of a copy that follows nobody: what stands behind `lsn` goes to quarantine. */
+  endAt(lsn: number, tail: TailPlace): Promise<void> {
+    return this.takeTurn(() => this.#cutLog(lsn, tail));
   }
 
   async #continueFrom(commonLsn: number, chain: number, tail: TailPlace): Promise<void> {

@@ -1,5 +1,7 @@
 /** What a copy tells the cluster service of itself: facts of now, from which the service decides who may lead. */
+
 import type { CopyView } from '../cluster/copy-control.ts';
+import { epochOf } from '../log/lsn.ts';
 import type { CopyFiles } from './copy-files.ts';
 import type { Follower } from './passive/follower.ts';
 import { fileFacts } from './upkeep/log-marks.ts';
@@ -31,6 +33,7 @@ export function viewOf(situation: CopySituation): CopyView {
   return {
     state: failedMessage !== null && isPassive ? 'failed' : state,
     ...fileFacts(files),
+    logEpoch: epochOf(files.endLsn),
     generation,
     copyQueueLength: isPassive && progress !== null ? Math.max(0, progress.generation - generation) : 0,
     replayQueueLength: isPassive ? Math.max(0, generation - files.appliedGeneration) : 0,

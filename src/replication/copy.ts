@@ -20,7 +20,7 @@ import { CopyFiles } from './copy-files.ts';
 import type { CopyOptions, CopySettings, Serving } from './copy-options.ts';
 import { CopyParts } from './copy-parts.ts';
 import { viewOf } from './copy-view.ts';
-import { epochStart } from './epoch-start.ts';
+import { cutAtSwitchPoint, epochStart } from './epoch-start.ts';
 import { checkReads } from './format-gate.ts';
 import { replicationLimits } from './limits.ts';
 import { followedCopy, helloOf } from './passive/followed-copy.ts';
@@ -387,6 +387,7 @@ export class Copy implements CopyControl {
     this.#follower = undefined;
     const files = this.#files;
     await files.epochs.use(grant.epoch);
+    await cutAtSwitchPoint(files, grant);
     await files.applyAll();
     this.#options.copies.become(grant);
     if (files.isRestored) await files.recordsAreBack();

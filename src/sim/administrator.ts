@@ -50,6 +50,12 @@ export class Administrator {
     return answer;
   }
 
+  /** Update-StorageGroupCopy: makes the copy of `host` anew from that of `source`. */
+  async reseed(host: SimulatedHost, source: SimulatedHost, network: string | null = null): Promise<void> {
+    const order = { source: source.name, maxBytesPerSecond: null, keepLog: false, network };
+    await host.copy.seed(order, (line) => this.#story.tell(host.name, `seed: ${line}`));
+  }
+
   wantedActive(copy: string): boolean {
     return this.#wantedActive.has(copy);
   }

@@ -57,6 +57,8 @@ export interface ClientOptions {
   readonly storageGroup: string;
   readonly hosts: readonly string[];
   readonly pace: ChannelPace;
+  /** Of a long life (plan-life.ts): senders are as much more patient as the cluster is slower. */
+  readonly slowness: number;
   readonly trueNowMs: () => number;
   /** Of all places that take mail the one for the next attempt. */
   readonly reception: () => string;
@@ -117,7 +119,7 @@ export class SimulatedClient {
 
   /** One message, tried under one id until it is answered; resolves then. Its length is chance unless it is given. */
   async deliver(fillerBytes?: number): Promise<void> {
-    const { history, random, clock, trueNowMs } = this.#options;
+    const { history, random, clock, trueNowMs, slowness } = this.#options;
     const bytes = this.#message('delivery', fillerBytes);
     const operation = history.begin('delivery', sha256(bytes).toString('hex'), trueNowMs());
     const encoded = encodeDelivery({
@@ -139,7 +141,7 @@ export class SimulatedClient {
       } else if (outcome.kind === 'refused' && !outcome.problem.temporary) {
         this.#tell(`delivery ${operation.number} refused: ${outcome.problem.code} ${outcome.problem.message}`);
         history.end(operation, 'unknown', trueNowMs());
-      } else await sleep(clock, RETRY_MS);
+      } else await sleep(clock, RETRY_MS * slowness);
     }
     this.#open -= 1;
   }
@@ -149,7 +151,7 @@ export class SimulatedClient {
    * do; resolves when it is answered for good.
    */
   async send(): Promise<void> {
-    const { history, clock, trueNowMs } = this.#options;
+    const { history, clock, trueNowMs, slowness } = this.#options;
     const text = this.#message('mail').toString();
     const operation = history.begin('mail', sha256(Buffer.from(text)).toString('hex'), trueNowMs());
     this.#open += 1;
@@ -159,7 +161,7 @@ export class SimulatedClient {
       else if (code >= 500) {
         this.#tell(`mail ${operation.number} refused: ${code}`);
         history.end(operation, 'refused', trueNowMs());
-      } else await sleep(clock, 4 * RETRY_MS);
+      } else await sleep(clock, 4 * RETRY_MS * slowness);
     }
     this.#open -= 1;
   }

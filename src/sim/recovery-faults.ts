@@ -3,7 +3,9 @@
  * of a lost disk (N20), and a copy that may not lead by itself is made to, with Restore-StorageGroupCopy (N21). The
  * plan has a seed of its own, so that a run without them is what it was.
  */
+
 import { type Random, SeededRandom } from '../base/random.ts';
+import { DIAL_LOG_FILES } from '../cluster/decisions/estimate-loss.ts';
 import { resumeCopy, setMountPolicy, suspendCopy } from '../cluster/register/configuration-changes.ts';
 import type {
   AutoDatabaseMountDial,
@@ -112,7 +114,8 @@ const waitsSuspended: Wait = {
 /** Again and again, until somebody serves; nobody accepts a loss where the mode allows none. */
 function insist(cluster: SimulatedCluster, heir: SimulatedHost, isOver: () => boolean): void {
   const { group, mode } = cluster;
-  const isAllowed = mode === 'async' || group?.inSync.includes(heir.name) === true;
+  const holdsAll = group?.inSync.includes(heir.name) === true && heir.liveView?.restored !== true;
+  const isAllowed = mode === 'async' || holdsAll;
   if (isOver() || cluster.serving !== undefined || !isAllowed) return;
   const again = (): void => void cluster.time.after(INSIST_MS, () => insist(cluster, heir, isOver));
   const isEmpty = heir.liveView?.endLsn === 0;
@@ -123,6 +126,20 @@ function insist(cluster: SimulatedCluster, heir: SimulatedHost, isOver: () => bo
       again();
     },
     (error: unknown) => cluster.unhandled(error),
+  );
+}
+
+/**
+ * A copy that led for longer than any dial allows, and was then left behind by force, has a database that cannot be
+ * taken back (C9). Its status asks for a reseed, and nothing but an administrator's word may give its database up.
+ */
+export function copyToReseed({ hosts, group, serving }: SimulatedCluster): SimulatedHost | undefined {
+  const lastKept = group?.lossy?.lastKept;
+  if (serving === undefined || lastKept === undefined) return undefined;
+  return hosts.find(
+    ({ view }) =>
+      view?.failedMessage?.includes('the database holds records behind') === true &&
+      view.generation - lastKept.generation > DIAL_LOG_FILES.BestAvailability,
   );
 }
 

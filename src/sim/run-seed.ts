@@ -29,7 +29,7 @@ import { withAbsence } from './plan-absence.ts';
 import { type LifePlan, planLife, scaledPace, scaledTiming } from './plan-life.ts';
 import { checkSeeds, limitDisks, planTruncation, type TruncationPlan, withLongAbsences } from './plan-truncation.ts';
 import type { PlantedBug } from './planted-bugs/planted-bug.ts';
-import { planRecovery } from './recovery-faults.ts';
+import { copyToReseed, planRecovery } from './recovery-faults.ts';
 import { drawWorld, type SeedWorld } from './seed-world.ts';
 import { SimulatedCluster, Violation } from './simulated-cluster.ts';
 import { type CoreOutcome, drawCore, liveInCore } from './smallest-core.ts';
@@ -270,6 +270,7 @@ async function becomeWell(
   // What an administrator could not change for hours is changed only now, one thing after the other.
   if (!(await cluster.until(() => cluster.administrator.isDone, recoveryLimitMs)))
     throw new Violation('L1', `an administrator cannot change anything: ${cluster.health()}`);
+  await reseedIfAsked(cluster, recoveryLimitMs);
   await allWell(cluster, recoveryLimitMs);
   // Whoever has seen the lease stand still may take over yet, a slow disk ends what it began, and a full one is looked
   // at again only from time to time: the one change that the last fault costs.
@@ -298,8 +299,19 @@ async function becomeWell(
   await cluster.checkEnd();
 }
 
-async function allWell(cluster: SimulatedCluster, limitMs: number): Promise<void> {
-  if (!(await cluster.until(() => cluster.isWell(), limitMs)))
+async function reseedIfAsked(cluster: SimulatedCluster, limitMs: number): Promise<void> {
+  if (cluster.mode !== 'async') return;
+  await mustBecome(cluster, () => cluster.isWell() || copyToReseed(cluster) !== undefined, limitMs);
+  const [host, source] = [copyToReseed(cluster), cluster.serving];
+  if (host !== undefined && source !== undefined) await cluster.administrator.reseed(host, source);
+}
+
+function allWell(cluster: SimulatedCluster, limitMs: number): Promise<void> {
+  return mustBecome(cluster, () => cluster.isWell(), limitMs);
+}
+
+async function mustBecome(cluster: SimulatedCluster, isWell: () => boolean, limitMs: number): Promise<void> {
+  if (!(await cluster.until(isWell, limitMs)))
     throw new Violation('L1', `not well ${limitMs} ms after everything was mended: ${cluster.health()}`);
 }
 

@@ -166,9 +166,8 @@ export class Stage {
   }
 
   /** Update-StorageGroupCopy: makes the copy of `host` anew from that of `source`. */
-  async seed(host: SimulatedHost, source: SimulatedHost, network: string | null = null): Promise<void> {
-    const order = { source: source.name, maxBytesPerSecond: null, keepLog: false, network };
-    await host.copy.seed(order, (line) => this.cluster.story.tell(host.name, `seed: ${line}`));
+  seed(host: SimulatedHost, source: SimulatedHost, network: string | null = null): Promise<void> {
+    return this.cluster.administrator.reseed(host, source, network);
   }
 
   // ── what must become of it ───────────────────────────────────────────────────────────────────────────────────────

@@ -252,6 +252,7 @@ export class SimulatedCluster {
       storageGroup: STORAGE_GROUP,
       hosts: nodes,
       pace,
+      slowness: this.timing.graceMs / defaultTiming.graceMs,
       trueNowMs: () => this.time.nowMs,
       reception: () => this.doors?.reception ?? receptionEndpoint(this.hub.name),
       door: () => this.doors?.access,

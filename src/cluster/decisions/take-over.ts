@@ -11,6 +11,7 @@
  * Everything else waits, with the reason in words. Several hosts that may: the later ones in the order of preference
  * hold back a little, so that they do not duel. Only a courtesy: the register's compare decides.
  */
+
 import type { CopyView } from '../copy-control.ts';
 import { DETACH_PATIENCE_MS } from '../limits.ts';
 import {
@@ -24,6 +25,7 @@ import {
   serverOf,
   traitsOf,
 } from '../register/register-document.ts';
+import { missedSwitchPoint } from '../register/switch-points.ts';
 import type { ClusterTiming } from '../timing.ts';
 import { estimateLoss, isWithinDial, type LossEstimate } from './estimate-loss.ts';
 import { copyUnfit, type MayNotMount, mountObstacle } from './mount.ts';
@@ -207,13 +209,17 @@ function lossOf(facts: TakeOverFacts, group: StorageGroupRecord): LossEstimate {
  * owner's last ones were published nowhere.
  */
 function lossRecord(facts: TakeOverFacts, group: StorageGroupRecord, cause: Loss['cause']): Loss {
+  // A backup holds committed records only.
+  const switchPoint = facts.view?.restored === true ? undefined : missedSwitchPoint(group, facts.view?.logEpoch);
+  const { lsn, generation } = lastKept(facts);
   return {
     from: group.active,
     to: facts.copy,
     missingGenerations: lossOf(facts, group).missingGenerations,
-    lastKept: lastKept(facts),
+    lastKept: { lsn: Math.min(lsn, switchPoint?.lsn ?? lsn), generation },
     hint: group.hint,
     cause,
+    ...(switchPoint && { switchPoint }),
   };
 }
 

@@ -3,6 +3,7 @@
  * on a document that it has not changed itself, decides afresh on what the register really holds, and never lifts a
  * fence while a change that was sent may still come true.
  */
+
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { messageOf } from '../../base/problem.ts';
@@ -15,6 +16,7 @@ import { formatLevelOf } from '../register/format-level.ts';
 import { type TakeOverKind, withTakeOver } from '../register/past-takeovers.ts';
 import type { ChangeOutcome } from '../register/register.ts';
 import { member, type RegisterDocument, type StorageGroupRecord } from '../register/register-document.ts';
+import { withSwitchPoint } from '../register/switch-points.ts';
 import type { ClusterTiming } from '../timing.ts';
 import { withinTime } from '../within-time.ts';
 import type { ClockReading } from './lease.ts';
@@ -98,7 +100,8 @@ export class TakeOverDriver {
       // One change: nobody who leads is taken for a late or a suspended copy, whoever dies after it.
       const resumed = resumeCopy(taken, storageGroup, copy) ?? taken;
       const led = endStandby(resumed, storageGroup, copy) ?? resumed;
-      const told = this.#told(document, led, claim, { how: decision.how, silentMs: facts.stoodStillMs });
+      const noted = withSwitchPoint(document, led, storageGroup, seat.control.view());
+      const told = this.#told(document, noted, claim, { how: decision.how, silentMs: facts.stoodStillMs });
       return { ...(this.#addresses?.takenAlong(told) ?? told), version: taken.version };
     });
     this.#logger.info({ storageGroup: seat.storageGroup, epoch, how, outcome: outcome.kind }, 'takeover tried');

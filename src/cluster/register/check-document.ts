@@ -16,6 +16,7 @@ import {
   MAX_PAST_TAKEOVERS,
   MAX_SECURITY_KEYS,
   MAX_STORAGE_GROUPS,
+  MAX_SWITCH_POINTS,
 } from '../limits.ts';
 import { MAX_GRACE_MS, MIN_GRACE_MS } from '../timing.ts';
 import { failoverTestEvents } from './failover-tests.ts';
@@ -222,6 +223,7 @@ const storageGroup: Check = (value, where) => {
       value['givenUpBy'] === undefined ? undefined : name(value['givenUpBy'], `${where}.givenUpBy`),
       value['givenUpFor'] === undefined ? undefined : givenUpFor(value['givenUpFor'], `${where}.givenUpFor`),
       value['lossy'] === undefined ? undefined : lossy(value['lossy'], `${where}.lossy`),
+      shortList(switchPoint, MAX_SWITCH_POINTS)(value['switchPoints'] ?? [], `${where}.switchPoints`),
     ]) ?? groupRelations(value, where)
   );
 };
@@ -330,7 +332,13 @@ const lossy: Check = (value, where) => {
     position(value['hint'], `${where}.hint`),
     oneOf(['dial', 'forced-after', 'administrator'])(value['cause'], `${where}.cause`),
     value['isSetBack'] === undefined ? undefined : truth(value['isSetBack'], `${where}.isSetBack`),
+    value['switchPoint'] === undefined ? undefined : switchPoint(value['switchPoint'], `${where}.switchPoint`),
   ]);
+};
+
+const switchPoint: Check = (value, where) => {
+  if (!isObject(value)) return `${where} is not an object`;
+  return firstFault([epoch(value['epoch'], `${where}.epoch`), whole(value['lsn'], `${where}.lsn`)]);
 };
 
 const givenUpFor: Check = (value, where) => {

@@ -51,6 +51,12 @@ export interface NodeRecord {
   readonly times?: TakeoverTimes;
 }
 
+/** `epoch` went on behind `lsn`, and left no gap of UIDs (switch-points.ts). */
+export interface SwitchPoint {
+  readonly epoch: number;
+  readonly lsn: number;
+}
+
 /** A takeover that may have lost records, kept for the loss report until the next one. */
 export interface LossyTakeOver {
   readonly epoch: number;
@@ -63,6 +69,8 @@ export interface LossyTakeOver {
   readonly cause: 'dial' | 'forced-after' | 'administrator';
   /** The administrator went back to an earlier point: what came later is not wanted any more, unless somebody asks. */
   readonly isSetBack?: boolean;
+  /** The taker has missed that epoch: it puts aside what its log holds behind the point (C14). */
+  readonly switchPoint?: SwitchPoint;
 }
 
 /** How late a standby copy replays its log, and how long it keeps a log file after that. */
@@ -119,6 +127,8 @@ export interface StorageGroupRecord {
   /** Copy to the administrator's comment. */
   readonly suspended: Readonly<Record<string, string>>;
   readonly lossy?: LossyTakeOver;
+  /** Those that some copy may not have passed, the oldest first. Absent: none. */
+  readonly switchPoints?: readonly SwitchPoint[];
   /** The copy on the other disk, while a command makes it the active one. Given again, the command means the same. */
   readonly replacedBy?: string;
   /** Who gave it up, while `active` is null for that reason: others need not wait for that host. */

@@ -20,7 +20,8 @@ export async function setBack(files: CopyFiles, disk: Disk, point: RestorePoint)
   await files.log.durable(files.log.endLsn);
   const lsn = 'lsn' in point ? point.lsn : await lastLsnAt(files, point.timeMs);
   if (lsn === 0 || lsn < files.committedLsn) throw passed(files.committedLsn);
-  if (lsn < files.endLsn) await files.endAt(lsn, await freshQuarantine(disk, `behind-${lsn}`));
+  if (lsn < files.endLsn)
+    await files.endAt(lsn, { folder: await freshQuarantine(disk, `behind-${lsn}`), returns: false });
   return files.endLsn;
 }
 

@@ -33,7 +33,7 @@ export class ShownStays implements Checker {
   #compare(where: string, store: MailStore): void {
     this.#look();
     const mailbox = store.mailboxByAddress(ADDRESS);
-    if (this.#cluster.mode === 'async' || mailbox === undefined) return;
+    if (this.#cluster.mode === 'async' || this.#cluster.isLossAccepted || mailbox === undefined) return;
     const folders = store.folders(mailbox.id).map(({ id, name }) => [name, new Set(store.uids(id))] as const);
     const there = new Map(folders);
     for (const { folder, uid, sha256 } of this.#shown.values()) {
