@@ -16,7 +16,12 @@ import { hashPassword, verifyPassword } from './password-hash.ts';
 const random = new SeededRandom(3);
 const PHC = await hashPassword('secret', random);
 
-async function world(active = true, mainDomain?: string, directory?: PeopleDirectory) {
+async function world(
+  active = true,
+  mainDomain?: string,
+  directory?: PeopleDirectory,
+  catchUp?: () => Promise<boolean>,
+) {
   const clock = new ManualClock();
   const copies = new Copies(clock);
   const store = new MemoryStore(['nologin@example.com']);
@@ -25,7 +30,7 @@ async function world(active = true, mainDomain?: string, directory?: PeopleDirec
   if (active) copies.activate('node1', store);
   await settle();
   const people = directory && { people: { directory, acceptedDomains: ['example.com'] } };
-  const parts = { finders: [finder], mainDomain, clock, random, logger: silentLogger };
+  const parts = { finders: [finder], mainDomain, catchUp, clock, random, logger: silentLogger };
   const authenticator = new Authenticator({ ...parts, ...people });
   const login = async (user: string, password: string, remoteAddress = '192.0.2.1') => {
     const result = authenticator.verify({ user, password, remoteAddress });
@@ -124,6 +129,16 @@ test('authentication: the door has not heard of a storage group: its people get 
   const authenticator = new Authenticator({ finders, catchUp, clock, random, logger: silentLogger });
   const result = await authenticator.verify({ user: 'eva@example.com', password: 'secret', remoteAddress: '' });
   assert.equal(result.outcome === 'ok' && result.storageGroup, 'Second');
+});
+
+test('authentication: the door cannot learn which storage groups there are: unavailable, and guesses still wait', async () => {
+  const { clock, login } = await world(true, undefined, undefined, async () => false);
+  for (const user of ['eva@example.com', 'anna@example.com']) {
+    const beganMs = clock.monotonicMs();
+    assert.deepEqual(await login(user, 'guess'), { outcome: 'unavailable' });
+    assert.ok(clock.monotonicMs() - beganMs >= failureDelayLimits.firstDelayMs);
+  }
+  assert.equal((await login('anna@example.com', 'secret')).outcome, 'ok');
 });
 
 test('authentication: nobody serves another storage group: no time passes for that', async () => {

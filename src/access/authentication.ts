@@ -130,20 +130,21 @@ export class Authenticator {
     this.#known.listenTo(finder);
   }
 
-  /** Checks one login. `unavailable`: nobody can say at the moment; it does not count as a failure. */
+  /** Checks one login. `unavailable`: nobody can say at the moment. */
   async verify(request: LoginRequest): Promise<LoginResult> {
     if (Buffer.byteLength(request.password) > MAX_PASSWORD_BYTES) return this.#wrong(request.remoteAddress);
     // After a wrong password too: neither time nor answer tells it from an unknown user.
     const result = await askAllGroups(this.#options, () => this.#verify(request), isWrong);
-    return result === 'undecided' || isWrong(result) ? this.#wrong(request.remoteAddress) : result;
+    if (result === 'undecided') return this.#wrong(request.remoteAddress, 'unavailable');
+    return isWrong(result) ? this.#wrong(request.remoteAddress) : result;
   }
 
   /** An exchange cannot be made once more for a storage group that was missing: its client is told to come back. */
   async #refuseExchange(remoteAddress: string): Promise<LoginResult> {
     const { finders, catchUp } = this.#options;
     const asked = [...finders];
-    await catchUp?.();
-    return finders.every((finder) => asked.includes(finder)) ? this.#wrong(remoteAddress) : { outcome: 'unavailable' };
+    const knewAll = (await catchUp?.()) !== false && finders.every((finder) => asked.includes(finder));
+    return this.#wrong(remoteAddress, knewAll ? 'wrong' : 'unavailable');
   }
 
   async #verify(request: LoginRequest): Promise<LoginResult> {
@@ -201,11 +202,15 @@ export class Authenticator {
     return { ...mailbox, result: accepted(mailbox) };
   }
 
-  async #wrong(remoteAddress: string): Promise<LoginResult> {
+  /**
+   * `unavailable`: the user may be in a storage group that this door has not heard of, and his program must not forget
+   * his password. It may as well be a guess, and waits like one.
+   */
+  async #wrong(remoteAddress: string, outcome: 'wrong' | 'unavailable' = 'wrong'): Promise<LoginResult> {
     const delayMs = this.#delays.failed(remoteAddress);
     this.#options.logger.warn({ remoteAddress, delayMs }, 'login: wrong user or password');
     await sleep(this.#options.clock, delayMs);
-    return { outcome: 'wrong' };
+    return { outcome };
   }
 
   /** The first storage group that knows the user; `unavailable` when one that might could not be asked. */

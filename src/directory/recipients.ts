@@ -139,6 +139,14 @@ export class RecipientDirectory {
     return problem ? { outcome: OUTCOMES[problem] } : answer;
   }
 
+  /** As `resolve`, for a sender who gives up on `not-local`: the domain may have been added a moment ago. */
+  async resolveIncoming(recipient: string, sizeBytes = 0): Promise<RecipientAnswer> {
+    const answer = await this.resolve(recipient, sizeBytes);
+    const { catchUp } = this.#options;
+    if (answer.outcome !== 'not-local' || catchUp === undefined) return answer;
+    return (await catchUp()) ? this.resolve(recipient, sizeBytes) : { outcome: 'undecided' };
+  }
+
   /** The same, whether there is room or not. */
   async locate(recipient: string): Promise<RecipientAnswer> {
     const ask = async (): Promise<RecipientAnswer> => {

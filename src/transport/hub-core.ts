@@ -127,8 +127,9 @@ export class HubCore {
     this.#acceptance = new Acceptance({ routes, ids: new DeliveryIds(clock, random), clock, logger });
   }
 
-  async resolve(recipient: string, sizeBytes = 0): Promise<RecipientAnswer> {
-    const answer = await this.#directory.resolve(recipient, sizeBytes);
+  /** `mayRelay`: the sender has logged in. */
+  async resolve(recipient: string, sizeBytes = 0, mayRelay = false): Promise<RecipientAnswer> {
+    const answer = await this.#directory[mayRelay ? 'resolve' : 'resolveIncoming'](recipient, sizeBytes);
     if (answer.outcome !== 'known') return answer;
     const queue = this.#ways.get(answer.storageGroup)?.queue;
     return queue?.owesMuchTo(answer.address) === true ? { outcome: 'full' } : answer;

@@ -107,7 +107,7 @@ function makeListeners(options: HubOptions, core: HubCore): SmtpListener[] {
         login,
         checks,
         spamFilter,
-        resolve: (recipient, sizeBytes) => core.resolve(recipient, sizeBytes),
+        resolve: (recipient, sizeBytes, mayRelay) => core.resolve(recipient, sizeBytes, mayRelay),
         wayOut: (recipient, storageGroup) => core.wayOut(recipient, storageGroup),
         maySendAs: (sender, login) => core.maySendAs(sender, login),
         accept,

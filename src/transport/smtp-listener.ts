@@ -70,7 +70,7 @@ export type WayOut = 'open' | keyof typeof replies.wayOut;
 /** What the reception wants from the rest of the hub. */
 export interface ReceptionPorts {
   /** `sizeBytes`: as the client declared it, or 0. */
-  resolve(recipient: string, sizeBytes: number): Promise<RecipientAnswer>;
+  resolve(recipient: string, sizeBytes: number, mayRelay: boolean): Promise<RecipientAnswer>;
   /** For an address in another domain: may somebody of this storage group send there? */
   wayOut(recipient: string, storageGroup: string): Promise<WayOut>;
   /** For an address that is none of the user's own. */
@@ -279,12 +279,12 @@ export class SmtpListener extends SMTPServer implements SessionHost {
 
   /** Or why not. Who has not logged in sends to nobody but our recipients. */
   async #resolve(recipient: string, session: SMTPServerSession): Promise<readonly AcceptedRecipient[] | Reply> {
-    const answer = await this.#ports.resolve(recipient, declaredBytes(session));
+    const storageGroup = loginOf(session)?.storageGroup;
+    const answer = await this.#ports.resolve(recipient, declaredBytes(session), storageGroup !== undefined);
     if (answer.outcome === 'known') {
       const { address, storageGroup, others = [] } = answer;
       return [{ address, storageGroup }, ...others];
     }
-    const storageGroup = loginOf(session)?.storageGroup;
     if (answer.outcome !== 'not-local' || storageGroup === undefined) return replies.recipient[answer.outcome];
     const way = await this.#ports.wayOut(recipient, storageGroup);
     return way === 'open' ? [{ address: recipient, storageGroup, isOutgoing: true }] : replies.wayOut[way];

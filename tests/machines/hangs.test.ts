@@ -127,19 +127,20 @@ async function atRest(machines: Machines, { name, where, hang }: Named, serving:
   const goOn = await machines.rest();
   const hungMs = Date.now();
   const end = hang.begin(machines, host);
-  // With nobody there who has work for it.
+  // Nobody has work for it meanwhile. A look at the status is work too, so the first one comes at the bound.
+  await pause(LONGEST_GAP_MS);
+  const isOnline = (await machines.status()).state === 'Online';
+  const fromMs = Date.now();
+  goOn();
   await waitFor(`${name}: it leads to ${hang.leadsTo}`, HELPED_MS, async () => {
-    await pause(SLACK_MS);
     const { state, active } = await machines.status();
     return (state === 'Online' && isHelped(active)) || undefined;
   });
-  const fromMs = Date.now();
-  goOn();
   await machines.untilCalm(fromMs);
   end();
   const gapMs = Math.max(...WHAT.map((what) => machines.gap(what, fromMs, Date.now())));
-  console.log(`# ${name}: online at a look ${fromMs - hungMs} ms after it began`);
-  return gapMs;
+  assert.ok(!isOnline || !isTooLong(gapMs, SLACK_MS), `${name}: status said Online, and people waited ${gapMs} ms`);
+  return isOnline ? gapMs : fromMs - hungMs + gapMs;
 }
 
 /** Whether what the hang is to lead to has happened, by the node that serves. */

@@ -3,12 +3,12 @@
  * their processes, and what is new serves at once.
  */
 import assert from 'node:assert/strict';
-import { execFileSync } from 'node:child_process';
 import { after, test } from 'node:test';
 import { runningGroup } from '../../src/main/demo/processes.ts';
-import { Demo, HUB, otherNode, STORAGE_GROUP } from '../support/demo.ts';
+import { Demo, HUB, NODES, otherNode, STORAGE_GROUP } from '../support/demo.ts';
 import { ImapClient } from '../support/imap-client.ts';
 import { LineSocket } from '../support/line-socket.ts';
+import { processOf } from '../support/role-processes.ts';
 import { waitFor } from '../support/wait.ts';
 
 const LIMIT = { timeout: 240_000 };
@@ -22,11 +22,9 @@ const { address, ports, users } = demo.description;
 const [user = assert.fail()] = users;
 
 /** Of hub and access on the host where our two clients are. */
-function doorProcesses(): readonly string[] {
-  const lines = execFileSync('ps', ['-A', '-ww', '-o', 'pid=,args='], { encoding: 'utf8' }).split('\n');
-  const isDoor = (line: string): boolean =>
-    ['hub', 'access'].some((role) => line.endsWith(` ${role} --data ${demo.hostFolder(HUB)}`));
-  return lines.filter(isDoor).map((line) => line.trim().split(' ')[0] ?? '');
+function doorProcesses(): readonly number[] {
+  const host = runningGroup(demo.hostFolder(HUB)) ?? assert.fail();
+  return [processOf(host, 'hub') ?? assert.fail(), processOf(host, 'access') ?? assert.fail()];
 }
 
 async function say(line?: string): Promise<string> {
@@ -75,7 +73,6 @@ async function nobodyHasNoticed(): Promise<void> {
 }
 
 const doors = doorProcesses();
-assert.equal(doors.length, 2);
 const sender = await LineSocket.open(address, ports.smtp, SOON_MS);
 const reader = await ImapClient.open(address, ports.imap);
 after(() => {
@@ -104,20 +101,30 @@ test('open doors: a storage group goes: mail follows its mailbox', LIMIT, async 
   await nobodyHasNoticed();
 });
 
-test('open doors: their host has not heard of a storage group: its mail is put off, then taken', LIMIT, async () => {
-  const service = runningGroup(demo.hostFolder(HUB)) ?? assert.fail();
-  process.kill(service, 'SIGSTOP');
-  try {
-    await demo.cmdlet('New-StorageGroup', { Identity: 'Third' });
-    await newMailbox('ida@example.test', 'Third');
-    assert.equal(await send('ida@example.test'), '451');
-  } finally {
-    process.kill(service, 'SIGCONT');
-  }
-  assert.equal(await sendUntilAnswered('ida@example.test'), '250');
-  assert.equal(await messagesOf('ida@example.test'), 1);
-  await nobodyHasNoticed();
-});
+test(
+  'open doors: their host has not heard of a storage group and a domain: their mail is put off, then taken',
+  LIMIT,
+  async () => {
+    const service = runningGroup(demo.hostFolder(HUB)) ?? assert.fail();
+    process.kill(service, 'SIGSTOP');
+    try {
+      await demo.cmdlet('New-StorageGroup', { Identity: 'Third' });
+      await newMailbox('ida@example.test', 'Third');
+      await demo.cmdlet('Add-AcceptedDomain', { DomainName: 'example.net' });
+      await newMailbox('uwe@example.net', 'Third');
+      assert.deepEqual([await send('ida@example.test'), await send('uwe@example.net')], ['451', '451']);
+    } finally {
+      process.kill(service, 'SIGCONT');
+    }
+    assert.equal(await sendUntilAnswered('ida@example.test'), '250');
+    assert.deepEqual(
+      [await sendUntilAnswered('uwe@example.net'), await sendUntilAnswered('a@other.test')],
+      ['250', '550'],
+    );
+    assert.equal(await messagesOf('ida@example.test'), 1);
+    await nobodyHasNoticed();
+  },
+);
 
 test('open doors: the node that serves dies when a storage group has just been made', LIMIT, async () => {
   await demo.waitUntilHealthy();
@@ -129,4 +136,17 @@ test('open doors: the node that serves dies when a storage group has just been m
   await newMailbox('ole@example.test', 'Fourth');
   assert.equal(await send('ole@example.test'), '250');
   assert.equal(await messagesOf('ole@example.test'), 1);
+});
+
+test('open doors: a node comes, and a storage group with it: its mail is taken', LIMIT, async () => {
+  const third = 'mbx01-node3';
+  for (const node of NODES.filter((each) => runningGroup(demo.hostFolder(each)) === undefined))
+    await demo.startHost(node);
+  await demo.waitUntilHealthy();
+  await demo.cmdlet('Add-ClusterNode', await demo.addHost(third));
+  await demo.cmdlet('New-StorageGroup', { Identity: 'Fifth', Machines: [third, NODES[0]] });
+  await newMailbox('pia@example.test', 'Fifth');
+  assert.equal(await sendUntilAnswered('pia@example.test'), '250');
+  assert.equal(await messagesOf('pia@example.test'), 1);
+  await nobodyHasNoticed();
 });

@@ -15,6 +15,7 @@ import { ClusterWatch } from '../../admin/picture/cluster-watch.ts';
 import { execute } from '../../admin/registry.ts';
 import type { StorageGroupList } from '../../admin/storage-group-list.ts';
 import { withWarnings } from '../../admin/warnings.ts';
+import { lookUntil } from '../../base/look-until.ts';
 import type { Network } from '../../base/network.ts';
 import { isProblem, Problem } from '../../base/problem.ts';
 import { Rpc, type RpcHandler } from '../../base/rpc.ts';
@@ -37,7 +38,7 @@ import type { HostHandlers } from '../host/host-callers.ts';
 import type { HostConditions } from '../host/host-conditions.ts';
 import { STEP_PROGRESS_NOTICE } from '../host/host-links.ts';
 import type { AddHostOrder, HostList, RemoveHostOrder } from '../host/host-list.ts';
-import { learnDescription, learnHosts, learnStorageGroups } from '../host/host-list-watch.ts';
+import { learnDescription, learnHosts, learnMailScope } from '../host/host-list-watch.ts';
 import { evicted, onlyVotes } from '../host/host-problems.ts';
 import { reportVotes } from '../host/vote-reports.ts';
 import { clusterAuthority } from '../join/cluster-authority.ts';
@@ -49,7 +50,6 @@ import { ClusterReports, type ClusterReportsOptions, REPORT_TIMEOUT_MS } from '.
 import { type ExportMessageOrder, exportMessage } from './export-message-order.ts';
 import type { MailboxImports } from './import-orders.ts';
 import { callerIn, loggedParts } from './logged-command.ts';
-import { lookUntil } from './look-until.ts';
 import type { MailboxMoves } from './mailbox-moves.ts';
 import { OwnPasswords } from './own-passwords.ts';
 import type { MailboxRestores } from './restore-orders.ts';
@@ -168,7 +168,7 @@ export class AdminService {
       'change-accepted-domains': answering(async (change: DomainChange) => hostList.changeDomains(change)),
       'learn-description': answering(() => learnDescription(this.#options)),
       'learn-hosts': answering(() => learnHosts(this.#options)),
-      'storage-groups': answering(() => learnStorageGroups(this.#options)),
+      'mail-scope': answering(() => learnMailScope(this.#options)),
       'copy-sending-settings': answering((order: SendingSettingsOrder) => copySendingSettings(this.#options, order)),
       'export-message': answering((order: ExportMessageOrder) => exportMessage(this.#options, order)),
       'ask-directory': answering((question: DirectoryQuestion) => askDirectory(question, this.#options.clock)),

@@ -71,7 +71,7 @@ function networkLessons(document: RegisterDocument, { networks = [] }: HostConfi
   return [{ what: 'settings of networks', change: (text, path) => textWithNetworks(text, path, ...changes) }];
 }
 
-function without(names: readonly string[], others: readonly string[], keyOf = (name: string) => name): string[] {
+export function without(names: readonly string[], others: readonly string[], keyOf = (name: string) => name): string[] {
   const keys = new Set(others.map(keyOf));
   return names.filter((name) => !keys.has(keyOf(name)));
 }

@@ -38,8 +38,8 @@ export const hostCallers = {
   'change-accepted-domains': commandHosts,
   'learn-description': commandHosts,
   'learn-hosts': commandHosts,
-  // A door, before it says that there is nobody of some name.
-  'storage-groups': ['hub', 'access'],
+  // A door, before it says that there is nobody of some name, or that a domain is not ours.
+  'mail-scope': ['hub', 'access'],
   'ask-directory': commandHosts,
   'remove-host': commandHosts,
   'update-copy': commandHosts,

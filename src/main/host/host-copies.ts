@@ -9,6 +9,7 @@ import type { CopyMaintenanceReport } from '../../admin/context.ts';
 import { present } from '../../base/assert.ts';
 import { type Clock, sleep } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
+import { lookUntil } from '../../base/look-until.ts';
 import { messageOf, Problem } from '../../base/problem.ts';
 import type { TurnTimes } from '../../base/turns.ts';
 import type { ClusterService } from '../../cluster/cluster-service.ts';
@@ -374,9 +375,8 @@ export class HostCopies {
   /** Within a bound: then whoever goes on finds the register as it was before, and says so. */
   async whenSeen(version: number): Promise<void> {
     const { clock, cluster } = this.#options;
-    const deadlineMs = clock.monotonicMs() + SEEN_LIMIT_MS;
-    while ((cluster.status().document?.version ?? 0) < version && clock.monotonicMs() < deadlineMs)
-      await sleep(clock, ACTIVE_POLL_MS);
+    const isSeen = (): boolean => (cluster.status().document?.version ?? 0) >= version;
+    await lookUntil(clock, { limitMs: SEEN_LIMIT_MS, pauseMs: ACTIVE_POLL_MS }, isSeen);
   }
 
   /** Problem('MoveUnfinished') */

@@ -4,6 +4,7 @@
  * names a host too many for a moment. Domains, storage groups and the settings of networks decide about mail: there a
  * look only tells that it is time to read what was decided.
  */
+
 import type { Learned } from '../../admin/cluster-nodes.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
@@ -14,7 +15,9 @@ import type { Register } from '../../cluster/register/register.ts';
 import { isEvicted, type RegisterDocument } from '../../cluster/register/register-document.ts';
 import { type Periodical, runPeriodically } from '../../cluster/run-periodically.ts';
 import { type HostConfig, rolesSchema } from '../../host/config.ts';
+import { canonicalDomain } from '../../mail/address.ts';
 import { addressesOf } from './config-edits.ts';
+import { without } from './description-lessons.ts';
 import { takesCommands } from './host-callers.ts';
 import type { HostKeys } from './host-keys.ts';
 import type { HostList } from './host-list.ts';
@@ -68,18 +71,29 @@ export async function learnDescription({ config, register, hostList }: Learner):
   return { acceptedDomains, listsNetworks: networks !== undefined, faults: hostList.unlearned };
 }
 
+/** What decides whether a door takes mail for an address. */
+export interface MailScope {
+  readonly storageGroups: readonly string[];
+  readonly acceptedDomains: readonly string[];
+}
+
 /**
- * Those that the cluster has now; this host knows them afterwards, if it can. Strangers make a door ask for it, so it
- * takes no ballot unless there is something to learn. Problem('NoQuorum')
+ * What the cluster has now; this host knows it afterwards, if it can. Strangers make a door ask for it, so it takes no
+ * ballot unless there is something to learn. Problem('NoQuorum')
  */
-export async function learnStorageGroups(learner: Learner): Promise<readonly string[]> {
+export async function learnMailScope(learner: Learner): Promise<MailScope> {
   const { config, register } = learner;
   const peeked = await register.peek({ timeoutMs: PEEK_TIMEOUT_MS });
   if (peeked === undefined) throw noQuorum(config);
-  const names = Object.keys(peeked.document.storageGroups);
-  const known = config.clusteredMailboxServer.storageGroups;
-  if (names.some((name) => !known.includes(name)) && describesCluster(peeked.document)) await learnDescription(learner);
-  return names;
+  const { storageGroups, acceptedDomains = [] } = peeked.document;
+  const scope = { storageGroups: Object.keys(storageGroups), acceptedDomains };
+  if (!covers(config, scope) && describesCluster(peeked.document)) await learnDescription(learner);
+  return scope;
+}
+
+export function covers({ clusteredMailboxServer, acceptedDomains }: HostConfig, scope: MailScope): boolean {
+  const unknownGroups = without(scope.storageGroups, clusteredMailboxServer.storageGroups);
+  return unknownGroups.length + without(scope.acceptedDomains, acceptedDomains, canonicalDomain).length === 0;
 }
 
 function noQuorum({ host }: HostConfig): Problem {

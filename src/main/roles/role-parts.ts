@@ -6,6 +6,7 @@ import type { LoginExchange, LoginStep } from '../../access/scram-logins.ts';
 import { assert } from '../../base/assert.ts';
 import type { Logger } from '../../base/logger.ts';
 import type { Network } from '../../base/network.ts';
+import { Problem } from '../../base/problem.ts';
 import type { Periodical } from '../../cluster/run-periodically.ts';
 import { CopyFinder } from '../../directory/copy-finder.ts';
 import { GroupFinders } from '../../directory/known-groups.ts';
@@ -25,6 +26,7 @@ import { loadAgreedConfig } from '../host/agreed-config.ts';
 import { readLoginKey } from '../host/heartbeat-key.ts';
 import { belongsTo } from '../host/host-callers.ts';
 import { HostLinks } from '../host/host-links.ts';
+import { covers, type MailScope } from '../host/host-list-watch.ts';
 import { endOnInternalError, type RoleDuties, type RoleReport } from '../host/lifeline.ts';
 import { notedSettings } from '../host/settings-note.ts';
 import { OrganisationPeople } from '../ldap/organisation-people.ts';
@@ -118,17 +120,23 @@ function findGroups(
 ): GroupFinders {
   const clock = machineClock;
   const links = new HostLinks({ network, clock });
-  return new GroupFinders({
+  const groups: GroupFinders = new GroupFinders({
     read: () => {
       adoptHosts(config, loadAgreedConfig(dataFolder), network);
       return new Map(config.clusteredMailboxServer.storageGroups.map((name) => [name, copiesIn(config, name)]));
     },
-    askCluster: async () =>
-      (await links.ask(config.host, 'storage-groups', {}, directoryLimits.catchUpTimeoutMs)) as readonly string[],
+    askCluster: async () => {
+      const scope = (await links.ask(config.host, 'mail-scope', {}, directoryLimits.catchUpTimeoutMs)) as MailScope;
+      if (!covers(config, scope)) groups.reread();
+      if (covers(config, scope)) return scope.storageGroups;
+      const message = `Cannot take up every storage group and domain on ${config.host}. See Test-ReplicationHealth.`;
+      throw new Problem('HostBehind', message, { temporary: true });
+    },
     open: (storageGroup, hosts) => new CopyFinder({ network: copies, clock, logger, storageGroup, hosts }),
     clock,
     logger,
   });
+  return groups;
 }
 
 /** A directory that checks passwords itself has no keys for it, and clients choose the strongest that is announced. */

@@ -1,11 +1,11 @@
-/** How a command waits for other hosts: by looking again, within a bound. */
-import { type Clock, sleep } from '../../base/clock.ts';
+/** Waiting for what nobody announces, such as another host's state: by looking again, within a bound. */
+import { type Clock, sleep } from './clock.ts';
 
 /** False when it is not so within `limitMs`. */
 export async function lookUntil(
   clock: Clock,
   { limitMs, pauseMs }: { readonly limitMs: number; readonly pauseMs: number },
-  isSo: () => Promise<boolean>,
+  isSo: () => boolean | Promise<boolean>,
 ): Promise<boolean> {
   const deadlineMs = clock.monotonicMs() + limitMs;
   while (clock.monotonicMs() < deadlineMs) {
