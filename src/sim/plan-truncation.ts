@@ -35,6 +35,7 @@ const COSTS_A_SEED: ReadonlySet<FaultKind> = new Set<FaultKind>([
   'database rotten',
   'disk nearly full',
   'log rotten',
+  'node evicted',
 ]);
 
 /**

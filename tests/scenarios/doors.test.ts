@@ -67,8 +67,8 @@ test("doors: the clients' cable of the host that serves is out: the other door l
   }, twoDoors);
 });
 
-test('doors: no door reaches the copy that serves, and one reaches the other copy: it is handed over', async () => {
-  await scenario(async (stage) => {
+test('doors: no door reaches the copy that serves, and one reaches the other copy: it is handed over, in async too', async () => {
+  const story = async (stage: Stage): Promise<void> => {
     const { active, cluster } = stage;
     await isServed(stage);
     const end = doorFaults['doors lose the active copy'](cluster);
@@ -79,8 +79,10 @@ test('doors: no door reaches the copy that serves, and one reaches the other cop
     );
     await isServed(stage);
     assert(longestGapMs(stage) < LIMIT_MS, `nobody was served for ${longestGapMs(stage)} ms`);
+    assert.equal(cluster.group?.lossy, undefined);
     end();
-  }, twoDoors);
+  };
+  for (const mode of ['sync', 'async'] as const) await scenario(story, { ...twoDoors, mode });
 });
 
 test('doors: the machine with the address dies: the other one has address and mail within the time of a failover', async () => {

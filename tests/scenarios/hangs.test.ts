@@ -1,6 +1,8 @@
 /** One process or one disk of a machine stands still, and the rest of it goes on: people are served within 10 s. */
+
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { replicationLimits } from '../../src/replication/limits.ts';
 import { freezeDisk, stopProcess } from '../../src/sim/hang-faults.ts';
 import { type Stage, scenario } from '../../src/sim/scenario.ts';
 import { sharedStorage } from '../../src/sim/seed-world.ts';
@@ -54,6 +56,17 @@ test('case 21: the process of the passive copy hangs: mail goes on, and it is st
     await stage.deliver(2);
     await stage.well();
     assert.equal(stage.active, active);
+  });
+});
+
+test('case 21: the disk of the passive copy hangs: mail waits for it once, and not again while it would join', async () => {
+  await scenario(async (stage) => {
+    const { passive } = stage;
+    passive.disk.hang();
+    const delivered = stage.deliver(3).then(() => stage.cluster.time.nowMs);
+    const hungMs = stage.cluster.time.nowMs;
+    assert.ok((await delivered) - hungMs < replicationLimits.slowCopyMs + 1_000);
+    passive.disk.release();
   });
 });
 

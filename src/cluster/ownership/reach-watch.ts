@@ -9,7 +9,7 @@ import type { ClusterService } from '../cluster-service.ts';
 import type { CopyView } from '../copy-control.ts';
 import { member, type RegisterDocument } from '../register/register-document.ts';
 import { type Periodical, runPeriodically } from '../run-periodically.ts';
-import { betterReached, heirsOf, reachOf } from './reach.ts';
+import { betterReached, heirsOf, isCloseBehind, reachOf } from './reach.ts';
 
 const LOOK_INTERVAL_MS = 500;
 /** A door that is started again finds its copies one after the other. */
@@ -88,10 +88,12 @@ export class ReachWatch {
   /** Those that do not answer are left out. */
   async #reachOfHeirs(document: RegisterDocument, storageGroup: string): Promise<ReadonlyMap<string, DoorState>> {
     const { askView, doorHosts } = this.#options;
+    const { inSync = [] } = member(document.storageGroups, storageGroup) ?? {};
     const reached = new Map<string, DoorState>();
     for (const copy of heirsOf(document, storageGroup)) {
       const view = await askView({ storageGroup, copy });
-      if (view !== undefined) reached.set(copy, reachOf(document, view, doorHosts()));
+      if (view === undefined) continue;
+      if (inSync.includes(copy) || isCloseBehind(view)) reached.set(copy, reachOf(document, view, doorHosts()));
     }
     return reached;
   }

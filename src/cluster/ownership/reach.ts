@@ -2,7 +2,7 @@
  * Serving means that people reach it. A copy is reached through the doors that are connected to it, and by people only
  * through those of them that are open. Where a door is better connected to the copy of another host than to the one
  * that serves, the storage group moves there. What nobody could do better stays.
- * It is always a move that loses nothing: the target holds everything, and both copies reach each other.
+ * It is always a move that loses nothing: the target gets everything first, and both copies reach each other.
  */
 import { type DoorState, isBetterDoor } from '../addresses/door-state.ts';
 import type { CopyView } from '../copy-control.ts';
@@ -27,15 +27,20 @@ export function reachOf(
 export function heirsOf(document: RegisterDocument, storageGroup: string): readonly string[] {
   const group = member(document.storageGroups, storageGroup);
   if (group === undefined || !group.mounted) return [];
-  const { active, copies, inSync, suspended } = group;
+  const { active, copies, inSync, mode, suspended } = group;
   return copies.filter(
     (copy) =>
       copy !== active &&
       hostOf(copy) !== hostOf(active ?? copy) &&
-      inSync.includes(copy) &&
+      (inSync.includes(copy) || mode === 'async') &&
       !Object.hasOwn(suspended, copy) &&
       activatesItself(group, copy),
   );
+}
+
+/** Of an heir that is not in sync. A move waits for the rest of the log, and nobody is served meanwhile. */
+export function isCloseBehind({ state, initializing, copyQueueLength }: CopyView): boolean {
+  return state === 'passive' && !initializing && copyQueueLength <= 1;
 }
 
 /** The first heir that people reach better than the copy that serves. */

@@ -4,7 +4,7 @@
  * for how long people have not been served here, whatever the process remembers and however often it was started.
  */
 import type { DoorProbe, DoorReport } from '../../admin/context.ts';
-import type { Clock } from '../../base/clock.ts';
+import { type Clock, sleep } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { isProblem } from '../../base/problem.ts';
 import { Rpc } from '../../base/rpc.ts';
@@ -70,13 +70,23 @@ export class DoorProcess {
     return (await this.#ask(doorMethods.report, NOTHING, limitMs)) as RoleReport | undefined;
   }
 
-  /** Reads in a storage group, now. */
-  async read(question: ReadQuestion): Promise<DoorProbe> {
+  /** Reads in a storage group, now. `needsDisk`: it serves nobody unless its own disk syncs, too. */
+  async read(question: ReadQuestion, needsDisk: boolean): Promise<DoorProbe> {
     const { storageGroup, limitMs } = question;
-    const answer = await this.#ask(doorMethods.read, Buffer.from(JSON.stringify(question)), limitMs + ANSWER_MS);
-    const fault = answer === undefined ? (this.fault ?? 'its process does not answer') : (answer as string | null);
+    const [answer, diskFault] = await Promise.all([
+      this.#ask(doorMethods.read, Buffer.from(JSON.stringify(question)), limitMs + ANSWER_MS),
+      needsDisk ? this.#diskFault(limitMs) : null,
+    ]);
+    const fault =
+      answer === undefined ? (this.fault ?? 'its process does not answer') : ((answer as string | null) ?? diskFault);
     if (fault === null) this.#readMs.delete(storageGroup);
     return { ...this.lastRead(storageGroup), fault };
+  }
+
+  async #diskFault(limitMs: number): Promise<string | null> {
+    const probed = this.#running?.watchdog.probe().then(() => true);
+    const hasEnded = await Promise.race([probed, sleep(this.#options.clock, limitMs)]);
+    return this.fault ?? (hasEnded === true ? null : `the disk of its queue has not synced within ${limitMs} ms`);
   }
 
   /** Without a new read. */

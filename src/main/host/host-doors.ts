@@ -35,6 +35,8 @@ export class HostDoors {
   #cancel: Cancel | undefined;
   #hasLooked = false;
   #wanted: readonly string[] = [];
+  /** All their mail passes the queue of a hub. */
+  #async: readonly string[] = [];
   #reading: Periodical | undefined;
 
   constructor(options: HostDoorsOptions) {
@@ -94,6 +96,7 @@ export class HostDoors {
   seen(document: RegisterDocument): void {
     const all = Object.keys(document.storageGroups);
     this.#wanted = all.filter((storageGroup) => isWanted(document, storageGroup));
+    this.#async = all.filter((storageGroup) => document.storageGroups[storageGroup]?.mode === 'async');
     for (const door of this.processes) door.keepOnly(this.#wanted);
   }
 
@@ -101,7 +104,9 @@ export class HostDoors {
   probe(storageGroups: readonly string[], limitMs: number): Promise<readonly DoorProbe[]> {
     const others = this.#wanted.filter((storageGroup) => !storageGroups.includes(storageGroup));
     const probes = this.processes.flatMap((door) => [
-      ...storageGroups.map((storageGroup) => door.read({ storageGroup, limitMs })),
+      ...storageGroups.map((storageGroup) =>
+        door.read({ storageGroup, limitMs }, door.role === 'hub' && this.#async.includes(storageGroup)),
+      ),
       ...others.map(async (storageGroup) => door.lastRead(storageGroup)),
     ]);
     return Promise.all(probes);

@@ -121,8 +121,12 @@ export class InSyncMembership {
     const delays = [...hosts].map((host) => this.#delayOf(host, awaited));
     const facts = { mode, nowMs, waitingSinceMs: oldest?.sinceMs, copies: delays };
     const decision = decideShrink(facts, replicationLimits);
-    if (decision?.kind === 'shrink') this.#shrinkWithout(decision.host, decision.why);
-    else if (decision !== undefined) subscriptions.get(decision.host)?.close(decision.why);
+    if (decision === undefined) return;
+    const { kind, host, why } = decision;
+    if (kind === 'shrink') this.#shrinkWithout(host, why);
+    // Otherwise it would begin to join at once, and commits would wait for it a second time. To connect anew it needs
+    // its disk.
+    if (!this.#outdated.has(host)) subscriptions.get(host)?.close(why);
   }
 
   /** The register says so (it may have been changed by somebody else). */
