@@ -37,3 +37,7 @@ test("rest: by the machine's own clock: a number within its bounds", () => {
   const restMs = new BackgroundRest().after(10, 0);
   assert.ok(restMs >= 5 && restMs <= 1_000, String(restMs));
 });
+
+test('rest: one large message on a busy machine: the next one waits for seconds, not for minutes', () => {
+  assert.equal(machineOf(2)({ passedMs: 10_000, workedMs: 1_500 }), 10);
+});

@@ -9,6 +9,8 @@ import { cpus } from 'node:os';
 const LEAST_REST = 0.5;
 /** Then it is a hundredth: some dozens of messages a second. */
 const MOST_REST = 100;
+/** One large message makes a stretch of seconds. The mail behind it must not wait for minutes. */
+const LONGEST_REST_MS = 15_000;
 /** While others leave so many processors or more, it rests the least. */
 const PLENTY_PROCESSORS = 1;
 /**
@@ -41,7 +43,7 @@ export class BackgroundRest {
     this.#workedMs += processorMs;
     if (this.#last === undefined || nowMs - this.#last.atMs >= LOOK_INTERVAL_MS) this.#look(nowMs);
     // Squared: a machine that is a little too busy gets a little more rest, and does not swing between the ends.
-    return processorMs * (LEAST_REST + (MOST_REST - LEAST_REST) * this.#crowd ** 2);
+    return Math.min(processorMs * (LEAST_REST + (MOST_REST - LEAST_REST) * this.#crowd ** 2), LONGEST_REST_MS);
   }
 
   #look(nowMs: number): void {

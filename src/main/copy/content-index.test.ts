@@ -12,6 +12,7 @@ import { ManualClock } from '../../access/imap/testing/manual-clock.ts';
 import { searchHere } from '../../access/imap/testing/search-here.ts';
 import { UploadRoom } from '../../access/upload-room.ts';
 import { silentLogger } from '../../base/logger.ts';
+import { HANG_LIMIT_MS } from '../../base/testing/hang-limit.ts';
 import { openMemoryFile } from '../../base/testing/memory-file.ts';
 import { CONTENT_INDEX_NAME, ThreadContentIndex, type ThreadContentIndexOptions } from '../../host/content-index.ts';
 import { machineClock, machineRandom } from '../../host/machine.ts';
@@ -30,8 +31,7 @@ import { newDelivery } from '../../store/testing/store-world.ts';
 import { openIndexes } from './content-index-files.ts';
 
 const SIGNATURE = Buffer.alloc(16, 7);
-const thread = new URL('./content-index-thread.ts', import.meta.url);
-const PATIENCE_MS = 90_000;
+const thread = new URL('../testing/restless-index-thread.ts', import.meta.url);
 const UTF8 = 'Content-Type: text/plain; charset=utf-8\r\n';
 
 /** A storage group on a real disk with its index, and an IMAP client that has selected its one inbox. */
@@ -135,7 +135,7 @@ class World {
 
 async function until(isSo: () => boolean): Promise<void> {
   for (let waitedMs = 0; !isSo(); waitedMs += 10) {
-    assert.ok(waitedMs < PATIENCE_MS, 'it takes too long');
+    assert.ok(waitedMs < HANG_LIMIT_MS, 'it takes too long');
     await pause(10);
   }
 }

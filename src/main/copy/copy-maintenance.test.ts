@@ -5,8 +5,11 @@ import { DatabaseSync } from 'node:sqlite';
 import { test } from 'node:test';
 import { crc32 } from '../../base/checksum.ts';
 import { silentLogger } from '../../base/logger.ts';
+import { lookUntil } from '../../base/look-until.ts';
 import type { Channel } from '../../base/network.ts';
+import { HANG_LIMIT_MS } from '../../base/testing/hang-limit.ts';
 import { MemoryNetwork } from '../../base/testing/memory-network.ts';
+import { realClock } from '../../base/testing/real-clock.ts';
 import { copyEndpoint, decodeHello, REPAIR_SERVICE } from '../../directory/copy-protocol.ts';
 import { CopyFolder } from '../../host/copy-folder.ts';
 import { machineClock, machineRandom, yieldTurn } from '../../host/machine.ts';
@@ -104,8 +107,7 @@ function damage(root: string, position: number): void {
 }
 
 async function until(isSo: () => boolean): Promise<void> {
-  for (let attempt = 0; attempt < 500 && !isSo(); attempt++) await new Promise((resolve) => setTimeout(resolve, 10));
-  assert.ok(isSo());
+  assert.ok(await lookUntil(realClock, { limitMs: HANG_LIMIT_MS, pauseMs: 10 }, isSo));
 }
 
 const packOf = (root: string): Buffer => readFileSync(join(root, 'packs', '00000001.pack'));
