@@ -64,10 +64,10 @@ const PEER_TURN_MS = 2_500;
 
 /** Our rate for one of Dovecot's. */
 const PEER_SETTINGS: readonly (Setting & { readonly target: number })[] = [
-  { messageBytes: 5_000, connections: 1, target: 1.2 },
-  { messageBytes: 5_000, connections: 16, target: 4 },
-  { messageBytes: 5_000, connections: 64, target: 6 },
-  { messageBytes: 50_000, connections: 16, target: 3 },
+  { messageBytes: 5_000, connections: 1, target: 1.5 },
+  { messageBytes: 5_000, connections: 16, target: 3 },
+  { messageBytes: 5_000, connections: 64, target: 4 },
+  { messageBytes: 50_000, connections: 16, target: 2 },
   { messageBytes: 1_000_000, connections: 16, target: 1 },
 ];
 
@@ -77,9 +77,9 @@ export async function benchDelivery(options: PartOptions): Promise<void> {
 
 async function besideDovecot({ folder, isQuick, only }: PartOptions): Promise<void> {
   const cluster = await DemoCluster.start(folder, USERS, 'all');
-  const dovecot = await startDovecot(folder);
+  const dovecot = await startDovecot(folder, [], 'sdbox');
   try {
-    if (dovecot === undefined) throw new Error('Dovecot is not installed, or this is not root');
+    if (dovecot === undefined) throw new Error('Dovecot needs root, and "npm run peers" to fetch it');
     const rows: Cell[][] = [];
     const isChosen = (bytes: number): boolean => sizeName(bytes).toLowerCase().includes(only.toLowerCase());
     for (const setting of PEER_SETTINGS.filter(({ messageBytes }) => isChosen(messageBytes))) {

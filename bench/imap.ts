@@ -3,20 +3,27 @@
  * --peer the same client asks Dovecot for the same, turn by turn.
  */
 
-import { type PrivateDovecot, startDovecot } from '../tests/support/dovecot.ts';
+import { type FilledFolder, type PrivateDovecot, startDovecot } from '../tests/support/dovecot.ts';
 import { DemoCluster } from './demo-cluster.ts';
 import { indexed } from './indexed.ts';
 import type { PartOptions } from './part.ts';
 import { median } from './percentiles.ts';
+import { Prose, wordOf } from './prose.ts';
 import { type ImapServer, QuickImap } from './quick-imap.ts';
 import { type Cell, milliseconds, printTable, twoDecimals, whole } from './table.ts';
+
+/** With the user of the large folders. */
+interface Server extends ImapServer {
+  /** The same server, with the user of each small mailbox. */
+  readonly people: readonly ImapServer[];
+}
 
 interface Measure {
   readonly what: string;
   /** Our time for one of Dovecot's. */
   readonly target: number;
   /** In ms. */
-  readonly run: (server: ImapServer, turn: number) => Promise<number>;
+  readonly run: (server: Server, turn: number) => Promise<number>;
 }
 
 interface Sizes {
@@ -27,30 +34,34 @@ interface Sizes {
 const TURNS = 5;
 const FILLING_SESSIONS = 16;
 const SMALL_COMMANDS = 1_000;
-const LINE = 'The quick brown fox jumps over the lazy dog, and nobody minds at all today.\r\n';
-const WORDS = 1_000;
+/** Each has a mailbox of its own, with so many messages of 5 KB. */
+const SESSIONS = 16;
+const OWN_MESSAGES = 500;
+/** In about one of 150 small messages. */
+const RARE_WORD = wordOf(2_000);
+const prose = new Prose();
 const FLAG = '\\Flagged';
 
 const MEASURES: readonly Measure[] = [
   { what: 'log in and SELECT', target: 1, run: logInAndSelect },
   { what: 'FETCH 1:* (FLAGS UID RFC822.SIZE)', target: 1, run: inFolder('INBOX', 'FETCH 1:* (FLAGS UID RFC822.SIZE)') },
   { what: 'FETCH 1:* ENVELOPE', target: 1, run: inFolder('INBOX', 'FETCH 1:* ENVELOPE') },
-  { what: 'FETCH 1:* BODYSTRUCTURE', target: 1.5, run: inFolder('INBOX', 'FETCH 1:* BODYSTRUCTURE') },
-  { what: 'STORE 1:* FLAGS', target: 1.5, run: inFolder('INBOX', `STORE 1:* +FLAGS (${FLAG})`, clearFlags) },
+  { what: 'FETCH 1:* BODYSTRUCTURE', target: 1, run: inFolder('INBOX', 'FETCH 1:* BODYSTRUCTURE') },
+  { what: 'STORE 1:* FLAGS', target: 3, run: inFolder('INBOX', `STORE 1:* +FLAGS (${FLAG})`, clearFlags) },
   {
     what: 'STORE 1:* FLAGS.SILENT',
-    target: 3,
+    target: 4,
     run: inFolder('INBOX', `STORE 1:* +FLAGS.SILENT (${FLAG})`, clearFlags),
   },
   { what: 'SEARCH UNSEEN', target: 1, run: inFolder('INBOX', 'SEARCH UNSEEN') },
   { what: 'SEARCH FROM', target: 1, run: inFolder('INBOX', 'SEARCH FROM "person77@"') },
   { what: 'SEARCH SUBJECT', target: 1, run: inFolder('INBOX', 'SEARCH SUBJECT "number 777"') },
-  { what: 'SEARCH BODY', target: 1, run: inFolder('INBOX', 'SEARCH BODY "word777"') },
+  { what: 'SEARCH BODY', target: 1, run: inFolder('INBOX', `SEARCH BODY "${RARE_WORD}"`) },
   { what: 'bodies, 5 to 50 KB each', target: 1, run: inFolder('Bodies', 'FETCH 1:* BODY.PEEK[]') },
   { what: 'COPY of the bodies', target: 1, run: intoNewFolder('COPY') },
   { what: 'MOVE of the bodies', target: 1, run: intoNewFolder('MOVE') },
   { what: `${SMALL_COMMANDS} small commands, 1 session`, target: 1, run: smallCommands(1) },
-  { what: `${SMALL_COMMANDS} small commands, 16 sessions`, target: 1, run: smallCommands(16) },
+  { what: `${SMALL_COMMANDS} small commands, ${SESSIONS} sessions`, target: 1, run: smallCommands(SESSIONS) },
 ];
 
 export async function benchImap({ folder, isQuick, withPeer, only }: PartOptions): Promise<void> {
@@ -58,23 +69,21 @@ export async function benchImap({ folder, isQuick, withPeer, only }: PartOptions
   if (measures.length === 0)
     throw new Error(`no row is called "${only}": there are ${MEASURES.map(({ what }) => what).join('; ')}`);
   const sizes = isQuick ? { messages: 10_000, bodies: 1_000 } : { messages: 100_000, bodies: 10_000 };
-  const cluster = await DemoCluster.start(folder, 1, 'all');
+  const cluster = await DemoCluster.start(folder, 1 + SESSIONS, 'all');
   let dovecot: PrivateDovecot | undefined;
   try {
     const { users } = cluster.description;
     // An address of the server that moves is held by the node that serves.
     const address = cluster.addressOf((await cluster.settled()).activeHost);
-    const { address: user = '', password = '' } = users[0] ?? {};
-    const ours = { address, port: cluster.port('imap'), user, password };
+    const place = { address, port: cluster.port('imap') };
+    const ours = serverOf(users.map(({ address: user, password }) => ({ ...place, user, password })));
     await fill(ours, sizes);
     await indexed(cluster);
     if (withPeer) {
-      const own = { user, folder: '', messages: everybodys(sizes.messages, smallBytes) };
-      const bodies = { user, folder: '.Bodies', messages: everybodys(sizes.bodies, largeBytes) };
-      dovecot = await startDovecot(folder, [own, bodies]);
-      if (dovecot === undefined) process.stdout.write('Dovecot is not installed, or this is not root\n');
+      dovecot = await startDovecot(folder, foldersOf(ours, sizes), 'sdbox');
+      if (dovecot === undefined) process.stdout.write('Dovecot needs root, and "npm run peers" to fetch it\n');
     }
-    const servers = [ours, ...(dovecot === undefined ? [] : [imapOf(dovecot, user)])];
+    const servers = [ours, ...(dovecot === undefined ? [] : [sameUsersAt(dovecot, ours)])];
     const rows: Cell[][] = [];
     for (const measure of measures) rows.push(await compare(measure, servers));
     const head = ['what', 'ms', ...(dovecot === undefined ? [] : ['Dovecot ms', 'ours / theirs', 'to reach'])];
@@ -86,12 +95,26 @@ export async function benchImap({ folder, isQuick, withPeer, only }: PartOptions
   }
 }
 
-function imapOf({ imapPort, password }: PrivateDovecot, user: string): ImapServer {
-  return { address: '127.0.0.1', port: imapPort, user, password };
+function serverOf([first, ...people]: readonly ImapServer[]): Server {
+  if (first === undefined) throw new Error('the demo has no users');
+  return { ...first, people };
+}
+
+function sameUsersAt({ imapPort: port, password }: PrivateDovecot, ours: Server): Server {
+  return serverOf([ours, ...ours.people].map(({ user }) => ({ address: '127.0.0.1', port, user, password })));
+}
+
+/** The mail that `fill` has appended. */
+function foldersOf({ user, people }: Server, sizes: Sizes): readonly FilledFolder[] {
+  return [
+    { user, folder: '', messages: everybodys(sizes.messages, smallBytes) },
+    { user, folder: '.Bodies', messages: everybodys(sizes.bodies, largeBytes) },
+    ...people.map((person, index) => ({ user: person.user, folder: '', messages: ownMails(index) })),
+  ];
 }
 
 /** The middle one of each server's turns. */
-async function compare({ what, target, run }: Measure, servers: readonly ImapServer[]): Promise<Cell[]> {
+async function compare({ what, target, run }: Measure, servers: readonly Server[]): Promise<Cell[]> {
   const taken: number[][] = servers.map(() => []);
   for (let turn = 0; turn < TURNS; turn++)
     for (const [index, server] of servers.entries()) taken[index]?.push(await run(server, turn));
@@ -100,15 +123,21 @@ async function compare({ what, target, run }: Measure, servers: readonly ImapSer
   return [what, milliseconds(ours), milliseconds(theirs), twoDecimals(ours / theirs), target];
 }
 
-async function fill(server: ImapServer, { messages, bodies }: Sizes): Promise<void> {
+async function fill(server: Server, { messages, bodies }: Sizes): Promise<void> {
   const clients = await Promise.all(Array.from({ length: FILLING_SESSIONS }, () => QuickImap.open(server)));
   await clients[0]?.run('CREATE Bodies');
   const share = (count: number): number => Math.ceil(count / FILLING_SESSIONS);
   await Promise.all(clients.map((client, index) => client.append('INBOX', mails(index, share(messages), smallBytes))));
   await Promise.all(clients.map((client, index) => client.append('Bodies', mails(index, share(bodies), largeBytes))));
   for (const client of clients) client.close();
+  for (const [index, person] of server.people.entries()) {
+    const client = await QuickImap.open(person);
+    await client.append('INBOX', ownMails(index));
+    client.close();
+  }
 }
 
+const ownMails = (person: number): Iterable<Buffer> => mails(person, OWN_MESSAGES, () => 5_000);
 const smallBytes = (): number => 1_000;
 const largeBytes = (number: number): number => 5_000 + ((number * 7_919) % 45_000);
 
@@ -130,10 +159,9 @@ function* mails(session: number, count: number, sizeOf: (number: number) => numb
       'MIME-Version: 1.0',
       'Content-Type: text/plain; charset=utf-8',
       '',
-      `word${number % WORDS} of many`,
       '',
     ].join('\r\n');
-    yield Buffer.from(head + LINE.repeat(Math.max(1, (sizeOf(number) - head.length) / LINE.length)));
+    yield Buffer.concat([Buffer.from(head), prose.lines(number, sizeOf(number) - head.length)]);
   }
 }
 
@@ -189,26 +217,26 @@ function intoNewFolder(verb: 'COPY' | 'MOVE'): Measure['run'] {
   };
 }
 
-/** What a mail program does all day with a few messages. */
+/** What mail programs do all day, each in a mailbox of its own. */
 function smallCommands(sessions: number): Measure['run'] {
-  const choices = [
-    'NOOP',
-    'FETCH # (FLAGS UID)',
-    'STORE # +FLAGS (\\Seen)',
-    'FETCH # BODY.PEEK[]',
-    'STORE # -FLAGS (\\Seen)',
-    'FETCH # (ENVELOPE BODYSTRUCTURE)',
-  ];
-  return async (server) => {
-    const clients = await Promise.all(Array.from({ length: sessions }, () => QuickImap.open(server)));
-    await Promise.all(clients.map((client) => client.run('SELECT Bodies')));
-    const each = async (client: QuickImap, first: number): Promise<void> => {
-      for (let number = 0; number < SMALL_COMMANDS / sessions; number++) {
-        const command = choices[number % choices.length] ?? '';
-        await client.run(command.replace('#', String(first + Math.floor(number / choices.length))));
-      }
+  const commandOf = (number: number): string | undefined => {
+    const message = 1 + ((number * 7) % OWN_MESSAGES);
+    return [
+      `FETCH ${OWN_MESSAGES - 49}:* (FLAGS UID)`,
+      `FETCH ${message} BODY.PEEK[]`,
+      `STORE ${message} +FLAGS (\\Seen)`,
+      'SEARCH UNSEEN',
+      'NOOP',
+    ][number % 5];
+  };
+  return async ({ people }) => {
+    const clients = await Promise.all(people.slice(0, sessions).map((person) => QuickImap.open(person)));
+    await Promise.all(clients.map((client) => client.run('SELECT INBOX')));
+    await Promise.all(clients.map((client) => client.run('STORE 1:* FLAGS.SILENT ()')));
+    const each = async (client: QuickImap): Promise<void> => {
+      for (let number = 0; number < SMALL_COMMANDS / sessions; number++) await client.run(commandOf(number) ?? '');
     };
-    const ms = await timed(() => Promise.all(clients.map((client, index) => each(client, 1 + index * 50))));
+    const ms = await timed(() => Promise.all(clients.map(each)));
     for (const client of clients) client.close();
     return ms;
   };

@@ -3,8 +3,8 @@
  * right after the reply. It must cost little, because it shares the machine's cores with what it measures: the commands
  * before the message leave in one write (RFC 2920), and buffers are made once.
  *
- * Every message is another one (a number is patched into its head and its body): the server delivers the same envelope
- * and content only once.
+ * Every message is another one (a number is patched into its head, and its text differs): the server delivers the same
+ * envelope and content only once.
  *
  * It is started by load.ts, with its task as JSON in the only argument, and answers by messages to its parent.
  */
@@ -12,6 +12,7 @@
 import { connect, type Socket } from 'node:net';
 import { machineClock } from '../src/host/machine.ts';
 import { PERCENTILES, percentiles } from './percentiles.ts';
+import { Prose } from './prose.ts';
 
 export interface LoadTask {
   readonly address: string;
@@ -92,18 +93,8 @@ function makeHead(): { bytes: Buffer; numberAt: number[] } {
 }
 
 const { bytes: HEAD, numberAt: NUMBER_AT } = makeHead();
-const LINE = 'The quick brown fox jumps over the lazy dog, and nobody minds at all today.\r\n';
 const END = Buffer.from('.\r\n');
-
-/** Whole lines up to the size of the message, and the end of the data. */
-function makeRest(sizeBytes: number): Buffer {
-  const lines = Math.max(1, Math.round((sizeBytes - HEAD.length) / LINE.length));
-  return Buffer.concat([Buffer.from(LINE.repeat(lines)), END]);
-}
-
-const rest = makeRest(task.messageBytes);
-/** Up to here a connection has a whole message of its own, and one write less. */
-const OWN_MESSAGE_BYTES = 64 * 1024;
+const prose = new Prose();
 const envelopes = task.recipients.map((recipient) =>
   Buffer.from(`MAIL FROM:<${SENDER}>\r\nRCPT TO:<${recipient}>\r\nDATA\r\n`),
 );
@@ -125,7 +116,7 @@ const EXPECTED: Readonly<Record<Step, string>> = {
 const REPLIES = Buffer.alloc(16 * 1024);
 
 class Connection {
-  readonly #head = Buffer.concat(HEAD.length + rest.length <= OWN_MESSAGE_BYTES ? [HEAD, rest] : [HEAD]);
+  readonly #head = Buffer.from(HEAD);
   #socket: Socket | undefined;
   #step: Step = 'greeting';
   #partial = '';
@@ -218,13 +209,10 @@ class Connection {
     const number = String(nextNumber).padStart(NUMBER_DIGITS, '0');
     for (const at of NUMBER_AT) this.#head.write(number, at, 'latin1');
     const socket = this.#socket;
-    if (this.#head.length > HEAD.length) {
-      socket?.write(this.#head);
-      return;
-    }
     socket?.cork();
     socket?.write(this.#head);
-    socket?.write(rest);
+    socket?.write(prose.lines(nextNumber, task.messageBytes - HEAD.length));
+    socket?.write(END);
     socket?.uncork();
   }
 

@@ -79,7 +79,7 @@ ${Object.entries(PARTS)
 
 Options
   --quick       fewer rows, shorter times
-  --peer        gives Dovecot the same work (imap, delivery); it must be installed
+  --peer        gives Dovecot the same work (imap, delivery); as root, after "npm run peers"
   --busy        other programs want all cores meanwhile (fairness)
   --mode MODE   sync, sync-strict or async (fairness; default: sync)
   --only TEXT   only the rows whose names contain TEXT (imap, fairness, delivery with --peer)

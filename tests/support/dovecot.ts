@@ -1,16 +1,16 @@
 /**
- * Dovecot beside ours: an instance of its own on loopback, in a folder of its own, with Maildir and every write synced.
+ * Dovecot beside ours: an instance of its own on loopback, in a folder of its own, with every write synced.
  * It keeps one copy, and its login processes are kept, as its manual advises for speed.
  */
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
-import { existsSync, mkdirSync, utimesSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { freePort } from './free-ports.ts';
+import { waitFor } from './wait.ts';
 
 const DOVECOT = '/usr/sbin/dovecot';
 const DOVEADM = '/usr/bin/doveadm';
-const START_LIMIT_MS = 20_000;
 const END_MS = 1_000;
 const PASSWORD = 'secret';
 
@@ -37,7 +37,7 @@ export interface MaildirFacts {
   readonly dateMs: number;
 }
 
-/** Undefined where it is not installed, or we are not root. Only a Maildir can be `filled`. */
+/** Undefined where it is not installed, or we are not root. */
 export async function startDovecot(
   parent: string,
   filled: readonly FilledFolder[] = [],
@@ -46,7 +46,8 @@ export async function startDovecot(
   if (!existsSync(DOVECOT) || process.getuid?.() !== 0) return undefined;
   const folder = join(parent, 'dovecot');
   for (const name of ['run', 'state', 'mail']) mkdirSync(join(folder, name), { recursive: true });
-  for (const each of filled) fillMaildir(join(folder, 'mail', each.user, each.folder), each);
+  const maildirs = join(folder, 'mail', format === 'maildir' ? '' : 'maildirs');
+  for (const each of filled) fillMaildir(join(maildirs, each.user, each.folder), each);
   spawnSync('chown', ['-R', 'mail:mail', join(folder, 'mail')]);
   spawnSync('chmod', ['a+x', parent, folder]);
   const [imapPort, lmtpPort] = [await freePort(), await freePort()];
@@ -54,6 +55,7 @@ export async function startDovecot(
   writeFileSync(file, configuration(folder, format, imapPort, lmtpPort));
   const server = spawn(DOVECOT, ['-F', '-c', file], { stdio: ['ignore', 'inherit', 'inherit'] });
   await untilAnswers(file);
+  if (format !== 'maildir') for (const user of new Set(filled.map((each) => each.user))) convert(file, maildirs, user);
   return { imapPort, lmtpPort, password: PASSWORD, stop: () => end(server) };
 }
 
@@ -66,6 +68,16 @@ function fillMaildir(path: string, { messages, factsOf }: FilledFolder): void {
     writeFileSync(file, message);
     if (dateMs !== undefined) utimesSync(file, dateMs / 1_000, dateMs / 1_000);
   }
+}
+
+/** From his Maildir into the format that the server has, synced once at the end. */
+function convert(file: string, maildirs: string, user: string): void {
+  const source = join(maildirs, user);
+  const words = ['-c', file, '-o', 'mail_fsync=never', 'import', '-s', '-u', user, `maildir:${source}`, '', 'all'];
+  const { status, stderr } = spawnSync(DOVEADM, words, { encoding: 'utf8' });
+  if (status !== 0) throw new Error(`doveadm import: ${stderr}`);
+  rmSync(source, { recursive: true });
+  spawnSync('sync', ['--file-system', maildirs]);
 }
 
 function configuration(folder: string, format: string, imapPort: number, lmtpPort: number): string {
@@ -112,11 +124,8 @@ service lmtp {
 }
 
 async function untilAnswers(file: string): Promise<void> {
-  const deadline = performance.now() + START_LIMIT_MS;
-  while (spawnSync(DOVEADM, ['-c', file, 'service', 'status', 'imap-login']).status !== 0) {
-    if (performance.now() > deadline) throw new Error('Dovecot does not start');
-    await pause(100);
-  }
+  const ask = () => spawnSync(DOVEADM, ['-c', file, 'service', 'status', 'imap-login']);
+  await waitFor('Dovecot answers', async () => ask().status === 0 || undefined);
 }
 
 async function end(server: ChildProcess): Promise<void> {
