@@ -1,6 +1,6 @@
 /**
  * `npm run package`: what an administrator installs, in packages/: the tarball for npm and the package for Debian. Both
- * hold the built program. Debian's brings Node itself and no node_modules, for everything else is inside the program.
+ * hold the built program. Both bring Node and no other package, for everything else is inside the program.
  */
 import { spawnSync } from 'node:child_process';
 import {
@@ -19,12 +19,13 @@ import {
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { completionScript } from '../src/main/administration/completion.ts';
+import { hasProgram } from './peers.ts';
 import { projectRoot } from './source-tree.ts';
-import { hasProgram } from './test-programs.ts';
 
 const output = join(projectRoot, 'packages');
 const packaging = join(projectRoot, 'packaging');
-const { version } = JSON.parse(readFileSync(join(projectRoot, 'package.json'), 'utf8')) as { version: string };
+const manifest = JSON.parse(readFileSync(join(projectRoot, 'package.json'), 'utf8')) as { version: string };
+const { version } = manifest;
 const architecture = process.arch === 'x64' ? 'amd64' : process.arch;
 
 function run(command: string, ...words: string[]): void {
@@ -81,6 +82,22 @@ function fillDebianTree(root: string): void {
   }
 }
 
+/** With the dependencies in its manifest, npm would fetch them in vain, and warn of each that wants a newer Node. */
+function packForNpm(): void {
+  const root = mkdtempSync(join(tmpdir(), 'holdfast-npm-'));
+  try {
+    for (const name of ['bin', 'dist', 'docs', 'README.md', 'CHANGELOG.md'])
+      cpSync(join(projectRoot, name), join(root, name), { recursive: true });
+    put(join(root, 'LICENSE'), licences());
+    const ofSources = ['dependencies', 'devDependencies', 'files', 'scripts'];
+    const kept = Object.entries(manifest).filter(([field]) => !ofSources.includes(field));
+    put(join(root, 'package.json'), `${JSON.stringify(Object.fromEntries(kept), undefined, 2)}\n`);
+    run('npm', 'pack', root, '--pack-destination', output);
+  } finally {
+    rmSync(root, { recursive: true });
+  }
+}
+
 function packForDebian(): void {
   const root = mkdtempSync(join(tmpdir(), 'holdfast-debian-'));
   try {
@@ -104,7 +121,7 @@ rmSync(output, { recursive: true, force: true });
 rmSync(join(projectRoot, 'dist'), { recursive: true, force: true });
 mkdirSync(output);
 run(process.execPath, 'scripts/build.mjs');
-run('npm', 'pack', '--pack-destination', output);
+packForNpm();
 if (hasProgram('dpkg-deb')) packForDebian();
 else console.error('No package for Debian: dpkg-deb is missing.');
 for (const name of readdirSync(output)) console.log(join('packages', name));

@@ -9,8 +9,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { before, type TestContext, test } from 'node:test';
 import { fileURLToPath } from 'node:url';
+import { hasProgram } from '../../scripts/peers.ts';
 import { projectRoot } from '../../scripts/source-tree.ts';
-import { hasProgram } from '../../scripts/test-programs.ts';
 import { Demo, type DemoStart } from '../support/demo.ts';
 import { signIn } from '../support/numbered-mail.ts';
 import { runProgram } from '../support/program.ts';
@@ -18,7 +18,6 @@ import { SmtpClient } from '../support/smtp-client.ts';
 import { waitFor } from '../support/wait.ts';
 
 const INSTALLED_WITHIN_MS = 5 * 60_000;
-const ARRIVES_WITHIN_MS = 20_000;
 const packages = join(projectRoot, 'packages');
 const inDebian = fileURLToPath(new URL('../support/in-debian.sh', import.meta.url));
 const canInstallDebian =
@@ -55,7 +54,7 @@ async function servesMail(start: DemoStart, folder: string): Promise<void> {
     assert.deepEqual(outcomes, ['acknowledged']);
     sender.close();
     const reader = await signIn(demo);
-    await waitFor('the message is there', ARRIVES_WITHIN_MS, async () => {
+    await waitFor('the message is there', async () => {
       const { untagged } = await reader.ok('STATUS INBOX (MESSAGES)');
       return untagged.some(({ text }) => text.includes('MESSAGES 1)')) ? true : undefined;
     });
@@ -75,9 +74,17 @@ async function repository(t: TestContext): Promise<string> {
   return `git+file://${folder}`;
 }
 
-async function servesFromNpm(t: TestContext, what: string): Promise<void> {
+async function servesFromNpm(t: TestContext, ...what: string[]): Promise<void> {
   const prefix = emptyFolder(t);
-  await run(prefix, 'npm', 'install', '--global', '--prefix', prefix, what);
+  // npm runs on the machine's own Node, as it does for a newcomer.
+  const PATH = (process.env['PATH'] ?? '')
+    .split(':')
+    .filter((folder) => !folder.includes('node_modules'))
+    .join(':');
+  const options = { cwd: prefix, env: { PATH }, withinMs: INSTALLED_WITHIN_MS };
+  const { code, stderr } = await runProgram('npm', ['install', '--global', '--prefix', prefix, ...what], options);
+  assert.equal(code, 0, stderr);
+  assert.doesNotMatch(stderr, /warn/i);
   const program = join(prefix, 'bin/holdfast');
   assert.match(await run(prefix, program, '--version'), /^holdfast \d+\.\d+\.\d+$/m);
   await servesMail({ program }, emptyFolder(t));
@@ -87,10 +94,11 @@ before(async () => {
   await run(projectRoot, process.execPath, 'scripts/package.ts');
 });
 
-test('packages: the tarball, installed by npm: serves mail', (t) => servesFromNpm(t, packed('.tgz')));
+test('packages: the tarball, installed by npm: no warning, and it serves mail', (t) =>
+  servesFromNpm(t, packed('.tgz')));
 
 test('packages: the repository, installed by npm: builds itself and serves mail', async (t) =>
-  servesFromNpm(t, await repository(t)));
+  servesFromNpm(t, '--loglevel=error', await repository(t)));
 
 test('packages: the package for Debian, in a root of its own: serves mail as its user', {
   skip: canInstallDebian ? false : 'needs dpkg, root and a mount namespace',
