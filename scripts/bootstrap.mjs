@@ -106,14 +106,13 @@ function installPackages(options) {
 }
 
 /** Whether this is a Debian on which programs may be installed. */
-export function canUseApt() {
+function canUseApt() {
   return existsSync('/etc/debian_version') && existsSync('/usr/bin/apt-get') && process.getuid?.() === 0;
 }
 
 /** @param {string[]} packages */
-export function aptInstall(packages) {
-  // RUNLEVEL 1: a server that comes with a package is not started, nor open to anybody.
-  const env = { ...process.env, DEBIAN_FRONTEND: 'noninteractive', RUNLEVEL: '1' };
+function aptInstall(packages) {
+  const env = { ...process.env, DEBIAN_FRONTEND: 'noninteractive' };
   console.error(`Installing ${packages.join(', ')} (apt-get).`);
   const quiet = ['-qq', '-o', 'Dpkg::Use-Pty=0'];
   const steps = [

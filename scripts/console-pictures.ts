@@ -2,12 +2,14 @@
  * `node scripts/console-pictures.ts`: makes the pictures of the console in docs/images anew. A cluster of facts stands
  * behind the page, so that they show the same story each time; the browser is the system's own.
  */
+
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Page } from 'playwright-core';
 import { noHistory, withReading } from '../src/admin/picture/history.ts';
 import { FakeCluster, GROUP, IDENTITY } from '../src/admin/testing/fake-cluster.ts';
-import { openBrowser, STEP_LIMIT_MS, serveConsole, TOKEN } from '../tests/support/console-page.ts';
+import { HANG_LIMIT_MS } from '../src/base/testing/hang-limit.ts';
+import { openBrowser, serveConsole, TOKEN } from '../tests/support/console-page.ts';
 import { projectRoot } from './source-tree.ts';
 
 const [A, B] = ['mbx01-node1', 'mbx01-node2'];
@@ -97,7 +99,7 @@ const served = await serveConsole(cluster, { history });
 const browser = await openBrowser();
 try {
   const page = await browser.newPage({ viewport: SIZE, locale: 'en-GB', timezoneId: 'UTC' });
-  page.setDefaultTimeout(STEP_LIMIT_MS);
+  page.setDefaultTimeout(HANG_LIMIT_MS);
   await makePictures(page, `http://127.0.0.1:${served.port}/`, cluster);
 } finally {
   await browser.close();

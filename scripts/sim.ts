@@ -4,6 +4,8 @@
  *
  *   --seeds N    how many (100)          --from SEED   the first one (1)
  *   --smoke      a short run             --story       tells every seed's story
+ *   --failed     also every seed that has ever failed
+ *   --minutes N  takes no further seed after that long
  *   --only N,N   of the planned faults, only these; a failing seed is shrunk and names the few that it takes
  *   --pairs      lists every pair of overlapping faults
  *   --coverage   fails unless the seeds went through every branch of the cluster's decisions
@@ -11,9 +13,11 @@
  *   --bug NAME   with --planted: only this one
  *   --exhaustive searches the cluster's rules instead, every state within bounds; --states N is its limit
  */
+
 import { availableParallelism } from 'node:os';
 import { parseArgs } from 'node:util';
 import { isMainThread, type MessagePort, parentPort, Worker, workerData } from 'node:worker_threads';
+import { failedSeeds } from '../src/sim/failed-seeds.ts';
 import { foldStory } from '../src/sim/fold-story.ts';
 import { plantedBugs } from '../src/sim/planted-bugs/all.ts';
 import { type PlantedBug, withoutBug } from '../src/sim/planted-bugs/planted-bug.ts';
@@ -61,6 +65,8 @@ async function main(): Promise<boolean> {
       seeds: { type: 'string' },
       from: { type: 'string' },
       smoke: { type: 'boolean' },
+      failed: { type: 'boolean' },
+      minutes: { type: 'string' },
       story: { type: 'boolean' },
       planted: { type: 'boolean' },
       bug: { type: 'string' },
@@ -77,9 +83,14 @@ async function main(): Promise<boolean> {
   const count = wholeNumber('--seeds', values.seeds, smoke ? SMOKE_SEEDS : DEFAULT_SEEDS);
   const first = wholeNumber('--from', values.from, 1);
   const only = values.only?.split(',').map((number) => wholeNumber('--only', number, 0));
-  const tasks = Array.from({ length: count }, (_, index) => seedTask(first + index, { only }));
+  const seeds = [
+    ...(values.failed === true ? failedSeeds : []),
+    ...Array.from({ length: count }, (_, at) => first + at),
+  ];
+  const tasks = seeds.map((seed) => seedTask(seed, { only }));
+  const limitMs = smoke ? SMOKE_LIMIT_MS : wholeNumber('--minutes', values.minutes, Number.POSITIVE_INFINITY) * 60_000;
   const startedMs = performance.now();
-  const isLate = (): boolean => smoke && performance.now() - startedMs > SMOKE_LIMIT_MS;
+  const isLate = (): boolean => performance.now() - startedMs > limitMs;
   const results: SeedResult[] = [];
   const decisions = values.coverage === true ? new DecisionTally() : undefined;
   await runAll(tasks, {

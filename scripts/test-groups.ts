@@ -1,5 +1,5 @@
 /**
- * The groups of tests, from fast to slow, and how one of them is run. The fast group and the scenarios run in a single
+ * The groups of tests, and how one of them is run. The fast group and the scenarios run in a single
  * process each, where the code is loaded and optimised once. The others start processes and real programs of their own,
  * so each of their files gets a process too.
  *
@@ -9,16 +9,18 @@ import { existsSync, globSync, mkdtempSync, readFileSync, rmSync, statfsSync } f
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { runChild } from './child.ts';
+import { WITH_PEERS } from './peers.ts';
 
 export interface TestGroup {
   readonly name: string;
   readonly files: readonly string[];
-  readonly nodeOptions: readonly string[];
+  /** Of `node --test`. Absent: all files run in one process (one-process.ts). */
+  readonly nodeOptions?: readonly string[];
   /** For one test. */
   readonly testLimitMs: number;
   /** For the whole group; a group that passes and does not end fails too. */
   readonly limitMs: number;
-  /** Whether its tests talk to the programs of test-programs.ts. */
+  /** Whether its tests talk to the programs of peers.ts. */
   readonly needsPrograms: boolean;
   readonly environment?: NodeJS.ProcessEnv;
   /** Takes too long for every run: only where it is named. */
@@ -32,31 +34,30 @@ export interface TestGroup {
 
 const minuteMs = 60_000;
 /** Nearly everything in such tests is short-lived, and a small nursery is collected all the time. */
-const ONE_PROCESS = ['--test-isolation=none', '--min-semi-space-size=32', '--max-semi-space-size=64'];
+const ONE_PROCESS = ['--min-semi-space-size=32', '--max-semi-space-size=64', 'scripts/one-process.ts'];
 
 export const testGroups: readonly TestGroup[] = [
-  {
-    name: 'fast',
-    files: ['src/**/*.test.ts', 'tests/tidy/**/*.test.ts'],
-    nodeOptions: ONE_PROCESS,
-    testLimitMs: 2 * minuteMs,
-    limitMs: 20 * minuteMs,
-    needsPrograms: false,
-  },
   {
     name: 'system',
     files: ['tests/system/**/*.test.ts'],
     nodeOptions: ['--test-concurrency=1'],
     testLimitMs: 10 * minuteMs,
-    limitMs: 20 * minuteMs,
+    limitMs: 40 * minuteMs,
     needsPrograms: true,
+  },
+  {
+    name: 'fast',
+    files: ['src/**/*.test.ts', 'tests/tidy/**/*.test.ts'],
+    testLimitMs: 5 * minuteMs,
+    limitMs: 40 * minuteMs,
+    needsPrograms: false,
   },
   {
     name: 'peers',
     files: ['tests/peers/**/*.test.ts'],
     nodeOptions: ['--test-concurrency=1'],
-    testLimitMs: 5 * minuteMs,
-    limitMs: 20 * minuteMs,
+    testLimitMs: 10 * minuteMs,
+    limitMs: 40 * minuteMs,
     needsPrograms: true,
   },
   {
@@ -64,16 +65,15 @@ export const testGroups: readonly TestGroup[] = [
     files: ['tests/crash/**/*.test.ts'],
     nodeOptions: ['--test-concurrency=2'],
     testLimitMs: 6 * minuteMs,
-    limitMs: 20 * minuteMs,
+    limitMs: 40 * minuteMs,
     needsPrograms: true,
     isInBackground: true,
   },
   {
     name: 'scenarios',
     files: ['tests/scenarios/**/*.test.ts'],
-    nodeOptions: ONE_PROCESS,
     testLimitMs: 5 * minuteMs,
-    limitMs: 20 * minuteMs,
+    limitMs: 40 * minuteMs,
     needsPrograms: false,
   },
   {
@@ -81,7 +81,7 @@ export const testGroups: readonly TestGroup[] = [
     files: ['tests/packages/**/*.test.ts'],
     nodeOptions: ['--test-concurrency=1'],
     testLimitMs: 10 * minuteMs,
-    limitMs: 20 * minuteMs,
+    limitMs: 40 * minuteMs,
     needsPrograms: false,
     isOnRequest: true,
   },
@@ -115,7 +115,29 @@ export const testGroups: readonly TestGroup[] = [
     nodeOptions: ['--test-concurrency=1'],
     testLimitMs: 30 * minuteMs,
     limitMs: 90 * minuteMs,
-    needsPrograms: false,
+    needsPrograms: true,
+    isOnRequest: true,
+  },
+  {
+    name: 'machines-sample',
+    files: [
+      'tests/machines/dumpster.test.ts',
+      'tests/machines/hangs.test.ts',
+      'tests/machines/moving-address.test.ts',
+      'tests/topologies/losses.test.ts',
+    ],
+    nodeOptions: [
+      '--test-concurrency=1',
+      '--test-name-pattern=plug of the node|under load each process|cables are pulled|^two disks|^shared storage, async',
+    ],
+    testLimitMs: 10 * minuteMs,
+    limitMs: 40 * minuteMs,
+    needsPrograms: true,
+    environment: {
+      HOLDFAST_FAULTS: 'serves: all cables,serves: the power,serves: the disk of its copy,serves: its hub',
+      HOLDFAST_ROUNDS: '1',
+      HOLDFAST_TIMED: 'no',
+    },
     isOnRequest: true,
   },
   {
@@ -177,6 +199,13 @@ export function folderInMemory(): string {
   return bavail * bsize >= LEAST_ROOM_BYTES ? SHARED_MEMORY : tmpdir();
 }
 
+function nodeArguments({ nodeOptions, testLimitMs }: TestGroup, tapFile: string): readonly string[] {
+  if (nodeOptions === undefined) return [...ONE_PROCESS, tapFile, String(testLimitMs)];
+  const dots = ['--test-reporter=dot', '--test-reporter-destination=stdout'];
+  const tap = ['--test-reporter=tap', `--test-reporter-destination=${tapFile}`];
+  return ['--test', `--test-timeout=${testLimitMs}`, ...nodeOptions, ...dots, ...tap];
+}
+
 /** Runs one group. */
 export async function runGroup(group: TestGroup): Promise<GroupResult> {
   const files = globSync([...group.files]).sort();
@@ -185,13 +214,14 @@ export async function runGroup(group: TestGroup): Promise<GroupResult> {
   const folder = mkdtempSync(join(tmpdir(), 'holdfast-tests-'));
   try {
     const tapFile = join(folder, 'tap');
-    const reporters = ['--test-reporter=dot', '--test-reporter-destination=stdout', '--test-reporter=tap'];
-    reporters.push(`--test-reporter-destination=${tapFile}`);
-    const limits = [`--test-timeout=${group.testLimitMs}`, ...group.nodeOptions];
-    const ended = await runChild(process.execPath, ['--test', ...limits, ...reporters, ...files], {
+    const node = [...nodeArguments(group, tapFile), ...files];
+    const [command, words] = group.needsPrograms ? [WITH_PEERS, [process.execPath, ...node]] : [process.execPath, node];
+    // Chromium and the shells keep caches and histories in the home folder.
+    const home = group.needsPrograms ? { XDG_CACHE_HOME: folder, XDG_CONFIG_HOME: folder, XDG_DATA_HOME: folder } : {};
+    const ended = await runChild(command, words, {
       capture: true,
       limitMs: group.limitMs,
-      env: { ...group.environment, ...(group.isInBackground ? { TMPDIR: folderInMemory() } : {}) },
+      env: { ...home, ...group.environment, ...(group.isInBackground ? { TMPDIR: folderInMemory() } : {}) },
       isInBackground: group.isInBackground === true,
     });
     const counts = readTap(readFileSync(tapFile, 'utf8'));

@@ -93,17 +93,15 @@ for (const paused of ['write', 'link'] as const) {
 test('share acceptor: several processes hammer one directory: no promise is broken, no acceptance lost', async () => {
   const folder = await mkdtemp(join(root, 'race-'));
   await openShare(folder).initialise(NO_BALLOT, undefined);
-  const reports = await Promise.all(
-    ['A', 'B', 'C'].map(async (proposer) => {
-      const workerData = { folder, identity, proposer, durationMs: 1_000 };
-      const worker = new Worker(new URL('./testing/share-race.ts', import.meta.url), { workerData });
-      const [report] = (await once(worker, 'message')) as [RaceReport];
-      return report;
-    }),
+  const file = new URL('./testing/share-race.ts', import.meta.url);
+  const workers = ['A', 'B', 'C'].map(
+    (proposer) => new Worker(file, { workerData: { folder, identity, proposer, promises: 20 } }),
   );
+  const fromAll = () => Promise.all(workers.map(async (worker) => (await once(worker, 'message'))[0] as RaceReport));
+  await fromAll();
+  for (const worker of workers) worker.postMessage('go');
+  const reports = await fromAll();
   const promised = reports.flatMap((report) => report.promised);
-  assert(promised.length > 20, `They got somewhere: ${promised.length}`);
-  for (const report of reports) assert(report.promised.length > 0, 'and each of them did');
   // Replies state the accepted value that they saw: in the order of promises it must be the newest acceptance below.
   const accepted = reports.flatMap((report) => report.accepted).sort((left, right) => left - right);
   const uncertain = new Set(reports.flatMap((report) => report.uncertain));

@@ -170,13 +170,13 @@ test('list pattern: any name and pattern: the same as a backtracking matcher', (
   );
 });
 
-test('list pattern: a thousand wildcards against ten thousand folders: a moment', () => {
-  const names = Array.from({ length: 10_000 }, (_, index) => `${'a/'.repeat(20)}${'a'.repeat(20)}${index}b`);
+test('list pattern: a thousand wildcards, or a long name: the time grows no faster than the pattern or the name', () => {
   for (const unit of ['%*', '*a', '%a%']) {
     const matches = compileListPattern(unit.repeat(1_000));
-    const startMs = performance.now();
-    for (const name of names) matches(name);
-    assert.ok(performance.now() - startMs < 2_000, unit);
+    assertLinear(unit, (size) => {
+      const name = `${'a/'.repeat(size / 8)}${'a'.repeat(size / 4)}b`;
+      return () => void matches(name);
+    });
   }
   for (const unit of ['%*', '*a', 'a']) {
     assertLinear(unit, (size) => {

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
 import { MboxSplitter, withoutFromQuotes } from './mbox.ts';
+import { assertLinear } from './testing/linear.ts';
 
 /** The messages of a file that comes in pieces of `pieceBytes`. */
 function split(file: string | Buffer, pieceBytes = 7): string[] {
@@ -79,10 +80,12 @@ test('mbox: whatever is written as the standard says: comes back, however the fi
 
 test('mbox: a large file without an end: in linear time', () => {
   for (const unit of ['>', 'From a\n\n', '\n>', 'From a\nx:y\n\n']) {
-    const bytes = Buffer.from(unit.repeat(1_000_000 / unit.length));
-    const startMs = performance.now();
-    split(bytes, 65_536);
-    withoutFromQuotes(bytes);
-    assert.ok(performance.now() - startMs < 10_000, JSON.stringify(unit));
+    assertLinear(unit, (size) => {
+      const bytes = Buffer.from(unit.repeat((4 * size) / unit.length));
+      return () => {
+        split(bytes, 4_096);
+        withoutFromQuotes(bytes);
+      };
+    });
   }
 });

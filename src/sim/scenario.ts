@@ -23,6 +23,8 @@ const DRAIN_LIMIT_MS = 90_000;
 const HEARD_LIMIT_MS = 1_000;
 /** The oracle compares everything at every takeover: after so many operations the load is a light one. */
 const CALM_FROM = 200;
+/** A look reads every message. */
+const CALM_ROUNDS_PER_LOOK = 10;
 
 export interface Waiting {
   readonly ended: Promise<void>;
@@ -98,11 +100,12 @@ export class Stage {
   startLoad(): void {
     let isOver = false;
     const work = async (): Promise<void> => {
-      while (!isOver) {
+      for (let round = 0; !isOver; round++) {
+        const isCalm = this.cluster.history.operations.length >= CALM_FROM;
         await this.cluster.client.deliver();
         await this.cluster.client.send();
-        await this.cluster.client.look();
-        await this.cluster.sleep(this.cluster.history.operations.length < CALM_FROM ? 20 : 100);
+        if (!isCalm || round % CALM_ROUNDS_PER_LOOK === 0) await this.cluster.client.look();
+        await this.cluster.sleep(isCalm ? 100 : 20);
       }
     };
     const stop = (): void => {

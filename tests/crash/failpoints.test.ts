@@ -9,7 +9,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { fileURLToPath } from 'node:url';
-import { hasProgram } from '../../scripts/test-programs.ts';
+import { hasProgram } from '../../scripts/peers.ts';
 import {
   buildFaultyDisk,
   type Fault,

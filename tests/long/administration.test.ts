@@ -18,7 +18,6 @@ import { connectionsTo } from '../support/tcp-connections.ts';
 import { waitFor } from '../support/wait.ts';
 
 const SEED = 1;
-const LIMIT_MS = 240_000;
 const HEAL_MS = 60_000;
 const SERVER = { Identity: 'mbx01' };
 /** A third address of each node, in a subnet of its own; the machine has all of 127/8. */
@@ -30,7 +29,7 @@ async function networks(demo: Demo): Promise<readonly string[]> {
 }
 
 function untilNetworks(demo: Demo, wanted: readonly string[]): Promise<boolean> {
-  return waitFor(`the networks are ${wanted.join(', ')}`, HEAL_MS, async () => {
+  return waitFor(`the networks are ${wanted.join(', ')}`, async () => {
     const found = await networks(demo);
     if (JSON.stringify(found) === JSON.stringify(wanted)) return true;
     throw new Error(`they are ${found.join(', ')}`);
@@ -38,18 +37,16 @@ function untilNetworks(demo: Demo, wanted: readonly string[]): Promise<boolean> 
 }
 
 function untilLogTakes(isWanted: (connections: number) => boolean): Promise<boolean> {
-  return waitFor('the log has changed its network', HEAL_MS, () => {
+  return waitFor('the log has changed its network', () => {
     const connections = Object.values(CARDS).reduce((sum, address) => sum + connectionsTo(address), 0);
     return Promise.resolve(isWanted(connections) ? true : undefined);
   });
 }
 
-test('administration: a network between the nodes is enabled, preferred and taken back under load: the log takes it, nobody takes over, nothing is lost', {
-  timeout: LIMIT_MS,
-}, async (t) => {
+test('administration: a network between the nodes is enabled, preferred and taken back under load: the log takes it, nobody takes over, nothing is lost', async (t) => {
   const demo = await Demo.start({ users: 4 });
   t.after(() => demo.stop());
-  const active = await demo.waitUntilHealthy(HEAL_MS);
+  const active = await demo.waitUntilHealthy();
   const [before] = await demo.cmdlet('Get-StorageGroup');
   const load = new Load(demo, SEED);
   t.after(() => load.end());
@@ -79,7 +76,7 @@ test('administration: a network between the nodes is enabled, preferred and take
   await untilLogTakes((connections) => connections === 0);
   await untilNetworks(demo, ['Public mixed Up', 'Private private Up']);
 
-  assert.equal(await demo.waitUntilHealthy(HEAL_MS), active);
+  assert.equal(await demo.waitUntilHealthy(), active);
   await load.hold();
   const [after] = await demo.cmdlet('Get-StorageGroup');
   assert.equal(after?.['Epoch'], before?.['Epoch'], 'the same activation all the time');
@@ -89,12 +86,10 @@ test('administration: a network between the nodes is enabled, preferred and take
   console.log(`# ${verdict.acknowledged} acknowledged messages are all there`);
 });
 
-test('administration: a node is evicted while it is dead: started again it learns so from the register, says so and ends; its folder is not used again', {
-  timeout: LIMIT_MS,
-}, async (t) => {
+test('administration: a node is evicted while it is dead: started again it learns so from the register, says so and ends; its folder is not used again', async (t) => {
   const demo = await Demo.start({ users: 1 });
   t.after(() => demo.stop());
-  const active = await demo.waitUntilHealthy(HEAL_MS);
+  const active = await demo.waitUntilHealthy();
   const gone = otherNode(active);
   const states = async (): Promise<unknown> =>
     Object.fromEntries((await demo.cmdlet('Get-ClusterNode')).map((row) => [row['Name'], row['State']]));
@@ -115,12 +110,10 @@ test('administration: a node is evicted while it is dead: started again it learn
   assert.deepEqual((await demo.cmdlet('Get-StorageGroup'))[0]?.['Identity'], STORAGE_GROUP);
 });
 
-test('administration: a node is added while a host is down: that one learns of it from the register when it is back, and sends mail there', {
-  timeout: LIMIT_MS,
-}, async (t) => {
+test('administration: a node is added while a host is down: that one learns of it from the register when it is back, and sends mail there', async (t) => {
   const demo = await Demo.start({ users: 1, doors: 'all' });
   t.after(() => demo.stop());
-  const active = await demo.waitUntilHealthy(HEAL_MS);
+  const active = await demo.waitUntilHealthy();
   const third = 'mbx01-node3';
   for (const host of [HUB, ...NODES]) await untilHostShows(demo, host);
   await demo.kill(HUB);
@@ -130,15 +123,15 @@ test('administration: a node is added while a host is down: that one learns of i
   assert.match(quiet.stderr, /\*FAILED\*/);
   await demo.cmdlet('Add-ClusterNode', await demo.addHost(third));
   await demo.cmdlet('Enable-StorageGroupCopy', { Identity: STORAGE_GROUP, StandbyMachine: third });
-  await demo.waitUntilHealthy(HEAL_MS, 3);
+  await demo.waitUntilHealthy(3);
   await demo.startHost(HUB);
-  await waitFor('it knows the third node', HEAL_MS, () => {
+  await waitFor('it knows the third node', () => {
     const known = loadConfig(demo.hostFolder(HUB)).hosts.some(({ name }) => name === third);
     return Promise.resolve(known ? true : undefined);
   });
   await demo.kill(active, otherNode(active));
   await demo.startHost(otherNode(active));
-  const served = await demo.waitForActive(HEAL_MS);
+  const served = await demo.waitForActive();
   if (served !== third) {
     await demo.waitUntilInSync(third);
     await demo.cmdlet('Move-ClusteredMailboxServer', {
@@ -156,7 +149,7 @@ test('administration: a node is added while a host is down: that one learns of i
   );
   client.close();
   assert.deepEqual(outcomes, ['acknowledged']);
-  const kept = await waitFor('the mail has arrived', HEAL_MS, async () => {
+  const kept = await waitFor('the mail has arrived', async () => {
     const found = await readMailbox({ address, port: ports.imap }, user ?? { address: '', password: '' });
     return found.length > 0 ? found : undefined;
   });

@@ -20,10 +20,7 @@ import { skipWithout } from '../support/skip-without.ts';
 import { SmtpClient } from '../support/smtp-client.ts';
 import { waitFor } from '../support/wait.ts';
 
-const LIMIT_MS = 480_000;
 const STEP_MS = 60_000;
-/** A trouble is told when it has lasted for a minute, and its end as late. */
-const TOLD_MS = 150_000;
 const NEW = 'mbx01-node3';
 const [GROUP] = STORAGE_GROUP.split('\\').slice(1);
 /** A seed of this takes some seconds at this rate. */
@@ -46,7 +43,7 @@ async function hearAlerts(t: TestContext, demo: Demo): Promise<(subject: string)
   writeFileSync(path, `${readFileSync(path, 'utf8')}alerts:\n  webhook: http://127.0.0.1:${port}/\n`);
   await demo.startHost(HUB);
   return (subject) =>
-    waitFor(`an alert says "${subject}"`, TOLD_MS, async () => {
+    waitFor(`an alert says "${subject}"`, async () => {
       if (subjects.includes(subject)) return true;
       throw new Error(`only these came: ${subjects.join(', ')}`);
     });
@@ -120,7 +117,6 @@ async function makeMailbox(page: Page): Promise<void> {
 
 test('console: of real hosts, in Chromium: a death, a mailbox, a new machine, a seed, a return and a move; the alert and its end', {
   skip: skipWithout(['chromium']),
-  timeout: LIMIT_MS,
 }, async (t) => {
   const demo = await Demo.start({ users: 1 });
   t.after(() => demo.stop());

@@ -14,7 +14,6 @@ import { waitFor } from '../support/wait.ts';
 
 const SEED = 2;
 const MESSAGES_BEFORE = 200;
-const LIMIT_MS = 240_000;
 
 const SIGN = {
   'database.sqlite': 'the damaged part of this copy was made anew',
@@ -29,7 +28,7 @@ function damage(path: string): void {
 
 for (const role of ['passive', 'active'] as const) {
   for (const name of ['database.sqlite', 'log/E0000000001.log'] as const) {
-    test(`damage: ${name} of the ${role} copy: made whole from the other one`, { timeout: LIMIT_MS }, async (t) => {
+    test(`damage: ${name} of the ${role} copy: made whole from the other one`, async (t) => {
       const demo = await Demo.start({ users: 4 });
       t.after(() => demo.stop());
       const active = await demo.waitUntilHealthy();
@@ -38,13 +37,13 @@ for (const role of ['passive', 'active'] as const) {
       t.after(() => load.end());
       load.start();
       const path = join(demo.hostFolder(host), 'copies', 'First Storage Group', name);
-      await waitFor(`mail has come in, and ${name} is there`, 60_000, () =>
+      await waitFor(`mail has come in, and ${name} is there`, () =>
         Promise.resolve(load.history.messages.length >= MESSAGES_BEFORE && existsSync(path) ? true : undefined),
       );
       await demo.stopHost(host);
       damage(path);
       await demo.startHost(host);
-      await waitFor('it was made anew', 60_000, () =>
+      await waitFor('it was made anew', () =>
         Promise.resolve(demo.hostLog(host).includes(SIGN[name]) ? true : undefined),
       );
       await demo.waitUntilHealthy();

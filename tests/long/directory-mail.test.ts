@@ -11,9 +11,6 @@ import { skipWithout } from '../support/skip-without.ts';
 import { SmtpClient } from '../support/smtp-client.ts';
 import { waitFor } from '../support/wait.ts';
 
-const LIMIT_MS = 180_000;
-const WAIT_MS = 45_000;
-
 const entries = [
   ...baseEntries(),
   personEntry('anna', {
@@ -33,7 +30,6 @@ const entries = [
 
 test('directory: mail to a person, an alias and a group; logins; the directory hangs, and who was known goes on', {
   skip: skipWithout(['slapd', 'ldapsearch']),
-  timeout: LIMIT_MS,
 }, async (t) => {
   const directory = await DirectoryServer.start(entries);
   t.after(() => directory.stop());
@@ -82,13 +78,13 @@ test('directory: mail to a person, an alias and a group; logins; the directory h
   const [found] = await demo.cmdlet('Test-LdapDirectory', { Address: 'sales@example.test' });
   assert.deepEqual(found?.['EmailAddresses'], ['anna@example.test', 'bo@example.test']);
 
-  await waitFor('the hub knows Anna', WAIT_MS, async () =>
+  await waitFor('the hub knows Anna', async () =>
     (await send('anna@example.test', 'person')) === 'acknowledged' ? true : undefined,
   );
   assert.equal(await send('info@example.test', 'alias'), 'acknowledged');
   assert.equal(await send('sales@example.test', 'group'), 'acknowledged');
   assert.equal(await send('nobody@example.test', 'nobody'), 'refused');
-  await waitFor('the door knows Anna', WAIT_MS, async () =>
+  await waitFor('the door knows Anna', async () =>
     (await mayLogIn('anna', 'anna-secret')) === 'OK' ? true : undefined,
   );
   assert.deepEqual(await subjectsOf('anna@example.test'), ['alias', 'group', 'person']);
@@ -105,11 +101,11 @@ test('directory: mail to a person, an alias and a group; logins; the directory h
   assert.equal(await mayLogIn('anna@example.test', 'anna-secret'), 'OK');
   assert.equal(await mayLogIn('user1@example.test', 'demo'), 'OK');
   assert.equal((await subjectsOf('anna@example.test')).length, 5);
-  await waitFor('somebody is told', 60_000, async () =>
+  await waitFor('somebody is told', async () =>
     (await directoryCheck())?.['Result'] === '*FAILED*' ? true : undefined,
   );
   directory.goOn();
-  await waitFor('all is well again', 60_000, async () =>
+  await waitFor('all is well again', async () =>
     (await directoryCheck())?.['Result'] === 'Passed' ? true : undefined,
   );
 });

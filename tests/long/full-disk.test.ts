@@ -7,7 +7,7 @@ import { mkdtempSync, rmSync, statfsSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { hasProgram } from '../../scripts/test-programs.ts';
+import { hasProgram } from '../../scripts/peers.ts';
 import { present } from '../../src/base/assert.ts';
 import { SeededRandom } from '../../src/base/random.ts';
 import { Demo, HUB, NODES } from '../support/demo.ts';
@@ -27,7 +27,6 @@ const ROOM_BYTES = 3 * 1024 * 1024;
 const LARGE_BYTES = 1024 * 1024;
 /** More than the files of the hub's queue and the rest of the disk have room for. */
 const LARGE_MESSAGES = 20;
-const LIMIT_MS = 240_000;
 
 function withoutMount(): string | false {
   if (process.getuid?.() !== 0 || process.platform !== 'linux') return 'only root on Linux can mount a small disk';
@@ -35,7 +34,7 @@ function withoutMount(): string | false {
 }
 
 const title = 'full disk: under load: nothing acknowledged is lost, and it goes on when there is room';
-test(title, { timeout: LIMIT_MS, skip: withoutMount() }, async (t) => {
+test(title, { skip: withoutMount() }, async (t) => {
   const disk = mkdtempSync(join(tmpdir(), 'holdfast-disk-'));
   assert.equal((await runProgram('mount', ['-t', 'tmpfs', '-o', `size=${DISK_SIZE}`, 'tmpfs', disk])).code, 0);
   try {
@@ -62,7 +61,7 @@ async function fillAndFree(t: TestContext, demo: Demo, disk: string): Promise<vo
   const refused = (): number => load.history.messages.filter((message) => message.outcome !== 'acknowledged').length;
   const isTold = async (): Promise<true | undefined> =>
     /disk is (nearly )?full/.test(await spaceFault(demo)) ? true : undefined;
-  await waitFor('the full disk is told', 60_000, isTold);
+  await waitFor('the full disk is told', isTold);
   await fillQueue(demo, load);
   rmSync(filler);
   assert.deepEqual(
@@ -71,7 +70,7 @@ async function fillAndFree(t: TestContext, demo: Demo, disk: string): Promise<vo
   );
   await demo.waitUntilHealthy();
   const healedMs = performance.now();
-  await waitFor('clients are served again', 60_000, () => Promise.resolve(load.session.firstServedAfter(healedMs)));
+  await waitFor('clients are served again', () => Promise.resolve(load.session.firstServedAfter(healedMs)));
   await load.end();
   const verdict = await fullCheck(load.imap, load.users, load.history);
   assert.deepEqual(faultsOf(verdict).slice(0, 20), []);

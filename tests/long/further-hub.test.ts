@@ -18,7 +18,6 @@ import { waitFor } from '../support/wait.ts';
 const NEW = 'hub2';
 const ADDRESS = '127.0.0.6';
 const USER = 'user1@example.test';
-const STEP_MS = 60_000;
 
 /** Carries out what `init-host` prints. */
 async function initHost(demo: Demo, name: string, from: string, ...words: readonly string[]): Promise<string> {
@@ -42,7 +41,7 @@ const command = async (demo: Demo, line: string): Promise<void> => {
 async function sendBy(demo: Demo, address: string): Promise<void> {
   const client = new SmtpClient({ address, port: demo.description.ports.smtp, protocol: 'smtp' });
   const envelope = { sender: 'sender@example.org', recipients: [USER] };
-  await waitFor(`${address} takes mail`, STEP_MS, async () => {
+  await waitFor(`${address} takes mail`, async () => {
     const [outcome] = await client.send(envelope, makeMessage(address, USER, new SeededRandom(1), 1_000));
     return outcome === 'acknowledged' || undefined;
   });
@@ -58,7 +57,7 @@ test('further hub: it comes, takes mail, goes by one command each, and is nobody
   await command(demo, line);
   await sendBy(demo, ADDRESS);
   await command(demo, `Remove-ClusterNode ${NEW} -Confirm:false`);
-  await waitFor('its service has ended for good', STEP_MS, () =>
+  await waitFor('its service has ended for good', () =>
     Promise.resolve(existsSync(join(demo.hostFolder(NEW), 'evicted')) || undefined),
   );
   const evicted = new Caller(demo.hostFolder(NEW), demo.hostFolder(HUB));

@@ -12,8 +12,6 @@ import { Joining } from '../support/joining.ts';
 import { runHoldfast } from '../support/program.ts';
 import { waitFor } from '../support/wait.ts';
 
-const LIMIT_MS = 300_000;
-const STEP_MS = 90_000;
 const NEW = 'mbx01-node3';
 const PLACE = ['--address', '127.0.0.5', '--network', 'private=127.0.1.5'];
 
@@ -22,9 +20,7 @@ async function newToken(demo: Demo, parameters: Record<string, unknown> = {}): P
   return String(row?.['Command']).replace('holdfast join ', '');
 }
 
-test('join: one line on a new machine: interrupted it goes on, it gets a copy, and stays when the active one dies', {
-  timeout: LIMIT_MS,
-}, async (t) => {
+test('join: one line on a new machine: interrupted it goes on, it gets a copy, and stays when the active one dies', async (t) => {
   const demo = await Demo.start();
   t.after(() => demo.stop());
   const dataFolder = demo.hostFolder(NEW);
@@ -42,16 +38,16 @@ test('join: one line on a new machine: interrupted it goes on, it gets a copy, a
   const again = await runHoldfast(['join', token, '--data', `${dataFolder}-other`, ...PLACE]);
   assert.match(again.stderr, /^Cannot join with this token: mbx01-node3 has used it\. Make a new one .*\n$/);
   await demo.cmdlet('Enable-StorageGroupCopy', { Identity: STORAGE_GROUP, StandbyMachine: NEW });
-  const active = await demo.waitUntilHealthy(STEP_MS, 3);
+  const active = await demo.waitUntilHealthy(3);
 
   await demo.kill(active);
-  const next = await waitFor('another machine serves', STEP_MS, async () => {
+  const next = await waitFor('another machine serves', async () => {
     const now = await demo.activeNode();
     return now === active ? undefined : now;
   });
   assert([otherNode(active), NEW].includes(next));
   await demo.startHost(active);
-  await demo.waitUntilHealthy(STEP_MS, 3);
+  await demo.waitUntilHealthy(3);
   const nodes = await demo.cmdlet('Get-ClusterNode');
   assert.deepEqual(
     nodes.map((row) => [row['Name'], row['State'], row['Vote']]),
@@ -59,9 +55,7 @@ test('join: one line on a new machine: interrupted it goes on, it gets a copy, a
   );
 });
 
-test('join: a token that is cut off, removed, or of another cluster, and a machine that cannot be a node: one sentence, and nothing is left', {
-  timeout: LIMIT_MS,
-}, async (t) => {
+test('join: a token that is cut off, removed, or of another cluster, and a machine that cannot be a node: one sentence, and nothing is left', async (t) => {
   const demo = await Demo.start();
   t.after(() => demo.stop());
   const dataFolder = demo.hostFolder(NEW);

@@ -15,7 +15,6 @@ import { LineSocket } from '../support/line-socket.ts';
 import { signIn } from '../support/numbered-mail.ts';
 import { waitFor } from '../support/wait.ts';
 
-const LIMIT_MS = 240_000;
 const ANSWER_TIMEOUT_MS = 60_000;
 /** Of each process of the host that serves, at its highest: a few times the message, not many. */
 const MAX_MEMORY_BYTES = 900 * 1024 * 1024;
@@ -69,7 +68,7 @@ async function send(protocol: 'smtp' | 'lmtp', message: Buffer, mailParameters =
 }
 
 async function fetchesAll(client: ImapClient, message: Buffer): Promise<void> {
-  await waitFor('all three are there', 60_000, async () => {
+  await waitFor('all three are there', async () => {
     const { untagged } = await client.ok('EXAMINE INBOX');
     return untagged.some(({ text }) => text === '* 3 EXISTS') ? true : undefined;
   });
@@ -94,9 +93,7 @@ async function fetches(client: ImapClient, number: number, message: Buffer): Pro
   }
 }
 
-test('large input: the largest message, by SMTP, LMTP and APPEND: whole and in parts, on both copies', {
-  timeout: LIMIT_MS,
-}, async () => {
+test('large input: the largest message, by SMTP, LMTP and APPEND: whole and in parts, on both copies', async () => {
   const active = await demo.waitUntilHealthy();
   const message = messageOf(MAX_MESSAGE_BYTES);
   assert.match((await send('smtp', message, ` SIZE=${message.length}`)).at(-1) ?? '', /^250 /);
@@ -120,9 +117,7 @@ test('large input: the largest message, by SMTP, LMTP and APPEND: whole and in p
   await demo.waitUntilHealthy();
 });
 
-test('large input: one byte more: refused by name at every door, and nothing is stored', {
-  timeout: LIMIT_MS,
-}, async () => {
+test('large input: one byte more: refused by name at every door, and nothing is stored', async () => {
   const message = messageOf(MAX_MESSAGE_BYTES + 1);
   const client = await signIn(demo);
   const before = await client.ok('STATUS INBOX (MESSAGES)');

@@ -9,19 +9,15 @@ import { appendNumbers, numbersIn, range, signIn } from '../support/numbered-mai
 import { SmtpClient } from '../support/smtp-client.ts';
 import { waitFor } from '../support/wait.ts';
 
-const LIMIT_MS = 120_000;
-const WITHIN_MS = 30_000;
 const BODY_BYTES = 10_000;
 const SECOND = 'Second Storage Group';
 
-test('moving a mailbox: while mail comes: programs reconnect, UIDs stay, nothing is lost or doubled, and its group goes', {
-  timeout: LIMIT_MS,
-}, async (t) => {
+test('moving a mailbox: while mail comes: programs reconnect, UIDs stay, nothing is lost or doubled, and its group goes', async (t) => {
   const demo = await Demo.start({ users: 2 });
   t.after(() => demo.stop());
   await demo.waitUntilHealthy();
   await demo.cmdlet('New-StorageGroup', { Identity: SECOND, Machines: [NODES[1], NODES[0]] });
-  await waitFor('it is served', WITHIN_MS, () => demo.cmdlet('Get-Mailbox', { StorageGroup: SECOND }));
+  await waitFor('it is served', () => demo.cmdlet('Get-Mailbox', { StorageGroup: SECOND }));
   const { address: host, ports, users } = demo.description;
   const recipients = users.map(({ address }) => address);
   const [anna = ''] = recipients;
@@ -50,7 +46,7 @@ test('moving a mailbox: while mail comes: programs reconnect, UIDs stay, nothing
   await assert.rejects(before.ok('NOOP'));
   const after = await signIn(demo);
   assert.equal(await validityOf(after), validity);
-  await waitFor('everything is delivered', WITHIN_MS, async () => {
+  await waitFor('everything is delivered', async () => {
     const counts = (await demo.cmdlet('Get-Mailbox')).map((row) => row['ItemCount']);
     return JSON.stringify(counts) === JSON.stringify([sent, sent + 40]) ? true : undefined;
   });

@@ -13,7 +13,6 @@ import { Demo } from '../support/demo.ts';
 import { type FilledFolder, startDovecot } from '../support/dovecot.ts';
 import { sha256Of } from '../support/history.ts';
 
-const LIMIT_MS = 600_000;
 const PEOPLE = 4;
 const MESSAGES_EACH = 5_000;
 const FOLDERS = ['', '.Sent', '.Work', '.Work.2019', '.&AMQ-rger'];
@@ -70,9 +69,7 @@ function filledFolders(users: readonly string[]): readonly FilledFolder[] {
   );
 }
 
-test('old mail: 20,000 messages from Dovecot: equal in bytes, flags, dates and folders; again: nothing comes', {
-  timeout: LIMIT_MS,
-}, async (t) => {
+test('old mail: 20,000 messages from Dovecot: equal in bytes, flags, dates and folders; again: nothing comes', async (t) => {
   const folder = mkdtempSync(join(tmpdir(), 'holdfast-dovecot-'));
   after(() => rmSync(folder, { recursive: true, force: true }));
   const demo = await Demo.start({ users: PEOPLE });

@@ -7,14 +7,11 @@ import { hostFiles } from '../../src/main/provision/cluster-files.ts';
 import { Demo, otherNode, STORAGE_GROUP } from '../support/demo.ts';
 import { waitFor } from '../support/wait.ts';
 
-const LIMIT = { timeout: 240_000 };
-const WITHIN_MS = 60_000;
-
 const demo = await Demo.start({ users: 1 });
 after(() => demo.stop());
 await demo.waitUntilHealthy();
 
-test('orders: one right after the other: each finds what the one before has ordered', LIMIT, async () => {
+test('orders: one right after the other: each finds what the one before has ordered', async () => {
   const group = { Identity: STORAGE_GROUP };
   // It looks whether the storage group is still served before it looks for a standby copy.
   const goBack = () => demo.cmdlet('Restore-StorageGroupCopy', { ...group, RestorePoint: '1:1', Force: true });
@@ -32,26 +29,22 @@ test('orders: one right after the other: each finds what the one before has orde
   }
 });
 
-test(
-  'orders: the host of a copy dies while its files are moved: it comes back with one whole copy',
-  LIMIT,
-  async () => {
-    const passive = otherNode(await demo.waitUntilHealthy());
-    const [from, to] = [hostFiles.copy(demo.hostFolder(passive), 'First Storage Group'), join(demo.folder, 'disk2')];
-    let isOver = false;
-    const order = { Identity: STORAGE_GROUP, Server: passive, LogFolderPath: to };
-    const command = Promise.allSettled([demo.cmdlet('Move-StorageGroupPath', order)]).then(() => {
-      isOver = true;
-    });
-    while (!isOver && (await demo.copyStatus())['Suspend'] !== true);
-    await demo.kill(passive);
-    const wasInterrupted = existsSync(hostFiles.moving(demo.hostFolder(passive)));
-    console.log(`# the move was ${wasInterrupted ? 'interrupted' : 'over'}`);
-    await command;
-    await demo.startHost(passive);
-    await demo.waitUntilHealthy();
-    await waitFor('one folder has the files', WITHIN_MS, async () =>
-      [from, to].filter((folder) => existsSync(join(folder, 'log'))).length === 1 ? true : undefined,
-    );
-  },
-);
+test('orders: the host of a copy dies while its files are moved: it comes back with one whole copy', async () => {
+  const passive = otherNode(await demo.waitUntilHealthy());
+  const [from, to] = [hostFiles.copy(demo.hostFolder(passive), 'First Storage Group'), join(demo.folder, 'disk2')];
+  let isOver = false;
+  const order = { Identity: STORAGE_GROUP, Server: passive, LogFolderPath: to };
+  const command = Promise.allSettled([demo.cmdlet('Move-StorageGroupPath', order)]).then(() => {
+    isOver = true;
+  });
+  while (!isOver && (await demo.copyStatus())['Suspend'] !== true);
+  await demo.kill(passive);
+  const wasInterrupted = existsSync(hostFiles.moving(demo.hostFolder(passive)));
+  console.log(`# the move was ${wasInterrupted ? 'interrupted' : 'over'}`);
+  await command;
+  await demo.startHost(passive);
+  await demo.waitUntilHealthy();
+  await waitFor('one folder has the files', async () =>
+    [from, to].filter((folder) => existsSync(join(folder, 'log'))).length === 1 ? true : undefined,
+  );
+});

@@ -3,21 +3,20 @@
  * outside: whatever was answered 250 reaches that server. It comes there twice only where the hub died, and with it
  * what was answered.
  */
+
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setTimeout as pause } from 'node:timers/promises';
 import { SeededRandom } from '../../src/base/random.ts';
 import { MailSink } from '../../src/transport/testing/mail-sink.ts';
 import { Demo, HUB, otherNode } from '../support/demo.ts';
+import { SEED } from '../support/seed.ts';
 import { submitMail } from '../support/submit-mail.ts';
 import { waitFor } from '../support/wait.ts';
 
 const ROUNDS = Number(process.env['HOLDFAST_ROUNDS'] ?? 4);
-const SEED = Number(process.env['HOLDFAST_SEED'] ?? Date.now() % 1_000_000);
 const SENDERS = 3;
 const LONGEST_ANSWER_MS = 400;
-const LEFT_MS = 30_000;
-const EMPTY_MS = 90_000;
 
 class Senders {
   readonly acknowledged: string[] = [];
@@ -57,9 +56,7 @@ function victim(random: SeededRandom, active: string): string {
   return [active, active, otherNode(active), HUB][random.below(4)] ?? active;
 }
 
-test('outgoing: hosts are killed while the other server thinks: nothing is lost, and nothing comes twice but for answers that died', {
-  timeout: 120_000 + ROUNDS * 8_000,
-}, async (t) => {
+test('outgoing: hosts are killed while the other server thinks: nothing is lost, and nothing comes twice but for answers that died', async (t) => {
   console.log(`# seed ${SEED}, ${ROUNDS} rounds`);
   const random = new SeededRandom(SEED);
   const sink = new MailSink();
@@ -78,7 +75,7 @@ test('outgoing: hosts are killed while the other server thinks: nothing is lost,
     const host = victim(random, await demo.waitUntilHealthy());
     console.log(`# ${round + 1} ${host}: ${senders.acknowledged.length} acknowledged, ${sink.accepted.length} outside`);
     const answer = sink.hold();
-    await waitFor('a message has left', LEFT_MS, async () => (sink.arrived > sink.accepted.length ? true : undefined));
+    await waitFor('a message has left', async () => (sink.arrived > sink.accepted.length ? true : undefined));
     await pause(random.below(200));
     if (host === HUB) hubDeathsMs.push(performance.now());
     await demo.kill(host);
@@ -88,7 +85,7 @@ test('outgoing: hosts are killed while the other server thinks: nothing is lost,
   }
   await demo.waitUntilHealthy();
   await senders.end();
-  await waitFor('nothing waits any more', EMPTY_MS, async () =>
+  await waitFor('nothing waits any more', async () =>
     (await demo.cmdlet('Get-Message')).length === 0 ? true : undefined,
   );
   const times = Map.groupBy(sink.accepted, ({ text }) => /^Subject: (.*)\r$/m.exec(text)?.[1] ?? '');

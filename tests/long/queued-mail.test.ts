@@ -16,21 +16,17 @@ import { readMailbox } from '../support/read-mail.ts';
 import { SmtpClient } from '../support/smtp-client.ts';
 import { waitFor } from '../support/wait.ts';
 
-const LIMIT_MS = 240_000;
 const SMALL_MESSAGES = 30;
 const LARGE_BYTES = 10_000_000;
-const ARRIVED_WITHIN_MS = 60_000;
 
-test('queued mail: no copy serves, the hub that answered for it is lost with its disk: everything arrives, once', {
-  timeout: LIMIT_MS,
-}, async (t) => {
+test('queued mail: no copy serves, the hub that answered for it is lost with its disk: everything arrives, once', async (t) => {
   const demo = await Demo.start({ users: 1, doors: 'all' });
   t.after(() => demo.stop());
   await demo.waitUntilHealthy();
   const { address, ports, users } = demo.description;
   const [user] = users;
   assert.ok(user);
-  await waitFor('the hubs know each other', ARRIVED_WITHIN_MS, async () => {
+  await waitFor('the hubs know each other', async () => {
     const rows = await demo.cmdlet('Test-ReplicationHealth');
     const checks = rows.filter((row) => row['Check'] === 'QueueRedundancy');
     return checks.length === 3 && checks.every((row) => row['Error'] === null) ? true : undefined;
@@ -42,7 +38,7 @@ test('queued mail: no copy serves, the hub that answered for it is lost with its
   const envelope = { sender: 'sender@example.org', recipients: [user.address] };
   const [first, ...others] = messages;
   assert.ok(first);
-  await waitFor('the hub knows the mailbox', ARRIVED_WITHIN_MS, async () =>
+  await waitFor('the hub knows the mailbox', async () =>
     (await client.send(envelope, first))[0] === 'acknowledged' ? true : undefined,
   );
   await demo.cmdlet('Dismount-Database', { Identity: STORAGE_GROUP });
@@ -56,9 +52,7 @@ test('queued mail: no copy serves, the hub that answered for it is lost with its
   const sent = messages.map(sha256Of).toSorted();
   const present = async (): Promise<string[]> =>
     (await readMailbox(server, user)).map(({ sha256 }) => sha256).toSorted();
-  await waitFor('all mail has arrived', ARRIVED_WITHIN_MS, async () =>
-    (await present()).length >= sent.length ? true : undefined,
-  );
+  await waitFor('all mail has arrived', async () => ((await present()).length >= sent.length ? true : undefined));
   await pause(2 * shadowLimits.patienceMs);
   assert.deepEqual(await present(), sent);
 });

@@ -12,7 +12,6 @@ import { appendNumbers, keepLogForBackups, numbersIn, range, signIn } from '../s
 import { runHoldfast } from '../support/program.ts';
 import { waitFor } from '../support/wait.ts';
 
-const LIMIT_MS = 240_000;
 const BODY_BYTES = 20_000;
 /** A passive copy's database is committed once a second. */
 const DATABASE_COMMIT_MS = 2_500;
@@ -48,7 +47,7 @@ async function holds(demo: Demo, numbers: readonly number[]): Promise<void> {
 
 /** Its database has come further than the point: it was committed long before it stopped. */
 async function seedTheOther(demo: Demo): Promise<void> {
-  const row = await demo.waitForStatus('Failed', 60_000);
+  const row = await demo.waitForStatus('Failed');
   assert.match(String(row['FailedMessage']), /the database holds records behind 1:\d+ that it does not have/);
   await demo.cmdlet('Update-StorageGroupCopy', { Identity: STORAGE_GROUP, DeleteExistingFiles: true });
 }
@@ -58,9 +57,7 @@ async function quarantined(demo: Demo): Promise<readonly unknown[]> {
   return (await demo.cmdlet('Get-QuarantinedChange', { Identity: STORAGE_GROUP })).map((row) => row['State']);
 }
 
-test('restore: back to an earlier point in place: the other copy puts aside what came after, and follows', {
-  timeout: LIMIT_MS,
-}, async (t) => {
+test('restore: back to an earlier point in place: the other copy puts aside what came after, and follows', async (t) => {
   const demo = await Demo.start({ users: 2 });
   t.after(() => demo.stop());
   const restored = await demo.waitUntilHealthy();
@@ -76,7 +73,7 @@ test('restore: back to an earlier point in place: the other copy puts aside what
   const { code, stderr } = await runHoldfast(words);
   assert.equal(code, 0, stderr);
   await demo.startHost(restored);
-  await waitFor('the restored copy is activated', 60_000, async () => {
+  await waitFor('the restored copy is activated', async () => {
     const order = { Identity: STORAGE_GROUP, StandbyMachine: restored, Force: true };
     await demo.cmdlet('Restore-StorageGroupCopy', order);
     return true;
@@ -108,7 +105,7 @@ test('restore: back to an earlier point in place: the other copy puts aside what
   await holds(demo, [...range(1, 30), ...range(41, 45)]);
 
   await demo.cmdlet('Restore-QuarantinedMail', { Identity: STORAGE_GROUP, Server: other });
-  await waitFor('what is wanted after all is back', 60_000, async () =>
+  await waitFor('what is wanted after all is back', async () =>
     (await quarantined(demo)).every((state) => state === 'There') ? true : undefined,
   );
   await holds(demo, range(1, 45));

@@ -16,7 +16,6 @@ import { waitFor } from '../support/wait.ts';
 
 const SEED = 1;
 const MESSAGES_BEFORE = 150;
-const LIMIT_MS = 300_000;
 
 function copyFolder(demo: Demo, host: string): string {
   return join(demo.hostFolder(host), 'copies', 'First Storage Group');
@@ -25,9 +24,7 @@ function copyFolder(demo: Demo, host: string): string {
 /** As many messages more than there were. */
 async function moreMail(load: Load): Promise<void> {
   const wanted = load.history.messages.length + MESSAGES_BEFORE;
-  await waitFor('mail has come in', 60_000, () =>
-    Promise.resolve(load.history.messages.length >= wanted ? true : undefined),
-  );
+  await waitFor('mail has come in', () => Promise.resolve(load.history.messages.length >= wanted ? true : undefined));
 }
 
 async function holdsEverything(load: Load): Promise<void> {
@@ -36,7 +33,7 @@ async function holdsEverything(load: Load): Promise<void> {
   assert.ok(verdict.acknowledged >= 2 * MESSAGES_BEFORE);
 }
 
-test('restore: both copies are destroyed: a backup is put in place and serves', { timeout: LIMIT_MS }, async (t) => {
+test('restore: both copies are destroyed: a backup is put in place and serves', async (t) => {
   const demo = await Demo.start({ users: 4 });
   t.after(() => demo.stop());
   const active = await demo.waitUntilHealthy();
@@ -65,7 +62,7 @@ test('restore: both copies are destroyed: a backup is put in place and serves', 
   const restored = await runHoldfast(['restore', '--from', path, '--to', copyFolder(demo, active)]);
   assert.equal(restored.code, 0, restored.stderr);
   for (const host of NODES) await demo.startHost(host);
-  await waitFor('the restored copy may be activated', 60_000, async () => {
+  await waitFor('the restored copy may be activated', async () => {
     const order = { Identity: STORAGE_GROUP, StandbyMachine: active, Force: true };
     return await demo.cmdlet('Restore-StorageGroupCopy', order).then(
       () => true,

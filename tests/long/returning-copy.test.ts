@@ -10,14 +10,11 @@ import { faultsOf } from '../support/history-check.ts';
 import { Load } from '../support/load.ts';
 import { signIn } from '../support/numbered-mail.ts';
 
-const LIMIT_MS = 300_000;
 /** Each fills a log file. */
 const LARGE_MESSAGE = Buffer.from(`Subject: large\r\n\r\n${`${'x'.repeat(76)}\r\n`.repeat(12_500)}`);
 const MISSED_FILES = [3, 75, 20];
 
-test('a host comes back three times after up to 75 log files, under load: it catches up by itself and is never made anew', {
-  timeout: LIMIT_MS,
-}, async (t) => {
+test('a host comes back three times after up to 75 log files, under load: it catches up by itself and is never made anew', async (t) => {
   const demo = await Demo.start({ users: 4 });
   t.after(() => demo.stop());
   const active = await demo.waitUntilHealthy();
@@ -32,7 +29,7 @@ test('a host comes back three times after up to 75 log files, under load: it cat
     await demo.kill(passive);
     for (let file = 0; file < files; file++) await client.ok('APPEND Large', LARGE_MESSAGE);
     await demo.startHost(passive);
-    assert.equal(await demo.waitUntilHealthy(120_000), active, 'the active host served all the time');
+    assert.equal(await demo.waitUntilHealthy(), active, 'the active host served all the time');
   }
   await client.ok('DELETE Large');
   assert.doesNotMatch(demo.hostLog(passive), /made anew/);

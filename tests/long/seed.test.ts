@@ -16,7 +16,6 @@ import { waitFor } from '../support/wait.ts';
 const SEED = 1;
 /** Enough for the copy to be more than its first log file. */
 const MESSAGES_BEFORE = 300;
-const LIMIT_MS = 240_000;
 /** Slow enough to be killed in the middle. */
 const SLOW_BYTES_PER_SECOND = 400_000;
 const KILLED_AT_PERCENT = 40;
@@ -33,7 +32,7 @@ async function withoutFiles(demo: Demo, host: string): Promise<string> {
   return copy;
 }
 
-test('seed: the files of the passive copy are destroyed: a seed makes it whole', { timeout: LIMIT_MS }, async (t) => {
+test('seed: the files of the passive copy are destroyed: a seed makes it whole', async (t) => {
   const demo = await Demo.start({ users: 4 });
   t.after(() => demo.stop());
   const active = await demo.waitUntilHealthy();
@@ -41,7 +40,7 @@ test('seed: the files of the passive copy are destroyed: a seed makes it whole',
   const load = new Load(demo, SEED);
   t.after(() => load.end());
   load.start();
-  await waitFor('mail has come in', 60_000, () =>
+  await waitFor('mail has come in', () =>
     Promise.resolve(load.history.messages.length >= MESSAGES_BEFORE ? true : undefined),
   );
 
@@ -62,9 +61,7 @@ test('seed: the files of the passive copy are destroyed: a seed makes it whole',
   console.log(`# ${verdict.acknowledged} acknowledged messages are on the seeded copy`);
 });
 
-test('seed: its target is killed in the middle, under load: ordered again over the other network it goes on from there', {
-  timeout: LIMIT_MS,
-}, async (t) => {
+test('seed: its target is killed in the middle, under load: ordered again over the other network it goes on from there', async (t) => {
   const demo = await Demo.start({ users: 4 });
   t.after(() => demo.stop());
   const active = await demo.waitUntilHealthy();
@@ -72,14 +69,14 @@ test('seed: its target is killed in the middle, under load: ordered again over t
   const load = new Load(demo, SEED);
   t.after(() => load.end());
   load.start();
-  await waitFor('mail has come in', 60_000, () =>
+  await waitFor('mail has come in', () =>
     Promise.resolve(load.history.messages.length >= MESSAGES_BEFORE ? true : undefined),
   );
   const order = { Identity: STORAGE_GROUP, DeleteExistingFiles: true };
   const copy = await withoutFiles(demo, passive);
   const interrupted = demo.cmdlet('Update-StorageGroupCopy', { ...order, MaxBytesPerSecond: SLOW_BYTES_PER_SECOND });
   const ended = assert.rejects(interrupted);
-  await waitFor('the seed is under way', 60_000, async () => {
+  await waitFor('the seed is under way', async () => {
     const percent = (await demo.copyStatus())['SeedingPercent'];
     return typeof percent === 'number' && percent >= KILLED_AT_PERCENT ? true : undefined;
   });
@@ -89,7 +86,7 @@ test('seed: its target is killed in the middle, under load: ordered again over t
   assert.ok(gathered > 0, 'what came is kept');
   await demo.startHost(passive);
   await demo.waitForStatus('Suspended');
-  await waitFor('the nodes hear each other everywhere', 60_000, async () => {
+  await waitFor('the nodes hear each other everywhere', async () => {
     const networks = await demo.cmdlet('Get-ClusterNetwork');
     return networks.every((network) => network['State'] === 'Up') ? true : undefined;
   });

@@ -14,8 +14,6 @@ import { appendNumbers, numbersIn, range, signIn } from '../support/numbered-mai
 import { SmtpClient } from '../support/smtp-client.ts';
 import { waitFor } from '../support/wait.ts';
 
-const LIMIT_MS = 5 * 60_000;
-const WITHIN_MS = 60_000;
 const BODY_BYTES = 100_000;
 const KILLS = 10;
 const [FIRST, STANDBY] = NODES;
@@ -26,9 +24,7 @@ async function groupOf(demo: Demo) {
   return group;
 }
 
-test('two disks: the second one is not mounted: it is said, and nothing is written elsewhere; places change in order', {
-  timeout: LIMIT_MS,
-}, async (t) => {
+test('two disks: the second one is not mounted: it is said, and nothing is written elsewhere; places change in order', async (t) => {
   const demo = await Demo.start({ users: 1, topology: 'lcr' });
   t.after(() => demo.stop());
   await demo.waitUntilHealthy();
@@ -42,7 +38,7 @@ test('two disks: the second one is not mounted: it is said, and nothing is writt
   await demo.waitUntilHealthy();
   for (const wanted of [`${FIRST}:local`, FIRST]) {
     // A copy that has just been opened is looked at first, and refused for so long.
-    await waitFor('the places are changed', WITHIN_MS, async () => {
+    await waitFor('the places are changed', async () => {
       await demo.cmdlet('Restore-StorageGroupCopy', { Identity: STORAGE_GROUP, ReplaceLocations: true });
       return true;
     });
@@ -51,9 +47,7 @@ test('two disks: the second one is not mounted: it is said, and nothing is writt
   }
 });
 
-test('standby: it has the log and replays it later; both others gone, it goes on with everything, by a word only', {
-  timeout: LIMIT_MS,
-}, async (t) => {
+test('standby: it has the log and replays it later; both others gone, it goes on with everything, by a word only', async (t) => {
   const demo = await Demo.start({ users: 1, topology: 'scr' });
   t.after(() => demo.stop());
   await demo.waitForStatus('Healthy');
@@ -66,13 +60,13 @@ test('standby: it has the log and replays it later; both others gone, it goes on
   assert.ok(Number(late['ReplayQueueLength']) >= 3, 'it is late on purpose');
   assert.equal(late['SummaryCopyStatus'], 'Healthy');
   await demo.cmdlet('Set-StorageGroupCopy', { Identity: STORAGE_GROUP, ReplayLagTime: '0' });
-  await waitFor('it replays what is old enough now', WITHIN_MS, async () =>
+  await waitFor('it replays what is old enough now', async () =>
     Number((await demo.copyStatus())['ReplayQueueLength']) <= 1 ? true : undefined,
   );
   await demo.kill(FIRST);
   const parameters = { Identity: STORAGE_GROUP, StandbyMachine: STANDBY };
   await assert.rejects(demo.cmdlet('Restore-StorageGroupCopy', parameters));
-  await waitFor('it leads', WITHIN_MS, async () => {
+  await waitFor('it leads', async () => {
     await demo.cmdlet('Restore-StorageGroupCopy', { ...parameters, Force: true }).catch(() => []);
     return (await demo.activeNode()) === STANDBY ? true : undefined;
   });
@@ -85,9 +79,7 @@ test('standby: it has the log and replays it later; both others gone, it goes on
   assert.ok(demo.isRunning(HUB));
 });
 
-test('standby: the host that serves is killed again and again under load: the late copy never leads by itself, and nothing is lost', {
-  timeout: LIMIT_MS,
-}, async (t) => {
+test('standby: the host that serves is killed again and again under load: the late copy never leads by itself, and nothing is lost', async (t) => {
   const demo = await Demo.start({ users: 4, topology: 'scr' });
   t.after(() => demo.stop());
   const load = new Load(demo, 7);
@@ -104,9 +96,7 @@ test('standby: the host that serves is killed again and again under load: the la
   assert.deepEqual(faultsOf(verdict).slice(0, 20), []);
 });
 
-test('shared storage: hosts are killed one after the other under load: each time the other one goes on with the same files', {
-  timeout: LIMIT_MS,
-}, async (t) => {
+test('shared storage: hosts are killed one after the other under load: each time the other one goes on with the same files', async (t) => {
   const demo = await Demo.start({ users: 4, topology: 'scc' });
   t.after(() => demo.stop());
   const load = new Load(demo, 7);
@@ -115,7 +105,7 @@ test('shared storage: hosts are killed one after the other under load: each time
   for (let round = 0; round < KILLS; round++) {
     const active = await demo.waitForActive();
     await demo.kill(active);
-    await waitFor('the other one serves', WITHIN_MS, async () =>
+    await waitFor('the other one serves', async () =>
       [active, undefined].includes(await demo.activeNode()) ? undefined : true,
     );
     await demo.startHost(active);
@@ -128,9 +118,7 @@ test('shared storage: hosts are killed one after the other under load: each time
   assert.deepEqual(faultsOf(verdict).slice(0, 20), []);
 });
 
-test('storage groups: a second one is made under load, the other node serves it; its mailbox gets mail, and it goes again', {
-  timeout: LIMIT_MS,
-}, async (t) => {
+test('storage groups: a second one is made under load, the other node serves it; its mailbox gets mail, and it goes again', async (t) => {
   const demo = await Demo.start({ users: 4 });
   t.after(() => demo.stop());
   await demo.waitUntilHealthy();
@@ -142,14 +130,13 @@ test('storage groups: a second one is made under load, the other node serves it;
   await demo.cmdlet('New-StorageGroup', { Identity, Machines: [STANDBY, FIRST] });
   await waitFor(
     'a mailbox can be made in it',
-    WITHIN_MS,
     async () =>
       (await demo.cmdlet('New-Mailbox', { Identity: address, Password: 'demo', StorageGroup: Identity })).length,
   );
   const { address: host, ports } = demo.description;
   const client = new SmtpClient({ address: host, port: ports.smtp, protocol: 'smtp' });
   const envelope = { sender: 'a@example.org', recipients: [address] };
-  await waitFor('it gets mail', WITHIN_MS, async () =>
+  await waitFor('it gets mail', async () =>
     (await client.send(envelope, Buffer.from('Subject: one\r\n\r\none\r\n')))[0] === 'acknowledged' ? true : undefined,
   );
   client.close();
@@ -162,9 +149,7 @@ test('storage groups: a second one is made under load, the other node serves it;
   assert.deepEqual(faultsOf(verdict).slice(0, 20), []);
 });
 
-test('two servers: each is active on its node, moves by itself, and both are served by one node when the other dies', {
-  timeout: LIMIT_MS,
-}, async (t) => {
+test('two servers: each is active on its node, moves by itself, and both are served by one node when the other dies', async (t) => {
   const demo = await Demo.start({ users: 1 });
   t.after(() => demo.stop());
   await demo.waitUntilHealthy();
@@ -177,7 +162,7 @@ test('two servers: each is active on its node, moves by itself, and both are ser
     return /^(\S+) <Active/.exec(machines.find((machine) => machine.includes('<Active')) ?? '')?.[1];
   };
   const untilActive = (server: string, node: string | undefined): Promise<unknown> =>
-    waitFor(`${server} is on ${node}`, WITHIN_MS, async () => ((await activeOf(server)) === node ? true : undefined));
+    waitFor(`${server} is on ${node}`, async () => ((await activeOf(server)) === node ? true : undefined));
   await untilActive('mbx01', FIRST);
   await untilActive('mbx02', STANDBY);
   await demo.waitUntilHealthy();
@@ -194,9 +179,7 @@ test('two servers: each is active on its node, moves by itself, and both are ser
   await untilActive('mbx01', STANDBY);
 });
 
-test('copy paths: a copy goes to another disk and serves from there; one that is alone pauses its storage group only', {
-  timeout: LIMIT_MS,
-}, async (t) => {
+test('copy paths: a copy goes to another disk and serves from there; one that is alone pauses its storage group only', async (t) => {
   const demo = await Demo.start({ users: 1 });
   t.after(() => demo.stop());
   await demo.waitUntilHealthy();
@@ -212,16 +195,14 @@ test('copy paths: a copy goes to another disk and serves from there; one that is
   assert.ok(!existsSync(join(demo.hostFolder(STANDBY), 'copies', 'First Storage Group')));
   await demo.cmdlet('New-StorageGroup', { Identity: 'Alone', Machines: [FIRST] });
   const untilServed = (): Promise<unknown> =>
-    waitFor('it is served', WITHIN_MS, () => demo.cmdlet('Get-Mailbox', { StorageGroup: 'Alone' }));
+    waitFor('it is served', () => demo.cmdlet('Get-Mailbox', { StorageGroup: 'Alone' }));
   await untilServed();
   await demo.cmdlet('New-Mailbox', { Identity: 'eva@example.test', StorageGroup: 'Alone' });
   await demo.cmdlet('Move-StorageGroupPath', { Identity: 'Alone', LogFolderPath: join(disk, 'alone') });
   await untilServed();
   assert.equal((await demo.cmdlet('Get-Mailbox', { StorageGroup: 'Alone' })).length, 1);
   await demo.kill(FIRST);
-  await waitFor('it serves', WITHIN_MS, async () =>
-    (await groupOf(demo))['ActiveCopy'] === STANDBY ? true : undefined,
-  );
+  await waitFor('it serves', async () => ((await groupOf(demo))['ActiveCopy'] === STANDBY ? true : undefined));
   const after = await signIn(demo);
   assert.deepEqual(await numbersIn(after, 'INBOX', BODY_BYTES), range(1, 40));
   after.close();

@@ -2,14 +2,15 @@
  * A fault strikes machines that people use at an address that moves: what moves with it, and for how long nobody is
  * served.
  */
+
 import { availableParallelism, loadavg } from 'node:os';
 import type { TestContext } from 'node:test';
 import { waitFor } from '../support/wait.ts';
+import { IS_TIMED } from './chosen.ts';
 import type { Fault, Where } from './faults.ts';
 import { Machines, type Shape } from './machines.ts';
 
 const SERVER = ['192.0.2.20', '2001:db8::20'] as const;
-const MOVED_MS = 60_000;
 /** With less than a GiB free the checks would complain. */
 const DISK_MIB = 2_048;
 
@@ -20,7 +21,7 @@ const MOST_LOAD = 3;
 /** Where other work takes the processors nobody can say: there only what is lost counts. */
 export function isTooLong(gapMs: number, longestMs = LONGEST_GAP_MS): boolean {
   const [lastMinute = 0] = loadavg();
-  return gapMs > longestMs && lastMinute < MOST_LOAD * availableParallelism();
+  return IS_TIMED && gapMs > longestMs && lastMinute < MOST_LOAD * availableParallelism();
 }
 
 export function startMachines(t: TestContext, shape: Partial<Shape> = {}): Promise<Machines> {
@@ -58,7 +59,7 @@ export async function strike(machines: Machines, { name, fault, where, serving }
   const fromMs = Date.now();
   await fault.begin(machines, hostAt(machines, where, serving));
   // A node that gets no processor time for two seconds loses its lease, so more may move where other work runs.
-  await waitFor(`${name}: what has to move has moved`, MOVED_MS, async () => {
+  await waitFor(`${name}: what has to move has moved`, async () => {
     const { holder, active } = await machines.status();
     const isMoved = { nothing: true, 'the address': holder !== serving, all: holder !== serving && active !== serving };
     return isMoved[fault.moves] || undefined;

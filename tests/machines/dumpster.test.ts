@@ -10,7 +10,6 @@ import { startMachines } from './blow.ts';
 import type { Machines } from './machines.ts';
 
 const GROUP = 'mbx01\\First Storage Group';
-const WAIT_MS = 60_000;
 /** Messages that only the active copy has when it dies. */
 const LOST_MESSAGES = 8;
 
@@ -31,7 +30,7 @@ test('machines: async, the plug of the node with the address is pulled: no ackno
   const [loss] = await machines.cmdlet('Get-LossReport');
   assert.deepEqual([loss?.['From'], loss?.['Cause']], [serving, 'dial']);
   await untilSent(machines, 1);
-  await waitFor('the hub that is left says that it keeps mail alone', WAIT_MS, async () => {
+  await waitFor('the hub that is left says that it keeps mail alone', async () => {
     const rows = await machines.cmdlet('Test-ReplicationHealth');
     const row = rows.find(({ Server, Check }) => Server === other && Check === 'QueueRedundancy');
     return /in the transport dumpster of this hub alone/.test(String(row?.['Error'])) || undefined;
@@ -46,7 +45,7 @@ test('machines: async, the plug of the node with the address is pulled: no ackno
 /** So many more messages are sent and acknowledged. */
 async function untilSent({ attempts }: Machines, count: number): Promise<void> {
   const fromMs = Date.now();
-  await waitFor(`${count} messages are acknowledged`, WAIT_MS, () => {
+  await waitFor(`${count} messages are acknowledged`, () => {
     const sent = attempts.filter(
       ({ what, startMs, outcome }) => what === 'send' && startMs > fromMs && outcome === 'acknowledged',
     );

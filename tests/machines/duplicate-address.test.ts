@@ -3,15 +3,12 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { hasProgram } from '../../scripts/test-programs.ts';
+import { hasProgram } from '../../scripts/peers.ts';
 import { skipWithoutLab } from '../support/network-lab.ts';
 import { runProgram } from '../support/program.ts';
 import { waitFor } from '../support/wait.ts';
 import { startMachines } from './blow.ts';
 import type { Machines } from './machines.ts';
-
-/** Before the holder would have announced it anyway, and before the client itself would ask again. */
-const LED_BACK_MS = 10_000;
 
 const QUIET_MS = 12_000;
 
@@ -34,7 +31,7 @@ async function meetStranger(t: TestContext, address: string, length: number): Pr
   const entry = [address, 'dev', 'eth0'] as const;
   const holder = await machines.untilHealthy();
   // Who has taken it a moment ago announces it every second.
-  await waitFor('the holder has had it for a while', LED_BACK_MS + QUIET_MS, async () =>
+  await waitFor('the holder has had it for a while', async () =>
     Date.now() - takenMs(machines, holder) > QUIET_MS ? true : undefined,
   );
   const hardwareOfHolder = lab.hardwareAddress(holder, 'eth0');
@@ -42,7 +39,7 @@ async function meetStranger(t: TestContext, address: string, length: number): Pr
   lab.giveAddress('stranger', 'eth0', `${address}/${length}`);
   await atClient('replace', ...entry, 'lladdr', hardwareOfStranger, 'nud', 'reachable');
   const fromMs = Date.now();
-  await waitFor('the client is led back to the holder', LED_BACK_MS, async () =>
+  await waitFor('the client is led back to the holder', async () =>
     (await atClient('show', ...entry)) === hardwareOfHolder ? true : undefined,
   );
   console.log(`# the client was led back after ${Date.now() - fromMs} ms`);

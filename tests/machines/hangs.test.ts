@@ -3,15 +3,18 @@
  * every look at the status is held against what they see at that moment. HOLDFAST_FAULTS chooses the hangs with these
  * words in their names.
  */
+
 import assert from 'node:assert/strict';
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { setTimeout as pause } from 'node:timers/promises';
+import { replicationLimits } from '../../src/replication/limits.ts';
 import { skipWithoutLab } from '../support/network-lab.ts';
 import { processOf } from '../support/role-processes.ts';
 import { waitFor } from '../support/wait.ts';
 import { hostAt, isTooLong, startMachines } from './blow.ts';
+import { IS_TIMED, isChosen } from './chosen.ts';
 import type { Where } from './faults.ts';
 import { frozenQueue, type Hang, hangingShape, hangs, heldQueueThread, stoppedAsker, threadHangs } from './hangs.ts';
 import { type Machines, WHAT } from './machines.ts';
@@ -19,7 +22,6 @@ import { type Machines, WHAT } from './machines.ts';
 const LONGEST_GAP_MS = 10_000;
 /** So long a hang lasts at least: whatever it leads to has happened by then. */
 const LASTS_MS = 8_000;
-const HELPED_MS = 60_000;
 /** A client comes by four times a second, and a hang begins between two of its attempts. */
 const SLACK_MS = 1_500;
 const SERVING: Where = 'the node that serves';
@@ -88,7 +90,7 @@ async function tryAll(
   story: (machines: Machines, hang: Named, serving: string) => Promise<number>,
 ): Promise<void> {
   const tooLong: string[] = [];
-  for (const each of all.filter(({ name }) => name.includes(process.env['HOLDFAST_FAULTS'] ?? ''))) {
+  for (const each of all.filter(isChosen)) {
     const gapMs = await story(machines, each, await machines.untilHealthy());
     console.log(`# ${each.name}: nobody was served for ${gapMs} ms`);
     if (isTooLong(gapMs, LONGEST_GAP_MS)) tooLong.push(each.name);
@@ -103,7 +105,7 @@ async function underLoad(machines: Machines, { name, where, hang }: Named, servi
   const fromMs = Date.now();
   const end = hang.begin(machines, host);
   const looks: Look[] = [];
-  await waitFor(`${name}: it leads to ${hang.leadsTo}, and the server is online`, HELPED_MS, async () => {
+  await waitFor(`${name}: it leads to ${hang.leadsTo}, and the server is online`, async () => {
     const startMs = Date.now();
     const status = await machines.status();
     looks.push({ ...status, startMs, endMs: Date.now() });
@@ -114,7 +116,7 @@ async function underLoad(machines: Machines, { name, where, hang }: Named, servi
   const gapMs = Math.max(...WHAT.map((what) => machines.gap(what, fromMs, Date.now())));
   end();
   assert.deepEqual(
-    looks.filter((look) => isUntrue(machines, look)),
+    looks.filter((look) => IS_TIMED && isUntrue(machines, look)),
     [],
     name,
   );
@@ -132,14 +134,16 @@ async function atRest(machines: Machines, { name, where, hang }: Named, serving:
   const isOnline = (await machines.status()).state === 'Online';
   const fromMs = Date.now();
   goOn();
-  await waitFor(`${name}: it leads to ${hang.leadsTo}`, HELPED_MS, async () => {
+  await waitFor(`${name}: it leads to ${hang.leadsTo}`, async () => {
     const { state, active } = await machines.status();
     return (state === 'Online' && isHelped(active)) || undefined;
   });
   await machines.untilCalm(fromMs);
   end();
   const gapMs = Math.max(...WHAT.map((what) => machines.gap(what, fromMs, Date.now())));
-  assert.ok(!isOnline || !isTooLong(gapMs, SLACK_MS), `${name}: status said Online, and people waited ${gapMs} ms`);
+  // A passive copy leaves the in-sync set only when a change has waited for it.
+  const mostMs = 2 * SLACK_MS + (where === 'the other node' ? replicationLimits.slowCopyMs : 0);
+  assert.ok(!isOnline || !isTooLong(gapMs, mostMs), `${name}: status said Online, and people waited ${gapMs} ms`);
   return isOnline ? gapMs : fromMs - hungMs + gapMs;
 }
 

@@ -27,7 +27,6 @@ const CLIENT = fileURLToPath(new URL('./client-program.ts', import.meta.url));
 const REAPER = fileURLToPath(new URL('../support/reaper.ts', import.meta.url));
 const NODES = ['mbx01-node1', 'mbx01-node2'] as const;
 const FILE_SERVER = fileURLToPath(new URL('./file-server.ts', import.meta.url));
-const HEAL_MS = 60_000;
 const LOOK_MS = 500;
 const LOOK_FOR_MS = 4_000;
 const CALM_MS = 2_000;
@@ -135,7 +134,7 @@ export class Machines {
     t.after(() => client.kill('SIGKILL'));
     assert(client.stdout !== null);
     createInterface(client.stdout).on('line', (line) => machines.attempts.push(JSON.parse(line) as Attempt));
-    await waitFor('the client is served', HEAL_MS, () => Promise.resolve(machines.attempts[5]));
+    await waitFor('the client is served', () => Promise.resolve(machines.attempts[5]));
     return machines;
   }
 
@@ -160,7 +159,7 @@ export class Machines {
   /** In vain: the error tells what the hosts did meanwhile. */
   async #waitFor<T>(what: string, look: () => Promise<T | undefined>): Promise<T> {
     try {
-      return await waitFor(what, HEAL_MS, look);
+      return await waitFor(what, look);
     } catch (error) {
       const words = lastWordsIn([...this.#services.keys()], (host) => this.#logOf(host));
       throw new Error(`${String(error)}\n${words}`, { cause: error });
@@ -251,7 +250,7 @@ export class Machines {
   async stop(host: string): Promise<void> {
     const service = this.#services.get(host);
     service?.kill('SIGTERM');
-    await waitFor(`${host} has stopped`, HEAL_MS, () => Promise.resolve(service?.exitCode ?? undefined));
+    await waitFor(`${host} has stopped`, () => Promise.resolve(service?.exitCode ?? undefined));
     if (service?.pid !== undefined) signalHost(service.pid, 'SIGKILL');
   }
 
@@ -259,7 +258,7 @@ export class Machines {
   async cutPower(host: string): Promise<void> {
     const service = this.#services.get(host);
     if (service?.pid !== undefined) process.kill(-service.pid, 'SIGKILL');
-    await waitFor(`${host} has ended`, HEAL_MS, () => Promise.resolve(service?.signalCode ?? undefined));
+    await waitFor(`${host} has ended`, () => Promise.resolve(service?.signalCode ?? undefined));
   }
 
   /** Asked from the client's machine. */
@@ -362,7 +361,7 @@ export class Machines {
   /** The client ends. Every acknowledged message is there once; one that was refused is not. */
   async assertNothingLost(): Promise<void> {
     this.#load?.kill('SIGKILL');
-    await waitFor('the client has ended', HEAL_MS, () => Promise.resolve(this.#load?.signalCode ?? undefined));
+    await waitFor('the client has ended', () => Promise.resolve(this.#load?.signalCode ?? undefined));
     const reader = this.#client('read', ...this.#shape.reachedAt);
     let text = '';
     reader.stdout?.on('data', (bytes: Buffer) => {

@@ -2,6 +2,7 @@
  * Cables are pulled, services stopped and machines lose their power, and people go on. HOLDFAST_ROUNDS repeats every
  * fault, HOLDFAST_FAULTS chooses those with these words in their names.
  */
+
 import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -11,6 +12,7 @@ import { skipWithoutLab } from '../support/network-lab.ts';
 import { summarise } from '../support/probe.ts';
 import { waitFor } from '../support/wait.ts';
 import { type Blow, type Gaps, hostAt, isTooLong, startMachines, strike } from './blow.ts';
+import { isChosen } from './chosen.ts';
 import { type Fault, faults, type Where } from './faults.ts';
 import { Machines, WHAT } from './machines.ts';
 
@@ -21,7 +23,7 @@ const chosen = (Object.keys(faults) as Where[])
   .flatMap((where) =>
     Object.entries<Fault>(faults[where]).map(([what, fault]) => ({ where, name: `${where}: ${what}`, fault })),
   )
-  .filter(({ name }) => name.includes(process.env['HOLDFAST_FAULTS'] ?? ''));
+  .filter(isChosen);
 
 test('machines: cables are pulled, services stopped, disks full, the power goes: people go on at the address of the server, and no mail is lost', {
   skip: skipWithoutLab(),
@@ -84,7 +86,7 @@ async function moveByProgram(machines: Machines): Promise<void> {
   writeFileSync(program, `#!/bin/sh\necho "$1 $2" >> ${notes}\n${action}\n`, { mode: 0o755 });
   await machines.cmdlet('Set-ClusteredMailboxServer', 'mbx01', '-AddressCommand', program);
   const fromMs = Date.now();
-  await waitFor('people are served again', WATCH_MS, () => {
+  await waitFor('people are served again', () => {
     const served = machines.attempts.filter(
       ({ startMs, outcome }) => startMs > fromMs + 2_000 && outcome === 'acknowledged',
     );

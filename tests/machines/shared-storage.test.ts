@@ -15,7 +15,6 @@ import { waitFor } from '../support/wait.ts';
 import { Machines } from './machines.ts';
 
 const ROUNDS = Number(process.env['HOLDFAST_ROUNDS'] ?? 2);
-const TAKEOVER_MS = 30_000;
 /** What the old one still has to say comes within this time. */
 const LATE_MS = 4_000;
 
@@ -39,7 +38,7 @@ test('machines: the owner of shared files is cut off while it writes: the other 
     console.log(`# nobody could send for ${machines.gap('send', fromMs, Date.now())} ms`);
     const late = await machines.restart(owner);
     console.log(`# ${late} bytes came late from ${owner}`);
-    await waitFor(`${owner} may take over again`, TAKEOVER_MS, async () => {
+    await waitFor(`${owner} may take over again`, async () => {
       const rows = await machines.cmdlet('Test-ReplicationHealth');
       const row = rows.find(({ Check: check }) => check === 'DatabaseRedundancy');
       assert.equal(row?.['Result'], 'Passed', JSON.stringify(row));

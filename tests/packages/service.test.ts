@@ -10,8 +10,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { fileURLToPath } from 'node:url';
+import { hasProgram } from '../../scripts/peers.ts';
 import { projectRoot } from '../../scripts/source-tree.ts';
-import { hasProgram } from '../../scripts/test-programs.ts';
 import { runProgram } from '../support/program.ts';
 import { waitFor } from '../support/wait.ts';
 
@@ -45,7 +45,7 @@ test('packages: Debian’s, below systemd: one line makes the machine a node, an
     await ended;
     await runProgram(inSystemd, ['--clean']);
   });
-  const pid = await waitFor('systemd runs', STEP_MS, async () => firstProcess(machine.pid ?? 0));
+  const pid = await waitFor('systemd runs', async () => firstProcess(machine.pid ?? 0));
   const inside = [
     '--target',
     String(pid),
@@ -61,7 +61,7 @@ test('packages: Debian’s, below systemd: one line makes the machine a node, an
     assert.equal(code, 0, `${words.join(' ')}: ${stdout.toString()}${stderr}`);
     return stdout.toString('utf8');
   };
-  await waitFor('systemd answers', STEP_MS, async () => {
+  await waitFor('systemd answers', async () => {
     const { stdout } = await runProgram('nsenter', [...inside, 'systemctl', 'is-system-running']);
     return /running|degraded/.test(stdout.toString()) ? true : undefined;
   });
@@ -74,7 +74,7 @@ test('packages: Debian’s, below systemd: one line makes the machine a node, an
     stream.on('data', (chunk: Buffer) => {
       said += chunk.toString('utf8');
     });
-  await waitFor('the demo is ready', STEP_MS, async () => {
+  await waitFor('the demo is ready', async () => {
     if (said.includes('Holdfast is ready')) return true;
     throw new Error(said);
   });
@@ -86,9 +86,9 @@ test('packages: Debian’s, below systemd: one line makes the machine a node, an
     /"Name": ?"mbx01-node3",\s*"State": ?"Up"/.test(await states()) ? true : undefined;
   assert.equal(await run('systemctl', 'is-active', 'holdfast'), 'active\n');
   assert.equal(await run('stat', '--format', '%U', '/var/lib/holdfast/holdfast.yaml'), 'holdfast\n');
-  await waitFor('the new node is up', STEP_MS, isUp);
+  await waitFor('the new node is up', isUp);
 
-  await killAndStop(run, () => waitFor('the new node is up again', STEP_MS, isUp));
+  await killAndStop(run, () => waitFor('the new node is up again', isUp));
   await run('systemctl', 'stop', 'holdfast');
 });
 
@@ -96,7 +96,7 @@ test('packages: Debian’s, below systemd: one line makes the machine a node, an
 async function killAndStop(run: (...words: string[]) => Promise<string>, untilUp: () => Promise<unknown>) {
   const show = async (name: string) => (await run('systemctl', 'show', 'holdfast', '--value', '-p', name)).trim();
   const untilRestart = async (count: string): Promise<void> => {
-    await waitFor('systemd has started it again', STEP_MS, async () =>
+    await waitFor('systemd has started it again', async () =>
       (await show('NRestarts')) === count && (await show('ActiveState')) === 'active' ? true : undefined,
     );
     await untilUp();
@@ -104,7 +104,7 @@ async function killAndStop(run: (...words: string[]) => Promise<string>, untilUp
   await run('systemctl', 'kill', '--signal', 'SIGKILL', 'holdfast');
   await untilRestart('1');
   const heard = await show('WatchdogTimestampMonotonic');
-  await waitFor('systemd hears of the service', STEP_MS, async () =>
+  await waitFor('systemd hears of the service', async () =>
     (await show('WatchdogTimestampMonotonic')) === heard ? undefined : true,
   );
   assert.equal(await show('NRestarts'), '1');

@@ -4,7 +4,7 @@
  * and where CI=true it is a failure.
  */
 import { columns } from '../../scripts/columns.ts';
-import { hasProgram, provideTestPrograms } from '../../scripts/test-programs.ts';
+import { hasProgram } from '../../scripts/peers.ts';
 import { Demo } from '../support/demo.ts';
 import { type ReadBack, readBack } from './read-back.ts';
 import { readingClients } from './reading-clients.ts';
@@ -13,7 +13,6 @@ import { sentMail } from './sent-mail.ts';
 const MAX_FAULTS_SHOWN = 10;
 
 async function main(): Promise<boolean> {
-  provideTestPrograms();
   console.log('Starting a demo and sending it 6,046 messages');
   const demo = await Demo.start({ users: 10, mail: true });
   try {

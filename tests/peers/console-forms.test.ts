@@ -2,12 +2,14 @@
  * Forms of the console in a real browser: filled in already where the page knows what is wrong, from a file, and when
  * somebody else, or the death of the host, comes in between.
  */
+
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import type { Browser, Page } from 'playwright-core';
 import { execute } from '../../src/admin/registry.ts';
 import { FakeCluster, GROUP, IDENTITY } from '../../src/admin/testing/fake-cluster.ts';
-import { barriers, openBrowser, STEP_LIMIT_MS, serveConsole, TOKEN, withPageText } from '../support/console-page.ts';
+import { HANG_LIMIT_MS } from '../../src/base/testing/hang-limit.ts';
+import { barriers, openBrowser, serveConsole, TOKEN, withPageText } from '../support/console-page.ts';
 import { skipWithout } from '../support/skip-without.ts';
 
 const [ACTIVE, PASSIVE] = ['mbx01-node1', 'mbx01-node2'];
@@ -24,7 +26,7 @@ async function open(cluster: FakeCluster) {
   after(close);
   const newPage = async (): Promise<Page> => {
     const page = await (browser ?? assert.fail()).newPage();
-    page.setDefaultTimeout(STEP_LIMIT_MS);
+    page.setDefaultTimeout(HANG_LIMIT_MS);
     await page.goto(`http://127.0.0.1:${port}/#login/${TOKEN}`);
     await page.getByText('Live, seen by').waitFor();
     return page;

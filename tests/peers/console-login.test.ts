@@ -2,17 +2,19 @@
  * Administrators with names, in a real browser: made by one who has the token, in by password and key, out when the
  * session ends. The browser's own virtual key signs.
  */
+
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 import type { Page } from 'playwright-core';
 import { hashPassword, verifyPassword } from '../../src/access/password-hash.ts';
 import { FakeCluster, IDENTITY } from '../../src/admin/testing/fake-cluster.ts';
 import { silentLogger } from '../../src/base/logger.ts';
+import { HANG_LIMIT_MS } from '../../src/base/testing/hang-limit.ts';
 import { addSecurityKey } from '../../src/cluster/register/administrators.ts';
 import { machineClock, machineRandom } from '../../src/host/machine.ts';
 import { AdministratorLogins } from '../../src/main/roles/administrator-logins.ts';
 import { SecurityKeys } from '../../src/main/roles/security-keys.ts';
-import { barriers, openBrowser, STEP_LIMIT_MS, serveConsole, TOKEN } from '../support/console-page.ts';
+import { barriers, openBrowser, serveConsole, TOKEN } from '../support/console-page.ts';
 import { skipWithout } from '../support/skip-without.ts';
 
 const PASSWORD = 'twelve letters';
@@ -58,7 +60,7 @@ test('console: in Chromium: administrators with names, passwords and keys', {
   const browser = await openBrowser();
   after(() => browser.close());
   const page = await browser.newPage();
-  page.setDefaultTimeout(STEP_LIMIT_MS);
+  page.setDefaultTimeout(HANG_LIMIT_MS);
   const leave = async () => {
     await page.getByRole('button', { name: 'Log out' }).press('Enter');
     await page.getByLabel('Name', { exact: true }).waitFor(); // the page is loaded anew: what is done before is lost

@@ -2,12 +2,14 @@
  * The console in a real browser, in front of a cluster of facts: what it says when something fails, what becomes of
  * text that looks like a page, whether a keyboard is enough, and what axe finds in the way of people.
  */
+
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 import type { CopyReport } from '../../src/admin/context.ts';
 import { FakeCluster, GROUP, IDENTITY } from '../../src/admin/testing/fake-cluster.ts';
+import { HANG_LIMIT_MS } from '../../src/base/testing/hang-limit.ts';
 import { createAuthority } from '../../src/host/certificates.ts';
-import { barriers, openBrowser, STEP_LIMIT_MS, serveConsole, TOKEN, withPageText } from '../support/console-page.ts';
+import { barriers, openBrowser, serveConsole, TOKEN, withPageText } from '../support/console-page.ts';
 import { skipWithout } from '../support/skip-without.ts';
 import { waitFor } from '../support/wait.ts';
 
@@ -21,7 +23,7 @@ async function pageAtQuietCluster() {
   const browser = await openBrowser();
   after(() => browser.close());
   const page = await browser.newPage();
-  page.setDefaultTimeout(STEP_LIMIT_MS);
+  page.setDefaultTimeout(HANG_LIMIT_MS);
   return { page, port };
 }
 
@@ -44,7 +46,7 @@ test('console: in Chromium: from the login to a command, with a failure in betwe
   const browser = await openBrowser();
   after(() => browser.close());
   const page = await browser.newPage({ colorScheme: 'dark', viewport: { width: 390, height: 800 } });
-  page.setDefaultTimeout(STEP_LIMIT_MS);
+  page.setDefaultTimeout(HANG_LIMIT_MS);
   const faults: string[] = [];
   page.on('pageerror', (error) => faults.push(error.message));
   await page.goto(base);
@@ -194,7 +196,7 @@ test('console: in Chromium: repair, index and defragmentation: bars that move an
   const browser = await openBrowser();
   after(() => browser.close());
   const page = await browser.newPage();
-  page.setDefaultTimeout(STEP_LIMIT_MS);
+  page.setDefaultTimeout(HANG_LIMIT_MS);
   const shareOf = (name: RegExp): Promise<unknown> =>
     page.getByRole('progressbar', { name }).evaluate((bar) => Reflect.get(bar, 'position'));
   await page.goto(`http://127.0.0.1:${port}/#login/${TOKEN}`);
@@ -227,20 +229,20 @@ test('console: in Chromium: a plot tells what is under the cursor, and follows t
   const browser = await openBrowser();
   after(() => browser.close());
   const page = await browser.newPage({ hasTouch: true });
-  page.setDefaultTimeout(STEP_LIMIT_MS);
+  page.setDefaultTimeout(HANG_LIMIT_MS);
   const faults: string[] = [];
   page.on('pageerror', (error) => faults.push(error.message));
   // What the page's policy refuses is told only here.
   page.on('console', (message) => message.type() === 'error' && faults.push(message.text()));
   const until = (what: string, script: string) =>
-    waitFor(what, STEP_LIMIT_MS, async () => (await page.evaluate<boolean>(script)) || undefined);
+    waitFor(what, async () => (await page.evaluate<boolean>(script)) || undefined);
   const pixels = "document.querySelector('canvas').getContext('2d').getImageData(0, 0, 300, 140).data.join()";
   await page.goto(`http://127.0.0.1:${port}/#login/${TOKEN}`);
   await page.getByRole('link', { name: 'History' }).tap();
   const area = page.getByRole('img', { name: /^Free disk/ }).locator('.u-over');
   // Each minute the plots are drawn anew, without a cursor.
   const pointUntil = (text: RegExp, point: () => Promise<void>) =>
-    waitFor(text.source, STEP_LIMIT_MS, async () => {
+    waitFor(text.source, async () => {
       await point();
       return (await page.getByText(text).isVisible()) || undefined;
     });

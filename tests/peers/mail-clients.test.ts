@@ -4,7 +4,7 @@
  */
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
-import { hasProgram } from '../../scripts/test-programs.ts';
+import { hasProgram } from '../../scripts/peers.ts';
 import { behindTraceHeader } from '../../src/mail/trace-header.ts';
 import { findCorpus } from '../../src/main/demo/corpus.ts';
 import { sendMail } from '../../src/main/demo/send-mail.ts';
@@ -21,24 +21,20 @@ import { CORPUS_MESSAGES, oneIn, sentMail } from './sent-mail.ts';
 
 const USERS = 10;
 const SHARE = process.env['HOLDFAST_ROUNDS'] === undefined ? 10 : 1;
-const SETUP_TIMEOUT_MS = 240_000;
 
 let demo: Demo;
 let sent: ReadonlyMap<string, readonly Buffer[]>;
 
-before(
-  async () => {
-    demo = await Demo.start({ users: USERS, mail: SHARE === 1 });
-    const { address, ports, users } = demo.description;
-    const recipients = users.map((user) => user.address);
-    sent = sentMail(recipients, SHARE);
-    if (SHARE === 1) return;
-    const files = oneIn(SHARE, findCorpus().files);
-    const silently = { onProgress: () => undefined, stopped: () => false };
-    await sendMail({ files }, { address, port: ports.smtp, recipients, ...silently });
-  },
-  { timeout: SETUP_TIMEOUT_MS },
-);
+before(async () => {
+  demo = await Demo.start({ users: USERS, mail: SHARE === 1 });
+  const { address, ports, users } = demo.description;
+  const recipients = users.map((user) => user.address);
+  sent = sentMail(recipients, SHARE);
+  if (SHARE === 1) return;
+  const files = oneIn(SHARE, findCorpus().files);
+  const silently = { onProgress: () => undefined, stopped: () => false };
+  await sendMail({ files }, { address, port: ports.smtp, recipients, ...silently });
+});
 after(() => demo?.stop());
 
 for (const client of readingClients) {

@@ -8,12 +8,9 @@ import { skipWithout } from '../support/skip-without.ts';
 import { inFolder, readMaildir, runMbsync } from './reading-clients.ts';
 
 let demo: Demo;
-before(
-  async () => {
-    demo = await Demo.start({ users: 2 });
-  },
-  { timeout: 240_000 },
-);
+before(async () => {
+  demo = await Demo.start({ users: 2 });
+});
 after(() => demo?.stop());
 
 /** `Entw\u00fcrfe` as a Mac writes it, with the dots as a letter of their own, and as others do; in modified UTF-7. */

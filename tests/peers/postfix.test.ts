@@ -17,8 +17,6 @@ import { SmtpClient } from '../support/smtp-client.ts';
 import { submitMail } from '../support/submit-mail.ts';
 import { waitFor } from '../support/wait.ts';
 
-const SETUP_TIMEOUT_MS = 180_000;
-const WAIT_MS = 60_000;
 const BO = 'bo@outside.test';
 const NOBODY = 'nobody@refusing.test';
 const skip = process.getuid?.() === 0 ? skipWithout(['postfix', 'smtp-sink']) : 'needs root';
@@ -28,12 +26,9 @@ const folder = mkdtempSync(join(tmpdir(), 'holdfast-postfix-'));
 chmodSync(folder, 0o755);
 let demo: Demo;
 
-before(
-  async () => {
-    if (skip === false) demo = await Demo.start({ users: 2 });
-  },
-  { timeout: SETUP_TIMEOUT_MS },
-);
+before(async () => {
+  if (skip === false) demo = await Demo.start({ users: 2 });
+});
 after(async () => {
   await demo?.stop();
   rmSync(folder, { recursive: true, force: true });
@@ -69,10 +64,10 @@ test('postfix: the next server: takes what people send, and hands it on; a serve
     await demo.cmdlet('New-SendConnector', { Name, AddressSpaces: [space], SmartHosts: [`127.0.0.1:${port}`] });
 
   assert.match(await submitMail(demo, [BO, NOBODY], 'by way of Postfix'), /^250 /);
-  await waitFor('it is with the world', WAIT_MS, async () => (world.accepted.length > 0 ? true : undefined));
+  await waitFor('it is with the world', async () => (world.accepted.length > 0 ? true : undefined));
   assert.deepEqual(world.accepted[0]?.recipients, [BO]);
   assert.match(world.accepted[0]?.text ?? '', /^Received: [\s\S]*\r\nSubject: by way of Postfix\r\n\r\nhello\r\n$/);
-  await waitFor('the sender has a report', WAIT_MS, async () => ((await itemsOf('user1')) === 1 ? true : undefined));
+  await waitFor('the sender has a report', async () => ((await itemsOf('user1')) === 1 ? true : undefined));
 });
 
 test('postfix: brings mail from outside: with the recipient, once', { skip }, async (t) => {
@@ -85,5 +80,5 @@ test('postfix: brings mail from outside: with the recipient, once', { skip }, as
   const message = Buffer.from(`From: ${BO}\r\nSubject: from outside\r\n\r\n.hello\r\n`);
   assert.deepEqual(await client.send(envelope, message), ['acknowledged']);
   client.close();
-  await waitFor('it is there', WAIT_MS, async () => ((await itemsOf('user2')) === 1 ? true : undefined));
+  await waitFor('it is there', async () => ((await itemsOf('user2')) === 1 ? true : undefined));
 });

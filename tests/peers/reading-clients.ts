@@ -23,7 +23,6 @@ export interface ReadingClient {
 }
 
 const AS_SENT: Habits = { storesLf: false, ownFields: [] };
-const CLIENT_TIMEOUT_MS = 120_000;
 /** By name, because mutt checks it against the certificate. */
 const SERVER_NAME = 'localhost';
 
@@ -171,7 +170,7 @@ export async function inFolder<T>(work: (folder: string) => Promise<T>): Promise
 }
 
 async function run(command: string, args: readonly string[], options: RunOptions = {}): Promise<string> {
-  const { code, stdout, stderr } = await runProgram(command, args, { ...options, withinMs: CLIENT_TIMEOUT_MS });
+  const { code, stdout, stderr } = await runProgram(command, args, options);
   if (code !== 0)
     throw new Error(`${command} ended with exit code ${code}: ${stderr}${stdout.toString('utf8').slice(-500)}`);
   return stdout.toString('utf8');

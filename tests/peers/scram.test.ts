@@ -13,18 +13,13 @@ import { skipWithout } from '../support/skip-without.ts';
 import { waitFor } from '../support/wait.ts';
 import { authorityOf, inFolder, readMaildir, runMbsync } from './reading-clients.ts';
 
-const SETUP_TIMEOUT_MS = 180_000;
-const OFFER_TIMEOUT_MS = 60_000;
 const SUBJECT = 'no password was sent';
 
 let demo: Demo;
 
-before(
-  async () => {
-    demo = await Demo.start({ users: 2 });
-  },
-  { timeout: SETUP_TIMEOUT_MS },
-);
+before(async () => {
+  demo = await Demo.start({ users: 2 });
+});
 after(() => demo?.stop());
 
 /** What the IMAP port announces. */
@@ -42,7 +37,7 @@ test('scram: offered when everybody has logged in once: mutt submits by it, and 
   assert.doesNotMatch(await capabilities(), /SCRAM/);
   const { users, address, ports } = demo.description;
   // The doors hear of it within a few seconds; only logins from then on count.
-  await waitFor('SCRAM is offered', OFFER_TIMEOUT_MS, async () => {
+  await waitFor('SCRAM is offered', async () => {
     for (const user of users) {
       const client = await ImapClient.open(address, ports.imap);
       await client.login(user.address, user.password);

@@ -10,7 +10,6 @@ import { join } from 'node:path';
 import type { Writable } from 'node:stream';
 import { waitFor } from '../support/wait.ts';
 
-const MOUNT_TIMEOUT_MS = 20_000;
 const places = ['/usr/lib/openssh/sftp-server', '/usr/libexec/openssh/sftp-server', '/usr/lib/ssh/sftp-server'];
 export const SFTP_SERVER = places.find((place) => existsSync(place));
 
@@ -68,7 +67,7 @@ export class SshfsMounts {
       spawn('sshfs', ['-f', '-o', all.join(','), `127.0.0.1:${this.real}`, path], { stdio: 'inherit' }),
     );
     this.#mounted.push(path);
-    await waitFor(`${name} is mounted`, MOUNT_TIMEOUT_MS, () =>
+    await waitFor(`${name} is mounted`, () =>
       // Its files are served by this process, so nothing may wait for them without letting it go on. The mount may be
       // there before its connection.
       Promise.resolve(this.#connections.size > before && isMounted(path) ? true : undefined),

@@ -2,19 +2,19 @@
  * Somebody with the certificate of one host, who asks others what he likes: whether
  * they answer is what a test wants to know.
  */
+
 import { join } from 'node:path';
 import { silentLogger } from '../../src/base/logger.ts';
 import type { Channel } from '../../src/base/network.ts';
 import { isProblem, type Problem } from '../../src/base/problem.ts';
 import { Rpc } from '../../src/base/rpc.ts';
+import { HANG_LIMIT_MS } from '../../src/base/testing/hang-limit.ts';
 import { encodeHello } from '../../src/directory/copy-protocol.ts';
 import { loadConfig } from '../../src/host/config.ts';
 import { locateEndpoint } from '../../src/host/endpoints.ts';
 import { identityFolders, readIdentity } from '../../src/host/identity.ts';
 import { machineClock } from '../../src/host/machine.ts';
 import { TlsNetwork } from '../../src/host/tls-network.ts';
-
-const TIMEOUT_MS = 5_000;
 
 export class Caller {
   readonly #network: TlsNetwork;
@@ -30,7 +30,7 @@ export class Caller {
   }
 
   connect(endpoint: string): Promise<Channel> {
-    return this.#network.connect(endpoint, TIMEOUT_MS);
+    return this.#network.connect(endpoint, HANG_LIMIT_MS);
   }
 
   /** What a host's service answers, as JSON; its Problem when it does not. */
@@ -53,7 +53,7 @@ export class Caller {
   async #question(channel: Channel, method: string, body: object): Promise<unknown> {
     const rpc = new Rpc(channel, { clock: machineClock });
     try {
-      return JSON.parse(String(await rpc.ask(method, Buffer.from(JSON.stringify(body)), TIMEOUT_MS)));
+      return JSON.parse(String(await rpc.ask(method, Buffer.from(JSON.stringify(body)), HANG_LIMIT_MS)));
     } finally {
       channel.close('done');
     }

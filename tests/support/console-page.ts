@@ -24,7 +24,6 @@ import { readConsole } from '../../src/main/roles/console-files.ts';
 
 export const TOKEN = 'a-token';
 /** Of each step on the page, on a slow machine. */
-export const STEP_LIMIT_MS = 20_000;
 const axe = readFileSync(new URL('../../node_modules/axe-core/axe.min.js', import.meta.url), 'utf8');
 
 async function freePort(): Promise<number> {

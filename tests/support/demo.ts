@@ -22,12 +22,6 @@ export const NODES = ['mbx01-node1', 'mbx01-node2'] as const;
 export const HUB = 'hub1';
 export const STORAGE_GROUP = 'mbx01\\First Storage Group';
 
-const START_TIMEOUT_MS = 120_000;
-const MAIL_TIMEOUT_MS = 240_000;
-const STOP_TIMEOUT_MS = 30_000;
-const HEAL_TIMEOUT_MS = 60_000;
-const STATUS_TIMEOUT_MS = 20_000;
-
 export interface DemoStart {
   readonly users?: number;
   readonly mail?: boolean;
@@ -99,8 +93,7 @@ export class Demo {
     const home = folder ?? mkdtempSync(join(tmpdir(), 'holdfast-demo-'));
     const demo = new Demo(home, await freePortBase(), start);
     try {
-      const withinMs = START_TIMEOUT_MS + (start.mail === true ? MAIL_TIMEOUT_MS : 0);
-      await waitFor('the demo is ready', withinMs, () => Promise.resolve(demo.#isReady() ? true : undefined));
+      await waitFor('the demo is ready', () => Promise.resolve(demo.#isReady() ? true : undefined));
       return demo;
     } catch (error) {
       const output = demo.#output;
@@ -137,16 +130,16 @@ export class Demo {
   }
 
   /** In vain: the error tells what the hosts did meanwhile. */
-  async #waitFor<T>(what: string, withinMs: number, look: () => Promise<T | undefined>): Promise<T> {
+  async #waitFor<T>(what: string, look: () => Promise<T | undefined>): Promise<T> {
     try {
-      return await waitFor(what, withinMs, look);
+      return await waitFor(what, look);
     } catch (error) {
       throw new Error(`${String(error)}\n${lastWords(this.folder)}`, { cause: error });
     }
   }
 
-  async waitForActive(withinMs = HEAL_TIMEOUT_MS): Promise<string> {
-    return await this.#waitFor('a node is active', withinMs, () => this.activeNode());
+  async waitForActive(): Promise<string> {
+    return await this.#waitFor('a node is active', () => this.activeNode());
   }
 
   /** Of the passive copy, the first one where there are several. */
@@ -156,8 +149,8 @@ export class Demo {
     return row;
   }
 
-  async waitForStatus(status: string, withinMs = STATUS_TIMEOUT_MS): Promise<Row> {
-    return await this.#waitFor(`the copy is ${status}`, withinMs, async () => {
+  async waitForStatus(status: string): Promise<Row> {
+    return await this.#waitFor(`the copy is ${status}`, async () => {
       const row = await this.copyStatus();
       if (row['SummaryCopyStatus'] === status) return row;
       throw new Error(`it is ${String(row['SummaryCopyStatus'])} (${String(row['FailedMessage'])})`);
@@ -165,8 +158,8 @@ export class Demo {
   }
 
   /** All serve, every passive copy is Healthy and in sync; `copies`: so many are wanted, the active one included. */
-  async waitUntilHealthy(withinMs = HEAL_TIMEOUT_MS, copies = 2): Promise<string> {
-    return await this.#waitFor('the cluster is Healthy', withinMs, async () => {
+  async waitUntilHealthy(copies = 2): Promise<string> {
+    return await this.#waitFor('the cluster is Healthy', async () => {
       const rows = await this.cmdlet('Get-StorageGroupCopyStatus');
       const active = await this.activeNode();
       const areWell = rows.every((row) => row['SummaryCopyStatus'] === 'Healthy' && row['InSync'] === true);
@@ -176,8 +169,8 @@ export class Demo {
   }
 
   /** The copy on `host` holds everything that is acknowledged from now on: a copy that took over begins alone. */
-  async waitUntilInSync(host: string, withinMs = HEAL_TIMEOUT_MS): Promise<void> {
-    await this.#waitFor(`the copy on ${host} is in sync`, withinMs, async () => {
+  async waitUntilInSync(host: string): Promise<void> {
+    await this.#waitFor(`the copy on ${host} is in sync`, async () => {
       const [group] = await this.cmdlet('Get-StorageGroup');
       return (group?.['InSyncCopies'] as unknown[] | undefined)?.includes(host) === true ? true : undefined;
     });
@@ -194,7 +187,7 @@ export class Demo {
       const group = runningGroup(this.hostFolder(host));
       if (group !== undefined) process.kill(-group, 'SIGKILL');
     }
-    await waitFor(`${hosts.join(', ')} are dead`, STOP_TIMEOUT_MS, () =>
+    await waitFor(`${hosts.join(', ')} are dead`, () =>
       Promise.resolve(hosts.some((host) => this.isRunning(host)) ? undefined : true),
     );
   }
@@ -207,9 +200,7 @@ export class Demo {
   async stopHost(host: string): Promise<void> {
     const group = runningGroup(this.hostFolder(host));
     if (group !== undefined) process.kill(group, 'SIGTERM');
-    await waitFor(`${host} has stopped`, STOP_TIMEOUT_MS, () =>
-      Promise.resolve(this.isRunning(host) ? undefined : true),
-    );
+    await waitFor(`${host} has stopped`, () => Promise.resolve(this.isRunning(host) ? undefined : true));
   }
 
   async startHost(host: string, program = HOLDFAST): Promise<void> {
@@ -254,7 +245,7 @@ export class Demo {
   async interrupt(): Promise<number | null> {
     if (this.#process.exitCode === null) {
       this.#process.kill('SIGTERM');
-      await waitFor('the demo has stopped', STOP_TIMEOUT_MS, () =>
+      await waitFor('the demo has stopped', () =>
         Promise.resolve(this.#process.exitCode === null && this.#process.signalCode === null ? undefined : true),
       );
     }

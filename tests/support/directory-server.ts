@@ -15,7 +15,6 @@ export const BASE_DN = 'dc=example,dc=test';
 export const READER = { user: `cn=reader,${BASE_DN}`, password: 'reader secret' };
 
 const SCHEMAS = ['core', 'cosine', 'inetorgperson', 'misc'];
-const START_LIMIT_MS = 10_000;
 
 export interface Entry {
   /** Below the base, as `uid=anna`. */
@@ -77,7 +76,7 @@ export class DirectoryServer {
       { stdio: 'ignore' },
     );
     this.#process = child;
-    await waitFor('slapd answers', START_LIMIT_MS, async () => {
+    await waitFor('slapd answers', async () => {
       if (child.exitCode !== null) throw new Error(`slapd ended with ${child.exitCode}`);
       const { code } = await runProgram('ldapsearch', ['-x', '-H', this.url, '-s', 'base', '-b', '']);
       return code === 0 ? true : undefined;

@@ -7,7 +7,7 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { after } from 'node:test';
 import { fileURLToPath } from 'node:url';
-import { hasProgram } from '../../scripts/test-programs.ts';
+import { hasProgram } from '../../scripts/peers.ts';
 import {
   buildFaultyDisk,
   type Fault,

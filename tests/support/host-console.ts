@@ -7,8 +7,6 @@ import { demoNodeCalled } from '../../src/main/demo/specification.ts';
 import { type Demo, HUB, NODES } from './demo.ts';
 import { waitFor } from './wait.ts';
 
-const SHOWN_WITHIN_MS = 60_000;
-
 /** The page, a picture of its own and metrics; both say that all hosts answer but the `dead` one. */
 export async function untilHostShows(demo: Demo, host: string, dead?: string): Promise<void> {
   const { address, ports } = demo.description;
@@ -19,7 +17,7 @@ export async function untilHostShows(demo: Demo, host: string, dead?: string): P
     assert.equal(answer.status, 200, `${path}: ${text}`);
     return text;
   };
-  await waitFor(`${host} shows the cluster`, SHOWN_WITHIN_MS, async () => {
+  await waitFor(`${host} shows the cluster`, async () => {
     assert.match(await get('/', { accept: 'text/html' }), /src="\/console\.js"/);
     for (const path of ['/console.js', '/console.css']) assert.notEqual(await get(path, {}), '');
     const picture = JSON.parse(await get('/api/v1/picture', { authorization })) as ClusterPicture;

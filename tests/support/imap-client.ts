@@ -2,9 +2,9 @@
  * An IMAP client without opinions: it sends what it is told and returns every byte of the answer. A library would
  * reconnect, retry and normalise, and so hide what is looked for here.
  */
+import { HANG_LIMIT_MS } from '../../src/base/testing/hang-limit.ts';
 import { ConnectionLost, LineSocket } from './line-socket.ts';
 
-const ANSWER_TIMEOUT_MS = 60_000;
 /** A message as it may be stored. */
 const MAX_LITERAL_BYTES = 64 * 1024 * 1024;
 
@@ -30,7 +30,7 @@ export class ImapClient {
   }
 
   /** ConnectionLost when the server does not greet. */
-  static async open(address: string, port: number, answerTimeoutMs = ANSWER_TIMEOUT_MS): Promise<ImapClient> {
+  static async open(address: string, port: number, answerTimeoutMs = HANG_LIMIT_MS): Promise<ImapClient> {
     const socket = await LineSocket.open(address, port, answerTimeoutMs);
     const greeting = await socket.readLine();
     if (greeting.startsWith('* OK')) return new ImapClient(socket);

@@ -4,8 +4,6 @@ import type { TestContext } from 'node:test';
 import { HOLDFAST } from './program.ts';
 import { waitFor } from './wait.ts';
 
-const STEP_MS = 90_000;
-
 export class Joining {
   readonly #process: ChildProcess;
   /** What it has said. */
@@ -23,7 +21,7 @@ export class Joining {
   }
 
   async untilItSays(words: string): Promise<void> {
-    await waitFor(`it says "${words}"`, STEP_MS, () => {
+    await waitFor(`it says "${words}"`, () => {
       if (this.output.includes(words)) return Promise.resolve(true as const);
       throw new Error(this.output);
     });

@@ -19,7 +19,6 @@ const SENDER_PACE_MS = 40;
 const WRITER_PACE_MS = 25;
 /** Longer than the server's own patience, so that a probe's failure is the server's answer. */
 const PROBE_TIMEOUT_MS = 15_000;
-const PROGRESS_TIMEOUT_MS = 90_000;
 const PROBE_MESSAGE_BYTES = 100;
 
 export class Load {
@@ -75,9 +74,7 @@ export class Load {
     const before = messages.length;
     const isThrough = (way: string): boolean =>
       messages.slice(before).filter(({ via, outcome }) => via === way && outcome === 'acknowledged').length >= count;
-    await waitFor('clients are served', PROGRESS_TIMEOUT_MS, async () =>
-      ['smtp', 'lmtp', 'append'].every(isThrough) ? true : undefined,
-    );
+    await waitFor('clients are served', async () => (['smtp', 'lmtp', 'append'].every(isThrough) ? true : undefined));
   }
 
   async end(): Promise<void> {

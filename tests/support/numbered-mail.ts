@@ -5,7 +5,6 @@ import { type Demo, STORAGE_GROUP } from './demo.ts';
 import { ImapClient } from './imap-client.ts';
 import { waitFor } from './wait.ts';
 
-const SERVES_WITHIN_MS = 60_000;
 /** The copies learn a setting of the register within two seconds. */
 const LEARNED_MS = 2_500;
 
@@ -20,7 +19,7 @@ export async function signIn(demo: Demo): Promise<ImapClient> {
   const { address, ports, users } = demo.description;
   const [user] = users;
   assert.ok(user);
-  return await waitFor('IMAP serves', SERVES_WITHIN_MS, async () => {
+  return await waitFor('IMAP serves', async () => {
     const client = await ImapClient.open(address, ports.imap);
     await client.login(user.address, user.password);
     return client;

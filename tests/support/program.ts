@@ -1,6 +1,8 @@
 /** `bin/holdfast` and other programs, as a person runs them: words in, output and exit code out, within a bound. */
+
 import { spawn } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
+import { HANG_LIMIT_MS } from '../../src/base/testing/hang-limit.ts';
 
 export const HOLDFAST = fileURLToPath(new URL('../../bin/holdfast', import.meta.url));
 
@@ -17,11 +19,9 @@ export interface RunOptions {
   readonly cwd?: string;
 }
 
-const DEFAULT_WITHIN_MS = 60_000;
-
 /** A program that does not end in time is killed with its process group, and that is an error. */
 export function runProgram(command: string, args: readonly string[], options: RunOptions = {}): Promise<Finished> {
-  const { withinMs = DEFAULT_WITHIN_MS, env, input = '', cwd } = options;
+  const { withinMs = HANG_LIMIT_MS, env, input = '', cwd } = options;
   return new Promise((resolve, reject) => {
     const child = spawn(command, args, {
       detached: true,

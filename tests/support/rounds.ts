@@ -35,8 +35,6 @@ export function noTimes(): Times {
   return { failoverLmtp: [], failoverImap: [], moveLmtp: [], moveImap: [], degradeLmtp: [], restartImap: [] };
 }
 
-/** Far above what is promised: a machine under test is a slow one. The promise is printed against, not asserted. */
-const SERVED_WITHIN_MS = 30_000;
 /** A lease (1.5 s) and what was under way when it ended. */
 const MINORITY_SILENT_AFTER_MS = 2_500;
 const WATCH_MS = 2_000;
@@ -63,7 +61,7 @@ export const rounds: Readonly<Record<string, Round>> = {
     await demo.kill(otherNode(active));
     await firstServed(load.session, killedMs);
     await firstServed(load.delivery, killedMs);
-    await waitFor('the register says that one copy is enough', SERVED_WITHIN_MS, async () =>
+    await waitFor('the register says that one copy is enough', async () =>
       (await demo.copyStatus())['InSync'] === false ? true : undefined,
     );
     assert.equal(await demo.waitForActive(), active, 'the active node stays active');
@@ -171,7 +169,5 @@ async function heal(world: World, hosts: readonly string[]): Promise<void> {
 }
 
 async function firstServed(probe: Probe, sinceMs: number): Promise<number> {
-  return await waitFor(`${probe.name}: a client is served`, SERVED_WITHIN_MS, () =>
-    Promise.resolve(probe.firstServedAfter(sinceMs)),
-  );
+  return await waitFor(`${probe.name}: a client is served`, () => Promise.resolve(probe.firstServedAfter(sinceMs)));
 }

@@ -1,5 +1,5 @@
 /** Tests that need other people's programs. */
-import { hasProgram } from '../../scripts/test-programs.ts';
+import { hasProgram } from '../../scripts/peers.ts';
 
 /** Where CI=true a missing program is a failure of the test that needs it. */
 export function skipWithout(programs: readonly string[]): string | false {

@@ -3,6 +3,7 @@
  * The border is exact. Until the final dot has left, a broken connection means that nothing was accepted (RFC 5321
  * 4.1.1.4); after it, nobody knows (RFC 1047).
  */
+import { HANG_LIMIT_MS } from '../../src/base/testing/hang-limit.ts';
 import type { Outcome } from './history.ts';
 import { ConnectionLost, LineSocket } from './line-socket.ts';
 
@@ -20,8 +21,6 @@ export interface Envelope {
   readonly sender: string;
   readonly recipients: readonly string[];
 }
-
-const ANSWER_TIMEOUT_MS = 30_000;
 
 export class SmtpClient {
   readonly #target: SmtpTarget;
@@ -75,7 +74,7 @@ export class SmtpClient {
 
   async #connected(): Promise<LineSocket> {
     if (this.#socket !== undefined) return this.#socket;
-    const { address, port, protocol, login, answerTimeoutMs = ANSWER_TIMEOUT_MS } = this.#target;
+    const { address, port, protocol, login, answerTimeoutMs = HANG_LIMIT_MS } = this.#target;
     const socket = await LineSocket.open(address, port, answerTimeoutMs);
     this.#socket = socket;
     const greeting = await this.#readReply(socket);

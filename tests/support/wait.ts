@@ -1,11 +1,12 @@
-/** Waiting for a condition of the real world: looked at again and again, and never for longer than agreed. */
+/** Waiting for a condition of the real world: looked at again and again, until it is so or the test counts as hung. */
 import { setTimeout as pause } from 'node:timers/promises';
+import { HANG_LIMIT_MS } from '../../src/base/testing/hang-limit.ts';
 
 const POLL_MS = 100;
 
 /** The first value that is not undefined. Throws with `what` and the last reason when it does not come in time. */
-export async function waitFor<T>(what: string, withinMs: number, look: () => Promise<T | undefined>): Promise<T> {
-  const deadline = performance.now() + withinMs;
+export async function waitFor<T>(what: string, look: () => Promise<T | undefined>): Promise<T> {
+  const deadline = performance.now() + HANG_LIMIT_MS;
   let last = '';
   for (;;) {
     try {
@@ -14,7 +15,7 @@ export async function waitFor<T>(what: string, withinMs: number, look: () => Pro
     } catch (error) {
       last = `: ${error instanceof Error ? error.message : String(error)}`;
     }
-    if (performance.now() > deadline) throw new Error(`${what}: not within ${withinMs / 1000} s${last}`);
+    if (performance.now() > deadline) throw new Error(`${what}: not within ${HANG_LIMIT_MS / 1000} s${last}`);
     await pause(POLL_MS);
   }
 }

@@ -10,7 +10,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { connect } from 'node:tls';
-import { hasProgram } from '../../scripts/test-programs.ts';
+import { hasProgram } from '../../scripts/peers.ts';
 import { createAuthority, issueCertificate } from '../../src/host/certificates.ts';
 import { demoSpecification } from '../../src/main/demo/specification.ts';
 import { formClusterIn } from '../../src/main/provision/form-cluster.ts';
@@ -225,13 +225,13 @@ test('bad input: a certificate for clients without its key: the one before is sh
   const folder = join(demo.folder, HUB, 'tls-clients');
   const client = await signIn(demo);
   writeFileSync(join(folder, 'cert.pem'), renewed.certificate);
-  await waitFor('both processes have said so', 30_000, async () =>
+  await waitFor('both processes have said so', async () =>
     demo.hostLog(HUB).split('Cannot take the new certificate').length > 2 ? true : undefined,
   );
   assert.deepEqual(await everywhere(), [before]);
   writeFileSync(join(folder, 'key.pem'), renewed.key);
   const expected = new X509Certificate(renewed.certificate).fingerprint256;
-  await waitFor('it is shown everywhere', 30_000, async () =>
+  await waitFor('it is shown everywhere', async () =>
     (await everywhere()).every((shown) => shown === expected) ? true : undefined,
   );
   await client.ok('NOOP');

@@ -3,15 +3,16 @@
  * killed or because somebody wants it. Whatever was under way at that moment is answered by the next copy, and was done
  * once. No connection ends. HOLDFAST_ROUNDS repeats it.
  */
+
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setTimeout as pause } from 'node:timers/promises';
 import { SeededRandom } from '../../src/base/random.ts';
 import { Demo, otherNode } from '../support/demo.ts';
 import { ImapClient } from '../support/imap-client.ts';
+import { SEED } from '../support/seed.ts';
 
 const ROUNDS = Number(process.env['HOLDFAST_ROUNDS'] ?? 2);
-const SEED = Number(process.env['HOLDFAST_SEED'] ?? Date.now() % 1_000_000);
 /** Said at once. */
 const PIPELINED = 5;
 
@@ -111,9 +112,7 @@ async function moveAway(demo: Demo, active: string): Promise<void> {
   await demo.cmdlet('Move-ClusteredMailboxServer', parameters);
 }
 
-test('system: the active node is killed, or another one becomes active, while commands are under way: each is done once, and answered', {
-  timeout: 6 * 60_000,
-}, async (t) => {
+test('system: the active node is killed, or another one becomes active, while commands are under way: each is done once, and answered', async (t) => {
   console.log(`# seed ${SEED}, ${ROUNDS} rounds`);
   const random = new SeededRandom(SEED);
   const demo = await Demo.start({ users: Object.keys(changes).length });

@@ -5,7 +5,6 @@ import { Demo, HUB, NODES, STORAGE_GROUP } from '../support/demo.ts';
 import { waitFor } from '../support/wait.ts';
 
 const login = { name: 'anna', password: 'twelve letters' };
-const TOLD_LIMIT_MS = 20_000;
 
 let demo: Demo;
 before(async () => {
@@ -40,7 +39,7 @@ test('console: of real hosts: a page for browsers, a login by name, and the stor
     Role: 'ViewOnlyAdmin',
     Password: login.password,
   });
-  await waitFor('the hub has heard of her', TOLD_LIMIT_MS, async () =>
+  await waitFor('the hub has heard of her', async () =>
     (await ask('/api/v1/session', '', login)).status === 200 ? true : undefined,
   );
   const session = await logIn();
@@ -49,7 +48,7 @@ test('console: of real hosts: a page for browsers, a login by name, and the stor
 
   const [first, second] = NODES;
   await demo.kill(first);
-  const story = await waitFor('the takeover is told', TOLD_LIMIT_MS, async () => {
+  const story = await waitFor('the takeover is told', async () => {
     const [latest] = (await (await ask('/api/v1/takeovers', session)).json()) as Story[];
     return typeof latest?.unservedMs === 'number' ? latest : undefined;
   });

@@ -60,9 +60,7 @@ test('documents: the address that moves: leads to the mail, whichever node died 
   const [server] = await demo.cmdlet('Get-ClusteredMailboxServerStatus');
   const address = /127\.0\.0\.10/.exec(String(server?.['Addresses']))?.[0] ?? '';
   // A node that has just started opens its doors after its copies.
-  const messages = await waitFor('people come in there', 10_000, () =>
-    readMailbox({ address, port: ports.imap }, user),
-  );
+  const messages = await waitFor('people come in there', () => readMailbox({ address, port: ports.imap }, user));
   assert.ok(messages.length > 0);
 });
 

@@ -10,9 +10,6 @@ import { hostFiles } from '../../src/main/provision/cluster-files.ts';
 import { Demo, HUB, NODES } from '../support/demo.ts';
 import { waitFor } from '../support/wait.ts';
 
-const LIMIT_MS = 240_000;
-const SOON_MS = 30_000;
-
 const demo = await Demo.start({ users: 1 });
 after(() => demo.stop());
 await demo.waitUntilHealthy();
@@ -28,12 +25,10 @@ async function editAndRestart(host: string, change: (text: string) => string): P
 
 function everywhere(what: string, isSo: (config: ReturnType<typeof loadConfig>) => boolean): Promise<unknown> {
   const look = (host: string): boolean => isSo(loadConfig(demo.hostFolder(host)));
-  return waitFor(what, SOON_MS, async () => ([...NODES, HUB].every(look) ? true : undefined));
+  return waitFor(what, async () => ([...NODES, HUB].every(look) ? true : undefined));
 }
 
-test('edited configuration: two hosts start with different edits: the cluster has both', {
-  timeout: LIMIT_MS,
-}, async () => {
+test('edited configuration: two hosts start with different edits: the cluster has both', async () => {
   const active = await demo.waitForActive();
   const passive = NODES.find((node) => node !== active) ?? assert.fail();
   await editAndRestart(HUB, (text) => text.replace('  - example.test', '  - example.test\n  - example.org'));
@@ -45,11 +40,9 @@ test('edited configuration: two hosts start with different edits: the cluster ha
   await demo.cmdlet('New-Mailbox', { Identity: 'anna@example.org', Password: 'secret1' });
 });
 
-test('edited configuration: what a command would refuse: the host starts all the same, and the reason is shown', {
-  timeout: LIMIT_MS,
-}, async () => {
+test('edited configuration: what a command would refuse: the host starts all the same, and the reason is shown', async () => {
   await editAndRestart(HUB, (text) => text.replace('  - example.org\n', ''));
-  await waitFor('the difference is shown', SOON_MS, async () => {
+  await waitFor('the difference is shown', async () => {
     const rows = await demo.cmdlet('Test-ReplicationHealth');
     const row = rows.find(({ Check: check, Server: server }) => check === 'HostConfiguration' && server === HUB);
     assert.match(JSON.stringify(row), /Remove-AcceptedDomain example\.org.*anna@example\.org/);
@@ -59,9 +52,7 @@ test('edited configuration: what a command would refuse: the host starts all the
   assert.ok(domains.some(({ DomainName: name }) => name === 'example.org'));
 });
 
-test('edited configuration: a node is dead while the cluster changes: it learns all of it, and its old file undoes nothing', {
-  timeout: LIMIT_MS,
-}, async () => {
+test('edited configuration: a node is dead while the cluster changes: it learns all of it, and its old file undoes nothing', async () => {
   const active = await demo.waitUntilHealthy();
   const dead = NODES.find((node) => node !== active) ?? assert.fail();
   await demo.kill(dead);
@@ -78,16 +69,14 @@ test('edited configuration: a node is dead while the cluster changes: it learns 
       clusteredMailboxServer.storageGroups.includes('Second') &&
       hosts.some(({ copyPorts }) => 'Second' in copyPorts),
   );
-  await waitFor(`${dead} gets its copy`, SOON_MS, () =>
+  await waitFor(`${dead} gets its copy`, () =>
     demo.cmdlet('Enable-StorageGroupCopy', { Identity: 'Second', StandbyMachine: dead }),
   );
   await demo.cmdlet('Remove-StorageGroup', { Identity: 'Second' });
   await everywhere('it is gone', (config) => !JSON.stringify(config).includes('Second'));
 });
 
-test('edited configuration: a node has another address, in its own file only: the others find it there', {
-  timeout: LIMIT_MS,
-}, async () => {
+test('edited configuration: a node has another address, in its own file only: the others find it there', async () => {
   const active = await demo.waitUntilHealthy();
   const passive = NODES.find((node) => node !== active) ?? assert.fail();
   const last = passive === NODES[0] ? 2 : 3;

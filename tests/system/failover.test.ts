@@ -3,6 +3,7 @@
  * acknowledged message once with its bytes, every acknowledged change. HOLDFAST_ROUNDS, HOLDFAST_SEED and
  * HOLDFAST_FAULTS choose another run; what is random is printed. HOLDFAST_KEEP=1 leaves the folder of the demo.
  */
+
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { SeededRandom } from '../../src/base/random.ts';
@@ -12,9 +13,9 @@ import { faultsOf, type Verdict } from '../support/history-check.ts';
 import { Load } from '../support/load.ts';
 import { summarise } from '../support/probe.ts';
 import { noTimes, rounds, type Times, type World } from '../support/rounds.ts';
+import { SEED } from '../support/seed.ts';
 
 const ROUNDS = Number(process.env['HOLDFAST_ROUNDS'] ?? 2);
-const SEED = Number(process.env['HOLDFAST_SEED'] ?? Date.now() % 1_000_000);
 /** Names of faults, separated by commas; all when it is not set. */
 const FAULTS = process.env['HOLDFAST_FAULTS']?.split(',') ?? Object.keys(rounds);
 const LIMIT_MS = 14 * 60_000;

@@ -8,8 +8,6 @@ import { Load } from '../support/load.ts';
 import { processOf, stopProcess } from '../support/role-processes.ts';
 import { waitFor } from '../support/wait.ts';
 
-const HELPED_MS = 60_000;
-
 test('hangs: the active copy, the hub and the access process stand still: status says so, each is replaced, nothing is lost', {
   skip: process.platform === 'linux' ? false : 'processes are found in /proc',
 }, async () => {
@@ -29,7 +27,7 @@ test('hangs: the active copy, the hub and the access process stand still: status
   const [status] = await demo.cmdlet('Get-ClusteredMailboxServerStatus');
   const isReplaced = (): boolean => present().every((id, index) => id !== undefined && id !== before[index]);
   assert.ok(status?.['State'] !== 'Online' || isReplaced(), 'it is not online while they stand still');
-  await waitFor('each is a new process', HELPED_MS, async () => isReplaced() || undefined);
+  await waitFor('each is a new process', async () => isReplaced() || undefined);
   await load.progress(2);
   assert.equal(await demo.waitUntilHealthy(), otherNode(active));
   await load.hold();

@@ -12,6 +12,7 @@ import {
   sha256Of,
 } from '../support/history.ts';
 import { checkHistory, faultsOf } from '../support/history-check.ts';
+import { SEED } from '../support/seed.ts';
 
 const mailbox = 'user1@example.test';
 
@@ -119,6 +120,7 @@ test('history check: any plan with one fault planted: exactly that fault is foun
       else return;
       assert.equal(faultsOf(checkHistory(history, present)).length, 1);
     }),
+    { seed: SEED },
   );
 });
 

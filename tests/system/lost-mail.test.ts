@@ -9,8 +9,6 @@ import { Demo, otherNode, STORAGE_GROUP } from '../support/demo.ts';
 import { appendNumbers, numbersIn, range, signIn } from '../support/numbered-mail.ts';
 import { waitFor } from '../support/wait.ts';
 
-const LIMIT_MS = 180_000;
-const BACK_MS = 60_000;
 const BODY_BYTES = 20_000;
 
 async function exposed(demo: Demo): Promise<unknown> {
@@ -18,9 +16,7 @@ async function exposed(demo: Demo): Promise<unknown> {
   return group?.['ExposedChanges'];
 }
 
-test('lost mail: async, the active copy dies with mail that the other one has not: it comes back when that disk does', {
-  timeout: LIMIT_MS,
-}, async (t) => {
+test('lost mail: async, the active copy dies with mail that the other one has not: it comes back when that disk does', async (t) => {
   const demo = await Demo.start({ users: 2, mode: 'async' });
   t.after(() => demo.stop());
   await demo.waitForStatus('Healthy');
@@ -29,18 +25,18 @@ test('lost mail: async, the active copy dies with mail that the other one has no
   const client = await signIn(demo);
   await appendNumbers(client, range(1, 5), BODY_BYTES);
   await pause(1_000);
-  await waitFor('the other copy has them', BACK_MS, async () => ((await exposed(demo)) === 0 ? true : undefined));
+  await waitFor('the other copy has them', async () => ((await exposed(demo)) === 0 ? true : undefined));
 
   await demo.kill(won);
   await appendNumbers(client, range(6, 9), BODY_BYTES);
   await client.ok('SELECT INBOX');
   await client.ok('STORE 1 +FLAGS.SILENT (\\Answered)');
   // The server's own notes count as well.
-  await waitFor('five changes are exposed', BACK_MS, async () => (Number(await exposed(demo)) >= 5 ? true : undefined));
+  await waitFor('five changes are exposed', async () => (Number(await exposed(demo)) >= 5 ? true : undefined));
   await demo.kill(lost);
   client.close();
   await demo.startHost(won);
-  await waitFor('the other copy leads', BACK_MS, async () => {
+  await waitFor('the other copy leads', async () => {
     const serves = (await demo.activeNode()) === won;
     if (!serves)
       await demo.cmdlet('Restore-StorageGroupCopy', { Identity: STORAGE_GROUP, Force: true }).catch(() => []);
@@ -52,7 +48,7 @@ test('lost mail: async, the active copy dies with mail that the other one has no
 
   await demo.startHost(lost);
   await demo.waitForStatus('Healthy');
-  await waitFor('the mail is back', BACK_MS, async () =>
+  await waitFor('the mail is back', async () =>
     (await numbersIn(after, 'INBOX', BODY_BYTES)).length >= 11 ? true : undefined,
   );
   assert.deepEqual(await numbersIn(after, 'INBOX', BODY_BYTES), range(1, 11));
@@ -61,7 +57,7 @@ test('lost mail: async, the active copy dies with mail that the other one has no
     rows.map((row) => [row['Server'], row['Type'], row['MailFolder'], row['State']]),
     [...range(6, 9).map(() => [lost, 'MessagesAppended', 'INBOX', 'There']), [lost, 'FlagsChanged', 'INBOX', 'Lost']],
   );
-  await waitFor('what was lost is counted', BACK_MS, async () => {
+  await waitFor('what was lost is counted', async () => {
     const [report] = await demo.cmdlet('Get-LossReport', { Identity: STORAGE_GROUP });
     return report?.['QuarantinedMessages'] === 4 && report['QuarantinedChanges'] === 1 ? true : undefined;
   });

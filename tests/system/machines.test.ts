@@ -32,8 +32,6 @@ import { readMailbox } from '../support/read-mail.ts';
 import { SmtpClient } from '../support/smtp-client.ts';
 import { waitFor } from '../support/wait.ts';
 
-const LIMIT_MS = 120_000;
-const HEAL_MS = 40_000;
 const LAST_LINES = 25;
 const [FIRST, SECOND, THIRD, WITNESS] = ['mbx01-node1', 'mbx01-node2', 'mbx01-node3', 'witness1'] as const;
 const REAPER = fileURLToPath(new URL('../support/reaper.ts', import.meta.url));
@@ -92,7 +90,7 @@ class Machines {
     const machine = join(this.root, `machine-${name}`);
     for (const group of hostGroups(machine)) process.kill(-group, 'SIGKILL');
     const isDead = (): boolean => hostGroups(machine).length === 0;
-    await waitFor(`${name} is dead`, HEAL_MS, () => Promise.resolve(isDead() ? true : undefined));
+    await waitFor(`${name} is dead`, () => Promise.resolve(isDead() ? true : undefined));
   }
 
   keyOf(name: Name): string {
@@ -109,7 +107,7 @@ class Machines {
   }
 
   async untilHealthy(copies: number): Promise<string> {
-    return waitFor(`${copies} copies are healthy`, HEAL_MS, async () => {
+    return waitFor(`${copies} copies are healthy`, async () => {
       const rows = await this.cmdlet('Get-StorageGroupCopyStatus');
       const [group] = await this.cmdlet('Get-StorageGroup');
       const areWell = rows.every((row) => row['SummaryCopyStatus'] === 'Healthy' && row['InSync'] === true);
@@ -160,7 +158,7 @@ async function holdfast(...words: readonly string[]): Promise<string> {
 
 /** A node's doors open a moment after its copies. */
 function sendWhenOpen(door: Name, port: number, subject: string): Promise<true> {
-  return waitFor(`the door of ${door} is open`, HEAL_MS, () => sendMail(door, port, subject).then(() => true as const));
+  return waitFor(`the door of ${door} is open`, () => sendMail(door, port, subject).then(() => true as const));
 }
 
 async function sendMail(door: Name, port: number, subject: string): Promise<void> {
@@ -171,9 +169,7 @@ async function sendMail(door: Name, port: number, subject: string): Promise<void
   assert.deepEqual(outcomes, ['acknowledged'], client.lastRefusal);
 }
 
-test('machines: a cluster formed from a plan and carried to three machines serves through the doors of its nodes; a fourth is added, a lost one is made anew, the active one dies', {
-  timeout: LIMIT_MS,
-}, async (t) => {
+test('machines: a cluster formed from a plan and carried to three machines serves through the doors of its nodes; a fourth is added, a lost one is made anew, the active one dies', async (t) => {
   const machines = new Machines(t);
   const basePort = await freePortBase();
   const plan = join(machines.root, 'cluster.yaml');
@@ -208,7 +204,7 @@ test('machines: a cluster formed from a plan and carried to three machines serve
   await holdfast('init-host', lost, '--from', machines.dataFolder(THIRD), '--authority', authority, '--to', made);
   machines.carry(made, lost);
   machines.start(lost);
-  await waitFor('its vote is given back', HEAL_MS, async () => {
+  await waitFor('its vote is given back', async () => {
     await machines.cmdlet('Restore-ClusterVote', { Identity: lost });
     return true;
   });

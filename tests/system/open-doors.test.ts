@@ -11,7 +11,6 @@ import { LineSocket } from '../support/line-socket.ts';
 import { processOf } from '../support/role-processes.ts';
 import { waitFor } from '../support/wait.ts';
 
-const LIMIT = { timeout: 240_000 };
 const SOON_MS = 60_000;
 const PASSWORD = 'secret1';
 
@@ -44,7 +43,7 @@ async function send(recipient: string): Promise<string> {
 
 /** As a sender does, who comes again after a 451. */
 function sendUntilAnswered(recipient: string): Promise<string> {
-  return waitFor(`mail for ${recipient} is put off no more`, SOON_MS, async () => {
+  return waitFor(`mail for ${recipient} is put off no more`, async () => {
     const code = await send(recipient);
     return code === '451' ? undefined : code;
   });
@@ -83,7 +82,7 @@ assert.deepEqual([await say(), await say('HELO outside.test')], ['220', '250']);
 await reader.login(user.address, user.password);
 await reader.ok('SELECT INBOX');
 
-test('open doors: a storage group, a domain and settings come: they serve at once', LIMIT, async () => {
+test('open doors: a storage group, a domain and settings come: they serve at once', async () => {
   await demo.cmdlet('Add-AcceptedDomain', { DomainName: 'example.org' });
   await demo.cmdlet('Set-ClusterNetwork', { Identity: 'Public', ToleratedHeartbeats: 12 });
   await demo.cmdlet('New-StorageGroup', { Identity: 'Second' });
@@ -93,7 +92,7 @@ test('open doors: a storage group, a domain and settings come: they serve at onc
   await nobodyHasNoticed();
 });
 
-test('open doors: a storage group goes: mail follows its mailbox', LIMIT, async () => {
+test('open doors: a storage group goes: mail follows its mailbox', async () => {
   await demo.cmdlet('Move-Mailbox', { Identity: ['eva@example.org'], TargetDatabase: 'First Storage Group' });
   await demo.cmdlet('Remove-StorageGroup', { Identity: 'Second' });
   assert.deepEqual([await send('eva@example.org'), await sendUntilAnswered('nobody@example.org')], ['250', '550']);
@@ -101,32 +100,28 @@ test('open doors: a storage group goes: mail follows its mailbox', LIMIT, async 
   await nobodyHasNoticed();
 });
 
-test(
-  'open doors: their host has not heard of a storage group and a domain: their mail is put off, then taken',
-  LIMIT,
-  async () => {
-    const service = runningGroup(demo.hostFolder(HUB)) ?? assert.fail();
-    process.kill(service, 'SIGSTOP');
-    try {
-      await demo.cmdlet('New-StorageGroup', { Identity: 'Third' });
-      await newMailbox('ida@example.test', 'Third');
-      await demo.cmdlet('Add-AcceptedDomain', { DomainName: 'example.net' });
-      await newMailbox('uwe@example.net', 'Third');
-      assert.deepEqual([await send('ida@example.test'), await send('uwe@example.net')], ['451', '451']);
-    } finally {
-      process.kill(service, 'SIGCONT');
-    }
-    assert.equal(await sendUntilAnswered('ida@example.test'), '250');
-    assert.deepEqual(
-      [await sendUntilAnswered('uwe@example.net'), await sendUntilAnswered('a@other.test')],
-      ['250', '550'],
-    );
-    assert.equal(await messagesOf('ida@example.test'), 1);
-    await nobodyHasNoticed();
-  },
-);
+test('open doors: their host has not heard of a storage group and a domain: their mail is put off, then taken', async () => {
+  const service = runningGroup(demo.hostFolder(HUB)) ?? assert.fail();
+  process.kill(service, 'SIGSTOP');
+  try {
+    await demo.cmdlet('New-StorageGroup', { Identity: 'Third' });
+    await newMailbox('ida@example.test', 'Third');
+    await demo.cmdlet('Add-AcceptedDomain', { DomainName: 'example.net' });
+    await newMailbox('uwe@example.net', 'Third');
+    assert.deepEqual([await send('ida@example.test'), await send('uwe@example.net')], ['451', '451']);
+  } finally {
+    process.kill(service, 'SIGCONT');
+  }
+  assert.equal(await sendUntilAnswered('ida@example.test'), '250');
+  assert.deepEqual(
+    [await sendUntilAnswered('uwe@example.net'), await sendUntilAnswered('a@other.test')],
+    ['250', '550'],
+  );
+  assert.equal(await messagesOf('ida@example.test'), 1);
+  await nobodyHasNoticed();
+});
 
-test('open doors: the node that serves dies when a storage group has just been made', LIMIT, async () => {
+test('open doors: the node that serves dies when a storage group has just been made', async () => {
   await demo.waitUntilHealthy();
   const [first] = await demo.cmdlet('Get-StorageGroup', { Identity: STORAGE_GROUP });
   const active = String(first?.['ActiveCopy']);
@@ -138,7 +133,7 @@ test('open doors: the node that serves dies when a storage group has just been m
   assert.equal(await messagesOf('ole@example.test'), 1);
 });
 
-test('open doors: a node comes, and a storage group with it: its mail is taken', LIMIT, async () => {
+test('open doors: a node comes, and a storage group with it: its mail is taken', async () => {
   const third = 'mbx01-node3';
   for (const node of NODES.filter((each) => runningGroup(demo.hostFolder(each)) === undefined))
     await demo.startHost(node);

@@ -12,14 +12,10 @@ import { Demo } from '../support/demo.ts';
 import { submitMail } from '../support/submit-mail.ts';
 import { waitFor } from '../support/wait.ts';
 
-const LIMIT_MS = 120_000;
-const WAIT_MS = 30_000;
 const BO = 'bo@outside.test';
 const NOBODY = 'nobody@outside.test';
 
-test('outgoing: the active node is killed between DATA and the reply: delivered once; what is refused comes back', {
-  timeout: LIMIT_MS,
-}, async (t) => {
+test('outgoing: the active node is killed between DATA and the reply: delivered once; what is refused comes back', async (t) => {
   const sink = new MailSink();
   const port = await sink.start();
   t.after(() => sink.stop());
@@ -35,7 +31,7 @@ test('outgoing: the active node is killed between DATA and the reply: delivered 
 
   const answer = sink.hold();
   assert.match(await submitMail(demo, [BO, NOBODY, 'user2@example.test'], 'hello'), /^250 /);
-  await waitFor('the message has left', WAIT_MS, async () => (sink.arrived > 0 ? true : undefined));
+  await waitFor('the message has left', async () => (sink.arrived > 0 ? true : undefined));
   const file = { Identity: (await demo.cmdlet('Get-Message'))[0]?.['Identity'], Path: join(demo.folder, 'waits.eml') };
   await demo.cmdlet('Export-Message', file);
   assert.match(readFileSync(file.Path, 'latin1'), /^Received: from [\s\S]*\r\nSubject: hello\r\n\r\nhello\r\n$/);
@@ -43,7 +39,7 @@ test('outgoing: the active node is killed between DATA and the reply: delivered 
   await demo.kill((await demo.activeNode()) ?? '');
   answer();
   await demo.waitForActive();
-  await waitFor('nothing waits any more', WAIT_MS, async () =>
+  await waitFor('nothing waits any more', async () =>
     (await demo.cmdlet('Get-Message')).length === 0 ? true : undefined,
   );
   const mailboxes = await demo.cmdlet('Get-Mailbox');

@@ -24,8 +24,6 @@ const STARTED_AT: Readonly<Record<string, string>> = {
   '95774a1': '2026-12-27T04:30:00Z',
 };
 const PASSWORDS: Readonly<Record<string, string>> = { 'anna@example.test': 'secret1' };
-const LIMIT_MS = 300_000;
-const SHOWN_WITHIN_MS = 30_000;
 
 const root = mkdtempSync(join(tmpdir(), 'holdfast-released-'));
 after(() => rmSync(root, { recursive: true, force: true }));
@@ -125,7 +123,7 @@ async function assertMetrics(demo: Demo, release: string): Promise<void> {
   const { address, ports } = demo.description;
   const authorization = `Bearer ${readFileSync(join(demo.folder, 'admin', 'token'), 'utf8').trim()}`;
   const wanted = read(release, 'metrics.txt').trim().split('\n');
-  await waitFor('every metric is there, with its type', SHOWN_WITHIN_MS, async () => {
+  await waitFor('every metric is there, with its type', async () => {
     const page = await (await fetch(`http://${address}:${ports.api}/metrics`, { headers: { authorization } })).text();
     assert.deepEqual(
       wanted.filter((line) => !page.includes(`# TYPE ${line}\n`)),
@@ -152,9 +150,7 @@ for (const release of readdirSync(RELEASED)) {
     ['demo', 'stopped in good order'],
     ['killed', 'killed at once'],
   ] as const) {
-    test(`released: the cluster of ${release}, ${how}: goes on, whole, also at the highest format level and on the other node`, {
-      timeout: LIMIT_MS,
-    }, async (t) => {
+    test(`released: the cluster of ${release}, ${how}: goes on, whole, also at the highest format level and on the other node`, async (t) => {
       const env = beginningAt(STARTED_AT[release] ?? assert.fail(`STARTED_AT has no time for ${release}`));
       // The demo makes one more user, whichever storage groups there are.
       const demo = await Demo.start({ users: 4, env }, unpack(release, name));

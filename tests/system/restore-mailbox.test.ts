@@ -10,13 +10,12 @@ import { Demo, NODES, STORAGE_GROUP } from '../support/demo.ts';
 import { appendNumbers, keepLogForBackups, numbersIn, range, signIn } from '../support/numbered-mail.ts';
 import { waitFor } from '../support/wait.ts';
 
-const LIMIT_MS = 240_000;
 const IN_FULL = 40;
 const IN_INCREMENTAL = 20;
 /** Bodies of this size make several batches. */
 const BODY_BYTES = 100_000;
 
-test('restore: a mailbox comes back into the running system, without duplicates', { timeout: LIMIT_MS }, async (t) => {
+test('restore: a mailbox comes back into the running system, without duplicates', async (t) => {
   const demo = await Demo.start({ users: 2 });
   t.after(() => demo.stop());
   // Commands are asked of the first node: the other one serves, and dies.
@@ -47,7 +46,7 @@ test('restore: a mailbox comes back into the running system, without duplicates'
   const [whatIf] = await demo.cmdlet('Get-Mailbox', { Identity });
   assert.equal(whatIf?.['ItemCount'], 35);
   const order = demo.cmdlet('Restore-Mailbox', { Identity, Path, Server: other });
-  await waitFor('some have come back', 60_000, async () => {
+  await waitFor('some have come back', async () => {
     const { untagged } = await client.ok('STATUS INBOX (MESSAGES)');
     return untagged.some(({ text }) => Number(/MESSAGES (\d+)/.exec(text)?.[1]) > 25) ? true : undefined;
   });

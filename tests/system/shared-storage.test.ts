@@ -47,14 +47,14 @@ test('shared storage: without a fence command: the health check has a result for
 test('shared storage: without a fence command its owner dies: the status says so, and the command that it names helps', async () => {
   const groups = await demo.cmdlet('Get-StorageGroup');
   await demo.kill(String(groups.find(({ Name }) => Name === 'First Storage Group')?.['ActiveCopy']));
-  await waitFor('the status says that it needs help', 60_000, async () => {
+  await waitFor('the status says that it needs help', async () => {
     const [row] = await demo.cmdlet('Get-ClusteredMailboxServerStatus');
     assert.match(String(row?.['FailedResources']), /First Storage Group: [^:]* no fence command[^:]*Restore-Storage/);
     assert.notEqual(row?.['State'], 'Online Pending');
     return true;
   });
   // It is refused until the lease of the owner is over.
-  await waitFor('the other node serves', 60_000, () =>
+  await waitFor('the other node serves', () =>
     demo.cmdlet('Restore-StorageGroupCopy', { Identity: 'First Storage Group', Force: true }),
   );
 });

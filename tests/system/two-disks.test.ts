@@ -14,8 +14,6 @@ import { Load } from '../support/load.ts';
 import { waitFor } from '../support/wait.ts';
 
 const ROUNDS = Math.min(10, Number(process.env['HOLDFAST_ROUNDS'] ?? 2));
-const LIMIT_MS = 9 * 60_000;
-const SERVED_WITHIN_MS = 30_000;
 
 /** Its process ends at each start. That is one failure, which names the disk, and not a start now and then. */
 async function failsSteadily(demo: Demo, folder: string): Promise<void> {
@@ -23,16 +21,14 @@ async function failsSteadily(demo: Demo, folder: string): Promise<void> {
     const [server] = await demo.cmdlet('Get-ClusteredMailboxServerStatus');
     return server?.['State'] === 'Failed' && String(server['FailedResources']).includes(folder);
   };
-  await waitFor('the status names the disk', SERVED_WITHIN_MS, async () => (await namesDisk()) || undefined);
+  await waitFor('the status names the disk', async () => (await namesDisk()) || undefined);
   for (let look = 0; look < 10; look++) {
     await pause(200);
     assert.ok(await namesDisk(), `look ${look}`);
   }
 }
 
-test('two disks: the one that serves is lost under load: the other one goes on with everything', {
-  timeout: LIMIT_MS,
-}, async (t) => {
+test('two disks: the one that serves is lost under load: the other one goes on with everything', async (t) => {
   const demo = await Demo.start({ users: 6, topology: 'lcr' });
   t.after(() => demo.stop());
   const disks = new Disks(demo);
@@ -47,7 +43,7 @@ test('two disks: the one that serves is lost under load: the other one goes on w
     disks.takeAway(lost, round === 0);
     if (round === 0) await failsSteadily(demo, disks.folderOf(lost));
     if (lost === FIRST) {
-      await waitFor('it waits for a word, and says so', SERVED_WITHIN_MS, async () => {
+      await waitFor('it waits for a word, and says so', async () => {
         const [server] = await demo.cmdlet('Get-ClusteredMailboxServerStatus');
         return String(server?.['FailedResources']).includes('-ReplaceLocations') ? true : undefined;
       });
@@ -57,9 +53,7 @@ test('two disks: the one that serves is lost under load: the other one goes on w
         Force: true,
       });
     }
-    const served = await waitFor('clients are served', SERVED_WITHIN_MS, async () =>
-      load.session.firstServedAfter(lostMs),
-    );
+    const served = await waitFor('clients are served', async () => load.session.firstServedAfter(lostMs));
     console.log(`# ${lost} was lost: served again after ${served} ms`);
     assert.equal(await activeCopy(demo), other);
     disks.replace(lost);

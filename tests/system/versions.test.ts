@@ -1,9 +1,11 @@
 /**
  * A cluster that writes what this version does not read, on real processes: a later version has raised it, by our hand.
  */
+
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
+import { HANG_LIMIT_MS } from '../../src/base/testing/hang-limit.ts';
 import { formatRange } from '../../src/cluster/register/format-level.ts';
 import type { AcceptorPlace } from '../../src/cluster/votes/acceptor-places.ts';
 import { CasPaxosRegister } from '../../src/cluster/votes/caspaxos-register.ts';
@@ -13,8 +15,6 @@ import { machineClock, machineRandom } from '../../src/host/machine.ts';
 import { ShareAcceptor } from '../../src/host/share-acceptor.ts';
 import { Demo, NODES } from '../support/demo.ts';
 import { runHoldfast } from '../support/program.ts';
-
-const CHANGE_TIMEOUT_MS = 10_000;
 
 let demo: Demo;
 
@@ -40,7 +40,7 @@ async function setFormatLevel(formatLevel: number): Promise<void> {
   });
   const outcome = await register.change(
     (document) => document && { ...document, version: document.version + 1, formatLevel },
-    { timeoutMs: CHANGE_TIMEOUT_MS },
+    { timeoutMs: HANG_LIMIT_MS },
   );
   assert.equal(outcome.kind, 'changed');
 }

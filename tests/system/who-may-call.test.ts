@@ -17,7 +17,6 @@ import { waitFor } from '../support/wait.ts';
 const WITNESS = 'witness1';
 const THIRD = 'mbx01-node3';
 const GROUP = 'First Storage Group';
-const CLOSE_MS = 10_000;
 const USER = { address: 'user1@example.test' };
 
 const hellos = [
@@ -123,7 +122,7 @@ test('who may call: a node is evicted while it is connected: it loses that, and 
   assert.ok(await evicted.isHeard(`${active}/copy/${GROUP}`, { service: 'mail' }));
 
   await demo.cmdlet('Remove-ClusterNode', { Identity: THIRD, WitnessHost: WITNESS });
-  await waitFor('its connections are closed', CLOSE_MS, () => Promise.resolve(open.size === 0 ? true : undefined));
+  await waitFor('its connections are closed', () => Promise.resolve(open.size === 0 ? true : undefined));
   assert.deepEqual(await servicesHeard(evicted), []);
   for (const host of [...NODES, HUB, WITNESS]) {
     assert.deepEqual(await refusedOrders(evicted, host), Object.keys(hostCallers), host);
@@ -137,7 +136,7 @@ test('who may call: the evicted node comes back under its name, on a new folder:
   renameSync(demo.hostFolder(THIRD), old);
   await demo.cmdlet('Add-ClusterNode', { ...(await demo.addHost(THIRD)), WitnessHost: WITNESS });
   const earlier = new Caller(old, demo.hostFolder(HUB));
-  await waitFor('every host knows the certificate', CLOSE_MS, async () => {
+  await waitFor('every host knows the certificate', async () => {
     const answers = await Promise.all([...NODES, HUB, WITNESS].map((host) => problemOf(earlier.ask(host, 'ping', {}))));
     return answers.every((code) => code !== undefined) ? true : undefined;
   });

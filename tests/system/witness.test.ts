@@ -13,7 +13,6 @@ import { waitFor } from '../support/wait.ts';
 const SEED = 1;
 const WITNESS = 'witness1';
 const WATCH_MS = 3_000;
-const TAKE_OVER_MS = 20_000;
 
 let demo: Demo;
 let load: Load;
@@ -45,16 +44,14 @@ test('witness process: kill -9: no client notices, the health test names it; sta
     assert.ok(probe.servedBetween(goneMs, backMs) > 0, `${probe.name}: clients are served`);
   }
   assert.equal(await demo.activeNode(), active);
-  await waitFor('its vote counts', TAKE_OVER_MS, async () =>
-    (await witnessCheck())?.['Error'] === null ? true : undefined,
-  );
+  await waitFor('its vote counts', async () => ((await witnessCheck())?.['Error'] === null ? true : undefined));
 });
 
 test('witness process: the active node dies: the other one takes over with its vote', async () => {
   const active = await demo.waitUntilHealthy();
   const killedMs = performance.now();
   await demo.kill(active);
-  await waitFor('clients are served', TAKE_OVER_MS, () => Promise.resolve(load.session.firstServedAfter(killedMs)));
+  await waitFor('clients are served', () => Promise.resolve(load.session.firstServedAfter(killedMs)));
   assert.equal(await demo.waitForActive(), otherNode(active));
   await demo.startHost(active);
   await demo.waitUntilHealthy();
@@ -79,7 +76,7 @@ test('witness process: it is gone for good: a share takes its place while everyt
   assert.equal(load.session.failedBetween(askedMs, performance.now()), 0, 'no client notices');
   const killedMs = performance.now();
   await demo.kill(active);
-  await waitFor('clients are served', TAKE_OVER_MS, () => Promise.resolve(load.session.firstServedAfter(killedMs)));
+  await waitFor('clients are served', () => Promise.resolve(load.session.firstServedAfter(killedMs)));
   await demo.startHost(active);
   await demo.waitUntilHealthy();
 });

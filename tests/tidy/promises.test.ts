@@ -45,6 +45,7 @@ const table: readonly [sentence: string, file: string, story: string][] = [
     'open doors: a storage group, a domain and settings come:',
   ],
   ['A hub calls an address unknown', 'src/main/roles/hub-queues.test.ts', 'hub queues: nobody can say which'],
+  ['Nor does it refuse a domain', 'tests/system/open-doors.test.ts', 'open doors: their host has not heard of'],
   ['What anyone can see', GUARANTEES, 'guarantee: What anyone can see is already promised:'],
   ['A read waits', GUARANTEES, 'guarantee: What anyone can see is already promised:'],
   ['Bytes come back exactly', 'src/store/packs.test.ts', 'packs: one flipped bit anywhere in an entry:'],

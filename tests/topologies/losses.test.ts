@@ -15,7 +15,6 @@ import { appendNumbers, numbersIn, range, signIn } from '../support/numbered-mai
 import { waitFor } from '../support/wait.ts';
 
 const KILLS = Number(process.env['HOLDFAST_ROUNDS'] ?? 10);
-const WITHIN_MS = 90_000;
 const [, STANDBY] = NODES;
 const Identity = STORAGE_GROUP;
 
@@ -30,7 +29,7 @@ async function underLoad(t: TestContext, start: DemoStart): Promise<{ demo: Demo
 }
 
 async function until(what: string, isSo: () => Promise<boolean>): Promise<void> {
-  await waitFor(what, WITHIN_MS, async () => ((await isSo()) ? true : undefined));
+  await waitFor(what, async () => ((await isSo()) ? true : undefined));
 }
 
 async function lossReport(demo: Demo): Promise<Row> {
@@ -66,7 +65,7 @@ async function activate(demo: Demo, StandbyMachine: string): Promise<void> {
 /** Waits until nothing is missing but what may be. Flags and expunges of the last moments are not promised. */
 async function mailIsBack(load: Load, mayBeLost: (line: string) => boolean): Promise<Verdict> {
   await load.hold();
-  const verdict = await waitFor('the mail is back', WITHIN_MS, async () => {
+  const verdict = await waitFor('the mail is back', async () => {
     const found = checkHistory(load.history, await readAll(load.imap, load.users));
     assert.deepEqual(found.lost.filter((line) => !mayBeLost(line)).slice(0, 20), []);
     return found;
@@ -110,7 +109,7 @@ test('two disks, async: the one that serves is lost again and again: all mail is
 /** So many messages of the history are surely on the passive copy: it has a log file that was begun after them. */
 async function copied(demo: Demo, load: Load): Promise<number> {
   const { length } = load.history.messages;
-  const generated = Number((await demo.waitForStatus('Healthy', WITHIN_MS))['LastLogGenerated']);
+  const generated = Number((await demo.waitForStatus('Healthy'))['LastLogGenerated']);
   await until('it has the log', async () => Number((await demo.copyStatus())['LastLogCopied']) > generated + 1);
   return length;
 }
@@ -123,7 +122,7 @@ test('shared storage, async: owners are killed, also after moves: the other one 
     await until('the other one serves', async () => (await demo.activeNode()) === otherNode(active));
     await demo.startHost(active);
     const move = { Identity: 'mbx01', TargetMachine: active, MoveComment: 'back' };
-    if (round % 3 === 0) await waitFor('it moves', WITHIN_MS, () => demo.cmdlet('Move-ClusteredMailboxServer', move));
+    if (round % 3 === 0) await waitFor('it moves', () => demo.cmdlet('Move-ClusteredMailboxServer', move));
     await load.progress();
   }
   await nothingIsLost(demo, load);
@@ -160,14 +159,14 @@ test('standby, async: its source is killed again and again: it never leads by it
     assert.equal(await demo.waitForActive(), FIRST);
     await load.progress();
   }
-  await demo.waitForStatus('Healthy', WITHIN_MS);
+  await demo.waitForStatus('Healthy');
   await nothingIsLost(demo, load);
 });
 
 /** If its database has what the standby copy lacked, it asks for a seed, and its mail comes back on request. */
 async function bringSourceBack(demo: Demo): Promise<void> {
   await demo.startHost(FIRST);
-  const needsSeed = await waitFor('it follows, or says what it needs', WITHIN_MS, async () => {
+  const needsSeed = await waitFor('it follows, or says what it needs', async () => {
     const { SummaryCopyStatus, FailedMessage } = await demo.copyStatus();
     if (String(FailedMessage).includes('Update-StorageGroupCopy')) return true;
     return SummaryCopyStatus === 'Healthy' ? false : undefined;
@@ -176,7 +175,7 @@ async function bringSourceBack(demo: Demo): Promise<void> {
   if (!needsSeed) return;
   await demo.cmdlet('Suspend-StorageGroupCopy', { Identity });
   await demo.cmdlet('Update-StorageGroupCopy', { Identity, Force: true });
-  await demo.waitForStatus('Healthy', WITHIN_MS);
+  await demo.waitForStatus('Healthy');
   await demo.cmdlet('Restore-QuarantinedMail', { Identity, Server: FIRST });
 }
 

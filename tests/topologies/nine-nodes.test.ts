@@ -5,7 +5,6 @@ import { Demo } from '../support/demo.ts';
 import { waitFor } from '../support/wait.ts';
 
 const LAST = 'mbx01-node9';
-const HANG_MS = 180_000;
 const demo = await Demo.start({ users: 1, topology: 'scc', nodes: 9, witness: 'disk' });
 after(() => demo.stop());
 // A node that is merely slow would be switched off.
@@ -22,7 +21,7 @@ test('shared storage: nine nodes: the ninth serves, and when it freezes another 
   const host = demo.description.hosts.find(({ name }) => name === LAST);
   assert.ok(host);
   process.kill(-host.processGroup, 'SIGSTOP');
-  await waitFor('another node serves', HANG_MS, async () => ((await demo.activeNode()) ?? LAST) !== LAST || undefined);
+  await waitFor('another node serves', async () => ((await demo.activeNode()) ?? LAST) !== LAST || undefined);
   assert.equal(demo.isRunning(LAST), false);
   assert.equal((await demo.cmdlet('Get-Mailbox')).length, 1);
 });

@@ -14,7 +14,6 @@ import { SmtpClient } from '../support/smtp-client.ts';
 import { waitFor } from '../support/wait.ts';
 
 const [FIRST, SECOND, SPARE] = ['mbx01-node1', 'mbx01-node2', 'mbx01-node3'];
-const HANG_MS = 120_000;
 const demo = await Demo.start({ users: 1, topology: 'scc', nodes: 3, witness: 'disk' });
 after(() => demo.stop());
 // A node that is merely slow would be switched off.
@@ -26,7 +25,7 @@ const account = (name: string) => ({ address: `${name}@example.test`, password: 
 const mounted = (): string[] => [FIRST, SECOND, SPARE].filter((host) => existsSync(at(host, 'mnt')));
 
 async function servedBy(server: string, host: string): Promise<void> {
-  await waitFor(`${host} serves ${server}`, HANG_MS, async () => {
+  await waitFor(`${host} serves ${server}`, async () => {
     const [row] = await demo.cmdlet('Get-ClusteredMailboxServerStatus', { Identity: server });
     assert.ok(
       row?.['State'] === 'Online' && String(row['OperationalMachines']).includes(`${host} <Active`),
@@ -43,7 +42,7 @@ async function move(server: string, host: string): Promise<void> {
 
 /** A new server begins on whichever of its nodes is ready first. */
 async function bringTo(server: string, host: string): Promise<void> {
-  const owner = await waitFor(`${server} is online`, HANG_MS, async () => {
+  const owner = await waitFor(`${server} is online`, async () => {
     const [row] = await demo.cmdlet('Get-ClusteredMailboxServerStatus', { Identity: server });
     return row?.['State'] === 'Online' ? String(row['OperationalMachines']) : undefined;
   });
@@ -53,8 +52,8 @@ async function bringTo(server: string, host: string): Promise<void> {
 async function storeMail(group: string): Promise<void> {
   const user = account(group);
   const mailbox = { Identity: user.address, Password: user.password, StorageGroup: group };
-  await waitFor('all storage groups answer', HANG_MS, () => demo.cmdlet('New-Mailbox', mailbox));
-  await waitFor('the doors take its mail', HANG_MS, async () => {
+  await waitFor('all storage groups answer', () => demo.cmdlet('New-Mailbox', mailbox));
+  await waitFor('the doors take its mail', async () => {
     const client = new SmtpClient({ address, port: ports.smtp, protocol: 'smtp' });
     const envelope = { sender: 'a@example.org', recipients: [user.address] };
     const [outcome] = await client.send(envelope, Buffer.from('Subject: one\r\n\r\none\r\n'));
@@ -65,18 +64,13 @@ async function storeMail(group: string): Promise<void> {
 }
 
 async function hasMail(group: string): Promise<void> {
-  await waitFor(
-    'its mail is read',
-    HANG_MS,
-    async () => (await readMailbox({ address, port: ports.imap }, account(group)))[0],
-  );
+  await waitFor('its mail is read', async () => (await readMailbox({ address, port: ports.imap }, account(group)))[0]);
 }
 
 async function start(host: string): Promise<void> {
   await demo.startHost(host);
   await waitFor(
     `${host} is up`,
-    HANG_MS,
     async () => (await demo.cmdlet('Get-ClusterNode', { Identity: host }))[0]?.['State'] === 'Up' || undefined,
   );
 }
@@ -129,16 +123,12 @@ test('attached file system: the process of the copy dies twice, and it cannot be
   const copyProcess = (): number => Number(readFileSync(at('disk', 'mail', 'holdfast.lock.pid'), 'utf8'));
   const killed = copyProcess();
   process.kill(killed, 'SIGKILL');
-  await waitFor(
-    'another process has the files',
-    HANG_MS,
-    async () => ![0, killed].includes(copyProcess()) || undefined,
-  );
+  await waitFor('another process has the files', async () => ![0, killed].includes(copyProcess()) || undefined);
   await bringTo('mbx03', SECOND);
   await demo.cmdlet('Set-StorageGroup', { Identity: 'legal', FenceCommand: 'touch ../tried; false' });
   writeFileSync(at(SECOND, 'busy'), '');
   process.kill(copyProcess(), 'SIGKILL');
-  await waitFor('fencing is tried', HANG_MS, async () => existsSync(at('tried')) || undefined);
+  await waitFor('fencing is tried', async () => existsSync(at('tried')) || undefined);
   assert.deepEqual(mounted(), [SECOND]);
   rmSync(at(SECOND, 'busy'));
   await bringTo('mbx03', SPARE);

@@ -16,7 +16,6 @@ import { Load } from '../support/load.ts';
 import { HOLDFAST } from '../support/program.ts';
 import { waitFor } from '../support/wait.ts';
 
-const WITHIN_MS = 90_000;
 const COMMIT = 'c0bb041';
 const ROOT = fileURLToPath(new URL('../../', import.meta.url));
 const isThere = spawnSync('git', ['cat-file', '-e', `${COMMIT}^{commit}`], { cwd: ROOT }).status === 0;
@@ -36,7 +35,7 @@ function firstProgram(): string {
 
 /** On a busy machine a lease may run out at any time, so nobody knows who serves before. */
 async function serveOn(demo: Demo, TargetMachine: string): Promise<void> {
-  await waitFor(`${TargetMachine} serves`, WITHIN_MS, async () => {
+  await waitFor(`${TargetMachine} serves`, async () => {
     if ((await demo.waitUntilHealthy()) === TargetMachine) return true;
     await demo.cmdlet('Move-ClusteredMailboxServer', { Identity: 'mbx01', TargetMachine, MoveComment: 'upgrade' });
     return undefined;

@@ -1,8 +1,9 @@
 /** A client that says exactly the bytes it is told to, cut where it is told, and keeps what it hears. */
+
 import net from 'node:net';
 import tls from 'node:tls';
+import { HANG_LIMIT_MS } from './hang-limit.ts';
 
-const PATIENCE_MS = 5_000;
 const LOOK_AGAIN_MS = 100;
 /** Of a long answer only the beginning is kept as text. */
 const MAX_HEARD_CHARACTERS = 100_000;
@@ -48,7 +49,7 @@ export class RawClient {
 
   /** Until `isDone`, or until the other side has ended. */
   async until(isDone: () => boolean): Promise<void> {
-    const untilMs = performance.now() + PATIENCE_MS;
+    const untilMs = performance.now() + HANG_LIMIT_MS;
     while (!isDone() && !this.#ended) {
       if (performance.now() > untilMs)
         throw new Error(`Nothing more is heard after: ${JSON.stringify(this.#heard.slice(-200))}`);

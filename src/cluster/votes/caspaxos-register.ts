@@ -218,7 +218,7 @@ export class CasPaxosRegister implements Register {
   }
 
   #nextBallot(): Ballot {
-    this.#ballotCounter += Math.min(1 + 2 * this.#lostRounds, MAX_BALLOT_LEAP);
+    this.#ballotCounter += ballotLeap(this.#lostRounds);
     assert(this.#ballotCounter <= MAX_BALLOT_COUNTER, 'Ballots are not used up');
     return { counter: this.#ballotCounter, proposer: this.#ballotName };
   }
@@ -232,6 +232,11 @@ export class CasPaxosRegister implements Register {
     call.conflicts++;
     await sleep(this.#clock, this.#random.below(boundMs + this.#roundMs));
   }
+}
+
+/** Any leap is safe: a ballot only has to be new. */
+export function ballotLeap(lostRounds: number): number {
+  return Math.min(1 + 2 * lostRounds, MAX_BALLOT_LEAP);
 }
 
 function undecided(call: Call, reason: string): ChangeOutcome {

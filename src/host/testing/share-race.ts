@@ -1,4 +1,5 @@
 /** One of several threads that change one share acceptor as fast as they can. Reports what it was told. */
+import { once } from 'node:events';
 import { parentPort, workerData } from 'node:worker_threads';
 import { isProblem } from '../../base/problem.ts';
 import type { AcceptorIdentity } from '../../cluster/votes/acceptor.ts';
@@ -16,10 +17,11 @@ interface Task {
   folder: string;
   identity: AcceptorIdentity;
   proposer: string;
-  durationMs: number;
+  /** It goes on until it was promised so often. */
+  promises: number;
 }
 
-const { folder, identity, proposer, durationMs } = workerData as Task;
+const { folder, identity, proposer, promises } = workerData as Task;
 const vote = new ShareAcceptor({ name: 'share', identity, folder });
 const report: RaceReport = { promised: [], accepted: [], uncertain: [] };
 const order = ['A', 'B', 'C'].indexOf(proposer);
@@ -39,9 +41,11 @@ async function round(counter: number): Promise<number> {
   return counter;
 }
 
-const endMs = performance.now() + durationMs;
 let highest = 0;
-while (performance.now() < endMs) {
+// They begin together, however long a thread takes to start.
+parentPort?.postMessage('ready');
+if (parentPort !== null) await once(parentPort, 'message');
+while (report.promised.length < promises) {
   try {
     // Counters are told apart by their remainder, so that a number alone names the proposer.
     highest = await round((Math.floor(highest / 3) + 1) * 3 + order);

@@ -95,15 +95,14 @@ test('mail authentication: what comes in: SPF, DKIM and DMARC as DNS says; a sil
   assert.ok(genuine.bytes.equals(signed), 'what was said in our name is left out');
   assert.match((await check({ clientAddress: '192.0.2.9' })).results ?? '', /; dmarc=fail .*; spf=fail /);
   dns.isSilent = true;
-  const startedMs = performance.now();
+  const asked = t.mock.method(AuthenticationWorker.prototype, 'ask').mock;
   assert.match(
     (await check({ bytes: signed })).results ?? '',
     /; dmarc=temperror .*; spf=temperror .*; dkim=temperror/,
   );
-  assert.ok(performance.now() - startedMs < 5_000);
-  const againMs = performance.now();
   assert.match((await check({ bytes: signed })).results ?? '', /spf=temperror/);
-  assert.ok(performance.now() - againMs < 2_000, 'the next one waits for less');
+  const waitsMs = asked.calls.map(({ arguments: [job] }) => (job?.kind === 'check' ? job.dnsMs : undefined));
+  assert.deepEqual(waitsMs, [3_000, 300], 'the next one waits for less');
 });
 
 test('mail authentication: by servers of our own, after a login, or switched off: DNS is not asked', async (t) => {

@@ -112,11 +112,9 @@ const answers: Readonly<Record<string, (socket: Socket, request: Request) => voi
 };
 
 for (const [what, answer] of Object.entries(answers)) {
-  test(`directory: a server that ${what}: an error within a bound, and then nobody waits for it`, async (t) => {
+  test(`directory: a server that ${what}: an error, and then nobody waits for it`, async (t) => {
     const people = await peopleAt(t, answer);
-    const startedMs = performance.now();
     await assert.rejects(people.resolve('anna@example.com'), { code: 'DirectoryAway' });
-    assert.ok(performance.now() - startedMs < 5_000);
     const again = Promise.race([people.resolve('anna@example.com'), nextTurn()]);
     await assert.rejects(again, { code: 'DirectoryAway' }, 'it is left alone for a while');
   });

@@ -13,7 +13,7 @@ import { encodeRegisterValue, parseRegisterValue } from '../../cluster/register/
 import { ManualClock } from '../../cluster/testing/manual-clock.ts';
 import { type AcceptorReply, type AcceptorRequest, acceptorFrom } from '../../cluster/votes/acceptor.ts';
 import { type AcceptorState, stepAcceptor } from '../../cluster/votes/acceptor-state.ts';
-import { CasPaxosRegister } from '../../cluster/votes/caspaxos-register.ts';
+import { ballotLeap, CasPaxosRegister } from '../../cluster/votes/caspaxos-register.ts';
 import { initialWorld } from './model.ts';
 import { beginAttempt, beginCall, deliver, giveUpRound, IDENTITY, isSettled, learn, type Machine } from './rounds.ts';
 import { productionRules } from './rules.ts';
@@ -124,10 +124,21 @@ function asSteps(seed: number, calls: readonly HostIndex[]): Ended[] {
   const first = firstVote(values);
   let world: World = { ...initialWorld(values, true), votes: [first, first, first] };
   for (const host of HOST_INDICES) world = withHost(world, host, { ballotCounter: 0 });
+  // The steps count by one. The register leaps, which is for fairness alone: here they are made to leap with it.
+  const lostRounds: [number, number] = [0, 0];
+  const leapt = (before: World, host: HostIndex): World =>
+    withHost(before, host, { ballotCounter: before.hosts[host].ballotCounter + ballotLeap(lostRounds[host]) - 1 });
   const ended: Ended[] = [];
   for (const host of calls) {
-    world = beginCall(world, host, { kind: 'renew', epoch: 1, writes: [], drawn: [] });
-    while (world.hosts[host].round !== undefined) world = oneRound(machine, world, host, seed);
+    world = beginCall(leapt(world, host), host, { kind: 'renew', epoch: 1, writes: [], drawn: [] });
+    while (world.hosts[host].round !== undefined) {
+      if (world.hosts[host].round?.phase === 'pause') {
+        lostRounds[host] += 1;
+        world = leapt(world, host);
+      }
+      world = oneRound(machine, world, host, seed);
+    }
+    if (kind === 'changed') lostRounds[host] = 0;
     const read = (value: string) => values.document(Number(value));
     ended.push({ kind, votes: world.votes.map((vote) => summary(vote, read)) });
   }

@@ -1,0 +1,142 @@
+/**
+ * `npm run peers`: the real programs that tests talk to Holdfast with. On Debian, those that the machine lacks are
+ * downloaded and unpacked into the checkout, where with-peers.sh shows them to the tests. Nothing is installed, no
+ * script of a package runs, and root is not needed. It prints what is still missing and how to get it.
+ */
+import { spawnSync } from 'node:child_process';
+import { createHash } from 'node:crypto';
+import {
+  accessSync,
+  constants,
+  existsSync,
+  globSync,
+  mkdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
+import { delimiter, join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+
+export const WITH_PEERS = fileURLToPath(new URL('./with-peers.sh', import.meta.url));
+const FOLDER = fileURLToPath(new URL('../node_modules/.cache/holdfast/peers', import.meta.url));
+const INSTALLED_PACKAGES = '/var/lib/dpkg/status';
+const STEP_LIMIT_MS = 5 * 60_000;
+
+interface Peer {
+  readonly command: string;
+  readonly debianPackages: readonly string[];
+  /** A Perl module without which the program cannot do what the tests ask of it. */
+  readonly perlModule?: string;
+}
+
+const peers: readonly Peer[] = [
+  { command: 'chromium', debianPackages: ['chromium'] },
+  { command: 'curl', debianPackages: ['curl'] },
+  { command: 'mutt', debianPackages: ['mutt'] },
+  { command: 'mbsync', debianPackages: ['isync'] },
+  { command: 'sshfs', debianPackages: ['sshfs', 'openssh-sftp-server'] },
+  { command: 'swaks', debianPackages: ['swaks', 'libnet-ssleay-perl'], perlModule: 'Net::SSLeay' },
+  { command: 'slapd', debianPackages: ['slapd', 'ldap-utils'] },
+  { command: 'postfix', debianPackages: ['postfix'] },
+  { command: 'dovecot', debianPackages: ['dovecot-imapd', 'dovecot-lmtpd'] },
+  { command: 'zsh', debianPackages: ['zsh'] },
+  { command: 'fish', debianPackages: ['fish'] },
+  { command: 'gcc', debianPackages: ['gcc', 'libc6-dev'] },
+  { command: 'ip', debianPackages: ['iproute2'] },
+  { command: 'ndisc6', debianPackages: ['ndisc6'] },
+];
+
+/** Whether a program of that name is on the PATH, or among the servers, which not everybody has on it. */
+export function hasProgram(command: string): boolean {
+  return [...(process.env['PATH'] ?? '').split(delimiter), '/usr/sbin'].some((folder) => {
+    try {
+      accessSync(join(folder, command), constants.X_OK);
+      return true;
+    } catch {
+      return false;
+    }
+  });
+}
+
+function isUsable({ command, perlModule }: Peer): boolean {
+  if (!hasProgram(command)) return false;
+  return perlModule === undefined || spawnSync('perl', [`-M${perlModule}`, '-e', '1']).status === 0;
+}
+
+function run(command: string, words: readonly string[]): void {
+  const { status, error } = spawnSync(command, words, { stdio: ['ignore', 'ignore', 2], timeout: STEP_LIMIT_MS });
+  if (status !== 0) throw new Error(`${command} failed${error === undefined ? '' : `: ${error.message}`}`);
+}
+
+/** With all that they depend on and the machine lacks. apt keeps its lists and files in `work`. */
+function download(packages: readonly string[], work: string): readonly string[] {
+  for (const folder of ['lists/partial', 'archives/partial']) mkdirSync(join(work, folder), { recursive: true });
+  const settings = [
+    `Dir::State::lists=${work}/lists`,
+    `Dir::State::extended_states=${work}/extended_states`,
+    `Dir::Cache=${work}`,
+    `Dir::Cache::archives=${work}/archives`,
+    `Dir::Log=${work}`,
+    'Debug::NoLocking=true',
+    'APT::Sandbox::User=root',
+  ];
+  // The machine's hooks would clean its own cache and wake its daemons.
+  const hooks = ['APT::Update::Pre-Invoke', 'APT::Update::Post-Invoke', 'APT::Update::Post-Invoke-Success'];
+  writeFileSync(join(work, 'apt.conf'), hooks.map((hook) => `#clear ${hook};\n`).join(''));
+  const apt = ['-qq', '-c', join(work, 'apt.conf'), ...settings.flatMap((setting) => ['-o', setting])];
+  run('apt-get', [...apt, 'update']);
+  run('apt-get', [...apt, 'install', '--yes', '--download-only', '--no-install-recommends', ...packages]);
+  return globSync('archives/*.deb', { cwd: work }).map((name) => join(work, name));
+}
+
+/** Debian has /bin, /sbin and /lib below /usr, and some packages still name them. */
+function unpack(files: readonly string[], root: string): void {
+  for (const folder of ['etc', 'mnt', 'usr/bin', 'usr/sbin', 'usr/lib'])
+    mkdirSync(join(root, folder), { recursive: true });
+  for (const folder of ['bin', 'sbin', 'lib']) symlinkSync(`usr/${folder}`, join(root, folder));
+  const script = 'dpkg-deb --fsys-tarfile "$1" | tar -x --keep-directory-symlink -C "$2"';
+  for (const file of files) run('bash', ['-o', 'pipefail', '-c', script, 'unpack', file, root]);
+}
+
+/** What was unpacked counts until other packages are wanted, or the machine's own change. */
+function provide(packages: readonly string[]): void {
+  const wanted = createHash('sha256').update(packages.join()).update(readFileSync(INSTALLED_PACKAGES)).digest('hex');
+  const stamp = join(FOLDER, 'stamp');
+  if (existsSync(stamp) && readFileSync(stamp, 'utf8') === wanted) return;
+  console.error(`Unpacking ${packages.join(', ')} below node_modules; this happens once.`);
+  rmSync(FOLDER, { recursive: true, force: true });
+  const work = join(FOLDER, 'work');
+  unpack(download(packages, work), join(work, 'root'));
+  renameSync(join(work, 'root'), join(FOLDER, 'root'));
+  rmSync(work, { recursive: true });
+  writeFileSync(stamp, wanted);
+}
+
+/** Why the packages are not there for the tests; undefined when they are. */
+function obstacleTo(packages: readonly string[]): string | undefined {
+  if (!existsSync(INSTALLED_PACKAGES) || !hasProgram('apt-get')) return 'this is not Debian';
+  try {
+    provide(packages);
+  } catch (error) {
+    return error instanceof Error ? error.message : String(error);
+  }
+  return spawnSync(WITH_PEERS, ['--can']).status === 0 ? undefined : 'this machine allows no mount namespace';
+}
+
+/** Where CI=true a missing program is a failure, so that a green run there never means "was not tried". */
+function main(): boolean {
+  const missing = peers.filter((peer) => !isUsable(peer));
+  const packages = missing.flatMap(({ debianPackages }) => debianPackages);
+  if (packages.length === 0 && process.env['HOLDFAST_WITH_PEERS'] === undefined)
+    rmSync(FOLDER, { recursive: true, force: true });
+  const obstacle = packages.length === 0 ? undefined : obstacleTo(packages);
+  if (obstacle === undefined) return true;
+  console.log(`Cannot provide ${missing.map(({ command }) => command).join(', ')}: ${obstacle}.`);
+  console.log(`Their tests are skipped. To run them, install these packages of Debian: ${packages.join(' ')}`);
+  return process.env['CI'] !== 'true';
+}
+
+if (import.meta.main) process.exitCode = main() ? 0 : 1;
