@@ -3,13 +3,14 @@
  * server. The server is OpenSSH's for SFTP behind a plain port; nothing else is started, and no key is needed.
  */
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
-import { accessSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { accessSync, constants, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { type AddressInfo, createServer, type Server, type Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Writable } from 'node:stream';
 import { waitFor } from '../support/wait.ts';
 
+const SET_USER_ID = 0o4000;
 const places = ['/usr/lib/openssh/sftp-server', '/usr/libexec/openssh/sftp-server', '/usr/lib/ssh/sftp-server'];
 export const SFTP_SERVER = places.find((place) => existsSync(place));
 
@@ -17,11 +18,14 @@ export const SFTP_SERVER = places.find((place) => existsSync(place));
 export function cannotMount(): string | false {
   if (SFTP_SERVER === undefined) return "OpenSSH's sftp-server is not installed";
   try {
-    accessSync('/dev/fuse');
-    return false;
+    accessSync('/dev/fuse', constants.R_OK | constants.W_OK);
   } catch {
-    return 'this machine has no /dev/fuse';
+    return 'this machine has no /dev/fuse that this user may open';
   }
+  if (process.getuid?.() === 0) return false;
+  // One that was only unpacked, or is seen from a user namespace, does not become root.
+  const helper = statSync('/usr/bin/fusermount3', { throwIfNoEntry: false });
+  return helper?.uid === 0 && (helper.mode & SET_USER_ID) !== 0 ? false : 'mounting needs root, or fuse3 installed';
 }
 
 export class SshfsMounts {
