@@ -37,7 +37,6 @@ const SMALL_COMMANDS = 1_000;
 /** Each has a mailbox of its own, with so many messages of 5 KB. */
 const SESSIONS = 16;
 const OWN_MESSAGES = 500;
-/** In about one of 150 small messages. */
 const RARE_WORD = wordOf(2_000);
 const prose = new Prose();
 const FLAG = '\\Flagged';

@@ -14,7 +14,7 @@ interface Step {
   readonly name: string;
   /** What it usually takes on two cores. */
   readonly minutes: number;
-  readonly words: readonly string[];
+  readonly line: readonly [command: string, ...words: string[]];
   readonly env?: NodeJS.ProcessEnv;
 }
 
@@ -25,36 +25,37 @@ const HANG_FACTOR = 6;
 const SEEDS = 500;
 const SEEDS_MINUTES = 10;
 
-const tests = (...groups: string[]): readonly string[] => ['scripts/test.ts', ...groups];
+const node = process.execPath;
+const tests = (...groups: string[]): Step['line'] => [node, 'scripts/test.ts', ...groups];
+const sim = (...options: string[]): Step['line'] => [node, 'scripts/sim.ts', ...options];
 
 const steps: readonly Step[] = [
-  { name: 'tests with other seeds', minutes: 10, words: tests() },
-  { name: 'machines', minutes: 40, words: tests('machines'), env: { HOLDFAST_BUSY_MINUTES: '10' } },
-  { name: 'topologies', minutes: 15, words: tests('topologies') },
-  { name: 'long stories, every crash', minutes: 35, words: tests('long', 'crash-every') },
-  { name: 'every decision', minutes: 15, words: ['scripts/sim.ts', '--seeds', '1000', '--coverage'] },
-  { name: 'every state of the rules', minutes: 15, words: ['scripts/sim.ts', '--exhaustive'] },
+  { name: 'tests with other seeds', minutes: 10, line: tests() },
+  { name: 'machines', minutes: 40, line: tests('machines'), env: { HOLDFAST_BUSY_MINUTES: '10' } },
+  { name: 'topologies', minutes: 15, line: tests('topologies') },
+  { name: 'long stories, every crash', minutes: 35, line: tests('long', 'crash-every') },
+  { name: 'every decision', minutes: 15, line: sim('--seeds', '1000', '--coverage') },
+  { name: 'every state of the rules', minutes: 15, line: sim('--exhaustive') },
   {
     name: '200 kills while mail leaves',
     minutes: 25,
-    words: ['--test', 'tests/long/outgoing.test.ts'],
+    line: [WITH_PEERS, node, '--test', 'tests/long/outgoing.test.ts'],
     env: { HOLDFAST_ROUNDS: '200' },
   },
 ];
 
 function seedsFrom(first: number, leftMinutes: number): Step {
   const minutes = String(Math.min(SEEDS_MINUTES, Math.ceil(leftMinutes)));
-  const words = ['scripts/sim.ts', '--from', String(first), '--seeds', String(SEEDS), '--minutes', minutes];
-  return { name: `new seeds from ${first}`, minutes: SEEDS_MINUTES, words };
+  const line = sim('--from', String(first), '--seeds', String(SEEDS), '--minutes', minutes);
+  return { name: `new seeds from ${first}`, minutes: SEEDS_MINUTES, line };
 }
 
 /** Its row of the summary. */
-async function run({ name, minutes, words, env }: Step, seed: number): Promise<readonly string[]> {
+async function run({ name, minutes, line: [command, ...words], env }: Step, seed: number): Promise<readonly string[]> {
   console.log(`\n=== ${name} (HOLDFAST_SEED=${seed})`);
   const limitMs = HANG_FACTOR * minutes * MINUTE_MS;
   const options = { capture: false, limitMs, env: { ...env, HOLDFAST_SEED: String(seed) } };
-  const [command, ...rest] = [...(words[0] === '--test' ? [WITH_PEERS] : []), process.execPath, ...words];
-  const { ok, seconds } = await runChild(command ?? '', rest, options);
+  const { ok, seconds } = await runChild(command, words, options);
   return [name, ok ? 'ok' : 'FAILED', (seconds / 60).toFixed(1)];
 }
 

@@ -3,12 +3,12 @@
  * their processes, and what is new serves at once.
  */
 import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
 import { after, test } from 'node:test';
 import { runningGroup } from '../../src/main/demo/processes.ts';
 import { Demo, HUB, NODES, otherNode, STORAGE_GROUP } from '../support/demo.ts';
 import { ImapClient } from '../support/imap-client.ts';
 import { LineSocket } from '../support/line-socket.ts';
-import { processOf } from '../support/role-processes.ts';
 import { waitFor } from '../support/wait.ts';
 
 const SOON_MS = 60_000;
@@ -21,9 +21,11 @@ const { address, ports, users } = demo.description;
 const [user = assert.fail()] = users;
 
 /** Of hub and access on the host where our two clients are. */
-function doorProcesses(): readonly number[] {
-  const host = runningGroup(demo.hostFolder(HUB)) ?? assert.fail();
-  return [processOf(host, 'hub') ?? assert.fail(), processOf(host, 'access') ?? assert.fail()];
+function doorProcesses(): readonly string[] {
+  const lines = execFileSync('ps', ['-A', '-ww', '-o', 'pid=,args='], { encoding: 'utf8' }).split('\n');
+  const isDoor = (line: string): boolean =>
+    ['hub', 'access'].some((role) => line.endsWith(` ${role} --data ${demo.hostFolder(HUB)}`));
+  return lines.filter(isDoor).map((line) => line.trim().split(' ')[0] ?? '');
 }
 
 async function say(line?: string): Promise<string> {
@@ -72,6 +74,7 @@ async function nobodyHasNoticed(): Promise<void> {
 }
 
 const doors = doorProcesses();
+assert.equal(doors.length, 2);
 const sender = await LineSocket.open(address, ports.smtp, SOON_MS);
 const reader = await ImapClient.open(address, ports.imap);
 after(() => {
@@ -135,8 +138,7 @@ test('open doors: the node that serves dies when a storage group has just been m
 
 test('open doors: a node comes, and a storage group with it: its mail is taken', async () => {
   const third = 'mbx01-node3';
-  for (const node of NODES.filter((each) => runningGroup(demo.hostFolder(each)) === undefined))
-    await demo.startHost(node);
+  for (const node of NODES.filter((each) => !demo.isRunning(each))) await demo.startHost(node);
   await demo.waitUntilHealthy();
   await demo.cmdlet('Add-ClusterNode', await demo.addHost(third));
   await demo.cmdlet('New-StorageGroup', { Identity: 'Fifth', Machines: [third, NODES[0]] });
