@@ -1,9 +1,10 @@
 import assert from 'node:assert/strict';
 import { createServer, type Socket } from 'node:net';
 import { test } from 'node:test';
+import { HANG_LIMIT_MS } from '../base/testing/hang-limit.ts';
 import { askDoor } from './ask-door.ts';
 
-async function askOf(answer: (socket: Socket) => void, protocol: 'smtp' | 'imap' = 'imap') {
+async function askOf(answer: (socket: Socket) => void, protocol: 'smtp' | 'imap' = 'imap', limitMs = HANG_LIMIT_MS) {
   const server = createServer((socket) => {
     socket.on('error', () => socket.destroy()).resume();
     answer(socket);
@@ -12,7 +13,7 @@ async function askOf(answer: (socket: Socket) => void, protocol: 'smtp' | 'imap'
   const address = server.address();
   assert.ok(address !== null && typeof address === 'object');
   const door = { name: 'Mail', protocol, address: '127.0.0.1', port: address.port, isTls: false };
-  const fault = await askDoor(door, 200);
+  const fault = await askDoor(door, limitMs);
   await new Promise((done) => server.close(done));
   return { fault, door };
 }
@@ -34,7 +35,7 @@ test('door: a greeting, even in pieces: it is well, and the server hears a goodb
 
 test('door: silence, a refusal, a hang-up, nobody there: said with the place', async () => {
   const faults = await Promise.all([
-    askOf((socket) => setTimeout(() => socket.destroy(), 400)),
+    askOf(() => undefined, 'imap', 200),
     askOf((socket) => socket.end('421 4.3.2 too many\r\n'), 'smtp'),
     askOf((socket) => socket.end()),
   ]);
@@ -47,5 +48,5 @@ test('door: silence, a refusal, a hang-up, nobody there: said with the place', a
     assert.match(String(faults[index]?.fault), /^Mail at 127\.0\.0\.1:\d+: /);
   }
   const { door } = await askOf((socket) => socket.end());
-  assert.match(String(await askDoor(door, 200)), /ECONNREFUSED/);
+  assert.match(String(await askDoor(door, HANG_LIMIT_MS)), /ECONNREFUSED/);
 });

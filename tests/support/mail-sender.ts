@@ -3,15 +3,16 @@
  * envelope and the same bytes each time, like any MTA would. Now and then it gives up after an error,
  * because what was refused must not appear either.
  */
+
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Random } from '../../src/base/random.ts';
+import { HANG_LIMIT_MS } from '../../src/base/testing/hang-limit.ts';
 import { type History, type MessageEntry, type Outcome, sha256Of } from './history.ts';
 import { makeMessage } from './make-message.ts';
 import { SmtpClient, type SmtpTarget } from './smtp-client.ts';
 
 const SENDER = 'sender@example.org';
 const RETRY_PAUSE_MS = 100;
-const GIVE_UP_AFTER_MS = 90_000;
 /** One refusal in so many is taken for final. */
 const GIVE_UP_ONE_IN = 4;
 const TWO_RECIPIENTS_ONE_IN = 10;
@@ -61,7 +62,7 @@ export class MailSender {
   }
 
   async #sendUntilDone(recipients: readonly string[], message: Buffer): Promise<Outcome> {
-    const deadline = performance.now() + GIVE_UP_AFTER_MS;
+    const deadline = performance.now() + HANG_LIMIT_MS;
     let sofar: Outcome = 'refused';
     for (;;) {
       const [outcome = 'unknown'] = await this.#client.send({ sender: SENDER, recipients }, message);
