@@ -1,12 +1,11 @@
 /**
  * How long it takes after a takeover until every one of many idle mail programs is served again: those who came by a
- * door that lives keep their connections, those whose door died with the active copy come again where the moving
- * address leads them.
+ * front end that lives keep their connections, those whose front end died with the active copy come again where the
+ * moving address leads them.
  */
-
 import { type ChildProcess, fork } from 'node:child_process';
-import { machineClock } from '../src/host/machine.ts';
-import { AdminClient, findCluster } from '../src/main/administration/admin-client.ts';
+import { machineClock } from '../src/host/process/machine.ts';
+import { AdminClient, findCluster } from '../src/tools/shell/admin-client.ts';
 import type { CrowdTask, CrowdWord } from './crowd-clients.ts';
 import { DemoCluster, pause } from './demo-cluster.ts';
 import { type Cell, oneDecimal, printTable, whole } from './table.ts';
@@ -15,7 +14,7 @@ const CLIENTS = new URL('./crowd-clients.ts', import.meta.url);
 const USERS = 50;
 /** Where the clustered mailbox server is reached in a demo, wherever it is active. */
 const MOVING_ADDRESS = '127.0.0.10';
-/** Doors learn a setting within a few seconds. */
+/** Front ends learn a setting within a few seconds. */
 const LEARNED_MS = 4_000;
 /** The last ones have just come. */
 const AT_REST_MS = 1_000;
@@ -25,13 +24,13 @@ const LIMIT_MS = 120_000;
 
 export async function benchCrowds(folder: string, sizes: readonly number[]): Promise<void> {
   const rows: Cell[][] = [];
-  for (const doors of ['hub', 'all'] as const) {
-    const cluster = await DemoCluster.start(folder, USERS, doors);
+  for (const frontEnds of ['hub', 'all'] as const) {
+    const cluster = await DemoCluster.start(folder, USERS, frontEnds);
     try {
       await trustThisMachine(cluster);
       for (const clients of sizes) {
-        const { seconds, cutOff } = await takeOver(cluster, clients, doors === 'all' ? MOVING_ADDRESS : undefined);
-        const way = doors === 'all' ? 'the moving address' : 'a door that lives';
+        const { seconds, cutOff } = await takeOver(cluster, clients, frontEnds === 'all' ? MOVING_ADDRESS : undefined);
+        const way = frontEnds === 'all' ? 'the moving address' : 'a front end that lives';
         rows.push([way, whole(clients), oneDecimal(seconds), whole(cutOff)]);
       }
     } finally {

@@ -7,9 +7,9 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { Row } from '../src/admin/command.ts';
-import { loadConfig } from '../src/host/config.ts';
-import { AdminClient, findCluster } from '../src/main/administration/admin-client.ts';
-import type { DemoDescription } from '../src/main/demo/demo-file.ts';
+import { loadConfig } from '../src/host/config/config.ts';
+import type { DemoDescription } from '../src/tools/demo/demo-file.ts';
+import { AdminClient, findCluster } from '../src/tools/shell/admin-client.ts';
 import { type ProcessFacts, processesOf } from './processes.ts';
 
 const COMMAND = fileURLToPath(new URL('../bin/holdfast', import.meta.url));
@@ -39,7 +39,12 @@ export class DemoCluster {
   }
 
   /** In a new folder below `parent`. Tries other ports while some are in use. */
-  static async start(parent: string, users: number, doors: 'hub' | 'all' = 'hub', mode = 'sync'): Promise<DemoCluster> {
+  static async start(
+    parent: string,
+    users: number,
+    frontEnds: 'hub' | 'all' = 'hub',
+    mode = 'sync',
+  ): Promise<DemoCluster> {
     const folder = mkdtempSync(join(parent, 'cluster-'));
     const first = Math.floor(Math.random() * BASE_PORTS);
     for (let attempt = 0; ; attempt++) {
@@ -50,7 +55,7 @@ export class DemoCluster {
         '--users',
         String(users),
         '--doors',
-        doors,
+        frontEnds,
         '--mode',
         mode,
       ]);
@@ -68,7 +73,7 @@ export class DemoCluster {
     return this.description.ports[name] ?? 0;
   }
 
-  /** Where people come in at a host; with doors at all of them. */
+  /** Where people come in at a host; with front ends at all of them. */
   addressOf(host: string): string {
     const { data = '' } = this.description.hosts.find(({ name }) => name === host) ?? {};
     return loadConfig(data).clients?.address ?? this.description.address;

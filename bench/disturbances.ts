@@ -4,7 +4,7 @@
  */
 import { setTimeout as pause } from 'node:timers/promises';
 import { isMainThread, parentPort, workerData } from 'node:worker_threads';
-import { AdminClient, findCluster } from '../src/main/administration/admin-client.ts';
+import { AdminClient, findCluster } from '../src/tools/shell/admin-client.ts';
 import { ImapClient } from '../tests/support/imap-client.ts';
 import { LineSocket } from '../tests/support/line-socket.ts';
 import type { SmtpClient } from '../tests/support/smtp-client.ts';

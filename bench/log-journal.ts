@@ -1,6 +1,6 @@
 /** A store's journal on one log without other copies: committed is what is durable here. */
 import type { TransactionLog } from '../src/log/transaction-log.ts';
-import type { Journal } from '../src/store/journal.ts';
+import type { Journal } from '../src/store/database/journal.ts';
 
 export class LogJournal implements Journal {
   readonly #log: TransactionLog;

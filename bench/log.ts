@@ -7,9 +7,9 @@
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { silentLogger } from '../src/base/logger.ts';
-import { FileSystemDisk } from '../src/host/disk.ts';
-import { ThreadLogDevice } from '../src/host/log-device.ts';
-import { machineClock, machineRandom } from '../src/host/machine.ts';
+import { FileSystemDisk } from '../src/host/disk/disk.ts';
+import { ThreadLogDevice } from '../src/host/disk/log-device.ts';
+import { machineClock, machineRandom } from '../src/host/process/machine.ts';
 import { TransactionLog } from '../src/log/transaction-log.ts';
 import { type DiskFigures, diskLine, measureBatches, measureDisk } from './machine.ts';
 import type { PartOptions } from './part.ts';

@@ -1,6 +1,6 @@
 /**
  * What a figure has to be compared with: the machine, and what the same disk does in the same minute with nothing of
- * ours in between. Disks of hired machines change their speed within minutes, so every part measures them anew.
+ * ours in between. Disks of hired machines change their speed within minutes, so every part measures them again.
  */
 import { closeSync, fdatasyncSync, fsyncSync, mkdirSync, openSync, rmSync, statfsSync, writeSync } from 'node:fs';
 import { availableParallelism, cpus, release, totalmem } from 'node:os';

@@ -6,18 +6,18 @@
 import { createServer, type Server } from 'node:net';
 import { join } from 'node:path';
 import { silentLogger } from '../src/base/logger.ts';
-import { CopyFinder } from '../src/directory/copy-finder.ts';
-import { loadConfig } from '../src/host/config.ts';
-import { copiesIn, locateEndpoint } from '../src/host/endpoints.ts';
-import { identityFolders, readIdentity } from '../src/host/identity.ts';
-import { machineClock, machineRandom } from '../src/host/machine.ts';
-import { TlsNetwork } from '../src/host/tls-network.ts';
-import { encodeDelivery } from '../src/mail/delivery.ts';
-import { parseMessage } from '../src/mail/mime.ts';
-import { encodeStructure } from '../src/mail/structure-codec.ts';
-import { AdminClient, findCluster } from '../src/main/administration/admin-client.ts';
-import { clusterFiles } from '../src/main/provision/cluster-files.ts';
-import { DeliveryClient } from '../src/transport/delivery-client.ts';
+import { CopyFinder } from '../src/copy-api/copy-finder.ts';
+import { identityFolders, readIdentity } from '../src/host/certificates/identity.ts';
+import { clusterFiles } from '../src/host/config/cluster-files.ts';
+import { loadConfig } from '../src/host/config/config.ts';
+import { copiesIn, locateEndpoint } from '../src/host/network/endpoints.ts';
+import { TlsNetwork } from '../src/host/network/tls-network.ts';
+import { machineClock, machineRandom } from '../src/host/process/machine.ts';
+import { parseMessage } from '../src/mail/message/mime.ts';
+import { encodeStructure } from '../src/mail/message/structure-codec.ts';
+import { encodeDelivery } from '../src/mail/transit/delivery.ts';
+import { AdminClient, findCluster } from '../src/tools/shell/admin-client.ts';
+import { DeliveryClient } from '../src/transport/delivery/delivery-client.ts';
 import { deliveryClientLimits } from '../src/transport/limits.ts';
 import { SmtpClient } from '../tests/support/smtp-client.ts';
 import { DemoCluster, pause } from './demo-cluster.ts';
@@ -95,6 +95,11 @@ async function startSilent(): Promise<{ server: Server; way: Readonly<Record<str
 
 async function openWays(cluster: DemoCluster, ways: Readonly<Record<string, [string, number]>>): Promise<void> {
   const client = new AdminClient(findCluster(cluster.folder));
+  // Recipients are counted as in production, and never refused.
+  await client.run({
+    command: 'Set-TransportConfig',
+    parameters: { ExternalRecipientsPerHour: 1e9, ExternalRecipientsPerDay: 1e9 },
+  });
   for (const [Name, [space, port]] of Object.entries(ways)) {
     const parameters = { Name, AddressSpaces: [space], SmartHosts: [`127.0.0.1:${port}`] };
     await client.run({ command: 'New-SendConnector', parameters });

@@ -3,7 +3,7 @@
  * to a next server that takes everything at once. Where Postfix is installed it does the same beside, with its one
  * queue on the same disk.
  */
-import { AdminClient, findCluster } from '../src/main/administration/admin-client.ts';
+import { AdminClient, findCluster } from '../src/tools/shell/admin-client.ts';
 import { startPostfix } from '../tests/support/postfix.ts';
 import { DemoCluster, pause } from './demo-cluster.ts';
 import { Load } from './load.ts';
@@ -60,6 +60,11 @@ async function withHoldfast(folder: string, nextPort: number, use: (way: Way) =>
     await cluster.settled();
     const parameters = { Name: 'out', AddressSpaces: ['*'], SmartHosts: [`127.0.0.1:${nextPort}`] };
     await new AdminClient(findCluster(cluster.folder)).run({ command: 'New-SendConnector', parameters });
+    // Recipients are counted as in production, and never refused.
+    await new AdminClient(findCluster(cluster.folder)).run({
+      command: 'Set-TransportConfig',
+      parameters: { ExternalRecipientsPerHour: 1e9, ExternalRecipientsPerDay: 1e9 },
+    });
     const { address, users } = cluster.description;
     const { address: sender = '', password = '' } = users[0] ?? {};
     const login = Buffer.from(`\0${sender}\0${password}`).toString('base64');

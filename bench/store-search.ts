@@ -4,22 +4,22 @@
  */
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { KnownStructures } from '../src/access/imap/known-structures.ts';
+import { KnownStructures } from '../src/access/imap/fetch/known-structures.ts';
 import { RecentRegistry } from '../src/access/imap/recent.ts';
 import { ImapSession } from '../src/access/imap/session.ts';
 import { SessionTurns } from '../src/access/imap/session-turns.ts';
+import { UploadRoom } from '../src/access/imap/upload-room.ts';
 import { sessionLimits } from '../src/access/limits.ts';
-import { UploadRoom } from '../src/access/upload-room.ts';
 import { present } from '../src/base/assert.ts';
 import { silentLogger } from '../src/base/logger.ts';
 import { openMemoryFile } from '../src/base/testing/memory-file.ts';
-import { ThreadContentIndex } from '../src/host/content-index.ts';
-import { machineClock, yieldTurn } from '../src/host/machine.ts';
-import { parseMessage } from '../src/mail/mime.ts';
-import { ThreadSearchReader } from '../src/main/copy/search-reader.ts';
-import { findCorpus, readMessage } from '../src/main/demo/corpus.ts';
+import { machineClock, yieldTurn } from '../src/host/process/machine.ts';
+import { parseMessage } from '../src/mail/message/mime.ts';
+import { ThreadContentIndex } from '../src/node/copy/content-index.ts';
+import { ThreadSearchReader } from '../src/node/copy/search-reader.ts';
 import type { NewMessage } from '../src/store/mail-store.ts';
 import type { StorageGroup } from '../src/store/storage-group.ts';
+import { findCorpus, readMessage } from '../src/tools/demo/corpus.ts';
 import { openLog } from './log.ts';
 import { closeParts, inboxOf, newStore, storeOf } from './store-parts.ts';
 import { type Cell, milliseconds, printTable, whole } from './table.ts';
@@ -28,7 +28,7 @@ import { atMost, type Target } from './targets.ts';
 const SEARCHED_MESSAGES = 10_000;
 const WARM_ROUNDS = 15;
 const APPENDED_AT_ONCE = 100;
-const INDEX_THREAD = new URL('../src/main/copy/content-index-thread.ts', import.meta.url);
+const INDEX_THREAD = new URL('../src/node/copy/content-index-thread.ts', import.meta.url);
 
 /** A session that has a mailbox's client at its other end, who waits for the tagged answer. */
 export class BenchClient {

@@ -5,11 +5,11 @@
  * of 100,000 and a million messages: opened, listed, flagged.
  */
 import { join } from 'node:path';
-import { machineClock } from '../src/host/machine.ts';
+import { machineClock } from '../src/host/process/machine.ts';
 import { readFrame } from '../src/log/record.ts';
 import { MAX_UID } from '../src/mail/limits.ts';
-import { parseMessage } from '../src/mail/mime.ts';
-import { encodeStructure } from '../src/mail/structure-codec.ts';
+import { parseMessage } from '../src/mail/message/mime.ts';
+import { encodeStructure } from '../src/mail/message/structure-codec.ts';
 import { digestCopy } from '../src/store/maintenance/copy-digest.ts';
 import { Replayer } from '../src/store/replay.ts';
 import type { StorageGroup } from '../src/store/storage-group.ts';

@@ -26,7 +26,7 @@ const sources = readdirSync(join(root, 'src'), { recursive: true, encoding: 'utf
   .map((path) => join(root, 'src', path))
   .sort();
 const texts = [join(root, 'package.json'), ...sources].map((path) => readFileSync(path, 'utf8'));
-/** By it a command knows whether the service that runs has the same commands (main/nearby). */
+/** By it a command knows whether the service that runs has the same commands (tools/shell/ask-nearby.ts). */
 const buildName = createHash('sha256').update(texts.join('\0')).digest('hex').slice(0, 16);
 
 /** Everything that is started or loaded by its file: the program, and what runs in threads. */
@@ -78,10 +78,10 @@ const { outputFiles } = await build({
   logLevel: 'warning',
 });
 
-/** What browsers load (src/console); main/roles/console-files.ts finds it beside the program. */
+/** What browsers load (src/web/console); web/server/console-files.ts finds it beside the program. */
 const forBrowsers = await build({
   absWorkingDir: root,
-  entryPoints: ['src/console/console.tsx', 'src/console/console.css'],
+  entryPoints: ['src/web/console/console.tsx', 'src/web/console/console.css'],
   outdir: target,
   bundle: true,
   minify: true,

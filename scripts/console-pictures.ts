@@ -1,13 +1,12 @@
 /**
- * `node scripts/console-pictures.ts`: makes the pictures of the console in docs/images anew. A cluster of facts stands
+ * `node scripts/console-pictures.ts`: makes the pictures of the console in docs/images again. A cluster of facts stands
  * behind the page, so that they show the same story each time; the browser is the system's own.
  */
-
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Page } from 'playwright-core';
-import { noHistory, withReading } from '../src/admin/picture/history.ts';
 import { FakeCluster, GROUP, IDENTITY } from '../src/admin/testing/fake-cluster.ts';
+import { noHistory, withReading } from '../src/admin/watching/history.ts';
 import { HANG_LIMIT_MS } from '../src/base/testing/hang-limit.ts';
 import { openBrowser, serveConsole, TOKEN } from '../tests/support/console-page.ts';
 import { projectRoot } from './source-tree.ts';

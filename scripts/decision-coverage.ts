@@ -25,11 +25,11 @@ const DECISIONS = [
   'decisions/failback.ts',
   'decisions/grow.ts',
   'decisions/hang.ts',
-  'ownership/lease.ts',
   'decisions/mount.ts',
   'decisions/restart.ts',
   'decisions/shrink.ts',
   'decisions/take-over.ts',
+  'lease.ts',
 ];
 const SHOWN_CHARACTERS = 90;
 
@@ -49,7 +49,7 @@ const BEYOND: readonly { readonly file: string; readonly block: string; readonly
   {
     file: 'decisions/take-over.ts',
     block: `{ return { kind: 'wait', reason: \`\${facts.copy} has no copy of it\` }; }`,
-    why: 'whoever has a seat had a copy a moment ago; unit tests',
+    why: 'whoever has a resource had a copy a moment ago; unit tests',
   },
   {
     file: 'decisions/take-over.ts',
@@ -72,9 +72,9 @@ const BEYOND: readonly { readonly file: string; readonly block: string; readonly
     block: "return lasting('seeding', 'the copy is being seeded');",
     why: 'a seed is ordered by hand, and after it a lost disk of the source needs another one: stories tell of it',
   },
-  { file: 'ownership/lease.ts', block: 'return undefined;', why: 'a group that is not in the document' },
+  { file: 'lease.ts', block: 'return undefined;', why: 'a group that is not in the document' },
   {
-    file: 'ownership/lease.ts',
+    file: 'lease.ts',
     block: 'return;',
     why: 'one register and one pipe keep renewals in order; it has unit tests',
   },

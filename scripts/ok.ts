@@ -25,7 +25,7 @@ function steps(): Step[] {
     ...(values.tests ? [...halvesOfTests(), simulation] : []),
     program('promises', 'oxlint', '--type-aware', '--deny-warnings', 'src', 'tests', 'bench', 'scripts'),
     program('types', 'tsc', '-p', '.'),
-    program('types of the console', 'tsc', '-p', 'src/console'),
+    program('types of the console', 'tsc', '-p', 'src/web/console'),
     program('unused', 'knip'),
     program('format', 'biome', 'check', '--error-on-warnings', '.'),
   ];

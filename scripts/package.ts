@@ -18,7 +18,7 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { completionScript } from '../src/main/administration/completion.ts';
+import { completionScript } from '../src/tools/shell/completion.ts';
 import { hasProgram } from './peers.ts';
 import { projectRoot } from './source-tree.ts';
 

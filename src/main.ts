@@ -3,6 +3,7 @@
  * a mail server. Whatever goes wrong ends as one line on stderr and an exit code that is not 0.
  */
 import { isProblem, messageOf } from './base/problem.ts';
+import { sendLastWords, sendPulses } from './host/process/pulse.ts';
 import {
   checkRuntime,
   copyArguments,
@@ -10,10 +11,9 @@ import {
   programVersion,
   serviceCommands,
   usage,
-} from './main/administration/command-line.ts';
-import { CommandOutput } from './main/administration/command-output.ts';
-import { errorLine } from './main/administration/error-line.ts';
-import { sendLastWords, sendPulses } from './main/host/pulse.ts';
+} from './tools/shell/command-line.ts';
+import { CommandOutput } from './tools/shell/command-output.ts';
+import { errorLine } from './tools/shell/error-line.ts';
 
 async function run(words: readonly string[]): Promise<void> {
   checkRuntime(process.versions);
@@ -28,29 +28,29 @@ async function run(words: readonly string[]): Promise<void> {
     case '-v':
       return void process.stdout.write(`holdfast ${programVersion()}\n`);
     case 'demo':
-      return await (await import('./main/demo/demo.ts')).runDemo(rest);
+      return await (await import('./tools/demo/demo.ts')).runDemo(rest);
     case 'form-cluster':
-      return await (await import('./main/provision/form.ts')).runFormCluster(rest, printLine);
+      return await (await import('./tools/forming/form.ts')).runFormCluster(rest, printLine);
     case 'init-host':
-      return await (await import('./main/provision/init-host.ts')).runInitHost(rest, printLine);
+      return await (await import('./tools/forming/init-host.ts')).runInitHost(rest, printLine);
     case 'join':
-      return await (await import('./main/join/join.ts')).runJoin(rest, printLine);
+      return await (await import('./tools/forming/join.ts')).runJoin(rest, printLine);
     case 'host':
-      return await (await import('./main/host/host-service.ts')).runHost(dataFolderOption(rest));
+      return await (await import('./main/host-service.ts')).runHost(dataFolderOption(rest));
     case 'copy':
-      return await (await import('./main/copy/copy-process.ts')).runCopy(copyArguments(rest));
+      return await (await import('./main/copy-process.ts')).runCopy(copyArguments(rest));
     case 'share':
-      return (await import('./main/host/share-process.ts')).runShareProcess();
+      return (await import('./main/share-process.ts')).runShareProcess();
     case 'hub':
-      return await (await import('./main/roles/hub-process.ts')).runHub(dataFolderOption(rest));
+      return await (await import('./main/hub-process.ts')).runHub(dataFolderOption(rest));
     case 'restore':
-      return await (await import('./main/restore/restore.ts')).runRestore(rest, printLine);
+      return await (await import('./tools/restore.ts')).runRestore(rest, printLine);
     case 'access':
-      return await (await import('./main/roles/access-process.ts')).runAccess(dataFolderOption(rest));
+      return await (await import('./main/access-process.ts')).runAccess(dataFolderOption(rest));
     case 'eseutil':
-      return await (await import('./main/eseutil/eseutil.ts')).runEseutil(rest);
+      return await (await import('./tools/eseutil/eseutil.ts')).runEseutil(rest);
     case 'completion':
-      return void process.stdout.write((await import('./main/administration/completion.ts')).completionScript(rest));
+      return void process.stdout.write((await import('./tools/shell/completion.ts')).completionScript(rest));
     default:
       return await runCommand(words);
   }
@@ -61,7 +61,10 @@ function printLine(line: string): void {
 }
 
 async function printTrace(error: unknown): Promise<void> {
-  const [{ inspect }, { SourceLines }] = await Promise.all([import('node:util'), import('./host/source-lines.ts')]);
+  const [{ inspect }, { SourceLines }] = await Promise.all([
+    import('node:util'),
+    import('./host/process/source-lines.ts'),
+  ]);
   process.stderr.write(`${new SourceLines().in(inspect(error))}\n`);
 }
 
@@ -80,15 +83,14 @@ async function runCommand(words: readonly string[]): Promise<void> {
 }
 
 async function runCommandInto({ out, error }: CommandOutput, words: readonly string[]): Promise<void> {
-  process.exitCode = await (await import('./main/nearby/ask-nearby.ts')).askNearby(words, { out, error });
+  process.exitCode = await (await import('./tools/shell/ask-nearby.ts')).askNearby(words, { out, error });
   if (process.exitCode !== undefined) return;
-  const { askOnTerminal, runShell } = await import('./main/administration/shell.ts');
+  const { askOnTerminal, runShell } = await import('./tools/shell/shell.ts');
   process.exitCode = await runShell(words, {
     out,
     error,
     ask: process.stdin.isTTY && process.stderr.isTTY ? askOnTerminal : undefined,
-    secrets: async (names) =>
-      (await import('./main/administration/secret-input.ts')).readSecrets(names, process.stdin, error),
+    secrets: async (names) => (await import('./tools/shell/secret-input.ts')).readSecrets(names, process.stdin, error),
   });
 }
 
@@ -107,6 +109,6 @@ try {
   process.stderr.write(`${errorLine(error, hint)}\n`);
   if (!isProblem(error) && (isService || process.env['NODE_DEBUG'] === 'holdfast')) await printTrace(error);
   // What it had opened by then would keep it alive, and nobody would start another one.
-  if (isService) (await import('./main/host/end-process.ts')).endProcess(1);
+  if (isService) (await import('./host/process/end-process.ts')).endProcess(1);
   process.exitCode = 1;
 }

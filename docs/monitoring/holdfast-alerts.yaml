@@ -24,7 +24,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: 'People cannot reach the mail'
-          description: 'The copies may run, but no door is open.'
+          description: 'The copies may run, but no front end is open.'
           runbook: docs/failures/hub-dead.md
       - alert: HoldfastDoorClosed
         expr: 'max by (server) (holdfast_check_failed{check="ClientAccess"}) == 1'
@@ -32,7 +32,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: 'People who come in at {{ $labels.server }} do not reach the mail'
-          description: 'Other doors may be open.'
+          description: 'Other front ends may be open.'
           runbook: docs/failures/hub-dead.md
       - alert: HoldfastHostDown
         expr: 'max by (host) (holdfast_host_reachable) == 0'

@@ -132,3 +132,14 @@ export const sessionLimits: SessionLimits = {
   metadataValueBytes: 32 * KIB,
   appendMessages: 1_000,
 };
+
+/** Of what people teach the spam filter, for each copy's process. */
+export const teachingLimits = {
+  /** Messages. */
+  waiting: 2_000,
+  /** Whoever moves a whole archive leaves room for others. */
+  waitingOfMailbox: 200,
+  timeoutMs: 30_000,
+  maxAnswerBytes: 64 * KIB,
+  reasonCharacters: 200,
+};

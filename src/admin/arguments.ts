@@ -156,10 +156,10 @@ class ArgumentReader {
     );
   }
 
-  /** PowerShell's lists may have blanks behind their commas. */
+  /** PowerShell's lists may have blanks behind their commas, and Outlook's behind their semicolons. */
   #withRest(word: string): string {
     let text = word;
-    while ((text.endsWith(',') || this.#words[this.#index]?.startsWith(',') === true) && this.#hasValue())
+    while ((/[,;]$/.test(text) || this.#words[this.#index]?.startsWith(',') === true) && this.#hasValue())
       text += ` ${this.#words[this.#index++]}`;
     return text;
   }

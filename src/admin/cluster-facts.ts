@@ -42,7 +42,9 @@ export function isServing(facts: ClusterFacts, group: StorageGroup): boolean {
   return active !== null && viewOf(facts, group.name, active)?.state === 'active';
 }
 
-/** By the names that the register has for them. Not one whose copy is slow to answer: that is no fault of a door. */
+/**
+ * By the names that the register has for them. Not one whose copy is slow to answer: that is no fault of a front end.
+ */
 export function servedGroups(facts: ClusterFacts): ReadonlySet<string> {
   const served = storageGroupsOf(facts.document).filter(
     (group) => isServing(facts, group) && viewOf(facts, group.name, group.record.active ?? '')?.stall === undefined,

@@ -1,10 +1,12 @@
 /** What adding and evicting a node have in common: who the nodes are, who votes then, and the word to every host. */
 import { isProblem, Problem } from '../base/problem.ts';
+import type { AnswerOf, Method } from '../base/wire/method.ts';
 import { compose } from '../cluster/register/changes.ts';
 import type { RegisterDocument } from '../cluster/register/register-document.ts';
 import { type AcceptorPlace, placesOf, type Witness } from '../cluster/votes/acceptor-places.ts';
-import type { AcceptorReport, AdminContext, HostMethod, HostReport } from './context.ts';
-import { describePlaces, nodesOf, type WitnessParameters, witnessFrom } from './quorum.ts';
+import { describePlaces, nodesOf, type WitnessParameters, witnessFrom } from './cluster/quorum.ts';
+import type { AcceptorReport, AdminContext, HostReport } from './context.ts';
+import { descriptionMethods } from './host-methods.ts';
 
 /** A witness as it is to be from now on. `named`: by this command, and so to be written down. */
 export interface NextWitness {
@@ -63,11 +65,11 @@ export async function changeAll(
 }
 
 /** Who does not answer learns it from the register, and is said. Returns who was told. */
-export async function tellThoseThatAnswer(
+export async function tellThoseThatAnswer<Q>(
   context: AdminContext,
   hosts: readonly string[],
-  method: HostMethod,
-  order: object,
+  method: Method<Q, void>,
+  order: NoInfer<Q>,
 ): Promise<readonly string[]> {
   const reports = await context.hostReports();
   const isSilent = (host: string): boolean => reports.some((report) => report.host === host && !report.reachable);
@@ -82,11 +84,11 @@ export async function tellThoseThatAnswer(
  * This host last: when it dies before, it does not know the change yet, and the command that is given again goes on.
  * Problem('HostsSilent') when one of them does not answer, before any is told.
  */
-export async function tellHosts(
+export async function tellHosts<Q>(
   context: AdminContext,
   hosts: readonly string[],
-  method: HostMethod,
-  order: object,
+  method: Method<Q, void>,
+  order: NoInfer<Q>,
 ): Promise<void> {
   const reports = await context.hostReports();
   const silent = hosts.filter((host) => reports.some((report) => report.host === host && !report.reachable));
@@ -102,16 +104,10 @@ export async function tellHosts(
     await context.askHost(host, method, order);
 }
 
-/** What a host knows after it has read the register's description of the cluster. */
-export interface Learned {
-  readonly acceptedDomains: readonly string[];
-  readonly listsNetworks: boolean;
-  /** What it could not take over. */
-  readonly faults: readonly string[];
-}
+export type Learned = AnswerOf<typeof descriptionMethods.learnDescription>;
 
 export async function letLearn(context: AdminContext, host: string): Promise<Learned> {
-  return (await context.askHost(host, 'learn-description', {})) as Learned;
+  return await context.askHost(host, descriptionMethods.learnDescription, undefined);
 }
 
 /**

@@ -2,8 +2,9 @@
  * What commands need of the cluster: the port that the cluster service implements on the host that was asked. Facts
  * come in, requests go out; what the facts mean is computed by the pure functions of cluster/ and by the commands.
  */
-
+import type { LessonCounts } from '../access/spam-teacher.ts';
 import type { TurnTimes } from '../base/turns.ts';
+import type { Method } from '../base/wire/method.ts';
 import type { CopyView } from '../cluster/copy-control.ts';
 import type { LinkStatus } from '../cluster/heartbeat/heartbeats.ts';
 import type { ClusterNetwork, NetworkHost } from '../cluster/networks/cluster-network.ts';
@@ -14,6 +15,7 @@ import type { QuarantineFacts } from '../replication/passive/quarantine.ts';
 import type { SeedReport } from '../replication/seeding/seed-progress.ts';
 import type { LogMarks } from '../replication/upkeep/log-marks.ts';
 import type { RoomFacts } from '../replication/upkeep/room-watch.ts';
+import type { SpamFilterReport } from '../transport/reception/spam-filter.ts';
 
 /** What a copy's own maintenance knows: damage that is not mended yet, and how it compares with the other copies. */
 export interface CopyMaintenanceReport {
@@ -47,6 +49,8 @@ export interface CopyReport {
   readonly upkeep?: CopyUpkeepReport | null;
   /** Of its process. Absent: an earlier version does not say it. */
   readonly turns?: TurnTimes | null;
+  /** What its process was to teach the spam filter. */
+  readonly lessons?: LessonCounts | null;
   /** Why it does not lead although nobody does, as its host sees it. */
   readonly waitReason?: string;
 }
@@ -130,8 +134,8 @@ export interface QueueTraffic {
   readonly exposedDumpsterMessages?: number;
 }
 
-/** What came in by a door since its process started. A number that falls tells of a new process. */
-export interface DoorTraffic {
+/** What came in by a front end since its process started. A number that falls tells of a new process. */
+export interface FrontEndTraffic {
   /** Mail programs that are connected now. */
   readonly sessions: number;
   readonly logins: Readonly<Record<'right' | 'wrong' | 'unavailable', number>>;
@@ -149,24 +153,28 @@ export interface DoorTraffic {
 }
 
 /** A role by which people come in. */
-export interface DoorReport {
+export interface FrontEndReport {
   readonly role: 'hub' | 'access';
   /** What does not answer as it should, when it is asked as a client asks: `IMAP at 192.0.2.1:143: …`. */
   readonly faults: readonly string[];
   /** Storage groups whose active copy it does not find. Null: its process does not say. */
   readonly lost: readonly string[] | null;
-  readonly traffic?: DoorTraffic;
+  readonly traffic?: FrontEndTraffic;
   /** Of its process. */
   readonly turns?: TurnTimes;
   /** Whether it tells people of troubles, if it is its turn. */
   readonly sendsAlerts?: boolean;
   /** Why it cannot ask the directory of people; null: it can. Absent: there is none. */
   readonly directoryFault?: string | null;
+  /** What is wrong with single entries there. */
+  readonly entryFault?: string | null;
+  /** Of a hub that has one. */
+  readonly spamFilter?: SpamFilterReport | undefined;
 }
 
-/** A read in a storage group through one door. */
-export interface DoorProbe {
-  readonly role: DoorReport['role'];
+/** A read in a storage group through one front end. */
+export interface FrontEndProbe {
+  readonly role: FrontEndReport['role'];
   readonly storageGroup: string;
   /** Why it failed. Null: it has read, or was not asked to. */
   readonly fault: string | null;
@@ -177,7 +185,7 @@ export interface DoorProbe {
 /** What a host finds when it tries storage groups out. */
 export interface HostProbe {
   readonly host: string;
-  readonly doors: readonly DoorProbe[];
+  readonly doors: readonly FrontEndProbe[];
   /** Of copies that are active there and whose disk has not synced. */
   readonly disks: readonly { readonly storageGroup: string; readonly fault: string }[];
 }
@@ -192,7 +200,7 @@ export interface HostCondition {
   /** Memory that programs could have. Absent: an earlier version does not say it. */
   readonly freeMemoryBytes?: number;
   readonly certificates: readonly CertificateReport[];
-  readonly doors: readonly DoorReport[];
+  readonly doors: readonly FrontEndReport[];
   /** What its holdfast.yaml says, and the cluster does not, each with the reason. Absent: an earlier version. */
   readonly configFaults?: readonly string[];
   /** Of the service. Absent: an earlier version does not say it. */
@@ -236,75 +244,6 @@ export interface AcceptorReport {
   /** Null = it answered with its state; otherwise why its vote does not count now. */
   readonly failure: string | null;
 }
-
-export type HostMethod =
-  | 'copy-report'
-  | 'release-copy'
-  | 'suspend-copy'
-  | 'resume-copy'
-  | 'update-copy'
-  | 'prepare-copy'
-  | 'lock-storage'
-  | 'restore-copy'
-  | 'hand-off'
-  | 'compare-copy'
-  | 'back-up-copy'
-  | 'rebuild-content-index'
-  | 'optimize-copy'
-  | 'restore-mailbox'
-  | 'import-mailbox'
-  | 'export-mailbox'
-  | 'move-mailbox'
-  | 'run-drill'
-  | 'kill-copy'
-  | 'move-copy'
-  | 'add-host'
-  | 'remove-host'
-  | 'change-networks'
-  | 'check-addresses'
-  | 'change-storage-groups'
-  | 'copy-sending-settings'
-  | 'change-accepted-domains'
-  | 'learn-description'
-  | 'learn-hosts'
-  | 'ask-directory'
-  | 'export-message'
-  | 'log-files'
-  | 'quarantined-changes'
-  | 'return-quarantined';
-export type CopyMethod =
-  | 'mailboxes'
-  | 'create-mailbox'
-  | 'rename-mailbox'
-  | 'remove-mailbox'
-  | 'removed-mailboxes'
-  | 'connect-mailbox'
-  | 'forward-mailbox'
-  | 'groups'
-  | 'group-members'
-  | 'create-group'
-  | 'change-members'
-  | 'remove-group'
-  | 'get-limits'
-  | 'set-limits'
-  | 'credential'
-  | 'set-credential'
-  | 'deleted-items'
-  | 'restore-items'
-  | 'outgoing-queues'
-  | 'outgoing-messages'
-  | 'change-outgoing'
-  | 'hold-queue'
-  | 'send-connectors'
-  | 'set-send-connector'
-  | 'dkim-keys'
-  | 'set-dkim-key'
-  | 'sending-times'
-  | 'set-sending-times'
-  | 'senders'
-  | 'set-senders'
-  | 'people-settings'
-  | 'set-people-settings';
 
 /** Who gives the command. */
 export interface CommandCaller {
@@ -359,18 +298,20 @@ export interface AdminContext {
   changeAcceptors(places: readonly AcceptorPlace[]): Promise<void>;
   /** Domains whose recipients are ours. */
   readonly acceptedDomains: readonly string[];
-  /**
-   * Asks the process of the active copy; `body` and the answer are plain JSON.
-   * Problem('NotActive') when nobody serves it.
-   */
-  askActiveCopy(storageGroup: string, method: CopyMethod, body: object): Promise<unknown>;
+  /** Problem('NotActive') when nobody serves it. */
+  askActiveCopy<Q, A>(storageGroup: string, method: Method<Q, A>, question: NoInfer<Q>): Promise<A>;
   /** Asks a host's cluster service. Progress that it reports meanwhile goes to `onProgress`. Problem('Unreachable') */
-  askHost(host: string, method: HostMethod, body: object, onProgress?: (line: string) => void): Promise<unknown>;
+  askHost<Q, A>(
+    host: string,
+    method: Method<Q, A>,
+    question: NoInfer<Q>,
+    onProgress?: (line: string) => void,
+  ): Promise<A>;
   /** False when it does not answer within a bound that lets a host start. */
   untilHostAnswers(host: string): Promise<boolean>;
   /**
-   * Of the certificate that a host shows now, whatever key it is known by (base/callers.ts); undefined when it does not
-   * answer within the same bound.
+   * Of the certificate that a host shows now, whatever key it is known by (base/wire/callers.ts); undefined when it
+   * does not answer within the same bound.
    */
   keyShownBy(host: string): Promise<string | undefined>;
   /** Of the cluster; its key only where that lies in, or beside, the folder of this host. PEM. */
@@ -383,6 +324,8 @@ export interface AdminContext {
   textRecords(name: string): Promise<readonly string[] | undefined>;
   /** Of a mailbox: what it keeps of the password that somebody gets. */
   loginCredential(password: string): Promise<string>;
+  /** For the register: only hosts of the cluster can read it. Problem('KeyMissing') */
+  sealSetting(text: string): string;
   /** PHC form. */
   hashPassword(password: string): Promise<string>;
   /** Wrong ones are answered later each time, for each name. Problem('Busy') */

@@ -19,9 +19,15 @@ export const adminLimits = {
   addressCharacters: 254,
   /** As many as a group may have. */
   membersAtOnce: 1_000,
+  /** As many as a group may have. */
+  groupMembers: 10_000,
   /** Given at once, and more than a mailbox may have. */
   addressesOfMailbox: 1_000,
   passwordCharacters: 1_024,
+  /** Of one that stands in the register, where a text has 512 characters. */
+  sealedPasswordBytes: 256,
+  /** Those of Microsoft 365 have two or three thousand. */
+  tokenCharacters: 8_192,
   /** Its hash lies where the votes lie, also on the share of a witness: it has to stand up to guessing there. */
   administratorPasswordCharacters: 12,
   nameCharacters: 256,
@@ -30,6 +36,8 @@ export const adminLimits = {
   maxResultSize: 1_000_000,
   /** Deleted items that are shown or brought back at once. */
   maxRecoverableItems: 10_000,
+  /** Records of a quarantine that a host tells at most (replication/limits.ts). */
+  listedChanges: 10_000,
   /** A slower seed would take weeks, and is rather a mistake in the unit. */
   leastBytesPerSecond: 65_536,
   /** Less room than this on a copy's disk wants an administrator's eye: hours of mail, not minutes. */
@@ -58,6 +66,3 @@ export const adminLimits = {
   /** Of everybody; what the bounds of strangers leave is for administrators. */
   httpConnections: 1_000,
 };
-
-/** As the store has it: a limit that is none. */
-export const UNLIMITED = Number.MAX_SAFE_INTEGER;

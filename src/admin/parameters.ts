@@ -71,7 +71,8 @@ export function parametersOf(command: Command): readonly ParameterInfo[] {
 
 /**
  * Blanks around a value come along when it is pasted, and nobody means them. They would make another name of it, which
- * nothing has. Of passwords and files they are a part.
+ * nothing has. Of passwords and files they are a part. A list that is pasted from Outlook has
+ * semicolons between its items.
  */
 export function withoutBlanks(
   command: Command,
@@ -88,8 +89,18 @@ export function withoutBlanks(
 function trimmedValue(value: unknown): unknown {
   if (typeof value === 'string') return value.trim();
   if (!Array.isArray(value)) return value;
-  const items: unknown[] = value.map((item: unknown) => (typeof item === 'string' ? item.trim() : item));
-  return items.every((item, index) => item === value[index]) ? value : items;
+  const isChange = typeof value[0] === 'string' && value[0].trim().startsWith('@{');
+  const items = value.flatMap((item: unknown): readonly unknown[] =>
+    typeof item === 'string' ? itemsIn(item.trim(), isChange) : [item],
+  );
+  return items.length === value.length && items.every((item, index) => item === value[index]) ? value : items;
+}
+
+/** Exchange has semicolons of its own: in a change, `@{add=…; remove=…}`, and before a cost, `SMTP:*;1`. */
+function itemsIn(text: string, isChange: boolean): readonly string[] {
+  if (isChange || !text.includes(';')) return [text];
+  const items = text.split(/;(?!\d+(?:;|$))/).map((item) => item.trim());
+  return items.some((item) => item !== '') ? items.filter((item) => item !== '') : [text];
 }
 
 function kindOf(name: string, property: PropertySchema): ParameterKind {

@@ -3,6 +3,8 @@
  * another program, an old habit from Exchange or our own tables print can be typed back. A number without
  * a unit is what the parameter says it is.
  */
+import { UNLIMITED } from '../settings/setting.ts';
+
 const UNITS: Readonly<Record<string, number>> = { '': 1, K: 2 ** 10, M: 2 ** 20, G: 2 ** 30, T: 2 ** 40 };
 const SIZE = /^(\d{1,12}(?:\.\d{1,6})?) ?([KMGT]?)(?:i?B)?$/i;
 
@@ -61,4 +63,13 @@ export function parseTime(text: string): number | undefined {
   const offset = /^(z|utc)$/i.test(zone) ? 'Z' : zone;
   const timeMs = Date.parse(`${day}T${time}${offset}`);
   return Number.isNaN(timeMs) ? undefined : timeMs;
+}
+
+/** Null where nothing is set. */
+export function printSize(sizeBytes: number | null): string | null {
+  if (sizeBytes === null) return null;
+  if (sizeBytes === UNLIMITED) return 'unlimited';
+  const fits = ([, bytes]: [string, number]) => sizeBytes >= bytes && sizeBytes % bytes === 0;
+  const [unit, unitBytes] = Object.entries(UNITS).findLast(fits) ?? ['', 1];
+  return `${sizeBytes / unitBytes}${unit}B`;
 }

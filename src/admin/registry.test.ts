@@ -3,7 +3,6 @@ import { test } from 'node:test';
 import { allParametersOf, parseArguments } from './arguments.ts';
 import { helpText, overview } from './help.ts';
 import { nearestNames } from './nearest-names.ts';
-import { openApiDocument } from './open-api.ts';
 import { parametersOf, withoutBlanks } from './parameters.ts';
 import { execute, executeLocally, registry } from './registry.ts';
 import { FakeCluster, GROUP, IDENTITY } from './testing/fake-cluster.ts';
@@ -93,7 +92,14 @@ test('registry: every row that a command returns has exactly its columns', async
   const group = { guid: '2', address: 'a@example.test', displayName: '', createdMs: 0, otherAddresses: [], members: 1 };
   cluster.copyAnswers['groups'] = [group];
   cluster.copyAnswers['group-members'] = [{ guid: '1', address: 'a@example.test', displayName: '', isGroup: false }];
-  const directory = { servers: [], baseDn: '', user: null, password: null, filter: null, requiresTls: true };
+  const directory = {
+    servers: ['ldaps://dc.example.test'],
+    baseDn: '',
+    user: null,
+    password: null,
+    filter: null,
+    requiresTls: true,
+  };
   cluster.copyAnswers['people-settings'] = { settings: { ...directory, authority: null } };
   cluster.answers['ask-directory'] = { fault: null, isInvalid: false, found: null };
   cluster.administrators = { ada: { role: 'all', credential: '' } };
@@ -221,15 +227,6 @@ test('Get-Command: patterns: stars stand for anything, in any case', async () =>
     await names('*'.repeat(100)),
     registry.commands.map((command) => command.name),
   );
-});
-
-test('OpenAPI: one path for each command, with its schema', () => {
-  const { paths } = openApiDocument(registry.commands) as { paths: Record<string, { post: { operationId: string } }> };
-  assert.deepEqual(
-    Object.values(paths).map((path) => path.post.operationId),
-    registry.commands.map((command) => command.name),
-  );
-  assert.ok(JSON.stringify(paths).includes('"SuspendComment"'));
 });
 
 test('nearest names: letters swapped or left out are near, other words are not', () => {

@@ -1,6 +1,7 @@
 /** Parameters that several commands have, so that they mean and accept the same everywhere. */
 import { isIP } from 'node:net';
 import { z } from 'zod';
+import { parseAddress } from '../mail/address.ts';
 import { adminLimits } from './limits.ts';
 
 const CONTROL_CHARACTER = /\p{Cc}|\p{Zl}|\p{Zp}/u;
@@ -101,7 +102,7 @@ export const groupIdentity = name(
 /** Of a group, by any of their names. */
 export const memberList = z
   .array(lineOfText(adminLimits.nameCharacters).min(1, 'a name is empty'))
-  .max(adminLimits.membersAtOnce, `at most ${adminLimits.membersAtOnce} at once`);
+  .max(adminLimits.groupMembers, `at most ${adminLimits.groupMembers} at once`);
 
 /** As spreadsheets, mail programs and Exchange dress an address up. */
 export function plainAddress(text: string): string {
@@ -112,3 +113,8 @@ export function plainAddress(text: string): string {
 export const mailAddress = lineOfText(adminLimits.addressCharacters)
   .overwrite(plainAddress)
   .regex(/^[^\s@"<>(),:;[\]\\]+@[^\s@"<>(),:;[\]\\]+$/u, 'a mail address is wanted, such as user1@example.test');
+
+/** A name in DNS; a dot at its end means nothing. */
+export function isDomain(text: string): boolean {
+  return !text.startsWith('[') && parseAddress(`x@${text.replace(/\.$/, '')}`) !== undefined;
+}

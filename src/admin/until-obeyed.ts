@@ -5,11 +5,11 @@
 import { Problem } from '../base/problem.ts';
 import { hostOf } from '../cluster/copy-name.ts';
 import { member, type RegisterDocument, serverOf } from '../cluster/register/register-document.ts';
+import { blockedReason } from './cluster/service-state.ts';
 import { type ClusterFacts, isServing, reachableHosts, viewOf } from './cluster-facts.ts';
 import type { AdminContext } from './context.ts';
 import { adminLimits } from './limits.ts';
 import { type StorageGroup, storageGroupsOf } from './objects.ts';
-import { blockedReason } from './service-state.ts';
 
 /** `warning`: it is not as it was wished, or nobody knows, and waiting will not change that. */
 type Standing = { readonly waitsFor: string } | { readonly warning?: string };

@@ -1,20 +1,20 @@
 /**
- * A copy's process, put together: the copy, the mail service over it, the sessions, and the door that leads to them.
- * Production and the simulation both begin here and bring only their world, so what runs is what was simulated.
+ * A copy's process, put together: the copy, the mail service over it, the sessions, and the listener that leads to
+ * them. Production and the simulation both begin here and bring only their world, so what runs is what was simulated.
  */
-import type { Gate } from '../base/callers.ts';
-import type { Channel, Network } from '../base/network.ts';
+import type { Gate } from '../base/wire/callers.ts';
+import type { Channel, Network } from '../base/wire/network.ts';
 import type { KnownCopies } from '../cluster/register/register-document.ts';
-import { copyEndpoint } from '../directory/copy-protocol.ts';
-import { CopyService } from '../directory/copy-service.ts';
-import { returnMailTo } from '../directory/returned-mail.ts';
+import { copyEndpoint } from '../copy-api/copy-protocol.ts';
+import { CopyService } from '../mailbox/copy-service.ts';
+import { returnMailTo } from '../mailbox/returned-mail.ts';
 import { Copy } from '../replication/copy.ts';
 import { CopyHosts } from '../replication/copy-hosts.ts';
 import type { CopyOptions, Serving } from '../replication/copy-options.ts';
 import { replicationLimits } from '../replication/limits.ts';
 import type { ReturnMail } from '../replication/passive/quarantine.ts';
 import type { MailStore } from '../store/mail-store.ts';
-import { CopyDoor, type Sessions } from './copy-door.ts';
+import { CopyListener, type Sessions } from './copy-listener.ts';
 
 /** An activation as the mail service and the sessions get it. */
 export interface Offer extends Omit<Serving, 'store'> {
@@ -24,6 +24,8 @@ export interface Offer extends Omit<Serving, 'store'> {
 export interface AssemblyOptions extends Omit<CopyOptions, 'copies' | 'returnMail'> {
   readonly known: KnownCopies;
   readonly gate: Gate;
+  /** From which reports come. */
+  readonly mainDomain?: () => string | undefined;
   readonly sessions: Sessions;
   /** Takes the channel of another copy that asks for a body which is damaged there. */
   readonly acceptRepair: (channel: Channel) => void;
@@ -57,11 +59,11 @@ export class AssembledCopy {
     return this.#mail.callers;
   }
 
-  /** Once the copy is open. Returns what closes the door. */
+  /** Once the copy is open. Returns what closes the listener. */
   listen(network: Pick<Network, 'listen'>): () => void {
     const { host, storageGroup } = this.#options;
-    const door = new CopyDoor({ ...this.#options, copy: this.copy, mail: this.#mail });
-    return network.listen(copyEndpoint(host, storageGroup), (channel) => door.accept(channel));
+    const listener = new CopyListener({ ...this.#options, copy: this.copy, mail: this.#mail });
+    return network.listen(copyEndpoint(host, storageGroup), (channel) => listener.accept(channel));
   }
 
   #onServing(serving: Serving | undefined): void {

@@ -58,7 +58,7 @@ test('pieces: of chunks that only come in order: any reads, asked at once, are a
   );
 });
 
-test('pieces: of chunks that only come in order: they are gone through once, and anew after a failure', async () => {
+test('pieces: of chunks that only come in order: they are gone through once, and again after a failure', async () => {
   let begun = 0;
   const { read } = piecesInOrder(6, async function* () {
     begun += 1;

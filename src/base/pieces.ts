@@ -40,7 +40,7 @@ export function partOf({ read }: Pick<Pieces, 'read'>, start: number, end: numbe
 
 /**
  * Of bytes that can only be gone through from their beginning, in chunks of any length. Reads take turns. One that
- * goes back, or follows one that failed, begins anew.
+ * goes back, or follows one that failed, begins again.
  */
 export function piecesInOrder(sizeBytes: number, begin: () => AsyncIterator<Buffer>): Pieces {
   let place: { readonly chunks: AsyncIterator<Buffer>; chunk: Buffer; start: number } | undefined;

@@ -1,6 +1,6 @@
 /**
  * Memory for bytes that pass through, used again and again. A new buffer each time would be cheap by itself, but V8
- * counts them, and goes through the whole heap after every 30 MB or so: half of a door's work for large answers.
+ * counts them, and goes through the whole heap after every 30 MB or so: half of a front end's work for large answers.
  */
 export class ReusedBlocks {
   readonly blockBytes: number;

@@ -55,7 +55,7 @@ test('vectors: a processor without them: the plain ways give the same', { skip: 
   const program = `
     const { vectors } = await import('./vectors.ts');
     const { crc32 } = await import('./checksum.ts');
-    const { ControlBytes } = await import('../mail/control-bytes.ts');
+    const { ControlBytes } = await import('../mail/message/control-bytes.ts');
     const bytes = Buffer.from('A line.\\r\\n'.repeat(9000));
     const controls = new ControlBytes(bytes);
     const strays = [controls.hasStray(0, bytes.length), controls.hasStray(0, bytes.length - 1)];

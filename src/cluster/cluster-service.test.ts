@@ -95,7 +95,7 @@ test('case 5: A dies alone in the set, sync: B waits with a reason; an administr
   world.kill('A');
   await world.pass(6_000);
   assert(!world.copy('B').isServing);
-  assert.match(world.service('B').status().seats.get(GROUP)?.waitReason ?? '', /only A holds everything/);
+  assert.match(world.service('B').status().resources.get(GROUP)?.waitReason ?? '', /only A holds everything/);
   assert.deepEqual(await world.clock.until(world.service('B').force(GROUP)), { kind: 'moved' });
   assert(world.copy('B').isServing);
   assert.equal(world.copy('B').grant?.lossy?.cause, 'administrator');
@@ -159,7 +159,7 @@ test('case 10: the sole survivor comes back shorter than the hint: it does not m
   world.start('B');
   await world.pass(5_000);
   assert(!world.copy('A').isServing && !world.copy('B').isServing);
-  assert.match(world.service('A').status().seats.get(GROUP)?.waitReason ?? '', /log here ends at 1000/);
+  assert.match(world.service('A').status().resources.get(GROUP)?.waitReason ?? '', /log here ends at 1000/);
   assert.deepEqual(await world.clock.until(world.service('A').force(GROUP)), { kind: 'moved' });
 });
 

@@ -11,27 +11,26 @@
  * The order that must not be broken: fence, change, lease, activate (C4); and for the way back: step down, then give
  * up. An outcome that is unknown leaves the copy fenced until a later change ends as 'changed' or 'unchanged'.
  */
-
 import type { Clock } from '../base/clock.ts';
 import type { Logger } from '../base/logger.ts';
-import { messageOf, type Problem } from '../base/problem.ts';
-import { AddressKeeper, type AddressPort } from './addresses/address-keeper.ts';
+import { messageOf } from '../base/problem.ts';
+import { AddressKeeper } from './addresses/address-keeper.ts';
 import type { ActivationGrant, CopyControl, CopyRequests, RequestAnswer } from './copy-control.ts';
 import { isOn } from './copy-name.ts';
 import { decideForced, decideTakeOver } from './decisions/take-over.ts';
+import { leaseMarkOf } from './lease.ts';
 import { ActiveCare } from './ownership/active-care.ts';
+import { CopyResource } from './ownership/copy-resource.ts';
 import { FailedCopies } from './ownership/failed-copies.ts';
-import { type FenceHost, Fencing } from './ownership/fencing.ts';
-import { leaseMarkOf } from './ownership/lease.ts';
+import { Fencing } from './ownership/fencing.ts';
 import { LeaseRenewal } from './ownership/lease-renewal.ts';
 import { NodeSession } from './ownership/node-session.ts';
 import { ObeyedTiming } from './ownership/obeyed-timing.ts';
 import { type MoveAnswer, PlannedMove } from './ownership/planned-move.ts';
-import { Seat } from './ownership/seat.ts';
 import { SteppingDown } from './ownership/stepping-down.ts';
 import { type Taken, TakeOverDriver } from './ownership/take-over-driver.ts';
 import { closeFiles, growInSync, type OwnerClaim, shrinkInSync } from './register/changes.ts';
-import { formatLevelOf, type SoftwareFormats } from './register/format-level.ts';
+import { formatLevelOf } from './register/format-level.ts';
 import type { ChangeOutcome, Register } from './register/register.ts';
 import {
   isEvicted,
@@ -43,42 +42,8 @@ import {
   serverOf,
 } from './register/register-document.ts';
 import { type Periodical, runPeriodically } from './run-periodically.ts';
+import type { ClusterServiceOptions, ServiceStatus } from './service-options.ts';
 import { type ClusterTiming, checkTiming } from './timing.ts';
-
-export interface ClusterServiceOptions {
-  readonly host: string;
-  readonly register: Register;
-  readonly clock: Clock;
-  readonly logger: Logger;
-  readonly timing: ClusterTiming;
-  /** Another run of the same host name has joined: this one leads nothing any more and should end. */
-  readonly onSuperseded: () => void;
-  /** Announced by every start. */
-  readonly formats: SoftwareFormats;
-  /** The cluster writes what this host's software does not read: it takes no part and should end. */
-  readonly onUnfit: (problem: Problem) => void;
-  /**
-   * The register says that this host was evicted: it leads nothing, and joins only when it is added again. Told once.
-   */
-  readonly onEvicted: () => void;
-  /** Of storage that several hosts reach. */
-  readonly fence: FenceHost;
-  /** Absent: this host holds no addresses that move. */
-  readonly addresses?: AddressPort;
-  /** What each look at the register shows, several times a second; undefined: no majority answers. */
-  readonly onPeeked?: (document: RegisterDocument | undefined) => void;
-}
-
-export interface ServiceStatus {
-  /** What the last peek showed, and when on the monotonic clock; undefined before the first. */
-  readonly document: RegisterDocument | undefined;
-  readonly seenAtMs: number;
-  /** Whether a majority of the votes answered the last peek. */
-  readonly hasMajority: boolean;
-  readonly isSuperseded: boolean;
-  readonly isEvicted: boolean;
-  readonly seats: ReadonlyMap<string, { readonly activeEpoch: number | null; readonly waitReason: string | undefined }>;
-}
 
 /** A copy that is called to lead begins within this time, unless something is wrong with it. */
 const CALLED_MS = 1_000;
@@ -99,7 +64,7 @@ export class ClusterService implements CopyRequests {
   readonly #obeyed: ObeyedTiming;
   readonly #timing: ClusterTiming;
   /** By copy and storage group. */
-  readonly #seats = new Map<string, Seat>();
+  readonly #resources = new Map<string, CopyResource>();
   readonly #failed: FailedCopies;
   #peeked: { document: RegisterDocument; seenAtMs: number } | undefined;
   #loops: Periodical[] = [];
@@ -141,11 +106,19 @@ export class ClusterService implements CopyRequests {
     this.#driver = new TakeOverDriver({ ...options, session, timing, addresses });
     const steppingDown = new SteppingDown({ ...options, session, timing });
     this.#steppingDown = steppingDown;
-    this.#renewal = new LeaseRenewal({ ...options, session, timing, steppingDown, seats: this.#seats, addresses });
+    this.#renewal = new LeaseRenewal({
+      ...options,
+      session,
+      timing,
+      steppingDown,
+      resources: this.#resources,
+      addresses,
+    });
     this.#plannedMove = new PlannedMove({ ...options, session, timing, steppingDown });
     this.#fencing = new Fencing({ ...options, session });
-    const groupOf = (seat: Seat) => member(this.#peeked?.document.storageGroups ?? {}, seat.storageGroup);
-    const hasBusySibling = (seat: Seat): boolean => this.#hasBusySibling(seat);
+    const groupOf = (resource: CopyResource) =>
+      member(this.#peeked?.document.storageGroups ?? {}, resource.storageGroup);
+    const hasBusySibling = (resource: CopyResource): boolean => this.#hasBusySibling(resource);
     this.#failed = new FailedCopies({ ...options, timing, steppingDown, groupOf, hasBusySibling });
     this.#care = new ActiveCare({
       ...options,
@@ -176,8 +149,10 @@ export class ClusterService implements CopyRequests {
    */
   async stop(endCopies: () => Promise<void> = async () => undefined): Promise<void> {
     this.#isStopped = true;
-    const active = [...this.#seats.values()].filter((seat) => seat.active !== undefined);
-    const givenUp = active.map((seat) => this.#steppingDown.stepDownAndGiveUp(seat, 'the cluster service stops'));
+    const active = [...this.#resources.values()].filter((resource) => resource.active !== undefined);
+    const givenUp = active.map((resource) =>
+      this.#steppingDown.stepDownAndGiveUp(resource, 'the cluster service stops'),
+    );
     await Promise.all([this.#addresses?.stop(), Promise.all(givenUp).then(endCopies)]);
     for (const loop of this.#loops) loop.stop();
     this.#renewal.dropHints();
@@ -194,48 +169,48 @@ export class ClusterService implements CopyRequests {
    */
   attach(storageGroup: string, control: CopyControl, copy = this.#host): void {
     this.detach(storageGroup, copy);
-    this.#seats.set(keyOf(storageGroup, copy), new Seat(copy, storageGroup, control));
+    this.#resources.set(keyOf(storageGroup, copy), new CopyResource(copy, storageGroup, control));
   }
 
   /** The copy's process is gone, so nothing of it answers under any epoch. Ownership stays until the host decides. */
   detach(storageGroup: string, copy = this.#host): void {
-    const seat = this.#seats.get(keyOf(storageGroup, copy));
-    if (seat === undefined) return;
-    seat.isDetached = true;
-    seat.active = undefined;
-    this.#seats.delete(keyOf(storageGroup, copy));
+    const resource = this.#resources.get(keyOf(storageGroup, copy));
+    if (resource === undefined) return;
+    resource.isDetached = true;
+    resource.active = undefined;
+    this.#resources.delete(keyOf(storageGroup, copy));
   }
 
   /** Case 18. Detaches the copy; 'give-up' has been asked of the register when it resolves. */
   async copyDied(storageGroup: string, copy = this.#host, hasHung = false): Promise<'restart' | 'give-up'> {
     const key = keyOf(storageGroup, copy);
-    const seat = this.#seats.get(key);
-    const epoch = seat?.active?.epoch;
+    const resource = this.#resources.get(key);
+    const epoch = resource?.active?.epoch;
     this.detach(storageGroup, copy);
-    return seat === undefined ? 'restart' : await this.#failed.died(key, seat, { hasHung, epoch });
+    return resource === undefined ? 'restart' : await this.#failed.died(key, resource, { hasHung, epoch });
   }
 
   /** An owner that has failed makes way for the copy that an administrator names. */
   async release(storageGroup: string, copy = this.#host): Promise<RequestAnswer> {
     const key = keyOf(storageGroup, copy);
-    const seat = this.#seats.get(key) ?? this.#failed.lastSeat(key);
-    return seat === undefined ? 'refused' : await this.#failed.release(seat);
+    const resource = this.#resources.get(key) ?? this.#failed.lastResource(key);
+    return resource === undefined ? 'refused' : await this.#failed.release(resource);
   }
 
   /** Of all copies of the storage group on this host the one that leads; without one the first. */
-  #seatOf(storageGroup: string): Seat | undefined {
-    const seats = this.#seatsOf(storageGroup);
-    return seats.find((seat) => seat.active !== undefined) ?? seats[0];
+  #resourceOf(storageGroup: string): CopyResource | undefined {
+    const resources = this.#resourcesOf(storageGroup);
+    return resources.find((resource) => resource.active !== undefined) ?? resources[0];
   }
 
-  #seatsOf(storageGroup: string): readonly Seat[] {
-    return [...this.#seats.values()].filter((seat) => seat.storageGroup === storageGroup);
+  #resourcesOf(storageGroup: string): readonly CopyResource[] {
+    return [...this.#resources.values()].filter((resource) => resource.storageGroup === storageGroup);
   }
 
   status(): ServiceStatus {
-    const storageGroups = new Set([...this.#seats.values()].map((seat) => seat.storageGroup));
-    const seats = [...storageGroups].map((storageGroup) => {
-      const { active, waitReason } = this.#seatOf(storageGroup) ?? {};
+    const storageGroups = new Set([...this.#resources.values()].map((resource) => resource.storageGroup));
+    const resources = [...storageGroups].map((storageGroup) => {
+      const { active, waitReason } = this.#resourceOf(storageGroup) ?? {};
       return [storageGroup, { activeEpoch: active?.epoch ?? null, waitReason }] as const;
     });
     return {
@@ -244,7 +219,7 @@ export class ClusterService implements CopyRequests {
       hasMajority: this.#hasMajority,
       isSuperseded: this.#session.isSuperseded,
       isEvicted: this.#isEvicted,
-      seats: new Map(seats),
+      resources: new Map(resources),
     };
   }
 
@@ -261,20 +236,20 @@ export class ClusterService implements CopyRequests {
   }
 
   async publishHint(storageGroup: string, epoch: number, hint: LogPosition): Promise<RequestAnswer> {
-    if (this.#isStopped || this.#seatOf(storageGroup)?.active?.epoch !== epoch) return 'refused';
+    if (this.#isStopped || this.#resourceOf(storageGroup)?.active?.epoch !== epoch) return 'refused';
     return this.#renewal.postHint(storageGroup, epoch, hint);
   }
 
   async giveUpLease(storageGroup: string, epoch: number, reason: string): Promise<RequestAnswer> {
-    const seat = this.#seatOf(storageGroup);
-    if (seat === undefined) return 'unknown';
-    if (seat.active?.epoch === epoch) seat.active = undefined;
-    return await this.#steppingDown.giveUp(seat, epoch, reason);
+    const resource = this.#resourceOf(storageGroup);
+    if (resource === undefined) return 'unknown';
+    if (resource.active?.epoch === epoch) resource.active = undefined;
+    return await this.#steppingDown.giveUp(resource, epoch, reason);
   }
 
   /** A planned move of one storage group that is active here. */
   handOff(storageGroup: string, target: string): Promise<MoveAnswer> {
-    return this.#plannedMove.move(this.#seatOf(storageGroup), target);
+    return this.#plannedMove.move(this.#resourceOf(storageGroup), target);
   }
 
   /**
@@ -282,32 +257,34 @@ export class ClusterService implements CopyRequests {
    * `isSetBack`: the copy's log was cut before, on purpose.
    */
   async force(storageGroup: string, copy = this.#host, isSetBack = false): Promise<MoveAnswer> {
-    const seat = this.#seats.get(keyOf(storageGroup, copy));
+    const resource = this.#resources.get(keyOf(storageGroup, copy));
     const document = this.#peeked?.document;
-    if (seat === undefined || document === undefined)
+    if (resource === undefined || document === undefined)
       return { kind: 'not-moved', reason: 'its state is not known yet' };
-    if (seat.isBusy || seat.active !== undefined) return { kind: 'not-moved', reason: 'it is active, or about to be' };
-    const isOwnerIdle = this.#isOwnerIdle(seat, document);
+    if (resource.isBusy || resource.active !== undefined)
+      return { kind: 'not-moved', reason: 'it is active, or about to be' };
+    const isOwnerIdle = this.#isOwnerIdle(resource, document);
     const decide: typeof decideForced = (facts, timing) => decideForced({ ...facts, isOwnerIdle, isSetBack }, timing);
-    const decision = decide(seat.facts(document, this.#clock.monotonicMs()), this.#timing);
+    const decision = decide(resource.facts(document, this.#clock.monotonicMs()), this.#timing);
     if (decision.kind !== 'take') {
       return { kind: 'not-moved', reason: 'reason' in decision ? decision.reason : 'nothing is to be done' };
     }
-    await this.#take(seat, document, decide);
-    if (seat.unsettledEpoch !== undefined) return { kind: 'unknown', reason: 'the register did not answer in time' };
-    return seat.active === undefined
-      ? { kind: 'not-moved', reason: seat.waitReason ?? 'somebody else was faster' }
+    await this.#take(resource, document, decide);
+    if (resource.unsettledEpoch !== undefined)
+      return { kind: 'unknown', reason: 'the register did not answer in time' };
+    return resource.active === undefined
+      ? { kind: 'not-moved', reason: resource.waitReason ?? 'somebody else was faster' }
       : { kind: 'moved' };
   }
 
   /** The register names another copy of this host, and that one neither leads nor is about to. */
-  #isOwnerIdle(seat: Seat, document: RegisterDocument): boolean {
-    const owner = member(document.storageGroups, seat.storageGroup)?.active;
-    return isOn(owner, this.#host) && !this.#hasBusySibling(seat);
+  #isOwnerIdle(resource: CopyResource, document: RegisterDocument): boolean {
+    const owner = member(document.storageGroups, resource.storageGroup)?.active;
+    return isOn(owner, this.#host) && !this.#hasBusySibling(resource);
   }
 
-  #hasBusySibling(seat: Seat): boolean {
-    const siblings = this.#seatsOf(seat.storageGroup).filter((other) => other !== seat);
+  #hasBusySibling(resource: CopyResource): boolean {
+    const siblings = this.#resourcesOf(resource.storageGroup).filter((other) => other !== resource);
     return siblings.some((other) => other.isBusy || other.active !== undefined);
   }
 
@@ -326,23 +303,23 @@ export class ClusterService implements CopyRequests {
     this.#peeked = { document: peeked.document, seenAtMs: nowMs };
     if (this.#noteEviction(peeked.document)) return;
     if (this.#session.isJoined) this.#obeyed.look(peeked.document, nowMs);
-    for (const seat of this.#seats.values()) {
-      const mark = leaseMarkOf(peeked.document, seat.storageGroup);
-      if (mark !== undefined) seat.watcher.observe(mark, nowMs);
-      seat.noteOwner(peeked.document, nowMs);
-      seat.tellCopies(peeked.document);
+    for (const resource of this.#resources.values()) {
+      const mark = leaseMarkOf(peeked.document, resource.storageGroup);
+      if (mark !== undefined) resource.watcher.observe(mark, nowMs);
+      resource.noteOwner(peeked.document, nowMs);
+      resource.tellCopies(peeked.document);
       if (!this.#session.isJoined) continue;
-      this.#noteClosed(seat, peeked.document);
-      const cared = this.#care.look(seat, peeked.document, nowMs);
-      if (cared !== undefined) this.#inBackground(seat, cared);
-      this.#consider(seat, peeked.document, nowMs);
+      this.#noteClosed(resource, peeked.document);
+      const cared = this.#care.look(resource, peeked.document, nowMs);
+      if (cared !== undefined) this.#inBackground(resource, cared);
+      this.#consider(resource, peeked.document, nowMs);
     }
     if (this.#session.isJoined) this.#addresses?.look(peeked.document, nowMs, this.#isTakingOver(nowMs));
   }
 
   /** Something is about to be served here. */
   #isTakingOver(nowMs: number): boolean {
-    const isCalled = [...this.#seats.values()].some(
+    const isCalled = [...this.#resources.values()].some(
       ({ ownedIdleSinceMs: sinceMs = Number.NEGATIVE_INFINITY }) => nowMs - sinceMs < CALLED_MS,
     );
     return isCalled || this.#driver.isTaking;
@@ -361,70 +338,87 @@ export class ClusterService implements CopyRequests {
     return isNow;
   }
 
-  #consider(seat: Seat, document: RegisterDocument, nowMs: number): void {
-    if (seat.isBusy || seat.active !== undefined) return;
-    seat.notePromise(document);
-    const decision = decideTakeOver(seat.facts(document, nowMs), this.#timing);
-    seat.waitReason = decision.kind === 'wait' || decision.kind === 'give-up' ? decision.reason : undefined;
-    const group = member(document.storageGroups, seat.storageGroup);
-    const isGivenUp = this.#steppingDown.isGivenUp(seat.storageGroup, group?.epoch);
-    const mayTake = !isGivenUp && !this.#hasBusySibling(seat);
-    if (decision.kind === 'take' && mayTake) this.#inBackground(seat, this.#take(seat, document, decideTakeOver));
+  #consider(resource: CopyResource, document: RegisterDocument, nowMs: number): void {
+    if (resource.isBusy || resource.active !== undefined) return;
+    resource.notePromise(document);
+    const decision = decideTakeOver(resource.facts(document, nowMs), this.#timing);
+    resource.waitReason = decision.kind === 'wait' || decision.kind === 'give-up' ? decision.reason : undefined;
+    const group = member(document.storageGroups, resource.storageGroup);
+    const isGivenUp = this.#steppingDown.isGivenUp(resource.storageGroup, group?.epoch);
+    const mayTake = !isGivenUp && !this.#hasBusySibling(resource);
+    if (decision.kind === 'take' && mayTake)
+      this.#inBackground(resource, this.#take(resource, document, decideTakeOver));
     else if (decision.kind === 'fence' && group !== undefined)
-      this.#inBackground(seat, this.#fencing.cutOff(seat, group, decision.copy));
+      this.#inBackground(resource, this.#fencing.cutOff(resource, group, decision.copy));
     else if (decision.kind === 'give-up' && group !== undefined && !isGivenUp) {
-      this.#inBackground(seat, this.#steppingDown.giveUpFailed(seat, group.epoch, decision.reason));
-    } else if (seat.unsettledEpoch !== undefined) this.#inBackground(seat, this.#settle(seat, seat.unsettledEpoch));
+      this.#inBackground(resource, this.#steppingDown.giveUpFailed(resource, group.epoch, decision.reason));
+    } else if (resource.unsettledEpoch !== undefined)
+      this.#inBackground(resource, this.#settle(resource, resource.unsettledEpoch));
   }
 
   /** Of shared storage: the process that had the files open has ended, also that of an earlier run. */
-  #noteClosed(seat: Seat, document: RegisterDocument): void {
-    const { storageGroup, copy } = seat;
+  #noteClosed(resource: CopyResource, document: RegisterDocument): void {
+    const { storageGroup, copy } = resource;
     const group = member(document.storageGroups, storageGroup);
-    const isStill = seat.active === undefined && !seat.isBusy && seat.control.view().isClosed === true;
+    const isStill = resource.active === undefined && !resource.isBusy && resource.control.view().isClosed === true;
     if (!isStill || group?.openedBy?.includes(copy) !== true || group.active === copy) return;
     const claim = { storageGroup, copy, epoch: group.epoch };
-    const closing = seat.whileBusy(() => this.#session.change((current) => closeFiles(current, claim)));
-    this.#inBackground(seat, closing);
+    const closing = resource.whileBusy(() => this.#session.change((current) => closeFiles(current, claim)));
+    this.#inBackground(resource, closing);
   }
 
-  #inBackground(seat: Seat, work: Promise<unknown>): void {
+  #inBackground(resource: CopyResource, work: Promise<unknown>): void {
     work.catch((error: unknown) => {
-      this.#logger.error({ storageGroup: seat.storageGroup, error: messageOf(error) }, 'change of ownership failed');
+      this.#logger.error(
+        { storageGroup: resource.storageGroup, error: messageOf(error) },
+        'change of ownership failed',
+      );
     });
   }
 
   // ---- leading ----
 
-  #take(seat: Seat, document: RegisterDocument, decide: typeof decideTakeOver): Promise<void> {
-    return seat.whileBusy(async () => {
-      const taken = await this.#driver.take(seat, document, decide);
-      if (taken !== undefined) await this.#activate(seat, taken);
+  #take(resource: CopyResource, document: RegisterDocument, decide: typeof decideTakeOver): Promise<void> {
+    return resource.whileBusy(async () => {
+      const taken = await this.#driver.take(resource, document, decide);
+      if (taken !== undefined) await this.#activate(resource, taken);
     });
   }
 
-  #settle(seat: Seat, epoch: number): Promise<void> {
-    return seat.whileBusy(() => this.#driver.settle(seat, epoch));
+  #settle(resource: CopyResource, epoch: number): Promise<void> {
+    return resource.whileBusy(() => this.#driver.settle(resource, epoch));
   }
 
   /**
    * The lease is told first, so that a copy that is quick may serve at once. Recovery may take long; renewals go on.
    */
-  async #activate(seat: Seat, { group, formatLevel, sent, previousActive, calledMs }: Taken): Promise<void> {
-    const isGivenUp = this.#steppingDown.isGivenUp(seat.storageGroup, group.epoch);
-    if (seat.isDetached || isGivenUp || this.#isStopped || this.#session.isSuperseded) return;
+  async #activate(
+    resource: CopyResource,
+    { group, formatLevel, sent, previousActive, calledMs }: Taken,
+  ): Promise<void> {
+    const isGivenUp = this.#steppingDown.isGivenUp(resource.storageGroup, group.epoch);
+    if (resource.isDetached || isGivenUp || this.#isStopped || this.#session.isSuperseded) return;
     const { epoch, inSync, mode, lossy = null } = group;
     const needsFirstHint = group.hint.lsn === 0 && inSync.length === 1 && !group.sharedStorage;
-    seat.active = { ...knownCopies(group), epoch, inSync, mode, formatLevel, lossy, previousActive, needsFirstHint };
-    seat.waitReason = undefined;
-    this.#renewal.extend(seat, epoch, sent);
+    resource.active = {
+      ...knownCopies(group),
+      epoch,
+      inSync,
+      mode,
+      formatLevel,
+      lossy,
+      previousActive,
+      needsFirstHint,
+    };
+    resource.waitReason = undefined;
+    this.#renewal.extend(resource, epoch, sent);
     try {
-      await seat.control.activate(seat.active);
+      await resource.control.activate(resource.active);
       const sinceMs = this.#clock.monotonicMs() - calledMs;
-      seat.served = { storageGroup: seat.storageGroup, copy: seat.copy, epoch, sinceMs };
+      resource.served = { storageGroup: resource.storageGroup, copy: resource.copy, epoch, sinceMs };
     } catch (error) {
-      this.#logger.error({ storageGroup: seat.storageGroup, epoch, error: messageOf(error) }, 'copy not activated');
-      if (seat.active?.epoch === epoch) await this.#steppingDown.stepDownAndGiveUp(seat, messageOf(error));
+      this.#logger.error({ storageGroup: resource.storageGroup, epoch, error: messageOf(error) }, 'copy not activated');
+      if (resource.active?.epoch === epoch) await this.#steppingDown.stepDownAndGiveUp(resource, messageOf(error));
     }
   }
 
@@ -433,34 +427,35 @@ export class ClusterService implements CopyRequests {
     this.#obeyed.chosen(document);
     this.#steppingDown.noteChosen(document);
     this.#addresses?.chosen(document);
-    for (const seat of this.#seats.values()) this.#reconcileSeat(seat, document);
+    for (const resource of this.#resources.values()) this.#reconcileResource(resource, document);
   }
 
-  #reconcileSeat(seat: Seat, document: RegisterDocument): void {
-    const active = seat.active;
-    const group = member(document.storageGroups, seat.storageGroup);
+  #reconcileResource(resource: CopyResource, document: RegisterDocument): void {
+    const active = resource.active;
+    const group = member(document.storageGroups, resource.storageGroup);
     if (active === undefined) return;
-    if (group === undefined || group.active !== seat.copy || group.epoch !== active.epoch) {
+    if (group === undefined || group.active !== resource.copy || group.epoch !== active.epoch) {
       const owner = `epoch ${group?.epoch ?? 0} belongs to ${group?.active ?? 'nobody'}`;
-      this.#inBackground(seat, this.#steppingDown.stepDown(seat, owner));
+      this.#inBackground(resource, this.#steppingDown.stepDown(resource, owner));
       return;
     }
     if (!isSameSet(group.inSync, active.inSync)) {
-      seat.active = { ...active, inSync: group.inSync };
-      seat.control.inSyncChanged(active.epoch, group.inSync);
+      resource.active = { ...active, inSync: group.inSync };
+      resource.control.inSyncChanged(active.epoch, group.inSync);
     }
-    const ending = this.#reasonToEnd(seat, document, group, active);
-    if (ending !== undefined && !seat.isBusy) this.#inBackground(seat, this.#steppingDown.stepDown(seat, ending));
+    const ending = this.#reasonToEnd(resource, document, group, active);
+    if (ending !== undefined && !resource.isBusy)
+      this.#inBackground(resource, this.#steppingDown.stepDown(resource, ending));
   }
 
   /** Mode and format level belong to an epoch: with another one the copy begins a new epoch, at the next look. */
   #reasonToEnd(
-    seat: Seat,
+    resource: CopyResource,
     document: RegisterDocument,
     group: StorageGroupRecord,
     active: ActivationGrant,
   ): string | undefined {
-    const stopped = serverOf(document, seat.storageGroup)?.record.stopped;
+    const stopped = serverOf(document, resource.storageGroup)?.record.stopped;
     if (stopped !== undefined) return `the server was stopped: ${stopped.reason}`;
     if (!group.mounted) return 'an administrator dismounted it';
     if (group.mode !== active.mode) return `the mode is ${group.mode} from now on`;
@@ -482,7 +477,8 @@ export class ClusterService implements CopyRequests {
   #end(reason: string): void {
     for (const loop of this.#loops) loop.stop();
     this.#addresses?.end();
-    for (const seat of this.#seats.values()) this.#inBackground(seat, this.#steppingDown.stepDown(seat, reason));
+    for (const resource of this.#resources.values())
+      this.#inBackground(resource, this.#steppingDown.stepDown(resource, reason));
   }
 }
 

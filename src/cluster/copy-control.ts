@@ -30,7 +30,7 @@ export interface CopyView {
   readonly restored?: boolean;
   /** Its host sees no progress of it, and says so here: all else may be old. `isHung`: it counts as failed. */
   readonly stall?: { readonly reason: string; readonly isHung: boolean };
-  /** Hosts whose doors are connected to it. Absent: it does not say. */
+  /** Hosts whose front ends are connected to it. Absent: it does not say. */
   readonly doors?: readonly string[];
   /** On shared storage: no process of this host has the files open. */
   readonly isClosed?: boolean;

@@ -22,6 +22,8 @@ export const MAX_COMMENT_LENGTH = 512;
 export const MAX_PAST_TAKEOVERS = 12;
 /** Of one storage group. It has one while all its copies are in sync. */
 export const MAX_SWITCH_POINTS = 12;
+/** Earlier takeovers with a loss whose gaps of UIDs the last one lists. */
+export const MAX_UID_GAPS = 6;
 /** The same of tests of a takeover. */
 export const MAX_FAILOVER_TESTS = 5;
 /** They stand in the register with the hashes of their passwords, and each has at most so many keys. */

@@ -29,7 +29,7 @@ test('past takeovers: A dies: who had it, who took it, and for how long nobody s
   );
 });
 
-test('past takeovers: a move and a stop: the reason is told; an owner that begins anew is no takeover', async () => {
+test('past takeovers: a move and a stop: the reason is told; an owner that begins again is no takeover', async () => {
   const world = await ClusterWorld.running();
   assert.equal((await world.clock.until(world.service('A').handOff(GROUP, 'B'))).kind, 'moved');
   const [move, ...others] = await storiesAfter(world);

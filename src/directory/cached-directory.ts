@@ -5,7 +5,7 @@
 import { z } from 'zod';
 import { sha256 } from '../base/checksum.ts';
 import { Problem } from '../base/problem.ts';
-import { directoryLimits } from './limits.ts';
+import { directoryLimits } from '../copy-api/limits.ts';
 
 const HEAD = 'holdfast-directory 1 ';
 
@@ -35,6 +35,6 @@ export function decodeDirectory(bytes: Buffer): ReadonlyMap<string, readonly str
 function damaged(): Problem {
   return new Problem(
     'CacheDamaged',
-    'Cannot use the remembered list of recipients: it is damaged. It will be made anew.',
+    'Cannot use the remembered list of recipients: it is damaged. It will be rebuilt.',
   );
 }

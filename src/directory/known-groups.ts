@@ -1,13 +1,13 @@
 /**
- * Storage groups come and go while a door runs, and it hears of that a moment later. Who is found needs no more than
- * his own storage group. But "there is nobody of that name" is a word about all of them, and a sender gives up on it
- * (RFC 5321 3.3). So it is said only after the door has made sure that it knew them all.
+ * Storage groups come and go while a front end runs, and it hears of that a moment later. Who is found needs no more
+ * than his own storage group. But "there is nobody of that name" is a word about all of them, and a sender gives up on
+ * it (RFC 5321 3.3). So it is said only after the front end has made sure that it knew them all.
  */
 import { type Clock, sleep } from '../base/clock.ts';
 import type { Logger } from '../base/logger.ts';
 import { isProblem } from '../base/problem.ts';
-import type { CopyFinder } from './copy-finder.ts';
-import { directoryLimits } from './limits.ts';
+import type { CopyFinder } from '../copy-api/copy-finder.ts';
+import { directoryLimits } from '../copy-api/limits.ts';
 
 export interface KnownGroups {
   /** One for each storage group. It changes in place. */
@@ -78,7 +78,7 @@ export class GroupFinders implements KnownGroups {
     }
   }
 
-  /** Strangers make the door ask, so one question is under way at most, with a pause behind it. */
+  /** Strangers make the front end ask, so one question is under way at most, with a pause behind it. */
   readonly catchUp = (): Promise<boolean> => {
     this.#nextLook ??= this.#rested.then(() => {
       this.#nextLook = undefined;

@@ -1,8 +1,8 @@
 /** The addresses of one storage group as last heard from its active copy, found in every form. */
+import { call } from '../base/wire/method.ts';
+import type { CopyFinder } from '../copy-api/copy-finder.ts';
+import { mailMethods } from '../copy-api/mail-methods.ts';
 import { addressKeys } from '../mail/address.ts';
-import type { CopyFinder } from './copy-finder.ts';
-import { copyMethods, decodeBody, encodeBody, mailboxesAnswerSchema } from './copy-protocol.ts';
-import { directoryLimits } from './limits.ts';
 
 export class MailboxList {
   readonly finder: CopyFinder;
@@ -33,6 +33,12 @@ export class MailboxList {
     this.#addresses.set(keyOf(address), address);
   }
 
+  /** An address that the active copy does not know any more. */
+  remove(address: string): void {
+    this.#addresses.delete(keyOf(address));
+    this.#digest = '';
+  }
+
   /** What was known before the restart; a refresh replaces it. */
   remember(addresses: readonly string[]): void {
     this.#addresses = byKey(addresses);
@@ -53,9 +59,7 @@ export class MailboxList {
   async #ask(): Promise<boolean> {
     const copy = this.finder.active();
     if (copy === undefined) return false;
-    const question = encodeBody({ digest: this.#digest });
-    const body = await copy.rpc.ask(copyMethods.mailboxes, question, directoryLimits.askTimeoutMs);
-    const { digest, addresses } = decodeBody(mailboxesAnswerSchema, body);
+    const { digest, addresses } = await call(copy.rpc, mailMethods.addresses, { digest: this.#digest });
     this.#digest = digest;
     if (addresses === null) return false;
     const before = this.#addresses;

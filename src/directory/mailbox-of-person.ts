@@ -1,20 +1,26 @@
 /**
- * The mailbox of somebody whom a directory of people knows. It is the first one that has any of his addresses: so
- * people may get new names there. Whoever has none gets one, with his first mail or his first login. It has no
- * password of its own: the directory goes on checking that.
+ * The mailbox of somebody whom a directory of people knows. It is the one that is bound to his identity, whatever he is
+ * called by now. Else it is the first one that has any of his addresses and is not another person's, and is bound to
+ * him from then on. Whoever has none gets one, with his first mail or his first login. It has no password of its own:
+ * the directory goes on checking that. Below format level 7 nothing is bound, and addresses alone decide.
  */
 import { sha256 } from '../base/checksum.ts';
 import { isProblem, Problem } from '../base/problem.ts';
+import { call } from '../base/wire/method.ts';
+import type { CopyFinder } from '../copy-api/copy-finder.ts';
+import { directoryLimits } from '../copy-api/limits.ts';
+import { peopleMethods } from '../copy-api/people-methods.ts';
 import { canonicalAddress, canonicalDomain, parseAddress } from '../mail/address.ts';
 import { askForMailbox, type FoundMailbox } from './address-question.ts';
-import type { CopyFinder } from './copy-finder.ts';
-import { copyMethods, encodeBody } from './copy-protocol.ts';
+import { isAnothers, ownerNow } from './changing-hands.ts';
+import { askForHolders, changeIdentity, type FoundHolder, type Holders } from './identity-questions.ts';
 import { askAllGroups, type KnownGroups } from './known-groups.ts';
-import { directoryLimits } from './limits.ts';
 import type { PeopleDirectory, Person } from './people-directory.ts';
 
 export interface MailboxOfPersonParts extends KnownGroups {
   readonly purpose: 'mail' | 'login';
+  /** He reads his mail somewhere else: he gets no new mailbox. */
+  readonly isElsewhere?: boolean;
   readonly people: PeopleDirectory;
   readonly acceptedDomains: readonly string[];
   /** What is known without asking a copy, if anything is. */
@@ -22,8 +28,8 @@ export interface MailboxOfPersonParts extends KnownGroups {
 }
 
 /**
- * `wanted`: the address that led to the person. `unknown`: none of his addresses is in a domain of ours; `undecided`:
- * no copy can say it now. Problem('DirectoryAmbiguous' | 'DirectoryAway')
+ * `wanted`: the address that led to the person. `unknown`: none of his addresses is in a domain of ours, or he is
+ * elsewhere; `undecided`: no copy can say it now. Problem('DirectoryAmbiguous' | 'DirectoryAway')
  */
 export async function mailboxOfPerson(
   parts: MailboxOfPersonParts,
@@ -31,15 +37,111 @@ export async function mailboxOfPerson(
   wanted: string,
 ): Promise<FoundMailbox | 'unknown' | 'undecided'> {
   const addresses = addressesHere(parts, person);
-  const [primary] = addresses;
-  if (primary === undefined) return 'unknown';
+  if (addresses.length === 0) return 'unknown';
+  const question = { identity: person.identity ?? null, addresses };
+  const waitMs = recalled(parts, addresses) === undefined ? directoryLimits.lookupWaitMs : 0;
+  const isNew = (answer: Holders | 'not-kept') => answer !== 'not-kept' && answer.isWhole && answer.own === undefined;
+  const ask = () => askForHolders(parts.finders, question, waitMs);
+  const isByAddress = person.login === 'never' || (person.identity === undefined && parts.purpose === 'mail');
+  const found = isByAddress ? 'not-kept' : await askAllGroups(parts, ask, isNew);
+  if (found === 'undecided') return found;
+  if (found === 'not-kept') return mailboxByAddress(parts, person, { addresses, wanted });
+  const holders = await withoutFormerOwners(parts, person, found.holders);
+  const taken = new Set(holders.filter((each) => isAnothers(each, person.identity)).map(({ address }) => address));
+  const his = { addresses: addresses.filter((address) => !taken.has(address)), wanted };
+  if (found.own !== undefined) return underHisName(parts, person, { ...found, own: found.own, holders });
+  // His own may be in the storage group that is silent. Mail is taken through a failover all the same.
+  if (!found.isWhole) return recalled(parts, his.addresses) ?? 'undecided';
+  if (his.addresses.length === 0) throw anothers(person, addresses[0] ?? '');
+  return bindFirst(
+    parts,
+    person,
+    his,
+    holders.find(({ address }) => !taken.has(address)),
+  );
+}
+
+interface Names {
+  /** His, in domains of ours; at least one. */
+  readonly addresses: readonly string[];
+  readonly wanted: string;
+}
+
+/** Those who still have one of his addresses, after it was taken from each who has lost it to him. */
+async function withoutFormerOwners(
+  { people }: MailboxOfPersonParts,
+  { identity }: Person,
+  holders: readonly FoundHolder[],
+): Promise<readonly FoundHolder[]> {
+  const left: FoundHolder[] = [];
+  for (const holder of holders) {
+    const isLost =
+      identity !== undefined && isAnothers(holder, identity) && (await ownerNow(people, holder.address)) === identity;
+    if (!isLost || !(await changeIdentity('release', holder, holder.identity ?? ''))) left.push(holder);
+  }
+  return left;
+}
+
+/** A mailbox that has none of his addresses any more gets the first one that is free. */
+async function underHisName(
+  parts: MailboxOfPersonParts,
+  person: Person,
+  { own, holders, isWhole }: Holders & { readonly own: FoundMailbox },
+): Promise<FoundMailbox> {
+  const { identity = '' } = person;
+  const address = addressesHere(parts, person).find((each) => !holders.some((holder) => holder.address === each));
+  if (!isWhole || address === undefined || holders.some((holder) => holder.identity === identity)) return own;
+  if ((await ownerNow(parts.people, address)) !== identity) return own;
+  const renamed = { finder: own.finder, address };
+  return (await changeIdentity('rename', renamed, identity)) ? renamed : own;
+}
+
+/** Of somebody who has no mailbox bound to him. `holder`: the first that has one of his addresses. */
+async function bindFirst(
+  parts: MailboxOfPersonParts,
+  person: Person,
+  { addresses: [primary = ''], wanted }: Names,
+  holder: FoundHolder | undefined,
+): Promise<FoundMailbox | 'unknown' | 'undecided'> {
+  const { identity } = person;
+  if (holder === undefined && parts.isElsewhere === true) return 'unknown';
+  await mustBeHis(parts, person, holder?.address ?? primary, wanted);
+  const found = holder ?? (await makeMailbox(parts.finders, primary, person.displayName));
+  if (found === 'undecided') return found;
+  const mailbox = { finder: found.finder, address: found.address };
+  if (identity === undefined || holder?.isLocal === true) return mailbox;
+  // Mail that is there is not given away for good on an answer that may be old.
+  if (holder !== undefined && (await ownerNow(parts.people, holder.address)) !== identity) return mailbox;
+  return (await changeIdentity('bind', mailbox, identity)) ? mailbox : 'undecided';
+}
+
+function anothers({ id, identity }: Person, address: string): Problem {
+  const next =
+    identity === undefined
+      ? 'Let -User read objectGUID or entryUUID.'
+      : 'Test-LdapDirectory shows who has the address.';
+  return new Problem(
+    'DirectoryAmbiguous',
+    `Cannot give ${id} the mailbox ${address}: it is another person's. ${next}`,
+    {
+      temporary: true,
+    },
+  );
+}
+
+async function mailboxByAddress(
+  parts: MailboxOfPersonParts,
+  person: Person,
+  { addresses, wanted }: Names,
+): Promise<FoundMailbox | 'unknown' | 'undecided'> {
+  const [primary = ''] = addresses;
   const ask = () => askForMailbox(parts.finders, addresses, directoryLimits.lookupWaitMs);
   const found = recalled(parts, addresses) ?? (await askAllGroups(parts, ask, (answer) => answer === 'unknown'));
   if (typeof found === 'object') {
     await mustBeHis(parts, person, found.address, wanted);
     return found;
   }
-  if (found === 'undecided') return found;
+  if (found === 'undecided' || parts.isElsewhere === true) return found;
   await mustBeHis(parts, person, primary, wanted);
   return makeMailbox(parts.finders, primary, person.displayName);
 }
@@ -93,9 +195,8 @@ async function makeMailbox(
   const copy = finder?.active();
   if (finder === undefined || copy === undefined) return 'undecided';
   const name = displayName.slice(0, directoryLimits.maxDisplayNameCharacters);
-  const question = encodeBody({ address, displayName: name, credential: null });
   try {
-    await copy.rpc.ask(copyMethods.createMailbox, question, directoryLimits.askTimeoutMs);
+    await call(copy.rpc, peopleMethods.createMailbox, { address, displayName: name, credential: null });
   } catch (error) {
     if (!isProblem(error)) throw error;
     if (error.code !== 'MailboxExists') return 'undecided';

@@ -4,19 +4,45 @@
  * whether a password is right that no mailbox has.
  */
 
-/** Who has or gets a mailbox. */
+/** Whoever gets mail: into a mailbox here, or somewhere else. */
 export interface Person {
-  /** One person has one, whatever he is called. */
+  /** The name of his entry. */
   readonly id: string;
+  /** The same through every change of name and address, and never somebody else's. Absent: none is shown. */
+  readonly identity?: string | undefined;
   /** At least one; the primary one comes first. */
   readonly addresses: readonly string[];
   readonly displayName: string;
+  /** `never`: a contact. `unnamed`: without a user name, like the cards of an address book. Absent: an account. */
+  readonly login?: 'never' | 'unnamed' | undefined;
+  /** Where his mail is to go, if the directory says so. */
+  readonly target?: string | undefined;
 }
 
-export type FoundPeople =
-  | { readonly kind: 'person'; readonly person: Person }
+/** A member of a group who does not get its mail. */
+export interface LeftOut {
+  readonly entry: string;
+  readonly reason: string;
+  /** False: there is nobody to give it to. */
+  readonly isError: boolean;
+}
+
+export interface FoundGroup {
+  readonly kind: 'group';
   /** Everybody in it, those of groups in it included, each once. */
-  | { readonly kind: 'group'; readonly members: readonly Person[] };
+  readonly members: readonly Person[];
+  readonly leftOut?: readonly LeftOut[];
+}
+
+export type FoundPeople = { readonly kind: 'person'; readonly person: Person } | FoundGroup;
+
+export interface AddressOwner {
+  readonly identity: string | undefined;
+  /** Absent: it is a group, or hidden. */
+  readonly person?: Person | undefined;
+  /** It does not match the administrator's filter. */
+  readonly isHidden?: true;
+}
 
 export interface LoginNames {
   /** As it was typed. */
@@ -27,11 +53,15 @@ export interface LoginNames {
 
 /**
  * Every method may throw a Problem: 'DirectoryAway' when nobody answers, 'DirectoryAmbiguous' when two entries claim
- * one name, 'GroupTooLarge'. Nobody is refused for good because of one.
+ * one name, 'EntryUnreadable', 'GroupTooLarge'. Nobody is refused for good because of one.
  */
 export interface PeopleDirectory {
   /** Whom mail to this address is for; undefined: the directory knows nobody of that name. */
   resolve(address: string): Promise<FoundPeople | undefined>;
   /** Who logs in; undefined: the directory knows nobody of that name. */
   verify(names: LoginNames, password: string): Promise<Person | 'wrong' | undefined>;
+  /** The entry that has the address at this moment, and never a remembered one. Undefined: there is none. */
+  ownerOf?(address: string): Promise<AddressOwner | undefined>;
+  /** For the administrator: mail to `address` does not reach everybody whom the directory means. */
+  tell?(address: string, fault: string): void;
 }

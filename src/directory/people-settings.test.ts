@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ManualClock, settle } from '../base/testing/manual-clock.ts';
+import { Copies } from '../mailbox/testing/copies.ts';
+import { MemoryStore } from '../mailbox/testing/memory-store.ts';
 import { askForPeopleSettings } from './people-settings.ts';
-import { Copies } from './testing/copies.ts';
-import { MemoryStore } from './testing/memory-store.ts';
 
 test('people settings: a new storage group has none, and the old one is away: nobody can say that there are none', async () => {
   const clock = new ManualClock();

@@ -3,17 +3,16 @@
  * password: its mail is safe on every copy, and can be read as soon as an administrator gives it one.
  */
 import { isProblem } from '../base/problem.ts';
-import type { CopyFinder } from './copy-finder.ts';
-import { copyMethods, encodeBody } from './copy-protocol.ts';
-import { directoryLimits } from './limits.ts';
+import { call } from '../base/wire/method.ts';
+import type { CopyFinder } from '../copy-api/copy-finder.ts';
+import { peopleMethods } from '../copy-api/people-methods.ts';
 
 /** True when it is there, whoever has made it; false when its copy cannot say so now. */
 export async function makePostmaster(finder: CopyFinder, address: string): Promise<boolean> {
   const copy = finder.active();
   if (copy === undefined) return false;
-  const question = encodeBody({ address, displayName: 'Postmaster', credential: null });
   try {
-    await copy.rpc.ask(copyMethods.createMailbox, question, directoryLimits.askTimeoutMs);
+    await call(copy.rpc, peopleMethods.createMailbox, { address, displayName: 'Postmaster', credential: null });
     return true;
   } catch (error) {
     if (!isProblem(error)) throw error;

@@ -1,11 +1,12 @@
 /**
- * A read as a client's is done, to see whether it can be: through this door's channel to the active copy, in its
+ * A read as a client's is done, to see whether it can be: through this front end's channel to the active copy, in its
  * database, and behind its commit point and its lease. It asks for a mailbox that is not there, which every version of
  * a copy answers, and which leaves nothing in any log.
  */
 import { isProblem } from '../base/problem.ts';
-import type { CopyFinder } from './copy-finder.ts';
-import { copyMethods, encodeBody } from './copy-protocol.ts';
+import { call } from '../base/wire/method.ts';
+import type { CopyFinder } from '../copy-api/copy-finder.ts';
+import { mailMethods } from '../copy-api/mail-methods.ts';
 
 /** RFC 2606 keeps the domain free. */
 const QUESTION = { address: 'probe@holdfast.invalid' };
@@ -16,7 +17,7 @@ export async function probeRead(finder: CopyFinder | undefined, limitMs: number)
   const active = await finder.whenActive(limitMs / 2);
   if (active === undefined) return 'it does not find the active copy';
   try {
-    await active.rpc.ask(copyMethods.credential, encodeBody(QUESTION), limitMs);
+    await call(active.rpc, mailMethods.credential, QUESTION, limitMs);
     return null;
   } catch (error) {
     if (!isProblem(error)) throw error;

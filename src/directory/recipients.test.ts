@@ -2,17 +2,18 @@ import assert from 'node:assert/strict';
 import { mock, test } from 'node:test';
 import { silentLogger } from '../base/logger.ts';
 import { Problem } from '../base/problem.ts';
-import { Rpc } from '../base/rpc.ts';
 import { ManualClock, settle } from '../base/testing/manual-clock.ts';
 import { MemoryNetwork } from '../base/testing/memory-network.ts';
+import { Rpc } from '../base/wire/rpc.ts';
+import { directoryLimits } from '../copy-api/limits.ts';
+import { mailMethods } from '../copy-api/mail-methods.ts';
+import { Copies, STORAGE_GROUP } from '../mailbox/testing/copies.ts';
+import { MemoryStore } from '../mailbox/testing/memory-store.ts';
 import { makeMailbox, makeWorld } from '../store/testing/store-world.ts';
 import { decodeDirectory, encodeDirectory } from './cached-directory.ts';
-import { directoryLimits } from './limits.ts';
 import type { FoundPeople, Person } from './people-directory.ts';
 import { type DirectoryCache, RecipientDirectory, type RecipientDirectoryOptions } from './recipients.ts';
 import { RoomQuestion } from './room-question.ts';
-import { Copies, STORAGE_GROUP } from './testing/copies.ts';
-import { MemoryStore } from './testing/memory-store.ts';
 
 class MemoryCache implements DirectoryCache {
   bytes: Buffer | undefined;
@@ -43,7 +44,7 @@ async function world(cache = new MemoryCache(), options: Partial<RecipientDirect
 
 async function outcome(directory: RecipientDirectory, clock: ManualClock, address: string): Promise<string> {
   const answer = directory.resolve(address);
-  await clock.advance(directoryLimits.lookupWaitMs + directoryLimits.askTimeoutMs);
+  await clock.advance(directoryLimits.lookupWaitMs + mailMethods.resolve.timeoutMs);
   return (await answer).outcome;
 }
 
@@ -86,6 +87,20 @@ const PEOPLE: Readonly<Record<string, FoundPeople>> = {
   'cy@example.com': { kind: 'person', person: personOf('cy@example.com') },
   'guest@example.com': { kind: 'person', person: personOf('guest@elsewhere.example', 'guest@example.com') },
   'bernd@example.com': { kind: 'person', person: personOf('new.name@example.com', 'bernd@example.com') },
+  'pat@example.com': {
+    kind: 'person',
+    person: { ...personOf('pat@elsewhere.example', 'pat@example.com'), login: 'never' },
+  },
+  'card@example.com': {
+    kind: 'person',
+    person: { ...personOf('c@elsewhere.example', 'card@example.com'), login: 'unnamed' },
+  },
+  'cloud@example.com': { kind: 'person', person: { ...personOf('cloud@example.com'), target: 'c@cloud.example' } },
+  'desk@example.com': {
+    kind: 'person',
+    person: { ...personOf('desk@example.com'), login: 'never', target: 'anna@example.com' },
+  },
+  'room@example.com': { kind: 'person', person: { ...personOf('room@example.com'), login: 'never' } },
   'all@example.com': {
     kind: 'group',
     members: ['anna@example.com', 'cy@example.com', 'x@elsewhere.example'].map((each) => personOf(each)),
@@ -110,7 +125,7 @@ test('recipients: a directory of people: its aliases, groups and newcomers lead 
   await settle();
   const mailboxesOf = async (address: string) => {
     const answer = directory.resolve(address);
-    await clock.advance(directoryLimits.lookupWaitMs + directoryLimits.askTimeoutMs);
+    await clock.advance(directoryLimits.lookupWaitMs + mailMethods.resolve.timeoutMs);
     const found = await answer;
     return found.outcome === 'known' ? [found, ...(found.others ?? [])].map((each) => each.address) : found.outcome;
   };
@@ -118,11 +133,27 @@ test('recipients: a directory of people: its aliases, groups and newcomers lead 
   assert.deepEqual(await mailboxesOf('new.name@example.com'), ['Bernd@Example.com'], 'he has another name there now');
   assert.deepEqual(await mailboxesOf('guest@example.com'), ['guest@example.com']);
   assert.equal(await mailboxesOf('nobody@example.com'), 'unknown');
-  assert.deepEqual(await mailboxesOf('all@example.com'), ['anna@example.com', 'cy@example.com']);
+  assert.deepEqual(await mailboxesOf('all@example.com'), ['anna@example.com', 'cy@example.com', 'x@elsewhere.example']);
   assert.equal(store.mailboxByAddress('cy@example.com')?.credential, null);
   await store.createMailbox({ address: '*@example.com', displayName: '', credential: null });
   assert.deepEqual(await mailboxesOf('info@example.com'), ['anna@example.com'], 'a catch-all takes what is left');
   assert.deepEqual(await mailboxesOf('nobody@example.com'), ['*@example.com']);
+});
+
+test('recipients: contacts of a directory: their mail leaves, and none of them gets a mailbox', async () => {
+  const { clock, copies, store, directory } = await peopleWorld();
+  copies.activate('node1', store);
+  await settle();
+  const known = { outcome: 'known', storageGroup: STORAGE_GROUP };
+  for (const [name, address] of Object.entries({ pat: 'pat@elsewhere', card: 'c@elsewhere', cloud: 'c@cloud' }))
+    assert.deepEqual(await directory.resolve(`${name}@example.com`), {
+      ...known,
+      address: `${address}.example`,
+      isOutgoing: true,
+    });
+  assert.deepEqual(await directory.locate('desk@example.com'), { ...known, address: 'anna@example.com' });
+  assert.equal(await outcome(directory, clock, 'room@example.com'), 'unknown');
+  assert.equal(store.mailboxes().length, 2);
 });
 
 test('recipients: the directory of people is away: mailboxes take mail as ever, nobody is refused for good', async () => {
@@ -255,9 +286,9 @@ test('recipients: a copy of the first release, which does not know the question:
 });
 
 /** Of the mailbox that takes the mail, or the outcome where there is none. */
-async function taker(directory: RecipientDirectory, clock: ManualClock, recipient: string): Promise<string> {
+async function recipient(directory: RecipientDirectory, clock: ManualClock, recipient: string): Promise<string> {
   const answer = directory.resolve(recipient);
-  await clock.advance(directoryLimits.lookupWaitMs + directoryLimits.askTimeoutMs);
+  await clock.advance(directoryLimits.lookupWaitMs + mailMethods.resolve.timeoutMs);
   const resolved = await answer;
   return resolved.outcome === 'known' ? resolved.address : resolved.outcome;
 }
@@ -270,13 +301,13 @@ test('recipients: a domain with an umlaut: one domain however it is configured a
     await settle();
     store.add('bernd@xn--bcher-kva.test', null);
     for (const written of ['b\u00fccher.test', 'xn--bcher-kva.test', 'BU\u0308CHER.test']) {
-      assert.equal(await taker(directory, clock, `anna@${written}`), 'anna@b\u00fccher.test');
-      assert.match(await taker(directory, clock, `bernd@${written}`), /^bernd@/, 'made a moment ago');
-      assert.equal(await taker(directory, clock, `carla@${written}`), 'unknown');
+      assert.equal(await recipient(directory, clock, `anna@${written}`), 'anna@b\u00fccher.test');
+      assert.match(await recipient(directory, clock, `bernd@${written}`), /^bernd@/, 'made a moment ago');
+      assert.equal(await recipient(directory, clock, `carla@${written}`), 'unknown');
     }
     copies.crash('node1');
     await settle();
-    assert.equal(await taker(directory, clock, 'anna@XN--bcher-kva.test'), 'anna@b\u00fccher.test');
+    assert.equal(await recipient(directory, clock, 'anna@XN--bcher-kva.test'), 'anna@b\u00fccher.test');
   }
 });
 
@@ -284,15 +315,19 @@ test('recipients: a name with a tag: reaches the name, unless a mailbox is calle
   const { clock, copies, store, directory } = await world();
   copies.activate('node1', store);
   await settle();
-  assert.equal(await taker(directory, clock, 'Anna+shop@example.com'), 'anna@example.com');
-  assert.equal(await taker(directory, clock, 'anna+shop+2@example.com'), 'anna@example.com');
-  assert.equal(await taker(directory, clock, 'carla+shop@example.com'), 'unknown');
-  assert.equal(await taker(directory, clock, '+shop@example.com'), 'unknown');
+  assert.equal(await recipient(directory, clock, 'Anna+shop@example.com'), 'anna@example.com');
+  assert.equal(await recipient(directory, clock, 'anna+shop+2@example.com'), 'anna@example.com');
+  assert.equal(await recipient(directory, clock, 'carla+shop@example.com'), 'unknown');
+  assert.equal(await recipient(directory, clock, '+shop@example.com'), 'unknown');
   store.add('anna+shop@example.com', null);
-  assert.equal(await taker(directory, clock, 'anna+shop@example.com'), 'anna+shop@example.com', 'made a moment ago');
+  assert.equal(
+    await recipient(directory, clock, 'anna+shop@example.com'),
+    'anna+shop@example.com',
+    'made a moment ago',
+  );
   copies.crash('node1');
   await settle();
-  assert.equal(await taker(directory, clock, 'anna+other@example.com'), 'anna@example.com', 'no copy is active');
+  assert.equal(await recipient(directory, clock, 'anna+other@example.com'), 'anna@example.com', 'no copy is active');
 });
 
 test('recipients: another separator, or none: only that one counts', async () => {
@@ -304,8 +339,8 @@ test('recipients: another separator, or none: only that one counts', async () =>
     const { clock, copies, store, directory } = await world(new MemoryCache(), { tagSeparator });
     copies.activate('node1', store);
     await settle();
-    assert.equal(await taker(directory, clock, 'anna-shop@example.com'), withHyphen);
-    assert.equal(await taker(directory, clock, 'anna+shop@example.com'), withPlus);
+    assert.equal(await recipient(directory, clock, 'anna-shop@example.com'), withHyphen);
+    assert.equal(await recipient(directory, clock, 'anna+shop@example.com'), withPlus);
   }
 });
 
@@ -316,8 +351,8 @@ test('recipients: postmaster on the first day: a mailbox is made by the first ma
   copies.activate('node1', store);
   await settle();
   const names = ['postmaster', 'POSTMASTER@example.org', 'postmaster@example.com', 'postmaster+x@example.com'];
-  const takers = await Promise.all(names.map((name) => taker(directory, clock, name)));
-  assert.deepEqual(new Set(takers), new Set(['postmaster@example.com']));
+  const recipients = await Promise.all(names.map((name) => recipient(directory, clock, name)));
+  assert.deepEqual(new Set(recipients), new Set(['postmaster@example.com']));
   const made = store.mailboxes().filter(({ address }) => address.startsWith('postmaster'));
   assert.deepEqual(
     made.map(({ address, credential }) => [address, credential]),
@@ -343,10 +378,10 @@ test('recipients: postmaster: the mailbox of that name, else whom the administra
   });
   copies.activate('node1', store);
   await settle();
-  assert.equal(await taker(directory, clock, 'postmaster@example.org'), 'Bernd@Example.com');
+  assert.equal(await recipient(directory, clock, 'postmaster@example.org'), 'Bernd@Example.com');
   store.add('postmaster@example.org', null);
-  assert.equal(await taker(directory, clock, 'postmaster@example.org'), 'postmaster@example.org');
-  assert.equal(await taker(directory, clock, 'postmaster'), 'Bernd@Example.com');
+  assert.equal(await recipient(directory, clock, 'postmaster@example.org'), 'postmaster@example.org');
+  assert.equal(await recipient(directory, clock, 'postmaster'), 'Bernd@Example.com');
   named = 'gone@example.com';
-  assert.equal(await taker(directory, clock, 'postmaster'), 'postmaster@example.org', 'the named one is gone');
+  assert.equal(await recipient(directory, clock, 'postmaster'), 'postmaster@example.org', 'the named one is gone');
 });

@@ -12,21 +12,23 @@
 import type { Cancel, Clock } from '../base/clock.ts';
 import type { Logger } from '../base/logger.ts';
 import { isProblem, messageOf } from '../base/problem.ts';
+import type { CopyFinder } from '../copy-api/copy-finder.ts';
+import { directoryLimits } from '../copy-api/limits.ts';
 import { type Address, canonicalDomain, parseAddress } from '../mail/address.ts';
+import { maxRecipientsAt } from '../mail/transit/delivery.ts';
 import {
   DEFAULT_TAG_SEPARATOR,
   isCatchAll,
   POSTMASTER,
   postmasterOf,
   recipientNames,
-} from '../mail/recipient-names.ts';
+} from '../mail/transit/recipient-names.ts';
 import { askForMailbox, type FoundMailbox } from './address-question.ts';
 import { decodeDirectory, encodeDirectory } from './cached-directory.ts';
-import type { CopyFinder } from './copy-finder.ts';
+import { AddressWatch } from './changing-hands.ts';
 import { askAllGroups, type KnownGroups } from './known-groups.ts';
-import { directoryLimits } from './limits.ts';
+import { placesOfPeople } from './mail-of-people.ts';
 import { MailboxList } from './mailbox-list.ts';
-import { mailboxOfPerson } from './mailbox-of-person.ts';
 import type { PeopleDirectory, Person } from './people-directory.ts';
 import { makePostmaster } from './postmaster-mailbox.ts';
 import { RoomQuestion } from './room-question.ts';
@@ -41,6 +43,8 @@ export interface RecipientMailbox {
   /** Of the mailbox that takes the mail, as its copy has it. */
   readonly address: string;
   readonly storageGroup: string;
+  /** Of a contact in a directory of people: the address is in another domain, and the mail goes to the outbox. */
+  readonly isOutgoing?: true;
 }
 
 export type RecipientAnswer =
@@ -54,7 +58,7 @@ export type RecipientAnswer =
 const OUTCOMES = { MailboxUnknown: 'unknown', MailboxFull: 'full', MailboxTooSmall: 'too-small' } as const;
 
 export interface RecipientDirectoryOptions extends Pick<KnownGroups, 'catchUp'> {
-  /** The first is the main one. Looked at each time: it changes in place (host/adopt-hosts.ts). */
+  /** The first is the main one. Looked at each time: it changes in place (host/config/adopt-hosts.ts). */
   readonly acceptedDomains: readonly string[];
   /** Between a name and its tag; '' where there are no tags. */
   readonly tagSeparator?: string | undefined;
@@ -62,6 +66,8 @@ export interface RecipientDirectoryOptions extends Pick<KnownGroups, 'catchUp'> 
   readonly postmaster?: (() => string | undefined) | undefined;
   /** Asked for whom no mailbox takes mail. */
   readonly people?: PeopleDirectory | undefined;
+  /** Of the cluster, asked again and again. Absent: the first one. */
+  readonly formatLevel?: (() => number) | undefined;
   /** One for each storage group that there is to begin with. */
   readonly finders: readonly CopyFinder[];
   readonly cache: DirectoryCache;
@@ -75,6 +81,7 @@ export class RecipientDirectory {
   readonly #finders: CopyFinder[];
   #lists: readonly MailboxList[];
   readonly #room: RoomQuestion;
+  readonly #watch: AddressWatch | undefined;
   readonly #undo = new Map<CopyFinder, () => void>();
   #openLookups = 0;
   #makingPostmaster: Promise<boolean> | undefined;
@@ -87,6 +94,7 @@ export class RecipientDirectory {
     this.#options = options;
     this.#finders = [...options.finders];
     this.#lists = options.finders.map((finder) => new MailboxList(finder));
+    this.#watch = options.people?.ownerOf && new AddressWatch(options.people, options.clock);
     this.#room = new RoomQuestion(options.clock);
   }
 
@@ -133,7 +141,7 @@ export class RecipientDirectory {
   async resolve(recipient: string, sizeBytes = 0): Promise<RecipientAnswer> {
     const answer = await this.locate(recipient);
     // Whoever of a group has no room is owed the message.
-    if (answer.outcome !== 'known' || answer.others !== undefined) return answer;
+    if (answer.outcome !== 'known' || answer.others !== undefined || answer.isOutgoing) return answer;
     const finder = this.#lists.find((list) => list.finder.storageGroup === answer.storageGroup)?.finder;
     const problem = finder && (await this.#room.ask(finder, answer.address, sizeBytes));
     return problem ? { outcome: OUTCOMES[problem] } : answer;
@@ -150,7 +158,8 @@ export class RecipientDirectory {
   /** The same, whether there is room or not. */
   async locate(recipient: string): Promise<RecipientAnswer> {
     const ask = async (): Promise<RecipientAnswer> => {
-      const here = await this.#find(recipient);
+      const found = await this.#find(recipient);
+      const here = this.#watch !== undefined && (await this.#isGone(found)) ? await this.#find(recipient) : found;
       return isSettled(here) ? here : ((await this.#findPeople(recipient)) ?? here);
     };
     const answer = await askAllGroups(this.#groups, ask, ({ outcome }) => outcome === 'unknown');
@@ -179,6 +188,16 @@ export class RecipientDirectory {
     return known(typeof preferred === 'object' ? preferred : remembered);
   }
 
+  /** Has the directory of people given the address of this mailbox to somebody else? */
+  async #isGone(answer: RecipientAnswer): Promise<boolean> {
+    if (answer.outcome !== 'known' || isCatchAll(answer.address)) return false;
+    const { address, storageGroup } = answer;
+    const list = this.#lists.find(({ finder }) => finder.storageGroup === storageGroup);
+    if (list === undefined || !(await this.#watch?.isGone({ finder: list.finder, address }))) return false;
+    list.remove(address);
+    return true;
+  }
+
   /** Undefined: a directory of people knows nobody of that name either. */
   async #findPeople(recipient: string): Promise<RecipientAnswer | undefined> {
     const { people } = this.#options;
@@ -190,7 +209,9 @@ export class RecipientDirectory {
         const found = await people.resolve(name);
         if (found === undefined) continue;
         const members = found.kind === 'group' ? found.members : [found.person];
-        return await this.#mailboxesOf(people, members, name);
+        const answer = await this.#mailboxesOf(people, members, name);
+        const hasFault = found.kind === 'group' && found.leftOut?.some(({ isError }) => isError);
+        return hasFault && answer.outcome === 'unknown' ? { outcome: 'undecided' } : answer;
       }
       return undefined;
     } catch (error) {
@@ -201,21 +222,18 @@ export class RecipientDirectory {
     }
   }
 
-  /** All of them or nobody: whoever is left out would never hear of it. */
   async #mailboxesOf(people: PeopleDirectory, members: readonly Person[], wanted: string): Promise<RecipientAnswer> {
     const { acceptedDomains } = this.#options;
     const recall = (address: string): FoundMailbox | undefined => this.#recall(address);
     const parts = { purpose: 'mail', people, ...this.#groups, acceptedDomains, recall } as const;
-    const found = new Map<string, RecipientMailbox>();
-    for (const member of members) {
-      const mailbox = await mailboxOfPerson(parts, member, wanted);
-      if (mailbox === 'undecided') return { outcome: 'undecided' };
-      if (mailbox === 'unknown') continue;
-      if (this.#recall(mailbox.address) === undefined) this.#add(mailbox);
-      const { address, finder } = mailbox;
-      found.set(address, { address, storageGroup: finder.storageGroup });
+    const places = await placesOfPeople(parts, members, wanted);
+    if (places === 'undecided') return { outcome: places };
+    if (places.length > maxRecipientsAt(this.#options.formatLevel?.() ?? 1)) {
+      people.tell?.(wanted, `a group of ${places.length} people needs format level 7. Run Set-ClusterVersion.`);
+      return { outcome: 'undecided' };
     }
-    const [first, ...others] = found.values();
+    for (const place of places) if (!place.isOutgoing && this.#recall(place.address) === undefined) this.#add(place);
+    const [first, ...others] = places.map(({ finder, ...place }) => ({ ...place, storageGroup: finder.storageGroup }));
     if (first === undefined) return { outcome: 'unknown' };
     return { outcome: 'known', ...first, ...(others.length > 0 && { others }) };
   }

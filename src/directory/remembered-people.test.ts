@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Problem } from '../base/problem.ts';
 import { ManualClock } from '../base/testing/manual-clock.ts';
-import { directoryLimits } from './limits.ts';
+import { directoryLimits } from '../copy-api/limits.ts';
 import type { FoundPeople, LoginNames, PeopleDirectory, Person } from './people-directory.ts';
 import { RememberedPeople } from './remembered-people.ts';
 

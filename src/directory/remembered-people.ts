@@ -10,9 +10,9 @@
 import { createHmac, randomBytes, timingSafeEqual } from 'node:crypto';
 import type { Clock } from '../base/clock.ts';
 import { isProblem } from '../base/problem.ts';
+import { directoryLimits } from '../copy-api/limits.ts';
 import { canonicalAddress } from '../mail/address.ts';
-import { directoryLimits } from './limits.ts';
-import type { FoundPeople, LoginNames, PeopleDirectory, Person } from './people-directory.ts';
+import type { AddressOwner, FoundPeople, LoginNames, PeopleDirectory, Person } from './people-directory.ts';
 
 interface Remembered<T> {
   readonly answer: T;
@@ -31,6 +31,8 @@ export class RememberedPeople implements PeopleDirectory {
   readonly #clock: Clock;
   readonly #key = randomBytes(32);
   readonly #found: Memory<FoundPeople | undefined>;
+  /** A large group takes seconds to read: whoever asks meanwhile waits for the same answer. */
+  readonly #asking = new Map<string, Promise<FoundPeople | undefined>>();
   /** By user: the right password, and the wrong one that was tried last. */
   readonly #right: Memory<CheckedPassword>;
   readonly #wrong: Memory<CheckedPassword>;
@@ -48,7 +50,9 @@ export class RememberedPeople implements PeopleDirectory {
     const known = this.#found.get(key);
     if (known !== undefined && this.#isFresh(known)) return known.answer;
     try {
-      const answer = await this.#directory.resolve(address);
+      const asking = this.#asking.get(key) ?? this.#directory.resolve(address).finally(() => this.#asking.delete(key));
+      this.#asking.set(key, asking);
+      const answer = await asking;
       this.#found.set(key, answer, answer?.kind === 'group' ? 1 + answer.members.length : 1);
       return answer;
     } catch (error) {
@@ -56,6 +60,15 @@ export class RememberedPeople implements PeopleDirectory {
       if (!isProblem(error, 'DirectoryAway') || known?.answer === undefined) throw error;
       return known.answer;
     }
+  }
+
+  /** What was remembered of another owner is forgotten. */
+  async ownerOf(address: string): Promise<AddressOwner | undefined> {
+    const owner = await this.#directory.ownerOf?.(address);
+    const key = canonicalAddress(address);
+    const known = this.#found.get(key)?.answer;
+    if (known?.kind !== 'group' && known?.person.identity !== owner?.identity) this.#found.delete(key);
+    return owner;
   }
 
   async verify(names: LoginNames, password: string): Promise<Person | 'wrong' | undefined> {

@@ -7,10 +7,14 @@
  */
 import type { Clock } from '../base/clock.ts';
 import { isProblem } from '../base/problem.ts';
-import type { Rpc } from '../base/rpc.ts';
-import type { CopyFinder } from './copy-finder.ts';
-import { copyMethods, decodeBody, encodeBody, type RoomAnswer, roomAnswerSchema } from './copy-protocol.ts';
-import { directoryLimits } from './limits.ts';
+import type { AnswerOf } from '../base/wire/method.ts';
+import { call } from '../base/wire/method.ts';
+import type { Rpc } from '../base/wire/rpc.ts';
+import type { CopyFinder } from '../copy-api/copy-finder.ts';
+import { directoryLimits } from '../copy-api/limits.ts';
+import { mailMethods } from '../copy-api/mail-methods.ts';
+
+export type RoomAnswer = AnswerOf<typeof mailMethods.room>['problem'];
 
 export class RoomQuestion {
   readonly #clock: Clock;
@@ -27,9 +31,7 @@ export class RoomQuestion {
     if (takingEverything?.has(address) === true) return null;
     if (rpc === undefined || this.#clock.monotonicMs() < (this.#silentUntilMs.get(rpc) ?? 0)) return undefined;
     try {
-      const question = encodeBody({ address, sizeBytes });
-      const body = await rpc.ask(copyMethods.room, question, directoryLimits.roomTimeoutMs);
-      return decodeBody(roomAnswerSchema, body).problem;
+      return (await call(rpc, mailMethods.room, { address, sizeBytes })).problem;
     } catch (error) {
       if (!isProblem(error)) throw error;
       if (error.code === 'TimedOut')

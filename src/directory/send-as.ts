@@ -1,67 +1,11 @@
 /**
  * Who may send as whom. Everybody may use his own addresses; whose address somebody else may use, an administrator has
- * said of that mailbox or group. It is noted by GUID, because names change and ids mean nothing in another storage
- * group.
- *
- * The notes are annotations of an owner that no mailbox can be, where clients do not see them (as in
- * store/told-messages.ts): every version of the software knows the record, and copies and backups have them.
+ * said of that mailbox or group.
  */
-import * as v from 'valibot';
-import { isProblem, Problem } from '../base/problem.ts';
-import type { RpcHandler } from '../base/rpc.ts';
-import type { Mailbox, MailStore } from '../store/mail-store.ts';
-import { WHOLE_MAILBOX } from '../store/mailbox-keeping.ts';
-import { answeringFrom } from './committed-answers.ts';
-import type { CopyFinder } from './copy-finder.ts';
-import { copyMethods, decodeBody, encodeBody } from './copy-protocol.ts';
-import { directoryLimits } from './limits.ts';
-
-/** Ids of mailboxes count from 1 and never come here. */
-const SENDERS = 0xff_ff_ff_fd;
-const NAME = 'send-as';
-
-const address = v.pipe(v.string(), v.maxLength(1_024));
-const guids = v.pipe(v.array(v.pipe(v.string(), v.maxLength(64))), v.maxLength(directoryLimits.maxSendersOfMailbox));
-
-const sendersQuestionSchema = v.strictObject({ address });
-/** `senders`: GUIDs of those who may send as this mailbox. */
-const sendersAnswerSchema = v.strictObject({
-  found: v.nullable(v.strictObject({ guid: v.string(), senders: guids })),
-});
-type FoundSenders = NonNullable<v.InferOutput<typeof sendersAnswerSchema>['found']>;
-
-const setSendersQuestionSchema = v.strictObject({ address, senders: guids });
-
-type SendAsStore = Pick<MailStore, 'settled' | 'mailboxByAddress' | 'settings'>;
-
-/** `activeStore` throws Problem('NotActive') while the copy serves nobody. */
-export function sendAsHandlers(activeStore: () => SendAsStore): Readonly<Record<string, RpcHandler>> {
-  const answer = answeringFrom(activeStore);
-  return {
-    [copyMethods.senders]: answer((store, body) => {
-      const mailbox = store.mailboxByAddress(decodeBody(sendersQuestionSchema, body).address);
-      return { found: mailbox === undefined ? null : { guid: mailbox.guid, senders: sendersOf(store, mailbox) } };
-    }),
-    [copyMethods.setSenders]: answer(async (store, body) => {
-      const question = decodeBody(setSendersQuestionSchema, body);
-      const mailbox = store.mailboxByAddress(question.address);
-      if (mailbox === undefined)
-        throw new Problem('MailboxNotFound', `Cannot find ${JSON.stringify(question.address)}: there is none here.`);
-      const value = question.senders.length === 0 ? null : Buffer.from(JSON.stringify(question.senders));
-      await store.settings.setAnnotations([{ place: placeOf(mailbox), values: [{ name: NAME, value }] }]);
-      return {};
-    }),
-  };
-}
-
-function placeOf({ id: mailboxId }: Mailbox) {
-  return { mailboxId, folderId: WHOLE_MAILBOX, owner: SENDERS };
-}
-
-function sendersOf({ settings }: SendAsStore, mailbox: Mailbox): readonly string[] {
-  const [noted] = settings.annotations(placeOf(mailbox));
-  return noted === undefined ? [] : (JSON.parse(noted.value.toString()) as readonly string[]);
-}
+import type { CopyFinder } from '../copy-api/copy-finder.ts';
+import { directoryLimits } from '../copy-api/limits.ts';
+import { peopleMethods } from '../copy-api/people-methods.ts';
+import { tryActive } from '../copy-api/try-active.ts';
 
 export type SendAsAnswer = 'allowed' | 'denied' | 'undecided';
 
@@ -88,16 +32,8 @@ export async function askForSendAs(
 }
 
 /** Null: it has no such mailbox. Undefined: nobody can say now. */
-async function askOne(finder: CopyFinder, wanted: string): Promise<FoundSenders | null | undefined> {
-  const copy = await finder.whenActive(directoryLimits.wayOutWaitMs);
-  if (copy === undefined) return undefined;
-  try {
-    const body = await copy.rpc.ask(copyMethods.senders, encodeBody({ address: wanted }), directoryLimits.askTimeoutMs);
-    return decodeBody(sendersAnswerSchema, body).found;
-  } catch (error) {
-    // An earlier version lets nobody send as somebody else.
-    if (isProblem(error, 'UnknownMethod')) return null;
-    if (!isProblem(error)) throw error;
-    return undefined;
-  }
+async function askOne(finder: CopyFinder, address: string) {
+  // An earlier version lets nobody send as somebody else.
+  const patience = { waitMs: directoryLimits.wayOutWaitMs, ofEarlier: { found: null } };
+  return (await tryActive(finder, peopleMethods.senders, { address }, patience))?.found;
 }

@@ -2,12 +2,11 @@
  * May mail leave for this address? The active copy knows the send connectors. A takeover is waited for: who submits
  * mail is a person with a mail program, and a refusal is a window that he has to close.
  */
-import { isProblem } from '../base/problem.ts';
+import type { CopyFinder } from '../copy-api/copy-finder.ts';
+import { directoryLimits } from '../copy-api/limits.ts';
+import { outgoingMethods } from '../copy-api/outgoing-methods.ts';
+import { tryActive } from '../copy-api/try-active.ts';
 import { parseAddress } from '../mail/address.ts';
-import type { CopyFinder } from './copy-finder.ts';
-import { copyMethods, decodeBody, encodeBody } from './copy-protocol.ts';
-import { directoryLimits } from './limits.ts';
-import { wayOutAnswerSchema } from './outgoing-protocol.ts';
 
 export async function askForWayOut(
   finder: CopyFinder,
@@ -16,14 +15,9 @@ export async function askForWayOut(
   // A literal would let anybody who may send look at the ports of machines inside.
   const domain = parseAddress(address)?.domain;
   if (domain === undefined || domain.startsWith('[')) return 'invalid';
-  const copy = await finder.whenActive(directoryLimits.wayOutWaitMs);
-  if (copy === undefined) return 'undecided';
-  try {
-    const body = await copy.rpc.ask(copyMethods.wayOut, encodeBody({ address }), directoryLimits.askTimeoutMs);
-    return decodeBody(wayOutAnswerSchema, body).isOpen ? 'open' : 'closed';
-  } catch (error) {
-    if (!isProblem(error)) throw error;
-    // An earlier version sends nothing.
-    return error.code === 'UnknownMethod' ? 'closed' : 'undecided';
-  }
+  // An earlier version sends nothing.
+  const patience = { waitMs: directoryLimits.wayOutWaitMs, ofEarlier: { isOpen: false } };
+  const answer = await tryActive(finder, outgoingMethods.wayOut, { address }, patience);
+  if (answer === undefined) return 'undecided';
+  return answer.isOpen ? 'open' : 'closed';
 }

@@ -2,8 +2,8 @@
  * Records that were once durable and are not there any more. Never cut away silently (S15): it is repaired
  * from another copy, or the copy is not mounted. So the error carries exactly what a repair needs.
  */
+import { formatLsn } from '../base/lsn.ts';
 import { Problem } from '../base/problem.ts';
-import { formatLsn } from './lsn.ts';
 
 export interface Damage {
   /** Name of the file in the log's folder. */
@@ -28,7 +28,7 @@ export class LogDamaged extends Problem {
     super(
       'LogDamaged',
       `Cannot ${action}: ${damage.file} is damaged from byte ${damage.fromByte} to ${damage.toByte}, ` +
-        `records ${formatLsn(damage.firstLsn)} to ${last} (${damage.evidence}). Make this copy anew with Update-StorageGroupCopy.`,
+        `records ${formatLsn(damage.firstLsn)} to ${last} (${damage.evidence}). Reseed this copy with Update-StorageGroupCopy.`,
     );
     this.damage = damage;
   }

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { makeLsn, numberOf } from '../base/lsn.ts';
 import { isProblem } from '../base/problem.ts';
 import { SeededRandom } from '../base/random.ts';
 import { removeEmptyLog, truncateAfter } from './divergence.ts';
 import { closedName, decodeHeader, LOG_HEADER_BYTES } from './log-file.ts';
-import { makeLsn, numberOf } from './lsn.ts';
 import {
   collect,
   contents,

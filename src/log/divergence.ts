@@ -9,11 +9,11 @@
  */
 import { assert } from '../base/assert.ts';
 import { crc32 } from '../base/checksum.ts';
+import { formatLsn } from '../base/lsn.ts';
 import { Problem } from '../base/problem.ts';
 import { type Disk, joinName, readFile } from './disk.ts';
 import { dropPrepared, type FolderFile, listLogFiles, readHeader, settleNames } from './folder.ts';
 import { closedName, emptyLogFile, type LogFile, OPEN_NAME } from './log-file.ts';
-import { formatLsn } from './lsn.ts';
 import { readU64, writeU64 } from './record.ts';
 import { endsCleanly, scanRecords } from './scan.ts';
 
@@ -31,7 +31,7 @@ export interface CutOptions {
    */
   quarantineFolder: string;
   /**
-   * Writes the file that holds `lsn` anew as the open one, also when nothing stands behind it: the open one was lost.
+   * Writes the file that holds `lsn` again as the open one, also when nothing stands behind it: the open one was lost.
    */
   reopens?: boolean;
 }
@@ -128,7 +128,7 @@ async function findCut(
   }
   throw new Problem(
     'LogCutImpossible',
-    `Cannot end the log at ${formatLsn(lsn)}: no file in ${folder} holds that record. Make this copy anew with Update-StorageGroupCopy.`,
+    `Cannot end the log at ${formatLsn(lsn)}: no file in ${folder} holds that record. Reseed this copy with Update-StorageGroupCopy.`,
   );
 }
 

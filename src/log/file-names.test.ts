@@ -2,13 +2,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { deferred } from '../base/deferred.ts';
+import { makeLsn } from '../base/lsn.ts';
 import { ManualClock, settle } from '../base/testing/manual-clock.ts';
 import type { Disk } from './disk.ts';
 import { truncateAfter } from './divergence.ts';
 import { listLogFiles, settleNames } from './folder.ts';
 import { MAX_UNNAMED_FILES, NAMING_PAUSE_MS, RECYCLED_FILES } from './limits.ts';
 import { closedName, isPreparedName, OPEN_NAME } from './log-file.ts';
-import { makeLsn } from './lsn.ts';
 import { contents, FOLDER, KIND, type LogWorld, openWorld, payloadOf } from './testing/log-story.ts';
 import { MemoryDisk } from './testing/memory-disk.ts';
 import type { LogOptions } from './transaction-log.ts';
@@ -198,7 +198,7 @@ test('file names: files that follow each other quickly share their syncs, never 
   assert.deepEqual((await namesOf(disk)).slice(-2), [closedName(files + 1), OPEN_NAME]);
 });
 
-test('file names: a flood needs more files than are usually kept: none is made anew, and the surplus goes when it is over', async (t) => {
+test('file names: a flood needs more files than are usually kept: none is created, and the surplus goes when it is over', async (t) => {
   const world = await heldWorld();
   const { log, disk, device } = world;
   log.startEpoch(1, KIND, payloadOf(1));

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { epochOf, formatLsn, MAX_EPOCH, makeLsn, numberOf } from '../base/lsn.ts';
 import {
   closedGeneration,
   closedName,
@@ -8,7 +9,6 @@ import {
   firstLsnAfter,
   LOG_HEADER_BYTES,
 } from './log-file.ts';
-import { epochOf, formatLsn, MAX_EPOCH, makeLsn, numberOf } from './lsn.ts';
 
 const HEADER = {
   signature: Buffer.from('0123456789abcdef'),

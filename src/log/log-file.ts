@@ -15,9 +15,9 @@
  */
 import { crc32 } from '../base/checksum.ts';
 import { FILE_BLOCK_BYTES } from '../base/file-blocks.ts';
+import { epochOf, MAX_EPOCH, makeLsn } from '../base/lsn.ts';
 import { Problem } from '../base/problem.ts';
 import { MAX_PAYLOAD_BYTES } from './limits.ts';
-import { epochOf, MAX_EPOCH, makeLsn } from './lsn.ts';
 import { readU64, saltOf, writeU64 } from './record.ts';
 
 export const LOG_HEADER_BYTES = 4096;

@@ -7,8 +7,8 @@
  * reads by name waits for `settled`, remembers `nameChanges`, and reads again if it moved meanwhile.
  */
 import { assert } from '../base/assert.ts';
+import { epochOf } from '../base/lsn.ts';
 import { LOG_HEADER_BYTES, type LogFile, type LogFileHeader } from './log-file.ts';
-import { epochOf } from './lsn.ts';
 
 export interface EpochEnd {
   epoch: number;

@@ -3,13 +3,13 @@
  * only what is durable here, and gives out nothing that it has not checked against its checksum and its chain: a
  * damaged record is never shipped.
  */
+import { formatLsn } from '../base/lsn.ts';
 import { isProblem, Problem } from '../base/problem.ts';
 import { LogDamaged } from './damage.ts';
 import { type Disk, joinName } from './disk.ts';
 import { READ_CHUNK_BYTES } from './limits.ts';
 import { emptyLogFile, LOG_HEADER_BYTES, type LogFile, nextLsn, OPEN_NAME } from './log-file.ts';
 import type { LogFiles } from './log-files.ts';
-import { formatLsn } from './lsn.ts';
 import { type Decoded, decodeRecord, type LogRecord } from './record.ts';
 import { acceptRecord } from './scan.ts';
 
@@ -184,6 +184,6 @@ function damaged(file: LogFile, place: LogFile): LogDamaged {
 function truncated(place: string): Problem {
   return new Problem(
     'LogTruncated',
-    `Cannot read the log ${place}: it does not begin there any more. Make this copy anew with Update-StorageGroupCopy.`,
+    `Cannot read the log ${place}: it does not begin there any more. Reseed this copy with Update-StorageGroupCopy.`,
   );
 }

@@ -1,10 +1,10 @@
 /** What the log is after a stop, whatever the stop did to the disk. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { makeLsn, numberOf } from '../base/lsn.ts';
 import { isProblem } from '../base/problem.ts';
 import { SeededRandom } from '../base/random.ts';
 import { LogDamaged } from './damage.ts';
-import { makeLsn, numberOf } from './lsn.ts';
 import { encodeRecord, saltOf } from './record.ts';
 import { assertRecovers, prefixLength, RECORDS, standardLoad } from './testing/crash-story.ts';
 import { FOLDER, KIND, openWorld, payloadOf, writtenWorld } from './testing/log-story.ts';

@@ -11,6 +11,7 @@
  * rewrite does. The same write puts zeros over a torn tail.
  */
 import type { Logger } from '../base/logger.ts';
+import { formatLsn } from '../base/lsn.ts';
 import { Problem } from '../base/problem.ts';
 import { LogDamaged } from './damage.ts';
 import type { Disk, LogDevice } from './disk.ts';
@@ -28,7 +29,6 @@ import {
   OPEN_NAME,
 } from './log-file.ts';
 import { knownByItsSuccessor, LogFiles } from './log-files.ts';
-import { formatLsn } from './lsn.ts';
 import { damageBehind, scanRecords, searchBehindGap } from './scan.ts';
 
 export interface RecoveryOptions {

@@ -3,12 +3,12 @@
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { makeLsn, numberOf } from '../base/lsn.ts';
 import { LogDamaged } from './damage.ts';
 import { truncateAfter } from './divergence.ts';
 import { listLogFiles } from './folder.ts';
 import { inspect } from './inspection.ts';
 import { decodeHeader, emptyLogFile } from './log-file.ts';
-import { makeLsn, numberOf } from './lsn.ts';
 import { END_MARK_BYTES, encodeEndMark } from './record.ts';
 import { scanRecords } from './scan.ts';
 import { collect, contents, FOLDER, KIND, openWorld, payloadOf, SMALL_FILE_BYTES } from './testing/log-story.ts';

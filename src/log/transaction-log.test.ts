@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { makeLsn } from '../base/lsn.ts';
 import { isProblem, Problem } from '../base/problem.ts';
 import { inspect } from './inspection.ts';
 import { MAX_WRITES_UNDER_WAY } from './limits.ts';
-import { makeLsn } from './lsn.ts';
 import { encodeRecord, readFrame, saltOf } from './record.ts';
 import {
   collect,

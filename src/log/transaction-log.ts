@@ -14,6 +14,7 @@ import { assert, present } from '../base/assert.ts';
 import type { Clock } from '../base/clock.ts';
 import { FILE_BLOCK_BYTES, wholeBlocks } from '../base/file-blocks.ts';
 import type { Logger } from '../base/logger.ts';
+import { formatLsn } from '../base/lsn.ts';
 import { Problem } from '../base/problem.ts';
 import type { Random } from '../base/random.ts';
 import { type ClosedFileState, closedFileState, isFile, replaceClosedFile } from './closed-file.ts';
@@ -34,7 +35,6 @@ import {
 } from './log-file.ts';
 import type { EpochEnd, LogFiles } from './log-files.ts';
 import { type LogItem, LogReader, type UnreadableListener } from './log-reader.ts';
-import { formatLsn } from './lsn.ts';
 import { decodeRecord, encodeRecord, frameBytes } from './record.ts';
 import { type RecoveryReport, recover } from './recovery.ts';
 import { removeBelow } from './truncation.ts';

@@ -25,6 +25,11 @@ export const MAX_HEADER_BYTES = 8 * 1_048_576;
 /** Bytes of one unstructured value (a subject, a message id) that are taken into an envelope or a part. */
 export const MAX_HEADER_TEXT_BYTES = 65_536;
 
+/** Of a line that leaves, without its line end (RFC 5321 4.5.3.1.6). */
+export const MAX_LINE_BYTES = 998;
+/** A header is mended in one step; a larger one leaves as it is. */
+export const MAX_MENDED_HEADER_BYTES = 262_144;
+
 /** A word in a field that a delivery adds: with the field's name it fits into one line (RFC 5322 2.1.1). */
 export const MAX_TRACE_WORD_BYTES = 960;
 export const MAX_TRACE_FIELD_BYTES = 4_096;
@@ -72,3 +77,10 @@ export const MAX_SEARCH_DEPTH = 32;
 export const MAX_SEARCH_TEXT_CHARACTERS = 1_048_576;
 /** Characters of one message's HTML that are read for it: markup and pictures in it may be many times the text. */
 export const MAX_HTML_CHARACTERS = 4_194_304;
+
+/** So long a failure of forwarded mail finds the way back: servers try for five days, and several may be in a row. */
+export const RETURN_ADDRESS_DAYS = 21;
+
+/** Of one field that names authors, and of the addresses in it: each may cost a question to every storage group. */
+export const MAX_AUTHOR_FIELD_BYTES = 4_096;
+export const MAX_AUTHORS = 20;

@@ -12,8 +12,8 @@ import { MemoryDisk } from '../log/testing/memory-disk.ts';
 import { MemoryPacks } from '../store/testing/memory-packs.ts';
 import { CopyFiles } from './copy-files.ts';
 import { CopyParts } from './copy-parts.ts';
+import { listTails } from './divergent-tails.ts';
 import { epochStart } from './epoch-start.ts';
-import { listTails } from './passive/divergent-tails.ts';
 
 const clock = new ManualClock();
 const EPOCHS = 6;
@@ -79,7 +79,7 @@ async function makeWorld(databasePath = ':memory:'): Promise<World> {
   let common = { lsn: 0, chain: 0 };
   for (let epoch = 1; epoch <= EPOCHS; epoch++) {
     await clock.advance(EPOCH_MS);
-    const { kind, payload } = epochStart({ epoch, isLossy: false, log: files.log, host: 'a', incarnation: 1, clock });
+    const { kind, payload } = epochStart({ epoch, loss: null, log: files.log, host: 'a', incarnation: 1, clock });
     files.startEpoch(epoch, kind, payload);
     if (epoch === COMMON_EPOCH) {
       await files.applyAll();

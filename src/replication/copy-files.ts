@@ -6,27 +6,27 @@
  * cutting and closing therefore take turns: nobody finds the log closed by somebody else's work.
  */
 import { assert, present } from '../base/assert.ts';
+import { formatLsn } from '../base/lsn.ts';
 import { Problem } from '../base/problem.ts';
 import { LogDamaged } from '../log/damage.ts';
 import type { LogDevice } from '../log/disk.ts';
 import { removeEmptyLog, truncateAfter } from '../log/divergence.ts';
-import { formatLsn } from '../log/lsn.ts';
 import { readFrame } from '../log/record.ts';
 import { TransactionLog } from '../log/transaction-log.ts';
+import { Packs } from '../store/bodies/packs.ts';
 import { WAL_RESTART } from '../store/commit.ts';
-import type { ContentIndex } from '../store/content-index.ts';
-import { Database } from '../store/database.ts';
-import { Packs } from '../store/packs.ts';
+import { Database } from '../store/database/database.ts';
+import type { ContentIndex } from '../store/index/content-index.ts';
 import { type RecordFormats, recordFormats } from '../store/record-formats.ts';
 import { Replayer } from '../store/replay.ts';
 import type { StorageGroup } from '../store/storage-group.ts';
 import { BackupNote } from './backup/backup-note.ts';
 import type { CopyOptions } from './copy-options.ts';
+import { noteTail, QUARANTINE, type Tail } from './divergent-tails.ts';
 import { EpochFile } from './epoch-file.ts';
 import { checkIsKnown } from './format-gate.ts';
 import { replicationLimits } from './limits.ts';
 import { databaseAhead, databaseIsAhead, decideContinuation, type SharedEnd } from './passive/continuation.ts';
-import { noteTail, QUARANTINE, type Tail } from './passive/divergent-tails.ts';
 import { PendingRecords } from './passive/pending-records.ts';
 import { ReplaySlice } from './passive/replay-slice.ts';
 import { splitFrames } from './passive/split-frames.ts';
@@ -78,6 +78,7 @@ export class CopyFiles {
   #device: LogDevice | undefined;
   #store: Store | undefined;
   /** Of a passive copy; an active one's database is written by its mounted storage group. */
+  #storeSignature: Buffer | undefined;
   #replayer: Replayer | undefined;
   readonly #lack: LackNote;
   readonly #pending = new PendingRecords();
@@ -163,6 +164,7 @@ export class CopyFiles {
     const options = { path: storage.databasePath, signature, onUnreadable };
     const database = storage.openDatabase?.(signature) ?? new Database(options);
     this.#store = { database, packs, contentIndex: storage.contentIndex };
+    this.#storeSignature = signature;
     storage.contentIndex?.open(signature);
     this.#replayer = new Replayer(this.#store);
   }
@@ -227,8 +229,9 @@ export class CopyFiles {
     return this.#options.storage.takeSnapshot(packs, this.signature);
   }
 
+  /** Of the log stream. A copy that was just seeded has no log yet, and its database knows the stream. */
   get signature(): string {
-    return this.#log?.signature?.toString('hex') ?? '';
+    return (this.#log?.signature ?? (this.#store && this.#storeSignature))?.toString('hex') ?? '';
   }
 
   get endLsn(): number {

@@ -1,6 +1,6 @@
 /**
  * Which copies of the storage group there are, as this copy last heard. They come and go while everything runs, so
- * whoever needs the list asks for it anew. It says whom to follow and whose following to accept, and never, in mode
+ * whoever needs the list asks for it again. It says whom to follow and whose following to accept, and never, in mode
  * sync, without whom a record counts: that is the in-sync set's matter (C1).
  */
 import { hostOf } from '../cluster/copy-name.ts';

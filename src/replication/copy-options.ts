@@ -1,13 +1,13 @@
 /** What a copy is made of, what may be set while it lives, and what it hands out when it serves. */
 import type { Clock } from '../base/clock.ts';
 import type { Logger } from '../base/logger.ts';
-import type { Network } from '../base/network.ts';
 import type { Random } from '../base/random.ts';
+import type { Network } from '../base/wire/network.ts';
 import type { ActivationGrant, CopyRequests } from '../cluster/copy-control.ts';
 import type { FormatRange } from '../cluster/register/format-level.ts';
 import type { StandbyLag } from '../cluster/register/register-document.ts';
 import type { UnreadableListener } from '../log/log-reader.ts';
-import type { PieceSizes } from '../store/large-messages.ts';
+import type { PieceSizes } from '../store/bodies/large-messages.ts';
 import type { RecordFormats } from '../store/record-formats.ts';
 import type { StorageGroup } from '../store/storage-group.ts';
 import type { CopyHosts } from './copy-hosts.ts';
@@ -49,7 +49,7 @@ export interface CopyOptions {
   readonly onFatal: (error: unknown) => void;
   readonly onUnreadableFile?: UnreadableListener;
   readonly returnMail: ReturnMail;
-  /** A damaged part was made anew from another copy. */
+  /** A damaged part was reseeded from another copy. */
   readonly onMended?: (what: CopyDamage['what']) => void;
 }
 
@@ -57,7 +57,7 @@ export interface CopyOptions {
 export interface CopySettings {
   /** Log files go as soon as no copy needs them; otherwise they stay until a backup holds them. */
   readonly circularLogging: boolean;
-  /** It may be made anew without an order when the active copy has no log for it any more. */
+  /** It may be reseeded without an order when the active copy has no log for it any more. */
   readonly seedsItself: boolean;
   /** Absent: it replays at once. */
   readonly standby?: StandbyLag;

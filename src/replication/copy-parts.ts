@@ -16,7 +16,7 @@ import { SEEDED_FILE } from './seeding/seeded-note.ts';
 import { LACK_FILE } from './upkeep/lack-note.ts';
 import type { RestorePoint } from './upkeep/time-search.ts';
 
-/** One step of the copy after the other: the copy is not closed or made anew beside it. */
+/** One step of the copy after the other: the copy is not closed or reseeded beside it. */
 export type InOrder = <T>(step: () => Promise<T>) => Promise<T>;
 
 export class CopyParts {

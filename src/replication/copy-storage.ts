@@ -1,9 +1,9 @@
 /** Where a copy lives, as a port: a folder of a real disk, or of a simulated one. */
 import type { Disk, LogDevice } from '../log/disk.ts';
+import type { PackDevice } from '../store/bodies/packs.ts';
 import type { WalRestart } from '../store/commit.ts';
-import type { ContentIndex } from '../store/content-index.ts';
-import type { Database } from '../store/database.ts';
-import type { PackDevice } from '../store/packs.ts';
+import type { Database } from '../store/database/database.ts';
+import type { ContentIndex } from '../store/index/content-index.ts';
 import type { SeedSnapshot } from './seeding/seed-manifest.ts';
 
 export interface PackLengths {

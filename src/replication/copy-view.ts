@@ -1,7 +1,6 @@
 /** What a copy tells the cluster service of itself: facts of now, from which the service decides who may lead. */
-
+import { epochOf } from '../base/lsn.ts';
 import type { CopyView } from '../cluster/copy-control.ts';
-import { epochOf } from '../log/lsn.ts';
 import type { CopyFiles } from './copy-files.ts';
 import type { Follower } from './passive/follower.ts';
 import { fileFacts } from './upkeep/log-marks.ts';
@@ -15,7 +14,7 @@ export interface CopySituation {
   readonly isSuspended: boolean;
   readonly isSeeding: boolean;
   readonly isDatabaseDamaged: boolean;
-  /** It is to be made anew by itself. */
+  /** It is to be reseeded by itself. */
   readonly ownSeed: { readonly failure: string | null } | undefined;
 }
 

@@ -7,10 +7,10 @@
  *      └────────┴──> failed   (says why; repaired by following, or by a seed)
  */
 import type { Cancel } from '../base/clock.ts';
-import type { Channel } from '../base/network.ts';
 import { isProblem, messageOf, Problem } from '../base/problem.ts';
+import type { Channel } from '../base/wire/network.ts';
 import type { ActivationGrant, CopyControl, CopyView } from '../cluster/copy-control.ts';
-import { LeaseHolder } from '../cluster/ownership/lease.ts';
+import { LeaseHolder } from '../cluster/lease.ts';
 import type { KnownCopies } from '../cluster/register/register-document.ts';
 import { StorageGroup } from '../store/storage-group.ts';
 import { ActiveCopy } from './active/active-copy.ts';
@@ -36,6 +36,7 @@ import { CopyUpkeep } from './upkeep/copy-upkeep.ts';
 import { DeletedItemPurge } from './upkeep/deleted-item-purge.ts';
 import { explainLogFiles, type LogFileNeed } from './upkeep/explain-truncation.ts';
 import { type LogMarks, logMarksOf } from './upkeep/log-marks.ts';
+import { migrate } from './upkeep/migrate.ts';
 import { othersNeeds } from './upkeep/others-needs.ts';
 
 export class Copy implements CopyControl {
@@ -111,7 +112,7 @@ export class Copy implements CopyControl {
       damage: () => damageOf(this.#condition),
       hello: () => ({ ...helloOf(options, this.#files, []), logSignature: '', seededLsn: 0 }),
       logReachesBack: () => this.#files.generation > 0 && this.#files.log.firstReadableLsn === 0,
-      anew: (work, isNew) => this.#anew(work, isNew),
+      replaceFiles: (work, isNew) => this.#replaceFiles(work, isNew),
       closeFiles: () => this.#files.close(),
       onMended: (what) => options.onMended?.(what),
     });
@@ -119,7 +120,8 @@ export class Copy implements CopyControl {
       ...options,
       need: () => (this.upkeep.room.isShort ? undefined : seedNeedOf(this.#condition)),
       isFollowing: () => this.#follower?.state.following === true,
-      seed: (order) => this.#anew(() => this.#seeding.receive(order, (line) => options.logger.info({ line }, 'seed'))),
+      seed: (order) =>
+        this.#replaceFiles(() => this.#seeding.receive(order, (line) => options.logger.info({ line }, 'seed'))),
     });
     this.#lease = new LeaseHolder(options);
     this.#lag = new ReplayLag({ ...options, files: this.#files, lag: () => this.#settings.standby });
@@ -275,10 +277,10 @@ export class Copy implements CopyControl {
     });
   }
 
-  /** Makes this copy anew from an active one. Problems: it is as it was, or failed and to be seeded again. */
+  /** Reseeds this copy from an active one. Problems: it is as it was, or failed and to be seeded again. */
   seed(order: SeedOrder, onProgress: (line: string) => void): Promise<void> {
     this.#stopOwnSeed();
-    return this.#anew(() => this.#seeding.receive(order, onProgress));
+    return this.#replaceFiles(() => this.#seeding.receive(order, onProgress));
   }
 
   /** An administrator's word comes first; what has come so far is kept. */
@@ -286,12 +288,12 @@ export class Copy implements CopyControl {
     if (this.#ownSeed.isRunning) this.#seeding.stop();
   }
 
-  #anew(work: () => Promise<void>, isNew = true): Promise<void> {
+  #replaceFiles(work: () => Promise<void>, isNew = true): Promise<void> {
     return this.#inOrder(async () => {
       if (this.#state === 'active') throw new Problem('CannotSeed', 'Cannot seed this copy: it is the active one');
       this.#isSeeding = true;
       try {
-        await this.#follower?.stop('this copy is made anew');
+        await this.#follower?.stop('this copy is reseeded');
         this.#follower = undefined;
         await work();
         this.#databaseDamage = undefined;
@@ -305,10 +307,7 @@ export class Copy implements CopyControl {
     });
   }
 
-  /**
-   * Found beside the serving, or by a single read (not `isProven`). An active copy hands
-   * over first, if another one has everything.
-   */
+  /** Found beside the serving, or by a single read (not `isProven`). An active copy with an heir hands over first. */
   databaseDamaged(reason: string, isProven = true): void {
     const heir = this.#active?.inSync.find((copy) => this.#options.copies.mayInherit(copy));
     const isAlone = this.#active !== undefined && heir === undefined;
@@ -382,7 +381,7 @@ export class Copy implements CopyControl {
       );
     }
     checkReads(this.#options.formats, grant.formatLevel);
-    await this.#endServing('it is activated anew');
+    await this.#endServing('it is activated again');
     await this.#follower?.stop('this copy becomes active');
     this.#follower = undefined;
     const files = this.#files;
@@ -392,8 +391,8 @@ export class Copy implements CopyControl {
     this.#options.copies.become(grant);
     if (files.isRestored) await files.recordsAreBack();
     // The register keeps the last lossy takeover; it counts once, for the first epoch that this log begins after it.
-    const isLossy = grant.lossy !== null && grant.lossy.epoch > files.log.epoch;
-    const { kind, payload } = epochStart({ ...this.#options, epoch: grant.epoch, isLossy, log: files.log });
+    const loss = grant.lossy !== null && grant.lossy.epoch > files.log.epoch ? grant.lossy : null;
+    const { kind, payload } = epochStart({ ...this.#options, epoch: grant.epoch, loss, log: files.log });
     files.startEpoch(grant.epoch, kind, payload);
     await files.applyAll();
     if (grant.needsFirstHint)
@@ -413,11 +412,12 @@ export class Copy implements CopyControl {
     this.#active = active;
     this.#state = 'active';
     const store = new StorageGroup({ ...files.mount(), journal: active, ...this.#options });
-    this.#serving = { store, epoch: grant.epoch, lossy: isLossy, mode: grant.mode };
+    this.#serving = { store, epoch: grant.epoch, lossy: loss !== null, mode: grant.mode };
     const { epoch, inSync } = grant;
     this.#options.logger.info({ epoch, endLsn: files.endLsn, inSync }, 'this copy is active');
     this.#early.passOn((channel, hello) => active.subscribe(channel, hello));
     this.#options.onServing(this.#serving);
+    await migrate(store);
   }
 
   /** Those who wait for the log learn it too, but it may fail while nobody waits. */
@@ -475,6 +475,7 @@ export class Copy implements CopyControl {
       return;
     }
     try {
+      await migrate(serving.store);
       await this.#purge?.run(serving.store.deletedItems);
       await this.#files.commitMounted(serving.store);
       const lsn = this.#active?.committedLsn;

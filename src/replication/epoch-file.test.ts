@@ -61,11 +61,11 @@ test('epochs: a damaged file: refused by name, never taken for zero', async () =
     await disk.writeAtomically('epoch.json', Buffer.from(text));
     await assert.rejects(reopened(disk), (error) => isProblem(error, 'EpochDamaged'));
     await new EpochFile(disk).resetIfDamaged();
-    assert.equal((await reopened(disk)).floor, 0, 'a copy that is made anew begins anew');
+    assert.equal((await reopened(disk)).floor, 0, 'a copy that is reseeded begins again');
   }
 });
 
-test('epochs: the disk does not give the file of a copy that is made anew: what was known of it is written again', async () => {
+test('epochs: the disk does not give the file of a copy that is reseeded: what was known of it is written again', async () => {
   const disk = new MemoryDisk();
   const file = await reopened(disk);
   await file.use(3);

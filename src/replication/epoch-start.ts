@@ -4,21 +4,21 @@
  * here and that a missed epoch has gone on without: those are put aside first (C14).
  */
 import type { Clock } from '../base/clock.ts';
+import { epochOf } from '../base/lsn.ts';
 import type { ActivationGrant } from '../cluster/copy-control.ts';
-import { epochOf } from '../log/lsn.ts';
+import type { LossyTakeOver } from '../cluster/register/register-document.ts';
+import { gapSteps } from '../cluster/register/uid-gaps.ts';
 import { encodeFact } from '../store/facts.ts';
 import type { CopyFiles } from './copy-files.ts';
-import { QUARANTINE } from './passive/divergent-tails.ts';
+import { QUARANTINE } from './divergent-tails.ts';
 
-/** How many positions UIDNEXT moves on for each epoch that may be missing: more than a folder gets in one. */
-const UIDS_PER_EPOCH = 1_000_000;
-/** Further back than this no copy is made active in earnest; the bound keeps a folder's UIDs from being used up. */
-const MAX_MISSING_EPOCHS = 1_000;
+/** How many positions UIDNEXT moves on for each step of a gap: more than a folder gets in one epoch. */
+const UIDS_PER_STEP = 1_000_000;
 
 export interface EpochStart {
   readonly epoch: number;
-  /** Whether the takeover may have left records behind. */
-  readonly isLossy: boolean;
+  /** Of a takeover that may have left records behind. */
+  readonly loss: LossyTakeOver | null;
   readonly log: { readonly endLsn: number; readonly chain: number };
   readonly host: string;
   readonly incarnation: number;
@@ -37,10 +37,8 @@ export async function cutAtSwitchPoint(files: CopyFiles, { lossy }: ActivationGr
   await files.endAt(lsn, { folder: `${QUARANTINE}/before-epoch-${lossy.epoch}`, returns: true });
 }
 
-/** The gap grows with the number of epochs that this log does not know: each may have begun with a gap of its own. */
 export function epochStart(start: EpochStart): { kind: number; payload: Buffer } {
-  const { epoch, isLossy, log, host, incarnation, clock } = start;
-  const missingEpochs = Math.min(epoch - epochOf(log.endLsn), MAX_MISSING_EPOCHS);
+  const { epoch, loss, log, host, incarnation, clock } = start;
   return encodeFact({
     type: 'EpochStarted',
     epoch,
@@ -49,6 +47,6 @@ export function epochStart(start: EpochStart): { kind: number; payload: Buffer }
     host,
     incarnation,
     timeMs: clock.wallMs(),
-    uidJump: isLossy ? missingEpochs * UIDS_PER_EPOCH : 0,
+    uidJump: loss === null ? 0 : gapSteps(loss, epoch, epochOf(log.endLsn)) * UIDS_PER_STEP,
   });
 }

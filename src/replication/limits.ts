@@ -94,7 +94,7 @@ export const replicationLimits = {
   returnLookMs: 100,
   /** For the active copy's answer on one message. */
   returnAnswerMs: 15_000,
-  /** Messages of a tail that are looked after at once; a longer one is read anew for each such part. */
+  /** Messages of a tail that are looked after at once; a longer one is read again for each such part. */
   returnWindowMessages: 10_000,
   /** How long a backup of a passive copy waits for the replay of what its log has. */
   backupWaitMs: 2_000,
@@ -102,7 +102,7 @@ export const replicationLimits = {
   listedChanges: 10_000,
   /** Closed log files kept behind the newest although no copy needs them, so that a copy that was away finds them. */
   keptLogFiles: 64,
-  /** Log files kept for copies that are away; one that misses more is made anew when it is back. */
+  /** Log files kept for copies that are away; one that misses more is reseeded when it is back. */
   absentLogBytes: 10 * 1024 * 1024 * 1024,
   /** Log files kept for other copies leave so much of the disk free, and as much again as they take. */
   marginBytes: 128 * 1024 * 1024,

@@ -7,7 +7,7 @@ import { ByteReader, ByteWriter } from '../base/bytes.ts';
 import { Problem } from '../base/problem.ts';
 import { isOn, placeOf } from '../cluster/copy-name.ts';
 import type { FormatRange } from '../cluster/register/format-level.ts';
-import type { EpochEnd } from './passive/common-point.ts';
+import type { EpochEnd } from './common-point.ts';
 import type { SharedEnd } from './passive/continuation.ts';
 
 /**

@@ -7,8 +7,8 @@ import { type Clock, sleep } from '../base/clock.ts';
 import type { MoveAnswer } from '../cluster/ownership/planned-move.ts';
 import type { Register } from '../cluster/register/register.ts';
 import type { RegisterDocument } from '../cluster/register/register-document.ts';
+import type { Story } from './machine/story.ts';
 import type { SimulatedHost } from './simulated-host.ts';
-import type { Story } from './story.ts';
 
 const ORDER_TIMEOUT_MS = 3_000;
 const CHANGE_TIMEOUT_MS = 1_000;
@@ -50,7 +50,7 @@ export class Administrator {
     return answer;
   }
 
-  /** Update-StorageGroupCopy: makes the copy of `host` anew from that of `source`. */
+  /** Update-StorageGroupCopy: makes the copy of `host` again from that of `source`. */
   async reseed(host: SimulatedHost, source: SimulatedHost, network: string | null = null): Promise<void> {
     const order = { source: source.name, maxBytesPerSecond: null, keepLog: false, network };
     await host.copy.seed(order, (line) => this.#story.tell(host.name, `seed: ${line}`));

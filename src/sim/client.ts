@@ -1,33 +1,35 @@
 /**
  * The clients of a simulated cluster, on a host of their own. Mail comes through the hub, or straight through the
  * production delivery client, and either way it is tried until it is answered. Sessions add messages, look, and change
- * what they see. When an APPEND is not answered, the next copy hears it too, as a door says it again; of all else that
- * is not answered the outcome stays unknown.
+ * what they see. When an APPEND is not answered, the next copy hears it too, as a front end says it again; of all else
+ * that is not answered the outcome stays unknown.
  */
 import { sha256 } from '../base/checksum.ts';
 import { type Clock, sleep } from '../base/clock.ts';
-import type { Network } from '../base/network.ts';
+import { epochOf } from '../base/lsn.ts';
 import { isProblem, messageOf } from '../base/problem.ts';
 import type { Random } from '../base/random.ts';
-import { Rpc } from '../base/rpc.ts';
-import { CopyFinder, mayLackSince } from '../directory/copy-finder.ts';
-import { copyEndpoint, copyMethods, encodeBody, encodeHello, IMAP_SERVICE } from '../directory/copy-protocol.ts';
-import type { ChannelPace } from '../directory/limits.ts';
-import { epochOf } from '../log/lsn.ts';
-import { encodeDelivery } from '../mail/delivery.ts';
+import { call } from '../base/wire/method.ts';
+import type { Network } from '../base/wire/network.ts';
+import { Rpc } from '../base/wire/rpc.ts';
+import { CopyFinder, mayLackSince } from '../copy-api/copy-finder.ts';
+import { copyEndpoint, encodeHello, IMAP_SERVICE } from '../copy-api/copy-protocol.ts';
+import type { ChannelPace } from '../copy-api/limits.ts';
+import { peopleMethods } from '../copy-api/people-methods.ts';
 import { INBOX } from '../mail/mailbox-name.ts';
-import { parseMessage } from '../mail/mime.ts';
-import { encodeStructure } from '../mail/structure-codec.ts';
-import { COMMAND_ID_BYTES } from '../store/command-facts.ts';
-import { DeliveryClient } from '../transport/delivery-client.ts';
+import { parseMessage } from '../mail/message/mime.ts';
+import { encodeStructure } from '../mail/message/structure-codec.ts';
+import { encodeDelivery } from '../mail/transit/delivery.ts';
+import { COMMAND_ID_BYTES } from '../store/messages/command-facts.ts';
+import { DeliveryClient } from '../transport/delivery/delivery-client.ts';
 import { deliveryClientLimits } from '../transport/limits.ts';
 import type { History } from './history.ts';
+import { LARGE_MESSAGE_BYTES } from './machine/piece-sizes.ts';
+import type { SimulatedProcess } from './machine/simulated-process.ts';
+import type { Story } from './machine/story.ts';
 import { MessageChanges, type SessionAnswer } from './message-changes.ts';
-import { LARGE_MESSAGE_BYTES } from './piece-sizes.ts';
 import { SendingServer } from './sending-server.ts';
 import { type SeenFolder, sessionMethods } from './session-service.ts';
-import type { SimulatedProcess } from './simulated-process.ts';
-import type { Story } from './story.ts';
 
 export const DOMAIN = 'example.org';
 export const ADDRESS = `anna@${DOMAIN}`;
@@ -62,8 +64,8 @@ export interface ClientOptions {
   readonly trueNowMs: () => number;
   /** Of all places that take mail the one for the next attempt. */
   readonly reception: () => string;
-  /** The door by which sessions come in; undefined: they go to the copies themselves. */
-  readonly door: () => string | undefined;
+  /** The front end by which sessions come in; undefined: they go to the copies themselves. */
+  readonly frontEnd: () => string | undefined;
 }
 
 export class SimulatedClient {
@@ -107,9 +109,9 @@ export class SimulatedClient {
     for (;;) {
       const active = await this.finder.whenActive(SESSION_TIMEOUT_MS);
       try {
-        const body = encodeBody({ address: ADDRESS, displayName: 'Anna', credential: null });
+        const body = { address: ADDRESS, displayName: 'Anna', credential: null };
         if (active !== undefined)
-          return void (await active.rpc.ask(copyMethods.createMailbox, body, SESSION_TIMEOUT_MS));
+          return void (await call(active.rpc, peopleMethods.createMailbox, body, SESSION_TIMEOUT_MS));
       } catch (error) {
         if (isProblem(error, 'MailboxExists')) return;
       }
@@ -238,16 +240,16 @@ export class SimulatedClient {
     }
   }
 
-  /** A session on `host`; kept, and made anew when it broke. */
+  /** A session on `host`; kept, and opened again when it broke. */
   async #connected(host: string | undefined): Promise<Rpc | undefined> {
     const { network, clock, storageGroup } = this.#options;
-    const door = this.#options.door();
-    const endpoint = door ?? (host && copyEndpoint(host, storageGroup));
+    const frontEnd = this.#options.frontEnd();
+    const endpoint = frontEnd ?? (host && copyEndpoint(host, storageGroup));
     if (endpoint === undefined) return undefined;
     const known = this.#sessions.get(endpoint);
     if (known?.isClosed === false) return known;
     const channel = await network.connect(endpoint, CONNECT_TIMEOUT_MS);
-    if (door === undefined) channel.send(encodeHello({ service: IMAP_SERVICE }));
+    if (frontEnd === undefined) channel.send(encodeHello({ service: IMAP_SERVICE }));
     const rpc = new Rpc(channel, { clock });
     this.#sessions.set(endpoint, rpc);
     return rpc;

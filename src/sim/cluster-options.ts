@@ -1,7 +1,7 @@
 /** What a simulated cluster is made of. */
 import type { CopyTraits, ReplicationMode } from '../cluster/register/register-document.ts';
 import type { ClusterTiming } from '../cluster/timing.ts';
-import type { ChannelPace } from '../directory/limits.ts';
+import type { ChannelPace } from '../copy-api/limits.ts';
 import type { LogBounds } from '../replication/upkeep/log-keeping.ts';
 import type { BugPorts } from './planted-bugs/planted-bug.ts';
 import type { SimulatedSoftware } from './software.ts';
@@ -20,7 +20,7 @@ export interface ClusterOptions {
   /** The share is the only vote. */
   readonly quorumDisk?: boolean;
   /** Every node has one, and the server an address that moves; otherwise clients go to the copies themselves. */
-  readonly doors?: boolean;
+  readonly frontEnds?: boolean;
   /** Networks between the nodes, the preferred one first; clients and the share are on the last one. */
   readonly networks?: readonly string[];
   readonly timing?: ClusterTiming;

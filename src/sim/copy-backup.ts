@@ -5,8 +5,8 @@
  */
 import type { Disk } from '../log/disk.ts';
 import { noteRestored } from '../replication/upkeep/lack-note.ts';
-import type { SimulatedDisk } from './simulated-disk.ts';
-import type { DatabaseImages } from './simulated-storage.ts';
+import type { SimulatedDisk } from './machine/simulated-disk.ts';
+import type { DatabaseImages } from './machine/simulated-storage.ts';
 
 export interface CopyBackup {
   /** By their names on the disk. */

@@ -4,10 +4,10 @@
  */
 import type { Random } from '../base/random.ts';
 import { type CopyBackup, putBack, takeBackup } from './copy-backup.ts';
-import { type RottenFile, rotFile } from './rot.ts';
-import type { SimulatedDisk } from './simulated-disk.ts';
-import type { SimulatedProcess } from './simulated-process.ts';
-import { DatabaseImages, SimulatedStorage } from './simulated-storage.ts';
+import { type RottenFile, rotFile } from './faults/rot.ts';
+import type { SimulatedDisk } from './machine/simulated-disk.ts';
+import type { SimulatedProcess } from './machine/simulated-process.ts';
+import { DatabaseImages, SimulatedStorage } from './machine/simulated-storage.ts';
 
 const COPY_FOLDER = 'copy';
 

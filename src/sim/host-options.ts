@@ -7,14 +7,14 @@ import type { AcceptorIdentity } from '../cluster/votes/acceptor.ts';
 import type { Serving } from '../replication/copy-options.ts';
 import type { LogBounds } from '../replication/upkeep/log-keeping.ts';
 import type { CopyHome } from './copy-home.ts';
+import type { SimulatedNetwork } from './machine/simulated-network.ts';
+import type { SimulatedTime } from './machine/simulated-time.ts';
+import type { Story } from './machine/story.ts';
 import type { MovingVotes } from './moving-votes.ts';
 import type { BugPorts } from './planted-bugs/planted-bug.ts';
 import type { SimulatedHost } from './simulated-host.ts';
-import type { SimulatedNetwork } from './simulated-network.ts';
-import type { SimulatedTime } from './simulated-time.ts';
 import type { VoteRules } from './simulated-vote.ts';
 import type { SimulatedSoftware } from './software.ts';
-import type { Story } from './story.ts';
 
 export interface HostOptions {
   readonly name: string;

@@ -1,7 +1,7 @@
 /** The register as a simulated host asks it: its own vote, and the others over the network. */
 import type { Clock } from '../base/clock.ts';
-import type { Network } from '../base/network.ts';
 import type { Random } from '../base/random.ts';
+import type { Network } from '../base/wire/network.ts';
 import type { Register } from '../cluster/register/register.ts';
 import type { AcceptorSet } from '../cluster/votes/acceptor-set.ts';
 import { CasPaxosRegister } from '../cluster/votes/caspaxos-register.ts';

@@ -6,15 +6,15 @@
  */
 import type { Clock } from '../base/clock.ts';
 import type { Logger } from '../base/logger.ts';
-import type { Network } from '../base/network.ts';
 import type { Random } from '../base/random.ts';
+import type { Network } from '../base/wire/network.ts';
 import type { RegisterDocument } from '../cluster/register/register-document.ts';
 import { parseRegisterValue } from '../cluster/register/register-value.ts';
+import { majorityOf } from '../cluster/register/vote-set.ts';
 import { type AcceptorIdentity, type Ballot, compareBallots } from '../cluster/votes/acceptor.ts';
 import type { AcceptorPlace } from '../cluster/votes/acceptor-places.ts';
 import { AcceptorSet, type KnownSet } from '../cluster/votes/acceptor-set.ts';
 import type { AcceptorState } from '../cluster/votes/acceptor-state.ts';
-import { majorityOf } from '../cluster/votes/quorum-round.ts';
 import { askRemoteVote, type SimulatedVote } from './simulated-vote.ts';
 
 export interface VotesUser {

@@ -1,5 +1,4 @@
 /** The simulated world around a copy's process: every port at which a planted bug can stand. */
-
 import type { Clock } from '../base/clock.ts';
 import type { Random } from '../base/random.ts';
 import { Watchdog } from '../base/watchdog.ts';
@@ -7,13 +6,13 @@ import type { CopyControl, CopyRequests } from '../cluster/copy-control.ts';
 import { hostOf } from '../cluster/copy-name.ts';
 import { hangLimitMs } from '../cluster/decisions/hang.ts';
 import type { HostOptions } from './host-options.ts';
-import { PIECE_SIZES } from './piece-sizes.ts';
-import type { MachineClock } from './simulated-clock.ts';
+import { PIECE_SIZES } from './machine/piece-sizes.ts';
+import type { MachineClock } from './machine/simulated-clock.ts';
+import type { SimulatedDisk } from './machine/simulated-disk.ts';
+import { PipedCopy, PipedRequests } from './machine/simulated-pipe.ts';
+import type { SimulatedProcess } from './machine/simulated-process.ts';
+import type { SimulatedStorage } from './machine/simulated-storage.ts';
 import { SimulatedCopy, type SimulatedCopyOptions } from './simulated-copy.ts';
-import type { SimulatedDisk } from './simulated-disk.ts';
-import { PipedCopy, PipedRequests } from './simulated-pipe.ts';
-import type { SimulatedProcess } from './simulated-process.ts';
-import type { SimulatedStorage } from './simulated-storage.ts';
 import type { SimulatedSoftware } from './software.ts';
 import { withLeasesWatched } from './watched-leases.ts';
 

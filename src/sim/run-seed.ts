@@ -14,7 +14,7 @@ import { allCheckers } from './checkers/all.ts';
 import { tailsAreSettled } from './checkers/quarantine-returns.ts';
 import type { ClusterOptions } from './cluster-options.ts';
 import { FaultLog } from './fault-log.ts';
-import { SLOWEST_DISK_MS } from './faults.ts';
+import { SLOWEST_DISK_MS } from './faults/faults.ts';
 import {
   type FaultKind,
   healEverything,
@@ -24,18 +24,24 @@ import {
   planNemesis,
   runNemesis,
   withFaults,
-} from './nemesis.ts';
-import { withAbsence } from './plan-absence.ts';
-import { type LifePlan, planLife, scaledPace, scaledTiming } from './plan-life.ts';
-import { checkSeeds, limitDisks, planTruncation, type TruncationPlan, withLongAbsences } from './plan-truncation.ts';
+} from './faults/nemesis.ts';
+import { withAbsence } from './faults/plan-absence.ts';
+import { type LifePlan, planLife, scaledPace, scaledTiming } from './faults/plan-life.ts';
+import {
+  checkSeeds,
+  limitDisks,
+  planTruncation,
+  type TruncationPlan,
+  withLongAbsences,
+} from './faults/plan-truncation.ts';
+import { copyToReseed, planRecovery } from './faults/recovery-faults.ts';
+import { type CoreOutcome, drawCore, liveInCore } from './faults/smallest-core.ts';
+import { isOfVersions, planUpdate } from './faults/version-faults.ts';
+import { voteFaults } from './faults/vote-faults.ts';
 import type { PlantedBug } from './planted-bugs/planted-bug.ts';
-import { copyToReseed, planRecovery } from './recovery-faults.ts';
 import { drawWorld, type SeedWorld } from './seed-world.ts';
 import { SimulatedCluster, Violation } from './simulated-cluster.ts';
-import { type CoreOutcome, drawCore, liveInCore } from './smallest-core.ts';
 import { earlierSoftware } from './software.ts';
-import { isOfVersions, planUpdate } from './version-faults.ts';
-import { voteFaults } from './vote-faults.ts';
 
 export interface SeedResult {
   readonly seed: number;

@@ -3,14 +3,17 @@
  * watches; in the end everything is mended, and the cluster must become well with everything that was promised.
  */
 import assert from 'node:assert/strict';
+import { present } from '../base/assert.ts';
 import { resumeCopy, suspendCopy } from '../cluster/register/configuration-changes.ts';
+import { formatLevelOf } from '../cluster/register/format-level.ts';
 import { INBOX } from '../mail/mailbox-name.ts';
+import { missingMigrations } from '../store/database/migrations.ts';
 import { allCheckers } from './checkers/all.ts';
 import { tailsAreSettled } from './checkers/quarantine-returns.ts';
 import type { ClusterOptions } from './cluster-options.ts';
+import { healEverything } from './faults/nemesis.ts';
 import { foldStory } from './fold-story.ts';
 import type { Outcome } from './history.ts';
-import { healEverything } from './nemesis.ts';
 import type { SeenFolder } from './session-service.ts';
 import { SERVER, SimulatedCluster, STORAGE_GROUP } from './simulated-cluster.ts';
 import type { SimulatedHost } from './simulated-host.ts';
@@ -168,7 +171,7 @@ export class Stage {
     copy.databaseDamaged('a page cannot be read', false);
   }
 
-  /** Update-StorageGroupCopy: makes the copy of `host` anew from that of `source`. */
+  /** Update-StorageGroupCopy: makes the copy of `host` again from that of `source`. */
   seed(host: SimulatedHost, source: SimulatedHost, network: string | null = null): Promise<void> {
     return this.cluster.administrator.reseed(host, source, network);
   }
@@ -243,6 +246,14 @@ async function whole(stage: Stage, tell: (stage: Stage) => Promise<void>): Promi
   await cluster.until(() => cluster.client.openOperations === 0, WELL_LIMIT_MS);
   await stage.becomes('every queue is empty', () => cluster.queuedMessages === 0, DRAIN_LIMIT_MS);
   await stage.becomes('mail in quarantine is back', () => cluster.hosts.every(tailsAreSettled), WELL_LIMIT_MS);
+  await stage.becomes('the schema is that of the format level', () => isMigrated(cluster), WELL_LIMIT_MS);
   await cluster.sleep(1_000);
   await cluster.checkEnd();
+}
+
+/** A step that the journal did not admit at the activation is logged by a timer, also when nothing else happens. */
+function isMigrated(cluster: SimulatedCluster): boolean {
+  const level = formatLevelOf(present(cluster.register.chosen(), 'A cluster that is well has a register'));
+  const databases = cluster.hosts.flatMap((host) => (cluster.isStandby(host) ? [] : (host.database ?? [])));
+  return databases.every(({ schemaVersion }) => missingMigrations(schemaVersion, level).length === 0);
 }

@@ -6,10 +6,10 @@
 import { SeededRandom } from '../base/random.ts';
 import type { ReplicationMode } from '../cluster/register/register-document.ts';
 import type { ClusterOptions } from './cluster-options.ts';
-import type { FaultKind } from './nemesis.ts';
-import type { KeptLog } from './plan-truncation.ts';
+import type { FaultKind } from './faults/nemesis.ts';
+import type { KeptLog } from './faults/plan-truncation.ts';
 
-export type Topology = Pick<ClusterOptions, 'nodes' | 'locals' | 'traits' | 'sharedStorage' | 'doors' | 'networks'>;
+export type Topology = Pick<ClusterOptions, 'nodes' | 'locals' | 'traits' | 'sharedStorage' | 'frontEnds' | 'networks'>;
 
 export interface SeedWorld {
   /** What may happen, and the mode; without them a plan by chance, as for every seed. */
@@ -50,12 +50,12 @@ export const standbyAlone: Topology = {
   nodes: NODES.slice(0, 2),
   traits: { node2: { standby: { replayLagMs: 2_000, truncationLagMs: 0 } } },
 };
-/** Two machines, each with a door and a network for the two alone. */
-export const twoDoors: Topology = { nodes: NODES.slice(0, 2), doors: true, networks: ['Private', 'Public'] };
+/** Two machines, each with a front end and a network for the two alone. */
+export const twoFrontEnds: Topology = { nodes: NODES.slice(0, 2), frontEnds: true, networks: ['Private', 'Public'] };
 
 /** One seed of so many has one of these topologies. */
 const APART = 8;
-const topologies = [sharedStorage, secondDisk, standby, twoDoors];
+const topologies = [sharedStorage, secondDisk, standby, twoFrontEnds];
 
 /** What befalls machines, processes and the network between them. */
 export const machineFaults = [
@@ -74,25 +74,25 @@ export const machineFaults = [
   'move',
 ] as const satisfies readonly FaultKind[];
 
-/** And what befalls the doors of machines, where they have any. */
-const doorFaultKinds = [
-  'door closed',
+/** And what befalls the front ends of machines, where they have any. */
+const frontEndFaultKinds = [
+  'front end closed',
   "clients' cable out",
-  'doors lose the active copy',
+  'front ends lose the active copy',
 ] as const satisfies readonly FaultKind[];
 
 /** A hub counts the days of its dumpster by its clock, and here that is the node's: it does not jump by a year. */
 const twoDumpsters: SeedWorld = {
-  topology: twoDoors,
+  topology: twoFrontEnds,
   mode: 'async',
-  faults: [...machineFaults.filter((kind) => kind !== 'clock set'), ...doorFaultKinds, 'active lost with its hub'],
+  faults: [...machineFaults.filter((kind) => kind !== 'clock set'), ...frontEndFaultKinds, 'active lost with its hub'],
 };
 
 /** Whatever hangs there, people who come by the address of the server must be served. */
 export const hangs: SeedWorld = {
-  topology: twoDoors,
+  topology: twoFrontEnds,
   hasLongFaults: true,
-  faults: ['copy stopped', 'service stopped', 'door stopped', 'disk frozen', 'hung disk', 'move'],
+  faults: ['copy stopped', 'service stopped', 'front end stopped', 'disk frozen', 'hung disk', 'move'],
 };
 /** One seed of so many lives there. */
 const HANGS = 16;
@@ -103,7 +103,7 @@ export function drawWorld(seed: number): SeedWorld | undefined {
   const random = new SeededRandom(seed ^ 0x5cc0);
   if (random.below(APART) > 0) return undefined;
   const topology = topologies[random.below(topologies.length)];
-  if (topology === twoDoors && random.below(2) === 0) return twoDumpsters;
-  const faults = [...machineFaults, 'copy stopped' as const, ...(topology === twoDoors ? doorFaultKinds : [])];
+  if (topology === twoFrontEnds && random.below(2) === 0) return twoDumpsters;
+  const faults = [...machineFaults, 'copy stopped' as const, ...(topology === twoFrontEnds ? frontEndFaultKinds : [])];
   return topology && { topology, mode: 'sync', faults };
 }

@@ -3,9 +3,9 @@
  * notes when the hub cannot know that this is a retry, for then the message may arrive once more (guarantees).
  */
 import type { Clock } from '../base/clock.ts';
-import type { Network } from '../base/network.ts';
 import { isProblem } from '../base/problem.ts';
-import { Rpc } from '../base/rpc.ts';
+import type { Network } from '../base/wire/network.ts';
+import { Rpc } from '../base/wire/rpc.ts';
 import type { Reply } from '../transport/replies.ts';
 import type { Operation } from './history.ts';
 import { RECEPTION_METHOD, type Transaction } from './simulated-hub.ts';

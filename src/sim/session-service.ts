@@ -3,16 +3,16 @@
  * make a folder, look at one; each answered by the rule of the access role: after the change, and
  * everything that the answer shows, is committed. With each answer the client learns how another copy can go on.
  */
-import type { Sessions } from '../assembly/copy-door.ts';
+import type { Sessions } from '../assembly/copy-listener.ts';
 import { sha256 } from '../base/checksum.ts';
 import type { Clock } from '../base/clock.ts';
-import type { Channel } from '../base/network.ts';
 import { isProblem, Problem } from '../base/problem.ts';
-import { Rpc, type RpcHandler } from '../base/rpc.ts';
+import type { Channel } from '../base/wire/network.ts';
+import { Rpc, type RpcHandler } from '../base/wire/rpc.ts';
 import { FLAG_DELETED, FLAG_FLAGGED } from '../mail/flags.ts';
 import { INBOX } from '../mail/mailbox-name.ts';
-import { parseMessage } from '../mail/mime.ts';
-import { behindTraceHeader } from '../mail/trace-header.ts';
+import { parseMessage } from '../mail/message/mime.ts';
+import { behindTraceHeader } from '../mail/transit/trace-header.ts';
 import { UidSet } from '../mail/uid-set.ts';
 import type { MailStore } from '../store/mail-store.ts';
 

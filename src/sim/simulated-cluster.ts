@@ -22,28 +22,28 @@ import { NO_BALLOT } from '../cluster/votes/acceptor.ts';
 import type { AcceptorPlace } from '../cluster/votes/acceptor-places.ts';
 import type { AcceptorState } from '../cluster/votes/acceptor-state.ts';
 import { CasPaxosRegister } from '../cluster/votes/caspaxos-register.ts';
-import { type ChannelPace, directoryLimits } from '../directory/limits.ts';
+import { type ChannelPace, directoryLimits } from '../copy-api/limits.ts';
 import type { Serving } from '../replication/copy-options.ts';
 import { Administrator } from './administrator.ts';
 import { ADDRESS, DOMAIN, SimulatedClient } from './client.ts';
 import type { ClusterOptions, SharedStorageOptions } from './cluster-options.ts';
 import { CopyHome } from './copy-home.ts';
-import { PortDisk } from './disk-ports.ts';
-import { Doors, SERVER_ADDRESS } from './doors/doors.ts';
+import { FrontEnds, SERVER_ADDRESS } from './front-ends/front-ends.ts';
 import { History } from './history.ts';
+import { PortDisk } from './machine/disk-ports.ts';
+import { MachineClock } from './machine/simulated-clock.ts';
+import { SimulatedDisk } from './machine/simulated-disk.ts';
+import { SimulatedNetwork } from './machine/simulated-network.ts';
+import { SimulatedProcess } from './machine/simulated-process.ts';
+import { SimulatedTime } from './machine/simulated-time.ts';
+import { Story } from './machine/story.ts';
 import { MovingVotes } from './moving-votes.ts';
 import type { BugPorts } from './planted-bugs/planted-bug.ts';
 import { PowerSwitch } from './power-switch.ts';
-import { MachineClock } from './simulated-clock.ts';
-import { SimulatedDisk } from './simulated-disk.ts';
 import { SimulatedHost } from './simulated-host.ts';
 import { type HubOptions, receptionEndpoint, SimulatedHub } from './simulated-hub.ts';
-import { SimulatedNetwork } from './simulated-network.ts';
-import { SimulatedProcess } from './simulated-process.ts';
-import { SimulatedTime } from './simulated-time.ts';
 import { remoteVote, SimulatedVote, type VoteRules } from './simulated-vote.ts';
 import { presentSoftware } from './software.ts';
-import { Story } from './story.ts';
 import { TrueRegister } from './true-register.ts';
 
 export const STORAGE_GROUP = 'First Storage Group';
@@ -99,7 +99,7 @@ export class SimulatedCluster {
   readonly history = new History();
   readonly hosts: readonly SimulatedHost[];
   readonly hub: SimulatedHub;
-  readonly doors: Doors | undefined;
+  readonly frontEnds: FrontEnds | undefined;
   readonly client: SimulatedClient;
   readonly administrator: Administrator;
   readonly register: TrueRegister;
@@ -161,7 +161,7 @@ export class SimulatedCluster {
       onInternalError: (error: unknown) => this.unhandled(error),
     };
     this.hub = new SimulatedHub(hub);
-    if (options.doors === true) this.doors = this.#makeDoors(hub, nodes.length, options.ports);
+    if (options.frontEnds === true) this.frontEnds = this.#makeFrontEnds(hub, nodes.length, options.ports);
     this.client = this.#clients(copies, pace);
     this.administrator = this.#administrator();
     this.#broken.promise.catch(() => undefined); // who runs the world hears of it
@@ -228,7 +228,7 @@ export class SimulatedCluster {
     return { disk };
   }
 
-  #makeDoors(hub: HubOptions, count: number, ports: BugPorts = {}): Doors {
+  #makeFrontEnds(hub: HubOptions, count: number, ports: BugPorts = {}): FrontEnds {
     const process = new SimulatedProcess('people');
     const people = {
       network: this.network.of(CLIENTS, process),
@@ -237,7 +237,7 @@ export class SimulatedCluster {
       trueNowMs: () => this.time.nowMs,
     };
     const machines = this.hosts.slice(0, count);
-    return new Doors({ machines, hub: { ...hub, random: this.#chance() }, random: this.#chance(), ports, people });
+    return new FrontEnds({ machines, hub: { ...hub, random: this.#chance() }, random: this.#chance(), ports, people });
   }
 
   #clients(nodes: readonly string[], pace: ChannelPace): SimulatedClient {
@@ -254,8 +254,8 @@ export class SimulatedCluster {
       pace,
       slowness: this.timing.graceMs / defaultTiming.graceMs,
       trueNowMs: () => this.time.nowMs,
-      reception: () => this.doors?.reception ?? receptionEndpoint(this.hub.name),
-      door: () => this.doors?.access,
+      reception: () => this.frontEnds?.reception ?? receptionEndpoint(this.hub.name),
+      frontEnd: () => this.frontEnds?.access,
     });
   }
 
@@ -300,7 +300,7 @@ export class SimulatedCluster {
       this.sleep(limitMs).then(() => false),
     ]);
     if (!isMade) throw new Violation('L1', `a new cluster does not serve within ${limitMs} ms: ${this.health()}`);
-    this.doors?.people.start();
+    this.frontEnds?.people.start();
   }
 
   async #form(): Promise<void> {
@@ -337,7 +337,7 @@ export class SimulatedCluster {
       ),
       (document: RegisterDocument | undefined) =>
         document && addServer(document, { name: SERVER, storageGroups: [STORAGE_GROUP], redundantMachines: names }),
-      ...(this.doors === undefined ? [] : [withAddress]),
+      ...(this.frontEnds === undefined ? [] : [withAddress]),
     ];
     for (const step of steps) {
       const outcome = await register.change(step, { timeoutMs: 1_000 });
@@ -389,7 +389,7 @@ export class SimulatedCluster {
 
   /** In all queues, and in dumpsters on their way to a second hub; undefined while one of them cannot be read. */
   get queuedMessages(): number | undefined {
-    const queues = [this.hub, ...(this.doors?.all ?? []).map(({ hub }) => hub)].map(({ queue }) => queue);
+    const queues = [this.hub, ...(this.frontEnds?.all ?? []).map(({ hub }) => hub)].map(({ queue }) => queue);
     return queues.includes(undefined)
       ? undefined
       : queues.reduce((sum, queue) => sum + (queue?.queuedMessages ?? 0) + (queue?.exposedDumpsterMessages ?? 0), 0);
@@ -464,12 +464,12 @@ export class SimulatedCluster {
   health(): string {
     const group = this.group;
     const lines = this.hosts.map(({ name, view, isUp, service }) => {
-      const seat = service?.status().seats.get(STORAGE_GROUP);
+      const resource = service?.status().resources.get(STORAGE_GROUP);
       const state =
         view === undefined
           ? 'no copy'
           : `${view.state} epoch ${view.epochSeen} end ${view.endLsn} ${view.failedMessage ?? ''}`;
-      return `${name}: ${isUp ? state : 'down'} ${seat?.waitReason ?? ''}`;
+      return `${name}: ${isUp ? state : 'down'} ${resource?.waitReason ?? ''}`;
     });
     return `register: epoch ${group?.epoch} active ${group?.active} in sync ${group?.inSync.join(',')}; ${lines.join('; ')}`;
   }

@@ -6,8 +6,8 @@ import { HEARTBEAT_KEY_BYTES } from '../cluster/heartbeat/datagram.ts';
 import { isLoss } from '../cluster/heartbeat/heartbeat-link.ts';
 import { Heartbeats } from '../cluster/heartbeat/heartbeats.ts';
 import { type ClusterNetwork, defaultHeartbeat } from '../cluster/networks/cluster-network.ts';
-import type { SimulatedNetwork } from './simulated-network.ts';
-import type { SimulatedProcess } from './simulated-process.ts';
+import type { SimulatedNetwork } from './machine/simulated-network.ts';
+import type { SimulatedProcess } from './machine/simulated-process.ts';
 
 const SECRET = { clusterId: '0'.repeat(32), key: Buffer.alloc(HEARTBEAT_KEY_BYTES, 1) };
 

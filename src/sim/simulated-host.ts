@@ -17,19 +17,19 @@ import type { AcceptorSet } from '../cluster/votes/acceptor-set.ts';
 import { stepAcceptor } from '../cluster/votes/acceptor-state.ts';
 import type { Copy } from '../replication/copy.ts';
 import type { Serving } from '../replication/copy-options.ts';
-import type { Database } from '../store/database.ts';
+import type { Database } from '../store/database/database.ts';
 import { CopyHome } from './copy-home.ts';
-import { PortDisk } from './disk-ports.ts';
-import type { SimulatedDoor } from './doors/simulated-door.ts';
+import type { SimulatedFrontEnd } from './front-ends/simulated-front-end.ts';
 import type { HostOptions } from './host-options.ts';
 import { openHostRegister } from './host-register.ts';
+import { PortDisk } from './machine/disk-ports.ts';
+import { MachineClock } from './machine/simulated-clock.ts';
+import { SimulatedDisk } from './machine/simulated-disk.ts';
+import { SimulatedProcess } from './machine/simulated-process.ts';
+import type { SimulatedStorage } from './machine/simulated-storage.ts';
 import { portedCopy } from './ported-copy.ts';
-import { MachineClock } from './simulated-clock.ts';
 import type { SimulatedCopy } from './simulated-copy.ts';
-import { SimulatedDisk } from './simulated-disk.ts';
 import { startHeartbeats } from './simulated-heartbeats.ts';
-import { SimulatedProcess } from './simulated-process.ts';
-import type { SimulatedStorage } from './simulated-storage.ts';
 import { SimulatedVote } from './simulated-vote.ts';
 import { presentSoftware, type SimulatedSoftware } from './software.ts';
 
@@ -139,7 +139,7 @@ export class SimulatedHost {
   #storage: SimulatedStorage | undefined;
 
   /** By which people come in, where nodes have one. */
-  door: SimulatedDoor | undefined;
+  frontEnd: SimulatedFrontEnd | undefined;
   software: SimulatedSoftware;
   /** Of a host that is up, where the set of votes changes. */
   acceptorSet: AcceptorSet | undefined;
@@ -173,7 +173,7 @@ export class SimulatedHost {
       onStored: this.#options.onVoteStored,
     });
     vote.listen(port, this.name, clock);
-    const addresses = this.door?.keep({ service, clock, isDown: this.#isDown });
+    const addresses = this.frontEnd?.keep({ service, clock, isDown: this.#isDown });
     const clusterService = new ClusterService({
       ...(addresses && { addresses }),
       host: this.name,
@@ -196,7 +196,7 @@ export class SimulatedHost {
     this.#startCopy(clusterService, service);
     for (const local of this.#locals) local.#startOn(clusterService, service);
     clusterService.start();
-    this.door?.watchReach(clusterService, clock, story.logger(this.name));
+    this.frontEnd?.watchReach(clusterService, clock, story.logger(this.name));
   }
 
   /** The machine starts. */
@@ -339,9 +339,9 @@ export class SimulatedHost {
     if (this.#hasCopy) return;
     this.#hasCopy = true;
     const [service, clusterService] = [this.#service, this.#clusterService];
-    if (service !== undefined && clusterService !== undefined) {
-      service.run(() => this.#startCopy(clusterService, service));
-    }
+    if (service === undefined || clusterService === undefined) return;
+    // A service that stands still may hear of it twice before it goes on.
+    service.run(() => this.#copyProcess?.isAlive !== true && this.#startCopy(clusterService, service));
   }
 
   // ── what can happen to it ────────────────────────────────────────────────────────────────────────────────────────
@@ -400,7 +400,7 @@ export class SimulatedHost {
     this.#options.network.darken(this.name);
     this.#isDark = true;
     this.kill('by a loss of power');
-    this.door?.hub.losePower();
+    this.frontEnd?.hub.losePower();
     if (this.#options.sharedHome !== undefined) this.disk.losePower();
     if (this.#options.sharedHome === undefined || hadFiles) this.home.losePower(this.#derivedRandom());
     for (const { home } of this.#locals) home.losePower(this.#derivedRandom());
@@ -471,7 +471,7 @@ export class SimulatedHost {
       process.pause();
       this.#options.network.paused(process);
     }
-    this.door?.hub.pause();
+    this.frontEnd?.hub.pause();
   }
 
   resume(): void {
@@ -483,7 +483,7 @@ export class SimulatedHost {
     const later = (work: () => void): void => void time.after(0, work);
     this.#service.resume(later);
     for (const copy of [this, ...this.#locals]) copy.#copyProcess?.resume(later);
-    this.door?.hub.resume();
+    this.frontEnd?.hub.resume();
   }
 
   #derivedRandom(): SeededRandom {

@@ -3,33 +3,32 @@
  * dumpster, redelivery) over a simulated disk, network and clock. In place of SMTP there is one question for a whole
  * transaction, answered by the reply codes, or by a connection that ends without a word.
  */
-
 import type { Clock } from '../base/clock.ts';
-import type { Network } from '../base/network.ts';
 import { piecesOf } from '../base/pieces.ts';
 import { messageOf, Problem } from '../base/problem.ts';
 import type { Random } from '../base/random.ts';
 import { SeededRandom } from '../base/random.ts';
-import { Rpc } from '../base/rpc.ts';
+import type { Network } from '../base/wire/network.ts';
+import { Rpc } from '../base/wire/rpc.ts';
 import { RestartPause } from '../cluster/decisions/restart-pause.ts';
 import { formatRange } from '../cluster/register/format-level.ts';
-import { CopyFinder } from '../directory/copy-finder.ts';
-import type { ChannelPace } from '../directory/limits.ts';
+import { CopyFinder } from '../copy-api/copy-finder.ts';
+import type { ChannelPace } from '../copy-api/limits.ts';
 import type { DirectoryCache } from '../directory/recipients.ts';
 import { TransactionLog } from '../log/transaction-log.ts';
 import { HubCore, type HubStatus } from '../transport/hub-core.ts';
 import type { QueueLimits } from '../transport/limits.ts';
 import { type ModeFile, ModeMemory } from '../transport/mode-memory.ts';
-import type { HeldMessage } from '../transport/received-bytes.ts';
+import type { HeldMessage } from '../transport/reception/received-bytes.ts';
 import { type Reply, replies } from '../transport/replies.ts';
-import { PortDisk, PortLogDevice } from './disk-ports.ts';
-import { LARGE_MESSAGE_BYTES, QUEUE_PIECES } from './piece-sizes.ts';
-import { MachineClock } from './simulated-clock.ts';
-import { type DiskTraits, SimulatedDisk } from './simulated-disk.ts';
-import type { SimulatedNetwork } from './simulated-network.ts';
-import { SimulatedProcess } from './simulated-process.ts';
-import type { SimulatedTime } from './simulated-time.ts';
-import type { Story } from './story.ts';
+import { PortDisk, PortLogDevice } from './machine/disk-ports.ts';
+import { LARGE_MESSAGE_BYTES, QUEUE_PIECES } from './machine/piece-sizes.ts';
+import { MachineClock } from './machine/simulated-clock.ts';
+import { type DiskTraits, SimulatedDisk } from './machine/simulated-disk.ts';
+import type { SimulatedNetwork } from './machine/simulated-network.ts';
+import { SimulatedProcess } from './machine/simulated-process.ts';
+import type { SimulatedTime } from './machine/simulated-time.ts';
+import type { Story } from './machine/story.ts';
 
 export const HUB = 'hub';
 export const RECEPTION_METHOD = 'transaction';
@@ -58,7 +57,7 @@ export interface HubParts {
 }
 
 export interface HubOptions {
-  /** It is the door of this machine, and has its clock; otherwise a machine of its own. */
+  /** It is the front end of this machine, and has its clock; otherwise a machine of its own. */
   readonly host?: string;
   readonly hostClock?: MachineClock;
   /** Hubs that keep its mail too. Absent: one disk counts. */
@@ -102,7 +101,7 @@ export class SimulatedHub {
   constructor(options: HubOptions) {
     this.#options = options;
     this.name = options.host ?? HUB;
-    this.#who = options.host === undefined ? HUB : `door of ${options.host}`;
+    this.#who = options.host === undefined ? HUB : `front end of ${options.host}`;
     const startMs = 1_000 + options.random.below(1_000_000);
     this.clock = options.hostClock ?? new MachineClock(options.time, { drift: 0, startMs });
     this.disk = new SimulatedDisk(options.time, this.#derivedRandom(), { syncMs: 2, ...options.disk });

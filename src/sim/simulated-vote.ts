@@ -4,9 +4,9 @@
  * is reached in the same way, for what differs (how its file is replaced atomically) is the host's.
  */
 import type { Clock } from '../base/clock.ts';
-import type { Network } from '../base/network.ts';
 import { isProblem } from '../base/problem.ts';
-import { Rpc } from '../base/rpc.ts';
+import type { Network } from '../base/wire/network.ts';
+import { Rpc } from '../base/wire/rpc.ts';
 import {
   type Accepted,
   type Acceptor,
@@ -21,7 +21,7 @@ import { decodeAcceptorState, encodeAcceptorState } from '../cluster/votes/accep
 import { parseAcceptorReply, parseAcceptorRequest } from '../cluster/votes/acceptor-message.ts';
 import { type AcceptorState, stepAcceptor } from '../cluster/votes/acceptor-state.ts';
 import type { Disk } from '../log/disk.ts';
-import { decodedLast } from './decoded-last.ts';
+import { decodedLast } from './machine/decoded-last.ts';
 
 const VOTE_FILE = 'vote';
 /** More than any register's. */
@@ -120,7 +120,7 @@ export function remoteVote(host: string, identity: AcceptorIdentity, network: Ne
   return acceptorFrom(host, identity, askRemoteVote(host, network, clock));
 }
 
-/** Over a connection that is made anew when it broke. */
+/** Over a connection that is opened again when it broke. */
 export function askRemoteVote(host: string, network: Network, clock: Clock): AskAcceptor {
   let connection: Promise<Rpc> | undefined;
   const read = decodedLast((bytes) => parseAcceptorReply(JSON.parse(bytes.toString('utf8'))));

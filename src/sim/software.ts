@@ -3,7 +3,8 @@
  * stands in this tree; the one before it reads the first format level only. A run needs a change that a cluster learns
  * by being raised: here it is the move of a message, whose record is taken for one of the second level.
  */
-import { FIRST_LEVEL, formatRange, SECOND_LEVEL, type SoftwareFormats } from '../cluster/register/format-level.ts';
+import { FIRST_LEVEL } from '../base/format-levels.ts';
+import { formatRange, type SoftwareFormats } from '../cluster/register/format-level.ts';
 import { type RecordFormats, recordFormats } from '../store/record-formats.ts';
 
 export type SimulatedSoftware = SoftwareFormats & RecordFormats;
@@ -12,7 +13,7 @@ export type SimulatedSoftware = SoftwareFormats & RecordFormats;
 const LEARNT_KIND = 12;
 
 function levelOf(kind: number): number | undefined {
-  return kind === LEARNT_KIND ? SECOND_LEVEL : recordFormats.levelOf(kind);
+  return kind === LEARNT_KIND ? FIRST_LEVEL + 1 : recordFormats.levelOf(kind);
 }
 
 export const earlierSoftware: SimulatedSoftware = {

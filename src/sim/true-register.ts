@@ -2,13 +2,13 @@
 import { isProblem } from '../base/problem.ts';
 import type { RegisterDocument } from '../cluster/register/register-document.ts';
 import { parseRegisterValue } from '../cluster/register/register-value.ts';
+import { majorityOf } from '../cluster/register/vote-set.ts';
 import { type Accepted, compareBallots } from '../cluster/votes/acceptor.ts';
 import { decodeAcceptorState } from '../cluster/votes/acceptor-codec.ts';
 import type { AcceptorState } from '../cluster/votes/acceptor-state.ts';
-import { majorityOf } from '../cluster/votes/quorum-round.ts';
-import { decodedLast } from './decoded-last.ts';
+import { decodedLast } from './machine/decoded-last.ts';
+import type { SimulatedDisk } from './machine/simulated-disk.ts';
 import type { MovingVotes } from './moving-votes.ts';
-import type { SimulatedDisk } from './simulated-disk.ts';
 
 type OnChosen = (before: RegisterDocument | undefined, after: RegisterDocument) => void;
 

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { isProblem } from '../base/problem.ts';
-import { Database } from './database.ts';
+import { Packs } from './bodies/packs.ts';
+import { Database } from './database/database.ts';
 import { decodeFact, encodeFact } from './facts.ts';
-import { Packs } from './packs.ts';
 import { Queries } from './queries.ts';
 import { Replayer } from './replay.ts';
 import { MemoryPacks } from './testing/memory-packs.ts';

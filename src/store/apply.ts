@@ -6,25 +6,25 @@
  * A record that fails half way leaves rows that nobody may see: from then on the applier refuses everything until the
  * database went back to its last commit.
  */
+import { epochOf, formatLsn, numberOf } from '../base/lsn.ts';
 import { messageOf, Problem } from '../base/problem.ts';
-import { epochOf, formatLsn, numberOf } from '../log/lsn.ts';
-import { CommandWriter } from './apply-commands.ts';
-import { FolderWriter } from './apply-folders.ts';
-import { MessageWriter } from './apply-messages.ts';
-import { MovingWriter } from './apply-moving.ts';
-import { OutgoingWriter } from './apply-outgoing.ts';
-import { PeopleWriter } from './apply-people.ts';
-import { RetainedWriter } from './apply-retained.ts';
-import { SettingsWriter } from './apply-settings.ts';
-import { TimeWriter } from './apply-time.ts';
-import { ComingMessages } from './coming-messages.ts';
-import type { Database } from './database.ts';
+import { ComingMessages } from './bodies/coming-messages.ts';
+import type { Packs } from './bodies/packs.ts';
+import type { Database } from './database/database.ts';
 import { decodeFact, type Fact, type FactOf, type FactType } from './facts.ts';
+import { RetainedWriter } from './keeping/apply-retained.ts';
+import { SettingsWriter } from './keeping/apply-settings.ts';
+import { TimeWriter } from './keeping/apply-time.ts';
 import type { FolderEvent } from './mail-store.ts';
-import type { MovingFact } from './moving-facts.ts';
-import type { OutgoingFact } from './outgoing-facts.ts';
-import type { Packs } from './packs.ts';
-import type { PeopleFact } from './people-facts.ts';
+import { CommandWriter } from './messages/apply-commands.ts';
+import { FolderWriter } from './messages/apply-folders.ts';
+import { MessageWriter } from './messages/apply-messages.ts';
+import { MovingWriter } from './moving/apply-moving.ts';
+import type { MovingFact } from './moving/moving-facts.ts';
+import { OutgoingWriter } from './outbox/apply-outgoing.ts';
+import type { OutgoingFact } from './outbox/outgoing-facts.ts';
+import { PeopleWriter } from './people/apply-people.ts';
+import type { PeopleFact } from './people/people-facts.ts';
 import type { Queries } from './queries.ts';
 
 export interface StoredRecord {
@@ -51,10 +51,18 @@ export class Applier {
     this.#handlers = {
       ...handlersOf(folders, messages, retained, new SettingsWriter(database)),
       ...epochHandlers(coming, folders, new CommandWriter(database)),
+      SentCounted: (fact) => queries.sentCounts.counted(fact),
+      SettingsSet: (fact) => queries.settings.set(fact),
+      AccountSet: (fact) => queries.accounts.set(fact),
       ...timeHandlers(new TimeWriter(database)),
       ...outgoingHandlers(new OutgoingWriter(database, messages)),
+      IdentityBound: (fact) => queries.identities.bound(fact),
       ...peopleHandlers(new PeopleWriter(database)),
       ...movingHandlers(new MovingWriter(database, queries, messages)),
+      SchemaMigrated: ({ version }) => {
+        database.migrate(version);
+        return [];
+      },
     };
   }
 
@@ -132,8 +140,13 @@ function handlersOf(
   Handlers,
   | 'EpochStarted'
   | 'MessagePiece'
+  | 'AccountSet'
+  | 'SettingsSet'
+  | 'SentCounted'
   | 'CommandNoted'
   | 'TimePassed'
+  | 'SchemaMigrated'
+  | 'IdentityBound'
   | MovingFact['type']
   | OutgoingFact['type']
   | PeopleFact['type']
@@ -202,7 +215,7 @@ function peopleHandlers(people: PeopleWriter): Pick<Handlers, PeopleFact['type']
     MailboxNamed: (fact) => people.named(fact),
     MailboxRemoved: (fact, lsn) => people.removed(fact, lsn),
     MailboxPurged: (fact) => people.purged(fact),
-    TakersSet: (fact) => people.takersSet(fact),
+    TakersSet: (fact) => people.recipientsSet(fact),
     GroupCreated: (fact) => people.groupCreated(fact),
   };
 }
@@ -221,6 +234,6 @@ function checkFollows(applied: number, lsn: number): void {
   if (numberOf(lsn) === 1 && epochOf(lsn) > epochOf(applied)) return;
   throw new Problem(
     'ReplayGap',
-    `Cannot apply the record at ${formatLsn(lsn)}: the database stands at ${formatLsn(applied)}. Make this copy anew with Update-StorageGroupCopy.`,
+    `Cannot apply the record at ${formatLsn(lsn)}: the database stands at ${formatLsn(applied)}. Reseed this copy with Update-StorageGroupCopy.`,
   );
 }

@@ -5,18 +5,18 @@
  * SQLite does not sync a commit here (synchronous=NORMAL): after a loss of power the database may stand at an older
  * commit, and the log's files are needed from there on. What was carried over by a complete checkpoint stays.
  */
-import type { Database } from './database.ts';
+import type { Packs } from './bodies/packs.ts';
+import type { Database } from './database/database.ts';
 import { WAL_KEPT_BYTES } from './limits.ts';
-import type { Packs } from './packs.ts';
 import type { Queries } from './queries.ts';
 
 /**
  * Carries the write-ahead file over into the database file, away from the serving thread; true when all of it was. No
- * transaction is open while it runs here, and only then does the write-ahead file start anew: without it, it grows.
+ * transaction is open while it runs here, and only then does the write-ahead file start again: without it, it grows.
  */
 export type Checkpoint = () => Promise<boolean>;
 
-/** How the write-ahead file is begun anew, by whoever has carried all of it over. */
+/** How the write-ahead file is begun again, by whoever has carried all of it over. */
 export interface WalRestart {
   readonly keptBytes: number;
 }

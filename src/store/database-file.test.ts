@@ -6,9 +6,9 @@ import { join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 import { test } from 'node:test';
 import { SeededRandom } from '../base/random.ts';
-import { Database, openReader } from './database.ts';
+import { Packs } from './bodies/packs.ts';
+import { Database, openReader } from './database/database.ts';
 import { digestApplied, digestOf } from './digest.ts';
-import { Packs } from './packs.ts';
 import { takeSnapshot } from './snapshot.ts';
 import { StorageGroup } from './storage-group.ts';
 import { MemoryJournal } from './testing/memory-journal.ts';
@@ -94,7 +94,7 @@ test('snapshot: taken while changes go on and are committed: is the database of 
   });
 });
 
-test('database file: commits with a checkpoint: the write-ahead file starts anew and does not grow', async () => {
+test('database file: commits with a checkpoint: the write-ahead file starts again and does not grow', async () => {
   await withFile(async (path) => {
     const { database, store } = open(path);
     const { inbox } = await makeMailbox(store, 'ada@example.test');

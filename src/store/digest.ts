@@ -7,8 +7,8 @@
  */
 import { createHash } from 'node:crypto';
 import type { DatabaseSync } from 'node:sqlite';
-import { type Database, readTally } from './database.ts';
-import { DIGESTED_TABLES, nextBodyOf } from './schema.ts';
+import { type Database, readTally, schemaVersionOf } from './database/database.ts';
+import { DIGESTED_TABLES, migratedRows, nextBodyOf } from './database/schema.ts';
 
 export interface Digest {
   /** The LSN at which the rows stand. */
@@ -28,6 +28,8 @@ export function digestOf(connection: DatabaseSync): Digest {
       hash.update(`\n${table}\n`);
       addRows(hash, connection, `SELECT ${columns} FROM ${table} ORDER BY ${order}`, []);
     }
+    for (const sql of migratedRows(schemaVersionOf(connection)))
+      addRows(hash.update(`\n${sql}\n`), connection, sql, []);
     return { lsn: tally.appliedLsn, sha256: hash.digest('hex') };
   });
 }

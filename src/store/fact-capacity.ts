@@ -1,6 +1,6 @@
 /** How long a fact's record will be about: memory that is right from the beginning saves a copy of every message. */
-import { carriedMessages } from './carried-messages.ts';
-import type { DeliveryTarget } from './delivery-facts.ts';
+import { carriedMessages } from './bodies/carried-messages.ts';
+import type { DeliveryTarget } from './delivery/delivery-facts.ts';
 import type { Fact } from './facts.ts';
 
 /** Room for everything in a payload that is not a message's bytes or structure. */

@@ -166,13 +166,28 @@ const arbitraries: { readonly [T in FactType]: fc.Arbitrary<FactOf<T>> } = {
     others: fc.array(address, { maxLength: 4 }),
   }),
   MailboxRemoved: fc.record({ type: type('MailboxRemoved'), mailboxId: id, removedMs: id }),
+  SentCounted: fc.record({
+    type: type('SentCounted'),
+    mailboxId: id,
+    fromMs: id,
+    recipients: id,
+    keptFromMs: id,
+    isRefused: fc.boolean(),
+  }),
+  AccountSet: fc.record({ type: type('AccountSet'), mailboxId: id, generation: id, lockedMs: fc.option(id) }),
+  SettingsSet: fc.record({
+    type: type('SettingsSet'),
+    mailboxId: id,
+    values: fc.array(fc.record({ name: fc.string(), json: fc.string() })),
+  }),
   MailboxPurged: fc.record({ type: type('MailboxPurged'), mailboxId: id }),
   TakersSet: fc.record({
     type: type('TakersSet'),
     mailboxId: id,
     keepsCopy: fc.boolean(),
-    takerIds: fc.array(id, { maxLength: 8 }),
+    recipientIds: fc.array(id, { maxLength: 8 }),
   }),
+  IdentityBound: fc.record({ type: type('IdentityBound'), mailboxId: id, identity: fc.option(fc.uuid()) }),
   GroupCreated: fc.record({
     type: type('GroupCreated'),
     id,
@@ -237,6 +252,7 @@ const arbitraries: { readonly [T in FactType]: fc.Arbitrary<FactOf<T>> } = {
     uidValidity: id,
     pairs,
   }),
+  SchemaMigrated: fc.record({ type: type('SchemaMigrated'), version: id }),
 };
 
 const appendedByCommand = fc
@@ -293,8 +309,12 @@ test('facts: numbers of kinds: never change', () => {
     ['AnnotationsSet', 19],
     ['MailboxNamed', 50],
     ['MailboxRemoved', 51],
+    ['SentCounted', 92],
+    ['AccountSet', 91],
+    ['SettingsSet', 93],
     ['MailboxPurged', 52],
     ['TakersSet', 53],
+    ['IdentityBound', 98],
     ['GroupCreated', 54],
     ['FolderContinued', 60],
     ['ItemsArrived', 61],
@@ -306,6 +326,7 @@ test('facts: numbers of kinds: never change', () => {
     ['SendingSet', 43],
     ['MessagePiece', 70],
     ['CommandNoted', 80],
+    ['SchemaMigrated', 90],
   ]);
 });
 

@@ -9,9 +9,7 @@
 import { ByteReader, ByteWriter } from '../base/bytes.ts';
 import { isProblem, Problem } from '../base/problem.ts';
 import type { UidRange } from '../mail/uid-set.ts';
-import { appendedByCommand, appendedWithoutCommand, type MessagesAppended } from './append-facts.ts';
-import { type CommandNoted, commandKinds } from './command-facts.ts';
-import { deliveredKind, deliveredWithHeads, deliveredWithoutHeads, type MessageDelivered } from './delivery-facts.ts';
+import { type MessagePiece, pieceKinds } from './bodies/piece-facts.ts';
 import {
   type AppendedMessage,
   readAppended,
@@ -28,14 +26,25 @@ import {
   writeList,
   writeOptionalString,
   writeUidPairs,
-} from './fact-fields.ts';
-import { type KeepingFact, keepingKinds } from './keeping-facts.ts';
+} from './database/fact-fields.ts';
+import { migrationKinds, type SchemaMigrated } from './database/migration-facts.ts';
+import { readUidRanges, writeUidRanges } from './database/uid-ranges.ts';
+import {
+  deliveredKind,
+  deliveredWithHeads,
+  deliveredWithoutHeads,
+  type MessageDelivered,
+} from './delivery/delivery-facts.ts';
+import { type KeepingFact, keepingKinds } from './keeping/keeping-facts.ts';
+import { type SettingsSet, settingKinds } from './keeping/setting-rows.ts';
 import type { MessageSource, SpecialUse } from './mail-store.ts';
-import { type MovingFact, movingKinds } from './moving-facts.ts';
-import { type OutgoingFact, outgoingKinds } from './outgoing-facts.ts';
-import { type PeopleFact, peopleKinds } from './people-facts.ts';
-import { type MessagePiece, pieceKinds } from './piece-facts.ts';
-import { readUidRanges, writeUidRanges } from './uid-ranges.ts';
+import { appendedByCommand, appendedWithoutCommand, type MessagesAppended } from './messages/append-facts.ts';
+import { type CommandNoted, commandKinds } from './messages/command-facts.ts';
+import { type MovingFact, movingKinds } from './moving/moving-facts.ts';
+import { type OutgoingFact, outgoingKinds } from './outbox/outgoing-facts.ts';
+import { type AccountSet, accountKinds, type SentCounted } from './people/account-facts.ts';
+import { type IdentityBound, identityKinds } from './people/identity-facts.ts';
+import { type PeopleFact, peopleKinds } from './people/people-facts.ts';
 
 /** First record of an epoch. */
 export interface EpochStarted {
@@ -167,7 +176,12 @@ export type Fact =
   | MovingFact
   | OutgoingFact
   | PeopleFact
+  | IdentityBound
+  | AccountSet
+  | SettingsSet
+  | SentCounted
   | MessagePiece
+  | SchemaMigrated
   | CommandNoted;
 
 export type FactType = Fact['type'];
@@ -332,8 +346,12 @@ const kinds: { readonly [T in FactType]: Kind<FactOf<T>> } = {
   ...movingKinds,
   ...outgoingKinds,
   ...peopleKinds,
+  ...identityKinds,
+  ...accountKinds,
+  ...settingKinds,
   ...pieceKinds,
   ...commandKinds,
+  ...migrationKinds,
 };
 
 const kindsByNumber: ReadonlyMap<number, Kind<Fact>> = new Map(
@@ -344,6 +362,10 @@ const kindsByNumber: ReadonlyMap<number, Kind<Fact>> = new Map(
 export function formatLevelOfKind(kind: number): number | undefined {
   const known = kindsByNumber.get(kind);
   return known && (known.level ?? 1);
+}
+
+export function formatLevelOfFact(fact: Fact): number {
+  return kindOf(fact).level ?? 1;
 }
 
 export interface EncodedFact {

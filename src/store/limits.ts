@@ -83,10 +83,13 @@ export const TOMBSTONE_RUNS = { max: 2_000, kept: 1_000 };
 /** How long a removed mailbox can be brought back. */
 export const REMOVED_MAILBOX_RETENTION_MS = 30 * 24 * HOUR_MS;
 
-/** That one record gives a message to: as many as an envelope has recipients, and the members of a group. */
-export const MAX_DELIVERY_INBOXES = 2_000;
+/** That one record gives a message to: the members of a group, and others beside it. */
+export const MAX_DELIVERY_INBOXES = 11_000;
 /** Members of a group, those of groups in it included. */
-export const MAX_GROUP_PEOPLE = 1_000;
+export const MAX_GROUP_PEOPLE = 10_000;
+/** Both below neededLevel.largeGroups. */
+export const EARLIER_DELIVERY_INBOXES = 2_000;
+export const EARLIER_GROUP_PEOPLE = 1_000;
 
 /** Of one mailbox, beside its primary one. */
 export const MAX_FURTHER_ADDRESSES = 200;
@@ -153,3 +156,6 @@ export const WORDS_PER_MATCH = 256;
 export const MAX_UNLIKELY_READ = 2_000;
 /** Texts of one SEARCH that the index is asked about. */
 export const MAX_TEXT_QUESTIONS = 64;
+
+/** Recipients in other domains are counted in periods of this length: an hour's limit frees itself in such steps. */
+export const SENT_PERIOD_MS = 10 * 60_000;

@@ -9,20 +9,20 @@
  * nothing may be answered: the connection is closed without a word (the outcome is unknown to the client). Where what
  * leaves depends on one mailbox alone, `settled(mailboxId)` does not wait for the mail of others.
  */
-import type { Delivery, DeliveryResult } from '../mail/delivery.ts';
-import type { MessageStructure } from '../mail/mime.ts';
+import type { MessageStructure } from '../mail/message/mime.ts';
+import type { Delivery, DeliveryResult } from '../mail/transit/delivery.ts';
 import type { UidSet } from '../mail/uid-set.ts';
-import type { ArrivingMailboxes } from './arriving-mailboxes.ts';
-import type { CommandAnswer } from './command-facts.ts';
-import type { Once } from './command-memory.ts';
-import type { FolderAnswer, TextQuestion } from './content-index.ts';
-import type { DepartingMailboxes } from './departing-mailboxes.ts';
-import type { FolderChanges } from './folder-changes.ts';
+import type { FolderAnswer, TextQuestion } from './index/content-index.ts';
 import type { DeletedItems, MailboxSettings } from './mailbox-keeping.ts';
-import type { Outbox } from './outbox.ts';
-import type { People } from './people.ts';
-import type { StoredMessages } from './stored-messages.ts';
-import type { ToldMessages } from './told-messages.ts';
+import type { CommandAnswer } from './messages/command-facts.ts';
+import type { Once } from './messages/command-memory.ts';
+import type { FolderChanges } from './messages/folder-changes.ts';
+import type { StoredMessages } from './messages/stored-messages.ts';
+import type { ToldMessages } from './messages/told-messages.ts';
+import type { ArrivingMailboxes } from './moving/arriving-mailboxes.ts';
+import type { DepartingMailboxes } from './moving/departing-mailboxes.ts';
+import type { Outbox } from './outbox/outbox.ts';
+import type { People } from './people/people.ts';
 
 export interface Mailbox {
   readonly id: number;
@@ -85,7 +85,7 @@ export interface MessageSource {
   readonly trace: string | null;
 }
 
-/** A message's structure as mail/structure-codec.ts writes it. */
+/** A message's structure as mail/message/structure-codec.ts writes it. */
 export interface KeptStructure {
   readonly bytes: Uint8Array;
   /** The fields of the delivery, which make the message's header longer than the structure says. */

@@ -2,6 +2,8 @@
  * What a mounted storage group offers beside folders and messages: deleted items that can be got back, and what is set
  * for a mailbox. The rule of MailStore holds: changes resolve when they are applied, and `settled` comes before a word.
  */
+import type { mailboxSettings } from '../settings/mailbox-settings.ts';
+import type { ChangeOf, ValuesOf } from '../settings/setting.ts';
 import type { Folder } from './mail-store.ts';
 
 /** Null: as the storage group's defaults say, and for those (mailbox 0) the built-in ones. UNLIMITED: no limit. */
@@ -25,8 +27,6 @@ export interface MailboxQuota {
   readonly usedMessages: number;
 }
 
-export const UNLIMITED = Number.MAX_SAFE_INTEGER;
-
 /** Mailbox 0 in limits: the storage group's defaults. */
 export const ALL_MAILBOXES = 0;
 
@@ -47,7 +47,7 @@ export interface DeletedItems {
   list(mailboxId: number, limit: number): readonly DeletedItem[];
   /**
    * Makes messages of them again, with new UIDs, in the folder `folderName` or, when it is null, where they were;
-   * folders that are gone are made anew. Items that are not there (any more) are passed over. Returns how many came
+   * folders that are gone are recreated. Items that are not there (any more) are passed over. Returns how many came
    * back. Problem('MailboxFull' | 'FolderNameInvalid')
    */
   restore(
@@ -97,6 +97,10 @@ export const ANYONE = 0;
 export const ALL_RIGHTS = 'lrswipkxtea';
 
 export interface MailboxSettings {
+  /** Those of settings/mailbox-settings.ts that were set. */
+  of(mailboxId: number): Partial<ValuesOf<typeof mailboxSettings>>;
+  /** Problem('MailboxNotFound' | 'FormatLevelTooLow') */
+  set(mailboxId: number, change: ChangeOf<typeof mailboxSettings>): Promise<void>;
   /** As they were set; mailbox 0 for the storage group's defaults. */
   limits(mailboxId: number): MailboxLimits;
   /** Those that are given change. Problem('MailboxNotFound' | 'LimitInvalid') */

@@ -2,21 +2,24 @@
  * What is asked of the database, as kept statements: the read side of MailStore, and what planning and applying need
  * to know. Rows come as arrays, are checked against their checksums, and are named here once.
  */
-
 import type { StatementSync } from 'node:sqlite';
 import { present } from '../base/assert.ts';
 import type { Problem } from '../base/problem.ts';
 import { addressKeys } from '../mail/address.ts';
 import { FLAG_DELETED } from '../mail/flags.ts';
 import { isAscii } from '../mail/mailbox-name.ts';
-import { BodyBlock } from './body-block.ts';
-import { Contents, nextBodyId, type StoredBody } from './contents.ts';
-import type { Database, Tally } from './database.ts';
-import { encodeMailboxes, mailboxesServed } from './delivery-memory.ts';
+import { BodyBlock } from './bodies/body-block.ts';
+import { Contents, nextBodyId, type StoredBody } from './bodies/contents.ts';
+import type { Database, Tally } from './database/database.ts';
+import { type CheckedRows, type Column, isWhole, nameOfRow, type Row, wholeRow } from './database/row-sum.ts';
+import { SettingRows } from './keeping/setting-rows.ts';
 import type { Folder, Mailbox, MessageRow, SpecialUse } from './mail-store.ts';
-import type { RemovedMailbox } from './people.ts';
-import { PeopleQueries } from './people-queries.ts';
-import { type CheckedRows, type Column, isWhole, nameOfRow, type Row, wholeRow } from './row-sum.ts';
+import { encodeMailboxes, mailboxesServed } from './messages/delivery-memory.ts';
+import { AccountRows } from './people/account-rows.ts';
+import { IdentityRows } from './people/identity-rows.ts';
+import type { RemovedMailbox } from './people/people.ts';
+import { PeopleQueries } from './people/people-queries.ts';
+import { SentCounts } from './people/sent-counts.ts';
 
 const MAILBOX = wholeRow('mailbox');
 const FOLDER = `${wholeRow('folder', 'f')},
@@ -38,8 +41,12 @@ export interface KnownDeliveryId {
 }
 
 export class Queries {
+  readonly accounts: AccountRows;
+  readonly settings: SettingRows;
+  readonly sentCounts: SentCounts;
   readonly #database: Database;
   readonly people: PeopleQueries;
+  readonly identities: IdentityRows;
   readonly #rows: CheckedRows;
   readonly #mailboxes: StatementSync;
   readonly #mailboxById: StatementSync;
@@ -71,8 +78,12 @@ export class Queries {
   constructor(database: Database) {
     const prepare = (sql: string) => database.prepare(sql);
     this.#database = database;
+    this.accounts = new AccountRows(database);
+    this.settings = new SettingRows(database);
+    this.sentCounts = new SentCounts(database);
     this.#rows = database.rows;
     this.people = new PeopleQueries(database);
+    this.identities = new IdentityRows(database);
     this.#mailboxes = prepare(`SELECT ${MAILBOX} FROM mailbox ORDER BY address_key`);
     this.#mailboxById = prepare(`SELECT ${MAILBOX} FROM mailbox WHERE id = ?`);
     this.#mailboxByKey = prepare(`SELECT ${MAILBOX} FROM mailbox WHERE address_key = ?`);

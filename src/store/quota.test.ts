@@ -3,8 +3,9 @@ import { test } from 'node:test';
 import { isProblem } from '../base/problem.ts';
 import { FLAG_DELETED } from '../mail/flags.ts';
 import { UidSet } from '../mail/uid-set.ts';
+import { UNLIMITED } from '../settings/setting.ts';
 import { digestApplied } from './digest.ts';
-import { ALL_MAILBOXES, UNLIMITED } from './mailbox-keeping.ts';
+import { ALL_MAILBOXES } from './mailbox-keeping.ts';
 import { makeMailbox, makeWorld, newDelivery, newMessage, rebuild } from './testing/store-world.ts';
 
 const isFull = (error: unknown) => isProblem(error, 'MailboxFull');

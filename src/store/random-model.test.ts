@@ -5,13 +5,13 @@ import { present } from '../base/assert.ts';
 import { SeededRandom } from '../base/random.ts';
 import { ALL_FLAGS, FLAG_DELETED } from '../mail/flags.ts';
 import { UidSet } from '../mail/uid-set.ts';
+import { BODY_USES } from './database/schema.ts';
 import { digestApplied } from './digest.ts';
 import { DELETED_ITEM_RETENTION_MS } from './limits.ts';
 import type { FlagChange } from './mail-store.ts';
 import { ALL_MAILBOXES, ALL_RIGHTS, ANYONE, SHARED } from './mailbox-keeping.ts';
 import { checkSums } from './maintenance/check-sums.ts';
 import { Replayer } from './replay.ts';
-import { BODY_USES } from './schema.ts';
 import { MemoryJournal } from './testing/memory-journal.ts';
 import { StoreModel } from './testing/store-model.ts';
 import {

@@ -5,9 +5,9 @@
  */
 import { assert } from '../base/assert.ts';
 import { Applier, type StoredRecord } from './apply.ts';
+import type { Packs } from './bodies/packs.ts';
 import { type Checkpoint, commitStore } from './commit.ts';
-import type { Database } from './database.ts';
-import type { Packs } from './packs.ts';
+import type { Database } from './database/database.ts';
 import { Queries } from './queries.ts';
 
 export class Replayer {

@@ -4,8 +4,8 @@
  */
 import { backup } from 'node:sqlite';
 import { assert } from '../base/assert.ts';
-import { type Database, openReader, readTally, type Tally } from './database.ts';
-import { databaseProblem } from './database-problem.ts';
+import { type Database, openReader, readTally, type Tally } from './database/database.ts';
+import { databaseProblem } from './database/database-problem.ts';
 
 export interface Snapshot {
   /** Records behind it are to be replayed. */
@@ -23,7 +23,7 @@ const PAGES_AT_ONCE = 1_024;
 
 /**
  * Writes the last committed database of the file `path` to `targetPath`, which must not exist. It holds that commit
- * while it runs, so the write-ahead file cannot start anew until it ends. Problem('DiskFull' | 'DiskFailed')
+ * while it runs, so the write-ahead file cannot start again until it ends. Problem('DiskFull' | 'DiskFailed')
  */
 export async function takeSnapshot(path: string, packs: PackLengths, targetPath: string): Promise<Snapshot> {
   const reader = openReader(path);

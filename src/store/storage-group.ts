@@ -10,37 +10,35 @@ import { assert, present as mustBe } from '../base/assert.ts';
 import { type Clock, sleep } from '../base/clock.ts';
 import { type Deferred, deferred } from '../base/deferred.ts';
 import { discard } from '../base/discard.ts';
+import { neededLevel } from '../base/format-levels.ts';
 import { type Logger, silentLogger } from '../base/logger.ts';
 import { messageOf, Problem } from '../base/problem.ts';
 import type { Random } from '../base/random.ts';
 import { MAX_UID } from '../mail/limits.ts';
 import { normaliseMailboxName } from '../mail/mailbox-name.ts';
-import type { MessageStructure } from '../mail/mime.ts';
+import type { MessageStructure } from '../mail/message/mime.ts';
 import { UidSet } from '../mail/uid-set.ts';
-import { appendMessages } from './appended-messages.ts';
 import { Applier } from './apply.ts';
-import { ArrivingMailboxes } from './arriving-mailboxes.ts';
-import type { ChangePort } from './change-port.ts';
-import { changeFlags } from './changed-flags.ts';
-import { COMMANDS_LEVEL, type CommandAnswer } from './command-facts.ts';
-import { CommandQueries, noteOf, type Once, refuseDone } from './command-memory.ts';
+import { LargeMessages, type PieceSizes } from './bodies/large-messages.ts';
+import type { Packs } from './bodies/packs.ts';
 import { type Checkpoint, commitStore } from './commit.ts';
-import type { ContentIndex, FolderAnswer, TextQuestion } from './content-index.ts';
-import { copyOrMove } from './copied-messages.ts';
-import type { Database } from './database.ts';
-import { StoredDeletedItems } from './deleted-items.ts';
-import { DepartingMailboxes } from './departing-mailboxes.ts';
+import type { ChangePort } from './database/change-port.ts';
+import type { Database } from './database/database.ts';
+import type { Journal } from './database/journal.ts';
+import { planMigrations } from './database/migration-facts.ts';
+import { runsOf } from './database/uid-ranges.ts';
+import { InboxEnds } from './delivery/inbox-ends.ts';
+import { PlainMailboxes } from './delivery/plain-mailboxes.ts';
+import { planDelivery } from './delivery/plan-delivery.ts';
+import { planReturn } from './delivery/plan-return.ts';
 import { capacityFor } from './fact-capacity.ts';
-import { type EncodedFact, encodeFact, type Fact } from './facts.ts';
-import { type FolderChanges, StoredChanges } from './folder-changes.ts';
-import { FolderKeywords } from './folder-keywords.ts';
-import { InboxEnds } from './inbox-ends.ts';
-import type { Journal } from './journal.ts';
-import { KeepingQueries } from './keeping-queries.ts';
-import { LargeMessages, type PieceSizes } from './large-messages.ts';
-import { LastChanges } from './last-changes.ts';
+import { type EncodedFact, encodeFact, type Fact, formatLevelOfFact } from './facts.ts';
+import type { ContentIndex, FolderAnswer, TextQuestion } from './index/content-index.ts';
+import { StoredDeletedItems } from './keeping/deleted-items.ts';
+import { KeepingQueries } from './keeping/keeping-queries.ts';
+import { StoredSettings } from './keeping/mailbox-settings.ts';
+import { inheritedRights, planFirstRemoval, planRemoval } from './keeping/plan-keeping.ts';
 import { CHANGE_SLICE_MESSAGES, MAX_TEXT_QUESTIONS, PIECE_SIZES } from './limits.ts';
-import { type FolderListener, Listeners } from './listeners.ts';
 import type {
   AppendResult,
   CopyHow,
@@ -58,12 +56,15 @@ import type {
   ReturnedMessage,
 } from './mail-store.ts';
 import type { DeletedItems, MailboxSettings } from './mailbox-keeping.ts';
-import { StoredSettings } from './mailbox-settings.ts';
-import { type Outbox, StoredOutbox } from './outbox.ts';
-import type { Packs } from './packs.ts';
-import { type People, StoredPeople } from './people.ts';
-import { PlainMailboxes } from './plain-mailboxes.ts';
-import { planDelivery } from './plan-delivery.ts';
+import { appendMessages } from './messages/appended-messages.ts';
+import { changeFlags } from './messages/changed-flags.ts';
+import type { CommandAnswer } from './messages/command-facts.ts';
+import { CommandQueries, noteOf, type Once, refuseDone } from './messages/command-memory.ts';
+import { copyOrMove } from './messages/copied-messages.ts';
+import { type FolderChanges, StoredChanges } from './messages/folder-changes.ts';
+import { FolderKeywords } from './messages/folder-keywords.ts';
+import { LastChanges } from './messages/last-changes.ts';
+import { type FolderListener, Listeners } from './messages/listeners.ts';
 import {
   folderOrProblem,
   type Present,
@@ -72,14 +73,15 @@ import {
   planFolder,
   planMailbox,
   planSubscription,
-} from './plan-folders.ts';
-import { inheritedRights, planFirstRemoval, planRemoval } from './plan-keeping.ts';
-import { planReturn } from './plan-return.ts';
+} from './messages/plan-folders.ts';
+import { renameFolder } from './messages/renamed-folders.ts';
+import { StoredMessages } from './messages/stored-messages.ts';
+import { ToldMessages } from './messages/told-messages.ts';
+import { ArrivingMailboxes } from './moving/arriving-mailboxes.ts';
+import { DepartingMailboxes } from './moving/departing-mailboxes.ts';
+import { type Outbox, StoredOutbox } from './outbox/outbox.ts';
+import { type People, StoredPeople } from './people/people.ts';
 import { Queries } from './queries.ts';
-import { renameFolder } from './renamed-folders.ts';
-import { StoredMessages } from './stored-messages.ts';
-import { ToldMessages } from './told-messages.ts';
-import { runsOf } from './uid-ranges.ts';
 
 export interface StorageGroupOptions {
   readonly database: Database;
@@ -168,7 +170,7 @@ export class StorageGroup implements MailStore {
   }
 
   get commandsNotedAt(): number | undefined {
-    return this.#present().formatLevel < COMMANDS_LEVEL ? undefined : this.#database.appliedLsn;
+    return this.#present().formatLevel < neededLevel.commandIds ? undefined : this.#database.appliedLsn;
   }
 
   answerTo(once: Once): CommandAnswer | undefined {
@@ -208,6 +210,12 @@ export class StorageGroup implements MailStore {
   /** Resolves when the disk has done the commit of the database that changes wait for now, if there is one. */
   async databaseWritten(): Promise<void> {
     await this.#committing;
+  }
+
+  /** Logs the steps that the schema is behind the cluster's format level. Problems of the journal. */
+  async migrate(): Promise<void> {
+    const missing = () => planMigrations(this.#database.schemaVersion, this.#journal.formatLevel ?? 1);
+    if (missing().length > 0) await this.#change(() => this.#record(missing()));
   }
 
   /** Work on the database that is no change of what it holds, in turn with the changes. It must be short. */
@@ -446,8 +454,12 @@ export class StorageGroup implements MailStore {
   }
 
   /** All of them or, when the journal does not admit them now, none. Returns the last one's LSN. */
-  #record(facts: readonly Fact[]): number {
+  #record(wanted: readonly Fact[]): number {
     assert(this.#gate === undefined, 'No change while the database commits');
+    // A fact finds the tables of its level, also where the journal has not admitted `migrate` yet.
+    const level = wanted.reduce((most, fact) => Math.max(most, formatLevelOfFact(fact)), 1);
+    const steps = planMigrations(this.#database.schemaVersion, level);
+    const facts = steps.length === 0 ? wanted : [...steps, ...wanted.filter(({ type }) => type !== 'SchemaMigrated')];
     const encoded = facts.map((fact) => encodeFact(fact, capacityFor(fact)));
     const payloadBytes = encoded.reduce((total, { payload }) => total + payload.length, 0);
     this.#journal.admit(
@@ -460,6 +472,7 @@ export class StorageGroup implements MailStore {
     this.#inboxes.note(facts);
     const lsn = this.#database.appliedLsn;
     this.#lastChanges.note(facts, lsn);
+    this.#queries.accounts.note(facts, lsn);
     return lsn;
   }
 

@@ -3,11 +3,12 @@
  * that stands in while no copy can answer. It runs unchanged in a simulated world; what speaks SMTP is in hub.ts.
  */
 import type { Clock } from '../base/clock.ts';
+import { neededLevel } from '../base/format-levels.ts';
 import type { Logger } from '../base/logger.ts';
 import type { OpenNamelessFile } from '../base/nameless-file.ts';
 import { isProblem } from '../base/problem.ts';
 import type { Random } from '../base/random.ts';
-import type { CopyFinder } from '../directory/copy-finder.ts';
+import type { CopyFinder } from '../copy-api/copy-finder.ts';
 import {
   type DirectoryCache,
   type RecipientAnswer,
@@ -18,20 +19,26 @@ import { askForSendAs, type SendAsAnswer } from '../directory/send-as.ts';
 import { askForWayOut } from '../directory/way-out-question.ts';
 import type { TransactionLog } from '../log/transaction-log.ts';
 import { canonicalAddress } from '../mail/address.ts';
-import type { TransportSettings } from '../mail/transport-settings.ts';
-import { Acceptance, type IncomingMessage, type Verdict } from './acceptance.ts';
-import { DeliveryClient } from './delivery-client.ts';
-import { DeliveryIds } from './delivery-id.ts';
-import { HubShadows, type HubsOptions } from './hub-shadows.ts';
-import { passOnLeftBehind } from './left-behind.ts';
+import { domainOf } from '../mail/transit/outgoing.ts';
+import { postmasterOf } from '../mail/transit/recipient-names.ts';
+import type { TransportSettings } from '../settings/transport-settings.ts';
+import { noSendingLimits } from '../settings/transport-settings.ts';
+import { DeliveryClient } from './delivery/delivery-client.ts';
 import { deliveryClientLimits, queueLimits } from './limits.ts';
-import type { MailSigner } from './mail-signer.ts';
-import { OutgoingSender, type OutgoingTransport } from './outgoing-sender.ts';
-import { OwedReports } from './owed-reports.ts';
-import { type CommitMode, DeliveryQueue, type QueueStatus } from './queue.ts';
-import { Redelivery } from './redelivery.ts';
+import { HubShadows, type HubsOptions } from './queue/hub-shadows.ts';
+import { passOnLeftBehind } from './queue/left-behind.ts';
+import { OwedReports } from './queue/owed-reports.ts';
+import { type CommitMode, DeliveryQueue, type QueueStatus } from './queue/queue.ts';
+import { Redelivery } from './queue/redelivery.ts';
+import { Acceptance, type AcceptedRecipient, type IncomingMessage, type Verdict } from './reception/acceptance.ts';
+import { DeliveryIds } from './reception/delivery-id.ts';
+import { InternalRelay } from './reception/internal-relay.ts';
+import { refusalByLimits } from './reception/sending-limit.ts';
 import { Route } from './route.ts';
-import { SendingOn } from './sending-on.ts';
+import { Departures } from './sending/departures.ts';
+import type { MailSigner } from './sending/mail-signer.ts';
+import { OutgoingSender, type OutgoingTransport } from './sending/outgoing-sender.ts';
+import { SendingOn } from './sending/sending-on.ts';
 
 export interface HubStorageGroup {
   /** Finder, log and disk stay the caller's: he closes them after the hub. */
@@ -51,6 +58,8 @@ export interface HubCoreOptions
   /** Takes mail to other domains; absent: none leaves from here. */
   readonly outgoing?: OutgoingTransport;
   readonly signer?: MailSigner;
+  /** Seals the return addresses of forwarded mail, the same on all hubs. Absent: it keeps its sender. */
+  readonly returnKey?: Uint8Array | undefined;
   /** For long messages that come or leave. */
   readonly openFile: OpenNamelessFile;
   /** The log of a queue has failed for good: only a new process can use that disk again. */
@@ -115,21 +124,29 @@ export class HubCore {
   private constructor(options: HubCoreOptions) {
     const { hubs, acceptedDomains, clock, logger, random } = options;
     const directory = directoryOf(options);
-    const reports = new OwedReports({ directory, acceptedDomains, host: hubs?.host ?? '', clock, logger });
+    const relay = new InternalRelay({ directory, domains: () => options.settings?.().relayDomains ?? [] });
+    const reports = new OwedReports({ directory, relay, acceptedDomains, host: hubs?.host ?? '', clock, logger });
     const { routes } = reports;
     const isServed = async (storageGroup: string): Promise<boolean> =>
       (await this.#ways.get(storageGroup)?.finder.whenActive(deliveryClientLimits.waitForActiveMs)) !== undefined;
     const sendingOn = new SendingOn({ directory, routes, isServed, clock });
+    const returnKey = (): Uint8Array | undefined => (this.knowsOrigins ? options.returnKey : undefined);
+    const departures = new Departures({ acceptedDomains, returnKey, clock });
     this.#options = options;
     this.#directory = directory;
     this.#shadows = hubs && new HubShadows({ ...hubs, clock, logger });
-    this.#common = { queues: new Map(), shadows: this.#shadows, reports, sendingOn };
+    this.#common = { queues: new Map(), shadows: this.#shadows, reports, sendingOn, departures, relay };
     this.#acceptance = new Acceptance({ routes, ids: new DeliveryIds(clock, random), clock, logger });
   }
 
   /** `mayRelay`: the sender has logged in. */
   async resolve(recipient: string, sizeBytes = 0, mayRelay = false): Promise<RecipientAnswer> {
     const answer = await this.#directory[mayRelay ? 'resolve' : 'resolveIncoming'](recipient, sizeBytes);
+    if (answer.outcome === 'unknown' && this.#common.relay.shares(recipient)) {
+      const way = await this.#anyWayOut(recipient);
+      if (typeof way === 'object') return { outcome: 'known', ...way };
+      return way === 'undecided' ? { outcome: way } : answer;
+    }
     if (answer.outcome !== 'known') return answer;
     const queue = this.#ways.get(answer.storageGroup)?.queue;
     return queue?.owesMuchTo(answer.address) === true ? { outcome: 'full' } : answer;
@@ -140,6 +157,25 @@ export class HubCore {
     const way = this.#ways.get(storageGroup);
     if (way === undefined) return 'undecided';
     return way.sender === undefined ? 'closed' : askForWayOut(way.finder, recipient);
+  }
+
+  get knowsOrigins(): boolean {
+    return (this.#options.formatLevel?.() ?? 0) >= neededLevel.origin;
+  }
+
+  /** A report on forwarded mail leaves by the first storage group that can take it. Undefined: no return address. */
+  async wayBack(recipient: string): Promise<AcceptedRecipient | 'closed' | 'invalid' | 'undecided' | undefined> {
+    const address = this.#common.departures.senderBehind(recipient);
+    return address === undefined ? undefined : this.#anyWayOut(address);
+  }
+
+  async #anyWayOut(address: string): Promise<AcceptedRecipient | 'closed' | 'invalid' | 'undecided'> {
+    for (const storageGroup of this.#ways.keys()) {
+      // Only the domain counts: lists and other forwarders have longer names than an address of ours may have.
+      const way = await this.wayOut(postmasterOf(domainOf(address)), storageGroup);
+      if (way !== 'undecided') return way === 'open' ? { address, storageGroup, isOutgoing: true } : way;
+    }
+    return 'undecided';
   }
 
   /** May this user send from an address that is none of his own? */
@@ -157,6 +193,11 @@ export class HubCore {
   }
 
   async accept(message: IncomingMessage): Promise<Verdict> {
+    const finderOf = (storageGroup: string) => this.#ways.get(storageGroup)?.finder;
+    const limits =
+      message.login === undefined ? undefined : (this.#options.settings?.().sendingLimits ?? noSendingLimits);
+    const refusal = limits && (await refusalByLimits(message, limits, finderOf));
+    if (refusal !== undefined) return refusal;
     const verdict = await this.#acceptance.accept(message);
     const groups = new Set(message.recipients.flatMap((each) => (each.isOutgoing ? each.storageGroup : [])));
     for (const storageGroup of groups) this.#ways.get(storageGroup)?.sender?.wake();
@@ -236,6 +277,7 @@ function directoryOf(options: HubCoreOptions): RecipientDirectory {
     postmaster,
     people,
     catchUp: options.catchUp,
+    formatLevel: options.formatLevel,
     finders: storageGroups.map((group) => group.finder),
     cache: options.directoryCache,
     clock,
@@ -250,12 +292,14 @@ interface Common {
   readonly shadows: HubShadows | undefined;
   readonly reports: OwedReports;
   readonly sendingOn: SendingOn;
+  readonly departures: Departures;
+  readonly relay: InternalRelay;
 }
 
 async function openWay(
   group: HubStorageGroup,
   options: HubCoreOptions,
-  { queues, shadows, reports, sendingOn }: Common,
+  { queues, shadows, reports, sendingOn, departures, relay }: Common,
 ): Promise<Way> {
   const { clock, onFatal, outgoing: transport, signer, openFile } = options;
   const { finder, log, mode } = group;
@@ -284,7 +328,9 @@ async function openWay(
     redelivery: new Redelivery({ queue, finder, clock, logger, queueOf, reports }),
     route,
     finder,
-    sender: transport && new OutgoingSender({ finder, transport, sendingOn, signer, openFile, clock, logger }),
+    sender:
+      transport &&
+      new OutgoingSender({ finder, transport, sendingOn, departures, relay, signer, openFile, clock, logger }),
   };
 }
 

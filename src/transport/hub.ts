@@ -1,12 +1,18 @@
 /** The hub put together: its inner parts, and the ports that mail comes in by. */
 import type { Server } from 'node:net';
-import { type ConnectionLimits, defaultSmtpConnections } from '../base/connection-limits.ts';
-import { ConnectionRoom } from '../base/connection-room.ts';
-import type { IncomingMessage, Verdict } from './acceptance.ts';
+import { type ConnectionLimits, ConnectionRoom } from '../base/wire/connection-room.ts';
+import { defaultSmtpConnections, defaultTransportSettings } from '../settings/transport-settings.ts';
 import { HubCore, type HubCoreOptions, type HubStatus } from './hub-core.ts';
 import { receptionLimits } from './limits.ts';
-import { ReceivingMemory } from './receiving-memory.ts';
-import { type ReceptionKind, type ReceptionPorts, type ServerCertificate, SmtpListener } from './smtp-listener.ts';
+import type { IncomingMessage, Verdict } from './reception/acceptance.ts';
+import { knownClients } from './reception/known-clients.ts';
+import { ReceivingMemory } from './reception/receiving-memory.ts';
+import {
+  type ReceptionKind,
+  type ReceptionPorts,
+  type ServerCertificate,
+  SmtpListener,
+} from './reception/smtp-listener.ts';
 
 export interface HubListener {
   readonly kind: ReceptionKind;
@@ -84,6 +90,7 @@ function makeListeners(options: HubOptions, core: HubCore): SmtpListener[] {
   const limits = { ...receptionLimits, ...options.limits };
   const memory = new ReceivingMemory(clock, limits);
   const room = new ConnectionRoom(options.connections ?? (() => defaultSmtpConnections));
+  const clientAt = knownClients(options.settings ?? (() => defaultTransportSettings));
   const accept = async (message: IncomingMessage): Promise<Verdict> => {
     const startedMs = clock.monotonicMs();
     const verdict = await core.accept(message);
@@ -107,9 +114,13 @@ function makeListeners(options: HubOptions, core: HubCore): SmtpListener[] {
         login,
         checks,
         spamFilter,
+        formatLevel: options.formatLevel,
         resolve: (recipient, sizeBytes, mayRelay) => core.resolve(recipient, sizeBytes, mayRelay),
         wayOut: (recipient, storageGroup) => core.wayOut(recipient, storageGroup),
         maySendAs: (sender, login) => core.maySendAs(sender, login),
+        wayBack: (recipient) => core.wayBack(recipient),
+        mayRedirect: () => core.knowsOrigins,
+        clientAt,
         accept,
       }),
   );

@@ -1,5 +1,5 @@
 /** Every bound of the hub, with its unit. */
-import { defaultTransportSettings, LARGEST_MESSAGE_BYTES } from '../mail/transport-settings.ts';
+import { defaultTransportSettings, LARGEST_MESSAGE_BYTES } from '../settings/transport-settings.ts';
 
 const KIB = 1024;
 const MIB = 1024 * KIB;
@@ -131,7 +131,6 @@ export const redeliveryLimits = {
 export const outgoingSenderLimits = {
   /** The active copy is asked for work so often, and whenever there may be some. */
   askEveryMs: 1_000,
-  askTimeoutMs: 5_000,
   /** Between two attempts to tell a copy what became of a message. */
   tellPauseMs: 250,
   /** Messages under way at the same time, and those of them that go to one domain. */
@@ -148,6 +147,8 @@ export const outgoingSenderLimits = {
   /** A longer message lies in a file while it is sent. So much stays in memory: any header that is signed. */
   wholeBytes: 2 * MIB,
   firstBytes: 256 * KIB,
+  /** So often a message goes to the other server of a shared domain, when it is not known for whom it went. */
+  maxRelayRounds: 2,
   /** Who closes waits so long for answers: without them a message would be sent again. */
   closeMs: 3_000,
   /** Of what another server has answered. */
@@ -155,8 +156,10 @@ export const outgoingSenderLimits = {
 };
 
 export const smtpSenderLimits = {
-  /** Servers that one attempt asks: a domain may name thousands. */
-  maxTargets: 5,
+  /** Addresses that one attempt asks: a domain may name thousands. There is room for all smarthosts of a connector. */
+  maxTargets: 20,
+  /** Addresses of one server that are asked before the next server, and that may answer in one attempt. */
+  turnsPerServer: 2,
   connectMs: 30_000,
   /** Until a connection is ready for a message, however often the server says a little meanwhile. */
   openingMs: 10 * 60_000,
@@ -181,4 +184,20 @@ export const unansweredLimits = {
   maxEntries: 10_000,
   /** Well below the 24 hours in which a storage group takes a known id for the same delivery. */
   maxAgeMs: 12 * HOUR_MS,
+};
+
+export const spamFilterLimits = {
+  /** Above the 8 seconds after which rspamd answers with what it has. */
+  timeoutMs: 10_000,
+  maxAnswerBytes: 1024 * KIB,
+  /** Of the list that it is told. It takes 80 KiB of header. */
+  recipientBytes: 32 * KIB,
+  loggedRecipients: 20,
+  /** Of its words that are passed on. */
+  reasonCharacters: 200,
+  probeIntervalMs: 5_000,
+  /** By its own clock. A probe takes milliseconds. */
+  slowMs: 5_000,
+  /** So long a failure at one message fails the check: long enough for an alert. */
+  missedMs: 5 * 60_000,
 };

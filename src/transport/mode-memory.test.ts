@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { silentLogger } from '../base/logger.ts';
 import { ManualClock, settle } from '../base/testing/manual-clock.ts';
-import { Copies, STORAGE_GROUP } from '../directory/testing/copies.ts';
-import { MemoryStore } from '../directory/testing/memory-store.ts';
+import { Copies, STORAGE_GROUP } from '../mailbox/testing/copies.ts';
+import { MemoryStore } from '../mailbox/testing/memory-store.ts';
 import { ModeMemory } from './mode-memory.ts';
 
 function memoryOver(text: string | undefined) {

@@ -5,8 +5,8 @@
  */
 import type { Logger } from '../base/logger.ts';
 import { messageOf, Problem } from '../base/problem.ts';
-import type { ActiveCopy, CopyFinder } from '../directory/copy-finder.ts';
-import type { CommitMode } from './queue.ts';
+import type { ActiveCopy, CopyFinder } from '../copy-api/copy-finder.ts';
+import type { CommitMode } from './queue/queue.ts';
 
 /** Where the modes outlive a restart. `save` replaces the whole atomically. */
 export interface ModeFile {

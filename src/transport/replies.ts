@@ -52,10 +52,15 @@ export const replies = {
     invalid: reply(550, '5.1.2 Mail goes to names of domains only'),
     undecided: reply(451, '4.4.3 The storage does not answer, try again later'),
   },
-  /** By what a spam filter says. */
+  /** By what a spam filter says. `reason`, `name`: its words, as one line of ASCII. */
   spam: {
-    refused: reply(550, '5.7.1 The message was taken for spam'),
-    later: reply(451, '4.7.1 The message is not taken now, try again later'),
+    refused: (reason?: string) => reply(550, `5.7.1 The message was taken for spam${reason ? `: ${reason}` : ''}`),
+    virus: (name: string) => reply(550, `5.7.1 The message has a virus: ${name}`),
+    later: (reason = 'try again later') => reply(451, `4.7.1 The message is not taken now: ${reason}`),
+    discarded: reply(250, '2.0.0 OK'),
+    notForwarded: reply(550, '5.7.1 The message was taken for spam, and is not forwarded'),
+    unfiltered: reply(451, '4.7.0 The spam filter does not answer, try again later'),
+    unscanned: reply(451, '4.7.0 The message cannot be scanned for viruses now, try again later'),
   },
   /** Nobody has it, some for reasons that may pass. */
   mixed: reply(451, '4.3.0 Not all recipients were reached, try again later'),
@@ -76,8 +81,11 @@ export const replies = {
   },
   authorNotLogin: reply(
     550,
-    '5.7.1 You may write your own address into From only: an administrator allows more with Add-ADPermission',
+    '5.7.1 You may write only your own addresses into From, Sender and Resent-From, also as a name: an administrator allows more with Add-ADPermission',
   ),
+  tooManyAuthors: reply(554, '5.6.0 From, Sender or Resent-From is too long, or has too many addresses'),
+  noRedirectYet: reply(550, '5.7.1 Mail cannot be redirected until an administrator has run Set-ClusterVersion'),
+  onlyReports: reply(550, '5.7.1 This address takes delivery reports only, from the null sender'),
   loginFirst: reply(530, '5.7.0 Log in first'),
   startTlsFirst: reply(538, '5.7.11 Passwords need STARTTLS'),
   loginWrong: reply(535, '5.7.8 Wrong user or password'),
@@ -87,6 +95,11 @@ export const replies = {
   tooSlow: reply(421, '4.4.2 The message took too long'),
   notHere: reply(502, '5.5.1 Not implemented, goodbye'),
   badLine: reply(500, '5.5.2 CR or NUL in a command, goodbye'),
+  sendingLimit: {
+    later: reply(451, '4.7.1 This account has reached its limit of recipients in other domains, try again later'),
+    'too-many': reply(550, '5.5.3 More recipients in other domains than an account may have: send to fewer at once'),
+  },
+  accountChanged: reply(421, '4.7.0 The account has changed, log in again'),
   closing: reply(421, '4.3.2 The service is closing'),
 };
 

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { silentLogger } from '../base/logger.ts';
-import { STORAGE_GROUP } from '../directory/testing/copies.ts';
-import { parseMessage } from '../mail/mime.ts';
-import { encodeStructure } from '../mail/structure-codec.ts';
-import { DeliveryClient } from './delivery-client.ts';
+import { parseMessage } from '../mail/message/mime.ts';
+import { encodeStructure } from '../mail/message/structure-codec.ts';
+import { STORAGE_GROUP } from '../mailbox/testing/copies.ts';
+import { DeliveryClient } from './delivery/delivery-client.ts';
 import { deliveryClientLimits } from './limits.ts';
 import { Route } from './route.ts';
 import { ANNA, BERND, HubStory } from './testing/hub-story.ts';

@@ -10,13 +10,13 @@ import { type Clock, sleep } from '../base/clock.ts';
 import type { Logger } from '../base/logger.ts';
 import { wholeOf } from '../base/pieces.ts';
 import { isProblem, type Problem } from '../base/problem.ts';
-import { type Delivery, type DeliveryResult, deliveryLimits } from '../mail/delivery.ts';
-import { encodedInPieces, parcelOf } from '../mail/large-delivery.ts';
-import type { DeliveryClient, DeliveryOutcome } from './delivery-client.ts';
-import type { CommitMode, DeliveryQueue } from './queue.ts';
-import { encodedOf } from './queued-message.ts';
+import { type Delivery, type DeliveryResult, deliveryLimits } from '../mail/transit/delivery.ts';
+import { encodedInPieces, parcelOf } from '../mail/transit/large-delivery.ts';
+import type { DeliveryClient, DeliveryOutcome } from './delivery/delivery-client.ts';
+import type { CommitMode, DeliveryQueue } from './queue/queue.ts';
+import { encodedOf } from './queue/queued-message.ts';
+import type { SecondDisk } from './queue/second-disk.ts';
 import type { Reply } from './replies.ts';
-import type { SecondDisk } from './second-disk.ts';
 
 export type Taken =
   | { readonly kind: 'answered'; readonly results: readonly DeliveryResult[] }

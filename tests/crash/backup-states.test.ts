@@ -14,7 +14,6 @@ import { ManualClock } from '../../src/base/testing/manual-clock.ts';
 import { readFrame } from '../../src/log/record.ts';
 import { openWorld } from '../../src/log/testing/log-story.ts';
 import { MemoryDisk } from '../../src/log/testing/memory-disk.ts';
-import { assembleCopy } from '../../src/main/restore/assemble-copy.ts';
 import { takeBackup } from '../../src/replication/backup/backup.ts';
 import { BackupFolder } from '../../src/replication/backup/backup-folder.ts';
 import {
@@ -23,11 +22,12 @@ import {
   chainTo,
   planRestore,
 } from '../../src/replication/backup/backup-manifest.ts';
-import { Database } from '../../src/store/database.ts';
+import { Packs } from '../../src/store/bodies/packs.ts';
+import { Database } from '../../src/store/database/database.ts';
 import { digestApplied } from '../../src/store/digest.ts';
-import { Packs } from '../../src/store/packs.ts';
 import { Replayer } from '../../src/store/replay.ts';
 import { MemoryPacks } from '../../src/store/testing/memory-packs.ts';
+import { assembleCopy } from '../../src/transfer/restore/assemble-copy.ts';
 import { assertServes, beginWork } from '../support/acknowledged-mail.ts';
 import { leastOf } from '../support/sample.ts';
 import { StopEverywhere } from '../support/stop-everywhere.ts';

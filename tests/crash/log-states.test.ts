@@ -4,8 +4,8 @@
  */
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
+import { makeLsn, numberOf } from '../../src/base/lsn.ts';
 import { truncateAfter } from '../../src/log/divergence.ts';
-import { makeLsn, numberOf } from '../../src/log/lsn.ts';
 import { crashStates } from '../../src/log/testing/crash-states.ts';
 import { assertRecovers, type Promised, standardLoad } from '../../src/log/testing/crash-story.ts';
 import { contents, FOLDER, KIND, openWorld, payloadOf, writtenWorld } from '../../src/log/testing/log-story.ts';

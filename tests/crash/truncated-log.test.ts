@@ -6,9 +6,9 @@
  */
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
+import { makeLsn } from '../../src/base/lsn.ts';
 import { LogDamaged } from '../../src/log/damage.ts';
 import { LOG_HEADER_BYTES } from '../../src/log/log-file.ts';
-import { makeLsn } from '../../src/log/lsn.ts';
 import { RECORD_ALIGNMENT_BYTES, RECORD_HEAD_BYTES } from '../../src/log/record.ts';
 import { contents, FOLDER, openWorld, writtenWorld } from '../../src/log/testing/log-story.ts';
 import { MemoryDisk } from '../../src/log/testing/memory-disk.ts';

@@ -5,7 +5,7 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { loadConfig } from '../../src/host/config.ts';
+import { loadConfig } from '../../src/host/config/config.ts';
 import { Demo, HUB, NODES, otherNode, STORAGE_GROUP } from '../support/demo.ts';
 import { fullCheck } from '../support/full-check.ts';
 import { faultsOf } from '../support/history-check.ts';
@@ -111,7 +111,7 @@ test('administration: a node is evicted while it is dead: started again it learn
 });
 
 test('administration: a node is added while a host is down: that one learns of it from the register when it is back, and sends mail there', async (t) => {
-  const demo = await Demo.start({ users: 1, doors: 'all' });
+  const demo = await Demo.start({ users: 1, frontEnds: 'all' });
   t.after(() => demo.stop());
   const active = await demo.waitUntilHealthy();
   const third = 'mbx01-node3';

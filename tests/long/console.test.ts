@@ -12,7 +12,7 @@ import { join } from 'node:path';
 import { json } from 'node:stream/consumers';
 import { type TestContext, test } from 'node:test';
 import type { Page } from 'playwright-core';
-import { hostFiles } from '../../src/main/provision/cluster-files.ts';
+import { hostFiles } from '../../src/host/config/cluster-files.ts';
 import { barriers, openBrowser, withPageText } from '../support/console-page.ts';
 import { Demo, HUB, otherNode, STORAGE_GROUP } from '../support/demo.ts';
 import { Joining } from '../support/joining.ts';
@@ -102,7 +102,7 @@ async function seedCopy(page: Page): Promise<void> {
   });
   await page.getByRole('progressbar', { name: 'How far it is' }).waitFor();
   await page.getByRole('link', { name: 'Overview' }).press('Enter');
-  await page.getByRole('progressbar', { name: `The copy on ${NEW} is made anew` }).waitFor();
+  await page.getByRole('progressbar', { name: `The copy on ${NEW} is reseeded` }).waitFor();
   await isOpenToAll(page);
   await page.getByText(`The copy of ${GROUP} on ${NEW} has everything now.`).waitFor();
 }

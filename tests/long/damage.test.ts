@@ -16,7 +16,7 @@ const SEED = 2;
 const MESSAGES_BEFORE = 200;
 
 const SIGN = {
-  'database.sqlite': 'the damaged part of this copy was made anew',
+  'database.sqlite': 'the damaged part of this copy was reseeded',
   'log/E0000000001.log': 'the log is damaged',
 } as const;
 
@@ -43,7 +43,7 @@ for (const role of ['passive', 'active'] as const) {
       await demo.stopHost(host);
       damage(path);
       await demo.startHost(host);
-      await waitFor('it was made anew', () =>
+      await waitFor('it was reseeded', () =>
         Promise.resolve(demo.hostLog(host).includes(SIGN[name]) ? true : undefined),
       );
       await demo.waitUntilHealthy();

@@ -26,6 +26,17 @@ const entries = [
       member: ['anna', 'bo'].map((uid) => `uid=${uid},${BASE_DN}`),
     },
   },
+  personEntry('cy'),
+  { name: 'cn=pat', values: { objectClass: 'inetOrgPerson', sn: 'Pat', mail: 'pat@partner.test' } },
+  { name: 'ou=branch', values: { objectClass: ['referral', 'extensibleObject'], ref: 'ldap://127.0.0.1:1/' } },
+  {
+    name: 'cn=project',
+    values: {
+      objectClass: ['groupOfNames', 'inetLocalMailRecipient'],
+      mailLocalAddress: 'project@example.test',
+      member: ['uid=cy', 'cn=pat', 'uid=far,ou=branch'].map((name) => `${name},${BASE_DN}`),
+    },
+  },
 ];
 
 test('directory: mail to a person, an alias and a group; logins; the directory hangs, and who was known goes on', {
@@ -84,7 +95,7 @@ test('directory: mail to a person, an alias and a group; logins; the directory h
   assert.equal(await send('info@example.test', 'alias'), 'acknowledged');
   assert.equal(await send('sales@example.test', 'group'), 'acknowledged');
   assert.equal(await send('nobody@example.test', 'nobody'), 'refused');
-  await waitFor('the door knows Anna', async () =>
+  await waitFor('the front end knows Anna', async () =>
     (await mayLogIn('anna', 'anna-secret')) === 'OK' ? true : undefined,
   );
   assert.deepEqual(await subjectsOf('anna@example.test'), ['alias', 'group', 'person']);
@@ -94,6 +105,21 @@ test('directory: mail to a person, an alias and a group; logins; the directory h
   const checks = () => demo.cmdlet('Test-ReplicationHealth');
   const directoryCheck = async () => (await checks()).find((row) => row['Check'] === 'LdapDirectory');
   assert.equal((await directoryCheck())?.['Result'], 'Passed');
+
+  assert.equal(await send('project@example.test', 'with a contact and a referral'), 'acknowledged');
+  assert.match(JSON.stringify(await demo.cmdlet('Get-Queue')), /partner\.test/);
+  await waitFor('the referral is told', async () =>
+    (await checks()).find((row) => row['Check'] === 'LdapEntries' && /uid=far/.test(String(row['Error']))),
+  );
+  const setMail = (uid: string, to: string) =>
+    directory.change(`dn: uid=${uid},${BASE_DN}\nchangetype: modify\nreplace: mail\nmail: ${to}@example.test\n`);
+  await setMail('cy', 'lind');
+  const newcomer = ['objectClass: inetOrgPerson', 'cn: N', 'sn: N', 'mail: cy@example.test', 'userPassword: cy-secret'];
+  await directory.change([`dn: uid=new,${BASE_DN}`, 'changetype: add', ...newcomer, ''].join('\n'));
+  assert.deepEqual(await subjectsOf('cy@example.test'), [], 'a newcomer has the address');
+  assert.equal(await mayLogIn('lind@example.test', 'cy-secret'), 'OK');
+  const kept = await demo.cmdlet('Get-Mailbox', { Identity: 'lind@example.test' });
+  assert.equal(kept[0]?.['DisplayName'], 'cy');
 
   directory.hang();
   assert.equal(await send('info@example.test', 'alias, without a directory'), 'acknowledged');

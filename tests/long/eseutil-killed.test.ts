@@ -11,8 +11,8 @@ import { cpSync, readFileSync, rmSync, watch, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 import { test } from 'node:test';
-import { type FixtureOptions, makeCopy } from '../../src/main/eseutil/testing/copy-fixture.ts';
 import { digestOf } from '../../src/store/digest.ts';
+import { type FixtureOptions, makeCopy } from '../../src/tools/eseutil/testing/copy-fixture.ts';
 
 const MAIN = join(import.meta.dirname, '..', '..', 'src', 'main.ts');
 /** Parts of the changes that an undisturbed run makes, after which it is killed; 0 is right after the first. */

@@ -1,6 +1,6 @@
 /**
  * A further way in for mail and people comes and goes while everything runs, and an evicted one is nobody. A hub whose
- * folder is made anew is known again after one command.
+ * folder is recreated is known again after one command.
  */
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
@@ -64,7 +64,7 @@ test('further hub: it comes, takes mail, goes by one command each, and is nobody
   assert.equal(await problemOf(evicted.ask(HUB, 'ping', {})), 'NotAllowed');
 });
 
-test('further hub: the folder of one that is there is made anew: it is known again after one command', async (t) => {
+test('further hub: the folder of one that is there is recreated: it is known again after one command', async (t) => {
   const demo = await Demo.start({ users: 1 });
   t.after(() => demo.stop());
   const active = await demo.waitUntilHealthy();

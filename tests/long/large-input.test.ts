@@ -1,12 +1,12 @@
 /**
- * The largest message that is allowed, through every door and out again, on both copies; one byte more, refused by
+ * The largest message that is allowed, through every front end and out again, on both copies; one byte more, refused by
  * name. And names of folders of any bytes: each is a folder that can be listed, selected and deleted, or refused with a
  * reason, and the session goes on.
  */
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { encodeModifiedUtf7 } from '../../src/mail/mailbox-name.ts';
-import { behindTraceHeader } from '../../src/mail/trace-header.ts';
+import { behindTraceHeader } from '../../src/mail/transit/trace-header.ts';
 import { MAX_MESSAGE_BYTES } from '../../src/store/limits.ts';
 import { Demo, otherNode } from '../support/demo.ts';
 import { largestMemoryBytes } from '../support/host-memory.ts';
@@ -117,7 +117,7 @@ test('large input: the largest message, by SMTP, LMTP and APPEND: whole and in p
   await demo.waitUntilHealthy();
 });
 
-test('large input: one byte more: refused by name at every door, and nothing is stored', async () => {
+test('large input: one byte more: refused by name at every front end, and nothing is stored', async () => {
   const message = messageOf(MAX_MESSAGE_BYTES + 1);
   const client = await signIn(demo);
   const before = await client.ok('STATUS INBOX (MESSAGES)');

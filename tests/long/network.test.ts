@@ -7,7 +7,7 @@ import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { hostEntry, loadConfig } from '../../src/host/config.ts';
+import { hostEntry, loadConfig } from '../../src/host/config/config.ts';
 import { Demo, NODES, type Row } from '../support/demo.ts';
 import { fullCheck } from '../support/full-check.ts';
 import { faultsOf } from '../support/history-check.ts';

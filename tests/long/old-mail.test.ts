@@ -8,7 +8,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { ImapFlow } from 'imapflow';
-import { findCorpus, readMessage } from '../../src/main/demo/corpus.ts';
+import { findCorpus, readMessage } from '../../src/tools/demo/corpus.ts';
 import { Demo } from '../support/demo.ts';
 import { type FilledFolder, startDovecot } from '../support/dovecot.ts';
 import { sha256Of } from '../support/history.ts';

@@ -66,6 +66,7 @@ test('outgoing: hosts are killed while the other server thinks: nothing is lost,
   const demo = await Demo.start({ users: SENDERS });
   t.after(() => demo.stop());
   await demo.waitUntilHealthy();
+  await demo.cmdlet('Set-TransportConfig', { ExternalRecipientsPerHour: 1e9, ExternalRecipientsPerDay: 1e9 });
   await demo.cmdlet('New-SendConnector', { Name: 'out', AddressSpaces: ['*'], SmartHosts: [`127.0.0.1:${port}`] });
   const senders = new Senders(demo);
   t.after(() => senders.end());

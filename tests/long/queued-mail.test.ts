@@ -7,7 +7,7 @@ import { rmSync } from 'node:fs';
 import { test } from 'node:test';
 import { setTimeout as pause } from 'node:timers/promises';
 import { SeededRandom } from '../../src/base/random.ts';
-import { demoNode } from '../../src/main/demo/specification.ts';
+import { demoNode } from '../../src/tools/demo/specification.ts';
 import { shadowLimits } from '../../src/transport/limits.ts';
 import { Demo, HUB, STORAGE_GROUP } from '../support/demo.ts';
 import { sha256Of } from '../support/history.ts';
@@ -20,7 +20,7 @@ const SMALL_MESSAGES = 30;
 const LARGE_BYTES = 10_000_000;
 
 test('queued mail: no copy serves, the hub that answered for it is lost with its disk: everything arrives, once', async (t) => {
-  const demo = await Demo.start({ users: 1, doors: 'all' });
+  const demo = await Demo.start({ users: 1, frontEnds: 'all' });
   t.after(() => demo.stop());
   await demo.waitUntilHealthy();
   const { address, ports, users } = demo.description;

@@ -14,7 +14,7 @@ import { signIn } from '../support/numbered-mail.ts';
 const LARGE_MESSAGE = Buffer.from(`Subject: large\r\n\r\n${`${'x'.repeat(76)}\r\n`.repeat(12_500)}`);
 const MISSED_FILES = [3, 75, 20];
 
-test('a host comes back three times after up to 75 log files, under load: it catches up by itself and is never made anew', async (t) => {
+test('a host comes back three times after up to 75 log files, under load: it catches up by itself and is never reseeded', async (t) => {
   const demo = await Demo.start({ users: 4 });
   t.after(() => demo.stop());
   const active = await demo.waitUntilHealthy();
@@ -32,7 +32,7 @@ test('a host comes back three times after up to 75 log files, under load: it cat
     assert.equal(await demo.waitUntilHealthy(), active, 'the active host served all the time');
   }
   await client.ok('DELETE Large');
-  assert.doesNotMatch(demo.hostLog(passive), /made anew/);
+  assert.doesNotMatch(demo.hostLog(passive), /reseeded/);
 
   await demo.kill(active);
   assert.equal(await demo.waitForActive(), passive, 'the copy that was away takes over');

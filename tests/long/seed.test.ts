@@ -1,12 +1,12 @@
 /**
- * A copy whose disk is gone: seeded anew from the active one while that serves, and then alone with everything. Killing
+ * A copy whose disk is gone: reseeded from the active one while that serves, and then alone with everything. Killing
  * the old active node afterwards leaves nothing else to read from.
  */
 import assert from 'node:assert/strict';
 import { readdirSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { AdminClient, findCluster } from '../../src/main/administration/admin-client.ts';
+import { AdminClient, findCluster } from '../../src/tools/shell/admin-client.ts';
 import { Demo, otherNode, STORAGE_GROUP } from '../support/demo.ts';
 import { fullCheck } from '../support/full-check.ts';
 import { faultsOf } from '../support/history-check.ts';

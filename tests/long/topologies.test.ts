@@ -144,7 +144,7 @@ test('storage groups: a second one is made under load, the other node serves it;
   await demo.cmdlet('Remove-StorageGroup', { Identity });
   await demo.waitUntilHealthy();
   await load.hold();
-  (await signIn(demo)).close(); // the doors have started again
+  (await signIn(demo)).close(); // the front ends have started again
   const verdict = await fullCheck(load.imap, load.users, load.history);
   assert.deepEqual(faultsOf(verdict).slice(0, 20), []);
 });

@@ -3,7 +3,6 @@
  * every look at the status is held against what they see at that moment. HOLDFAST_FAULTS chooses the hangs with these
  * words in their names.
  */
-
 import assert from 'node:assert/strict';
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
@@ -16,7 +15,15 @@ import { waitFor } from '../support/wait.ts';
 import { hostAt, isTooLong, startMachines } from './blow.ts';
 import { IS_TIMED, isChosen } from './chosen.ts';
 import type { Where } from './faults.ts';
-import { frozenQueue, type Hang, hangingShape, hangs, heldQueueThread, stoppedAsker, threadHangs } from './hangs.ts';
+import {
+  frozenQueue,
+  type Hang,
+  hangingShape,
+  hangs,
+  heldQueueThread,
+  stoppedShareProcess,
+  threadHangs,
+} from './hangs.ts';
 import { type Machines, WHAT } from './machines.ts';
 
 const LONGEST_GAP_MS = 10_000;
@@ -53,7 +60,7 @@ test('machines: under load each process and each disk hangs: people are served w
   await tryAll(machines, [...everywhere, ...named(SERVING, threadHangs)], underLoad);
   mkdirSync(join(machines.root, 'share'));
   await machines.cmdlet('Set-ClusterQuorum', '-WitnessShare', join(machines.root, 'share'));
-  await tryAll(machines, named(SERVING, { 'its asker of shares is stopped': stoppedAsker }), underLoad);
+  await tryAll(machines, named(SERVING, { 'its share process is stopped': stoppedShareProcess }), underLoad);
   machines.assertNothingOld();
   await machines.assertNothingLost();
 });

@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { fileURLToPath } from 'node:url';
-import { threadsOf } from '../../src/host/thread-effort.ts';
+import { threadsOf } from '../../src/host/process/thread-effort.ts';
 import { freezeDisk } from '../support/own-disk.ts';
 import { processOf, type Role, stopProcess } from '../support/role-processes.ts';
 import type { Where } from './faults.ts';
@@ -104,6 +104,6 @@ export const threadHangs: Readonly<Record<string, Hang>> = {
   'the thread of its content index is held': held('copy', 'index', 'nothing'),
 };
 
-export const stoppedAsker = stopped('share', 'share');
+export const stoppedShareProcess = stopped('share', 'share');
 export const frozenQueue = frozen(['queues'], 'nothing');
 export const heldQueueThread = held('hub', 'log', 'hub');

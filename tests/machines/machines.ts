@@ -13,7 +13,7 @@ import type { TestContext } from 'node:test';
 import { setTimeout as pause } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { stringify } from 'yaml';
-import { signalHost } from '../../src/main/demo/processes.ts';
+import { signalHost } from '../../src/tools/demo/processes.ts';
 import { endDemo } from '../support/end-demo.ts';
 import { lastWordsIn } from '../support/last-words.ts';
 import { NetworkLab } from '../support/network-lab.ts';

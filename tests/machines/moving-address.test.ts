@@ -2,7 +2,6 @@
  * Cables are pulled, services stopped and machines lose their power, and people go on. HOLDFAST_ROUNDS repeats every
  * fault, HOLDFAST_FAULTS chooses those with these words in their names.
  */
-
 import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -95,7 +94,7 @@ async function moveByProgram(machines: Machines): Promise<void> {
   assert.match(readFileSync(notes, 'utf8'), /^add 192\.0\.2\.20$/m);
 }
 
-test('machines: the only door, on a machine of its own, loses the node that serves: the mail moves to the one that it finds', {
+test('machines: the only front end, on a machine of its own, loses the node that serves: the mail moves to the one that it finds', {
   skip: skipWithoutLab(),
 }, async (t) => {
   const machines = await Machines.start(t, {

@@ -14,9 +14,9 @@ test('machines: an IPv6 address that a node takes: usable at once, also where th
 }, async (t) => {
   const lab = new NetworkLab(['public']);
   t.after(() => lab.remove());
-  lab.addMachine('taker', [{ card: 'eth0', bridge: 'public', addresses: ['2001:db8::11/64'] }]);
+  lab.addMachine('recipient', [{ card: 'eth0', bridge: 'public', addresses: ['2001:db8::11/64'] }]);
   lab.addMachine('before', [{ card: 'eth0', bridge: 'public', addresses: ['2001:db8::12/64', '2001:db8::20/128'] }]);
-  const words = ['netns', 'exec', lab.space('taker'), process.execPath, PROGRAM, `${ROUNDS}`];
+  const words = ['netns', 'exec', lab.space('recipient'), process.execPath, PROGRAM, `${ROUNDS}`];
   const { stdout, stderr } = await runProgram('ip', words);
   assert.equal(stdout.toString('utf8').trim(), `${ROUNDS}`, stderr);
 });

@@ -1,10 +1,10 @@
 /** Takes an IPv6 address on eth0 and gives it back, `argv[2]` times, and prints how often it could be used at once. */
 import { createServer } from 'node:net';
-import { lendNewV6Address, takeAddress } from '../../src/host/address-program.ts';
+import { lendNewV6Address, takeAddress } from '../../src/host/network/address-program.ts';
 
 const ADDRESS = '2001:db8::20';
 
-/** As the doors do it. */
+/** As the front ends do it. */
 function canListen(): Promise<boolean> {
   return new Promise((resolve) => {
     const server = createServer();

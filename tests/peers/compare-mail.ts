@@ -2,7 +2,7 @@
  * Whether what a client read back is what was sent, behind the fields of its delivery: as sets with counts, for a
  * client may give its files any order.
  */
-import { behindTraceHeader } from '../../src/mail/trace-header.ts';
+import { behindTraceHeader } from '../../src/mail/transit/trace-header.ts';
 import { sha256Of } from '../support/history.ts';
 import { withLineEnds } from './sent-mail.ts';
 

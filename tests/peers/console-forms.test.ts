@@ -84,6 +84,22 @@ test('console: a form: a list of people comes from a file, and a shell would be 
   );
 });
 
+test('console: a list that is cut: the page says so above it', { skip }, async () => {
+  const cluster = new FakeCluster();
+  for (const guid of ['1', '2'])
+    cluster.mailboxes.push({ guid, address: `user${guid}@example.test`, displayName: guid, createdMs: 0 });
+  const { newPage, goTo } = await open(cluster);
+  const page = await newPage();
+  await goTo(page, 'commands/Get-Mailbox');
+  await withPageText(page, async () => {
+    await page.getByLabel('ResultSize').fill('1');
+    await page.getByLabel('ResultSize').press('Enter');
+    await page.getByRole('alert').getByText('Not shown: 1 of 2 mailboxes').waitFor();
+    await page.getByText('1 shown').waitFor();
+    assert.deepEqual(await barriers(page), []);
+  });
+});
+
 test('console: two administrators: who comes second is told what has changed, before anything is done', {
   skip,
 }, async () => {

@@ -2,37 +2,36 @@
  * Administrators with names, in a real browser: made by one who has the token, in by password and key, out when the
  * session ends. The browser's own virtual key signs.
  */
-
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 import type { Page } from 'playwright-core';
-import { hashPassword, verifyPassword } from '../../src/access/password-hash.ts';
 import { FakeCluster, IDENTITY } from '../../src/admin/testing/fake-cluster.ts';
 import { silentLogger } from '../../src/base/logger.ts';
 import { HANG_LIMIT_MS } from '../../src/base/testing/hang-limit.ts';
 import { addSecurityKey } from '../../src/cluster/register/administrators.ts';
-import { machineClock, machineRandom } from '../../src/host/machine.ts';
-import { AdministratorLogins } from '../../src/main/roles/administrator-logins.ts';
-import { SecurityKeys } from '../../src/main/roles/security-keys.ts';
+import { hashPassword, verifyPassword } from '../../src/directory/login/password-hash.ts';
+import { machineClock, machineRandom } from '../../src/host/process/machine.ts';
+import { AdministratorLogins } from '../../src/web/server/administrator-logins.ts';
+import { SecurityKeys } from '../../src/web/server/security-keys.ts';
 import { barriers, openBrowser, serveConsole, TOKEN } from '../support/console-page.ts';
 import { skipWithout } from '../support/skip-without.ts';
 
 const PASSWORD = 'twelve letters';
 const EVIL = `<script>document.title=1</script> "O'Neill"`;
 
-function open(): { cluster: FakeCluster; door: AdministratorLogins } {
+function open(): { cluster: FakeCluster; logins: AdministratorLogins } {
   const cluster = new FakeCluster();
   cluster.hashPassword = (password) => hashPassword(password, machineRandom);
   cluster.isPassword = (password, { phc }) => verifyPassword(password, phc);
   const machine = { clock: machineClock, random: machineRandom };
-  const door = new AdministratorLogins({
+  const logins = new AdministratorLogins({
     administrators: () => cluster.administrators,
     keys: new SecurityKeys({ acceptedDomains: () => cluster.acceptedDomains, ...machine }),
     keepKey: async (given) => assert(await cluster.changeRegister((document) => addSecurityKey(document, given))),
     ...machine,
     logger: silentLogger,
   });
-  return { cluster, door };
+  return { cluster, logins };
 }
 
 /** Plugs one in that says yes at once; resolves with what pulls it out again. */
@@ -54,8 +53,8 @@ async function logIn(page: Page, name: string, password = PASSWORD): Promise<voi
 test('console: in Chromium: administrators with names, passwords and keys', {
   skip: skipWithout(['chromium']),
 }, async () => {
-  const { cluster, door } = open();
-  const { port, close } = await serveConsole(cluster, { administrators: door });
+  const { cluster, logins } = open();
+  const { port, close } = await serveConsole(cluster, { administrators: logins });
   after(close);
   const browser = await openBrowser();
   after(() => browser.close());
@@ -63,7 +62,7 @@ test('console: in Chromium: administrators with names, passwords and keys', {
   page.setDefaultTimeout(HANG_LIMIT_MS);
   const leave = async () => {
     await page.getByRole('button', { name: 'Log out' }).press('Enter');
-    await page.getByLabel('Name', { exact: true }).waitFor(); // the page is loaded anew: what is done before is lost
+    await page.getByLabel('Name', { exact: true }).waitFor(); // the page is loaded again: what is done before is lost
   };
   const base = `http://localhost:${port}/`;
 

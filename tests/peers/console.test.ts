@@ -2,13 +2,12 @@
  * The console in a real browser, in front of a cluster of facts: what it says when something fails, what becomes of
  * text that looks like a page, whether a keyboard is enough, and what axe finds in the way of people.
  */
-
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 import type { CopyReport } from '../../src/admin/context.ts';
 import { FakeCluster, GROUP, IDENTITY } from '../../src/admin/testing/fake-cluster.ts';
 import { HANG_LIMIT_MS } from '../../src/base/testing/hang-limit.ts';
-import { createAuthority } from '../../src/host/certificates.ts';
+import { createAuthority } from '../../src/host/certificates/certificates.ts';
 import { barriers, openBrowser, serveConsole, TOKEN, withPageText } from '../support/console-page.ts';
 import { skipWithout } from '../support/skip-without.ts';
 import { waitFor } from '../support/wait.ts';
@@ -203,9 +202,9 @@ test('console: in Chromium: repair, index and defragmentation: bars that move an
   await withPageText(page, async () => {
     assert.equal(await shareOf(/^400 log files to work off$/), 0);
     cluster.percent = 75;
-    await page.getByText('is made anew: 75 %, 25 s left').waitFor();
+    await page.getByText('is reseeded: 75 %, 25 s left').waitFor();
     for (const name of [
-      /^The copy on mbx01-node2 is made anew$/,
+      /^The copy on mbx01-node2 is reseeded$/,
       /^100 log files to work off, .+ left$/,
       /^5000 messages to index for search, .+ left$/,
       /^gives space back: 75 % of 100.0 MiB, 25 s left$/,
@@ -240,7 +239,7 @@ test('console: in Chromium: a plot tells what is under the cursor, and follows t
   await page.goto(`http://127.0.0.1:${port}/#login/${TOKEN}`);
   await page.getByRole('link', { name: 'History' }).tap();
   const area = page.getByRole('img', { name: /^Free disk/ }).locator('.u-over');
-  // Each minute the plots are drawn anew, without a cursor.
+  // Each minute the plots are drawn again, without a cursor.
   const pointUntil = (text: RegExp, point: () => Promise<void>) =>
     waitFor(text.source, async () => {
       await point();

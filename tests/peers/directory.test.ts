@@ -1,14 +1,15 @@
 /** OpenLDAP as the directory of people: what the hosts ask it, over each way that it offers. */
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
-import type { PeopleSettings } from '../../src/directory/people-settings.ts';
-import { machineClock } from '../../src/host/machine.ts';
-import { LdapPeople } from '../../src/main/ldap/ldap-people.ts';
+import type { PeopleSettings } from '../../src/copy-api/settings-methods.ts';
+import { LdapPeople } from '../../src/host/peers/ldap/ldap-people.ts';
+import { machineClock } from '../../src/host/process/machine.ts';
 import { BASE_DN, baseEntries, DirectoryServer, personEntry, READER } from '../support/directory-server.ts';
 import { skipWithout } from '../support/skip-without.ts';
 
 const skip = skipWithout(['slapd', 'ldapsearch']);
-const MANY = 3_000;
+const MANY = 10_000;
+const USERS = Array.from({ length: MANY }, (_, index) => `user${index}`);
 
 let server: DirectoryServer;
 const opened: LdapPeople[] = [];
@@ -23,6 +24,11 @@ before(async () => {
       member: members.map((each) => `${each},${BASE_DN}`),
     },
   });
+  const posixGroup = (name: string, gidNumber: string, memberUid: readonly string[]) => ({
+    name: `cn=${name}`,
+    values: { objectClass: ['posixGroup', 'extensibleObject'], mail: `${name}@example.test`, gidNumber, memberUid },
+  });
+  const account = { objectClass: ['inetOrgPerson', 'posixAccount'], uidNumber: '1', homeDirectory: '/' };
   server = await DirectoryServer.start([
     ...baseEntries(),
     personEntry('anna', {
@@ -39,13 +45,24 @@ before(async () => {
     group('circle', ['uid=d\u00f6rte', 'cn=sales', 'uid=nomail', 'uid=gone']),
     group(
       'everybody',
-      Array.from({ length: 1_000 }, (_, index) => `uid=user${index}`),
+      USERS.map((uid) => `uid=${uid}`),
     ),
-    group(
-      'all',
-      Array.from({ length: MANY }, (_, index) => `uid=user${index}`),
-    ),
-    ...Array.from({ length: MANY }, (_, index) => personEntry(`user${index}`)),
+    group('all', ['cn=everybody', 'uid=anna']),
+    ...USERS.map((uid, index) => personEntry(uid, index < 700 ? { ...account, gidNumber: '100' } : {})),
+    posixGroup('team', '7', ['anna', 'BO', 'gone']),
+    posixGroup('staff', '100', USERS.slice(600, 1_300)),
+    {
+      name: 'ou=branch',
+      values: { objectClass: ['referral', 'extensibleObject'], ref: `ldap://127.0.0.1:1/ou=branch,${BASE_DN}` },
+    },
+    group('both', ['uid=anna', 'uid=far,ou=branch', 'cn=list']),
+    {
+      name: 'cn=list',
+      values: {
+        objectClass: 'nisMailAlias',
+        rfc822MailMember: ['bo', 'pat@outside.test', 'twin@example.test', 'info@example.test'],
+      },
+    },
   ]);
 });
 after(async () => {
@@ -70,6 +87,7 @@ test('directory: StartTLS, ldaps and no TLS: each finds people by every address,
     await people.check();
     const found = await people.resolve('Info@Example.test');
     assert.ok(found?.kind === 'person');
+    assert.match(found.person.identity ?? '', /^[0-9a-f-]{36}$/);
     assert.equal(found.person.displayName, 'Anna Berg');
     assert.deepEqual(found.person.addresses, ['anna@example.test', 'info@example.test', 'anna.berg@example.test']);
     assert.equal(await people.resolve('nobody@example.test'), undefined);
@@ -111,7 +129,7 @@ test('directory: two people with one address: neither is taken for the other', {
   await assert.rejects(people.verify(login('twin@example.test'), 'twin1-secret'), { code: 'DirectoryAmbiguous' });
 });
 
-test('directory: groups in a circle, with a thousand people, with more: each person once, or a word why not', {
+test('directory: groups in a circle, with ten thousand people, with more: each person once, or a word why not', {
   skip,
 }, async () => {
   const people = peopleBy({});
@@ -125,8 +143,23 @@ test('directory: groups in a circle, with a thousand people, with more: each per
     'bo@example.test',
     'doerte@example.test',
   ]);
-  assert.equal(new Set(await membersOf('everybody')).size, 1_000);
+  assert.equal(new Set(await membersOf('everybody')).size, MANY);
+  assert.deepEqual((await membersOf('team')).toSorted(), ['anna@example.test', 'bo@example.test'], 'by memberUid');
+  assert.equal((await membersOf('staff')).length, 1_300, 'and by gidNumber, more than one answer may have');
   await assert.rejects(people.resolve('all@example.test'), { code: 'GroupTooLarge' });
+});
+
+test('directory: a referral and an ambiguous address in a group: those two are left out, and people log in', {
+  skip,
+}, async () => {
+  const people = peopleBy({});
+  const both = await people.resolve('both@example.test');
+  assert.ok(both?.kind === 'group');
+  const addresses = both.members.map((member) => member.addresses[0] ?? '').toSorted();
+  assert.deepEqual(addresses, ['anna@example.test', 'bo@example.test', 'pat@outside.test']);
+  const errors = both.leftOut?.filter(({ isError }) => isError).map(({ reason }) => reason);
+  assert.match(String(errors), /uid=far.*refers to another.*twin1/);
+  assert.equal(typeof (await people.verify(login('anna'), 'anna-secret')), 'object');
 });
 
 test('directory: a filter of the administrator: whoever does not match it is not there', { skip }, async () => {

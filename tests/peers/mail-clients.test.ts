@@ -5,9 +5,9 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { hasProgram } from '../../scripts/peers.ts';
-import { behindTraceHeader } from '../../src/mail/trace-header.ts';
-import { findCorpus } from '../../src/main/demo/corpus.ts';
-import { sendMail } from '../../src/main/demo/send-mail.ts';
+import { behindTraceHeader } from '../../src/mail/transit/trace-header.ts';
+import { findCorpus } from '../../src/tools/demo/corpus.ts';
+import { sendMail } from '../../src/tools/demo/send-mail.ts';
 import { Demo } from '../support/demo.ts';
 import { idHeader, sha256Of } from '../support/history.ts';
 import { ImapClient } from '../support/imap-client.ts';
@@ -108,7 +108,7 @@ function submission(id: string) {
   const { ports, address, users } = demo.description;
   const [from, to] = users;
   assert.ok(from !== undefined && to !== undefined);
-  const header = `From: <${from.address}>\r\nTo: <${to.address}>\r\nSubject: ${id}\r\n${idHeader(id)}`;
+  const header = `From: <${from.address}>\r\nTo: <${to.address}>\r\nDate: Mon, 05 Jan 2026 10:00:00 +0000\r\nSubject: ${id}\r\n${idHeader(id)}`;
   return { from, to, server: `${address}:${ports.submission}`, message: `${header}\r\nHello\r\n..dots\r\n` };
 }
 

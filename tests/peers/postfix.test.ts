@@ -8,6 +8,7 @@ import { chmodSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
+import { decodeQuotedPrintable } from '../../src/mail/message/transfer-encoding.ts';
 import { MailSink } from '../../src/transport/testing/mail-sink.ts';
 import { Demo } from '../support/demo.ts';
 import { freePort } from '../support/free-ports.ts';
@@ -81,4 +82,29 @@ test('postfix: brings mail from outside: with the recipient, once', { skip }, as
   assert.deepEqual(await client.send(envelope, message), ['acknowledged']);
   client.close();
   await waitFor('it is there', async () => ((await itemsOf('user2')) === 1 ? true : undefined));
+});
+
+test('postfix: the old server of a shared domain, without 8BITMIME, behind one that answers 4xx: it gets what it can take', {
+  skip,
+}, async (t) => {
+  const world = new MailSink();
+  const worldPort = await world.start();
+  t.after(() => world.stop());
+  const full = await startPostfix(placeFor('full'), worldPort, { smtpd_end_of_data_restrictions: 'defer' });
+  t.after(() => full?.stop());
+  const strict = { smtpd_discard_ehlo_keywords: '8bitmime, smtputf8', strict_8bitmime: 'yes' };
+  const old = await startPostfix(placeFor('old'), worldPort, strict);
+  t.after(() => old?.stop());
+  const SmartHosts = [full, old].map((each) => `127.0.0.1:${each?.port}`);
+  await demo.cmdlet('Set-AcceptedDomain', { Identity: 'example.test', DomainType: 'InternalRelay' });
+  await demo.cmdlet('New-SendConnector', { Name: 'old', AddressSpaces: ['example.test'], SmartHosts });
+
+  const text = 'Grüße '.repeat(400);
+  await waitFor('the hub knows of it', () =>
+    submitMail(demo, ['not.moved@example.test'], 'Grüße', 0, text).catch(() => undefined),
+  );
+  const mail = await waitFor('it is behind the old server', async () => world.accepted[0]);
+  assert.doesNotMatch(mail.text, /[^\r\n]{999}|[\x80-\xff]/);
+  const body = Buffer.from(mail.text.slice(mail.text.indexOf('\r\n\r\n') + 4));
+  assert.equal(decodeQuotedPrintable(body).toString(), `${text}\r\n`);
 });

@@ -36,7 +36,7 @@ test('scram: offered when everybody has logged in once: mutt submits by it, and 
   await demo.cmdlet('Set-ImapSettings', { ScramLogin: true });
   assert.doesNotMatch(await capabilities(), /SCRAM/);
   const { users, address, ports } = demo.description;
-  // The doors hear of it within a few seconds; only logins from then on count.
+  // The front ends hear of it within a few seconds; only logins from then on count.
   await waitFor('SCRAM is offered', async () => {
     for (const user of users) {
       const client = await ImapClient.open(address, ports.imap);

@@ -1,8 +1,7 @@
 /** A disk that gives back something else than it was given: the copy is made whole from the other one, by itself. */
-
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { backupOf, restoreCopy } from '../../src/sim/recovery-faults.ts';
+import { backupOf, restoreCopy } from '../../src/sim/faults/recovery-faults.ts';
 import { type Stage, scenario } from '../../src/sim/scenario.ts';
 import { STORAGE_GROUP } from '../../src/sim/simulated-cluster.ts';
 import type { SimulatedHost } from '../../src/sim/simulated-host.ts';
@@ -63,7 +62,7 @@ test('the passive log loses records while the active copy is paused: that wakes,
 });
 
 for (const role of ['passive', 'active'] as const) {
-  test(`a page of the database is damaged on the ${role} copy: made anew from the other one while that serves`, async () => {
+  test(`a page of the database is damaged on the ${role} copy: reseeded from the other one while that serves`, async () => {
     await scenario(async (stage) => {
       await fill(stage, 40);
       const host = stage[role];
@@ -71,13 +70,13 @@ for (const role of ['passive', 'active'] as const) {
       assert.ok(host.rotDatabase());
       host.start();
       await isWholeAgain(stage, host);
-      const told = stage.cluster.story.lines.filter((line) => line.includes('was made anew'));
+      const told = stage.cluster.story.lines.filter((line) => line.includes('was reseeded'));
       assert.equal(told.length, 1);
     }, SMALL_FILES);
   });
 }
 
-test('a page of the database cannot be read on the active copy: it hands over to the one that has everything, and is made anew', async () => {
+test('a page of the database cannot be read on the active copy: it hands over to the one that has everything, and is reseeded', async () => {
   await scenario(async (stage) => {
     await fill(stage);
     const { active, passive } = stage;
@@ -85,7 +84,7 @@ test('a page of the database cannot be read on the active copy: it hands over to
     stage.failDatabaseRead(active);
     await stage.servesOn(passive, 10_000);
     await isWholeAgain(stage, active);
-    assert.equal(stage.cluster.story.lines.filter((line) => line.includes('was made anew')).length, 1);
+    assert.equal(stage.cluster.story.lines.filter((line) => line.includes('was reseeded')).length, 1);
   }, SMALL_FILES);
 });
 
@@ -104,7 +103,7 @@ test('a page of the database cannot be read once while no other copy is there: t
   });
 });
 
-test('a page of the database is damaged while no other copy is there: made anew from the log, which reaches back', async () => {
+test('a page of the database is damaged while no other copy is there: reseeded from the log, which reaches back', async () => {
   await scenario(async (stage) => {
     await fill(stage, 40);
     const { active, passive } = stage;
@@ -147,7 +146,7 @@ test('the only copy left comes from a backup: it waits, says for what, and the o
     restoreCopy(stage.cluster, active, backup);
     active.start();
     await stage.stays('nobody serves', () => cluster.serving === undefined, 20_000);
-    const reason = active.service?.status().seats.get(STORAGE_GROUP)?.waitReason ?? '';
+    const reason = active.service?.status().resources.get(STORAGE_GROUP)?.waitReason ?? '';
     assert.match(reason, /comes from a backup .*Restore-StorageGroupCopy/);
     // The other one holds everything, and comes back before anybody gives up on it.
     passive.start();

@@ -158,7 +158,7 @@ test('dial: async, more log files are missing than it tolerates: nobody serves, 
       await order(stage, (document) => setMountPolicy(document, SERVER, { autoDatabaseMountDial: 'Lossless' }));
       await fallBehind(stage, MANY);
       await stage.stays('nobody serves', () => stage.cluster.serving === undefined, 30_000);
-      const reason = passive.service?.status().seats.get(STORAGE_GROUP)?.waitReason ?? '';
+      const reason = passive.service?.status().resources.get(STORAGE_GROUP)?.waitReason ?? '';
       assert.match(reason, /log files are missing here, more than Lossless tolerates; it waits for Restore-/);
     },
     { mode: 'async', fileSizeBytes: 16 * 1024 },

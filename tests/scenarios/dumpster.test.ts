@@ -90,22 +90,22 @@ test('dumpster: the lost mail came through two hubs: both give theirs back', asy
     async (stage) => {
       const { active, passive } = stage;
       await fallBehind(stage);
-      for (const { door } of [active, passive]) {
-        assert.ok(door);
-        door.hub.kill();
+      for (const { frontEnd } of [active, passive]) {
+        assert.ok(frontEnd);
+        frontEnd.hub.kill();
         await stage.sleep(8_000);
         await stage.send(2);
-        door.hub.start();
+        frontEnd.hub.start();
         await stage.sleep(3_000);
       }
       await loseDisk(stage);
       assert.equal((await inbox(stage)).length, 6);
     },
-    { mode: 'async', doors: true, traits: { node2: { standby: { replayLagMs: 0, truncationLagMs: 0 } } } },
+    { mode: 'async', frontEnds: true, traits: { node2: { standby: { replayLagMs: 0, truncationLagMs: 0 } } } },
   );
 });
 
-const TWO_DOORS = { mode: 'async', doors: true } as const;
+const TWO_FRONT_ENDS = { mode: 'async', frontEnds: true } as const;
 
 test('H6: the active node is lost for good with the disk of its hub: the other hub gives back all mail, once', async () => {
   await scenario(async (stage) => {
@@ -116,18 +116,18 @@ test('H6: the active node is lost for good with the disk of its hub: the other h
     await stage.send(8);
     const sent = (await stage.look()).messages.map(({ sha256 }) => sha256);
     active.losePower();
-    active.door?.hub.loseDisk();
+    active.frontEnd?.hub.loseDisk();
     passive.home.disk.release();
     await stage.servesOn(passive, 8_000);
     assert.ok(cluster.story.lines.some((line) => line.includes('how="dial"')));
     assert.deepEqual((await inbox(stage)).toSorted(), sent.toSorted());
     assert.equal(sent.length, 10);
-  }, TWO_DOORS);
+  }, TWO_FRONT_ENDS);
 });
 
 test('H7: one hub is away: mail is taken and counted as lying on one disk, until that hub is back', async () => {
   await scenario(async (stage) => {
-    const [here, away] = [stage.active.door?.hub, stage.passive.door?.hub];
+    const [here, away] = [stage.active.frontEnd?.hub, stage.passive.frontEnd?.hub];
     assert.ok(here && away);
     away.kill();
     await stage.send(3);
@@ -135,5 +135,5 @@ test('H7: one hub is away: mail is taken and counted as lying on one disk, until
     away.start();
     await stage.becomes('it is on two disks', () => here.exposedMessages === 0, 8_000);
     assert.equal(away.queue?.dumpsterMessages, 3);
-  }, TWO_DOORS);
+  }, TWO_FRONT_ENDS);
 });

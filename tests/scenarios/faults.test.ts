@@ -1,11 +1,10 @@
 /** The fault catalogue of docs/invariants.md, row by row: N1 to N11. */
-
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { SeededRandom } from '../../src/base/random.ts';
+import { swizzle } from '../../src/sim/faults/swizzle.ts';
+import { type NoiseKind, WireNoise } from '../../src/sim/machine/wire-noise.ts';
 import { type Stage, scenario } from '../../src/sim/scenario.ts';
-import { swizzle } from '../../src/sim/swizzle.ts';
-import { type NoiseKind, WireNoise } from '../../src/sim/wire-noise.ts';
 
 /** Kills each, waits, starts all of them again. */
 async function fellAndRaise(

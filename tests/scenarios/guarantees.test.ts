@@ -1,7 +1,6 @@
 /**
  * What docs/guarantees.md says, sentence by sentence: the sentences that are the same in every mode, and those of sync.
  */
-
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { scenario } from '../../src/sim/scenario.ts';
@@ -256,7 +255,7 @@ test('guarantee: the queue: a copy dies with the answer on its way, the hub asks
   });
 });
 
-test('guarantee: a hub whose disk fails: begins anew from its disk when that is well, and what it answered for is there', async () => {
+test('guarantee: a hub whose disk fails: begins again from its disk when that is well, and what it answered for is there', async () => {
   await scenario(async (stage) => {
     const { hosts, hub } = stage.cluster;
     await stage.send(1);

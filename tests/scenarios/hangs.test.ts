@@ -1,9 +1,8 @@
 /** One process or one disk of a machine stands still, and the rest of it goes on: people are served within 10 s. */
-
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { replicationLimits } from '../../src/replication/limits.ts';
-import { freezeDisk, stopProcess } from '../../src/sim/hang-faults.ts';
+import { freezeDisk, stopProcess } from '../../src/sim/faults/hang-faults.ts';
 import { type Stage, scenario } from '../../src/sim/scenario.ts';
 import { sharedStorage } from '../../src/sim/seed-world.ts';
 
@@ -44,7 +43,7 @@ test('case 21: the process of the only copy in sync hangs: it is ended, started 
     await stage.deliver(1);
     const { activations } = cluster;
     hangs.process(stage);
-    await stage.becomes('it serves anew', () => cluster.activations > activations, LIMIT_MS);
+    await stage.becomes('it serves again', () => cluster.activations > activations, LIMIT_MS);
     assert.equal(stage.active, active);
   });
 });

@@ -78,10 +78,10 @@ async function tell(options: Partial<ClusterOptions>, story: (stage: Stage) => P
 }
 
 function seeds({ cluster }: Stage): number {
-  return cluster.story.lines.filter((line) => line.includes('this copy was made anew')).length;
+  return cluster.story.lines.filter((line) => line.includes('this copy was reseeded')).length;
 }
 
-test('a copy comes back a hundred times, and all that it misses is kept: it catches up each time, and is never made anew', async () => {
+test('a copy comes back a hundred times, and all that it misses is kept: it catches up each time, and is never reseeded', async () => {
   const logBounds = { keptLogFiles: 0, absentLogBytes: Number.POSITIVE_INFINITY, marginBytes: 0 };
   await tell({ logBounds }, async (stage) => {
     const files = await returnAgainAndAgain(stage, RETURNS, 1);
@@ -90,7 +90,7 @@ test('a copy comes back a hundred times, and all that it misses is kept: it catc
   });
 });
 
-test('a copy comes back again and again, and little of what it misses is kept: it is made anew by itself when it must be', async () => {
+test('a copy comes back again and again, and little of what it misses is kept: it is reseeded by itself when it must be', async () => {
   const logBounds = { keptLogFiles: 0, absentLogBytes: 20 * FILE.fileSizeBytes, marginBytes: 0 };
   await tell({ logBounds }, async (stage) => {
     await returnAgainAndAgain(stage, RETURNS / 4, 2);

@@ -1,5 +1,4 @@
 /** Copies that were away: for long, again and again, with the log going on and being truncated meanwhile. */
-
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { closedGeneration } from '../../src/log/log-file.ts';
@@ -37,7 +36,7 @@ test('a copy is away for many log files, again and again, whatever record it had
       passive.start();
       await stage.well(20_000);
     }
-    assert.deepEqual(told(stage, 'made anew by itself'), []);
+    assert.deepEqual(told(stage, 'reseeded by itself'), []);
   }, SMALL_FILES);
 });
 
@@ -68,7 +67,7 @@ async function outgrow(stage: Stage, files = 12): Promise<void> {
 /** A few small files are kept, so that a short absence is a long one. */
 const SMALL_BOUNDS = { ...SMALL_FILES, logBounds: { keptLogFiles: 2, absentLogBytes: 40_960, marginBytes: 0 } };
 
-test('a copy is away for longer than its log is kept: it is made anew by itself while mail comes, and may lead', async () => {
+test('a copy is away for longer than its log is kept: it is reseeded by itself while mail comes, and may lead', async () => {
   await scenario(async (stage) => {
     const { passive } = stage;
     await stage.deliver(3);
@@ -77,10 +76,34 @@ test('a copy is away for longer than its log is kept: it is made anew by itself 
     stage.startLoad();
     passive.start();
     await stage.well(20_000);
-    assert.equal(told(stage, 'this copy was made anew').length, 1);
+    assert.equal(told(stage, 'this copy was reseeded').length, 1);
     await stage.stopLoad();
     await stage.move(passive);
     await stage.well(5_000);
+  }, SMALL_BOUNDS);
+});
+
+test('a copy that was reseeded goes away before its first log file, again for too long: it is reseeded once more', async () => {
+  await scenario(async (stage) => {
+    const { active, passive } = stage;
+    await stage.deliver(3);
+    passive.losePower();
+    await outgrow(stage);
+    const { story } = stage.cluster;
+    const tell = story.tell.bind(story);
+    story.tell = (who, what, ...rest) => {
+      tell(who, what, ...rest);
+      if (!what.includes('this copy was reseeded')) return;
+      story.tell = tell;
+      stage.cut(passive.name, active.name);
+    };
+    passive.start();
+    await stage.becomes('it was reseeded', () => story.tell === tell, 20_000);
+    await stage.sleep(replicationLimits.seedReturnMs);
+    await outgrow(stage);
+    stage.heal();
+    await stage.well(30_000);
+    assert.equal(told(stage, 'this copy was reseeded').length, 2);
   }, SMALL_BOUNDS);
 });
 
@@ -90,7 +113,7 @@ function roomOf({ disk }: SimulatedHost, marginBytes: number): { keptBytes: numb
   return { keptBytes, roomBytes: disk.freeBytes - marginBytes };
 }
 
-test('a copy is away while the disk of the serving one runs full: its log makes room for mail, and it is made anew by itself', async () => {
+test('a copy is away while the disk of the serving one runs full: its log makes room for mail, and it is reseeded by itself', async () => {
   const marginBytes = replicationLimits.leastFreeBytes + 1_000_000;
   const logBounds = { keptLogFiles: 2, absentLogBytes: Number.POSITIVE_INFINITY, marginBytes };
   await scenario(
@@ -105,14 +128,14 @@ test('a copy is away while the disk of the serving one runs full: its log makes 
       assert.ok(keptBytes > 0 && keptBytes <= roomBytes, `${keptBytes} bytes are kept with ${roomBytes} free`);
       passive.start();
       await stage.well(20_000);
-      assert.equal(told(stage, 'this copy was made anew').length, 1);
+      assert.equal(told(stage, 'this copy was reseeded').length, 1);
       assert.deepEqual(told(stage, 'the disk is nearly full'), []);
     },
     { ...SMALL_FILES, logBounds },
   );
 });
 
-test('a copy is away for longer than its log is kept, and an administrator has forbidden that it is made anew by itself: it waits for the order', async () => {
+test('a copy is away for longer than its log is kept, and an administrator has forbidden that it is reseeded by itself: it waits for the order', async () => {
   await scenario(async (stage) => {
     const { active, passive } = stage;
     await stage.deliver(3);

@@ -1,10 +1,9 @@
 /** A copy takes over with a loss, and whole epochs have gone by without it (C9, C14). */
-
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { MAX_SWITCH_POINTS } from '../../src/cluster/limits.ts';
+import { MAX_SWITCH_POINTS, MAX_UID_GAPS } from '../../src/cluster/limits.ts';
 import { replicationLimits } from '../../src/replication/limits.ts';
-import { copyToReseed } from '../../src/sim/recovery-faults.ts';
+import { copyToReseed } from '../../src/sim/faults/recovery-faults.ts';
 import { type Stage, scenario } from '../../src/sim/scenario.ts';
 import type { SimulatedHost } from '../../src/sim/simulated-host.ts';
 
@@ -81,6 +80,30 @@ test('C14: async, the passive copy has a record that the owner loses at its rest
       await stage.deliver(3);
       await leadWithLoss(stage, active, passive);
       assert.equal(stage.cluster.group?.lossy?.cause, 'dial');
+    },
+    { mode: 'async' },
+  );
+});
+
+test('C6: async, two copies take turns with a loss and never meet: each begins behind all UIDs that the other has shown', async () => {
+  await scenario(
+    async (stage) => {
+      let { active: lost, passive: heir } = stage;
+      await stage.deliver(2);
+      await stage.sleep(500);
+      heir.kill();
+      lost.kill();
+      lost.start();
+      await stage.servesOn(lost, 8_000);
+      for (let turn = 0; turn < MAX_UID_GAPS + 2; turn++) {
+        await stage.deliver();
+        const highest = Math.max(...(await shown(stage)).keys());
+        await leadWithLoss(stage, lost, heir);
+        await stage.deliver();
+        const next = Math.max(...(await shown(stage)).keys());
+        assert(next - highest > 900_000, `turn ${turn}: UID ${next} follows ${highest}`);
+        [lost, heir] = [heir, lost];
+      }
     },
     { mode: 'async' },
   );

@@ -1,5 +1,4 @@
 /** What docs/guarantees.md says of sync-strict and async, and of an administrator's word. */
-
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import {
@@ -137,7 +136,7 @@ for (const [dial, tolerated] of [
       if (dial !== 'BestAvailability') await set(stage);
       const { passive } = await leavesBehind(stage, tolerated + 1);
       await stage.stays('nobody serves', () => stage.cluster.serving === undefined, 20_000);
-      const reason = passive.service?.status().seats.get(STORAGE_GROUP)?.waitReason ?? '';
+      const reason = passive.service?.status().resources.get(STORAGE_GROUP)?.waitReason ?? '';
       assert.match(reason, new RegExp(`log files? .* missing here, more than ${dial} tolerates`));
     }, small);
   });

@@ -3,27 +3,28 @@
  * set, and two hubs send. The world outside takes everything and remembers it. What was acknowledged gets there, once;
  * twice only when the hub that had its answer died or was cut off with it.
  */
-
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { sleep } from '../../src/base/clock.ts';
 import { SeededRandom } from '../../src/base/random.ts';
 import { openMemoryFile } from '../../src/base/testing/memory-file.ts';
-import { CopyFinder } from '../../src/directory/copy-finder.ts';
-import { copyMethods, encodeBody } from '../../src/directory/copy-protocol.ts';
-import { encodeDelivery } from '../../src/mail/delivery.ts';
-import { parseMessage } from '../../src/mail/mime.ts';
-import type { AttemptResult } from '../../src/mail/outgoing.ts';
-import { encodeStructure } from '../../src/mail/structure-codec.ts';
+import { encodeBody } from '../../src/base/wire/method.ts';
+import { CopyFinder } from '../../src/copy-api/copy-finder.ts';
+import { settingsMethods } from '../../src/copy-api/settings-methods.ts';
+import { parseMessage } from '../../src/mail/message/mime.ts';
+import { encodeStructure } from '../../src/mail/message/structure-codec.ts';
+import { encodeDelivery } from '../../src/mail/transit/delivery.ts';
+import type { AttemptResult } from '../../src/mail/transit/outgoing.ts';
 import { FaultLog } from '../../src/sim/fault-log.ts';
-import { planNemesis, runNemesis } from '../../src/sim/nemesis.ts';
+import { planNemesis, runNemesis } from '../../src/sim/faults/nemesis.ts';
+import { MachineClock } from '../../src/sim/machine/simulated-clock.ts';
+import { SimulatedProcess } from '../../src/sim/machine/simulated-process.ts';
 import { type Stage, scenario } from '../../src/sim/scenario.ts';
-import { MachineClock } from '../../src/sim/simulated-clock.ts';
 import { STORAGE_GROUP } from '../../src/sim/simulated-cluster.ts';
-import { SimulatedProcess } from '../../src/sim/simulated-process.ts';
-import { DeliveryClient } from '../../src/transport/delivery-client.ts';
+import { DeliveryClient } from '../../src/transport/delivery/delivery-client.ts';
 import { deliveryClientLimits } from '../../src/transport/limits.ts';
-import { type OutgoingJob, OutgoingSender } from '../../src/transport/outgoing-sender.ts';
+import { Departures } from '../../src/transport/sending/departures.ts';
+import { type OutgoingJob, OutgoingSender } from '../../src/transport/sending/outgoing-sender.ts';
 
 const STORM = { durationMs: 20_000, meanPauseMs: 2_500, longestMs: [300, 3_000, 8_000] };
 const SEEDS = Number(process.env['HOLDFAST_ROUNDS'] ?? 6);
@@ -82,6 +83,7 @@ class Outside {
       return job.recipients.map((address) => ({ address, outcome: 'delivered', reply: '250 ok' }));
     };
     new OutgoingSender({
+      departures: new Departures({ acceptedDomains: [], returnKey: () => undefined, clock }),
       finder,
       transport: { send, close: () => undefined },
       openFile: openMemoryFile,
@@ -121,7 +123,7 @@ async function submitter(stage: Stage, random: SeededRandom, acknowledged: strin
     isEnabled: true,
   };
   const active = await finder.whenActive(10_000);
-  await active?.rpc.ask(copyMethods.setSendConnector, encodeBody({ name: 'out', connector }), 5_000);
+  await active?.rpc.ask(settingsMethods.setSendConnector.name, encodeBody({ name: 'out', connector }), 5_000);
   let isOver = false;
   const work = (async () => {
     for (let count = 0; !isOver; count++) {

@@ -1,14 +1,17 @@
 /** What becomes of the records that a copy had and the one that took over had not (S20). */
-
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { present } from '../../src/base/assert.ts';
 import { deferred } from '../../src/base/deferred.ts';
 import { Problem } from '../../src/base/problem.ts';
+import { parseMessage } from '../../src/mail/message/mime.ts';
 import type { ReturnMail } from '../../src/replication/passive/quarantine.ts';
+import { ADDRESS } from '../../src/sim/client.ts';
+import { stopProcess } from '../../src/sim/faults/hang-faults.ts';
 import { type Stage, scenario } from '../../src/sim/scenario.ts';
 import { STORAGE_GROUP } from '../../src/sim/simulated-cluster.ts';
 import type { SimulatedHost } from '../../src/sim/simulated-host.ts';
+import { COMMAND_ID_BYTES } from '../../src/store/messages/command-facts.ts';
 
 const ASYNC = { mode: 'async' } as const;
 
@@ -309,6 +312,27 @@ test('S20: what a session added has come back, and a second takeover loses it ag
     },
     { ...ASYNC, ports: { wrapReturn: refusingWhile(() => isRefusing) } },
   );
+});
+
+test('M7: an APPEND is said again to a copy that was superseded and does not know it: nothing is logged that could come back', async () => {
+  await scenario(async (stage) => {
+    const { active, passive } = stage;
+    await stage.deliver(2);
+    const { store } = present(active.serving, 'It serves');
+    const inbox = present(store.folderByName(store.mailboxByAddress(ADDRESS)?.id ?? 0, 'INBOX'), 'It has mail');
+    const goOn = stopProcess(stage.cluster, active, 'service');
+    await stage.servesOn(passive, 8_000);
+    const bytes = Buffer.from('Subject: once\r\n\r\nonly\r\n');
+    const message = { bytes, structure: parseMessage(bytes), flags: 0, keywords: [], internalDateMs: 0 };
+    const once = { id: Buffer.alloc(COMMAND_ID_BYTES), saidSinceLsn: store.commandsNotedAt ?? 0 };
+    const { appliedLsn } = present(active.database, 'It is open');
+    const refused = assert.rejects(store.append(inbox.id, [message], once), { code: 'NotActive' });
+    await stage.sleep(15_000);
+    assert.equal(active.liveView?.endLsn, appliedLsn);
+    goOn();
+    await stage.well();
+    await refused;
+  });
 });
 
 test('S20: a copy looks at its tail before it has replayed the making of the folder: the mail is not given up for that', async () => {

@@ -1,9 +1,8 @@
 /** Everything stops, and comes back in this order or that: cases 7 to 9 and 11 of the protocol. */
-
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { scenario } from '../../src/sim/scenario.ts';
-import { twoDoors } from '../../src/sim/seed-world.ts';
+import { twoFrontEnds } from '../../src/sim/seed-world.ts';
 import { STORAGE_GROUP } from '../../src/sim/simulated-cluster.ts';
 
 test('case 7: one node returns alone, without share and partner: it waits', async () => {
@@ -100,7 +99,7 @@ for (const [roomForEpochs, step] of ['promise', 'use'].entries())
       assert.match(active.view?.failedMessage ?? '', /epoch.json: the disk is full/);
       active.disk.roomForEpochs = Number.POSITIVE_INFINITY;
       await stage.well(5_000);
-    }, twoDoors);
+    }, twoFrontEnds);
   });
 
 test('no disk takes a new epoch: nobody serves, and whoever has room again first goes on by himself', async () => {
@@ -204,7 +203,7 @@ test('case 10: the last copy in sync comes back with a damaged log: it does not 
 });
 
 for (const laterMs of [0, 20, 60]) {
-  test(`the old owner wakes ${laterMs} ms after the new one's copy began anew: it is refused, and nothing is cut for its sake`, async () => {
+  test(`the old owner wakes ${laterMs} ms after the new one's copy began again: it is refused, and nothing is cut for its sake`, async () => {
     await scenario(async (stage) => {
       const { active: old, passive: owner } = stage;
       await stage.deliver(3);

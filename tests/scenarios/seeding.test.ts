@@ -1,5 +1,4 @@
-/** A copy that has to be made anew. */
-
+/** A copy that has to be reseeded. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { scenario } from '../../src/sim/scenario.ts';

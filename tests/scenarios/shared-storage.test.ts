@@ -6,7 +6,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { SeededRandom } from '../../src/base/random.ts';
 import { FaultLog } from '../../src/sim/fault-log.ts';
-import { healEverything, planNemesis, runNemesis } from '../../src/sim/nemesis.ts';
+import { healEverything, planNemesis, runNemesis } from '../../src/sim/faults/nemesis.ts';
 import { type Stage, scenario, type Waiting } from '../../src/sim/scenario.ts';
 import { machineFaults } from '../../src/sim/seed-world.ts';
 import { STORAGE_GROUP } from '../../src/sim/simulated-cluster.ts';
@@ -87,7 +87,7 @@ test('shared storage: nobody can cut the owner off: all wait until it is back, o
         active.losePower();
         await stage.sleep(20_000);
         assert.equal(cluster.serving, undefined);
-        assert.match(passive.service?.status().seats.get(STORAGE_GROUP)?.waitReason ?? '', /may still write/);
+        assert.match(passive.service?.status().resources.get(STORAGE_GROUP)?.waitReason ?? '', /may still write/);
         if (fence === 'none') {
           assert.equal((await passive.service?.force(STORAGE_GROUP))?.kind, 'moved');
           await stage.servesOn(passive, 1_000);
@@ -263,7 +263,7 @@ test('shared storage: a cut heals while the owner is being switched off: it is s
       const others = cluster.hosts.filter((host) => host !== active);
       stage.cut(active.name, ...others.map(({ name }) => name));
       const isFencing = ({ service }: (typeof others)[number]): boolean =>
-        service?.status().seats.get(STORAGE_GROUP)?.waitReason === `${active.name} is cut off from the files`;
+        service?.status().resources.get(STORAGE_GROUP)?.waitReason === `${active.name} is cut off from the files`;
       await stage.becomes('the fence command runs', () => others.some(isFencing), 6_000);
       healEverything(cluster);
       await stage.becomes('the owner is off', () => !active.isUp, 1_000);

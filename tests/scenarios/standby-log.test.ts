@@ -47,7 +47,7 @@ async function mailUntilTruncated(stage: Stage): Promise<void> {
 }
 
 function wasSeeded({ cluster }: Stage): boolean {
-  return cluster.story.lines.some((line) => line.includes('this copy was made anew'));
+  return cluster.story.lines.some((line) => line.includes('this copy was reseeded'));
 }
 
 test('standby: three of one source, each with its lag: all have the log at once and replay it in their time; the latest leads, the others follow', async () => {
@@ -95,7 +95,7 @@ test('standby: a lag of truncation: it keeps log files for so long after their r
 
 for (const mode of ['sync', 'async'] as const) {
   for (const how of ['away', 'suspended']) {
-    test(`standby: ${mode}, it is ${how}: the others keep log for it up to the bound and no more, and then it is made anew`, async () => {
+    test(`standby: ${mode}, it is ${how}: the others keep log for it up to the bound and no more, and then it is reseeded`, async () => {
       await scenario(
         async (stage) => {
           const { active, passive, cluster } = stage;

@@ -50,7 +50,7 @@ for (const delayMs of [0, 300, 1_000]) {
   });
 }
 
-test('two disks: the second one may go on by itself: it serves within seconds, and the first one is made anew', async () => {
+test('two disks: the second one may go on by itself: it serves within seconds, and the first one is reseeded', async () => {
   await scenario(
     async (stage) => {
       const { cluster } = stage;
@@ -128,7 +128,7 @@ test('standby: its source fails over with a loss: it has what the new one lacks,
       await stage.servesOn(heir, 8_000);
       await stage.deliver(5);
       await stage.becomes('it follows', () => standby.view?.endLsn === heir.view?.endLsn, 10_000);
-      assert.ok(!cluster.story.lines.some((line) => line.includes('made anew')));
+      assert.ok(!cluster.story.lines.some((line) => line.includes('reseeded')));
     },
     { mode: 'async', nodes, traits: { node3: { standby: { replayLagMs: 60_000, truncationLagMs: 0 } } } },
   );
@@ -220,7 +220,7 @@ test('standby: the disk of its only source dies, and that host lives on with the
       await stage.sleep(1_000);
       assert.equal((await stage.look()).messages.length, 3);
     },
-    { doors: true, traits: { node2: { standby: { replayLagMs: 60_000, truncationLagMs: 0 } } } },
+    { frontEnds: true, traits: { node2: { standby: { replayLagMs: 60_000, truncationLagMs: 0 } } } },
   );
 });
 

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { formatLevelOf, raiseFormatLevel } from '../../src/cluster/register/format-level.ts';
 import { INBOX } from '../../src/mail/mailbox-name.ts';
-import { behindTraceHeader } from '../../src/mail/trace-header.ts';
+import { behindTraceHeader } from '../../src/mail/transit/trace-header.ts';
 import { ADDRESS } from '../../src/sim/client.ts';
 import { type Stage, scenario } from '../../src/sim/scenario.ts';
 import type { SimulatedHost } from '../../src/sim/simulated-host.ts';

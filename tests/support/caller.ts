@@ -2,19 +2,18 @@
  * Somebody with the certificate of one host, who asks others what he likes: whether
  * they answer is what a test wants to know.
  */
-
 import { join } from 'node:path';
 import { silentLogger } from '../../src/base/logger.ts';
-import type { Channel } from '../../src/base/network.ts';
 import { isProblem, type Problem } from '../../src/base/problem.ts';
-import { Rpc } from '../../src/base/rpc.ts';
 import { HANG_LIMIT_MS } from '../../src/base/testing/hang-limit.ts';
-import { encodeHello } from '../../src/directory/copy-protocol.ts';
-import { loadConfig } from '../../src/host/config.ts';
-import { locateEndpoint } from '../../src/host/endpoints.ts';
-import { identityFolders, readIdentity } from '../../src/host/identity.ts';
-import { machineClock } from '../../src/host/machine.ts';
-import { TlsNetwork } from '../../src/host/tls-network.ts';
+import type { Channel } from '../../src/base/wire/network.ts';
+import { Rpc } from '../../src/base/wire/rpc.ts';
+import { encodeHello } from '../../src/copy-api/copy-protocol.ts';
+import { identityFolders, readIdentity } from '../../src/host/certificates/identity.ts';
+import { loadConfig } from '../../src/host/config/config.ts';
+import { locateEndpoint } from '../../src/host/network/endpoints.ts';
+import { TlsNetwork } from '../../src/host/network/tls-network.ts';
+import { machineClock } from '../../src/host/process/machine.ts';
 
 export class Caller {
   readonly #network: TlsNetwork;

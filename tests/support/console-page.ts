@@ -12,15 +12,16 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { type Browser, chromium, type Page } from 'playwright-core';
-import { type AdminApiOptions, createAdminApi } from '../../src/admin/http.ts';
-import { ClusterWatch } from '../../src/admin/picture/cluster-watch.ts';
-import { type History, noHistory, withReading } from '../../src/admin/picture/history.ts';
-import { LivePictures } from '../../src/admin/picture/live-pictures.ts';
 import { execute } from '../../src/admin/registry.ts';
 import type { FakeCluster } from '../../src/admin/testing/fake-cluster.ts';
+import { withWarnings } from '../../src/admin/warnings.ts';
+import { ClusterWatch } from '../../src/admin/watching/cluster-watch.ts';
+import { type History, noHistory, withReading } from '../../src/admin/watching/history.ts';
+import { LivePictures } from '../../src/admin/watching/live-pictures.ts';
 import { silentLogger } from '../../src/base/logger.ts';
-import { machineClock } from '../../src/host/machine.ts';
-import { readConsole } from '../../src/main/roles/console-files.ts';
+import { machineClock } from '../../src/host/process/machine.ts';
+import { readConsole } from '../../src/web/server/console-files.ts';
+import { type AdminApiOptions, createAdminApi } from '../../src/web/server/http.ts';
 
 export const TOKEN = 'a-token';
 /** Of each step on the page, on a slow machine. */
@@ -87,8 +88,10 @@ export async function serveConsole(
   const app = createAdminApi({
     execute: (command, parameters, caller, onProgress = () => undefined) => {
       cluster.caller = caller;
-      cluster.onProgress = onProgress;
-      return execute(cluster, { command, parameters }, caller.permission);
+      return withWarnings(onProgress, (report) => {
+        cluster.onProgress = report;
+        return execute(cluster, { command, parameters }, caller.permission);
+      });
     },
     ...(administrators && { administrators }),
     picture,

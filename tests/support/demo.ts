@@ -9,8 +9,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
-import { AdminClient, findCluster } from '../../src/main/administration/admin-client.ts';
-import { runningGroup } from '../../src/main/demo/processes.ts';
+import { runningGroup } from '../../src/tools/demo/processes.ts';
+import { AdminClient, findCluster } from '../../src/tools/shell/admin-client.ts';
 import { endDemo, hostGroups } from './end-demo.ts';
 import { freePortBase } from './free-ports.ts';
 import { lastWords } from './last-words.ts';
@@ -29,7 +29,7 @@ export interface DemoStart {
   readonly witness?: 'share' | 'process' | 'disk';
   readonly nodes?: number;
   /** Without it people come in at the hub only: most stories need no more, and begin sooner. */
-  readonly doors?: 'all';
+  readonly frontEnds?: 'all';
   readonly topology?: 'ccr' | 'lcr' | 'scc' | 'scr';
   /** Another installation than this tree's. */
   readonly program?: string;
@@ -73,7 +73,7 @@ export class Demo {
     if (nodes !== undefined) options.push('--nodes', `${nodes}`);
     if (topology !== undefined) options.push('--topology', topology);
     // An installation of an earlier version does not know the option.
-    if (start.doors === undefined && start.program === undefined) options.push('--doors', 'hub');
+    if (start.frontEnds === undefined && start.program === undefined) options.push('--doors', 'hub');
     const env = { ...process.env, ...start.env };
     this.#process = spawn(start.program ?? HOLDFAST, ['demo', ...options], { env, stdio: ['ignore', 'pipe', 'pipe'] });
     for (const stream of [this.#process.stdout, this.#process.stderr]) {

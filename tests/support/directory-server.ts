@@ -6,7 +6,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { createAuthority, issueCertificate } from '../../src/host/certificates.ts';
+import { createAuthority, issueCertificate } from '../../src/host/certificates/certificates.ts';
 import { freePort } from './free-ports.ts';
 import { runProgram } from './program.ts';
 import { waitFor } from './wait.ts';
@@ -14,7 +14,7 @@ import { waitFor } from './wait.ts';
 export const BASE_DN = 'dc=example,dc=test';
 export const READER = { user: `cn=reader,${BASE_DN}`, password: 'reader secret' };
 
-const SCHEMAS = ['core', 'cosine', 'inetorgperson', 'misc'];
+const SCHEMAS = ['core', 'cosine', 'inetorgperson', 'misc', 'nis'];
 
 export interface Entry {
   /** Below the base, as `uid=anna`. */
@@ -143,7 +143,8 @@ function configurationIn(folder: string): string {
     'rootpw admin',
     `directory ${folder}/data`,
     'maxsize 268435456',
-    'index objectClass,uid,mail,mailLocalAddress eq',
+    'index objectClass,uid,mail,mailLocalAddress,gidNumber eq',
+    'sizelimit size.soft=500 size.hard=500 size.prtotal=unlimited',
     'access to attrs=userPassword by anonymous auth by * none',
     `access to * by dn.exact="${READER.user}" read by anonymous auth by * none`,
     '',

@@ -2,7 +2,7 @@
  * Dovecot beside ours: an instance of its own on loopback, in a folder of its own, with every write synced.
  * It keeps one copy, and its login processes are kept, as its manual advises for speed.
  */
-import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
+import { type ChildProcess, execFileSync, spawn, spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
@@ -18,6 +18,8 @@ export interface PrivateDovecot {
   readonly imapPort: number;
   readonly lmtpPort: number;
   readonly password: string;
+  /** Runs doveadm on it. */
+  administer(words: readonly string[], input: Buffer): void;
   stop(): Promise<void>;
 }
 
@@ -37,11 +39,12 @@ export interface MaildirFacts {
   readonly dateMs: number;
 }
 
-/** Undefined where it is not installed, or we are not root. */
+/** Undefined where it is not installed, or we are not root. `settings`: further lines of its configuration. */
 export async function startDovecot(
   parent: string,
   filled: readonly FilledFolder[] = [],
   format: 'maildir' | 'mdbox' | 'sdbox' = 'maildir',
+  settings = '',
 ): Promise<PrivateDovecot | undefined> {
   if (!existsSync(DOVECOT) || process.getuid?.() !== 0) return undefined;
   const folder = join(parent, 'dovecot');
@@ -52,11 +55,14 @@ export async function startDovecot(
   spawnSync('chmod', ['a+x', parent, folder]);
   const [imapPort, lmtpPort] = [await freePort(), await freePort()];
   const file = join(folder, 'dovecot.conf');
-  writeFileSync(file, configuration(folder, format, imapPort, lmtpPort));
+  writeFileSync(file, configuration(folder, format, imapPort, lmtpPort) + settings);
   const server = spawn(DOVECOT, ['-F', '-c', file], { stdio: ['ignore', 'inherit', 'inherit'] });
   await untilAnswers(file);
   if (format !== 'maildir') for (const user of new Set(filled.map((each) => each.user))) convert(file, maildirs, user);
-  return { imapPort, lmtpPort, password: PASSWORD, stop: () => end(server) };
+  const administer = (words: readonly string[], input: Buffer): void => {
+    execFileSync(DOVEADM, ['-c', file, ...words], { input });
+  };
+  return { imapPort, lmtpPort, password: PASSWORD, administer, stop: () => end(server) };
 }
 
 function fillMaildir(path: string, { messages, factsOf }: FilledFolder): void {

@@ -4,7 +4,7 @@
  */
 import { existsSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { runningGroup, signalHost } from '../../src/main/demo/processes.ts';
+import { runningGroup, signalHost } from '../../src/tools/demo/processes.ts';
 import { unmountBelow } from './own-disk.ts';
 
 /** Nothing to do where it has all ended. HOLDFAST_KEEP=1 leaves the folder for a look at it. */

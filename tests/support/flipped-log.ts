@@ -4,11 +4,11 @@
  * other copy, the hint in the register) is told by the recovery. Of the other flips one in 251 is recovered, too.
  */
 import assert from 'node:assert/strict';
+import { makeLsn } from '../../src/base/lsn.ts';
 import { isProblem } from '../../src/base/problem.ts';
 import { LogDamaged } from '../../src/log/damage.ts';
 import { truncateAfter } from '../../src/log/divergence.ts';
 import { decodeHeader, emptyLogFile } from '../../src/log/log-file.ts';
-import { makeLsn } from '../../src/log/lsn.ts';
 import { scanRecords } from '../../src/log/scan.ts';
 import { contents, FOLDER, openWorld, writtenWorld } from '../../src/log/testing/log-story.ts';
 import { MemoryDisk } from '../../src/log/testing/memory-disk.ts';

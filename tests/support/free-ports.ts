@@ -1,8 +1,8 @@
 /** Ports that nobody listens on. */
 import { createServer } from 'node:net';
-import { portsOf } from '../../src/main/demo/ports.ts';
-import { demoSpecification } from '../../src/main/demo/specification.ts';
-import { configurationsOf } from '../../src/main/provision/cluster-specification.ts';
+import { configurationsOf } from '../../src/node/forming/cluster-specification.ts';
+import { portsOf } from '../../src/tools/demo/ports.ts';
+import { demoSpecification } from '../../src/tools/demo/specification.ts';
 
 /** Below the range from which Linux takes the ports of outgoing connections, so that none of these gets in the way. */
 const LOWEST_BASE = 4_000;
@@ -16,7 +16,7 @@ export async function freePortBase(): Promise<number> {
     const places = portsOf(
       configurationsOf(
         '/',
-        demoSpecification(base, { mode: 'sync', witness: 'process', nodes: 3, hasNodeDoors: true }),
+        demoSpecification(base, { mode: 'sync', witness: 'process', nodes: 3, hasNodeFrontEnds: true }),
         '',
       ),
     );

@@ -1,6 +1,6 @@
 /** What the processes of a host have used of memory, at their highest. */
 import { readdirSync, readFileSync } from 'node:fs';
-import { runningGroup } from '../../src/main/demo/processes.ts';
+import { runningGroup } from '../../src/tools/demo/processes.ts';
 
 /** Of the process that used most. Linux only; 0 elsewhere. */
 export function largestMemoryBytes(hostFolder: string): number {

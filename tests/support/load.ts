@@ -26,7 +26,7 @@ export class Load {
   readonly violations: string[] = [];
   /** LMTP: from LHLO to the 250 behind a message of its own. */
   readonly delivery: Probe;
-  /** IMAP: connect, LOGIN, SELECT, NOOP, each time anew. */
+  /** IMAP: connect, LOGIN, SELECT, NOOP, each time again. */
   readonly session: Probe;
   readonly users: readonly Account[];
   readonly imap: ImapServer;

@@ -12,8 +12,12 @@ export interface PostfixRelay {
   stop(): void;
 }
 
-/** Undefined where it is not installed, or we are not root. */
-export async function startPostfix(parent: string, nextPort: number): Promise<PostfixRelay | undefined> {
+/** Undefined where it is not installed, or we are not root. `settings`: further lines of main.cf. */
+export async function startPostfix(
+  parent: string,
+  nextPort: number,
+  settings: Readonly<Record<string, string>> = {},
+): Promise<PostfixRelay | undefined> {
   if (!existsSync(POSTFIX) || !existsSync(MASTER) || process.getuid?.() !== 0) return undefined;
   const folder = join(parent, 'postfix');
   const [configuration, spool, data] = ['conf', 'spool', 'data'].map((name) => join(folder, name));
@@ -36,6 +40,7 @@ export async function startPostfix(parent: string, nextPort: number): Promise<Po
     alias_database: '',
     maillog_file_prefixes: folder,
     maillog_file: join(folder, 'postfix.log'),
+    ...settings,
   };
   const text = Object.entries(main).map(([name, value]) => `${name} = ${value}\n`);
   writeFileSync(join(configuration ?? '', 'main.cf'), text.join(''));

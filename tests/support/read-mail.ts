@@ -1,5 +1,5 @@
 /** Everything that is in a mailbox, read the plain way: every folder, every message, every byte. */
-import { behindTraceHeader } from '../../src/mail/trace-header.ts';
+import { behindTraceHeader } from '../../src/mail/transit/trace-header.ts';
 import { idOf, type PresentMessage, sha256Of } from './history.ts';
 import { ImapClient, type Untagged } from './imap-client.ts';
 

@@ -4,24 +4,24 @@
  */
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
+import { neededLevel } from '../../src/base/format-levels.ts';
 import { silentLogger } from '../../src/base/logger.ts';
-import { CopyFolder } from '../../src/host/copy-folder.ts';
-import { machineClock, machineRandom, yieldTurn } from '../../src/host/machine.ts';
+import { openBackupFolder } from '../../src/host/disk/backup-folder.ts';
+import { CopyFolder } from '../../src/host/disk/copy-folder.ts';
+import { machineClock, machineRandom, yieldTurn } from '../../src/host/process/machine.ts';
 import { UidSet } from '../../src/mail/uid-set.ts';
-import { openBackupFolder } from '../../src/main/administration/backup-folder.ts';
-import { defragmentCopy } from '../../src/main/eseutil/offline.ts';
-import { Progress } from '../../src/main/eseutil/progress.ts';
 import { CopyFiles } from '../../src/replication/copy-files.ts';
 import { sumsOf } from '../../src/replication/seeding/seed-manifest.ts';
 import { SeedPlace } from '../../src/replication/seeding/seed-place.ts';
 import { CopyUpkeep } from '../../src/replication/upkeep/copy-upkeep.ts';
 import { WAL_RESTART } from '../../src/store/commit.ts';
+import type { Journal } from '../../src/store/database/journal.ts';
 import { encodeFact } from '../../src/store/facts.ts';
-import type { Journal } from '../../src/store/journal.ts';
-import { PIECES_LEVEL } from '../../src/store/piece-facts.ts';
 import { takeSnapshot } from '../../src/store/snapshot.ts';
 import { StorageGroup } from '../../src/store/storage-group.ts';
 import { newDelivery, newMessage, shownTo } from '../../src/store/testing/store-world.ts';
+import { defragmentCopy } from '../../src/tools/eseutil/offline.ts';
+import { Progress } from '../../src/tools/eseutil/progress.ts';
 
 const ADDRESS = 'jo@example.test';
 /** Small, so that a few messages make a new file. */
@@ -64,7 +64,7 @@ export class StorageUnderTest {
     const { log } = this.files;
     const journal: Journal = {
       admit: (bytes) => log.admit(bytes),
-      formatLevel: PIECES_LEVEL,
+      formatLevel: neededLevel.pieces,
       nextLsn: () => log.endLsn + 1,
       append: (kind, bytes) => log.append(kind, bytes).lsn,
       committed: (lsn) => log.durable(lsn),

@@ -6,11 +6,17 @@ import type { Demo } from './demo.ts';
  * What the server says to the message as a whole. Rejects when it refuses, and when there is no answer: then the error
  * has no `responseCode`.
  */
-export function submitMail(demo: Demo, to: readonly string[], subject: string, user = 0): Promise<string> {
+export function submitMail(
+  demo: Demo,
+  to: readonly string[],
+  subject: string,
+  user = 0,
+  body = 'hello',
+): Promise<string> {
   const { address, ports, users } = demo.description;
   const { address: from = '', password: pass = '' } = users[user] ?? {};
   const connection = new SMTPConnection({ host: address, port: ports.submission, ignoreTLS: true });
-  const message = `From: ${from}\r\nTo: ${to.join(', ')}\r\nSubject: ${subject}\r\n\r\nhello\r\n`;
+  const message = `From: ${from}\r\nTo: ${to.join(', ')}\r\nSubject: ${subject}\r\n\r\n${body}\r\n`;
   return new Promise<string>((resolve, reject) => {
     // Behind whatever the answer itself leads to.
     connection.once('end', () => setImmediate(() => reject(new Error('the connection was closed'))));

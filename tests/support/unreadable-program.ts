@@ -8,18 +8,18 @@ import assert from 'node:assert/strict';
 import { cpSync } from 'node:fs';
 import { join } from 'node:path';
 import { silentLogger } from '../../src/base/logger.ts';
-import type { Channel } from '../../src/base/network.ts';
 import { MemoryNetwork } from '../../src/base/testing/memory-network.ts';
-import { copyEndpoint } from '../../src/directory/copy-protocol.ts';
-import { CopyFolder } from '../../src/host/copy-folder.ts';
-import { machineClock, machineRandom, yieldTurn } from '../../src/host/machine.ts';
-import { CopyMaintenance } from '../../src/main/copy/copy-maintenance.ts';
-import { makeCopy } from '../../src/main/eseutil/testing/copy-fixture.ts';
+import type { Channel } from '../../src/base/wire/network.ts';
+import { copyEndpoint } from '../../src/copy-api/copy-protocol.ts';
+import { CopyFolder } from '../../src/host/disk/copy-folder.ts';
+import { machineClock, machineRandom, yieldTurn } from '../../src/host/process/machine.ts';
+import { CopyMaintenance } from '../../src/node/copy/maintenance/copy-maintenance.ts';
 import { CopyFiles } from '../../src/replication/copy-files.ts';
 import { CopyHosts } from '../../src/replication/copy-hosts.ts';
 import { CopyParts } from '../../src/replication/copy-parts.ts';
 import { takeSnapshot } from '../../src/store/snapshot.ts';
 import { StorageGroup } from '../../src/store/storage-group.ts';
+import { makeCopy } from '../../src/tools/eseutil/testing/copy-fixture.ts';
 import { orderFault } from './faulty-disk.ts';
 
 const GROUP = 'First Storage Group';
@@ -35,7 +35,7 @@ function fail(name: string): void {
 class UnreadableCopy {
   readonly files: CopyFiles;
   readonly maintenance: CopyMaintenance;
-  /** What only making the copy anew can mend. */
+  /** What only reseeding the copy can mend. */
   readonly told: string[] = [];
   #store: StorageGroup | undefined;
 

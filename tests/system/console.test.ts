@@ -1,14 +1,18 @@
 /** The console of real hosts: who comes by name gets in, and reads what has happened, while machines die. */
 import assert from 'node:assert/strict';
+import { spawnSync } from 'node:child_process';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { Demo, HUB, NODES, STORAGE_GROUP } from '../support/demo.ts';
+import { skipWithout } from '../support/skip-without.ts';
 import { waitFor } from '../support/wait.ts';
 
 const login = { name: 'anna', password: 'twelve letters' };
 
 let demo: Demo;
 before(async () => {
-  demo = await Demo.start({ users: 1 });
+  demo = await Demo.start({ users: 2 });
   await demo.waitUntilHealthy();
 });
 after(() => demo.stop());
@@ -25,6 +29,26 @@ async function logIn(): Promise<string> {
   assert.equal(answer.status, 200);
   return ((await answer.json()) as { session: string }).session;
 }
+
+function token(): string {
+  return readFileSync(join(demo.folder, 'admin', 'token'), 'utf8').trim();
+}
+
+test('metrics: of real hosts: promtool finds no fault', { skip: skipWithout(['promtool']) }, async () => {
+  const input = await waitFor('the turns of processes are told', async () => {
+    const page = await (await ask('/metrics', token())).text();
+    return /^holdfast_turn_seconds\{.*quantile="1"/m.test(page) ? page : undefined;
+  });
+  const { status, stdout, stderr } = spawnSync('promtool', ['check', 'metrics'], { input, encoding: 'utf8' });
+  assert.deepEqual([status, stdout + stderr], [0, '']);
+});
+
+test('lists: cut, over HTTP: the objects as ever, and a warning beside them', async () => {
+  const answer = await ask('/api/v1/commands/Get-Mailbox', token(), { ResultSize: 1 });
+  const { rows, warnings } = (await answer.json()) as { rows: unknown[]; warnings: string[] };
+  assert.equal(rows.length, 1);
+  assert.match(warnings.join(), /^Not shown: \d+ of \d+ mailboxes/);
+});
 
 interface Story {
   readonly from: string;

@@ -10,7 +10,7 @@ import { after, before, test } from 'node:test';
 import { parseArguments } from '../../src/admin/arguments.ts';
 import { registry } from '../../src/admin/registry.ts';
 import { isProblem } from '../../src/base/problem.ts';
-import { subCommands } from '../../src/main/administration/command-line.ts';
+import { subCommands } from '../../src/tools/shell/command-line.ts';
 import { Demo } from '../support/demo.ts';
 import { codeLines, documentedCommands } from '../support/documents.ts';
 import { HOLDFAST, runHoldfast, runProgram } from '../support/program.ts';
@@ -26,7 +26,7 @@ let demo: Demo;
 const folder = mkdtempSync(join(tmpdir(), 'holdfast-documents-'));
 
 before(async () => {
-  demo = await Demo.start({ users: 2, doors: 'all' });
+  demo = await Demo.start({ users: 2, frontEnds: 'all' });
   await demo.waitUntilHealthy();
 });
 after(async () => {
@@ -59,7 +59,7 @@ test('documents: the address that moves: leads to the mail, whichever node died 
   assert.ok(user);
   const [server] = await demo.cmdlet('Get-ClusteredMailboxServerStatus');
   const address = /127\.0\.0\.10/.exec(String(server?.['Addresses']))?.[0] ?? '';
-  // A node that has just started opens its doors after its copies.
+  // A node that has just started opens its front ends after its copies.
   const messages = await waitFor('people come in there', () => readMailbox({ address, port: ports.imap }, user));
   assert.ok(messages.length > 0);
 });

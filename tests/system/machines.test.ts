@@ -1,6 +1,6 @@
 /**
  * Real machines, without the demo: a cluster is formed from a plan, its folders are carried to places of
- * their own, each host is started there by hand, a node is added and a lost one made anew by
+ * their own, each host is started there by hand, a node is added and a lost one recreated by
  * `init-host`. Every step is one of docs/machines.md.
  */
 import assert from 'node:assert/strict';
@@ -23,8 +23,8 @@ import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { parse, stringify } from 'yaml';
-import { keyOfCertificate } from '../../src/host/identity.ts';
-import { AdminClient, findCluster } from '../../src/main/administration/admin-client.ts';
+import { keyOfCertificate } from '../../src/host/certificates/identity.ts';
+import { AdminClient, findCluster } from '../../src/tools/shell/admin-client.ts';
 import { endDemo, hostGroups } from '../support/end-demo.ts';
 import { freePortBase } from '../support/free-ports.ts';
 import { HOLDFAST, runHoldfast } from '../support/program.ts';
@@ -156,20 +156,20 @@ async function holdfast(...words: readonly string[]): Promise<string> {
   return stdout.toString('utf8');
 }
 
-/** A node's doors open a moment after its copies. */
-function sendWhenOpen(door: Name, port: number, subject: string): Promise<true> {
-  return waitFor(`the door of ${door} is open`, () => sendMail(door, port, subject).then(() => true as const));
+/** A node's front ends open a moment after its copies. */
+function sendWhenOpen(host: Name, port: number, subject: string): Promise<true> {
+  return waitFor(`the front end of ${host} is open`, () => sendMail(host, port, subject).then(() => true as const));
 }
 
-async function sendMail(door: Name, port: number, subject: string): Promise<void> {
-  const client = new SmtpClient({ address: PUBLIC[door], port, protocol: 'smtp' });
+async function sendMail(host: Name, port: number, subject: string): Promise<void> {
+  const client = new SmtpClient({ address: PUBLIC[host], port, protocol: 'smtp' });
   const message = Buffer.from(`From: a@example.net\r\nSubject: ${subject}\r\n\r\nhello\r\n`);
   const outcomes = await client.send({ sender: 'a@example.net', recipients: [ANNA.address] }, message);
   client.close();
   assert.deepEqual(outcomes, ['acknowledged'], client.lastRefusal);
 }
 
-test('machines: a cluster formed from a plan and carried to three machines serves through the doors of its nodes; a fourth is added, a lost one is made anew, the active one dies', async (t) => {
+test('machines: a cluster formed from a plan and carried to three machines serves through the front ends of its nodes; a fourth is added, a lost one is reseeded, the active one dies', async (t) => {
   const machines = new Machines(t);
   const basePort = await freePortBase();
   const plan = join(machines.root, 'cluster.yaml');
@@ -181,7 +181,7 @@ test('machines: a cluster formed from a plan and carried to three machines serve
   for (const name of [FIRST, SECOND, WITNESS] as const) machines.start(name);
   await machines.untilHealthy(2);
   await machines.cmdlet('New-Mailbox', { Identity: ANNA.address, DisplayName: 'Anna', Password: ANNA.password });
-  for (const door of [FIRST, SECOND] as const) await sendWhenOpen(door, basePort + 25, `by ${door}`);
+  for (const host of [FIRST, SECOND] as const) await sendWhenOpen(host, basePort + 25, `by ${host}`);
   assert.equal(existsSync(join(machines.formed, 'ca', 'key.pem')), true);
 
   const made = join(machines.root, 'made');
@@ -200,7 +200,7 @@ test('machines: a cluster formed from a plan and carried to three machines serve
   const lost = active === SECOND ? FIRST : SECOND;
   await machines.kill(lost);
   rmSync(machines.dataFolder(lost), { recursive: true });
-  await sendWhenOpen(THIRD, basePort + 25, 'by the door of the new node');
+  await sendWhenOpen(THIRD, basePort + 25, 'by the front end of the new node');
   await holdfast('init-host', lost, '--from', machines.dataFolder(THIRD), '--authority', authority, '--to', made);
   machines.carry(made, lost);
   machines.start(lost);
@@ -219,7 +219,7 @@ test('machines: a cluster formed from a plan and carried to three machines serve
   );
 
   await machines.kill(active);
-  await sendWhenOpen(lost, basePort + 25, 'by a door made anew');
+  await sendWhenOpen(lost, basePort + 25, 'by a recreated front end');
   const kept = await readMailbox({ address: PUBLIC[lost], port: basePort + 143 }, ANNA);
   assert.equal(kept.length, 4);
   assert.match(readFileSync(join(machines.dataFolder(THIRD), 'holdfast.yaml'), 'utf8'), /mbx01-node3/);

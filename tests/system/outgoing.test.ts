@@ -59,4 +59,19 @@ test('outgoing: the active node is killed between DATA and the reply: delivered 
     results.map(({ signingDomain, status }) => [signingDomain, status.result]),
     [['example.test', 'pass']],
   );
+
+  // The two recipients of before the takeover still count.
+  await demo.cmdlet('Set-TransportConfig', { ExternalRecipientsPerHour: 2 });
+  await waitFor('the hub has the new limit', async () => {
+    await assert.rejects(submitMail(demo, [BO, NOBODY, 'cy@outside.test'], 'too many'), /550 5\.5\.3 /);
+    await assert.rejects(submitMail(demo, [BO], 'one more'), /451 4\.7\.1 /);
+    return true;
+  });
+  assert.match(await submitMail(demo, ['user2@example.test'], 'to a colleague'), /^250 /);
+  const checks = await demo.cmdlet('Test-ReplicationHealth');
+  assert.match(String(checks.find((row) => row['Check'] === 'SendingLimits')?.['Error']), /by user1@example\.test/);
+  await demo.cmdlet('Set-Mailbox', { Identity: 'user1@example.test', ExternalRecipientsPerHour: 'unlimited' });
+  assert.match(await submitMail(demo, [BO], 'by a limit of its own'), /^250 /);
+  await demo.cmdlet('Set-Mailbox', { Identity: 'user1@example.test', AccountDisabled: true });
+  await assert.rejects(submitMail(demo, ['user2@example.test'], 'locked'), /535 /);
 });

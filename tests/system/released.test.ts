@@ -122,7 +122,11 @@ async function assertDescribed(demo: Demo, release: string): Promise<void> {
 async function assertMetrics(demo: Demo, release: string): Promise<void> {
   const { address, ports } = demo.description;
   const authorization = `Bearer ${readFileSync(join(demo.folder, 'admin', 'token'), 'utf8').trim()}`;
-  const wanted = read(release, 'metrics.txt').trim().split('\n');
+  // As a gauge, its label `quantile` failed promtool's check. Its lines are the same.
+  const wanted = read(release, 'metrics.txt')
+    .replace('_turn_seconds gauge', '_turn_seconds untyped')
+    .trim()
+    .split('\n');
   await waitFor('every metric is there, with its type', async () => {
     const page = await (await fetch(`http://${address}:${ports.api}/metrics`, { headers: { authorization } })).text();
     assert.deepEqual(
@@ -166,6 +170,11 @@ for (const release of readdirSync(RELEASED)) {
       if (has('metrics.txt')) await assertMetrics(demo, release);
       await raiseFormatLevel(demo);
       await demo.waitUntilHealthy();
+      await waitFor('the copies are equal behind their migrations', async () => {
+        const rows = await demo.cmdlet('Test-StorageGroupCopy');
+        assert.deepEqual([...new Set(rows.map((row) => row['Result']))], ['Equal']);
+        return true;
+      });
       await demo.kill(active);
       await demo.waitForActive();
       for (const [address, mailbox] of Object.entries(expected).slice(0, 2)) {

@@ -1,7 +1,6 @@
 /**
  * A cluster that writes what this version does not read, on real processes: a later version has raised it, by our hand.
  */
-
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
@@ -9,10 +8,10 @@ import { HANG_LIMIT_MS } from '../../src/base/testing/hang-limit.ts';
 import { formatRange } from '../../src/cluster/register/format-level.ts';
 import type { AcceptorPlace } from '../../src/cluster/votes/acceptor-places.ts';
 import { CasPaxosRegister } from '../../src/cluster/votes/caspaxos-register.ts';
-import { loadConfig, placesIn } from '../../src/host/config.ts';
-import { FileAcceptor } from '../../src/host/file-acceptor.ts';
-import { machineClock, machineRandom } from '../../src/host/machine.ts';
-import { ShareAcceptor } from '../../src/host/share-acceptor.ts';
+import { loadConfig, placesIn } from '../../src/host/config/config.ts';
+import { FileAcceptor } from '../../src/host/disk/file-acceptor.ts';
+import { ShareAcceptor } from '../../src/host/disk/share-acceptor.ts';
+import { machineClock, machineRandom } from '../../src/host/process/machine.ts';
 import { Demo, NODES } from '../support/demo.ts';
 import { runHoldfast } from '../support/program.ts';
 

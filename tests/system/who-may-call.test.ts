@@ -5,11 +5,11 @@ import assert from 'node:assert/strict';
 import { renameSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
+import { descriptionMethods, hostMethods, storageMethods, transferMethods } from '../../src/admin/host-methods.ts';
 import { formatRange } from '../../src/cluster/register/format-level.ts';
-import { issueCertificate } from '../../src/host/certificates.ts';
-import { identityFolders, readIdentity, writeIdentity } from '../../src/host/identity.ts';
-import { hostCallers } from '../../src/main/host/host-callers.ts';
-import { clusterFiles } from '../../src/main/provision/cluster-files.ts';
+import { issueCertificate } from '../../src/host/certificates/certificates.ts';
+import { identityFolders, readIdentity, writeIdentity } from '../../src/host/certificates/identity.ts';
+import { clusterFiles } from '../../src/host/config/cluster-files.ts';
 import { Caller, problemOf } from '../support/caller.ts';
 import { Demo, HUB, NODES, otherNode, STORAGE_GROUP } from '../support/demo.ts';
 import { waitFor } from '../support/wait.ts';
@@ -18,6 +18,10 @@ const WITNESS = 'witness1';
 const THIRD = 'mbx01-node3';
 const GROUP = 'First Storage Group';
 const USER = { address: 'user1@example.test' };
+
+const hostMethodNames = [hostMethods, descriptionMethods, storageMethods, transferMethods]
+  .flatMap((methods) => Object.values(methods))
+  .map(({ name }) => name);
 
 const hellos = [
   { service: 'mail' },
@@ -54,7 +58,7 @@ async function servicesHeard(caller: Caller): Promise<readonly string[]> {
 }
 
 async function refusedOrders(caller: Caller, host: string): Promise<readonly string[]> {
-  const methods = Object.keys(hostCallers);
+  const methods = hostMethodNames;
   const codes = await Promise.all(methods.map((method) => problemOf(caller.ask(host, method, {}))));
   return methods.filter((_, index) => codes[index] === 'NotAllowed');
 }
@@ -90,7 +94,7 @@ test('who may call: orders between hosts: a mere witness gives none, and changes
   const witness = callerWith(WITNESS);
   assert.deepEqual(
     await refusedOrders(witness, active),
-    Object.keys(hostCallers).filter((method) => method !== 'ping'),
+    hostMethodNames.filter((method) => method !== 'ping'),
   );
   const identity = { clusterId: '0'.repeat(32), incarnation: 1 };
   const ballot = { counter: 1, proposer: 'x' };
@@ -125,7 +129,7 @@ test('who may call: a node is evicted while it is connected: it loses that, and 
   await waitFor('its connections are closed', () => Promise.resolve(open.size === 0 ? true : undefined));
   assert.deepEqual(await servicesHeard(evicted), []);
   for (const host of [...NODES, HUB, WITNESS]) {
-    assert.deepEqual(await refusedOrders(evicted, host), Object.keys(hostCallers), host);
+    assert.deepEqual(await refusedOrders(evicted, host), hostMethodNames, host);
   }
   const look = { kind: 'peek', identity: { clusterId: '0'.repeat(32), incarnation: 1 } };
   assert.equal(await problemOf(evicted.ask(HUB, 'acceptor', look)), 'UnknownMethod', 'a hub has no vote');

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { parametersOf } from '../../src/admin/parameters.ts';
 import { executeLocally, registry } from '../../src/admin/registry.ts';
-import { changesBetween, settingsIn, settingsSources } from '../../src/console/settings.ts';
+import { changesBetween, settingsIn, settingsSources } from '../../src/web/console/settings.ts';
 
 test('console: settings: each Set- command has a Get- command with these parameters and columns', async () => {
   const { rows } = await executeLocally({ command: 'Get-Command', parameters: {} });

@@ -13,6 +13,9 @@ function unsaidWords(architecture: string): Map<string, string> {
   return unsaid;
 }
 
+/** They are stored, or sent to hosts of other versions, or typed by people. */
+const storedNames = new Set(['door', 'doors', 'takerIds', 'TakersSet']);
+
 /** `leaderOfShard` is made of leader, of and shard. */
 function wordsOf(name: string): string[] {
   return name.split(/[^A-Za-z]+|(?<=[a-z])(?=[A-Z])/).map((word) => word.toLowerCase().replace(/s$/, ''));
@@ -21,7 +24,7 @@ function wordsOf(name: string): string[] {
 function strangers(file: SourceFile, unsaid: ReadonlyMap<string, string>): string[] {
   const found = new Set<string>();
   walk(parse(file).program, (node) => {
-    if (node.type !== 'Identifier') return;
+    if (node.type !== 'Identifier' || storedNames.has(node.name)) return;
     for (const word of wordsOf(node.name)) {
       const ours = unsaid.get(word);
       if (ours !== undefined) found.add(`${file.path}: ${node.name}: we say ${ours}`);

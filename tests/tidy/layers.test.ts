@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
-import { readdirSync } from 'node:fs';
 import { test } from 'node:test';
-import { projectRoot, readSources, readTexts, type SourceFile } from '../../scripts/source-tree.ts';
+import { readSources, readTexts, type SourceFile } from '../../scripts/source-tree.ts';
 import { checkImports, checkPurity, isPure, layerOf, parseLayerTable } from './layers.ts';
 
 /** A gate that reads nothing must not pass. This number only ever grows; the last test here asks for it. */
@@ -26,11 +25,7 @@ test('layers: the pure layers: reach for no clock, chance, timer or machine', ()
 
 test('layers: the table and the folders: name the same layers', () => {
   const named = rules.map((rule) => rule.layer).sort();
-  const folders = readdirSync(`${projectRoot}/src`, { withFileTypes: true }).filter((entry) => entry.isDirectory());
-  const filled = folders
-    .map((entry) => entry.name)
-    .filter((name) => sources.some((file) => layerOf(file.path) === name));
-  assert.deepEqual(filled.sort(), named);
+  assert.deepEqual([...new Set(sources.map((file) => layerOf(file.path)))].sort(), named);
 });
 
 test('layers: the gate: has read the tree', () => {
@@ -82,7 +77,7 @@ test('layers: planted imports: each way to import upwards is found', () => {
   assert.equal(checkImports(planted('src/other/x.ts', ''), planned).length, 1);
   const manifest = "import manifest from '../../package.json' with { type: 'json' };";
   assert.equal(checkImports(planted('src/mail/x.ts', manifest), planned).length, 1);
-  assert.equal(checkImports(planted('src/main/x.ts', manifest), planned).length, 0);
+  assert.equal(checkImports(planted('src/tools/x.ts', manifest), rules).length, 0);
 });
 
 test('layers: types of a layer below: are allowed as types and only as types', () => {

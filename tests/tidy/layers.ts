@@ -5,7 +5,7 @@
  *
  * Tests keep to the table as well. In addition they may use the test support (`testing/`, `*.port-suite.ts`) of every
  * layer, because a suite belongs to the layer that declares the port and runs in those that implement it. The program
- * itself uses no test support.
+ * itself uses no test support. The tests of layers that run on a real machine put whole hosts together, from any layer.
  */
 import { posix } from 'node:path';
 import { isTestFile, lineAt, parse, type SourceFile, type SyntaxNode, walk } from '../../scripts/source-tree.ts';
@@ -72,9 +72,9 @@ export function parseLayerTable(architecture: string): LayerRule[] {
   return rules;
 }
 
-/** `src/log/record.ts` is of `log`, `src/main.ts` of `main`. */
+/** `src/log/record.ts` is of `log`, `src/main.ts` of `main`. A few folders further down are layers of their own. */
 export function layerOf(path: string): string {
-  return (path.split('/')[1] ?? '').replace(/\.ts$/, '');
+  return /^src\/(web\/\w+|host\/peers|[\w-]+)/.exec(path)?.[1] ?? '';
 }
 
 function isTypeOnly(node: SyntaxNode): boolean {
@@ -109,15 +109,18 @@ export function importsOf(file: SourceFile): Import[] {
   return imports;
 }
 
+const wiredLayers = new Set(['host/peers', 'transfer', 'web/server', 'node', 'tools']);
+
 function importViolation(file: SourceFile, rule: LayerRule, item: Import): string | undefined {
   if (!item.specifier.startsWith('.')) return undefined;
   const target = posix.join(posix.dirname(file.path), item.specifier);
   // It has the version, and a built program carries it inside.
-  if (target === 'package.json' && rule.layer === 'main') return undefined;
+  if (target === 'package.json' && rule.layer === 'tools') return undefined;
   if (!target.startsWith('src/')) return 'leaves src';
   if (isTestFile(target)) return isTestFile(file.path) ? undefined : 'is test support, used by the program';
   const layer = layerOf(target);
   if (layer === rule.layer || rule.values.has(layer)) return undefined;
+  if (isTestFile(file.path) && wiredLayers.has(rule.layer) && layer !== 'sim') return undefined;
   if (rule.types.has(layer)) return item.typeOnly ? undefined : `is more than a type of ${layer}`;
   return `is of the layer ${layer}`;
 }
@@ -131,10 +134,21 @@ export function checkImports(file: SourceFile, rules: readonly LayerRule[]): str
   });
 }
 
-const pureLayers = new Set(['base', 'mail', 'log', 'store', 'cluster', 'replication', 'assembly']);
+const pureLayers = new Set([
+  'base',
+  'settings',
+  'copy-api',
+  'mailbox',
+  'mail',
+  'log',
+  'store',
+  'cluster',
+  'replication',
+  'assembly',
+]);
 
 /** The hub's part that touches sockets; the rest of it runs in both worlds. */
-const socketFiles = /^src\/transport\/(hub|message-reader|smtp-[\w-]+|trace)\.ts$/;
+const socketFiles = /^src\/transport\/(\w+\/)?(hub|message-reader|smtp-[\w-]+|trace)\.ts$/;
 
 /** Whether a file must run unchanged in the simulated world. */
 export function isPure(path: string): boolean {

@@ -8,19 +8,19 @@ import { test } from 'node:test';
 import { promisedSentences } from './promises.ts';
 
 const root = new URL('../../', import.meta.url);
-const OWED = 'src/transport/owed-story.test.ts';
-const REPORTS = 'src/transport/owed-reports.test.ts';
+const OWED = 'src/transport/queue/owed-story.test.ts';
+const REPORTS = 'src/transport/queue/owed-reports.test.ts';
 const GUARANTEES = 'tests/scenarios/guarantees.test.ts';
 const ABSENCE = 'tests/scenarios/long-absence.test.ts';
 const MODES = 'tests/scenarios/modes.test.ts';
 const QUARANTINE = 'tests/scenarios/quarantine.test.ts';
 const DECISIONS = 'tests/scenarios/decisions.test.ts';
-const DELIVERY = 'src/transport/delivery-story.test.ts';
-const SHADOW = 'src/transport/shadow-story.test.ts';
-const DUMPSTERS = 'src/transport/dumpster-story.test.ts';
-const HOST_CHECKS = 'src/admin/commands/host-conditions.test.ts';
-const FORCE = 'src/admin/commands/decisions.test.ts';
-const ACCEPTORS = 'src/main/host/acceptor-set.test.ts';
+const DELIVERY = 'src/transport/queue/delivery-story.test.ts';
+const SHADOW = 'src/transport/queue/shadow-story.test.ts';
+const DUMPSTERS = 'src/transport/queue/dumpster-story.test.ts';
+const HOST_CHECKS = 'src/admin/watching/commands/host-conditions.test.ts';
+const FORCE = 'src/admin/cluster/commands/decisions.test.ts';
+const ACCEPTORS = 'src/node/votes/acceptor-set.test.ts';
 
 /** How the sentence begins, where its test stands, how that begins. */
 const table: readonly [sentence: string, file: string, story: string][] = [
@@ -41,22 +41,35 @@ const table: readonly [sentence: string, file: string, story: string][] = [
   ['That is after two days', REPORTS, 'owed mail: a mailbox stays full'],
   [
     'Connections stay when',
-    'tests/system/open-doors.test.ts',
-    'open doors: a storage group, a domain and settings come:',
+    'tests/system/front-ends.test.ts',
+    'open front ends: a storage group, a domain and settings come:',
   ],
-  ['A hub calls an address unknown', 'src/main/roles/hub-queues.test.ts', 'hub queues: nobody can say which'],
-  ['Nor does it refuse a domain', 'tests/system/open-doors.test.ts', 'open doors: their host has not heard of'],
+  ['A hub calls an address unknown', 'src/node/roles/hub-queues.test.ts', 'hub queues: nobody can say which'],
+  ['Nor does it refuse a domain', 'tests/system/front-ends.test.ts', 'open front ends: their host has not heard of'],
   ['What anyone can see', GUARANTEES, 'guarantee: What anyone can see is already promised:'],
   ['A read waits', GUARANTEES, 'guarantee: What anyone can see is already promised:'],
-  ['Bytes come back exactly', 'src/store/packs.test.ts', 'packs: one flipped bit anywhere in an entry:'],
+  ['Bytes come back exactly', 'src/store/bodies/packs.test.ts', 'packs: one flipped bit anywhere in an entry:'],
   [
     'Bytes come back exactly',
     'tests/crash/flipped-bits.test.ts',
     'flipped bits: the packs: a body is given out as it was',
   ],
-  ['Only a field Authentication-Results', 'src/mail/authentication-results.test.ts', 'authentication results: forged'],
-  ['Return-Path, Delivered-To and Received', 'src/mail/trace-header.test.ts', 'trace header: a delivery:'],
-  ['A message whose checksum is wrong', 'src/store/packs.test.ts', 'packs: one flipped bit anywhere in an entry:'],
+  [
+    'A message that somebody sends after a login',
+    'src/transport/reception/origin.test.ts',
+    'submission: blind copies are taken out',
+  ],
+  [
+    'A field Authentication-Results',
+    'src/mail/transit/authentication-results.test.ts',
+    'authentication results: forged',
+  ],
+  ['Return-Path, Delivered-To and Received', 'src/mail/transit/trace-header.test.ts', 'trace header: a delivery:'],
+  [
+    'A message whose checksum is wrong',
+    'src/store/bodies/packs.test.ts',
+    'packs: one flipped bit anywhere in an entry:',
+  ],
   ['APPEND accepts', 'src/access/imap/commands/messages.test.ts', 'append: what archives hold:'],
   ['A UID or MODSEQ once shown', GUARANTEES, 'guarantee: A UID or MODSEQ once shown'],
   ['Where records may have been lost', GUARANTEES, 'guarantee: A UID or MODSEQ once shown'],
@@ -69,16 +82,20 @@ const table: readonly [sentence: string, file: string, story: string][] = [
     'tests/crash/settings-states.test.ts',
     'crash: limits, deleted items, retention, rights and metadata:',
   ],
-  ['A 250 for it promises', 'src/directory/outgoing-service.test.ts', 'outgoing service: one delivered, one refused:'],
-  ['It is kept until every recipient', 'src/directory/outgoing-service.test.ts', 'outgoing service: one delivered,'],
+  ['A 250 for it promises', 'src/mailbox/outgoing-answers.test.ts', 'outgoing service: one delivered, one refused:'],
+  ['It is kept until every recipient', 'src/mailbox/outgoing-answers.test.ts', 'outgoing service: one delivered,'],
   ['That goes on through every takeover', 'tests/system/outgoing.test.ts', 'outgoing: the active node is killed'],
   ['It leaves once', 'tests/system/outgoing.test.ts', 'outgoing: the active node is killed'],
-  ['It can leave twice only', 'src/transport/smtp-sender.test.ts', 'smtp sender: a server that cannot be reached'],
+  [
+    'It can leave twice only',
+    'src/transport/sending/smtp-sender.test.ts',
+    'smtp sender: a server that cannot be reached',
+  ],
   ['No two hubs send', 'tests/scenarios/outgoing.test.ts', 'outgoing mail: the nodes in a storm'],
-  ['What a dead hub was busy with', 'src/directory/outgoing-service.test.ts', 'outgoing service: two hubs:'],
+  ['What a dead hub was busy with', 'src/mailbox/outgoing-answers.test.ts', 'outgoing service: two hubs:'],
   ['Nothing leaves before', 'tests/system/outgoing.test.ts', 'outgoing: the active node is killed'],
   ['Who has not logged in', 'src/transport/way-out.test.ts', 'submission: other domains:'],
-  ['Mail is returned after two days', 'src/mail/outgoing.test.ts', 'outgoing: a clock jumps ahead'],
+  ['Mail is returned after two days', 'src/mail/transit/outgoing.test.ts', 'outgoing: a clock jumps ahead'],
   [
     'Success means: synced on every copy',
     'src/replication/active/commit-point.test.ts',
@@ -97,7 +114,7 @@ const table: readonly [sentence: string, file: string, story: string][] = [
   ['They also say how many changes', GUARANTEES, 'guarantee: degraded: how many changes'],
   ['A copy that comes back', ABSENCE, 'a copy is away for many log files'],
   ['The log that it misses', 'src/replication/upkeep/log-keeping.test.ts', 'log keeping: the disk runs full'],
-  ['One that misses more', ABSENCE, 'a copy is away for longer than its log is kept: it is made anew'],
+  ['One that misses more', ABSENCE, 'a copy is away for longer than its log is kept: it is reseeded'],
   ['One that misses more', ABSENCE, 'a copy is away for longer than its log is kept, and a takeover'],
   ['While no copy can take a message', SHADOW, 'shadow: no copy serves: the message is on the disks of two hubs'],
   ['Either of them delivers it', SHADOW, 'shadow: the first hub does not find the copy and the second does'],
@@ -133,11 +150,15 @@ const table: readonly [sentence: string, file: string, story: string][] = [
   ['When it follows again', QUARANTINE, 'S20: the old active copy returns:'],
   ['What is there already', QUARANTINE, 'S20: mail that the dumpster has brought back already:'],
   ['What is there already', QUARANTINE, 'S20: a message that was deleted in the moments that were lost:'],
-  ['Deliveries accepted more than 7 days', 'src/store/divergent-tail.test.ts', 'divergent tail: a delivery so old'],
+  [
+    'Deliveries accepted more than 7 days',
+    'src/store/delivery/divergent-tail.test.ts',
+    'divergent tail: a delivery so old',
+  ],
   ['Get-QuarantinedChange lists', QUARANTINE, 'S20: the old active copy returns:'],
   [
     'Get-LossReport counts',
-    'src/admin/commands/maintenance.test.ts',
+    'src/admin/storage/commands/maintenance.test.ts',
     'Get-LossReport: counts what is in the quarantines',
   ],
   ['What is no mail is for people', QUARANTINE, 'S20: the old active copy returns:'],
@@ -154,8 +175,12 @@ const table: readonly [sentence: string, file: string, story: string][] = [
     'tests/system/who-may-call.test.ts',
     'who may call: a copy, service by service:',
   ],
-  ['No certificate lets a host', 'src/host/tls-network.test.ts', 'network of TLS: no certificate claims'],
-  ['The cluster knows each host by its key', 'src/main/host/host-keys.test.ts', 'host keys: a cluster that has none:'],
+  ['No certificate lets a host', 'src/host/network/tls-network.test.ts', 'network of TLS: no certificate claims'],
+  [
+    'The cluster knows each host by its key',
+    'src/node/service/host-keys.test.ts',
+    'host keys: a cluster that has none:',
+  ],
   [
     'So a certificate alone',
     'tests/system/who-may-call.test.ts',
@@ -164,7 +189,7 @@ const table: readonly [sentence: string, file: string, story: string][] = [
   ['An evicted node gets nothing', 'tests/system/who-may-call.test.ts', 'who may call: a node is evicted while'],
   [
     'An evicted node gets nothing',
-    'src/main/host/host-list-watch.test.ts',
+    'src/node/hosts/host-list-watch.test.ts',
     'list of hosts: a host that missed two orders:',
   ],
   ['Changing the mode', MODES, 'guarantee: Changing the mode:'],

@@ -6,7 +6,7 @@ import { registry } from '../../src/admin/registry.ts';
 
 test('reference: the committed page: says what the registry says', () => {
   const [page] = readTexts(referencePath);
-  assert.equal(page?.text, referencePage(), 'npm run reference makes it anew');
+  assert.equal(page?.text, referencePage(), 'npm run reference rewrites it');
 });
 
 test('reference: the page: has a section for every command', () => {

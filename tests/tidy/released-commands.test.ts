@@ -5,8 +5,8 @@
 import assert from 'node:assert/strict';
 import { globSync, readFileSync } from 'node:fs';
 import { test } from 'node:test';
-import { openApiDocument } from '../../src/admin/open-api.ts';
 import { registry } from '../../src/admin/registry.ts';
+import { openApiDocument } from '../../src/web/server/open-api.ts';
 
 interface Released {
   readonly parameters: Readonly<Record<string, { type: string; enum?: readonly string[] }>>;

@@ -5,5 +5,5 @@ import { binaryFile, binaryPath } from '../../scripts/vectors.ts';
 
 test('vectors: the committed binary: is what its source assembles to', async () => {
   const [file] = readTexts(binaryPath);
-  assert.equal(file?.text, await binaryFile(), 'npm run vectors makes it anew');
+  assert.equal(file?.text, await binaryFile(), 'npm run vectors rewrites it');
 });

@@ -53,7 +53,7 @@ async function storeMail(group: string): Promise<void> {
   const user = account(group);
   const mailbox = { Identity: user.address, Password: user.password, StorageGroup: group };
   await waitFor('all storage groups answer', () => demo.cmdlet('New-Mailbox', mailbox));
-  await waitFor('the doors take its mail', async () => {
+  await waitFor('the front ends take its mail', async () => {
     const client = new SmtpClient({ address, port: ports.smtp, protocol: 'smtp' });
     const envelope = { sender: 'a@example.org', recipients: [user.address] };
     const [outcome] = await client.send(envelope, Buffer.from('Subject: one\r\n\r\none\r\n'));

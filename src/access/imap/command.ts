@@ -4,16 +4,17 @@
  */
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
-import type { Once } from '../../store/command-memory.ts';
 import type { MailStore } from '../../store/mail-store.ts';
+import type { Once } from '../../store/messages/command-memory.ts';
 import type { SessionLimits } from '../limits.ts';
-import type { KnownStructures } from './known-structures.ts';
-import type { SearchReader } from './large-message-search.ts';
-import type { EnabledExtensions } from './modseq.ts';
+import type { SpamTeacher } from '../spam-teacher.ts';
+import type { KnownStructures } from './fetch/known-structures.ts';
 import type { Output } from './output.ts';
 import type { RecentRegistry } from './recent.ts';
+import type { SearchReader } from './search/large-message-search.ts';
 import type { SelectedFolder } from './selected-folder.ts';
 import type { Slice } from './slice.ts';
+import type { EnabledExtensions } from './syntax/modseq.ts';
 import type { Upload } from './upload.ts';
 import type { ArgumentReader } from './wire/arguments.ts';
 
@@ -27,6 +28,7 @@ export interface SessionContext {
   readonly recent: RecentRegistry;
   readonly structures: KnownStructures;
   readonly searchReader: SearchReader;
+  readonly teacher: Pick<SpamTeacher, 'onFiled'> | undefined;
   readonly enabled: EnabledExtensions;
   readonly out: Output;
   readonly slice: Slice;

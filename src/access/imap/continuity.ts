@@ -2,11 +2,11 @@
  * How a session stands to the one before it, with which another copy has died, and to the one that may come after it:
  * what of a client's words was said before, and by what state they go on (session-at-rest.ts).
  */
-import { commandId, type Once } from '../../store/command-memory.ts';
 import type { MailStore } from '../../store/mail-store.ts';
-import type { EnabledExtensions } from './modseq.ts';
+import { commandId, type Once } from '../../store/messages/command-memory.ts';
 import type { SelectedFolder } from './selected-folder.ts';
 import type { SaidBefore, SessionAtRest, ToldAtRest } from './session-at-rest.ts';
+import type { EnabledExtensions } from './syntax/modseq.ts';
 
 /** Between two commands, or with all of one command heard. */
 interface Moment {
@@ -25,7 +25,7 @@ export class Continuity {
   #repeatedBytes = 0;
   /** By the copy before: so many literals come without being asked for. */
   #invited = 0;
-  /** What the door goes by, as long as the client hears nothing more. */
+  /** What the front end goes by, as long as the client hears nothing more. */
   #told: ToldAtRest | undefined;
 
   constructor(store: MailStore, connectionId: Buffer | undefined) {

@@ -7,9 +7,9 @@ import { test } from 'node:test';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { openMemoryFile } from '../../base/testing/memory-file.ts';
 import { sessionLimits } from '../limits.ts';
-import { UploadRoom } from '../upload-room.ts';
 import { SessionTurns } from './session-turns.ts';
 import { Client, literal, makeWorld } from './testing/imap-world.ts';
+import { UploadRoom } from './upload-room.ts';
 
 const MIB = 1024 * 1024;
 /** Two slices, and the step that ends each. */
@@ -83,7 +83,7 @@ async function countingWorld() {
   return { world, client: (mailboxId = world.mailboxId) => new Client(world, { uploads, turns, send, mailboxId }) };
 }
 
-/** As it comes from a door. */
+/** As it comes from a front end. */
 async function feed({ session }: Client, text: string): Promise<void> {
   const bytes = Buffer.from(text);
   for (let at = 0; at < bytes.length; at += 64 * 1024) await session.feed(bytes.subarray(at, at + 64 * 1024));

@@ -6,8 +6,8 @@
 import { parentNames } from '../../mail/mailbox-name.ts';
 import type { Folder } from '../../store/mail-store.ts';
 import type { SessionContext } from './command.ts';
-import { printFolderName } from './folder-name.ts';
 import { nameInSession } from './other-users.ts';
+import { printFolderName } from './syntax/folder-name.ts';
 
 export interface ListedFolder {
   readonly name: string;

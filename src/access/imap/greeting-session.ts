@@ -14,8 +14,8 @@
 import { assert } from '../../base/assert.ts';
 import { type GreetingLimits, greetingLimits } from '../limits.ts';
 import { capabilitiesBeforeLogin } from './capability.ts';
-import { idResponse, parseId } from './id.ts';
-import { decodeSasl, type PlainCredentials, parsePlain } from './sasl-plain.ts';
+import { idResponse, parseId } from './syntax/id.ts';
+import { decodeSasl, type PlainCredentials, parsePlain } from './syntax/sasl-plain.ts';
 import { ArgumentReader } from './wire/arguments.ts';
 import { CommandReader, type ReaderEvent } from './wire/command-reader.ts';
 import { tagged, untagged } from './wire/print.ts';

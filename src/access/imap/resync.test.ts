@@ -36,7 +36,7 @@ test('condstore: CHANGEDSINCE, MODSEQ in FETCH, SEARCH and STATUS: only what cha
   const { client, modseq } = await selected(world);
   assert.match(
     await client.say('a STORE 2 +FLAGS (\\Flagged)'),
-    /^\* 2 FETCH \(FLAGS \(\\Flagged\) MODSEQ \(\d+\)\)\n/,
+    /^\* 2 FETCH \(UID 2 FLAGS \(\\Flagged\) MODSEQ \(\d+\)\)\n/,
   );
   const changed = await client.say(`b FETCH 1:* (FLAGS) (CHANGEDSINCE ${modseq})`);
   assert.match(changed, /^\* 2 FETCH \(FLAGS \(\\Flagged\) MODSEQ \(\d+\)\)\nb OK/);
@@ -78,7 +78,6 @@ test('qresync: what is wrong: refused with BAD, and the client goes on', async (
     'SELECT INBOX (QRESYNC (1 1))',
     'SELECT INBOX (QRESYNC 1 1)',
     'SELECT INBOX (OTHER)',
-    'ENABLE QRESYNC',
     'UID FETCH 1:* (FLAGS) (CHANGEDSINCE 1 VANISHED)',
     'FETCH 1 (FLAGS) (VANISHED)',
     'STORE 1 (CHANGEDSINCE 1) FLAGS ()',

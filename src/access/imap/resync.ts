@@ -5,10 +5,10 @@
 import { resolve, UidSet } from '../../mail/uid-set.ts';
 import type { Folder } from '../../store/mail-store.ts';
 import type { Completion, SessionContext } from './command.ts';
-import { readFolderName } from './folder-name.ts';
-import { printModseq, readModseq } from './modseq.ts';
-import { printFlags } from './print-flags.ts';
 import type { SelectedFolder } from './selected-folder.ts';
+import { readFolderName } from './syntax/folder-name.ts';
+import { printModseq, readModseq } from './syntax/modseq.ts';
+import { printFlags } from './syntax/print-flags.ts';
 import type { ArgumentReader } from './wire/arguments.ts';
 import { SyntaxFault } from './wire/token.ts';
 
@@ -73,6 +73,7 @@ export async function tellChanges(
       const sequence = selected.sequenceOf(row.uid);
       // What is new is told too: who knows some UIDs wants to hear of all behind them.
       if (sequence === undefined || !(wanted.has(row.uid) || row.uid > lastOf(wanted))) continue;
+      selected.toldFlags.tellNew(row.keywords);
       const flags = printFlags(row, selected.isRecent(row.uid));
       session.out.text(`* ${sequence} FETCH (UID ${row.uid} FLAGS ${flags} ${printModseq(row)})\r\n`);
       await session.out.flushIfLarge();

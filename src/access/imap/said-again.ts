@@ -1,11 +1,11 @@
 /**
  * Commands that a client said to another copy, which may have done them before it died. Most can be done again. Of the
- * others the store knows whether they were done, and what their answer was (store/command-memory.ts).
+ * others the store knows whether they were done, and what their answer was (store/messages/command-memory.ts).
  */
 import { isProblem } from '../../base/problem.ts';
 import { FLAG_DELETED } from '../../mail/flags.ts';
-import type { Once } from '../../store/command-memory.ts';
 import type { MailStore } from '../../store/mail-store.ts';
+import type { Once } from '../../store/messages/command-memory.ts';
 import type { CommandDefinition, SessionContext } from './command.ts';
 import { close } from './commands/close.ts';
 import { deleteFolder } from './commands/delete.ts';

@@ -1,12 +1,12 @@
 /** What SELECT and EXAMINE say of a folder (RFC 3501 6.3.1). */
-import { ALL_FLAGS, FLAG_SEEN, flagNames, isKeyword } from '../../mail/flags.ts';
+import { FLAG_SEEN } from '../../mail/flags.ts';
 import type { Folder } from '../../store/mail-store.ts';
 import type { Completion, SessionContext } from './command.ts';
-import { existingFolder } from './folder-name.ts';
-import { hasAny, rightsIn, settableFlags } from './folder-rights.ts';
+import { hasAny, rightsIn } from './folder-rights.ts';
 import { type SelectWish, tellChanges } from './resync.ts';
 import { SelectedFolder } from './selected-folder.ts';
-import { list, untagged } from './wire/print.ts';
+import { existingFolder } from './syntax/folder-name.ts';
+import { untagged } from './wire/print.ts';
 import { SyntaxFault } from './wire/token.ts';
 
 /** A refusal leaves no folder selected, as the RFC wants. */
@@ -22,16 +22,13 @@ export async function selectFolder(session: SessionContext, wish: SelectWish, as
   // RFC 4314 5.2: nothing that could be changed is READ-ONLY.
   const readOnly = asked || !hasAny(rights, 'istwe');
   if (condstore) enabled.condstore = true;
-  const selected = new SelectedFolder({ store: session.store, recent: session.recent, enabled, folder, readOnly });
+  const selected = new SelectedFolder(session, { folder, readOnly });
   session.select(selected);
-  const keywords = session.store.keywords(folder.id).filter(isKeyword).slice(0, session.limits.toldKeywords);
   const { out } = session;
-  out.text(untagged('FLAGS', list([...flagNames(ALL_FLAGS), ...keywords])));
+  selected.toldFlags.tellFlags();
   out.text(untagged(String(selected.uids.length), 'EXISTS'));
   out.text(untagged(String(selected.recentCount), 'RECENT'));
-  const settable = settableFlags(rights);
-  const permanent = readOnly ? [] : [...flagNames(settable.flags), ...(settable.keywords ? [...keywords, '\\*'] : [])];
-  out.text(untagged('OK', 'Flags that last', `PERMANENTFLAGS ${list(permanent)}`));
+  selected.toldFlags.tellPermanentFlags();
   out.text(untagged('OK', 'UIDs are valid', `UIDVALIDITY ${folder.uidValidity}`));
   out.text(untagged('OK', 'Predicted next UID', `UIDNEXT ${folder.uidNext}`));
   out.text(untagged('OK', 'Highest', `HIGHESTMODSEQ ${folder.highestModseq}`));

@@ -3,22 +3,21 @@
  * client is told so: what others do meanwhile is noted and waits for `announce` (RFC 3501 7.4.1: numbers never jump
  * under a client's feet).
  *
- *     store events ──► pending: added · gone · flagged ──► announce: EXPUNGE, EXISTS, RECENT, FETCH ──► view
+ *     store events ──► pending: added · gone · flagged ──► announce: EXPUNGE, FLAGS, EXISTS, RECENT, FETCH ──► view
  */
 import { UidSet } from '../../mail/uid-set.ts';
 import type { Folder, FolderEvent, MailStore, MessageRow } from '../../store/mail-store.ts';
-import { UidList } from '../../store/uid-list.ts';
-import { type EnabledExtensions, printModseq } from './modseq.ts';
+import { UidList } from '../../store/messages/uid-list.ts';
+import type { SessionContext } from './command.ts';
 import type { Output } from './output.ts';
-import { printFlags } from './print-flags.ts';
 import type { RecentRegistry } from './recent.ts';
 import type { FolderAtRest, KnownView } from './session-at-rest.ts';
 import type { Slice } from './slice.ts';
+import { type EnabledExtensions, printModseq } from './syntax/modseq.ts';
+import { printFlags } from './syntax/print-flags.ts';
+import { ToldFlags } from './told-flags.ts';
 
 export interface SelectedFolderOptions {
-  readonly store: MailStore;
-  readonly recent: RecentRegistry;
-  readonly enabled: Readonly<EnabledExtensions>;
   readonly folder: Folder;
   readonly readOnly: boolean;
   /** Of a session that goes on in another process. Absent: the client is told everything now. */
@@ -30,7 +29,9 @@ export class SelectedFolder {
   readonly mailboxId: number;
   readonly #folder: Folder;
   readonly readOnly: boolean;
+  readonly toldFlags: ToldFlags;
   readonly #store: MailStore;
+  readonly #pageRows: number;
   readonly #registry: RecentRegistry;
   readonly #enabled: Readonly<EnabledExtensions>;
   /** What the client knows. */
@@ -48,18 +49,20 @@ export class SelectedFolder {
   readonly #unlisten: () => void;
   #onChange: (() => void) | undefined;
 
-  constructor(options: SelectedFolderOptions) {
-    this.#store = options.store;
-    this.#registry = options.recent;
-    this.#enabled = options.enabled;
+  constructor(session: SessionContext, options: SelectedFolderOptions) {
+    this.#store = session.store;
+    this.#pageRows = session.limits.rows;
+    this.#registry = session.recent;
+    this.#enabled = session.enabled;
+    this.toldFlags = new ToldFlags(session, this);
     this.#folder = options.folder;
     this.#modseq = options.folder.highestModseq;
     this.folderId = options.folder.id;
     this.mailboxId = options.folder.mailboxId;
     this.readOnly = options.readOnly;
-    this.#unlisten = options.store.listen(this.folderId, (event) => this.#onEvent(event));
+    this.#unlisten = session.store.listen(this.folderId, (event) => this.#onEvent(event));
     const { known } = options;
-    this.#uids = new UidList(known === undefined ? options.store.uids(this.folderId) : Uint32Array.from(known.uids));
+    this.#uids = new UidList(known === undefined ? session.store.uids(this.folderId) : Uint32Array.from(known.uids));
     if (known === undefined) this.#claimRecent(this.uids);
     else this.#goOnFrom(known);
   }
@@ -79,11 +82,16 @@ export class SelectedFolder {
       id: this.folderId,
       uidValidity: this.#folder.uidValidity,
       readOnly: this.readOnly,
-      modseq: this.#untoldSince ?? this.#modseq,
+      modseq: this.toldModseq,
       lastUid: uids.all.at(-1) ?? 0,
       count: uids.length,
       uidTotal: uids.total,
     };
+  }
+
+  /** Up to here the client was told of every removal and every change. */
+  get toldModseq(): number {
+    return this.#untoldSince ?? this.#modseq;
   }
 
   leave(): void {
@@ -175,6 +183,9 @@ export class SelectedFolder {
     this.#added = [];
     this.#uids.append(added);
     this.#claimRecent(added);
+    // The keywords of further messages are told when those are fetched.
+    for (const row of this.#store.messages(this.folderId, added[0] ?? 0, added.at(-1) ?? 0, this.#pageRows))
+      this.toldFlags.tellNew(row.keywords);
     out.text(`* ${this.#uids.length} EXISTS\r\n* ${this.recentCount} RECENT\r\n`);
   }
 
@@ -185,6 +196,7 @@ export class SelectedFolder {
       const sequence = this.sequenceOf(uid);
       const row = sequence === undefined ? undefined : this.#store.message(this.folderId, uid);
       if (row === undefined) continue;
+      this.toldFlags.tellNew(row.keywords);
       out.text(`* ${sequence} FETCH (UID ${uid} ${this.printChanged(row)})\r\n`);
       await pause(out, slice);
     }

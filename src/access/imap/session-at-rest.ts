@@ -1,13 +1,13 @@
 /**
  * What is left of a session while its client waits: few numbers, by which another process goes on with it. So a
- * takeover ends no connection that was quiet: its door keeps them, and gives them to the copy that serves next.
+ * takeover ends no connection that was quiet: its front end keeps them, and gives them to the copy that serves next.
  *
  * The numbers of a client's messages are their places in what it was told last. That is found again from what is there
- * and what was removed since (store/folder-changes.ts). Count and sum of the UIDs say whether it is the same: a removal
- * is remembered as a range, which may have had gaps before.
+ * and what was removed since (store/messages/folder-changes.ts). Count and sum of the UIDs say whether it is the same:
+ * a removal is remembered as a range, which may have had gaps before.
  */
 import type { Folder, MailStore } from '../../store/mail-store.ts';
-import { sumOf } from '../../store/uid-list.ts';
+import { sumOf } from '../../store/messages/uid-list.ts';
 
 export interface FolderAtRest {
   readonly id: number;
@@ -26,7 +26,7 @@ export interface SessionAtRest {
   /** Of the IDLE under way. */
   readonly idleTag: string | null;
   readonly folder: FolderAtRest | null;
-  /** Absent where commands are not noted (store/command-memory.ts). */
+  /** Absent where commands are not noted (store/messages/command-memory.ts). */
   readonly commands?: {
     /** Bytes that the client has said since its login. */
     readonly position: number;

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import fc from 'fast-check';
 import { deferred } from '../../base/deferred.ts';
 import { FLAG_SEEN } from '../../mail/flags.ts';
-import { parseMessage } from '../../mail/mime.ts';
+import { parseMessage } from '../../mail/message/mime.ts';
 import { UidSet } from '../../mail/uid-set.ts';
 import { sessionLimits } from '../limits.ts';
 import { Client, type ImapWorld, literal, makeWorld } from './testing/imap-world.ts';
@@ -102,7 +102,10 @@ test('session: another session adds, flags and removes: told when the command al
   assert.equal(
     await one.say('b FETCH 2 UID'),
     '* 2 FETCH (UID 2)\n* 4 EXISTS\n* 0 RECENT\n' +
-      '* 3 FETCH (UID 3 FLAGS (\\Deleted))\n* 2 FETCH (UID 2 FLAGS ($x))\nb OK FETCH completed\n',
+      '* 3 FETCH (UID 3 FLAGS (\\Deleted))\n' +
+      '* FLAGS (\\Answered \\Flagged \\Deleted \\Seen \\Draft $x)\n' +
+      '* OK [PERMANENTFLAGS (\\Answered \\Flagged \\Deleted \\Seen \\Draft $x \\*)] Flags that last\n' +
+      '* 2 FETCH (UID 2 FLAGS ($x))\nb OK FETCH completed\n',
   );
   assert.equal(await one.say('c FETCH 1 UID'), 'c OK [EXPUNGEISSUED] Some messages are gone\n');
   assert.equal(await one.say('d SEARCH ALL'), '* SEARCH 2 3 4\nd OK SEARCH completed\n');

@@ -7,34 +7,33 @@
  * a reason that is the client's becomes NO or BAD; one that fails because this copy no longer serves ends the
  * connection without a word, since any word would be a guess.
  */
-
 import { assert } from '../../base/assert.ts';
 import type { Cancel, Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { isProblem, messageOf } from '../../base/problem.ts';
 import type { ReusedBlocks } from '../../base/reused-blocks.ts';
-import type { Once } from '../../store/command-memory.ts';
 import type { MailStore } from '../../store/mail-store.ts';
+import type { Once } from '../../store/messages/command-memory.ts';
 import { type SessionLimits, sessionLimits } from '../limits.ts';
-import type { UploadRoom } from '../upload-room.ts';
 import { capabilitiesAfterLogin } from './capability.ts';
 import type { Completion, SessionContext } from './command.ts';
 import { Continuity } from './continuity.ts';
 import { findCommand } from './dispatch.ts';
 import { type Reply, replyFor } from './errors.ts';
+import type { KnownStructures } from './fetch/known-structures.ts';
 import { rightsIn } from './folder-rights.ts';
-import type { KnownStructures } from './known-structures.ts';
-import type { SearchReader } from './large-message-search.ts';
-import type { EnabledExtensions } from './modseq.ts';
 import { Output, SessionEnded } from './output.ts';
 import type { RecentRegistry } from './recent.ts';
 import { isDone, mayRemoveMore, saidAgain } from './said-again.ts';
+import type { SearchReader } from './search/large-message-search.ts';
 import { SelectedFolder } from './selected-folder.ts';
 import { type SaidBefore, type SessionAtRest, type ToldAtRest, viewOf } from './session-at-rest.ts';
 import type { SessionTurns } from './session-turns.ts';
 import { Silence } from './silence.ts';
 import { Slice } from './slice.ts';
+import type { EnabledExtensions } from './syntax/modseq.ts';
 import { Upload } from './upload.ts';
+import type { UploadRoom } from './upload-room.ts';
 import { ArgumentReader } from './wire/arguments.ts';
 import { CommandReader, type ReaderEvent } from './wire/command-reader.ts';
 import { tagged, untagged } from './wire/print.ts';
@@ -63,6 +62,7 @@ export interface ImapSessionOptions {
   readonly turns: SessionTurns;
   readonly uploads: UploadRoom;
   readonly searchReader: SearchReader;
+  readonly teacher?: SessionContext['teacher'];
   /** Told by and by, when nothing more is said. */
   readonly onRest?: (state: ToldAtRest) => void;
   /** 16 bytes of the client's connection, the same for the sessions that go on with it. Absent: none will. */
@@ -81,6 +81,7 @@ export class ImapSession implements SessionContext {
   readonly slice: Slice;
   readonly upload: Upload;
   readonly searchReader: SearchReader;
+  readonly teacher: SessionContext['teacher'];
   readonly enabled: EnabledExtensions = { condstore: false, qresync: false };
   readonly #close: () => void;
   readonly #reader: CommandReader;
@@ -107,6 +108,7 @@ export class ImapSession implements SessionContext {
     this.recent = options.recent;
     this.structures = options.structures;
     this.searchReader = options.searchReader;
+    this.teacher = options.teacher;
     this.clock = options.clock;
     this.logger = options.logger;
     this.limits = options.limits ?? sessionLimits;
@@ -180,12 +182,10 @@ export class ImapSession implements SessionContext {
         const folder = this.store.folderById(known.id);
         const view = folder && viewOf(this.store, folder, known, this.limits.rows);
         if (folder === undefined || view === undefined) return this.#bye('The folder is another one now');
-        const { store, recent, enabled } = this;
-        const { readOnly } = known;
-        this.select(new SelectedFolder({ store, recent, enabled, folder, readOnly, known: view }));
+        this.select(new SelectedFolder(this, { folder, readOnly: known.readOnly, known: view }));
         if (this.#isLost(this.selectedFolder())) return this.#bye('The selected folder was deleted');
       }
-      // The door waits for a word: half a command that it has said again gets no answer.
+      // The front end waits for a word: half a command that it has said again gets no answer.
       if (idleTag === null) return this.#tellRest();
       this.#idleTag = idleTag;
       this.#selected?.onChange(() => this.#wake());
@@ -376,7 +376,7 @@ export class ImapSession implements SessionContext {
     if (completion.next === 'idle') return this.#beginIdle(command.tag);
     this.out.text(tagged(command.tag, 'OK', completion.text ?? '', completion.code));
     if (completion.next !== 'logout') return this.#endAnswer();
-    // The door would go on with a session that ends at rest.
+    // The front end would go on with a session that ends at rest.
     await this.out.flush();
     this.#end();
   }

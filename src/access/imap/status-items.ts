@@ -2,8 +2,9 @@
 import type { Folder } from '../../store/mail-store.ts';
 import { appendLimitBytes } from '../limits.ts';
 import type { SessionContext } from './command.ts';
-import { printFolderName } from './folder-name.ts';
 import { nameInSession } from './other-users.ts';
+import { printFolderName } from './syntax/folder-name.ts';
+import { enableCondstore } from './syntax/modseq.ts';
 import type { ArgumentReader } from './wire/arguments.ts';
 import { SyntaxFault } from './wire/token.ts';
 
@@ -28,8 +29,8 @@ function countRecent(folder: Folder, { recent, store }: SessionContext): number 
 }
 
 /** Who asks for it wants to hear more of them. */
-function highestModseq({ highestModseq: highest }: Folder, { enabled }: SessionContext): number {
-  enabled.condstore = true;
+function highestModseq({ highestModseq: highest }: Folder, session: SessionContext): number {
+  enableCondstore(session);
   return highest;
 }
 

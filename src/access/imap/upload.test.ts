@@ -5,9 +5,9 @@ import type { OpenNamelessFile } from '../../base/nameless-file.ts';
 import { Problem } from '../../base/problem.ts';
 import { openMemoryFile } from '../../base/testing/memory-file.ts';
 import { BYTES_A_TURN } from '../../base/turns.ts';
-import { UploadRoom, uploadLimits } from '../upload-room.ts';
 import type { ToldAtRest } from './session-at-rest.ts';
 import { Client, type ImapWorld, literal, makeWorld } from './testing/imap-world.ts';
+import { UploadRoom, uploadLimits } from './upload-room.ts';
 
 const LONG = uploadLimits.inMemoryBytes + 1;
 

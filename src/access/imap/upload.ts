@@ -4,8 +4,8 @@
  */
 import type { NamelessFile } from '../../base/nameless-file.ts';
 import { isProblem, type Problem } from '../../base/problem.ts';
-import { type Uploader, type UploadRoom, uploadLimits } from '../upload-room.ts';
 import { SessionEnded } from './output.ts';
+import { type Uploader, type UploadRoom, uploadLimits } from './upload-room.ts';
 
 /** The pieces that have come, behind each other. More may be appended. */
 export interface UploadFile extends Pick<NamelessFile, 'read' | 'append'> {

@@ -10,7 +10,7 @@ import { endStandby, resumeCopy, suspendCopy } from '../../cluster/register/conf
 import type { RegisterDocument } from '../../cluster/register/register-document.ts';
 import type { ClusterConfiguration } from '../context.ts';
 import { execute } from '../registry.ts';
-import type { StorageGroupList } from '../storage-group-list.ts';
+import type { StorageGroupList } from '../storage/storage-group-list.ts';
 import { FakeCluster, GROUP } from '../testing/fake-cluster.ts';
 
 const [FIRST, PASSIVE, THIRD, SECOND] = ['mbx01-node1', 'mbx01-node2', 'mbx01-node3', 'Second'];
@@ -86,7 +86,7 @@ class MortalCluster extends FakeCluster {
     return this.#step(() => super.changeRegister(change));
   }
 
-  override askHost(host: string, method: string, body: object): Promise<unknown> {
+  override answerHost(host: string, method: string, body: object): Promise<unknown> {
     return this.#step(() => this.#answer(host, method, body as Order));
   }
 
@@ -108,7 +108,7 @@ class MortalCluster extends FakeCluster {
     }
     if (method === 'move-copy') return this.#move(order);
     if (method === 'restore-copy') return this.#lead(host);
-    return super.askHost(host, method, order);
+    return super.answerHost(host, method, order);
   }
 
   /** As cluster/ownership/take-over-driver.ts: one change of the register. */
@@ -119,7 +119,7 @@ class MortalCluster extends FakeCluster {
     return {};
   }
 
-  /** As main/host/copy-move.ts, which has a test of its own. */
+  /** As node/service/copy-move.ts, which has a test of its own. */
   #move({ step, to = null, from = this.#cameFrom[String(to)] }: Order): object {
     if (step === 'finish') {
       this.#files.add(String(to));
@@ -131,7 +131,7 @@ class MortalCluster extends FakeCluster {
     return { wasLeft: true };
   }
 
-  /** As main/host/copy-place.ts, of which the rules have tests of their own. */
+  /** As node/copy/copy-place.ts, of which the rules have tests of their own. */
   #prepare({ folder = '/data/copies', sharedToken, storageGroup }: Order): object {
     const isTaken =
       this.#files.has(folder) || Object.values(this.group.traits ?? {}).some((at) => at.folder === folder);

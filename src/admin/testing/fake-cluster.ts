@@ -1,6 +1,8 @@
 /** A cluster of facts for the commands' tests: a story sets what is so, and what was asked is kept. */
+import assert from 'node:assert/strict';
 import { present } from '../../base/assert.ts';
 import { Problem } from '../../base/problem.ts';
+import { call, encodeBody, type Method } from '../../base/wire/method.ts';
 import type { CopyView } from '../../cluster/copy-control.ts';
 import type { LinkState } from '../../cluster/heartbeat/heartbeat-link.ts';
 import type { LinkStatus } from '../../cluster/heartbeat/heartbeats.ts';
@@ -51,6 +53,26 @@ const marks = (generation: number): LogMarks => {
 };
 
 /** What a copy's process says about its files. */
+/** Question and answer are held against the method's schemas, which drop no field of the question. */
+function asOnTheWire<Q, A>(method: Method<Q, A>, question: Q, answer: (body: object) => Promise<unknown>): Promise<A> {
+  const ask = async (_name: string, body: Uint8Array): Promise<Buffer> => {
+    const sent = JSON.parse(String(body));
+    assert.deepEqual(method.question.decode(Buffer.from(body)) ?? {}, sent, method.name);
+    return encodeBody(await answer(question ?? {}));
+  };
+  return call({ ask }, method, question);
+}
+
+const anyPlace = { folder: '/data', port: 1, isSameDisk: false, isShared: false };
+
+const emptyAnswers: Readonly<Record<string, unknown>> = {
+  groups: [],
+  'removed-mailboxes': [],
+  'outgoing-queues': [],
+  'people-settings': { settings: null },
+  'connect-mailbox': { address: '' },
+};
+
 const filesAnswers: Readonly<Record<string, unknown>> = {
   'lock-storage': { isHeld: true },
   'return-quarantined': 1,
@@ -150,7 +172,7 @@ export class FakeCluster implements AdminContext {
   linkStates: Record<string, LinkState> = {};
   /** Where a host says otherwise than that all is well with it. */
   conditions: Record<string, Partial<HostCondition>> = {};
-  /** What the doors find when they read, and the active copy when it syncs. */
+  /** What the front ends find when they read, and the active copy when it syncs. */
   probed: { fault: string | null; unreadMs: number; disk: string | null } = { fault: null, unreadMs: 0, disk: null };
   hasQuorum = true;
   /** Null: the copies say nothing of what is done for them. */
@@ -380,14 +402,27 @@ export class FakeCluster implements AdminContext {
   /** Everybody has a password unless the story says otherwise; a cluster without mailboxes has a postmaster. */
   #credentialOf(address: string): object {
     const isThere = this.mailboxes.length === 0 || this.mailboxes.some((mailbox) => mailbox.address === address);
-    return { found: isThere ? { phc: this.withoutPassword.has(address) ? null : '$hash' } : null };
+    return {
+      found: isThere ? { mailboxId: 1, address, phc: this.withoutPassword.has(address) ? null : '$hash' } : null,
+    };
   }
 
-  async askActiveCopy(storageGroup: string, method: string, body: object): Promise<unknown> {
+  askActiveCopy<Q, A>(storageGroup: string, method: Method<Q, A>, question: Q): Promise<A> {
+    return asOnTheWire(method, question, (body) => this.answerCopy(storageGroup, method.name, body));
+  }
+
+  askHost<Q, A>(host: string, method: Method<Q, A>, question: Q, onProgress?: (line: string) => void): Promise<A> {
+    return asOnTheWire(method, question, async (body) => {
+      const answer = await this.answerHost(host, method.name, body, onProgress);
+      return method.name === 'prepare-copy' ? { ...anyPlace, ...(answer as object) } : answer;
+    });
+  }
+
+  async answerCopy(storageGroup: string, method: string, body: object): Promise<unknown> {
     this.asked.push({ to: storageGroup, method, body });
-    if (method === 'mailboxes') return this.mailboxes;
+    if (method === 'list-mailboxes') return this.mailboxes;
     if (method === 'credential') return this.#credentialOf((body as { address: string }).address);
-    if (method !== 'create-mailbox') return this.copyAnswers[method] ?? {};
+    if (method !== 'create-mailbox') return this.copyAnswers[method] ?? emptyAnswers[method] ?? {};
     const { address, displayName, credential } = body as { address: string; displayName: string; credential: string };
     if (this.mailboxes.some((mailbox) => mailbox.address === address)) {
       throw new Problem('MailboxExists', `Cannot make mailbox ${address}: it exists`);
@@ -399,7 +434,7 @@ export class FakeCluster implements AdminContext {
     return mailbox;
   }
 
-  async askHost(
+  async answerHost(
     host: string,
     method: string,
     body: object,
@@ -437,6 +472,10 @@ export class FakeCluster implements AdminContext {
 
   loginCredential(password: string): Promise<string> {
     return this.hashPassword(password);
+  }
+
+  sealSetting(text: string): string {
+    return `sealed:${text.length}`;
   }
 
   async hashPassword(password: string): Promise<string> {

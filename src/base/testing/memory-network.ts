@@ -5,10 +5,10 @@
  * as behind a broken switch, where only a timeout tells.
  */
 import { assert } from '../assert.ts';
-import { DrainWaiters } from '../drain-waiters.ts';
-import type { Channel, EndpointName, Frame, Network } from '../network.ts';
-import { frameParts, networkLimits } from '../network.ts';
 import { Problem } from '../problem.ts';
+import { DrainWaiters } from '../wire/drain-waiters.ts';
+import type { Channel, EndpointName, Frame, Network } from '../wire/network.ts';
+import { frameParts, networkLimits } from '../wire/network.ts';
 
 export class MemoryNetwork {
   readonly #listeners = new Map<EndpointName, (channel: Channel) => void>();

@@ -1,8 +1,8 @@
-/** Changes of the register about addresses that move, and the doors behind them. As in changes.ts. */
+/** Changes of the register about addresses that move, and the front ends behind them. As in changes.ts. */
 import { next } from '../register/changes.ts';
 import { type MovingAddresses, member, type RegisterDocument } from '../register/register-document.ts';
 import { addressOwners, changeAddresses } from './address-owners.ts';
-import type { DoorState } from './door-state.ts';
+import type { FrontEndState } from './front-end-state.ts';
 
 type Changed = RegisterDocument | undefined;
 
@@ -48,7 +48,7 @@ export function giveAddressesBack(document: RegisterDocument, host: string): Cha
   };
 }
 
-export function setDoor(document: RegisterDocument, host: string, state: DoorState): Changed {
+export function setFrontEnd(document: RegisterDocument, host: string, state: FrontEndState): Changed {
   const node = member(document.nodes, host);
   if (node === undefined || (node.door ?? 'open') === state) return undefined;
   const { door: _before, ...others } = node;

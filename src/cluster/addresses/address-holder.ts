@@ -1,16 +1,16 @@
 /**
  * Who holds the addresses of a clustered mailbox server, or of the cluster? One host at a time, named in the register,
- * whose lease is that of its node. Every door leads to every storage group, so it need not be the host that serves;
- * that one is preferred, because the way is shorter.
- * Whoever should have them takes them, and nobody is asked to let go: a host that is dead or cut off could not answer.
- * The one before sees it in the register, or its lease ends.
+ * whose lease is that of its node. Every front end leads to every storage group, so it need not be the host that
+ * serves; that one is preferred, because the way is shorter. Whoever should have them takes them, and nobody is asked
+ * to let go: a host that is dead or cut off could not answer. The one before sees it in the register, or its lease
+ * ends.
  */
 import { hostOf } from '../copy-name.ts';
-import type { LeaseMark } from '../ownership/lease.ts';
+import type { LeaseMark } from '../lease.ts';
 import { member, type RegisterDocument } from '../register/register-document.ts';
 import type { ClusterTiming } from '../timing.ts';
 import { type AddressOwner, addressOwner } from './address-owners.ts';
-import { type DoorState, isBetterDoor } from './door-state.ts';
+import { type FrontEndState, isBetterFrontEnd } from './front-end-state.ts';
 
 export interface HolderFacts {
   readonly document: RegisterDocument;
@@ -19,7 +19,7 @@ export interface HolderFacts {
   /** The one that might. */
   readonly host: string;
   /** Its own. Undefined: it has none, or they are still opening. */
-  readonly door: DoorState | undefined;
+  readonly frontEnd: FrontEndState | undefined;
   /** How long the holder's lease, or the lack of a holder, has been seen unchanged. */
   readonly stoodStillMs: number;
 }
@@ -37,29 +37,29 @@ const DOUBT_PATIENCE_MS = 500;
 
 /** undefined: this host leaves them where they are. */
 export function decideTaking(facts: HolderFacts, timing: ClusterTiming): Taking | undefined {
-  const { document, host, door, stoodStillMs } = facts;
+  const { document, host, frontEnd, stoodStillMs } = facts;
   const record = addressOwner(document, facts.owner);
-  if (record?.addresses === undefined || door === undefined || door === 'closed') return undefined;
+  if (record?.addresses === undefined || frontEnd === undefined || frontEnd === 'closed') return undefined;
   const { addressHolder: holder, redundantMachines: machines } = record;
   if (holder === host || !machines.includes(host)) return undefined;
   const leading = leadingHost(document, record);
   // The others hold back a little, so that they do not duel.
   const others = [leading, ...machines.filter((machine) => machine !== leading)].filter(
-    (each) => each === host || (each !== undefined && each !== holder && doorOf(document, each) !== 'closed'),
+    (each) => each === host || (each !== undefined && each !== holder && frontEndOf(document, each) !== 'closed'),
   );
   const courtesyMs = others.indexOf(host) * 2 * timing.watchMs;
   if (holder === undefined) return stoodStillMs >= courtesyMs ? { reason: 'nobody has it', patienceMs: 0 } : undefined;
   if (stoodStillMs >= timing.graceMs + courtesyMs) return { reason: `${holder} is gone`, patienceMs: 0 };
-  const theirs = doorOf(document, holder);
-  if (isBetterDoor(door, theirs)) {
+  const theirs = frontEndOf(document, holder);
+  if (isBetterFrontEnd(frontEnd, theirs)) {
     const patienceMs = theirs === 'closed' ? CLOSED_PATIENCE_MS : DOUBT_PATIENCE_MS;
     return { reason: `people do not reach ${holder}`, patienceMs: patienceMs + courtesyMs };
   }
-  if (leading !== host || isBetterDoor(theirs, door)) return undefined;
+  if (leading !== host || isBetterFrontEnd(theirs, frontEnd)) return undefined;
   return { reason: 'the mail is served here', patienceMs: 0 };
 }
 
-function doorOf(document: RegisterDocument, host: string): DoorState {
+function frontEndOf(document: RegisterDocument, host: string): FrontEndState {
   return member(document.nodes, host)?.door ?? 'open';
 }
 

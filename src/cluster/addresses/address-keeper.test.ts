@@ -45,20 +45,20 @@ test('address: its holder is cut off from all votes: it lets go when its lease e
   assert(!isHeldBy(world, 'A') && isHeldBy(world, 'B'));
 });
 
-test('address: the door of the host that serves closes: the address moves, the mail stays; open again, it comes back', async () => {
+test('address: the front end of the host that serves closes: the address moves, the mail stays; open again, it comes back', async () => {
   const world = await worldWithAddress();
-  world.hosts.A.door = 'closed';
+  world.hosts.A.frontEnd = 'closed';
   const afterMs = await world.passUntil(() => isHeldBy(world, 'B') && !isHeldBy(world, 'A'));
   assert(afterMs <= 1_500, `after ${afterMs} ms`);
   assert(world.copy('A').isServing);
-  world.hosts.A.door = 'open';
+  world.hosts.A.frontEnd = 'open';
   await world.passUntil(() => isHeldBy(world, 'A') && !isHeldBy(world, 'B'), 1_500);
 });
 
 test('address: nobody could do better: it stays where it is', async () => {
   const world = await worldWithAddress();
-  world.hosts.A.door = 'doubtful';
-  world.hosts.B.door = 'doubtful';
+  world.hosts.A.frontEnd = 'doubtful';
+  world.hosts.B.frontEnd = 'doubtful';
   await world.pass(6_000);
   assert(isHeldBy(world, 'A') && !isHeldBy(world, 'B'));
 });

@@ -1,6 +1,6 @@
 /**
- * One host's part in the addresses that move: it tells the others how its doors are, takes the addresses when it should
- * have them, and holds what the register gives to it for as long as its lease runs.
+ * One host's part in the addresses that move: it tells the others how its front ends are, takes the addresses when it
+ * should have them, and holds what the register gives to it for as long as its lease runs.
  *
  * As with storage groups, what a peek shows is a ground to try. What is held follows from documents that were certainly
  * decided. Two hosts may hold an address for a moment all the same, and no harm comes of it: both lead to the one copy
@@ -8,18 +8,19 @@
  */
 import { type Clock, sleep } from '../../base/clock.ts';
 import { deferred } from '../../base/deferred.ts';
+import { neededLevel } from '../../base/format-levels.ts';
 import type { Logger } from '../../base/logger.ts';
 import { messageOf } from '../../base/problem.ts';
-import { isSameMark, LeaseWatcher } from '../ownership/lease.ts';
+import { isSameMark, LeaseWatcher } from '../lease.ts';
 import type { NodeSession } from '../ownership/node-session.ts';
 import { compose } from '../register/changes.ts';
-import { formatLevelOf, THIRD_LEVEL } from '../register/format-level.ts';
+import { formatLevelOf } from '../register/format-level.ts';
 import { member, type RegisterDocument } from '../register/register-document.ts';
 import type { ClusterTiming } from '../timing.ts';
-import { giveAddressesBack, setDoor, takeAddresses } from './address-changes.ts';
+import { giveAddressesBack, setFrontEnd, takeAddresses } from './address-changes.ts';
 import { addressMarkOf, decideTaking, type HolderFacts } from './address-holder.ts';
 import { addressOwners, CLUSTER } from './address-owners.ts';
-import type { DoorState } from './door-state.ts';
+import type { FrontEndState } from './front-end-state.ts';
 
 export interface MovingAddress {
   /** `192.0.2.20` or `192.0.2.20/24`. */
@@ -30,8 +31,8 @@ export interface MovingAddress {
 
 /** What the host does for it. */
 export interface AddressPort {
-  /** Whether people reach its doors. Undefined: it has none, or they are still opening. */
-  door(): DoorState | undefined;
+  /** Whether people reach its front ends. Undefined: it has none, or they are still opening. */
+  frontEnd(): FrontEndState | undefined;
   /** All that it holds from now on; told again and again. */
   hold(addresses: readonly MovingAddress[]): void;
 }
@@ -105,16 +106,16 @@ export class AddressKeeper {
     if (owners.every(([, { addresses, addressHolder }]) => addresses === undefined || addressHolder !== undefined))
       this.#onTaken?.();
     if (this.#isBusy || this.#isStopped || this.#onTaken !== undefined) return;
-    const door = this.#options.port.door();
-    if (door === undefined || formatLevelOf(document) < THIRD_LEVEL) return;
+    const frontEnd = this.#options.port.frontEnd();
+    if (frontEnd === undefined || formatLevelOf(document) < neededLevel.movingAddresses) return;
     const { host } = this.#options;
-    if ((member(document.nodes, host)?.door ?? 'open') !== door) {
-      this.#inBackground(() => this.#options.session.change((current) => setDoor(current, host, door)));
+    if ((member(document.nodes, host)?.door ?? 'open') !== frontEnd) {
+      this.#inBackground(() => this.#options.session.change((current) => setFrontEnd(current, host, frontEnd)));
       return;
     }
     if (isTakingOver) return;
     for (const [owner] of owners) {
-      const facts = { document, owner, host, door };
+      const facts = { document, owner, host, frontEnd };
       if (this.#shouldTake(facts, nowMs)) return this.#inBackground(() => this.#take(facts));
     }
   }
@@ -136,10 +137,10 @@ export class AddressKeeper {
   /** With the mail this host takes what should be where the mail is: nobody waits for two changes. */
   takenAlong(document: RegisterDocument): RegisterDocument {
     const { port, host, timing } = this.#options;
-    const door = port.door();
-    if (this.#isStopped || formatLevelOf(document) < THIRD_LEVEL) return document;
+    const frontEnd = port.frontEnd();
+    if (this.#isStopped || formatLevelOf(document) < neededLevel.movingAddresses) return document;
     const changes = addressOwners(document).map(([owner]) => (current: RegisterDocument) => {
-      const taking = decideTaking({ document: current, owner, host, door, stoodStillMs: 0 }, timing);
+      const taking = decideTaking({ document: current, owner, host, frontEnd, stoodStillMs: 0 }, timing);
       return taking?.patienceMs === 0 ? takeAddresses(current, owner, host) : undefined;
     });
     return compose(document, changes) ?? document;
@@ -187,11 +188,11 @@ export class AddressKeeper {
     if (this.isHolding) {
       const taken = deferred<void>();
       this.#onTaken = () => undefined;
-      // Its doors close soon, and nobody need leave the addresses to it.
+      // Its front ends close soon, and nobody need leave the addresses to it.
       await session.change((document) =>
         compose(document, [
           (current) => giveAddressesBack(current, host),
-          (current) => setDoor(current, host, 'closed'),
+          (current) => setFrontEnd(current, host, 'closed'),
         ]),
       );
       this.#onTaken = () => taken.resolve();

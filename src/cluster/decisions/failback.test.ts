@@ -67,7 +67,7 @@ test('failback: three copies: the first in the order that is in sync', () => {
   assert.equal(decide({ ...three, inSync: ['C', 'A', 'B'] }, { failback: immediate }), 'move to C');
 });
 
-test('failback: a copy that left the set for a moment: its time begins anew', () => {
+test('failback: a copy that left the set for a moment: its time begins again', () => {
   const watch = new InSyncWatch();
   watch.observe(['A', 'B'], 1_000);
   watch.observe(['A', 'B'], 9_000);

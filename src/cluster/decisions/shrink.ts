@@ -5,7 +5,7 @@
  *
  * One that came back older than it was leaves at once: what it acknowledged before, it may no longer
  * have (C10). One that is not yet in the set and only joining is disconnected instead: it begins to join
- * anew, and nobody waits for it meanwhile.
+ * again, and nobody waits for it meanwhile.
  */
 import type { ReplicationMode } from '../register/register-document.ts';
 

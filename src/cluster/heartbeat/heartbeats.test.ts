@@ -152,7 +152,7 @@ test('heartbeats: the peer restarts at once: no network is lost', async () => {
   assert.equal(states(a)['Private'], 'up');
 });
 
-test('heartbeats: what was recorded is played again, also after the peer has started anew: never counts', async () => {
+test('heartbeats: what was recorded is played again, also after the peer has started again: never counts', async () => {
   const world = new World();
   const a = world.host('a');
   const before = world.host('b');

@@ -20,7 +20,7 @@ export interface LinkStatus {
 
 export interface HeartbeatsOptions {
   readonly host: string;
-  /** Asked anew when hosts have come or gone. */
+  /** Asked again when hosts have come or gone. */
   readonly networks: () => readonly ClusterNetwork[];
   readonly secret: HeartbeatSecret;
   readonly datagrams: Datagrams;

@@ -10,7 +10,7 @@ export interface JoinRecord {
   /** By the clock of the host that made it, milliseconds since 1970. */
   readonly madeMs: number;
   readonly expiresMs: number;
-  /** The authority's key (admin/sealed-authority.ts); '' once the machine has joined. */
+  /** The authority's key (admin/security/sealed-authority.ts); '' once the machine has joined. */
   readonly authority: string;
   /** The host that the machine is to be. Absent: as it says. */
   readonly host?: string;

@@ -11,7 +11,7 @@ import { recordMove } from '../register/configuration-changes.ts';
 import type { ChangeOutcome } from '../register/register.ts';
 import { member, type RegisterDocument, serverOf } from '../register/register-document.ts';
 import type { ClusterTiming } from '../timing.ts';
-import type { Seat } from './seat.ts';
+import type { CopyResource } from './copy-resource.ts';
 import type { SteppingDown } from './stepping-down.ts';
 
 export interface ActiveCareOptions {
@@ -31,47 +31,53 @@ interface Watches {
 
 export class ActiveCare {
   readonly #options: ActiveCareOptions;
-  readonly #watches = new WeakMap<Seat, Watches>();
+  readonly #watches = new WeakMap<CopyResource, Watches>();
 
   constructor(options: ActiveCareOptions) {
     this.#options = options;
   }
 
-  /** What is to be done for this seat now; resolves when it is done. undefined: nothing. */
-  look(seat: Seat, document: RegisterDocument, nowMs: number): Promise<unknown> | undefined {
-    const group = member(document.storageGroups, seat.storageGroup);
-    if (seat.active === undefined || group === undefined) return undefined;
+  /** What is to be done for this resource now; resolves when it is done. undefined: nothing. */
+  look(resource: CopyResource, document: RegisterDocument, nowMs: number): Promise<unknown> | undefined {
+    const group = member(document.storageGroups, resource.storageGroup);
+    if (resource.active === undefined || group === undefined) return undefined;
     const { timing, clock, steppingDown } = this.#options;
-    const view = seat.control.view();
+    const view = resource.control.view();
     // Also while it is busy: it may hang in its activation, or in a move.
-    if (decideHang(view, group, seat.copy) === 'give-up')
-      return steppingDown.giveUpFailed(seat, seat.active.epoch, view.failedMessage ?? '');
-    if (seat.isBusy) return undefined;
-    const watches = this.#watchesOf(seat, seat.active.epoch);
+    if (decideHang(view, group, resource.copy) === 'give-up')
+      return steppingDown.giveUpFailed(resource, resource.active.epoch, view.failedMessage ?? '');
+    if (resource.isBusy) return undefined;
+    const watches = this.#watchesOf(resource, resource.active.epoch);
     watches.inSync.observe(group.inSync, nowMs);
     const inSyncForMs = (other: string): number => watches.inSync.forMs(other, nowMs);
-    const facts = { document, storageGroup: seat.storageGroup, copy: seat.copy, inSyncForMs, wallMs: clock.wallMs() };
+    const facts = {
+      document,
+      storageGroup: resource.storageGroup,
+      copy: resource.copy,
+      inSyncForMs,
+      wallMs: clock.wallMs(),
+    };
     const decision = decideFailback(facts, timing);
-    return decision.kind === 'move' ? this.#failBack(seat, document, decision.target) : undefined;
+    return decision.kind === 'move' ? this.#failBack(resource, document, decision.target) : undefined;
   }
 
-  #watchesOf(seat: Seat, epoch: number): Watches {
-    const known = this.#watches.get(seat);
+  #watchesOf(resource: CopyResource, epoch: number): Watches {
+    const known = this.#watches.get(resource);
     if (known?.epoch === epoch) return known;
     const fresh = { epoch, inSync: new InSyncWatch() };
-    this.#watches.set(seat, fresh);
+    this.#watches.set(resource, fresh);
     return fresh;
   }
 
-  async #failBack(seat: Seat, document: RegisterDocument, target: string): Promise<void> {
+  async #failBack(resource: CopyResource, document: RegisterDocument, target: string): Promise<void> {
     const { host, clock, logger, handOff, change } = this.#options;
-    const { storageGroup } = seat;
+    const { storageGroup } = resource;
     logger.info({ storageGroup, target }, 'moving back to the preferred node');
     const answer = await handOff(storageGroup, target);
     const server = serverOf(document, storageGroup)?.name;
     if (answer.kind !== 'moved' || server === undefined) {
       logger.warn({ storageGroup, target, ...answer }, 'not moved back');
-      this.#watches.delete(seat);
+      this.#watches.delete(resource);
       return;
     }
     const move = { from: host, to: hostOf(target), comment: 'failback', atMs: Math.floor(clock.wallMs()) };

@@ -9,7 +9,7 @@ import { decideRestart } from '../decisions/restart.ts';
 import { mayBeInherited } from '../decisions/take-over.ts';
 import { hasHeir, type StorageGroupRecord } from '../register/register-document.ts';
 import type { ClusterTiming } from '../timing.ts';
-import type { Seat } from './seat.ts';
+import type { CopyResource } from './copy-resource.ts';
 import type { SteppingDown } from './stepping-down.ts';
 
 /** Of each copy. */
@@ -20,9 +20,9 @@ export interface FailedCopiesOptions {
   readonly timing: ClusterTiming;
   readonly steppingDown: SteppingDown;
   /** As last seen. */
-  readonly groupOf: (seat: Seat) => StorageGroupRecord | undefined;
+  readonly groupOf: (resource: CopyResource) => StorageGroupRecord | undefined;
   /** Another copy of the same storage group on this host leads, or is about to. */
-  readonly hasBusySibling: (seat: Seat) => boolean;
+  readonly hasBusySibling: (resource: CopyResource) => boolean;
 }
 
 export interface Death {
@@ -35,46 +35,55 @@ export interface Death {
 export class FailedCopies {
   readonly #options: FailedCopiesOptions;
   /** By copy and storage group. */
-  readonly #dead = new Map<string, { readonly seat: Seat; readonly deathsMs: readonly number[] }>();
+  readonly #dead = new Map<string, { readonly resource: CopyResource; readonly deathsMs: readonly number[] }>();
 
   constructor(options: FailedCopiesOptions) {
     this.#options = options;
   }
 
   /** Of the process that died last. */
-  lastSeat(key: string): Seat | undefined {
-    return this.#dead.get(key)?.seat;
+  lastResource(key: string): CopyResource | undefined {
+    return this.#dead.get(key)?.resource;
   }
 
-  /** `seat` is detached. 'give-up' has been asked of the register when it resolves. */
-  async died(key: string, seat: Seat, { hasHung, epoch: servedEpoch }: Death): Promise<'restart' | 'give-up'> {
+  /** `resource` is detached. 'give-up' has been asked of the register when it resolves. */
+  async died(
+    key: string,
+    resource: CopyResource,
+    { hasHung, epoch: servedEpoch }: Death,
+  ): Promise<'restart' | 'give-up'> {
     const { clock, timing, steppingDown, groupOf } = this.#options;
     const nowMs = clock.monotonicMs();
     const deathsMs = [...(this.#dead.get(key)?.deathsMs ?? []), nowMs].slice(-MAX_REMEMBERED_DEATHS);
-    this.#dead.set(key, { seat, deathsMs });
-    const group = groupOf(seat);
+    this.#dead.set(key, { resource, deathsMs });
+    const group = groupOf(resource);
     // A takeover in async may lose something. It is worth that only where a restart is unlikely to help.
     const inherits = servedEpoch === undefined || hasHung ? mayBeInherited : hasHeir;
-    const isInherited = group !== undefined && inherits(group, seat.copy);
+    const isInherited = group !== undefined && inherits(group, resource.copy);
     const decision = decideRestart({ deathsMs, nowMs, hasHung, hasHeir: isInherited }, timing);
-    const epoch = servedEpoch ?? this.#idleEpoch(seat);
+    const epoch = servedEpoch ?? this.#idleEpoch(resource);
     if (decision === 'give-up' && epoch !== undefined)
-      await steppingDown.giveUp(seat, epoch, hasHung ? 'its process hung' : 'its process died again');
+      await steppingDown.giveUp(resource, epoch, hasHung ? 'its process hung' : 'its process died again');
     return decision;
   }
 
   /** For Restore-StorageGroupCopy. A copy that could serve is not overruled. */
-  async release(seat: Seat): Promise<RequestAnswer> {
-    const { state, failedMessage } = seat.control.view();
-    const epoch = seat.active?.epoch ?? (seat.isBusy ? undefined : this.#idleEpoch(seat));
-    const hasFailed = state === 'failed' || seat.isDetached || (state === 'starting' && seat.active === undefined);
+  async release(resource: CopyResource): Promise<RequestAnswer> {
+    const { state, failedMessage } = resource.control.view();
+    const epoch = resource.active?.epoch ?? (resource.isBusy ? undefined : this.#idleEpoch(resource));
+    const hasFailed =
+      state === 'failed' || resource.isDetached || (state === 'starting' && resource.active === undefined);
     if (epoch === undefined || !hasFailed) return 'refused';
-    return await this.#options.steppingDown.giveUpFailed(seat, epoch, failedMessage ?? 'its process does not start');
+    return await this.#options.steppingDown.giveUpFailed(
+      resource,
+      epoch,
+      failedMessage ?? 'its process does not start',
+    );
   }
 
   /** Under which the register names a copy that serves nobody, such as one that dies at each start. */
-  #idleEpoch(seat: Seat): number | undefined {
-    const group = this.#options.groupOf(seat);
-    return group?.active === seat.copy && !this.#options.hasBusySibling(seat) ? group.epoch : undefined;
+  #idleEpoch(resource: CopyResource): number | undefined {
+    const group = this.#options.groupOf(resource);
+    return group?.active === resource.copy && !this.#options.hasBusySibling(resource) ? group.epoch : undefined;
   }
 }

@@ -10,8 +10,8 @@ import { messageOf } from '../../base/problem.ts';
 import { hostOf } from '../copy-name.ts';
 import { closeFiles } from '../register/changes.ts';
 import type { StorageGroupRecord } from '../register/register-document.ts';
+import type { CopyResource } from './copy-resource.ts';
 import type { NodeSession } from './node-session.ts';
-import type { Seat } from './seat.ts';
 
 /** Resolves when `host` surely writes no more, however it was paused. */
 export type FenceHost = (host: string, command: string) => Promise<void>;
@@ -33,23 +33,23 @@ export class Fencing {
   }
 
   /** `copy` may have the files open. */
-  async cutOff(seat: Seat, group: StorageGroupRecord, copy: string): Promise<void> {
+  async cutOff(resource: CopyResource, group: StorageGroupRecord, copy: string): Promise<void> {
     const { fenceCommand: command, epoch } = group;
-    const { storageGroup } = seat;
+    const { storageGroup } = resource;
     const host = hostOf(copy);
     if (command === undefined) {
-      seat.waitReason = `${host} may still write to the files. Start it, or switch it off and give Restore-StorageGroupCopy`;
+      resource.waitReason = `${host} may still write to the files. Start it, or switch it off and give Restore-StorageGroupCopy`;
       return;
     }
     const { fence, session, clock, logger } = this.#options;
-    seat.waitReason = `${host} is cut off from the files`;
-    await seat.whileBusy(async () => {
+    resource.waitReason = `${host} is cut off from the files`;
+    await resource.whileBusy(async () => {
       try {
         await fence(host, command);
         logger.warn({ storageGroup, host }, 'a host was cut off from the files');
         await session.change((document) => closeFiles(document, { storageGroup, copy, epoch }));
       } catch (error) {
-        seat.waitReason = `${host} may still write to the files, and the fence command failed: ${messageOf(error)}`;
+        resource.waitReason = `${host} may still write to the files, and the fence command failed: ${messageOf(error)}`;
         logger.error({ storageGroup, host, reason: messageOf(error) }, 'a host could not be cut off from the files');
         await sleep(clock, RETRY_MS);
       }

@@ -6,15 +6,15 @@
 import type { Logger } from '../../base/logger.ts';
 import type { AddressKeeper } from '../addresses/address-keeper.ts';
 import type { RequestAnswer } from '../copy-control.ts';
+import { type ClockReading, wallOffsetMs } from '../lease.ts';
 import { compose, giveUp, renewLease } from '../register/changes.ts';
 import { HintBoard } from '../register/hint-board.ts';
 import { type NowServed, noteServed } from '../register/past-takeovers.ts';
 import type { ChangeOutcome } from '../register/register.ts';
 import { type LogPosition, member, type RegisterDocument } from '../register/register-document.ts';
 import type { ClusterTiming } from '../timing.ts';
-import { type ClockReading, wallOffsetMs } from './lease.ts';
+import type { CopyResource } from './copy-resource.ts';
 import { documentOf, type NodeSession } from './node-session.ts';
-import type { Seat } from './seat.ts';
 import type { SteppingDown } from './stepping-down.ts';
 
 export interface LeaseRenewalOptions {
@@ -23,7 +23,7 @@ export interface LeaseRenewalOptions {
   readonly timing: ClusterTiming;
   readonly session: NodeSession;
   readonly steppingDown: SteppingDown;
-  readonly seats: ReadonlyMap<string, Seat>;
+  readonly resources: ReadonlyMap<string, CopyResource>;
   readonly addresses: AddressKeeper | undefined;
 }
 
@@ -53,7 +53,7 @@ export class LeaseRenewal {
     const draws = session.leaseDraws();
     const { givenUp } = steppingDown;
     const hints = this.#hints.take();
-    const served = [...this.#options.seats.values()].flatMap((seat) => seat.served ?? []);
+    const served = [...this.#options.resources.values()].flatMap((resource) => resource.served ?? []);
     const outcome = await session.change((document) => {
       if (!session.isCurrentIn(document)) return undefined;
       const claim = draws.next();
@@ -73,24 +73,24 @@ export class LeaseRenewal {
   }
 
   /** `sent`: when the change that holds the lease was sent. It is one for all that this host has. */
-  extend(seat: Seat, epoch: number, sent: ClockReading): void {
+  extend(resource: CopyResource, epoch: number, sent: ClockReading): void {
     const { monotonicMs: sentMs } = sent;
     const untilMs = sentMs + this.#options.timing.leaseMs;
     this.#options.addresses?.leaseHeldUntil(untilMs);
-    seat.leasedUntilMs = Math.max(seat.leasedUntilMs, untilMs);
-    seat.control.leaseHeldUntil(untilMs, epoch, wallOffsetMs(sent), sentMs);
+    resource.leasedUntilMs = Math.max(resource.leasedUntilMs, untilMs);
+    resource.control.leaseHeldUntil(untilMs, epoch, wallOffsetMs(sent), sentMs);
   }
 
   #isNeeded(): boolean {
-    const { steppingDown, seats, addresses } = this.#options;
+    const { steppingDown, resources, addresses } = this.#options;
     if (addresses?.isHolding === true) return true;
-    return steppingDown.givenUp.length > 0 || [...seats.values()].some((seat) => seat.active !== undefined);
+    return steppingDown.givenUp.length > 0 || [...resources.values()].some((resource) => resource.active !== undefined);
   }
 
   /** What the register knows now. */
   #forget(served: readonly NowServed[]): void {
-    for (const seat of this.#options.seats.values()) {
-      if (seat.served !== undefined && served.includes(seat.served)) seat.served = undefined;
+    for (const resource of this.#options.resources.values()) {
+      if (resource.served !== undefined && served.includes(resource.served)) resource.served = undefined;
     }
   }
 
@@ -106,10 +106,10 @@ export class LeaseRenewal {
 
   #extendAll(document: RegisterDocument, reading: ClockReading): void {
     this.#options.addresses?.leaseHeldUntil(reading.monotonicMs + this.#options.timing.leaseMs);
-    for (const seat of this.#options.seats.values()) {
-      const group = member(document.storageGroups, seat.storageGroup);
-      const isOwned = group?.active === seat.copy && group.epoch === seat.active?.epoch;
-      if (seat.active !== undefined && isOwned) this.extend(seat, seat.active.epoch, reading);
+    for (const resource of this.#options.resources.values()) {
+      const group = member(document.storageGroups, resource.storageGroup);
+      const isOwned = group?.active === resource.copy && group.epoch === resource.active?.epoch;
+      if (resource.active !== undefined && isOwned) this.extend(resource, resource.active.epoch, reading);
     }
   }
 }

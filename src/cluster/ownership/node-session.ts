@@ -5,11 +5,11 @@
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import type { Problem } from '../../base/problem.ts';
+import { type ClockReading, readClock } from '../lease.ts';
 import { type NodeClaim, startNode } from '../register/changes.ts';
 import { type SoftwareFormats, unreadableLevel } from '../register/format-level.ts';
 import type { ChangeOutcome, Register } from '../register/register.ts';
 import { member, type RegisterDocument } from '../register/register-document.ts';
-import { type ClockReading, readClock } from './lease.ts';
 
 export interface NodeSessionOptions {
   readonly host: string;

@@ -97,5 +97,5 @@ test('takeover time: in the register: read again, and refused where no host coul
   assert.equal(setTakeoverTime(documentOf(), 1_900), undefined, 'it is so already');
   assert.throws(() => parseRegisterDocument({ ...document, takeoverMs: 100 }), /takeoverMs is not between/);
   const nodes = { A: { incarnation: 1, lease: 1, times: { leaseMs: -1, graceMs: 5_000 } } };
-  assert.throws(() => parseRegisterDocument({ ...document, nodes }), /nodes\[A\]\.times\.leaseMs/);
+  assert.throws(() => parseRegisterDocument({ ...document, nodes }), /nodes\.A\.times\.leaseMs/);
 });

@@ -8,8 +8,8 @@ import { messageOf } from '../../base/problem.ts';
 import { moveTo } from '../register/changes.ts';
 import { withTakeOver } from '../register/past-takeovers.ts';
 import type { ClusterTiming } from '../timing.ts';
+import type { CopyResource } from './copy-resource.ts';
 import type { NodeSession } from './node-session.ts';
-import type { Seat } from './seat.ts';
 import type { SteppingDown } from './stepping-down.ts';
 
 export type MoveAnswer =
@@ -32,19 +32,20 @@ export class PlannedMove {
     this.#options = options;
   }
 
-  async move(seat: Seat | undefined, target: string): Promise<MoveAnswer> {
-    if (seat?.active === undefined) return { kind: 'not-moved', reason: `it is not active on ${this.#options.host}` };
-    if (seat.isBusy) return { kind: 'not-moved', reason: 'another change of it is under way' };
-    const { epoch } = seat.active;
-    return seat.whileBusy(() => this.#drainAndMove(seat, epoch, target));
+  async move(resource: CopyResource | undefined, target: string): Promise<MoveAnswer> {
+    if (resource?.active === undefined)
+      return { kind: 'not-moved', reason: `it is not active on ${this.#options.host}` };
+    if (resource.isBusy) return { kind: 'not-moved', reason: 'another change of it is under way' };
+    const { epoch } = resource.active;
+    return resource.whileBusy(() => this.#drainAndMove(resource, epoch, target));
   }
 
-  async #drainAndMove(seat: Seat, epoch: number, target: string): Promise<MoveAnswer> {
+  async #drainAndMove(resource: CopyResource, epoch: number, target: string): Promise<MoveAnswer> {
     const { host, clock, session, steppingDown } = this.#options;
-    const { storageGroup, control, copy: from } = seat;
+    const { storageGroup, control, copy: from } = resource;
     const startedMs = clock.monotonicMs();
-    if (!(await this.#drained(seat, target))) {
-      resume(seat, epoch);
+    if (!(await this.#drained(resource, target))) {
+      resume(resource, epoch);
       const { mayBeMounted, failedMessage } = control.view();
       const fault = mayBeMounted === true ? failedMessage?.replace(/\.$/, '') : undefined;
       return { kind: 'not-moved', reason: fault ?? `${target} did not get everything in time` };
@@ -61,24 +62,24 @@ export class PlannedMove {
     if (outcome.kind === 'changed') return { kind: 'moved' };
     if (outcome.kind === 'unknown') {
       // Stepping down is right both ways: if the move did not happen, this host takes its group again.
-      await steppingDown.stepDown(seat, 'the outcome of its move is not known');
+      await steppingDown.stepDown(resource, 'the outcome of its move is not known');
       return { kind: 'unknown', reason: outcome.reason };
     }
-    resume(seat, epoch);
+    resume(resource, epoch);
     return { kind: 'not-moved', reason: outcome.kind === 'unavailable' ? outcome.reason : `${target} may not lead it` };
   }
 
-  async #drained(seat: Seat, target: string): Promise<boolean> {
+  async #drained(resource: CopyResource, target: string): Promise<boolean> {
     const { logger, timing } = this.#options;
     try {
-      return await seat.control.drain(target, timing.drainTimeoutMs);
+      return await resource.control.drain(target, timing.drainTimeoutMs);
     } catch (error) {
-      logger.warn({ storageGroup: seat.storageGroup, target, error: messageOf(error) }, 'copy not drained');
+      logger.warn({ storageGroup: resource.storageGroup, target, error: messageOf(error) }, 'copy not drained');
       return false;
     }
   }
 }
 
-function resume(seat: Seat, epoch: number): void {
-  if (seat.active?.epoch === epoch) seat.control.resume(epoch);
+function resume(resource: CopyResource, epoch: number): void {
+  if (resource.active?.epoch === epoch) resource.control.resume(epoch);
 }

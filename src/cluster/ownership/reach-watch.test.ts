@@ -5,12 +5,14 @@ import { ManualClock } from '../../base/testing/manual-clock.ts';
 import { copyView, documentOf, GROUP } from '../testing/documents.ts';
 import { ReachWatch } from './reach-watch.ts';
 
-/** A serves, and a hub on a machine of its own is the only door. `doorsAtB`: undefined when B does not answer. */
-function storyOf(doorsAtA: readonly string[], doorsAtB: readonly string[] | undefined, sharedStorage = false) {
+/**
+ * A serves, and a hub on a machine of its own is the only front end. `frontEndsAtB`: undefined when B does not answer.
+ */
+function storyOf(frontEndsAtA: readonly string[], frontEndsAtB: readonly string[] | undefined, sharedStorage = false) {
   const moves: string[] = [];
   const clock = new ManualClock();
   const watch = new ReachWatch({
-    doorHosts: () => ['hub1'],
+    frontEndHosts: () => ['hub1'],
     cluster: {
       status: () => ({ document: documentOf({ sharedStorage }) }) as never,
       handOff: async (_storageGroup, target) => {
@@ -20,10 +22,10 @@ function storyOf(doorsAtA: readonly string[], doorsAtB: readonly string[] | unde
     },
     copies: {
       all: [{ storageGroup: GROUP, copy: 'A' }],
-      view: () => copyView({ state: 'active', doors: doorsAtA }),
+      view: () => copyView({ state: 'active', doors: frontEndsAtA }),
     },
-    askView: async () => doorsAtB && copyView({ doors: doorsAtB }),
-    doorlessPatienceMs: 3_000,
+    askView: async () => frontEndsAtB && copyView({ doors: frontEndsAtB }),
+    unreachedPatienceMs: 3_000,
     clock,
     logger: silentLogger,
   });
@@ -36,20 +38,20 @@ function storyOf(doorsAtA: readonly string[], doorsAtB: readonly string[] | unde
   return { watch, moves, lookTwice };
 }
 
-test('reach: the only door has lost the copy that serves and finds the other one: handed over, and not at once', async () => {
+test('reach: the only front end has lost the copy that serves and finds the other one: handed over, and not at once', async () => {
   const { watch, moves, lookTwice } = storyOf([], ['hub1']);
   await watch.look();
   assert.deepEqual(moves, []);
   assert.deepEqual(await lookTwice(), ['B']);
 });
 
-test('reach: doors start long after the copies, and find the other copy a moment earlier: it stays', async () => {
-  const [doorsAtA, doorsAtB]: [string[], string[]] = [[], []];
-  const { watch, lookTwice } = storyOf(doorsAtA, doorsAtB);
+test('reach: front ends start long after the copies, and find the other copy a moment earlier: it stays', async () => {
+  const [frontEndsAtA, frontEndsAtB]: [string[], string[]] = [[], []];
+  const { watch, lookTwice } = storyOf(frontEndsAtA, frontEndsAtB);
   await lookTwice();
-  doorsAtB.push('hub1');
+  frontEndsAtB.push('hub1');
   await watch.look();
-  doorsAtA.push('hub1');
+  frontEndsAtA.push('hub1');
   assert.deepEqual(await lookTwice(), []);
 });
 
@@ -59,7 +61,7 @@ test('reach: people reach it, or nobody could do better: it stays', async () => 
   assert.deepEqual(await storyOf([], undefined).lookTwice(), []);
 });
 
-test('reach: shared storage, and no door is connected: it stays for as long as doors take to start again', async () => {
+test('reach: shared storage, and no front end is connected: it stays for as long as front ends take to start again', async () => {
   const { lookTwice } = storyOf([], ['hub1'], true);
   assert.deepEqual(await lookTwice(), []);
   assert.deepEqual(await lookTwice(), ['B']);

@@ -4,7 +4,7 @@
  */
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
-import type { DoorState } from '../addresses/door-state.ts';
+import type { FrontEndState } from '../addresses/front-end-state.ts';
 import type { ClusterService } from '../cluster-service.ts';
 import type { CopyView } from '../copy-control.ts';
 import { member, type RegisterDocument } from '../register/register-document.ts';
@@ -12,7 +12,7 @@ import { type Periodical, runPeriodically } from '../run-periodically.ts';
 import { betterReached, heirsOf, isCloseBehind, reachOf } from './reach.ts';
 
 const LOOK_INTERVAL_MS = 500;
-/** A door that is started again finds its copies one after the other. */
+/** A front end that is started again finds its copies one after the other. */
 const PATIENCE_MS = 1_000;
 
 /** A copy of a storage group. */
@@ -22,8 +22,8 @@ export interface WatchedCopy {
 }
 
 export interface ReachWatchOptions {
-  /** Hosts that have doors. */
-  readonly doorHosts: () => readonly string[];
+  /** Hosts that have front ends. */
+  readonly frontEndHosts: () => readonly string[];
   readonly cluster: Pick<ClusterService, 'status' | 'handOff'>;
   /** Of this host. */
   readonly copies: {
@@ -33,10 +33,11 @@ export interface ReachWatchOptions {
   /** Of another host; undefined when that does not answer. */
   readonly askView: (copy: WatchedCopy) => Promise<CopyView | undefined>;
   /**
-   * Of shared storage: so long it stays while no door at all is connected. Its heirs have no process that a door could
-   * find, so a move is a guess, and a wrong one while the doors start again. Absent: no longer than any other.
+   * Of shared storage: so long it stays while no front end at all is connected. Its heirs have no process that a front
+   * end could find, so a move is a guess, and a wrong one while the front ends start again. Absent: no longer than any
+   * other.
    */
-  readonly doorlessPatienceMs?: number;
+  readonly unreachedPatienceMs?: number;
   readonly clock: Clock;
   readonly logger: Logger;
 }
@@ -50,7 +51,7 @@ export function watchReach(options: ReachWatchOptions): Periodical {
 
 export class ReachWatch {
   readonly #options: ReachWatchOptions;
-  /** Storage groups that people would reach better elsewhere, since when. While no door runs, none would. */
+  /** Storage groups that people would reach better elsewhere, since when. While no front end runs, none would. */
   readonly #sinceMs = new Map<string, number>();
 
   constructor(options: ReachWatchOptions) {
@@ -65,9 +66,9 @@ export class ReachWatch {
   }
 
   async #lookAt(document: RegisterDocument, { storageGroup, copy }: WatchedCopy): Promise<void> {
-    const { copies, clock, logger, cluster, doorHosts } = this.#options;
+    const { copies, clock, logger, cluster, frontEndHosts } = this.#options;
     const view = copies.view(storageGroup, copy);
-    const here = reachOf(document, view, doorHosts());
+    const here = reachOf(document, view, frontEndHosts());
     const isAmiss = view?.state === 'active' && here !== 'open';
     const target = isAmiss ? betterReached(here, await this.#reachOfHeirs(document, storageGroup)) : undefined;
     if (target === undefined) {
@@ -79,21 +80,21 @@ export class ReachWatch {
     this.#sinceMs.set(storageGroup, sinceMs);
     if (nowMs - sinceMs < PATIENCE_MS) return;
     const isGuess = member(document.storageGroups, storageGroup)?.sharedStorage === true && view?.doors?.length === 0;
-    if (isGuess && nowMs - sinceMs < (this.#options.doorlessPatienceMs ?? 0)) return;
+    if (isGuess && nowMs - sinceMs < (this.#options.unreachedPatienceMs ?? 0)) return;
     logger.warn({ storageGroup, target }, 'people do not reach this copy: handing over');
     const answer = await cluster.handOff(storageGroup, target);
     if (answer.kind !== 'moved') logger.warn({ storageGroup, target, ...answer }, 'not handed over');
   }
 
   /** Those that do not answer are left out. */
-  async #reachOfHeirs(document: RegisterDocument, storageGroup: string): Promise<ReadonlyMap<string, DoorState>> {
-    const { askView, doorHosts } = this.#options;
+  async #reachOfHeirs(document: RegisterDocument, storageGroup: string): Promise<ReadonlyMap<string, FrontEndState>> {
+    const { askView, frontEndHosts } = this.#options;
     const { inSync = [] } = member(document.storageGroups, storageGroup) ?? {};
-    const reached = new Map<string, DoorState>();
+    const reached = new Map<string, FrontEndState>();
     for (const copy of heirsOf(document, storageGroup)) {
       const view = await askView({ storageGroup, copy });
       if (view === undefined) continue;
-      if (inSync.includes(copy) || isCloseBehind(view)) reached.set(copy, reachOf(document, view, doorHosts()));
+      if (inSync.includes(copy) || isCloseBehind(view)) reached.set(copy, reachOf(document, view, frontEndHosts()));
     }
     return reached;
   }

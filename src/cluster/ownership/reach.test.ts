@@ -5,7 +5,7 @@ import { betterReached, heirsOf, reachOf } from './reach.ts';
 
 const hosts = ['A', 'B', 'hub1'];
 
-test('reach: a copy is as open to people as the best door that is connected to it', () => {
+test('reach: a copy is as open to people as the best front end that is connected to it', () => {
   const healthy = documentOf();
   const document = {
     ...healthy,

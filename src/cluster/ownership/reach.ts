@@ -1,26 +1,29 @@
 /**
- * Serving means that people reach it. A copy is reached through the doors that are connected to it, and by people only
- * through those of them that are open. Where a door is better connected to the copy of another host than to the one
- * that serves, the storage group moves there. What nobody could do better stays.
- * It is always a move that loses nothing: the target gets everything first, and both copies reach each other.
+ * Serving means that people reach it. A copy is reached through the front ends that are connected to it, and by people
+ * only through those of them that are open. Where a front end is better connected to the copy of another host than to
+ * the one that serves, the storage group moves there. What nobody could do better stays. It is always a move that loses
+ * nothing: the target gets everything first, and both copies reach each other.
  */
-import { type DoorState, isBetterDoor } from '../addresses/door-state.ts';
+import { type FrontEndState, isBetterFrontEnd } from '../addresses/front-end-state.ts';
 import type { CopyView } from '../copy-control.ts';
 import { hostOf } from '../copy-name.ts';
 import { activatesItself, member, type RegisterDocument } from '../register/register-document.ts';
 
-/** How people come to a copy, by the best of the doors that are connected to it; `hosts`: those that have doors. */
+/**
+ * How people come to a copy, by the best of the front ends that are connected to it; `hosts`: those that have front
+ * ends.
+ */
 export function reachOf(
   document: RegisterDocument,
   view: Partial<Pick<CopyView, 'doors'>> | undefined,
   hosts: readonly string[],
-): DoorState {
+): FrontEndState {
   // A copy of an earlier version does not say it.
   if (view !== undefined && view.doors === undefined) return 'open';
   const states = (view?.doors ?? [])
     .filter((host) => hosts.includes(host))
     .map((host) => member(document.nodes, host)?.door ?? 'open');
-  return states.reduce<DoorState>((best, state) => (isBetterDoor(state, best) ? state : best), 'closed');
+  return states.reduce<FrontEndState>((best, state) => (isBetterFrontEnd(state, best) ? state : best), 'closed');
 }
 
 /** Copies that could serve instead, in the order of preference. */
@@ -44,6 +47,6 @@ export function isCloseBehind({ state, initializing, copyQueueLength }: CopyView
 }
 
 /** The first heir that people reach better than the copy that serves. */
-export function betterReached(here: DoorState, heirs: ReadonlyMap<string, DoorState>): string | undefined {
-  return [...heirs].find(([, there]) => isBetterDoor(there, here))?.[0];
+export function betterReached(here: FrontEndState, heirs: ReadonlyMap<string, FrontEndState>): string | undefined {
+  return [...heirs].find(([, there]) => isBetterFrontEnd(there, here))?.[0];
 }

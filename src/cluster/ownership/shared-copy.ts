@@ -19,7 +19,7 @@ export interface SharedCopyOptions {
   readonly copy: string;
   /** Starts the process; resolves when it has opened the files. */
   readonly open: () => Promise<OpenFiles>;
-  /** A planned move came to nothing, and the files are closed: this copy is to be attached anew. */
+  /** A planned move came to nothing, and the files are closed: this copy is to be attached again. */
   readonly onClosed: () => void;
 }
 

@@ -13,8 +13,8 @@ import type { RequestAnswer } from '../copy-control.ts';
 import { type GivenUp, giveUp, isOwner } from '../register/changes.ts';
 import type { RegisterDocument } from '../register/register-document.ts';
 import type { ClusterTiming } from '../timing.ts';
+import type { CopyResource } from './copy-resource.ts';
 import type { NodeSession } from './node-session.ts';
-import type { Seat } from './seat.ts';
 
 /** Beyond the end of a lease: a timer may fire a millisecond early. */
 const LEASE_END_MS = 10;
@@ -52,59 +52,59 @@ export class SteppingDown {
     }
   }
 
-  async stepDown(seat: Seat, reason: string): Promise<void> {
-    const epoch = seat.active?.epoch;
+  async stepDown(resource: CopyResource, reason: string): Promise<void> {
+    const epoch = resource.active?.epoch;
     if (epoch === undefined) return;
-    seat.active = undefined;
-    this.#options.logger.warn({ storageGroup: seat.storageGroup, epoch, reason }, 'stepping down');
-    const { leasedUntilMs } = seat;
-    await seat.control.stepDown(epoch, reason);
-    if (seat.leasedUntilMs === leasedUntilMs) seat.leasedUntilMs = Number.NEGATIVE_INFINITY;
+    resource.active = undefined;
+    this.#options.logger.warn({ storageGroup: resource.storageGroup, epoch, reason }, 'stepping down');
+    const { leasedUntilMs } = resource;
+    await resource.control.stepDown(epoch, reason);
+    if (resource.leasedUntilMs === leasedUntilMs) resource.leasedUntilMs = Number.NEGATIVE_INFINITY;
   }
 
   /** If stepping down fails, nothing is given up: the lease, no longer extended, ends what may still run. */
-  async stepDownAndGiveUp(seat: Seat, reason: string): Promise<void> {
+  async stepDownAndGiveUp(resource: CopyResource, reason: string): Promise<void> {
     const { logger } = this.#options;
-    const { storageGroup } = seat;
-    const epoch = seat.active?.epoch;
+    const { storageGroup } = resource;
+    const epoch = resource.active?.epoch;
     if (epoch === undefined) return;
-    this.#abstain(seat);
+    this.#abstain(resource);
     try {
-      await this.stepDown(seat, reason);
+      await this.stepDown(resource, reason);
     } catch (error) {
       logger.error({ storageGroup, epoch, error: messageOf(error) }, 'copy did not step down');
       return;
     }
-    await this.giveUp(seat, epoch, reason);
+    await this.giveUp(resource, epoch, reason);
   }
 
   /**
    * For a copy that may hang, and so never come to an end with stepping down. It need not: from here on its lease is
    * not extended, and when that has run out it answers nobody, whatever it still does. Only then is the group given up.
    */
-  async giveUpFailed(seat: Seat, epoch: number, reason: string): Promise<RequestAnswer> {
+  async giveUpFailed(resource: CopyResource, epoch: number, reason: string): Promise<RequestAnswer> {
     const { clock, logger } = this.#options;
-    return await seat.whileBusy(async () => {
-      const leaseOver = sleep(clock, Math.max(0, seat.leasedUntilMs - clock.monotonicMs()) + LEASE_END_MS);
-      const isServing = seat.active !== undefined;
-      const ended = this.stepDown(seat, reason).catch((error: unknown) => {
-        logger.warn({ storageGroup: seat.storageGroup, epoch, error: messageOf(error) }, 'copy did not step down');
+    return await resource.whileBusy(async () => {
+      const leaseOver = sleep(clock, Math.max(0, resource.leasedUntilMs - clock.monotonicMs()) + LEASE_END_MS);
+      const isServing = resource.active !== undefined;
+      const ended = this.stepDown(resource, reason).catch((error: unknown) => {
+        logger.warn({ storageGroup: resource.storageGroup, epoch, error: messageOf(error) }, 'copy did not step down');
         return leaseOver;
       });
       await (isServing ? Promise.race([ended, leaseOver]) : leaseOver);
-      return await this.giveUp(seat, epoch, reason);
+      return await this.giveUp(resource, epoch, reason);
     });
   }
 
   /** Nothing here answers under `epoch` any more. */
-  async giveUp(seat: Seat, epoch: number, reason: string): Promise<RequestAnswer> {
+  async giveUp(resource: CopyResource, epoch: number, reason: string): Promise<RequestAnswer> {
     const { host, logger, session } = this.#options;
-    const { storageGroup } = seat;
-    const view = seat.control.view();
-    const isClosed = (seat.isDetached && view.mayBeMounted !== true) || view.isClosed === true;
+    const { storageGroup } = resource;
+    const view = resource.control.view();
+    const isClosed = (resource.isDetached && view.mayBeMounted !== true) || view.isClosed === true;
     const claim = { storageGroup, host, epoch, isClosed, reason };
     this.#givenUp.set(storageGroup, claim);
-    this.#abstain(seat);
+    this.#abstain(resource);
     logger.warn({ storageGroup, epoch, reason }, 'giving up');
     const outcome = await session.change((document) => giveUp(document, claim));
     if (outcome.kind === 'changed') return 'changed';
@@ -112,7 +112,7 @@ export class SteppingDown {
   }
 
   /** Others go first. */
-  #abstain(seat: Seat): void {
-    seat.abstainUntilMs = this.#options.clock.monotonicMs() + this.#options.timing.abstainMs;
+  #abstain(resource: CopyResource): void {
+    resource.abstainUntilMs = this.#options.clock.monotonicMs() + this.#options.timing.abstainMs;
   }
 }

@@ -3,12 +3,12 @@
  * on a document that it has not changed itself, decides afresh on what the register really holds, and never lifts a
  * fence while a change that was sent may still come true.
  */
-
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { messageOf } from '../../base/problem.ts';
 import type { AddressKeeper } from '../addresses/address-keeper.ts';
 import type { decideTakeOver } from '../decisions/take-over.ts';
+import type { ClockReading } from '../lease.ts';
 import { MAX_EPOCH } from '../limits.ts';
 import { type TakeOverClaim, takeOver } from '../register/changes.ts';
 import { endStandby, resumeCopy } from '../register/configuration-changes.ts';
@@ -19,9 +19,8 @@ import { member, type RegisterDocument, type StorageGroupRecord } from '../regis
 import { withSwitchPoint } from '../register/switch-points.ts';
 import type { ClusterTiming } from '../timing.ts';
 import { withinTime } from '../within-time.ts';
-import type { ClockReading } from './lease.ts';
+import type { CopyResource } from './copy-resource.ts';
 import { documentOf, type LeaseDraws, type NodeSession } from './node-session.ts';
-import type { Seat } from './seat.ts';
 
 export interface Taken {
   readonly group: StorageGroupRecord;
@@ -63,36 +62,44 @@ export class TakeOverDriver {
     return this.#underWay > 0;
   }
 
-  /** undefined: not taken, or not known (then `seat.unsettledEpoch` is set). `seen`: what the watcher saw last. */
-  async take(seat: Seat, seen: RegisterDocument, decide: typeof decideTakeOver): Promise<Taken | undefined> {
+  /** undefined: not taken, or not known (then `resource.unsettledEpoch` is set). `seen`: what the watcher saw last. */
+  async take(
+    resource: CopyResource,
+    seen: RegisterDocument,
+    decide: typeof decideTakeOver,
+  ): Promise<Taken | undefined> {
     this.#underWay++;
     try {
-      return await this.#take(seat, seen, decide);
+      return await this.#take(resource, seen, decide);
     } finally {
       this.#underWay--;
     }
   }
 
-  async #take(seat: Seat, seen: RegisterDocument, decide: typeof decideTakeOver): Promise<Taken | undefined> {
-    const group = member(seen.storageGroups, seat.storageGroup);
-    const expected = seat.watcher.mark;
+  async #take(
+    resource: CopyResource,
+    seen: RegisterDocument,
+    decide: typeof decideTakeOver,
+  ): Promise<Taken | undefined> {
+    const group = member(seen.storageGroups, resource.storageGroup);
+    const expected = resource.watcher.mark;
     if (group === undefined || expected?.epoch !== group.epoch) return undefined;
     // The copy may have promised more than the register ever got to know: in a
     // run that died before its change was made.
-    const epoch = Math.max(group.epoch, seat.control.view().epochSeen) + 1;
-    if (epoch > MAX_EPOCH || !(await this.#fence(seat, epoch))) return undefined;
+    const epoch = Math.max(group.epoch, resource.control.view().epochSeen) + 1;
+    if (epoch > MAX_EPOCH || !(await this.#fence(resource, epoch))) return undefined;
     const draws = this.#session.leaseDraws();
     let how = 'nothing';
     let calledMs = this.#clock.monotonicMs();
     const outcome = await this.#session.change((document) => {
       const nowMs = this.#clock.monotonicMs();
-      const facts = seat.facts(document, nowMs);
+      const facts = resource.facts(document, nowMs);
       calledMs = nowMs - facts.ownedIdleMs;
       const decision = decide(facts, this.#timing);
       how = decision.kind === 'take' ? decision.how : decision.kind;
-      if (decision.kind !== 'take' || seat.isDetached) return undefined;
+      if (decision.kind !== 'take' || resource.isDetached) return undefined;
       const { inSync, lossy } = decision;
-      const { copy, storageGroup } = seat;
+      const { copy, storageGroup } = resource;
       const isAlone = how === 'administrator';
       const claim = { ...draws.next(), copy, storageGroup, expected, epoch, inSync, lossy, isAlone };
       const taken = takeOver(document, claim);
@@ -100,12 +107,12 @@ export class TakeOverDriver {
       // One change: nobody who leads is taken for a late or a suspended copy, whoever dies after it.
       const resumed = resumeCopy(taken, storageGroup, copy) ?? taken;
       const led = endStandby(resumed, storageGroup, copy) ?? resumed;
-      const noted = withSwitchPoint(document, led, storageGroup, seat.control.view());
+      const noted = withSwitchPoint(document, led, storageGroup, resource.control.view());
       const told = this.#told(document, noted, claim, { how: decision.how, silentMs: facts.stoodStillMs });
       return { ...(this.#addresses?.takenAlong(told) ?? told), version: taken.version };
     });
-    this.#logger.info({ storageGroup: seat.storageGroup, epoch, how, outcome: outcome.kind }, 'takeover tried');
-    const taken = await this.#conclude(seat, epoch, outcome, draws, group.active);
+    this.#logger.info({ storageGroup: resource.storageGroup, epoch, how, outcome: outcome.kind }, 'takeover tried');
+    const taken = await this.#conclude(resource, epoch, outcome, draws, group.active);
     return taken && { ...taken, calledMs };
   }
 
@@ -127,38 +134,38 @@ export class TakeOverDriver {
   }
 
   /** Finds out what became of a takeover whose outcome is unknown. */
-  async settle(seat: Seat, epoch: number): Promise<void> {
+  async settle(resource: CopyResource, epoch: number): Promise<void> {
     const outcome = await this.#session.change(() => undefined);
     if (outcome.kind !== 'unchanged') return;
-    seat.unsettledEpoch = undefined;
-    seat.settledEpoch = epoch;
+    resource.unsettledEpoch = undefined;
+    resource.settledEpoch = epoch;
     // If it did happen, the next look finds this host the owner, and takes it again under a higher epoch (C5).
-    if (outcome.document !== undefined) await this.#unfenceUnlessUsed(seat, epoch, outcome.document);
+    if (outcome.document !== undefined) await this.#unfenceUnlessUsed(resource, epoch, outcome.document);
   }
 
   /** An epoch that somebody leads is no broken promise: the fence is right where it is. */
-  async #unfenceUnlessUsed(seat: Seat, epoch: number, document: RegisterDocument): Promise<void> {
-    const group = member(document.storageGroups, seat.storageGroup);
-    if (group === undefined || group.epoch < epoch) await this.#unfence(seat, epoch);
+  async #unfenceUnlessUsed(resource: CopyResource, epoch: number, document: RegisterDocument): Promise<void> {
+    const group = member(document.storageGroups, resource.storageGroup);
+    if (group === undefined || group.epoch < epoch) await this.#unfence(resource, epoch);
   }
 
-  async #fence(seat: Seat, epoch: number): Promise<boolean> {
+  async #fence(resource: CopyResource, epoch: number): Promise<boolean> {
     const deadlineMs = this.#clock.monotonicMs() + this.#timing.registerTimeoutMs;
     let reason = 'the copy knows a higher epoch, or could not store this one';
     try {
-      if (await withinTime(this.#clock, deadlineMs, 'fence the copy', seat.control.fence(epoch))) return true;
+      if (await withinTime(this.#clock, deadlineMs, 'fence the copy', resource.control.fence(epoch))) return true;
     } catch (error) {
       reason = messageOf(error);
       // It may yet be stored. But nothing was asked of the register, so it need not stay.
-      if (seat.unsettledEpoch === undefined) await this.#unfence(seat, epoch);
+      if (resource.unsettledEpoch === undefined) await this.#unfence(resource, epoch);
     }
-    seat.waitReason = reason;
-    this.#logger.warn({ storageGroup: seat.storageGroup, epoch, reason }, 'copy not fenced');
+    resource.waitReason = reason;
+    this.#logger.warn({ storageGroup: resource.storageGroup, epoch, reason }, 'copy not fenced');
     return false;
   }
 
   async #conclude(
-    seat: Seat,
+    resource: CopyResource,
     epoch: number,
     outcome: ChangeOutcome,
     draws: LeaseDraws,
@@ -167,28 +174,28 @@ export class TakeOverDriver {
     const document = documentOf(outcome);
     if (document === undefined) {
       // 'unavailable' says that this change was never sent; one before it, still unknown, may have been.
-      const isSafe = outcome.kind !== 'unknown' && seat.unsettledEpoch === undefined;
-      if (isSafe) await this.#unfence(seat, epoch);
-      else seat.unsettledEpoch = epoch;
+      const isSafe = outcome.kind !== 'unknown' && resource.unsettledEpoch === undefined;
+      if (isSafe) await this.#unfence(resource, epoch);
+      else resource.unsettledEpoch = epoch;
       return undefined;
     }
-    seat.unsettledEpoch = undefined;
-    const group = member(document.storageGroups, seat.storageGroup);
+    resource.unsettledEpoch = undefined;
+    const group = member(document.storageGroups, resource.storageGroup);
     const sent = draws.readingIn(document, this.#session.host);
-    const isMine = group?.active === seat.copy && group.epoch === epoch;
+    const isMine = group?.active === resource.copy && group.epoch === epoch;
     const formatLevel = formatLevelOf(document);
     if (outcome.kind === 'changed' && isMine && sent !== undefined) return { group, formatLevel, sent, previousActive };
-    await this.#unfenceUnlessUsed(seat, epoch, document);
+    await this.#unfenceUnlessUsed(resource, epoch, document);
     return undefined;
   }
 
-  async #unfence(seat: Seat, epoch: number): Promise<void> {
-    // A copy that hangs must not keep its seat busy. It hears its orders in their order when it goes on.
+  async #unfence(resource: CopyResource, epoch: number): Promise<void> {
+    // A copy that hangs must not keep its resource busy. It hears its orders in their order when it goes on.
     const deadlineMs = this.#clock.monotonicMs() + this.#timing.registerTimeoutMs;
     try {
-      await withinTime(this.#clock, deadlineMs, 'unfence the copy', seat.control.unfence(epoch));
+      await withinTime(this.#clock, deadlineMs, 'unfence the copy', resource.control.unfence(epoch));
     } catch (error) {
-      this.#logger.warn({ storageGroup: seat.storageGroup, epoch, error: messageOf(error) }, 'copy not unfenced');
+      this.#logger.warn({ storageGroup: resource.storageGroup, epoch, error: messageOf(error) }, 'copy not unfenced');
     }
   }
 }

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { leaseMarkOf } from '../ownership/lease.ts';
+import { leaseMarkOf } from '../lease.ts';
 import { documentOf, GROUP } from '../testing/documents.ts';
 import {
   compose,
@@ -34,7 +34,7 @@ function claim(document: RegisterDocument, lease = 8) {
   return { ...node, copy: 'B', storageGroup: GROUP, expected, epoch: 6, inSync: ['B'], lossy: null };
 }
 
-test('changes: a takeover: next epoch, and the taker holds a renewed lease', () => {
+test('changes: a takeover: next epoch, and the successor holds a renewed lease', () => {
   const document = documentOf();
   const taken = takeOver(document, claim(document));
   assert.deepEqual([groupIn(taken).epoch, groupIn(taken).active, groupIn(taken).inSync], [6, 'B', ['B']]);
@@ -46,7 +46,7 @@ test('changes: a takeover when anything has moved since it was watched: refused'
   const renewed = renewLease(seen, { host: 'A', incarnation: 3, lease: 41 })!;
   assert.equal(takeOver(renewed, claim(seen)), undefined, 'the owner lives');
   assert.equal(takeOver(startNode(seen, 'A', FORMATS)!, claim(seen)), undefined, 'the owner has come back');
-  assert.equal(takeOver(startNode(seen, 'B', FORMATS)!, claim(seen)), undefined, 'another run of the taker');
+  assert.equal(takeOver(startNode(seen, 'B', FORMATS)!, claim(seen)), undefined, 'another run of the successor');
   assert.equal(takeOver(seen, claim(seen, 7)), undefined, 'a lease number is used once');
   assert.equal(takeOver(seen, { ...claim(seen), copy: 'C' }), undefined);
   assert.equal(takeOver(seen, { ...claim(seen), epoch: 5 }), undefined, 'epochs rise');
@@ -129,6 +129,8 @@ test('configuration: suspend, resume, stop, start, mode, copies: valid documents
   assert.equal(configuration.removeCopy(document, GROUP, 'B', epoch - 1), undefined, 'another activation');
   assert.equal(configuration.removeCopy(document, GROUP, 'B', undefined), undefined, 'in sync, and nobody serves');
   assert.equal(configuration.removeCopy(document, GROUP, 'A', epoch), undefined, 'the active one');
+  const givenUp = documentOf({ inSync: ['A', 'B'], active: null });
+  assert.equal(configuration.removeCopy(givenUp, GROUP, 'A', epoch), undefined, 'it served a moment ago');
   const lastGood = documentOf({ inSync: ['B'], active: null });
   assert.equal(configuration.removeCopy(lastGood, GROUP, 'B', epoch), undefined, 'the last one that holds everything');
   assert.deepEqual(groupIn(configuration.removeCopy(documentOf({ inSync: ['A'] }), GROUP, 'B', undefined)).copies, [

@@ -4,8 +4,8 @@
  * administrators configure is in configuration-changes.ts.
  */
 import { isOn } from '../copy-name.ts';
+import { isSameMark, type LeaseMark, leaseMarkOf } from '../lease.ts';
 import { MAX_COMMENT_LENGTH } from '../limits.ts';
-import { isSameMark, type LeaseMark, leaseMarkOf } from '../ownership/lease.ts';
 import { formatLevelOf, formatRange, reads, type SoftwareFormats } from './format-level.ts';
 import {
   isEvicted,
@@ -18,6 +18,7 @@ import {
   traitsOf,
 } from './register-document.ts';
 import { timesToJoinWith } from './takeover-times.ts';
+import { gapsUpTo } from './uid-gaps.ts';
 
 /**
  * An owner speaks for one group under one epoch; under any other it has no say. An epoch belongs to one copy, so that
@@ -40,7 +41,7 @@ export interface TakeOverClaim extends NodeClaim {
   readonly storageGroup: string;
   /** The one of this host that takes it. */
   readonly copy: string;
-  /** What the taker has watched standing still. Any other mark means that somebody else moved in between. */
+  /** What the successor has watched standing still. Any other mark means that somebody else moved in between. */
   readonly expected: LeaseMark;
   /** Above the group's. Not always by one: a copy may have promised more in an attempt that came to nothing. */
   readonly epoch: number;
@@ -79,7 +80,7 @@ export function renewLease(document: RegisterDocument, claim: NodeClaim): Regist
   return isCurrentRun(document, claim) ? { ...next(document), nodes: withLease(document, claim) } : undefined;
 }
 
-/** C4, and C5 when `expected.active` is the host itself. Counts as a renewal of the taker's lease. */
+/** C4, and C5 when `expected.active` is the host itself. Counts as a renewal of the successor's lease. */
 export function takeOver(document: RegisterDocument, claim: TakeOverClaim): RegisterDocument | undefined {
   const group = member(document.storageGroups, claim.storageGroup);
   if (group === undefined || !group.copies.includes(claim.copy) || !isCurrentRun(document, claim)) return undefined;
@@ -95,9 +96,7 @@ export function takeOver(document: RegisterDocument, claim: TakeOverClaim): Regi
     inSync: claim.inSync,
     mounted: group.mounted || isUnserved,
     ...(group.sharedStorage ? { openedBy: [claim.copy] } : {}),
-    ...(claim.lossy === null
-      ? keptLoss(group)
-      : { lossy: { ...claim.lossy, epoch: claim.epoch }, hint: claim.lossy.lastKept }),
+    ...(claim.lossy === null ? keptLoss(group) : newLoss(group, { ...claim.lossy, epoch: claim.epoch })),
   };
   return { ...withGroup(document, claim.storageGroup, taken), nodes: withLease(document, claim) };
 }
@@ -110,6 +109,10 @@ function isAsExpected(mark: LeaseMark | undefined, claim: TakeOverClaim, isUnser
   const { expected, host } = claim;
   if (!isOn(expected.active, host) && !isUnserved) return isSameMark(mark, expected);
   return mark?.active === expected.active && mark.epoch === expected.epoch;
+}
+
+function newLoss({ lossy: last }: StorageGroupRecord, loss: LossyTakeOver): Pick<StorageGroupRecord, 'lossy' | 'hint'> {
+  return { lossy: { ...loss, ...(last && { earlierGaps: gapsUpTo(last) }) }, hint: loss.lastKept };
 }
 
 /** A loss stays on record until the next one: an owner that restarts right after it must still report it. */
@@ -171,7 +174,7 @@ export function giveUp(document: RegisterDocument, claim: GivenUp): RegisterDocu
 
 /**
  * Of shared storage: the process of `copy` has ended, or its machine was cut off. Under another epoch than the one that
- * this was seen in, the files may be open anew.
+ * this was seen in, the files may be open again.
  */
 export function closeFiles(
   document: RegisterDocument,

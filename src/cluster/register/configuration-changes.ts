@@ -106,7 +106,7 @@ export function setTraits(document: RegisterDocument, storageGroup: string, copy
  * Not the owner's, and not the last one that holds everything acknowledged. Whoever makes the in-sync set smaller, the
  * owner goes on waiting for the copy until it has seen that (C3), and the copy itself may not take over from now on.
  * That another one in sync is really there the register cannot say: `servingEpoch` is the epoch under which somebody
- * was seen to serve a moment ago.
+ * was seen to serve a moment ago. An owner that has given up since may be the very copy that is to go.
  */
 export function removeCopy(
   document: RegisterDocument,
@@ -115,7 +115,7 @@ export function removeCopy(
   servingEpoch: number | undefined,
 ): Changed {
   return changeGroup(document, storageGroup, (group) => {
-    if (group.inSync.includes(host) && group.epoch !== servingEpoch) return undefined;
+    if (group.inSync.includes(host) && (group.epoch !== servingEpoch || group.active === null)) return undefined;
     const without = (hosts: readonly string[]) => hosts.filter((other) => other !== host);
     const inSync = without(group.inSync);
     if (group.active === host || !group.copies.includes(host) || inSync.length === 0) return undefined;

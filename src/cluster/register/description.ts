@@ -3,18 +3,19 @@
  * their ports, and the settings of networks. A host's file is the cache of it for the start. What the register does not
  * say yet is as the files have it.
  */
+import { neededLevel } from '../../base/format-levels.ts';
 import { hostOf } from '../copy-name.ts';
 import { MAX_ACCEPTED_DOMAINS_BYTES } from '../limits.ts';
 import type { ClusterNetwork } from '../networks/cluster-network.ts';
 import type { NetworkChange } from '../networks/network-changes.ts';
-import { FIFTH_LEVEL, formatLevelOf } from './format-level.ts';
+import { formatLevelOf } from './format-level.ts';
 import { member, type RegisterDocument } from './register-document.ts';
 
 type Changed = RegisterDocument | undefined;
 type Ports = Readonly<Record<string, number>>;
 
 export function describesCluster(document: RegisterDocument): boolean {
-  return formatLevelOf(document) >= FIFTH_LEVEL;
+  return formatLevelOf(document) >= neededLevel.description;
 }
 
 export function domainsFit(domains: readonly string[]): boolean {
@@ -47,7 +48,7 @@ export function forgetPorts(document: RegisterDocument, storageGroup: string): C
   return { ...document, version: document.version + 1, places: Object.fromEntries(places) };
 }
 
-/** By storage group, of those that name one for `host`. What its place says is later: it has moved, or came anew. */
+/** By storage group, of those that name one for `host`. What its place says is later: it has moved, or came again. */
 export function portsOf({ storageGroups, places = {} }: RegisterDocument, host: string): Ports {
   const placed = member(places, host)?.copyPorts ?? {};
   return Object.fromEntries(

@@ -8,6 +8,7 @@
  * A level only rises, and never above what every member has announced in the register; who cannot read it does not
  * join. Both are decided on the same document, so whichever comes first is seen by the other.
  */
+import { FIRST_LEVEL, HIGHEST_LEVEL } from '../../base/format-levels.ts';
 import { Problem } from '../../base/problem.ts';
 import { hostOf } from '../copy-name.ts';
 import { member, type NodeRecord, type RegisterDocument } from './register-document.ts';
@@ -24,17 +25,8 @@ export interface SoftwareFormats extends FormatRange {
   readonly software: string;
 }
 
-/** Of a cluster, and of a host, that says nothing: both are older than levels. */
-export const FIRST_LEVEL = 1;
-
-/** What came with each further level stands in a table of docs/upgrade.md. */
-export const SECOND_LEVEL = 2;
-export const THIRD_LEVEL = 3;
-export const FIFTH_LEVEL = 5;
-const SIXTH_LEVEL = 6;
-
 /** What this version of the software reads; it writes at any of these levels. */
-export const formatRange: FormatRange = { lowest: FIRST_LEVEL, highest: SIXTH_LEVEL };
+export const formatRange: FormatRange = { lowest: FIRST_LEVEL, highest: HIGHEST_LEVEL };
 
 export function formatLevelOf(document: RegisterDocument): number {
   return document.formatLevel ?? FIRST_LEVEL;
@@ -73,6 +65,16 @@ export function highestCommonLevel(document: RegisterDocument): number {
 export function raiseFormatLevel(document: RegisterDocument, level: number): RegisterDocument | undefined {
   if (level <= formatLevelOf(document) || whoDoesNotRead(document, level).length > 0) return undefined;
   return { ...document, version: document.version + 1, formatLevel: level };
+}
+
+/** Hosts of earlier versions would not know what is written from `needed` on. Problem('FormatLevelTooLow') */
+export function mustWriteLevel(document: RegisterDocument, needed: number, cannot: string, instead = ''): void {
+  const level = formatLevelOf(document);
+  if (level >= needed) return;
+  throw new Problem(
+    'FormatLevelTooLow',
+    `${cannot}: that needs format level ${needed}, and the cluster writes at ${level}. When every host is updated, run Set-ClusterVersion.${instead && ` ${instead}`}`,
+  );
 }
 
 /** Why a host with software of `range` must stay out of this cluster, or undefined. */

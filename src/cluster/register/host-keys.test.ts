@@ -23,7 +23,7 @@ test('host keys: a host tells its own: the first word counts, and others put it 
   deepEqual([learn(), learn('a0'), learn('a1')], [[{ name: 'hub1', key: 'a1' }], [{ name: 'hub1', key: 'a1' }], []]);
 });
 
-test('host keys: one that gets a place in the register, is evicted and comes back: the key stays, goes, and is told anew', () => {
+test('host keys: one that gets a place in the register, is evicted and comes back: the key stays, goes, and is told again', () => {
   const told = changed(tellKey(cluster, 'C', 'a1'));
   const placed = changed(placeNode(told, 'C', place));
   equal(keyOfHost(placed, 'C'), 'a1');

@@ -3,9 +3,10 @@
  * authority's key could say so of himself. So a host tells once which key is its own, and from then on only that key is
  * that host. An administrator's command puts another one in its place, and nobody else.
  */
+import { neededLevel } from '../../base/format-levels.ts';
 import { next } from './changes.ts';
 import { placeNode } from './configuration-changes.ts';
-import { formatLevelOf, THIRD_LEVEL } from './format-level.ts';
+import { formatLevelOf } from './format-level.ts';
 import { isEvicted, member, type RegisterDocument } from './register-document.ts';
 
 type Changed = RegisterDocument | undefined;
@@ -20,12 +21,12 @@ export function setKey(document: RegisterDocument, host: string, key: string): C
   if (keyOfHost(document, host) === key) return undefined;
   const place = member(document.places ?? {}, host);
   if (place !== undefined) return placeNode(document, host, { ...place, key });
-  if (formatLevelOf(document) < THIRD_LEVEL && keyOfHost(document, host) === undefined) return undefined;
+  if (formatLevelOf(document) < neededLevel.hostKeys && keyOfHost(document, host) === undefined) return undefined;
   return { ...next(document), keys: { ...document.keys, [host]: key } };
 }
 
 /** Undefined where one is known already: the first word counts. */
 export function tellKey(document: RegisterDocument, host: string, key: string): Changed {
-  const isOpen = formatLevelOf(document) >= THIRD_LEVEL && !isEvicted(document, host);
+  const isOpen = formatLevelOf(document) >= neededLevel.hostKeys && !isEvicted(document, host);
   return isOpen && keyOfHost(document, host) === undefined ? setKey(document, host, key) : undefined;
 }

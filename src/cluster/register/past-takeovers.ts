@@ -3,7 +3,7 @@
  * Each rides on a change that is made anyway, and nothing is ever decided by them. So whatever goes into one is cut to
  * what the register takes: a takeover must not fail for its own story.
  *
- * An owner that begins anew where it was is no takeover. Nor is a new epoch for another mode.
+ * An owner that begins again where it was is no takeover. Nor is a new epoch for another mode.
  */
 import { MAX_COMMENT_LENGTH, MAX_PAST_TAKEOVERS } from '../limits.ts';
 import type { LossyTakeOver, RegisterDocument } from './register-document.ts';

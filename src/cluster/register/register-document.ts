@@ -11,16 +11,17 @@
  *   in async one host alone is in inSync, unless the storage is shared: others may be close, but hold not everything
  *   every name is a possible key: none that every object already answers to ("__proto__", "constructor")
  */
-
-import type { ConnectionLimits } from '../../base/connection-limits.ts';
 import { Problem } from '../../base/problem.ts';
-import type { DoorState } from '../addresses/door-state.ts';
+import type { imapSettings } from '../../settings/imap-settings.ts';
+import type { ValuesOf } from '../../settings/setting.ts';
+import type { TransportSettings } from '../../settings/transport-settings.ts';
+import type { FrontEndState } from '../addresses/front-end-state.ts';
 import { isOn } from '../copy-name.ts';
 import type { JoinRecord } from '../joining/join-records.ts';
 import type { ClusterNetwork } from '../networks/cluster-network.ts';
 import type { TakeoverTimes } from '../timing.ts';
 import type { AdministratorRecord } from './administrators.ts';
-import { checkDocument } from './check-document.ts';
+import { checkDocument } from './document-schema.ts';
 import type { FailoverTest } from './failover-tests.ts';
 import type { SoftwareFormats } from './format-level.ts';
 import type { PastTakeOver } from './past-takeovers.ts';
@@ -45,8 +46,10 @@ export interface NodeRecord {
   readonly lease: number;
   /** What the software of its present run reads; absent: it is older than levels. */
   readonly formats?: SoftwareFormats;
-  /** Whether people reach its doors, as it says itself. Absent: they do, or it has none. From format level 3 on. */
-  readonly door?: DoorState;
+  /**
+   * Whether people reach its front ends, as it says itself. Absent: they do, or it has none. From format level 3 on.
+   */
+  readonly door?: FrontEndState;
   /** What it obeys (takeover-times.ts). Absent: the usual times. From format level 3 on. */
   readonly times?: TakeoverTimes;
 }
@@ -69,8 +72,15 @@ export interface LossyTakeOver {
   readonly cause: 'dial' | 'forced-after' | 'administrator';
   /** The administrator went back to an earlier point: what came later is not wanted any more, unless somebody asks. */
   readonly isSetBack?: boolean;
-  /** The taker has missed that epoch: it puts aside what its log holds behind the point (C14). */
+  /** The successor has missed that epoch: it puts aside what its log holds behind the point (C14). */
   readonly switchPoint?: SwitchPoint;
+  /** Oldest first (uid-gaps.ts). */
+  readonly earlierGaps?: readonly UidGap[];
+}
+
+export interface UidGap {
+  readonly epoch: number;
+  readonly steps: number;
 }
 
 /** How late a standby copy replays its log, and how long it keeps a log file after that. */
@@ -122,7 +132,7 @@ export interface StorageGroupRecord {
   /** Of shared storage that only its owner mounts. Absent: all have it mounted. From format level 5 on. */
   readonly attachment?: Attachment;
   readonly circularLogging: boolean;
-  /** A copy that was away for too long is made anew by itself. Absent: yes. */
+  /** A copy that was away for too long is reseeded by itself. Absent: yes. */
   readonly automaticSeeding?: boolean;
   /** Copy to the administrator's comment. */
   readonly suspended: Readonly<Record<string, string>>;
@@ -190,14 +200,7 @@ export interface HostPlace {
   readonly isOwn?: boolean;
 }
 
-/** Of the transport dumpster, and of what comes in. */
-export interface HubSettings {
-  readonly maxDumpsterBytes?: number;
-  readonly maxDumpsterMs?: number;
-  readonly checksSenders?: boolean;
-  readonly spamFilter?: string;
-  readonly connections?: Partial<ConnectionLimits>;
-}
+export type HubSettings = Partial<TransportSettings>;
 
 export interface RegisterDocument {
   readonly clusterId: string;
@@ -221,8 +224,8 @@ export interface RegisterDocument {
   readonly networks?: readonly Pick<ClusterNetwork, 'name' | 'role' | 'priority' | 'heartbeat'>[];
   /** What administrators set for all hubs; what is not there is as by default. From format level 3 on. */
   readonly transport?: HubSettings;
-  /** The same for the doors of mail programs. */
-  readonly imap?: Partial<ConnectionLimits> & { readonly offersScram?: boolean };
+  /** The same for the front ends of mail programs. */
+  readonly imap?: Partial<ValuesOf<typeof imapSettings>>;
   /** The cluster's own. */
   readonly clusterAddresses?: MovingAddresses;
   /** By the name that they log in with. Absent: none. */

@@ -1,7 +1,7 @@
 import { equal } from 'node:assert/strict';
 import { test } from 'node:test';
 import { present } from '../../base/assert.ts';
-import { leaseMarkOf } from '../ownership/lease.ts';
+import { leaseMarkOf } from '../lease.ts';
 import { documentOf, GROUP } from '../testing/documents.ts';
 import { giveUp, publishHint, renewLease, shrinkInSync, takeOver } from './changes.ts';
 import { suspendCopy } from './configuration-changes.ts';
@@ -9,7 +9,7 @@ import type { RegisterDocument } from './register-document.ts';
 import { RegisterNews } from './register-news.ts';
 
 const owner = { storageGroup: GROUP, host: 'A', epoch: 5 };
-const taker = { host: 'B', incarnation: 2, lease: 8, copy: 'B', storageGroup: GROUP, epoch: 6 };
+const successor = { host: 'B', incarnation: 2, lease: 8, copy: 'B', storageGroup: GROUP, epoch: 6 };
 
 function isNews(change: (document: RegisterDocument) => RegisterDocument | undefined): boolean {
   const news = new RegisterNews();
@@ -32,7 +32,7 @@ test('register news: a takeover, a copy out of sync, one given up or suspended: 
   const changes: Readonly<Record<string, (document: RegisterDocument) => RegisterDocument | undefined>> = {
     takeOver: (document) =>
       takeOver(document, {
-        ...taker,
+        ...successor,
         expected: present(leaseMarkOf(document, GROUP), 'It has an owner'),
         inSync: ['B'],
         lossy: null,

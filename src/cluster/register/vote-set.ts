@@ -17,7 +17,6 @@
 import { assert } from '../../base/assert.ts';
 import { MAX_ACCEPTORS } from '../limits.ts';
 import type { AcceptorPlace } from '../votes/acceptor-places.ts';
-import { majorityOf } from '../votes/quorum-round.ts';
 import { isPossibleName } from './possible-name.ts';
 import type { RegisterDocument } from './register-document.ts';
 
@@ -131,4 +130,8 @@ const MAX_PATH_LENGTH = 4_096;
 
 function isFields(value: unknown): value is Record<string, unknown> {
   return typeof value === 'object' && value !== null && !Array.isArray(value);
+}
+
+export function majorityOf(count: number): number {
+  return Math.floor(count / 2) + 1;
 }

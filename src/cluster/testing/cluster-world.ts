@@ -6,7 +6,7 @@ import assert from 'node:assert/strict';
 import { silentLogger } from '../../base/logger.ts';
 import { SeededRandom } from '../../base/random.ts';
 import type { MovingAddress } from '../addresses/address-keeper.ts';
-import type { DoorState } from '../addresses/door-state.ts';
+import type { FrontEndState } from '../addresses/front-end-state.ts';
 import { ClusterService } from '../cluster-service.ts';
 import { compose } from '../register/changes.ts';
 import { addServer, addStorageGroup } from '../register/configuration-changes.ts';
@@ -35,8 +35,8 @@ interface Host {
   local: FakeCopy | undefined;
   isSuperseded: boolean;
   evictions: number;
-  /** Of its doors. */
-  door: DoorState | undefined;
+  /** Of its front ends. */
+  frontEnd: FrontEndState | undefined;
   /** Addresses that move, and are here now. */
   held: readonly MovingAddress[];
 }
@@ -142,7 +142,7 @@ export class ClusterWorld {
         host.isSuperseded = true;
       },
       addresses: {
-        door: () => host.door,
+        frontEnd: () => host.frontEnd,
         hold: (addresses) => {
           host.held = addresses;
         },
@@ -244,7 +244,7 @@ export class ClusterWorld {
     const clock = new HostClock(this.clock);
     const copy = new FakeCopy(clock, { lsn: 1_000, generation: 10 });
     const links = this.#makeLinks(clock);
-    const unused = { local: undefined, isSuperseded: false, evictions: 0, door: 'open', held: [] } as const;
+    const unused = { local: undefined, isSuperseded: false, evictions: 0, frontEnd: 'open', held: [] } as const;
     return { clock, links, service: undefined, copy, ...unused };
   }
 

@@ -4,7 +4,7 @@
  */
 import type { Clock } from '../../base/clock.ts';
 import type { ActivationGrant, CopyControl, CopyView } from '../copy-control.ts';
-import { LeaseHolder, readClock } from '../ownership/lease.ts';
+import { LeaseHolder, readClock } from '../lease.ts';
 import type { KnownCopies } from '../register/register-document.ts';
 import { defaultTiming } from '../timing.ts';
 

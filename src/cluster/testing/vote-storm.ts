@@ -1,7 +1,7 @@
 /**
  * A storm over the set of votes, by seed: votes are added, replaced, removed, lost and given back while several hosts
  * change the register, over links that lose, delay and reorder, to votes that come and go; hosts die in the middle of a
- * change of the set and are started anew with the set that the cluster was formed with. Each operation leaves a mark
+ * change of the set and are started again with the set that the cluster was formed with. Each operation leaves a mark
  * that counts how often it was applied: a second majority, or a set that forgot something, shows as a mark that is
  * missing, doubled or out of its place in history. When all is healed, whoever comes first completes what was begun,
  * and the register changes again.

@@ -22,6 +22,7 @@ import {
   areSamePlaces,
   decideVotes,
   isSamePlace,
+  majorityOf,
   noteArrivals,
   stepTowards,
   type VoteSet,
@@ -31,7 +32,6 @@ import { type Acceptor, type AcceptorReply, type AskAcceptor, acceptorFrom } fro
 import type { AcceptorPlace } from './acceptor-places.ts';
 import { CasPaxosRegister } from './caspaxos-register.ts';
 import { moveVotes } from './move-votes.ts';
-import { majorityOf } from './quorum-round.ts';
 
 const ANSWER_TIMEOUT_MS = 3_000;
 const REGISTER_TIMEOUT_MS = 3_000;

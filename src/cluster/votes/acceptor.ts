@@ -7,7 +7,7 @@
  * `ask` that loads, steps, stores and only then answers. `AskedAcceptor` dresses it as the port.
  *
  * Identity (C10). Requests name the cluster and the incarnation of its set of acceptors, which is raised whenever a
- * vote is admitted anew. An acceptor without stored identity (a new disk, an emptied share), of another cluster, or of
+ * vote is admitted again. An acceptor without stored identity (a new disk, an emptied share), of another cluster, or of
  * an older incarnation (an old backup) has no vote, and nothing but an administrator's explicit act gives it one.
  */
 import { Problem } from '../../base/problem.ts';

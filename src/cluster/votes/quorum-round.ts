@@ -7,6 +7,7 @@
 import type { Cancel, Clock } from '../../base/clock.ts';
 import { deferred } from '../../base/deferred.ts';
 import { isProblem, messageOf } from '../../base/problem.ts';
+import { majorityOf } from '../register/vote-set.ts';
 
 /** A vote that lives has answered by then. */
 const AFTER_A_NO_MS = 100;
@@ -23,10 +24,6 @@ export interface RoundResult<Y, N> {
   readonly silent: number;
   /** Why acceptors failed, in words, with their names. */
   readonly failures: readonly string[];
-}
-
-export function majorityOf(count: number): number {
-  return Math.floor(count / 2) + 1;
 }
 
 export function quorumRound<A extends { readonly name: string }, Y, N = never>(

@@ -3,9 +3,9 @@
  * the question whether a log that was opened again still holds all of that.
  */
 import assert from 'node:assert/strict';
+import { makeLsn, numberOf } from '../../base/lsn.ts';
 import { SeededRandom } from '../../base/random.ts';
 import { isPreparedName } from '../log-file.ts';
-import { makeLsn, numberOf } from '../lsn.ts';
 import { markOf } from './crash-states.ts';
 import { contents, FOLDER, KIND, type LogWorld, openWorld, payloadOf } from './log-story.ts';
 import type { MemoryDisk } from './memory-disk.ts';

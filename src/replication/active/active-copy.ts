@@ -10,13 +10,13 @@
  */
 import { type Clock, sleep } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
-import type { Channel } from '../../base/network.ts';
+import { makeLsn } from '../../base/lsn.ts';
 import { isProblem, messageOf } from '../../base/problem.ts';
+import type { Channel } from '../../base/wire/network.ts';
 import type { CopyRequests } from '../../cluster/copy-control.ts';
-import type { LeaseHolder } from '../../cluster/ownership/lease.ts';
-import { makeLsn } from '../../log/lsn.ts';
+import type { LeaseHolder } from '../../cluster/lease.ts';
 import type { TransactionLog } from '../../log/transaction-log.ts';
-import type { Journal } from '../../store/journal.ts';
+import type { Journal } from '../../store/database/journal.ts';
 import type { RecordFormats } from '../../store/record-formats.ts';
 import type { CopyHosts } from '../copy-hosts.ts';
 import { checkMayWrite, readsLevel } from '../format-gate.ts';

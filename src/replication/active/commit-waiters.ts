@@ -5,7 +5,7 @@
  */
 import type { Clock } from '../../base/clock.ts';
 import { type Deferred, deferred } from '../../base/deferred.ts';
-import { type LeaseHolder, readClock } from '../../cluster/ownership/lease.ts';
+import { type LeaseHolder, readClock } from '../../cluster/lease.ts';
 import { replicationLimits } from '../limits.ts';
 import { notActive } from './journal-problems.ts';
 

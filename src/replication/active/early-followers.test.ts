@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { Channel } from '../../base/network.ts';
 import { ManualClock, settle } from '../../base/testing/manual-clock.ts';
 import { MemoryNetwork } from '../../base/testing/memory-network.ts';
+import type { Channel } from '../../base/wire/network.ts';
 import { replicationLimits } from '../limits.ts';
 import { emptyHello } from '../testing/empty-hello.ts';
 import { EarlyFollowers } from './early-followers.ts';

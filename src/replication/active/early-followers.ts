@@ -3,7 +3,7 @@
  * commit is complete without those in sync: people would wait for that pause at every move.
  */
 import type { Cancel, Clock } from '../../base/clock.ts';
-import type { Channel } from '../../base/network.ts';
+import type { Channel } from '../../base/wire/network.ts';
 import { replicationLimits } from '../limits.ts';
 import type { ReplicationHello } from '../protocol.ts';
 

@@ -32,7 +32,7 @@ export interface InSyncMembershipOptions {
   readonly hasEnded: () => boolean;
   /** The commit point has moved. */
   readonly onCommitted: () => void;
-  /** The set was decided on anew: there is something to tell the other copies. */
+  /** The set was decided on again: there is something to tell the other copies. */
   readonly onDecided: () => void;
   readonly onLost: (reason: string) => void;
 }
@@ -124,7 +124,7 @@ export class InSyncMembership {
     if (decision === undefined) return;
     const { kind, host, why } = decision;
     if (kind === 'shrink') this.#shrinkWithout(host, why);
-    // Otherwise it would begin to join at once, and commits would wait for it a second time. To connect anew it needs
+    // Otherwise it would begin to join at once, and commits would wait for it a second time. To connect again it needs
     // its disk.
     if (!this.#outdated.has(host)) subscriptions.get(host)?.close(why);
   }

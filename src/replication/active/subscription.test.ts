@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { silentLogger } from '../../base/logger.ts';
-import type { Channel } from '../../base/network.ts';
 import { ManualClock, settle } from '../../base/testing/manual-clock.ts';
 import { MemoryNetwork } from '../../base/testing/memory-network.ts';
+import type { Channel } from '../../base/wire/network.ts';
 import { FOLDER, openWorld, writtenWorld } from '../../log/testing/log-story.ts';
 import type { MemoryDisk } from '../../log/testing/memory-disk.ts';
 import type { TransactionLog } from '../../log/transaction-log.ts';

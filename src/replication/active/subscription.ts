@@ -5,14 +5,14 @@
  */
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
-import { type Channel, frameLength } from '../../base/network.ts';
+import { epochOf } from '../../base/lsn.ts';
 import { Pace } from '../../base/pace.ts';
 import { isProblem, messageOf, Problem } from '../../base/problem.ts';
 import { Signal } from '../../base/signal.ts';
-import { epochOf } from '../../log/lsn.ts';
+import { type Channel, frameLength } from '../../base/wire/network.ts';
 import type { LogItem, TransactionLog } from '../../log/transaction-log.ts';
+import { lastCommonLsn } from '../common-point.ts';
 import { replicationLimits } from '../limits.ts';
-import { lastCommonLsn } from '../passive/common-point.ts';
 import {
   decodeTargetFrame,
   encodeRecordsHead,

@@ -8,8 +8,8 @@
  * nothing. A chain value in it proves that an incremental backup continues the very history of its base.
  */
 import { sha256 } from '../../base/checksum.ts';
+import { formatLsn } from '../../base/lsn.ts';
 import { Problem } from '../../base/problem.ts';
-import { formatLsn } from '../../log/lsn.ts';
 
 export const BACKUP_FORMAT = 1;
 export const MANIFEST_NAME = 'manifest.json';

@@ -8,16 +8,16 @@
  */
 import { ByteProgress } from '../../base/byte-progress.ts';
 import type { Clock } from '../../base/clock.ts';
+import { formatLsn } from '../../base/lsn.ts';
 import { isProblem, Problem } from '../../base/problem.ts';
 import { closedName, decodeHeader } from '../../log/log-file.ts';
 import type { LogReader } from '../../log/log-reader.ts';
-import { formatLsn } from '../../log/lsn.ts';
 import { readFrame } from '../../log/record.ts';
 import { replicationLimits } from '../limits.ts';
 import type { SeedSnapshot } from '../seeding/seed-manifest.ts';
 import { SeedProgress } from '../seeding/seed-progress.ts';
-import { PackCheck } from '../upkeep/pack-check.ts';
 import { BACKUP_FORMAT, type BackupFile, type BackupManifest, type BackupType, baseFor } from './backup-manifest.ts';
+import { PackCheck } from './pack-check.ts';
 
 /** A folder that keeps the backups of a storage group. */
 export interface BackupPlace {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { makeLsn } from '../../base/lsn.ts';
 import { isProblem } from '../../base/problem.ts';
-import { makeLsn } from '../../log/lsn.ts';
 import { type ContinuationFacts, decideContinuation } from './continuation.ts';
 
 const LSN = makeLsn(2, 7);

@@ -2,9 +2,9 @@
  * How the log of a passive copy comes to end exactly where the active copy's goes on. The active copy names the last
  * record that both have, and its checksum; 0 when they have none in common.
  */
+import { formatLsn } from '../../base/lsn.ts';
 import { Problem } from '../../base/problem.ts';
 import type { LogPlace } from '../../log/log-reader.ts';
-import { formatLsn } from '../../log/lsn.ts';
 
 /** Where the logs of the active copy and of this one part. */
 export interface SharedEnd {
@@ -60,6 +60,6 @@ export function databaseAhead(appliedLsn: number, endLsn: number): Problem {
 function diverged(why: string): Problem {
   return new Problem(
     'Diverged',
-    `Cannot follow the active copy: ${why}. Make this copy anew with Update-StorageGroupCopy.`,
+    `Cannot follow the active copy: ${why}. Reseed this copy with Update-StorageGroupCopy.`,
   );
 }

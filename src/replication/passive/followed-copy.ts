@@ -1,9 +1,9 @@
 /** What a follower may do to the files of its copy, and what they are when it says hello. */
 import type { FormatRange } from '../../cluster/register/format-level.ts';
+import type { EpochEnd } from '../common-point.ts';
 import type { CopyFiles } from '../copy-files.ts';
 import type { CopyHosts } from '../copy-hosts.ts';
 import { introductionOf, type ReplicationHello } from '../protocol.ts';
-import type { EpochEnd } from './common-point.ts';
 import type { FollowedCopy } from './follower.ts';
 
 /** `replayLimit`: the last record that may be replayed now. */

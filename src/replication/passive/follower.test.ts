@@ -69,7 +69,7 @@ async function followFrames(
   return { fatal, applyFailure };
 }
 
-test('follower: a record is not applied for want of room: the process ends and begins anew, no copy has to be made', async () => {
+test('follower: a record is not applied for want of room: the process ends and begins again, no copy has to be made', async () => {
   const full = new Problem('DiskFull', 'Cannot use the database (database.sqlite): the disk is full. Make room on it.');
   assert.deepEqual(await follow(full), { fatal: [full], applyFailure: null });
 });
@@ -101,7 +101,7 @@ for (const [what, frames, begun] of [
   });
 }
 
-test('follower: a higher epoch is promised while a record is synced, and withdrawn: the copy connects anew and says what it has', async () => {
+test('follower: a higher epoch is promised while a record is synced, and withdrawn: the copy connects again and says what it has', async () => {
   const network = new MemoryNetwork();
   const clock = new ManualClock();
   const heard: string[] = [];

@@ -11,10 +11,10 @@
 import type { Clock } from '../../base/clock.ts';
 import { sleep } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
-import type { Channel, Network } from '../../base/network.ts';
 import { Pace } from '../../base/pace.ts';
 import { isProblem, messageOf, Problem } from '../../base/problem.ts';
 import { Signal } from '../../base/signal.ts';
+import type { Channel, Network } from '../../base/wire/network.ts';
 import type { CopyHosts } from '../copy-hosts.ts';
 import { replicationLimits } from '../limits.ts';
 import {
@@ -92,7 +92,7 @@ export interface FollowerSeedNeed extends SeedNeed {
 
 const IDLE: FollowerState = { source: null, following: false, progress: null, failure: null, resynchronizing: false };
 
-/** Neither the record's doing nor the database's: the process ends, and begins anew where the disk lets it. */
+/** Neither the record's doing nor the database's: the process ends, and begins again where the disk lets it. */
 const OF_THE_DISK = new Set(['DiskFull', 'DiskFailed', 'TooManyFiles']);
 
 /** How often the same failure may repeat before the copy counts as failed (it is still retried). */
@@ -365,7 +365,7 @@ export class Follower {
   #onFailure(host: string, error: unknown): void {
     const { copy, logger, onFatal } = this.#options;
     if (this.#stopped) return;
-    // A log that has failed stays so, even if what it failed of has a name: only opening it anew helps.
+    // A log that has failed stays so, even if what it failed of has a name: only opening it again helps.
     if (!isProblem(error) || copy.hasLogFailed) return onFatal(error);
     this.#failures += 1;
     if (error.code !== 'SeedNeeded') this.#seedNeed = undefined;

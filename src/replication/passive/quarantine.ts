@@ -11,22 +11,22 @@
 import { present } from '../../base/assert.ts';
 import { type Clock, sleep } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
+import { epochOf } from '../../base/lsn.ts';
 import { isProblem, messageOf, Problem } from '../../base/problem.ts';
-import { epochOf } from '../../log/lsn.ts';
 import {
   DivergentTail,
   type MailPlace,
   type TailChange,
   type TailMessage,
   type TailMessageState,
-} from '../../store/divergent-tail.ts';
+} from '../../store/delivery/divergent-tail.ts';
 import type { AppendedMessage, Fact, MergedMessage } from '../../store/facts.ts';
 import type { Delivery, DeliveryResult, ReturnedMessage } from '../../store/mail-store.ts';
 import { Queries } from '../../store/queries.ts';
 import type { CopyFiles, Store } from '../copy-files.ts';
 import type { CopyStorage } from '../copy-storage.ts';
+import { listTails, noteSettled, noteTail, readTail, type Tail, type TailCounts } from '../divergent-tails.ts';
 import { replicationLimits } from '../limits.ts';
-import { listTails, noteSettled, noteTail, readTail, type Tail, type TailCounts } from './divergent-tails.ts';
 
 /** The mail service of the copy on one host, until it is closed. */
 export interface MailReturn {
@@ -77,7 +77,7 @@ export interface QuarantinedChange {
 
 type Missing = TailMessage & Extract<TailMessageState, { state: 'missing' }>;
 
-/** What this process knows of a tail that is not settled; one that begins anew finds it out again. */
+/** What this process knows of a tail that is not settled; one that begins again finds it out again. */
 interface Progress {
   /** Messages that were seen in the new history once: whoever removed one since then meant it. */
   readonly seen: Set<string>;
@@ -432,7 +432,7 @@ async function sendOne(mail: MailReturn, message: Missing, part: TailPart): Prom
   }
 }
 
-/** The copy may have taken it, or another one is active by now: the next attempt asks anew. */
+/** The copy may have taken it, or another one is active by now: the next attempt asks again. */
 function isUnknown(error: Problem): boolean {
   return ['NotActive', 'OutcomeUnknown', 'TimedOut', 'ChannelClosed', 'Unreachable'].includes(error.code);
 }

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { lastLsnBefore } from './replay-lag.ts';
+import { lastLsnBefore, ReplayLag } from './replay-lag.ts';
 
 const closed = [
   { lastLsn: 10, createdMs: 1_000 },
@@ -20,4 +20,18 @@ test('replay lag: a clock that was set back between two files delays, and never 
   const back = [closed[0]!, { lastLsn: 20, createdMs: 9_000 }, { lastLsn: 30, createdMs: 2_500 }];
   assert.equal(lastLsnBefore(back, 2_600, 2_550), 20);
   assert.equal(lastLsnBefore(back, 2_600, 1_000), 0);
+});
+
+test('replay lag: the log is closed while its tail is cut off: nothing is replayed and all is kept', () => {
+  const files = {
+    isOpen: false,
+    fileCreatedMs: null,
+    get log(): never {
+      throw new Error('The log is closed');
+    },
+  };
+  const lag = () => ({ replayLagMs: 1_000, truncationLagMs: 0 });
+  const standby = new ReplayLag({ files, clock: { wallMs: () => 9_000 }, lag });
+  assert.equal(standby.limitLsn, 0);
+  assert.deepEqual(standby.logNeeds, [{ lsn: 0, isAbsent: false }]);
 });

@@ -26,7 +26,7 @@ export function lastLsnBefore(closed: readonly DatedFile[], openMs: number | nul
 }
 
 export interface ReplayLagOptions {
-  readonly files: Pick<CopyFiles, 'log' | 'fileCreatedMs'>;
+  readonly files: Pick<CopyFiles, 'isOpen' | 'log' | 'fileCreatedMs'>;
   readonly clock: Pick<Clock, 'wallMs'>;
   /** As it is set now; undefined for a copy that is not late. */
   readonly lag: () => StandbyLag | undefined;
@@ -55,6 +55,8 @@ export class ReplayLag {
 
   #lastLsnOlderThan(ageMs: number): number {
     const { files, clock } = this.#options;
+    // The log is closed while its tail is cut off, and timers go on asking.
+    if (!files.isOpen) return 0;
     return lastLsnBefore(files.log.closedFiles, files.fileCreatedMs, clock.wallMs() - ageMs);
   }
 }

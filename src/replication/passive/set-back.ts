@@ -3,10 +3,10 @@
  * later is put aside. That is possible as long as its database has not come so far, and so within its lag. Mail among
  * what is put aside comes back only when somebody asks for it: perhaps it is what people wanted to be rid of.
  */
+import { formatLsn } from '../../base/lsn.ts';
 import { Problem } from '../../base/problem.ts';
 import type { Disk } from '../../log/disk.ts';
 import { decodeHeader } from '../../log/log-file.ts';
-import { formatLsn } from '../../log/lsn.ts';
 import { readFrame } from '../../log/record.ts';
 import type { CopyFiles } from '../copy-files.ts';
 import { freshQuarantine } from '../seeding/seed-place.ts';

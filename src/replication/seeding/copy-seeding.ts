@@ -1,16 +1,16 @@
 /**
  * A copy's part in seeding, both ways: an active one gives snapshots out, with the log behind them held; a passive one
- * is made anew from another copy. What its old log holds and the other copy has not is put aside and never deleted:
+ * is reseeded from another copy. What its old log holds and the other copy has not is put aside and never deleted:
  * after an activation by force that may be the only place where a message still is.
  */
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
-import { type Channel, type Network, overNetwork } from '../../base/network.ts';
+import { type Channel, type Network, overNetwork } from '../../base/wire/network.ts';
 import { listLogFiles } from '../../log/folder.ts';
+import { lastCommonLsn } from '../common-point.ts';
 import type { CopyFiles } from '../copy-files.ts';
 import type { CopyHosts } from '../copy-hosts.ts';
 import type { CopyStorage } from '../copy-storage.ts';
-import { lastCommonLsn } from '../passive/common-point.ts';
 import { introductionOf } from '../protocol.ts';
 import { SeedFetch } from './seed-fetch.ts';
 import type { SeedManifest } from './seed-manifest.ts';
@@ -38,11 +38,11 @@ export interface SeedOrder {
   readonly source: string;
   /** Null: as fast as it goes. */
   readonly maxBytesPerSecond: number | null;
-  /** Leaves the log where it reaches the seed with the same history: only the database and the packs are made anew. */
+  /** Leaves the log where it reaches the seed with the same history: only the database and the packs are rebuilt. */
   readonly keepLog: boolean;
   /** The cluster network to take; without it the best one that is up. */
   readonly network?: string | null;
-  /** Why this copy is made anew without an administrator's order; for people. */
+  /** Why this copy is reseeded without an administrator's order; for people. */
   readonly byItselfBecause?: string;
 }
 
@@ -93,7 +93,7 @@ export class CopySeeding {
     this.#fetch?.stop();
   }
 
-  /** Closes the copy's files and makes them anew. Problems: they are as they were. */
+  /** Closes the copy's files and replaces them. Problems: they are as they were. */
   async receive(order: SeedOrder, onProgress: (line: string) => void): Promise<void> {
     const { copies, files, storage, storageGroup, network, clock } = this.#options;
     const own = ownLog(files);

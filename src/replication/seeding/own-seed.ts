@@ -1,5 +1,5 @@
 /**
- * A copy that was away for longer than log files are kept for it is made anew by itself, from the active copy that told
+ * A copy that was away for longer than log files are kept for it is reseeded by itself, from the active copy that told
  * it so. Everything it holds is in that one's history; the old files stay until the new ones are here and verified. Not
  * when an administrator has forbidden it, and not when somebody has to decide first which history is wanted.
  *
@@ -57,7 +57,7 @@ export class OwnSeed {
     const found = need();
     if (found === undefined || clock.monotonicMs() < this.#nextMs) return;
     const { source, reason } = found;
-    logger.warn({ source, reason, attempt: this.#attempts + 1 }, 'this copy is made anew by itself');
+    logger.warn({ source, reason, attempt: this.#attempts + 1 }, 'this copy is reseeded by itself');
     this.#isRunning = true;
     try {
       await seed({
@@ -67,11 +67,11 @@ export class OwnSeed {
         byItselfBecause: reason,
       });
       this.#failure = null;
-      logger.warn({ source }, 'this copy was made anew');
+      logger.warn({ source }, 'this copy was reseeded');
     } catch (error) {
       if (!isProblem(error)) throw error;
-      this.#failure = `${error.message} It was to be made anew by itself, because ${reason}; that is tried again.`;
-      logger.error({ source, code: error.code, reason: error.message }, 'this copy could not be made anew');
+      this.#failure = `${error.message} It was to be reseeded by itself, because ${reason}; that is tried again.`;
+      logger.error({ source, code: error.code, reason: error.message }, 'this copy could not be reseeded');
     } finally {
       this.#isRunning = false;
     }

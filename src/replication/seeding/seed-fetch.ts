@@ -10,9 +10,9 @@
 import { mebibytes } from '../../base/byte-progress.ts';
 import { ByteWriter } from '../../base/bytes.ts';
 import { type Clock, sleep } from '../../base/clock.ts';
-import type { Network } from '../../base/network.ts';
 import { isProblem, Problem } from '../../base/problem.ts';
-import { Rpc } from '../../base/rpc.ts';
+import type { Network } from '../../base/wire/network.ts';
+import { Rpc } from '../../base/wire/rpc.ts';
 import type { Disk } from '../../log/disk.ts';
 import { replicationLimits } from '../limits.ts';
 import type { Introduction } from '../protocol.ts';
@@ -38,7 +38,7 @@ export interface SeedOptions {
   /** Where the connection is made: an administrator's choice of a network is a `Network` of its own. */
   readonly network: Network;
   readonly clock: Clock;
-  /** Of the copy to be made anew; the copy is closed. */
+  /** Of the copy to be reseeded; the copy is closed. */
   readonly disk: Disk;
   /** Room on the disk; undefined where it does not tell. */
   readonly freeBytes?: () => Promise<number> | undefined;

@@ -12,8 +12,8 @@
 import { decodeNote, encodeNote } from '../../base/checked-note.ts';
 import { isProblem, Problem } from '../../base/problem.ts';
 import { type Disk, folderOf, joinName } from '../../log/disk.ts';
+import { noteTail, QUARANTINE } from '../divergent-tails.ts';
 import { replicationLimits } from '../limits.ts';
-import { noteTail, QUARANTINE } from '../passive/divergent-tails.ts';
 import {
   DATABASE_FILE,
   SEED_BLOCK_BYTES,
@@ -105,7 +105,7 @@ export class SeedPlace {
     return ranges;
   }
 
-  /** Of the copy's own file; none where the disk does not give them, which may be why the copy is made anew. */
+  /** Of the copy's own file; none where the disk does not give them, which may be why the copy is reseeded. */
   async #oldBlocks(name: string, position: number, length: number): Promise<{ bytes: Buffer; sums: Buffer }> {
     try {
       return await this.#blocks(name, position, length);

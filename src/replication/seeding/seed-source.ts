@@ -6,9 +6,9 @@
  */
 import { ByteReader } from '../../base/bytes.ts';
 import type { Clock } from '../../base/clock.ts';
-import type { Channel } from '../../base/network.ts';
 import { Problem } from '../../base/problem.ts';
-import { Rpc } from '../../base/rpc.ts';
+import type { Channel } from '../../base/wire/network.ts';
+import { Rpc } from '../../base/wire/rpc.ts';
 import { replicationLimits } from '../limits.ts';
 import { MANIFEST, READ, type SeedManifest, type SeedSnapshot, SUMS, sumsOf, WAITING } from './seed-manifest.ts';
 

@@ -13,6 +13,6 @@ export async function seededSignature(disk: Disk): Promise<Buffer | undefined> {
   if (typeof signature === 'string') return Buffer.from(signature, 'hex');
   throw new Problem(
     'SeedDamaged',
-    `Cannot open this copy: ${SEEDED_FILE} is damaged. Make this copy anew with Update-StorageGroupCopy.`,
+    `Cannot open this copy: ${SEEDED_FILE} is damaged. Reseed this copy with Update-StorageGroupCopy.`,
   );
 }

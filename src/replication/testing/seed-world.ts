@@ -5,9 +5,9 @@
 import { setImmediate } from 'node:timers';
 import { present } from '../../base/assert.ts';
 import type { Cancel, Clock } from '../../base/clock.ts';
-import type { Channel, Network } from '../../base/network.ts';
 import { SeededRandom } from '../../base/random.ts';
 import { MemoryNetwork } from '../../base/testing/memory-network.ts';
+import type { Channel, Network } from '../../base/wire/network.ts';
 import { MemoryDisk } from '../../log/testing/memory-disk.ts';
 import { SeedFetch, type SeedOptions } from '../seeding/seed-fetch.ts';
 import type { SeedManifest } from '../seeding/seed-manifest.ts';

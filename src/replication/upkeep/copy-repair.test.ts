@@ -46,7 +46,7 @@ class RepairWorld {
       damage: () => this.damage,
       hello: () => HELLO,
       logReachesBack: () => this.reachesBack,
-      anew: (work) => work(),
+      replaceFiles: (work) => work(),
       closeFiles: () => {
         this.closings += 1;
         return Promise.resolve();
@@ -76,7 +76,7 @@ class RepairWorld {
   }
 }
 
-test('repair: a database that stays damaged: is made anew a few times, and no more before the period is over', async () => {
+test('repair: a database that stays damaged: is rebuilt a few times, and no more before the period is over', async () => {
   const world = new RepairWorld();
   world.answerAs(3);
   await world.steps(20);

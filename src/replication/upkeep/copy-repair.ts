@@ -1,6 +1,6 @@
 /**
  * What another copy can mend without an administrator. A log that is damaged from its beginning is put aside and begun
- * anew where the database stands; a damaged database is made anew from the active copy's, block by block where ours has
+ * again where the database stands; a damaged database is rebuilt from the active copy's, block by block where ours has
  * the same, with our packs and our log kept. Pages cannot be shipped one by one: two copies hold the same rows in
  * different pages.
  *
@@ -11,14 +11,14 @@
 import { type Clock, sleep } from '../../base/clock.ts';
 import { deferred } from '../../base/deferred.ts';
 import type { Logger } from '../../base/logger.ts';
-import type { Network } from '../../base/network.ts';
 import { isProblem, messageOf } from '../../base/problem.ts';
+import type { Network } from '../../base/wire/network.ts';
 import type { CopyHosts } from '../copy-hosts.ts';
 import type { CopyStorage } from '../copy-storage.ts';
 import { replicationLimits } from '../limits.ts';
-import { putLogAside } from '../passive/log-aside.ts';
 import { decodeSourceFrame, type ReplicationHello } from '../protocol.ts';
 import type { CopySeeding } from '../seeding/copy-seeding.ts';
+import { putLogAside } from './log-aside.ts';
 
 export interface CopyDamage {
   /** `opening`: nothing is known to be damaged, the disk only did not let the files be opened. */
@@ -56,7 +56,7 @@ export interface CopyRepairOptions {
    * Stops following, lets `work` close the files and change them (`isNew`: so that nothing is left of what was
    * damaged), and opens them again. Problem when the copy is active.
    */
-  readonly anew: (work: () => Promise<void>, isNew: boolean) => Promise<void>;
+  readonly replaceFiles: (work: () => Promise<void>, isNew: boolean) => Promise<void>;
   readonly closeFiles: () => Promise<void>;
   readonly onMended: (what: CopyDamage['what']) => void;
 }
@@ -90,10 +90,10 @@ export class CopyRepair {
     const isFromLog = source === undefined && found.what === 'database' && this.#options.logReachesBack();
     if (source === undefined && !isFromLog) return;
     this.#begunMs.push(clock.monotonicMs());
-    logger.warn({ ...found, source: source ?? null }, 'a damaged part of this copy is made anew');
+    logger.warn({ ...found, source: source ?? null }, 'a damaged part of this copy is reseeded');
     try {
       await this.#mend(found, source);
-      logger.warn({ what: found.what }, 'the damaged part of this copy was made anew');
+      logger.warn({ what: found.what }, 'the damaged part of this copy was reseeded');
       this.#options.onMended(found.what);
     } catch (error) {
       if (!isProblem(error)) throw error;
@@ -110,10 +110,10 @@ export class CopyRepair {
 
   /** It heals by itself when there is room, or the disk answers again. */
   async #reopen(): Promise<void> {
-    const { clock, anew, closeFiles, logger } = this.#options;
+    const { clock, replaceFiles, closeFiles, logger } = this.#options;
     this.#nextMs = clock.monotonicMs() + replicationLimits.reopenMs;
     try {
-      await anew(closeFiles, false);
+      await replaceFiles(closeFiles, false);
     } catch (error) {
       if (!isProblem(error)) throw error;
       logger.warn({ code: error.code, reason: error.message }, 'this copy could not be opened again');
@@ -121,11 +121,11 @@ export class CopyRepair {
   }
 
   #mend({ what, reason }: CopyDamage, source: string | undefined): Promise<void> {
-    const { anew, closeFiles, storage, seeding, logger } = this.#options;
-    return anew(async () => {
+    const { replaceFiles, closeFiles, storage, seeding, logger } = this.#options;
+    return replaceFiles(async () => {
       if (what === 'database' && source !== undefined) {
         const order = { source, maxBytesPerSecond: null, keepLog: true };
-        return seeding.receive(order, (line) => logger.info({ line }, 'making the database anew'));
+        return seeding.receive(order, (line) => logger.info({ line }, 'rebuilding the database'));
       }
       await closeFiles();
       if (what === 'database') return storage.putDatabaseAside();

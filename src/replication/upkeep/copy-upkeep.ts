@@ -2,12 +2,11 @@
  * What is done for a copy beside its replication: backups are taken of it, its content index is looked after, a
  * seed and its disk are watched, and whoever defragments its database gets a turn.
  */
-
 import { type Clock, sleep } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { Problem } from '../../base/problem.ts';
 import { probeDisk } from '../../log/disk-probe.ts';
-import type { ContentIndexStatus } from '../../store/content-index.ts';
+import type { ContentIndexStatus } from '../../store/index/content-index.ts';
 import type { StorageGroup } from '../../store/storage-group.ts';
 import type { ActiveCopy } from '../active/active-copy.ts';
 import type { CommitTimeFacts } from '../active/commit-times.ts';

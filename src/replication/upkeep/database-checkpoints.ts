@@ -1,6 +1,6 @@
 /**
  * When the write-ahead file of a copy's database is carried over: with every so-many-th commit, because only while no
- * transaction is open can it be carried over whole and start anew. Most of it was carried over just before, beside the
+ * transaction is open can it be carried over whole and start again. Most of it was carried over just before, beside the
  * serving. Only then can the log be cut. So it is done sooner while the log grows quickly, and with every commit on a
  * disk with little room.
  */

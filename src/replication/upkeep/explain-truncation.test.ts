@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { makeLsn } from '../../log/lsn.ts';
+import { makeLsn } from '../../base/lsn.ts';
 import { explainTruncation, type TruncationFacts } from './explain-truncation.ts';
 
 const file = (generation: number, last: number) => ({

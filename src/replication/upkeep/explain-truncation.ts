@@ -3,8 +3,8 @@
  * the database has come beyond it even after a loss of power, and so has every copy, when a backup has it or circular
  * logging makes that unnecessary, and when enough newer files are kept for a copy that was away.
  */
+import { formatLsn } from '../../base/lsn.ts';
 import { closedName } from '../../log/log-file.ts';
-import { formatLsn } from '../../log/lsn.ts';
 import type { ActiveCopy } from '../active/active-copy.ts';
 import type { CopyFiles } from '../copy-files.ts';
 import { replicationLimits } from '../limits.ts';

@@ -3,7 +3,7 @@
  * lies behind it: by it two copies find out that their histories are the same. So the file that holds it stays, also
  * when the record is the last one in it.
  *
- * A copy that is away must not fill the disk of the one that serves: it can be made anew from it. What is kept for
+ * A copy that is away must not fill the disk of the one that serves: it can be reseeded from it. What is kept for
  * others has two bounds, and beyond them the oldest files go. For copies that are away it is a size; a copy that is
  * catching up, or is being seeded, is not cut off for that. For everybody it is the room on the disk: what is kept for
  * others is no more than what is still free beyond a margin. What this copy itself needs, for its database and its

@@ -25,7 +25,7 @@ export function othersNeeds(
 /** The end of the oldest file here that the active copy has, too. */
 function neededByActive(files: CopyFiles, follower: Pick<Follower, 'state'> | undefined): number {
   const { following = false, progress = null } = follower?.state ?? {};
-  if (!following || progress === null) return 0;
+  if (!following || progress === null || !files.isOpen) return 0;
   const { firstGeneration } = progress;
   // An active copy of an earlier version does not say what it keeps.
   if (firstGeneration === null) return files.committedLsn;

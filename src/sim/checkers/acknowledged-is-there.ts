@@ -33,22 +33,28 @@ export class AcknowledgedIsThere implements Checker {
   #lossyMs = Number.NEGATIVE_INFINITY;
   /** The last epoch under which the hubs were seen to have nothing more to deliver. */
   #drainedEpoch = 0;
+  #servedEpoch = 0;
 
   constructor(cluster: SimulatedCluster) {
     this.#cluster = cluster;
   }
 
   serving(host: SimulatedHost, serving: Serving | undefined): void {
-    if (serving === undefined) return;
-    if (serving.lossy) this.#acceptLoss(serving.store);
+    // A host that stood still may begin an epoch that is over. Its lease has run out, so it answers nobody (S5).
+    if (serving === undefined || serving.epoch < this.#servedEpoch) return;
+    // The copy may have died between the first record of an epoch with a loss and serving it. Hubs see the gap.
+    const lossyEpoch = this.#cluster.group?.lossy?.epoch ?? 0;
+    const wasNeverServed = lossyEpoch > this.#servedEpoch && lossyEpoch < serving.epoch;
+    this.#servedEpoch = serving.epoch;
+    if (serving.lossy || wasNeverServed) this.#acceptLoss(serving.store);
     this.#compare(`${host.name} at the start of epoch ${serving.epoch}`, serving.store);
   }
 
   sampled(): void {
-    const { serving: host, hub, doors, group, isLossAccepted } = this.#cluster;
+    const { serving: host, hub, frontEnds, group, isLossAccepted } = this.#cluster;
     const serving = host?.serving;
     if (serving === undefined || serving.epoch !== group?.epoch || serving.epoch === this.#drainedEpoch) return;
-    const hubs = doors?.all.map((door) => door.hub) ?? [hub];
+    const hubs = frontEnds?.all.map((frontEnd) => frontEnd.hub) ?? [hub];
     const excused = excusedMessages(hubs, serving.epoch);
     if (excused === undefined) return;
     if (excused === 0) this.#drainedEpoch = serving.epoch;

@@ -3,8 +3,8 @@
  * sync-strict a change is durable on every copy there is; but reading goes on without the others, and what an epoch
  * began with, its own first record at the end, is what a copy that is alone has to show: by C4 the in-sync set held it.
  */
+import { formatLsn, numberOf } from '../../base/lsn.ts';
 import { knownCopies } from '../../cluster/register/register-document.ts';
-import { formatLsn, numberOf } from '../../log/lsn.ts';
 import { type Checker, type SimulatedCluster, Violation } from '../simulated-cluster.ts';
 import type { SimulatedHost } from '../simulated-host.ts';
 

@@ -3,9 +3,9 @@
  * reads it; no record is written that the level of its epoch does not allow; and none lies in the log of
  * a copy whose software does not know it.
  */
+import { epochOf, formatLsn } from '../../base/lsn.ts';
 import { formatLevelOf, membersOf, reads } from '../../cluster/register/format-level.ts';
 import { member, type RegisterDocument } from '../../cluster/register/register-document.ts';
-import { epochOf, formatLsn } from '../../log/lsn.ts';
 import type { LogRecord } from '../../log/record.ts';
 import { type Checker, type SimulatedCluster, STORAGE_GROUP, Violation } from '../simulated-cluster.ts';
 import type { SimulatedHost } from '../simulated-host.ts';

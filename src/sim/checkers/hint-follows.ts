@@ -2,7 +2,7 @@
  * S11: the register knows how far the log has come, soon after it was promised;
  * without it nobody sees a log that is short.
  */
-import { formatLsn } from '../../log/lsn.ts';
+import { formatLsn } from '../../base/lsn.ts';
 import { type Checker, type SimulatedCluster, Violation } from '../simulated-cluster.ts';
 import type { SimulatedHost } from '../simulated-host.ts';
 

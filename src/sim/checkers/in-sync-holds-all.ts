@@ -2,8 +2,8 @@
  * S10, S11, C10: whoever the register names in sync, and says of itself that it could lead, has everything in its log
  * that was promised to anybody; and whoever is given an epoch reaches the hint.
  */
+import { formatLsn } from '../../base/lsn.ts';
 import { member, type RegisterDocument } from '../../cluster/register/register-document.ts';
-import { formatLsn } from '../../log/lsn.ts';
 import { type Checker, type SimulatedCluster, STORAGE_GROUP, Violation } from '../simulated-cluster.ts';
 import type { SimulatedHost } from '../simulated-host.ts';
 

@@ -2,7 +2,7 @@
  * C8, C9: a passive copy applies nothing, and no copy's database commits anything, that a member of the in-sync set
  * does not hold durably: what may have to be cut from a log never stands in a database. (Async promises less.)
  */
-import { formatLsn } from '../../log/lsn.ts';
+import { formatLsn } from '../../base/lsn.ts';
 import { type Checker, type SimulatedCluster, Violation } from '../simulated-cluster.ts';
 
 export class PassiveStaysBehind implements Checker {
@@ -18,6 +18,8 @@ export class PassiveStaysBehind implements Checker {
     // Who lost a disk, or a part of its log, has said more before than it can say now.
     const isWhole = hosts.every(({ losses }) => losses.disks + losses.logs === 0);
     if (group === undefined || group.mode === 'async' || !isWhole) return;
+    // A log that is closed to be cut says nothing, and what it said before is less than it has.
+    if (hosts.some(({ liveView }) => liveView?.resynchronizing === true && liveView.durableLsn === 0)) return;
     const commonLsn = Math.min(...group.inSync.map((name) => this.#cluster.host(name).durableLsn));
     for (const { name, liveView, database } of hosts) {
       if (liveView === undefined || database === undefined) continue;

@@ -1,13 +1,13 @@
 /**
- * L7: where people reach a door, and the door a copy that may serve, and this has been so for the grace, somebody is
- * served by the address of the server. Which door and which copy that is, is the cluster's matter.
+ * L7: where people reach a front end, and the front end a copy that may serve, and this has been so for the grace,
+ * somebody is served by the address of the server. Which front end and which copy that is, is the cluster's matter.
  */
 import { isWanted } from '../../cluster/register/register-document.ts';
-import type { SimulatedDoor } from '../doors/simulated-door.ts';
+import type { SimulatedFrontEnd } from '../front-ends/simulated-front-end.ts';
 import { type Checker, CLIENTS, type SimulatedCluster, STORAGE_GROUP, Violation } from '../simulated-cluster.ts';
 import type { SimulatedHost } from '../simulated-host.ts';
 
-/** A door that was closed must prove itself for so long before people are led to it. */
+/** A front end that was closed must prove itself for so long before people are led to it. */
 const PROOF_MS = 5_000;
 /** A takeover or a move takes five seconds at worst. In a storm one fault may come while the last one is dealt with. */
 const LIMIT_MS = 7_000;
@@ -27,22 +27,22 @@ export class PeopleAreServed implements Checker {
   }
 
   sampled(): void {
-    const { doors, hosts, time } = this.#cluster;
-    if (doors === undefined) return;
-    for (const door of doors.all) {
+    const { frontEnds, hosts, time } = this.#cluster;
+    if (frontEnds === undefined) return;
+    for (const frontEnd of frontEnds.all) {
       for (const host of hosts) {
-        const way = `${door.host} and the copy on ${host.name}`;
-        if (!this.#isOpen(door, host)) this.#sinceMs.delete(way);
+        const way = `${frontEnd.host} and the copy on ${host.name}`;
+        if (!this.#isOpen(frontEnd, host)) this.#sinceMs.delete(way);
         else if (!this.#sinceMs.has(way)) this.#sinceMs.set(way, time.nowMs);
       }
     }
     this.#noteHangs();
     for (const [way, sinceMs] of this.#sinceMs) {
-      const waitedMs = time.nowMs - Math.max(sinceMs + PROOF_MS, doors.people.servedMs);
+      const waitedMs = time.nowMs - Math.max(sinceMs + PROOF_MS, frontEnds.people.servedMs);
       if (waitedMs <= LIMIT_MS || time.nowMs - this.#lastHangMs <= HANG_LIMIT_MS) continue;
       throw new Violation(
         'L7',
-        `people could be served by the door of ${way}, and were not for ${Math.round(waitedMs)} ms: ${this.#cluster.health()}`,
+        `people could be served by the front end of ${way}, and were not for ${Math.round(waitedMs)} ms: ${this.#cluster.health()}`,
       );
     }
   }
@@ -54,12 +54,12 @@ export class PeopleAreServed implements Checker {
     this.#hanging = hanging;
   }
 
-  #isOpen(door: SimulatedDoor, host: SimulatedHost): boolean {
+  #isOpen(frontEnd: SimulatedFrontEnd, host: SimulatedHost): boolean {
     const { group, network } = this.#cluster;
     const { name } = host;
-    const machine = this.#cluster.host(door.host);
-    const isEntered = door.hub.isOpen && !door.isCableOut && network.reaches(CLIENTS, door.host);
-    const isLed = !door.filter.isBlocked(name) && network.reaches(door.host, name);
+    const machine = this.#cluster.host(frontEnd.host);
+    const isEntered = frontEnd.hub.isOpen && !frontEnd.isCableOut && network.reaches(CLIENTS, frontEnd.host);
+    const isLed = !frontEnd.filter.isBlocked(name) && network.reaches(frontEnd.host, name);
     if (!isEntered || !isLed || !this.#mayLead(host) || !this.#decides(machine) || !this.#decides(host)) return false;
     // A living owner must be able to hand over.
     const owner = this.#cluster.hosts.find((each) => each.name === group?.active);
@@ -72,7 +72,7 @@ export class PeopleAreServed implements Checker {
     if (document === undefined || group === undefined) return false;
     const { liveView } = host;
     const isFit = liveView?.mayTakeOver === true && !liveView.seeding && !hangs(host);
-    // In async any copy may, within the dial; a world with doors has too little mail to be beyond it.
+    // In async any copy may, within the dial; a world with front ends has too little mail to be beyond it.
     return isWanted(document, STORAGE_GROUP) && isFit && (group.inSync.includes(host.name) || group.mode === 'async');
   }
 

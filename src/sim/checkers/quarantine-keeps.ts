@@ -1,5 +1,5 @@
 /** S20: a durable record that a copy's log does not have any more stands in its quarantine. */
-import { epochOf, formatLsn } from '../../log/lsn.ts';
+import { epochOf, formatLsn } from '../../base/lsn.ts';
 import { type Checker, type SimulatedCluster, Violation } from '../simulated-cluster.ts';
 import type { SimulatedHost } from '../simulated-host.ts';
 import { quarantineFolders, readLog } from './read-log.ts';

@@ -5,7 +5,7 @@
  */
 import { decodeNote } from '../../base/checked-note.ts';
 import { sha256 } from '../../base/checksum.ts';
-import { formatLsn } from '../../log/lsn.ts';
+import { formatLsn } from '../../base/lsn.ts';
 import { decodeFact, type Fact } from '../../store/facts.ts';
 import { ADDRESS } from '../client.ts';
 import { readMailbox } from '../session-service.ts';

@@ -5,7 +5,7 @@
 import { decodeHeader, emptyLogFile, isPreparedName, LOG_HEADER_BYTES } from '../../log/log-file.ts';
 import type { LogRecord } from '../../log/record.ts';
 import { scanRecords } from '../../log/scan.ts';
-import type { SimulatedDisk } from '../simulated-disk.ts';
+import type { SimulatedDisk } from '../machine/simulated-disk.ts';
 
 export const COPY_FOLDER = 'copy';
 export const LOG_FOLDER = `${COPY_FOLDER}/log`;

@@ -2,16 +2,16 @@
  * In the end, when everything is at rest: S14, the logs of all copies are the same records, in byte-identical files;
  * S22, no database is ahead of its log; S21, every database is what its log gives when it is replayed from zero.
  */
-import { formatLsn } from '../../log/lsn.ts';
-import { Database } from '../../store/database.ts';
+import { formatLsn } from '../../base/lsn.ts';
+import { Packs } from '../../store/bodies/packs.ts';
+import { Database } from '../../store/database/database.ts';
 import { digestApplied } from '../../store/digest.ts';
-import { Packs } from '../../store/packs.ts';
 import { Replayer } from '../../store/replay.ts';
-import { PortPackDevice } from '../disk-ports.ts';
+import { PortPackDevice } from '../machine/disk-ports.ts';
+import { SimulatedDisk } from '../machine/simulated-disk.ts';
+import { SimulatedProcess } from '../machine/simulated-process.ts';
 import { type Checker, type SimulatedCluster, Violation } from '../simulated-cluster.ts';
-import { SimulatedDisk } from '../simulated-disk.ts';
 import type { SimulatedHost } from '../simulated-host.ts';
-import { SimulatedProcess } from '../simulated-process.ts';
 import { type LogOnDisk, readLog } from './read-log.ts';
 
 interface Log extends LogOnDisk {

@@ -3,9 +3,9 @@
  * once; and of the log it keeps what the lag of truncation asks for. Ages are counted in true time: a record is at
  * least as old as the moment when a log was first seen to hold it.
  */
+import { formatLsn } from '../../base/lsn.ts';
 import { traitsOf } from '../../cluster/register/register-document.ts';
 import { closedGeneration } from '../../log/log-file.ts';
-import { formatLsn } from '../../log/lsn.ts';
 import { type Checker, type SimulatedCluster, Violation } from '../simulated-cluster.ts';
 import type { SimulatedHost } from '../simulated-host.ts';
 import { LOG_FOLDER } from './read-log.ts';

@@ -1,7 +1,7 @@
 /**
  * S13, S19: what a copy calls durable would be there after a loss of power at this moment, under its name and whole.
  */
-
+import { formatLsn } from '../../base/lsn.ts';
 import { MAX_UNNAMED_FILES } from '../../log/limits.ts';
 import {
   closedGeneration,
@@ -13,10 +13,9 @@ import {
   type LogFile,
   OPEN_NAME,
 } from '../../log/log-file.ts';
-import { formatLsn } from '../../log/lsn.ts';
 import { scanRecords } from '../../log/scan.ts';
+import type { SimulatedDisk } from '../machine/simulated-disk.ts';
 import { type Checker, type SimulatedCluster, Violation } from '../simulated-cluster.ts';
-import type { SimulatedDisk } from '../simulated-disk.ts';
 import { LOG_FOLDER } from './read-log.ts';
 
 export class ToldIsDurable implements Checker {

@@ -5,8 +5,8 @@
  * than that only arrives as one sent later.
  */
 import { CommitPoint } from '../../replication/active/commit-point.ts';
+import { type EpochEnd, lastCommonLsn } from '../../replication/common-point.ts';
 import { CopyHosts } from '../../replication/copy-hosts.ts';
-import { type EpochEnd, lastCommonLsn } from '../../replication/passive/common-point.ts';
 import type { Rules } from './rules.ts';
 import {
   type ActiveState,
@@ -118,7 +118,7 @@ function reportDurable(world: World, host: HostIndex, lsn: number): World {
 }
 
 export function activate(world: World, host: HostIndex, epoch: number, inSync: readonly string[]): World {
-  const { disk, seat } = world.hosts[host];
+  const { disk, resource } = world.hosts[host];
   const log = [...disk.log, lsnOf(epoch, 1)];
   const durable = lsnOf(epoch, 1);
   const commit = new CommitPoint({
@@ -130,7 +130,7 @@ export function activate(world: World, host: HostIndex, epoch: number, inSync: r
   commit.localDurable(durable);
   const leading = withHost({ ...world, channel: undefined }, host, {
     disk: { ...disk, epochInUse: Math.max(disk.epochInUse, epoch), log, durable: log.length },
-    seat: { ...seat, activeEpoch: epoch, activeInSync: inSync },
+    resource: { ...resource, activeEpoch: epoch, activeInSync: inSync },
     active: savedFrom(commit, host, epoch),
   });
   return noteOwner(noteAcknowledged(leading, host), host, epoch);
@@ -146,10 +146,10 @@ function noteOwner(world: World, host: HostIndex, epoch: number): World {
 }
 
 export function stepDown(world: World, host: HostIndex): World {
-  const { seat, disk } = world.hosts[host];
+  const { resource, disk } = world.hosts[host];
   const channel = world.channel?.source === host ? undefined : world.channel;
   return withHost({ ...world, channel }, host, {
-    seat: { ...seat, activeEpoch: 0, activeInSync: [] },
+    resource: { ...resource, activeEpoch: 0, activeInSync: [] },
     active: undefined,
     disk: { ...disk, durable: disk.log.length },
   });

@@ -8,7 +8,7 @@
  * attempt that would tell it so is skipped).
  */
 import { assert } from '../../base/assert.ts';
-import { leaseMarkOf } from '../../cluster/ownership/lease.ts';
+import { leaseMarkOf } from '../../cluster/lease.ts';
 import { formCluster, growInSync, startNode, takeOver } from '../../cluster/register/changes.ts';
 import { addStorageGroup } from '../../cluster/register/configuration-changes.ts';
 import type { RegisterDocument } from '../../cluster/register/register-document.ts';
@@ -351,7 +351,7 @@ function hostWith(disk: Disk): Host {
     ballotCounter: 0,
     call: undefined,
     round: undefined,
-    seat: { unsettledEpoch: 0, settledEpoch: 0, activeEpoch: 0, activeInSync: [] },
+    resource: { unsettledEpoch: 0, settledEpoch: 0, activeEpoch: 0, activeInSync: [] },
     disk,
     active: undefined,
   };

@@ -2,7 +2,6 @@
  * Rules of the protocol broken on purpose, one at a time, with the promise that breaks then. Each must be found: so the
  * search sees the situations that the rule is there for.
  */
-
 import { decideTakeOver, type TakeOverFacts } from '../../cluster/decisions/take-over.ts';
 import type { ClusterTiming } from '../../cluster/timing.ts';
 import type { AcceptorRequest } from '../../cluster/votes/acceptor.ts';
@@ -51,7 +50,7 @@ export const plantedFaults: readonly PlantedFault[] = [
   },
   { name: 'a copy takes over that is not in sync', rules: { decideTakeOver: takeAnyway }, promise: LOST },
   {
-    name: 'a taker leads without asking whom the register names',
+    name: 'a successor leads without asking whom the register names',
     rules: { checksOwner: false },
     bounds: { records: 0 },
     promise: /two owners of epoch 2/,

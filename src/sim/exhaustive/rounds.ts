@@ -9,13 +9,13 @@
  */
 import { assert, present } from '../../base/assert.ts';
 import { member, type RegisterDocument } from '../../cluster/register/register-document.ts';
+import { majorityOf } from '../../cluster/register/vote-set.ts';
 import {
   type Accepted,
   type AcceptorIdentity,
   type AcceptorReply,
   compareBallots,
 } from '../../cluster/votes/acceptor.ts';
-import { majorityOf } from '../../cluster/votes/quorum-round.ts';
 import type { Rules } from './rules.ts';
 import type { ValueTree } from './value-tree.ts';
 import {

@@ -2,14 +2,13 @@
  * What decides in the searched world: the production functions, and a few places at which a rule of the protocol can be
  * broken on purpose. A search that does not find what a broken rule leads to proves nothing about the unbroken ones.
  */
-
 import { decideTakeOver } from '../../cluster/decisions/take-over.ts';
 import { stepAcceptor } from '../../cluster/votes/acceptor-state.ts';
 
 export interface Rules {
   readonly stepAcceptor: typeof stepAcceptor;
   readonly decideTakeOver: typeof decideTakeOver;
-  /** C4: a taker promises the epoch before it tries. */
+  /** C4: a successor promises the epoch before it tries. */
   readonly promisesFirst: boolean;
   /** C2: a copy refuses what is of a lower epoch than it knows. */
   readonly refusesLowerEpochs: boolean;

@@ -8,7 +8,7 @@
 import { assert } from '../../base/assert.ts';
 import type { CopyView } from '../../cluster/copy-control.ts';
 import type { TakeOverDecision } from '../../cluster/decisions/take-over.ts';
-import { leaseMarkOf } from '../../cluster/ownership/lease.ts';
+import { leaseMarkOf } from '../../cluster/lease.ts';
 import { growInSync, renewLease, shrinkInSync, startNode, takeOver } from '../../cluster/register/changes.ts';
 import { formatRange } from '../../cluster/register/format-level.ts';
 import { member, type RegisterDocument } from '../../cluster/register/register-document.ts';
@@ -72,7 +72,7 @@ export function look(
   document: RegisterDocument,
   rules: Rules,
 ): { readonly world: World; readonly epoch: number; readonly does: 'take' | 'settle' } | undefined {
-  const { disk, seat } = world.hosts[host];
+  const { disk, resource } = world.hosts[host];
   const group = groupOf(document);
   const seen = epochFloor(disk);
   if (consider(world, host, document, rules).kind === 'take') {
@@ -85,10 +85,10 @@ export function look(
     const begun = beginCall(promised, host, { ...emptyCall('take', epoch), expected });
     return { world: begun, epoch, does: 'take' };
   }
-  const isOldPromise = seen > group.epoch && seen > seat.settledEpoch;
-  const epoch = seat.unsettledEpoch === 0 && isOldPromise ? seen : seat.unsettledEpoch;
+  const isOldPromise = seen > group.epoch && seen > resource.settledEpoch;
+  const epoch = resource.unsettledEpoch === 0 && isOldPromise ? seen : resource.unsettledEpoch;
   if (epoch === 0) return undefined;
-  const noted = withHost(world, host, { seat: { ...seat, unsettledEpoch: epoch } });
+  const noted = withHost(world, host, { resource: { ...resource, unsettledEpoch: epoch } });
   return { world: beginCall(noted, host, emptyCall('settle', epoch)), epoch, does: 'settle' };
 }
 
@@ -201,12 +201,12 @@ function isMembership(call: Call): boolean {
 
 /** What the register certainly holds, held against what runs here. */
 function reconcile(world: World, host: HostIndex, document: RegisterDocument, isMembershipChange: boolean): World {
-  const { seat } = world.hosts[host];
-  if (seat.activeEpoch === 0) return world;
+  const { resource } = world.hosts[host];
+  if (resource.activeEpoch === 0) return world;
   const group = groupOf(document);
-  if (group.active !== HOSTS[host] || group.epoch !== seat.activeEpoch) return stepDown(world, host);
-  if (group.inSync.length === seat.activeInSync.length) return world;
-  const noted = withHost(world, host, { seat: { ...seat, activeInSync: group.inSync } });
+  if (group.active !== HOSTS[host] || group.epoch !== resource.activeEpoch) return stepDown(world, host);
+  if (group.inSync.length === resource.activeInSync.length) return world;
+  const noted = withHost(world, host, { resource: { ...resource, activeInSync: group.inSync } });
   return isMembershipChange ? noted : changeCommit(noted, host, (commit) => commit.inSyncRecorded(group.inSync));
 }
 
@@ -216,8 +216,8 @@ function joined(world: World, host: HostIndex, document: RegisterDocument, call:
 }
 
 function settled(world: World, host: HostIndex, epoch: number, document: RegisterDocument): World {
-  const { seat } = world.hosts[host];
-  const known = withHost(world, host, { seat: { ...seat, unsettledEpoch: 0, settledEpoch: epoch } });
+  const { resource } = world.hosts[host];
+  const known = withHost(world, host, { resource: { ...resource, unsettledEpoch: 0, settledEpoch: epoch } });
   return unfenceUnlessUsed(known, host, epoch, document);
 }
 
@@ -229,13 +229,13 @@ function finishTake(
   document: RegisterDocument | undefined,
   rules: Rules,
 ): World {
-  const { seat } = world.hosts[host];
+  const { resource } = world.hosts[host];
   if (document === undefined) {
-    const isSafe = !rules.unknownMayHappen || (outcome.kind !== 'unknown' && seat.unsettledEpoch === 0);
+    const isSafe = !rules.unknownMayHappen || (outcome.kind !== 'unknown' && resource.unsettledEpoch === 0);
     if (isSafe) return unfence(world, host, epoch);
-    return withHost(world, host, { seat: { ...seat, unsettledEpoch: epoch } });
+    return withHost(world, host, { resource: { ...resource, unsettledEpoch: epoch } });
   }
-  const known = withHost(world, host, { seat: { ...seat, unsettledEpoch: 0 } });
+  const known = withHost(world, host, { resource: { ...resource, unsettledEpoch: 0 } });
   const group = groupOf(document);
   const isMine = group.active === HOSTS[host] && group.epoch === epoch;
   const isSent = drawn.includes(member(document.nodes, HOSTS[host])?.lease ?? -1);

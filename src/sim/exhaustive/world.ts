@@ -7,8 +7,7 @@
  * clock: the grace has always passed and a lease is always held (in sync mode nothing acknowledged rests on either).
  * And every record is acknowledged at the first moment at which it may be.
  */
-
-import type { LeaseMark } from '../../cluster/ownership/lease.ts';
+import type { LeaseMark } from '../../cluster/lease.ts';
 import type { AcceptorState } from '../../cluster/votes/acceptor-state.ts';
 
 export type HostIndex = 0 | 1;
@@ -61,8 +60,8 @@ export type Round =
 /** One for each vote: not answered, said yes, said no. */
 export type Answer = '?' | 'y' | 'n';
 
-/** The cluster service's knowledge of its copy (seat.ts). 0 is no epoch. */
-export interface SeatState {
+/** The cluster service's knowledge of its copy (copy-resource.ts). 0 is no epoch. */
+export interface ResourceState {
   readonly unsettledEpoch: number;
   readonly settledEpoch: number;
   readonly activeEpoch: number;
@@ -99,7 +98,7 @@ export interface Host {
   readonly ballotCounter: number;
   readonly call: Call | undefined;
   readonly round: Round | undefined;
-  readonly seat: SeatState;
+  readonly resource: ResourceState;
   readonly disk: Disk;
   readonly active: ActiveState | undefined;
 }
@@ -207,8 +206,8 @@ export class WorldKeys {
     return numbers.map((number) => String.fromCharCode(number & LOW_BITS, number >> LOW_BITS_COUNT)).join('');
   }
 
-  #hostText({ isUp, run, incarnation, ballotCounter, call, round, seat, disk, active }: Host): string {
-    const parts = [call, round, seat, disk, active].map((part) => this.#numberOf(part)).join();
+  #hostText({ isUp, run, incarnation, ballotCounter, call, round, resource, disk, active }: Host): string {
+    const parts = [call, round, resource, disk, active].map((part) => this.#numberOf(part)).join();
     return `host ${isUp ? 1 : 0},${run},${incarnation},${ballotCounter},${parts}`;
   }
 

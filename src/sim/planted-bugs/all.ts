@@ -1,5 +1,5 @@
 /** Every planted bug. The table in docs/planted-bugs.md tells them; a test holds it against this list. */
-import { doorBugs } from './doors.ts';
+import { frontEndBugs } from './front-ends.ts';
 import { furtherCopiesBugs } from './further-copies.ts';
 import { hangBugs } from './hangs.ts';
 import { hubBugs } from './hub.ts';
@@ -25,6 +25,6 @@ export const plantedBugs: readonly PlantedBug[] = [
   ...storeAndMailBugs,
   ...versionBugs,
   ...hubBugs,
-  ...doorBugs,
+  ...frontEndBugs,
   ...hangBugs,
 ];

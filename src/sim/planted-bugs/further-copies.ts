@@ -2,7 +2,7 @@
  * Planted bugs of copies that are not one on each host: a second one on another disk (LCR), and standby copies (SCR).
  * Most are a place where somebody forgot that there are such copies.
  */
-import { type Channel, frameParts, type Network } from '../../base/network.ts';
+import { type Channel, frameParts, type Network } from '../../base/wire/network.ts';
 import type { CopyControl } from '../../cluster/copy-control.ts';
 import { hostOf } from '../../cluster/copy-name.ts';
 import type { Register } from '../../cluster/register/register.ts';

@@ -1,5 +1,5 @@
 /** Planted bugs of the hub: what it keeps for a copy that cannot take it now, or that has lost it. */
-import { twoDoors } from '../seed-world.ts';
+import { twoFrontEnds } from '../seed-world.ts';
 import type { PlantedBug } from './planted-bug.ts';
 
 export const hubBugs: readonly PlantedBug[] = [
@@ -37,7 +37,7 @@ export const hubBugs: readonly PlantedBug[] = [
     budgetSeeds: 20,
     faults: ['active lost with its hub'],
     mode: 'async',
-    topology: twoDoors,
+    topology: twoFrontEnds,
     ports: { wrapOtherHubs: () => [] },
   },
 ];

@@ -13,8 +13,8 @@ import {
 } from '../../log/log-file.ts';
 import { scanRecords } from '../../log/scan.ts';
 import type { CopyStorage } from '../../replication/copy-storage.ts';
-import type { Database } from '../../store/database.ts';
-import type { SimulatedDisk } from '../simulated-disk.ts';
+import type { Database } from '../../store/database/database.ts';
+import type { SimulatedDisk } from '../machine/simulated-disk.ts';
 import { altered, type BugPorts, type PlantedBug } from './planted-bug.ts';
 
 const LOG_FOLDER = 'copy/log';

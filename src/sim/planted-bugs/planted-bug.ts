@@ -3,10 +3,9 @@
  * does what a careless author would have done; nothing of it is reachable in production. A harness that no longer finds
  * one of them within its budget has gone blind there.
  */
-
 import type { Clock } from '../../base/clock.ts';
-import type { Network } from '../../base/network.ts';
 import type { Watchdog } from '../../base/watchdog.ts';
+import type { Network } from '../../base/wire/network.ts';
 import type { AddressPort } from '../../cluster/addresses/address-keeper.ts';
 import type { CopyControl, CopyRequests } from '../../cluster/copy-control.ts';
 import type { FenceHost } from '../../cluster/ownership/fencing.ts';
@@ -19,8 +18,8 @@ import type { CopyStorage } from '../../replication/copy-storage.ts';
 import type { ReturnMail } from '../../replication/passive/quarantine.ts';
 import type { MailStore } from '../../store/mail-store.ts';
 import type { QueueLimits } from '../../transport/limits.ts';
+import type { DiskTraits, SimulatedDisk } from '../machine/simulated-disk.ts';
 import type { SeedWorld } from '../seed-world.ts';
-import type { DiskTraits, SimulatedDisk } from '../simulated-disk.ts';
 import type { SimulatedSoftware } from '../software.ts';
 
 /** What a port knows of where it stands. */
@@ -36,7 +35,7 @@ export interface BugPorts {
   /** Of the hub's machine. */
   readonly hubDisk?: Partial<DiskTraits>;
   readonly hubLimits?: Partial<QueueLimits>;
-  /** Those that the hub of a door knows of. */
+  /** Those that the hub of a front end knows of. */
   readonly wrapOtherHubs?: (hosts: readonly string[]) => readonly string[];
   readonly network?: { readonly isUnsealed: boolean };
   readonly clockJumpMs?: number;
@@ -61,16 +60,16 @@ export interface BugPorts {
   readonly wrapStorage?: (storage: CopyStorage, disk: SimulatedDisk) => CopyStorage;
   /** The network as the copy's process uses it. */
   readonly wrapNetwork?: (network: Network) => Network;
-  /** How a host knows its door and the addresses that move. */
+  /** How a host knows its front end and the addresses that move. */
   readonly wrapAddresses?: (port: AddressPort) => AddressPort;
-  /** The network as a door uses it, and what a copy says of the doors that are connected to it. */
-  readonly wrapDoorNetwork?: (network: Network) => Network;
+  /** The network as a front end uses it, and what a copy says of the front ends that are connected to it. */
+  readonly wrapFrontEndNetwork?: (network: Network) => Network;
   readonly wrapCallers?: (hosts: readonly string[]) => readonly string[] | undefined;
   /** What a copy tells the hub and the access role of its activation. */
   readonly wrapServing?: (serving: Serving) => Serving;
   /** How mail goes back from a copy's quarantine. */
   readonly wrapReturn?: (returnMail: ReturnMail) => ReturnMail;
-  /** The store as its clients use it, anew for every activation. */
+  /** The store as its clients use it, again for every activation. */
   readonly wrapStore?: (store: MailStore, place: PortPlace) => MailStore;
 }
 

@@ -1,6 +1,6 @@
 /** Planted bugs between the copies: the in-sync set, acknowledgements, what a passive copy accepts and applies. */
 import { sha256 } from '../../base/checksum.ts';
-import { type Channel, frameParts, type Network } from '../../base/network.ts';
+import { type Channel, frameParts, type Network } from '../../base/wire/network.ts';
 import type { ActivationGrant, CopyControl } from '../../cluster/copy-control.ts';
 import { readFrame } from '../../log/record.ts';
 import { splitFrames } from '../../replication/passive/split-frames.ts';
@@ -113,7 +113,7 @@ export const replicationBugs: readonly PlantedBug[] = [
     name: 'tail left lying',
     what: 'the mail in quarantine is read and goes nowhere',
     breaks: 'S20',
-    budgetSeeds: 20,
+    budgetSeeds: 100,
     faults: ['active lost behind a cut'],
     mode: 'async',
     ports: {
@@ -129,7 +129,7 @@ export const replicationBugs: readonly PlantedBug[] = [
     name: 'tail under new ids',
     what: 'the mail in quarantine is delivered as if it were new',
     breaks: 'S20',
-    budgetSeeds: 20,
+    budgetSeeds: 100,
     faults: ['active lost behind a cut'],
     mode: 'async',
     ports: {

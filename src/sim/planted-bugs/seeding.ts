@@ -1,4 +1,4 @@
-/** Planted bugs of whoever makes a copy anew: what a seed consists of, and how it takes the place of the old files. */
+/** Planted bugs of whoever reseeds a copy: what a seed consists of, and how it takes the place of the old files. */
 import type { SeedFile, SeedSnapshot } from '../../replication/seeding/seed-manifest.ts';
 import { altered, type PlantedBug } from './planted-bug.ts';
 

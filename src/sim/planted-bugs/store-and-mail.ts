@@ -159,7 +159,7 @@ export const storeAndMailBugs: readonly PlantedBug[] = [
     name: 'command done again',
     what: 'a command that is said to the next copy is done there, whether it was done before or not',
     breaks: 'M7',
-    budgetSeeds: 60,
+    budgetSeeds: 200,
     faults: ['copy killed', 'connections broken', 'clients cut off'],
     mode: 'sync',
     ports: {

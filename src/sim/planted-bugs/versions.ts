@@ -1,5 +1,5 @@
 /** Planted bugs of software that is updated one host after the other: what is written before everybody reads it. */
-import type { FaultKind } from '../nemesis.ts';
+import type { FaultKind } from '../faults/nemesis.ts';
 import type { PlantedBug } from './planted-bug.ts';
 import { rewritten } from './register-changes.ts';
 

@@ -4,11 +4,11 @@ import { type Disk, joinName, readFile } from '../../log/disk.ts';
 import { listLogFiles } from '../../log/folder.ts';
 import type { LogRecord } from '../../log/record.ts';
 import { wholeRecords } from '../../log/whole-records.ts';
-import { carriedMessages } from '../carried-messages.ts';
-import { headEntry } from '../contents.ts';
-import type { MessageDelivered } from '../delivery-facts.ts';
+import { carriedMessages } from '../bodies/carried-messages.ts';
+import { headEntry } from '../bodies/contents.ts';
+import { GatheredPieces } from '../bodies/gathered-pieces.ts';
+import type { MessageDelivered } from '../delivery/delivery-facts.ts';
 import { factIfKnown } from '../facts.ts';
-import { GatheredPieces } from '../gathered-pieces.ts';
 
 /** Calls `found` with every wanted body that a whole record holds, also behind damage. `salt`: of the log's stream. */
 export async function bodiesFromLog(

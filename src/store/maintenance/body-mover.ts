@@ -11,8 +11,8 @@
 import type { StatementSync } from 'node:sqlite';
 import { assert } from '../../base/assert.ts';
 import { crc32 } from '../../base/checksum.ts';
-import type { Database } from '../database.ts';
-import { type BodyPlace, headOf, type Packs, takePackBelow } from '../packs.ts';
+import { type BodyPlace, headOf, type Packs, takePackBelow } from '../bodies/packs.ts';
+import type { Database } from '../database/database.ts';
 import { MOVED_AT_ONCE_BYTES } from './limits.ts';
 import { ENTRY_HEAD_BYTES } from './pack-name.ts';
 

@@ -7,7 +7,7 @@ import type { DatabaseSync, StatementSync } from 'node:sqlite';
 import { crc32 } from '../../base/checksum.ts';
 import { isProblem } from '../../base/problem.ts';
 import type { Disk } from '../../log/disk.ts';
-import { type BodyPlace, headOf } from '../packs.ts';
+import { type BodyPlace, headOf } from '../bodies/packs.ts';
 import type { Finding, Pace } from './finding.ts';
 import { GAP_BYTES, PLACES_AT_ONCE, READ_BYTES } from './limits.ts';
 import { ENTRY_HEAD_BYTES, packName } from './pack-name.ts';

@@ -4,8 +4,9 @@
  */
 import type { DatabaseSync } from 'node:sqlite';
 import { messageOf } from '../../base/problem.ts';
-import { isWhole, type Row, rowDamage, wholeRow } from '../row-sum.ts';
-import { TABLES, type Table } from '../schema.ts';
+import { schemaVersionOf } from '../database/database.ts';
+import { isWhole, type Row, rowDamage, wholeRow } from '../database/row-sum.ts';
+import { SCHEMA_VERSION, TABLES, type Table, tablesAt } from '../database/schema.ts';
 import { type DatabaseFile, wholeFile } from './check-database.ts';
 import type { Finding } from './finding.ts';
 import { MAX_DATABASE_ERRORS, ROWS_AT_ONCE } from './limits.ts';
@@ -18,7 +19,7 @@ export interface SumStep {
 /** Ends early at a table that cannot be read, or when there is too much to name. */
 export function* stepsOfSums(file: DatabaseFile): Generator<SumStep> {
   let found = 0;
-  for (const table of Object.keys(TABLES) as Table[]) {
+  for (const table of tablesOf(file)) {
     try {
       for (const rows of batches(file.connection, table)) {
         const damaged = rows.filter((row) => !isWhole(table, row)).slice(0, MAX_DATABASE_ERRORS);
@@ -36,6 +37,15 @@ export function* stepsOfSums(file: DatabaseFile): Generator<SumStep> {
 /** The same in one go. */
 export function checkSums(file: DatabaseFile): readonly Finding[] {
   return [...stepsOfSums(file)].flatMap(({ findings }) => findings);
+}
+
+/** Where the version cannot be read, the walk over `meta` says why. */
+function tablesOf({ connection }: DatabaseFile): readonly Table[] {
+  try {
+    return tablesAt(schemaVersionOf(connection));
+  } catch {
+    return tablesAt(SCHEMA_VERSION);
+  }
 }
 
 function* batches(connection: DatabaseSync, table: Table): Generator<readonly Row[]> {

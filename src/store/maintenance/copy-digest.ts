@@ -5,8 +5,8 @@
  */
 import { createHash } from 'node:crypto';
 import type { DatabaseSync } from 'node:sqlite';
-import { readTally } from '../database.ts';
-import { nextBodyOf } from '../schema.ts';
+import { readTally, schemaVersionOf } from '../database/database.ts';
+import { migratedRows, nextBodyOf } from '../database/schema.ts';
 
 type Hash = ReturnType<typeof createHash>;
 
@@ -51,7 +51,8 @@ export function digestCopy(connection: DatabaseSync): CopyDigest {
     const outside = hashOf(hashes, 0).update(
       textOf([appliedLsn, nextMailboxId, nextFolderId, nextBodyId, lastUidValidity]),
     );
-    for (const sql of OUTSIDE) for (const row of rowsOf(connection, sql)) outside.update(textOf(row));
+    for (const sql of [...OUTSIDE, ...migratedRows(schemaVersionOf(connection))])
+      for (const row of rowsOf(connection, sql)) outside.update(textOf(row));
     for (const sql of BY_FOLDER) addByFolder(hashes, connection, sql);
     return summary(appliedLsn, hashes);
   } finally {

@@ -7,8 +7,8 @@
  * The bytes of a pack go when the database's next complete checkpoint has made the new places safe (commit.ts).
  */
 import { ByteProgress } from '../../base/byte-progress.ts';
-import type { Database } from '../database.ts';
-import type { Packs } from '../packs.ts';
+import type { Packs } from '../bodies/packs.ts';
+import type { Database } from '../database/database.ts';
 import { BodyMover, type MoveCount } from './body-mover.ts';
 import {
   DEFRAGMENT_REST_FACTOR,
@@ -131,7 +131,7 @@ class Run {
     if (this.#moved.damaged === damagedBefore) this.#emptiedPacks += 1;
   }
 
-  /** A copy that was opened anew meanwhile has another database. */
+  /** A copy that was opened again meanwhile has another database. */
   #moverOf(store: OnlineStore): BodyMover {
     if (this.#store !== store || this.#mover === undefined) this.#mover = new BodyMover(store, this.#moved);
     this.#store = store;

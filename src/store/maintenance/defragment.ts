@@ -1,5 +1,5 @@
 /**
- * Defragmentation: database and packs written anew, without free pages and without bodies that nobody refers to. What
+ * Defragmentation: database and packs rewritten, without free pages and without bodies that nobody refers to. What
  * the copy holds stays the same record for record; only places change, and places are each copy's own affair: another
  * copy needs no seed for it.
  *
@@ -8,11 +8,11 @@
 import { DatabaseSync } from 'node:sqlite';
 import { crc32 } from '../../base/checksum.ts';
 import { Problem } from '../../base/problem.ts';
-import { readTally, type Tally } from '../database.ts';
-import { databaseProblem } from '../database-problem.ts';
+import { type PackDevice, Packs, takePackBelow } from '../bodies/packs.ts';
+import { readTally, type Tally } from '../database/database.ts';
+import { databaseProblem } from '../database/database-problem.ts';
+import { enableRowSums } from '../database/row-sum.ts';
 import { BODY_PIECE_BYTES } from '../limits.ts';
-import { type PackDevice, Packs, takePackBelow } from '../packs.ts';
-import { enableRowSums } from '../row-sum.ts';
 import type { Pace } from './finding.ts';
 import { PLACES_AT_ONCE } from './limits.ts';
 
@@ -43,13 +43,13 @@ export interface DefragmentOptions {
  */
 export async function defragment(options: DefragmentOptions): Promise<Defragmentation> {
   try {
-    return await writeAnew(options);
+    return await rewrite(options);
   } catch (error) {
-    throw databaseProblem(error, 'write the database anew', options.targetPath);
+    throw databaseProblem(error, 'write the database again', options.targetPath);
   }
 }
 
-async function writeAnew(options: DefragmentOptions): Promise<Defragmentation> {
+async function rewrite(options: DefragmentOptions): Promise<Defragmentation> {
   enableRowSums(options.connection);
   options.connection.exec('PRAGMA auto_vacuum = INCREMENTAL');
   options.connection.prepare('VACUUM INTO ?').run(options.targetPath);

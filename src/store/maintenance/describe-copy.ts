@@ -4,7 +4,7 @@ import { type Disk, joinName } from '../../log/disk.ts';
 import { listLogFiles } from '../../log/folder.ts';
 import { emptyLogFile, type LogFileHeader, OPEN_NAME } from '../../log/log-file.ts';
 import { scanRecords } from '../../log/scan.ts';
-import { readTally, type Tally } from '../database.ts';
+import { readTally, type Tally } from '../database/database.ts';
 import { decodeFact } from '../facts.ts';
 import type { BodiesOfPack } from './defragment-online.ts';
 import { ENTRY_HEAD_BYTES, PACK_FOLDER, packName, packNumber } from './pack-name.ts';

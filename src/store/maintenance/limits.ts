@@ -11,7 +11,7 @@ export const GAP_BYTES = 64 * KIB;
 
 /**
  * Body rows that are asked for at once: no read transaction outlives them, or
- * the write-ahead file could not start anew.
+ * the write-ahead file could not start again.
  */
 export const PLACES_AT_ONCE = 2_000;
 

@@ -1,5 +1,5 @@
-/** Names and sizes of what lies in the folder of packs, as host/pack-device.ts writes them. */
-import { PACK_HEAD_BYTES } from '../packs.ts';
+/** Names and sizes of what lies in the folder of packs, as host/disk/pack-device.ts writes them. */
+import { PACK_HEAD_BYTES } from '../bodies/packs.ts';
 
 export const PACK_FOLDER = 'packs';
 export const ENTRY_HEAD_BYTES = PACK_HEAD_BYTES;

@@ -8,8 +8,9 @@
  * auto_vacuum keeps, says which they are; where it is damaged, the list of free pages does.
  */
 import type { Disk } from '../../log/disk.ts';
-import { isWhole, type Row } from '../row-sum.ts';
-import { TABLES, type Table } from '../schema.ts';
+import { MIGRATED_TABLES, type MigratedTable } from '../database/migrations.ts';
+import { isWhole, type Row } from '../database/row-sum.ts';
+import { SCHEMA_VERSION, TABLES, type Table, tablesAt } from '../database/schema.ts';
 import type { Pace } from './finding.ts';
 import { PAGES_AT_ONCE } from './limits.ts';
 
@@ -262,9 +263,9 @@ function varintAt(bytes: Buffer, at: number): { readonly value: number; readonly
   return { value: Number.MAX_SAFE_INTEGER, end: at + 9 };
 }
 
-/** What tells the tables apart: how their rows are kept, how many columns they have, of which type the first one is. */
+/** What tells the first tables apart: how rows are kept, how many columns they have, the type of the first one. */
 const shapes = new Map(
-  (Object.keys(TABLES) as Table[]).map((name) => {
+  tablesAt(SCHEMA_VERSION).map((name) => {
     const isNumbered = NUMBERED.includes(name);
     const first = name === 'meta' ? 'string' : name === 'delivery' ? 'object' : 'number';
     return [`${isNumbered} ${TABLES[name].columns.length + 1} ${first}`, name];
@@ -272,6 +273,9 @@ const shapes = new Map(
 );
 const MOST_COLUMNS = Math.max(...Object.values(TABLES).map(({ columns }) => columns.length)) + 1;
 
+const NAMED_IN_CHECKSUM = Object.keys(MIGRATED_TABLES) as MigratedTable[];
+
 function tableOf(row: Row, isNumbered: boolean): Table | undefined {
-  return shapes.get(`${isNumbered} ${row.length} ${typeof row[0]}`);
+  const named = NAMED_IN_CHECKSUM.find((name) => TABLES[name].columns.length + 1 === row.length && isWhole(name, row));
+  return named ?? shapes.get(`${isNumbered} ${row.length} ${typeof row[0]}`);
 }

@@ -5,11 +5,11 @@
  * as one that was just seeded. Nothing is deleted: `quarantine/` keeps every file.
  */
 import { encodeNote } from '../../base/checked-note.ts';
+import { formatLsn } from '../../base/lsn.ts';
 import { type Disk, joinName, readFile } from '../../log/disk.ts';
 import { truncateAfter } from '../../log/divergence.ts';
 import { type FolderFile, listLogFiles, settleNames } from '../../log/folder.ts';
 import { emptyLogFile, LOG_HEADER_BYTES, OPEN_NAME } from '../../log/log-file.ts';
-import { formatLsn } from '../../log/lsn.ts';
 import { scanRecords } from '../../log/scan.ts';
 import { checkLog } from './check-log.ts';
 import type { Finding } from './finding.ts';
@@ -49,7 +49,7 @@ export async function repairLog(options: LogRepairOptions): Promise<LogRepair> {
         return { actions, hasLog: true };
       }
       if (check.files > 0) actions.push(`the log begins behind what the database holds: ${WHOLLY_ASIDE} ${quarantine}`);
-      await beginAnew(options, files, quarantine);
+      await beginAgain(options, files, quarantine);
       return { actions, hasLog: false };
     }
     const index = files.findIndex(({ name }) => joinName(folder, name) === damage.file);
@@ -71,14 +71,14 @@ export async function repairLog(options: LogRepairOptions): Promise<LogRepair> {
       continue;
     }
     actions.push(`${describe(damage)}; the log does not continue the database: ${WHOLLY_ASIDE} ${quarantine}`);
-    await beginAnew(options, files, quarantine);
+    await beginAgain(options, files, quarantine);
     return { actions, hasLog: false };
   }
   return { actions, hasLog: true };
 }
 
 /** The copy goes on as one that was just seeded. */
-async function beginAnew(options: LogRepairOptions, files: readonly FolderFile[], quarantine: string): Promise<void> {
+async function beginAgain(options: LogRepairOptions, files: readonly FolderFile[], quarantine: string): Promise<void> {
   const { disk, folder, appliedLsn, signature } = options;
   await disk.writeAtomically(SEEDED_FILE, encodeNote({ lsn: appliedLsn, signature }));
   const names = files.map(({ name }) => name);

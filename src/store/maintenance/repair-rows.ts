@@ -5,8 +5,8 @@
  */
 import type { DatabaseSync } from 'node:sqlite';
 import { FLAG_SEEN } from '../../mail/flags.ts';
-import { ALL_MAILBOXES } from '../mailbox-keeping.ts';
-import { PEOPLE } from '../people-queries.ts';
+import { schemaVersionOf } from '../database/database.ts';
+import { migratedTables } from '../database/migrations.ts';
 import {
   BODY_USES,
   NEXT_BODY,
@@ -16,7 +16,9 @@ import {
   SCHEMA_VERSION_WITH_PEOPLE,
   SCHEMA_VERSION_WITH_PIECES,
   UID_TOTAL_MASK,
-} from '../schema.ts';
+} from '../database/schema.ts';
+import { ALL_MAILBOXES } from '../mailbox-keeping.ts';
+import { PEOPLE } from '../people/people-queries.ts';
 import type { LostMessage } from './repair.ts';
 import type { LostRange } from './salvage.ts';
 
@@ -30,7 +32,7 @@ const MESSAGE_BYTES = `b.size_bytes + coalesce(
 const RECOVERED_MAILBOX_ID = 2 ** 40;
 const RECOVERED_FOLDER_ID = 2 ** 40;
 
-/** Folders and mailboxes that messages still refer to are made anew. Returns how many. */
+/** Folders and mailboxes that messages still refer to are recreated. Returns how many. */
 export function adoptOrphans(target: DatabaseSync, nowMs: number): number {
   const folders = ids(target, 'SELECT DISTINCT folder AS id FROM message WHERE folder NOT IN (SELECT id FROM folder)');
   const strays = ids(
@@ -167,15 +169,17 @@ export function recount(target: DatabaseSync): void {
     INSERT INTO mailbox_usage SELECT m.id, coalesce(sum(f.size_bytes), 0), coalesce(sum(f.message_count), 0)
       FROM (SELECT id FROM mailbox UNION SELECT mailbox FROM folder) m LEFT JOIN folder f ON f.mailbox = m.id
       GROUP BY m.id;
-    UPDATE meta SET value = ${SCHEMA_VERSION_WITH_HEADS}
+    UPDATE meta SET value = max(value, ${SCHEMA_VERSION_WITH_HEADS})
       WHERE name = 'schema_version' AND EXISTS (SELECT 1 FROM body WHERE ${NEXT_BODY} IS NOT NULL);
-    UPDATE meta SET value = ${SCHEMA_VERSION_WITH_OUTBOX}
+    UPDATE meta SET value = max(value, ${SCHEMA_VERSION_WITH_OUTBOX})
       WHERE name = 'schema_version' AND EXISTS (SELECT 1 FROM folder WHERE mailbox = ${ALL_MAILBOXES});
-    UPDATE meta SET value = ${SCHEMA_VERSION_WITH_PEOPLE}
+    UPDATE meta SET value = max(value, ${SCHEMA_VERSION_WITH_PEOPLE})
       WHERE name = 'schema_version' AND EXISTS (SELECT 1 FROM annotation WHERE owner = ${PEOPLE});
-    UPDATE meta SET value = ${SCHEMA_VERSION_WITH_PIECES}
+    UPDATE meta SET value = max(value, ${SCHEMA_VERSION_WITH_PIECES})
       WHERE name = 'schema_version' AND EXISTS (SELECT 1 FROM meta WHERE name = 'longPack' AND value > 0);
   `);
+  for (const table of migratedTables(schemaVersionOf(target)))
+    target.exec(`DELETE FROM ${table} WHERE mailbox <> ${ALL_MAILBOXES} AND mailbox NOT IN (SELECT id FROM mailbox)`);
 }
 
 function ids(target: DatabaseSync, sql: string): readonly number[] {

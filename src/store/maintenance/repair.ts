@@ -1,25 +1,25 @@
 /**
  * Repair of a copy that nobody else can make whole again: every message that can still be read is kept, and what cannot
- * be kept is listed, message by message. The database is written anew; the old one and the packs stay untouched until
+ * be kept is listed, message by message. The database is rewritten; the old one and the packs stay untouched until
  * the caller puts the new one in place, except that bodies which the copy's own log still holds are written back over
  * the damaged bytes.
  *
  *   rows that can be read, by the trees and page by page
  *     -> bodies found in packs for rows that are missing -> damaged bodies from the log
- *     -> bodies that lost their messages adopted -> messages without bytes out -> counters anew
+ *     -> bodies that lost their messages adopted -> messages without bytes out -> counters again
  */
 import { DatabaseSync } from 'node:sqlite';
 import { messageOf, Problem } from '../../base/problem.ts';
 import type { Disk } from '../../log/disk.ts';
 import { saltOf } from '../../log/record.ts';
-import { parseMessage } from '../../mail/mime.ts';
-import { encodeStructure } from '../../mail/structure-codec.ts';
-import { headStructure, readHeadEntry } from '../contents.ts';
-import { readTally, type Tally, tallyOf } from '../database.ts';
-import { isUnreadable } from '../database-problem.ts';
-import { headOf, type PackDevice } from '../packs.ts';
-import { enableRowSums } from '../row-sum.ts';
-import { SCHEMA, SCHEMA_VERSION } from '../schema.ts';
+import { parseMessage } from '../../mail/message/mime.ts';
+import { encodeStructure } from '../../mail/message/structure-codec.ts';
+import { headStructure, readHeadEntry } from '../bodies/contents.ts';
+import { headOf, type PackDevice } from '../bodies/packs.ts';
+import { readTally, schemaVersionOf, type Tally, tallyOf } from '../database/database.ts';
+import { isUnreadable } from '../database/database-problem.ts';
+import { enableRowSums } from '../database/row-sum.ts';
+import { KNOWN_SCHEMAS, SCHEMA_VERSION, schemaAt } from '../database/schema.ts';
 import { bodiesFromLog } from './bodies-from-log.ts';
 import { checkBodies } from './check-bodies.ts';
 import { checkPages, type DatabaseFile } from './check-database.ts';
@@ -42,7 +42,7 @@ export interface LostMessage {
 }
 
 export interface Repair {
-  /** The database's pages or rows were damaged; it was written anew row by row. */
+  /** The database's pages or rows were damaged; it was rewritten row by row. */
   readonly wasSalvaged: boolean;
   readonly lostRows: readonly LostRange[];
   /** Rows that no tree leads to any more. */
@@ -52,7 +52,7 @@ export interface Repair {
   readonly bodiesFromLog: number;
   /** Bodies whose row was missing and whose bytes were found. */
   readonly bodiesFromPacks: number;
-  /** Folders that had to be made anew, or moved into the mailbox of recovered messages. */
+  /** Folders that had to be recreated, or moved into the mailbox of recovered messages. */
   readonly adoptedFolders: number;
   /** Messages whose bytes are there and of which nothing else is; they are in the mailbox of recovered messages. */
   readonly adoptedMessages: number;
@@ -128,6 +128,7 @@ interface Counters {
   readonly tally: Tally;
   /** Of the log stream whose shadow the database is, hex. */
   readonly signature: string;
+  readonly schemaVersion: unknown;
 }
 
 /** Without them nobody knows which records the rows stand for. */
@@ -135,7 +136,8 @@ async function readCounters({ database, disk }: RepairOptions): Promise<Counters
   let why = 'its counters are gone';
   try {
     const tally = readTally(database.connection);
-    if (isBegun(tally)) return { tally, signature: signatureOf(database.connection) };
+    const schemaVersion = schemaVersionOf(database.connection);
+    if (isBegun(tally)) return { tally, signature: signatureOf(database.connection), schemaVersion };
   } catch (error) {
     why = messageOf(error);
   }
@@ -144,7 +146,7 @@ async function readCounters({ database, disk }: RepairOptions): Promise<Counters
   const tally = tallyOf(meta);
   const signature = meta.get('signature');
   if (!isBegun(tally) || typeof signature !== 'string') throw unrepairable(why);
-  return { tally, signature };
+  return { tally, signature, schemaVersion: meta.get('schema_version') };
 }
 
 function isBegun({ nextFolderId, appliedLsn }: Tally): boolean {
@@ -163,12 +165,13 @@ const NOTHING_LOST: Salvage = { lost: [], rowsFromPages: 0 };
 async function salvageInto(
   target: DatabaseSync,
   { database, disk, pace }: RepairOptions,
-  { tally, signature }: Counters,
+  { tally, signature, schemaVersion }: Counters,
 ): Promise<Salvage> {
-  target.exec(`PRAGMA auto_vacuum = INCREMENTAL; ${SCHEMA}`);
+  const version = KNOWN_SCHEMAS.includes(schemaVersion) ? Number(schemaVersion) : SCHEMA_VERSION;
+  target.exec(`PRAGMA auto_vacuum = INCREMENTAL; ${schemaAt(version)}`);
   const set = target.prepare('INSERT OR REPLACE INTO meta VALUES (?, ?)');
   set.run('signature', signature);
-  set.run('schema_version', SCHEMA_VERSION);
+  set.run('schema_version', version);
   for (const [name, value] of Object.entries(tally)) set.run(name, value);
   const { nextMailboxId: mailboxId, nextFolderId: folderId, nextBodyId: bodyId } = tally;
   const pages = rowsOfPages(disk, database.name, pace);

@@ -8,16 +8,16 @@
  * the database how far it came behind the hole.
  */
 import type { DatabaseSync } from 'node:sqlite';
+import { numberOf } from '../../base/lsn.ts';
 import { type Disk, joinName, readFile } from '../../log/disk.ts';
 import { listLogFiles } from '../../log/folder.ts';
-import { numberOf } from '../../log/lsn.ts';
 import { type LogRecord, saltOf } from '../../log/record.ts';
 import { wholeRecords } from '../../log/whole-records.ts';
 import { Applier } from '../apply.ts';
+import type { Packs } from '../bodies/packs.ts';
 import { commitStore } from '../commit.ts';
-import type { Database } from '../database.ts';
+import type { Database } from '../database/database.ts';
 import { type Fact, factIfKnown } from '../facts.ts';
-import type { Packs } from '../packs.ts';
 import { Queries } from '../queries.ts';
 import type { Pace } from './finding.ts';
 import { makeMissingFolder, recount } from './repair-rows.ts';

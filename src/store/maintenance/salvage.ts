@@ -4,13 +4,15 @@
  * down to about what one page holds. What no walk reaches any more is then found page by page (page-rows.ts).
  *
  * A row that does not agree with its checksum is kept, for it may be all that is left of a message, and is named. A
- * body's row is not: it is made anew from its pack.
+ * body's row is not: it is rebuilt from its pack.
  */
 import type { DatabaseSync, StatementSync } from 'node:sqlite';
 import { messageOf } from '../../base/problem.ts';
 import { MAX_UID } from '../../mail/limits.ts';
-import { isWhole, nameOfRow, type Row, wholeRow } from '../row-sum.ts';
-import { TABLES, type Table } from '../schema.ts';
+import { schemaVersionOf } from '../database/database.ts';
+import { migratedTables } from '../database/migrations.ts';
+import { isWhole, nameOfRow, type Row, wholeRow } from '../database/row-sum.ts';
+import { TABLES, type Table } from '../database/schema.ts';
 import { MAX_SALVAGE_PROBES } from './limits.ts';
 import type { FoundRow } from './page-rows.ts';
 
@@ -38,7 +40,7 @@ interface Keyed {
   readonly second?: string;
 }
 
-const tables: readonly Keyed[] = [
+const FIRST_TABLES: readonly Keyed[] = [
   { table: 'mailbox', key: 'id', order: 'id' },
   { table: 'folder', key: 'id', order: 'id' },
   { table: 'subscription', key: 'mailbox', order: 'mailbox, name' },
@@ -50,6 +52,14 @@ const tables: readonly Keyed[] = [
   { table: 'folder_right', key: 'folder', order: 'folder, grantee' },
   { table: 'annotation', key: 'mailbox', order: 'mailbox, folder, owner, name' },
 ];
+
+function tablesOf(target: DatabaseSync): readonly Keyed[] {
+  const migrated = migratedTables(schemaVersionOf(target));
+  return [
+    ...FIRST_TABLES,
+    ...migrated.map((table) => ({ table, key: 'mailbox', order: TABLES[table].key.join(', ') })),
+  ];
+}
 
 interface Highest {
   readonly mailboxId: number;
@@ -69,7 +79,7 @@ export async function salvage(
 ): Promise<Salvage> {
   const lost: LostRange[] = [];
   target.exec('BEGIN IMMEDIATE');
-  for (const keyed of tables) {
+  for (const keyed of tablesOf(target)) {
     const run = new TableSalvage(source, target, keyed);
     if (run.isKnown()) run.walk(0, highestKey(keyed, highest));
     lost.push(...run.lost);
@@ -82,7 +92,7 @@ export async function salvage(
 
 /** A row that a walk has found stays as it is. */
 async function addFromPages(target: DatabaseSync, pages: AsyncIterable<FoundRow>): Promise<number> {
-  const wanted: readonly Table[] = [...tables.map(({ table }) => table), 'delivery'];
+  const wanted: readonly Table[] = [...tablesOf(target).map(({ table }) => table), 'delivery'];
   const inserts = new Map(wanted.map((table) => [table, insertInto(target, table)]));
   let rows = 0;
   for await (const { table, row } of pages) rows += Number(inserts.get(table)?.run(...row.slice(0, -1)).changes ?? 0);

@@ -6,11 +6,10 @@
  * proves as committed may have been answered to nobody, and another copy may go on without it. Such records stay in
  * the log, where the cluster can still withdraw them, unless the caller wants all.
  */
-
 import { readFrame } from '../../log/record.ts';
 import type { TransactionLog } from '../../log/transaction-log.ts';
-import type { Database } from '../database.ts';
-import type { Packs } from '../packs.ts';
+import type { Packs } from '../bodies/packs.ts';
+import type { Database } from '../database/database.ts';
 import { Replayer } from '../replay.ts';
 import type { Pace } from './finding.ts';
 

@@ -6,8 +6,8 @@
  */
 import { crc32 } from '../../base/checksum.ts';
 import type { Disk } from '../../log/disk.ts';
+import { decodeHead, PACK_MAGIC } from '../bodies/packs.ts';
 import { MAX_STORED_MESSAGE_BYTES } from '../limits.ts';
-import { decodeHead, PACK_MAGIC } from '../packs.ts';
 import type { Finding, Pace } from './finding.ts';
 import { MAX_SEARCH_FACTOR, READ_BYTES } from './limits.ts';
 import { ENTRY_HEAD_BYTES } from './pack-name.ts';

@@ -1,9 +1,9 @@
 /** A journal in memory: it keeps every record, and commits at once, or only when told to. */
 import { type Deferred, deferred } from '../../base/deferred.ts';
+import { makeLsn } from '../../base/lsn.ts';
 import { Problem } from '../../base/problem.ts';
-import { makeLsn } from '../../log/lsn.ts';
 import type { StoredRecord } from '../apply.ts';
-import type { Journal } from '../journal.ts';
+import type { Journal } from '../database/journal.ts';
 
 export class MemoryJournal implements Journal {
   readonly records: StoredRecord[] = [];

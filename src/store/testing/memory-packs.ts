@@ -1,5 +1,5 @@
 /** Packs in memory that know what would survive a loss of power: what was appended since the last sync is torn away. */
-import type { PackDevice } from '../packs.ts';
+import type { PackDevice } from '../bodies/packs.ts';
 
 interface MemoryPack {
   memory: Buffer;

@@ -1,16 +1,15 @@
 /** A storage group in memory with everything around it, and what its copies would be. */
-
 import { present } from '../../base/assert.ts';
 import type { Cancel, Clock } from '../../base/clock.ts';
 import { SeededRandom } from '../../base/random.ts';
-import { parseMessage } from '../../mail/mime.ts';
-import { encodeStructure } from '../../mail/structure-codec.ts';
-import { printTraceHeader, traceFields } from '../../mail/trace-header.ts';
-import { Database } from '../database.ts';
+import { parseMessage } from '../../mail/message/mime.ts';
+import { encodeStructure } from '../../mail/message/structure-codec.ts';
+import { printTraceHeader, traceFields } from '../../mail/transit/trace-header.ts';
+import type { PieceSizes } from '../bodies/large-messages.ts';
+import { Packs } from '../bodies/packs.ts';
+import { Database } from '../database/database.ts';
 import { digestApplied } from '../digest.ts';
-import type { PieceSizes } from '../large-messages.ts';
 import type { Delivery, Folder, Mailbox, NewMessage } from '../mail-store.ts';
-import { Packs } from '../packs.ts';
 import { Replayer } from '../replay.ts';
 import { StorageGroup } from '../storage-group.ts';
 import { MemoryJournal } from './memory-journal.ts';

@@ -1,27 +1,26 @@
 /**
  * The hub's inner parts over two copies in memory and a log in memory: what the stories about delivery are told with.
  */
-
 import { silentLogger } from '../../base/logger.ts';
 import { piecesOf } from '../../base/pieces.ts';
 import { SeededRandom } from '../../base/random.ts';
 import { ManualClock, settle } from '../../base/testing/manual-clock.ts';
-import type { CopyFinder } from '../../directory/copy-finder.ts';
+import type { CopyFinder } from '../../copy-api/copy-finder.ts';
 import type { RecipientAnswer } from '../../directory/recipients.ts';
-import { Copies, STORAGE_GROUP } from '../../directory/testing/copies.ts';
-import { MemoryStore } from '../../directory/testing/memory-store.ts';
 import { MemoryDisk, type MemoryLogDevice } from '../../log/testing/memory-disk.ts';
 import { TransactionLog } from '../../log/transaction-log.ts';
-import { encodeTrace } from '../../mail/delivery-trace.ts';
-import { FIRST_BYTES } from '../../mail/large-delivery.ts';
-import { Acceptance, type IncomingMessage, type Verdict } from '../acceptance.ts';
-import { DeliveryClient } from '../delivery-client.ts';
-import { DeliveryIds } from '../delivery-id.ts';
-import { HubShadows } from '../hub-shadows.ts';
+import { encodeTrace } from '../../mail/transit/delivery-trace.ts';
+import { FIRST_BYTES } from '../../mail/transit/large-delivery.ts';
+import { Copies, STORAGE_GROUP } from '../../mailbox/testing/copies.ts';
+import { MemoryStore } from '../../mailbox/testing/memory-store.ts';
+import { DeliveryClient } from '../delivery/delivery-client.ts';
 import { deliveryClientLimits, queueLimits } from '../limits.ts';
-import { OwedReports } from '../owed-reports.ts';
-import { type CommitMode, DeliveryQueue } from '../queue.ts';
-import { Redelivery } from '../redelivery.ts';
+import { HubShadows } from '../queue/hub-shadows.ts';
+import { OwedReports } from '../queue/owed-reports.ts';
+import { type CommitMode, DeliveryQueue } from '../queue/queue.ts';
+import { Redelivery } from '../queue/redelivery.ts';
+import { Acceptance, type IncomingMessage, type Verdict } from '../reception/acceptance.ts';
+import { DeliveryIds } from '../reception/delivery-id.ts';
 import { Route } from '../route.ts';
 
 export const ANNA = 'anna@example.com';
@@ -40,6 +39,9 @@ export function hubWorld(): HubWorld {
 }
 
 export class HubStory {
+  /** Of the messages to come: what a spam filter has said, and what submission has put in front. */
+  spam: string | undefined;
+  added = '';
   readonly clock: ManualClock;
   readonly copies: Copies;
   readonly store: MemoryStore;
@@ -195,7 +197,7 @@ export class HubStory {
     hasOneReply = false,
     sender = 'sender@example.org',
   ): Promise<Verdict> {
-    const bytes = Buffer.from(`Subject: story\r\n\r\n${text}\r\n`);
+    const bytes = Buffer.from(`${this.added}Subject: story\r\n\r\n${text}\r\n`);
     const isLarge = bytes.length >= deliveryClientLimits.largeMessageBytes;
     const message: IncomingMessage = {
       sender,
@@ -204,7 +206,8 @@ export class HubStory {
         return address.endsWith('@outside.test') ? { ...recipient, isOutgoing: true } : recipient;
       }),
       ...(isLarge ? { bytes: bytes.subarray(0, FIRST_BYTES), rest: piecesOf(bytes.subarray(FIRST_BYTES)) } : { bytes }),
-      trace: encodeTrace({ received: '', names: this.names }),
+      trace: encodeTrace({ received: '', names: this.names, spam: this.spam }),
+      addedBytes: this.added.length,
       hasOneReply,
     };
     return this.#parts.acceptance.accept(message);

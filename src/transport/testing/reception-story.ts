@@ -1,18 +1,20 @@
 /** One listener on a loopback port, with ports behind it that remember what came in. */
 import getTlsOptions from 'smtp-server/lib/tls-options.js';
-import { type ConnectionLimits, defaultSmtpConnections } from '../../base/connection-limits.ts';
-import { ConnectionRoom } from '../../base/connection-room.ts';
 import { silentLogger } from '../../base/logger.ts';
 import { openMemoryFile } from '../../base/testing/memory-file.ts';
 import { realClock } from '../../base/testing/real-clock.ts';
+import { type ConnectionLimits, ConnectionRoom } from '../../base/wire/connection-room.ts';
 import type { RecipientAnswer } from '../../directory/recipients.ts';
-import type { IncomingMessage, Verdict } from '../acceptance.ts';
+import { defaultSmtpConnections } from '../../settings/transport-settings.ts';
 import { receptionLimits } from '../limits.ts';
-import { ReceivingMemory } from '../receiving-memory.ts';
+import type { IncomingMessage, Verdict } from '../reception/acceptance.ts';
+import type { KnownClient } from '../reception/known-clients.ts';
+import type { LoginExchange, LoginPort } from '../reception/login-port.ts';
+import { ReceivingMemory } from '../reception/receiving-memory.ts';
+import type { ReceivedMessage } from '../reception/sender-checks.ts';
+import { type ReceptionKind, SmtpListener } from '../reception/smtp-listener.ts';
+import type { SpamVerdict } from '../reception/spam-filter.ts';
 import { replies } from '../replies.ts';
-import type { ReceivedMessage } from '../sender-checks.ts';
-import { type LoginExchange, type LoginPort, type ReceptionKind, SmtpListener } from '../smtp-listener.ts';
-import type { SpamVerdict } from '../spam-filter.ts';
 import { RawSmtpClient } from './raw-smtp-client.ts';
 
 /** The library's own certificate, made for tests. */
@@ -29,6 +31,9 @@ export class ReceptionStory {
   readonly checked: ReceivedMessage[] = [];
   spam: SpamVerdict = { kind: 'unknown' };
   offersScram = false;
+  mayRedirect = true;
+  /** What is known of every client. */
+  known: KnownClient = { isNear: true, isInternal: false, isNeighbour: false };
   readonly memory: ReceivingMemory;
   readonly #listener: SmtpListener;
   readonly #clients: RawSmtpClient[] = [];
@@ -60,6 +65,10 @@ export class ReceptionStory {
       },
       wayOut: async (recipient) => (recipient.endsWith('@outside.test') ? 'open' : 'closed'),
       maySendAs: async (sender) => (sender.startsWith('sales@') ? 'allowed' : 'denied'),
+      wayBack: async (recipient) =>
+        recipient.startsWith('SRS0=') ? { ...KNOWN, address: 'bo@outside.test', isOutgoing: true } : undefined,
+      mayRedirect: () => this.mayRedirect,
+      clientAt: () => this.known,
       accept: (message) => this.#accept(message),
       spamFilter: { judge: async () => this.spam },
       checks: {

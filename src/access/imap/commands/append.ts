@@ -2,20 +2,20 @@
  * APPEND (RFC 3501 6.3.11), of several messages too (MULTIAPPEND, RFC 3502): one record, so all of them or none.
  *
  * Whole archives come this way, from programs that stop for ever at the first message that is refused. So what an old
- * message has is taken, if need be in the form in which it can be sent (mail/mended-content.ts); all others are kept as
- * they came.
+ * message has is taken, if need be in the form in which it can be sent (mail/message/mended-content.ts); all others are
+ * kept as they came.
  */
 import { isProblem } from '../../../base/problem.ts';
 import { parseInternalDate, parseMessageDate } from '../../../mail/internal-date.ts';
-import { refuseSaidBefore } from '../../../store/command-memory.ts';
 import type { NewMessage } from '../../../store/mail-store.ts';
+import { refuseSaidBefore } from '../../../store/messages/command-memory.ts';
 import type { SessionLimits } from '../../limits.ts';
 import { type Completion, defineCommand, type SessionContext } from '../command.ts';
-import { printUids } from '../copy-uid.ts';
 import { CommandRefused } from '../errors.ts';
-import { existingFolder, orTryCreate, readFolderName } from '../folder-name.ts';
 import { rightsIn, settableFlags } from '../folder-rights.ts';
-import { type Flags, readFlagList } from '../read-flags.ts';
+import { printUids } from '../syntax/copy-uid.ts';
+import { existingFolder, orTryCreate, readFolderName } from '../syntax/folder-name.ts';
+import { type Flags, readFlagList } from '../syntax/read-flags.ts';
 import { UploadedContents } from '../uploaded-contents.ts';
 import type { ArgumentReader } from '../wire/arguments.ts';
 import { type PieceRange, SyntaxFault } from '../wire/token.ts';

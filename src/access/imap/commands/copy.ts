@@ -1,10 +1,10 @@
 /** COPY and UID COPY (RFC 3501 6.4.7), with COPYUID (RFC 4315 3). */
 import { UidSet } from '../../../mail/uid-set.ts';
 import { type CommandDefinition, defineCommand } from '../command.ts';
-import { copyUid } from '../copy-uid.ts';
-import { existingFolder, orTryCreate, readFolderName } from '../folder-name.ts';
 import { demandSelected, rightsIn, settableFlags } from '../folder-rights.ts';
 import { type Numbering, readMessageSet, resolveMessages } from '../message-set.ts';
+import { copyUid } from '../syntax/copy-uid.ts';
+import { existingFolder, orTryCreate, readFolderName } from '../syntax/folder-name.ts';
 
 function define(name: string, numbering: Numbering): CommandDefinition {
   return defineCommand({
@@ -18,9 +18,10 @@ function define(name: string, numbering: Numbering): CommandDefinition {
       if (uids.length === 0) return {};
       const { once } = session;
       const keeps = settableFlags(rightsIn(session, targetFolder));
-      return copyUid(
-        await orTryCreate(session.store.copy(folder.folderId, UidSet.of(uids), targetFolder.id, { keeps, once })),
-      );
+      const copied = session.store.copy(folder.folderId, UidSet.of(uids), targetFolder.id, { keeps, once });
+      const result = await orTryCreate(copied);
+      session.teacher?.onFiled(session.store, folder.folderId, targetFolder, result);
+      return copyUid(result);
     },
   });
 }

@@ -1,6 +1,6 @@
 /** CREATE (RFC 3501 6.3.3). */
 import { defineCommand } from '../command.ts';
-import { newFolderPlace, readFolderName } from '../folder-name.ts';
+import { newFolderPlace, readFolderName } from '../syntax/folder-name.ts';
 
 export const create = defineCommand({
   name: 'CREATE',

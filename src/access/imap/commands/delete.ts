@@ -1,6 +1,6 @@
 /** DELETE (RFC 3501 6.3.4). Who deletes the folder he is in leaves it first. */
 import { defineCommand } from '../command.ts';
-import { existingFolder, readFolderName } from '../folder-name.ts';
+import { existingFolder, readFolderName } from '../syntax/folder-name.ts';
 
 export const deleteFolder = defineCommand({
   name: 'DELETE',

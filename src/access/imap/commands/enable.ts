@@ -1,6 +1,9 @@
-/** ENABLE (RFC 5161): what changes the answers of later commands. Names that mean nothing here are ignored. */
+/**
+ * ENABLE (RFC 5161): what changes the answers of later commands. Names that mean nothing here are ignored. It belongs
+ * before SELECT, but a server need not insist (3.1).
+ */
 import { defineCommand } from '../command.ts';
-import { SyntaxFault } from '../wire/token.ts';
+import { enableCondstore } from '../syntax/modseq.ts';
 
 export const enable = defineCommand({
   name: 'ENABLE',
@@ -10,12 +13,11 @@ export const enable = defineCommand({
     return new Set(names);
   },
   run: (session, names) => {
-    if (session.selected !== undefined) throw new SyntaxFault('ENABLE comes before SELECT');
     const { enabled, out } = session;
     const told: string[] = [];
     if (names.has('CONDSTORE') || names.has('QRESYNC')) {
       if (!enabled.condstore) told.push('CONDSTORE');
-      enabled.condstore = true;
+      enableCondstore(session);
     }
     if (names.has('QRESYNC') && !enabled.qresync) {
       told.push('QRESYNC');

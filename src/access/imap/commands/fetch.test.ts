@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { mock, test } from 'node:test';
 import fc from 'fast-check';
-import { parseMessage } from '../../../mail/mime.ts';
-import { encodeStructure } from '../../../mail/structure-codec.ts';
+import { parseMessage } from '../../../mail/message/mime.ts';
+import { encodeStructure } from '../../../mail/message/structure-codec.ts';
 import { sessionLimits } from '../../limits.ts';
 import { Client, type ImapWorld, literal, makeWorld } from '../testing/imap-world.ts';
 
@@ -271,4 +271,22 @@ test('fetch: wrong items: BAD', async () => {
   }
   const many = Array.from({ length: sessionLimits.fetchItems + 1 }, (_, index) => `BODY[]<${index}.1>`);
   assert.match(await client.say(`a FETCH 1 (${many.join(' ')})`), /^a BAD /);
+});
+
+test('fetch: a transfer encoding that nobody knows: shown as 7BIT, and the known ones as they are', async () => {
+  const client = new Client(await makeWorld());
+  await client.say('a SELECT INBOX');
+  const shown = {
+    '8-bit': '7BIT',
+    'utf-8': '7BIT',
+    'x-own': '7BIT',
+    '': '7BIT',
+    '8Bit': '8BIT',
+    'Base64 (c)': 'BASE64',
+    'x-uuencode': 'X-UUENCODE',
+  };
+  for (const [written, encoding] of Object.entries(shown)) {
+    await client.say(`a APPEND INBOX ${literal(`Content-Transfer-Encoding: ${written}\r\n\r\nx`)}`);
+    assert.match(await client.say('a FETCH * BODYSTRUCTURE'), new RegExp(` NIL NIL "${encoding}" 1 `), written);
+  }
 });

@@ -2,7 +2,6 @@
  * FETCH and UID FETCH (RFC 3501 6.4.5). One message after the other; what is read without PEEK gets \Seen once its
  * bytes have been read, and the same response says so.
  */
-
 import { isProblem, messageOf } from '../../../base/problem.ts';
 import { FLAG_SEEN } from '../../../mail/flags.ts';
 import { formatInternalDate } from '../../../mail/internal-date.ts';
@@ -10,18 +9,18 @@ import { resolve, UidSet } from '../../../mail/uid-set.ts';
 import type { MessageRow } from '../../../store/mail-store.ts';
 import { type CommandDefinition, type Completion, defineCommand, type SessionContext } from '../command.ts';
 import { CommandRefused } from '../errors.ts';
-import { type FetchItem, readFetchItems } from '../fetch-items.ts';
-import { printSection, printShortSection } from '../fetch-section.ts';
-import { FetchedMessage } from '../fetched-message.ts';
+import { type FetchItem, readFetchItems } from '../fetch/fetch-items.ts';
+import { printSection, printShortSection } from '../fetch/fetch-section.ts';
+import { FetchedMessage } from '../fetch/fetched-message.ts';
+import { messageRows } from '../fetch/message-rows.ts';
+import { printBody, printEnvelope } from '../fetch/print-structure.ts';
 import { demandSelected, selectedFlags } from '../folder-rights.ts';
-import { messageRows } from '../message-rows.ts';
 import { type MessageSet, type Numbering, readMessageSet, resolveMessages } from '../message-set.ts';
-import { printModseq, readModseq } from '../modseq.ts';
 import { SessionEnded } from '../output.ts';
-import { printFlags } from '../print-flags.ts';
-import { printBody, printEnvelope } from '../print-structure.ts';
 import { tellVanished } from '../resync.ts';
 import type { SelectedFolder } from '../selected-folder.ts';
+import { enableCondstore, printModseq, readModseq } from '../syntax/modseq.ts';
+import { printFlags } from '../syntax/print-flags.ts';
 import type { AnswerBytes } from '../wire/answer-bytes.ts';
 import type { ArgumentReader } from '../wire/arguments.ts';
 import { SyntaxFault } from '../wire/token.ts';
@@ -41,7 +40,7 @@ interface ChangesWish {
 
 async function run(session: SessionContext, { set, items, changes }: FetchArguments): Promise<Completion> {
   const folder = demandSelected(session, session.selectedFolder(), 'r');
-  if (changes !== undefined || items.some(({ kind }) => kind === 'modseq')) session.enabled.condstore = true;
+  if (changes !== undefined || items.some(({ kind }) => kind === 'modseq')) enableCondstore(session);
   if (changes?.vanished === true) tellWhatVanished(session, folder, set, changes);
   const all = resolveMessages(folder, set);
   const uids = changes === undefined ? all : await changedOf(session, folder, all, changes);
@@ -49,8 +48,10 @@ async function run(session: SessionContext, { set, items, changes }: FetchArgume
   const setsSeen = maySee && !folder.readOnly && items.some((item) => item.kind === 'section' && !item.peek);
   const count = { printed: 0, gone: 0, damaged: 0 };
   const sections = items.filter(({ kind }) => kind === 'section').length;
+  const showsFlags = setsSeen || items.some(({ kind }) => kind === 'flags');
   let unwatched = 0;
   for (const row of messageRows(session.store, folder, uids, session.limits.rows)) {
+    if (showsFlags) folder.toldFlags.tellNew(row.keywords);
     const marksSeen = setsSeen && (row.flags & FLAG_SEEN) === 0;
     const isBrief = !marksSeen && sections * row.sizeBytes <= session.limits.bodyPieceBytes;
     const outcome = isBrief
@@ -192,7 +193,11 @@ async function printMessage(
     if (item.kind === 'section') await printSection(session, message, item);
     else printItem(session.out.answer, folder, message, item.kind);
   }
-  if (marksSeen) session.out.text(separator + (await markSeen(session, folder, row)));
+  if (marksSeen) {
+    // RFC 7162 3.1: a change is told with its UID.
+    const uid = session.enabled.condstore && !items.some(({ kind }) => kind === 'uid') ? `UID ${row.uid} ` : '';
+    session.out.text(separator + uid + (await markSeen(session, folder, row)));
+  }
   session.out.text(')\r\n');
 }
 
@@ -228,6 +233,8 @@ function printItem(answer: AnswerBytes, folder: SelectedFolder, message: Fetched
 async function markSeen(session: SessionContext, folder: SelectedFolder, row: MessageRow): Promise<string> {
   const change = { operation: 'add', flags: FLAG_SEEN, keywords: [] } as const;
   const [now = row] = await session.store.changeFlags(folder.folderId, UidSet.of([row.uid]), change);
+  // Somebody gave it a new keyword meanwhile. FLAGS cannot come within this line: both follow behind the last message.
+  if (folder.toldFlags.lacks(now.keywords)) return folder.printChanged({ ...row, flags: row.flags | FLAG_SEEN });
   folder.flagsKnown(now);
   return folder.printChanged(now);
 }

@@ -59,8 +59,7 @@ test('folders: names in modified UTF-7: strict, and the same folder every time',
   // u + combining diaeresis is the same name.
   assert.match(await client.say('a CREATE "Entwu&Awg-rfe"'), /^a NO \[ALREADYEXISTS\]/);
   for (const wrong of ['&AGE-', '&', '&AOk', '&2AA-', 'a&b']) {
-    assert.match(await client.say(`a CREATE ${wrong}`), /^a BAD/, wrong);
-    await client.say('a NOOP');
+    assert.match(await client.say(`a CREATE ${wrong}`), /^a NO \[CANNOT\]/, wrong);
   }
 });
 
@@ -234,4 +233,43 @@ test('folders: LIST with a hostile pattern over many folders: is answered, which
   for (let index = 0; index < 500; index++)
     await world.store.createFolder(world.mailboxId, `${'a'.repeat(60)}${index}`);
   assert.match(await client.say(`a LIST "" ${'%*'.repeat(1_000)}b`), /^a OK/);
+});
+
+test('folders: a name that is not in modified UTF-7: answered like any name without a folder, never by BAD', async () => {
+  const client = new Client(await makeWorld());
+  await client.say('a CREATE Q&-A', `a APPEND INBOX ${literal('x')}`, 'a SELECT INBOX');
+  for (const name of ['"Q&A"', '&AGE-', literal('Entw\xc3\xbcrfe')]) {
+    const commands = [
+      'STATUS @ (MESSAGES)',
+      'DELETE @',
+      'RENAME @ b',
+      'SUBSCRIBE @',
+      'COPY 1 @',
+      'MOVE 1 @',
+      'GETACL @',
+    ];
+    for (const command of [...commands, 'GETQUOTAROOT @', 'GETMETADATA @ /private/a', `APPEND @ ${literal('x')}`])
+      assert.match(await client.say(`a ${command.replace('@', name)}`), /^a NO \[NONEXISTENT\]/, command);
+    assert.match(await client.say(`a RENAME Q&-A ${name}`), /^a NO \[CANNOT\] .*modified UTF-7/);
+    for (const command of [`LIST "" ${name}`, `LIST ${name} *`, `LSUB "" ${name}`])
+      assert.match(await client.say(`a ${command}`), /^a OK/, command);
+  }
+  assert.match(await client.say('a SELECT "Q&A"', 'b FETCH 1 UID'), /^a NO \[NONEXISTENT\] .*&-\nb BAD Select/);
+});
+
+test('list: RECURSIVEMATCH: a name that is not subscribed stands only for those that the answer lacks', async () => {
+  const client = new Client(await makeWorld());
+  await client.say('a CREATE a/b/c', 'a CREATE a/d', 'a UNSUBSCRIBE a', 'a UNSUBSCRIBE a/b');
+  await client.say('a SUBSCRIBE a/b/c', 'a SUBSCRIBE a/d');
+  const listed = async (patterns: string) =>
+    (await client.say(`a LIST (SUBSCRIBED RECURSIVEMATCH) "" ${patterns}`))
+      .match(/(?<="\/" ).*/g)
+      ?.map((line) => line.replace(' ("CHILDINFO" ("SUBSCRIBED"))', '+').replaceAll('"', ''))
+      .join(' ');
+  assert.equal(await listed('a*'), 'a/b/c a/d');
+  assert.equal(await listed('a%'), 'a+');
+  assert.equal(await listed('(a a/%)'), 'a+ a/b+ a/d');
+  assert.equal(await listed('(a a/d a/b/c)'), 'a/b/c a/d');
+  await client.say('a SUBSCRIBE a');
+  assert.equal(await listed('a*'), 'a+ a/b/c a/d');
 });

@@ -2,9 +2,9 @@
 import { ALL_RIGHTS } from '../../../store/mailbox-keeping.ts';
 import { defineCommand } from '../command.ts';
 import { CommandRefused } from '../errors.ts';
-import { existingFolder, printFolderName, readFolderName } from '../folder-name.ts';
 import { hasAny, rightsIn } from '../folder-rights.ts';
-import { granteeOf, identifierOf, printRights } from '../rights-words.ts';
+import { existingFolder, printFolderName, readFolderName } from '../syntax/folder-name.ts';
+import { granteeOf, identifierOf, printRights } from '../syntax/rights-words.ts';
 import { astring, line } from '../wire/print.ts';
 
 export const getAcl = defineCommand({

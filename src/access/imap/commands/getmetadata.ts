@@ -2,9 +2,9 @@
 import type { Annotation } from '../../../store/mailbox-keeping.ts';
 import type { SessionLimits } from '../../limits.ts';
 import { type Completion, defineCommand, type SessionContext } from '../command.ts';
-import { printFolderName, readFolderName } from '../folder-name.ts';
-import { annotationsAt, placeOf, readEntry } from '../metadata-entries.ts';
 import type { Output } from '../output.ts';
+import { printFolderName, readFolderName } from '../syntax/folder-name.ts';
+import { annotationsAt, placeOf, readEntry } from '../syntax/metadata-entries.ts';
 import type { ArgumentReader } from '../wire/arguments.ts';
 import { astring, string } from '../wire/print.ts';
 import { SyntaxFault } from '../wire/token.ts';

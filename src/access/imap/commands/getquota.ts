@@ -1,7 +1,7 @@
 /** GETQUOTA (RFC 9208 4.1.2), of one's own mailbox. Limits are set by administrators, so there is no SETQUOTA. */
 import { defineCommand } from '../command.ts';
 import { CommandRefused } from '../errors.ts';
-import { printQuota, quotaRootOf } from '../quota-lines.ts';
+import { printQuota, quotaRootOf } from '../syntax/quota-lines.ts';
 
 export const getQuota = defineCommand({
   name: 'GETQUOTA',

@@ -1,7 +1,7 @@
 /** GETQUOTAROOT (RFC 9208 4.1.3): which limits hold in a folder, and how near they are. */
 import { defineCommand } from '../command.ts';
-import { existingFolder, printFolderName, readFolderName } from '../folder-name.ts';
-import { printQuota, quotaRootOf } from '../quota-lines.ts';
+import { existingFolder, printFolderName, readFolderName } from '../syntax/folder-name.ts';
+import { printQuota, quotaRootOf } from '../syntax/quota-lines.ts';
 import { astring, line } from '../wire/print.ts';
 
 export const getQuotaRoot = defineCommand({

@@ -1,6 +1,6 @@
 /** ID (RFC 2971). */
 import { defineCommand } from '../command.ts';
-import { idResponse, parseId } from '../id.ts';
+import { idResponse, parseId } from '../syntax/id.ts';
 
 export const id = defineCommand({
   name: 'ID',

@@ -3,13 +3,14 @@
  * cost nothing here (children, special use) are always said; RETURN adds subscriptions and STATUS.
  */
 import { compileListPattern } from '../../../mail/list-pattern.ts';
+import { parentNames } from '../../../mail/mailbox-name.ts';
 import type { Folder, SpecialUse } from '../../../store/mail-store.ts';
 import type { SessionLimits } from '../../limits.ts';
 import { type Completion, defineCommand, type SessionContext } from '../command.ts';
 import { type ListedFolder, listFolders, printListed } from '../folder-list.ts';
-import { decodeName } from '../folder-name.ts';
 import { rightsIn } from '../folder-rights.ts';
 import { printStatus, readStatusItems } from '../status-items.ts';
+import { decodeName } from '../syntax/folder-name.ts';
 import type { ArgumentReader } from '../wire/arguments.ts';
 import { SyntaxFault } from '../wire/token.ts';
 
@@ -66,8 +67,18 @@ async function run(session: SessionContext, args: ListArguments): Promise<Comple
     return {};
   }
   const patterns = args.patterns.map(compileListPattern);
+  const fitting: ListedFolder[] = [];
+  const aboveLeftOut = new Set<string>();
   for (const listed of listFolders(session)) {
-    if (isSelected(listed, args, session) && patterns.some((fits) => fits(listed.name))) print(session, listed, args);
+    if (patterns.some((fits) => fits(listed.name))) fitting.push(listed);
+    else if (args.select.has('RECURSIVEMATCH') && isSelected(listed, args, session))
+      for (const name of parentNames(listed.name.normalize('NFC'))) aboveLeftOut.add(name);
+    if (session.slice.isOver()) await session.slice.step();
+  }
+  for (const listed of fitting) {
+    // RFC 5258 3.5: a name that is not selected itself only stands for those below it that the answer lacks.
+    const standsForOthers = aboveLeftOut.has(listed.name.normalize('NFC'));
+    if (standsForOthers || isSelected(listed, args, session)) print(session, listed, args);
     await session.out.flushIfLarge();
     if (session.slice.isOver()) await session.slice.step();
   }
@@ -75,13 +86,12 @@ async function run(session: SessionContext, args: ListArguments): Promise<Comple
 }
 
 function isSelected(
-  { folder, subscribed, hasSubscribedBelow, isOnlyName }: ListedFolder,
+  { folder, subscribed, isOnlyName }: ListedFolder,
   { select }: ListArguments,
   session: SessionContext,
 ): boolean {
   if (select.has('SPECIAL-USE') && specialUseOf(session, folder) === null) return false;
-  if (!select.has('SUBSCRIBED')) return folder !== undefined || isOnlyName;
-  return subscribed || (select.has('RECURSIVEMATCH') && hasSubscribedBelow);
+  return select.has('SUBSCRIBED') ? subscribed : folder !== undefined || isOnlyName;
 }
 
 function print(session: SessionContext, listed: ListedFolder, args: ListArguments): void {

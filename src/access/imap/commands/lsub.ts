@@ -5,7 +5,7 @@
 import { compileListPattern } from '../../../mail/list-pattern.ts';
 import { type Completion, defineCommand, type SessionContext } from '../command.ts';
 import { listFolders, printListed } from '../folder-list.ts';
-import { decodeName } from '../folder-name.ts';
+import { decodeName } from '../syntax/folder-name.ts';
 
 async function run(session: SessionContext, pattern: string): Promise<Completion> {
   const fits = compileListPattern(pattern);

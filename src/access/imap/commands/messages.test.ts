@@ -76,7 +76,9 @@ test('store: add, remove, replace, keywords, silent: each as asked', async () =>
   const client = await withMail(2);
   assert.equal(
     await client.say('a STORE 1 +FLAGS (\\Seen $Junk)'),
-    '* 1 FETCH (FLAGS (\\Seen $Junk))\na OK STORE completed\n',
+    '* FLAGS (\\Answered \\Flagged \\Deleted \\Seen \\Draft $Junk)\n' +
+      '* OK [PERMANENTFLAGS (\\Answered \\Flagged \\Deleted \\Seen \\Draft $Junk \\*)] Flags that last\n' +
+      '* 1 FETCH (FLAGS (\\Seen $Junk))\na OK STORE completed\n',
   );
   assert.equal(await client.say('a STORE 1 -FLAGS \\Seen'), '* 1 FETCH (FLAGS ($Junk))\na OK STORE completed\n');
   assert.equal(

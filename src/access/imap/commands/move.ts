@@ -1,12 +1,12 @@
 /** MOVE and UID MOVE (RFC 6851): one record, so a message is never in both folders nor in none. */
 import { UidSet } from '../../../mail/uid-set.ts';
 import { type CommandDefinition, defineCommand } from '../command.ts';
-import { copyUid } from '../copy-uid.ts';
-import { existingFolder, orTryCreate, readFolderName } from '../folder-name.ts';
 import { demandSelected, rightsIn, settableFlags } from '../folder-rights.ts';
 import { type Numbering, readMessageSet, resolveMessages } from '../message-set.ts';
 import { refuseReadOnly } from '../read-only.ts';
 import { afterRemoval } from '../resync.ts';
+import { copyUid } from '../syntax/copy-uid.ts';
+import { existingFolder, orTryCreate, readFolderName } from '../syntax/folder-name.ts';
 import { untagged } from '../wire/print.ts';
 
 function define(name: string, numbering: Numbering): CommandDefinition {
@@ -23,6 +23,7 @@ function define(name: string, numbering: Numbering): CommandDefinition {
       const keeps = settableFlags(rightsIn(session, targetFolder));
       const moved = session.store.move(folder.folderId, UidSet.of(uids), targetFolder.id, { keeps, once });
       const result = await orTryCreate(moved);
+      session.teacher?.onFiled(session.store, folder.folderId, targetFolder, result);
       const { code } = copyUid(result);
       // Before the EXPUNGEs (RFC 6851 4.3), which the announcement then says.
       if (code !== undefined) session.out.text(untagged('OK', 'Moved', code));

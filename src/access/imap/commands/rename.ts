@@ -2,9 +2,9 @@
 import { INBOX } from '../../../mail/mailbox-name.ts';
 import { defineCommand, type SessionContext } from '../command.ts';
 import { CommandRefused } from '../errors.ts';
-import { existingFolder, newFolderPlace, readFolderName } from '../folder-name.ts';
 import { notPermitted } from '../folder-rights.ts';
 import { type FolderPlace, placeOfName } from '../other-users.ts';
+import { existingFolder, newFolderPlace, readFolderName } from '../syntax/folder-name.ts';
 
 export const rename = defineCommand({
   name: 'RENAME',

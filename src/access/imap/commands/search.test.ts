@@ -22,6 +22,42 @@ test('search: many words in one long message: its text is made ready once, not f
   assert.match(await client.say('f SEARCH SEEN BODY "is awake"'), /^\* SEARCH\n/);
 });
 
+test('search: addresses in old or quoted forms: found as ENVELOPE shows them, and as they are written', async () => {
+  const client = new Client(await makeWorld());
+  const forms = [
+    '<petra.m(accounts)@supplier.test>',
+    'petra . m @ supplier . test',
+    'petra(a).(b)m@(c)supplier.test',
+    '"petra.m"@supplier.test',
+    '<@relay.test:petra.m@\r\n supplier.test>',
+    'team: =?utf-8?q?M=2C_=28Petra?= <petra.m (x) @supplier.test>;',
+  ];
+  await client.say('a SELECT INBOX');
+  for (const form of forms) {
+    const header = ['From', 'To', 'Cc', 'Bcc'].map((name) => `${name}: ${form}\r\n`).join('');
+    await client.say(`a APPEND INBOX ${literal(`${header}\r\nx`)}`);
+    assert.match(await client.say('a FETCH * ENVELOPE'), /"petra.m" "supplier.test"/, form);
+  }
+  const found = async (key: string) => /^\* SEARCH ?(.*)/.exec(await client.say(`a SEARCH ${key}`))?.[1];
+  for (const key of ['FROM', 'TO', 'CC', 'BCC'])
+    assert.equal(await found(`${key} petra.m@supplier.test`), '1 2 3 4 5 6');
+  assert.equal(await found('FROM "M, (Petra <petra.m@"'), '6');
+  assert.equal(await found('FROM "(accounts)@"'), '1');
+  assert.equal(await found('HEADER FROM petra.m@supplier.test'), '');
+});
+
+test('search: RETURN with MODSEQ: the highest of the messages that are returned', async () => {
+  const client = new Client(await makeWorld());
+  await client.say(`a APPEND INBOX ${literal('x')} ${literal('y')} ${literal('z')}`, 'a SELECT INBOX (CONDSTORE)');
+  const modseqs: (string | undefined)[] = [];
+  for (const number of [3, 1, 2])
+    modseqs[number] = /MODSEQ \((\d+)/.exec(await client.say(`a STORE ${number} FLAGS \\Seen`))?.[1];
+  const wanted = { MIN: 1, MAX: 3, 'MIN MAX': 1, 'MIN COUNT': 2, 'MAX ALL': 2, '': 2 };
+  for (const [options, number] of Object.entries(wanted))
+    assert.match(await client.say(`a SEARCH RETURN (${options}) MODSEQ 1`), new RegExp(` MODSEQ ${modseqs[number]}\n`));
+  assert.doesNotMatch(await client.say('a SEARCH RETURN (MIN) MODSEQ 1 DRAFT'), /MODSEQ/);
+});
+
 test('search: flags alone, in memory: the same messages as row by row, without those that somebody removed', async () => {
   const world = await makeWorld();
   const [client, other] = [new Client(world), new Client(world)];

@@ -2,21 +2,21 @@
  * SEARCH and UID SEARCH (RFC 3501 6.4.4), with RETURN (RFC 4731). Message after message is held against the criteria;
  * what is in its bytes is read only when a criterion asks for it and the content index cannot tell.
  */
-
-import { CHARSET_NAMES, charsetNamed } from '../../../mail/charset-name.ts';
-import { flagTest, matches, needsContent, type SearchKey } from '../../../mail/search.ts';
-import { NOT_THERE } from '../../../store/message-blocks.ts';
+import { CHARSET_NAMES, charsetNamed } from '../../../mail/search/charset-name.ts';
+import { flagTest, matches, needsContent, type SearchKey } from '../../../mail/search/search.ts';
+import { NOT_THERE } from '../../../store/messages/message-blocks.ts';
 import { type CommandDefinition, type Completion, defineCommand, type SessionContext } from '../command.ts';
-import { printUids } from '../copy-uid.ts';
 import { CommandRefused } from '../errors.ts';
-import { IndexedSearch } from '../indexed-search.ts';
-import { LargeMessageSearch } from '../large-message-search.ts';
-import { messageRows } from '../message-rows.ts';
+import { messageRows } from '../fetch/message-rows.ts';
 import type { Numbering } from '../message-set.ts';
-import { namedMessages } from '../named-messages.ts';
-import { type PendingKey, readSearchKeys } from '../search-keys.ts';
-import { SearchedMessage } from '../searched-message.ts';
+import { IndexedSearch } from '../search/indexed-search.ts';
+import { LargeMessageSearch } from '../search/large-message-search.ts';
+import { namedMessages } from '../search/named-messages.ts';
+import { type PendingKey, readSearchKeys } from '../search/search-keys.ts';
+import { SearchedMessage } from '../search/searched-message.ts';
 import type { SelectedFolder } from '../selected-folder.ts';
+import { printUids } from '../syntax/copy-uid.ts';
+import { enableCondstore } from '../syntax/modseq.ts';
 import type { ArgumentReader } from '../wire/arguments.ts';
 import { list, string } from '../wire/print.ts';
 import { SyntaxFault } from '../wire/token.ts';
@@ -61,7 +61,7 @@ async function run(session: SessionContext, args: SearchArguments, numbering: Nu
   const named = namedMessages(key, folder.uids);
   const uids = named.isAnswer ? present(named.uids, folder) : await matching(session, folder, key, named.uids);
   const found = numbering === 'uid' ? uids : uids.map((uid) => folder.sequenceOf(uid) ?? 0);
-  const modseq = asksModseq(key) ? highestModseq(session, folder, uids) : 0;
+  const modseq = asksModseq(key) ? highestModseq(session, folder, returned(uids, args.returns)) : 0;
   if (args.returns !== undefined) printExtended(session, found, args.returns, { numbering, modseq });
   else await printPlain(session, found, modseq);
   return {};
@@ -72,9 +72,15 @@ function asksModseq(key: SearchKey): boolean {
   return key.key === 'not' ? asksModseq(key.child) : key.key === 'modseq';
 }
 
-/** Of the messages found (RFC 7162 3.1.5); 0 for none. */
+/** RFC 4731 3.2: where only MIN and MAX are asked for, the MODSEQ is of these messages. */
+function returned(uids: Uint32Array, returns: SearchArguments['returns']): Uint32Array {
+  if (returns === undefined || returns.has('ALL') || returns.has('COUNT')) return uids;
+  return uids.filter((_, at) => (at === 0 && returns.has('MIN')) || (at === uids.length - 1 && returns.has('MAX')));
+}
+
+/** Of the messages returned (RFC 7162 3.1.5); 0 for none. */
 function highestModseq(session: SessionContext, folder: SelectedFolder, uids: Uint32Array): number {
-  session.enabled.condstore = true;
+  enableCondstore(session);
   let highest = 0;
   for (const { modseq } of messageRows(session.store, folder, uids, session.limits.rows))
     highest = Math.max(highest, modseq);

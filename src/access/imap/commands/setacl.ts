@@ -2,8 +2,8 @@
 import type { Folder } from '../../../store/mail-store.ts';
 import { type Completion, defineCommand, type SessionContext } from '../command.ts';
 import { CommandRefused } from '../errors.ts';
-import { existingFolder, readFolderName } from '../folder-name.ts';
-import { changedRights, granteeOf, parseRights, type RightsChange } from '../rights-words.ts';
+import { existingFolder, readFolderName } from '../syntax/folder-name.ts';
+import { changedRights, granteeOf, parseRights, type RightsChange } from '../syntax/rights-words.ts';
 
 async function change(
   session: SessionContext,

@@ -2,8 +2,8 @@
 import type { SessionLimits } from '../../limits.ts';
 import { type Completion, defineCommand, type SessionContext } from '../command.ts';
 import { CommandRefused } from '../errors.ts';
-import { readFolderName } from '../folder-name.ts';
-import { placeOf, readEntry, scopeOf } from '../metadata-entries.ts';
+import { readFolderName } from '../syntax/folder-name.ts';
+import { placeOf, readEntry, scopeOf } from '../syntax/metadata-entries.ts';
 import type { ArgumentReader } from '../wire/arguments.ts';
 import { SyntaxFault } from '../wire/token.ts';
 

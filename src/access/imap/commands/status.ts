@@ -1,7 +1,7 @@
 /** STATUS (RFC 3501 6.3.10). */
 import { defineCommand } from '../command.ts';
-import { existingFolder, readFolderName } from '../folder-name.ts';
 import { printStatus, readStatusItems } from '../status-items.ts';
+import { existingFolder, readFolderName } from '../syntax/folder-name.ts';
 
 export const status = defineCommand({
   name: 'STATUS',

@@ -6,13 +6,13 @@ import { ALL_FLAGS } from '../../../mail/flags.ts';
 import { UidSet } from '../../../mail/uid-set.ts';
 import type { FlagChange, FlagMask, MessageRow } from '../../../store/mail-store.ts';
 import { type CommandDefinition, type Completion, defineCommand, type SessionContext } from '../command.ts';
-import { printUids } from '../copy-uid.ts';
 import { notPermitted, selectedFlags } from '../folder-rights.ts';
 import { type MessageSet, type Numbering, readMessageSet, resolveMessages } from '../message-set.ts';
-import { printModseq, readModseq } from '../modseq.ts';
-import { readFlags } from '../read-flags.ts';
 import { refuseReadOnly } from '../read-only.ts';
 import type { SelectedFolder } from '../selected-folder.ts';
+import { printUids } from '../syntax/copy-uid.ts';
+import { enableCondstore, printModseq, readModseq } from '../syntax/modseq.ts';
+import { readFlags } from '../syntax/read-flags.ts';
 import type { ArgumentReader } from '../wire/arguments.ts';
 import { SyntaxFault } from '../wire/token.ts';
 
@@ -52,7 +52,7 @@ function readCondition(args: ArgumentReader): number {
 
 async function run(session: SessionContext, args: StoreArguments, numbering: Numbering): Promise<Completion> {
   const { set, change, silent, isConditional } = args;
-  if (isConditional) session.enabled.condstore = true;
+  if (isConditional) enableCondstore(session);
   const folder = refuseReadOnly(session.selectedFolder());
   const only = settable(selectedFlags(session, folder), change);
   const uids = resolveMessages(folder, set);
@@ -66,6 +66,7 @@ async function run(session: SessionContext, args: StoreArguments, numbering: Num
     const rows = await session.store.changeFlags(folder.folderId, UidSet.of(part), { ...change, only, once });
     changed += rows.length;
     if (isConditional) modified.push(...leftAlone(session, folder, part, rows));
+    for (const row of rows) folder.toldFlags.tellNew(row.keywords);
     if (silent) noteSilently(folder, rows, told);
     if (!silent || session.enabled.condstore) printRows(session, folder, rows, { numbering, silent });
     await session.out.flushIfLarge();
@@ -111,7 +112,7 @@ function printRows(
   for (const row of rows) {
     const sequence = folder.sequenceOf(row.uid);
     if (sequence === undefined) continue;
-    const uid = numbering === 'uid' || session.enabled.qresync ? `UID ${row.uid} ` : '';
+    const uid = numbering === 'uid' || session.enabled.condstore ? `UID ${row.uid} ` : '';
     // Who asked for silence still hears the MODSEQ that his own change has made (RFC 7162 3.1.3).
     session.out.text(`* ${sequence} FETCH (${uid}${silent ? printModseq(row) : folder.printChanged(row)})\r\n`);
     folder.flagsKnown(row);

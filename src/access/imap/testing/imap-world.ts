@@ -7,20 +7,20 @@ import { silentLogger } from '../../../base/logger.ts';
 import { SeededRandom } from '../../../base/random.ts';
 import { ReusedBlocks } from '../../../base/reused-blocks.ts';
 import { openMemoryFile } from '../../../base/testing/memory-file.ts';
-import { Database } from '../../../store/database.ts';
+import { Packs } from '../../../store/bodies/packs.ts';
+import { Database } from '../../../store/database/database.ts';
 import type { MailStore } from '../../../store/mail-store.ts';
-import { Packs } from '../../../store/packs.ts';
 import { StorageGroup } from '../../../store/storage-group.ts';
 import { MemoryJournal } from '../../../store/testing/memory-journal.ts';
 import { MemoryPacks } from '../../../store/testing/memory-packs.ts';
 import { type SessionLimits, sessionLimits } from '../../limits.ts';
-import { UploadRoom } from '../../upload-room.ts';
-import { KnownStructures } from '../known-structures.ts';
-import type { SearchReader } from '../large-message-search.ts';
+import { KnownStructures } from '../fetch/known-structures.ts';
 import { RecentRegistry } from '../recent.ts';
+import type { SearchReader } from '../search/large-message-search.ts';
 import { ImapSession } from '../session.ts';
 import type { ToldAtRest } from '../session-at-rest.ts';
 import { SessionTurns } from '../session-turns.ts';
+import { UploadRoom } from '../upload-room.ts';
 import { ManualClock } from './manual-clock.ts';
 import { searchHere } from './search-here.ts';
 
@@ -81,6 +81,7 @@ export interface ClientOptions {
   readonly onRest?: (state: ToldAtRest) => void;
   readonly connectionId?: Buffer;
   readonly uploads?: UploadRoom;
+  readonly teacher?: ImapSession['teacher'];
   /** Absent: it shares the thread with nobody. */
   readonly turns?: SessionTurns;
   /** In place of taking everything at once. */
@@ -100,6 +101,7 @@ export class Client {
       recent: world.recent,
       structures: world.structures,
       searchReader: world.searchReader,
+      teacher: options.teacher,
       clock: world.clock,
       logger: options.logger ?? silentLogger,
       ...(options.limits === undefined ? {} : { limits: options.limits }),

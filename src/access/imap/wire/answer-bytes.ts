@@ -3,7 +3,7 @@
  * cost more than everything that is looked up for it.
  */
 import type { ReusedBlocks } from '../../../base/reused-blocks.ts';
-import { rawText, rawTextBytes } from '../../../mail/raw-text.ts';
+import { rawText, rawTextBytes } from '../../../mail/message/raw-text.ts';
 import { MAX_QUOTED_BYTES, string } from './print.ts';
 
 const LEAST_BYTES = 1_024;
@@ -78,7 +78,7 @@ export class AnswerBytes {
     return grown;
   }
 
-  /** Bytes of an unknown charset are written as they came (mail/raw-text.ts). */
+  /** Bytes of an unknown charset are written as they came (mail/message/raw-text.ts). */
   text(text: string): void {
     const bytes = this.#room(text.length);
     for (let [index, at] = [0, this.#end]; index < text.length; index++, at++) {

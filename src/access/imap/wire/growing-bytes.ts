@@ -33,7 +33,7 @@ export class GrowingBytes {
     this.#length = 0;
   }
 
-  /** Gives its memory away and starts anew. */
+  /** Gives its memory away and starts again. */
   take(): Buffer {
     const taken = this.view();
     this.#buffer = Buffer.alloc(0);

@@ -3,7 +3,7 @@
  * quoted string may not hold leaves as a literal, whose length says where it ends.
  */
 import { assert } from '../../../base/assert.ts';
-import { rawTextLength } from '../../../mail/raw-text.ts';
+import { rawTextLength } from '../../../mail/message/raw-text.ts';
 
 const CRLF = '\r\n';
 

@@ -1,0 +1,176 @@
+/**
+ * Where IMAP clients connect: 143 with STARTTLS and 993 with TLS from the first byte. Each connection is its own object
+ * (imap-connection.ts); here is what they share: ports, certificate, and how many there may be.
+ */
+import net from 'node:net';
+import tls from 'node:tls';
+import type { Clock } from '../../base/clock.ts';
+import type { Logger } from '../../base/logger.ts';
+import { messageOf } from '../../base/problem.ts';
+import { type ConnectionLimits, ConnectionRoom } from '../../base/wire/connection-room.ts';
+import type { Network } from '../../base/wire/network.ts';
+import { SharedReading } from '../../base/wire/shared-reading.ts';
+import type { CopyFinder } from '../../copy-api/copy-finder.ts';
+import { CopyLanes } from '../../copy-api/copy-lanes.ts';
+import type { Logins } from '../../directory/login/authentication.ts';
+import { defaultImapSettings } from '../../settings/imap-settings.ts';
+import { ImapConnection } from './imap-connection.ts';
+import { UnansweredRoom } from './unanswered-bytes.ts';
+
+/** Of those who come when there is no room: so many are told so at once. The others cost too much. */
+const MAX_REFUSALS = 50;
+const REFUSAL_MS = 5_000;
+const NO_ROOM = '* BYE Too many connections, try again later\r\n';
+/** One line for all of them. */
+const TELL_EVERY_MS = 60_000;
+
+export interface ImapFrontOptions {
+  readonly listeners: readonly { readonly address: string; readonly port: number; readonly implicitTls: boolean }[];
+  /** PEM. */
+  readonly certificate: { readonly certificate: string; readonly key: string };
+  /** Passwords may come without TLS: only sensible over loopback. */
+  readonly allowPlaintextLogin: boolean;
+  readonly verify: Logins;
+  readonly finders: readonly CopyFinder[];
+  readonly network: Network;
+  readonly clock: Clock;
+  readonly logger: Logger;
+  /** Asked at each connection; absent: as by default. */
+  readonly limits?: () => ConnectionLimits;
+}
+
+export interface ImapFront {
+  /** As bound, in the order of `listeners`. */
+  readonly ports: readonly number[];
+  /** In the same order. They take clients from other sockets too, as connections. */
+  readonly servers: readonly net.Server[];
+  readonly connectionCount: () => number;
+  /** To whoever connects, or begins TLS, from now on. */
+  showCertificate(certificate: ImapFrontOptions['certificate']): void;
+  close(): Promise<void>;
+}
+
+/** Rejects with the system's error when a port cannot be bound. */
+export async function startImapFront(options: ImapFrontOptions): Promise<ImapFront> {
+  const clients = new ClientSet(options);
+  const shared = {
+    ...options,
+    lanes: new CopyLanes(options.network, options.clock),
+    unanswered: new UnansweredRoom(),
+    reading: new SharedReading(options.clock),
+  };
+  let secureContext = contextOf(options.certificate);
+  const servers: net.Server[] = [];
+  const close = async () => {
+    const closed = servers.map((server) => new Promise<void>((resolve) => server.close(() => resolve())));
+    clients.closeAll();
+    await Promise.all(closed);
+  };
+  try {
+    const ports: number[] = [];
+    for (const { address, port, implicitTls } of options.listeners) {
+      const server = net.createServer({ pauseOnConnect: false }, (socket) => {
+        if (clients.hasRoomFor(socket))
+          clients.add(socket, new ImapConnection({ ...shared, socket, implicitTls, secureContext }));
+        else clients.refuse(socket, implicitTls ? secureContext : undefined);
+      });
+      servers.push(server);
+      ports.push(await listen(server, address, port, options.logger));
+    }
+    const showCertificate: ImapFront['showCertificate'] = (certificate) => {
+      secureContext = contextOf(certificate);
+    };
+    return { ports, servers, close, connectionCount: () => clients.size, showCertificate };
+  } catch (error) {
+    await close();
+    throw error;
+  }
+}
+
+function contextOf({ certificate, key }: ImapFrontOptions['certificate']): tls.SecureContext {
+  return tls.createSecureContext({ cert: certificate, key, minVersion: 'TLSv1.2' });
+}
+
+function listen(server: net.Server, address: string, port: number, logger: Logger): Promise<number> {
+  return new Promise((resolve, reject) => {
+    server.once('error', reject);
+    server.listen(port, address, () => {
+      server.off('error', reject);
+      server.on('error', (error) => logger.error({ error: messageOf(error) }, 'imap: listener error'));
+      const bound = server.address();
+      resolve(bound !== null && typeof bound === 'object' ? bound.port : port);
+    });
+  });
+}
+
+class ClientSet {
+  readonly #options: Pick<ImapFrontOptions, 'limits' | 'clock' | 'logger'>;
+  readonly #clients = new Map<net.Socket, ImapConnection>();
+  readonly #countByAddress = new Map<string, number>();
+  readonly #room: ConnectionRoom;
+  #refusals = 0;
+  #refusedSinceTold = 0;
+  #tellAgainMs = 0;
+
+  constructor(options: Pick<ImapFrontOptions, 'limits' | 'clock' | 'logger'>) {
+    this.#options = options;
+    this.#room = new ConnectionRoom(options.limits ?? (() => defaultImapSettings));
+  }
+
+  get size(): number {
+    return this.#clients.size;
+  }
+
+  hasRoomFor({ remoteAddress = '' }: net.Socket): boolean {
+    const ofAddress = this.#countByAddress.get(remoteAddress) ?? 0;
+    return this.#clients.size < this.#room.maxConnections && this.#room.hasRoomFrom(remoteAddress, ofAddress);
+  }
+
+  add(socket: net.Socket, connection: ImapConnection): void {
+    const address = socket.remoteAddress ?? '';
+    this.#countByAddress.set(address, (this.#countByAddress.get(address) ?? 0) + 1);
+    this.#clients.set(socket, connection);
+    socket.once('close', () => this.#leave(socket, address));
+  }
+
+  /** `secureContext`: of a client that speaks TLS from the first byte. */
+  refuse(socket: net.Socket, secureContext: tls.SecureContext | undefined): void {
+    socket.on('error', () => socket.destroy());
+    this.#tell(socket.remoteAddress);
+    if (this.#refusals >= MAX_REFUSALS) return void socket.destroy();
+    this.#refusals += 1;
+    const cancel = this.#options.clock.after(REFUSAL_MS, () => socket.destroy());
+    socket.once('close', () => {
+      this.#refusals -= 1;
+      cancel();
+    });
+    if (secureContext === undefined) return void socket.end(NO_ROOM);
+    const secured = new tls.TLSSocket(socket, { isServer: true, secureContext });
+    secured.on('error', () => socket.destroy());
+    secured.once('secure', () => secured.end(NO_ROOM));
+  }
+
+  #tell(remoteAddress: string | undefined): void {
+    const { clock, logger } = this.#options;
+    this.#refusedSinceTold += 1;
+    if (clock.monotonicMs() < this.#tellAgainMs) return;
+    const facts = { refused: this.#refusedSinceTold, lastFrom: remoteAddress, connections: this.#clients.size };
+    logger.warn(facts, 'imap: connections were refused. Set-ImapSettings sets how many there may be');
+    this.#refusedSinceTold = 0;
+    this.#tellAgainMs = clock.monotonicMs() + TELL_EVERY_MS;
+  }
+
+  closeAll(): void {
+    for (const [socket, connection] of this.#clients) {
+      connection.close('the service stops');
+      socket.destroySoon();
+    }
+  }
+
+  #leave(socket: net.Socket, address: string): void {
+    this.#clients.delete(socket);
+    const left = (this.#countByAddress.get(address) ?? 1) - 1;
+    if (left === 0) this.#countByAddress.delete(address);
+    else this.#countByAddress.set(address, left);
+  }
+}

@@ -1,0 +1,91 @@
+/**
+ * What a client has said since its session was at rest. When the copy dies before it answers, the next one hears the
+ * same again. Only the end of it is kept, up to a bound. Messages that are uploaded share theirs with those of all
+ * other clients of the front end: for whom there is no room, the connection ends with its copy.
+ */
+const KIB = 1024;
+
+export const unansweredLimits = {
+  /** For each client. */
+  ownBytes: 64 * KIB,
+  /** For all of them, beyond that: the largest message has room. */
+  sharedBytes: 64 * KIB * KIB,
+  /** Shorter pieces are put together. */
+  pieceBytes: 4 * KIB,
+};
+
+/** One for all connections of a front end. */
+export class UnansweredRoom {
+  #bytes = 0;
+
+  get bytes(): number {
+    return this.#bytes;
+  }
+
+  /** `change`: less than 0 gives back. False: there is no room, and nothing was taken. */
+  take(change: number): boolean {
+    if (change > 0 && this.#bytes + change > unansweredLimits.sharedBytes) return false;
+    this.#bytes += change;
+    return true;
+  }
+}
+
+export class UnansweredBytes {
+  readonly #room: UnansweredRoom;
+  #pieces: Buffer[] = [];
+  #keptBytes = 0;
+  /** Of the shared room. */
+  #takenBytes = 0;
+  #said = 0;
+  #heardAtRest = 0;
+
+  constructor(room: UnansweredRoom) {
+    this.#room = room;
+  }
+
+  say(bytes: Buffer): void {
+    this.#said += bytes.length;
+    const last = this.#pieces.at(-1);
+    const isShort = last !== undefined && last.length + bytes.length <= unansweredLimits.pieceBytes;
+    if (isShort) this.#pieces[this.#pieces.length - 1] = Buffer.concat([last, bytes]);
+    else this.#pieces.push(bytes);
+    this.#keptBytes += bytes.length;
+    if (!this.#takeRoom()) this.forget();
+  }
+
+  /** The session was at rest when it had heard so much. What the client said since may be on its way. */
+  restedAt(heardBytes: number): void {
+    this.#heardAtRest = heardBytes;
+    while (this.#keptBytes > this.#unheard) {
+      const first = this.#pieces[0] as Buffer;
+      const heard = Math.min(first.length, this.#keptBytes - this.#unheard);
+      if (heard === first.length) this.#pieces.shift();
+      else this.#pieces[0] = first.subarray(heard);
+      this.#keptBytes -= heard;
+    }
+    this.#takeRoom();
+  }
+
+  /** Undefined: it was too much. */
+  get pieces(): readonly Buffer[] | undefined {
+    return this.#unheard > this.#keptBytes ? undefined : this.#pieces;
+  }
+
+  /** Gives the room back. */
+  forget(): void {
+    this.#pieces = [];
+    this.#keptBytes = 0;
+    this.#takeRoom();
+  }
+
+  #takeRoom(): boolean {
+    const needed = Math.max(0, this.#keptBytes - unansweredLimits.ownBytes);
+    if (!this.#room.take(needed - this.#takenBytes)) return false;
+    this.#takenBytes = needed;
+    return true;
+  }
+
+  get #unheard(): number {
+    return this.#said - this.#heardAtRest;
+  }
+}

@@ -1,0 +1,73 @@
+/**
+ * The bytes of a message, or of a section of it, as a literal (RFC 3501 6.4.5). They leave in pieces, each after the
+ * client has taken the one before, so a big message never lies in memory whole for a slow client.
+ */
+import { type Pieces, partOf, piecesOf, wholeOf } from '../../../base/pieces.ts';
+import { atOnce } from '../../../base/turns.ts';
+import { MAX_HEADER_BYTES } from '../../../mail/limits.ts';
+import { chooseFields } from '../../../mail/message/header.ts';
+import { type ByteRange, sectionRange } from '../../../mail/message/section.ts';
+import type { SessionContext } from '../command.ts';
+import type { AnswerBytes } from '../wire/answer-bytes.ts';
+import type { SectionItem } from './fetch-items.ts';
+import type { FetchedMessage } from './fetched-message.ts';
+
+/** `label {n}bytes`, or `label NIL` when the message has no such section. Problem('BodyDamaged') */
+export async function printSection(session: SessionContext, message: FetchedMessage, item: SectionItem): Promise<void> {
+  const { store, limits, slice } = session;
+  const { bodyId, sizeBytes } = message.row;
+  const range = rangeOf(message, item);
+  if (range === undefined || sizeBytes <= limits.bodyPieceBytes)
+    return printShortSection(session.out.answer, message, item);
+  await slice.through(store.stored.checkBody(bodyId));
+  const { fields } = item;
+  let section = partOf(store.stored.pieces(bodyId), range.start, range.end);
+  if (fields !== undefined) {
+    const header = await wholeOf(partOf(section, 0, Math.min(section.sizeBytes, MAX_HEADER_BYTES)), slice.step);
+    section = piecesOf(await slice.through(chooseFields(header, fields.names, fields.not)));
+  }
+  const { start, end } = cut({ start: 0, end: section.sizeBytes }, item);
+  await printPieces(session, item.label, partOf(section, start, end));
+}
+
+/** The same at once, of a section that is short enough for it. */
+export function printShortSection(answer: AnswerBytes, message: FetchedMessage, item: SectionItem): void {
+  const range = rangeOf(message, item);
+  if (range === undefined) return answer.text(`${item.label} NIL`);
+  if (item.fields !== undefined) return printHeaderFields(answer, message.readHeader(range.start, range.end), item);
+  const part = cut(range, item);
+  answer.text(`${item.label} {${part.end - part.start}}\r\n`);
+  if (part.end > part.start) message.copy(part, answer);
+}
+
+function rangeOf(message: FetchedMessage, item: SectionItem): ByteRange | undefined {
+  if (item.path.length === 0 && item.text === 'body') return { start: 0, end: message.row.sizeBytes };
+  return sectionRange(message.structure(), item.path, item.text);
+}
+
+/** `<offset.length>` of it; beyond the end there is nothing, which is an empty string. */
+function cut(range: ByteRange, { partial }: SectionItem): ByteRange {
+  if (partial === undefined) return range;
+  const start = Math.min(range.end, range.start + partial.offset);
+  return { start, end: Math.min(range.end, start + partial.length) };
+}
+
+/** The first piece is read before anything is said: a damaged body then costs an error and not the connection. */
+async function printPieces({ out, limits, slice }: SessionContext, label: string, section: Pieces): Promise<void> {
+  const { sizeBytes, read } = section;
+  const first = await read(0, limits.bodyPieceBytes);
+  out.text(`${label} {${sizeBytes}}\r\n`);
+  out.bytes(first);
+  for (let at = first.length; at < sizeBytes; at += limits.bodyPieceBytes) {
+    await out.flushIfLarge();
+    await slice.step();
+    out.bytes(await read(at, limits.bodyPieceBytes));
+  }
+}
+
+function printHeaderFields(answer: AnswerBytes, header: Buffer, item: SectionItem): void {
+  const chosen = item.fields === undefined ? header : atOnce(chooseFields(header, item.fields.names, item.fields.not));
+  const { start, end } = cut({ start: 0, end: chosen.length }, item);
+  answer.text(`${item.label} {${end - start}}\r\n`);
+  answer.bytes(chosen.subarray(start, end));
+}

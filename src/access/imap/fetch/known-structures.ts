@@ -1,0 +1,75 @@
+/**
+ * BODYSTRUCTURE as it was told lately. Mail programs ask for it of a whole folder, and to print it takes the structure
+ * out of the database, which costs several times as much as the rest of the answer. It never changes, so what was
+ * printed stays here, the texts of neighbouring messages behind each other.
+ */
+import type { AnswerBytes } from '../wire/answer-bytes.ts';
+
+const IDS_A_BLOCK = 1_024;
+/** Those of 150,000 plain messages, or of 40,000 with attachments. */
+const MAX_BYTES = 16 * 1024 * 1024;
+/** Of one message. */
+const LONGEST_BYTES = 1_024;
+const FIRST_ROOM_BYTES = 80 * IDS_A_BLOCK;
+
+interface Block {
+  /** By the body's place in the block: where its text begins and ends. */
+  readonly places: Uint32Array;
+  texts: Uint8Array;
+  usedBytes: number;
+}
+
+export class KnownStructures {
+  /** The one that was begun first comes first. */
+  readonly #blocks = new Map<number, Block>();
+  #bytes = 0;
+
+  /** False, and nothing printed, when it is not known. */
+  print(answer: AnswerBytes, bodyId: number): boolean {
+    const block = this.#blocks.get(Math.floor(bodyId / IDS_A_BLOCK));
+    if (block === undefined) return false;
+    const at = 2 * (bodyId % IDS_A_BLOCK);
+    const end = block.places[at + 1] ?? 0;
+    if (end === 0) return false;
+    answer.part(block.texts, block.places[at] ?? 0, end);
+    return true;
+  }
+
+  /** Of the body: what stands in `answer` from `start` on. */
+  keep(bodyId: number, answer: AnswerBytes, start: number): void {
+    const length = answer.length - start;
+    if (length > LONGEST_BYTES) return;
+    const block = this.#blockOf(Math.floor(bodyId / IDS_A_BLOCK));
+    if (block.usedBytes + length > block.texts.length) this.#grow(block);
+    answer.copy(start, block.texts, block.usedBytes);
+    block.places.set([block.usedBytes, block.usedBytes + length], 2 * (bodyId % IDS_A_BLOCK));
+    block.usedBytes += length;
+  }
+
+  #blockOf(number: number): Block {
+    const known = this.#blocks.get(number);
+    if (known !== undefined) return known;
+    const texts = new Uint8Array(FIRST_ROOM_BYTES);
+    const block = { places: new Uint32Array(2 * IDS_A_BLOCK), texts, usedBytes: 0 };
+    this.#blocks.set(number, block);
+    this.#bytes += block.places.byteLength + texts.length;
+    this.#makeRoom();
+    return block;
+  }
+
+  #grow(block: Block): void {
+    const { texts } = block;
+    block.texts = new Uint8Array(texts.length * 1.5);
+    block.texts.set(texts);
+    this.#bytes += block.texts.length - texts.length;
+    this.#makeRoom();
+  }
+
+  #makeRoom(): void {
+    for (const [number, { places, texts }] of this.#blocks) {
+      if (this.#bytes <= MAX_BYTES) return;
+      this.#blocks.delete(number);
+      this.#bytes -= places.byteLength + texts.length;
+    }
+  }
+}

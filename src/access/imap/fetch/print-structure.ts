@@ -1,0 +1,247 @@
+/**
+ * ENVELOPE and BODYSTRUCTURE (RFC 3501 7.4.2) from the structure that was parsed when the message came. It is copied
+ * from where it is kept into the answer, field by field, because mail programs ask for it of whole folders.
+ *
+ * The structure was made within bounds that keep records small. An envelope that reached one of them (an invitation to
+ * 1,500 people) is read again from the message, so that nobody is left out of a "reply to all".
+ */
+import { assert } from '../../../base/assert.ts';
+import { MAX_ADDRESSES, MAX_PART_DEPTH } from '../../../mail/limits.ts';
+import { LONG_TEXT_CHARACTERS, readWholeEnvelope } from '../../../mail/message/envelope.ts';
+import { rawText } from '../../../mail/message/raw-text.ts';
+import { encodeEnvelope } from '../../../mail/message/structure-codec.ts';
+import { type PartPlaces, StructureCursor } from '../../../mail/message/structure-cursor.ts';
+import { EMPTY_LIST, LIST, SAME_AS_FROM } from '../../../mail/message/structure-words.ts';
+import type { KeptStructure } from '../../../store/mail-store.ts';
+import type { AnswerBytes } from '../wire/answer-bytes.ts';
+
+/** The message's bytes from `start` to `end`. Problem('BodyDamaged') */
+export type ReadHeader = (start: number, end: number) => Buffer;
+
+export function printEnvelope(out: AnswerBytes, kept: KeptStructure, readHeader: ReadHeader): void {
+  new StructurePrinter(out, new StructureCursor(kept.bytes), readHeader).envelope(0, kept.addedBytes);
+  out.cut(out.length - 1);
+}
+
+/** `isExtended` = BODYSTRUCTURE, otherwise BODY. */
+export function printBody(out: AnswerBytes, kept: KeptStructure, isExtended: boolean, readHeader: ReadHeader): void {
+  const cursor = new StructureCursor(kept.bytes);
+  cursor.skipEnvelope();
+  new StructurePrinter(out, cursor, readHeader, isExtended).part(0, kept.addedBytes);
+}
+
+/** A blank follows every value, and a list's last one gives way to its end. */
+class StructurePrinter {
+  readonly #out: AnswerBytes;
+  readonly #cursor: StructureCursor;
+  readonly #readHeader: ReadHeader | undefined;
+  readonly #isExtended: boolean;
+  /** Something may be missing in the envelope that is printed. */
+  #isCutShort = false;
+  #depth = 0;
+
+  /** Without `readHeader` every envelope is whole. */
+  constructor(out: AnswerBytes, cursor: StructureCursor, readHeader?: ReadHeader, isExtended = false) {
+    this.#out = out;
+    this.#cursor = cursor;
+    this.#readHeader = readHeader;
+    this.#isExtended = isExtended;
+  }
+
+  /** Of the part that follows it, whose header begins at an offset from `origin`. */
+  envelope(origin: number, addedBytes: number): void {
+    const begin = this.#out.length;
+    this.#isCutShort = false;
+    this.#out.text('(');
+    this.#headerText();
+    this.#headerText();
+    const ids = this.#cursor.offset;
+    this.#cursor.skipTexts(2);
+    this.#addressLists();
+    const end = this.#cursor.offset;
+    this.#cursor.offset = ids;
+    this.#headerText();
+    this.#headerText();
+    this.#cursor.offset = end;
+    if (this.#isCutShort && this.#readHeader !== undefined) {
+      this.#out.cut(begin);
+      return this.#wholeEnvelope(this.#readHeader, origin, addedBytes);
+    }
+    this.#close();
+  }
+
+  #wholeEnvelope(readHeader: ReadHeader, origin: number, addedBytes: number): void {
+    const end = this.#cursor.offset;
+    const start = origin + this.#cursor.varint();
+    const header = readHeader(start, start + this.#cursor.varint() + addedBytes);
+    this.#cursor.offset = end;
+    const whole = new StructureCursor(encodeEnvelope(readWholeEnvelope(header)));
+    new StructurePrinter(this.#out, whole).envelope(0, 0);
+  }
+
+  #close(end = ') '): void {
+    this.#out.cut(this.#out.length - 1);
+    this.#out.text(end);
+  }
+
+  #text(isUpper = false): void {
+    const { source, start, end } = this.#cursor;
+    this.#out.string(source, start, end, isUpper);
+    this.#out.text(' ');
+  }
+
+  #string(isUpper = false): void {
+    assert(this.#cursor.text(), 'A structure has this text');
+    this.#text(isUpper);
+  }
+
+  #nstring(): void {
+    if (this.#cursor.text()) this.#text();
+    else this.#out.text('NIL ');
+  }
+
+  #headerText(): void {
+    if (!this.#cursor.text()) return this.#out.text('NIL ');
+    const { source, start, end } = this.#cursor;
+    // Bytes are cheaper to count, and there are never more characters.
+    if (end - start >= LONG_TEXT_CHARACTERS)
+      this.#isCutShort ||= rawText(Buffer.from(source), start, end).length >= LONG_TEXT_CHARACTERS;
+    this.#text();
+  }
+
+  /** From, Sender, Reply-To, To, Cc, Bcc. The first three are nearly always the same. */
+  #addressLists(): void {
+    const start = this.#out.length;
+    this.#addresses(start, start);
+    const end = this.#out.length;
+    for (let list = 1; list < 6; list++) this.#addresses(start, end);
+  }
+
+  #addresses(authorsStart: number, authorsEnd: number): void {
+    const code = this.#cursor.varint();
+    if (code === EMPTY_LIST) return this.#out.text('NIL ');
+    if (code === SAME_AS_FROM) return this.#out.again(authorsStart, authorsEnd);
+    if (code - LIST >= MAX_ADDRESSES) this.#isCutShort = true;
+    this.#out.text('(');
+    for (let count = code - LIST; count > 0; count--) {
+      this.#out.text('(');
+      for (let field = 0; field < 4; field++) this.#nstring();
+      this.#close(')');
+    }
+    this.#out.text(') ');
+  }
+
+  /** Returns where its body ends. As deep as the message's nesting, which mail/limits.ts bounds. */
+  part(origin: number, addedBytes = 0): number {
+    assert(this.#depth++ <= MAX_PART_DEPTH, 'A structure is as deep as its encoder allows');
+    const cursor = this.#cursor;
+    const bodyStart = origin + cursor.varint() + cursor.varint() + addedBytes;
+    const sizeBytes = cursor.varint();
+    const lines = cursor.varint();
+    const insides = cursor.varint();
+    this.#out.text('(');
+    if (insides > 1) this.#multipart(insides / 2, bodyStart);
+    else this.#leaf({ sizeBytes, lines, bodyStart, isMessage: insides === 1 });
+    this.#close(')');
+    this.#depth--;
+    return bodyStart + sizeBytes;
+  }
+
+  #multipart(count: number, bodyStart: number): void {
+    const places = this.#cursor.partPlaces();
+    for (let [child, origin] = [0, bodyStart]; child < count; child++) origin = this.part(origin);
+    this.#out.text(' ');
+    this.#from(places.type, () => {
+      this.#cursor.skipTexts(1);
+      this.#string(true);
+      if (this.#isExtended) this.#parameters();
+    });
+    if (this.#isExtended) this.#commonExtension(places);
+  }
+
+  #leaf(part: LeafFacts): void {
+    const places = this.#cursor.partPlaces();
+    this.#from(places.type, () => {
+      this.#string(true);
+      this.#string(true);
+      this.#parameters();
+    });
+    this.#from(places.id, () => {
+      this.#nstring();
+      this.#nstring();
+    });
+    this.#from(places.encoding, () => this.#encoding());
+    this.#number(part.sizeBytes);
+    if (part.isMessage) this.#message(part.bodyStart);
+    if (part.isMessage || places.isText) this.#number(part.lines);
+    if (!this.#isExtended) return;
+    this.#from(places.md5, () => this.#nstring());
+    this.#commonExtension(places);
+  }
+
+  #encoding(): void {
+    assert(this.#cursor.text(), 'A part has an encoding');
+    if (this.#cursor.start === this.#cursor.end) this.#out.text('"7BIT" ');
+    else this.#text(true);
+  }
+
+  #message(bodyStart: number): void {
+    this.envelope(bodyStart, 0);
+    this.part(bodyStart);
+    this.#out.text(' ');
+  }
+
+  #commonExtension({ disposition, languages, location }: PartPlaces): void {
+    this.#from(disposition, () => this.#disposition());
+    this.#from(languages, () => this.#languages());
+    this.#from(location, () => this.#nstring());
+  }
+
+  #disposition(): void {
+    if (!this.#cursor.text()) return this.#out.text('NIL ');
+    this.#out.text('(');
+    this.#text();
+    this.#parameters();
+    this.#close();
+  }
+
+  #languages(): void {
+    const count = this.#cursor.count(1);
+    if (count === 0) return this.#out.text('NIL ');
+    if (count === 1) return this.#string();
+    this.#out.text('(');
+    for (let index = 0; index < count; index++) this.#string();
+    this.#close();
+  }
+
+  #parameters(): void {
+    const count = this.#cursor.count(2);
+    if (count === 0) return this.#out.text('NIL ');
+    this.#out.text('(');
+    for (let index = 0; index < count; index++) {
+      this.#string(true);
+      this.#string();
+    }
+    this.#close();
+  }
+
+  #number(value: number): void {
+    this.#out.number(value);
+    this.#out.text(' ');
+  }
+
+  /** The answer has its own order. */
+  #from(place: number, print: () => void): void {
+    const before = this.#cursor.offset;
+    this.#cursor.offset = place;
+    print();
+    this.#cursor.offset = before;
+  }
+}
+
+interface LeafFacts {
+  readonly sizeBytes: number;
+  readonly lines: number;
+  readonly bodyStart: number;
+  readonly isMessage: boolean;
+}

@@ -1,0 +1,87 @@
+/**
+ * A search that is much work for one message: a large one, or very many texts. To decode and fold a long text takes a
+ * third of a second, and cannot be cut into turns. So a reader beside the serving thread does it, and this thread only
+ * hands it the bytes. What a session asks of small messages needs none of this: it has its turns between them.
+ */
+import type { Pieces } from '../../../base/pieces.ts';
+import { type ContentKey, contentKeys, matches, type SearchKey } from '../../../mail/search/search.ts';
+import type { ContentQuestion } from '../../../mail/search/search-in-bytes.ts';
+import type { MessageRow } from '../../../store/mail-store.ts';
+import type { SessionContext } from '../command.ts';
+import type { SearchedMessage } from './searched-message.ts';
+
+/** Up to these, the texts of a message or its header are looked through within a few milliseconds. */
+const MAX_SMALL_BYTES = 64 * 1024;
+const MAX_FEW_KEYS = 16;
+
+export interface ReaderQuestion extends ContentQuestion {
+  /** Who asks: people take turns. */
+  readonly mailboxId: number;
+  readonly message: Pieces;
+}
+
+/** As searchInBytes. Problem('SearchFailed'), and what a read of the message throws. */
+export type SearchReader = (question: ReaderQuestion) => Promise<readonly boolean[]>;
+
+type Session = Pick<SessionContext, 'store' | 'slice' | 'mailboxId' | 'searchReader'>;
+
+export class LargeMessageSearch {
+  readonly #session: Session;
+  readonly #key: SearchKey;
+  readonly #keys: readonly ContentKey[];
+
+  constructor(session: Session, key: SearchKey) {
+    this.#session = session;
+    this.#key = key;
+    this.#keys = contentKeys(key);
+  }
+
+  isFor({ sizeBytes }: MessageRow): boolean {
+    return this.#keys.length > 0 && !this.#isLittle(sizeBytes);
+  }
+
+  /** As `matches`. The message is read only if its row, the index and a short header leave the answer open. */
+  async matches(message: SearchedMessage, row: MessageRow): Promise<boolean> {
+    const { store, slice, searchReader, mailboxId } = this.#session;
+    const unread = this.#answerBy(message, () => false);
+    if (unread !== undefined) return unread;
+    await slice.through(store.stored.checkBody(row.bodyId));
+    const isOfShortHeader = ({ key }: ContentKey) =>
+      key !== 'body' && key !== 'text' && this.#isLittle(message.headerBytes);
+    const answer = this.#answerBy(message, isOfShortHeader);
+    if (answer !== undefined) return answer;
+    const keys = this.#keys.filter((key) => message.indexed(key) === undefined);
+    const found = await searchReader({
+      mailboxId,
+      keys,
+      internalDateMs: row.internalDateMs,
+      message: this.#inTurns(store.stored.pieces(row.bodyId)),
+    });
+    const read = new Map(keys.map((key, index) => [key, found[index]]));
+    return matches(this.#key, message, (key) => read.get(key) ?? message.indexed(key));
+  }
+
+  /** Undefined when it depends on a key that the index does not know, and that may not be looked for here. */
+  #answerBy(message: SearchedMessage, mayLook: (key: ContentKey) => boolean): boolean | undefined {
+    let isOpen = false;
+    const answer = matches(this.#key, message, (key) => {
+      const known = message.indexed(key);
+      if (known !== undefined || mayLook(key)) return known;
+      isOpen = true;
+      return false;
+    });
+    return isOpen ? undefined : answer;
+  }
+
+  #isLittle(sizeBytes: number): boolean {
+    return sizeBytes <= MAX_SMALL_BYTES && this.#keys.length <= MAX_FEW_KEYS;
+  }
+
+  #inTurns({ sizeBytes, read }: Pieces): Pieces {
+    const readInTurn: Pieces['read'] = async (offset, length, memory) => {
+      await this.#session.slice.step();
+      return await read(offset, length, memory);
+    };
+    return { sizeBytes, read: readInTurn };
+  }
+}

@@ -1,0 +1,96 @@
+/**
+ * One message while SEARCH holds it against its criteria: what costs more than its row is read when it is asked for.
+ */
+import { decodeEncodedWords } from '../../../mail/message/encoded-word.ts';
+import { decodeEnvelope } from '../../../mail/message/structure-codec.ts';
+import { type DecodedField, decodedHeader, decodedText } from '../../../mail/search/decoded-text.ts';
+import type { ContentKey, SearchableMessage } from '../../../mail/search/search.ts';
+import { foldForSearch } from '../../../mail/search/search-fold.ts';
+import type { MailStore, MessageRow } from '../../../store/mail-store.ts';
+import type { SelectedFolder } from '../selected-folder.ts';
+import type { IndexedSearch } from './indexed-search.ts';
+
+export class SearchedMessage implements SearchableMessage {
+  readonly #store: MailStore;
+  readonly #folder: SelectedFolder;
+  readonly #row: MessageRow;
+  readonly #index: IndexedSearch | undefined;
+  #header: readonly DecodedField[] | undefined;
+  #headerBytes: number | undefined;
+  #text: string | undefined;
+  #subject: string | undefined;
+
+  constructor(store: MailStore, folder: SelectedFolder, row: MessageRow, index: IndexedSearch | undefined) {
+    this.#store = store;
+    this.#folder = folder;
+    this.#row = row;
+    this.#index = index;
+  }
+
+  get uid(): number {
+    return this.#row.uid;
+  }
+
+  get sequence(): number {
+    return this.#folder.sequenceOf(this.#row.uid) ?? 0;
+  }
+
+  get flags(): number {
+    return this.#row.flags;
+  }
+
+  get keywords(): readonly string[] {
+    return this.#row.keywords;
+  }
+
+  get recent(): boolean {
+    return this.#folder.isRecent(this.#row.uid);
+  }
+
+  get internalDateMs(): number {
+    return this.#row.internalDateMs;
+  }
+
+  get sizeBytes(): number {
+    return this.#row.sizeBytes;
+  }
+
+  get modseq(): number {
+    return this.#row.modseq;
+  }
+
+  get headerBytes(): number {
+    this.#headerBytes ??= this.#store.structure(this.#row.bodyId).root.headerEnd;
+    return this.#headerBytes;
+  }
+
+  header(): readonly DecodedField[] {
+    this.#header ??= this.#readHeader();
+    return this.#header;
+  }
+
+  subject(): string {
+    this.#subject ??= this.#readSubject();
+    return this.#subject;
+  }
+
+  indexed(key: ContentKey): boolean | undefined {
+    return this.#index?.tell(key, this.#row.uid);
+  }
+
+  foldedText(): string {
+    this.#text ??= foldForSearch(decodedText(this.#store.body(this.#row.bodyId)));
+    return this.#text;
+  }
+
+  /** '' for raw 8-bit bytes: only the header says what they mean. */
+  #readSubject(): string {
+    const subject = decodeEnvelope(this.#store.keptStructure(this.#row.bodyId).bytes).subject ?? '';
+    return /^\p{ASCII}*$/u.test(subject) ? decodeEncodedWords(subject) : '';
+  }
+
+  #readHeader(): readonly DecodedField[] {
+    const { bodyId } = this.#row;
+    return decodedHeader(this.#store.body(bodyId, 0, this.headerBytes), () => this.#store.body(bodyId));
+  }
+}

@@ -1,0 +1,38 @@
+/**
+ * Flags as a client names them. What cannot be set is ignored: \Recent, and names with a backslash
+ * that another server knew (RFC 3501 6.3.1, PERMANENTFLAGS). A program that copies an archive
+ * repeats them all, and would stop at a refusal.
+ */
+import { parseFlag } from '../../../mail/flags.ts';
+import { MAX_KEYWORDS } from '../../../mail/limits.ts';
+import type { ArgumentReader } from '../wire/arguments.ts';
+import { SyntaxFault } from '../wire/token.ts';
+
+export interface Flags {
+  readonly flags: number;
+  readonly keywords: readonly string[];
+}
+
+export function readFlagList(args: ArgumentReader): Flags {
+  return combine(args.list(() => args.word()));
+}
+
+/** STORE also takes them without parentheses, up to its end. */
+export function readFlags(args: ArgumentReader): Flags {
+  if (args.peekKind() === 'open') return readFlagList(args);
+  const words = [args.word()];
+  while (!args.atEnd) words.push(args.word());
+  return combine(words);
+}
+
+function combine(words: readonly string[]): Flags {
+  let flags = 0;
+  const keywords: string[] = [];
+  for (const word of words) {
+    const flag = parseFlag(word);
+    if (flag?.kind === 'system') flags |= flag.bit;
+    if (flag?.kind === 'keyword') keywords.push(flag.keyword);
+  }
+  if (keywords.length > MAX_KEYWORDS) throw new SyntaxFault('Too many keywords');
+  return { flags, keywords };
+}

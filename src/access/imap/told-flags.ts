@@ -1,0 +1,53 @@
+/**
+ * The flags that a client knows a folder to have. It hears of a keyword by FLAGS before a FETCH shows it (RFC 3501
+ * 7.2.6): programs build their menus of labels from that list, and some ignore a keyword that is not on it.
+ *
+ * A session that goes on after a takeover begins with none, so its client may hear the same list once more.
+ */
+import { ALL_FLAGS, addKeywords, flagNames, isKeyword } from '../../mail/flags.ts';
+import type { SessionContext } from './command.ts';
+import { selectedFlags } from './folder-rights.ts';
+import type { SelectedFolder } from './selected-folder.ts';
+import { list, untagged } from './wire/print.ts';
+
+export class ToldFlags {
+  readonly #session: SessionContext;
+  readonly #folder: SelectedFolder;
+  #keywords: readonly string[] = [];
+  #lowerKeywords: ReadonlySet<string> = new Set();
+
+  constructor(session: SessionContext, folder: SelectedFolder) {
+    this.#session = session;
+    this.#folder = folder;
+  }
+
+  /** Never when the list is full: it would be told again before each message. */
+  lacks(keywords: readonly string[]): boolean {
+    if (keywords.length === 0 || this.#keywords.length >= this.#session.limits.toldKeywords) return false;
+    return keywords.some((keyword) => !this.#lowerKeywords.has(keyword.toLowerCase()) && isKeyword(keyword));
+  }
+
+  /** Between two lines of an answer, before a message with these keywords is shown. */
+  tellNew(keywords: readonly string[]): void {
+    if (!this.lacks(keywords)) return;
+    this.tellFlags(keywords);
+    this.tellPermanentFlags();
+  }
+
+  /** With all keywords of the folder, so that one line is enough for many messages with new ones. */
+  tellFlags(shown: readonly string[] = []): void {
+    const { store, limits, out } = this.#session;
+    const all = addKeywords(this.#keywords, [...shown, ...store.keywords(this.#folder.folderId)]);
+    this.#keywords = all.filter(isKeyword).slice(0, limits.toldKeywords);
+    this.#lowerKeywords = new Set(this.#keywords.map((keyword) => keyword.toLowerCase()));
+    out.text(untagged('FLAGS', list([...flagNames(ALL_FLAGS), ...this.#keywords])));
+  }
+
+  tellPermanentFlags(): void {
+    const { flags, keywords } = selectedFlags(this.#session, this.#folder);
+    const permanent = this.#folder.readOnly
+      ? []
+      : [...flagNames(flags), ...(keywords ? [...this.#keywords, '\\*'] : [])];
+    this.#session.out.text(untagged('OK', 'Flags that last', `PERMANENTFLAGS ${list(permanent)}`));
+  }
+}

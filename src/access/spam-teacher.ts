@@ -1,0 +1,139 @@
+/**
+ * People teach rspamd by what they put into Junk and take out of it. Their commands only leave notes here, in memory;
+ * the messages go to its controller afterwards, one at a time. What waits when the process ends is lost: a classifier
+ * lives on many examples, and misses none of them.
+ */
+import type { Logger } from '../base/logger.ts';
+import { messageOf } from '../base/problem.ts';
+import type { HttpPost, PostAnswer } from '../base/wire/http-post.ts';
+import type { CopyResult, Folder, MailStore } from '../store/mail-store.ts';
+import { teachingLimits } from './limits.ts';
+
+/** By what became of them. `declined`: it knew the message, or found too few words. `dropped`: too many waited. */
+export type LessonCounts = Readonly<Record<'taught' | 'declined' | 'failed' | 'dropped', number>>;
+
+export interface SpamController {
+  readonly url: string;
+  readonly password: string | undefined;
+}
+
+export interface SpamTeacherOptions {
+  /** Undefined: nobody is taught. May throw. */
+  readonly controller: () => SpamController | undefined;
+  readonly post: HttpPost;
+  readonly logger: Logger;
+}
+
+interface Lesson {
+  readonly kind: 'spam' | 'ham';
+  readonly store: MailStore;
+  readonly mailboxId: number;
+  readonly address: string;
+  /** It outlasts a further move, and an expunge for as long as deleted items are kept. */
+  readonly bodyId: number;
+}
+
+/** Mail programs that do not look for the special use make folders of their own. */
+const JUNK_NAME = /^(junk|spam|junk e-?mail)$/i;
+const TRASH_NAME = /^(trash|deleted (items|messages))$/i;
+const DECLINED = /already (learned|in class)|less tokens|learn conditions/;
+
+export class SpamTeacher {
+  readonly #options: SpamTeacherOptions;
+  readonly #counts = { taught: 0, declined: 0, failed: 0, dropped: 0 };
+  /** The first one is under way. */
+  readonly #lessons: Lesson[] = [];
+
+  constructor(options: SpamTeacherOptions) {
+    this.#options = options;
+  }
+
+  counts(): LessonCounts {
+    return { ...this.#counts };
+  }
+
+  /** After a copy or a move. Waits for nothing, and never throws. */
+  onFiled(store: MailStore, sourceId: number, target: Folder, { targetUids }: CopyResult): void {
+    try {
+      const source = store.folderById(sourceId);
+      const kind = source && lessonOf(placeOf(store, source), placeOf(store, target));
+      if (kind !== undefined && this.#options.controller() !== undefined) this.#note(store, kind, target, targetUids);
+    } catch (error) {
+      this.#miss('failed', targetUids.length, { reason: messageOf(error) });
+    }
+  }
+
+  #note(store: MailStore, kind: Lesson['kind'], { id, mailboxId }: Folder, uids: readonly number[]): void {
+    const address = store.mailboxById(mailboxId)?.address ?? '';
+    const own = this.#lessons.filter((lesson) => lesson.mailboxId === mailboxId).length;
+    const room = Math.min(teachingLimits.waiting - this.#lessons.length, teachingLimits.waitingOfMailbox - own);
+    const wasIdle = this.#lessons.length === 0;
+    const rows = uids.slice(0, room).flatMap((uid) => store.message(id, uid) ?? []);
+    this.#lessons.push(...rows.map(({ bodyId }) => ({ kind, store, mailboxId, address, bodyId })));
+    if (rows.length < uids.length)
+      this.#miss('dropped', uids.length - rows.length, { mailbox: address, kind, reason: 'too many wait' });
+    if (wasIdle) void this.#work();
+  }
+
+  async #work(): Promise<void> {
+    for (let lesson = this.#lessons[0]; lesson !== undefined; lesson = this.#lessons[0]) {
+      try {
+        const outcome = outcomeOf(await this.#teach(lesson));
+        this.#counts[outcome] += 1;
+        if (outcome === 'declined')
+          this.#options.logger.info({ mailbox: lesson.address, kind: lesson.kind }, 'spam filter: nothing to learn');
+      } catch (error) {
+        this.#miss('failed', 1, { mailbox: lesson.address, kind: lesson.kind, reason: messageOf(error) });
+      }
+      this.#lessons.shift();
+    }
+  }
+
+  async #teach({ kind, store, mailboxId, address, bodyId }: Lesson): Promise<PostAnswer> {
+    await store.settled(mailboxId);
+    const controller = this.#options.controller();
+    if (controller === undefined) throw new Error('no controller is set any more');
+    const { url, password } = controller;
+    const { sizeBytes, read } = store.stored.pieces(bodyId);
+    // A copy that serves no more may have closed its files.
+    const readServed: typeof read = (...range) => store.settled(mailboxId).then(() => read(...range));
+    return this.#options.post({
+      url,
+      path: `/learn${kind}`,
+      // Where it keeps statistics for each person, these are meant.
+      headers: { 'Deliver-To': address, ...(password !== undefined && { Password: password }) },
+      body: { sizeBytes, read: readServed },
+      timeoutMs: teachingLimits.timeoutMs,
+      maxAnswerBytes: teachingLimits.maxAnswerBytes,
+    });
+  }
+
+  #miss(outcome: 'failed' | 'dropped', messages: number, facts: object): void {
+    this.#counts[outcome] += messages;
+    this.#options.logger.warn({ ...facts, messages }, 'spam filter: it was not taught');
+  }
+}
+
+type Place = 'junk' | 'trash' | 'other';
+
+/** A folder is what the topmost one above it is. */
+function placeOf(store: MailStore, folder: Folder): Place {
+  const [name = ''] = folder.name.split('/');
+  const use = folder.specialUse ?? store.folderByName(folder.mailboxId, name)?.specialUse;
+  if (use === '\\Junk' || JUNK_NAME.test(name)) return 'junk';
+  return use === '\\Trash' || TRASH_NAME.test(name) ? 'trash' : 'other';
+}
+
+/** Whoever throws spam away has not changed his mind. */
+function lessonOf(from: Place, to: Place): Lesson['kind'] | undefined {
+  if (from === 'junk') return to === 'other' ? 'ham' : undefined;
+  return to === 'junk' ? 'spam' : undefined;
+}
+
+/** Versions differ in the status by which they decline. */
+function outcomeOf({ status, text }: PostAnswer): 'taught' | 'declined' {
+  if (status === 204 || status === 208 || DECLINED.test(text)) return 'declined';
+  if (status === 200 && /"success":\s*true/.test(text)) return 'taught';
+  if (status === 401 || status === 403) throw new Error('its controller does not take the password');
+  throw new Error(`its controller answers ${status} ${text.slice(0, teachingLimits.reasonCharacters)}`);
+}

@@ -1,0 +1,13 @@
+/** What both ends of an administrator's connection say. Apart from either, because most commands load little else. */
+import { Problem } from '../base/problem.ts';
+
+export function outcomeUnknown(command: string, host: string, cause?: Problem): Problem {
+  const next = /^(Get|Test)-/i.test(command) ? 'Try again.' : 'It may have been done or not: look, then try again.';
+  return new Problem('OutcomeUnknown', `Cannot tell how ${command} ended: ${host} stopped answering. ${next}`, {
+    temporary: true,
+    cause,
+  });
+}
+
+/** The notice by which a host tells how far a command is; its body is one line of UTF-8. */
+export const PROGRESS_NOTICE = 'admin-progress';

@@ -1,0 +1,75 @@
+/** May these addresses move between the machines of a server? Asked before anything is changed, of each machine. */
+import { isProblem, Problem } from '../../base/problem.ts';
+import type { QuestionOf } from '../../base/wire/method.ts';
+import type { AddressOwner } from '../../cluster/addresses/address-owners.ts';
+import { isFrontEnd } from '../../cluster/addresses/front-end-state.ts';
+import { bareAddress, findRepeated, parseMovingAddress } from '../../cluster/addresses/moving-address.ts';
+import type { AdminContext } from '../context.ts';
+import { hostMethods } from '../host-methods.ts';
+
+export interface AddressOrder {
+  /** Or the cluster itself. */
+  readonly server: { readonly name: string; readonly record: AddressOwner };
+  readonly addresses: readonly string[];
+  readonly command: string | undefined;
+  /** Host to its own addresses. */
+  readonly own: ReadonlyMap<string, readonly string[]>;
+}
+
+export type AddressQuestion = QuestionOf<typeof hostMethods.checkAddresses>;
+
+/** On every network, and the one that administrators know. */
+export function addressesOfHosts({ configuration, networks }: AdminContext): ReadonlyMap<string, readonly string[]> {
+  return new Map(
+    configuration.hosts.map(({ name, address }) => {
+      const others = networks.networks.flatMap(({ addresses }) => addresses[name] ?? []);
+      return [name, [address, ...others]];
+    }),
+  );
+}
+
+/** Problem('AddressInvalid' | 'AddressOfHost' | 'NoDoor' | 'AddressUnfit') */
+export async function checkAddresses(context: AdminContext, order: AddressOrder): Promise<void> {
+  const { server, addresses, command, own } = order;
+  const cannot = `Cannot give ${server.name} the address`;
+  for (const written of addresses) {
+    const parsed = parseMovingAddress(written);
+    if (parsed === undefined) {
+      throw new Problem(
+        'AddressInvalid',
+        `${cannot} ${written}: write it as 192.0.2.20, 192.0.2.20/24 or 2001:db8::20.`,
+      );
+    }
+    const host = [...own].find(([, there]) => there.map(bareAddress).includes(parsed.text))?.[0];
+    if (host === undefined) continue;
+    throw new Problem(
+      'AddressOfHost',
+      `${cannot} ${written}: it is ${host}'s own, and that stays where it is. Take one that no machine has.`,
+    );
+  }
+  const repeated = findRepeated(addresses);
+  if (repeated !== undefined)
+    throw new Problem('AddressInvalid', `${cannot} ${repeated}: the list has it twice. Write it once.`);
+  if (addresses.length === 0) return;
+  const frontEnds = context.configuration.hosts.filter(
+    (host) => server.record.redundantMachines.includes(host.name) && isFrontEnd(host),
+  );
+  if (frontEnds.length === 0) {
+    throw new Problem(
+      'NoDoor',
+      `${cannot} ${addresses[0] ?? ''}: people come in at none of its machines. Give them the roles hub and access.`,
+    );
+  }
+  const question = { addresses, command: command ?? null, present: server.record.addresses ?? [] };
+  for (const { name } of frontEnds) await mustFit(context, name, question, cannot);
+}
+
+async function mustFit(context: AdminContext, host: string, question: AddressQuestion, cannot: string): Promise<void> {
+  try {
+    const { fault } = await context.askHost(host, hostMethods.checkAddresses, question);
+    if (fault !== undefined && fault !== null) throw new Problem('AddressUnfit', `${cannot} ${fault}.`);
+  } catch (error) {
+    if (!isProblem(error) || !error.temporary) throw error;
+    context.reportProgress(`${host} does not answer, so nobody knows whether it could have the address`);
+  }
+}

@@ -1,0 +1,69 @@
+/**
+ * A change of the cluster's networks, judged before anybody is told. Their settings go into the register; addresses,
+ * and everything below format level 5, are told to every host.
+ */
+import { Problem } from '../../base/problem.ts';
+import { checkNetworks } from '../../cluster/networks/check-networks.ts';
+import type { ClusterNetwork } from '../../cluster/networks/cluster-network.ts';
+import { changeNetworks, type NetworkChange } from '../../cluster/networks/network-changes.ts';
+import { describesCluster, networksToLearn, setNetworks } from '../../cluster/register/description.ts';
+import type { RegisterDocument } from '../../cluster/register/register-document.ts';
+import { letLearn, spreadDescription, tellHosts } from '../cluster-nodes.ts';
+import type { AdminContext } from '../context.ts';
+import { descriptionMethods } from '../host-methods.ts';
+
+/** Returns whether every host knows it already. Problem('NetworksUnfit' | 'HostsSilent' | 'NoQuorum') */
+export async function setNetwork(context: AdminContext, change: NetworkChange): Promise<boolean> {
+  if (!describesCluster(await context.register()) || !(await letLearn(context, context.hostName)).listsNetworks) {
+    await applyToNetworks(context, change);
+    return true;
+  }
+  let before = context.networks.networks;
+  await context.changeRegister((document) => {
+    before = describedNetworks(context, document);
+    const after = changeNetworks(before, change);
+    return checkNetworks(after, context.networks.hosts).refused.length > 0 ? undefined : setNetworks(document, after);
+  });
+  judge(context, before, change);
+  return await spreadDescription(context);
+}
+
+function describedNetworks(
+  { networks: { networks } }: AdminContext,
+  document: RegisterDocument,
+): readonly ClusterNetwork[] {
+  return networksToLearn(document, networks).reduce(changeNetworks, [...networks]);
+}
+
+/**
+ * `first`: the host that is told before the others, because it may refuse. The one that was asked comes
+ * last, so that an interrupted command finds what it was about when it is given again.
+ * Problem('NetworksUnfit' | 'HostsSilent'), or what a host says.
+ */
+export async function applyToNetworks(context: AdminContext, change: NetworkChange, first?: string): Promise<void> {
+  judge(context, context.networks.networks, change);
+  // The register forgets networks that are gone: a new one of such a name does not get its settings.
+  if (change.what === 'enable-name')
+    await context.changeRegister(
+      (document) => document.networks && setNetworks(document, describedNetworks(context, document)),
+    );
+  const rank = (name: string): number => (name === first ? 0 : name === context.hostName ? 2 : 1);
+  const names = context.configuration.hosts.map(({ name }) => name);
+  await tellHosts(
+    context,
+    names.toSorted((left, right) => rank(left) - rank(right)),
+    descriptionMethods.changeNetworks,
+    change,
+  );
+}
+
+/** Says what is newly to be warned of. Problem('NetworksUnfit') */
+function judge(context: AdminContext, networks: readonly ClusterNetwork[], change: NetworkChange): void {
+  const { hosts } = context.networks;
+  const after = checkNetworks(changeNetworks(networks, change), hosts);
+  if (after.refused.length > 0) {
+    throw new Problem('NetworksUnfit', `Cannot change the networks: ${after.refused.join('; ')}. Nothing was changed.`);
+  }
+  const known = checkNetworks(networks, hosts).warnings;
+  for (const warning of after.warnings) if (!known.includes(warning)) context.reportProgress(`Warning: ${warning}`);
+}

@@ -1,0 +1,182 @@
+/**
+ * Add-ClusterNode: a machine that is ready (its folder, its certificate, its service running) belongs to the cluster
+ * while everything runs: every host learns where it is, now or from the register when it is back. With the role mailbox
+ * it gets a vote, and may serve; a copy it gets by Enable-StorageGroupCopy. Every step may be repeated, so an
+ * interrupted command is simply given again.
+ */
+import { z } from 'zod';
+import { isProblem, Problem } from '../../../base/problem.ts';
+import type { QuestionOf } from '../../../base/wire/method.ts';
+import { addMachine, placeNode, readmitNode } from '../../../cluster/register/configuration-changes.ts';
+import type { AcceptorPlace } from '../../../cluster/votes/acceptor-places.ts';
+import { changeAll, changeVotes, nextPlaces, nextWitness, tellThoseThatAnswer } from '../../cluster-nodes.ts';
+import { declareCommand } from '../../command.ts';
+import type { AdminContext, ConfiguredHost } from '../../context.ts';
+import { descriptionMethods } from '../../host-methods.ts';
+import { networkCalled } from '../../network-facts.ts';
+import { sameName } from '../../objects.ts';
+import { addressOfMachine, name, nameOfHost } from '../../schemas.ts';
+import { learnShownKey } from '../shown-key.ts';
+import { witnessParameters } from '../witness-parameters.ts';
+
+const port = z.int().min(1).max(65_535).optional();
+const hostRoles = z
+  .array(z.enum(['mailbox', 'hub', 'access', 'witness']))
+  .min(1, 'at least one')
+  .describe("What it does: mailbox, hub, access, witness; without it the present nodes' roles.");
+
+export const addClusterNode = declareCommand({
+  name: 'Add-ClusterNode',
+  synopsis: 'Makes a machine a node of the cluster.',
+  description:
+    "The machine's service runs already, on a folder with a certificate of this cluster's authority. Every host writes it into its holdfast.yaml and knows it from then on, without a restart; then it gets a vote, and becomes one of the redundant machines. A host that does not answer learns of it from the register when it is back. It has no copy yet: Enable-StorageGroupCopy gives it one. If the command is interrupted, give it again. With -Roles it is a hub, a front end or a witness, without a copy and a vote. Given for a host that the cluster has, it makes that one known by the certificate that it shows now, after `init-host` has recreated its folder.",
+  parameters: () =>
+    z.strictObject({
+      Identity: nameOfHost('The name of the host, as in its certificate.'),
+      Address: addressOfMachine('Its address; administrators and hosts without a list of networks use it.'),
+      NetworkAddresses: z
+        .array(name('NETWORK=ADDRESS').regex(/^[^=]+=[^=]+$/, 'NETWORK=ADDRESS, such as Private=10.10.10.3'))
+        .max(8, 'at most eight')
+        .optional()
+        .describe('Its address on each network, as NETWORK=ADDRESS; needed where holdfast.yaml lists networks.'),
+      Roles: hostRoles.optional(),
+      ClusterPort: port.describe("The port of its service; without it the present nodes' one."),
+      CopyPort: port.describe("The port of its first copy, the others follow; without it the present nodes' ones."),
+      ...witnessParameters,
+    }),
+  positional: ['Identity'],
+  permission: 'Server Administrator',
+  change: { asks: false, describe: ({ Identity: identity }) => `Make ${identity} a node of the cluster` },
+  columns: [],
+  table: [],
+  examples: [
+    {
+      line: 'Add-ClusterNode mbx01-node3 -Address 192.0.2.13 -NetworkAddresses Private=10.10.10.3,Public=192.0.2.13',
+      what: 'Adds a third node; its vote takes the place of the witness.',
+    },
+    { line: 'Add-ClusterNode hub2 -Address 192.0.2.21 -Roles hub,access', what: 'Adds a further way in for people.' },
+  ],
+  handler: async (context, parameters) => {
+    const entry = entryOf(context, parameters);
+    const isNode = entry.roles.includes('mailbox');
+    const acceptors = await context.acceptorReports();
+    const next = await nextWitness(context, parameters, acceptors);
+    const places = isNode ? nextPlaces(acceptors, (nodes) => [...new Set([...nodes, entry.name])], next) : undefined;
+    const addresses = addressesOf(context, parameters.NetworkAddresses ?? []);
+    const others = context.configuration.hosts.map((host) => host.name).filter((host) => host !== entry.name);
+    const { version } = await context.register();
+    const order = { entry, addresses, witness: next.named, version };
+    const told = await tellOthers(context, others, order);
+    const { name: host, ...place } = { ...entry, addresses };
+    await changeAll(context, () => [
+      (document) => readmitNode(document, host),
+      (document) => placeNode(document, host, place),
+    ]);
+    context.reportProgress(`${told.join(', ')} know ${entry.name}`);
+    await noteKey(context, entry);
+    if (isNode) await letServe(context, entry.name, places);
+    context.reportProgress(isNode ? `${entry.name} is a node` : `${entry.name} belongs to the cluster`);
+    return [];
+  },
+});
+
+/** Problem('NetworksUnfit'), before any of them has taken it. */
+async function tellOthers(
+  context: AdminContext,
+  others: readonly string[],
+  order: QuestionOf<typeof descriptionMethods.addHost>,
+): Promise<readonly string[]> {
+  try {
+    return await tellThoseThatAnswer(context, others, descriptionMethods.addHost, order);
+  } catch (error) {
+    if (!isProblem(error) || error.code !== 'NetworksUnfit') throw error;
+    const wanted = context.networks.networks.map((network) => `'${network.name}=ADDRESS'`).join(',');
+    throw new Problem(
+      'NetworksUnfit',
+      `Cannot add ${order.entry.name}: its addresses do not fit the networks of the cluster. Give those that it has there: -NetworkAddresses ${wanted}.`,
+      { cause: error },
+    );
+  }
+}
+
+async function letServe(context: AdminContext, host: string, places: readonly AcceptorPlace[] | undefined) {
+  await changeVotes(context, places);
+  await changeAll(context, (document) =>
+    Object.keys(document.clusteredMailboxServers).map((server) => (each) => addMachine(each, server, host)),
+  );
+}
+
+/** Problem('NodeDoesNotAnswer') */
+async function noteKey(context: AdminContext, host: ConfiguredHost): Promise<void> {
+  if (!(await learnShownKey(context, host.name))) throw doesNotAnswer(host);
+}
+
+interface EntryParameters {
+  readonly Identity: string;
+  readonly Address: string;
+  readonly Roles?: readonly string[] | undefined;
+  readonly ClusterPort?: number | undefined;
+  readonly CopyPort?: number | undefined;
+}
+
+/**
+ * As the present nodes are, but for name, address and the ports that are given.
+ * Problem('NodeExists' | 'AddressOfHost' | 'NoNodeToBeLike')
+ */
+function entryOf(context: AdminContext, parameters: EntryParameters): ConfiguredHost {
+  const { Identity: identity, Address: address, Roles: wanted } = parameters;
+  const { hosts } = context.configuration;
+  const present = hosts.find((host) => sameName([host.name], identity) !== undefined);
+  if (present !== undefined && (present.address !== address || !hasRoles(present, wanted ?? present.roles))) {
+    throw new Problem(
+      'NodeExists',
+      `Cannot add ${identity}: a host of this name is at ${present.address} (${present.roles.join(', ')}). If that one is lost, evict it first with Remove-ClusterNode.`,
+    );
+  }
+  const like = present ?? hosts.find(({ roles }) => roles.includes('mailbox'));
+  if (like === undefined)
+    throw new Problem('NoNodeToBeLike', `Cannot add ${identity}: ${context.hostName} knows no node.`);
+  const clusterPort = parameters.ClusterPort ?? like.clusterPort;
+  const other = hosts.find((host) => host !== present && host.address === address && host.clusterPort === clusterPort);
+  if (other !== undefined) {
+    throw new Problem(
+      'AddressOfHost',
+      `Cannot add ${identity}: ${other.name} is at ${address}:${clusterPort}. Give the machine's own address.`,
+    );
+  }
+  const roles = wanted ?? like.roles;
+  const first = parameters.CopyPort;
+  const copyPorts = Object.entries(like.copyPorts).map(([group, known], index) => [
+    group,
+    first ? first + index : known,
+  ]);
+  return {
+    name: present?.name ?? identity,
+    roles,
+    address,
+    clusterPort,
+    copyPorts: (roles.includes('mailbox') ? Object.fromEntries(copyPorts) : {}) as Record<string, number>,
+  };
+}
+
+function hasRoles({ roles }: ConfiguredHost, wanted: readonly string[]): boolean {
+  return roles.length === wanted.length && wanted.every((role) => roles.includes(role));
+}
+
+/** Problem('NetworkUnknown') */
+function addressesOf(context: AdminContext, given: readonly string[]): Record<string, string> {
+  return Object.fromEntries(
+    given.map((each) => {
+      const [called = '', address = ''] = each.split('=');
+      return [networkCalled(context.networks, called).name, address];
+    }),
+  );
+}
+
+function doesNotAnswer({ name: host, address, clusterPort }: ConfiguredHost): Problem {
+  return new Problem(
+    'NodeDoesNotAnswer',
+    `Cannot give ${host} a vote: it does not answer at ${address}:${clusterPort}. Start it with its folder, then give the command again.`,
+    { temporary: true },
+  );
+}

@@ -1,0 +1,48 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import type { PastTakeOver } from '../../../cluster/register/past-takeovers.ts';
+import { execute } from '../../registry.ts';
+import { FakeCluster, GROUP, IDENTITY } from '../../testing/fake-cluster.ts';
+
+const [A, B] = ['mbx01-node1', 'mbx01-node2'];
+const took = { storageGroup: GROUP, epoch: 2, from: A, to: B, atMs: 0, silentMs: 1_930 } as const;
+
+async function told(takeOvers: readonly PastTakeOver[], parameters: object = {}) {
+  const cluster = new FakeCluster();
+  cluster.takeOvers = takeOvers;
+  const request = { command: 'Get-FailoverHistory', parameters };
+  return (await execute(cluster, request, 'View-Only Administrator')).rows;
+}
+
+test('Get-FailoverHistory: a death, a move and a loss: each is told, the newest first', async () => {
+  const rows = await told([
+    { ...took, how: 'in-sync', unservedMs: 2_140 },
+    { ...took, how: 'move', epoch: 3, from: B, to: A },
+    { ...took, how: 'dial', epoch: 5, reason: 'its disk failed', missingGenerations: 2 },
+  ]);
+  const stories = rows.map(({ Identity, Noticed, Lost, UnservedSeconds }) => [
+    Identity,
+    Noticed,
+    Lost,
+    UnservedSeconds,
+  ]);
+  assert.deepEqual(stories, [
+    [
+      IDENTITY,
+      `${A} gave it up: its disk failed`,
+      'perhaps 2 log files and the last moments; Get-LossReport says more',
+      null,
+    ],
+    [IDENTITY, `it was to be moved away from ${B}`, 'nothing', null],
+    [IDENTITY, `${A} was silent for 1.9 s`, 'nothing', 2.1],
+  ]);
+});
+
+test('Get-FailoverHistory: of a storage group that was removed: told, but not when another one is asked for', async () => {
+  const gone: PastTakeOver = { ...took, storageGroup: 'gone', how: 'in-sync' };
+  assert.deepEqual(
+    (await told([gone])).map(({ Identity }) => Identity),
+    ['gone'],
+  );
+  assert.deepEqual(await told([gone], { Identity: IDENTITY }), []);
+});

@@ -1,0 +1,73 @@
+/**
+ * Get-ProcessStatus: how long people wait for each process while it does something for somebody else. It is what an
+ * administrator looks at when everything seems slow and no check fails.
+ */
+import { z } from 'zod';
+import type { TurnTimes } from '../../../base/turns.ts';
+import { hostOf } from '../../../cluster/copy-name.ts';
+import { gatherFacts, reportOf } from '../../cluster-facts.ts';
+import { declareCommand, type Row } from '../../command.ts';
+import type { HostCondition } from '../../context.ts';
+import { sameName } from '../../objects.ts';
+import { name } from '../../schemas.ts';
+
+export const getProcessStatus = declareCommand({
+  name: 'Get-ProcessStatus',
+  synopsis: 'Shows how quickly the processes of each host answer.',
+  description:
+    'One thread of each process serves everybody, in short turns: who asks something waits until the present turn is over. Shows the longest turn of the last minutes, and how long all but one in a thousand took at most. Turns above 20 milliseconds are felt, and mostly mean that the machine has more to do than it can.',
+  parameters: () => z.strictObject({ Server: name('Only the processes of this host.').optional() }),
+  positional: ['Server'],
+  permission: 'View-Only Administrator',
+  columns: [
+    { name: 'Server', type: 'text', description: 'The host.' },
+    { name: 'Process', type: 'text', description: 'service, hub, access, or copy.' },
+    { name: 'StorageGroupName', type: 'text', description: 'Of a copy.' },
+    { name: 'LongestTurnMilliseconds', type: 'number', description: 'The longest turn of the last 5 to 10 minutes.' },
+    {
+      name: 'TurnPercentile999Milliseconds',
+      type: 'number',
+      description: 'What 999 of 1,000 turns of these minutes took at most.',
+    },
+    {
+      name: 'MostTurnProcessorMilliseconds',
+      type: 'number',
+      description:
+        'The most processor time of one turn. Far below the longest turn: the machine or its disk held it up.',
+    },
+  ],
+  table: [
+    'Server',
+    'Process',
+    'StorageGroupName',
+    'LongestTurnMilliseconds',
+    'TurnPercentile999Milliseconds',
+    'MostTurnProcessorMilliseconds',
+  ],
+  examples: [{ line: 'Get-ProcessStatus', what: 'Shows the processes of all hosts that answer.' }],
+  handler: async (context, { Server: server }) => {
+    const [facts, conditions] = await Promise.all([gatherFacts(context), context.hostConditions()]);
+    const copies = Object.entries(facts.document.storageGroups).flatMap(([group, { copies: names }]) =>
+      names.map((copy) => rowOf(hostOf(copy), 'copy', reportOf(facts, group, copy)?.turns, group)),
+    );
+    const rows = [...conditions.flatMap(rowsOf), ...copies].filter((row) => row['LongestTurnMilliseconds'] !== null);
+    const hosts = facts.hosts.map(({ host }) => host);
+    const wanted = server === undefined ? hosts : [sameName(hosts, server)];
+    return wanted.flatMap((host) => rows.filter((row) => row['Server'] === host));
+  },
+});
+
+function rowsOf({ host, turns, doors: frontEnds }: HostCondition): readonly Row[] {
+  return [rowOf(host, 'service', turns), ...frontEnds.map((frontEnd) => rowOf(host, frontEnd.role, frontEnd.turns))];
+}
+
+function rowOf(host: string, process: string, turns: TurnTimes | null | undefined, group: string | null = null): Row {
+  return {
+    Server: host,
+    Process: process,
+    StorageGroupName: group,
+    LongestTurnMilliseconds: turns?.longestMs ?? null,
+    TurnPercentile999Milliseconds: turns?.most999Ms ?? null,
+    MostTurnProcessorMilliseconds: turns?.mostProcessorMs ?? null,
+  };
+}

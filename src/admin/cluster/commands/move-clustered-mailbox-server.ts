@@ -1,0 +1,53 @@
+/**
+ * Move-ClusteredMailboxServer: a planned move, which loses nothing and interrupts for less than a second. Whether it
+ * may take place is decided by the cluster's own rule (cluster/decisions/hand-off.ts), here before anything is touched
+ * and once more by the host that does it.
+ */
+import { z } from 'zod';
+import { declareCommand } from '../../command.ts';
+import { findServer, sameName } from '../../objects.ts';
+import { comment, flag, force, name } from '../../schemas.ts';
+import { checkMove, handOff } from '../move-server.ts';
+import { serverColumns, serverRow, serverTable } from '../server-row.ts';
+import { gatherServiceFacts } from '../service-state.ts';
+
+export const moveClusteredMailboxServer = declareCommand({
+  name: 'Move-ClusteredMailboxServer',
+  synopsis: 'Moves a clustered mailbox server to another machine.',
+  description:
+    "Moves a clustered mailbox server, with all its storage groups, to another of its machines. Refused while a copy there is not Healthy; the message names the storage group. Every acknowledged change is on the target before it takes over; clients see an interruption of less than a second. Afterwards the server's state is shown.",
+  parameters: () =>
+    z.strictObject({
+      Identity: name('The clustered mailbox server.'),
+      TargetMachine: name('The machine that shall run it.'),
+      MoveComment: comment('The reason; it is written to the log and kept in the register.'),
+      IgnoreDismounted: flag('Leaves dismounted storage groups out of the checks.'),
+      ValidateOnly: flag('Checks whether the move would be allowed, and does not move.'),
+      Force: force,
+    }),
+  positional: ['Identity'],
+  permission: 'Server Administrator',
+  change: {
+    asks: true,
+    describe: ({ Identity: identity, TargetMachine: target }) => `Move ${identity} to ${target}`,
+  },
+  columns: serverColumns,
+  table: serverTable,
+  defaultFormat: 'List',
+  examples: [
+    {
+      line: "Move-ClusteredMailboxServer mbx01 -TargetMachine mbx01-node2 -MoveComment 'maintenance'",
+      what: 'Makes mbx01-node2 the active node, so that mbx01-node1 can be shut down.',
+    },
+  ],
+  handler: async (context, parameters) => {
+    const facts = await gatherServiceFacts(context);
+    const server = findServer(facts.document, parameters.Identity);
+    const target = sameName(server.record.redundantMachines, parameters.TargetMachine) ?? parameters.TargetMachine;
+    const move = { server, target, comment: parameters.MoveComment };
+    const sources = checkMove(facts, move, parameters.IgnoreDismounted);
+    if (!parameters.ValidateOnly) await handOff(context, move, sources);
+    const after = parameters.ValidateOnly ? facts : await gatherServiceFacts(context);
+    return [serverRow(after, findServer(after.document, server.name))];
+  },
+});

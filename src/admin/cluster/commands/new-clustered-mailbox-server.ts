@@ -1,0 +1,66 @@
+/**
+ * New-ClusteredMailboxServer: one more server on the same machines, with its first storage group. Each server moves and
+ * stops by itself, so that several can be active on different machines.
+ */
+import { z } from 'zod';
+import { MAX_CLUSTERED_MAILBOX_SERVERS } from '../../../cluster/limits.ts';
+import { addServer } from '../../../cluster/register/configuration-changes.ts';
+import { declareCommand } from '../../command.ts';
+import { findServer, refuseServerName, serverRefused } from '../../objects.ts';
+import { name, nameOfHost } from '../../schemas.ts';
+import { sharedStorageOf, sharedStorageParameters } from '../../storage/shared-storage.ts';
+import { machinesNamed, makeStorageGroup, newStorageGroupName, refuseTaken } from '../../storage/storage-group-list.ts';
+import { serverColumns, serverRow, serverTable } from '../server-row.ts';
+import { gatherServiceFacts } from '../service-state.ts';
+
+export const newClusteredMailboxServer = declareCommand({
+  name: 'New-ClusteredMailboxServer',
+  synopsis: 'Makes a further clustered mailbox server.',
+  description:
+    'Makes a clustered mailbox server with its first storage group, on machines of this cluster, while everything runs. Several servers can be active on different machines, and each is moved, stopped and started by itself. People go on connecting to the same hosts and addresses. Its machines must answer; below format level 5 all hosts must. An interrupted command is simply given again.',
+  parameters: () =>
+    z.strictObject({
+      Identity: nameOfHost('Its name; no other server and no host has it.'),
+      StorageGroup: newStorageGroupName('The name of its first storage group, which is made too.'),
+      Machines: z
+        .array(name('A host with the role mailbox.'))
+        .min(1)
+        .max(16)
+        .describe('The machines that may serve it; the first one begins. Without it all that have the role mailbox.')
+        .optional(),
+      ...sharedStorageParameters(),
+    }),
+  positional: ['Identity'],
+  aliases: { Name: 'Identity', RedundantMachines: 'Machines' },
+  permission: 'Server Administrator',
+  change: { asks: false, describe: ({ Identity: identity }) => `Make clustered mailbox server ${identity}` },
+  columns: serverColumns,
+  table: serverTable,
+  examples: [
+    {
+      line: "New-ClusteredMailboxServer mbx02 -StorageGroup 'Sales' -Machines mbx01-node2,mbx01-node1",
+      what: 'Makes a server that the second node serves, and the first one when that fails.',
+    },
+    {
+      line: "New-ClusteredMailboxServer mbx02 -StorageGroup 'Sales' -Machines mbx01-node2,mbx01-node1 -SharedStoragePath /mnt/mail/sales -FenceCommand /etc/holdfast/switch-off",
+      what: 'The same with one set of files on shared storage.',
+    },
+  ],
+  handler: async (context, { Identity: server, StorageGroup: storageGroup, Machines: wanted, ...storage }) => {
+    const document = await context.register();
+    await refuseTaken(context, document, storageGroup);
+    refuseServerName(context, document, server, 'make');
+    if (Object.keys(document.clusteredMailboxServers).length >= MAX_CLUSTERED_MAILBOX_SERVERS)
+      throw serverRefused(server, 'make', `there are ${MAX_CLUSTERED_MAILBOX_SERVERS}, and more are not possible`);
+    const nodes = context.configuration.hosts.filter(({ roles }) => roles.includes('mailbox')).map((host) => host.name);
+    const redundantMachines = wanted === undefined ? nodes : machinesNamed(context, wanted);
+    const shared = sharedStorageOf(document, storageGroup, storage);
+    const group = { name: storageGroup, copies: redundantMachines, mode: 'sync', shared } as const;
+    await makeStorageGroup(context, group, [
+      (each) => addServer(each, { name: server, storageGroups: [storageGroup], redundantMachines }),
+    ]);
+    context.reportProgress(`${redundantMachines[0] ?? ''} serves ${server}\\${storageGroup}`);
+    const facts = await gatherServiceFacts(context);
+    return [serverRow(facts, findServer(facts.document, server))];
+  },
+});

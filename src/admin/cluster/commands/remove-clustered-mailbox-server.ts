@@ -1,0 +1,33 @@
+/** Remove-ClusteredMailboxServer: takes a server out of the cluster that serves nothing any more. */
+import { z } from 'zod';
+import { removeServer } from '../../../cluster/register/configuration-changes.ts';
+import { declareCommand } from '../../command.ts';
+import { findServer, serverRefused } from '../../objects.ts';
+import { name } from '../../schemas.ts';
+
+export const removeClusteredMailboxServer = declareCommand({
+  name: 'Remove-ClusteredMailboxServer',
+  synopsis: 'Removes a clustered mailbox server without storage groups.',
+  description:
+    'Takes a clustered mailbox server out of the cluster. It has no storage groups any more, and it is not the last one. Its machines stay.',
+  parameters: () => z.strictObject({ Identity: name('The clustered mailbox server.') }),
+  positional: ['Identity'],
+  permission: 'Server Administrator',
+  change: { asks: true, describe: ({ Identity: identity }) => `Remove clustered mailbox server ${identity}` },
+  columns: [],
+  table: [],
+  examples: [{ line: 'Remove-ClusteredMailboxServer mbx02', what: 'Removes one that is not needed any more.' }],
+  handler: async (context, { Identity: identity }) => {
+    const document = await context.register();
+    const { name: server, record } = findServer(document, identity);
+    const [first] = record.storageGroups;
+    if (first !== undefined) {
+      const next = 'Move-Mailbox -SourceDatabase empties a storage group, and Remove-StorageGroup removes it';
+      throw serverRefused(server, 'remove', `it has storage groups (${record.storageGroups.join(', ')}). ${next}`);
+    }
+    if (Object.keys(document.clusteredMailboxServers).length === 1)
+      throw serverRefused(server, 'remove', 'it is the last one');
+    await context.changeRegister((current) => removeServer(current, server));
+    return [];
+  },
+});

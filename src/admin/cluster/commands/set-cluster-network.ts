@@ -1,0 +1,127 @@
+/** Set-ClusterNetwork: what a network is for, how much it is preferred, and its heartbeats, while everything runs. */
+import { z } from 'zod';
+import { neededLevel } from '../../../base/format-levels.ts';
+import { Problem } from '../../../base/problem.ts';
+import {
+  MAX_HEARTBEAT_INTERVAL_MS,
+  MAX_NETWORK_PRIORITY,
+  MAX_TOLERATED_HEARTBEATS,
+  MIN_HEARTBEAT_INTERVAL_MS,
+  MIN_TOLERATED_HEARTBEATS,
+} from '../../../cluster/limits.ts';
+import type { HeartbeatSettings } from '../../../cluster/networks/cluster-network.ts';
+import { mustWriteLevel } from '../../../cluster/register/format-level.ts';
+import { declareCommand } from '../../command.ts';
+import { networkCalled } from '../../network-facts.ts';
+import { name } from '../../schemas.ts';
+import { setNetwork } from '../cluster-networks.ts';
+
+/** Of silence until a network counts as lost. */
+const LEAST_SILENCE_MS = 500;
+const MOST_SILENCE_MS = 30_000;
+
+export const setClusterNetwork = declareCommand({
+  name: 'Set-ClusterNetwork',
+  synopsis: 'Changes the role, the priority or the heartbeats of a network.',
+  description:
+    'Every host writes it into its holdfast.yaml (comments stay) and obeys it at once: connections that would take another network from now on are formed again there. A priority that another network has is exchanged with it. What leaves nodes or clients without a way is refused; what leaves one network on which everything depends is done with a warning. A host that is down learns it when it is back; below format level 5 all hosts must answer. Heartbeats say which network works, and never who serves: for that there is Set-Cluster.',
+  parameters: () =>
+    z.strictObject({
+      Identity: name('The network.'),
+      Role: z
+        .enum(['private', 'public', 'mixed'])
+        .optional()
+        .describe('private (between nodes), public (clients) or mixed (both).'),
+      Priority: z
+        .int()
+        .min(1)
+        .max(MAX_NETWORK_PRIORITY)
+        .optional()
+        .describe('Connections take the lowest number that is up.'),
+      HeartbeatIntervalMs: z
+        .int()
+        .min(MIN_HEARTBEAT_INTERVAL_MS)
+        .max(MAX_HEARTBEAT_INTERVAL_MS)
+        .optional()
+        .describe('Milliseconds from one heartbeat to the next; 250 by default.'),
+      ToleratedHeartbeats: z
+        .int()
+        .min(MIN_TOLERATED_HEARTBEATS)
+        .max(MAX_TOLERATED_HEARTBEATS)
+        .optional()
+        .describe('So many in a row may be missing before the network counts as lost; 8 by default.'),
+    }),
+  positional: ['Identity'],
+  permission: 'Server Administrator',
+  change: {
+    asks: false,
+    describe: ({ Identity: identity, ...settings }) => `Make ${identity} ${wordsOf(settings).join(', ')}`,
+  },
+  columns: [],
+  table: [],
+  examples: [
+    {
+      line: 'Set-ClusterNetwork Public -Role mixed',
+      what: 'Lets traffic between nodes take it when the private one fails.',
+    },
+    { line: 'Set-ClusterNetwork Replication -Priority 1', what: 'Prefers it from now on.' },
+    {
+      line: 'Set-ClusterNetwork Public -HeartbeatIntervalMs 1000 -ToleratedHeartbeats 10',
+      what: 'Takes another network after ten seconds of silence only.',
+    },
+  ],
+  handler: async (context, { Identity: identity, ...settings }) => {
+    const { Role: role, Priority: priority } = settings;
+    if (wordsOf(settings).length === 0) {
+      throw new Problem(
+        'NothingToSet',
+        'Cannot change a network: say -Role, -Priority, -HeartbeatIntervalMs or -ToleratedHeartbeats.',
+      );
+    }
+    const { name: network, heartbeat: before } = networkCalled(context.networks, identity);
+    const heartbeat = heartbeatOf(network, before, settings);
+    if (heartbeat !== undefined) {
+      mustWriteLevel(await context.register(), neededLevel.takeoverTime, `Cannot change the heartbeats of ${network}`);
+    }
+    const change = { what: 'set', network, role, priority } as const;
+    const isKnown = await setNetwork(context, heartbeat === undefined ? change : { ...change, heartbeat });
+    if (isKnown) context.reportProgress(`every host knows ${network} so`);
+    return [];
+  },
+});
+
+interface Settings {
+  readonly Role?: string | undefined;
+  readonly Priority?: number | undefined;
+  readonly HeartbeatIntervalMs?: number | undefined;
+  readonly ToleratedHeartbeats?: number | undefined;
+}
+
+function wordsOf({ Role, Priority, HeartbeatIntervalMs, ToleratedHeartbeats }: Settings): readonly string[] {
+  return [
+    ...(Role === undefined ? [] : [Role]),
+    ...(Priority === undefined ? [] : [`priority ${Priority}`]),
+    ...(HeartbeatIntervalMs === undefined ? [] : [`a heartbeat every ${HeartbeatIntervalMs} ms`]),
+    ...(ToleratedHeartbeats === undefined ? [] : [`lost after ${ToleratedHeartbeats} missing heartbeats`]),
+  ];
+}
+
+/** Undefined: it stays. Problem('HeartbeatsUnfit') */
+function heartbeatOf(network: string, before: HeartbeatSettings, settings: Settings): HeartbeatSettings | undefined {
+  const { HeartbeatIntervalMs: intervalMs, ToleratedHeartbeats: toleratedMissed } = settings;
+  if (intervalMs === undefined && toleratedMissed === undefined) return undefined;
+  const heartbeat = {
+    intervalMs: intervalMs ?? before.intervalMs,
+    toleratedMissed: toleratedMissed ?? before.toleratedMissed,
+  };
+  const silenceMs = heartbeat.intervalMs * heartbeat.toleratedMissed;
+  if (silenceMs >= LEAST_SILENCE_MS && silenceMs <= MOST_SILENCE_MS) return heartbeat;
+  const why =
+    silenceMs < LEAST_SILENCE_MS
+      ? 'a machine that is merely busy is silent for that long'
+      : 'connections would notice the loss long before';
+  throw new Problem(
+    'HeartbeatsUnfit',
+    `Cannot change the heartbeats of ${network}: ${heartbeat.toleratedMissed} of them, one every ${heartbeat.intervalMs} ms, are ${silenceMs} ms, and ${why}. Give -HeartbeatIntervalMs and -ToleratedHeartbeats that make ${LEAST_SILENCE_MS} to ${MOST_SILENCE_MS} ms.`,
+  );
+}

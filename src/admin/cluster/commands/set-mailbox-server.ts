@@ -1,0 +1,129 @@
+/**
+ * Set-MailboxServer: how far a clustered mailbox server may go by itself when records
+ * may be missing, and who is its postmaster.
+ */
+import { z } from 'zod';
+import { Problem } from '../../../base/problem.ts';
+import { compose } from '../../../cluster/register/changes.ts';
+import {
+  type MountPolicy,
+  renameServer,
+  setFailback,
+  setMountPolicy,
+  setPostmaster,
+} from '../../../cluster/register/configuration-changes.ts';
+import type { FailbackPolicy } from '../../../cluster/register/register-document.ts';
+import { declareCommand } from '../../command.ts';
+import type { AdminContext } from '../../context.ts';
+import { findServer, refuseServerName } from '../../objects.ts';
+import { findMailbox } from '../../people/mailboxes.ts';
+import { parseDuration } from '../../quantities.ts';
+import { name, nameOfHost } from '../../schemas.ts';
+
+/** From one full hour to another, UTC. */
+const WINDOW = /^([01]?\d|2[0-3])-([01]?\d|2[0-3])$/;
+const HOUR_MS = 3_600_000;
+const MAX_HOURS = 99_999;
+
+export const setMailboxServer = declareCommand({
+  name: 'Set-MailboxServer',
+  synopsis: 'Sets how far a clustered mailbox server may go by itself, and who is its postmaster.',
+  description:
+    'Sets what may be mounted without an administrator although records may be missing. The first two settings matter in async only: in sync and sync-strict only a copy that holds everything acknowledged is ever mounted by itself. The hours are counted while one service of the host runs; its restart begins them again. With -Failback a storage group that a failover took away moves back, without loss, to the first of its copies once that has been in sync for ten minutes; what an administrator moved stays. Holds from the next look of the hosts on, within a second; of -Postmaster, within a few.',
+  parameters: () =>
+    z.strictObject({
+      Identity: name('The clustered mailbox server.'),
+      AutoDatabaseMountDial: z
+        .enum(['Lossless', 'GoodAvailability', 'BestAvailability'])
+        .describe('Log files that may be missing at an automatic mount: at most 0, 3 or 6.')
+        .optional(),
+      ForcedDatabaseMountAfter: z
+        .string()
+        .refine((text) => hoursOf(text) !== undefined, 'whole hours, such as 12 or 2d, or Unlimited')
+        .describe('Hours after which a copy is mounted whatever is missing, or Unlimited.')
+        .optional(),
+      Failback: z
+        .string()
+        .regex(/^(prevent|immediate|\d{1,2}-\d{1,2})$/i, 'Prevent, Immediate or hours (UTC) such as 22-4')
+        .describe(
+          'Whether storage groups move back to the preferred node by themselves: Prevent, Immediate, or between hours of the day (UTC), such as 22-4.',
+        )
+        .optional(),
+      Name: nameOfHost('A new name for it; no other server and no host has it.').optional(),
+      Postmaster: name(
+        'The mailbox that takes mail for postmaster, in every accepted domain that has no mailbox of that name; none names nobody.',
+      ).optional(),
+    }),
+  positional: ['Identity'],
+  permission: 'Server Administrator',
+  change: { asks: false, describe: ({ Identity: identity }) => `Change the settings of ${identity}` },
+  columns: [],
+  table: [],
+  examples: [
+    {
+      line: 'Set-MailboxServer mbx01 -AutoDatabaseMountDial GoodAvailability -ForcedDatabaseMountAfter 12',
+      what: 'Mounts by itself with up to 3 log files missing, and after 12 hours with any number.',
+    },
+    {
+      line: 'Set-MailboxServer mbx01 -Postmaster anna@example.test',
+      what: 'Mail for postmaster reaches Anna from now on.',
+    },
+    { line: 'Set-MailboxServer mbx02 -Name sales', what: 'Calls it sales from now on.' },
+  ],
+  handler: async (context, parameters) => {
+    const { AutoDatabaseMountDial: dial, ForcedDatabaseMountAfter: after, Failback: failback } = parameters;
+    const { Postmaster: postmaster, Name: wanted } = parameters;
+    const document = await context.register();
+    const server = findServer(document, parameters.Identity);
+    if ([dial, after, failback, postmaster, wanted].every((given) => given === undefined)) {
+      throw new Problem(
+        'NothingToSet',
+        `Cannot change ${server.name}: nothing was given. Give -AutoDatabaseMountDial, -ForcedDatabaseMountAfter, -Failback, -Postmaster or -Name.`,
+      );
+    }
+    if (wanted !== undefined && wanted !== server.name) refuseServerName(context, document, wanted, 'name');
+    const afterHours = after === undefined ? undefined : hoursOf(after);
+    const policy: Partial<MountPolicy> = {
+      ...(dial === undefined ? {} : { autoDatabaseMountDial: dial }),
+      ...(afterHours === undefined ? {} : { forcedDatabaseMountAfterHours: afterHours }),
+    };
+    const back = failback === undefined ? undefined : failbackOf(failback);
+    const recipient = postmaster === undefined ? undefined : await addressOf(context, postmaster);
+    await context.changeRegister((latest) =>
+      compose(latest, [
+        (current) => setMountPolicy(current, server.name, policy),
+        (current) => back && setFailback(current, server.name, back),
+        (current) => recipient && setPostmaster(current, server.name, recipient.address),
+        (current) => (wanted === undefined ? undefined : renameServer(current, server.name, wanted)),
+      ]),
+    );
+    return [];
+  },
+});
+
+/** Problem('MailboxNotFound' | 'ParameterInvalid') */
+async function addressOf(context: AdminContext, identity: string): Promise<{ address: string | undefined }> {
+  if (identity.toLowerCase() === 'none') return { address: undefined };
+  return { address: (await findMailbox(context, identity)).mailbox.address };
+}
+
+/** Null: never. undefined: these are no whole hours, which are what the register holds. */
+function hoursOf(text: string): number | null | undefined {
+  if (text.toLowerCase() === 'unlimited') return null;
+  const hours = (parseDuration(text, HOUR_MS) ?? Number.NaN) / HOUR_MS;
+  return Number.isInteger(hours) && hours <= MAX_HOURS ? hours : undefined;
+}
+
+/** Problem('ParameterInvalid') */
+function failbackOf(text: string): FailbackPolicy {
+  const word = text.toLowerCase();
+  if (word === 'prevent' || word === 'immediate') return { policy: word };
+  const [, fromHour, toHour] = WINDOW.exec(text) ?? [];
+  if (fromHour === undefined || toHour === undefined || Number(fromHour) === Number(toHour)) {
+    throw new Problem(
+      'ParameterInvalid',
+      `Cannot set -Failback ${text}: it is two different hours from 0 to 23, such as 22-4.`,
+    );
+  }
+  return { policy: 'window', fromHour: Number(fromHour), toHour: Number(toHour) };
+}

@@ -1,0 +1,203 @@
+/**
+ * Test-Failover: a drill. Clients of its own send and read mail while the server moves to another machine and back, and
+ * the rows say what they noticed.
+ */
+import { setTimeout as pause } from 'node:timers/promises';
+import { z } from 'zod';
+import { isProblem, messageOf, Problem } from '../../../base/problem.ts';
+import { hostOf } from '../../../cluster/copy-name.ts';
+import {
+  type FailoverTest,
+  type FailoverTestEvent,
+  keepFailoverTest,
+} from '../../../cluster/register/failover-tests.ts';
+import { peopleMethods } from '../../../copy-api/people-methods.ts';
+import { type ClusterFacts, gatherFacts, isServing } from '../../cluster-facts.ts';
+import { declareCommand } from '../../command.ts';
+import type { AdminContext } from '../../context.ts';
+import { hostMethods, storageMethods } from '../../host-methods.ts';
+import { findServer, findStorageGroup, type StorageGroup, sameName, storageGroupsOf } from '../../objects.ts';
+import { createMailbox, listMailboxes, setCredential } from '../../people/mailboxes.ts';
+import { flag, name } from '../../schemas.ts';
+import { failoverTestColumns, failoverTestRow } from '../failover-tests.ts';
+import { checkMove, handOff } from '../move-server.ts';
+
+const MAILBOX = 'failover-test';
+/** What follows a move is over by then. */
+const MOVE_LASTS_MS = 6_000;
+const CRASH_LASTS_MS = 15_000;
+const MAX_DEATHS = 5;
+const DEATH_NOTICED_MS = 1_000;
+const SERVED_LIMIT_MS = 30_000;
+const POLL_MS = 100;
+
+interface Drill {
+  readonly server: string;
+  readonly group: string;
+  readonly address: string;
+  readonly password: string;
+}
+
+export const testFailover = declareCommand({
+  name: 'Test-Failover',
+  synopsis: 'Moves a server to another machine and back, and measures what people notice.',
+  description:
+    'Clients of its own send mail and read it all the time, through a host with the roles hub and access, while the clustered mailbox server moves to another of its machines and back. Each row says how long somebody had to wait at most, and whether a message was lost or came twice. With -Crash the copy that serves is killed until another machine goes on, and then the server moves back. Everybody else is interrupted just as long. The messages go to the mailbox failover-test, which is removed afterwards. Get-FailoverTest shows the result again.',
+  parameters: () =>
+    z.strictObject({
+      Identity: name('The clustered mailbox server.'),
+      TargetMachine: name('The machine that takes over; another one of its machines unless it is given.').optional(),
+      Crash: flag('Kills the copy that serves in place of the first move.'),
+    }),
+  positional: ['Identity'],
+  permission: 'Server Administrator',
+  change: {
+    asks: true,
+    describe: ({ Identity: identity, Crash: crash }) =>
+      `${crash ? `Kill the active copy of ${identity}` : `Move ${identity}`}, and move it back; everybody is interrupted for moments`,
+  },
+  columns: failoverTestColumns,
+  table: ['Event', 'From', 'To', 'LongestSendMs', 'LongestReadMs', 'Sent', 'Lost', 'Doubled'],
+  examples: [
+    { line: 'Test-Failover mbx01', what: 'Moves it there and back.' },
+    { line: 'Test-Failover mbx01 -Crash', what: 'Lets it fail, as a process that dies would.' },
+  ],
+  handler: async (context, { Identity: identity, TargetMachine: wanted, Crash: isCrash }) => {
+    const { document } = await gatherFacts(context);
+    const server = findServer(document, identity);
+    const [group] = storageGroupsOf(document).filter(({ server: name }) => name === server.name);
+    const first = hostOf(group?.record.active ?? '');
+    const others = server.record.redundantMachines.filter((machine) => machine !== first);
+    const target = wanted === undefined ? others[0] : sameName(others, wanted);
+    if (group === undefined || first === '' || target === undefined) throw cannot(server.name, first, wanted);
+    const drill = { server: server.name, group: group.name, ...(await prepareMailbox(context, group)) };
+    const events: FailoverTestEvent[] = [];
+    const report = { server: server.name, atMs: Date.now(), events };
+    try {
+      const away = isCrash
+        ? await measured(context, drill, CRASH_LASTS_MS, () => crash(context, group))
+        : await measured(context, drill, MOVE_LASTS_MS, () => move(context, server.name, target));
+      events.push({ event: isCrash ? 'Crash' : 'Move', ...away });
+      await untilMovable(context, server.name, first);
+      const back = await measured(context, drill, MOVE_LASTS_MS, () => move(context, server.name, first));
+      events.push({ event: 'Move', ...back });
+      await keep(context, report);
+      return events.map(failoverTestRow);
+    } catch (error) {
+      await keep(context, { ...report, failure: messageOf(error) });
+      throw error;
+    } finally {
+      await context.askActiveCopy(group.name, peopleMethods.removeMailbox, { address: drill.address });
+    }
+  },
+});
+
+/** Whoever has waited for the result gets it, also when the register does not take the report. */
+async function keep(context: AdminContext, report: FailoverTest): Promise<void> {
+  try {
+    await context.changeRegister((document) => keepFailoverTest(document, report));
+  } catch (error) {
+    if (!isProblem(error)) throw error;
+    context.reportProgress(`The report is not kept: ${messageOf(error)}`);
+  }
+}
+
+function cannot(server: string, active: string, wanted: string | undefined): Problem {
+  const other = wanted === undefined ? 'it has no other machine' : `${wanted} is no other machine of it`;
+  const state = active === '' ? 'nobody serves it now. Get-ClusteredMailboxServerStatus says why' : `${other}. Add one`;
+  return new Problem('TestRefused', `Cannot test a failover of ${server}: ${state}.`);
+}
+
+/** One that an interrupted test has left is used again. */
+async function prepareMailbox(
+  context: AdminContext,
+  group: StorageGroup,
+): Promise<{ address: string; password: string }> {
+  const address = `${MAILBOX}@${context.acceptedDomains[0] ?? ''}`;
+  const password = crypto.randomUUID();
+  const credential = await context.hashPassword(password);
+  const mailbox = (await listMailboxes(context, group)).find((each) => each.address === address);
+  if (mailbox === undefined) await createMailbox(context, group, { address, displayName: 'Failover test', credential });
+  else await setCredential(context, { group, mailbox }, credential);
+  return { address, password };
+}
+
+/** What the clients noticed while `event` took place. */
+async function measured(
+  context: AdminContext,
+  drill: Drill,
+  lastsMs: number,
+  event: () => Promise<void>,
+): Promise<Omit<FailoverTestEvent, 'event'>> {
+  const from = await activeMachine(context, drill.group);
+  const host = await frontEndOf(context, from);
+  const served = Promise.withResolvers<void>();
+  const { address, password } = drill;
+  const asked = context.askHost(host, hostMethods.runDrill, { address, password, lastsMs }, () => served.resolve());
+  await Promise.race([served.promise, asked]);
+  await event();
+  const noticed = await asked;
+  return { from, to: await activeMachine(context, drill.group), ...noticed };
+}
+
+async function activeMachine(context: AdminContext, storageGroup: string): Promise<string> {
+  return hostOf(findStorageGroup(await context.register(), storageGroup).record.active ?? '');
+}
+
+/** By which the clients come in: another machine than the one that is to fail, where there is one. */
+async function frontEndOf(context: AdminContext, active: string): Promise<string> {
+  const frontEnds = (await context.hostConditions()).filter(
+    ({ doors: roles }) => roles.length === 2 && roles.every(({ faults }) => faults.length === 0),
+  );
+  const host = frontEnds.find((condition) => condition.host !== active) ?? frontEnds[0];
+  if (host !== undefined) return host.host;
+  throw new Problem('TestRefused', 'Cannot test a failover: no host lets people in. Test-ReplicationHealth says why.');
+}
+
+/** The first time a copy is started again where it was. One that is killed while it starts has died once. */
+async function crash(context: AdminContext, { name: storageGroup, record }: StorageGroup): Promise<void> {
+  const first = record.active ?? '';
+  for (let death = 0; death < MAX_DEATHS; death++) {
+    await untilServed(context, storageGroup);
+    if ((await activeMachine(context, storageGroup)) !== hostOf(first)) return;
+    await context.askHost(first, storageMethods.kill, { storageGroup });
+    await pause(DEATH_NOTICED_MS);
+  }
+  await untilServed(context, storageGroup);
+}
+
+async function move(context: AdminContext, name: string, target: string): Promise<void> {
+  const facts = await gatherFacts(context);
+  const order = { server: findServer(facts.document, name), target, comment: 'Test-Failover' };
+  await handOff(context, order, checkMove(facts, order, false));
+}
+
+/** A copy that was killed has to catch up first. Problem('MoveRefused') when it does not. */
+function untilMovable(context: AdminContext, name: string, target: string): Promise<void> {
+  return untilAccepted(context, (facts) => {
+    checkMove(facts, { server: findServer(facts.document, name), target, comment: '' }, false);
+  });
+}
+
+/** Problem('NotActive') */
+function untilServed(context: AdminContext, storageGroup: string): Promise<void> {
+  return untilAccepted(context, (facts) => {
+    if (isServing(facts, findStorageGroup(facts.document, storageGroup))) return;
+    const state = `no copy of ${storageGroup} serves. Get-StorageGroupCopyStatus says why`;
+    throw new Problem('NotActive', `Cannot go on: ${state}.`);
+  });
+}
+
+/** Looks until `check` does not throw any more. */
+async function untilAccepted(context: AdminContext, check: (facts: ClusterFacts) => void): Promise<void> {
+  const deadlineMs = Date.now() + SERVED_LIMIT_MS;
+  for (;;) {
+    const facts = await gatherFacts(context);
+    try {
+      return check(facts);
+    } catch (error) {
+      if (Date.now() > deadlineMs) throw error;
+    }
+    await pause(POLL_MS);
+  }
+}

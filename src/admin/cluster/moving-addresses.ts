@@ -1,0 +1,74 @@
+/** Addresses that move, of a clustered mailbox server or of the cluster: the same parameters, checks and change. */
+import { z } from 'zod';
+import { neededLevel } from '../../base/format-levels.ts';
+import { Problem } from '../../base/problem.ts';
+import { setAddresses } from '../../cluster/addresses/address-changes.ts';
+import { addressOwner, addressOwners, CLUSTER } from '../../cluster/addresses/address-owners.ts';
+import { bareAddress } from '../../cluster/addresses/moving-address.ts';
+import { mustWriteLevel } from '../../cluster/register/format-level.ts';
+import type { MovingAddresses, RegisterDocument } from '../../cluster/register/register-document.ts';
+import type { AdminContext } from '../context.ts';
+import { adminLimits } from '../limits.ts';
+import { name } from '../schemas.ts';
+import { addressesOfHosts, checkAddresses } from './address-checks.ts';
+
+export const addressParameters = {
+  Address: z
+    .array(name('An address.'))
+    .min(1)
+    .max(adminLimits.movingAddresses, `at most ${adminLimits.movingAddresses}`)
+    .optional()
+    .describe('IPv4 and IPv6 addresses, such as 192.0.2.20 or 192.0.2.20/24; none takes them back.'),
+  AddressCommand: name('A program.')
+    .regex(/^(\/[^\s]+|none)$/i, 'the whole path of a program, such as /usr/local/bin/move-address, or none')
+    .optional()
+    .describe(
+      'A program that is on each machine and moves the addresses, for clouds: it is run there as PROGRAM add ADDRESS and PROGRAM remove ADDRESS. none: the machines do it themselves.',
+    ),
+};
+
+export interface GivenAddresses {
+  readonly Address?: readonly string[] | undefined;
+  readonly AddressCommand?: string | undefined;
+}
+
+/** `owner`: as in address-owners.ts. Problem('AddressTaken' | …), as checkAddresses says. */
+export async function changeMovingAddresses(
+  context: AdminContext,
+  owner: string,
+  { Address: given, AddressCommand: program }: GivenAddresses,
+): Promise<void> {
+  const document = await context.register();
+  const called = callOwner(owner);
+  const cannot = `Cannot change the addresses of ${called}`;
+  mustWriteLevel(document, neededLevel.movingAddresses, cannot);
+  const record = addressOwner(document, owner);
+  if (record === undefined) throw new Problem('ServerNotFound', `${cannot}: it is not there any more.`);
+  const isNone = given?.length === 1 && given[0]?.toLowerCase() === 'none';
+  const addresses = isNone ? [] : (given ?? record.addresses ?? []);
+  const command =
+    program === undefined ? record.addressCommand : program.toLowerCase() === 'none' ? undefined : program;
+  mustBeFree(document, owner, addresses);
+  const own = addressesOfHosts(context);
+  await checkAddresses(context, { server: { name: called, record }, addresses, command, own });
+  await context.changeRegister((current) => setAddresses(current, owner, { addresses, command }));
+}
+
+function mustBeFree(document: RegisterDocument, owner: string, addresses: readonly string[]): void {
+  const wanted = new Set(addresses.map(bareAddress));
+  for (const [name, { addresses: theirs = [] }] of addressOwners(document)) {
+    const taken = name === owner ? undefined : theirs.find((each) => wanted.has(bareAddress(each)));
+    if (taken === undefined) continue;
+    const state = `${callOwner(name)} has it. Take another one, or take it back there with -Address none`;
+    throw new Problem('AddressTaken', `Cannot give ${callOwner(owner)} the address ${taken}: ${state}.`);
+  }
+}
+
+function callOwner(owner: string): string {
+  return owner === CLUSTER ? 'the cluster' : owner;
+}
+
+/** `192.0.2.20 <mbx01-node1>` */
+export function shownAddresses({ addresses = [], addressHolder = 'nobody yet' }: MovingAddresses): readonly string[] {
+  return addresses.map((address) => `${address} <${addressHolder}>`);
+}

@@ -1,0 +1,56 @@
+/** The story of each of the last takeovers in sentences, for the command and for the console. */
+import type { PastTakeOver } from '../../cluster/register/past-takeovers.ts';
+import type { RegisterDocument } from '../../cluster/register/register-document.ts';
+import { lossCauses } from '../storage/loss.ts';
+
+export interface TakeOverStory {
+  readonly storageGroup: string;
+  readonly epoch: number;
+  readonly atMs: number;
+  readonly from: string | null;
+  readonly to: string;
+  readonly noticed: string;
+  readonly decided: string;
+  readonly lost: string;
+  /** Null: the new owner has not said that it serves. */
+  readonly unservedMs: number | null;
+}
+
+/** The newest first. */
+export function takeOverStories({ takeOvers = [] }: RegisterDocument): readonly TakeOverStory[] {
+  return takeOvers.map(storyOf).toReversed();
+}
+
+function storyOf(takeOver: PastTakeOver): TakeOverStory {
+  const { storageGroup, epoch, atMs, from, to, unservedMs = null } = takeOver;
+  return {
+    storageGroup,
+    epoch,
+    atMs,
+    from,
+    to,
+    noticed: noticed(takeOver),
+    decided: decided(takeOver),
+    lost: lost(takeOver),
+    unservedMs,
+  };
+}
+
+function noticed({ how, from, reason, silentMs }: PastTakeOver): string {
+  const owner = from ?? 'its owner';
+  if (how === 'move') return `it was to be moved away from ${owner}`;
+  if (reason !== undefined) return `${owner} gave it up: ${reason}`;
+  return `${owner} was silent for ${(silentMs / 1_000).toFixed(1)} s`;
+}
+
+function decided({ how, to }: PastTakeOver): string {
+  if (how === 'move') return `${to} took it over when it had everything`;
+  if (how === 'in-sync') return `${to} took it over, because it had everything that was answered`;
+  return `${to} took it over ${lossCauses[how]}`;
+}
+
+function lost({ missingGenerations: count }: PastTakeOver): string {
+  if (count === undefined) return 'nothing';
+  if (count === 0) return 'perhaps the last moments; Get-LossReport says more';
+  return `perhaps ${count} log file${count === 1 ? '' : 's'} and the last moments; Get-LossReport says more`;
+}

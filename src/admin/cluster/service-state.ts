@@ -1,0 +1,180 @@
+/**
+ * Whether people are served, and why not. `Online` is no conclusion from what processes said a while ago: a front end
+ * has just read in the storage group, and the disk of its active copy has just synced. What is not online is pending
+ * while it may come right by itself, and that has a bound. Beyond it, it has failed, with the cause and the next step.
+ */
+import { isFrontEnd } from '../../cluster/addresses/front-end-state.ts';
+import { hostOf } from '../../cluster/copy-name.ts';
+import { mountObstacle } from '../../cluster/decisions/mount.ts';
+import { reachOf } from '../../cluster/ownership/reach.ts';
+import { activatesItself, isWanted, serverOf } from '../../cluster/register/register-document.ts';
+import { type ServerStatus, serverStatus } from '../../cluster/server-status.ts';
+import { usualTimes } from '../../cluster/timing.ts';
+import { type ClusterFacts, gatherFacts, isServing, reachableHosts, reportOf, viewOf } from '../cluster-facts.ts';
+import type { AdminContext, FrontEndProbe, HostProbe } from '../context.ts';
+import { adminLimits } from '../limits.ts';
+import { type StorageGroup, storageGroupsOf } from '../objects.ts';
+
+export interface ServiceFacts extends ClusterFacts {
+  readonly probes: readonly HostProbe[];
+}
+
+export type ServiceState =
+  | { readonly kind: 'online' }
+  /** `cause`: absent while it is mounted or taken over. */
+  | { readonly kind: 'pending'; readonly cause?: string }
+  | { readonly kind: 'failed'; readonly cause: string };
+
+const RESTORE = 'Restore-StorageGroupCopy';
+
+export async function gatherServiceFacts(context: AdminContext): Promise<ServiceFacts> {
+  const facts = await gatherFacts(context);
+  const served = storageGroupsOf(facts.document).filter((group) => isServing(facts, group));
+  const owners = served.map(({ record }) => hostOf(record.active ?? ''));
+  const asked = facts.hosts.filter(
+    (report) => report.reachable && (isFrontEnd(report) || owners.includes(report.host)),
+  );
+  const probes = await context.probe(
+    asked.map(({ host }) => host),
+    served.map(({ name }) => name),
+  );
+  return { ...facts, probes };
+}
+
+export function serverStatusOf(facts: ServiceFacts, server: string): ServerStatus | undefined {
+  const groups = storageGroupsOf(facts.document).filter((group) => group.server === server);
+  const states = groups.map((group) => [group.name, serviceStateOf(facts, group)] as const);
+  const status = serverStatus({
+    document: facts.document,
+    server,
+    reachableHosts: reachableHosts(facts),
+    serving: new Set(states.flatMap(([name, { kind }]) => (kind === 'online' ? [name] : []))),
+    blocked: new Map(states.flatMap(([name, state]) => (state.kind === 'failed' ? [[name, state.cause]] : []))),
+  });
+  const pending = states.flatMap(([name, state]) =>
+    state.kind === 'pending' && state.cause !== undefined ? [`${name}: ${state.cause}`] : [],
+  );
+  return status && { ...status, failedResources: [...status.failedResources, ...pending] };
+}
+
+export function serviceStateOf(facts: ServiceFacts, group: StorageGroup): ServiceState {
+  const unreached = withoutFrontEnds(facts);
+  const hasFailed = isWanted(facts.document, group.name) && (unreached !== undefined || isOverdue(facts, group));
+  if (isServing(facts, group)) {
+    const cause = diskFault(facts, group) ?? unreached ?? frontEndFault(facts, group);
+    return cause === undefined ? { kind: 'online' } : { kind: hasFailed ? 'failed' : 'pending', cause };
+  }
+  const reason = blockedReason(facts, group) ?? (isOverdue(facts, group) ? waitReasons(facts, group) : undefined);
+  if (reason !== undefined) return { kind: 'failed', cause: withNextStep(facts, group, reason) };
+  return hasFailed && unreached !== undefined ? { kind: 'failed', cause: unreached } : { kind: 'pending' };
+}
+
+// ── the way to the copy that serves ──────────────────────────────────────────────────────────────────────────────────
+
+function diskFault({ probes }: ServiceFacts, { name, record }: StorageGroup): string | undefined {
+  const found = probes.flatMap(({ disks }) => disks).find(({ storageGroup }) => storageGroup === name);
+  return found && `${record.active}: ${found.fault}. See Get-StorageGroupCopyStatus`;
+}
+
+function withoutFrontEnds({ hosts }: ClusterFacts): string | undefined {
+  const frontEnds = hosts.filter(isFrontEnd);
+  if (frontEnds.length === 0 || frontEnds.some(({ reachable }) => reachable)) return undefined;
+  return `no host with a front end answers: start ${frontEnds.map(({ host }) => host).join(' or ')}`;
+}
+
+/** People come in where the address of the server is, and without one at any front end. */
+function frontEndFault(facts: ServiceFacts, group: StorageGroup): string | undefined {
+  const { document, hosts } = facts;
+  const holder = serverOf(document, group.name)?.record.addressHolder;
+  if (holder !== undefined && !reachableHosts(facts).has(holder))
+    return `${holder} has the address of the server and does not answer: start it`;
+  const frontEnds = hosts.filter(isFrontEnd).map(({ host }) => host);
+  if (reachOf(document, viewOf(facts, group.name, group.record.active ?? ''), frontEnds) === 'closed')
+    return ['it is served, and no front end that people reach leads to it', ...readFaults(facts, group, holder)].join(
+      '; ',
+    );
+  const faults = readFaults(facts, group, holder);
+  return faults.length === 0 ? undefined : faults.join('; ');
+}
+
+/**
+ * Of each role of which no front end has read. A host of an earlier version is not asked to, and counts as one that
+ * has.
+ */
+function readFaults(facts: ServiceFacts, group: StorageGroup, holder: string | undefined): readonly string[] {
+  const used = facts.hosts.filter(({ host, reachable }) => reachable && (holder ?? host) === host);
+  const probes = frontEndProbes(facts, group);
+  const faults = (['access', 'hub'] as const).flatMap((role) => {
+    const found = used
+      .filter(({ roles }) => roles.includes(role))
+      .map(({ host }) => probes.find((probe) => probe.host === host && probe.role === role));
+    const failed = found.flatMap((probe) =>
+      probe?.fault ? [`the role ${role} on ${probe.host}: ${probe.fault}`] : [],
+    );
+    return failed.length === found.length ? failed : [];
+  });
+  return faults.length === 0 ? [] : [`${faults.join('; ')}. See Test-ReplicationHealth`];
+}
+
+function frontEndProbes(
+  { probes }: ServiceFacts,
+  { name }: StorageGroup,
+): readonly (FrontEndProbe & { host: string })[] {
+  return probes.flatMap(({ host, doors: frontEnds }) =>
+    frontEnds.filter(({ storageGroup }) => storageGroup === name).map((frontEnd) => ({ ...frontEnd, host })),
+  );
+}
+
+/** No front end of a role has read for longer than any takeover takes. */
+function isOverdue(facts: ServiceFacts, group: StorageGroup): boolean {
+  const graceMs = facts.document.takeoverMs ?? usualTimes.graceMs;
+  const limitMs = Math.max(adminLimits.pendingMs, adminLimits.pendingGraces * graceMs);
+  const holder = serverOf(facts.document, group.name)?.record.addressHolder;
+  const all = frontEndProbes(facts, group);
+  const used = all.some(({ host }) => host === holder) ? all.filter(({ host }) => host === holder) : all;
+  const byRole = Map.groupBy(used, ({ role }) => role).values();
+  return (
+    isWanted(facts.document, group.name) &&
+    byRole.some((frontEnds) => frontEnds.every(({ unreadMs }) => unreadMs > limitMs))
+  );
+}
+
+// ── no copy serves ───────────────────────────────────────────────────────────────────────────────────────────────────
+
+/** Why nobody can lead it without help; undefined when somebody may yet. */
+export function blockedReason(facts: ClusterFacts, group: StorageGroup): string | undefined {
+  const { mode, inSync, copies, openedBy = [], fenceCommand } = group.record;
+  const silent = openedBy.map(hostOf).find((host) => !reachableHosts(facts).has(host));
+  if (silent !== undefined && fenceCommand === undefined)
+    return `${silent} does not answer and may still write to the files, and there is no fence command. Start it, or switch it off and give ${RESTORE}`;
+  const server = serverOf(facts.document, group.name)?.record;
+  const reasons: string[] = [];
+  for (const host of mode === 'async' ? copies : inSync) {
+    const view = viewOf(facts, group.name, host);
+    const obstacle = mountObstacle({ copy: host, group: group.record, server, view });
+    const waitsForWord = host !== group.record.active && !activatesItself(group.record, host);
+    if (view === undefined) reasons.push(`${host} holds everything acknowledged and does not answer`);
+    else if (obstacle?.isLasting) reasons.push(`${host}: ${obstacle.reason}`);
+    else if (waitsForWord) reasons.push(`${host} can serve when you say so: ${RESTORE} -ReplaceLocations`);
+    else return undefined;
+  }
+  return reasons.join('; ');
+}
+
+/** What each host waits for. */
+function waitReasons(facts: ClusterFacts, { name, record }: StorageGroup): string {
+  const reasons = record.copies.map((copy) => {
+    const { view = null, waitReason } = reportOf(facts, name, copy) ?? {};
+    if (view === null) return `${copy} does not answer`;
+    return `${copy}: ${view.failedMessage ?? waitReason ?? `the copy is ${view.state}`}`;
+  });
+  return reasons.join('; ');
+}
+
+function withNextStep(facts: ClusterFacts, group: StorageGroup, reason: string): string {
+  if (reason.includes(RESTORE)) return reason;
+  const { copies, active } = group.record;
+  const spare = copies.find((copy) => copy !== active && viewOf(facts, group.name, copy)?.mayTakeOver === true);
+  if (spare === undefined) return `${reason}. Mend that, and it goes on by itself: see Get-StorageGroupCopyStatus`;
+  return `${reason}. Mend that, or let ${spare} serve with what it has: ${RESTORE} -StandbyMachine ${spare}`;
+}

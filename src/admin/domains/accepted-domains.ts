@@ -1,0 +1,113 @@
+/**
+ * The domains whose recipients are ours. The register has them, and every host's holdfast.yaml follows. Below format
+ * level 5 only the files have them, so every host hears of a change, or none does.
+ */
+import { isProblem, Problem } from '../../base/problem.ts';
+import type { QuestionOf } from '../../base/wire/method.ts';
+import { MAX_ACCEPTED_DOMAINS_BYTES } from '../../cluster/limits.ts';
+import { describesCluster, domainsFit, setDomains } from '../../cluster/register/description.ts';
+import { canonicalDomain } from '../../mail/address.ts';
+import { letLearn, spreadDescription, tellHosts } from '../cluster-nodes.ts';
+import type { Column, Row } from '../command.ts';
+import type { AdminContext } from '../context.ts';
+import { descriptionMethods } from '../host-methods.ts';
+import { relayDomains } from '../mailflow/relay-domains.ts';
+import { isDomain, lineOfText } from '../schemas.ts';
+
+export type DomainChange = QuestionOf<typeof descriptionMethods.changeDomains>;
+
+/**
+ * As the register has them, or is to begin with: all that some host accepts, for the files of an earlier version may
+ * differ. Undefined: they stay in the files, because of the format level, or because there are too many.
+ */
+export async function describedDomains(context: AdminContext): Promise<readonly string[] | undefined> {
+  const document = await context.register();
+  if (!describesCluster(document)) return undefined;
+  if (document.acceptedDomains !== undefined) return document.acceptedDomains;
+  const listed = [...context.acceptedDomains];
+  for (const { host, reachable } of await context.hostReports())
+    if (reachable) listed.push(...(await letLearn(context, host)).acceptedDomains);
+  const domains = [...new Map(listed.map((domain) => [canonicalDomain(domain), domain])).values()];
+  return domainsFit(domains) ? domains : undefined;
+}
+
+/** After an upgrade, while every host can say which it has. Otherwise the first change of them does it. */
+export async function takeDomainsOver(context: AdminContext): Promise<void> {
+  try {
+    if ((await context.hostReports()).some(({ reachable }) => !reachable)) return;
+    const domains = await describedDomains(context);
+    await context.changeRegister((document) => domains && setDomains(document, document.acceptedDomains ?? domains));
+  } catch (error) {
+    if (!isProblem(error)) throw error;
+    context.reportProgress(`The accepted domains enter the register with their next change: ${error.message}`);
+  }
+}
+
+/** `described`: of describedDomains. Problem('DomainRefused' | 'HostsSilent' | 'NoQuorum') */
+export async function changeDomains(
+  context: AdminContext,
+  described: readonly string[] | undefined,
+  change: DomainChange,
+): Promise<void> {
+  const hosts = context.configuration.hosts.map(({ name }) => name);
+  if (described === undefined) return await tellHosts(context, hosts, descriptionMethods.changeDomains, change);
+  let fault: string | undefined;
+  const isChanged = await context.changeRegister((document) => {
+    const domains = domainsAfter(document.acceptedDomains ?? described, change);
+    fault = faultOf(domains);
+    return fault === undefined ? setDomains(document, domains) : undefined;
+  });
+  if (!isChanged && fault !== undefined) throw domainRefused(change.domain, change.what, fault);
+  await spreadDescription(context);
+}
+
+function domainsAfter(acceptedDomains: readonly string[], { what, domain }: DomainChange): readonly string[] {
+  const known = knownDomain({ acceptedDomains }, domain);
+  if (what === 'remove') return acceptedDomains.filter((each) => each !== known);
+  return known === undefined ? [...acceptedDomains, domain] : acceptedDomains;
+}
+
+function faultOf(domains: readonly string[]): string | undefined {
+  if (domains.length === 0) return 'it is the last one. Add another one first';
+  if (domainsFit(domains)) return undefined;
+  return `the names of all domains would be more than ${MAX_ACCEPTED_DOMAINS_BYTES} bytes. Remove one first`;
+}
+
+export const acceptedDomain = lineOfText(253)
+  .refine(isDomain, 'a domain is wanted, such as example.org')
+  .describe('The domain, as people write it or as DNS has it.');
+
+/** As the list has it, whichever form is given. */
+export function knownDomain(
+  { acceptedDomains }: Pick<AdminContext, 'acceptedDomains'>,
+  domain: string,
+): string | undefined {
+  return acceptedDomains.find((each) => canonicalDomain(each) === canonicalDomain(domain));
+}
+
+export function isIn(domain: string, address: string): boolean {
+  return canonicalDomain(address.slice(address.lastIndexOf('@') + 1)) === canonicalDomain(domain);
+}
+
+export function domainRefused(domain: string, verb: string, state: string): Problem {
+  return new Problem('DomainRefused', `Cannot ${verb} ${domain}: ${state}.`);
+}
+
+export const domainColumns: readonly Column[] = [
+  { name: 'DomainName', type: 'text', description: 'The domain.' },
+  {
+    name: 'DomainType',
+    type: 'text',
+    description: 'Authoritative: mail to addresses that nobody has is refused. InternalRelay: it is sent on.',
+  },
+  { name: 'Default', type: 'boolean', description: 'Whether logins and addresses without a domain mean it.' },
+];
+
+export async function domainRows(context: AdminContext): Promise<readonly Row[]> {
+  const relayed = await relayDomains(context);
+  return context.acceptedDomains.map((domain, index) => ({
+    DomainName: domain,
+    DomainType: relayed.includes(canonicalDomain(domain)) ? 'InternalRelay' : 'Authoritative',
+    Default: index === 0,
+  }));
+}

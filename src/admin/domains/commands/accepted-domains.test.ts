@@ -1,0 +1,70 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import type { Row } from '../../command.ts';
+import { mustCarryMail } from '../../mailflow/relay-domains.ts';
+import { execute } from '../../registry.ts';
+import { FakeCluster } from '../../testing/fake-cluster.ts';
+
+async function run(cluster: FakeCluster, command: string, parameters: object = {}): Promise<readonly Row[]> {
+  return (await execute(cluster, { command, parameters: { ...parameters } }, 'Server Administrator')).rows;
+}
+
+test('accepted domains: added: every host hears of it, and nobody does while one is silent', async () => {
+  const cluster = new FakeCluster();
+  await run(cluster, 'Add-AcceptedDomain', { DomainName: 'example.org.' });
+  assert.deepEqual(
+    cluster.asked.map(({ to, method, body }) => [to, method, body]),
+    ['mbx01-node1', 'mbx01-node2', 'hub1'].map((host) => [
+      host,
+      'change-accepted-domains',
+      { what: 'add', domain: 'example.org' },
+    ]),
+  );
+  cluster.silentHosts.add('mbx01-node2');
+  await assert.rejects(run(cluster, 'Add-AcceptedDomain', { DomainName: 'example.net' }), { code: 'HostsSilent' });
+  assert.equal(cluster.asked.length, 3);
+});
+
+test('accepted domains: what is no domain is refused by name; the name of Exchange leads to ours', async () => {
+  const cluster = new FakeCluster();
+  for (const DomainName of ['anna@example.org', '*.example.org', 'https://example.org', '[192.0.2.1]', 'a b', ''])
+    await assert.rejects(run(cluster, 'Add-AcceptedDomain', { DomainName }), { code: 'ParameterInvalid' }, DomainName);
+  await assert.rejects(run(cluster, 'New-AcceptedDomain'), { message: /Did you mean Add-AcceptedDomain/ });
+});
+
+test('accepted domains: removed: not the default one, and not while somebody has an address in it', async () => {
+  const cluster = new FakeCluster();
+  cluster.acceptedDomains = ['example.test', 'bücher.test'];
+  assert.deepEqual(
+    (await run(cluster, 'Get-AcceptedDomain')).map((row) => [row['DomainName'], row['Default']]),
+    [
+      ['example.test', true],
+      ['bücher.test', false],
+    ],
+  );
+  const remove = (Identity: string): Promise<readonly Row[]> => run(cluster, 'Remove-AcceptedDomain', { Identity });
+  await assert.rejects(remove('Example.test'), { code: 'DomainRefused', message: /without a domain mean it/ });
+  const anna = { guid: '1', address: 'anna@example.test', displayName: '', createdMs: 0 };
+  cluster.mailboxes.push({ ...anna, otherAddresses: ['anna@xn--bcher-kva.test'] });
+  await assert.rejects(remove('bücher.test'), { message: /anna@xn--bcher-kva\.test would get no more mail/ });
+  cluster.mailboxes.pop();
+  await remove('xn--bcher-kva.test');
+  assert.deepEqual(cluster.asked.at(-1)?.body, { what: 'remove', domain: 'bücher.test' });
+});
+
+test('accepted domains: an internal relay: from format level 7 on, and only then a connector may be for it alone', async () => {
+  const cluster = new FakeCluster();
+  const setLevel = (formatLevel: number) =>
+    cluster.changeRegister((document) => ({ ...document, version: document.version + 1, formatLevel }));
+  const set = (DomainType: string) => run(cluster, 'Set-AcceptedDomain', { Identity: 'Example.test', DomainType });
+  const typeNow = async () => (await run(cluster, 'Get-AcceptedDomain'))[0]?.['DomainType'];
+  await setLevel(6);
+  await assert.rejects(set('InternalRelay'), { code: 'FormatLevelTooLow' });
+  await assert.rejects(mustCarryMail(cluster, ['example.test']), /example\.test -DomainType InternalRelay/);
+  await setLevel(7);
+  await set('InternalRelay');
+  await mustCarryMail(cluster, ['example.test']);
+  assert.equal(await typeNow(), 'InternalRelay');
+  await set('Authoritative');
+  assert.equal(await typeNow(), 'Authoritative');
+});

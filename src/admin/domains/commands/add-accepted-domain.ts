@@ -1,0 +1,35 @@
+/** Add-AcceptedDomain: from now on mail to a further domain is taken. */
+import { z } from 'zod';
+import { declareCommand } from '../../command.ts';
+import { adminLimits } from '../../limits.ts';
+import { domainType, mustAllowType, setDomainType } from '../../mailflow/relay-domains.ts';
+import { acceptedDomain, changeDomains, describedDomains, domainRefused } from '../accepted-domains.ts';
+
+export const addAcceptedDomain = declareCommand({
+  name: 'Add-AcceptedDomain',
+  synopsis: 'Takes mail for a further domain.',
+  description:
+    'From now on mailboxes and groups can have addresses in the domain, and mail to it is taken, without a restart. A host that is down learns it when it is back; below format level 5 all hosts must answer. Exchange calls this New-AcceptedDomain. Point the MX records of the domain to your hubs afterwards.',
+  parameters: () => z.strictObject({ DomainName: acceptedDomain, DomainType: domainType.optional() }),
+  positional: ['DomainName'],
+  aliases: { Name: 'DomainName', Identity: 'DomainName' },
+  permission: 'Server Administrator',
+  change: { asks: false, describe: ({ DomainName: domain }) => `Take mail for ${domain}` },
+  columns: [],
+  table: [],
+  examples: [{ line: 'Add-AcceptedDomain example.org', what: 'Takes its mail, too.' }],
+  handler: async (context, { DomainName: written, DomainType: type }) => {
+    const domain = written.replace(/\.$/, '');
+    if (context.acceptedDomains.length >= adminLimits.acceptedDomains)
+      throw domainRefused(
+        domain,
+        'accept',
+        `there are ${adminLimits.acceptedDomains} domains, and more are not possible`,
+      );
+    if (type !== undefined) await mustAllowType(context, domain, type);
+    // Also when this host knows it: an earlier command may have been interrupted.
+    await changeDomains(context, await describedDomains(context), { what: 'add', domain });
+    if (type !== undefined) await setDomainType(context, domain, type);
+    return [];
+  },
+});

@@ -1,0 +1,23 @@
+/** Get-AcceptedDomain: whose mail is taken. */
+import { z } from 'zod';
+import { declareCommand } from '../../command.ts';
+import { acceptedDomain, domainColumns, domainRefused, domainRows, knownDomain } from '../accepted-domains.ts';
+
+export const getAcceptedDomain = declareCommand({
+  name: 'Get-AcceptedDomain',
+  synopsis: 'Shows the domains whose mail is taken.',
+  description:
+    'Shows the domains that mailboxes can have addresses in. Mail to any other domain leaves, or is refused.',
+  parameters: () => z.strictObject({ Identity: acceptedDomain.optional() }),
+  positional: ['Identity'],
+  permission: 'View-Only Administrator',
+  columns: domainColumns,
+  table: ['DomainName', 'DomainType', 'Default'],
+  examples: [{ line: 'Get-AcceptedDomain', what: 'Lists them, the default one first.' }],
+  handler: async (context, { Identity: wanted }) => {
+    if (wanted === undefined) return domainRows(context);
+    const known = knownDomain(context, wanted);
+    if (known === undefined) throw domainRefused(wanted, 'show', 'it is not accepted. Add-AcceptedDomain adds it');
+    return (await domainRows(context)).filter((row) => row['DomainName'] === known);
+  },
+});

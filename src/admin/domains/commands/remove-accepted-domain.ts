@@ -1,0 +1,59 @@
+/** Remove-AcceptedDomain: mail to a domain is not taken any more. Nobody may have an address in it. */
+import { z } from 'zod';
+import { declareCommand } from '../../command.ts';
+import type { AdminContext } from '../../context.ts';
+import { setDomainType } from '../../mailflow/relay-domains.ts';
+import { storageGroupsOf } from '../../objects.ts';
+import { groupsIn } from '../../people/groups.ts';
+import { addressesOf, mailboxesIn } from '../../people/mailboxes.ts';
+import {
+  acceptedDomain,
+  changeDomains,
+  describedDomains,
+  domainRefused,
+  isIn,
+  knownDomain,
+} from '../accepted-domains.ts';
+
+const NAMED_ADDRESSES = 3;
+
+export const removeAcceptedDomain = declareCommand({
+  name: 'Remove-AcceptedDomain',
+  synopsis: 'Takes no more mail for a domain.',
+  description:
+    'From now on mail to the domain leaves as mail to any other domain does, or is refused. No mailbox and no distribution group may have an address in it any more. The default domain stays. A host that is down learns it when it is back; below format level 5 all hosts must answer.',
+  parameters: () => z.strictObject({ Identity: acceptedDomain }),
+  positional: ['Identity'],
+  aliases: { DomainName: 'Identity' },
+  permission: 'Server Administrator',
+  change: { asks: true, describe: ({ Identity: domain }) => `Take no more mail for ${domain}` },
+  columns: [],
+  table: [],
+  examples: [{ line: 'Remove-AcceptedDomain example.org', what: 'Asks, then takes no more mail for it.' }],
+  handler: async (context, { Identity: wanted }) => {
+    const described = await describedDomains(context);
+    const domain = knownDomain(context, wanted) ?? knownDomain({ acceptedDomains: described ?? [] }, wanted);
+    if (domain !== undefined) await mustBeUnused(context, domain);
+    // Another host may still have it: an earlier command may have been interrupted.
+    await changeDomains(context, described, { what: 'remove', domain: domain ?? wanted });
+    await setDomainType(context, domain ?? wanted, 'Authoritative');
+    if (domain === undefined) context.reportProgress(`${wanted} was not an accepted domain here`);
+    return [];
+  },
+});
+
+/** Problem('DomainRefused' | 'NotActive') */
+async function mustBeUnused(context: AdminContext, domain: string): Promise<void> {
+  if (domain === context.acceptedDomains[0]) {
+    const next = 'It is the first of acceptedDomains in the holdfast.yaml of every host';
+    throw domainRefused(domain, 'remove', `logins and addresses without a domain mean it. ${next}`);
+  }
+  const groups = storageGroupsOf(await context.register());
+  const people = [...(await mailboxesIn(context, groups)), ...(await groupsIn(context, groups))];
+  const used = people.flatMap(({ mailbox }) => addressesOf(mailbox)).filter((address) => isIn(domain, address));
+  if (used.length === 0) return;
+  const some = used.slice(0, NAMED_ADDRESSES).join(', ');
+  const more = used.length > NAMED_ADDRESSES ? ` and ${used.length - NAMED_ADDRESSES} more` : '';
+  const next = 'Set-Mailbox -PrimarySmtpAddress and -RemoveEmailAddress change that';
+  throw domainRefused(domain, 'remove', `${some}${more} would get no more mail. ${next}`);
+}

@@ -1,0 +1,54 @@
+/** Export-Message: a message that waits, as a file that mail programs open. */
+import { z } from 'zod';
+import { Problem } from '../../../base/problem.ts';
+import { declareCommand } from '../../command.ts';
+import { transferMethods } from '../../host-methods.ts';
+import { hostNamed } from '../../objects.ts';
+import { lineOfText, name } from '../../schemas.ts';
+import { messageIdentity, placeOfMessage } from '../outgoing-mail.ts';
+
+const PATH_CHARACTERS = 1_000;
+
+export const exportMessage = declareCommand({
+  name: 'Export-Message',
+  synopsis: 'Writes a message for other domains that waits to a file.',
+  description:
+    'Writes it as it would leave, as .eml, which mail programs open. The message goes on waiting. A file that is there is never written over.',
+  parameters: () =>
+    z.strictObject({
+      Identity: messageIdentity,
+      Path: lineOfText(PATH_CHARACTERS)
+        .startsWith('/', 'a whole path is wanted')
+        .describe('The file to be made, such as /tmp/message.eml.'),
+      Server: name(
+        'The host that gets the file: one that has copies. The one that serves unless it is given.',
+      ).optional(),
+    }),
+  positional: ['Identity', 'Path'],
+  permission: 'Server Administrator',
+  change: { asks: false, describe: ({ Identity: identity, Path: path }) => `Write message ${identity} to ${path}` },
+  columns: [
+    { name: 'Identity', type: 'text', description: 'The id of the message.' },
+    { name: 'Server', type: 'text', description: 'The host that has the file.' },
+    { name: 'Path', type: 'text', description: 'The file.' },
+    { name: 'SizeBytes', type: 'number', description: 'Its size.' },
+  ],
+  table: ['Server', 'Path', 'SizeBytes'],
+  examples: [
+    {
+      line: 'Export-Message 0123456789abcdef0123456789abcdef -Path /tmp/message.eml',
+      what: 'Writes it on the host that serves.',
+    },
+  ],
+  handler: async (context, { Identity: messageId, Path: path, Server: server }) => {
+    const group = await placeOfMessage(context, messageId);
+    const host = server === undefined ? group.record.active : await hostNamed(context, server);
+    if (host === null)
+      throw new Problem('NotActive', `Cannot export message ${messageId}: no copy that has it is active.`, {
+        temporary: true,
+      });
+    const order = { storageGroup: group.name, messageId, path };
+    const { sizeBytes } = await context.askHost(host, transferMethods.exportMessage, order);
+    return [{ Identity: messageId, Server: host, Path: path, SizeBytes: sizeBytes }];
+  },
+});

@@ -1,0 +1,41 @@
+/** Get-Message: messages for other domains that wait. */
+import { z } from 'zod';
+import { declareCommand } from '../../command.ts';
+import { askFirst } from '../../cut-list.ts';
+import { adminLimits } from '../../limits.ts';
+import {
+  listMessages,
+  messageColumns,
+  messageIdentity,
+  messageNotFound,
+  messageRow,
+  queueIdentity,
+} from '../outgoing-mail.ts';
+
+export const getMessage = declareCommand({
+  name: 'Get-Message',
+  synopsis: 'Shows messages for other domains that wait.',
+  description: 'Shows who sent them, to whom, and how it stands with each recipient. The oldest come first.',
+  parameters: () =>
+    z.strictObject({
+      Identity: messageIdentity.optional(),
+      Queue: queueIdentity.describe('Only mail for this domain.').optional(),
+      ResultSize: z
+        .int()
+        .min(1)
+        .max(adminLimits.maxRecoverableItems)
+        .default(adminLimits.defaultResultSize)
+        .describe('How many messages are shown at most.'),
+    }),
+  positional: ['Identity'],
+  permission: 'Server Administrator',
+  columns: messageColumns,
+  table: ['Identity', 'FromAddress', 'Recipients', 'NextRetryTime', 'LastError'],
+  examples: [{ line: 'Get-Message -Queue example.org -Format List', what: 'Shows all about the mail for one domain.' }],
+  handler: async (context, { Identity: messageId = null, Queue: domain = null, ResultSize: limit }) => {
+    const ask = (count: number) => listMessages(context, { messageId, domain }, count);
+    const messages = await askFirst(context, ask, { what: 'messages', limit });
+    if (messageId !== null && messages.length === 0) throw messageNotFound(messageId);
+    return messages.map(messageRow);
+  },
+});

@@ -1,0 +1,20 @@
+/** Get-SendConnector: which mail leaves, and by which way. */
+import { z } from 'zod';
+import { declareCommand } from '../../command.ts';
+import { connectorColumns, connectorName, connectorRow, findConnector, listConnectors } from '../send-connectors.ts';
+
+export const getSendConnector = declareCommand({
+  name: 'Get-SendConnector',
+  synopsis: 'Shows send connectors.',
+  description: 'Shows by which way mail for other domains leaves. Without any, none leaves.',
+  parameters: () => z.strictObject({ Identity: connectorName.optional() }),
+  positional: ['Identity'],
+  permission: 'View-Only Administrator',
+  columns: connectorColumns,
+  table: ['Identity', 'AddressSpaces', 'SmartHosts', 'Enabled'],
+  examples: [{ line: 'Get-SendConnector', what: 'Lists them.' }],
+  handler: async (context, { Identity: identity }) => {
+    const found = identity === undefined ? await listConnectors(context) : [await findConnector(context, identity)];
+    return found.map(connectorRow);
+  },
+});

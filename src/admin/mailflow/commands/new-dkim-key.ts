@@ -1,0 +1,64 @@
+/** New-DkimKey: makes a key by which mail of a domain is signed. */
+import { z } from 'zod';
+import { Problem } from '../../../base/problem.ts';
+import { canonicalDomain } from '../../../mail/address.ts';
+import { dkimAlgorithms } from '../../../mail/transit/dkim-key.ts';
+import { declareCommand } from '../../command.ts';
+import type { AdminContext } from '../../context.ts';
+import { addKey, keyColumns, keyDomain, keyRows, keySelector, listKeys, makeKeyPair } from '../dkim-keys.ts';
+
+export const newDkimKey = declareCommand({
+  name: 'New-DkimKey',
+  synopsis: 'Makes a key by which mail of a domain is signed.',
+  description:
+    'Prints the line that belongs into DNS. The key signs by itself as soon as the line can be seen there; until then an earlier key goes on, or mail leaves without a signature. To replace a key, make a new one, and remove the old one a week after the new one has begun to sign.',
+  parameters: () =>
+    z.strictObject({
+      Domain: keyDomain,
+      Selector: keySelector.optional().describe('The name of the key in DNS; without it one is made from the date.'),
+      Algorithm: z
+        .enum(dkimAlgorithms)
+        .default('rsa')
+        .describe('rsa is understood by everybody; ed25519 is shorter, and good as a second key.'),
+    }),
+  positional: ['Domain'],
+  aliases: { DomainName: 'Domain', Identity: 'Domain' },
+  permission: 'Server Administrator',
+  change: { asks: false, describe: ({ Domain: domain }) => `Make a DKIM key for ${domain}` },
+  columns: keyColumns,
+  table: ['Domain', 'Selector', 'Algorithm', 'Signs'],
+  defaultFormat: 'List',
+  examples: [{ line: 'New-DkimKey example.org', what: 'Makes a key and prints its line for DNS.' }],
+  handler: async (context, { Domain: given, Selector: selector, Algorithm: algorithm }) => {
+    const domain = canonicalDomain(given);
+    refuseForeign(context, domain);
+    const keys = await listKeys(context);
+    const taken = keys.filter((key) => key.domain === domain).map((key) => key.selector);
+    const name = selector?.toLowerCase() ?? freeSelector(taken, new Date());
+    if (taken.includes(name))
+      throw new Problem('DkimKeyExists', `Cannot make key ${name} of ${domain}: it exists. Choose another -Selector.`);
+    const key = { domain, selector: name, algorithm, signing: 'Auto', createdMs: Date.now() } as const;
+    const { publicKey, privateKey } = await makeKeyPair(algorithm);
+    await addKey(context, { ...key, publicKey, privateKey });
+    const made = { ...key, publicKey };
+    return keyRows([made], new Map([[made, false]]));
+  },
+});
+
+/** A domain above one of ours signs for it too. */
+function refuseForeign({ acceptedDomains }: AdminContext, domain: string): void {
+  const isOurs = acceptedDomains.map(canonicalDomain).some((own) => own === domain || own.endsWith(`.${domain}`));
+  if (isOurs) return;
+  throw new Problem(
+    'DomainNotAccepted',
+    `Cannot make a DKIM key for ${domain}: it is not an accepted domain. Accepted: ${acceptedDomains.join(', ')}.`,
+  );
+}
+
+function freeSelector(taken: readonly string[], now: Date): string {
+  const day = `s${now.toISOString().slice(0, 10).replaceAll('-', '')}`;
+  for (let count = 1; ; count++) {
+    const selector = count === 1 ? day : `${day}-${count}`;
+    if (!taken.includes(selector)) return selector;
+  }
+}

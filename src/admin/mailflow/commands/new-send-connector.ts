@@ -1,0 +1,69 @@
+/** New-SendConnector: opens the way for mail to other domains. */
+import { z } from 'zod';
+import { Problem } from '../../../base/problem.ts';
+import { declareCommand } from '../../command.ts';
+import { quoted } from '../../objects.ts';
+import { mustCarryMail } from '../relay-domains.ts';
+import {
+  changedConnector,
+  connectorColumns,
+  connectorName,
+  connectorParameters,
+  connectorRow,
+  listConnectors,
+  setConnector,
+} from '../send-connectors.ts';
+
+const { AddressSpaces, SmartHosts, AuthenticationCredential, Password, Fqdn, RequireTLS, Enabled } =
+  connectorParameters;
+
+export const newSendConnector = declareCommand({
+  name: 'New-SendConnector',
+  synopsis: 'Opens the way for mail to other domains.',
+  description:
+    'From then on people who have logged in may send to these domains. Their mail is kept on every copy until it is delivered, and any host with the role hub sends it. Without a send connector no mail leaves.',
+  parameters: () =>
+    z.strictObject({
+      Name: connectorName,
+      AddressSpaces,
+      SmartHosts: SmartHosts.default([]),
+      AuthenticationCredential: AuthenticationCredential.optional(),
+      Password: Password.optional(),
+      Fqdn: Fqdn.optional(),
+      RequireTLS: RequireTLS.optional(),
+      Enabled: Enabled.optional(),
+    }),
+  positional: ['Name'],
+  permission: 'Server Administrator',
+  change: { asks: false, describe: ({ Name: name }) => `Make send connector ${name}` },
+  columns: connectorColumns,
+  table: ['Identity', 'AddressSpaces', 'SmartHosts', 'Enabled'],
+  examples: [
+    {
+      line: "New-SendConnector out -AddressSpaces '*' -SmartHosts relay.example.net:587 -AuthenticationCredential us -Password",
+      what: 'Sends all mail for other domains through the server of a provider, and asks for the password there.',
+    },
+    { line: "New-SendConnector out -AddressSpaces '*'", what: 'Sends it straight to the servers of each domain.' },
+  ],
+  handler: async (context, { Name: name, ...given }) => {
+    const isThere = (await listConnectors(context)).some((each) => each.name.toLowerCase() === name.toLowerCase());
+    if (isThere)
+      throw new Problem(
+        'ConnectorExists',
+        `Cannot make send connector ${quoted(name)}: it exists. Change it with Set-SendConnector.`,
+      );
+    const empty = {
+      name,
+      addressSpaces: [],
+      smartHosts: [],
+      user: null,
+      fqdn: null,
+      requiresTls: false,
+      isEnabled: true,
+    };
+    const connector = { password: null, ...changedConnector(empty, given) };
+    if (connector.isEnabled) await mustCarryMail(context, connector.addressSpaces);
+    await setConnector(context, name, connector);
+    return [connectorRow(connector)];
+  },
+});

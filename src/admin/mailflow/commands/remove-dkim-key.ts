@@ -1,0 +1,30 @@
+/** Remove-DkimKey: takes a key away. */
+import { z } from 'zod';
+import { declareCommand } from '../../command.ts';
+import { changeKey, findKey, keyDomain, keySelector } from '../dkim-keys.ts';
+
+export const removeDkimKey = declareCommand({
+  name: 'Remove-DkimKey',
+  synopsis: 'Removes a key by which mail was signed.',
+  description:
+    'Mail is signed with the newest key that is left. Leave the line of the removed one in DNS for a week: mail that is under way is checked against it.',
+  parameters: () =>
+    z.strictObject({
+      Domain: keyDomain,
+      Selector: keySelector.optional().describe('Which key; needed only when the domain has several.'),
+    }),
+  positional: ['Domain', 'Selector'],
+  aliases: { DomainName: 'Domain', Identity: 'Domain' },
+  permission: 'Server Administrator',
+  change: {
+    asks: true,
+    describe: ({ Domain: domain, Selector: selector = 'the only one' }) => `Remove DKIM key ${selector} of ${domain}`,
+  },
+  columns: [],
+  table: [],
+  examples: [{ line: 'Remove-DkimKey example.org -Selector s2025', what: 'Removes the key that was replaced.' }],
+  handler: async (context, { Domain: domain, Selector: selector }) => {
+    await changeKey(context, await findKey(context, domain, selector), null);
+    return [];
+  },
+});

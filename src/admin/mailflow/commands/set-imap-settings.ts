@@ -1,0 +1,41 @@
+/** Set-ImapSettings: what holds for all front ends of mail programs. */
+import { z } from 'zod';
+import { neededLevel } from '../../../base/format-levels.ts';
+import { Problem } from '../../../base/problem.ts';
+import { setImap } from '../../../cluster/register/configuration-changes.ts';
+import { mustWriteLevel } from '../../../cluster/register/format-level.ts';
+import { imapSettings } from '../../../settings/imap-settings.ts';
+import type { ValuesOf } from '../../../settings/setting.ts';
+import { declareCommand } from '../../command.ts';
+import { allowedSettings, givenSettings, settingParameters } from '../../setting-parameters.ts';
+
+export const setImapSettings = declareCommand({
+  name: 'Set-ImapSettings',
+  synopsis: 'Sets how many mail programs may be connected, and how they may log in.',
+  description:
+    'Sets how many connections by IMAP each host with the role access takes at once, in sum and from one address. Whoever comes beyond it hears that there are too many. Every host learns it within a few seconds; connections that are there stay. After a takeover everybody may come to one host, so the sum is that of all people, not of a third of them.',
+  parameters: () => z.strictObject(settingParameters(imapSettings)),
+  permission: 'Server Administrator',
+  change: { asks: false, describe: () => 'Change the settings of all hosts with the role access' },
+  columns: [],
+  table: [],
+  examples: [
+    {
+      line: 'Set-ImapSettings -TrustedAddresses 192.0.2.7,10.0.0.0/8',
+      what: 'A webmail server and an office have as many connections as they need.',
+    },
+    { line: 'Set-ImapSettings -MaxConnectionFromSingleIP 50', what: 'Everybody else has 50.' },
+    { line: 'Set-ImapSettings -ScramLogin:true', what: 'Offers logins in which no password is sent.' },
+  ],
+  handler: async (context, parameters) => {
+    const cannot = 'Cannot change the settings of mail programs';
+    const settings = givenSettings(imapSettings, parameters);
+    if (Object.keys(settings).length === 0)
+      throw new Problem('NothingToSet', `${cannot}: nothing was given. Get-Help Set-ImapSettings lists what there is.`);
+    const before = await context.register();
+    mustWriteLevel(before, neededLevel.frontEndSettings, cannot);
+    const allowed = allowedSettings(before, imapSettings, settings, cannot) as Partial<ValuesOf<typeof imapSettings>>;
+    await context.changeRegister((document) => setImap(document, allowed));
+    return [];
+  },
+});

@@ -1,0 +1,50 @@
+/** Set-SendConnector: changes which mail leaves, and by which way. */
+import { z } from 'zod';
+import { declareCommand } from '../../command.ts';
+import { mustCarryMail } from '../relay-domains.ts';
+import {
+  changedConnector,
+  connectorName,
+  connectorParameters,
+  findConnector,
+  setConnector,
+} from '../send-connectors.ts';
+
+const { AddressSpaces, SmartHosts, AuthenticationCredential, Password, Fqdn, RequireTLS, Enabled } =
+  connectorParameters;
+
+export const setSendConnector = declareCommand({
+  name: 'Set-SendConnector',
+  synopsis: 'Changes a send connector.',
+  description:
+    'What is not given stays as it is. Mail that waits takes the new way at its next attempt; Retry-Queue makes that now.',
+  parameters: () =>
+    z.strictObject({
+      Identity: connectorName,
+      AddressSpaces: AddressSpaces.optional(),
+      SmartHosts: SmartHosts.optional(),
+      AuthenticationCredential: AuthenticationCredential.optional(),
+      Password: Password.optional(),
+      Fqdn: Fqdn.optional(),
+      RequireTLS: RequireTLS.optional(),
+      Enabled: Enabled.optional(),
+    }),
+  positional: ['Identity'],
+  permission: 'Server Administrator',
+  change: { asks: false, describe: ({ Identity: identity }) => `Change send connector ${identity}` },
+  columns: [],
+  table: [],
+  examples: [
+    { line: 'Set-SendConnector out -SmartHosts relay2.example.net:587', what: 'Takes another server.' },
+    { line: 'Set-SendConnector out -Enabled:false', what: 'Takes no more mail for now.' },
+  ],
+  handler: async (context, { Identity: identity, ...given }) => {
+    const connector = await findConnector(context, identity);
+    const changed = changedConnector(connector, given);
+    const isOpened =
+      changed.isEnabled && (!connector.isEnabled || changed.addressSpaces.join() !== connector.addressSpaces.join());
+    if (isOpened) await mustCarryMail(context, changed.addressSpaces);
+    await setConnector(context, connector.name, changed);
+    return [];
+  },
+});

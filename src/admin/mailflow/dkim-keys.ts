@@ -1,0 +1,145 @@
+/**
+ * DKIM keys as administrators make and see them. They stand in every storage group beside the send connectors, and for
+ * the same reason: the active copy hands them to the hubs together with the mail. Their secret half is never shown.
+ */
+import { generateKeyPair, type KeyObject } from 'node:crypto';
+import { promisify } from 'node:util';
+import { isProblem, Problem } from '../../base/problem.ts';
+import { settingsMethods } from '../../copy-api/settings-methods.ts';
+import { canonicalDomain } from '../../mail/address.ts';
+import {
+  type DkimKey,
+  dkimLine,
+  dkimName,
+  dkimText,
+  isPublished,
+  isSelector,
+  keysFor,
+  type SigningKey,
+  signersOf,
+} from '../../mail/transit/dkim-key.ts';
+import type { Column, Row } from '../command.ts';
+import type { AdminContext } from '../context.ts';
+import { isoTime, quoted, storageGroupsOf } from '../objects.ts';
+import { lineOfText, name } from '../schemas.ts';
+
+const RSA_BITS = 2_048;
+/** Of an Ed25519 key in its frame, the part that DNS wants (RFC 8463 4, RFC 8410). */
+const ED25519_BYTES = 32;
+const DOMAIN_CHARACTERS = 255;
+
+export const keyDomain = lineOfText(DOMAIN_CHARACTERS)
+  .regex(/^[^\s@*,;/"]+\.[^\s@*,;/"]+$/u, 'a domain is wanted, such as example.org')
+  .describe('The domain whose mail it signs.');
+export const keySelector = name('The name of the key in DNS: letters, digits and hyphens.').refine(
+  isSelector,
+  'letters, digits and hyphens are wanted, such as s2026',
+);
+
+/** The newest first. */
+export async function listKeys(context: AdminContext): Promise<readonly DkimKey[]> {
+  const groups = storageGroupsOf(await context.register());
+  const lists = await Promise.all(
+    groups.map(({ name: group }) => context.askActiveCopy(group, settingsMethods.dkimKeys, undefined)),
+  );
+  const byName = new Map(lists.flat().map((key) => [dkimName(key), key]));
+  return [...byName.values()].sort((left, right) => right.createdMs - left.createdMs);
+}
+
+/** Of several keys of the domain, `selector` says which. Problem('DkimKeyNotFound' | 'NameAmbiguous') */
+export async function findKey(context: AdminContext, domain: string, selector: string | undefined): Promise<DkimKey> {
+  const all = await listKeys(context);
+  const own = all.filter((key) => key.domain === canonicalDomain(domain));
+  const found = selector === undefined ? own : own.filter((key) => key.selector === selector.toLowerCase());
+  if (found.length === 1 && found[0] !== undefined) return found[0];
+  const names = own.map((key) => key.selector).join(', ');
+  if (found.length > 1)
+    throw new Problem('NameAmbiguous', `Cannot tell which key of ${domain} is meant: say -Selector, one of ${names}.`);
+  const which = selector === undefined ? '' : ` ${quoted(selector)}`;
+  const next = own.length === 0 ? 'Get-DkimKey lists all.' : `There are: ${names}.`;
+  throw new Problem('DkimKeyNotFound', `Cannot find a DKIM key${which} of ${quoted(domain)}: there is none. ${next}`);
+}
+
+/** In every storage group. */
+export async function changeKey(context: AdminContext, key: DkimKey, next: DkimKey | SigningKey | null): Promise<void> {
+  const { domain, selector } = key;
+  for (const group of storageGroupsOf(await context.register()))
+    await context.askActiveCopy(group.name, settingsMethods.setDkimKey, { domain, selector, key: next });
+}
+
+/** In every storage group, or in none. */
+export async function addKey(context: AdminContext, key: SigningKey): Promise<void> {
+  try {
+    await changeKey(context, key, key);
+  } catch (error) {
+    if (!isProblem(error)) throw error;
+    await changeKey(context, key, null).catch((failure: unknown) => {
+      if (!isProblem(failure)) throw failure;
+      context.reportProgress(`Warning: a part of key ${key.selector} may be there. Remove-DkimKey takes it away.`);
+    });
+    throw error;
+  }
+}
+
+/** The two halves as DNS and signers want them. */
+export async function makeKeyPair(
+  algorithm: DkimKey['algorithm'],
+): Promise<Pick<SigningKey, 'publicKey' | 'privateKey'>> {
+  const make = promisify(generateKeyPair) as unknown as (
+    type: string,
+    options: object,
+  ) => Promise<{ publicKey: KeyObject; privateKey: KeyObject }>;
+  const { publicKey, privateKey } = await make(algorithm, algorithm === 'rsa' ? { modulusLength: RSA_BITS } : {});
+  const framed = publicKey.export({ type: 'spki', format: 'der' });
+  const shown = algorithm === 'rsa' ? framed : framed.subarray(-ED25519_BYTES);
+  return {
+    publicKey: shown.toString('base64'),
+    privateKey: privateKey.export({ type: 'pkcs8', format: 'pem' }).toString(),
+  };
+}
+
+export const keyColumns: readonly Column[] = [
+  { name: 'Domain', type: 'text', description: 'Whose mail it signs.' },
+  { name: 'Selector', type: 'text', description: 'Its name in DNS.' },
+  { name: 'Algorithm', type: 'text', description: 'rsa or ed25519.' },
+  { name: 'Signing', type: 'text', description: 'Auto: as soon as its line is in DNS. Always. Never.' },
+  { name: 'Published', type: 'boolean', description: 'Whether DNS has its line; null when DNS does not answer.' },
+  { name: 'Signs', type: 'boolean', description: 'Whether mail is signed with it now.' },
+  { name: 'WhenCreated', type: 'time', description: 'When it was made.' },
+  { name: 'DnsName', type: 'text', description: 'Where a text record (TXT) must stand in DNS.' },
+  { name: 'DnsText', type: 'text', description: 'What that record must say.' },
+  { name: 'DnsLine', type: 'text', description: 'Both as a zone file has them.' },
+];
+
+/** Of each key whether DNS has its line; null when DNS does not answer. */
+type Published = ReadonlyMap<DkimKey, boolean | null>;
+
+export async function publishedKeys(context: AdminContext, keys: readonly DkimKey[]): Promise<Published> {
+  return new Map(
+    await Promise.all(
+      keys.map(async (key) => {
+        const texts = await context.textRecords(dkimName(key));
+        return [key, texts === undefined ? null : isPublished(key, texts)] as const;
+      }),
+    ),
+  );
+}
+
+/** `keys`: of all domains. */
+export function keyRows(keys: readonly DkimKey[], published: Published): readonly Row[] {
+  return keys.map((key) => {
+    const signers = signersOf(keysFor(keys, key.domain), (each) => published.get(each) === true);
+    return {
+      Domain: key.domain,
+      Selector: key.selector,
+      Algorithm: key.algorithm,
+      Signing: key.signing,
+      Published: published.get(key) ?? null,
+      Signs: signers.includes(key),
+      WhenCreated: isoTime(key.createdMs),
+      DnsName: dkimName(key),
+      DnsText: dkimText(key),
+      DnsLine: dkimLine(key),
+    };
+  });
+}

@@ -1,0 +1,154 @@
+/** Mail for other domains that waits, as administrators see it, and the questions about it to the active copies. */
+import { Problem } from '../../base/problem.ts';
+import type { AnswerOf, Method } from '../../base/wire/method.ts';
+import { outgoingMethods } from '../../copy-api/outgoing-methods.ts';
+import type { Column, Row } from '../command.ts';
+import type { AdminContext } from '../context.ts';
+import { askEach, listEach } from '../each-storage-group.ts';
+import { isoTime, quoted, type StorageGroup, storageGroupsOf } from '../objects.ts';
+import { printSize } from '../quantities.ts';
+import { isDomain, name } from '../schemas.ts';
+
+type Queue = AnswerOf<typeof outgoingMethods.queues>[number];
+type Message = AnswerOf<typeof outgoingMethods.messages>[number];
+
+export const queueIdentity = name('The domain to which the mail goes.');
+/** Of a queue that may be empty yet: mail for people here has queues too, and nobody holds those. */
+export const heldQueueIdentity = queueIdentity.refine(isDomain, 'a domain is wanted, such as example.org');
+export const messageIdentity = name('The id of the message, as Get-Message and the logs have it.');
+
+/** As one storage group is asked. */
+function asking<Q, A>(context: AdminContext, method: Method<Q, A>, question: NoInfer<Q>) {
+  return ({ name: storageGroup }: StorageGroup): Promise<A> => context.askActiveCopy(storageGroup, method, question);
+}
+
+/** Messages for other domains; one to two domains counts twice. Problem('NotActive') */
+export async function waitingIn(context: AdminContext, storageGroup: string): Promise<number> {
+  const queues = await context.askActiveCopy(storageGroup, outgoingMethods.queues, undefined);
+  return queues.reduce((sum, { messages }) => sum + messages, 0);
+}
+
+/** One for each domain, whatever storage groups its mail is from. */
+export async function listQueues(context: AdminContext): Promise<readonly Queue[]> {
+  const groups = storageGroupsOf(await context.register());
+  const all = await listEach(context, groups, asking(context, outgoingMethods.queues, undefined));
+  return [...Map.groupBy(all, ({ domain }) => domain)]
+    .map(([domain, parts]) => {
+      const times = parts.flatMap(({ nextAttemptMs }) => nextAttemptMs ?? []);
+      return {
+        domain,
+        messages: parts.reduce((sum, { messages }) => sum + messages, 0),
+        isHeld: parts.some(({ isHeld }) => isHeld),
+        nextAttemptMs: times.length === 0 ? null : Math.min(...times),
+        lastReply: parts.find(({ lastReply }) => lastReply !== '')?.lastReply ?? '',
+      };
+    })
+    .sort((left, right) => (left.domain < right.domain ? -1 : 1));
+}
+
+export interface MessageSelection {
+  readonly domain: string | null;
+  readonly messageId: string | null;
+}
+
+/** The oldest first. */
+export async function listMessages(
+  context: AdminContext,
+  selection: MessageSelection,
+  limit: number,
+): Promise<readonly Message[]> {
+  const groups = storageGroupsOf(await context.register());
+  const ask = asking(context, outgoingMethods.messages, { ...selection, limit });
+  const all = await listEach(context, groups, ask);
+  return all.toSorted((left, right) => left.acceptedMs - right.acceptedMs).slice(0, limit);
+}
+
+/** The storage group whose outbox has it. Problem('MessageNotFound') */
+export async function placeOfMessage(context: AdminContext, messageId: string): Promise<StorageGroup> {
+  const question = { domain: null, messageId, limit: 1 };
+  const ask = asking(context, outgoingMethods.messages, question);
+  const { answers, silent } = await askEach(storageGroupsOf(await context.register()), async (group) => {
+    return { group, messages: await ask(group) };
+  });
+  const place = answers.find(({ messages }) => messages.length > 0);
+  if (place !== undefined) return place.group;
+  throw silent[0]?.problem ?? messageNotFound(messageId);
+}
+
+/** Problem('QueueNotFound' | 'MessageNotFound') when there is nothing that was meant. */
+export async function changeMessages(
+  context: AdminContext,
+  selection: MessageSelection,
+  action: 'retry' | 'remove' | 'return',
+): Promise<void> {
+  const ask = asking(context, outgoingMethods.change, { ...selection, action });
+  const { answers, silent } = await askEach(storageGroupsOf(await context.register()), ask);
+  if (silent[0] !== undefined && (selection.messageId === null || answers.every(({ changed }) => changed === 0)))
+    throw silent[0].problem;
+  if (answers.some(({ changed }) => changed > 0)) return;
+  const { domain, messageId } = selection;
+  if (messageId !== null) throw messageNotFound(messageId);
+  if (domain !== null)
+    throw new Problem('QueueNotFound', `Cannot find queue ${quoted(domain)}: no mail waits for it. See Get-Queue.`);
+}
+
+export async function holdQueue(context: AdminContext, domain: string, isHeld: boolean): Promise<void> {
+  const ask = asking(context, outgoingMethods.holdQueue, { domain, isHeld });
+  await Promise.all(storageGroupsOf(await context.register()).map(ask));
+}
+
+export function messageNotFound(identity: string): Problem {
+  return new Problem(
+    'MessageNotFound',
+    `Cannot find message ${quoted(identity)}: it does not wait here. Get-Message lists what does.`,
+  );
+}
+
+export const queueColumns: readonly Column[] = [
+  {
+    name: 'Identity',
+    type: 'text',
+    description: 'The domain to which the mail goes, or the hub and the storage group.',
+  },
+  { name: 'Status', type: 'text', description: 'Ready: it is sent now. Retry: it is tried again later. Suspended.' },
+  { name: 'MessageCount', type: 'number', description: 'Messages with recipients there who wait.' },
+  { name: 'NextRetryTime', type: 'time', description: 'When the next of them is tried.' },
+  { name: 'LastError', type: 'text', description: 'What the other side said last, or why it could not be asked.' },
+];
+
+export function queueRow({ domain, messages, isHeld, nextAttemptMs, lastReply }: Queue): Row {
+  const status = lastReply === '' ? 'Ready' : 'Retry';
+  return {
+    Identity: domain,
+    Status: isHeld ? 'Suspended' : status,
+    MessageCount: messages,
+    NextRetryTime: isoTime(nextAttemptMs),
+    LastError: lastReply === '' ? null : lastReply,
+  };
+}
+
+export const messageColumns: readonly Column[] = [
+  { name: 'Identity', type: 'text', description: 'Its id, as it stands in the logs.' },
+  { name: 'FromAddress', type: 'text', description: 'Who sent it.' },
+  { name: 'Recipients', type: 'list', description: 'Each recipient, and how it stands with him.' },
+  { name: 'Size', type: 'text', description: 'The size of the message.' },
+  { name: 'DateReceived', type: 'time', description: 'When it was taken.' },
+  { name: 'NextRetryTime', type: 'time', description: 'When it is tried again.' },
+  { name: 'LastError', type: 'text', description: 'What was answered last to one who waits.' },
+];
+
+export function messageRow({ id, sender, recipients, sizeBytes, acceptedMs }: Message): Row {
+  const waiting = recipients.filter(({ state }) => state === 'waiting');
+  const tried = waiting.filter(({ attempts }) => attempts > 0);
+  const nextMs = tried.length === 0 ? null : Math.min(...tried.map(({ nextAttemptMs }) => nextAttemptMs));
+  const lastReply = waiting.find((recipient) => recipient.lastReply !== '')?.lastReply;
+  return {
+    Identity: id,
+    FromAddress: sender,
+    Recipients: recipients.map(({ address, state }) => `${address} (${state})`),
+    Size: printSize(sizeBytes),
+    DateReceived: isoTime(acceptedMs),
+    NextRetryTime: isoTime(nextMs),
+    LastError: lastReply ?? null,
+  };
+}

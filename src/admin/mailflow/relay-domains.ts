@@ -1,0 +1,54 @@
+/**
+ * Accepted domains that are internal relays (transport/reception/internal-relay.ts). They are a setting of all hubs.
+ */
+import { z } from 'zod';
+import { neededLevel } from '../../base/format-levels.ts';
+import { Problem } from '../../base/problem.ts';
+import { setTransport } from '../../cluster/register/configuration-changes.ts';
+import { mustWriteLevel } from '../../cluster/register/format-level.ts';
+import { canonicalDomain } from '../../mail/address.ts';
+import type { AdminContext } from '../context.ts';
+
+export const domainType = z
+  .enum(['Authoritative', 'InternalRelay'])
+  .describe('What becomes of mail to an address that nobody has here: refused, or sent on by a send connector.');
+type DomainType = z.infer<typeof domainType>;
+
+/** Each in its canonical form. */
+export async function relayDomains(context: AdminContext): Promise<readonly string[]> {
+  return (await context.register()).transport?.relayDomains ?? [];
+}
+
+/** Problem('FormatLevelTooLow') */
+export async function mustAllowType(context: AdminContext, domain: string, type: DomainType): Promise<void> {
+  if (type === 'InternalRelay')
+    mustWriteLevel(await context.register(), neededLevel.relayDomains, `Cannot make ${domain} an internal relay`);
+}
+
+/** After mustAllowType. Problem('NoQuorum') */
+export async function setDomainType(context: AdminContext, domain: string, type: DomainType): Promise<void> {
+  const [name, isRelay] = [canonicalDomain(domain), type === 'InternalRelay'];
+  if ((await relayDomains(context)).includes(name) === isRelay) return;
+  await context.changeRegister((document) => {
+    const others = (document.transport?.relayDomains ?? []).filter((each) => each !== name);
+    return setTransport(document, { relayDomains: isRelay ? [...others, name] : others });
+  });
+  if (isRelay)
+    context.reportProgress(
+      `Mail for unknown addresses in ${domain} takes the send connector for that domain. If none leads to its other server yet, run New-SendConnector with -AddressSpaces ${domain} and -SmartHosts`,
+    );
+}
+
+/** A connector for nothing but authoritative domains would never get any mail. Problem('ParameterInvalid') */
+export async function mustCarryMail(context: AdminContext, addressSpaces: readonly string[]): Promise<void> {
+  const ours = context.acceptedDomains.map(canonicalDomain);
+  const spaces = addressSpaces.map(canonicalDomain);
+  if (!spaces.some((space) => ours.includes(space))) return;
+  const relayed = await relayDomains(context);
+  const idle = spaces.filter((space) => ours.includes(space) && !relayed.includes(space));
+  if (idle.length === 0) return;
+  const state = `no mail leaves for ${idle.join(', ')}, where addresses that nobody has here are refused`;
+  const next = `Set-AcceptedDomain ${idle[0]} -DomainType InternalRelay`;
+  if (idle.length < spaces.length) return context.reportProgress(`Warning: ${state}. ${next} changes that`);
+  throw new Problem('ParameterInvalid', `Cannot use these address spaces: ${state}. Run ${next} first.`);
+}

@@ -1,0 +1,45 @@
+/** The check that accounts have limits of recipients in other domains, and that none has reached its own. */
+import { neededLevel } from '../../base/format-levels.ts';
+import { isProblem } from '../../base/problem.ts';
+import { formatLevelOf } from '../../cluster/register/format-level.ts';
+import { peopleMethods } from '../../copy-api/people-methods.ts';
+import { advisedSendingLimits } from '../../settings/transport-settings.ts';
+import { type ClusterFacts, isServing } from '../cluster-facts.ts';
+import type { AdminContext } from '../context.ts';
+import { type StorageGroup, storageGroupsOf } from '../objects.ts';
+import type { CheckResult } from '../watching/replication-checks.ts';
+
+const MOST_NAMED = 10;
+
+/** One for each clustered mailbox server, from the format level on at which there can be limits. */
+export async function sendingLimitChecks(context: AdminContext, facts: ClusterFacts): Promise<readonly CheckResult[]> {
+  const { document } = facts;
+  if (formatLevelOf(document) < neededLevel.accounts) return [];
+  const error = document.transport?.sendingLimits === undefined ? advice() : await limitedFault(context, facts);
+  return Object.keys(document.clusteredMailboxServers).map((server) => ({ server, check: 'SendingLimits', error }));
+}
+
+function advice(): string {
+  const { recipientsPerHour, recipientsPerDay } = advisedSendingLimits;
+  return `a stolen account could send without limit: run Set-TransportConfig -ExternalRecipientsPerHour ${recipientsPerHour} -ExternalRecipientsPerDay ${recipientsPerDay}, or give 0 for no limit`;
+}
+
+async function limitedFault(context: AdminContext, facts: ClusterFacts): Promise<string | undefined> {
+  const addresses: string[] = [];
+  // One after the other: each question looks at the register, which must stay free for leases.
+  for (const group of storageGroupsOf(facts.document))
+    if (isServing(facts, group)) addresses.push(...(await limitedIn(context, group)));
+  if (addresses.length === 0) return undefined;
+  const more = addresses.length > MOST_NAMED ? ` and ${addresses.length - MOST_NAMED} more` : '';
+  return `the limit of recipients in other domains was reached by ${addresses.sort().slice(0, MOST_NAMED).join(', ')}${more}: if an account is stolen, lock it and hold its mail with Set-Mailbox -AccountDisabled:true`;
+}
+
+/** What cannot be asked now is no fault of this check. */
+async function limitedIn(context: AdminContext, group: StorageGroup): Promise<readonly string[]> {
+  try {
+    return (await context.askActiveCopy(group.name, peopleMethods.limitedAccounts, undefined)).addresses;
+  } catch (error) {
+    if (!isProblem(error)) throw error;
+    return [];
+  }
+}

@@ -1,0 +1,65 @@
+/**
+ * When senders hear that their mail takes long, and when it is given up. Both stand in every storage group, beside the
+ * send connectors. Mail to other domains keeps those with which it was sent.
+ */
+import { isProblem, Problem } from '../../base/problem.ts';
+import { settingsMethods } from '../../copy-api/settings-methods.ts';
+import { defaultSendingTimes, type SendingTimes } from '../../mail/transit/outgoing.ts';
+import type { AdminContext } from '../context.ts';
+import { storageGroupsOf } from '../objects.ts';
+import { DAY_MS, parseDuration, printDuration } from '../quantities.ts';
+import { lineOfText } from '../schemas.ts';
+
+const MINUTE_MS = 60_000;
+const LEAST = { delayedAfterMs: 5 * MINUTE_MS, expiresAfterMs: 60 * MINUTE_MS };
+const MOST_MS = 30 * DAY_MS;
+
+function duration(leastMs: number, description: string) {
+  const isFit = (text: string): boolean => {
+    const durationMs = parseDuration(text, DAY_MS) ?? 0;
+    return durationMs >= leastMs && durationMs <= MOST_MS;
+  };
+  return lineOfText(40)
+    .refine(isFit, `a time from ${printDuration(leastMs)} to 30 days is wanted, such as 12h`)
+    .describe(description)
+    .optional();
+}
+
+export const timeParameters = {
+  DelayNotificationTimeout: duration(LEAST.delayedAfterMs, 'When a sender hears that his mail takes long, such as 4h.'),
+  MessageExpirationTimeout: duration(
+    LEAST.expiresAfterMs,
+    'When mail is given up that nobody takes, and its sender hears that, such as 2d.',
+  ),
+};
+
+/** Undefined: no storage group says it now. */
+export async function sendingTimes(context: AdminContext): Promise<SendingTimes | undefined> {
+  for (const { name } of storageGroupsOf(await context.register())) {
+    try {
+      return await context.askActiveCopy(name, settingsMethods.sendingTimes, undefined);
+    } catch (error) {
+      if (!isProblem(error)) throw error;
+    }
+  }
+  return undefined;
+}
+
+/** What is not given stays. Problem('ParameterInvalid') */
+export async function setSendingTimes(
+  context: AdminContext,
+  given: { readonly delay: string | undefined; readonly expiration: string | undefined },
+): Promise<void> {
+  const before = (await sendingTimes(context)) ?? defaultSendingTimes;
+  const times = {
+    delayedAfterMs: parseDuration(given.delay ?? '', DAY_MS) ?? before.delayedAfterMs,
+    expiresAfterMs: parseDuration(given.expiration ?? '', DAY_MS) ?? before.expiresAfterMs,
+  };
+  if (times.delayedAfterMs >= times.expiresAfterMs)
+    throw new Problem(
+      'ParameterInvalid',
+      `Cannot tell senders after ${printDuration(times.delayedAfterMs)} that their mail takes long: it is given up after ${printDuration(times.expiresAfterMs)}. Set both.`,
+    );
+  for (const { name } of storageGroupsOf(await context.register()))
+    await context.askActiveCopy(name, settingsMethods.setSendingTimes, times);
+}

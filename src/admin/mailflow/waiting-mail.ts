@@ -1,0 +1,41 @@
+/** Mail for people here that waits in the queues of hubs, because no copy takes it or a mailbox has no room. */
+import { isProblem } from '../../base/problem.ts';
+import type { Row } from '../command.ts';
+import type { AdminContext, QueueTraffic } from '../context.ts';
+
+/** In the form of `queueColumns`. Hubs that do not answer are left out: nobody knows what is there. */
+export async function waitingMail(context: AdminContext): Promise<readonly Row[]> {
+  const conditions = await context.hostConditions();
+  return conditions.flatMap(({ host, doors: frontEnds }) =>
+    frontEnds
+      .flatMap(({ traffic }) => traffic?.queues ?? [])
+      .filter(({ messages }) => messages > 0)
+      .map((queue) => waitingRow(host, queue)),
+  );
+}
+
+function waitingRow(host: string, { storageGroup, messages, exposedMessages = 0 }: QueueTraffic): Row {
+  const why = 'no copy has taken it yet, or a mailbox has no room';
+  return {
+    Identity: `${host}\\${storageGroup}`,
+    Status: 'Retry',
+    MessageCount: messages,
+    NextRetryTime: null,
+    LastError: exposedMessages === 0 ? why : `${why}; on this disk alone: ${exposedMessages}`,
+  };
+}
+
+/** Mail that leaves lies with the copies. While none serves, what waits for them is shown all the same. */
+export async function unlessNoneServes(
+  context: AdminContext,
+  waiting: readonly Row[],
+  leaving: () => Promise<readonly Row[]>,
+): Promise<readonly Row[]> {
+  try {
+    return await leaving();
+  } catch (error) {
+    if (waiting.length === 0 || !isProblem(error, 'NotActive')) throw error;
+    context.reportProgress('Mail for other domains is not shown: it lies with the copies, and none of them serves.');
+    return [];
+  }
+}

@@ -1,0 +1,54 @@
+/** Connect-Mailbox: brings a removed mailbox back, as it was called or under another address. */
+import { z } from 'zod';
+import { Problem } from '../../../base/problem.ts';
+import { peopleMethods } from '../../../copy-api/people-methods.ts';
+import { declareCommand } from '../../command.ts';
+import { storageGroupsOf } from '../../objects.ts';
+import { mailAddress, name } from '../../schemas.ts';
+import { findMailbox, mailboxColumns, mailboxRow, selectNamed } from '../mailboxes.ts';
+import { checkAddresses, type FoundRemoved, removedMailboxesIn } from '../people.ts';
+
+export const connectMailbox = declareCommand({
+  name: 'Connect-Mailbox',
+  synopsis: 'Brings a removed mailbox back.',
+  description:
+    'Brings back a mailbox that Remove-Mailbox took out of use, with its folders, its messages, its limits and its password. Without -User it has its former address, and those of its further addresses that nobody has taken since.',
+  parameters: () =>
+    z.strictObject({
+      Identity: name('The former mail address, the display name or the GUID of the removed mailbox.'),
+      User: mailAddress.describe('The mail address that it has from now on, and no other.').optional(),
+    }),
+  positional: ['Identity'],
+  aliases: { PrimarySmtpAddress: 'User' },
+  permission: 'Recipient Administrator',
+  change: { asks: false, describe: ({ Identity: identity }) => `Bring back mailbox ${identity}` },
+  columns: mailboxColumns,
+  table: ['Name', 'PrimarySmtpAddress', 'ServerName', 'StorageGroup'],
+  examples: [
+    { line: 'Connect-Mailbox anna@example.test', what: 'The mailbox is there again, as it was.' },
+    {
+      line: 'Connect-Mailbox anna@example.test -User anna.former@example.test',
+      what: 'Somebody else has the address by now: the mailbox comes back under another one.',
+    },
+  ],
+  handler: async (context, { Identity: identity, User: address = null }) => {
+    const removed = await removedMailboxesIn(context, storageGroupsOf(await context.register()));
+    const { group, mailbox } = onlyOne(selectNamed(removed, identity), identity);
+    await checkAddresses(context, group, [address ?? mailbox.address]);
+    await context.askActiveCopy(group.name, peopleMethods.connectMailbox, { guid: mailbox.guid, address });
+    const found = await findMailbox(context, mailbox.guid);
+    return [mailboxRow(found.group, found.mailbox)];
+  },
+});
+
+function onlyOne(found: readonly FoundRemoved[], identity: string): FoundRemoved {
+  const [first] = found;
+  if (first === undefined)
+    throw new Problem(
+      'MailboxNotFound',
+      `Cannot find a removed mailbox ${identity}: there is none. Get-Mailbox -SoftDeletedMailbox lists all.`,
+    );
+  if (found.length === 1) return first;
+  const guids = found.map(({ mailbox }) => mailbox.guid).join(', ');
+  throw new Problem('ParameterInvalid', `Cannot tell which mailbox ${identity} is: give one of the GUIDs ${guids}.`);
+}

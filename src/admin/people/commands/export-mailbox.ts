@@ -1,0 +1,62 @@
+/** Export-Mailbox: a mailbox as files that other servers and programs can read. */
+import { z } from 'zod';
+import { Problem } from '../../../base/problem.ts';
+import { declareCommand } from '../../command.ts';
+import { transferMethods } from '../../host-methods.ts';
+import { hostNamed } from '../../objects.ts';
+import { lineOfText, name } from '../../schemas.ts';
+import { findMailbox } from '../mailboxes.ts';
+
+const PATH_CHARACTERS = 1_000;
+
+export const exportMailbox = declareCommand({
+  name: 'Export-Mailbox',
+  synopsis: 'Writes a mailbox to files, as a Maildir or as mbox files.',
+  description:
+    'Writes all messages of a mailbox into a new folder, with their folders, flags, keywords and dates, as a Maildir that other mail servers and Import-Mailbox read, or as mbox files for mail programs. The mailbox stays as it is and in use. The folder has its name only when it is finished.',
+  parameters: () =>
+    z.strictObject({
+      Identity: name('The mail address, the name before its @, the display name or the GUID of the mailbox.'),
+      To: lineOfText(PATH_CHARACTERS)
+        .startsWith('/', 'a whole path is wanted')
+        .describe('The folder to be made: not there yet, or empty.'),
+      FileFormat: z
+        .enum(['Maildir', 'Mbox'])
+        .default('Maildir')
+        .describe('Mbox: a file for each folder, as Thunderbird has them.'),
+      Server: name(
+        'The host that gets the folder: one that has copies. The one that serves unless it is given.',
+      ).optional(),
+    }),
+  positional: ['Identity', 'To'],
+  aliases: { FilePath: 'To' },
+  permission: 'Server Administrator',
+  change: { asks: false, describe: ({ Identity: identity, To: path }) => `Write the mail of ${identity} into ${path}` },
+  columns: [
+    { name: 'Identity', type: 'text', description: 'The mail address of the mailbox.' },
+    { name: 'Server', type: 'text', description: 'The host that has the folder.' },
+    { name: 'Exported', type: 'number', description: 'Its messages.' },
+    { name: 'Folders', type: 'number', description: 'Folders that have messages.' },
+    { name: 'KeywordsLost', type: 'number', description: 'Messages with a keyword for which Maildir has no letter.' },
+  ],
+  table: ['Identity', 'Server', 'Exported', 'Folders'],
+  examples: [
+    { line: 'Export-Mailbox anna@example.test -To /srv/anna', what: "Writes Anna's mail into that folder." },
+    { line: 'Export-Mailbox anna@example.test -To /srv/anna -FileFormat Mbox', what: 'For a mail program.' },
+  ],
+  handler: async (context, { Identity: identity, To: path, FileFormat: format, Server: server }) => {
+    const { group, mailbox } = await findMailbox(context, identity);
+    const { address } = mailbox;
+    const host = server === undefined ? group.record.active : await hostNamed(context, server);
+    if (host === null)
+      throw new Problem('NotActive', `Cannot export ${address}: no copy of it is active.`, { temporary: true });
+    const order = { storageGroup: group.name, address, path, ...(format === 'Mbox' && { format }) };
+    const { messages, folders, keywordsLost } = await context.askHost(
+      host,
+      transferMethods.exportMailbox,
+      order,
+      (line) => context.reportProgress(line),
+    );
+    return [{ Identity: address, Server: host, Exported: messages, Folders: folders, KeywordsLost: keywordsLost }];
+  },
+});

@@ -1,0 +1,61 @@
+/** Get-DistributionGroupMember: who is in a group. */
+import { z } from 'zod';
+import type { AnswerOf } from '../../../base/wire/method.ts';
+import { peopleMethods } from '../../../copy-api/people-methods.ts';
+import { declareCommand, type Row } from '../../command.ts';
+import { groupIdentity } from '../../schemas.ts';
+import { isOutside, peopleNamed } from '../further-recipients.ts';
+import { findGroup } from '../groups.ts';
+import type { FoundMailbox } from '../mailboxes.ts';
+
+type MemberHere = Extract<AnswerOf<typeof peopleMethods.groupMembers>[number], { guid: string }>;
+
+export const getDistributionGroupMember = declareCommand({
+  name: 'Get-DistributionGroupMember',
+  synopsis: 'Shows the members of a group.',
+  description: 'Shows the mailboxes and groups that are members, in the order in which they were added.',
+  parameters: () => z.strictObject({ Identity: groupIdentity }),
+  positional: ['Identity'],
+  permission: 'View-Only Administrator',
+  columns: [
+    { name: 'Name', type: 'text', description: 'The display name, or the address where there is none.' },
+    { name: 'PrimarySmtpAddress', type: 'text', description: 'The mail address.' },
+    {
+      name: 'RecipientType',
+      type: 'text',
+      description:
+        'UserMailbox, MailUniversalDistributionGroup, or MailContact in another domain; null where nobody has the address any more.',
+    },
+    { name: 'Guid', type: 'text', description: 'The same on every copy, for ever; null for who has no mailbox here.' },
+  ],
+  table: ['Name', 'PrimarySmtpAddress', 'RecipientType'],
+  examples: [{ line: 'Get-DistributionGroupMember sales@example.test', what: 'Shows who gets the mail to the group.' }],
+  handler: async (context, { Identity: identity }) => {
+    const { group, mailbox } = await findGroup(context, identity);
+    const members = await context.askActiveCopy(group.name, peopleMethods.groupMembers, { address: mailbox.address });
+    const away = members.filter((member) => 'isElsewhere' in member).map((member) => member.address);
+    const found = new Map((await peopleNamed(context, away)).map((person, index) => [away[index], person]));
+    return members.map((member) => {
+      if (!('isElsewhere' in member)) return row(member);
+      const { address } = member;
+      if (!isOutside(context, address)) return rowOf(address, found.get(address));
+      return { Name: address, PrimarySmtpAddress: address, RecipientType: 'MailContact', Guid: null };
+    });
+  },
+});
+
+function row({ guid, address, displayName, isGroup }: MemberHere): Row {
+  return {
+    Name: displayName === '' ? address : displayName,
+    PrimarySmtpAddress: address,
+    RecipientType: isGroup ? 'MailUniversalDistributionGroup' : 'UserMailbox',
+    Guid: guid,
+  };
+}
+
+/** By the address that mail goes to, whatever the person is called by now. */
+function rowOf(address: string, person: FoundMailbox | undefined): Row {
+  if (person === undefined) return { Name: address, PrimarySmtpAddress: address, RecipientType: null, Guid: null };
+  const { guid, displayName } = person.mailbox;
+  return row({ guid, address, displayName, isGroup: 'members' in person.mailbox });
+}

@@ -1,0 +1,58 @@
+/** Get-Mailbox: the mailboxes of the storage groups, asked of their active copies. */
+import { z } from 'zod';
+import { declareCommand } from '../../command.ts';
+import { firstOf } from '../../cut-list.ts';
+import { listEach } from '../../each-storage-group.ts';
+import { adminLimits } from '../../limits.ts';
+import { selectStorageGroups } from '../../objects.ts';
+import { flag, name, storageGroupIdentity } from '../../schemas.ts';
+import { type FoundMailbox, mailboxColumns, mailboxesIn, mailboxRow, noMailbox, selectNamed } from '../mailboxes.ts';
+import { removedMailboxesIn } from '../people.ts';
+
+export const getMailbox = declareCommand({
+  name: 'Get-Mailbox',
+  synopsis: 'Shows mailboxes.',
+  description:
+    'Shows one mailbox, or all mailboxes of a server or of a storage group. The active copies are asked. With -SoftDeletedMailbox it shows those that were removed and can still be brought back.',
+  parameters: () =>
+    z.strictObject({
+      Identity: name(
+        'The mail address, the name before its @, the display name or the GUID of one mailbox.',
+      ).optional(),
+      Server: name('Only mailboxes of this clustered mailbox server.').optional(),
+      StorageGroup: storageGroupIdentity.optional(),
+      SoftDeletedMailbox: flag('Those that were removed, instead of those in use.'),
+      ResultSize: z
+        .int()
+        .min(1)
+        .max(adminLimits.maxResultSize)
+        .default(adminLimits.defaultResultSize)
+        .describe('How many mailboxes are shown at most.'),
+    }),
+  positional: ['Identity'],
+  permission: 'View-Only Administrator',
+  columns: mailboxColumns,
+  table: ['Name', 'PrimarySmtpAddress', 'ServerName', 'StorageGroup'],
+  examples: [
+    { line: 'Get-Mailbox', what: 'Lists the mailboxes.' },
+    { line: 'Get-Mailbox user1@example.test -Format List', what: 'Shows everything about one mailbox.' },
+    { line: 'Get-Mailbox -SoftDeletedMailbox', what: 'Lists what Connect-Mailbox can bring back.' },
+  ],
+  handler: async (context, parameters) => {
+    const { Identity: identity, Server: server, StorageGroup: storageGroup, ResultSize: limit } = parameters;
+    const document = await context.register();
+    const groups = selectStorageGroups(document, { identity: storageGroup, server });
+    const list = parameters.SoftDeletedMailbox ? removedMailboxesIn : mailboxesIn;
+    const mailboxes = await listEach<FoundMailbox>(
+      context,
+      groups,
+      (group) => list(context, [group]),
+      (listed) => identity === undefined || selectNamed(listed, identity).length > 0,
+    );
+    const found = identity === undefined ? mailboxes : selectNamed(mailboxes, identity);
+    if (identity !== undefined && found.length === 0) throw noMailbox(identity);
+    return firstOf(context, found, { what: 'mailboxes', limit }).map(({ group, mailbox }) =>
+      mailboxRow(group, mailbox),
+    );
+  },
+});

@@ -1,0 +1,105 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { Problem } from '../../../base/problem.ts';
+import type { Row } from '../../command.ts';
+import { execute } from '../../registry.ts';
+import { FakeCluster } from '../../testing/fake-cluster.ts';
+
+async function run(cluster: FakeCluster, parameters: Record<string, unknown>): Promise<readonly Row[]> {
+  return (await execute(cluster, { command: 'Import-Mailbox', parameters }, 'Server Administrator')).rows;
+}
+
+function clusterWithPeople(): FakeCluster {
+  const cluster = new FakeCluster();
+  for (const name of ['anna', 'bo', 'cy'])
+    cluster.mailboxes.push({ guid: name, address: `${name}@example.test`, displayName: name, createdMs: 0 });
+  cluster.answers['import-mailbox'] = { imported: 2, alreadyThere: 1, leftOut: 0, report: [] };
+  return cluster;
+}
+
+const LIST =
+  'Email;Old User;Password;From\nanna@example.test;anna.b;p1;\nbo@example.test;;p2;\ncy@example.test;;;/srv/cy\n';
+
+test('Import-Mailbox -FromCsv: everybody with his own login; a wrong password keeps nobody else', async () => {
+  const cluster = clusterWithPeople();
+  cluster.onAskHost = ({ body }) => {
+    if (JSON.stringify(body).includes('"p1"')) throw new Problem('SourceRefused', 'Cannot log in to the old server.');
+  };
+  const rows = await run(cluster, { FromCsv: LIST, From: 'imaps://old.test' });
+  assert.deepEqual(
+    rows.map((row) => [row['Identity'], row['Imported'], row['Error']]),
+    [
+      ['anna@example.test', 0, 'Cannot log in to the old server.'],
+      ['bo@example.test', 2, null],
+      ['cy@example.test', 2, null],
+    ],
+  );
+  const sources = cluster.asked
+    .filter(({ method }) => method === 'import-mailbox')
+    .map(({ body }) => (body as { from: { path?: string; account?: { user: string } } }).from);
+  assert.deepEqual(
+    new Set(sources.map(({ path, account }) => path ?? account?.user)),
+    new Set(['anna.b', 'bo@example.test', '/srv/cy']),
+  );
+});
+
+test('Import-Mailbox: somebody who is not here, or nothing to import from: refused before anything comes', async () => {
+  const cluster = clusterWithPeople();
+  await assert.rejects(run(cluster, { FromCsv: 'Email\ndi@example.test\nanna', From: '/srv' }), {
+    code: 'ListInvalid',
+    message: /line 2: there is no mailbox di@example\.test.*; line 3: "anna" is no mail address/,
+  });
+  const withoutPassword = 'Email;Kennwort\nanna@example.test;x\nbo@example.test;y';
+  await assert.rejects(run(cluster, { FromCsv: withoutPassword, From: 'imaps://old.test' }), {
+    message: /line 2 and 1 more: the password on the old server is missing; its column is called OldPassword/,
+  });
+  assert.match(cluster.progress.join(), /Not used: the columns Kennwort/);
+  await assert.rejects(run(cluster, { Identity: 'anna' }), /give -Identity and -From/);
+  await assert.rejects(run(cluster, { Identity: 'anna', FromCsv: LIST }), /either -Identity or -FromCsv/);
+  assert.equal(cluster.asked.filter(({ method }) => method === 'import-mailbox').length, 0);
+  assert.equal((await run(cluster, { Identity: 'anna', From: '/srv/anna' }))[0]?.['Imported'], 2);
+});
+
+test('Import-Mailbox -FromCsv: hundreds of people: each once with his own password, and a row in his place', async () => {
+  const cluster = clusterWithPeople();
+  const people = Array.from({ length: 300 }, (_, index) => ({
+    address: `user${index}@example.test`,
+    password: index % 7 === 0 ? 'wrong' : `p;${index}`,
+  }));
+  for (const { address } of people) cluster.mailboxes.push({ guid: address, address, displayName: '', createdMs: 0 });
+  const logins: typeof people = [];
+  cluster.onAskHost = ({ body }) => {
+    const { target, from } = body as { target: { address: string }; from: { account: { password: string } } };
+    logins.push({ address: target.address, password: from.account.password });
+    if (from.account.password === 'wrong') throw new Problem('SourceRefused', 'Cannot log in to the old server.');
+  };
+  const list = ['Email;Password', ...people.map(({ address, password }) => `${address};"${password}"`)].join('\r\n');
+  const rows = await run(cluster, { FromCsv: list, From: 'imaps://old.test' });
+  assert.deepEqual(
+    rows.map((row) => [row['Identity'], row['Error'] !== null]),
+    people.map(({ address, password }) => [address, password === 'wrong']),
+  );
+  assert.deepEqual(new Set(logins), new Set(people));
+});
+
+test('Import-Mailbox: a token in place of a password: goes to the old server; what was not taken is warned of', async () => {
+  const cluster = clusterWithPeople();
+  const report = [{ place: 'INBOX, UID 2', why: 'it is broken' }];
+  cluster.answers['import-mailbox'] = { imported: 2, alreadyThere: 1, leftOut: 1, report };
+  const [From, token] = ['imaps://old.test', 'e'.repeat(3_000)];
+  const [row] = await run(cluster, { Identity: 'anna', From, OAuthToken: `Bearer ${token}` });
+  assert.equal(row?.['InSource'], 4);
+  assert.match(cluster.progress.join(), /^Warning: anna@example\.test: INBOX, UID 2: it is broken/);
+  await run(cluster, { FromCsv: 'Email;Password;OAuthToken\nbo@example.test;here;t2', From });
+  const logins = cluster.asked
+    .filter(({ method }) => method === 'import-mailbox')
+    .map(({ body }) => (body as { from: { account: Record<string, unknown> } }).from.account);
+  assert.deepEqual(
+    logins.map(({ password, accessToken }) => [password, accessToken]),
+    [
+      [undefined, token],
+      [undefined, 't2'],
+    ],
+  );
+  await assert.rejects(run(cluster, { Identity: 'anna', From, OAuthToken: 't', Password: 'p' }), /not both/);
+});

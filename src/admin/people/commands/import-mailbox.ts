@@ -1,0 +1,162 @@
+/** Import-Mailbox: old mail from files or another server comes into a mailbox. */
+import { z } from 'zod';
+import { Problem } from '../../../base/problem.ts';
+import { declareCommand, type Row } from '../../command.ts';
+import type { AdminContext } from '../../context.ts';
+import { transferMethods } from '../../host-methods.ts';
+import { adminLimits } from '../../limits.ts';
+import { hostNamed } from '../../objects.ts';
+import { fileText, flag, lineOfText, name, password, SECRET_FORMAT } from '../../schemas.ts';
+import { type GivenLogin, mailSource } from '../mail-source.ts';
+import { findMailbox } from '../mailboxes.ts';
+import { importAll, readAccounts } from '../many-imports.ts';
+
+const PATH_CHARACTERS = 1_000;
+
+export const importMailbox = declareCommand({
+  name: 'Import-Mailbox',
+  synopsis: 'Brings old mail from files or another server into a mailbox.',
+  description:
+    'Takes the messages of mbox files, Maildirs, Google Takeout, Apple Mail and .eml files with their folders, flags and dates, from one file, from everything below a folder, or from another IMAP server, where nothing is changed. The same message is the same bytes with the same date: given again, the command brings only what is new. Nothing is deleted or overwritten, and the files stay as they are. Every message of the source is stored, or listed with the reason in Report.',
+  parameters: () =>
+    z.strictObject({
+      Identity: name('The mailbox to import into: its mail address, alias, display name or GUID.').optional(),
+      From: lineOfText(PATH_CHARACTERS)
+        .regex(/^(\/|imaps?:\/\/)/, 'a whole path, or imaps:// and the name of a server, is wanted')
+        .describe('The file or the folder, on the host that reads it; or a server, as imaps://old.example.org.')
+        .optional(),
+      FromCsv: fileText(
+        'In place of -Identity: many people, as a spreadsheet saves them, with a line that names the columns: EmailAddress, OldUser, OldPassword or OAuthToken, From.',
+      ).optional(),
+      User: name('Who logs in to the old server; the mail address of the mailbox unless it is given.').optional(),
+      Password: password.describe('Of that user.').optional(),
+      OAuthToken: z
+        .string()
+        .min(1, 'it is empty')
+        .max(adminLimits.tokenCharacters, `at most ${adminLimits.tokenCharacters} characters`)
+        .meta({ format: SECRET_FORMAT })
+        .describe('In place of -Password: an OAuth access token, as Google and Microsoft 365 want it.')
+        .optional(),
+      AcceptUntrustedCertificates: flag('The old server may show a certificate that nobody vouches for.'),
+      TargetFolder: name('The folder below which everything is put; it is made when it is not there.').optional(),
+      Server: name('The host that has the files; the one that is asked unless it is given.').optional(),
+    }),
+  positional: ['Identity', 'From'],
+  aliases: { FilePath: 'From', TargetRootFolder: 'TargetFolder', Credential: 'User' },
+  permission: 'Server Administrator',
+  change: {
+    asks: false,
+    describe: ({ Identity: identity = 'the mailboxes of the list', From: path = 'where the list says' }) =>
+      `Import mail from ${path} into ${identity}`,
+  },
+  columns: [
+    { name: 'Identity', type: 'text', description: 'The mail address of the mailbox.' },
+    { name: 'InSource', type: 'number', description: 'What the source holds: the sum of the next three.' },
+    { name: 'Imported', type: 'number', description: 'Messages that were missing and came.' },
+    { name: 'AlreadyThere', type: 'number', description: 'Messages that the mailbox had.' },
+    { name: 'NotTaken', type: 'number', description: 'Files and messages that were not taken.' },
+    {
+      name: 'Report',
+      type: 'list',
+      description:
+        'Each of those with the reason, and what came with a part missing. Beyond 10,000 lines the last one names a file with all.',
+    },
+    { name: 'Error', type: 'text', description: 'Why the mail of this person of a list did not come.' },
+  ],
+  table: ['Identity', 'InSource', 'Imported', 'AlreadyThere', 'NotTaken', 'Error'],
+  examples: [
+    { line: 'Import-Mailbox anna@example.test -From /srv/old/anna.mbox', what: 'Brings the mail of an mbox file.' },
+    {
+      line: 'Import-Mailbox anna@example.test -From imaps://old.example.org -Password',
+      what: 'Asks for her password on the old server, and brings what lies there.',
+    },
+    {
+      line: 'Import-Mailbox anna@example.test -From imaps://imap.gmail.com -OAuthToken',
+      what: 'Asks for an access token, and brings her mail from Google.',
+    },
+    {
+      line: 'Import-Mailbox anna@example.test -From /srv/old/anna/Maildir -Format List',
+      what: 'Brings a Maildir with all its folders, and says what was not taken.',
+    },
+    {
+      line: 'Import-Mailbox -FromCsv people.csv -From imaps://old.example.org',
+      what: 'Brings the mail of everybody in the list.',
+    },
+  ],
+  isFailure: (_parameters, rows) => rows.some((row) => row['Error'] !== null),
+  handler: async (context, { Identity: identity, From: place, FromCsv: list, ...given }) => {
+    const login = {
+      user: given.User,
+      password: given.Password,
+      token: given.OAuthToken,
+      acceptsAnyCertificate: given.AcceptUntrustedCertificates,
+    };
+    const target = { folder: given.TargetFolder ?? null, host: await hostNamed(context, given.Server) };
+    if (list === undefined) {
+      if (identity === undefined || place === undefined) throw incomplete('-Identity and -From');
+      return [await importOne(context, { identity, place, ...login }, target)];
+    }
+    if (identity !== undefined) throw incomplete('either -Identity or -FromCsv');
+    const accounts = await readAccounts(context, list, { ...login, from: place });
+    return importAll(
+      accounts,
+      ({ address, user = given.User, password, token, from }) => {
+        if (from === undefined) throw incomplete('-From, or a column From in the list');
+        return importOne(context, { identity: address, place: from, ...login, user, password, token }, target);
+      },
+      ({ address }, why) => ({
+        Identity: address,
+        InSource: 0,
+        Imported: 0,
+        AlreadyThere: 0,
+        NotTaken: 0,
+        Report: [],
+        Error: why,
+      }),
+    );
+  },
+});
+
+interface OldMail extends GivenLogin {
+  readonly identity: string;
+  readonly place: string;
+}
+
+async function importOne(
+  context: AdminContext,
+  { identity, place, ...login }: OldMail,
+  target: { readonly folder: string | null; readonly host: string },
+): Promise<Row> {
+  const { group, mailbox } = await findMailbox(context, identity);
+  const { address } = mailbox;
+  const from = mailSource(place, address, login);
+  const order = { storageGroup: group.name, from, target: { address, targetFolder: target.folder } };
+  const say = (line: string): void => context.reportProgress(`${address}: ${line}`);
+  const { inSource, imported, alreadyThere, leftOut, report } = await context.askHost(
+    target.host,
+    transferMethods.importMailbox,
+    order,
+    say,
+  );
+  const [first] = report;
+  if (first !== undefined) {
+    const more = report.length > 1 ? `; Report has ${report.length - 1} more (-Format List)` : '';
+    context.reportProgress(`Warning: ${address}: ${first.place}: ${first.why}${more}`);
+  }
+  return {
+    Identity: address,
+    InSource: inSource ?? imported + alreadyThere + leftOut,
+    Imported: imported,
+    AlreadyThere: alreadyThere,
+    NotTaken: leftOut,
+    Report: report.map(({ place: where, why }) => `${where}: ${why}`),
+    Error: null,
+  };
+}
+
+function incomplete(needed: string): Problem {
+  return new Problem(
+    'ParameterInvalid',
+    `Cannot run Import-Mailbox: give ${needed}. Get-Help Import-Mailbox says more.`,
+  );
+}

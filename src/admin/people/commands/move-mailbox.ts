@@ -1,0 +1,114 @@
+/**
+ * Move-Mailbox: mailboxes go to another storage group while they are in use. The host on which that one is active does
+ * it (transfer/mailbox-moves.ts); here is said what is to be moved, and whether it may be.
+ */
+import { z } from 'zod';
+import { isProblem, Problem } from '../../../base/problem.ts';
+import { declareCommand } from '../../command.ts';
+import type { AdminContext } from '../../context.ts';
+import { transferMethods } from '../../host-methods.ts';
+import { adminLimits } from '../../limits.ts';
+import { copyHost, findStorageGroup, type StorageGroup, storageGroupsOf } from '../../objects.ts';
+import { flag, lineOfText, storageGroupIdentity } from '../../schemas.ts';
+import { type FoundMailbox, findMailbox, mailboxesIn, selectNamed } from '../mailboxes.ts';
+import { removedMailboxesIn } from '../people.ts';
+
+export const moveMailbox = declareCommand({
+  name: 'Move-Mailbox',
+  synopsis: 'Moves mailboxes to another storage group.',
+  description:
+    'Moves mailboxes with everything in them to another storage group, while they are in use. Mail programs lose their connection once, and go on with what they have: messages keep their UIDs. Mail that comes meanwhile is delivered once. Groups and forwarding stay as they are. Shared folders reach within one storage group only; a mailbox that has some is refused unless you give -Force, which ends that. An interrupted command is simply given again. What was left behind is kept for 30 days, as of a removed mailbox.',
+  parameters: () =>
+    z
+      .strictObject({
+        Identity: z
+          .array(lineOfText(adminLimits.nameCharacters).min(1, 'a name is empty'))
+          .min(1)
+          .max(adminLimits.membersAtOnce, `at most ${adminLimits.membersAtOnce} at once`)
+          .describe('The mail addresses, the names before the @, the display names or the GUIDs of the mailboxes.')
+          .optional(),
+        TargetDatabase: storageGroupIdentity.describe(
+          'The storage group to which they go, as server\\name or by name.',
+        ),
+        SourceDatabase: storageGroupIdentity.describe('Moves every mailbox of this storage group.').optional(),
+        Force: flag('Ends the rights in folders that would not reach any more.'),
+      })
+      .refine(({ Identity: names, SourceDatabase: from }) => (names === undefined) !== (from === undefined), {
+        error: 'say which mailboxes: by name, or all of one storage group with -SourceDatabase',
+        path: ['Identity'],
+      }),
+  positional: ['Identity'],
+  aliases: { TargetStorageGroup: 'TargetDatabase', SourceStorageGroup: 'SourceDatabase' },
+  permission: 'Server Administrator',
+  change: {
+    asks: false,
+    describe: ({ Identity: names, SourceDatabase: from, TargetDatabase: to }) =>
+      `Move ${names?.join(', ') ?? `every mailbox of ${from}`} to ${to}`,
+  },
+  columns: [
+    { name: 'Identity', type: 'text', description: 'The mail address of the mailbox.' },
+    { name: 'SourceDatabase', type: 'text', description: 'The storage group from which it came.' },
+    { name: 'TargetDatabase', type: 'text', description: 'The storage group that has it now.' },
+    { name: 'PauseMilliseconds', type: 'number', description: 'For how long nobody served it.' },
+  ],
+  table: ['Identity', 'SourceDatabase', 'TargetDatabase', 'PauseMilliseconds'],
+  examples: [
+    { line: "Move-Mailbox anna@example.test -TargetDatabase 'Second Storage Group'", what: 'Moves one mailbox.' },
+    { line: "Move-Mailbox anna,bo -TargetDatabase 'Second Storage Group'", what: 'Moves two, one after the other.' },
+    {
+      line: "Move-Mailbox -SourceDatabase 'Second Storage Group' -TargetDatabase 'First Storage Group'",
+      what: 'Empties a storage group, so that it can be removed.',
+    },
+  ],
+  handler: async (context, { Identity: names, SourceDatabase: from, TargetDatabase: to, Force: endsTies }) => {
+    const document = await context.register();
+    const target = findStorageGroup(document, to);
+    const wanted =
+      from === undefined
+        ? await Promise.all((names ?? []).map((identity) => findMoving(context, target, identity)))
+        : await mailboxesIn(context, [findStorageGroup(document, from)]);
+    const moving = wanted.filter(({ group }) => group.name !== target.name);
+    for (const found of moving) checkMode(found, target);
+    for (const { group, mailbox } of wanted)
+      if (group.name === target.name) context.reportProgress(`${mailbox.address} is in ${target.identity} already`);
+    const rows = [];
+    for (const { group, mailbox } of moving) {
+      const order = { guid: mailbox.guid, from: group.name, to: target.name, endsTies };
+      const host = copyHost(target, undefined, 'move to');
+      const { address, pauseMs } = await context.askHost(host, transferMethods.moveMailbox, order, (line) =>
+        context.reportProgress(line),
+      );
+      context.reportProgress(`${address} is in ${target.identity}`);
+      rows.push({
+        Identity: address,
+        SourceDatabase: group.identity,
+        TargetDatabase: target.identity,
+        PauseMilliseconds: pauseMs,
+      });
+    }
+    return rows;
+  },
+});
+
+/** Also one that has left and not arrived, because the command was interrupted. Problem('MailboxNotFound') */
+async function findMoving(context: AdminContext, target: StorageGroup, identity: string): Promise<FoundMailbox> {
+  try {
+    return await findMailbox(context, identity);
+  } catch (error) {
+    if (!isProblem(error, 'MailboxNotFound')) throw error;
+    const others = storageGroupsOf(await context.register()).filter(({ name }) => name !== target.name);
+    const left = selectNamed(await removedMailboxesIn(context, others), identity);
+    if (left.length !== 1 || left[0] === undefined) throw error;
+    return left[0];
+  }
+}
+
+/** Problem('MoveRefused') */
+function checkMode({ group, mailbox }: FoundMailbox, target: StorageGroup): void {
+  const loose = [group, target].find(({ record }) => record.mode === 'async');
+  if (loose === undefined) return;
+  throw new Problem(
+    'MoveRefused',
+    `Cannot move ${mailbox.address} to ${target.identity}: ${loose.identity} is in mode async, and a takeover might bring back what has left. Set-StorageGroup '${loose.name}' -ReplicationMode sync changes that, also for the time of the move.`,
+  );
+}

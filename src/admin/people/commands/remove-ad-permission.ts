@@ -1,0 +1,27 @@
+/** Remove-ADPermission: somebody sends as himself only again. */
+import { z } from 'zod';
+import { declareCommand } from '../../command.ts';
+import { changeSenders, extendedRights, permissionIdentity, permissionUser } from '../send-as-rights.ts';
+
+export const removeAdPermission = declareCommand({
+  name: 'Remove-ADPermission',
+  synopsis: 'Takes back that somebody may send mail as somebody else.',
+  description: 'Holds from the next message on.',
+  parameters: () =>
+    z.strictObject({ Identity: permissionIdentity, User: permissionUser, ExtendedRights: extendedRights }),
+  positional: ['Identity', 'User'],
+  permission: 'Server Administrator',
+  change: {
+    asks: true,
+    describe: ({ Identity: identity, User: user }) => `Let ${user} no longer send as ${identity}`,
+  },
+  columns: [],
+  table: [],
+  examples: [
+    { line: 'Remove-ADPermission sales@example.test -User anna@example.test', what: 'Anna writes as herself only.' },
+  ],
+  handler: async (context, given) => {
+    await changeSenders(context, given, false);
+    return [];
+  },
+});

@@ -1,0 +1,33 @@
+/** Set-DistributionGroup: a group's name and addresses. */
+import { z } from 'zod';
+import { Problem } from '../../../base/problem.ts';
+import { declareCommand } from '../../command.ts';
+import { groupIdentity } from '../../schemas.ts';
+import { findGroup } from '../groups.ts';
+import { givenNames, nameParameters } from '../name-parameters.ts';
+import { renameMailbox } from '../people.ts';
+
+export const setDistributionGroup = declareCommand({
+  name: 'Set-DistributionGroup',
+  synopsis: 'Sets the name and the addresses of a group.',
+  description: 'Changes what is given; the rest stays as it is. Mail to every address reaches the members.',
+  parameters: () => z.strictObject({ Identity: groupIdentity, ...nameParameters }),
+  positional: ['Identity'],
+  permission: 'Recipient Administrator',
+  change: { asks: false, describe: ({ Identity: identity }) => `Change the names of group ${identity}` },
+  columns: [],
+  table: [],
+  examples: [
+    {
+      line: 'Set-DistributionGroup sales@example.test -AddEmailAddress shop@example.test',
+      what: 'Mail to shop@example.test reaches the group too.',
+    },
+  ],
+  handler: async (context, { Identity: identity, ...given }) => {
+    const names = givenNames(given);
+    if (names === undefined)
+      throw new Problem('NothingToSet', 'Cannot change the group: nothing was given. Give a name or an address.');
+    await renameMailbox(context, await findGroup(context, identity), names);
+    return [];
+  },
+});

@@ -1,0 +1,62 @@
+/**
+ * The cells of a CSV text (RFC 4180, with any delimiter), each row with the line on which it begins: a person looks for
+ * a mistake by its line. A quote counts where a cell begins and nowhere else, so that an inch in a name does no harm.
+ */
+import { Problem } from '../../base/problem.ts';
+
+export interface CsvRow {
+  /** From 1 on. */
+  readonly line: number;
+  /** Without the blanks around them; those between quotes are meant. */
+  readonly cells: readonly string[];
+}
+
+const LINE_END = /\r\n|\r|\n/g;
+
+/** Rows of nothing but blanks are left out. Problem('ListInvalid') */
+export function csvRows(text: string, delimiter: string): readonly CsvRow[] {
+  const rows: CsvRow[] = [];
+  let line = 1;
+  for (let position = 0; position < text.length; ) {
+    const { cells, end } = readRow(text, position, delimiter, line);
+    if (cells.some((cell) => cell.trim() !== '')) rows.push({ line, cells });
+    line += text.slice(position, end).match(LINE_END)?.length ?? 0;
+    position = end;
+  }
+  return rows;
+}
+
+/** `end`: behind the end of its line. */
+function readRow(text: string, start: number, delimiter: string, line: number): { cells: string[]; end: number } {
+  const cells: string[] = [];
+  for (let position = start; ; ) {
+    const { value, end } = readCell(text, position, delimiter, line);
+    cells.push(value);
+    if (text[end] !== delimiter) return { cells, end: end + (text.startsWith('\r\n', end) ? 2 : 1) };
+    position = end + 1;
+  }
+}
+
+function readCell(text: string, start: number, delimiter: string, line: number): { value: string; end: number } {
+  const isEnd = (at: number): boolean => at >= text.length || `${delimiter}\r\n`.includes(text.charAt(at));
+  let position = start;
+  while (!isEnd(position) && text.charAt(position).trim() === '') position += 1;
+  let value = '';
+  if (text[position] === '"') {
+    const close = closingQuote(text, position + 1);
+    if (close === -1)
+      throw new Problem('ListInvalid', `Cannot read the list: a quote that begins in line ${line} is not closed.`);
+    value = text.slice(position + 1, close).replaceAll('""', '"');
+    position = close + 1;
+  }
+  let end = position;
+  while (!isEnd(end)) end += 1;
+  return { value: value + text.slice(position, end).trimEnd(), end };
+}
+
+/** Two of them stand for one. */
+function closingQuote(text: string, from: number): number {
+  let at = text.indexOf('"', from);
+  while (at !== -1 && text[at + 1] === '"') at = text.indexOf('"', at + 2);
+  return at;
+}

@@ -1,0 +1,252 @@
+/**
+ * Whom an administrator names as members of a group, or for a forwarding. They may be of any storage group, or of
+ * another domain. A copy knows its own people only: it is told who is elsewhere, and a circle that leads through others
+ * is found here.
+ */
+import { isProblem, Problem } from '../../base/problem.ts';
+import { peopleMethods } from '../../copy-api/people-methods.ts';
+import { canonicalAddress, canonicalDomain } from '../../mail/address.ts';
+import { domainOf } from '../../mail/transit/outgoing.ts';
+import { connectorFor } from '../../mail/transit/send-connector.ts';
+import type { AdminContext } from '../context.ts';
+import { relayDomains } from '../mailflow/relay-domains.ts';
+import { listConnectors } from '../mailflow/send-connectors.ts';
+import { type StorageGroup, storageGroupsOf } from '../objects.ts';
+import { mailAddress } from '../schemas.ts';
+import { type FoundGroup, groupsIn } from './groups.ts';
+import { addressesOf, type FoundMailbox, mailboxesIn, selectNamed } from './mailboxes.ts';
+import { type Forwarding, forwardMail } from './people.ts';
+
+export interface NamedRecipients {
+  readonly addresses: readonly string[];
+  /** Those of them that the storage group does not have; absent when there are none. */
+  readonly elsewhere?: readonly string[];
+}
+
+/** Whose mail it is that they get. */
+interface Source {
+  readonly group: StorageGroup;
+  readonly address: string;
+}
+
+/**
+ * An address in a domain of ours that nobody has is given back as it is: its copy refuses it, unless the domain is
+ * an internal relay.
+ * Problem('RecipientNotFound' | 'MailLoop' | 'NoWayOut')
+ */
+export async function recipientsNamed(
+  context: AdminContext,
+  { group, address }: Source,
+  identities: readonly string[],
+): Promise<NamedRecipients> {
+  const outside = identities.filter((identity) => isOutside(context, identity));
+  await refuseWithoutWay(context, outside);
+  const groups = await ownFirst(context, group);
+  const people = new PeopleOfAll(context, groups);
+  const addresses: string[] = [];
+  const known: FoundMailbox[] = [];
+  const shared = await relayDomains(context);
+  const relayed: string[] = [];
+  for (const identity of identities) {
+    const isShared = mailAddress.safeParse(identity).success && shared.includes(domainOf(identity));
+    // Its copy looks itself.
+    const isForCopy = groups.length === 1 && isAddress(identity) && !isShared;
+    const found = outside.includes(identity) || isForCopy ? undefined : await people.named(identity);
+    if (found !== undefined) known.push(found);
+    else if (isShared) relayed.push(identity);
+    addresses.push(found?.mailbox.address ?? identity);
+  }
+  await refuseWithoutWay(context, relayed);
+  if (groups.length > 1) await refuseCircle(people, address, known);
+  const away = known.filter((each) => each.group.name !== group.name).map(({ mailbox }) => mailbox.address);
+  const elsewhere = [...away, ...outside, ...relayed];
+  return { addresses, ...(elsewhere.length > 0 && { elsewhere }) };
+}
+
+/** All storage groups, in the order in which a name is looked for. */
+async function ownFirst(context: AdminContext, own: StorageGroup): Promise<readonly StorageGroup[]> {
+  return [own, ...storageGroupsOf(await context.register()).filter(({ name }) => name !== own.name)];
+}
+
+/** Is it an address of another domain? */
+export function isOutside(context: AdminContext, identity: string): boolean {
+  if (!mailAddress.safeParse(identity).success) return false;
+  return !context.acceptedDomains.some((domain) => canonicalDomain(domain) === domainOf(identity));
+}
+
+async function refuseWithoutWay(context: AdminContext, outside: readonly string[]): Promise<void> {
+  const connectors = outside.length === 0 ? [] : await listConnectors(context);
+  const ways = connectors.map((connector) => ({ ...connector, password: null }));
+  const closed = outside.find((address) => connectorFor(ways, domainOf(address)) === undefined);
+  if (closed === undefined) return;
+  throw new Problem(
+    'NoWayOut',
+    `Cannot send mail on to ${closed}: no mail leaves for its domain. Open the way with New-SendConnector first.`,
+  );
+}
+
+/**
+ * All of them or none. Problem('RecipientNotFound' | 'MemberExists' | 'MemberUnknown' | 'MailLoop' | 'GroupTooLarge')
+ */
+export async function changeMembers(
+  context: AdminContext,
+  found: FoundGroup,
+  change: { readonly added: readonly string[]; readonly removed: readonly string[] },
+): Promise<void> {
+  const { group, mailbox } = found;
+  const { address } = mailbox;
+  const { addresses: added, ...places } = await recipientsNamed(context, { group, address }, change.added);
+  const removed = await membersNamed(context, found, change.removed);
+  await context.askActiveCopy(group.name, peopleMethods.changeMembers, { address, added, removed, ...places });
+  await undoIfCircle(context, found, added, () =>
+    context.askActiveCopy(group.name, peopleMethods.changeMembers, { address, added: [], removed: added }),
+  );
+}
+
+/** Problem('RecipientNotFound' | 'MailLoop' | 'NotForwarded') */
+export async function changeForwarding(context: AdminContext, found: FoundMailbox, change: Forwarding): Promise<void> {
+  const before = found.mailbox.forwarding;
+  await forwardMail(context, found, change);
+  await undoIfCircle(context, found, change.to ? [change.to] : [], () =>
+    forwardMail(context, found, before ? { ...before, elsewhere: [before.to] } : { to: null }),
+  );
+}
+
+/**
+ * Two commands at the same moment may each add a half of a circle, in two storage groups. Both look again when they
+ * have written, so at least the later one sees the whole. Problem('MailLoop')
+ */
+async function undoIfCircle(
+  context: AdminContext,
+  { group, mailbox: { address } }: FoundMailbox,
+  added: readonly string[],
+  undo: () => Promise<unknown>,
+): Promise<void> {
+  const inside = added.filter((each) => !isOutside(context, each));
+  if (inside.length === 0) return;
+  try {
+    await recipientsNamed(context, { group, address }, inside);
+  } catch (error) {
+    if (isProblem(error, 'MailLoop')) await undo();
+    throw error;
+  }
+}
+
+/** By any name that a member has now. The group may know him by one that he had before. */
+async function membersNamed(
+  context: AdminContext,
+  { group, mailbox }: FoundGroup,
+  identities: readonly string[],
+): Promise<readonly string[]> {
+  if (identities.length === 0) return [];
+  const people = new PeopleOfAll(context, await ownFirst(context, group));
+  const members = new Map(
+    (await people.membersOf(group, mailbox.address)).map((each) => [canonicalAddress(each), each]),
+  );
+  return Promise.all(
+    identities.map(async (identity) => {
+      const known = members.get(canonicalAddress(identity));
+      const person = known === undefined ? await people.named(identity) : undefined;
+      const names = person === undefined ? [] : addressesOf(person.mailbox);
+      const own = names.find((name) => members.has(canonicalAddress(name)));
+      return known ?? own ?? person?.mailbox.address ?? identity;
+    }),
+  );
+}
+
+/** Within one storage group its copy looks itself, at the moment of the change. */
+async function refuseCircle(people: PeopleOfAll, source: string, recipients: readonly FoundMailbox[]): Promise<void> {
+  const seen = new Map(recipients.map((recipient) => [canonicalAddress(recipient.mailbox.address), recipient]));
+  // Grows while it is walked.
+  for (const [key, recipient] of seen) {
+    if (key === canonicalAddress(source))
+      throw new Problem(
+        'MailLoop',
+        `Cannot send the mail of ${source} on in a circle: it would come back. Get-Mailbox and Get-DistributionGroupMember show who gets what.`,
+      );
+    for (const next of await people.recipientsOf(recipient)) seen.set(canonicalAddress(next.mailbox.address), next);
+  }
+}
+
+/** Mailboxes and groups, each storage group asked when nobody before it has whom is looked for. */
+class PeopleOfAll {
+  readonly #context: AdminContext;
+  readonly #groups: readonly StorageGroup[];
+  readonly #indexes = new Map<StorageGroup, Promise<ReadonlyMap<string, FoundMailbox>>>();
+  readonly #lists = new Map<StorageGroup, Promise<readonly FoundMailbox[]>>();
+
+  constructor(context: AdminContext, groups: readonly StorageGroup[]) {
+    this.#context = context;
+    this.#groups = groups;
+  }
+
+  /** Undefined: nobody has the address. Problem('RecipientNotFound') for another name. */
+  async named(identity: string): Promise<FoundMailbox | undefined> {
+    for (const group of isAddress(identity) ? this.#groups : []) {
+      // Thousands of members are each looked for: by their addresses that needs no search.
+      const own = (await this.#indexOf(group)).get(canonicalAddress(identity));
+      if (own !== undefined) return own;
+    }
+    for (const group of this.#groups) {
+      const found = selectNamed(await this.#listOf(group), identity);
+      if (found.length === 1) return found[0];
+      if (found.length > 1) throw unclear(identity, 'there are several');
+    }
+    if (isAddress(identity)) return undefined;
+    throw unclear(identity, 'there is no such mailbox or group');
+  }
+
+  /** Who gets mail to it besides. */
+  async recipientsOf({ group, mailbox }: FoundMailbox): Promise<readonly FoundMailbox[]> {
+    const forwarded = mailbox.forwarding === undefined || mailbox.forwarding === null ? [] : [mailbox.forwarding.to];
+    const addresses = 'members' in mailbox ? await this.membersOf(group, mailbox.address) : forwarded;
+    const found = await Promise.all(addresses.map((address) => this.named(address)));
+    return found.filter((each) => each !== undefined);
+  }
+
+  async membersOf(group: StorageGroup, address: string): Promise<readonly string[]> {
+    const answer = await this.#context.askActiveCopy(group.name, peopleMethods.groupMembers, { address });
+    return answer.map((member) => member.address);
+  }
+
+  #indexOf(group: StorageGroup): Promise<ReadonlyMap<string, FoundMailbox>> {
+    const index =
+      this.#indexes.get(group) ??
+      this.#listOf(group).then(
+        (list) =>
+          new Map(
+            list.flatMap((each) => addressesOf(each.mailbox).map((name) => [canonicalAddress(name), each] as const)),
+          ),
+      );
+    this.#indexes.set(group, index);
+    return index;
+  }
+
+  #listOf(group: StorageGroup): Promise<readonly FoundMailbox[]> {
+    const known = this.#lists.get(group);
+    if (known !== undefined) return known;
+    const list = Promise.all([mailboxesIn(this.#context, [group]), groupsIn(this.#context, [group])]).then((each) =>
+      each.flat(),
+    );
+    this.#lists.set(group, list);
+    return list;
+  }
+}
+
+/** As lists show them, in their order; undefined: nobody has the address any more. */
+export async function peopleNamed(
+  context: AdminContext,
+  addresses: readonly string[],
+): Promise<readonly (FoundMailbox | undefined)[]> {
+  if (addresses.length === 0) return [];
+  const people = new PeopleOfAll(context, storageGroupsOf(await context.register()));
+  return Promise.all(addresses.map((address) => people.named(address)));
+}
+
+function isAddress(identity: string): boolean {
+  return identity.includes('@');
+}
+
+function unclear(identity: string, state: string): Problem {
+  return new Problem('RecipientNotFound', `Cannot tell who ${identity} is: ${state}. Give the mail address.`);
+}

@@ -1,0 +1,47 @@
+/** Groups as administration shows them, and the questions about them to an active copy. */
+import { Problem } from '../../base/problem.ts';
+import { peopleMethods } from '../../copy-api/people-methods.ts';
+import type { Column, Row } from '../command.ts';
+import type { AdminContext } from '../context.ts';
+import type { StorageGroup } from '../objects.ts';
+import { findOne, type ListedMailbox, recipientColumns, recipientRow } from './mailboxes.ts';
+
+export interface FoundGroup {
+  /** That holds it. */
+  readonly group: StorageGroup;
+  readonly mailbox: ListedMailbox & { readonly members: number };
+}
+
+export async function groupsIn(
+  context: AdminContext,
+  storageGroups: readonly StorageGroup[],
+): Promise<readonly FoundGroup[]> {
+  const lists = await Promise.all(
+    storageGroups.map(async (group) => {
+      const answer = await context.askActiveCopy(group.name, peopleMethods.groups, undefined);
+      return answer.map((mailbox) => ({ group, mailbox }));
+    }),
+  );
+  return lists.flat();
+}
+
+/** By its address, alias, display name or GUID. Problem('GroupNotFound' | 'ParameterInvalid') */
+export function findGroup(context: AdminContext, identity: string): Promise<FoundGroup> {
+  return findOne(context, identity, { word: 'group', listIn: groupsIn, notFound: noGroup });
+}
+
+export function noGroup(identity: string): Problem {
+  return new Problem(
+    'GroupNotFound',
+    `Cannot find group ${identity}: there is none. Get-DistributionGroup lists all of them.`,
+  );
+}
+
+export const groupColumns: readonly Column[] = [
+  ...recipientColumns,
+  { name: 'MemberCount', type: 'number', description: 'Its members; a group in it counts as one.' },
+];
+
+export function groupRow({ group, mailbox }: FoundGroup): Row {
+  return { ...recipientRow(group, mailbox), MemberCount: mailbox.members };
+}

@@ -1,0 +1,178 @@
+/**
+ * The directory of people as administrators write and see it. How it is reached stands in every storage group, beside
+ * the send connectors, because a password is in it; the hosts that ask it learn it from the active copies.
+ */
+import { X509Certificate } from 'node:crypto';
+import { z } from 'zod';
+import { isProblem, messageOf, Problem } from '../../base/problem.ts';
+import type { AnswerOf } from '../../base/wire/method.ts';
+import { peopleMethods } from '../../copy-api/people-methods.ts';
+import { type PeopleSettings, settingsMethods } from '../../copy-api/settings-methods.ts';
+import type { Column, Row } from '../command.ts';
+import type { AdminContext } from '../context.ts';
+import { hostMethods } from '../host-methods.ts';
+import { quoted, storageGroupsOf } from '../objects.ts';
+import { fileText, lineOfText, password } from '../schemas.ts';
+
+export type DirectoryAnswer = AnswerOf<typeof hostMethods.askDirectory>;
+
+/** The word that takes a setting away. */
+const NONE = 'none';
+const MAX_SERVERS = 5;
+const MAX_WORD_CHARACTERS = 4_000;
+
+export const directoryParameters = {
+  Servers: z
+    .array(lineOfText(300))
+    .min(1)
+    .max(MAX_SERVERS)
+    .describe(
+      'Servers of the directory, separated by commas: ldaps://name, or ldap://name, which goes over to TLS at once. The next one is asked when one does not answer.',
+    ),
+  BaseDN: lineOfText(MAX_WORD_CHARACTERS)
+    .min(1)
+    .describe('Where people and groups are looked for, and below, such as dc=example,dc=org.'),
+  User: lineOfText(MAX_WORD_CHARACTERS).describe(
+    'Who looks people up: the name of an entry, or user@domain in Active Directory. none: nobody in particular.',
+  ),
+  Password: password.describe('The password of -User.'),
+  RecipientFilter: lineOfText(MAX_WORD_CHARACTERS).describe(
+    'What people and groups must match besides, as an LDAP filter such as (department=Sales). none: nothing.',
+  ),
+  RequireTLS: z
+    .boolean()
+    .describe('false lets passwords go to ldap:// servers in the clear: only for one on the same machine.'),
+  CertificateAuthority: fileText(
+    'The certificates of the authority that has signed those of the servers, as PEM (Base-64). Without it: one that browsers know.',
+  ),
+};
+
+export interface DirectoryWords {
+  readonly Servers?: readonly string[] | undefined;
+  readonly BaseDN?: string | undefined;
+  readonly User?: string | undefined;
+  readonly Password?: string | undefined;
+  readonly RecipientFilter?: string | undefined;
+  readonly RequireTLS?: boolean | undefined;
+  readonly CertificateAuthority?: string | undefined;
+}
+
+/** Null: there is none. A storage group whose copy is of an earlier version has none. */
+export async function directorySettings(context: AdminContext): Promise<PeopleSettings | null> {
+  for (const group of storageGroupsOf(await context.register())) {
+    try {
+      const { settings } = await context.askActiveCopy(group.name, settingsMethods.peopleSettings, undefined);
+      if (settings !== null) return settings;
+    } catch (error) {
+      if (!isProblem(error, 'UnknownMethod')) throw error;
+    }
+  }
+  return null;
+}
+
+/** Null takes it away. When it fails in the middle, giving the command again completes it. */
+export async function setDirectory(context: AdminContext, settings: PeopleSettings | null): Promise<void> {
+  for (const group of storageGroupsOf(await context.register()))
+    await context.askActiveCopy(group.name, settingsMethods.setPeopleSettings, { settings });
+}
+
+/** As `host` hears it; without an address only whether it answers. Problem('Unreachable' | …) */
+export async function askDirectoryFrom(
+  context: AdminContext,
+  host: string,
+  settings: PeopleSettings,
+  address: string | null,
+): Promise<DirectoryAnswer> {
+  return await context.askHost(host, hostMethods.askDirectory, { settings, address });
+}
+
+/** `before` with what was given. Problem('ParameterInvalid') */
+export function changedDirectory(before: PeopleSettings | null, given: DirectoryWords): PeopleSettings {
+  const { Servers: servers = before?.servers, BaseDN: baseDn = before?.baseDn } = given;
+  if (servers === undefined || baseDn === undefined)
+    throw new Problem('ParameterInvalid', 'Cannot set the directory: give -Servers and -BaseDN, there is none yet.');
+  const isAnonymous = given.User?.toLowerCase() === NONE;
+  const user = isAnonymous ? null : (given.User ?? before?.user ?? null);
+  const secret = isAnonymous ? null : (given.Password ?? before?.password ?? null);
+  if ((user === null) !== (secret === null))
+    throw new Problem('ParameterInvalid', 'Cannot set who looks people up: give -User and -Password together.');
+  const filter = given.RecipientFilter ?? before?.filter ?? NONE;
+  return {
+    servers: servers.map(readServer),
+    baseDn,
+    user,
+    password: secret,
+    filter: filter.toLowerCase() === NONE ? null : filter,
+    requiresTls: given.RequireTLS ?? before?.requiresTls ?? true,
+    authority:
+      given.CertificateAuthority === undefined ? (before?.authority ?? null) : readPem(given.CertificateAuthority),
+  };
+}
+
+function readServer(text: string): string {
+  const written = /^[a-z]+:\/\//i.test(text) ? text : `ldaps://${text}`;
+  const url = URL.canParse(written) ? new URL(written) : undefined;
+  const isServer = url !== undefined && /^ldaps?:$/.test(url.protocol) && url.hostname !== '';
+  if (isServer && /^\/?$/.test(url.pathname + url.search + url.hash) && url.username === '')
+    return `${url.protocol}//${url.host}`;
+  throw new Problem('ParameterInvalid', `Cannot use ${quoted(text)} for -Servers: write ldaps://dc1.example.org.`);
+}
+
+function readPem(text: string): string {
+  if (!text.includes('-----BEGIN CERTIFICATE-----')) throw notPem('it has no BEGIN CERTIFICATE');
+  try {
+    authorityName(text);
+    return text;
+  } catch (error) {
+    throw notPem(messageOf(error));
+  }
+}
+
+/** Of the first certificate in it. Throws where that cannot be read. */
+function authorityName(pem: string): string {
+  return new X509Certificate(pem).subject.replaceAll('\n', ', ');
+}
+
+function notPem(why: string): Problem {
+  return new Problem(
+    'ParameterInvalid',
+    `Cannot use this file for -CertificateAuthority: ${why}. Export the certificate as Base-64 (PEM).`,
+  );
+}
+
+export const directoryColumns: readonly Column[] = [
+  { name: 'Servers', type: 'list', description: 'Its servers, in the order in which they are asked.' },
+  { name: 'BaseDN', type: 'text', description: 'Where people and groups are looked for.' },
+  { name: 'User', type: 'text', description: 'Who looks people up. The password is never shown.' },
+  { name: 'RecipientFilter', type: 'text', description: 'What people and groups must match besides.' },
+  { name: 'RequireTLS', type: 'boolean', description: 'Whether no password goes to it in the clear.' },
+  {
+    name: 'CertificateAuthority',
+    type: 'text',
+    description: 'Who has signed the certificates of the servers; null: an authority that browsers know.',
+  },
+];
+
+export function directoryRow({ authority, ...settings }: PeopleSettings): Row {
+  return {
+    Servers: settings.servers,
+    BaseDN: settings.baseDn,
+    User: settings.user,
+    RecipientFilter: settings.filter,
+    RequireTLS: settings.requiresTls,
+    CertificateAuthority: authority === null ? null : authorityName(authority),
+  };
+}
+
+/** Null: all mailboxes of the storage group. A copy of an earlier version has bound none. */
+export async function unbindMailbox(
+  context: AdminContext,
+  storageGroup: string,
+  address: string | null,
+): Promise<void> {
+  try {
+    await context.askActiveCopy(storageGroup, peopleMethods.unbindMailbox, { address });
+  } catch (error) {
+    if (!isProblem(error, 'UnknownMethod')) throw error;
+  }
+}

@@ -1,0 +1,41 @@
+/**
+ * The further addresses of a person in a list. Directories export them in one cell, each with its kind in front:
+ * `SMTP:` is the primary one, `smtp:` another, and `X500:`, `X400:` or `sip:` are no mail addresses. Semicolons,
+ * commas, blanks or, from Microsoft 365, plus signs stand between them, and also within X.500 and X.400 names.
+ */
+import { plainAddress } from '../schemas.ts';
+import { columnName, type TitledCell } from './csv-table.ts';
+
+const BETWEEN = /[;,|\s]+|\+(?=[a-z][a-z0-9]{1,9}:)/i;
+const OTHER_KIND = /^(?!smtp:|mailto:)[a-z][a-z0-9]{1,9}:/i;
+/** What Export-Csv writes for a property with several values that was not joined. */
+const TYPE_NAME = /^(Microsoft|System)\.[\w.]+(Collection|ArrayList|\[\]|`1\[.*\])$/;
+
+/** What is none of these kinds stays in `all`, to be refused as no address. */
+export function addressesIn(
+  cells: readonly TitledCell[],
+  note: (what: string) => void,
+): { readonly all: readonly string[]; readonly primary: string | undefined } {
+  const words = cells.flatMap(({ title, text }) => {
+    // Exchange's Alias is a short name, and mail to it arrives only if it is among the addresses too.
+    const isNickname = columnName(title) === 'alias' && text !== '' && !text.includes('@');
+    if (isNickname) note(`${title} is not used: it is no whole mail address`);
+    else if (TYPE_NAME.test(text))
+      note(`${title} has no addresses in it: export it with -join ';' and give the list again`);
+    else return mailWordsIn(text);
+    return [];
+  });
+  const primary = words.find((word) => word.startsWith('SMTP:'));
+  return { all: words.map(plainAddress), primary: primary && plainAddress(primary) };
+}
+
+function mailWordsIn(text: string): readonly string[] {
+  let isInOther = false;
+  return text
+    .replace(/^\{(.*)\}$/, '$1')
+    .split(BETWEEN)
+    .filter((word) => {
+      isInOther = OTHER_KIND.test(word) || (isInOther && !/^((smtp|mailto):|[^=]*@)/i.test(word));
+      return word !== '' && !isInOther;
+    });
+}

@@ -1,0 +1,63 @@
+/**
+ * The quota of a person in a list, as systems write it: `2 GB (2,147,483,648 bytes)`, `1,5 GB`, `Unlimited`, 0 for the
+ * same, or a number whose unit is in the name of its column.
+ */
+import { UNLIMITED } from '../../settings/setting.ts';
+import { quoted } from '../objects.ts';
+import { parseSize } from '../quantities.ts';
+import { columnName, type TitledCell } from './csv-table.ts';
+
+export interface ListedLimits {
+  readonly storageBytes?: number;
+  readonly warningBytes?: number;
+}
+
+/** Without a unit anywhere: hosting panels write MB, databases bytes. What lies between may be KB, and is refused. */
+const MOST_MEGABYTES = 500_000;
+const LEAST_BYTES = 50_000_000;
+
+/** Neither when the cells are empty. */
+export function limitsIn(
+  cells: Readonly<Record<keyof ListedLimits, TitledCell | undefined>>,
+  note: (what: string) => void,
+): { readonly limits?: ListedLimits; readonly fault?: string } {
+  const limits: Record<string, number> = {};
+  for (const [name, cell] of Object.entries(cells)) {
+    if (cell === undefined || /^(|-|default|n\/a)$/i.test(cell.text)) continue;
+    const sizeBytes = sizeIn(cell, note);
+    if (sizeBytes === undefined)
+      return { fault: `${quoted(cell.text)} in ${cell.title} is no clear size, such as 1500 MB` };
+    limits[name] = sizeBytes;
+  }
+  return Object.keys(limits).length === 0 ? {} : { limits };
+}
+
+function sizeIn({ title, text }: TitledCell, note: (what: string) => void): number | undefined {
+  if (/^(unlimited|unbegrenzt|illimité|none|no limit|∞|-1|0([.,]0+)? ?([KMGT]?B)?)$/i.test(text)) return UNLIMITED;
+  const exact = /\((\d[\d,.' ]{0,24}) bytes\)$/i.exec(text)?.[1];
+  if (exact !== undefined) return Math.min(Number(exact.replace(/\D/g, '')), UNLIMITED);
+  // Three digits behind a comma or a dot may be thousands or a fraction.
+  if (/^[1-9]\d{0,2}[.,]\d{3}(?![\d.,])/.test(text)) return undefined;
+  const plain = plainNumber(text);
+  if (!/^[\d.]+$/.test(plain)) return parseSize(plain);
+  const unit = unitOf(title);
+  if (unit !== undefined) return parseSize(`${plain}${unit}`);
+  if (Number(plain) > MOST_MEGABYTES && Number(plain) < LEAST_BYTES) return undefined;
+  const isSmall = Number(plain) <= MOST_MEGABYTES;
+  note(`${title} has no unit, and is read as ${isSmall ? 'MB' : 'bytes'}`);
+  return parseSize(isSmall ? `${plain}MB` : plain);
+}
+
+/** Without marks between thousands, and without the exponent that a spreadsheet gives to a large number. */
+function plainNumber(text: string): string {
+  if (/^\d{1,3}([' ]\d{3}|([.,]\d{3}){2})/.test(text)) return text.replace(/[.,' ](?=\d{3})/g, '');
+  const dotted = text.replace(',', '.');
+  return /^\d(\.\d+)?E\+\d\d?$/i.test(dotted) ? String(Number(dotted)) : dotted;
+}
+
+function unitOf(title: string): string | undefined {
+  const name = columnName(title);
+  // Active Directory counts in KB, Zimbra in bytes.
+  if (name.startsWith('mdb')) return 'KB';
+  return /^zimbra|bytes?$/.test(name) ? 'B' : /[kmgt]i?b$/.exec(name)?.[0];
+}

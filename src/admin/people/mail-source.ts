@@ -1,0 +1,54 @@
+/** Where old mail comes from, as Import-Mailbox is told: a path of a host, or the address of an IMAP server. */
+import { Problem } from '../../base/problem.ts';
+import type { QuestionOf } from '../../base/wire/method.ts';
+import type { transferMethods } from '../host-methods.ts';
+
+const PORTS: Readonly<Record<string, number>> = { 'imaps:': 993, 'imap:': 143 };
+
+export interface GivenLogin {
+  readonly user: string | undefined;
+  readonly password: string | undefined;
+  /** In place of the password. */
+  readonly token?: string | undefined;
+  readonly acceptsAnyCertificate: boolean;
+}
+
+/** Problem('ParameterInvalid') */
+export function mailSource(
+  from: string,
+  mailbox: string,
+  login: GivenLogin,
+): QuestionOf<typeof transferMethods.importMailbox>['from'] {
+  if (from.startsWith('/')) return { path: from };
+  const url = URL.canParse(from) ? new URL(from) : undefined;
+  const port = url && PORTS[url.protocol];
+  if (url === undefined || port === undefined || url.hostname === '')
+    throw invalid('-From is a whole path, or imaps:// and the name of a server');
+  if (url.password !== '') throw invalid('a password in -From would be seen: use -Password');
+  const { password, token } = login;
+  if (password === undefined && token === undefined)
+    throw invalid('-Password is missing: that of the user on the old server, or -OAuthToken in its place');
+  if (password !== undefined && token !== undefined) throw invalid('give -Password or -OAuthToken, not both');
+  return {
+    account: {
+      // An IPv6 address stands in brackets.
+      host: url.hostname.replace(/^\[|\]$/g, ''),
+      port: url.port === '' ? port : Number(url.port),
+      isTls: url.protocol === 'imaps:',
+      user: login.user ?? (url.username === '' ? mailbox : decodeURIComponent(url.username)),
+      ...(token === undefined ? { password } : { accessToken: bareToken(token) }),
+      acceptsAnyCertificate: login.acceptsAnyCertificate,
+    },
+  };
+}
+
+/** It is pasted from the answer of an identity provider, or from a request (RFC 6750 2.1). */
+function bareToken(text: string): string {
+  const token = text.trim().replace(/^Bearer +/i, '');
+  if (/^[!#-z|~]+$/.test(token)) return token;
+  throw invalid('the OAuth token is the value of access_token alone, without quotes or blanks');
+}
+
+function invalid(state: string): Problem {
+  return new Problem('ParameterInvalid', `Cannot run Import-Mailbox: ${state}. Get-Help Import-Mailbox says more.`);
+}

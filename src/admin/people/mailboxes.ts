@@ -1,0 +1,251 @@
+/** Mailboxes as administration shows them, and the questions about them to an active copy. */
+import { neededLevel } from '../../base/format-levels.ts';
+import { Problem } from '../../base/problem.ts';
+import type { AnswerOf } from '../../base/wire/method.ts';
+import { mustWriteLevel } from '../../cluster/register/format-level.ts';
+import { mailMethods } from '../../copy-api/mail-methods.ts';
+import { messageMethods } from '../../copy-api/message-methods.ts';
+import { peopleMethods } from '../../copy-api/people-methods.ts';
+import { canonicalAddress } from '../../mail/address.ts';
+import { limitSettings, mailboxSettings } from '../../settings/mailbox-settings.ts';
+import type { ChangeOf } from '../../settings/setting.ts';
+import type { Column, Row } from '../command.ts';
+import type { AdminContext } from '../context.ts';
+import { askEach } from '../each-storage-group.ts';
+import { isoTime, type StorageGroup, storageGroupsOf } from '../objects.ts';
+import { printSize } from '../quantities.ts';
+import { settingColumns, shownSettings } from '../setting-parameters.ts';
+
+type MailboxLimitsRow = NonNullable<ListedMailbox['quota']>;
+
+export type ListedMailbox = AnswerOf<typeof peopleMethods.createMailbox> & {
+  /** Of one that was removed. */
+  readonly removedMs?: number;
+};
+
+export async function listMailboxes(context: AdminContext, group: StorageGroup): Promise<readonly ListedMailbox[]> {
+  return await context.askActiveCopy(group.name, peopleMethods.mailboxes, undefined);
+}
+
+export async function createMailbox(
+  context: AdminContext,
+  group: StorageGroup,
+  mailbox: { address: string; displayName: string; credential: string | null },
+): Promise<ListedMailbox> {
+  return await context.askActiveCopy(group.name, peopleMethods.createMailbox, mailbox);
+}
+
+/** Whether the mailbox of this address has a password; undefined when there is no such mailbox here. */
+export async function mayLogIn(
+  context: AdminContext,
+  group: StorageGroup,
+  address: string,
+): Promise<boolean | undefined> {
+  const { found } = await context.askActiveCopy(group.name, mailMethods.credential, { address });
+  return found === null ? undefined : found.phc !== null;
+}
+
+/** As set for the storage group as a whole. */
+export async function defaultLimits(context: AdminContext, group: StorageGroup) {
+  return await context.askActiveCopy(group.name, peopleMethods.limits, { address: null });
+}
+
+/** `address` null: the storage group's defaults. */
+export async function setLimits(
+  context: AdminContext,
+  group: StorageGroup,
+  request: { address: string | null; limits: ChangeOf<typeof limitSettings> },
+): Promise<void> {
+  if (Object.keys(request.limits).length === 0) {
+    throw new Problem('NothingToSet', 'Cannot change limits: nothing was given. Give at least one limit.');
+  }
+  await context.askActiveCopy(group.name, peopleMethods.setLimits, request);
+}
+
+/** `credential`: the hash of a password; null: it has none. */
+export async function setCredential(
+  context: AdminContext,
+  { group, mailbox }: FoundMailbox,
+  credential: string | null,
+): Promise<void> {
+  await context.askActiveCopy(group.name, peopleMethods.setCredential, { address: mailbox.address, credential });
+}
+
+export async function lockAccount(context: AdminContext, found: FoundMailbox, isLocked: boolean): Promise<void> {
+  const { group, mailbox } = found;
+  const cannot = `Cannot lock or unlock ${mailbox.address}`;
+  mustWriteLevel(await context.register(), neededLevel.accounts, cannot, 'Until then, give it a new password.');
+  await context.askActiveCopy(group.name, peopleMethods.lockAccount, { address: mailbox.address, isLocked });
+}
+
+export type ListedItem = AnswerOf<typeof messageMethods.deletedItems>[number];
+
+export async function listDeletedItems(
+  context: AdminContext,
+  { group, mailbox }: FoundMailbox,
+  limit: number,
+): Promise<readonly ListedItem[]> {
+  const question = { address: mailbox.address, limit };
+  return await context.askActiveCopy(group.name, messageMethods.deletedItems, question);
+}
+
+/** `items` null: all of them. Returns how many came back. */
+export async function restoreDeletedItems(
+  context: AdminContext,
+  { group, mailbox }: FoundMailbox,
+  request: { items: readonly { folderId: number; uid: number }[] | null; folderName: string | null },
+): Promise<number> {
+  const question = { address: mailbox.address, ...request };
+  return (await context.askActiveCopy(group.name, messageMethods.restoreItems, question)).restored;
+}
+
+export interface FoundMailbox {
+  readonly group: StorageGroup;
+  readonly mailbox: ListedMailbox;
+}
+
+export async function mailboxesIn(
+  context: AdminContext,
+  groups: readonly StorageGroup[],
+): Promise<readonly FoundMailbox[]> {
+  const lists = await Promise.all(
+    groups.map(async (group) => (await listMailboxes(context, group)).map((mailbox) => ({ group, mailbox }))),
+  );
+  return lists.flat();
+}
+
+/** One mailbox by its address, alias, display name or GUID. Problem('MailboxNotFound' | 'ParameterInvalid') */
+export function findMailbox(context: AdminContext, identity: string): Promise<FoundMailbox> {
+  return findOne(context, identity, { word: 'mailbox', listIn: mailboxesIn, notFound: noMailbox });
+}
+
+interface Kind<T> {
+  readonly word: string;
+  readonly listIn: (context: AdminContext, groups: readonly StorageGroup[]) => Promise<readonly T[]>;
+  readonly notFound: (identity: string) => Problem;
+}
+
+/** In whichever storage group it is. Problem('ParameterInvalid') when several are called so. */
+export async function findOne<T extends FoundMailbox>(
+  context: AdminContext,
+  identity: string,
+  { word, listIn, notFound }: Kind<T>,
+): Promise<T> {
+  const groups = storageGroupsOf(await context.register());
+  const { answers, silent } = await askEach(groups, (group) => listIn(context, [group]));
+  const found = selectNamed(answers.flat(), identity);
+  // Only addresses and GUIDs are unique: the storage group that is silent may have another Anna.
+  const isSure = silent.length === 0 || identity.includes('@') || found[0]?.mailbox.guid === identity;
+  if (found.length === 1 && found[0] !== undefined && isSure) return found[0];
+  if (found.length === 0) throw silent[0]?.problem ?? notFound(identity);
+  throw new Problem('ParameterInvalid', `Cannot tell which ${word} ${identity} is: give the mail address.`);
+}
+
+export function noMailbox(identity: string): Problem {
+  return new Problem('MailboxNotFound', `Cannot find mailbox ${identity}: there is none. Get-Mailbox lists all.`);
+}
+
+/**
+ * By address, alias, display name or GUID; then by a further address. An address in the other form of its domain counts
+ * where none has the form that was given: the first release let both be made.
+ */
+export function selectNamed<T extends FoundMailbox>(mailboxes: readonly T[], identity: string): readonly T[] {
+  const wanted = folded(identity);
+  const exact = mailboxes.filter(({ mailbox: { address, displayName, guid } }) =>
+    [address, aliasOf(address), displayName, guid].some((name) => folded(name) === wanted),
+  );
+  if (exact.length > 0 || !identity.includes('@')) return exact;
+  const key = canonicalAddress(identity);
+  return mailboxes.filter(({ mailbox }) => addressesOf(mailbox).some((each) => canonicalAddress(each) === key));
+}
+
+/** Its own one first. */
+export function addressesOf({ address, otherAddresses = [] }: FoundMailbox['mailbox']): readonly string[] {
+  return [address, ...otherAddresses];
+}
+
+/** Blanks cannot be counted in a table. */
+function folded(text: string): string {
+  return text.normalize('NFC').toLowerCase().replace(/\s+/g, ' ').trim();
+}
+
+function aliasOf(address: string): string {
+  return address.slice(0, Math.max(0, address.lastIndexOf('@')));
+}
+
+/** Of mailboxes and groups. */
+export const recipientColumns: readonly Column[] = [
+  { name: 'Identity', type: 'text', description: 'The mail address.' },
+  { name: 'Name', type: 'text', description: 'The display name, or the alias where there is none.' },
+  { name: 'Alias', type: 'text', description: 'What stands before the @.' },
+  { name: 'DisplayName', type: 'text', description: 'The name that people see.' },
+  { name: 'PrimarySmtpAddress', type: 'text', description: 'The mail address.' },
+  { name: 'EmailAddresses', type: 'list', description: 'All mail addresses, the primary one first.' },
+  { name: 'ServerName', type: 'text', description: 'The clustered mailbox server.' },
+  { name: 'StorageGroup', type: 'text', description: 'The storage group that holds it.' },
+  { name: 'Guid', type: 'text', description: 'The same on every copy, for ever.' },
+  { name: 'WhenCreated', type: 'time', description: 'When it was made.' },
+];
+
+export const mailboxColumns: readonly Column[] = [
+  ...recipientColumns,
+  { name: 'WhenSoftDeleted', type: 'time', description: 'When it was removed; null for one that is in use.' },
+  { name: 'AccountDisabled', type: 'boolean', description: 'Whether it is locked: nobody logs in, and mail comes.' },
+  { name: 'WhenAccountDisabled', type: 'time', description: 'When it was locked; null for one that is open.' },
+  { name: 'ForwardingAddress', type: 'text', description: 'Who gets its mail.' },
+  {
+    name: 'DeliverToMailboxAndForward',
+    type: 'boolean',
+    description: 'Whether its own inbox gets what is forwarded, too; null when nothing is.',
+  },
+  { name: 'TotalItemSize', type: 'text', description: 'What its messages have together, deleted items not counted.' },
+  { name: 'ItemCount', type: 'number', description: 'Its messages, deleted items not counted.' },
+  ...settingColumns(limitSettings),
+  { name: 'StorageLimitStatus', type: 'text', description: 'BelowLimit, IssueWarning or MailboxDisabled.' },
+  ...settingColumns(mailboxSettings),
+];
+
+export function mailboxRow(group: StorageGroup, mailbox: ListedMailbox): Row {
+  return {
+    ...recipientRow(group, mailbox),
+    WhenSoftDeleted: mailbox.removedMs === undefined ? null : isoTime(mailbox.removedMs),
+    AccountDisabled: mailbox.lockedMs !== undefined,
+    WhenAccountDisabled: mailbox.lockedMs === undefined ? null : isoTime(mailbox.lockedMs),
+    ForwardingAddress: mailbox.forwarding?.to ?? null,
+    DeliverToMailboxAndForward: mailbox.forwarding?.keepsCopy ?? null,
+    ...quotaCells(mailbox.quota),
+    ...shownSettings(mailboxSettings, mailbox.settings),
+  };
+}
+
+export function recipientRow(group: StorageGroup, mailbox: ListedMailbox): Row {
+  const alias = aliasOf(mailbox.address);
+  return {
+    Identity: mailbox.address,
+    Name: mailbox.displayName === '' ? alias : mailbox.displayName,
+    Alias: alias,
+    DisplayName: mailbox.displayName,
+    PrimarySmtpAddress: mailbox.address,
+    EmailAddresses: addressesOf(mailbox),
+    ServerName: group.server,
+    StorageGroup: group.identity,
+    Guid: mailbox.guid,
+    WhenCreated: isoTime(mailbox.createdMs),
+  };
+}
+
+function quotaCells(quota: MailboxLimitsRow | undefined): Row {
+  return {
+    TotalItemSize: printSize(quota?.usedBytes ?? null),
+    ItemCount: quota?.usedMessages ?? null,
+    ...shownSettings(limitSettings, quota),
+    StorageLimitStatus: quota === undefined ? null : limitStatus(quota),
+  };
+}
+
+/** Exchange's word for where a mailbox stands. */
+function limitStatus(quota: MailboxLimitsRow): string {
+  const { usedBytes, usedMessages, storageBytes, warningBytes, messages } = quota;
+  if (usedBytes >= storageBytes || usedMessages >= messages) return 'MailboxDisabled';
+  return usedBytes >= warningBytes ? 'IssueWarning' : 'BelowLimit';
+}

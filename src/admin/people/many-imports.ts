@@ -1,0 +1,88 @@
+/**
+ * The old mail of many people by one command. The whole list is looked at before anything comes; then one who cannot be
+ * helped, because his password is wrong, say, keeps nobody else's mail.
+ */
+import { isProblem } from '../../base/problem.ts';
+import type { AdminContext } from '../context.ts';
+import { storageGroupsOf } from '../objects.ts';
+import { readTable, refuseList } from './csv-table.ts';
+import { mailboxesIn, selectNamed } from './mailboxes.ts';
+import { ADDRESS_NAMES, addressAmong, addressFault } from './people-list.ts';
+
+export interface OldAccount {
+  /** Of the mailbox here. */
+  readonly address: string;
+  /** On the old server; undefined: as the command says. */
+  readonly user: string | undefined;
+  readonly password: string | undefined;
+  readonly token: string | undefined;
+  readonly from: string | undefined;
+}
+
+const COLUMNS = {
+  address: ADDRESS_NAMES,
+  user: ['olduser', 'user', 'username', 'login'],
+  password: ['oldpassword', 'password'],
+  token: ['oauthtoken', 'accesstoken', 'token'],
+  from: ['from', 'path', 'server'],
+} as const;
+
+/** As many as a host carries out at once leave room for another command. */
+const AT_ONCE = 3;
+
+/** What the command says for whom the list says nothing. */
+type Given = Pick<OldAccount, 'password' | 'token' | 'from'>;
+
+/** Problem('ListInvalid') */
+export async function readAccounts(context: AdminContext, text: string, common: Given): Promise<readonly OldAccount[]> {
+  const { rows, unused } = readTable(text, COLUMNS, 'EmailAddress;OldUser;OldPassword');
+  if (unused.length > 0) context.reportProgress(`Not used: the columns ${unused.join(', ')}`);
+  const mailboxes = await mailboxesIn(context, storageGroupsOf(await context.register()));
+  const faults: string[] = [];
+  const accounts = rows.map(({ line, cell, every, exact, fault }) => {
+    const address = addressAmong(every('address'));
+    const isThere = selectNamed(mailboxes, address).length > 0;
+    const missing = isThere ? undefined : `there is no mailbox ${address}. New-Mailbox -FromCsv makes them`;
+    const own = { password: exact('password') || undefined, token: cell('token') || undefined };
+    // A token for all goes before the column Password, which may be that of the list that made the mailboxes.
+    const token = own.token ?? common.token;
+    const password = token === undefined ? (own.password ?? common.password) : undefined;
+    const from = cell('from') || common.from;
+    const wrong = fault ?? addressFault(address) ?? missing ?? loginFault({ password, token, from });
+    if (wrong !== undefined) faults.push(`line ${line}: ${wrong}`);
+    return { address, user: cell('user') || undefined, password, token, from };
+  });
+  if (accounts.length === 0) faults.push('nobody is in it');
+  refuseList('import the mail of the list', faults);
+  return accounts;
+}
+
+function loginFault({ password, token, from }: Given): string | undefined {
+  const isServer = /^imaps?:/i.test(from ?? '');
+  return isServer && password === undefined && token === undefined
+    ? 'the password on the old server is missing; its column is called OldPassword, that of a token OAuthToken'
+    : undefined;
+}
+
+/** A row for each, in their order; `failed` makes that of one whose mail did not come. */
+export async function importAll<T>(
+  accounts: readonly OldAccount[],
+  importOne: (account: OldAccount) => Promise<T>,
+  failed: (account: OldAccount, why: string) => T,
+): Promise<readonly T[]> {
+  const rows: T[] = [];
+  const left = [...accounts.entries()];
+  const work = async (): Promise<void> => {
+    for (let next = left.shift(); next !== undefined; next = left.shift()) {
+      const [index, account] = next;
+      try {
+        rows[index] = await importOne(account);
+      } catch (error) {
+        if (!isProblem(error)) throw error;
+        rows[index] = failed(account, error.message);
+      }
+    }
+  };
+  await Promise.all(Array.from({ length: AT_ONCE }, work));
+  return rows;
+}

@@ -1,0 +1,145 @@
+/**
+ * Many mailboxes by one command. The whole list is looked at before anything is made. Who is there already stays as he
+ * is, and gets the addresses that he lacks: so a list can be given again, after a failure or with new people in it.
+ */
+import { isProblem, Problem } from '../../base/problem.ts';
+import { peopleMethods } from '../../copy-api/people-methods.ts';
+import { canonicalAddress, canonicalDomain } from '../../mail/address.ts';
+import type { AdminContext } from '../context.ts';
+import { chooseStorageGroup, type StorageGroup, storageGroupsOf } from '../objects.ts';
+import { groupsIn } from './groups.ts';
+import {
+  addressesOf,
+  createMailbox,
+  type FoundMailbox,
+  type ListedMailbox,
+  mailboxesIn,
+  setLimits,
+} from './mailboxes.ts';
+import { type ListedPerson, readPeopleList, refusePeople } from './people-list.ts';
+
+/** Hashes of passwords take a processor each. */
+const AT_ONCE = 4;
+const TOLD_EVERY = 100;
+
+interface Plan {
+  readonly person: ListedPerson;
+  readonly group: StorageGroup;
+  /** Who is there already. */
+  readonly known: ListedMailbox | undefined;
+  /** Further addresses that are missing. */
+  readonly added: readonly string[];
+}
+
+/** Those that were made or changed. Problem('ListInvalid'), or what stopped it, with how far it came. */
+export async function makeMailboxes(
+  context: AdminContext,
+  text: string,
+  storageGroup: string | undefined,
+): Promise<readonly FoundMailbox[]> {
+  const { people, unused, notes } = readPeopleList(text, context.acceptedDomains);
+  const plans = await planOf(context, people, storageGroup);
+  const needed = plans.filter(({ known, added }) => known === undefined || added.length > 0);
+  if (unused.length > 0) context.reportProgress(`Not used: the columns ${unused.join(', ')}`);
+  for (const note of notes) context.reportProgress(`Warning: ${note}`);
+  const kept = plans.filter(hasOtherLimits).map(({ person }) => person.address);
+  if (kept.length > 0) {
+    const more = kept.length > 1 ? ` and ${kept.length - 1} more` : '';
+    context.reportProgress(`Not used: the quota of ${kept[0]}${more}, who was there already. Set-Mailbox changes it`);
+  }
+  const made: FoundMailbox[] = [];
+  try {
+    for (let start = 0; start < needed.length; start += AT_ONCE) {
+      made.push(...(await Promise.all(needed.slice(start, start + AT_ONCE).map((plan) => carryOut(context, plan)))));
+      if (start > 0 && start % TOLD_EVERY === 0) context.reportProgress(`${made.length} of ${needed.length} mailboxes`);
+    }
+  } catch (error) {
+    if (!isProblem(error)) throw error;
+    const state = `${made.length} of ${needed.length} mailboxes are there. Give the command again: it goes on from there`;
+    throw new Problem(error.code, `${error.message} ${state}.`, { temporary: error.temporary, cause: error });
+  }
+  const there = people.length - needed.length;
+  if (there > 0) context.reportProgress(`${there} of ${people.length} were there already`);
+  return made;
+}
+
+/** Problem('ListInvalid') */
+async function planOf(
+  context: AdminContext,
+  people: readonly ListedPerson[],
+  storageGroup: string | undefined,
+): Promise<readonly Plan[]> {
+  const document = await context.register();
+  const storageGroups = storageGroupsOf(document);
+  const distributionGroups = await groupsIn(context, storageGroups);
+  const owners = ownersOf([...(await mailboxesIn(context, storageGroups)), ...distributionGroups]);
+  const accepted = new Set(context.acceptedDomains.map(canonicalDomain));
+  const faults: string[] = [];
+  const plans = people.flatMap((person): Plan[] => {
+    const { address, others, line } = person;
+    const owner = owners.get(canonicalAddress(address));
+    const isGroup = distributionGroups.some((group) => group === owner);
+    const fault =
+      foreignOf([address, ...others], accepted) ?? (isGroup ? `${address} is a group` : takenOf(others, owners, owner));
+    if (fault !== undefined) faults.push(`line ${line}: ${fault}`);
+    try {
+      const group = owner?.group ?? chooseStorageGroup(document, person.storageGroup ?? storageGroup);
+      const added = others.filter((other) => !owners.has(canonicalAddress(other)));
+      return [{ person, group, known: owner?.mailbox, added }];
+    } catch (error) {
+      if (!isProblem(error)) throw error;
+      faults.push(`line ${line}: ${error.message.replace(/\.$/, '')}`);
+      return [];
+    }
+  });
+  refusePeople(faults);
+  return plans;
+}
+
+function hasOtherLimits({ person: { limits }, known }: Plan): boolean {
+  const quota = known?.quota;
+  if (quota === undefined || limits === undefined) return false;
+  const { storageBytes = quota.storageBytes, warningBytes = quota.warningBytes } = limits;
+  return storageBytes !== quota.storageBytes || warningBytes !== quota.warningBytes;
+}
+
+type Owners = ReadonlyMap<string, FoundMailbox>;
+
+/** By each of their addresses. */
+function ownersOf(all: readonly FoundMailbox[]): Owners {
+  return new Map(
+    all.flatMap((found) => addressesOf(found.mailbox).map((each) => [canonicalAddress(each), found] as const)),
+  );
+}
+
+function foreignOf(addresses: readonly string[], accepted: ReadonlySet<string>): string | undefined {
+  const foreign = addresses.find((each) => !accepted.has(canonicalDomain(each.slice(each.lastIndexOf('@') + 1))));
+  return foreign && `the domain of ${foreign} is not an accepted one`;
+}
+
+function takenOf(others: readonly string[], owners: Owners, self: FoundMailbox | undefined): string | undefined {
+  for (const other of others) {
+    const owner = owners.get(canonicalAddress(other));
+    if (owner !== undefined && owner !== self) return `${other} belongs to ${owner.mailbox.address}`;
+  }
+  return undefined;
+}
+
+async function carryOut(context: AdminContext, { person, group, known, added }: Plan): Promise<FoundMailbox> {
+  const mailbox = known ?? (await makeOne(context, group, person));
+  const { address, otherAddresses = [] } = mailbox;
+  if (added.length > 0)
+    await context.askActiveCopy(group.name, peopleMethods.renameMailbox, { address, change: { added } });
+  return { group, mailbox: { ...mailbox, otherAddresses: [...otherAddresses, ...added] } };
+}
+
+async function makeOne(
+  context: AdminContext,
+  group: StorageGroup,
+  { address, displayName, password, limits }: ListedPerson,
+): Promise<ListedMailbox> {
+  const credential = password === undefined ? null : await context.loginCredential(password);
+  const mailbox = await createMailbox(context, group, { address, displayName, credential });
+  if (limits !== undefined) await setLimits(context, group, { address, limits });
+  return mailbox;
+}

@@ -1,0 +1,218 @@
+/**
+ * The list of people for New-Mailbox -FromCsv, as somebody has typed it or as the old system has exported it. An export
+ * has things in it that mean nothing here, and nobody should have to edit them out: they are left out and told of.
+ */
+import { canonicalAddress, canonicalDomain } from '../../mail/address.ts';
+import { adminLimits } from '../limits.ts';
+import { quoted } from '../objects.ts';
+import { lineOfText, mailAddress, plainAddress } from '../schemas.ts';
+import { columnName, readTable, refuseList, type TableRow, type TitledCell, together } from './csv-table.ts';
+import { addressesIn } from './listed-addresses.ts';
+import { type ListedLimits, limitsIn } from './listed-quota.ts';
+
+export interface ListedPerson {
+  readonly line: number;
+  readonly address: string;
+  readonly displayName: string;
+  /** Undefined: nobody can log in yet. */
+  readonly password: string | undefined;
+  readonly others: readonly string[];
+  readonly storageGroup: string | undefined;
+  /** Absent: as the storage group says. */
+  readonly limits?: ListedLimits;
+}
+
+export interface PeopleList {
+  readonly people: readonly ListedPerson[];
+  /** Columns that mean nothing here, as they are called. */
+  readonly unused: readonly string[];
+  /** What else was left out, or read in one of two ways. */
+  readonly notes: readonly string[];
+}
+
+/** They look like an address, and need not be the one that mail goes to. */
+const LOGIN_NAMES = [
+  'userprincipalname',
+  'benutzerprinzipalname',
+  'nomdutilisateurprincipal',
+  'username',
+  'benutzername',
+];
+
+export const ADDRESS_NAMES: readonly string[] = [
+  'primarysmtpaddress',
+  'emailaddress',
+  'email',
+  'mailaddress',
+  'mail',
+  'primaryemail',
+  'primaryemailaddress',
+  'windowsemailaddress',
+  'emailadresse',
+  'adresseemail',
+  'adressedemessagerie',
+  'correoelectrónico',
+  ...LOGIN_NAMES,
+  'identity',
+];
+
+const COLUMNS = {
+  address: ADDRESS_NAMES,
+  displayName: ['displayname', 'fullname', 'namefullname', 'anzeigename', 'nomcomplet', 'name', 'cn'],
+  firstName: ['firstname', 'givenname', 'namegivenname', 'vorname', 'prénom'],
+  lastName: ['lastname', 'surname', 'familyname', 'namefamilyname', 'sn', 'nachname', 'nom'],
+  password: ['password', 'passwort', 'kennwort', 'motdepasse'],
+  hashFunction: ['passwordhashfunction'],
+  others: [
+    'emailaddresses',
+    'otheraddresses',
+    'proxyaddresses',
+    'aliases',
+    'alias',
+    'emailaliases',
+    'emailalias',
+    'mailalias',
+    'mailalternateaddress',
+    'zimbramailalias',
+    'proxyadressen',
+    'aliase',
+    'adressesproxy',
+  ],
+  storage: [
+    'prohibitsendreceivequota',
+    'quota',
+    'mailboxquota',
+    'mailquota',
+    'storagequota',
+    'storagelimit',
+    'quotamb',
+    'quotagb',
+    'quotabytes',
+    'zimbramailquota',
+    'mdboverhardquotalimit',
+    'kontingent',
+  ],
+  warning: ['issuewarningquota', 'mdbstoragequota'],
+  usesDefaults: ['usedatabasequotadefaults', 'mdbusedefaults'],
+  storageGroup: ['storagegroup'],
+} as const;
+
+type Row = TableRow<keyof typeof COLUMNS>;
+
+/** A directory's export also has accounts without mail. */
+const DIRECTORY_COLUMNS = new Set(['samaccountname', 'distinguishedname', 'objectguid', 'proxyaddresses']);
+/** Every customer of Microsoft or Google has addresses there, and Active Directory in a domain of its own. */
+const PROVIDER_DOMAIN = /\.(onmicrosoft\.com|test-google-a\.com|local)$/i;
+/** Google's stars, `{SHA512-CRYPT}…` and `$6$…$…`: whoever has seen the list could log in with them. */
+const NO_PASSWORD =
+  /^(\*{3,}$|\{(S?SHA|S?MD5|CRYPT|BLF|ARGON2|PBKDF2)[\w.-]*\}|\$(1|2[abxy]|5|6|y|argon2i?d?)\$.*\$.{20})/i;
+
+const names = lineOfText(adminLimits.nameCharacters);
+const passwords = lineOfText(adminLimits.passwordCharacters);
+
+/** Problem('ListInvalid') */
+export function readPeopleList(text: string, acceptedDomains: readonly string[] = []): PeopleList {
+  const { rows, unused, titles } = readTable(text, COLUMNS, 'EmailAddress;DisplayName;Password', ['others']);
+  const isOfDirectory = /^"?#TYPE /.test(text) || titles.some((title) => DIRECTORY_COLUMNS.has(columnName(title)));
+  const endsWithAddresses = (COLUMNS.others as readonly string[]).includes(columnName(titles.at(-1) ?? ''));
+  const accepted = new Set(acceptedDomains.map(canonicalDomain));
+  const faults: string[] = [];
+  const notes: string[] = [];
+  const people = rows.flatMap((row) => {
+    const note = (what: string): void => void notes.push(`line ${row.line}: ${what}`);
+    // `a; b` without quotes, in a list with semicolons.
+    const goesOn = endsWithAddresses && row.cell('others') !== '' && row.beyond.every((cell) => cell.includes('@'));
+    const { address, others } = addressesOf(row, goesOn ? row.beyond : [], accepted, note);
+    if ((address === '' && isOfDirectory) || address.includes('#EXT#')) {
+      note('left out: a guest, or an account without a mail address');
+      return [];
+    }
+    const { limits, fault: quotaFault } = limitsOf(row, note);
+    const person = { line: row.line, address, others, ...detailsOf(row, note), ...(limits && { limits }) };
+    const fault = faultOf(person) ?? (goesOn ? undefined : row.fault) ?? quotaFault;
+    if (fault !== undefined) faults.push(`line ${row.line}: ${fault}`);
+    return person;
+  });
+  if (faults.length === 0) faults.push(...namedTwice(people));
+  if (people.length === 0) faults.push('nobody is in it');
+  refusePeople(faults);
+  return { people, unused, notes: together(notes) };
+}
+
+/** Does nothing when there are none. Problem('ListInvalid') */
+export function refusePeople(faults: readonly string[]): void {
+  refuseList('make the mailboxes of the list', faults);
+}
+
+/** Exchange's Identity is a path in the directory, and a user name may be a word: the first address counts. */
+export function addressAmong(cells: readonly TitledCell[]): string {
+  return plainAddress((cells.find(({ text }) => text.includes('@')) ?? cells[0])?.text ?? '');
+}
+
+type Note = (what: string) => void;
+
+function addressesOf(
+  row: Row,
+  more: readonly string[],
+  accepted: ReadonlySet<string>,
+  note: Note,
+): Pick<ListedPerson, 'address' | 'others'> {
+  const isLogin = ({ title }: TitledCell): boolean => LOGIN_NAMES.includes(columnName(title));
+  const own = row.every('address').filter((cell) => !isLogin(cell));
+  const listed = addressesIn([...row.every('others'), ...more.map((text) => ({ title: '', text }))], note);
+  const named = addressAmong(own);
+  // Who has a column for mail and nothing in it has no mail, whatever he logs in with.
+  const login = own.length > 0 && own.every(({ text }) => text === '') ? '' : addressAmong(row.every('address'));
+  const address = named.includes('@') ? named : (listed.primary ?? login);
+  const others = new Map(listed.all.map((each) => [canonicalAddress(each), each]));
+  others.delete(canonicalAddress(address));
+  const isOfProvider = (each: string): boolean =>
+    PROVIDER_DOMAIN.test(each) && !accepted.has(canonicalDomain(each.slice(each.lastIndexOf('@') + 1)));
+  const foreign = [...others.values()].find(isOfProvider);
+  if (foreign !== undefined)
+    note(`addresses in ${foreign.slice(foreign.lastIndexOf('@') + 1)} are left out: it is not an accepted domain`);
+  return { address, others: [...others.values()].filter((each) => !isOfProvider(each)) };
+}
+
+function detailsOf({ cell, exact }: Row, note: Note): Pick<ListedPerson, 'displayName' | 'password' | 'storageGroup'> {
+  const isHidden = NO_PASSWORD.test(exact('password')) || (cell('hashFunction') !== '' && cell('password') !== '');
+  if (isHidden) note('the password is hidden or a hash, and is not taken: set one with Set-Mailbox');
+  return {
+    displayName: cell('displayName') || `${cell('firstName')} ${cell('lastName')}`.trim(),
+    password: isHidden ? undefined : exact('password') || undefined,
+    storageGroup: cell('storageGroup') || undefined,
+  };
+}
+
+function limitsOf({ cell, every }: Row, note: Note): ReturnType<typeof limitsIn> {
+  // Exchange lists a mailbox's own quotas also where they do not count.
+  if (/^(true|wahr)$/i.test(cell('usesDefaults'))) return {};
+  return limitsIn({ storageBytes: every('storage')[0], warningBytes: every('warning')[0] }, note);
+}
+
+function faultOf({ address, displayName, password = '', others }: ListedPerson): string | undefined {
+  const wrong = [address, ...others].map(addressFault).find((fault) => fault !== undefined);
+  if (wrong !== undefined) return wrong;
+  if (displayName.includes('\ufffd')) return 'letters of the name were lost: save the list as CSV UTF-8';
+  if (!names.safeParse(displayName).success) return 'the name is too long, or has characters in it that cannot be seen';
+  return passwords.safeParse(password).success
+    ? undefined
+    : 'the password is too long, or has characters in it that cannot be seen';
+}
+
+export function addressFault(address: string): string | undefined {
+  if (address === '') return 'the mail address is missing';
+  return mailAddress.safeParse(address).success ? undefined : `${quoted(address)} is no mail address`;
+}
+
+function namedTwice(people: readonly ListedPerson[]): readonly string[] {
+  const lines = new Map<string, number>();
+  return people.flatMap(({ line, address, others }) =>
+    [address, ...others].flatMap((each) => {
+      const key = canonicalAddress(each);
+      const first = lines.get(key);
+      lines.set(key, first ?? line);
+      return first === undefined ? [] : `line ${line}: ${each} stands in line ${first} already`;
+    }),
+  );
+}

@@ -1,0 +1,99 @@
+/** The questions to an active copy about how mailboxes are called, and about those that were removed. */
+import { isProblem, Problem } from '../../base/problem.ts';
+import { peopleMethods } from '../../copy-api/people-methods.ts';
+import { canonicalDomain } from '../../mail/address.ts';
+import type { AdminContext } from '../context.ts';
+import { type StorageGroup, storageGroupsOf } from '../objects.ts';
+import type { AddressChange } from './email-addresses.ts';
+import { addressesOf, type FoundMailbox, type ListedMailbox, mayLogIn } from './mailboxes.ts';
+
+export interface MailboxChange extends AddressChange {
+  readonly displayName?: string;
+}
+
+/** Problem('AddressTaken' | 'DomainNotAccepted' | …) */
+export async function renameMailbox(
+  context: AdminContext,
+  { group, mailbox }: FoundMailbox,
+  change: MailboxChange,
+): Promise<void> {
+  const { address, others = [], added = [] } = change;
+  const known = new Set(addressesOf(mailbox));
+  const wanted = [...(address === undefined ? [] : [address]), ...others, ...added].filter((each) => !known.has(each));
+  await checkAddresses(context, group, wanted);
+  await context.askActiveCopy(group.name, peopleMethods.renameMailbox, { address: mailbox.address, change });
+}
+
+/** What is left out stays; `to` null takes it back. */
+export interface Forwarding {
+  readonly to?: string | null;
+  readonly keepsCopy?: boolean;
+  /** `to`, when it is of another storage group. */
+  readonly elsewhere?: readonly string[];
+}
+
+/** Problem('RecipientNotFound' | 'MailLoop' | 'NotForwarded') */
+export async function forwardMail(
+  context: AdminContext,
+  { group, mailbox }: FoundMailbox,
+  forwarding: Forwarding,
+): Promise<void> {
+  await context.askActiveCopy(group.name, peopleMethods.forwardMailbox, { address: mailbox.address, ...forwarding });
+}
+
+/**
+ * Of new addresses of a mailbox in `group`, whose own copy looks itself.
+ * Problem('AddressTaken' | 'AddressUnsure' | 'DomainNotAccepted')
+ */
+export async function checkAddresses(
+  context: AdminContext,
+  group: StorageGroup,
+  addresses: readonly string[],
+): Promise<void> {
+  for (const address of addresses) refuseForeignDomain(address, context.acceptedDomains);
+  const others = storageGroupsOf(await context.register()).filter(({ name }) => name !== group.name);
+  for (const other of others) for (const address of addresses) await refuseTaken(context, other, address);
+}
+
+/** Two owners of one address would get each other's mail: a storage group that cannot be asked may have one. */
+async function refuseTaken(context: AdminContext, group: StorageGroup, address: string): Promise<void> {
+  try {
+    if ((await mayLogIn(context, group, address)) === undefined) return;
+  } catch (error) {
+    if (!isProblem(error)) throw error;
+    throw new Problem(
+      'AddressUnsure',
+      `Cannot use ${address}: ${group.identity} does not say now whether somebody has it there. Give the command again when it is served; Get-StorageGroup says who serves it.`,
+      { temporary: true, cause: error },
+    );
+  }
+  throw new Problem('AddressTaken', `Cannot use ${address}: a mailbox of ${group.identity} has it.`);
+}
+
+/** Mail for it would never be routed here. */
+function refuseForeignDomain(address: string, accepted: readonly string[]): void {
+  const domain = canonicalDomain(address.slice(address.lastIndexOf('@') + 1));
+  if (accepted.some((each) => canonicalDomain(each) === domain)) return;
+  throw new Problem(
+    'DomainNotAccepted',
+    `Cannot use ${address}: ${domain} is not an accepted domain. Accepted: ${accepted.join(', ')}.`,
+  );
+}
+
+export interface FoundRemoved {
+  readonly group: StorageGroup;
+  readonly mailbox: ListedMailbox & { readonly removedMs: number };
+}
+
+export async function removedMailboxesIn(
+  context: AdminContext,
+  groups: readonly StorageGroup[],
+): Promise<readonly FoundRemoved[]> {
+  const lists = await Promise.all(
+    groups.map(async (group) => {
+      const answer = await context.askActiveCopy(group.name, peopleMethods.removedMailboxes, undefined);
+      return answer.map((mailbox) => ({ group, mailbox }));
+    }),
+  );
+  return lists.flat();
+}

@@ -1,0 +1,70 @@
+/** Who may send as a mailbox or a group, beside its owner: Exchange's extended right Send As. */
+import { Problem } from '../../base/problem.ts';
+import { peopleMethods } from '../../copy-api/people-methods.ts';
+import type { Column, Row } from '../command.ts';
+import type { AdminContext } from '../context.ts';
+import { storageGroupsOf } from '../objects.ts';
+import { lineOfText, name } from '../schemas.ts';
+import { groupsIn } from './groups.ts';
+import { type FoundMailbox, findMailbox, mailboxesIn, selectNamed } from './mailboxes.ts';
+
+const SEND_AS = 'Send As';
+
+export const permissionIdentity = name(
+  'Whose address it is: the mail address, the name before its @, the display name or the GUID of a mailbox or a group.',
+);
+export const permissionUser = name('Who may send as it: a mailbox, by any of its names.');
+export const extendedRights = lineOfText(40)
+  .regex(/^send[ -]?as$/i, `the only right is '${SEND_AS}'`)
+  .default(SEND_AS)
+  .describe(`The right: '${SEND_AS}'.`);
+
+/** Problem('MailboxNotFound' | 'ParameterInvalid') */
+export async function findSender(context: AdminContext, identity: string): Promise<FoundMailbox> {
+  const storageGroups = storageGroupsOf(await context.register());
+  const [found, second] = selectNamed(await groupsIn(context, storageGroups), identity);
+  return found !== undefined && second === undefined ? found : findMailbox(context, identity);
+}
+
+/** GUIDs. */
+async function sendersOf(context: AdminContext, { group, mailbox }: FoundMailbox): Promise<readonly string[]> {
+  const answer = await context.askActiveCopy(group.name, peopleMethods.senders, { address: mailbox.address });
+  return answer.found?.senders ?? [];
+}
+
+/** Problem('PermissionExists' | 'PermissionNotFound') */
+export async function changeSenders(
+  context: AdminContext,
+  { Identity: identity, User: user }: { readonly Identity: string; readonly User: string },
+  isAllowed: boolean,
+): Promise<void> {
+  const of = await findSender(context, identity);
+  const { guid, address } = (await findMailbox(context, user)).mailbox;
+  const senders = await sendersOf(context, of);
+  if (senders.includes(guid) === isAllowed) {
+    const state = isAllowed ? `${address} may already send as it` : `${address} has no such right`;
+    throw new Problem(
+      isAllowed ? 'PermissionExists' : 'PermissionNotFound',
+      `Cannot change who may send as ${of.mailbox.address}: ${state}. See Get-ADPermission.`,
+    );
+  }
+  const next = isAllowed ? [...senders, guid] : senders.filter((each) => each !== guid);
+  await context.askActiveCopy(of.group.name, peopleMethods.setSenders, { address: of.mailbox.address, senders: next });
+}
+
+export const permissionColumns: readonly Column[] = [
+  { name: 'Identity', type: 'text', description: 'Whose address it is.' },
+  { name: 'User', type: 'text', description: 'Who may send as it; a GUID where the mailbox was removed.' },
+  { name: 'ExtendedRights', type: 'text', description: `The right: ${SEND_AS}.` },
+];
+
+export async function permissionRows(context: AdminContext, identity: string): Promise<readonly Row[]> {
+  const of = await findSender(context, identity);
+  const senders = await sendersOf(context, of);
+  const all = senders.length === 0 ? [] : await mailboxesIn(context, storageGroupsOf(await context.register()));
+  return senders.map((guid) => ({
+    Identity: of.mailbox.address,
+    User: all.find(({ mailbox }) => mailbox.guid === guid)?.mailbox.address ?? guid,
+    ExtendedRights: SEND_AS,
+  }));
+}

@@ -1,0 +1,69 @@
+/** Add-ExchangeAdministrator: somebody who logs in to the console and to HTTP by name and password. */
+import { z } from 'zod';
+import { Problem } from '../../../base/problem.ts';
+import { MAX_ADMINISTRATORS } from '../../../cluster/limits.ts';
+import { addAdministrator, administratorCalled } from '../../../cluster/register/administrators.ts';
+import { declareCommand } from '../../command.ts';
+import { quoted } from '../../objects.ts';
+import {
+  administratorColumns,
+  administratorIdentity,
+  administratorPassword,
+  administratorRole,
+  administratorRow,
+  findAdministrator,
+  roleNamed,
+} from '../administrators.ts';
+
+export const addExchangeAdministrator = declareCommand({
+  name: 'Add-ExchangeAdministrator',
+  synopsis: 'Lets somebody administer by a name and a password of his own.',
+  description:
+    'Makes an administrator, who logs in to the console and over HTTP at every host, also while no copy serves. The name is no mailbox, and its password is another one. In the console he can add a passkey or a security key, which is asked for after the password. The token of the cluster goes on working beside it.',
+  parameters: () =>
+    z.strictObject({
+      Identity: administratorIdentity,
+      Role: administratorRole,
+      // -WhatIf is answered before it is asked for.
+      Password: administratorPassword.optional(),
+    }),
+  positional: ['Identity'],
+  aliases: { Name: 'Identity' },
+  permission: 'Server Administrator',
+  change: {
+    asks: false,
+    describe: ({ Identity: identity, Role: role }) => `Make the administrator ${identity}, with the role ${role}`,
+  },
+  columns: administratorColumns,
+  table: ['Identity', 'Role'],
+  examples: [
+    {
+      line: 'Add-ExchangeAdministrator anna -Role ServerAdmin -Password',
+      what: 'Asks for the password, and lets Anna give every command.',
+    },
+    {
+      line: 'Add-ExchangeAdministrator desk -Role RecipientAdmin -Password < password.txt',
+      what: 'Reads the password from a file, and lets the help desk care for mailboxes and groups.',
+    },
+  ],
+  handler: async (context, { Identity: identity, Role: role, Password: secret }) => {
+    if (secret === undefined) {
+      const next = 'Say -Password without a value: then it is asked for';
+      throw new Problem(
+        'ParameterInvalid',
+        `Cannot make the administrator ${quoted(identity)}: he needs a password. ${next}.`,
+      );
+    }
+    const record = { role: roleNamed[role], credential: await context.hashPassword(secret) };
+    const isMade = await context.changeRegister((document) => addAdministrator(document, identity, record));
+    const document = await context.register();
+    if (isMade) {
+      const made = findAdministrator(document, identity);
+      return [administratorRow(made.identity, made.record)];
+    }
+    const isThere = administratorCalled(document, identity) !== undefined;
+    const state = isThere ? 'there is one of this name' : `there are ${MAX_ADMINISTRATORS} already`;
+    const next = isThere ? 'Set-ExchangeAdministrator changes him.' : 'Remove-ExchangeAdministrator makes room.';
+    throw new Problem('AdministratorExists', `Cannot make the administrator ${quoted(identity)}: ${state}. ${next}`);
+  },
+});

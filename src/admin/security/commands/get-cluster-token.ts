@@ -1,0 +1,21 @@
+/** Get-ClusterToken: the tokens by which machines may join, and what became of them. */
+import { z } from 'zod';
+import { declareCommand } from '../../command.ts';
+import { tokenColumns, tokenRow } from '../cluster-tokens.ts';
+
+export const getClusterToken = declareCommand({
+  name: 'Get-ClusterToken',
+  synopsis: 'Lists the tokens by which machines may join the cluster.',
+  description:
+    'Shows whether each was used, and until when it can be. The tokens themselves are not kept: whoever has lost one makes a new one.',
+  parameters: () => z.strictObject({}),
+  permission: 'View-Only Administrator',
+  columns: tokenColumns,
+  table: tokenColumns.map(({ name }) => name),
+  examples: [{ line: 'Get-ClusterToken', what: 'Shows all of them.' }],
+  handler: async (context) => {
+    const { joining = {} } = await context.register();
+    const valid = Object.entries(joining).filter(([, { expiresMs }]) => Date.now() < expiresMs);
+    return valid.map(([id, record]) => tokenRow(id, record));
+  },
+});

@@ -1,0 +1,60 @@
+/** Get-ExchangeCertificate: what each host shows to the other hosts and to clients, and until when. */
+import { z } from 'zod';
+import { declareCommand, type Row } from '../../command.ts';
+import type { CertificateReport, HostCondition } from '../../context.ts';
+import { hostNotFound, isoTime, sameName } from '../../objects.ts';
+import { name } from '../../schemas.ts';
+import { certificateFault } from '../../watching/host-checks.ts';
+
+export const getExchangeCertificate = declareCommand({
+  name: 'Get-ExchangeCertificate',
+  synopsis: 'Shows the certificates of the hosts.',
+  description:
+    'One row for each certificate that lies on a host: the one that other hosts see, and the one that mail programs and browsers see. Hosts that do not answer, or are of an earlier version, are not shown.',
+  parameters: () => z.strictObject({ Server: name('Only those of this host.').optional() }),
+  positional: ['Server'],
+  permission: 'View-Only Administrator',
+  columns: [
+    { name: 'Server', type: 'text', description: 'The host.' },
+    { name: 'ShownTo', type: 'text', description: 'Hosts or Clients.' },
+    { name: 'Status', type: 'text', description: 'Valid, EndsSoon (within 30 days) or Invalid.' },
+    { name: 'NotAfter', type: 'time', description: 'When it ends.' },
+    { name: 'CertificateDomains', type: 'list', description: 'Names and addresses for which it is valid.' },
+    { name: 'Error', type: 'text', description: 'What is wrong, and what to do.' },
+    { name: 'NotBefore', type: 'time', description: 'From when on it is valid.' },
+    { name: 'Subject', type: 'text', description: 'Whom it names.' },
+    { name: 'Issuer', type: 'text', description: 'Who signed it.' },
+    { name: 'Thumbprint', type: 'text', description: 'SHA-1 of the certificate, as other programs print it.' },
+  ],
+  table: ['Server', 'ShownTo', 'Status', 'NotAfter', 'CertificateDomains', 'Error'],
+  examples: [
+    { line: 'Get-ExchangeCertificate', what: 'Shows which certificate ends first, and what is wrong with any.' },
+    { line: 'Get-ExchangeCertificate hub1 -Format List', what: 'Shows those of one host with issuer and thumbprint.' },
+  ],
+  handler: async (context, { Server: server }) => {
+    const names = context.configuration.hosts.map((host) => host.name);
+    const wanted = server === undefined ? undefined : sameName(names, server);
+    if (server !== undefined && wanted === undefined) throw hostNotFound(server, names);
+    const conditions = await context.hostConditions();
+    return conditions
+      .filter(({ host }) => wanted === undefined || host === wanted)
+      .flatMap((condition) => condition.certificates.map((report) => rowOf(condition, report)));
+  },
+});
+
+function rowOf({ host, wallMs }: HostCondition, report: CertificateReport): Row {
+  const error = certificateFault(report, wallMs);
+  const whenWrong = report.fault === null ? 'EndsSoon' : 'Invalid';
+  return {
+    Server: host,
+    ShownTo: report.shownTo === 'hosts' ? 'Hosts' : 'Clients',
+    Status: error === undefined ? 'Valid' : whenWrong,
+    NotAfter: isoTime(report.validToMs),
+    CertificateDomains: report.names,
+    Error: error ?? null,
+    NotBefore: isoTime(report.validFromMs),
+    Subject: report.subject,
+    Issuer: report.issuer,
+    Thumbprint: report.thumbprint,
+  };
+}

@@ -1,0 +1,133 @@
+/**
+ * New-ClusterToken: one line that makes another machine a node, typed there. The authority signs what that machine will
+ * show, and its key is kept off the machines. So it is needed here for a moment, and goes on locked with the token.
+ */
+import { createPrivateKey, randomBytes, X509Certificate } from 'node:crypto';
+import { z } from 'zod';
+import { messageOf, Problem } from '../../../base/problem.ts';
+import { addJoinRecord, MAX_JOIN_RECORDS } from '../../../cluster/joining/join-records.ts';
+import { JOIN_SECRET_BYTES, printJoinToken } from '../../../cluster/joining/join-token.ts';
+import { declareCommand } from '../../command.ts';
+import type { AdminContext, ConfiguredHost } from '../../context.ts';
+import { sameName } from '../../objects.ts';
+import { parseDuration } from '../../quantities.ts';
+import { fileText, lineOfText, nameOfHost } from '../../schemas.ts';
+import { tokenColumns, tokenRow } from '../cluster-tokens.ts';
+import { authorityMark, joinTokenId, sealAuthority } from '../sealed-authority.ts';
+
+const MINUTE_MS = 60_000;
+const MOST_MS = 60 * MINUTE_MS;
+
+export const newClusterToken = declareCommand({
+  name: 'New-ClusterToken',
+  synopsis: 'Prints one line that makes another machine a node of the cluster.',
+  description:
+    "Type the line on the new machine, where Holdfast is installed. It is for one machine and one hour. The key of the cluster's authority signs for the newcomer: give it with -AuthorityKey, unless the folder ca lies in the folder of the host that is asked, or beside it. Only a hash of the token is kept, and the key locked with it.",
+  parameters: () =>
+    z.strictObject({
+      Identity: nameOfHost('What the new machine is to be called; without it, as it calls itself.').optional(),
+      ExpiresAfter: lineOfText(40)
+        .refine((text) => isLifetime(parseDuration(text, MINUTE_MS)), 'a time of up to one hour, such as 10m')
+        .default('1h')
+        .describe('How long it can be used, at most an hour.'),
+      AuthorityKey: fileText("The key of the cluster's authority, ca/key.pem of the folder where it was formed.")
+        .max(10_000, 'it is too large for a key')
+        .optional(),
+    }),
+  positional: ['Identity'],
+  permission: 'Server Administrator',
+  change: {
+    asks: false,
+    describe: ({ Identity: identity }) => `Make a token by which ${identity ?? 'a machine'} may join the cluster`,
+  },
+  columns: [{ name: 'Command', type: 'text', description: 'To be typed on the new machine.' }, ...tokenColumns],
+  table: ['Command'],
+  examples: [
+    { line: 'New-ClusterToken', what: 'Prints the line for the next machine.' },
+    {
+      line: 'New-ClusterToken mbx01-node3 -AuthorityKey ~/corp/ca/key.pem',
+      what: 'For one that is to be called so, signed with the key that was kept elsewhere.',
+    },
+  ],
+  handler: async (context, { Identity: identity, ExpiresAfter: lifetime, AuthorityKey: given }) => {
+    if (identity !== undefined) refuseKnown(context, identity);
+    const { certificate, key } = authorityFor(context, given);
+    const secret = randomBytes(JOIN_SECRET_BYTES);
+    const madeMs = Date.now();
+    const record = {
+      madeMs,
+      expiresMs: madeMs + (parseDuration(lifetime, MINUTE_MS) ?? MOST_MS),
+      authority: sealAuthority(secret, key),
+      ...(identity === undefined ? {} : { host: identity }),
+    };
+    const id = joinTokenId(secret);
+    const isNoted = await context.changeRegister((document) => addJoinRecord(document, id, record));
+    if (!isNoted) throw tooMany();
+    const token = printJoinToken({ authority: authorityMark(certificate), secret, places: placesToAsk(context) });
+    return [{ Command: `holdfast join ${token}`, ...tokenRow(id, record) }];
+  },
+});
+
+function isLifetime(durationMs: number | undefined): boolean {
+  return durationMs !== undefined && durationMs > 0 && durationMs <= MOST_MS;
+}
+
+/** Problem('NodeExists') */
+function refuseKnown({ configuration }: AdminContext, identity: string): void {
+  const known = sameName(
+    configuration.hosts.map((host) => host.name),
+    identity,
+  );
+  if (known === undefined) return;
+  throw new Problem(
+    'NodeExists',
+    `Cannot make a token for ${identity}: a host is called so. Choose another name, or evict that one first with Remove-ClusterNode.`,
+  );
+}
+
+/** Nodes first: they have a way to each network of a node. One that runs nothing but its vote carries out nothing. */
+function placesToAsk({ configuration }: AdminContext): readonly { address: string; port: number }[] {
+  const isNode = ({ roles }: ConfiguredHost): boolean => roles.includes('mailbox');
+  const others = configuration.hosts.filter(
+    (host) => !isNode(host) && host.roles.some((role) => role === 'hub' || role === 'access'),
+  );
+  return [...configuration.hosts.filter(isNode), ...others].map(({ address, clusterPort }) => {
+    return { address, port: clusterPort };
+  });
+}
+
+/** Problem('AuthorityKeyMissing' | 'AuthorityKeyWrong') */
+function authorityFor(context: AdminContext, given: string | undefined): { certificate: string; key: string } {
+  const { certificate, key } = context.authority();
+  const chosen = given ?? key;
+  if (chosen === undefined) {
+    throw new Problem(
+      'AuthorityKeyMissing',
+      `Cannot make a token: ${context.hostName} has not the key of the cluster's authority. Give it with -AuthorityKey: it is ca/key.pem in the folder where the cluster was formed.`,
+    );
+  }
+  return { certificate, key: fittingKey(certificate, chosen) };
+}
+
+/** As short as it can be written. */
+function fittingKey(certificate: string, text: string): string {
+  let state = 'it belongs to another authority';
+  try {
+    const key = createPrivateKey(text);
+    if (new X509Certificate(certificate).checkPrivateKey(key))
+      return key.export({ type: 'pkcs8', format: 'pem' }).toString();
+  } catch (error) {
+    state = messageOf(error);
+  }
+  throw new Problem(
+    'AuthorityKeyWrong',
+    `Cannot make a token with this key: ${state}. Give ca/key.pem of the folder where this cluster was formed.`,
+  );
+}
+
+function tooMany(): Problem {
+  return new Problem(
+    'TooManyTokens',
+    `Cannot make a token: there are ${MAX_JOIN_RECORDS} already. Remove one with Remove-ClusterToken, or wait for an hour.`,
+  );
+}

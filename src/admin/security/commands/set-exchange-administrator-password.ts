@@ -1,0 +1,79 @@
+/** Set-ExchangeAdministratorPassword: the one thing that an administrator of any role may change: his own password. */
+import { z } from 'zod';
+import { Problem } from '../../../base/problem.ts';
+import { changeAdministrator } from '../../../cluster/register/administrators.ts';
+import { declareCommand } from '../../command.ts';
+import type { AdminContext } from '../../context.ts';
+import { password } from '../../schemas.ts';
+import {
+  administratorIdentity,
+  administratorPassword,
+  changeAdministrators,
+  findAdministrator,
+} from '../administrators.ts';
+
+export const setExchangeAdministratorPassword = declareCommand({
+  name: 'Set-ExchangeAdministratorPassword',
+  synopsis: 'Gives you another password, as an administrator of any role.',
+  description:
+    'Wants the old password. Every session that began with it ends, except the one that gives this command. Who has forgotten his gets another one by Set-ExchangeAdministrator, from somebody with the role ServerAdmin.',
+  parameters: () =>
+    z.strictObject({
+      Identity: administratorIdentity
+        .optional()
+        .describe('Your name. Not needed where you have logged in by it, as in the console.'),
+      // -WhatIf is answered before they are asked for.
+      OldPassword: password.optional(),
+      NewPassword: administratorPassword.optional(),
+    }),
+  positional: ['Identity'],
+  permission: 'View-Only Administrator',
+  change: {
+    asks: false,
+    describe: ({ Identity: identity }) => `Give ${identity ?? 'you'} another password`,
+  },
+  columns: [],
+  table: [],
+  examples: [
+    {
+      line: 'Set-ExchangeAdministratorPassword anna -OldPassword -NewPassword',
+      what: 'Asks for both. From standard input they are the first and the second line.',
+    },
+  ],
+  handler: async (context, { Identity: wanted, OldPassword: old, NewPassword: next }) => {
+    if (old === undefined || next === undefined) {
+      const state = 'the old password and the new one are needed';
+      throw new Problem(
+        'ParameterInvalid',
+        `Cannot set the password: ${state}. Say -OldPassword -NewPassword without values: then they are asked for.`,
+      );
+    }
+    const { identity, record } = findAdministrator(await context.register(), ownName(context, wanted));
+    if (!(await context.isPassword(old, { name: identity, phc: record.credential })))
+      throw new Problem('LoginRefused', 'Cannot set the password: the old one is wrong.');
+    const credential = await context.hashPassword(next);
+    const isSet = await changeAdministrators(context, (document) => {
+      // Somebody else has given him another one meanwhile.
+      if (findAdministrator(document, identity).record.credential !== record.credential) return undefined;
+      return changeAdministrator(document, identity, { credential, keptSession: context.caller.session });
+    });
+    if (isSet) return [];
+    throw new Problem('LoginRefused', 'Cannot set the password: it was changed by somebody else at this moment.');
+  },
+});
+
+/** Of another one nobody may even try the password here. */
+function ownName({ caller }: AdminContext, wanted: string | undefined): string {
+  if (caller.name === null && wanted === undefined) {
+    throw new Problem(
+      'ParameterInvalid',
+      'Cannot set the password: you have no name here. Say whose it is: -Identity.',
+    );
+  }
+  if (caller.name === null || wanted === undefined) return caller.name ?? wanted ?? '';
+  if (caller.name.toLowerCase() === wanted.toLowerCase()) return caller.name;
+  throw new Problem(
+    'PermissionDenied',
+    'Cannot set the password: this command is for your own. Set-ExchangeAdministrator sets that of others.',
+  );
+}

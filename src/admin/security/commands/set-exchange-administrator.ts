@@ -1,0 +1,69 @@
+/** Set-ExchangeAdministrator: another role, another password, or the keys forgotten of somebody who has lost his. */
+import { z } from 'zod';
+import { Problem } from '../../../base/problem.ts';
+import { type AdministratorRecord, changeAdministrator } from '../../../cluster/register/administrators.ts';
+import { declareCommand } from '../../command.ts';
+import { flag, force } from '../../schemas.ts';
+import {
+  administratorIdentity,
+  administratorPassword,
+  administratorRole,
+  changeAdministrators,
+  findAdministrator,
+  refuseLast,
+  roleNamed,
+} from '../administrators.ts';
+
+export const setExchangeAdministrator = declareCommand({
+  name: 'Set-ExchangeAdministrator',
+  synopsis: 'Changes the role or the password of an administrator, or forgets his security keys.',
+  description:
+    'What is not given stays as it is. Another password ends every session that began with the one before. Nobody who is the last one with the role ServerAdmin loses it without -Force.',
+  parameters: () =>
+    z.strictObject({
+      Identity: administratorIdentity,
+      Role: administratorRole.optional(),
+      Password: administratorPassword.optional(),
+      ForgetSecurityKeys: flag('The password is enough again: for somebody who has lost his key.'),
+      Force: force,
+    }),
+  positional: ['Identity'],
+  permission: 'Server Administrator',
+  change: {
+    asks: false,
+    describe: ({ Identity: identity, Role: role, Password: secret, ForgetSecurityKeys: forgets }) => {
+      const changes = [
+        ...(role === undefined ? [] : [`the role ${role}`]),
+        ...(secret === undefined ? [] : ['another password']),
+        ...(forgets ? ['no security keys'] : []),
+      ];
+      return `Give the administrator ${identity} ${changes.join(' and ') || 'nothing new'}`;
+    },
+  },
+  columns: [],
+  table: [],
+  examples: [
+    { line: 'Set-ExchangeAdministrator anna -Password', what: 'Asks for the new password.' },
+    { line: 'Set-ExchangeAdministrator anna -ForgetSecurityKeys', what: 'Lets Anna in by her password alone.' },
+  ],
+  handler: async (context, parameters) => {
+    const { Identity: wanted, Role: role, Password: secret, ForgetSecurityKeys: forgets, Force: isForced } = parameters;
+    if (role === undefined && secret === undefined && !forgets) {
+      throw new Problem(
+        'ParameterInvalid',
+        'Cannot run Set-ExchangeAdministrator: nothing is to be changed. Say -Role, -Password or -ForgetSecurityKeys.',
+      );
+    }
+    const change: Partial<AdministratorRecord> = {
+      ...(role === undefined ? {} : { role: roleNamed[role] }),
+      ...(secret === undefined ? {} : { credential: await context.hashPassword(secret), keptSession: undefined }),
+      ...(forgets ? { keys: [] } : {}),
+    };
+    await changeAdministrators(context, (document) => {
+      const { identity } = findAdministrator(document, wanted);
+      if (role !== undefined && role !== 'ServerAdmin') refuseLast(document, identity, isForced);
+      return changeAdministrator(document, identity, change);
+    });
+    return [];
+  },
+});

@@ -1,0 +1,48 @@
+/**
+ * The authority's key, locked with the secret of a token. So any host can sign for the newcomer that shows the token,
+ * also when the one that made it is dead, and none has the key before or after: what lies in the register is worth
+ * nothing without the secret, and only a hash of that is kept.
+ */
+import { createCipheriv, createDecipheriv, hkdfSync, X509Certificate } from 'node:crypto';
+import { sha256 } from '../../base/checksum.ts';
+import { AUTHORITY_BYTES } from '../../cluster/joining/join-token.ts';
+
+const ALGORITHM = 'aes-256-gcm';
+const KEY_BYTES = 32;
+const TAG_BYTES = 16;
+/** Each secret locks one text, once, so the nonce need not differ. */
+const NONCE = Buffer.alloc(12);
+
+/** By which the register knows a token. */
+export function joinTokenId(secret: Uint8Array): string {
+  return sha256(secret).toString('hex');
+}
+
+/** By which a token knows the authority. `certificate`: PEM. */
+export function authorityMark(certificate: string): Buffer {
+  return sha256(new X509Certificate(certificate).raw).subarray(0, AUTHORITY_BYTES);
+}
+
+/** Base64. */
+export function sealAuthority(secret: Uint8Array, key: string): string {
+  const cipher = createCipheriv(ALGORITHM, keyOf(secret), NONCE);
+  return Buffer.concat([cipher.update(key, 'utf8'), cipher.final(), cipher.getAuthTag()]).toString('base64');
+}
+
+/** Undefined: it was locked with another secret, or is damaged. */
+export function openAuthority(secret: Uint8Array, sealed: string): string | undefined {
+  const bytes = Buffer.from(sealed, 'base64');
+  if (bytes.length < TAG_BYTES) return undefined;
+  const decipher = createDecipheriv(ALGORITHM, keyOf(secret), NONCE);
+  decipher.setAuthTag(bytes.subarray(-TAG_BYTES));
+  const opened = decipher.update(bytes.subarray(0, -TAG_BYTES));
+  try {
+    return Buffer.concat([opened, decipher.final()]).toString('utf8');
+  } catch {
+    return undefined;
+  }
+}
+
+function keyOf(secret: Uint8Array): Buffer {
+  return Buffer.from(hkdfSync('sha256', secret, '', 'holdfast authority', KEY_BYTES));
+}

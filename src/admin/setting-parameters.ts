@@ -1,0 +1,173 @@
+/**
+ * Settings (settings/setting.ts) as administrators write and read them. The console's forms and the reference come from
+ * the parameters and columns that are made here.
+ */
+import { isDeepStrictEqual } from 'node:util';
+import { z } from 'zod';
+import { present } from '../base/assert.ts';
+import { isAddressOrNetwork } from '../base/wire/address-set.ts';
+import { formatLevelOf, mustWriteLevel } from '../cluster/register/format-level.ts';
+import type { RegisterDocument } from '../cluster/register/register-document.ts';
+import {
+  type ChangeOf,
+  MAX_LISTED_ADDRESSES,
+  type Setting,
+  type SettingKind,
+  type Settings,
+  UNLIMITED,
+} from '../settings/setting.ts';
+import type { Column, Row } from './command.ts';
+import { DAY_MS, parseDuration, parseSize, printDuration, printSize } from './quantities.ts';
+import { lineOfText } from './schemas.ts';
+
+/** `G`: what is given; `V`: what is stored. */
+interface Form<G, V> {
+  readonly column: Column['type'];
+  parameter(setting: Setting): z.ZodType<G>;
+  /** Null takes the setting back. */
+  read(given: G, setting: Setting): V | null;
+  show(value: V, setting: Setting): Row[string];
+}
+
+const NONE = /^none$/i;
+const DEFAULT = /^default$/i;
+const MAX_DAYS = 9_999;
+
+const same = <T>(value: T): T => value;
+const form = <G, V>(of: Form<G, V>): Form<unknown, unknown> => of;
+const durationOf = (text: string): number | undefined => parseDuration(text, DAY_MS);
+
+function quantity(parse: (text: string) => number | undefined, print: (value: number) => string | null, what: string) {
+  return form<string, number>({
+    column: 'text',
+    parameter: ({ most = UNLIMITED }) =>
+      lineOfText(40).refine((text) => (parse(text) ?? Infinity) <= most, `${what}, up to ${print(most)}`),
+    read: (text) => present(parse(text), 'The schema has read it'),
+    show: print,
+  });
+}
+
+function limit(parse: (text: string) => number | undefined, print: (value: number) => string | null, what: string) {
+  const read = (text: string) => (DEFAULT.test(text) ? null : /^unlimited$/i.test(text) ? UNLIMITED : parse(text));
+  return form<string, number>({
+    column: 'text',
+    parameter: () =>
+      z
+        .string()
+        .max(20, 'at most 20 characters')
+        .refine((text) => read(text) !== undefined, `${what}, unlimited or default is wanted`),
+    read: (text) => read(text) ?? null,
+    show: (value) => (value === UNLIMITED ? 'unlimited' : print(value)),
+  });
+}
+
+const forms: Readonly<Record<SettingKind, Form<unknown, unknown>>> = {
+  truth: form<boolean, boolean>({ column: 'boolean', parameter: () => z.boolean(), read: same, show: same }),
+  choice: form<string, boolean>({
+    column: 'text',
+    parameter: ({ words }) => z.enum(present(words, 'A choice has its words')),
+    read: (word, { words }) => word === words?.[1],
+    show: (isSecond, { words }) => words?.[Number(isSecond)] ?? null,
+  }),
+  count: form<number, number>({
+    column: 'number',
+    parameter: ({ least = 0, most = UNLIMITED }) =>
+      z.int('a whole number is wanted').min(least, `at least ${least}`).max(most, `at most ${most}`),
+    read: same,
+    show: same,
+  }),
+  size: quantity(parseSize, printSize, 'a size such as 75MB is wanted'),
+  duration: quantity(durationOf, printDuration, 'a time such as 12h is wanted'),
+  sizeLimit: limit(parseSize, printSize, 'a size such as 900MB'),
+  countLimit: limit((text) => (/^\d{1,12}$/.test(text) ? Number(text) : undefined), String, 'a number'),
+  days: form<string, number>({
+    column: 'number',
+    parameter: () =>
+      z
+        .string()
+        .refine(
+          (text) => DEFAULT.test(text) || (durationOf(text) ?? Infinity) <= MAX_DAYS * DAY_MS,
+          'a number of days, a time such as 12h, or default, is wanted',
+        ),
+    read: (text) => durationOf(text) ?? null,
+    show: (durationMs) => durationMs / DAY_MS,
+  }),
+  url: form<string, string>({
+    column: 'text',
+    parameter: () =>
+      lineOfText(300).regex(/^(https?:\/\/[^\s/]+\/?|none)$/i, 'http://, a name and a port are wanted, or none'),
+    read: (text) => text.replace(NONE, ''),
+    show: (url) => url || null,
+  }),
+  addresses: form<readonly string[], readonly string[]>({
+    column: 'list',
+    parameter: () =>
+      z
+        .array(
+          lineOfText(64).refine(
+            (text) => NONE.test(text) || isAddressOrNetwork(text),
+            'an address or a network is wanted, such as 192.0.2.7 or 10.0.0.0/8; or none',
+          ),
+        )
+        .max(MAX_LISTED_ADDRESSES, `at most ${MAX_LISTED_ADDRESSES}`),
+    read: (list) => list.filter((each) => !NONE.test(each)),
+    show: same,
+  }),
+};
+
+const LIST_HINT = ' The list takes the place of the one before; none: no address.';
+
+export function settingParameters(settings: Settings): Record<never, z.ZodType> {
+  const parameterOf = (setting: Setting) => {
+    const { kind, description } = setting;
+    return forms[kind]
+      .parameter(setting)
+      .describe(kind === 'addresses' ? description + LIST_HINT : description)
+      .optional();
+  };
+  return Object.fromEntries(Object.values(settings).map((setting) => [setting.name, parameterOf(setting)]));
+}
+
+export function settingColumns(settings: Settings): readonly Column[] {
+  return Object.values(settings).map(({ name, kind, description }) => ({
+    name,
+    type: forms[kind].column,
+    description,
+  }));
+}
+
+/** Null where a setting has neither a value nor a default. */
+export function shownSettings<S extends Settings>(settings: S, values: ChangeOf<S> | undefined): Row {
+  const cells = Object.entries(settings).map(([key, setting]) => {
+    const value = values?.[key] ?? setting.byDefault;
+    return [setting.name, value === undefined ? null : forms[setting.kind].show(value, setting)];
+  });
+  return Object.fromEntries(cells);
+}
+
+/** Those among the parameters of a command, by the names under which they are stored. */
+export function givenSettings<S extends Settings>(settings: S, parameters: object): ChangeOf<S> {
+  const given = Object.entries(settings).flatMap(([key, setting]) => {
+    const value: unknown = Reflect.get(parameters, setting.name);
+    return value === undefined ? [] : [[key, forms[setting.kind].read(value, setting)]];
+  });
+  return Object.fromEntries(given);
+}
+
+/**
+ * Without what needs a higher format level and is as by default: a form sends back all that it was shown.
+ * Problem('FormatLevelTooLow') for the rest of those.
+ */
+export function allowedSettings<S extends Settings>(
+  document: RegisterDocument,
+  settings: S,
+  change: ChangeOf<S>,
+  cannot: string,
+): ChangeOf<S> {
+  const allowed = Object.entries(change).filter(([key, value]) => {
+    const { level, byDefault = null } = present(settings[key], 'It was given by this table');
+    if (!isDeepStrictEqual(value, byDefault)) mustWriteLevel(document, level, cannot);
+    return formatLevelOf(document) >= level;
+  });
+  return Object.fromEntries(allowed) as ChangeOf<S>;
+}

@@ -1,0 +1,35 @@
+/** Move-DatabasePath: what Exchange has for the database alone. Here the log lies beside it and goes along. */
+import { z } from 'zod';
+import { declareCommand } from '../../command.ts';
+import { copyPathParameters, folderOfDatabase, folderPath, moveCopyPath } from '../copy-path.ts';
+
+export const moveDatabasePath = declareCommand({
+  name: 'Move-DatabasePath',
+  synopsis: 'Moves the database of a copy, with its log, to another folder of its host.',
+  description:
+    'Does what Move-StorageGroupPath does: all files of a copy lie in one folder, so that its log goes along. See there.',
+  parameters: () =>
+    z.strictObject({
+      ...copyPathParameters,
+      EdbFilePath: folderPath('The new folder. A file name at its end, such as mailbox.edb, is left out.'),
+    }),
+  positional: ['Identity', 'EdbFilePath'],
+  permission: 'Server Administrator',
+  change: {
+    asks: true,
+    describe: ({ Identity: identity, EdbFilePath: path }) =>
+      `Move the files of ${identity} to ${folderOfDatabase(path)}`,
+  },
+  columns: [],
+  table: [],
+  examples: [
+    {
+      line: "Move-DatabasePath 'First Storage Group' -Server mbx01-node2 -EdbFilePath /disk2/first",
+      what: 'Moves the copy of the second node to another disk.',
+    },
+  ],
+  handler: async (context, { Identity: identity, Server: server, EdbFilePath: path, ConfigurationOnly: only }) => {
+    await moveCopyPath(context, { identity, server, folder: folderOfDatabase(path), configurationOnly: only });
+    return [];
+  },
+});

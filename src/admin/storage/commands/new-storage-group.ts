@@ -1,0 +1,74 @@
+/**
+ * New-StorageGroup: one more log and database, with a copy on every machine of its server, made while everything runs.
+ */
+import { z } from 'zod';
+import { Problem } from '../../../base/problem.ts';
+import { assignStorageGroup } from '../../../cluster/register/configuration-changes.ts';
+import type { RegisterDocument } from '../../../cluster/register/register-document.ts';
+import { declareCommand } from '../../command.ts';
+import { type ClusteredMailboxServer, findServer } from '../../objects.ts';
+import { name } from '../../schemas.ts';
+import { sharedStorageOf, sharedStorageParameters } from '../shared-storage.ts';
+import { machinesNamed, makeStorageGroup, newStorageGroupName, refuseTaken } from '../storage-group-list.ts';
+
+export const newStorageGroup = declareCommand({
+  name: 'New-StorageGroup',
+  synopsis: 'Makes a storage group.',
+  description:
+    'Makes a storage group with a copy on each redundant machine of its server, while everything runs. The first machine serves it; with -Machines you say which have a copy, and in which order, so that each machine can serve a part of the mail. Its machines must answer; below format level 5 all hosts must. No mail program and no sender loses a connection. Put mailboxes into it with New-Mailbox -StorageGroup. An interrupted command is simply given again.',
+  parameters: () =>
+    z.strictObject({
+      Identity: newStorageGroupName('Its name.'),
+      Server: name('The clustered mailbox server; needed only when there are several.').optional(),
+      Machines: z
+        .array(name('A host with the role mailbox.'))
+        .min(1)
+        .max(16)
+        .describe('The machines that get a copy; the first one serves. Without it all redundant machines.')
+        .optional(),
+      ReplicationMode: z
+        .enum(['sync', 'sync-strict', 'async'])
+        .default('sync')
+        .describe('When a change counts as done.'),
+      ...sharedStorageParameters(),
+    }),
+  positional: ['Identity'],
+  aliases: { Name: 'Identity' },
+  permission: 'Server Administrator',
+  change: { asks: false, describe: ({ Identity: identity }) => `Make storage group ${identity}` },
+  columns: [],
+  table: [],
+  examples: [
+    {
+      line: "New-StorageGroup 'Second Storage Group' -Machines mbx01-node2,mbx01-node1",
+      what: 'Makes one that the second node serves, so that both nodes have work.',
+    },
+  ],
+  handler: async (context, parameters) => {
+    const { Identity: storageGroup, ReplicationMode: mode } = parameters;
+    const document = await context.register();
+    await refuseTaken(context, document, storageGroup);
+    const server = serverFor(document, parameters.Server);
+    const copies =
+      parameters.Machines === undefined ? server.record.redundantMachines : machinesNamed(context, parameters.Machines);
+    const shared = sharedStorageOf(document, storageGroup, parameters);
+    await makeStorageGroup(context, { name: storageGroup, copies, mode, shared }, [
+      (each) => assignStorageGroup(each, server.name, storageGroup),
+    ]);
+    context.reportProgress(`${copies[0] ?? ''} serves ${server.name}\\${storageGroup}`);
+    return [];
+  },
+});
+
+/** Problem('ParameterInvalid' | 'ClusteredMailboxServerNotFound') */
+function serverFor(document: RegisterDocument, identity: string | undefined): ClusteredMailboxServer {
+  const [only = '', ...others] = Object.keys(document.clusteredMailboxServers);
+  if (identity === undefined && others.length > 0) {
+    const names = [only, ...others].join(', ');
+    throw new Problem(
+      'ParameterInvalid',
+      `Cannot choose a server: there are several (${names}). Say which with -Server.`,
+    );
+  }
+  return findServer(document, identity ?? only);
+}

@@ -1,0 +1,75 @@
+/**
+ * Remove-StorageGroup: takes an empty storage group out of the cluster: first out of the register, then out of what
+ * every host lists. Its files stay.
+ */
+import { z } from 'zod';
+import type { Method } from '../../../base/wire/method.ts';
+import { compose } from '../../../cluster/register/changes.ts';
+import { removeStorageGroup as removeFrom, setMounted } from '../../../cluster/register/configuration-changes.ts';
+import type { RegisterDocument } from '../../../cluster/register/register-document.ts';
+import { peopleMethods } from '../../../copy-api/people-methods.ts';
+import { declareCommand } from '../../command.ts';
+import type { AdminContext } from '../../context.ts';
+import { findStorageGroup, type StorageGroup, sameName, storageGroupsOf } from '../../objects.ts';
+import { force, storageGroupIdentity } from '../../schemas.ts';
+import { refused, unlistStorageGroup } from '../storage-group-list.ts';
+
+export const removeStorageGroup = declareCommand({
+  name: 'Remove-StorageGroup',
+  synopsis: 'Removes a storage group without mailboxes.',
+  description:
+    'Takes a storage group out of the cluster. It has no mailboxes and no distribution groups any more, and it is not the last one. Mailboxes that were removed from it cannot be brought back afterwards. It is mounted, so that this can be seen. A host that is down learns it when it is back; below format level 5 all hosts must answer. Its files stay in copies/ of each host; delete them by hand.',
+  parameters: () => z.strictObject({ Identity: storageGroupIdentity, Force: force }),
+  positional: ['Identity'],
+  permission: 'Server Administrator',
+  change: { asks: true, describe: ({ Identity: identity }) => `Remove storage group ${identity}; its files stay` },
+  columns: [],
+  table: [],
+  examples: [{ line: "Remove-StorageGroup 'Second Storage Group'", what: 'Removes one that is not needed any more.' }],
+  handler: async (context, { Identity: identity }) => {
+    const document = await context.register();
+    const leftOver = await leftOverOf(context, document, identity);
+    if (leftOver === undefined) {
+      const group = findStorageGroup(document, identity);
+      if (storageGroupsOf(document).length === 1) throw refused(group.identity, 'remove', 'it is the last one');
+      await mustBeEmpty(context, group);
+      await context.changeRegister((current) =>
+        compose(current, [(each) => setMounted(each, group.name, false), (each) => removeFrom(each, group.name)]),
+      );
+      context.reportProgress(`${group.identity} is removed; its files are left alone`);
+      if (storageGroupsOf(document).every(({ name: other, server }) => other === group.name || server !== group.server))
+        context.reportProgress(`${group.server} serves nothing now; Remove-ClusteredMailboxServer removes it`);
+    }
+    const name = leftOver ?? findStorageGroup(document, identity).name;
+    await unlistStorageGroup(context, name);
+    return [];
+  },
+});
+
+/** An earlier command was interrupted, perhaps on another host: some still list what the register has no more. */
+async function leftOverOf(
+  context: AdminContext,
+  document: RegisterDocument,
+  identity: string,
+): Promise<string | undefined> {
+  const there = storageGroupsOf(document).map((group) => group.name);
+  const reports = await context.hostReports();
+  const listed = [
+    ...context.configuration.storageGroups,
+    ...reports.flatMap(({ storageGroups = [] }) => storageGroups),
+  ];
+  const left = listed.filter((name) => !there.includes(name));
+  return sameName(left, identity.split('\\').at(-1) ?? identity);
+}
+
+/** Problem('StorageGroupRefused' | 'NotActive') */
+async function mustBeEmpty(context: AdminContext, group: StorageGroup): Promise<void> {
+  const countOf = async (method: Method<void, readonly unknown[]>): Promise<number> =>
+    (await context.askActiveCopy(group.name, method, undefined)).length;
+  const [mailboxes, groups] = [await countOf(peopleMethods.mailboxes), await countOf(peopleMethods.groups)];
+  const removed = await countOf(peopleMethods.removedMailboxes);
+  const what = `${mailboxes} mailboxes and ${groups} distribution groups`;
+  if (mailboxes + groups > 0) throw refused(group.identity, 'remove', `it has ${what}. Remove them first`);
+  if (removed > 0)
+    context.reportProgress(`${removed} removed mailboxes go with it: Connect-Mailbox cannot bring them back`);
+}

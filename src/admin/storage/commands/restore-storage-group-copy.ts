@@ -1,0 +1,272 @@
+/**
+ * Restore-StorageGroupCopy: a copy is made the active one by an administrator's word, when none may become it by
+ * itself (case 5 and 10 of the protocol). What may be lost is said before, in words and figures, and nothing happens
+ * until somebody accepts it: at a terminal by a second yes, elsewhere by -Force. A living owner is never overruled: the
+ * host of the copy watches the lease itself, and refuses while it may hold.
+ */
+import { z } from 'zod';
+import { isProblem, Problem } from '../../../base/problem.ts';
+import { hostOf, isOn } from '../../../cluster/copy-name.ts';
+import { estimateLoss } from '../../../cluster/decisions/estimate-loss.ts';
+import { mountObstacle } from '../../../cluster/decisions/mount.ts';
+import { setReplacedBy } from '../../../cluster/register/configuration-changes.ts';
+import { openElsewhere, serverOf, traitsOf } from '../../../cluster/register/register-document.ts';
+import { type ClusterFacts, gatherFacts, isServing, viewOf } from '../../cluster-facts.ts';
+import { declareCommand } from '../../command.ts';
+import type { AdminContext } from '../../context.ts';
+import { storageMethods } from '../../host-methods.ts';
+import { findStorageGroup, type StorageGroup, sameName } from '../../objects.ts';
+import { flag, lineOfText, name, storageGroupIdentity } from '../../schemas.ts';
+import { describeMissing } from '../loss.ts';
+
+interface Candidate {
+  readonly group: StorageGroup;
+  readonly host: string;
+  /** What may be lost, without a full stop. */
+  readonly loss: string;
+  /** The active copy gives everything before. */
+  readonly isPlanned: boolean;
+  /** The copy that owns the storage group and cannot serve it, while its host answers. */
+  readonly failedOwner?: string;
+}
+
+export const restoreStorageGroupCopy = declareCommand({
+  name: 'Restore-StorageGroupCopy',
+  synopsis: 'Makes a copy the active one although records may be lost.',
+  description:
+    'For when no copy may take over by itself because the only one that holds everything acknowledged is gone. The copy becomes the active one with what it has; what the others had beyond that is lost to the clients, and the loss is recorded (Get-LossReport). Refused while another copy is active or may still be, and without -Force, which says that the loss is accepted; a terminal is asked twice instead. Bring the lost host back instead if you can. If it comes back later, its copy puts what nobody else has into its quarantine folder and follows, or is Failed because its database holds it: then copy its folder away, if you want what was lost, before Update-StorageGroupCopy. With -ReplaceLocations the second copy on the same host takes the place of the first one, also while that serves: then it gives everything before, nothing is lost, and clients reconnect. Given once more it changes the places back, unless it broke off the first time or -StandbyMachine names the copy. With -RestorePoint a standby copy goes back to an earlier point within its lag, after Dismount-Database: what came later is put aside on its host, Get-QuarantinedChange lists it, and Restore-QuarantinedMail brings its mail back.',
+  parameters: () =>
+    z.strictObject({
+      Identity: storageGroupIdentity,
+      StandbyMachine: name('The host of the copy; needed only where several could be activated.').optional(),
+      ReplaceLocations: flag('Takes the copy on the other disk of the host that owns the storage group.'),
+      RestorePoint: lineOfText(100)
+        .min(1, 'it is empty')
+        .describe('Of a standby copy: up to when. A time such as 2026-11-22T14:30:00Z, or a position such as 2:117.')
+        .optional(),
+      Force: flag('Accepts the loss, and does not ask.'),
+    }),
+  positional: ['Identity'],
+  permission: 'Server Administrator',
+  change: {
+    asks: true,
+    describe: ({ Identity: identity, StandbyMachine: machine }) =>
+      `Make the copy of ${identity}${machine === undefined ? '' : ` on ${machine}`} the active one with what it has`,
+    consequence: async (context, parameters) => {
+      const { host, loss } = await chooseCandidate(context, parameters);
+      return `on ${host}, ${loss}`;
+    },
+  },
+  columns: [
+    { name: 'Identity', type: 'text', description: 'server\\name' },
+    { name: 'ActiveCopy', type: 'text', description: 'The host that owns it now.' },
+    { name: 'Loss', type: 'text', description: 'What may have been lost.' },
+  ],
+  table: ['Identity', 'ActiveCopy', 'Loss'],
+  defaultFormat: 'List',
+  examples: [
+    {
+      line: "Restore-StorageGroupCopy 'mbx01\\First Storage Group' -Force",
+      what: 'Serves with the copy that is left, although the other one had more.',
+    },
+    {
+      line: "Restore-StorageGroupCopy 'First Storage Group' -ReplaceLocations",
+      what: 'Serves from the other disk of the same host from now on.',
+    },
+    {
+      line: "Restore-StorageGroupCopy 'First Storage Group' -StandbyMachine mbx01-node3 -RestorePoint 2026-11-22T14:30:00Z -Force",
+      what: 'Serves everything as it was then.',
+    },
+  ],
+  handler: async (context, parameters) => {
+    const { group, host, loss, isPlanned, failedOwner } = await chooseCandidate(context, parameters);
+    if (!parameters.Force && !isPlanned) {
+      throw new Problem(
+        'LossNotAccepted',
+        `Cannot activate the copy of ${group.identity} on ${host} without your word: ${loss}. Give -Force to accept that.`,
+      );
+    }
+    const { RestorePoint: restorePoint } = parameters;
+    const order = { storageGroup: group.name, ...(restorePoint === undefined ? {} : { restorePoint }) };
+    const note = (copy: string | undefined) => context.changeRegister((now) => setReplacedBy(now, group.name, copy));
+    if (meansOtherDisk(parameters)) await note(host);
+    const released =
+      failedOwner === undefined || failedOwner === host ? {} : await release(context, group, failedOwner);
+    if (!isPlanned || host !== group.record.active)
+      await context.askHost(host, storageMethods.activate, { ...order, ...released });
+    if (meansOtherDisk(parameters)) await note(undefined);
+    return [{ Identity: group.identity, ActiveCopy: host, Loss: loss }];
+  },
+});
+
+/** Problem('StorageGroupNotFound' | 'CopyActive' | 'CopyNotFound' | 'CopyAmbiguous' | 'CopyUnusable') */
+async function chooseCandidate(context: AdminContext, wanted: Wanted): Promise<Candidate> {
+  const { Identity: identity, StandbyMachine: machine, ReplaceLocations: isOnSameHost } = wanted;
+  const facts = await gatherFacts(context);
+  const group = findStorageGroup(facts.document, identity);
+  const cannot = `Cannot activate a copy of ${group.identity}`;
+  const isPlanned = isServing(facts, group);
+  if (isPlanned) refuseActive(group, machine, cannot);
+  if (wanted.RestorePoint !== undefined) return standbyCandidate(facts, group, wanted, wanted.RestorePoint);
+  if (isPlanned && !isOnSameHost) {
+    throw new Problem(
+      'CopyActive',
+      `${cannot}: the one on ${group.record.active} is active. Move-ClusteredMailboxServer moves it to another host, -ReplaceLocations to another disk of this one.`,
+    );
+  }
+  const { replacedBy, active } = group.record;
+  if (meansOtherDisk(wanted) && isPlanned && replacedBy === active)
+    return { group, host: active, loss: 'nothing changes: a command that broke off has made it active', isPlanned };
+  if (meansOtherDisk(wanted) && !isPlanned) refuseWhileOwnerStarts(facts, group, cannot);
+  const named = isOnSameHost ? siblingOf(group, machine, cannot) : machine;
+  const host = named === undefined ? onlyUsable(facts, group, cannot) : usableOn(facts, group, named, cannot);
+  const loss = isPlanned ? 'nothing is lost: the active copy gives everything before' : lossAt(facts, group, host);
+  return { group, host, loss, isPlanned, ...ownerToRelease(facts, group, host) };
+}
+
+/** Of a failed copy on its own host the heir's service knows that it serves nobody, unless it hangs. */
+function ownerToRelease(facts: ClusterFacts, group: StorageGroup, heir: string): Pick<Candidate, 'failedOwner'> {
+  const { active: owner } = group.record;
+  const view = owner === null ? undefined : viewOf(facts, group.name, owner);
+  if (owner === null || view?.state !== 'failed') return {};
+  return view.stall?.isHung === true || !isOn(owner, hostOf(heir)) ? { failedOwner: owner } : {};
+}
+
+/**
+ * An owner that hangs or has failed keeps the storage group while no copy may lead by itself, and its host goes on
+ * renewing the lease. So that host is asked to give it up.
+ */
+async function release(context: AdminContext, group: StorageGroup, owner: string): Promise<{ version: number }> {
+  try {
+    await context.askHost(owner, storageMethods.release, { storageGroup: group.name });
+  } catch (error) {
+    // An earlier version does not know it; there the lease decides.
+    if (!isProblem(error, 'UnknownMethod')) throw error;
+  }
+  return { version: (await context.register()).version };
+}
+
+/** Which one that is changes with the command itself, so it is noted in the register until the command ends. */
+function meansOtherDisk({ ReplaceLocations: isOnSameHost, StandbyMachine: machine }: Wanted): boolean {
+  return isOnSameHost && machine === undefined;
+}
+
+/** Whoever did not hear the end of the command gives it again. Problem('CopyActive') */
+function refuseActive({ record }: StorageGroup, machine: string | undefined, cannot: string): void {
+  const { active, copies } = record;
+  if (active === null || machine === undefined || sameName([active], machine) === undefined) return;
+  const others = copies.filter((copy) => copy !== active).join(', ') || 'none';
+  throw new Problem('CopyActive', `${cannot}: ${active} is the active one already. Other copies: ${others}.`);
+}
+
+/**
+ * The host died right after the places were changed, and the command is given again: "the other disk" would now be the
+ * one that was left, without what the new owner has taken since. Problem('CopyActive')
+ */
+function refuseWhileOwnerStarts(facts: ClusterFacts, group: StorageGroup, cannot: string): void {
+  const { active: owner } = group.record;
+  if (owner === null) return;
+  const server = serverOf(facts.document, group.name)?.record;
+  const view = viewOf(facts, group.name, owner);
+  if (mountObstacle({ copy: owner, group: group.record, server, view }) !== undefined) return;
+  const next = `Wait until it serves. If you want another one all the same, name it with -StandbyMachine`;
+  throw new Problem('CopyActive', `${cannot}: ${owner} has everything and is about to serve. ${next}.`, {
+    temporary: true,
+  });
+}
+
+interface Wanted {
+  readonly Identity: string;
+  readonly StandbyMachine?: string | undefined;
+  readonly ReplaceLocations: boolean;
+  readonly RestorePoint?: string | undefined;
+}
+
+/**
+ * What nobody serves can go back to an earlier point: whatever arrived meanwhile would be gone without a word.
+ * Problem('CopyActive' | 'CopyNotStandby' | 'CopyNotFound' | 'CopyAmbiguous' | 'CopyUnusable')
+ */
+function standbyCandidate(facts: ClusterFacts, group: StorageGroup, wanted: Wanted, point: string): Candidate {
+  const cannot = `Cannot go back to ${point} with ${group.identity}`;
+  if (group.record.mounted || isServing(facts, group)) {
+    throw new Problem('CopyActive', `${cannot}: it is mounted, and mail arrives. Run Dismount-Database first.`);
+  }
+  const late = group.record.copies.filter((copy) => traitsOf(group.record, copy).standby !== undefined);
+  const [only, other] = late;
+  const named = wanted.StandbyMachine ?? only;
+  if (named === undefined || (wanted.StandbyMachine !== undefined && sameName(late, named) === undefined)) {
+    const those = late.length === 0 ? 'it has none' : `those are ${late.join(', ')}`;
+    throw new Problem(
+      'CopyNotStandby',
+      `${cannot}: only a standby copy is late enough, and ${those}. A backup goes back as well: Restore-Mailbox.`,
+    );
+  }
+  if (wanted.StandbyMachine === undefined && other !== undefined) {
+    throw new Problem(
+      'CopyAmbiguous',
+      `${cannot}: several could (${late.join(', ')}). Say which with -StandbyMachine.`,
+    );
+  }
+  const host = usableOn(facts, group, named, cannot);
+  return { group, host, loss: `everything that came after ${point} is put aside`, isPlanned: false };
+}
+
+/** The other copy on the host that owns the storage group, or owned it last. Problem('CopyNotFound') */
+function siblingOf({ record }: StorageGroup, machine: string | undefined, cannot: string): string {
+  const owner = record.active ?? record.givenUpBy ?? '';
+  const siblings = record.copies.filter((copy) => copy !== owner && isOn(copy, hostOf(owner)));
+  const sibling = machine === undefined ? siblings[0] : sameName(siblings, machine);
+  if (sibling !== undefined) return sibling;
+  throw new Problem(
+    'CopyNotFound',
+    `${cannot}: ${hostOf(owner) || 'no host'} has no second copy of it. Enable-StorageGroupCopy -CopyLogFolderPath makes one.`,
+  );
+}
+
+function onlyUsable(facts: ClusterFacts, group: StorageGroup, cannot: string): string {
+  const usable = group.record.copies.filter((host) => viewOf(facts, group.name, host)?.mayTakeOver === true);
+  const [only, other] = usable;
+  if (only === undefined) {
+    const states = group.record.copies.map((host) => `${host} ${unusableReason(facts, group, host)}`);
+    throw new Problem('CopyUnusable', `${cannot}: none is usable (${states.join('; ')}). Start their hosts.`);
+  }
+  if (other === undefined || group.record.sharedStorage) return only;
+  const ends = usable.map((host) => `${host}: ${lossAt(facts, group, host)}`);
+  throw new Problem(
+    'CopyAmbiguous',
+    `${cannot}: several could be (${ends.join('. ')}). Say which with -StandbyMachine.`,
+  );
+}
+
+function usableOn(facts: ClusterFacts, group: StorageGroup, machine: string, cannot: string): string {
+  const host = sameName(group.record.copies, machine);
+  if (host === undefined) {
+    const hosts = group.record.copies.join(', ');
+    throw new Problem('CopyNotFound', `${cannot} on ${machine}: there is none. Hosts with a copy: ${hosts}.`);
+  }
+  if (viewOf(facts, group.name, host)?.mayTakeOver === true) return host;
+  throw new Problem(
+    'CopyUnusable',
+    `${cannot}: ${host} ${unusableReason(facts, group, host)}. Get-StorageGroupCopyStatus says more.`,
+  );
+}
+
+function unusableReason(facts: ClusterFacts, group: StorageGroup, host: string): string {
+  const view = viewOf(facts, group.name, host);
+  if (view === undefined) return 'does not answer';
+  return view.failedMessage ?? (view.seeding ? 'is being seeded' : 'is not verified yet');
+}
+
+function lossAt(facts: ClusterFacts, group: StorageGroup, host: string): string {
+  if (group.record.sharedStorage) {
+    const others = openElsewhere(group.record, host).map(hostOf).join(', ');
+    const danger = `${others} must be switched off: it would destroy the files if it wrote again`;
+    return others === '' ? 'nothing is lost' : `nothing is lost, but ${danger}`;
+  }
+  const view = viewOf(facts, group.name, host);
+  const { hint, inSync } = group.record;
+  const lastKept = { lsn: view?.durableLsn ?? 0, generation: view?.generation ?? 0 };
+  const isWhole = inSync.includes(host) && view?.restored !== true;
+  if (isWhole && lastKept.lsn >= hint.lsn) return 'nothing acknowledged is missing, as far as is known';
+  return describeMissing({ ...estimateLoss(hint, lastKept), lastKept, hint });
+}

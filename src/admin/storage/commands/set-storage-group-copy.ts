@@ -1,0 +1,88 @@
+/** Set-StorageGroupCopy: when a copy takes over, and how late a standby copy is, changed while it runs. */
+import { z } from 'zod';
+import { Problem } from '../../../base/problem.ts';
+import { setTraits } from '../../../cluster/register/configuration-changes.ts';
+import { type CopyTraits, traitsOf } from '../../../cluster/register/register-document.ts';
+import { declareCommand } from '../../command.ts';
+import { findStorageGroup, sameName } from '../../objects.ts';
+import { name, storageGroupIdentity } from '../../schemas.ts';
+import { lagOf, lagTime } from '../standby-lag.ts';
+
+export const setStorageGroupCopy = declareCommand({
+  name: 'Set-StorageGroupCopy',
+  synopsis: 'Sets how late a standby copy is, and whether a second copy takes over by itself.',
+  description:
+    'For copies that Enable-StorageGroupCopy made on another disk of a host, or as standby copies. What is not given stays as it is. The copy learns it within two seconds and goes on.',
+  parameters: () =>
+    z.strictObject({
+      Identity: storageGroupIdentity,
+      StandbyMachine: name('The copy, such as mbx01-node1:local; needed only where there are several.').optional(),
+      ReplayLagTime: lagTime('How much later a standby copy replays its log; up to 7 days.'),
+      TruncationLagTime: lagTime('How much longer a standby copy keeps its log files; up to 7 days.'),
+      AutomaticActivation: z
+        .boolean()
+        .describe('Whether the second copy on a host takes over by itself when the first one fails.')
+        .optional(),
+    }),
+  positional: ['Identity', 'StandbyMachine'],
+  permission: 'Server Administrator',
+  change: { asks: false, describe: ({ Identity: identity }) => `Change what a copy of ${identity} does` },
+  columns: [],
+  table: [],
+  examples: [
+    {
+      line: "Set-StorageGroupCopy 'First Storage Group' -AutomaticActivation:true",
+      what: 'Goes on from the other disk when the first one fails, without waiting for you.',
+    },
+    {
+      line: "Set-StorageGroupCopy 'First Storage Group' mbx01-node3 -ReplayLagTime 12h",
+      what: 'Keeps the standby copy half a day behind from now on.',
+    },
+  ],
+  handler: async (context, parameters) => {
+    const { name: storageGroup, identity, record } = findStorageGroup(await context.register(), parameters.Identity);
+    const cannot = `Cannot change a copy of ${identity}`;
+    const copy = chosen(Object.keys(record.traits ?? {}), parameters.StandbyMachine, cannot);
+    const traits = nextTraits(traitsOf(record, copy), parameters, cannot);
+    await context.changeRegister((document) => setTraits(document, storageGroup, copy, traits));
+    return [];
+  },
+});
+
+/** Problem('CopyNotFound') */
+function chosen(copies: readonly string[], machine: string | undefined, cannot: string): string {
+  const copy = machine === undefined ? copies[0] : sameName(copies, machine);
+  if (copy !== undefined && (machine !== undefined || copies.length === 1)) return copy;
+  const known =
+    copies.length === 0
+      ? 'there is no standby copy and no second copy on a host'
+      : `these can be: ${copies.join(', ')}. Say which with -StandbyMachine`;
+  throw new Problem('CopyNotFound', `${cannot}: ${known}.`);
+}
+
+interface Wanted {
+  readonly ReplayLagTime?: string | undefined;
+  readonly TruncationLagTime?: string | undefined;
+  readonly AutomaticActivation?: boolean | undefined;
+}
+
+/** Problem('NothingToSet' | 'CopyRefused') */
+function nextTraits(before: CopyTraits, wanted: Wanted, cannot: string): CopyTraits {
+  const { AutomaticActivation: isAutomatic } = wanted;
+  const standby = lagOf(wanted, before.standby);
+  if (standby === undefined && isAutomatic === undefined) {
+    throw new Problem(
+      'NothingToSet',
+      `${cannot}: nothing was given. Give -ReplayLagTime, -TruncationLagTime or -AutomaticActivation.`,
+    );
+  }
+  if (standby !== undefined && before.standby === undefined) {
+    throw new Problem('CopyRefused', `${cannot}: a lag is for standby copies. Enable-StorageGroupCopy makes one.`);
+  }
+  if (isAutomatic === true && before.standby !== undefined) {
+    throw new Problem('CopyRefused', `${cannot}: a standby copy lacks what came last, and never takes over by itself.`);
+  }
+  const { isManual, ...others } = before;
+  const isByHand = isAutomatic === undefined ? isManual === true : !isAutomatic;
+  return { ...others, ...(standby === undefined ? {} : { standby }), ...(isByHand ? { isManual: true } : {}) };
+}

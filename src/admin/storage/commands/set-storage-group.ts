@@ -1,0 +1,143 @@
+/** Set-StorageGroup: its name, when a change of it counts as done, and when its log files go. */
+import { z } from 'zod';
+import { Problem } from '../../../base/problem.ts';
+import { compose } from '../../../cluster/register/changes.ts';
+import {
+  renameStorageGroup,
+  setAttachment,
+  setAutomaticSeeding,
+  setCircularLogging,
+  setFenceCommand,
+  setMode,
+} from '../../../cluster/register/configuration-changes.ts';
+import { member, traitsOf } from '../../../cluster/register/register-document.ts';
+import { declareCommand } from '../../command.ts';
+import type { AdminContext } from '../../context.ts';
+import { findStorageGroup, isCalled, type StorageGroup, storageGroupsOf } from '../../objects.ts';
+import { attachCommand, detachCommand, fenceCommand, fenceOf, force, storageGroupIdentity } from '../../schemas.ts';
+import { untilServed } from '../../until-obeyed.ts';
+import { newStorageGroupName, refused } from '../storage-group-list.ts';
+import { mustKeepLocks } from '../storage-locks.ts';
+
+export const setStorageGroup = declareCommand({
+  name: 'Set-StorageGroup',
+  synopsis: 'Sets how a storage group is called, replicated and logged.',
+  description:
+    'Sets when a change counts as done: sync (on every copy in sync), sync-strict (as sync, and never on one copy alone), async (on the active copy). The active copy begins a new epoch with the new mode, so its clients are cut off for a moment. On the way to async the set of copies in sync becomes the active one alone. Circular logging may be turned on and off at any time, and reaches the copies within two seconds; without it log files are kept until they are in a backup: watch the disk. A copy that was away for longer than log files are kept for it is reseeded by itself when it is back, unless automatic seeding is turned off: then it waits for Update-StorageGroupCopy.',
+  parameters: () =>
+    z.strictObject({
+      Identity: storageGroupIdentity,
+      Name: newStorageGroupName(
+        'A new name. The first one stays good, and stands in folders, logs and metrics.',
+      ).optional(),
+      ReplicationMode: z.enum(['sync', 'sync-strict', 'async']).describe('When a change counts as done.').optional(),
+      CircularLoggingEnabled: z.boolean().describe('Whether log files go as soon as no copy needs them.').optional(),
+      AutomaticSeedingEnabled: z
+        .boolean()
+        .describe('Whether a copy that was away for too long is reseeded by itself.')
+        .optional(),
+      FenceCommand: fenceCommand.optional(),
+      AttachCommand: attachCommand.optional(),
+      DetachCommand: detachCommand.optional(),
+      Force: force,
+    }),
+  positional: ['Identity'],
+  permission: 'Server Administrator',
+  change: {
+    asks: true,
+    describe: (parameters) => {
+      const { Identity: identity, ReplicationMode: mode } = parameters;
+      const { CircularLoggingEnabled: circular, AutomaticSeedingEnabled: seeding, FenceCommand: fence } = parameters;
+      const parts = [
+        ...(parameters.Name === undefined ? [] : [`name ${parameters.Name}`]),
+        ...(mode === undefined ? [] : [`mode ${mode} (its clients are cut off for a moment)`]),
+        ...(circular === undefined ? [] : [`circular logging ${circular ? 'on' : 'off'}`]),
+        ...(seeding === undefined ? [] : [`automatic seeding ${seeding ? 'on' : 'off'}`]),
+        ...(fence === undefined ? [] : [`fence command ${fence}`]),
+        ...(parameters.AttachCommand === undefined ? [] : [`attach command ${parameters.AttachCommand}`]),
+        ...(parameters.DetachCommand === undefined ? [] : [`detach command ${parameters.DetachCommand}`]),
+      ];
+      return `Set ${identity}: ${parts.join(', ')}`;
+    },
+  },
+  columns: [],
+  table: [],
+  examples: [
+    {
+      line: "Set-StorageGroup 'mbx01\\First Storage Group' -ReplicationMode sync-strict",
+      what: 'Acknowledges nothing any more that is on one copy only.',
+    },
+    {
+      line: "Set-StorageGroup 'mbx01\\First Storage Group' -CircularLoggingEnabled:false",
+      what: 'Keeps all log files from now on.',
+    },
+  ],
+  handler: async (context, parameters) => {
+    const { ReplicationMode: mode, CircularLoggingEnabled: circular, AutomaticSeedingEnabled: seeding } = parameters;
+    const { FenceCommand: fence, AttachCommand: attach, DetachCommand: detach, Name: newName } = parameters;
+    const before = await context.register();
+    const group = findStorageGroup(before, parameters.Identity);
+    const cannot = `Cannot change ${group.identity}`;
+    if ([mode, circular, seeding, fence, attach, detach, newName].every((given) => given === undefined)) {
+      throw new Problem(
+        'NothingToSet',
+        `${cannot}: nothing was given. Give -Name, -ReplicationMode, -CircularLoggingEnabled, -AutomaticSeedingEnabled, -AttachCommand, -DetachCommand or -FenceCommand.`,
+      );
+    }
+    if (fence !== undefined && !group.record.sharedStorage) {
+      throw new Problem('NotShared', `${cannot}: -FenceCommand is for shared storage, and its copies share nothing.`);
+    }
+    if ((attach ?? detach) !== undefined) mustBeAttached(group);
+    if (fence !== undefined && fenceOf(fence) === null) await mustDoWithoutFence(context, group);
+    let isRefused = false;
+    let namesake: StorageGroup | undefined;
+    await context.changeRegister((document) => {
+      const record = member(document.storageGroups, group.name);
+      // Nobody holds what an owner that gave up acknowledged last: async would make one of the others "everything".
+      isRefused = mode === 'async' && record?.mode !== 'async' && record?.active === null;
+      namesake = storageGroupsOf(document).find((other) => other.name !== group.name && isCalled(other, newName ?? ''));
+      if (isRefused || namesake !== undefined) return undefined;
+      return compose(document, [
+        (current) => (newName === undefined ? undefined : renameStorageGroup(current, group.name, newName)),
+        (current) => (mode === undefined ? undefined : setMode(current, group.name, mode)),
+        (current) => (circular === undefined ? undefined : setCircularLogging(current, group.name, circular)),
+        (current) => (seeding === undefined ? undefined : setAutomaticSeeding(current, group.name, seeding)),
+        (current) => (fence === undefined ? undefined : setFenceCommand(current, group.name, fenceOf(fence))),
+        (current) => (attach === undefined ? undefined : setAttachment(current, group.name, 'attach', attach)),
+        (current) => (detach === undefined ? undefined : setAttachment(current, group.name, 'detach', detach)),
+      ]);
+    });
+    if (namesake !== undefined)
+      throw refused(
+        group.shownName,
+        'rename',
+        `${namesake.identity} has this name, or was made with it. Choose another one`,
+      );
+    if (isRefused) {
+      throw new Problem(
+        'NotActive',
+        `${cannot}: no host owns it now, and async needs one. Try again when it is served.`,
+        {
+          temporary: true,
+        },
+      );
+    }
+    if (mode !== undefined && mode !== group.record.mode) await untilServed(context, [group.name], before);
+    return [];
+  },
+});
+
+function mustBeAttached({ record, shownName }: StorageGroup): void {
+  if (record.attachment !== undefined) return;
+  const next = 'Make another storage group with them, and Move-Mailbox brings the mail there';
+  throw refused(shownName, 'change', `it was made without -AttachCommand and -DetachCommand. ${next}`);
+}
+
+/** Only hosts that answer can try. Problem('StorageForgetsLocks' | …) */
+async function mustDoWithoutFence(context: AdminContext, { record }: StorageGroup): Promise<void> {
+  if (record.attachment !== undefined) return; // no two hosts see each other's locks there
+  const reports = await context.hostReports();
+  const hosts = record.copies.filter((copy) => reports.some(({ host, reachable }) => host === copy && reachable));
+  const { folder = '' } = traitsOf(record, record.copies[0] ?? '');
+  await mustKeepLocks(context, { folder, hosts }, null);
+}

@@ -1,0 +1,78 @@
+/**
+ * A second copy of a storage group on a host that has one: on another disk of it (Local Continuous Replication). The
+ * host says where it may lie and at which port its process can listen; every host hears of the port, and the register
+ * keeps the folder.
+ */
+import { neededLevel } from '../../base/format-levels.ts';
+import { Problem } from '../../base/problem.ts';
+import { copyName, isOn, LOCAL_PLACE } from '../../cluster/copy-name.ts';
+import { placeNode } from '../../cluster/register/configuration-changes.ts';
+import { mustWriteLevel } from '../../cluster/register/format-level.ts';
+import type { CopyTraits, RegisterDocument } from '../../cluster/register/register-document.ts';
+import { tellThoseThatAnswer } from '../cluster-nodes.ts';
+import type { AdminContext } from '../context.ts';
+import { descriptionMethods, storageMethods } from '../host-methods.ts';
+import type { StorageGroup } from '../objects.ts';
+
+export interface LocalCopyOrder {
+  readonly group: StorageGroup;
+  readonly host: string;
+  readonly folder: string;
+  readonly activatesItself: boolean;
+}
+
+export interface NewCopy {
+  readonly copy: string;
+  readonly traits?: CopyTraits;
+}
+
+/**
+ * Everything but its line in the register.
+ * Problem('FormatLevelTooLow' | 'CopyRefused' | 'FolderUnfit' | 'PortInUse')
+ */
+export async function prepareLocalCopy(context: AdminContext, order: LocalCopyOrder): Promise<NewCopy> {
+  const { group, host, activatesItself } = order;
+  const copy = copyName(host, LOCAL_PLACE);
+  const cannot = `Cannot make a second copy of ${group.identity} on ${host}`;
+  const document = await context.register();
+  mustWriteLevel(document, neededLevel.copyTraits, cannot);
+  if (group.record.copies.includes(copy)) {
+    throw new Problem('CopyRefused', `${cannot}: it has one, ${copy}. Update-StorageGroupCopy reseeds it.`);
+  }
+  const question = { storageGroup: group.name, copy, folder: order.folder, others: localFolders(document, host) };
+  const { folder, port, isSameDisk } = await context.askHost(host, storageMethods.prepare, question);
+  if (isSameDisk) {
+    context.reportProgress(
+      `Warning: ${folder} is on the same disk as the first copy: what that disk dies of, both die of. Take another disk for it`,
+    );
+  }
+  await tellPort(context, host, copyName(group.name, LOCAL_PLACE), port);
+  return { copy, traits: activatesItself ? { folder } : { folder, isManual: true } };
+}
+
+/** Of all copies on this host that do not lie in its data folder. */
+export function localFolders(document: RegisterDocument, host: string): readonly string[] {
+  return Object.values(document.storageGroups)
+    .flatMap(({ traits = {} }) => Object.entries(traits))
+    .flatMap(([copy, { folder }]) => (folder !== undefined && isOn(copy, host) ? [folder] : []));
+}
+
+/** Who does not answer learns it from the register, like the place of a new node. */
+async function tellPort(context: AdminContext, host: string, name: string, port: number): Promise<void> {
+  const { hosts } = context.configuration;
+  const present = hosts.find((each) => each.name === host);
+  if (present === undefined || present.copyPorts[name] === port) return;
+  const entry = { ...present, copyPorts: { ...present.copyPorts, [name]: port } };
+  const addresses = Object.fromEntries(
+    context.networks.networks.flatMap(({ name: network, addresses: known }) => {
+      const address = known[host];
+      return address === undefined ? [] : [[network, address]];
+    }),
+  );
+  const { version } = await context.register();
+  const names = hosts.map((each) => each.name);
+  const told = await tellThoseThatAnswer(context, names, descriptionMethods.addHost, { entry, addresses, version });
+  if (told.length === names.length) return;
+  const { name: _name, ...place } = { ...entry, addresses };
+  await context.changeRegister((document) => placeNode(document, host, place));
+}

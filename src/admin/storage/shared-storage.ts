@@ -1,0 +1,42 @@
+/** What the commands that make a storage group are told about shared storage, and what they refuse of it. */
+import { neededLevel } from '../../base/format-levels.ts';
+import { mustWriteLevel } from '../../cluster/register/format-level.ts';
+import type { RegisterDocument } from '../../cluster/register/register-document.ts';
+import { attachCommand, detachCommand, fenceCommand, fenceOf, name } from '../schemas.ts';
+import { refused, type SharedStorage } from './storage-group-list.ts';
+
+export function sharedStorageParameters() {
+  return {
+    SharedStoragePath: name(
+      'A new folder on storage that all these machines reach by this path: they have one set of files there, and no copies.',
+    ).optional(),
+    FenceCommand: fenceCommand.optional(),
+    AttachCommand: attachCommand.optional(),
+    DetachCommand: detachCommand.optional(),
+  };
+}
+
+type Given = { readonly [Name in keyof ReturnType<typeof sharedStorageParameters>]?: string | undefined };
+
+/** Undefined: it has copies. Problem('StorageGroupRefused' | 'FormatLevelTooLow') */
+export function sharedStorageOf(
+  document: RegisterDocument,
+  storageGroup: string,
+  given: Given,
+): SharedStorage | undefined {
+  const { SharedStoragePath: folder, AttachCommand: attach, DetachCommand: detach } = given;
+  if (folder === undefined) {
+    const stray = (['FenceCommand', 'AttachCommand', 'DetachCommand'] as const).find((key) => given[key] !== undefined);
+    if (stray === undefined) return undefined;
+    throw refused(storageGroup, 'make', `-${stray} is for shared storage. Give -SharedStoragePath too`);
+  }
+  const shared = { folder, fence: fenceOf(given.FenceCommand ?? '') };
+  if (attach === undefined && detach === undefined) {
+    mustWriteLevel(document, neededLevel.sharedStorage, `Cannot make ${storageGroup} on shared storage`);
+    return shared;
+  }
+  if (attach === undefined || detach === undefined)
+    throw refused(storageGroup, 'make', '-AttachCommand and -DetachCommand go together. Give both');
+  mustWriteLevel(document, neededLevel.attachedStorage, `Cannot make ${storageGroup} on an attached file system`);
+  return { ...shared, attachment: { attach, detach } };
+}

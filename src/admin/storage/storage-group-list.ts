@@ -1,0 +1,268 @@
+/**
+ * The storage groups with the port of each copy. The register has them, and every host's holdfast.yaml follows. Below
+ * format level 5 only the files have the ports, so every host hears of a change, or none does.
+ */
+import { randomUUID } from 'node:crypto';
+import { isProblem, Problem } from '../../base/problem.ts';
+import type { QuestionOf } from '../../base/wire/method.ts';
+import { hostOf } from '../../cluster/copy-name.ts';
+import { compose } from '../../cluster/register/changes.ts';
+import { addCopy, addStorageGroup, setFenceCommand, setTraits } from '../../cluster/register/configuration-changes.ts';
+import { describesCluster, forgetPorts, setPorts } from '../../cluster/register/description.ts';
+import {
+  type Attachment,
+  type RegisterDocument,
+  type ReplicationMode,
+  traitsOf,
+} from '../../cluster/register/register-document.ts';
+import { spreadDescription, tellHosts } from '../cluster-nodes.ts';
+import type { AdminContext } from '../context.ts';
+import { descriptionMethods, storageMethods, transferMethods } from '../host-methods.ts';
+import { hostNotFound, isCalled, type StorageGroup, sameName, storageGroupsOf } from '../objects.ts';
+import { name as nameParameter } from '../schemas.ts';
+import { untilServed } from '../until-obeyed.ts';
+import { localFolders } from './local-copy.ts';
+import { mustKeepLocks } from './storage-locks.ts';
+
+export type StorageGroupList = QuestionOf<typeof descriptionMethods.changeStorageGroups>;
+
+/** Problem('HostsSilent') when somebody does not answer, before any is told. */
+async function tellStorageGroups(context: AdminContext, list: StorageGroupList): Promise<void> {
+  const names = context.configuration.hosts.map(({ name }) => name);
+  await tellHosts(context, names, descriptionMethods.changeStorageGroups, list);
+}
+
+/**
+ * One more, with a copy on each of `hosts`, which say what port is free; or with one set of files in `place`.
+ * Problem('HostNotFound' | 'PortInUse' | 'FolderUnfit' | 'StorageNotShared' | 'StorageForgetsLocks' | …)
+ */
+export async function withStorageGroup(
+  context: AdminContext,
+  storageGroup: string,
+  hosts: readonly string[],
+  place?: SharedStorage,
+): Promise<StorageGroupList> {
+  if (place?.attachment !== undefined)
+    return await withAttached(context, storageGroup, hosts, place.folder, place.attachment.detach);
+  const shared = place === undefined ? {} : { folder: place.folder, sharedToken: randomUUID() };
+  const { copyPorts, storageGroups } = present(context);
+  const next: Record<string, Readonly<Record<string, number>>> = { ...copyPorts };
+  const document = await context.register();
+  for (const host of hosts) {
+    const order = { storageGroup, copy: host, ...shared, ...(place && { others: localFolders(document, host) }) };
+    const { port, isShared } = await context.askHost(host, storageMethods.prepare, order);
+    if (place !== undefined && host !== hosts[0] && isShared !== true) {
+      const state = `${host} finds another folder there than ${hosts[0] ?? ''}. Mount the same storage on both`;
+      throw new Problem('StorageNotShared', `Cannot share ${place.folder}: ${state}.`);
+    }
+    next[host] = { ...next[host], [storageGroup]: port };
+  }
+  if (place !== undefined) await mustKeepLocks(context, { folder: place.folder, hosts }, place.fence);
+  return { storageGroups: [...new Set([...storageGroups, storageGroup])], copyPorts: next };
+}
+
+/** The first host has it mounted by hand. It is asked last, so that it still has when another one refuses. */
+async function withAttached(
+  context: AdminContext,
+  storageGroup: string,
+  hosts: readonly string[],
+  folder: string,
+  detach: string,
+): Promise<StorageGroupList> {
+  const { copyPorts, storageGroups } = present(context);
+  const next = { ...copyPorts };
+  const document = await context.register();
+  for (const copy of hosts.toReversed()) {
+    const attached = copy === hosts[0] ? { detach } : {};
+    const order = { storageGroup, copy, folder, attached, others: localFolders(document, copy) };
+    const { port } = await context.askHost(copy, storageMethods.prepare, order);
+    next[copy] = { ...next[copy], [storageGroup]: port };
+  }
+  return { storageGroups: [...new Set([...storageGroups, storageGroup])], copyPorts: next };
+}
+
+/**
+ * One more host reaches the files of a storage group on shared storage, and may serve it from now on. Another folder of
+ * the same name, where nothing is mounted, would be an empty storage group.
+ * Problem('HostsSilent' | 'StorageNotShared' | 'StorageForgetsLocks')
+ */
+export async function shareWithHost(context: AdminContext, group: StorageGroup, host: string): Promise<void> {
+  const { copies, active, fenceCommand = null, attachment } = group.record;
+  // Only the owner sees an attached file system. A host that mounts another one finds no files, and gives it up.
+  const isOnAll = attachment === undefined;
+  const owner = active ?? copies[0] ?? '';
+  const { folder = '' } = traitsOf(group.record, owner);
+  const ask = async (copy: string, inUse: 'leave' | 'find') => {
+    const order = { storageGroup: group.name, copy, folder, sharedToken, ...(isOnAll ? { inUse } : { attached: {} }) };
+    return await context.askHost(copy, storageMethods.prepare, order);
+  };
+  const sharedToken = randomUUID();
+  if (isOnAll) await ask(owner, 'leave');
+  const { port, isShared } = await ask(host, 'find');
+  if (isOnAll && isShared !== true) {
+    const state = `${host} does not find there what ${owner} has. Mount the same storage on both`;
+    throw new Problem('StorageNotShared', `Cannot share ${folder}: ${state}.`);
+  }
+  if (isOnAll) await mustKeepLocks(context, { folder, hosts: [owner, host] }, fenceCommand);
+  await notePort(context, group.name, host, port);
+  await context.changeRegister((document) => addCopy(document, group.name, host, undefined, { folder }));
+}
+
+/** A host that was left out when the storage group was made has neither a folder nor a port for it. */
+export async function prepareHost(context: AdminContext, { name, record }: StorageGroup, host: string): Promise<void> {
+  const isListed = present(context).copyPorts[host]?.[name] !== undefined;
+  if (isListed && (record.ports === undefined || Object.hasOwn(record.ports, host))) return;
+  const { port } = await context.askHost(host, storageMethods.prepare, { storageGroup: name, copy: host });
+  await notePort(context, name, host, port);
+}
+
+async function notePort(context: AdminContext, storageGroup: string, host: string, port: number): Promise<void> {
+  if (await context.changeRegister((document) => setPorts(document, storageGroup, { [host]: port }))) {
+    await spreadDescription(context);
+    return;
+  }
+  const { storageGroups, copyPorts } = present(context);
+  const ports = { ...copyPorts, [host]: { ...copyPorts[host], [storageGroup]: port } };
+  await tellStorageGroups(context, { storageGroups, copyPorts: ports });
+}
+
+/** The register has it no more. Problem('HostsSilent') */
+export async function unlistStorageGroup(context: AdminContext, storageGroup: string): Promise<void> {
+  if (describesCluster(await context.register())) await spreadDescription(context);
+  else await tellStorageGroups(context, withoutStorageGroup(context, storageGroup));
+}
+
+export interface MadeStorageGroup {
+  readonly name: string;
+  /** Hosts; the first one serves. */
+  readonly copies: readonly string[];
+  readonly mode: ReplicationMode;
+  readonly shared: SharedStorage | undefined;
+}
+
+/** New, and reached by all hosts of the storage group. */
+export interface SharedStorage {
+  readonly folder: string;
+  readonly fence: string | null;
+  /** Absent: all have it mounted. */
+  readonly attachment?: Attachment;
+}
+
+type Change = (document: RegisterDocument) => RegisterDocument | undefined;
+
+/**
+ * The register decides that it is there, together with `changes`. Hosts that cannot learn it there hear of it first: a
+ * hub that did not know it would refuse the mail of its first mailbox.
+ */
+export async function makeStorageGroup(
+  context: AdminContext,
+  { name, copies, mode, shared }: MadeStorageGroup,
+  changes: readonly Change[],
+): Promise<void> {
+  const isDescribed = describesCluster(await context.register());
+  if (isDescribed) await mustAnswer(context, name, copies);
+  const list = await withStorageGroup(context, name, copies, shared);
+  if (!isDescribed) await tellStorageGroups(context, list);
+  const ports = Object.fromEntries(copies.map((host) => [host, list.copyPorts[host]![name]!]));
+  const group = { name, copies, mode, sharedStorage: shared !== undefined, circularLogging: true };
+  await context.changeRegister((current) =>
+    compose(current, [
+      (each) => forgetPorts(each, name),
+      (each) => addStorageGroup(each, { ...group, attachment: shared?.attachment }),
+      (each) => setPorts(each, name, ports),
+      ...changes,
+      ...(shared === undefined ? [] : placeFiles(name, copies, shared)),
+    ]),
+  );
+  if (!isDescribed || (await spreadDescription(context))) context.reportProgress(`every host knows ${name}`);
+  await adoptSendingSettings(context, name);
+  await untilServed(context, [name]);
+}
+
+/** Only a host itself can make the folder of its copy, and say which port is free. Problem('HostsSilent') */
+async function mustAnswer(context: AdminContext, name: string, hosts: readonly string[]): Promise<void> {
+  const silent = (await context.hostReports()).filter(({ host, reachable }) => hosts.includes(host) && !reachable);
+  if (silent.length === 0) return;
+  throw new Problem(
+    'HostsSilent',
+    `Cannot make storage group ${name}: no answer from ${silent.map(({ host }) => host).join(', ')}, where a copy is to be. Start what is down, or name only machines that run; Enable-StorageGroupCopy adds the others later.`,
+    { temporary: true },
+  );
+}
+
+function placeFiles(name: string, copies: readonly string[], { folder, fence }: SharedStorage): readonly Change[] {
+  const places = copies.map(
+    (copy): Change =>
+      (each) =>
+        setTraits(each, name, copy, { folder }),
+  );
+  return [(each) => setFenceCommand(each, name, fence), ...places];
+}
+
+/** Its people send to other domains as all others do. */
+async function adoptSendingSettings(context: AdminContext, to: string): Promise<void> {
+  const others = storageGroupsOf(await context.register()).filter(({ name }) => name !== to);
+  const other = others.find(({ record }) => record.active !== null);
+  if (other === undefined || other.record.active === null) return;
+  try {
+    await context.askHost(hostOf(other.record.active), transferMethods.copySendingSettings, { from: other.name, to });
+  } catch (error) {
+    if (!isProblem(error)) throw error;
+    context.reportProgress(
+      `Warning: ${to} has no send connectors and DKIM keys yet: ${error.message} Remove and make them again`,
+    );
+  }
+}
+
+/** What an interrupted command has not done for it is done before. Problem('StorageGroupRefused') */
+export async function refuseTaken(context: AdminContext, document: RegisterDocument, name: string): Promise<void> {
+  const taken = storageGroupsOf(document).find((other) => isCalled(other, name));
+  if (taken === undefined) return;
+  await adoptSendingSettings(context, taken.name);
+  throw refused(
+    name,
+    'make',
+    `${taken.identity} ${sameName([taken.shownName], name) ? 'is there' : 'was made with this name'}`,
+  );
+}
+
+/** As the configuration spells them, each once. Problem('HostNotFound') */
+export function machinesNamed({ configuration }: AdminContext, wanted: readonly string[]): readonly string[] {
+  const known = configuration.hosts.filter(({ roles }) => roles.includes('mailbox')).map((host) => host.name);
+  const machines = wanted.map((machine) => {
+    const found = sameName(known, machine);
+    if (found === undefined) throw hostNotFound(machine, known);
+    return found;
+  });
+  return [...new Set(machines)];
+}
+
+function withoutStorageGroup(context: AdminContext, storageGroup: string): StorageGroupList {
+  const { copyPorts, storageGroups } = present(context);
+  const without = (ports: Readonly<Record<string, number>>): Record<string, number> =>
+    Object.fromEntries(Object.entries(ports).filter(([name]) => hostOf(name) !== storageGroup));
+  return {
+    storageGroups: storageGroups.filter((name) => name !== storageGroup),
+    copyPorts: Object.fromEntries(Object.entries(copyPorts).map(([host, ports]) => [host, without(ports)])),
+  };
+}
+
+function present({ configuration }: AdminContext): StorageGroupList {
+  const { hosts, storageGroups } = configuration;
+  return { storageGroups, copyPorts: Object.fromEntries(hosts.map(({ name, copyPorts }) => [name, copyPorts])) };
+}
+
+/** It is also the name of a folder on every host. */
+const STORAGE_GROUP_NAME = /^[\p{L}\p{N}][\p{L}\p{M}\p{N} _-]{0,62}[\p{L}\p{M}\p{N}]$|^[\p{L}\p{N}]$/u;
+
+/** For a parameter that gives a name. */
+export function newStorageGroupName(description: string) {
+  return nameParameter(description).refine(
+    (name) => STORAGE_GROUP_NAME.test(name),
+    'letters, digits, spaces, hyphens and underscores, at most 64',
+  );
+}
+
+export function refused(name: string, verb: string, state: string): Problem {
+  return new Problem('StorageGroupRefused', `Cannot ${verb} storage group ${name}: ${state}.`);
+}

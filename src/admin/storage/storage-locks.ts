@@ -1,0 +1,116 @@
+/**
+ * Storage that several hosts reach may forget their locks: some network file systems keep them on each host alone. Then
+ * only a fence command holds two hosts back from writing there at once.
+ */
+import { isProblem, Problem } from '../../base/problem.ts';
+import { hostOf } from '../../cluster/copy-name.ts';
+import { member, traitsOf } from '../../cluster/register/register-document.ts';
+import { type ClusterFacts, isServing, reachableHosts } from '../cluster-facts.ts';
+import type { AdminContext } from '../context.ts';
+import { storageMethods } from '../host-methods.ts';
+import { type StorageGroup, storageGroupsOf } from '../objects.ts';
+import type { CheckResult } from '../watching/replication-checks.ts';
+
+const REMEDY = 'mount it so that it keeps them (NFS without local_lock, SMB without nobrl)';
+
+export interface SharedPlace {
+  readonly folder: string;
+  /** The first one holds a lock there, the others try to take it. */
+  readonly hosts: readonly string[];
+}
+
+/** Problem('StorageForgetsLocks' | 'LockTrialUnclear' | 'LockTrialRuns' | 'DiskFailed' | …) */
+export async function mustKeepLocks(context: AdminContext, place: SharedPlace, fence: string | null): Promise<void> {
+  const [holder = '', ...others] = place.hosts;
+  if (others.length === 0) return;
+  const recipient = await whoTakesHeldLock(context, place.folder, holder, others);
+  if (recipient === undefined) return;
+  const state = `it forgets locks: ${recipient} got one that ${holder} held`;
+  if (fence !== null) {
+    const meaning = 'Only the fence command holds two hosts back from writing there at once. Try it before you need it';
+    return context.reportProgress(`Warning about ${place.folder}: ${state}. ${meaning}`);
+  }
+  const next = `Give -FenceCommand to New-StorageGroup or Set-StorageGroup, or ${REMEDY}`;
+  throw new Problem('StorageForgetsLocks', `Cannot share ${place.folder} without a fence command: ${state}. ${next}.`);
+}
+
+/**
+ * One for each storage group without a fence command. Storage that a new cluster was formed on is tried here first: the
+ * other hosts did not run yet. It is tried once for each start of a host, because nothing is mounted otherwise while
+ * its files are open; and only while all is well, because dead storage holds whoever asks it.
+ */
+export async function storageLockChecks(context: AdminContext, facts: ClusterFacts): Promise<readonly CheckResult[]> {
+  const groups = storageGroupsOf(facts.document).filter(
+    ({ record }) =>
+      record.sharedStorage &&
+      record.fenceCommand === undefined &&
+      record.attachment === undefined &&
+      record.copies.length > 1,
+  );
+  const checks: CheckResult[] = [];
+  for (const group of groups) {
+    const fault = await forgetfulStorage(context, facts, group);
+    const error = fault && `${group.identity}: ${fault}`;
+    const storageGroups = fault === undefined ? [] : [group.identity];
+    checks.push({ server: group.server, check: 'SharedStorageLocks', error, storageGroups });
+  }
+  return checks;
+}
+
+async function forgetfulStorage(
+  context: AdminContext,
+  facts: ClusterFacts,
+  group: StorageGroup,
+): Promise<string | undefined> {
+  const hosts = group.record.copies.map(hostOf);
+  const { folder = '' } = traitsOf(group.record, group.record.copies[0] ?? '');
+  const starts = hosts.map((host) => `${host} ${member(facts.document.nodes, host)?.incarnation ?? 0}`);
+  const trial = [folder, ...starts].join('\n');
+  const known = context.storageTrials.get(group.name);
+  if (known?.trial === trial) return known.fault;
+  const reachable = reachableHosts(facts);
+  if (!isServing(facts, group) || !hosts.every((host) => reachable.has(host))) return undefined;
+  const [holder = '', ...others] = hosts;
+  try {
+    const recipient = await whoTakesHeldLock(context, folder, holder, others);
+    const next = `Give Set-StorageGroup a -FenceCommand, or ${REMEDY}`;
+    const fault = recipient && `${folder} forgets locks: ${recipient} got one that ${holder} held. ${next}`;
+    context.storageTrials.set(group.name, { trial, fault });
+    return fault;
+  } catch (error) {
+    if (!isProblem(error)) throw error;
+    // Somebody else tries it at this moment, or a host has just gone: the next check tries again.
+    return error.temporary ? undefined : error.message;
+  }
+}
+
+async function whoTakesHeldLock(
+  context: AdminContext,
+  folder: string,
+  holder: string,
+  others: readonly string[],
+): Promise<string | undefined> {
+  const ask = async (host: string, step: 'hold' | 'try' | 'release'): Promise<boolean> => {
+    const answer = await context.askHost(host, storageMethods.lockStorage, { folder, step });
+    return answer.isHeld;
+  };
+  try {
+    await ask(holder, 'hold');
+    const recipient = await firstWithout(others, (host) => ask(host, 'try'));
+    const wasHeld = await ask(holder, 'release');
+    if (recipient === undefined || wasHeld) return recipient;
+  } catch (error) {
+    if (!isProblem(error, 'UnknownMethod')) throw error;
+    context.reportProgress(`Nobody looked whether ${folder} keeps locks: a host runs an earlier version`);
+    return undefined;
+  }
+  const state = `${holder} did not hold its lock for long enough`;
+  throw new Problem('LockTrialUnclear', `Cannot tell whether ${folder} keeps locks: ${state}. Try again.`, {
+    temporary: true,
+  });
+}
+
+async function firstWithout(hosts: readonly string[], isHeld: (host: string) => Promise<boolean>) {
+  for (const host of hosts) if (!(await isHeld(host))) return host;
+  return undefined;
+}

@@ -1,0 +1,100 @@
+/**
+ * What a person is told of without looking: each trouble that lasts, once, and its end. Pure: pictures of the cluster
+ * come in, alerts go out.
+ *
+ * Every host that has somewhere to send keeps this book, and only the first one that answers sends. So when that one
+ * dies, the next goes on where it was, and nobody is told twice of what he knows. Hosts that do not see each other both
+ * send: twice is better than never.
+ */
+import type { ClusterPicture, Trouble } from './cluster-picture.ts';
+
+export const alertLimits = {
+  /** What is over sooner needs nobody: a takeover, a restart. */
+  lastsMs: 60_000,
+  /** Gone for this long it counts as over, so that one that comes and goes is one. */
+  overMs: 60_000,
+  intervalMs: 10_000,
+};
+
+export interface Alert {
+  readonly kind: 'began' | 'ended';
+  readonly trouble: Trouble;
+  /** Milliseconds since 1970. */
+  readonly sinceMs: number;
+}
+
+export interface KnownTrouble {
+  readonly trouble: Trouble;
+  readonly sinceMs: number;
+  /** On the clock that only grows. */
+  readonly firstMs: number;
+  readonly lastMs: number;
+  readonly isTold: boolean;
+}
+
+export interface AlertDecision {
+  readonly known: readonly KnownTrouble[];
+  readonly alerts: readonly Alert[];
+}
+
+/** `nowMs`: on the clock that only grows. */
+export function decideAlerts(known: readonly KnownTrouble[], picture: ClusterPicture, nowMs: number): AlertDecision {
+  const present = worthTelling(picture);
+  const stillKnown = known.map((each) => {
+    const trouble = present.find(({ title }) => title === each.trouble.title);
+    return trouble === undefined ? each : { ...each, trouble, lastMs: nowMs };
+  });
+  const isNew = ({ title }: Trouble): boolean => !known.some((each) => each.trouble.title === title);
+  const all = [
+    ...stillKnown,
+    ...present
+      .filter(isNew)
+      .map((trouble) => ({ trouble, sinceMs: picture.atMs, firstMs: nowMs, lastMs: nowMs, isTold: false })),
+  ];
+  const isDue = ({ isTold, firstMs, lastMs }: KnownTrouble): boolean =>
+    !isTold && lastMs === nowMs && nowMs - firstMs >= alertLimits.lastsMs;
+  const isOver = ({ lastMs }: KnownTrouble): boolean => nowMs - lastMs >= alertLimits.overMs;
+  return {
+    known: all.filter((each) => !isOver(each)).map((each) => (isDue(each) ? { ...each, isTold: true } : each)),
+    alerts: [
+      ...all.filter(isDue).map(({ trouble, sinceMs }) => ({ kind: 'began', trouble, sinceMs }) as const),
+      ...all
+        .filter((each) => isOver(each) && each.isTold)
+        .map(({ trouble, sinceMs }) => ({ kind: 'ended', trouble, sinceMs }) as const),
+    ],
+  };
+}
+
+/** That people are not served is told beside its cause. */
+function worthTelling({ headline, troubles }: ClusterPicture): readonly Trouble[] {
+  if (headline.level !== 'bad') return troubles;
+  const page = 'docs/failures/README.md';
+  return [{ title: 'People are not served', next: headline.text, page, details: [], places: [] }, ...troubles];
+}
+
+/** Whether `host` is the one that sends. */
+export function isSender(host: string, { hosts }: Pick<ClusterPicture, 'hosts'>): boolean {
+  return hosts.find(({ isReachable, sendsAlerts }) => isReachable && sendsAlerts)?.name === host;
+}
+
+export interface AlertText {
+  /** One line. */
+  readonly subject: string;
+  readonly text: string;
+}
+
+export function alertText({ kind, trouble, sinceMs }: Alert, { headline, servers, seenBy }: ClusterPicture): AlertText {
+  const { title, next, page, details } = trouble;
+  const name = ['Holdfast', ...servers.map((server) => server.name)].join(' ');
+  const since = new Date(sinceMs)
+    .toISOString()
+    .replace('T', ' ')
+    .replace(/\.\d+Z$/, 'Z');
+  if (kind === 'ended')
+    return { subject: `${name}: over: ${title}`, text: `This is over. It began ${since}.\n\nNow: ${headline.text}\n` };
+  const reasons = details.length === 0 ? '' : `\n${details.map((detail) => `- ${detail}\n`).join('')}`;
+  return {
+    subject: `${name}: ${title}`,
+    text: `${title}, since ${since}.\n\n${next}\nMore: ${page}\n\n${headline.text}\n${reasons}\nSeen by ${seenBy}.\n`,
+  };
+}

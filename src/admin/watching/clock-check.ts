@@ -1,0 +1,41 @@
+/**
+ * Are the clocks of the hosts right? No decision of the cluster depends on it, but dates that people
+ * read do, certificates, and a restore to a point in time. Nobody can tell which clock is right; the one
+ * that most hosts agree with is believed.
+ */
+import type { HostReport } from '../context.ts';
+import { adminLimits } from '../limits.ts';
+
+/** What is wrong, and what to do; undefined when all that answered agree. */
+export function clockFault(hosts: readonly HostReport[]): string | undefined {
+  const clocks = hosts.flatMap(({ host, clockAheadMs }) =>
+    clockAheadMs === undefined ? [] : [{ host, aheadMs: clockAheadMs }],
+  );
+  const inOrder = clocks.toSorted((one, other) => one.aheadMs - other.aheadMs);
+  const [first, last] = [inOrder[0], inOrder.at(-1)];
+  if (first === undefined || last === undefined || !isApart(first.aheadMs, last.aheadMs)) return undefined;
+  // Of two that disagree nobody knows which is wrong.
+  if (clocks.length === 2)
+    return `the clock of ${last.host} is ${printed(last.aheadMs - first.aheadMs)} ahead of that of ${first.host}: ${NEXT_STEP}`;
+  const middleMs = inOrder[Math.floor(inOrder.length / 2)]?.aheadMs ?? 0;
+  const wrong = clocks.filter(({ aheadMs }) => isApart(aheadMs, middleMs));
+  const faults = wrong.map(({ host, aheadMs }) =>
+    aheadMs > middleMs
+      ? `the clock of ${host} is ${printed(aheadMs - middleMs)} ahead`
+      : `the clock of ${host} is ${printed(middleMs - aheadMs)} behind`,
+  );
+  return `${faults.join(', ')}: ${NEXT_STEP}`;
+}
+
+const NEXT_STEP = 'set it, and let it follow a time server (NTP)';
+
+function isApart(oneMs: number, otherMs: number): boolean {
+  return Math.abs(oneMs - otherMs) > adminLimits.clockDifferenceMs;
+}
+
+/** In the largest unit of which there are two. */
+function printed(ms: number): string {
+  const units = { days: 24 * 60 * 60_000, hours: 60 * 60_000, minutes: 60_000 };
+  const [unit, unitMs] = Object.entries(units).find(([, each]) => ms >= 2 * each) ?? ['seconds', 1_000];
+  return `${Math.round(ms / unitMs)} ${unit}`;
+}

@@ -1,0 +1,143 @@
+/**
+ * Looks at the cluster for everybody who watches it. However many pages are open, there is one look at a time, and a
+ * picture is good for a second. The checks ask every vote to write and every front end to greet: they run beside it,
+ * every few seconds, and at once when a host or a copy has changed its state.
+ */
+import type { Clock } from '../../base/clock.ts';
+import type { Logger } from '../../base/logger.ts';
+import { isProblem, messageOf } from '../../base/problem.ts';
+import { gatherServiceFacts, type ServiceFacts } from '../cluster/service-state.ts';
+import type { ClusterFacts } from '../cluster-facts.ts';
+import type { AdminContext } from '../context.ts';
+import { Backlogs } from './backlogs.ts';
+import type { ClusterPicture } from './cluster-picture.ts';
+import { drawPicture } from './draw-picture.ts';
+import { OutgoingCounts } from './outgoing-counts.ts';
+import type { CheckResult } from './replication-checks.ts';
+import { type Looked, lookAround, runChecks } from './run-checks.ts';
+
+export const watchLimits = {
+  /** A picture that is younger is given to the next one who asks. */
+  freshMs: 900,
+  /** Checks run again after this. */
+  checkIntervalMs: 5_000,
+  /** While one fails: its end is news, too. */
+  failedCheckIntervalMs: 2_000,
+  /** Nobody is shown older ones: whoever asks now waits for new ones. */
+  oldestChecksMs: 12_000,
+  /** The same where hosts and copies are as they were at the last look: then nobody is in a hurry. */
+  oldestQuietChecksMs: 8_000,
+};
+
+interface Checked extends Looked {
+  readonly atMs: number;
+  readonly checks: readonly CheckResult[];
+}
+
+export interface ClusterWatchOptions {
+  /** Asked at each look: hosts and networks come and go. */
+  readonly context: () => AdminContext;
+  readonly clock: Clock;
+  readonly logger: Logger;
+}
+
+export class ClusterWatch {
+  readonly #options: ClusterWatchOptions;
+  readonly #outgoing: OutgoingCounts;
+  readonly #backlogs = new Backlogs();
+  #latest: { readonly picture: Promise<ClusterPicture>; readonly atMs: number } | undefined;
+  #checked: Checked | undefined;
+  #checking: Promise<Checked> | undefined;
+  #lastStates = '';
+
+  constructor(options: ClusterWatchOptions) {
+    this.#options = options;
+    this.#outgoing = new OutgoingCounts(options);
+  }
+
+  picture(): Promise<ClusterPicture> {
+    const nowMs = this.#options.clock.monotonicMs();
+    if (this.#latest === undefined || nowMs - this.#latest.atMs >= watchLimits.freshMs) {
+      const picture = this.#look();
+      this.#latest = { picture, atMs: nowMs };
+      // The next one who asks tries again.
+      picture.catch(() => {
+        this.#latest = undefined;
+      });
+    }
+    return this.#latest.picture;
+  }
+
+  async #look(): Promise<ClusterPicture> {
+    const { clock } = this.#options;
+    const context = this.#options.context();
+    const register = await readCluster(context);
+    const hosts = register.cluster?.hosts ?? (await context.hostReports());
+    const { checks, acceptors, conditions } = await this.#checks(context, statesOf(register.cluster, hosts));
+    return drawPicture({
+      atMs: clock.wallMs(),
+      seenBy: context.hostName,
+      ...register,
+      hosts,
+      networks: context.networks,
+      conditions,
+      votes: acceptors,
+      checks,
+      outgoingMessages: (storageGroup) => this.#outgoing.of(context, storageGroup),
+      backlog: (copy, seen) => this.#backlogs.seen(copy, seen, clock.monotonicMs()),
+    });
+  }
+
+  /** Those of a moment ago, while new ones are on their way. */
+  async #checks(context: AdminContext, states: string): Promise<Checked> {
+    const known = this.#checked;
+    const ageMs = this.#options.clock.monotonicMs() - (known?.atMs ?? Number.NEGATIVE_INFINITY);
+    const { checkIntervalMs, failedCheckIntervalMs, oldestChecksMs, oldestQuietChecksMs } = watchLimits;
+    const intervalMs = known?.checks.every(({ error }) => error === undefined)
+      ? checkIntervalMs
+      : failedCheckIntervalMs;
+    const isQuiet = states === this.#lastStates;
+    if (ageMs < intervalMs && isQuiet && known !== undefined) return known;
+    this.#lastStates = states;
+    const checking = this.#checkOnce(context);
+    return known === undefined || ageMs >= (isQuiet ? oldestQuietChecksMs : oldestChecksMs) ? await checking : known;
+  }
+
+  #checkOnce(context: AdminContext): Promise<Checked> {
+    if (this.#checking !== undefined) return this.#checking;
+    const checking = this.#check(context);
+    this.#checking = checking;
+    // Nobody may wait for it, and a fault of a mere look must not end the service.
+    checking
+      .catch((error: unknown) => this.#options.logger.error({ reason: messageOf(error) }, 'the checks could not run'))
+      .finally(() => {
+        this.#checking = undefined;
+      });
+    return checking;
+  }
+
+  async #check(context: AdminContext): Promise<Checked> {
+    const looked = await lookAround(context);
+    const checks = await runChecks(context, looked);
+    this.#checked = { atMs: this.#options.clock.monotonicMs(), checks, ...looked };
+    return this.#checked;
+  }
+}
+
+async function readCluster(
+  context: AdminContext,
+): Promise<{ cluster: ServiceFacts | undefined; registerFault: string | null }> {
+  try {
+    return { cluster: await gatherServiceFacts(context), registerFault: null };
+  } catch (error) {
+    if (!isProblem(error)) throw error;
+    return { cluster: undefined, registerFault: error.message };
+  }
+}
+
+/** What a person would see change at once. */
+function statesOf(cluster: ClusterFacts | undefined, hosts: readonly { host: string; reachable: boolean }[]): string {
+  const copies = cluster?.copies.map(({ host, storageGroup, view }) => [host, storageGroup, view?.state]);
+  const groups = Object.values(cluster?.document.storageGroups ?? {}).map(({ epoch, inSync }) => [epoch, inSync]);
+  return JSON.stringify([hosts.map(({ host, reachable }) => [host, reachable]), copies, groups]);
+}

@@ -1,0 +1,174 @@
+/** From the facts of one moment to the picture of the cluster. Pure. */
+import { hostOf } from '../../cluster/copy-name.ts';
+import { networkStatus } from '../../cluster/networks/network-status.ts';
+import { member, traitsOf } from '../../cluster/register/register-document.ts';
+import { takeOverStories } from '../cluster/past-takeovers.ts';
+import { type ServiceFacts, serverStatusOf, serviceStateOf } from '../cluster/service-state.ts';
+import { type ClusterFacts, copyStatusAt, isServing, reportOf, viewOf } from '../cluster-facts.ts';
+import type { AcceptorReport, ClusterNetworks, CopyReport, HostCondition, HostReport } from '../context.ts';
+import { heardByLiving } from '../network-facts.ts';
+import { type StorageGroup, storageGroupsOf } from '../objects.ts';
+import type {
+  BacklogPicture,
+  CheckPicture,
+  ClusterPicture,
+  CopyPicture,
+  GroupPicture,
+  HostPicture,
+} from './cluster-picture.ts';
+import { headlineOf } from './headline.ts';
+import type { CheckResult } from './replication-checks.ts';
+import { troublesOf } from './troubles.ts';
+
+/** What is finer changes at every look, and a picture that is like the one before is not sent again. */
+const CLOCK_STEP_MS = 100;
+const ROOM_STEP_BYTES = 16 * 1024 ** 2;
+const MEMORY_STEP_BYTES = 256 * 1024 ** 2;
+
+export interface PictureFacts {
+  readonly atMs: number;
+  readonly seenBy: string;
+  /** Undefined when the register cannot be read; `registerFault` says why. */
+  readonly cluster: ServiceFacts | undefined;
+  readonly registerFault: string | null;
+  readonly hosts: readonly HostReport[];
+  readonly networks: ClusterNetworks;
+  readonly conditions: readonly HostCondition[];
+  readonly votes: readonly AcceptorReport[];
+  readonly checks: readonly CheckResult[];
+  readonly outgoingMessages: (storageGroup: string) => number | null;
+  readonly backlog: (copy: string, seen: Pick<BacklogPicture, 'kind' | 'left'>) => BacklogPicture | undefined;
+}
+
+export function drawPicture(facts: PictureFacts): ClusterPicture {
+  const { atMs, seenBy, cluster, registerFault } = facts;
+  const groups =
+    cluster === undefined
+      ? []
+      : storageGroupsOf(cluster.document).map((group) => ({
+          ...drawGroup(cluster, group),
+          copies: group.record.copies.map((copy) => ({
+            ...drawCopy(cluster, group, copy),
+            backlogs: backlogsOf(cluster, group, copy).flatMap(
+              (seen) => facts.backlog(`${group.name} ${copy}`, seen) ?? [],
+            ),
+          })),
+          outgoingMessages: facts.outgoingMessages(group.name),
+        }));
+  const checks = facts.checks.map(drawCheck);
+  const troubles = troublesOf(facts.hosts, checks);
+  return {
+    atMs,
+    seenBy,
+    headline: headlineOf({ groups, checks, troubles, registerFault }),
+    registerFault,
+    servers: cluster === undefined ? [] : drawServers(cluster),
+    groups,
+    hosts: facts.hosts.map((host) => drawHost(facts, host)),
+    votes: facts.votes.map(({ name, kind, failure }) => ({ name, kind, failure })),
+    networks: facts.networks.networks.map((network) => ({
+      name: network.name,
+      role: network.role,
+      ...networkStatus(network, heardByLiving(facts.hosts)),
+    })),
+    checks,
+    troubles,
+    takeOvers: cluster === undefined ? [] : takeOverStories(cluster.document),
+  };
+}
+
+function drawServers(cluster: ServiceFacts): ClusterPicture['servers'] {
+  return Object.keys(cluster.document.clusteredMailboxServers).map((name) => {
+    return { name, state: serverStatusOf(cluster, name)?.state ?? '' };
+  });
+}
+
+function drawGroup(cluster: ServiceFacts, group: StorageGroup): Omit<GroupPicture, 'outgoingMessages' | 'copies'> {
+  const { record, name, shownName, identity } = group;
+  const state = serviceStateOf(cluster, group);
+  // That people do not reach a copy which serves is told of the front ends.
+  const blocked = state.kind === 'failed' && !isServing(cluster, group) ? state.cause : null;
+  const active = record.active === null ? undefined : reportOf(cluster, name, record.active);
+  return {
+    name,
+    shownName,
+    identity,
+    mode: record.mode,
+    epoch: record.epoch,
+    state: stateOf(cluster, group, blocked),
+    blocked: record.mounted ? blocked : null,
+    exposedChanges: active?.upkeep?.exposedChanges ?? null,
+    commitTimes: active?.upkeep?.commitTimes ?? null,
+  };
+}
+
+function stateOf(cluster: ClusterFacts, group: StorageGroup, blocked: string | null): GroupPicture['state'] {
+  if (isServing(cluster, group)) return 'served';
+  if (!group.record.mounted) return 'offline';
+  return blocked === null ? 'waiting' : 'blocked';
+}
+
+function drawCopy(cluster: ClusterFacts, group: StorageGroup, name: string): Omit<CopyPicture, 'backlogs'> {
+  const report = reportOf(cluster, group.name, name);
+  const view = viewOf(cluster, group.name, name);
+  const seed = report?.upkeep?.seed ?? null;
+  const isActive = group.record.active === name && view?.state === 'active';
+  return {
+    name,
+    host: hostOf(name),
+    isStandby: traitsOf(group.record, name).standby !== undefined,
+    status: isActive ? 'Active' : copyStatusAt(cluster, group.name, name),
+    isInSync: group.record.inSync.includes(name),
+    copyQueueLength: view?.copyQueueLength ?? null,
+    replayQueueLength: view?.replayQueueLength ?? null,
+    lastLogMs: lastLogOf(report),
+    freeBytes: roughly(report?.upkeep?.room?.freeBytes ?? null),
+    seedPercent: seed === null ? null : Math.floor((seed.doneBytes * 100) / Math.max(1, seed.totalBytes)),
+    seedSecondsLeft: seed?.secondsLeft ?? null,
+    defragmentation: report?.maintenance?.defragmentation?.progress ?? null,
+    reason: view?.failedMessage ?? member(group.record.suspended, name) ?? null,
+    turns: report?.turns ?? null,
+    ...(report?.lessons && { lessons: report.lessons }),
+  };
+}
+
+/** What a standby copy has not replayed waits on purpose, and a copy that stands still works nothing off. */
+function backlogsOf(cluster: ClusterFacts, group: StorageGroup, name: string): Pick<BacklogPicture, 'kind' | 'left'>[] {
+  const { view, upkeep } = reportOf(cluster, group.name, name) ?? {};
+  if (!view || view.failedMessage !== null || member(group.record.suspended, name) !== undefined) return [];
+  const toReplay = traitsOf(group.record, name).standby === undefined ? view.replayQueueLength : 0;
+  return [
+    { kind: 'log', left: view.copyQueueLength + toReplay },
+    { kind: 'index', left: upkeep?.contentIndex?.failure === null ? upkeep.contentIndex.backlog : 0 },
+  ];
+}
+
+function roughly(freeBytes: number | null, stepBytes = ROOM_STEP_BYTES): number | null {
+  return freeBytes === null ? null : Math.floor(freeBytes / stepBytes) * stepBytes;
+}
+
+function lastLogOf(report: CopyReport | undefined): number | null {
+  return report?.logs?.inspected.timeMs ?? null;
+}
+
+function drawHost({ conditions, cluster }: PictureFacts, report: HostReport): HostPicture {
+  const { host: name, roles, reachable, clockAheadMs } = report;
+  const condition = conditions.find((each) => each.host === name);
+  return {
+    name,
+    roles,
+    isReachable: reachable,
+    clockAheadMs: clockAheadMs === undefined ? null : Math.round(clockAheadMs / CLOCK_STEP_MS) * CLOCK_STEP_MS,
+    freeBytes: roughly(condition?.freeBytes ?? null),
+    freeMemoryBytes: roughly(condition?.freeMemoryBytes ?? null, MEMORY_STEP_BYTES),
+    doors: reachable ? (condition?.doors ?? []) : [],
+    certificates: (condition?.certificates ?? []).map(({ shownTo, validToMs }) => ({ shownTo, validToMs })),
+    sendsAlerts: condition?.doors.some((frontEnd) => frontEnd.sendsAlerts === true) ?? false,
+    software: member(cluster?.document.nodes ?? {}, name)?.formats?.software ?? null,
+    turns: condition?.turns ?? null,
+  };
+}
+
+function drawCheck({ server, check, error, storageGroups = [] }: CheckResult): CheckPicture {
+  return { server, check, error: error ?? null, storageGroups };
+}

@@ -1,0 +1,37 @@
+/**
+ * The sentence that an administrator who was woken reads first: can people get at their mail? Only then: what else is
+ * wrong?
+ */
+import type { ClusterPicture, Headline } from './cluster-picture.ts';
+
+export function headlineOf({
+  groups,
+  checks,
+  troubles,
+  registerFault,
+}: Pick<ClusterPicture, 'groups' | 'checks' | 'troubles' | 'registerFault'>): Headline {
+  if (registerFault !== null)
+    return { level: 'bad', text: 'Nobody is served, as this host sees it: too few votes answer.' };
+  const blocked = groups.filter(({ state }) => state === 'blocked');
+  if (blocked.length > 0) return { level: 'bad', text: `Nobody serves ${listed(blocked)}. It needs your help.` };
+  const waiting = groups.filter(({ state }) => state === 'waiting');
+  if (waiting.length > 0)
+    return { level: 'bad', text: `Another copy of ${listed(waiting)} takes over now. Wait some seconds.` };
+  const frontEnds = checks.filter(({ check }) => check === 'ClientAccess');
+  if (frontEnds.length > 0 && frontEnds.every(({ error }) => error !== null))
+    return { level: 'bad', text: 'The mail is there, but people cannot reach it: no front end is open.' };
+  const offline = groups.filter(({ state }) => state === 'offline');
+  if (offline.length > 0) return { level: 'weak', text: `${listed(offline)} was taken offline by an administrator.` };
+  if (troubles.length === 0) return { level: 'good', text: `All is well. ${promise(frontEnds.length)}` };
+  const count = troubles.length === 1 ? 'One thing needs' : `${troubles.length} things need`;
+  return { level: 'weak', text: `Mail is served. ${count} your care.` };
+}
+
+/** Behind a single front end the mail is as safe, and nobody gets at it while that machine is down. */
+function promise(frontEnds: number): string {
+  return frontEnds > 1 ? 'Any one machine may fail.' : 'No mail is lost if one machine fails.';
+}
+
+function listed(groups: readonly { readonly shownName: string }[]): string {
+  return groups.map(({ shownName }) => shownName).join(', ');
+}

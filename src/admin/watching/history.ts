@@ -1,0 +1,227 @@
+/**
+ * What a host remembers of the cluster's pictures, for plots: an hour by the minute, a day by five minutes, a month by
+ * two hours. The present point of each grows with every reading, so a restart loses no more than the time it takes.
+ *
+ * Beside them the takeovers. The register has the last few; here are more, and they are there when no register answers.
+ */
+import { z } from 'zod';
+import type { CommitTimeFacts } from '../../replication/active/commit-times.ts';
+import type { TakeOverStory } from '../cluster/past-takeovers.ts';
+import type { ClusterPicture } from './cluster-picture.ts';
+
+/** What is plotted, and how the readings of one point become one number. */
+const measures = {
+  /** A minute, by all hubs. */
+  messages: 'mean',
+  /** From the last byte of a message to its reply. */
+  replyMs: 'mean',
+  /** Until a change is on every disk that counts. */
+  commitMs: 'mean',
+  /** In the hubs' queues. */
+  waiting: 'most',
+  /** For other domains. */
+  outgoing: 'most',
+  sessions: 'most',
+  /** Log files, of the copy that is furthest behind; standby copies are so on purpose. */
+  behind: 'most',
+  /** Of the host that has the least. */
+  freeBytes: 'least',
+  freeMemoryBytes: 'least',
+} as const;
+
+export type Measure = keyof typeof measures;
+export type Reading = Readonly<Record<Measure, number | null>>;
+
+export const periods = {
+  hour: { stepMs: 60_000, points: 60 },
+  day: { stepMs: 5 * 60_000, points: 288 },
+  month: { stepMs: 2 * 60 * 60_000, points: 360 },
+} as const;
+
+export type Period = keyof typeof periods;
+
+const value = z.number().nullable();
+const pointSchema = z.object({
+  atMs: z.number(),
+  /** Readings that went into it. */
+  count: z.number().int().min(1),
+  values: z.object({
+    messages: value,
+    replyMs: value,
+    /** This, outgoing mail and free memory: not in the file of an earlier version. */
+    commitMs: value.default(null),
+    waiting: value,
+    outgoing: value.default(null),
+    sessions: value,
+    behind: value,
+    freeBytes: value,
+    freeMemoryBytes: value.default(null),
+  }),
+});
+
+export type HistoryPoint = Readonly<z.infer<typeof pointSchema>>;
+
+const MAX_TAKEOVERS = 100;
+
+const takeOverSchema = z.object({
+  storageGroup: z.string(),
+  epoch: z.number(),
+  atMs: z.number(),
+  from: z.string().nullable(),
+  to: z.string(),
+  noticed: z.string(),
+  decided: z.string(),
+  lost: z.string(),
+  unservedMs: value,
+});
+
+export const historySchema = z.object({
+  hour: z.array(pointSchema).max(periods.hour.points),
+  day: z.array(pointSchema).max(periods.day.points),
+  month: z.array(pointSchema).max(periods.month.points),
+  /** Absent in the file of an earlier version. */
+  takeOvers: z.array(takeOverSchema).max(MAX_TAKEOVERS).default([]),
+});
+
+export type History = Readonly<Record<Period, readonly HistoryPoint[]>> & {
+  readonly takeOvers: readonly TakeOverStory[];
+};
+
+export const noHistory: History = { hour: [], day: [], month: [], takeOvers: [] };
+
+/** `known`, and what a picture tells of them now. The order is the register's: clocks may disagree about it. */
+export function joinedTakeOvers(
+  known: readonly TakeOverStory[],
+  told: readonly TakeOverStory[],
+): readonly TakeOverStory[] {
+  const isTold = ({ storageGroup, epoch }: TakeOverStory): boolean =>
+    told.some((each) => each.storageGroup === storageGroup && each.epoch === epoch);
+  return [...told, ...known.filter((each) => !isTold(each))].slice(0, MAX_TAKEOVERS);
+}
+
+export function withReading(history: History, atMs: number, reading: Reading): History {
+  const grown = (period: Period): readonly HistoryPoint[] => {
+    const { stepMs, points } = periods[period];
+    const slotMs = Math.floor(atMs / stepMs) * stepMs;
+    // A clock that was ahead has left points of times that are yet to come.
+    const before = history[period].filter((point) => point.atMs <= slotMs);
+    const last = before.at(-1);
+    if (last?.atMs !== slotMs) return [...before, { atMs: slotMs, count: 1, values: reading }].slice(-points);
+    return [...before.slice(0, -1), { ...last, count: last.count + 1, values: joined(last, reading) }];
+  };
+  return { ...history, hour: grown('hour'), day: grown('day'), month: grown('month') };
+}
+
+function joined({ values, count }: HistoryPoint, reading: Reading): Reading {
+  const entries = Object.entries(measures).map(([name, how]) => {
+    const [before, now] = [values[name as Measure], reading[name as Measure]];
+    if (before === null || now === null) return [name, before ?? now];
+    const mean = (before * count + now) / (count + 1);
+    return [name, { mean, most: Math.max(before, now), least: Math.min(before, now) }[how]];
+  });
+  return Object.fromEntries(entries) as Reading;
+}
+
+/** What the front ends have counted since their processes began. */
+interface Counted {
+  readonly messages: number;
+  readonly replies: number;
+  readonly replySeconds: number;
+}
+
+/** Makes readings of pictures: what front ends count is compared with the picture before. */
+export class PictureReader {
+  #atMs: number | undefined;
+  #counted: ReadonlyMap<string, Counted> = new Map();
+  #committed: ReadonlyMap<string, CommitTimeFacts> = new Map();
+
+  read(picture: ClusterPicture): Reading {
+    const { atMs } = picture;
+    const counted = countedIn(picture);
+    const grown = [...counted].flatMap(([host, now]) => {
+      const before = this.#counted.get(host);
+      return before === undefined ? [] : [increase(before, now)];
+    });
+    const minutes = (atMs - (this.#atMs ?? atMs)) / 60_000;
+    this.#atMs = atMs;
+    this.#counted = counted;
+    const replies = sum(grown.map((each) => each.replies));
+    const copies = picture.groups.flatMap((group) => group.copies).filter(({ isStandby }) => !isStandby);
+    const traffic = picture.hosts.flatMap(({ doors: frontEnds }) =>
+      frontEnds.flatMap((frontEnd) => frontEnd.traffic ?? []),
+    );
+    return {
+      messages: grown.length === 0 || minutes <= 0 ? null : sum(grown.map((each) => each.messages)) / minutes,
+      replyMs: replies === 0 ? null : (1_000 * sum(grown.map((each) => each.replySeconds))) / replies,
+      commitMs: this.#readCommits(picture),
+      waiting:
+        traffic.length === 0 ? null : sum(traffic.flatMap(({ queues }) => queues.map((queue) => queue.messages))),
+      outgoing: extreme(
+        (...counts) => sum(counts),
+        picture.groups.map((group) => group.outgoingMessages),
+      ),
+      sessions: traffic.length === 0 ? null : sum(traffic.map(({ sessions }) => sessions)),
+      behind: extreme(Math.max, copies.map(lag)),
+      freeBytes: extreme(
+        Math.min,
+        picture.hosts.map((host) => host.freeBytes),
+      ),
+      freeMemoryBytes: extreme(
+        Math.min,
+        picture.hosts.map((host) => host.freeMemoryBytes),
+      ),
+    };
+  }
+
+  /** Of the changes that were timed since the picture before. */
+  #readCommits({ groups }: ClusterPicture): number | null {
+    const before = this.#committed;
+    this.#committed = new Map(groups.flatMap(({ name, commitTimes }) => (commitTimes ? [[name, commitTimes]] : [])));
+    const grown = [...this.#committed].flatMap(([name, now]) => {
+      const { count, sumMs } = before.get(name) ?? now;
+      // A copy that began to lead meanwhile has counted from nothing.
+      return now.count < count ? [now] : [{ count: now.count - count, sumMs: now.sumMs - sumMs }];
+    });
+    const count = sum(grown.map((each) => each.count));
+    return count === 0 ? null : sum(grown.map((each) => each.sumMs)) / count;
+  }
+}
+
+function countedIn({ hosts }: ClusterPicture): ReadonlyMap<string, Counted> {
+  return new Map(
+    hosts.flatMap(({ name, doors: frontEnds }) => {
+      const traffic = frontEnds.find(({ role }) => role === 'hub')?.traffic;
+      if (traffic === undefined || traffic === null) return [];
+      const { messages, replyTimes } = traffic;
+      const counted = {
+        messages: messages.accepted,
+        replies: sum(Object.values(messages)),
+        replySeconds: replyTimes.sumSeconds,
+      };
+      return [[name, counted] as const];
+    }),
+  );
+}
+
+/** A process that began again has counted from nothing. */
+function increase(before: Counted, now: Counted): Counted {
+  if (now.replies < before.replies) return now;
+  return {
+    messages: now.messages - before.messages,
+    replies: now.replies - before.replies,
+    replySeconds: now.replySeconds - before.replySeconds,
+  };
+}
+
+function lag({ copyQueueLength, replayQueueLength }: ClusterPicture['groups'][number]['copies'][number]) {
+  return copyQueueLength === null ? null : copyQueueLength + (replayQueueLength ?? 0);
+}
+
+function extreme(choose: (...values: number[]) => number, values: readonly (number | null)[]): number | null {
+  const known = values.filter((each) => each !== null);
+  return known.length === 0 ? null : choose(...known);
+}
+
+function sum(values: readonly number[]): number {
+  return values.reduce((total, each) => total + each, 0);
+}

@@ -1,0 +1,96 @@
+/**
+ * The checks of what a host says of itself: can people come in there, do its certificates last, has the disk of its
+ * queue room? Pure functions; undefined = nothing is wrong.
+ */
+import { isFrontEnd } from '../../cluster/addresses/front-end-state.ts';
+import type { CertificateReport, FrontEndReport, FrontEndTraffic, HostCondition, HostReport } from '../context.ts';
+import { adminLimits } from '../limits.ts';
+import { spamChecks } from '../mailflow/spam-filter.ts';
+import { type CheckResult, joined, lowRoom } from './replication-checks.ts';
+
+const DAY_MS = 24 * 60 * 60_000;
+const LOG_HUNG = 'the disk with the log of this host hangs: lines wait, and beyond 1 MiB they are dropped';
+
+/** `served`: storage groups that have a serving copy, so that a front end must find it. */
+export function hostChecks(
+  hosts: readonly HostReport[],
+  conditions: readonly HostCondition[],
+  served: ReadonlySet<string>,
+): readonly CheckResult[] {
+  return hosts.flatMap((host) => {
+    const { host: server, reachable, roles } = host;
+    const condition = conditions.find((each) => each.host === server);
+    if (!reachable && isFrontEnd(host)) return [{ server, check: 'ClientAccess', error: `${server} does not answer` }];
+    if (condition === undefined) return [];
+    const { addressFault: address } = condition;
+    const frontEnds = condition.doors.flatMap((frontEnd) => frontEndFaults(frontEnd, served));
+    if (address !== undefined) frontEnds.push(address);
+    return [
+      ...(isFrontEnd(host) ? [{ server, check: 'ClientAccess', error: joined(frontEnds) }] : []),
+      ...directoryChecks(server, condition.doors),
+      ...spamChecks(server, condition.doors),
+      { server, check: 'Certificates', error: joined(condition.certificates.flatMap(certificateError(condition))) },
+      ...(roles.includes('hub') ? queueChecks(condition) : []),
+      ...configurationChecks(condition),
+      ...(condition.isLogHung === true ? [{ server, check: 'HostLog', error: LOG_HUNG }] : []),
+    ];
+  });
+}
+
+/** Where people are kept by somebody else. */
+function directoryChecks(server: string, frontEnds: readonly FrontEndReport[]): readonly CheckResult[] {
+  const heard = frontEnds.flatMap(({ directoryFault }) => (directoryFault === undefined ? [] : [directoryFault]));
+  const error = heard.find((fault) => fault !== null) ?? undefined;
+  if (heard.length === 0) return [];
+  const ofEntries = frontEnds.find(({ entryFault }) => entryFault)?.entryFault ?? undefined;
+  return [
+    { server, check: 'LdapDirectory', error },
+    { server, check: 'LdapEntries', error: ofEntries },
+  ];
+}
+
+function configurationChecks({ host: server, configFaults = [] }: HostCondition): readonly CheckResult[] {
+  if (configFaults.length === 0) return [];
+  const error = joined(['holdfast.yaml says otherwise than the cluster', ...configFaults]);
+  return [{ server, check: 'HostConfiguration', error }];
+}
+
+function queueChecks({ host: server, freeBytes, doors: frontEnds }: HostCondition): readonly CheckResult[] {
+  const space = { server, check: 'QueueDiskSpace', error: lowRoom(freeBytes) };
+  const traffic = frontEnds.find(({ role }) => role === 'hub')?.traffic;
+  // An earlier version has no second disk, and its process may just begin.
+  if (traffic?.otherHubs === undefined) return [space];
+  return [space, { server, check: 'QueueRedundancy', error: loneQueue(traffic) }];
+}
+
+/** Mail that waits for a copy, or is kept for a takeover with loss, is to be on two hubs' disks. */
+function loneQueue({ queues, otherHubs }: FrontEndTraffic): string | undefined {
+  const messages = queues.reduce((sum, { exposedMessages = 0 }) => sum + exposedMessages, 0);
+  if (messages > 0) return `mail that was answered for waits for a copy on this disk alone (messages: ${messages})`;
+  const delivered = queues.reduce((sum, { exposedDumpsterMessages = 0 }) => sum + exposedDumpsterMessages, 0);
+  if (delivered > 0) return `delivered mail is in the transport dumpster of this hub alone (messages: ${delivered})`;
+  if (otherHubs === undefined || otherHubs.known === 0 || otherHubs.reached > 0) return undefined;
+  return 'no other hub can keep mail that waits here: check that one runs, and the port below the cluster port';
+}
+
+function frontEndFaults({ role, faults, lost }: FrontEndReport, served: ReadonlySet<string>): readonly string[] {
+  if (lost === null) return [`the process of the role ${role} does not answer: host.log says why`, ...faults];
+  const missed = lost.filter((storageGroup) => served.has(storageGroup));
+  if (missed.length === 0) return faults;
+  return [...faults, `the role ${role} does not find the active copy of ${missed.join(', ')}: check the network`];
+}
+
+/** What is wrong with it at `nowMs`, by the clock of its host. */
+export function certificateFault({ fault, validToMs }: CertificateReport, nowMs: number): string | undefined {
+  if (fault !== null) return fault;
+  const leftMs = (validToMs ?? Number.POSITIVE_INFINITY) - nowMs;
+  if (leftMs >= adminLimits.certificateNoticeMs) return undefined;
+  return `it ends in ${Math.max(0, Math.floor(leftMs / DAY_MS))} days. Renew it`;
+}
+
+function certificateError({ wallMs }: HostCondition): (report: CertificateReport) => readonly string[] {
+  return (report) => {
+    const fault = certificateFault(report, wallMs);
+    return fault === undefined ? [] : [`the one that ${report.shownTo} see: ${fault}`];
+  };
+}

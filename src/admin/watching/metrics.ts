@@ -1,0 +1,364 @@
+/**
+ * `GET /metrics`, in the text format of Prometheus 0.0.4. Every host tells of the whole cluster as it sees it, so one
+ * living host is enough for a dashboard, and a query takes `max by (...)` over the hosts that it asks.
+ *
+ * By hand, because the format is a page and nothing is counted here: each scrape prints the picture of that moment.
+ * prom-client keeps values of its own, which would have to be set and cleared at every scrape. Labels are names of
+ * hosts, storage groups, votes, networks and checks: as many as the cluster has, never what a client sends.
+ */
+import type { TurnTimes } from '../../base/turns.ts';
+import type { FrontEndReport, QueueTraffic } from '../context.ts';
+import type { ClusterPicture, CopyPicture } from './cluster-picture.ts';
+
+export const METRICS_TYPE = 'text/plain; version=0.0.4; charset=utf-8';
+
+type Labels = Readonly<Record<string, string>>;
+type Sample = readonly [labels: Labels, value: number | null | undefined];
+
+interface Metric {
+  readonly name: string;
+  readonly type: 'gauge' | 'counter' | 'untyped';
+  readonly help: string;
+  readonly samples: (picture: ClusterPicture) => readonly Sample[];
+}
+
+const ofGroups =
+  (numberOf: (group: ClusterPicture['groups'][number]) => number | null): Metric['samples'] =>
+  ({ groups }) =>
+    groups.map((group) => [{ storage_group: group.name }, numberOf(group)]);
+
+const ofCopies =
+  (numberOf: (copy: CopyPicture) => number | null): Metric['samples'] =>
+  ({ groups }) =>
+    groups.flatMap(({ name, copies }) =>
+      copies.map((copy) => [{ storage_group: name, host: copy.host, copy: copy.name }, numberOf(copy)] as const),
+    );
+
+const ofHosts =
+  (numberOf: (host: ClusterPicture['hosts'][number]) => number | null): Metric['samples'] =>
+  ({ hosts }) =>
+    hosts.map((host) => [{ host: host.name }, numberOf(host)]);
+
+const ofFrontEnds =
+  (samplesOf: (frontEnd: FrontEndReport) => readonly Sample[]): Metric['samples'] =>
+  ({ hosts }) =>
+    hosts.flatMap(({ name: host, doors: frontEnds }) =>
+      frontEnds.flatMap((frontEnd) =>
+        samplesOf(frontEnd).map(([labels, value]) => [{ host, role: frontEnd.role, ...labels }, value] as const),
+      ),
+    );
+
+const ofOutcomes = (label: string, counts: Readonly<Record<string, number>> | undefined): readonly Sample[] =>
+  Object.entries(counts ?? {}).map(([outcome, count]) => [{ [label]: outcome }, count]);
+
+const seconds = (ms: number | null): number | null => (ms === null ? null : ms / 1000);
+
+function turnsOf(labels: Labels, turns: TurnTimes | null | undefined): readonly Sample[] {
+  if (turns === null || turns === undefined) return [];
+  return [
+    [{ ...labels, quantile: '0.999' }, seconds(turns.most999Ms)],
+    [{ ...labels, quantile: '1' }, seconds(turns.longestMs)],
+  ];
+}
+
+function ofQueues(figure: Exclude<keyof QueueTraffic, 'storageGroup'>): Metric['samples'] {
+  return ofFrontEnds(({ traffic }) =>
+    (traffic?.queues ?? []).map((queue) => [{ storage_group: queue.storageGroup }, queue[figure]]),
+  );
+}
+
+const metrics: readonly Metric[] = [
+  {
+    name: 'holdfast_storage_group_served',
+    type: 'gauge',
+    help: '1 while a copy of the storage group serves clients.',
+    samples: ofGroups(({ state }) => Number(state === 'served')),
+  },
+  {
+    name: 'holdfast_storage_group_offline',
+    type: 'gauge',
+    help: '1 while an administrator has taken the storage group offline.',
+    samples: ofGroups(({ state }) => Number(state === 'offline')),
+  },
+  {
+    name: 'holdfast_storage_group_in_sync_copies',
+    type: 'gauge',
+    help: 'Copies that hold everything acknowledged.',
+    samples: ofGroups(({ copies }) => copies.filter(({ isInSync }) => isInSync).length),
+  },
+  {
+    name: 'holdfast_outgoing_messages',
+    type: 'gauge',
+    help: 'Messages for other domains that wait.',
+    samples: ofGroups(({ outgoingMessages }) => outgoingMessages),
+  },
+  {
+    name: 'holdfast_storage_group_epoch',
+    type: 'gauge',
+    help: 'Rises with every activation: takeovers, moves and restarts.',
+    samples: ofGroups(({ epoch }) => epoch),
+  },
+  {
+    name: 'holdfast_storage_group_exposed_changes',
+    type: 'gauge',
+    help: 'Acknowledged changes that stand on one disk alone.',
+    samples: ofGroups(({ exposedChanges }) => exposedChanges),
+  },
+  {
+    name: 'holdfast_commit_seconds_total',
+    type: 'counter',
+    help: 'From the write of a change until it is on every disk that counts, of the changes that were timed.',
+    samples: ofGroups(({ commitTimes }) => seconds(commitTimes?.sumMs ?? null)),
+  },
+  {
+    name: 'holdfast_timed_commits_total',
+    type: 'counter',
+    help: 'Changes that were timed.',
+    samples: ofGroups(({ commitTimes }) => commitTimes?.count ?? null),
+  },
+  {
+    name: 'holdfast_copy_active',
+    type: 'gauge',
+    help: '1 for the copy that serves.',
+    samples: ofCopies(({ status }) => Number(status === 'Active')),
+  },
+  {
+    name: 'holdfast_copy_healthy',
+    type: 'gauge',
+    help: '1 while the copy serves, or follows and may take over.',
+    samples: ofCopies(({ status }) => Number(status === 'Active' || status === 'Healthy')),
+  },
+  {
+    name: 'holdfast_copy_queue_log_files',
+    type: 'gauge',
+    help: 'Log files that the copy has not received yet.',
+    samples: ofCopies(({ copyQueueLength }) => copyQueueLength),
+  },
+  {
+    name: 'holdfast_copy_replay_queue_log_files',
+    type: 'gauge',
+    help: 'Log files that the copy has not replayed yet.',
+    samples: ofCopies(({ replayQueueLength }) => replayQueueLength),
+  },
+  {
+    name: 'holdfast_copy_last_log_timestamp_seconds',
+    type: 'gauge',
+    help: 'When the newest log file that the copy has was begun.',
+    samples: ofCopies(({ lastLogMs }) => seconds(lastLogMs)),
+  },
+  {
+    name: 'holdfast_copy_disk_free_bytes',
+    type: 'gauge',
+    help: 'Room on the disk of the copy.',
+    samples: ofCopies(({ freeBytes }) => freeBytes),
+  },
+  {
+    name: 'holdfast_host_reachable',
+    type: 'gauge',
+    help: '1 while the service of the host answers the host that was scraped.',
+    samples: ofHosts(({ isReachable }) => Number(isReachable)),
+  },
+  {
+    name: 'holdfast_host_disk_free_bytes',
+    type: 'gauge',
+    help: 'Room on the disk of the data folder, where the queue of a hub lies.',
+    samples: ofHosts(({ freeBytes }) => freeBytes),
+  },
+  {
+    name: 'holdfast_host_memory_free_bytes',
+    type: 'gauge',
+    help: 'Memory of the host that programs could have.',
+    samples: ofHosts(({ freeMemoryBytes }) => freeMemoryBytes),
+  },
+  {
+    name: 'holdfast_host_clock_ahead_seconds',
+    type: 'gauge',
+    help: 'How far the clock of the host is ahead of that of the host that was scraped.',
+    samples: ofHosts(({ clockAheadMs }) => seconds(clockAheadMs)),
+  },
+  {
+    name: 'holdfast_certificate_end_timestamp_seconds',
+    type: 'gauge',
+    help: 'When the certificate ends that other hosts, or clients, see.',
+    samples: ({ hosts }) =>
+      hosts.flatMap(({ name: host, certificates }) =>
+        certificates.map(({ shownTo, validToMs }) => [{ host, shown_to: shownTo }, seconds(validToMs)] as const),
+      ),
+  },
+  {
+    name: 'holdfast_turn_seconds',
+    // promtool allows the label `quantile` to no gauge, and a summary would owe a sum and a count.
+    type: 'untyped',
+    help: 'How long others waited for one turn of a process in the last minutes: the longest, and the 99.9th percentile.',
+    samples: ({ groups, hosts }) => [
+      ...hosts.flatMap(({ name: host, turns, doors: frontEnds }) => [
+        ...turnsOf({ host, process: 'service' }, turns),
+        ...frontEnds.flatMap((frontEnd) => turnsOf({ host, process: frontEnd.role }, frontEnd.turns)),
+      ]),
+      ...groups.flatMap(({ name, copies }) =>
+        copies.flatMap(({ host, name: copy, turns }) =>
+          turnsOf({ host, process: 'copy', storage_group: name, copy }, turns),
+        ),
+      ),
+    ],
+  },
+  {
+    name: 'holdfast_vote_writable',
+    type: 'gauge',
+    help: '1 while the vote answers, can be written and counts.',
+    samples: ({ votes }) => votes.map(({ name, failure }) => [{ vote: name }, Number(failure === null)]),
+  },
+  {
+    name: 'holdfast_network_up',
+    type: 'gauge',
+    help: '1 while all hosts of the network hear each other on it.',
+    samples: ({ networks }) =>
+      networks.map(({ name, state }) => [{ network: name }, state === 'Unknown' ? null : Number(state === 'Up')]),
+  },
+  {
+    name: 'holdfast_check_failed',
+    type: 'gauge',
+    help: '1 while a check of Test-ReplicationHealth fails.',
+    samples: ({ checks }) => checks.map(({ server, check, error }) => [{ server, check }, Number(error !== null)]),
+  },
+  {
+    name: 'holdfast_sessions',
+    type: 'gauge',
+    help: 'Mail programs that are connected by IMAP.',
+    samples: ofFrontEnds(({ role, traffic }) => (role === 'access' ? [[{}, traffic?.sessions]] : [])),
+  },
+  {
+    name: 'holdfast_logins_total',
+    type: 'counter',
+    help: 'Logins since the process of the role started.',
+    samples: ofFrontEnds(({ traffic }) => ofOutcomes('result', traffic?.logins)),
+  },
+  {
+    name: 'holdfast_messages_total',
+    type: 'counter',
+    help: 'Messages that came in, by what the sender heard.',
+    samples: ofFrontEnds(({ role, traffic }) => (role === 'hub' ? ofOutcomes('result', traffic?.messages) : [])),
+  },
+  {
+    name: 'holdfast_spam_filter_failed',
+    type: 'gauge',
+    help: '1 while the spam filter of a hub, or its virus scan, fails.',
+    samples: ofFrontEnds(({ spamFilter: seen }) =>
+      ofOutcomes(
+        'part',
+        seen && { filter: Number(seen.fault !== null), 'virus-scan': Number(seen.scanFault !== null) },
+      ),
+    ),
+  },
+  {
+    name: 'holdfast_spam_filter_failures_total',
+    type: 'counter',
+    help: 'Messages that the spam filter, or its virus scan, has failed at.',
+    samples: ofFrontEnds(({ spamFilter }) => ofOutcomes('part', spamFilter?.failures)),
+  },
+  {
+    name: 'holdfast_spam_filter_messages_total',
+    type: 'counter',
+    help: 'Messages that the spam filter was asked about, by what became of them.',
+    samples: ofFrontEnds(({ spamFilter }) => ofOutcomes('result', spamFilter?.messages)),
+  },
+  {
+    name: 'holdfast_viruses_total',
+    type: 'counter',
+    help: 'Messages in which the spam filter has found a virus.',
+    samples: ofFrontEnds(({ spamFilter }) => [[{}, spamFilter?.viruses]]),
+  },
+  {
+    name: 'holdfast_spam_lessons_total',
+    type: 'counter',
+    help: 'Messages that went into or out of Junk, by whether the spam filter has learned from them.',
+    samples: ({ groups }) =>
+      groups.flatMap(({ name, copies }) =>
+        copies.flatMap(({ host, name: copy, lessons }) =>
+          Object.entries(lessons ?? {}).map(
+            ([result, count]) => [{ storage_group: name, host, copy, result }, count] as const,
+          ),
+        ),
+      ),
+  },
+  {
+    name: 'holdfast_queue_messages',
+    type: 'gauge',
+    help: 'Messages in the queue of a hub that no copy has taken yet.',
+    samples: ofQueues('messages'),
+  },
+  {
+    name: 'holdfast_queue_exposed_messages',
+    type: 'gauge',
+    help: 'Those of them that were answered for and lie on no other disk.',
+    samples: ofQueues('exposedMessages'),
+  },
+  {
+    name: 'holdfast_dumpster_exposed_messages',
+    type: 'gauge',
+    help: 'Messages that the hub took in async mode and that are in the transport dumpster of no other hub.',
+    samples: ofQueues('exposedDumpsterMessages'),
+  },
+  {
+    name: 'holdfast_queue_bytes',
+    type: 'gauge',
+    help: 'Their size.',
+    samples: ofQueues('bytes'),
+  },
+];
+
+const REPLY_TIMES = 'holdfast_message_reply_seconds';
+
+/** As they stand in dashboards and rules. */
+export const metricNames: readonly string[] = [
+  ...metrics.map(({ name }) => name),
+  ...['_bucket', '_sum', '_count'].map((end) => `${REPLY_TIMES}${end}`),
+];
+
+export function metricsPage(picture: ClusterPicture): string {
+  const pages = metrics.map(
+    ({ name, type, help, samples }) => headOf(name, type, help) + printed(name, samples(picture)),
+  );
+  return pages.join('') + replyTimes(picture);
+}
+
+function headOf(name: string, type: string, help: string): string {
+  return `# HELP ${name} ${help}\n# TYPE ${name} ${type}\n`;
+}
+
+/** What nobody knows now has no line. */
+function printed(name: string, samples: readonly Sample[]): string {
+  return samples
+    .map(([labels, value]) => (value === null || value === undefined ? '' : `${name}${labelsOf(labels)} ${value}\n`))
+    .join('');
+}
+
+function labelsOf(labels: Labels): string {
+  const pairs = Object.entries(labels).map(([name, value]) => `${name}="${escaped(value)}"`);
+  return pairs.length === 0 ? '' : `{${pairs.join(',')}}`;
+}
+
+function escaped(value: string): string {
+  return value.replaceAll('\\', '\\\\').replaceAll('"', '\\"').replaceAll('\n', '\\n');
+}
+
+/** The commit on every disk that counts is most of this time. */
+function replyTimes({ hosts }: ClusterPicture): string {
+  const lines = hosts.flatMap(({ name: host, doors: frontEnds }) =>
+    frontEnds.flatMap(({ role, traffic }) => {
+      if (role !== 'hub' || traffic === undefined) return [];
+      const count = Object.values(traffic.messages).reduce((sum, each) => sum + each, 0);
+      const buckets = [...traffic.replyTimes.upTo, ['+Inf', count] as const];
+      return [
+        printed(
+          `${REPLY_TIMES}_bucket`,
+          buckets.map(([bound, upTo]) => [{ host, le: String(bound) }, upTo]),
+        ),
+        printed(`${REPLY_TIMES}_sum`, [[{ host }, traffic.replyTimes.sumSeconds]]),
+        printed(`${REPLY_TIMES}_count`, [[{ host }, count]]),
+      ];
+    }),
+  );
+  const help = 'From the last byte of a message to its reply: the commit on every disk that counts.';
+  return headOf(REPLY_TIMES, 'histogram', help) + lines.join('');
+}

@@ -1,0 +1,81 @@
+/**
+ * The first frame on a channel to a copy says what the channel is for; here it is read, and
+ * the channel handed on to who may have it.
+ */
+import type { Logger } from '../base/logger.ts';
+import { messageOf } from '../base/problem.ts';
+import type { Gate } from '../base/wire/callers.ts';
+import type { Channel } from '../base/wire/network.ts';
+import { acceptLanes } from '../copy-api/copy-lanes.ts';
+import {
+  type CopyHello,
+  copyServiceCallers,
+  decodeHello,
+  IMAP_SERVICE,
+  LANES_SERVICE,
+  MAIL_SERVICE,
+  REPAIR_SERVICE,
+} from '../copy-api/copy-protocol.ts';
+import type { CopyService } from '../mailbox/copy-service.ts';
+import type { Copy } from '../replication/copy.ts';
+import { parseReplicationHello, speakerOf } from '../replication/protocol.ts';
+import type { MailStore } from '../store/mail-store.ts';
+
+/** People's sessions, which listeners lead here. */
+export interface Sessions {
+  /** They work on this store from now on. Undefined: the copy serves no more. */
+  serve(store: MailStore | undefined): void;
+  join(channel: Channel, hello: CopyHello): void;
+}
+
+interface CopyListenerParts {
+  readonly copy: Copy;
+  readonly mail: CopyService;
+  readonly sessions: Sessions;
+  readonly acceptRepair: (channel: Channel) => void;
+  readonly gate: Gate;
+  readonly logger: Logger;
+}
+
+export class CopyListener {
+  readonly #parts: CopyListenerParts;
+
+  constructor(parts: CopyListenerParts) {
+    this.#parts = parts;
+  }
+
+  accept(channel: Channel): void {
+    channel.onFrame((frame) => {
+      try {
+        this.#hand(channel, frame);
+      } catch (error) {
+        this.#parts.logger.warn({ from: channel.remoteHost, reason: messageOf(error) }, 'a channel was refused');
+        channel.close(messageOf(error));
+      }
+    });
+  }
+
+  #hand(channel: Channel, frame: Buffer): void {
+    const hello = decodeHello(frame);
+    const { service } = hello;
+    const roles = Object.hasOwn(copyServiceCallers, service) ? copyServiceCallers[service] : undefined;
+    const refusal = this.#parts.gate({ caller: channel.remoteHost, service, roles: roles ?? [] });
+    if (refusal !== undefined) throw refusal;
+    switch (hello.service) {
+      case MAIL_SERVICE:
+        return this.#parts.mail.serve(channel);
+      case IMAP_SERVICE:
+        return this.#parts.sessions.join(channel, hello);
+      case LANES_SERVICE:
+        return acceptLanes(channel, (lane) => this.accept(lane));
+      case 'replication':
+        return this.#parts.copy.accept(channel, parseReplicationHello(hello));
+      case 'seed':
+        return this.#parts.copy.acceptSeed(channel, speakerOf(channel.remoteHost, hello));
+      case REPAIR_SERVICE:
+        return this.#parts.acceptRepair(channel);
+      default:
+        channel.close(`there is no service ${hello.service}`);
+    }
+  }
+}

@@ -1,0 +1,67 @@
+/**
+ * What needs which format level: the one table. A cluster writes nothing above the level in its register, because a
+ * host of an earlier version could not read it (cluster/register/format-level.ts). All that comes between two releases
+ * is one level. docs/upgrade.md says what happens below each.
+ */
+
+/** Of a cluster, and of a host, that says nothing: both are older than levels. */
+export const FIRST_LEVEL = 1;
+
+export const neededLevel = {
+  /** The certificate of a node that was added again, in the register. */
+  nodeCertificates: 2,
+  /** The record that counts time, by which deleted items go for good. */
+  passedTime: 2,
+  /** A folder's name keeps its spelling, and a folder may go before those below it. */
+  freeFolders: 2,
+  /** Return-Path, Delivered-To and Received in front of delivered mail. */
+  heads: 2,
+
+  hostKeys: 3,
+  /** Of hubs and of IMAP. */
+  frontEndSettings: 3,
+  /** And heartbeats. */
+  takeoverTime: 3,
+  movingAddresses: 3,
+  /** A head has the verdicts on its message. */
+  findings: 3,
+  /** Copies in another folder, on a second disk, and standby copies. */
+  copyTraits: 3,
+  sharedStorage: 3,
+  /** Further addresses, new names, forwarding, groups, and mailboxes that were removed. */
+  people: 3,
+  movingMailboxes: 3,
+  outgoingMail: 3,
+
+  /** Large messages in pieces, in the log of a storage group. */
+  pieces: 4,
+
+  /** Domains, ports and networks in the register. */
+  description: 5,
+  /** Of IMAP commands, so that each is done once. */
+  commandIds: 5,
+  attachedStorage: 5,
+
+  /** Large messages in pieces, in the queue of a hub. */
+  queuePieces: 6,
+
+  /** The record that takes a step of store/database/migrations.ts. */
+  migrations: 7,
+  /** Locks, and counts of recipients. */
+  accounts: 7,
+  /** Those of settings/mailbox-settings.ts that are no limits of space. */
+  mailboxSettings: 7,
+  /** Mailboxes that are bound to people of a directory. */
+  identities: 7,
+  /** Every hub goes by the origin of a message, and knows return addresses. */
+  origin: 7,
+  largeGroups: 7,
+  /** Signed addresses and internal servers. */
+  namedClients: 7,
+  relayDomains: 7,
+  /** Its failure action, controller and password. */
+  spamFilterSettings: 7,
+};
+
+/** This version of the software writes at any level up to it. */
+export const HIGHEST_LEVEL = Math.max(...Object.values(neededLevel));

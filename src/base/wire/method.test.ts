@@ -1,0 +1,53 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import * as v from 'valibot';
+import { Problem } from '../problem.ts';
+import { gateOf } from './callers.ts';
+import { answering, BYTES, call, defineMethod, handlersOf, type Peer } from './method.ts';
+import { count } from './schemas.ts';
+
+const about = { callers: ['hub'], timeoutMs: 700 } as const;
+const double = defineMethod('double', { ...about, level: 6, question: v.strictObject({ count }), answer: count });
+const reverse = defineMethod('reverse', { ...about, question: BYTES, answer: BYTES });
+const nudge = defineMethod('nudge', about);
+
+function peerFor(caller: string, waits: number[] = []): Peer {
+  const gate = gateOf(() => [
+    { name: 'hub1', roles: ['hub'] },
+    { name: 'node1', roles: ['mailbox'] },
+  ]);
+  const answers = [
+    answering(double, (question) => question.count * 2),
+    answering(reverse, (bytes, host: string) => Buffer.concat([bytes.reverse(), Buffer.from(host)])),
+    answering(nudge, () => undefined),
+  ];
+  const handlers = handlersOf(answers, gate, (host) => host);
+  return {
+    ask: async (name, body, timeoutMs) => {
+      waits.push(timeoutMs);
+      return Buffer.from((await handlers[name]?.(Buffer.from(body), caller)) ?? assert.fail(name));
+    },
+  };
+}
+
+test('method: JSON, bytes and nothing go there and back, within its time or the one that is given', async () => {
+  const waits: number[] = [];
+  const peer = peerFor('hub1', waits);
+  assert.equal(await call(peer, double, { count: 21 }), 42);
+  assert.equal(String(await call(peer, reverse, Buffer.from(' ba'), 9)), 'ab hub1');
+  assert.equal(await call(peer, nudge, undefined), undefined);
+  assert.deepEqual(waits, [700, 9, 700]);
+});
+
+test('method: another role, a stranger, or a question that is not as declared: nothing is carried out', async () => {
+  await assert.rejects(call(peerFor('node1'), double, { count: 1 }), { code: 'NotAllowed', message: /role hub/ });
+  await assert.rejects(call(peerFor('nobody'), nudge, undefined), { code: 'NotAllowed' });
+  await assert.rejects(call(peerFor('hub1'), double, { count: -1 }), { code: 'Malformed', message: /count is not/ });
+});
+
+test('method: a host of another version: the problem says so, and what to do', async () => {
+  const odd = { ask: async () => Buffer.from('"many"') };
+  await assert.rejects(call(odd, double, { count: 1 }), { code: 'AnswerInvalid', message: /different versions/ });
+  const earlier = { ask: () => Promise.reject(new Problem('UnknownMethod', 'Cannot answer')) };
+  await assert.rejects(call(earlier, double, { count: 1 }), { code: 'UnknownMethod', message: /level 6. Update it/ });
+});

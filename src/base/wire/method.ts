@@ -1,0 +1,137 @@
+/**
+ * A method between processes as one value: its name, what question and answer are, who may call it, and how long that
+ * may take. Whoever asks and whoever answers take types and checks from it, so the two ends cannot drift apart.
+ *
+ * Hosts may run different versions, so what comes from the other end is checked like any input. The schemas are
+ * valibot's and not zod's: the process of a copy holds 12 MB less.
+ */
+import * as v from 'valibot';
+import { FIRST_LEVEL } from '../format-levels.ts';
+import { isProblem, Problem } from '../problem.ts';
+import type { CallerRole, Gate } from './callers.ts';
+import type { RpcHandler } from './rpc.ts';
+
+interface Codec<T> {
+  encode(value: T): Uint8Array;
+  /** Problem('Malformed') */
+  decode(body: Buffer): T;
+}
+
+export interface Method<Q = unknown, A = unknown> {
+  readonly name: string;
+  readonly question: Codec<Q>;
+  readonly answer: Codec<A>;
+  /** The roles that need it; one of them is enough. */
+  readonly callers: readonly CallerRole[];
+  readonly timeoutMs: number;
+  /** The highest format level of the first release that knows it. An earlier one answers 'UnknownMethod'. */
+  readonly level: number;
+}
+
+type Frozen<T> = T extends Uint8Array ? T : T extends object ? { readonly [K in keyof T]: Frozen<T[K]> } : T;
+/** What a schema lets through. */
+export type Checked<S extends v.GenericSchema> = Frozen<v.InferOutput<S>>;
+export type QuestionOf<M> = M extends { readonly question: Codec<infer Q> } ? Q : never;
+export type AnswerOf<M> = M extends { readonly answer: Codec<infer A> } ? A : never;
+
+/** In the place of a schema: a body that is no JSON, and that its two ends write and read themselves. */
+export const BYTES = v.instance(Buffer) as v.GenericSchema<Buffer>;
+/** Whatever the other end has to add is left unread. */
+export const NOTHING = v.pipe(
+  v.unknown(),
+  v.transform((): void => undefined),
+);
+
+interface Declaration<Q, A> extends Pick<Method, 'callers' | 'timeoutMs'>, Partial<Pick<Method, 'level'>> {
+  readonly question?: Q;
+  readonly answer?: A;
+}
+
+export function defineMethod<Q extends v.GenericSchema = typeof NOTHING, A extends v.GenericSchema = typeof NOTHING>(
+  name: string,
+  { question, answer, ...rest }: Declaration<Q, A>,
+): Method<Checked<Q>, Checked<A>> {
+  return { level: FIRST_LEVEL, ...rest, name, question: codecOf(question), answer: codecOf(answer) };
+}
+
+function codecOf<T>(schema: v.GenericSchema = NOTHING): Codec<T> {
+  if (schema === BYTES) return { encode: (bytes) => bytes as Buffer, decode: (body) => body as T };
+  if (schema === NOTHING) return { encode: () => encodeBody({}), decode: () => undefined as T };
+  return { encode: encodeBody, decode: (body) => decodeBody(schema, body) as T };
+}
+
+export function encodeBody(body: unknown): Buffer {
+  return Buffer.from(JSON.stringify(body));
+}
+
+/** Problem('Malformed') */
+export function decodeBody<T>(schema: v.GenericSchema<unknown, T>, body: Uint8Array): T {
+  let value: unknown;
+  try {
+    value = JSON.parse(Buffer.from(body.buffer, body.byteOffset, body.byteLength).toString('utf8'));
+  } catch (error) {
+    throw new Problem('Malformed', 'Cannot read a body: it is not JSON', { cause: error });
+  }
+  const result = v.safeParse(schema, value);
+  if (result.success) return result.output;
+  const field = v.getDotPath(result.issues[0]) ?? 'the whole body';
+  throw new Problem('Malformed', `Cannot read a body: ${field} is not as agreed`);
+}
+
+/** An Rpc, or what leads to one. */
+export interface Peer {
+  ask(method: string, body: Uint8Array, timeoutMs: number): Promise<Buffer>;
+}
+
+/** The other end's Problem, those of Rpc, or Problem('AnswerInvalid'). */
+export async function call<Q, A>(
+  peer: Peer,
+  method: Method<Q, A>,
+  question: NoInfer<Q>,
+  timeoutMs = method.timeoutMs,
+): Promise<A> {
+  const { name, level } = method;
+  let body: Buffer | undefined;
+  try {
+    body = await peer.ask(name, method.question.encode(question), timeoutMs);
+    return method.answer.decode(body);
+  } catch (cause) {
+    if (isProblem(cause, 'UnknownMethod')) {
+      const state = `the host that was asked runs a version below format level ${level}`;
+      throw new Problem('UnknownMethod', `Cannot ask for ${name}: ${state}. Update it; see Get-ClusterVersion.`);
+    }
+    if (body === undefined || !isProblem(cause)) throw cause;
+    const message = `Cannot understand the answer to ${name}. ${cause.message}. The hosts may run different versions.`;
+    throw new Problem('AnswerInvalid', message, { cause });
+  }
+}
+
+/** A method with what carries it out. `P`: what that is given beside the question. */
+export interface Answering<P> {
+  readonly method: Method;
+  carryOut(this: void, question: unknown, parts: P): unknown;
+}
+
+export function answering<Q, A, P>(
+  method: Method<Q, A>,
+  carryOut: (question: Q, parts: P) => NoInfer<A> | Promise<NoInfer<A>>,
+): Answering<P> {
+  return { method, carryOut };
+}
+
+/** For an Rpc. Each question is answered only to those whose role needs it. */
+export function handlersOf<P>(
+  answers: readonly Answering<P>[],
+  gate: Gate,
+  partsFor: (caller: string) => P,
+): Record<string, RpcHandler> {
+  const handlerOf =
+    ({ method, carryOut }: Answering<P>): RpcHandler =>
+    async (body, caller) => {
+      const refusal = gate({ caller, service: method.name, roles: method.callers });
+      if (refusal !== undefined) throw refusal;
+      const parts = partsFor(caller);
+      return method.answer.encode(await carryOut(method.question.decode(body), parts));
+    };
+  return Object.fromEntries(answers.map((each) => [each.method.name, handlerOf(each)]));
+}

@@ -1,0 +1,186 @@
+/**
+ * Questions and answers over a channel. Each side may ask; every question ends: by an answer, by a Problem that the
+ * other side named, by a timeout, or by the close of the channel. Notices are questions that nobody answers.
+ *
+ * Frame: kind u8 · id u32 · for questions and notices the method (length u8, ASCII) · body.
+ */
+import { assert } from '../assert.ts';
+import { ByteReader, ByteWriter } from '../bytes.ts';
+import type { Cancel, Clock } from '../clock.ts';
+import { type Deferred, deferred } from '../deferred.ts';
+import { isProblem, messageOf, Problem } from '../problem.ts';
+import { type Channel, type Frame, frameLength, frameParts } from './network.ts';
+
+const KIND_QUESTION = 1;
+const KIND_ANSWER = 2;
+const KIND_PROBLEM = 3;
+const KIND_NOTICE = 4;
+
+/** Questions that one side may have open on one channel. */
+const MAX_OPEN_QUESTIONS = 10_000;
+
+export type RpcHandler = (body: Buffer, remoteHost: string) => Promise<Uint8Array> | Uint8Array;
+
+export interface RpcOptions {
+  readonly clock: Clock;
+  /** As errors call the other side. Absent: by its host. */
+  readonly peer?: string;
+  readonly handlers?: Readonly<Record<string, RpcHandler>>;
+  /** Methods whose handlers keep nothing of the question once they have answered. */
+  readonly keepNothing?: readonly string[];
+  readonly notices?: Readonly<Record<string, (body: Buffer) => void>>;
+  readonly onClose?: (reason: string) => void;
+  /** An exception that is not a Problem: ours. It is reported here; the caller gets a fixed text. */
+  readonly onInternalError?: (method: string, error: unknown) => void;
+}
+
+interface OpenQuestion {
+  readonly method: string;
+  readonly answer: Deferred<Buffer>;
+  readonly cancelTimeout: Cancel;
+  /** Bytes that had been sent when it was. */
+  readonly sentBytes: number;
+}
+
+export class Rpc {
+  readonly channel: Channel;
+  readonly #options: RpcOptions;
+  readonly #open = new Map<number, OpenQuestion>();
+  #nextId = 1;
+  #sentBytes = 0;
+  #arrivedBytes = 0;
+  #closed: string | undefined;
+
+  constructor(channel: Channel, options: RpcOptions) {
+    this.channel = channel;
+    this.#options = options;
+    channel.onFrame((frame) => this.#onFrame(frame));
+    channel.onClose((reason) => this.#onClose(reason));
+  }
+
+  get isClosed(): boolean {
+    return this.#closed !== undefined;
+  }
+
+  /** Sent, and no later question was answered yet: a slow line may still be carrying it. */
+  get bytesOnTheWay(): number {
+    return this.#sentBytes - this.#arrivedBytes;
+  }
+
+  /** Rejects with the other side's Problem, or Problem('TimedOut' | 'ChannelClosed'): then the outcome is unknown. */
+  ask(method: string, body: Frame, timeoutMs: number): Promise<Buffer> {
+    if (this.#closed !== undefined) return Promise.reject(this.#channelClosed(method, this.#closed));
+    if (this.#open.size >= MAX_OPEN_QUESTIONS)
+      return Promise.reject(this.#cannotAsk('Busy', method, 'too many questions are open'));
+    const id = this.#nextId;
+    this.#nextId = id >= 0xffff_ffff ? 1 : id + 1;
+    const answer = deferred<Buffer>();
+    const frame = encodeFrame(KIND_QUESTION, id, method, body);
+    const cancelTimeout = this.#options.clock.after(timeoutMs, () => {
+      this.#open.delete(id);
+      answer.reject(this.#cannotAsk('TimedOut', method, `no answer within ${timeoutMs} ms`));
+    });
+    this.#open.set(id, { method, answer, cancelTimeout, sentBytes: this.#sentBytes + frameLength(frame) });
+    this.#send(frame);
+    return answer.promise;
+  }
+
+  notify(method: string, body: Frame): void {
+    if (this.#closed === undefined) this.#send(encodeFrame(KIND_NOTICE, 0, method, body));
+  }
+
+  #send(frame: readonly Uint8Array[]): void {
+    this.#sentBytes += frameLength(frame);
+    this.channel.send(frame);
+  }
+
+  #onFrame(frame: Buffer): void {
+    const reader = new ByteReader(frame);
+    const kind = reader.u8();
+    const id = reader.u32();
+    if (kind === KIND_ANSWER || kind === KIND_PROBLEM) return this.#onAnswer(kind, id, reader.raw(reader.remaining));
+    const method = reader.raw(reader.u8()).toString('latin1');
+    const body = reader.raw(reader.remaining);
+    if (kind === KIND_NOTICE) {
+      const notice = this.#options.notices;
+      if (notice !== undefined && Object.hasOwn(notice, method)) notice[method]?.(body);
+      return;
+    }
+    void this.#answer(id, method, body, frame);
+  }
+
+  #onAnswer(kind: number, id: number, body: Buffer): void {
+    const question = this.#open.get(id);
+    if (question === undefined) return; // it came after its timeout
+    this.#open.delete(id);
+    question.cancelTimeout();
+    this.#arrivedBytes = Math.max(this.#arrivedBytes, question.sentBytes);
+    if (kind === KIND_ANSWER) question.answer.resolve(body);
+    else question.answer.reject(decodeProblem(body));
+  }
+
+  async #answer(id: number, method: string, body: Buffer, frame: Buffer): Promise<void> {
+    try {
+      const handlers = this.#options.handlers;
+      const handler = handlers !== undefined && Object.hasOwn(handlers, method) ? handlers[method] : undefined;
+      if (handler === undefined)
+        throw new Problem('UnknownMethod', `Cannot answer ${method}: this endpoint does not know it`);
+      const answer = await handler(body, this.channel.remoteHost);
+      this.#send(encodeFrame(KIND_ANSWER, id, undefined, answer));
+      if (this.#options.keepNothing?.includes(method) === true) this.channel.giveBack?.(frame);
+    } catch (error) {
+      if (!isProblem(error)) this.#options.onInternalError?.(method, error);
+      this.#send(encodeFrame(KIND_PROBLEM, id, undefined, encodeProblem(error)));
+    }
+  }
+
+  #onClose(reason: string): void {
+    this.#closed = reason;
+    const open = [...this.#open.values()];
+    this.#open.clear();
+    for (const question of open) {
+      question.cancelTimeout();
+      question.answer.reject(this.#channelClosed(question.method, reason));
+    }
+    this.#options.onClose?.(reason);
+  }
+
+  #channelClosed(method: string, reason: string): Problem {
+    return this.#cannotAsk('ChannelClosed', method, `the connection is closed (${reason})`);
+  }
+
+  /** What is to be done depends on who hears of it, and is added there. */
+  #cannotAsk(code: string, method: string, state: string): Problem {
+    const peer = this.#options.peer ?? this.channel.remoteHost;
+    return new Problem(code, `Cannot ask ${peer} for ${method}: ${state}`, { temporary: true });
+  }
+}
+
+function encodeFrame(kind: number, id: number, method: string | undefined, body: Frame): readonly Uint8Array[] {
+  const writer = new ByteWriter(64).u8(kind).u32(id);
+  if (method !== undefined) {
+    assert(method.length < 256, 'A method name is short');
+    writer.u8(method.length).raw(Buffer.from(method, 'latin1'));
+  }
+  return [writer.finish(), ...frameParts(body)];
+}
+
+function encodeProblem(error: unknown): Buffer {
+  const writer = new ByteWriter();
+  if (isProblem(error))
+    return writer
+      .string(error.code)
+      .string(error.message)
+      .u8(error.temporary ? 1 : 0)
+      .finish();
+  return writer
+    .string('Internal')
+    .string(`Cannot answer: internal error (${messageOf(error).slice(0, 200)})`)
+    .u8(1)
+    .finish();
+}
+
+function decodeProblem(body: Buffer): Problem {
+  const reader = new ByteReader(body);
+  return new Problem(reader.string(), reader.string(), { temporary: reader.u8() === 1 });
+}

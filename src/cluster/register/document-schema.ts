@@ -1,0 +1,259 @@
+/**
+ * What a register document may be: the shape of each field, and the relations between them. Everything is bounded
+ * before it is looked into. A field that this version does not know is let through, for a later one may have written
+ * it.
+ */
+import * as v from 'valibot';
+import { count, text } from '../../base/wire/schemas.ts';
+import { imapSettings } from '../../settings/imap-settings.ts';
+import { storedEntries } from '../../settings/setting.ts';
+import { hubSettings, sendingLimitSettings, smtpConnectionSettings } from '../../settings/transport-settings.ts';
+import {
+  MAX_ACCEPTED_DOMAINS_BYTES,
+  MAX_ADMINISTRATORS,
+  MAX_CLUSTERED_MAILBOX_SERVERS,
+  MAX_COMMENT_LENGTH,
+  MAX_EPOCH,
+  MAX_FAILOVER_TESTS,
+  MAX_NETWORK_PRIORITY,
+  MAX_NODES,
+  MAX_PAST_TAKEOVERS,
+  MAX_SECURITY_KEYS,
+  MAX_STORAGE_GROUPS,
+  MAX_SWITCH_POINTS,
+  MAX_UID_GAPS,
+} from '../limits.ts';
+import { MAX_GRACE_MS, MIN_GRACE_MS } from '../timing.ts';
+import { failoverTestEvents } from './failover-tests.ts';
+import { takeOverKinds } from './past-takeovers.ts';
+import { isPossibleName } from './possible-name.ts';
+import { isVoteSet } from './vote-set.ts';
+
+const { optional, nullable } = v;
+
+const isObject = (value: unknown) => typeof value === 'object' && value !== null && !Array.isArray(value);
+const anObject = v.custom<Record<string, unknown>>(isObject, 'is not an object');
+const fields = <E extends v.ObjectEntries>(entries: E) => v.pipe(anObject, v.object(entries));
+const each = <S extends v.GenericSchema>(names: readonly string[], schema: S) => v.entriesFromList(names, schema);
+
+function shortList<S extends v.GenericSchema>(item: S, most: number) {
+  const isShort = (value: unknown) => Array.isArray(value) && value.length <= most;
+  return v.pipe(v.custom<unknown[]>(isShort, 'is not a short list'), v.array(item));
+}
+
+/** The library passes over names such as `constructor` in silence, so the names are looked at first. */
+function named<S extends v.GenericSchema>(item: S, most: number) {
+  const hasNames = (value: Record<string, unknown>) =>
+    Object.keys(value).length <= most && Object.keys(value).every(isPossibleName);
+  return v.pipe(anObject, v.check(hasNames, 'has too many members, or an impossible name'), v.record(v.string(), item));
+}
+
+const truth = v.boolean();
+const comment = text(MAX_COMMENT_LENGTH);
+const name = v.custom<string>(isPossibleName, 'is not a name');
+const names = v.pipe(
+  shortList(name, MAX_STORAGE_GROUPS),
+  v.check((all) => new Set(all).size === all.length, 'names something twice'),
+);
+const epoch = v.pipe(count, v.maxValue(MAX_EPOCH, 'is used up'));
+const notGrace = `is not between ${MIN_GRACE_MS} and ${MAX_GRACE_MS}`;
+const grace = v.pipe(count, v.minValue(MIN_GRACE_MS, notGrace), v.maxValue(MAX_GRACE_MS, notGrace));
+const hour = v.pipe(count, v.maxValue(23));
+const position = fields({ lsn: count, generation: count });
+const switchPoint = fields({ epoch, lsn: count });
+const domains = shortList(comment, MAX_ACCEPTED_DOMAINS_BYTES);
+
+const node = fields({
+  incarnation: count,
+  lease: count,
+  formats: optional(fields({ lowest: count, highest: count, software: comment })),
+  door: optional(v.picklist(['open', 'doubtful', 'closed'])),
+  times: optional(fields({ leaseMs: count, graceMs: grace })),
+});
+
+const copyTraits = fields({
+  ...each(['folder', 'movingTo'], optional(comment)),
+  isManual: optional(truth),
+  standby: optional(fields({ replayLagMs: count, truncationLagMs: count })),
+});
+
+const lossy = fields({
+  epoch: count,
+  from: nullable(name),
+  to: name,
+  missingGenerations: count,
+  lastKept: position,
+  hint: position,
+  cause: v.picklist(['dial', 'forced-after', 'administrator']),
+  isSetBack: optional(truth),
+  switchPoint: optional(switchPoint),
+  earlierGaps: optional(shortList(fields({ epoch, steps: count }), MAX_UID_GAPS)),
+});
+
+const groupFields = fields({
+  epoch,
+  active: nullable(name),
+  inSync: names,
+  copies: names,
+  traits: optional(named(copyTraits, MAX_NODES)),
+  mounted: truth,
+  circularLogging: truth,
+  automaticSeeding: optional(truth),
+  ports: optional(named(count, MAX_NODES)),
+  sharedStorage: truth,
+  openedBy: optional(names),
+  attachment: optional(fields({ attach: comment, detach: comment })),
+  renamedTo: optional(comment),
+  replacedBy: optional(comment),
+  fenceCommand: optional(comment),
+  hint: position,
+  mode: v.picklist(['sync', 'sync-strict', 'async']),
+  suspended: named(comment, MAX_NODES),
+  givenUpBy: optional(name),
+  givenUpFor: optional(fields({ epoch, reason: comment })),
+  lossy: optional(lossy),
+  switchPoints: optional(shortList(switchPoint, MAX_SWITCH_POINTS)),
+});
+
+const storageGroup = v.pipe(
+  groupFields,
+  v.check(
+    ({ traits = {}, copies }) => Object.keys(traits).every((copy) => copies.includes(copy)),
+    'has traits of no copy',
+  ),
+  v.check(({ inSync }) => inSync.length > 0, 'has nobody in sync'),
+  v.check(({ inSync, copies }) => inSync.every((host) => copies.includes(host)), 'has a host in sync that has no copy'),
+  v.check(
+    ({ mode, sharedStorage, inSync }) => mode !== 'async' || sharedStorage || inSync.length === 1,
+    'has several hosts in sync, but in async only one holds everything',
+  ),
+  v.check(
+    ({ active, inSync }) => active === null || inSync.includes(active),
+    'is active on a host that is not in sync',
+  ),
+);
+
+const movingAddresses = {
+  addresses: optional(names),
+  addressCommand: optional(comment),
+  addressHolder: optional(name),
+};
+
+const clusteredMailboxServer = fields({
+  storageGroups: names,
+  redundantMachines: names,
+  autoDatabaseMountDial: v.picklist(['Lossless', 'GoodAvailability', 'BestAvailability']),
+  forcedDatabaseMountAfterHours: nullable(count),
+  lastMove: optional(fields({ from: nullable(name), to: name, comment, atMs: count })),
+  failback: optional(
+    v.variant('policy', [
+      v.object({ policy: v.picklist(['prevent', 'immediate']) }),
+      v.object({ policy: v.literal('window'), fromHour: hour, toHour: hour }),
+    ]),
+  ),
+  postmaster: optional(comment),
+  stopped: optional(fields({ reason: comment })),
+  ...movingAddresses,
+});
+
+const place = fields({
+  address: comment,
+  clusterPort: count,
+  roles: names,
+  copyPorts: named(count, MAX_STORAGE_GROUPS),
+  addresses: named(comment, MAX_NODES),
+  key: optional(comment),
+  isOwn: optional(truth),
+});
+
+const network = fields({
+  name: comment,
+  role: v.picklist(['private', 'public', 'mixed']),
+  priority: count,
+  heartbeat: fields({ intervalMs: count, toleratedMissed: count }),
+});
+
+const transport = fields({
+  ...storedEntries(hubSettings),
+  connections: optional(fields(storedEntries(smtpConnectionSettings))),
+  sendingLimits: optional(fields(each(Object.keys(sendingLimitSettings), count))),
+  sealedSpamPassword: optional(comment),
+  relayDomains: optional(domains),
+});
+
+const securityKey = fields({ ...each(['id', 'publicKey', 'site', 'title'], comment), addedMs: count });
+const administrator = fields({
+  role: v.picklist(['all', 'people', 'view']),
+  credential: comment,
+  keptSession: optional(comment),
+  keys: optional(shortList(securityKey, MAX_SECURITY_KEYS)),
+});
+
+const takeOver = fields({
+  storageGroup: name,
+  epoch,
+  from: nullable(name),
+  to: name,
+  how: v.picklist(takeOverKinds),
+  reason: optional(comment),
+  ...each(['atMs', 'silentMs'], count),
+  ...each(['unservedMs', 'missingGenerations'], optional(count)),
+});
+
+const failoverTestEvent = fields({
+  event: v.picklist(failoverTestEvents),
+  ...each(['from', 'to'], comment),
+  ...each(['longestSendMs', 'longestReadMs', 'sent', 'lost', 'doubled'], count),
+});
+/** Its events: there and back. */
+const failoverTest = fields({
+  server: name,
+  atMs: count,
+  events: shortList(failoverTestEvent, 2),
+  failure: optional(comment),
+});
+
+const joinRecord = fields({
+  madeMs: count,
+  expiresMs: count,
+  authority: comment,
+  host: optional(name),
+  claimedBy: optional(fields({ host: name, key: name })),
+});
+
+const documentSchema = v.pipe(
+  fields({
+    clusterId: name,
+    version: count,
+    formatLevel: optional(count),
+    nodes: named(node, MAX_NODES),
+    storageGroups: named(storageGroup, MAX_STORAGE_GROUPS),
+    clusteredMailboxServers: named(clusteredMailboxServer, MAX_CLUSTERED_MAILBOX_SERVERS),
+    evicted: optional(names),
+    places: optional(named(place, MAX_NODES)),
+    keys: optional(named(comment, MAX_NODES)),
+    transport: optional(transport),
+    clusterAddresses: optional(fields(movingAddresses)),
+    imap: optional(fields(storedEntries(imapSettings))),
+    administrators: optional(named(administrator, MAX_ADMINISTRATORS)),
+    takeOvers: optional(shortList(takeOver, MAX_PAST_TAKEOVERS)),
+    failoverTests: optional(shortList(failoverTest, MAX_FAILOVER_TESTS)),
+    takeoverMs: optional(grace),
+    joining: optional(named(joinRecord, MAX_NODES)),
+    votes: optional(v.custom(isVoteSet, 'is not a set of votes')),
+    acceptedDomains: optional(domains),
+    networks: optional(shortList(network, MAX_NETWORK_PRIORITY)),
+  }),
+  // It would be stopped by the one and started by the other.
+  v.check(({ clusteredMailboxServers: servers }) => {
+    const claimed = Object.values(servers).flatMap(({ storageGroups }) => storageGroups);
+    return new Set(claimed).size === claimed.length;
+  }, 'has a storage group that two clustered mailbox servers claim'),
+);
+
+/** The first fault of a parsed JSON value, in words; undefined: it is a register document. */
+export function checkDocument(value: unknown): string | undefined {
+  const [issue] =
+    v.safeParse(documentSchema, value, { abortEarly: true, message: 'is not as it must be' }).issues ?? [];
+  return issue && `${v.getDotPath(issue) ?? 'it'} ${issue.message}`;
+}

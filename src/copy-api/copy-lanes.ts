@@ -1,0 +1,56 @@
+/**
+ * Channels to copies for many sessions: all that go to one copy are lanes of one connection (base/wire/lanes.ts).
+ * Copies of an earlier version do not know lanes; there each session has a connection of its own.
+ */
+import type { Clock } from '../base/clock.ts';
+import { Problem } from '../base/problem.ts';
+import { Lanes } from '../base/wire/lanes.ts';
+import type { Channel, Network } from '../base/wire/network.ts';
+import { encodeHello, LANES_SERVICE } from './copy-protocol.ts';
+
+export class CopyLanes {
+  readonly #network: Network;
+  readonly #clock: Clock;
+  /** By endpoint; undefined: the copy does not know them. */
+  readonly #connections = new Map<string, Promise<Lanes | undefined>>();
+
+  constructor(network: Network, clock: Clock) {
+    this.#network = network;
+    this.#clock = clock;
+  }
+
+  /** Problem('Unreachable') */
+  async open(endpoint: string, timeoutMs: number): Promise<Channel> {
+    let connection = this.#connections.get(endpoint);
+    if (connection === undefined) {
+      connection = this.#connect(endpoint, timeoutMs);
+      this.#connections.set(endpoint, connection);
+      // The next one tries again.
+      const forget = (): void => void this.#connections.delete(endpoint);
+      connection.then((lanes) => lanes === undefined && forget(), forget);
+    }
+    const lanes = await connection;
+    return lanes === undefined ? await this.#network.connect(endpoint, timeoutMs) : lanes.open();
+  }
+
+  async #connect(endpoint: string, timeoutMs: number): Promise<Lanes | undefined> {
+    const carrier = await this.#network.connect(endpoint, timeoutMs, { lendsFrames: true });
+    const { promise, resolve } = Promise.withResolvers<'known' | 'unknown' | 'silent'>();
+    carrier.onFrame(() => resolve('known'));
+    carrier.onClose(() => resolve('unknown'));
+    const cancel = this.#clock.after(timeoutMs, () => resolve('silent'));
+    carrier.send(encodeHello({ service: LANES_SERVICE }));
+    const answer = await promise;
+    cancel();
+    if (answer === 'known') return new Lanes({ carrier, onClose: () => this.#connections.delete(endpoint) });
+    carrier.close('no answer');
+    if (answer === 'unknown') return undefined;
+    throw new Problem('Unreachable', `Cannot reach ${endpoint}: it is silent`, { temporary: true });
+  }
+}
+
+/** The copy's side: each lane begins with a hello of its own. */
+export function acceptLanes(carrier: Channel, accept: (lane: Channel) => void): void {
+  new Lanes({ carrier, accept });
+  carrier.send(encodeHello({ service: LANES_SERVICE }));
+}

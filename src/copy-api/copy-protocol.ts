@@ -1,0 +1,84 @@
+/**
+ * How a storage group's copies are reached. Every host with a copy has one endpoint for it; the first frame on a
+ * channel names the service that the channel is for, so that the copy's process needs one port. Whoever reaches that
+ * port reaches all mail and every password behind it, so each service and each method names the roles that need it.
+ */
+import * as v from 'valibot';
+import { type CallerRole, commandHosts } from '../base/wire/callers.ts';
+import { decodeBody, encodeBody } from '../base/wire/method.ts';
+import { count, text } from '../base/wire/schemas.ts';
+
+export function copyEndpoint(host: string, storageGroup: string): string {
+  return `${host}/copy/${storageGroup}`;
+}
+
+/** The name of a copy's service, and whatever that service wants to know at the start. */
+export interface CopyHello {
+  readonly service: string;
+  readonly [field: string]: unknown;
+}
+
+export const MAIL_SERVICE = 'mail';
+export const IMAP_SERVICE = 'imap';
+/** Many channels in one, each with a hello of its own. The copy answers with a frame. Unknown to earlier copies. */
+export const LANES_SERVICE = 'lanes';
+/** Another copy asks for bodies that are damaged there. */
+export const REPAIR_SERVICE = 'repair';
+
+export const copyServiceCallers: Readonly<Record<string, readonly CallerRole[]>> = {
+  [MAIL_SERVICE]: commandHosts,
+  [IMAP_SERVICE]: ['access'],
+  [LANES_SERVICE]: ['access'],
+  replication: ['mailbox'],
+  seed: ['mailbox'],
+  [REPAIR_SERVICE]: ['mailbox'],
+};
+
+const helloSchema = v.looseObject({ service: text(64) });
+
+export function encodeHello(hello: CopyHello): Buffer {
+  return encodeBody(hello);
+}
+
+/** Problem('Malformed'). Fields beside the service are as the other side sent them: the service checks its own. */
+export function decodeHello(frame: Uint8Array): CopyHello {
+  return decodeBody(helloSchema, frame);
+}
+
+/** Who calls a method of the mail service, and how long he waits. */
+export const byHubs = { callers: ['hub'], timeoutMs: 3_000 } as const;
+export const byFrontEnds = { callers: ['hub', 'access'], timeoutMs: 3_000 } as const;
+/** Front ends call some of these too. A command waits longer (node/orders/admin-service.ts). */
+export const byCommands = { callers: commandHosts, timeoutMs: 3_000 } as const;
+/**
+ * A node has all mail in its copies anyway. A batch, or one message of the largest size, is committed on every copy.
+ */
+export const byNodes = { callers: ['mailbox'], timeoutMs: 60_000 } as const;
+
+/** What is said on a channel of the mail service without an answer. */
+export const copyNotices = {
+  /** From the copy, at once and at every change. */
+  state: 'copy-state',
+  /** From the copy: nobody need ask `room` for this address, and that holds for none any more. */
+  takesEverything: 'takes-everything',
+  roomChanged: 'room-changed',
+  /** From a front end, and passed on to the others (directory/login/known-logins.ts). */
+  loginSeen: 'login-seen',
+} as const;
+
+export const copyStateSchema = v.strictObject({
+  storageGroup: v.string(),
+  host: v.string(),
+  active: v.boolean(),
+  epoch: count,
+  /** The takeover that began this epoch may have lost records: what a hub still holds should be delivered once more. */
+  lossy: v.boolean(),
+  /** How it commits; what a hub must keep follows from it. */
+  mode: v.picklist(['sync', 'sync-strict', 'async']),
+});
+export type CopyState = v.InferOutput<typeof copyStateSchema>;
+
+export const loginSeenSchema = v.strictObject({
+  mailboxId: v.pipe(v.number(), v.safeInteger(), v.minValue(1)),
+  proof: v.pipe(v.string(), v.regex(/^[0-9a-f]{64}$/)),
+});

@@ -1,0 +1,104 @@
+/** Every bound of the directory and of the channels to the copies, with its unit. */
+export const directoryLimits = {
+  /** In one question about those that have sessions: a few milliseconds of the copy. */
+  maxAccountsAtOnce: 250,
+  /** Messages of locked accounts that one question of a hub passes over. */
+  maxLockedPassedOver: 500,
+  connectTimeoutMs: 1_000,
+  /** A lost channel is tried again after this, doubled with every failure up to the next bound. */
+  reconnectMinMs: 50,
+  reconnectMaxMs: 500,
+  /** A channel that nobody uses is asked for a sign of life this often; a dead one is given up after the timeout. */
+  pingIntervalMs: 1_000,
+  pingTimeoutMs: 2_000,
+  /** So much is on the way without any allowance; */
+  lineBytesAtOnce: 1024 * 1024,
+  /** for the rest there is time as on a line of 8 Mbit/s. */
+  slowestLineBytesPerMs: 1_000,
+  /** Of a large message that a copy asks for. */
+  pieceTimeoutMs: 10_000,
+  piecesAhead: 8,
+  /** Addresses of one `resolve`. */
+  maxAddressesPerQuestion: 100,
+  /** Unknown addresses that may be asked about at the same time; a dictionary attack waits for nobody. */
+  maxOpenLookups: 64,
+  /** How long a recipient that is not in the remembered list waits for an active copy. */
+  lookupWaitMs: 1_000,
+  /** Whether there are storage groups that a front end does not know: its host has so long to say it, */
+  catchUpTimeoutMs: 3_000,
+  /** and is left alone for so long afterwards. */
+  catchUpPauseMs: 50,
+  /** A sender waits no longer than this for the word whether a mailbox has room; */
+  roomTimeoutMs: 250,
+  /** and a copy that did not say it in time is not asked again for so long. */
+  roomPauseMs: 5_000,
+  /** Mail for postmaster waits for a takeover, until the mailbox is there for the first time. */
+  postmasterWaitMs: 10_000,
+  /** Who submits mail for another domain waits for a takeover. */
+  wayOutWaitMs: 10_000,
+  refreshIntervalMs: 5_000,
+  /** As many as a group may have. */
+  maxMembersPerQuestion: 10_000,
+  /** Members of a directory's group whose mailboxes are looked for, or made, at the same time. */
+  peopleAtOnce: 100,
+  /** More than the store lets a mailbox have. */
+  maxAddressesOfMailbox: 1_000,
+  /** Of one storage group. */
+  maxMailboxes: 1_000_000,
+  maxCacheBytes: 256 * 1024 * 1024,
+  maxDisplayNameCharacters: 1_000,
+  /** Deleted items that are listed or brought back at once. */
+  maxItemsPerQuestion: 10_000,
+  maxFolderNameCharacters: 1_000,
+  /** Messages of a mailbox that are told at once, and that are taken in at once. */
+  maxContentsPerQuestion: 5_000,
+  maxImportedMessages: 200,
+  maxSubscriptionsPerQuestion: 1_000,
+  maxCredentialCharacters: 1_000,
+  /** Who may send as one mailbox, beside its owner. */
+  maxSendersOfMailbox: 1_000,
+  /** Of send connectors. */
+  maxConnectorNameCharacters: 256,
+  maxAddressSpaces: 1_000,
+  maxSmartHosts: 20,
+  /** Of a DKIM key: RSA with 4096 bits and its frame. */
+  maxKeyCharacters: 8_000,
+  /** What a directory of people has said is good for so long without asking, and for so long while it is away. */
+  peopleFreshMs: 60_000,
+  peopleKeptMs: 12 * 60 * 60_000,
+  /** Whether the address of a mailbox has changed hands is asked again after so long. */
+  ownerFreshMs: 2_000,
+  /** People whom a host remembers, those of groups counted in each. */
+  maxPeopleKept: 50_000,
+  /** Addresses of one person there that count. */
+  maxAddressesOfPerson: 50,
+  /** How the directory is reached is asked of the active copy this often. */
+  peopleSettingsMs: 5_000,
+  /** Of its servers, and of one word about them. */
+  maxDirectoryServers: 5,
+  maxDirectoryWordCharacters: 4_000,
+  /** Certificates of its authority, as PEM. */
+  maxAuthorityCharacters: 64 * 1024,
+  /** Messages that one hub sends at the same time. */
+  maxHeldMessages: 1_000,
+  /** A message goes to the hub in pieces: neither side holds large ones as a whole and as a frame too. */
+  outgoingPieceBytes: 1024 * 1024,
+  /** Of a message's header, for a report. */
+  maxReportedHeaderBytes: 64 * 1024,
+  /** Messages of the outbox that one question of a hub reads after a takeover. */
+  maxOutgoingRead: 500,
+  /** A domain to which more messages are due has a backlog (outgoing-pace.ts). */
+  backlogMessages: 100,
+  /** So many of all backlogs one question of a hub gets, for so long after other mail has left. */
+  backlogAtOnce: 2,
+  backlogYieldsMs: 1_000,
+  /** Meanwhile so many more leave than come, and so many that did not leave are made up for. */
+  backlogPerSecond: 30,
+  backlogCredit: 50,
+  /** Reports to senders that one question of a hub makes, and how long a sender without room is left alone. */
+  maxReportsAtOnce: 10,
+  reportRetryMs: 15 * 60_000,
+};
+
+/** How often a channel to a copy is asked for a sign of life, and tried again when it is lost. */
+export type ChannelPace = Pick<typeof directoryLimits, 'reconnectMaxMs' | 'pingIntervalMs' | 'pingTimeoutMs'>;

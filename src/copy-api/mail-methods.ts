@@ -1,0 +1,121 @@
+/** What hubs and front ends ask the active copy while they serve: deliveries, recipients, logins and accounts. */
+import * as v from 'valibot';
+import { BYTES, defineMethod } from '../base/wire/method.ts';
+import { mailAddress as address, count, list, text } from '../base/wire/schemas.ts';
+import { byCommands, byFrontEnds, byHubs } from './copy-protocol.ts';
+import { directoryLimits as limits } from './limits.ts';
+
+const credential = text(limits.maxCredentialCharacters);
+const addresses = list(address, limits.maxAddressesPerQuestion);
+const identity = text(1_024);
+/** A node brings back what its quarantine holds. Who asks adds time for the size of the message. */
+const delivering = { callers: ['hub', 'mailbox'], timeoutMs: 3_000, question: BYTES, answer: BYTES } as const;
+
+export const mailMethods = {
+  ping: defineMethod('ping', byCommands),
+  /** mail/transit/delivery.ts */
+  deliver: defineMethod('deliver', delivering),
+  /** Of a large message, whose pieces the copy asks for (message-pieces.ts). */
+  announce: defineMethod('announce-delivery', { ...delivering, level: 6 }),
+
+  resolve: defineMethod('resolve', {
+    ...byHubs,
+    question: v.strictObject({ addresses }),
+    answer: v.strictObject({ known: v.array(v.boolean()) }),
+  }),
+  /** `sizeBytes`: of a message, as far as it is known. `problem`: as a delivery of it would be refused now. */
+  room: defineMethod('mailbox-room', {
+    ...byHubs,
+    level: 6,
+    timeoutMs: limits.roomTimeoutMs,
+    question: v.strictObject({ address, sizeBytes: count }),
+    answer: v.strictObject({ problem: v.nullable(v.picklist(['MailboxUnknown', 'MailboxFull', 'MailboxTooSmall'])) }),
+  }),
+  /** `digest` is what the hub has; addresses come only when the list is another one. */
+  addresses: defineMethod('mailboxes', {
+    ...byHubs,
+    question: v.strictObject({ digest: text(64) }),
+    answer: v.strictObject({ digest: text(64), addresses: v.nullable(list(address, limits.maxMailboxes)) }),
+  }),
+
+  /** With the hash of a password: where clients log in, and where commands look whether there is one. */
+  credential: defineMethod('credential', {
+    ...byCommands,
+    question: v.strictObject({ address }),
+    answer: v.strictObject({
+      found: v.nullable(
+        v.strictObject({
+          mailboxId: count,
+          address,
+          phc: v.nullable(credential),
+          /** Absent while it is open. An earlier version cannot read this answer then, and lets nobody in. */
+          isLocked: v.optional(v.boolean()),
+          /** Further addresses; absent without any, because an earlier version does not know them. */
+          others: v.optional(list(address, limits.maxAddressesOfMailbox)),
+        }),
+      ),
+    }),
+  }),
+  /** Whether everybody who has a password has keys for SCRAM. */
+  loginKeys: defineMethod('login-keys', {
+    ...byFrontEnds,
+    level: 6,
+    answer: v.strictObject({ isComplete: v.boolean() }),
+  }),
+  setLoginKeys: defineMethod('set-login-keys', {
+    ...byFrontEnds,
+    level: 6,
+    question: v.strictObject({ address: credential, phc: credential, keys: v.nullable(credential) }),
+  }),
+  /** How those stand that have sessions. */
+  accounts: defineMethod('accounts', {
+    ...byFrontEnds,
+    level: 7,
+    question: v.strictObject({ mailboxIds: list(count, limits.maxAccountsAtOnce) }),
+    answer: v.object({
+      /** While it is the same, so are all accounts. */
+      version: v.number(),
+      /** In the order of the question; null: it is gone, or locked. */
+      accounts: v.array(v.nullable(v.object({ phc: v.nullable(v.string()), generation: v.number() }))),
+    }),
+  }),
+  /** Recipients in other domains. The limits are the register's. */
+  countSent: defineMethod('count-sent', {
+    ...byHubs,
+    level: 7,
+    question: v.strictObject({
+      address,
+      recipients: count,
+      limits: v.object({ recipientsPerHour: count, recipientsPerDay: count }),
+    }),
+    answer: v.object({ verdict: v.picklist(['allowed', 'later', 'too-many']) }),
+  }),
+
+  /** Whose mailboxes are in a directory of people (store/people/identities.ts). */
+  holders: defineMethod('address-holders', {
+    ...byFrontEnds,
+    level: 7,
+    question: v.strictObject({ identity: v.nullable(identity), addresses }),
+    answer: v.strictObject({
+      isKept: v.boolean(),
+      own: v.nullable(address),
+      holders: v.array(v.strictObject({ address, identity: v.nullable(identity), isLocal: v.boolean() })),
+    }),
+  }),
+  changeIdentity: defineMethod('change-identity', {
+    ...byFrontEnds,
+    level: 7,
+    question: v.strictObject({ change: v.picklist(['bind', 'release', 'rename']), address, identity }),
+  }),
+  /** The next few. Null: the format level is too low. */
+  unboundMailboxes: defineMethod('unbound-mailboxes', {
+    ...byHubs,
+    level: 7,
+    question: v.strictObject({ afterId: count }),
+    answer: v.strictObject({
+      mailboxes: v.nullable(
+        v.array(v.strictObject({ id: count, guid: identity, addresses: v.array(address), wasRead: v.boolean() })),
+      ),
+    }),
+  }),
+};

@@ -1,0 +1,53 @@
+/** What is asked of the active copy about the messages of a mailbox: deleted items, restores, imports and exports. */
+import * as v from 'valibot';
+import { BYTES, defineMethod } from '../base/wire/method.ts';
+import { mailAddress as address, count, list, text } from '../base/wire/schemas.ts';
+import { byCommands, byNodes } from './copy-protocol.ts';
+import { directoryLimits as limits } from './limits.ts';
+
+const folderName = text(limits.maxFolderNameCharacters);
+const merging = { ...byCommands, timeoutMs: byNodes.timeoutMs };
+const message = { folderId: count, folderName: v.string(), uid: count, sizeBytes: count, internalDateMs: v.number() };
+
+export const messageMethods = {
+  deletedItems: defineMethod('deleted-items', {
+    ...byCommands,
+    question: v.strictObject({ address, limit: v.pipe(count, v.maxValue(limits.maxItemsPerQuestion)) }),
+    answer: v.array(v.object({ ...message, removedMs: v.number(), subject: v.nullable(v.string()) })),
+  }),
+  /** Without items: all of them, up to the bound. Without a name: where they were. */
+  restoreItems: defineMethod('restore-items', {
+    ...byCommands,
+    question: v.strictObject({
+      address,
+      items: v.nullable(list(v.strictObject({ folderId: count, uid: count }), limits.maxItemsPerQuestion)),
+      folderName: v.nullable(folderName),
+    }),
+    answer: v.object({ restored: v.number() }),
+  }),
+
+  /** A page: messages behind the one that is named, in the order of folders and UIDs. */
+  contents: defineMethod('mailbox-contents', {
+    ...merging,
+    question: v.strictObject({ address, afterFolderId: count, afterUid: count }),
+    answer: v.strictObject({
+      messages: list(v.strictObject({ ...message, crc32: count }), limits.maxContentsPerQuestion),
+      isEnd: v.boolean(),
+    }),
+  }),
+  /** mailbox/mailbox-merge.ts */
+  importMessages: defineMethod('import-messages', { ...merging, question: BYTES }),
+  subscribe: defineMethod('subscribe', {
+    ...merging,
+    question: v.strictObject({ address, folderNames: list(folderName, limits.maxSubscriptionsPerQuestion) }),
+  }),
+  /** mailbox/message-export.ts */
+  exportMessages: defineMethod('export-messages', {
+    ...byNodes,
+    level: 6,
+    question: v.strictObject({ folderId: v.pipe(count, v.minValue(1)), afterUid: count }),
+    answer: BYTES,
+  }),
+  /** From a copy's quarantine (mailbox/returned-mail.ts). */
+  returnMessage: defineMethod('return-message', { ...byNodes, question: BYTES }),
+};

@@ -1,0 +1,43 @@
+/** Both ends of a channel on which a copy asks for a large message, piece by piece (mail/transit/large-delivery.ts). */
+import { ByteReader, ByteWriter } from '../base/bytes.ts';
+import type { Rpc, RpcHandler } from '../base/wire/rpc.ts';
+import type { ComingBytes } from '../mail/transit/delivery.ts';
+import { directoryLimits } from './limits.ts';
+
+/** The one question that a copy asks, of whoever has announced a message on this channel. */
+const MESSAGE_PIECE = 'message-piece';
+
+export function pieceQuestion(offset: number, length: number): Buffer {
+  return new ByteWriter(16).varint(offset).varint(length).finish();
+}
+
+export function answerPieceQuestion(question: Buffer, read: ComingBytes['read']): Promise<Buffer> {
+  const reader = new ByteReader(question);
+  const offset = reader.varint();
+  return read(offset, reader.varint());
+}
+
+/** Of who has the message. */
+export function pieceHandlers({ read }: Pick<ComingBytes, 'read'>): Readonly<Record<string, RpcHandler>> {
+  return { [MESSAGE_PIECE]: (question) => answerPieceQuestion(question, read) };
+}
+
+/** Of the copy. It reads from the beginning to the end; the next pieces are asked for ahead. Rejects as Rpc does. */
+export function piecesFrom(rpc: Pick<Rpc, 'ask'>, sizeBytes: number): ComingBytes['read'] {
+  const { piecesAhead, pieceTimeoutMs } = directoryLimits;
+  const asked = new Map<number, Promise<Buffer>>();
+  const ask = (offset: number, length: number): Promise<Buffer> => {
+    const piece = rpc.ask(MESSAGE_PIECE, pieceQuestion(offset, length), pieceTimeoutMs);
+    piece.catch(() => undefined); // whoever reads it is told
+    return piece;
+  };
+  return (offset, length) => {
+    const piece = asked.get(offset) ?? ask(offset, length);
+    asked.delete(offset);
+    const end = Math.min(sizeBytes, offset + piecesAhead * length);
+    for (let next = offset + length; next < end; next += length) {
+      if (!asked.has(next)) asked.set(next, ask(next, length));
+    }
+    return piece;
+  };
+}

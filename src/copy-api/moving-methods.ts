@@ -1,0 +1,117 @@
+/**
+ * A mailbox on its way from one storage group to another (transfer/mailbox-moves.ts): what the active copies of both
+ * are asked. An answer of the one is the question to the other, so that the host between them only passes on.
+ */
+import * as v from 'valibot';
+import { BYTES, defineMethod } from '../base/wire/method.ts';
+import { count } from '../base/wire/schemas.ts';
+import { byNodes } from './copy-protocol.ts';
+
+const text = v.string();
+const optionalCount = v.nullable(count);
+
+const annotations = v.array(v.strictObject({ owner: optionalCount, name: text, value: text }));
+const specialUse = v.nullable(v.picklist(['\\Drafts', '\\Sent', '\\Trash', '\\Junk', '\\Archive']));
+
+const place = { guid: text, id: count, name: text, uidValidity: optionalCount };
+
+const movedMailboxSchema = v.strictObject({
+  guid: v.pipe(text, v.regex(/^[0-9a-f]{32}$/)),
+  address: text,
+  otherAddresses: v.array(text),
+  displayName: text,
+  credential: v.nullable(text),
+  createdMs: count,
+  identity: v.optional(text),
+  limits: v.strictObject({
+    retentionMs: optionalCount,
+    warningBytes: optionalCount,
+    storageBytes: optionalCount,
+    messages: optionalCount,
+  }),
+  settings: v.optional(v.record(text, v.unknown())),
+  keepsCopy: v.boolean(),
+  lockedMs: v.optional(count),
+  ties: v.strictObject({ sendsOnTo: v.array(text), sharedFolders: count }),
+  subscriptions: v.array(text),
+  annotations,
+  folders: v.array(
+    v.strictObject({
+      id: count,
+      name: text,
+      uidValidity: optionalCount,
+      version: text,
+      modseq: count,
+      specialUse,
+      untoldFrom: count,
+      rights: text,
+      annotations,
+    }),
+  ),
+});
+
+const described = v.strictObject({ mailbox: movedMailboxSchema, digest: text, leftFor: v.nullable(text) });
+export const placeSchema = v.strictObject(place);
+const outline = v.strictObject({
+  place: placeSchema,
+  outline: v.strictObject({
+    uidNext: count,
+    runs: v.array(count),
+    items: v.array(v.strictObject({ uid: count, removedMs: count })),
+  }),
+});
+const deliveries = v.strictObject({
+  guid: text,
+  deliveries: v.array(v.strictObject({ id: v.pipe(text, v.regex(/^[0-9a-f]{32}$/)), acceptedMs: count })),
+  throughMs: optionalCount,
+});
+
+const moving = { ...byNodes, level: 6 };
+/** A page of mailbox/mailbox-moving.ts. */
+const takingPage = { ...moving, question: BYTES, answer: v.strictObject({ throughUid: count }) };
+
+export const movingMethods = {
+  describeMailbox: defineMethod('describe-mailbox', {
+    ...moving,
+    question: v.strictObject({ guid: text }),
+    answer: described,
+  }),
+  giveMessages: defineMethod('give-messages', {
+    ...moving,
+    question: v.strictObject({ ...place, afterUid: count, sinceModseq: count, newFrom: count }),
+    answer: BYTES,
+  }),
+  giveOutline: defineMethod('give-outline', { ...moving, question: placeSchema, answer: outline }),
+  giveItems: defineMethod('give-items', {
+    ...moving,
+    question: v.strictObject({ ...place, uids: v.array(count) }),
+    answer: BYTES,
+  }),
+  giveDeliveries: defineMethod('give-deliveries', {
+    ...moving,
+    question: v.strictObject({ guid: text, afterMs: count }),
+    answer: deliveries,
+  }),
+  leaveMailbox: defineMethod('leave-mailbox', {
+    ...moving,
+    question: v.strictObject({ guid: text, digest: text, storageGroup: text }),
+    answer: v.strictObject({ left: v.boolean() }),
+  }),
+
+  /** `from`: the storage group that it leaves. */
+  prepareMailbox: defineMethod('prepare-mailbox', {
+    ...moving,
+    question: v.strictObject({ mailbox: movedMailboxSchema, from: text }),
+    answer: v.array(v.strictObject({ id: count, uidNext: count })),
+  }),
+  takeMessages: defineMethod('take-messages', takingPage),
+  takeOutline: defineMethod('take-outline', {
+    ...moving,
+    question: outline,
+    answer: v.strictObject({ missing: v.array(count) }),
+  }),
+  takeItems: defineMethod('take-items', takingPage),
+  takeDeliveries: defineMethod('take-deliveries', { ...moving, question: deliveries }),
+  expectMailbox: defineMethod('expect-mailbox', { ...moving, question: described }),
+  arriveMailbox: defineMethod('arrive-mailbox', { ...moving, question: described }),
+};

@@ -1,0 +1,146 @@
+/** What hubs and administrators ask the active copy about mail that leaves. */
+import * as v from 'valibot';
+import { BYTES, type Checked, defineMethod } from '../base/wire/method.ts';
+import { count, list, text } from '../base/wire/schemas.ts';
+import { deliveryLimits } from '../mail/transit/delivery.ts';
+import { outgoingLimits } from '../mail/transit/outgoing.ts';
+import { byCommands, byHubs, byNodes } from './copy-protocol.ts';
+import { directoryLimits as limits } from './limits.ts';
+import { connectorSchema, signingKeySchema } from './settings-methods.ts';
+
+/** A hub asks every second; a takeover in between, and a busy machine, must not cost it its work. */
+export const OUTGOING_LEASE_MS = 6_000;
+
+const address = text(deliveryLimits.maxAddressBytes);
+const domain = address;
+const messageId = text(64);
+const ids = list(count, limits.maxHeldMessages);
+/** Both null: everything. */
+const selection = { domain: v.nullable(domain), messageId: v.nullable(messageId) };
+
+const workSchema = v.strictObject({
+  id: count,
+  /** As in the logs. */
+  messageId: v.string(),
+  sender: v.string(),
+  sizeBytes: count,
+  /** Those who are to be tried now. */
+  recipients: list(v.string(), deliveryLimits.maxRecipients),
+  /** Of mail without `arrival` that was not written here, from format level 7 on. */
+  trace: v.optional(v.string()),
+  /** How it arrives in mailboxes here; absent when it is for other domains only. */
+  arrival: v.optional(
+    v.strictObject({ deliveryId: text(2 * deliveryLimits.idBytes), acceptedMs: count, trace: v.string() }),
+  ),
+});
+export type OutgoingWorkItem = Checked<typeof workSchema>;
+
+const sending = { ...byHubs, level: 6, timeoutMs: 5_000 };
+const administering = { ...byCommands, level: 6 };
+
+export const outgoingMethods = {
+  /** May mail to this address leave? */
+  wayOut: defineMethod('way-out', {
+    ...byHubs,
+    level: 6,
+    question: v.strictObject({ address }),
+    answer: v.strictObject({ isOpen: v.boolean() }),
+  }),
+  take: defineMethod('take-outgoing', {
+    ...sending,
+    question: v.strictObject({
+      /** All that the hub is busy with, and nothing else is its. */
+      holding: ids,
+      /** For so much more. */
+      room: v.pipe(count, v.maxValue(limits.maxHeldMessages)),
+      roomBytes: count,
+      /** As in mailbox/outgoing-places.ts. */
+      places: v.strictObject({ perDomain: count, slow: list(domain, limits.maxHeldMessages), maxSlow: count }),
+    }),
+    answer: v.strictObject({
+      /** Those of `holding` that are still the hub's, for `leaseMs` from when it asked. */
+      kept: ids,
+      leaseMs: count,
+      work: list(workSchema, limits.maxHeldMessages),
+      connectors: v.array(connectorSchema),
+      signingKeys: v.optional(v.array(signingKeySchema)),
+      /** How often administrators have wanted something tried at once, since this copy serves. */
+      retries: v.optional(count),
+    }),
+  }),
+  /**
+   * A piece of the message with its Received field, from this byte on. The last one is shorter than the others.
+   * `asItCame`: without that field, for a mailbox here.
+   */
+  contents: defineMethod('outgoing-contents', {
+    ...sending,
+    question: v.strictObject({ id: count, from: count, asItCame: v.optional(v.boolean()) }),
+    answer: BYTES,
+  }),
+  results: defineMethod('outgoing-results', {
+    ...sending,
+    question: v.strictObject({
+      id: count,
+      results: list(
+        v.strictObject({
+          address: v.string(),
+          outcome: v.picklist(['delivered', 'deferred', 'refused']),
+          reply: text(outgoingLimits.maxReplyCharacters),
+        }),
+        deliveryLimits.maxRecipients,
+      ),
+    }),
+  }),
+
+  /** By domain; held ones without mail too. `lastReply`: to its oldest message. */
+  queues: defineMethod('outgoing-queues', {
+    ...administering,
+    answer: v.array(
+      v.object({
+        domain: v.string(),
+        messages: v.number(),
+        isHeld: v.boolean(),
+        nextAttemptMs: v.nullable(v.number()),
+        lastReply: v.string(),
+      }),
+    ),
+  }),
+  messages: defineMethod('outgoing-messages', {
+    ...administering,
+    question: v.strictObject({ ...selection, limit: v.pipe(count, v.maxValue(limits.maxItemsPerQuestion)) }),
+    answer: v.array(
+      v.object({
+        id: v.string(),
+        sender: v.string(),
+        acceptedMs: v.number(),
+        sizeBytes: v.number(),
+        recipients: v.array(
+          v.object({
+            address: v.string(),
+            state: v.string(),
+            attempts: v.number(),
+            nextAttemptMs: v.number(),
+            lastReply: v.string(),
+          }),
+        ),
+      }),
+    ),
+  }),
+  /** `return`: its sender is told. */
+  change: defineMethod('change-outgoing', {
+    ...administering,
+    question: v.strictObject({ ...selection, action: v.picklist(['retry', 'remove', 'return']) }),
+    answer: v.object({ changed: v.number() }),
+  }),
+  holdQueue: defineMethod('hold-queue', {
+    ...administering,
+    question: v.strictObject({ domain, isHeld: v.boolean() }),
+  }),
+  /** A piece of the message, as for a hub. */
+  export: defineMethod('export-outgoing', {
+    ...byNodes,
+    level: 6,
+    question: v.strictObject({ messageId, from: count }),
+    answer: BYTES,
+  }),
+};

@@ -1,0 +1,144 @@
+/** What commands ask the active copy about mailboxes and groups: what they are, and what is set for them. */
+import * as v from 'valibot';
+import { defineMethod } from '../base/wire/method.ts';
+import { mailAddress as address, list, text } from '../base/wire/schemas.ts';
+import { limitSettings, mailboxSettings } from '../settings/mailbox-settings.ts';
+import { storedEntries } from '../settings/setting.ts';
+import { byCommands } from './copy-protocol.ts';
+import { directoryLimits as limits } from './limits.ts';
+
+const displayName = text(limits.maxDisplayNameCharacters);
+const credential = v.nullable(text(limits.maxCredentialCharacters));
+const addresses = v.optional(list(address, limits.maxAddressesOfMailbox));
+const members = list(address, limits.maxMembersPerQuestion);
+const guids = list(text(64), limits.maxSendersOfMailbox);
+const ofMailbox = v.strictObject({ address });
+/** Null: the storage group as a whole. */
+const ofMailboxOrAll = v.strictObject({ address: v.nullable(address) });
+
+const limitsOf = <S extends v.GenericSchema>(limit: S) =>
+  ({ retentionMs: limit, warningBytes: limit, storageBytes: limit, messages: limit }) as const;
+
+const named = { guid: v.string(), address: v.string(), displayName: v.string(), createdMs: v.number() };
+const mailbox = v.object({
+  ...named,
+  /** Not told by a copy of the first release. */
+  otherAddresses: v.optional(v.array(v.string())),
+  forwarding: v.nullish(v.object({ to: v.string(), keepsCopy: v.boolean() })),
+  /** Those that were set. */
+  settings: v.optional(v.object(storedEntries(mailboxSettings))),
+  /** Absent: its account is open. */
+  lockedMs: v.optional(v.number()),
+  /** Not told of a mailbox that was just made. */
+  quota: v.optional(v.object({ ...limitsOf(v.number()), usedBytes: v.number(), usedMessages: v.number() })),
+});
+const group = v.object({ ...named, otherAddresses: v.array(v.string()), members: v.number() });
+
+const since6 = { ...byCommands, level: 6 };
+const since7 = { ...byCommands, level: 7 };
+
+export const peopleMethods = {
+  mailboxes: defineMethod('list-mailboxes', { ...byCommands, answer: v.array(mailbox) }),
+  createMailbox: defineMethod('create-mailbox', {
+    ...byCommands,
+    question: v.strictObject({ address, displayName, credential }),
+    answer: mailbox,
+  }),
+  setCredential: defineMethod('set-credential', { ...byCommands, question: v.strictObject({ address, credential }) }),
+  renameMailbox: defineMethod('rename-mailbox', {
+    ...since6,
+    question: v.strictObject({
+      address,
+      change: v.strictObject({
+        displayName: v.optional(displayName),
+        address: v.optional(address),
+        others: addresses,
+        added: addresses,
+        removed: addresses,
+      }),
+    }),
+  }),
+  /** What is left out stays. `to` null: to nobody. `elsewhere`: `to`, when it is of another storage group. */
+  forwardMailbox: defineMethod('forward-mailbox', {
+    ...since6,
+    question: v.strictObject({
+      address,
+      to: v.optional(v.nullable(address)),
+      keepsCopy: v.optional(v.boolean()),
+      elsewhere: v.optional(list(address, 1)),
+    }),
+  }),
+  removeMailbox: defineMethod('remove-mailbox', { ...since6, question: ofMailbox }),
+  removedMailboxes: defineMethod('removed-mailboxes', {
+    ...since6,
+    answer: v.array(v.object({ ...named, removedMs: v.number() })),
+  }),
+  /** `address` null: as it was called. */
+  connectMailbox: defineMethod('connect-mailbox', {
+    ...since6,
+    question: v.strictObject({ guid: v.string(), address: v.nullable(address) }),
+    answer: v.object({ address: v.string() }),
+  }),
+  lockAccount: defineMethod('lock-account', {
+    ...since7,
+    question: v.strictObject({ address, isLocked: v.boolean() }),
+  }),
+  /** Those that have reached their limit of recipients. */
+  limitedAccounts: defineMethod('limited-accounts', {
+    ...since7,
+    answer: v.object({ addresses: v.array(v.string()) }),
+  }),
+  /** From its person in a directory. */
+  unbindMailbox: defineMethod('unbind-mailbox', { ...since7, question: ofMailboxOrAll }),
+
+  limits: defineMethod('get-limits', {
+    ...byCommands,
+    question: ofMailboxOrAll,
+    answer: v.object(limitsOf(v.nullable(v.number()))),
+  }),
+  /** What is left out stays; null takes it back. */
+  setLimits: defineMethod('set-limits', {
+    ...byCommands,
+    question: v.strictObject({
+      ...ofMailboxOrAll.entries,
+      limits: v.strictObject(storedEntries(limitSettings)),
+    }),
+  }),
+
+  /** What is left out stays; null takes it back. */
+  setSettings: defineMethod('set-mailbox-settings', {
+    ...since7,
+    question: v.strictObject({ address, settings: v.strictObject(storedEntries(mailboxSettings)) }),
+  }),
+
+  /** `senders`: GUIDs of those who may send as this mailbox. */
+  senders: defineMethod('senders', {
+    ...since6,
+    question: ofMailbox,
+    answer: v.strictObject({ found: v.nullable(v.strictObject({ guid: v.string(), senders: guids })) }),
+  }),
+  setSenders: defineMethod('set-senders', { ...since6, question: v.strictObject({ address, senders: guids }) }),
+
+  groups: defineMethod('groups', { ...since6, answer: v.array(group) }),
+  /** Of a member in another storage group only the address is known. */
+  groupMembers: defineMethod('group-members', {
+    ...since6,
+    question: ofMailbox,
+    answer: v.array(
+      v.union([
+        v.object({ guid: v.string(), address: v.string(), displayName: v.string(), isGroup: v.boolean() }),
+        v.object({ address: v.string(), isElsewhere: v.literal(true) }),
+      ]),
+    ),
+  }),
+  /** `elsewhere`: those of the members that are of other storage groups. */
+  createGroup: defineMethod('create-group', {
+    ...since6,
+    question: v.strictObject({ address, displayName, members, elsewhere: v.optional(members) }),
+  }),
+  changeMembers: defineMethod('change-members', {
+    ...since6,
+    question: v.strictObject({ address, added: members, removed: members, elsewhere: v.optional(members) }),
+  }),
+  removeGroup: defineMethod('remove-group', { ...since6, question: ofMailbox }),
+};

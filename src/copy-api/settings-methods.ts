@@ -1,0 +1,89 @@
+/** What is set for the whole organisation, with its secrets: send connectors, DKIM keys, and the LDAP directory. */
+import * as v from 'valibot';
+import { type Checked, defineMethod } from '../base/wire/method.ts';
+import { count, list, text } from '../base/wire/schemas.ts';
+import { deliveryLimits } from '../mail/transit/delivery.ts';
+import { dkimAlgorithms, dkimSignings } from '../mail/transit/dkim-key.ts';
+import { byCommands, byNodes } from './copy-protocol.ts';
+import { directoryLimits as limits } from './limits.ts';
+
+const domain = text(deliveryLimits.maxAddressBytes);
+const connectorName = text(limits.maxConnectorNameCharacters);
+const password = v.nullable(text(limits.maxCredentialCharacters));
+const keyText = text(limits.maxKeyCharacters);
+const selector = text(63);
+
+const shownConnector = {
+  name: connectorName,
+  addressSpaces: list(domain, limits.maxAddressSpaces),
+  smartHosts: list(v.strictObject({ host: text(255), port: count }), limits.maxSmartHosts),
+  user: v.nullable(text(deliveryLimits.maxAddressBytes)),
+  fqdn: v.nullable(text(255)),
+  requiresTls: v.boolean(),
+  isEnabled: v.boolean(),
+};
+const shownKey = {
+  domain,
+  selector,
+  algorithm: v.picklist(dkimAlgorithms),
+  publicKey: keyText,
+  signing: v.picklist(dkimSignings),
+  createdMs: count,
+};
+
+/** With their secrets: for hubs alone. */
+export const connectorSchema = v.strictObject({ ...shownConnector, password });
+export const signingKeySchema = v.strictObject({ ...shownKey, privateKey: keyText });
+
+const times = v.strictObject({ delayedAfterMs: count, expiresAfterMs: count });
+
+const word = text(limits.maxDirectoryWordCharacters);
+export const peopleSettingsSchema = v.strictObject({
+  /** ldaps://name:port or ldap://name:port, in the order in which they are asked. */
+  servers: v.pipe(list(word, limits.maxDirectoryServers), v.minLength(1)),
+  /** Below it everybody is looked for. */
+  baseDn: word,
+  /** Who looks; null: nobody in particular. */
+  user: v.nullable(word),
+  password,
+  /** What people and groups must match besides; null: nothing. */
+  filter: v.nullable(word),
+  requiresTls: v.boolean(),
+  /** PEM; null: those that browsers know. */
+  authority: v.nullable(text(limits.maxAuthorityCharacters)),
+});
+export type PeopleSettings = Checked<typeof peopleSettingsSchema>;
+const directory = v.strictObject({ settings: v.nullable(peopleSettingsSchema) });
+
+const stored = v.strictObject({ settings: v.array(v.strictObject({ name: v.string(), value: v.string() })) });
+const since6 = { ...byCommands, level: 6 };
+
+export const settingsMethods = {
+  sendConnectors: defineMethod('send-connectors', { ...since6, answer: v.array(v.object(shownConnector)) }),
+  /** Null: it is removed. Without a password the one that is there stays. */
+  setSendConnector: defineMethod('set-send-connector', {
+    ...since6,
+    question: v.strictObject({
+      name: connectorName,
+      connector: v.nullable(v.strictObject({ ...shownConnector, password: v.optional(password) })),
+    }),
+  }),
+  dkimKeys: defineMethod('dkim-keys', { ...since6, answer: v.array(v.object(shownKey)) }),
+  /** `key` null: it is removed. Without its secret half the one that is there stays. */
+  setDkimKey: defineMethod('set-dkim-key', {
+    ...since6,
+    question: v.strictObject({
+      domain,
+      selector,
+      key: v.nullable(v.strictObject({ ...shownKey, privateKey: v.optional(keyText) })),
+    }),
+  }),
+  sendingTimes: defineMethod('sending-times', { ...since6, answer: times }),
+  setSendingTimes: defineMethod('set-sending-times', { ...since6, question: times }),
+  /** With the password that reads the directory: front ends look people up there, and so do commands. */
+  peopleSettings: defineMethod('people-settings', { ...since6, answer: directory }),
+  setPeopleSettings: defineMethod('set-people-settings', { ...since6, question: directory }),
+  /** All of them as they are stored, for a new storage group. */
+  sendingSettings: defineMethod('sending-settings', { ...byNodes, level: 6, answer: stored }),
+  adoptSendingSettings: defineMethod('adopt-sending-settings', { ...byNodes, level: 6, question: stored }),
+};

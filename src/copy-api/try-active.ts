@@ -1,0 +1,27 @@
+/** A question of a hub or a front end to the active copy, where no answer is an answer too. */
+import { isProblem } from '../base/problem.ts';
+import { call, type Method } from '../base/wire/method.ts';
+import type { CopyFinder } from './copy-finder.ts';
+
+interface Patience<A> {
+  /** For a copy to become active. Absent: only one is asked that is. */
+  readonly waitMs?: number;
+  /** What it means that a copy of an earlier version does not know the method. */
+  readonly ofEarlier?: A;
+}
+
+/** Undefined: no copy can say it now, or it has refused. */
+export async function tryActive<Q, A>(
+  finder: Pick<CopyFinder, 'active' | 'whenActive'> | undefined,
+  method: Method<Q, A>,
+  question: NoInfer<Q>,
+  { waitMs = 0, ofEarlier }: Patience<NoInfer<A>> = {},
+): Promise<A | undefined> {
+  const copy = waitMs === 0 ? finder?.active() : await finder?.whenActive(waitMs);
+  try {
+    return copy && (await call(copy.rpc, method, question));
+  } catch (error) {
+    if (!isProblem(error)) throw error;
+    return error.code === 'UnknownMethod' ? ofEarlier : undefined;
+  }
+}

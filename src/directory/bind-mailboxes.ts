@@ -1,0 +1,47 @@
+/**
+ * Binds the mailboxes that exist to their people in the directory, also of those who neither log in nor get mail: it
+ * must be done before an address changes hands. A mailbox that somebody has read, and whose addresses nobody has any
+ * more, is that of a leaver. It is bound to nobody, so that no newcomer inherits it.
+ */
+import { isProblem } from '../base/problem.ts';
+import type { CopyFinder } from '../copy-api/copy-finder.ts';
+import type { UnboundMailbox } from '../store/people/identities.ts';
+import { askForUnbound, changeIdentity } from './identity-questions.ts';
+import { type MailboxOfPersonParts, mailboxOfPerson } from './mailbox-of-person.ts';
+import type { PeopleDirectory } from './people-directory.ts';
+
+interface BindingParts extends Pick<MailboxOfPersonParts, 'finders' | 'acceptedDomains'> {
+  readonly people: PeopleDirectory & Required<Pick<PeopleDirectory, 'ownerOf'>>;
+}
+
+/** False: not every storage group could be gone through. Problem('DirectoryAway'), and those of the channels. */
+export async function bindMailboxes(parts: BindingParts): Promise<boolean> {
+  let isWhole = true;
+  for (const finder of parts.finders.slice()) {
+    let some = await askForUnbound(finder, 0);
+    for (; some !== undefined && some.length > 0; some = await askForUnbound(finder, some.at(-1)?.id ?? 0))
+      for (const mailbox of some) await bindOne(parts, finder, mailbox);
+    isWhole &&= some !== undefined;
+  }
+  return isWhole;
+}
+
+async function bindOne(parts: BindingParts, finder: CopyFinder, mailbox: UnboundMailbox): Promise<void> {
+  const [primary = ''] = mailbox.addresses;
+  try {
+    let isKnown = false;
+    for (const address of mailbox.addresses) {
+      const owner = await parts.people.ownerOf(address);
+      isKnown ||= owner !== undefined;
+      if (owner?.isHidden && owner.identity !== undefined && address === primary && mailbox.wasRead)
+        await changeIdentity('bind', { finder, address }, owner.identity);
+      if (owner?.person !== undefined)
+        await mailboxOfPerson({ ...parts, purpose: 'mail', isElsewhere: true }, owner.person, address);
+    }
+    if (!isKnown && mailbox.wasRead)
+      await changeIdentity('bind', { finder, address: primary }, `nobody ${mailbox.guid}`);
+  } catch (error) {
+    if (!isProblem(error) || error.code === 'DirectoryAway') throw error;
+    parts.people.tell?.(primary, error.message);
+  }
+}

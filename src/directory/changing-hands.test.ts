@@ -1,0 +1,124 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { present } from '../base/assert.ts';
+import { Problem } from '../base/problem.ts';
+import { digestApplied } from '../store/digest.ts';
+import { rebuild, type World } from '../store/testing/store-world.ts';
+import type { Person } from './people-directory.ts';
+import { peopleWorld } from './testing/people-world.ts';
+
+const at = (name: string): string => `${name}@example.test`;
+
+async function story(formatLevel = 7) {
+  const entries = new Map<string, Person>();
+  const state = { isAway: false };
+  const find = (address: string): Person | undefined => {
+    if (state.isAway) throw new Problem('DirectoryAway', 'Cannot ask the directory', { temporary: true });
+    return entries.values().find(({ addresses }) => addresses.includes(address));
+  };
+  const resolve = async (address: string) => {
+    const person = find(address);
+    return person && ({ kind: 'person', person } as const);
+  };
+  const ownerOf = async (address: string) => {
+    const person = find(address);
+    return person && { identity: person.identity, person };
+  };
+  const call = (identity: string, ...names: readonly string[]): Person => {
+    const person = { id: `cn=${identity}`, identity, addresses: names.map(at), displayName: identity };
+    entries.set(identity, person);
+    return person;
+  };
+  return { ...(await peopleWorld({ resolve, ownerOf, verify: async () => undefined }, formatLevel)), call, state };
+}
+
+function add({ store }: World, name: string, credential: string | null = null) {
+  return store.createMailbox({ address: at(name), displayName: name, credential });
+}
+
+for (const begins of ['mail', 'login'])
+  test(`changing hands: a newcomer's first ${begins} at a former address: his mailbox is new, she keeps hers`, async () => {
+    const { call, loginOf, mailTo, first, second } = await story();
+    const before = call('anna', 'berg');
+    const hers = await loginOf(before);
+    assert.equal(await mailTo(at('berg')), hers);
+    const [anna, arne] = [call('anna', 'lind'), call('arne', 'berg')];
+    const his = await (begins === 'mail' ? mailTo(at('berg')) : loginOf(arne));
+    assert.match(his, /\d/);
+    assert.notEqual(his, hers);
+    assert.equal(await loginOf(before), hers, 'a front end that remembers her as she was');
+    assert.deepEqual([await mailTo(at('berg')), await loginOf(arne)], [his, his]);
+    assert.deepEqual([await mailTo(at('lind')), await loginOf(anna)], [hers, hers]);
+    for (const { world } of [first, second]) assert.equal(rebuild(world).digest, digestApplied(world.database).sha256);
+  });
+
+test('changing hands: two swap addresses, and one becomes an alias of a third: each keeps the mailbox', async () => {
+  const { call, loginOf, mailTo } = await story();
+  const [a, b, c] = [await loginOf(call('a', 'x')), await loginOf(call('b', 'y')), await loginOf(call('c', 'z'))];
+  const swapped = [call('a', 'y'), call('b', 'x')] as const;
+  assert.deepEqual([await loginOf(swapped[0]), await loginOf(swapped[1])], [a, b]);
+  assert.deepEqual([await mailTo(at('y')), await mailTo(at('x'))], [a, b]);
+  call('a', 'w');
+  call('c', 'z', 'y');
+  assert.deepEqual([await mailTo(at('y')), await mailTo(at('w'))], [c, a]);
+});
+
+test('changing hands: mailboxes from before: a look binds them, and that of a leaver to nobody', async () => {
+  const { call, look, loginOf, which, first } = await story();
+  const { store } = first.world;
+  for (const name of ['berg', 'ready']) await add(first.world, name);
+  await add(first.world, 'local', 'hash');
+  const inbox = present(store.folderByName((await add(first.world, 'left')).id, 'INBOX'), 'an inbox');
+  await store.toldMessages.note(inbox.id, 2);
+  const [hers, ready, left] = ['berg', 'ready', 'left'].map((name) => which('First', at(name)));
+  call('anna', 'berg');
+  call('local', 'local');
+  assert.equal(await look(), true);
+  const anna = call('anna', 'lind');
+  assert.notEqual(await loginOf(call('arne', 'berg')), hers);
+  assert.equal(await loginOf(anna), hers);
+  assert.notEqual(await loginOf(call('lea', 'left')), left);
+  assert.equal(await loginOf(call('rolf', 'ready')), ready, 'it was made for him beforehand');
+  assert.equal(store.people.identities.holderOf(at('local'))?.identity, null);
+});
+
+test('changing hands: the mailbox moves to another storage group: it is hers on the way and there', async () => {
+  const { call, look, loginOf, which, first, second } = await story();
+  const { guid } = await add(first.world, 'berg');
+  call('anna', 'berg');
+  await look();
+  const { mailbox, digest } = first.world.store.departing.describe(guid);
+  // Where it comes to, the log must be further on.
+  await add(second.world, 'other');
+  const { arriving } = second.world.store;
+  await arriving.prepare(mailbox, 'First');
+  await arriving.expect(mailbox);
+  assert.ok(await first.world.store.departing.leave(guid, digest, 'Second'));
+  const anna = call('anna', 'lind');
+  assert.equal(await loginOf(anna), 'undecided');
+  await arriving.arrive(mailbox);
+  const hers = which('Second', at('berg'));
+  assert.notEqual(await loginOf(call('arne', 'berg')), hers);
+  assert.equal(await loginOf(anna), hers);
+});
+
+test('changing hands: the directory is away, or shows no identity: nobody gets into her mailbox', async () => {
+  const { call, loginOf, mailTo, state, first, second } = await story();
+  const hers = await loginOf(call('anna', 'berg'));
+  call('anna', 'lind');
+  const arne = call('arne', 'berg');
+  await assert.rejects(loginOf({ ...arne, identity: undefined }), { message: /entryUUID/ });
+  state.isAway = true;
+  await assert.rejects(loginOf(arne), { code: 'DirectoryAmbiguous' });
+  assert.equal(await mailTo(at('berg')), hers);
+  state.isAway = false;
+  for (const { world } of [first, second]) await world.store.people.identities.unbind(null);
+  assert.equal(await loginOf(arne), hers, 'by the word of an administrator');
+});
+
+test('changing hands: format level 6: nothing is bound, and addresses decide', async () => {
+  const { call, look, loginOf, mailTo } = await story(6);
+  const hers = await loginOf(call('anna', 'berg'));
+  assert.equal(await look(), false);
+  assert.deepEqual([await loginOf(call('anna', 'lind', 'berg')), await mailTo(at('lind'))], [hers, hers]);
+});

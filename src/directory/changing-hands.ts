@@ -1,0 +1,70 @@
+/**
+ * An address that the directory has given to somebody else is taken from the mailbox of whoever had it. Only on what
+ * the directory says at this moment: two hosts that remember different owners would take it from each other in turn.
+ */
+import type { Clock } from '../base/clock.ts';
+import { isProblem } from '../base/problem.ts';
+import { directoryLimits } from '../copy-api/limits.ts';
+import type { FoundMailbox } from './address-question.ts';
+import { askForHolders, changeIdentity, type FoundHolder } from './identity-questions.ts';
+import type { PeopleDirectory } from './people-directory.ts';
+
+/** Is it the mailbox of another person of the directory? */
+export function isAnothers({ identity, isLocal }: FoundHolder, own: string | undefined): boolean {
+  return identity !== null && identity !== own && !isLocal;
+}
+
+/** Undefined: nobody has it, two have, or the directory cannot say. */
+export async function ownerNow(people: PeopleDirectory, address: string): Promise<string | undefined> {
+  try {
+    const owner = await people.ownerOf?.(address);
+    return owner?.isHidden ? undefined : owner?.identity;
+  } catch (error) {
+    if (!isProblem(error)) throw error;
+    return undefined;
+  }
+}
+
+/** For mail to an address that a mailbox has: without it, a newcomer's first mail would go to the former owner. */
+export class AddressWatch {
+  readonly #people: PeopleDirectory;
+  readonly #clock: Clock;
+  /** Of the addresses that were looked at since `#sinceMs`. */
+  #looks = new Map<string, Promise<boolean>>();
+  #sinceMs = 0;
+
+  constructor(people: PeopleDirectory, clock: Clock) {
+    this.#people = people;
+    this.#clock = clock;
+  }
+
+  /** True: that storage group does not have the address any more. Mail waits only a moment for the directory. */
+  async isGone(mailbox: FoundMailbox): Promise<boolean> {
+    const nowMs = this.#clock.monotonicMs();
+    if (nowMs - this.#sinceMs > directoryLimits.ownerFreshMs) [this.#looks, this.#sinceMs] = [new Map(), nowMs];
+    const looks = this.#looks;
+    const key = `${mailbox.finder.storageGroup} ${mailbox.address}`;
+    const look = looks.get(key) ?? this.#inTime(this.#look(mailbox));
+    looks.set(key, look);
+    if (!(await look)) return false;
+    looks.delete(key);
+    return true;
+  }
+
+  #inTime(look: Promise<boolean>): Promise<boolean> {
+    const { promise: late, resolve } = Promise.withResolvers<boolean>();
+    const cancel = this.#clock.after(directoryLimits.lookupWaitMs, () => resolve(false));
+    return Promise.race([look, late]).finally(cancel);
+  }
+
+  async #look({ finder, address }: FoundMailbox): Promise<boolean> {
+    const owner = await ownerNow(this.#people, address);
+    if (owner === undefined) return false;
+    const found = await askForHolders([finder], { identity: null, addresses: [address] }, 0);
+    if (found === 'not-kept' || !found.isWhole) return false;
+    const [holder] = found.holders;
+    return (
+      holder === undefined || (isAnothers(holder, owner) && changeIdentity('release', holder, holder.identity ?? ''))
+    );
+  }
+}

@@ -1,0 +1,65 @@
+/** What hubs and front ends ask the active copies about whose a mailbox is (store/people/identities.ts). */
+import { isProblem } from '../base/problem.ts';
+import { call, type QuestionOf } from '../base/wire/method.ts';
+import type { CopyFinder } from '../copy-api/copy-finder.ts';
+import { mailMethods } from '../copy-api/mail-methods.ts';
+import { tryActive } from '../copy-api/try-active.ts';
+import type { AddressHolder, UnboundMailbox } from '../store/people/identities.ts';
+import type { FoundMailbox } from './address-question.ts';
+
+export interface FoundHolder extends AddressHolder, FoundMailbox {}
+
+export interface Holders {
+  /** The mailbox that is bound to the identity. */
+  readonly own: FoundMailbox | undefined;
+  /** Of those addresses that somebody has, in their order. */
+  readonly holders: readonly FoundHolder[];
+  /** Every storage group has answered. */
+  readonly isWhole: boolean;
+}
+
+/** `not-kept`: the cluster is below the format level. `waitMs`: for a copy to become active. */
+export async function askForHolders(
+  finders: readonly CopyFinder[],
+  question: { readonly identity: string | null; readonly addresses: readonly string[] },
+  waitMs: number,
+): Promise<Holders | 'not-kept'> {
+  const answers = await Promise.all(finders.map((finder) => askOne(finder, question, waitMs)));
+  const heard = answers.filter((answer) => answer !== undefined);
+  if (heard.length > 0 && !heard.some(({ isKept }) => isKept)) return 'not-kept';
+  const [own] = heard.flatMap(({ finder, own: address }) => (address === null ? [] : { finder, address }));
+  const all = heard.flatMap(({ finder, holders }) => holders.map((holder) => ({ ...holder, finder })));
+  const holders = question.addresses.flatMap((address) => all.filter((each) => each.address === address));
+  return { own, holders, isWhole: heard.length === answers.length };
+}
+
+async function askOne(finder: CopyFinder, question: QuestionOf<typeof mailMethods.holders>, waitMs: number) {
+  const ofEarlier = { isKept: false, own: null, holders: [] };
+  const answer = await tryActive(finder, mailMethods.holders, question, { waitMs, ofEarlier });
+  return answer && { ...answer, finder };
+}
+
+/** False: it was not done, or nobody knows. */
+export async function changeIdentity(
+  change: QuestionOf<typeof mailMethods.changeIdentity>['change'],
+  { finder, address }: FoundMailbox,
+  identity: string,
+): Promise<boolean> {
+  const copy = finder.active();
+  try {
+    if (copy !== undefined) await call(copy.rpc, mailMethods.changeIdentity, { change, address, identity });
+    return copy !== undefined;
+  } catch (error) {
+    if (!isProblem(error)) throw error;
+    return false;
+  }
+}
+
+/** The next few. Undefined: no copy serves, or the format level is too low. Problems of the channel. */
+export async function askForUnbound(
+  finder: CopyFinder,
+  afterId: number,
+): Promise<readonly UnboundMailbox[] | undefined> {
+  const copy = finder.active();
+  return copy && ((await call(copy.rpc, mailMethods.unboundMailboxes, { afterId })).mailboxes ?? undefined);
+}

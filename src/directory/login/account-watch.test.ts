@@ -1,0 +1,104 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { setImmediate } from 'node:timers/promises';
+import type { Clock } from '../../base/clock.ts';
+import { silentLogger } from '../../base/logger.ts';
+import { Problem } from '../../base/problem.ts';
+import { encodeBody } from '../../base/wire/method.ts';
+import { mailMethods } from '../../copy-api/mail-methods.ts';
+import { handlersOver } from '../../mailbox/testing/handlers.ts';
+import { MemoryJournal } from '../../store/testing/memory-journal.ts';
+import { makeWorld, newDelivery } from '../../store/testing/store-world.ts';
+import { AccountWatch, type HeldAccount } from './account-watch.ts';
+
+const ADDRESS = 'anna@example.test';
+
+/** Anna has a session; `look` lets every timer fire once, and says whether it has ended. */
+async function story(formatLevel: number, held: Partial<HeldAccount> = {}) {
+  const { store } = makeWorld({ journal: new MemoryJournal({ formatLevel }) });
+  const { id } = await store.createMailbox({ address: ADDRESS, displayName: '', credential: 'first' });
+  const timers = new Set<() => void>();
+  const after: Clock['after'] = (_delayMs, fire) => {
+    timers.add(fire);
+    return () => void timers.delete(fire);
+  };
+  const handler = handlersOver(store)[mailMethods.accounts.name] ?? assert.fail();
+  const watch = new AccountWatch({
+    clock: { monotonicMs: () => 0, wallMs: () => 0, after },
+    logger: silentLogger,
+    ask: async (_group, mailboxIds) => JSON.parse(String(await handler(encodeBody({ mailboxIds }), 'hub'))),
+  });
+  let hasEnded = false;
+  const release = watch.watch({ storageGroup: 'first', mailboxId: id, phc: 'first', ...held }, () => {
+    hasEnded = true;
+  });
+  const look = async (): Promise<boolean> => {
+    const due = [...timers];
+    timers.clear();
+    for (const fire of due) fire();
+    await setImmediate();
+    return hasEnded;
+  };
+  return { store, id, look, release, timers };
+}
+
+type Story = Awaited<ReturnType<typeof story>>;
+
+const changes: readonly (readonly [string, number, (story: Story) => Promise<unknown>])[] = [
+  ['a new password', 6, ({ store, id }) => store.setCredential(id, 'second')],
+  ['its password taken away', 6, ({ store, id }) => store.setCredential(id, null)],
+  ['removed', 6, ({ store, id }) => store.people.remove(id)],
+  ['locked', 7, ({ store, id }) => store.people.setLocked(id, true)],
+  [
+    'locked and unlocked',
+    7,
+    ({ store: { people }, id }) => people.setLocked(id, true).then(() => people.setLocked(id, false)),
+  ],
+  [
+    'removed and brought back',
+    7,
+    ({ store: { people }, id }) => people.remove(id).then(() => people.bringBack(id, null)),
+  ],
+];
+
+for (const [what, level, change] of changes) {
+  test(`accounts: ${what}, at format level ${level}: its session ends at the next look`, async () => {
+    const open = await story(level);
+    assert.equal(await open.look(), false);
+    await change(open);
+    assert.equal(await open.look(), true);
+  });
+}
+
+test('accounts: a new password while the old one was being checked: the session ends at the first look', async () => {
+  assert.equal(await (await story(7, { phc: 'earlier' })).look(), true);
+});
+
+test('accounts: keys for SCRAM and a new address: the session goes on, and leaves no timer', async () => {
+  const { store, id, look, release, timers } = await story(7);
+  await store.setCredential(id, 'first keys');
+  await store.people.rename(id, { address: 'berg@example.test' });
+  assert.equal(await look(), false);
+  release();
+  assert.equal(timers.size, 0);
+});
+
+test('accounts: of a directory: a session outlasts its absence, and ends when it refuses the person', async () => {
+  let answer = (): Promise<boolean> => Promise.reject(new Problem('DirectoryAway', 'Cannot ask: it is away.'));
+  const { look } = await story(7, { isStillKnown: () => answer() });
+  assert.equal(await look(), false);
+  answer = () => Promise.resolve(false);
+  assert.equal(await look(), true);
+});
+
+test('accounts: locked: mail comes, and the lock goes with the mailbox to another storage group', async () => {
+  const { store, id } = await story(7);
+  await store.people.setLocked(id, true);
+  assert.equal((await store.deliver(newDelivery(1, [ADDRESS])))[0]?.outcome, 'delivered');
+  const { mailbox } = store.departing.describe(store.mailboxById(id)?.guid ?? '');
+  const { store: other } = makeWorld({ journal: new MemoryJournal({ formatLevel: 7, epoch: 2 }) });
+  await other.migrate();
+  await other.arriving.prepare(mailbox, 'first');
+  await other.arriving.arrive(mailbox);
+  assert.equal(other.people.account(other.mailboxByAddress(ADDRESS)?.id ?? 0).lockedMs, mailbox.lockedMs);
+});

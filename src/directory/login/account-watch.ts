@@ -1,0 +1,129 @@
+/**
+ * A session holds an account, not a password that was once right. The front end asks each storage group every second
+ * whether any account has changed, and only then about those that have sessions here. It asks rather than being told,
+ * so that nothing is missed over a takeover or a broken connection. While nobody can say, sessions go on.
+ */
+import type { Cancel, Clock } from '../../base/clock.ts';
+import type { Logger } from '../../base/logger.ts';
+import { isProblem, messageOf } from '../../base/problem.ts';
+import { directoryLimits } from '../../copy-api/limits.ts';
+import type { AccountsAnswer } from '../account-questions.ts';
+
+export const accountWatchLimits = {
+  /** Between two questions to a storage group. */
+  intervalMs: 1_000,
+  /** Between two rounds of questions to a directory of people. */
+  directoryIntervalMs: directoryLimits.peopleFreshMs,
+};
+
+/** What a login has rested on. */
+export interface HeldAccount {
+  readonly storageGroup: string;
+  readonly mailboxId: number;
+  /** Null: a directory of people has checked the password. */
+  readonly phc: string | null;
+  /** Whether that directory still lets him in. A Problem when it cannot say. */
+  readonly isStillKnown?: (() => Promise<boolean>) | undefined;
+}
+
+export interface AccountWatchOptions {
+  readonly ask: (storageGroup: string, mailboxIds: readonly number[]) => Promise<AccountsAnswer | undefined>;
+  readonly clock: Clock;
+  readonly logger: Logger;
+}
+
+interface Session extends HeldAccount {
+  readonly end: () => void;
+  /** As at the last look. A new session has neither: its password may have changed while it was being checked. */
+  version?: number;
+  generation?: number;
+}
+
+export class AccountWatch {
+  readonly #options: AccountWatchOptions;
+  readonly #sessions = new Set<Session>();
+  /** Each storage group has its own round, and so has the directory: one that hangs holds up no other. */
+  readonly #rounds = new Map<string, { readonly sessions: Set<Session>; readonly cancel: Cancel }>();
+
+  constructor(options: AccountWatchOptions) {
+    this.#options = options;
+  }
+
+  /** `end` is called once at most, and not after the result was called. */
+  watch(account: HeldAccount, end: () => void): Cancel {
+    const session: Session = { ...account, end };
+    const { intervalMs, directoryIntervalMs } = accountWatchLimits;
+    const { storageGroup, isStillKnown } = account;
+    this.#sessions.add(session);
+    const leaveGroup = this.#join(`group ${storageGroup}`, session, intervalMs, (all) =>
+      this.#askCopy(storageGroup, all),
+    );
+    const leaveDirectory =
+      isStillKnown && this.#join('directory', session, directoryIntervalMs, (all) => this.#askDirectory(all));
+    return () => {
+      this.#sessions.delete(session);
+      leaveGroup();
+      leaveDirectory?.();
+    };
+  }
+
+  /** A round goes on for as long as it has sessions. */
+  #join(name: string, session: Session, pauseMs: number, look: (sessions: Session[]) => Promise<void>): Cancel {
+    const known = this.#rounds.get(name);
+    const sessions = known?.sessions ?? new Set<Session>();
+    const plan = (): void => {
+      if (sessions.size > 0) this.#rounds.set(name, { sessions, cancel: this.#options.clock.after(pauseMs, run) });
+    };
+    const run = (): void => {
+      const open = [...sessions].filter((each) => this.#sessions.has(each));
+      look(open).then(plan, (error: unknown) => {
+        if (!isProblem(error)) this.#options.logger.error({ error: messageOf(error) }, 'accounts: internal error');
+        plan();
+      });
+    };
+    sessions.add(session);
+    if (known === undefined) plan();
+    return () => {
+      if (!sessions.delete(session) || sessions.size > 0) return;
+      this.#rounds.get(name)?.cancel();
+      this.#rounds.delete(name);
+    };
+  }
+
+  async #askCopy(storageGroup: string, sessions: readonly Session[]): Promise<void> {
+    const now = await this.#options.ask(storageGroup, []);
+    const due = now === undefined ? [] : sessions.filter(({ version }) => version !== now.version);
+    while (due.length > 0) {
+      const some = due.splice(0, directoryLimits.maxAccountsAtOnce);
+      const answer = await this.#options.ask(
+        storageGroup,
+        some.map(({ mailboxId }) => mailboxId),
+      );
+      if (answer === undefined) return;
+      for (const [index, session] of some.entries()) {
+        const account = answer.accounts[index];
+        session.version = answer.version;
+        session.generation ??= account?.generation ?? 0;
+        if (account?.phc !== session.phc || account.generation !== session.generation) this.#end(session);
+      }
+    }
+  }
+
+  /** One after the other: logins need the directory more. */
+  async #askDirectory(sessions: readonly Session[]): Promise<void> {
+    for (const session of sessions) {
+      try {
+        if (this.#sessions.has(session) && (await session.isStillKnown?.()) === false) this.#end(session);
+      } catch (error) {
+        if (!isProblem(error)) throw error;
+      }
+    }
+  }
+
+  #end(session: Session): void {
+    if (!this.#sessions.delete(session)) return;
+    const { storageGroup, mailboxId } = session;
+    this.#options.logger.info({ storageGroup, mailboxId }, 'a session ends: its account has changed');
+    session.end();
+  }
+}

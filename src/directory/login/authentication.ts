@@ -1,0 +1,317 @@
+/**
+ * Who logs in? The active copy keeps the hash, this process does the work of checking against it. Hashing is slow on
+ * purpose, and that makes it a weapon against us: so few run at a time and few wait (hash-turns.ts). A wrong one waits,
+ * the longer the more wrong ones came from its address. An unknown user costs the same as a known one.
+ *
+ * Whoever has no password here may have one in a directory of people (directory/people-directory.ts), which then checks
+ * it. A password that stands here is never tried there.
+ *
+ * A password that was right is recognised without hashing (known-logins.ts).
+ */
+import { present } from '../../base/assert.ts';
+import { type Cancel, type Clock, sleep } from '../../base/clock.ts';
+import type { Logger } from '../../base/logger.ts';
+import { isProblem } from '../../base/problem.ts';
+import type { Random } from '../../base/random.ts';
+import { call } from '../../base/wire/method.ts';
+import type { CopyFinder } from '../../copy-api/copy-finder.ts';
+import { mailMethods } from '../../copy-api/mail-methods.ts';
+import { canonicalAddress, canonicalDomain } from '../../mail/address.ts';
+import { askAboutAccounts } from '../account-questions.ts';
+import { askAllGroups, type KnownGroups } from '../known-groups.ts';
+import { splitCredential } from '../login-keys.ts';
+import { mailboxOfPerson } from '../mailbox-of-person.ts';
+import type { PeopleDirectory } from '../people-directory.ts';
+import { AccountWatch, type HeldAccount } from './account-watch.ts';
+import { FailureDelays } from './failure-delays.ts';
+import { HashTurns } from './hash-turns.ts';
+import { KnownLogins } from './known-logins.ts';
+import { PasswordCheck } from './password-check.ts';
+import { MAX_PASSWORD_BYTES } from './password-hash.ts';
+import { ScramLogins } from './scram-logins.ts';
+
+export type LoginResult =
+  | {
+      readonly outcome: 'ok';
+      readonly mailboxId: number;
+      /** The primary one, whichever was typed. */
+      readonly address: string;
+      /** Further ones, if there are any. */
+      readonly others?: readonly string[] | undefined;
+      readonly storageGroup: string;
+    }
+  | { readonly outcome: 'wrong' | 'unavailable' };
+
+/** How people log in at a front end. */
+export interface Logins {
+  (request: LoginRequest): Promise<LoginResult>;
+  /** Without sending the password. Absent: never. */
+  readonly scram?: Pick<ScramLogins, 'isOffered' | 'begin'> | undefined;
+  /** Calls `end` when the account of this very result has got a new password, was locked or is gone. */
+  readonly watch?: ((login: LoginResult, end: () => void) => Cancel) | undefined;
+}
+
+export interface LoginRequest {
+  readonly user: string;
+  readonly password: string;
+  readonly remoteAddress: string;
+}
+
+export const authenticationLimits = {
+  /** Hashes being computed: each takes one of the four threads of libuv's pool for about 60 ms. */
+  maxConcurrentHashes: 2,
+  /** Two at once would take both processors of a small machine, for somebody who may only guess. */
+  maxFirstHashes: 1,
+  /** Passwords that a directory of people is checking. */
+  maxDirectoryChecks: 8,
+  /** Logins that wait for their hash, all and of one address; more are told to come back. */
+  maxWaitingHashes: 256,
+  maxWaitingPerAddress: 64,
+  /** How long a login waits for an active copy, and then for its answer. */
+  waitForActiveMs: 3_000,
+};
+
+/** An address is shorter. */
+const MAX_USER_CHARACTERS = 512;
+
+export interface AuthenticatorOptions extends KnownGroups {
+  /** Of users who type their name without one. */
+  readonly mainDomain?: string | undefined;
+  /** Absent: everybody has his password here. */
+  readonly people?: { readonly directory: PeopleDirectory; readonly acceptedDomains: readonly string[] };
+  /** The same at every front end of the cluster. Absent: this one remembers for itself. */
+  readonly loginKey?: Buffer | undefined;
+  /** Whether SCRAM is to be offered as soon as that is possible. Absent: no. */
+  readonly wantsScram?: () => boolean;
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly logger: Logger;
+}
+
+interface LoginMailbox {
+  readonly mailboxId: number;
+  readonly address: string;
+  readonly others?: readonly string[] | undefined;
+  readonly phc: string | null;
+  readonly keys?: string | undefined;
+  readonly isLocked?: boolean | undefined;
+  readonly isStillKnown?: HeldAccount['isStillKnown'];
+  readonly storageGroup: string;
+}
+
+type Credential = LoginMailbox & { readonly phc: string };
+
+export class Authenticator {
+  readonly scram: ScramLogins;
+  readonly #options: AuthenticatorOptions;
+  readonly #delays: FailureDelays;
+  readonly #known: KnownLogins;
+  /** Of one person's programs that come at the same time, one has the password checked. */
+  readonly #underWay = new Map<string, Promise<boolean | undefined>>();
+  readonly #passwords: PasswordCheck;
+  readonly #watch: AccountWatch;
+  /** Beside the results, which travel through code that has no business with hashes. */
+  readonly #held = new WeakMap<LoginResult, HeldAccount>();
+  /** Of their own: a directory that hangs must not hold up whoever does not need it. */
+  readonly #directoryTurns = new HashTurns({
+    ...authenticationLimits,
+    maxConcurrentHashes: authenticationLimits.maxDirectoryChecks,
+    maxFirstHashes: authenticationLimits.maxDirectoryChecks,
+  });
+
+  constructor(options: AuthenticatorOptions) {
+    this.#options = options;
+    this.#delays = new FailureDelays(options.clock);
+    this.#passwords = new PasswordCheck(authenticationLimits, options.random);
+    const { loginKey = options.random.bytes(32), wantsScram = () => false, clock, finders } = options;
+    this.scram = new ScramLogins({
+      ...options,
+      isWanted: wantsScram,
+      find: (user) => this.#findKeys(user),
+      canonical: (user) => canonicalAddress(this.#addressOf(user)),
+      refuse: (remoteAddress) => this.#refuseExchange(remoteAddress),
+      secret: loginKey,
+    });
+    this.#known = new KnownLogins({ key: loginKey, clock, finders });
+    this.#watch = new AccountWatch({
+      clock,
+      logger: options.logger,
+      ask: async (storageGroup, mailboxIds) => {
+        const finder = finders.find((each) => each.storageGroup === storageGroup);
+        // A storage group that was removed has no accounts.
+        return finder === undefined ? { version: -1, accounts: [] } : await askAboutAccounts(finder, mailboxIds);
+      },
+    });
+  }
+
+  /** See Logins. */
+  watch(login: LoginResult, end: () => void): Cancel {
+    return this.#watch.watch(present(this.#held.get(login), 'Only a login that was accepted is watched'), end);
+  }
+
+  /** A locked account answers like a wrong password, and no sooner: a thief learns nothing. */
+  #accept(mailbox: LoginMailbox): LoginResult {
+    if (mailbox.isLocked === true) return { outcome: 'wrong' };
+    const result = accepted(mailbox);
+    const { storageGroup, mailboxId, phc, isStillKnown } = mailbox;
+    this.#held.set(result, { storageGroup, mailboxId, phc, isStillKnown });
+    return result;
+  }
+
+  /** `finders` has one more. */
+  onStorageGroup(finder: CopyFinder): void {
+    this.#known.listenTo(finder);
+  }
+
+  /** Checks one login. `unavailable`: nobody can say at the moment. */
+  async verify(request: LoginRequest): Promise<LoginResult> {
+    if (Buffer.byteLength(request.password) > MAX_PASSWORD_BYTES) return this.#wrong(request.remoteAddress);
+    // After a wrong password too: neither time nor answer tells it from an unknown user.
+    const result = await askAllGroups(this.#options, () => this.#verify(request), isWrong);
+    if (result === 'undecided') return this.#wrong(request.remoteAddress, 'unavailable');
+    return isWrong(result) ? this.#wrong(request.remoteAddress) : result;
+  }
+
+  /** An exchange cannot be made once more for a storage group that was missing: its client is told to come back. */
+  async #refuseExchange(remoteAddress: string): Promise<LoginResult> {
+    const { finders, catchUp } = this.#options;
+    const asked = [...finders];
+    const knewAll = (await catchUp?.()) !== false && finders.every((finder) => asked.includes(finder));
+    return this.#wrong(remoteAddress, knewAll ? 'wrong' : 'unavailable');
+  }
+
+  async #verify(request: LoginRequest): Promise<LoginResult> {
+    const address = this.#addressOf(request.user);
+    const mailbox = await this.#find(address);
+    if (mailbox === 'unavailable') return { outcome: 'unavailable' };
+    const person = hasPassword(mailbox) ? undefined : await this.#findPerson(request, address);
+    if (person === 'unavailable') return { outcome: 'unavailable' };
+    if (person !== undefined) return this.#accept(person);
+    const found = hasPassword(mailbox) && mailbox.isLocked !== true ? mailbox : undefined;
+    const isRight = await this.#check(request, found);
+    if (isRight === undefined) return { outcome: 'unavailable' };
+    if (!isRight || found === undefined) return { outcome: 'wrong' };
+    this.scram.noteLogin(found, request.password);
+    return this.#accept(found);
+  }
+
+  /** Whose password the directory of people has found right. */
+  async #findPerson(request: LoginRequest, address: string): Promise<LoginMailbox | undefined | 'unavailable'> {
+    const { people, finders, catchUp } = this.#options;
+    if (people === undefined || request.password === '') return undefined;
+    const user = request.user.trim();
+    try {
+      const checked = await this.#directoryTurns.run(request.remoteAddress, async () => ({
+        result: await people.directory.verify({ user, address }, request.password),
+      }));
+      if (checked === undefined) return 'unavailable';
+      const { result: person } = checked;
+      if (person === undefined || person === 'wrong') return undefined;
+      const { directory, acceptedDomains } = people;
+      const parts = { purpose: 'login', people: directory, acceptedDomains, finders, catchUp } as const;
+      const place = await mailboxOfPerson(parts, person, address);
+      if (place === 'unknown') return undefined;
+      const mailbox = place === 'undecided' ? 'unavailable' : await this.#ask(place.finder, place.address);
+      if (typeof mailbox !== 'object') return mailbox;
+      // Only the password tells, in every kind of directory, whether an account is disabled, expired or has a new one.
+      const isStillKnown = async (): Promise<boolean> => {
+        const again = await directory.verify({ user, address }, request.password);
+        return typeof again === 'object' && again.identity === person.identity;
+      };
+      // By another name he would get in with a password that does not count here.
+      return mailbox.phc === null ? { ...mailbox, isStillKnown } : undefined;
+    } catch (error) {
+      if (!isProblem(error)) throw error;
+      return 'unavailable';
+    }
+  }
+
+  /** Telephones add a space behind a name that they complete, and many a scanner has no room for a domain. */
+  #addressOf(user: string): string {
+    const { mainDomain } = this.#options;
+    const name = user.trim();
+    return name.includes('@') || name === '' || mainDomain === undefined
+      ? name
+      : `${name}@${canonicalDomain(mainDomain)}`;
+  }
+
+  async #findKeys(user: string): Promise<(Credential & { readonly result: LoginResult }) | undefined | 'unavailable'> {
+    const mailbox = await this.#find(this.#addressOf(user));
+    if (mailbox === 'unavailable' || !hasPassword(mailbox)) return mailbox === 'unavailable' ? mailbox : undefined;
+    return mailbox.isLocked === true ? undefined : { ...mailbox, result: this.#accept(mailbox) };
+  }
+
+  /**
+   * `unavailable`: the user may be in a storage group that this front end has not heard of, and his program must not
+   * forget his password. It may as well be a guess, and waits like one.
+   */
+  async #wrong(remoteAddress: string, outcome: 'wrong' | 'unavailable' = 'wrong'): Promise<LoginResult> {
+    const delayMs = this.#delays.failed(remoteAddress);
+    this.#options.logger.warn({ remoteAddress, delayMs }, 'login: wrong user or password');
+    await sleep(this.#options.clock, delayMs);
+    return { outcome };
+  }
+
+  /** The first storage group that knows the user; `unavailable` when one that might could not be asked. */
+  async #find(user: string): Promise<LoginMailbox | undefined | 'unavailable'> {
+    const { finders } = this.#options;
+    const served = finders.filter((finder) => finder.active() !== undefined);
+    const unserved = finders.filter((finder) => !served.includes(finder));
+    const askEach = (some: readonly CopyFinder[]) => Promise.all(some.map((finder) => this.#ask(finder, user)));
+    const answers = await askEach(served);
+    // A storage group that nobody serves keeps only its own people waiting.
+    if (!answers.some((answer) => answer !== 'unavailable' && hasPassword(answer)))
+      answers.push(...(await askEach(unserved)));
+    const all = answers.filter((answer) => typeof answer === 'object');
+    const known = all.find(hasPassword) ?? all[0];
+    return known ?? (answers.includes('unavailable') ? 'unavailable' : undefined);
+  }
+
+  async #ask(finder: CopyFinder, user: string): Promise<LoginMailbox | undefined | 'unavailable'> {
+    if (user.length > MAX_USER_CHARACTERS) return undefined;
+    const copy = await finder.whenActive(authenticationLimits.waitForActiveMs);
+    if (copy === undefined) return 'unavailable';
+    try {
+      // As it was typed: the copy knows which forms of an address are the same.
+      const { found } = await call(copy.rpc, mailMethods.credential, { address: user });
+      if (found === null) return undefined;
+      const credential = found.phc === null ? { phc: null } : splitCredential(found.phc);
+      return { ...found, ...credential, storageGroup: finder.storageGroup };
+    } catch (error) {
+      if (!isProblem(error)) throw error;
+      return 'unavailable';
+    }
+  }
+
+  /** Undefined when too many wait. */
+  async #check(
+    { password, remoteAddress }: LoginRequest,
+    credential: Credential | undefined,
+  ): Promise<boolean | undefined> {
+    if (credential === undefined) return await this.#passwords.isRight(password, undefined, remoteAddress);
+    const proof = this.#known.proofOf(password, credential);
+    if (this.#known.recognises(proof, credential)) return true;
+    const name = proof.toString('hex');
+    let check = this.#underWay.get(name);
+    if (check === undefined) {
+      check = this.#passwords.isRight(password, credential.phc, remoteAddress).finally(() => {
+        this.#underWay.delete(name);
+      });
+      this.#underWay.set(name, check);
+      if (await check) this.#known.seen(proof, credential);
+    }
+    return await check;
+  }
+}
+
+function isWrong({ outcome }: LoginResult): boolean {
+  return outcome === 'wrong';
+}
+
+function hasPassword(mailbox: LoginMailbox | undefined): mailbox is Credential {
+  return typeof mailbox?.phc === 'string';
+}
+
+function accepted({ mailboxId, address, others, storageGroup }: LoginMailbox): LoginResult {
+  return { outcome: 'ok', mailboxId, address, storageGroup, ...(others && { others }) };
+}

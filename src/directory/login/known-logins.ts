@@ -1,0 +1,86 @@
+/**
+ * Passwords that were right are recognised for hours without hashing, as long as the stored hash is the same: after a
+ * takeover everybody comes back at once, and would otherwise wait for a hash each. Many come to another front end than
+ * before, so the front ends tell each other, by way of the copy that serves. What they tell is a keyed hash of password
+ * and stored hash together: a changed password makes it worthless at once, and only the cluster's own hosts have the
+ * key. It is kept in memory alone.
+ */
+import { createHmac, timingSafeEqual } from 'node:crypto';
+import type { Clock } from '../../base/clock.ts';
+import { decodeBody, encodeBody } from '../../base/wire/method.ts';
+import type { CopyFinder } from '../../copy-api/copy-finder.ts';
+import { copyNotices, loginSeenSchema } from '../../copy-api/copy-protocol.ts';
+
+export const knownLoginLimits = {
+  /** After the last login. */
+  lifeMs: 12 * 60 * 60_000,
+  maxEntries: 10_000,
+};
+
+export interface StoredPassword {
+  readonly mailboxId: number;
+  readonly storageGroup: string;
+  readonly phc: string;
+}
+
+interface KnownLogin {
+  readonly proof: Buffer;
+  readonly untilMs: number;
+}
+
+export class KnownLogins {
+  readonly #key: Buffer;
+  readonly #clock: Clock;
+  readonly #finders: readonly CopyFinder[];
+  /** By storage group and mailbox, the one that was seen last at the end. */
+  readonly #known = new Map<string, KnownLogin>();
+
+  constructor(options: { readonly key: Buffer; readonly clock: Clock; readonly finders: readonly CopyFinder[] }) {
+    this.#key = options.key;
+    this.#clock = options.clock;
+    this.#finders = options.finders;
+    for (const finder of options.finders) this.listenTo(finder);
+  }
+
+  /** For what other front ends have seen. */
+  listenTo(finder: CopyFinder): void {
+    finder.onLoginSeen((body) => {
+      const { mailboxId, proof } = decodeBody(loginSeenSchema, body);
+      this.#keep(nameOf({ mailboxId, storageGroup: finder.storageGroup }), Buffer.from(proof, 'hex'));
+    });
+  }
+
+  /** Bound to the stored hash. */
+  proofOf(password: string, { phc }: StoredPassword): Buffer {
+    const hmac = createHmac('sha256', this.#key).update(phc).update('\0');
+    return hmac.update(password.normalize('NFKC')).digest();
+  }
+
+  recognises(proof: Buffer, stored: StoredPassword): boolean {
+    const name = nameOf(stored);
+    const known = this.#known.get(name);
+    if (known === undefined || known.untilMs < this.#clock.monotonicMs()) return false;
+    if (!timingSafeEqual(known.proof, proof)) return false;
+    this.#keep(name, proof);
+    return true;
+  }
+
+  /** It was right, as its hash has shown. */
+  seen(proof: Buffer, stored: StoredPassword): void {
+    this.#keep(nameOf(stored), proof);
+    const finder = this.#finders.find(({ storageGroup }) => storageGroup === stored.storageGroup);
+    const notice = encodeBody({ mailboxId: stored.mailboxId, proof: proof.toString('hex') });
+    finder?.active()?.rpc.notify(copyNotices.loginSeen, notice);
+  }
+
+  #keep(name: string, proof: Buffer): void {
+    this.#known.delete(name);
+    this.#known.set(name, { proof, untilMs: this.#clock.monotonicMs() + knownLoginLimits.lifeMs });
+    const [oldest] = this.#known.keys();
+    if (this.#known.size > knownLoginLimits.maxEntries && oldest !== undefined) this.#known.delete(oldest);
+  }
+}
+
+function nameOf({ mailboxId, storageGroup }: Pick<StoredPassword, 'mailboxId' | 'storageGroup'>): string {
+  return `${mailboxId}/${storageGroup}`;
+}

@@ -1,0 +1,11 @@
+/** What a mailbox keeps of a new password: its hash, and where SCRAM is wanted the keys for it. */
+import type { Random } from '../../base/random.ts';
+import { joinCredential } from '../login-keys.ts';
+import { hashPassword } from './password-hash.ts';
+import { makeScramKeys, newSalt, printScramKeys } from './scram.ts';
+
+export async function loginCredential(password: string, wantsScram: boolean, random: Random): Promise<string> {
+  const phc = await hashPassword(password, random);
+  const keys = wantsScram ? printScramKeys(await makeScramKeys(password, newSalt(random))) : undefined;
+  return joinCredential({ phc, keys });
+}

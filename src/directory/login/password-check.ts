@@ -1,0 +1,31 @@
+/**
+ * Holds passwords against their stored hashes, in turns. A name that nobody has costs as much time as a wrong password:
+ * then a hash is checked whose password nobody knows.
+ */
+import type { Random } from '../../base/random.ts';
+import { type HashTurnLimits, HashTurns } from './hash-turns.ts';
+import { hashPassword, verifyPassword } from './password-hash.ts';
+
+export class PasswordCheck {
+  readonly #turns: HashTurns;
+  readonly #random: Random;
+  #dummy: Promise<string> | undefined;
+
+  constructor(limits: HashTurnLimits, random: Random) {
+    this.#turns = new HashTurns(limits);
+    this.#random = random;
+  }
+
+  /** `phc`: undefined for a name that nobody has. Resolves to undefined when too many wait. */
+  async isRight(password: string, phc: string | undefined, remoteAddress: string): Promise<boolean | undefined> {
+    const isRight = await this.#turns.run(remoteAddress, async () =>
+      verifyPassword(password, phc ?? (await this.#dummyHash())),
+    );
+    return isRight && phc !== undefined;
+  }
+
+  #dummyHash(): Promise<string> {
+    this.#dummy ??= hashPassword(this.#random.bytes(16).toString('hex'), this.#random);
+    return this.#dummy;
+  }
+}

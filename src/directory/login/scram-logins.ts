@@ -1,0 +1,155 @@
+/**
+ * Logins by SCRAM-SHA-256: when they are offered, what is kept for them, and how one goes.
+ *
+ * A client takes the strongest method that is announced, and has no second try. So it is announced only when everybody
+ * has his keys, and never beside a directory that checks passwords itself. Keys can be made only from a password: when
+ * it is set, or at the next login with it. Where the method is not wanted any more, they are taken away at the next
+ * one: from stolen keys a password is guessed faster than from its hash.
+ */
+import type { Clock } from '../../base/clock.ts';
+import type { Logger } from '../../base/logger.ts';
+import { isProblem, messageOf } from '../../base/problem.ts';
+import type { Random } from '../../base/random.ts';
+import { call } from '../../base/wire/method.ts';
+import type { CopyFinder } from '../../copy-api/copy-finder.ts';
+import { mailMethods } from '../../copy-api/mail-methods.ts';
+import { askWhetherKeysAreComplete, type Credential } from '../login-keys.ts';
+import type { LoginResult } from './authentication.ts';
+import { HashTurns } from './hash-turns.ts';
+import {
+  answerClientFinal,
+  makeScramKeys,
+  newSalt,
+  parseScramKeys,
+  printScramKeys,
+  printServerFirst,
+  readClientFirst,
+  strangersKeys,
+} from './scram.ts';
+
+export const scramLimits = {
+  /** The copies are asked so often whether everybody has his keys. */
+  askEveryMs: 10_000,
+  /** Keys are made behind the logins' back, one after the other. Who finds no place gets them next time. */
+  maxConcurrentHashes: 1,
+  maxFirstHashes: 1,
+  maxWaitingHashes: 1_000,
+  maxWaitingPerAddress: 1_000,
+};
+
+const NONCE_BYTES = 18;
+
+/** One step of a login in which both sides say several things; the messages are without their base64. */
+export type LoginStep = { readonly outcome: 'challenge'; readonly message: string } | LoginResult;
+
+export interface LoginExchange {
+  next(message: string): Promise<LoginStep>;
+}
+
+interface Login extends Credential {
+  readonly address: string;
+  readonly storageGroup: string;
+}
+
+export interface ScramLoginsOptions {
+  /** As administrators have set it. */
+  readonly isWanted: () => boolean;
+  readonly finders: readonly CopyFinder[];
+  readonly find: (user: string) => Promise<(Login & { readonly result: LoginResult }) | undefined | 'unavailable'>;
+  /** The same for every spelling of a name. */
+  readonly canonical: (user: string) => string;
+  /** Resolves when whoever was wrong has waited. */
+  readonly refuse: (remoteAddress: string) => Promise<LoginResult>;
+  /** For the keys of those whom nobody knows. */
+  readonly secret: Buffer;
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly logger: Logger;
+}
+
+export class ScramLogins {
+  readonly #options: ScramLoginsOptions;
+  readonly #turns = new HashTurns(scramLimits);
+  readonly #underWay = new Set<string>();
+  #isComplete = false;
+  #askedMs = Number.NEGATIVE_INFINITY;
+
+  constructor(options: ScramLoginsOptions) {
+    this.#options = options;
+  }
+
+  /** As of a moment ago: the question goes on behind it. */
+  isOffered(): boolean {
+    const { isWanted, clock, finders, logger } = this.#options;
+    if (!isWanted()) return false;
+    if (clock.monotonicMs() - this.#askedMs > scramLimits.askEveryMs) {
+      this.#askedMs = clock.monotonicMs();
+      askWhetherKeysAreComplete(finders).then(
+        (isComplete) => {
+          this.#isComplete = isComplete;
+        },
+        (error: unknown) => logger.error({ error: messageOf(error) }, 'login: internal error'),
+      );
+    }
+    return this.#isComplete;
+  }
+
+  begin(remoteAddress: string): LoginExchange {
+    return new ScramExchange(this.#options, remoteAddress);
+  }
+
+  /** His password was right. Nobody waits for what comes of it. */
+  noteLogin(login: Login, password: string): void {
+    if ((login.keys !== undefined) === this.#options.isWanted() || this.#underWay.has(login.phc)) return;
+    this.#underWay.add(login.phc);
+    this.#turns
+      .run('', () => this.#keep(login, password))
+      .catch((error: unknown) => {
+        if (!isProblem(error)) this.#options.logger.error({ error: messageOf(error) }, 'login: internal error');
+      })
+      .finally(() => this.#underWay.delete(login.phc));
+  }
+
+  async #keep({ address, phc, keys, storageGroup }: Login, password: string): Promise<void> {
+    const made = keys === undefined ? await makeScramKeys(password, newSalt(this.#options.random)) : undefined;
+    const copy = this.#options.finders.find((finder) => finder.storageGroup === storageGroup)?.active();
+    const question = { address, phc, keys: made === undefined ? null : printScramKeys(made) };
+    if (copy !== undefined) await call(copy.rpc, mailMethods.setLoginKeys, question);
+  }
+}
+
+type Step = (message: string) => Promise<LoginStep>;
+
+class ScramExchange implements LoginExchange {
+  readonly #options: ScramLoginsOptions;
+  readonly #remoteAddress: string;
+  #next: Step = (message) => this.#onFirst(message);
+
+  constructor(options: ScramLoginsOptions, remoteAddress: string) {
+    this.#options = options;
+    this.#remoteAddress = remoteAddress;
+  }
+
+  next(message: string): Promise<LoginStep> {
+    return this.#next(message);
+  }
+
+  async #onFirst(message: string): Promise<LoginStep> {
+    const { find, canonical, refuse, random, secret } = this.#options;
+    const first = readClientFirst(message);
+    if (first === undefined || (first.authorizationId !== '' && first.authorizationId !== first.user))
+      return refuse(this.#remoteAddress);
+    const login = await find(first.user);
+    if (login === 'unavailable') return { outcome: 'unavailable' };
+    const keys = parseScramKeys(login?.keys ?? '') ?? strangersKeys(canonical(first.user), secret);
+    const serverFirst = printServerFirst(first, random.bytes(NONCE_BYTES).toString('base64'), keys);
+    this.#next = async (final) => {
+      const answer = answerClientFinal(final, { first, serverFirst, keys });
+      if (answer === undefined || login === undefined) return refuse(this.#remoteAddress);
+      // The client looks whether we have the keys, and says nothing more.
+      this.#next = async (last) => (last === '' ? login.result : refuse(this.#remoteAddress));
+      return { outcome: 'challenge', message: answer };
+    };
+    return { outcome: 'challenge', message: serverFirst };
+  }
+}

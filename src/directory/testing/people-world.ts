@@ -1,0 +1,54 @@
+/** Two real storage groups at format level 7, and a hub's view of them with some directory of people. */
+import { present } from '../../base/assert.ts';
+import { silentLogger } from '../../base/logger.ts';
+import { ManualClock, settle } from '../../base/testing/manual-clock.ts';
+import { MemoryNetwork } from '../../base/testing/memory-network.ts';
+import { directoryLimits } from '../../copy-api/limits.ts';
+import { Copies } from '../../mailbox/testing/copies.ts';
+import { MemoryJournal } from '../../store/testing/memory-journal.ts';
+import { makeWorld } from '../../store/testing/store-world.ts';
+import { bindMailboxes } from '../bind-mailboxes.ts';
+import { mailboxOfPerson } from '../mailbox-of-person.ts';
+import type { PeopleDirectory, Person } from '../people-directory.ts';
+import { RecipientDirectory } from '../recipients.ts';
+import { RememberedPeople } from '../remembered-people.ts';
+
+export async function peopleWorld(directory: PeopleDirectory, formatLevel = 7) {
+  const clock = new ManualClock();
+  const network = new MemoryNetwork();
+  const groups = ['First', 'Second'].map((name, index) => {
+    const copies = new Copies(clock, network, name);
+    const world = makeWorld({ seed: index + 1, journal: new MemoryJournal({ epoch: index + 1, formatLevel }) });
+    copies.activate('node1', world.store);
+    return { name, copies, world, finder: copies.finder() };
+  });
+  const people = new RememberedPeople(directory, clock);
+  const parts = { people, acceptedDomains: ['example.test'], finders: groups.map(({ finder }) => finder) };
+  const cache = { load: async () => undefined, save: async () => undefined };
+  const recipients = new RecipientDirectory({ ...parts, cache, clock, logger: silentLogger });
+  await settle();
+  await recipients.start();
+  /** Storage group and id tell one mailbox from another, whatever it is called. */
+  const which = (storageGroup: string, address: string): string => {
+    const { world } = present(
+      groups.find(({ name }) => name === storageGroup),
+      'a storage group',
+    );
+    return `${storageGroup} ${present(world.store.mailboxByAddress(address), address).id}`;
+  };
+  return {
+    first: present(groups[0], 'the first'),
+    second: present(groups[1], 'the second'),
+    which,
+    look: () => bindMailboxes(parts),
+    mailTo: async (address: string): Promise<string> => {
+      await clock.advance(directoryLimits.ownerFreshMs + 1);
+      const answer = await recipients.locate(address);
+      return answer.outcome === 'known' ? which(answer.storageGroup, answer.address) : answer.outcome;
+    },
+    loginOf: async (person: Person): Promise<string> => {
+      const found = await mailboxOfPerson({ ...parts, purpose: 'login' }, person, person.addresses[0] ?? '');
+      return typeof found === 'string' ? found : which(found.finder.storageGroup, found.address);
+    },
+  };
+}

@@ -1,0 +1,43 @@
+/** A certificate in a folder as administrators see it: whom it names, until when, and why it is not taken. */
+import { X509Certificate } from 'node:crypto';
+import type { CertificateReport } from '../../admin/context.ts';
+import { messageOf } from '../../base/problem.ts';
+import { type Identity, readIdentity } from './identity.ts';
+
+/** `faultOf` says why it cannot be used, with what to do. */
+export function reportCertificate(
+  folder: string,
+  shownTo: CertificateReport['shownTo'],
+  faultOf: (identity: Identity) => string | undefined,
+): CertificateReport {
+  const nothing = { subject: '', issuer: '', names: [], validFromMs: null, validToMs: null, thumbprint: null };
+  let fault: string | null = null;
+  try {
+    const identity = readIdentity(folder);
+    fault = faultOf(identity) ?? null;
+    return { shownTo, ...contentOf(new X509Certificate(identity.certificate)), fault };
+  } catch (error) {
+    // What the library says of a file that is no certificate helps nobody who knows why already.
+    return { shownTo, ...nothing, fault: fault ?? messageOf(error) };
+  }
+}
+
+function contentOf(certificate: X509Certificate): Omit<CertificateReport, 'shownTo' | 'fault'> {
+  const { subject, issuer, subjectAltName = '', validFromDate, validToDate, fingerprint } = certificate;
+  return {
+    subject: inOneLine(subject),
+    issuer: inOneLine(issuer),
+    names: subjectAltName
+      .split(', ')
+      .map((name) => name.replace(/^(DNS|IP Address):/, ''))
+      .filter((name) => name !== ''),
+    validFromMs: validFromDate.getTime(),
+    validToMs: validToDate.getTime(),
+    thumbprint: fingerprint,
+  };
+}
+
+/** Node writes one attribute a line. */
+function inOneLine(distinguishedName: string): string {
+  return distinguishedName.split('\n').join(', ');
+}

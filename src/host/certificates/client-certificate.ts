@@ -1,0 +1,132 @@
+/**
+ * The certificate that clients are shown. A program renews it every few weeks, and writes key and certificate one after
+ * the other, whenever it likes. So the files are looked at again and again, and taken when they fit together. What
+ * cannot be used is said once, and clients go on being shown the one before.
+ */
+import { createPrivateKey, type KeyObject, X509Certificate } from 'node:crypto';
+import type { Clock } from '../../base/clock.ts';
+import type { Logger } from '../../base/logger.ts';
+import { isProblem, messageOf, Problem } from '../../base/problem.ts';
+import { type Periodical, runPeriodically } from '../../cluster/run-periodically.ts';
+import { type Identity, periodFault, readIdentity } from './identity.ts';
+import { keepCertificate, keptCertificate } from './kept-certificate.ts';
+
+const LOOK_INTERVAL_MS = 5_000;
+const ONE_CERTIFICATE = /-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g;
+
+/** Why clients cannot be shown it at all, with what to do. */
+export function unusable({ certificate, key }: Pick<Identity, 'certificate' | 'key'>): string | undefined {
+  const chain = certificate.match(ONE_CERTIFICATE) ?? [];
+  if (chain.length === 0) {
+    return 'cert.pem has no certificate in PEM form. If it is in DER form, convert it: openssl x509 -inform der -in FILE -out cert.pem';
+  }
+  if (!key.includes('-----BEGIN ')) {
+    return 'key.pem has no key in PEM form. If it is in DER form, convert it: openssl pkey -inform der -in FILE -out key.pem';
+  }
+  if (key.includes('ENCRYPTED')) {
+    return 'key.pem has a password, and nobody is there to type it. Take it off: openssl pkey -in FILE -out key.pem';
+  }
+  try {
+    return chainFault(
+      chain.map((each) => new X509Certificate(each)),
+      createPrivateKey(key),
+    );
+  } catch (error) {
+    return `key.pem or cert.pem cannot be read (${messageOf(error)}). Write both as PEM, the key without a password`;
+  }
+}
+
+function chainFault(chain: readonly X509Certificate[], key: KeyObject): string | undefined {
+  if (chain[0]?.checkPrivateKey(key) !== true) {
+    return chain.some((each) => each.checkPrivateKey(key))
+      ? "the certificates in cert.pem are in the wrong order. Put the server's own first, then each one's issuer"
+      : 'key.pem is not the key of the certificate in cert.pem. Put the two that belong together there';
+  }
+  const isInOrder = chain.slice(1).every((issuer, index) => chain[index]?.checkIssued(issuer) === true);
+  return isInOrder
+    ? undefined
+    : "the certificates in cert.pem are in the wrong order, or one does not belong there. Behind the server's own stands each one's issuer";
+}
+
+/** Clients will complain of it, and those that do not look will be served. */
+export function objectionTo({ certificate }: Pick<Identity, 'certificate'>, nowMs: number): string | undefined {
+  const shown = new X509Certificate(certificate);
+  const fault = periodFault(shown, nowMs);
+  if (fault !== undefined) return `it ${fault}. Renew it, or set the clock`;
+  return shown.subjectAltName === undefined
+    ? 'it names no server (subjectAltName). Get one for the name by which people reach this server'
+    : undefined;
+}
+
+/** One that names no server is no worse than one to which clients object already. */
+function objectionToRenewal(found: Identity, shown: Identity, nowMs: number): string | undefined {
+  const isInDate = periodFault(new X509Certificate(found.certificate), nowMs) === undefined;
+  return isInDate && objectionTo(shown, nowMs) !== undefined ? undefined : objectionTo(found, nowMs);
+}
+
+export interface ClientCertificateOptions {
+  readonly folder: string;
+  readonly clock: Clock;
+  readonly logger: Logger;
+}
+
+/**
+ * For a process that starts: what is there, unless the one that was shown last is better. Where no other is, also one
+ * is shown to which clients object. Problem('CertificateUnreadable' | 'CertificateUnusable')
+ */
+export function readClientCertificate({ folder, clock, logger }: ClientCertificateOptions): Identity {
+  const nowMs = clock.wallMs();
+  const isGood = (identity: Identity | undefined): identity is Identity =>
+    identity !== undefined && unusable(identity) === undefined && objectionTo(identity, nowMs) === undefined;
+  const kept = keptCertificate(folder);
+  let identity: Identity;
+  try {
+    identity = readUsable(folder);
+  } catch (error) {
+    if (kept === undefined || !isProblem(error) || unusable(kept) !== undefined) throw error;
+    logger.error({ reason: error.message }, 'clients are shown the certificate from before');
+    return kept;
+  }
+  if (isGood(identity)) keepCertificate(folder, identity, logger);
+  else if (isGood(kept)) return kept;
+  const warning = objectionTo(identity, nowMs);
+  if (warning !== undefined) logger.warn({ folder, warning }, 'mail programs object to the certificate for clients');
+  return identity;
+}
+
+function readUsable(folder: string): Identity {
+  const identity = readIdentity(folder);
+  const fault = unusable(identity);
+  if (fault === undefined) return identity;
+  throw new Problem('CertificateUnusable', `Cannot use the certificate for clients in ${folder}: ${fault}.`);
+}
+
+/** `onRenewed` is told of each one that is better than `shown`, the one before. */
+export function watchClientCertificate(
+  options: ClientCertificateOptions & { readonly shown: Identity; readonly onRenewed: (identity: Identity) => void },
+): Periodical {
+  const { folder, clock, logger, onRenewed } = options;
+  let { shown } = options;
+  let seen = shown;
+  return runPeriodically({ clock, logger, name: 'certificate for clients', intervalMs: LOOK_INTERVAL_MS }, async () => {
+    const found = readIdentity(folder);
+    const isSettled = isSame(found, seen);
+    seen = found;
+    // Written a moment ago, it may be half of what is coming.
+    if (!isSettled || isSame(found, shown)) return;
+    const fault = unusable(found) ?? objectionToRenewal(found, shown, clock.wallMs());
+    if (fault !== undefined)
+      throw new Problem(
+        'CertificateUnusable',
+        `Cannot take the new certificate for clients in ${folder}: ${fault}. The one before is still shown.`,
+      );
+    shown = found;
+    onRenewed(found);
+    keepCertificate(folder, found, logger);
+    logger.info({ until: new X509Certificate(found.certificate).validTo }, 'clients are shown a new certificate');
+  });
+}
+
+function isSame(left: Identity, right: Identity): boolean {
+  return left.certificate === right.certificate && left.key === right.key;
+}

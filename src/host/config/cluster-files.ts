@@ -1,0 +1,85 @@
+/**
+ * Where the files of a cluster that was formed on one machine lie. One place, because the one who forms it, the demo
+ * that starts it and the shell that administers it must agree.
+ *
+ *   DIR/cluster.json           whose folder this is: format, cluster id, whether forming was finished
+ *   DIR/demo.json              what runs where now
+ *   DIR/admin/                 the administrator's certificate, and the token of the HTTP API
+ *   DIR/ca/                    the cluster's own authority
+ *   DIR/witness/               the file share witness
+ *   DIR/quorum/                or the directory that is the only vote
+ *   DIR/second-disk/           stands for another disk, where the demo has a second copy on one host
+ *   DIR/shared-storage/        stands for storage that all nodes reach, where the demo has one set of files
+ *   DIR/<host>/                a host's data folder
+ */
+import { join } from 'node:path';
+import { CONFIG_FILE_NAME } from './config-file-name.ts';
+
+export const clusterFiles = {
+  marker: (folder: string) => join(folder, 'cluster.json'),
+  demo: (folder: string) => join(folder, 'demo.json'),
+  administrator: (folder: string) => join(folder, 'admin'),
+  token: (folder: string) => join(folder, 'admin', 'token'),
+  authority: (folder: string) => join(folder, 'ca'),
+  witness: (folder: string) => join(folder, 'witness'),
+  quorumDisk: (folder: string) => join(folder, 'quorum'),
+  secondDisk: (folder: string) => join(folder, 'second-disk'),
+  sharedStorage: (folder: string) => join(folder, 'shared-storage'),
+  host: (folder: string, host: string) => join(folder, host),
+} as const;
+
+/** In a host's data folder. */
+export const hostFiles = {
+  config: (dataFolder: string) => join(dataFolder, CONFIG_FILE_NAME),
+  /** What of the configuration holds. */
+  agreed: (dataFolder: string) => join(dataFolder, 'agreed.json'),
+  /** The folder of this host's vote in the cluster's register. */
+  acceptor: (dataFolder: string) => join(dataFolder, 'acceptor'),
+  /** Who votes on the register, as this host last learned it. */
+  votes: (dataFolder: string) => join(dataFolder, 'votes.json'),
+  /** While its machine joins: the keys that it has made, and who it is to be. */
+  joining: (dataFolder: string) => join(dataFolder, 'joining.json'),
+  /** While the files of a copy go to another folder. */
+  moving: (dataFolder: string) => join(dataFolder, 'moving.json'),
+  /** Once it was evicted. */
+  evicted: (dataFolder: string) => join(dataFolder, 'evicted'),
+  /** Through which its processes reach each other. */
+  sockets: (dataFolder: string) => join(dataFolder, 'sockets'),
+  copies: (dataFolder: string) => join(dataFolder, 'copies'),
+  /** The secret by which hosts of this cluster know each other's heartbeats. */
+  heartbeatKey: (dataFolder: string) => join(dataFolder, 'heartbeat.key'),
+  /** Log and database of one storage group. */
+  copy: (dataFolder: string, storageGroup: string) => join(dataFolder, 'copies', storageGroup),
+  /** Logs of messages that a hub has answered for. */
+  queues: (dataFolder: string) => join(dataFolder, 'queues'),
+  /** Of long messages, while they come to the hub. */
+  coming: (dataFolder: string) => join(dataFolder, 'coming'),
+  /** Of long messages, while mail programs upload them. */
+  uploads: (dataFolder: string, storageGroup: string) => join(dataFolder, 'uploads', storageGroup),
+  /** The addresses that a hub knows, for when no copy can be asked. */
+  recipients: (dataFolder: string) => join(dataFolder, 'recipients'),
+  /** Who takes mail for postmaster, if somebody was named. */
+  postmaster: (dataFolder: string) => join(dataFolder, 'postmaster'),
+  /** What administrators set for all hubs. */
+  transport: (dataFolder: string) => join(dataFolder, 'transport.json'),
+  imap: (dataFolder: string) => join(dataFolder, 'imap.json'),
+  /** At which the cluster writes, for the queues. */
+  formatLevel: (dataFolder: string) => join(dataFolder, 'format-level.json'),
+  /** Who logs in to the HTTP interface by name. */
+  administrators: (dataFolder: string) => join(dataFolder, 'administrators.json'),
+  /** How each storage group commits, as last told. */
+  modes: (dataFolder: string) => join(dataFolder, 'modes.json'),
+  /** What the console plots. */
+  history: (dataFolder: string) => join(dataFolder, 'history.json'),
+  /** What people were told by alerts. */
+  alerts: (dataFolder: string) => join(dataFolder, 'alerts.json'),
+  /** SHA-256 of the token of the HTTP API, as hex. */
+  apiTokenSha256: (dataFolder: string) => join(dataFolder, 'api-token.sha256'),
+  /** The process group that the demo started for it last. */
+  processGroup: (dataFolder: string) => join(dataFolder, 'process-group'),
+  /** The socket on which the service takes commands from this machine. */
+  commands: (dataFolder: string) => join(dataFolder, 'commands.socket'),
+  logFolder: (dataFolder: string) => join(dataFolder, 'log'),
+  /** What its processes print. */
+  log: (dataFolder: string) => join(dataFolder, 'log', 'host.log'),
+} as const;

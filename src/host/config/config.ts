@@ -1,0 +1,259 @@
+/**
+ * A host's configuration: one YAML file in its data folder, written when the cluster is formed or
+ * joined, read at start. It says who this host is and where the others are, which changes only when a
+ * node comes or goes (config-edit.ts); everything that the cluster decides (who is active, in-sync sets,
+ * modes) is in the cluster register, never here.
+ */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { z } from 'zod';
+import { isProblem, messageOf, Problem } from '../../base/problem.ts';
+import {
+  MAX_HEARTBEAT_INTERVAL_MS,
+  MAX_NETWORK_PRIORITY,
+  MAX_TOLERATED_HEARTBEATS,
+  MIN_HEARTBEAT_INTERVAL_MS,
+  MIN_TOLERATED_HEARTBEATS,
+} from '../../cluster/limits.ts';
+import { checkNetworks } from '../../cluster/networks/check-networks.ts';
+import {
+  type ClusterNetwork,
+  defaultHeartbeat,
+  type NetworkHost,
+  onlyNetwork,
+} from '../../cluster/networks/cluster-network.ts';
+import { type AcceptorPlace, placesOf } from '../../cluster/votes/acceptor-places.ts';
+import { CONFIG_FILE_NAME } from './config-file-name.ts';
+import { fieldFault } from './field-fault.ts';
+import { writtenNumber, writtenTruth, writtenWord, writtenWords } from './written-values.ts';
+import { parseYaml, textOf } from './yaml-text.ts';
+
+const port = writtenNumber(z.number().int().min(1).max(65535));
+export const hostNameSchema = z
+  .string()
+  .regex(/^[A-Za-z0-9][A-Za-z0-9-]{0,62}$/, 'a host name: letters, digits and hyphens');
+
+const name = hostNameSchema;
+export const rolesSchema = writtenWords(z.enum(['mailbox', 'hub', 'access', 'witness']));
+
+const hostSchema = z.strictObject({
+  name,
+  roles: rolesSchema,
+  address: z.string(),
+  /** The cluster service: register, status, administration; mutual TLS. */
+  clusterPort: port,
+  /** One port for each copy that this host has, by storage group (endpoints.ts). */
+  copyPorts: z.record(z.string(), port),
+  /** Of its certificate, as the register has it (base/wire/callers.ts); absent: every one of its name counts. */
+  key: z.string().exactOptional(),
+});
+
+const heartbeatSchema = z
+  .strictObject({
+    intervalMs: writtenNumber(z.number().int().min(MIN_HEARTBEAT_INTERVAL_MS).max(MAX_HEARTBEAT_INTERVAL_MS)),
+    toleratedMissed: writtenNumber(z.number().int().min(MIN_TOLERATED_HEARTBEATS).max(MAX_TOLERATED_HEARTBEATS)),
+  })
+  .default(defaultHeartbeat);
+
+/** Without a list there is one mixed network, on the hosts' addresses. */
+export const networkSchema = z.strictObject({
+  name: z
+    .string()
+    .normalize()
+    .regex(/^[\p{L}\p{N}][\p{L}\p{M}\p{N} -]{0,62}$/u, 'a network name: letters, digits, spaces and hyphens'),
+  role: writtenWord(z.enum(['private', 'public', 'mixed'])),
+  priority: writtenNumber(z.number().int().min(1).max(MAX_NETWORK_PRIORITY)),
+  prefixLength: writtenNumber(z.number().int().min(1).max(128)),
+  heartbeat: heartbeatSchema,
+  addresses: z.record(z.string(), z.string()),
+  hostNames: z.record(name, name).optional(),
+});
+
+const clientPortsSchema = z.strictObject({
+  address: z.string(),
+  smtp: port,
+  lmtp: port,
+  submission: port,
+  /** Submission inside TLS. Without it there is none. */
+  submissions: port.exactOptional(),
+  imap: port,
+  imaps: port,
+  /** The HTTP interface without TLS. */
+  api: port,
+  /** The same inside TLS. Without it there is none. */
+  apiTls: port.exactOptional(),
+});
+
+const mailAddress = z.string().regex(/^[^\s@<>]+@[^\s@<>]+$/, 'a mail address is wanted');
+
+/** Where a person is told what is wrong. */
+const alertsSchema = z
+  .strictObject({
+    mail: z.union([mailAddress.transform((address) => [address]), z.array(mailAddress).min(1).max(20)]).exactOptional(),
+    /** `relay.example.net:25`, for the mail. Without it the servers that DNS names. */
+    relay: z
+      .string()
+      .regex(/^(\[[\da-f:.]+\]|[a-z\d][a-z\d.-]*)(:\d{1,5})?$/i, 'a server is wanted, such as relay.example.net:25')
+      .exactOptional(),
+    webhook: z.url({ protocol: /^https?$/ }).exactOptional(),
+    /** For a shell of this host. */
+    command: z.string().min(1).max(1_000).exactOptional(),
+  })
+  .refine(({ mail, webhook, command }) => [mail, webhook, command].some((way) => way !== undefined), {
+    error: 'none of mail, webhook and command is there',
+  });
+
+const configSchema = z.strictObject({
+  format: z.literal(1),
+  cluster: z.strictObject({ id: z.string().regex(/^[0-9a-f]{32}$/), name }),
+  host: name,
+  hosts: z.array(hostSchema).min(1).max(16),
+  networks: z.array(networkSchema).min(1).max(8).optional(),
+  /** The vote beside the nodes': a file share, as this host reaches it, or a host that runs nothing but its vote. */
+  witness: z.union([z.strictObject({ share: z.string().min(1) }), z.strictObject({ host: name })]).optional(),
+  /** A directory on shared storage that is the only vote, then. */
+  quorumDisk: z.string().min(1).optional(),
+  clusteredMailboxServer: z.strictObject({ name, storageGroups: z.array(z.string()).min(1) }),
+  /** Where clients connect; only on hosts with the role hub or access. */
+  clients: clientPortsSchema.optional(),
+  /** Domains whose recipients are ours, in either form; the first is the main one. */
+  acceptedDomains: z.array(z.string()),
+  /** Mail for name+tag@ reaches name@ ('' = it does not). Without it the separator is a plus. */
+  tagSeparator: z
+    .string()
+    .regex(/^[-+=_#]?$/, 'one of + - = _ # is wanted, or nothing')
+    .exactOptional(),
+  /** Log in without TLS: only sensible where clients connect over loopback. */
+  allowPlaintextLogin: writtenTruth(),
+  /** The HTTP interface without TLS beyond loopback. Absent: so it was before there was a choice. */
+  allowPlaintextApi: writtenTruth().exactOptional(),
+  alerts: alertsSchema.exactOptional(),
+});
+
+export type HostConfig = z.infer<typeof configSchema>;
+export type HostEntry = z.infer<typeof hostSchema>;
+export type ClientPorts = z.infer<typeof clientPortsSchema>;
+
+/** Problem('ConfigUnreadable' | 'ConfigInvalid' | 'NetworksUnfit'), each with the file and the line or field. */
+export function loadConfig(dataFolder: string): HostConfig {
+  return judged(loadWrittenConfig(dataFolder), join(dataFolder, CONFIG_FILE_NAME));
+}
+
+/** The same, but its networks may be unfit: somebody has edited them. Problem('ConfigUnreadable' | 'ConfigInvalid') */
+export function loadWrittenConfig(dataFolder: string): HostConfig {
+  const path = join(dataFolder, CONFIG_FILE_NAME);
+  let bytes: Buffer;
+  try {
+    bytes = readFileSync(path);
+  } catch (error) {
+    throw new Problem('ConfigUnreadable', `Cannot read the configuration ${path}: ${unreadable(error)}.`, {
+      cause: error,
+    });
+  }
+  return parseWrittenConfig(
+    understood(path, () => textOf(bytes)),
+    path,
+  );
+}
+
+function unreadable(error: unknown): string {
+  const isMissing = error instanceof Error && 'code' in error && error.code === 'ENOENT';
+  return isMissing
+    ? 'it is not there. Give the right folder with --data; if the folder of this host was lost, put holdfast.yaml and tls/ back from a backup, start the host, then reseed its copy with Update-StorageGroupCopy'
+    : `${messageOf(error)}. Mend that, or give another folder with --data`;
+}
+
+function understood<T>(path: string, read: () => T): T {
+  try {
+    return read();
+  } catch (error) {
+    throw new Problem(
+      'ConfigInvalid',
+      `Cannot use the configuration ${path}: ${messageOf(error)}. Correct it and start again.`,
+      { cause: error },
+    );
+  }
+}
+
+/** Problem('ConfigInvalid' | 'NetworksUnfit') */
+export function parseConfig(text: string, path: string): HostConfig {
+  return judged(parseWrittenConfig(text, path), path);
+}
+
+/** Its networks may be unfit. Problem('ConfigInvalid') */
+export function parseWrittenConfig(text: string, path: string): HostConfig {
+  const result = configSchema.safeParse(understood(path, () => parseYaml(text)));
+  if (!result.success) {
+    throw new Problem(
+      'ConfigInvalid',
+      `Cannot use the configuration ${path}: ${fieldFault(result.error)}. Correct it and start again.`,
+    );
+  }
+  const config = result.data;
+  checkQuorum(config, path);
+  if (!config.hosts.some((host) => host.name === config.host)) {
+    throw new Problem(
+      'ConfigInvalid',
+      `Cannot use the configuration ${path}: host: ${config.host} is not in the list of hosts. Correct it and start again.`,
+    );
+  }
+  return config;
+}
+
+function checkQuorum(config: HostConfig, path: string): void {
+  try {
+    placesIn(config);
+  } catch (error) {
+    if (!isProblem(error)) throw error;
+    throw new Problem(
+      'ConfigInvalid',
+      `Cannot use the configuration ${path}: ${error.message} Correct it and start again.`,
+      { cause: error },
+    );
+  }
+}
+
+/** Who votes on the register. Problem('QuorumInvalid') */
+export function placesIn({ hosts, witness, quorumDisk }: HostConfig): readonly AcceptorPlace[] {
+  const nodes = hosts.filter((host) => host.roles.includes('mailbox')).map((host) => host.name);
+  if (witness !== undefined && 'host' in witness) {
+    const { host } = witness;
+    const isWitness = hosts.some((entry) => entry.name === host && entry.roles.includes('witness'));
+    if (!isWitness) {
+      throw new Problem(
+        'QuorumInvalid',
+        `Cannot form a quorum: ${host} is to be the witness and has not that role. Give it the role witness.`,
+      );
+    }
+  }
+  return placesOf({ nodes, witness, quorumDisk });
+}
+
+function judged(config: HostConfig, path: string): HostConfig {
+  const faults = networkFaults(config);
+  if (faults.length === 0) return config;
+  throw new Problem(
+    'NetworksUnfit',
+    `Cannot use the networks in ${path}: ${faults.join('; ')}. Correct networks and start again.`,
+  );
+}
+
+/** Why its networks cannot be used; none: they can. */
+export function networkFaults(config: HostConfig): readonly string[] {
+  return config.networks === undefined ? [] : checkNetworks(config.networks, networkHosts(config)).refused;
+}
+
+export function networksOf(config: HostConfig): readonly ClusterNetwork[] {
+  return config.networks ?? [onlyNetwork(Object.fromEntries(config.hosts.map(({ name, address }) => [name, address])))];
+}
+
+export function networkHosts(config: HostConfig): readonly NetworkHost[] {
+  return config.hosts.map(({ name, roles }) => ({ name, isNode: roles.includes('mailbox') }));
+}
+
+export function hostEntry(config: HostConfig, hostName: string): HostEntry {
+  const entry = config.hosts.find((host) => host.name === hostName);
+  if (entry === undefined)
+    throw new Problem('HostUnknown', `Cannot find host ${hostName}: it is not in the configuration`);
+  return entry;
+}

@@ -1,0 +1,69 @@
+/**
+ * Writes that go past the system's cache (O_DIRECT), for bytes that are synced at once and seldom read. Through the
+ * cache each MiB costs new memory and a copy, and pushes out what people read: 2.3 ms of a processor in place of 0.3.
+ *
+ * Memory, position and length must all be whole blocks (open(2)). A file system that wants more, or does not know
+ * the flag, says EINVAL and has written nothing. Then the same bytes go through the cache. A sync is needed either way.
+ */
+import { closeSync, constants, fdatasyncSync, openSync, writeSync } from 'node:fs';
+import { errorCode } from '../../base/problem.ts';
+
+/** Nothing where the system has no such flag. */
+export const DIRECT: number = constants.O_DIRECT ?? 0;
+
+/** A writer's thread moves bytes that lie outside of its heap; V8 would reserve it as much as a main thread. */
+export const WRITER_HEAP = { maxYoungGenerationSizeMb: 1, maxOldGenerationSizeMb: 32 };
+
+/** Zeros that begin at a page, for any thread. V8 takes whole pages for memory that may grow. */
+export function alignedMemory(sizeBytes: number): SharedArrayBuffer {
+  return new SharedArrayBuffer(sizeBytes, { maxByteLength: sizeBytes });
+}
+
+export function refusesDirect(error: unknown): boolean {
+  return errorCode(error) === 'EINVAL';
+}
+
+/** A file that is there. Every call waits for the disk, so it is for a thread of its own. Errors are the system's. */
+export class DirectFile {
+  /** Of the file now. */
+  path: string;
+  #descriptor: number;
+  #isDirect: boolean;
+
+  constructor(path: string, isDirect = true) {
+    this.path = path;
+    this.#isDirect = isDirect;
+    try {
+      this.#descriptor = openSync(path, constants.O_RDWR | (isDirect ? DIRECT : 0));
+    } catch (error) {
+      if (!refusesDirect(error)) throw error;
+      this.#descriptor = this.#openCached();
+    }
+  }
+
+  write(blocks: Uint8Array, position: number): void {
+    for (let written = 0; written < blocks.length; ) {
+      try {
+        written += writeSync(this.#descriptor, blocks, written, blocks.length - written, position + written);
+      } catch (error) {
+        if (!this.#isDirect || !refusesDirect(error)) throw error;
+        const direct = this.#descriptor;
+        this.#descriptor = this.#openCached();
+        closeSync(direct);
+      }
+    }
+  }
+
+  sync(): void {
+    fdatasyncSync(this.#descriptor);
+  }
+
+  close(): void {
+    closeSync(this.#descriptor);
+  }
+
+  #openCached(): number {
+    this.#isDirect = false;
+    return openSync(this.path, 'r+');
+  }
+}

@@ -1,0 +1,143 @@
+/**
+ * A vote in a local file: a node's own, or a witness process's. Every change replaces the file as a whole: write beside
+ * it, sync, rename over it, sync the folder; only then does the answer leave. The lock on the host's data folder keeps
+ * other processes away. Requests that came while the file was being replaced are answered from one next replacement: a
+ * slow disk makes each of them late, and does not make them queue up.
+ *
+ * After a failure past the sync of the new file nobody knows which state the folder holds after a power loss, so the
+ * vote is silent until the process starts again and reads what is there (a failed fsync is final). A failure before
+ * that leaves the old file as it was.
+ */
+import { mkdir, open, readFile, rename } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
+import { type Deferred, deferred } from '../../base/deferred.ts';
+import { tooManyWait } from '../../base/one-at-a-time.ts';
+import { Problem } from '../../base/problem.ts';
+import {
+  type AcceptorIdentity,
+  type AcceptorReply,
+  type AcceptorRequest,
+  AskedAcceptor,
+  asksToWrite,
+} from '../../cluster/votes/acceptor.ts';
+import { decodeAcceptorState, encodeAcceptorState } from '../../cluster/votes/acceptor-codec.ts';
+import { type AcceptorState, stepAcceptor } from '../../cluster/votes/acceptor-state.ts';
+import { inOurWords } from './disk-problem.ts';
+import { syncFolderOnPool } from './folders.ts';
+
+/** Requests that may wait for one vote. All registers ask some fifty times a second, so more is a disk that hangs. */
+const MAX_WAITING_REQUESTS = 256;
+
+const FILE_NAME = 'acceptor';
+
+export interface AcceptorFolder {
+  readonly name: string;
+  readonly identity: AcceptorIdentity;
+  readonly folder: string;
+}
+
+interface Waiting {
+  readonly request: AcceptorRequest;
+  readonly answer: Deferred<AcceptorReply>;
+}
+
+export class FileAcceptor extends AskedAcceptor {
+  readonly #path: string;
+  #waiting: Waiting[] = [];
+  #isAnswering = false;
+  #loaded: { state: AcceptorState | undefined } | undefined;
+  #isPoisoned = false;
+
+  constructor(options: AcceptorFolder) {
+    super(options.name, options.identity);
+    this.#path = join(options.folder, FILE_NAME);
+  }
+
+  async ask(request: AcceptorRequest): Promise<AcceptorReply> {
+    if (this.#waiting.length >= MAX_WAITING_REQUESTS) throw tooManyWait(this.#path);
+    const answer = deferred<AcceptorReply>();
+    this.#waiting.push({ request, answer });
+    if (!this.#isAnswering) void this.#answerAll();
+    return answer.promise.catch(inOurWords(`use the vote in ${this.#path}`));
+  }
+
+  async #answerAll(): Promise<void> {
+    this.#isAnswering = true;
+    while (this.#waiting.length > 0) {
+      const together = this.#waiting;
+      this.#waiting = [];
+      try {
+        const replies = await this.#step(together.map(({ request }) => request));
+        for (const [index, reply] of replies.entries()) together[index]?.answer.resolve(reply);
+      } catch (error) {
+        for (const { answer } of together) answer.reject(error);
+      }
+    }
+    this.#isAnswering = false;
+  }
+
+  /** One after the other; no reply leaves before the state that the last one leads to is durable. */
+  async #step(requests: readonly AcceptorRequest[]): Promise<readonly AcceptorReply[]> {
+    if (this.#isPoisoned) throw this.#failed();
+    this.#loaded ??= { state: await this.#load() };
+    const before = this.#loaded.state;
+    // An administrator says that this vote is new: its folder may be gone with the disk.
+    if (requests.some(({ kind }) => kind === 'initialise' || kind === 'invite'))
+      await mkdir(dirname(this.#path), { recursive: true, mode: 0o700 });
+    let state = before;
+    const replies = requests.map((request) => {
+      const step = stepAcceptor(state, request);
+      state = step.state;
+      return step.reply;
+    });
+    if (state !== undefined && (state !== before || requests.some(asksToWrite))) {
+      await this.#replace(encodeAcceptorState(state));
+      this.#loaded = { state };
+    }
+    return replies;
+  }
+
+  async #load(): Promise<AcceptorState | undefined> {
+    try {
+      const state = decodeAcceptorState(await readFile(this.#path));
+      // A killed process may have put it in place and not lived to sync that: nobody is told before it is durable.
+      await syncFolderOnPool(dirname(this.#path));
+      return state;
+    } catch (error) {
+      if (isMissing(error)) return undefined;
+      throw error;
+    }
+  }
+
+  async #replace(bytes: Buffer): Promise<void> {
+    const temporary = `${this.#path}.new`;
+    const file = await open(temporary, 'w', 0o600);
+    try {
+      await file.writeFile(bytes);
+      await file.sync();
+    } finally {
+      await file.close();
+    }
+    try {
+      await rename(temporary, this.#path);
+      await syncFolderOnPool(dirname(this.#path));
+    } catch (cause) {
+      this.#isPoisoned = true;
+      throw this.#failed(cause);
+    }
+  }
+
+  #failed(cause?: unknown): Problem {
+    return new Problem(
+      'AcceptorFailed',
+      `Cannot use the vote in ${this.#path}: storing it failed. Check the disk, restart.`,
+      {
+        cause,
+      },
+    );
+  }
+}
+
+export function isMissing(error: unknown): boolean {
+  return error instanceof Error && 'code' in error && error.code === 'ENOENT';
+}

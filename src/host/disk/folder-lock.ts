@@ -1,0 +1,75 @@
+/**
+ * The lock of a data folder: held by a process, gone with it, however it ends. SQLite's lock on a file of its own
+ * serves, for Node has no flock(); a file with a process id would have to be believed after a restart of the machine,
+ * when the id belongs to somebody else.
+ */
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { DatabaseSync } from 'node:sqlite';
+import { messageOf, Problem } from '../../base/problem.ts';
+import { diskProblemOf } from '../../store/database/database-problem.ts';
+import { diskProblem } from './disk-problem.ts';
+import { makeFolder } from './folders.ts';
+
+export const FOLDER_LOCK_NAME = 'holdfast.lock';
+
+/** A connection that nobody refers to is closed, and with it goes its lock. */
+const held = new Set<DatabaseSync>();
+
+export interface FolderLock {
+  release(): void;
+}
+
+/**
+ * Makes the folder if it is not there. Problem('DataFolderInUse') names the process that holds it;
+ * Problem('DiskFull' | 'DiskFailed' | 'TooManyFiles') when the disk does not take the lock.
+ */
+export function lockFolder(folder: string): FolderLock {
+  makeFolder(folder);
+  const path = join(folder, FOLDER_LOCK_NAME);
+  const database = lockFile(folder, path);
+  try {
+    writeFileSync(holderPath(path), `${process.pid}\n`, { mode: 0o600 });
+  } catch (error) {
+    database.close();
+    throw diskProblem(error, `lock the folder ${folder} (${FOLDER_LOCK_NAME})`);
+  }
+  held.add(database);
+  return {
+    release: () => {
+      held.delete(database);
+      database.close();
+    },
+  };
+}
+
+function lockFile(folder: string, path: string): DatabaseSync {
+  let database: DatabaseSync | undefined;
+  try {
+    database = new DatabaseSync(path);
+    database.exec('BEGIN EXCLUSIVE');
+    return database;
+  } catch (error) {
+    database?.close();
+    if (!messageOf(error).includes('locked')) throw diskProblemOf(error, `lock the folder ${folder}`, path) ?? error;
+    const holder = lockHolder(folder);
+    throw new Problem(
+      'DataFolderInUse',
+      `Cannot use the data folder ${folder}: Holdfast already runs on it${holder === undefined ? '' : ` (process ${holder})`}. Stop that one first (Ctrl-C), or use another folder with --data.`,
+    );
+  }
+}
+
+function holderPath(path: string): string {
+  return `${path}.pid`;
+}
+
+/** The process that locked the folder last; only while it is locked does that say who holds it. */
+export function lockHolder(folder: string): number | undefined {
+  try {
+    const text = readFileSync(holderPath(join(folder, FOLDER_LOCK_NAME)), 'utf8').trim();
+    return /^\d{1,10}$/.test(text) ? Number(text) : undefined;
+  } catch {
+    return undefined; // it has the lock and has not yet written its number
+  }
+}

@@ -1,0 +1,43 @@
+/**
+ * A file of zeros for the log, made on libuv's pool beside the log's writer: a few are made ahead, so nobody waits for
+ * one while the pool is held up by something else. Only what waits for the disk goes there. Each way there and back
+ * wakes two threads, and a flood of mail needs a hundred files a second.
+ */
+import { closeSync, constants, fsync, open, write } from 'node:fs';
+import { rm } from 'node:fs/promises';
+import { dirname } from 'node:path';
+import { promisify } from 'node:util';
+import { alignedMemory, DIRECT, refusesDirect } from './direct-file.ts';
+import { syncOwnFolder } from './folders.ts';
+
+const [openOnPool, writeOnPool, fsyncOnPool] = [promisify(open), promisify(write), promisify(fsync)];
+
+const ZEROS_BYTES = 1024 * 1024;
+const ZEROS = new Uint8Array(alignedMemory(ZEROS_BYTES), 0, ZEROS_BYTES);
+const REPLACING = constants.O_WRONLY | constants.O_CREAT | constants.O_TRUNC;
+
+/** Durable, with its name, when it resolves. What could not be made whole is not left behind. */
+export async function makeZeros(path: string, sizeBytes: number): Promise<void> {
+  try {
+    await writeZeros(path, sizeBytes, REPLACING | DIRECT).catch((error: unknown) => {
+      if (!refusesDirect(error)) throw error;
+      return writeZeros(path, sizeBytes, REPLACING);
+    });
+    await syncOwnFolder(dirname(path));
+  } catch (error) {
+    await rm(path, { force: true });
+    throw error;
+  }
+}
+
+async function writeZeros(path: string, sizeBytes: number, flags: number): Promise<void> {
+  const file = await openOnPool(path, flags);
+  try {
+    for (let at = 0; at < sizeBytes; ) {
+      at += (await writeOnPool(file, ZEROS, 0, Math.min(ZEROS_BYTES, sizeBytes - at), at)).bytesWritten;
+    }
+    await fsyncOnPool(file);
+  } finally {
+    closeSync(file);
+  }
+}

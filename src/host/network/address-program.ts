@@ -1,0 +1,209 @@
+/**
+ * Gives an address to a network card of this machine, and takes it back, with `ip` of iproute2. The kernel takes it
+ * back by itself when this process does not renew it: whatever happens to us, nobody is led to a machine that does not
+ * answer.
+ * The others on the wire are told without further programs. Whoever asks for a neighbour's hardware address tells all
+ * of them his own (RFC 826), and an IPv6 address can be given so that the kernel announces it.
+ */
+import { execFile } from 'node:child_process';
+import { createSocket } from 'node:dgram';
+import { open, readFile, writeFile } from 'node:fs/promises';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { promisify } from 'node:util';
+import { messageOf, Problem } from '../../base/problem.ts';
+import { parseIpAddress } from '../../cluster/networks/ip-address.ts';
+import { cardAddresses, hardwareAddresses } from './network-cards.ts';
+
+const LIFETIME_S = 4;
+const PROGRAM_TIMEOUT_MS = 5_000;
+const ADMINISTRATOR_TIMEOUT_MS = 30_000;
+/** Nobody answers there ("discard"), and nobody need. */
+const DISCARD_PORT = 9;
+/** For which a neighbour's answer is waited. */
+const ANSWER_MS = 300;
+/** An exit code of ndisc6(8). */
+const NOBODY_ANSWERED = 2;
+const V6_SETTINGS = '/proc/sys/net/ipv6/conf';
+/** Of if_addr.h. */
+const IFA_F_TENTATIVE = 0x40;
+const SETTLING_LOOK_MS = 5;
+/** A second of them: as long as the kernel takes when it does look. */
+const SETTLING_LOOKS = 200;
+/** CAP_NET_ADMIN of capabilities(7). */
+const MAY_CHANGE_ADDRESSES = 1n << 12n;
+
+const run = promisify(execFile);
+
+/** Problem('AddressNotSet') */
+async function ip(...words: readonly string[]): Promise<string> {
+  try {
+    return (await run('ip', words, { timeout: PROGRAM_TIMEOUT_MS })).stdout;
+  } catch (error) {
+    const said = error instanceof Error && 'stderr' in error ? String(error.stderr).trim() : '';
+    throw new Problem('AddressNotSet', `Cannot run ip ${words.join(' ')}: ${said === '' ? messageOf(error) : said}`, {
+      cause: error,
+    });
+  }
+}
+
+export const isV6 = (address: string): boolean => address.includes(':');
+const alone = (address: string): string => `${address}/${isV6(address) ? 128 : 32}`;
+
+/** For a few seconds. The machine's own address stays the one that it calls others from. */
+export async function lendAddress(address: string, card: string): Promise<void> {
+  const preferredS = isV6(address) ? 0 : LIFETIME_S;
+  const lifetimes = ['valid_lft', `${LIFETIME_S}`, 'preferred_lft', `${preferredS}`];
+  await ip('addr', 'replace', alone(address), 'dev', card, ...lifetimes);
+}
+
+/** One whose time ran out is gone already, and that is no fault. */
+export async function takeAddress(address: string, card: string): Promise<void> {
+  try {
+    await ip('addr', 'del', alone(address), 'dev', card);
+  } catch (error) {
+    if (cardAddresses().some((own) => own.address === address)) throw error;
+  }
+  // What `askForOthers` has left there would lead this machine astray.
+  await ip('neigh', 'del', address, 'dev', card).catch(() => undefined);
+}
+
+/** For an IPv6 address, instead of the first `lendAddress`: usable at once, and told to everybody by the kernel. */
+export async function lendNewV6Address(address: string, card: string): Promise<void> {
+  const settings = `${V6_SETTINGS}/${card}`;
+  const before = await readFile(`${settings}/accept_dad`, 'utf8').catch(() => undefined);
+  let isAtOnce = true;
+  try {
+    await writeFile(`${settings}/ndisc_notify`, '1');
+    await writeFile(`${settings}/accept_dad`, '0');
+  } catch (error) {
+    // Where that is not allowed, the kernel looks for another holder first, for a second or two.
+    if (!(error instanceof Error)) throw error;
+    isAtOnce = false;
+  }
+  try {
+    await lendAddress(address, card);
+    // The kernel reads the setting later than it answers `ip`, on a busy machine by many milliseconds.
+    for (let look = 0; isAtOnce && look < SETTLING_LOOKS && (await isTentative(address)); look++)
+      await sleep(SETTLING_LOOK_MS);
+  } finally {
+    if (before !== undefined) await writeFile(`${settings}/accept_dad`, before).catch(() => undefined);
+  }
+}
+
+/** The kernel announces only what is new. Connections outlive the few milliseconds in which the address is gone. */
+export async function announceV6(address: string, card: string): Promise<void> {
+  // Where the kernel would look for another holder first, it would find him and give the address up.
+  // access(2) would not count the capabilities of an ordinary user.
+  const setting = await open(`${V6_SETTINGS}/${card}/accept_dad`, 'r+').catch(() => undefined);
+  if (setting === undefined) return;
+  await setting.close();
+  await takeAddress(address, card);
+  await lendNewV6Address(address, card);
+}
+
+/** Whether it waits for the kernel to have looked for another holder (RFC 4862, 5.4). */
+async function isTentative(address: string): Promise<boolean> {
+  const name = Buffer.from(parseIpAddress(address)?.bytes ?? []).toString('hex');
+  const addresses = await readFile('/proc/net/if_inet6', 'utf8').catch(() => '');
+  const [, flags = '0'] = new RegExp(`^${name} \\w+ \\w+ \\w+ (\\w+)`, 'm').exec(addresses) ?? [];
+  return (Number.parseInt(flags, 16) & IFA_F_TENTATIVE) !== 0;
+}
+
+/**
+ * `neighbour`: an address in the same subnet, there or not, to which this machine does not talk. Whatever else it sends
+ * there would ask first, in the name of its own address.
+ */
+export async function announceV4(address: string, card: string, neighbour: string): Promise<void> {
+  // So that it is asked for again, by broadcast.
+  await ip('neigh', 'del', neighbour, 'dev', card).catch(() => undefined);
+  await sendNothing(neighbour, address);
+}
+
+/** Whether another machine answers for it. */
+export async function isTakenByOther(address: string, card: string): Promise<boolean> {
+  await ip('neigh', 'del', address, 'dev', card).catch(() => undefined);
+  await sendNothing(address);
+  await sleep(ANSWER_MS);
+  return (await otherHolder(address, card)) !== undefined;
+}
+
+/** Nobody's hardware address: everybody hears what is sent there. */
+const EVERYBODY = 'ff:ff:ff:ff:ff:ff';
+
+/**
+ * Who else has an IPv4 address that this machine has? RFC 5227 (2.4) finds out by reading all ARP, for which programs
+ * need more rights. But the kernel asks for whatever it is told to make sure of, in the name of the machine's own
+ * address, and keeps the answer. It believes none within a second of a change, so `otherHolder` knows only two seconds
+ * later. `arping` would do as well, and is one more program to install.
+ */
+export async function askForOthers(address: string, card: string): Promise<void> {
+  await ip('neigh', 'replace', address, 'dev', card, 'lladdr', EVERYBODY, 'nud', 'probe');
+}
+
+/** The hardware address of the other machine that has answered since. */
+export async function otherHolder(address: string, card: string): Promise<string | undefined> {
+  return answeredBy(await ip('neigh', 'show', address, 'dev', card), hardwareAddresses());
+}
+
+/** Of what `ip neigh show` prints. `own`: a switch may answer in place of this machine, with its hardware address. */
+export function answeredBy(shown: string, own: readonly string[]): string | undefined {
+  const hardware = / lladdr (\S+)/.exec(shown)?.[1];
+  return hardware === undefined || [EVERYBODY, ...own].includes(hardware) ? undefined : hardware;
+}
+
+/**
+ * Who else has an IPv6 address that this machine has? The kernel drops such an answer, and only a raw socket sees it.
+ * Node has none, so `ndisc6` asks. Problem('AddressNotWatched') where it is missing or lacks CAP_NET_RAW.
+ */
+export async function otherV6Holder(address: string, card: string): Promise<string | undefined> {
+  const words = ['--multiple', '--numeric', '--quiet', '--retry', '1', '--wait', `${ANSWER_MS}`, address, card];
+  try {
+    const { stdout } = await run('ndisc6', words, { timeout: PROGRAM_TIMEOUT_MS });
+    const own = hardwareAddresses();
+    return stdout
+      .toLowerCase()
+      .match(/\S+/g)
+      ?.find((hardware) => !own.includes(hardware));
+  } catch (error) {
+    if (error instanceof Error && 'code' in error && error.code === NOBODY_ANSWERED) return undefined;
+    const state = `${messageOf(error).trim()}. Install ndisc6, and give the service CAP_NET_RAW`;
+    throw new Problem('AddressNotWatched', `Cannot ask who else has ${address}: ${state}.`, { cause: error });
+  }
+}
+
+function sendNothing(to: string, from?: string): Promise<void> {
+  return new Promise((resolve) => {
+    const socket = createSocket(isV6(to) ? 'udp6' : 'udp4');
+    const end = (): void => {
+      socket.removeAllListeners().on('error', () => undefined);
+      socket.close();
+      resolve();
+    };
+    socket.once('error', end);
+    socket.bind({ port: 0, ...(from === undefined ? {} : { address: from }) }, () =>
+      socket.send(Buffer.alloc(1), DISCARD_PORT, to, end),
+    );
+  });
+}
+
+/** `PROGRAM add ADDRESS`, or `remove`. Problem('AddressNotSet') */
+export async function runAddressCommand(program: string, verb: 'add' | 'remove', address: string): Promise<void> {
+  try {
+    await run(program, [verb, address], { timeout: ADMINISTRATOR_TIMEOUT_MS });
+  } catch (error) {
+    throw new Problem('AddressNotSet', `Cannot run ${program} ${verb} ${address}: ${messageOf(error).trim()}`, {
+      cause: error,
+    });
+  }
+}
+
+/** Whether `ip`, started by this process, may change addresses. */
+export async function mayChangeAddresses(): Promise<boolean> {
+  const status = await readFile('/proc/self/status', 'utf8').catch(() => '');
+  const has = (set: string): boolean => {
+    const digits = new RegExp(`^${set}:\\s*([0-9a-f]+)$`, 'm').exec(status)?.[1] ?? '0';
+    return (BigInt(`0x${digits}`) & MAY_CHANGE_ADDRESSES) !== 0n;
+  };
+  // What a program of an ordinary user is to inherit must be ambient.
+  return has('CapEff') && (process.getuid?.() === 0 || has('CapAmb'));
+}

@@ -1,0 +1,65 @@
+/**
+ * The forward-confirmed name of a client (RFC 8601 3): one that its address points to, and that points back. Whoever
+ * owns an address may have it point to any name, so the first step alone proves nothing.
+ */
+import { Resolver } from 'node:dns/promises';
+import { isIP } from 'node:net';
+import { AddressSet, plainAddress } from '../../base/wire/address-set.ts';
+import type { ClientName, ClientNames } from '../../transport/reception/spam-filter.ts';
+
+/** For both steps. A sender waits for his answer meanwhile. */
+const LIMIT_MS = 3_000;
+/** An address may point to thousands. */
+const MAX_NAMES = 10;
+const NOTHING = new Set(['ENODATA', 'ENOTFOUND', 'EBADNAME']);
+const LOOPBACK = new AddressSet(['127.0.0.0/8', '::1']);
+
+type Questions = Pick<Resolver, 'resolvePtr' | 'resolve4' | 'resolve6'>;
+
+export function clientNames(dns: Questions = new Resolver({ timeout: 1_000, tries: 2 })): ClientNames {
+  return async (address) => {
+    if (LOOPBACK.has(address)) return { kind: 'confirmed', name: 'localhost' };
+    const { promise: late, resolve } = Promise.withResolvers<ClientName>();
+    const timer = setTimeout(() => resolve({ kind: 'undecided' }), LIMIT_MS);
+    try {
+      return await Promise.race([lookUp(dns, plainAddress(address)), late]);
+    } finally {
+      clearTimeout(timer);
+    }
+  };
+}
+
+async function lookUp(dns: Questions, address: string): Promise<ClientName> {
+  if (isIP(address) === 0) return { kind: 'none' };
+  // `reverse` would not tell a missing name from a silent server.
+  const names = await recordsOf(dns.resolvePtr(reverseName(address)));
+  if (names === undefined) return { kind: 'undecided' };
+  const client = new AddressSet([address]);
+  const ask = (name: string) => recordsOf(isIP(address) === 4 ? dns.resolve4(name) : dns.resolve6(name));
+  const asked = names.slice(0, MAX_NAMES).map((name) => ({ name, answer: ask(name) }));
+  let kind: 'none' | 'undecided' = 'none';
+  for (const { name, answer } of asked) {
+    const addresses = await answer;
+    if (addresses === undefined) kind = 'undecided';
+    else if (addresses.some((each) => client.has(each))) return { kind: 'confirmed', name };
+  }
+  return { kind };
+}
+
+/** Undefined: DNS does not answer. */
+async function recordsOf(question: Promise<string[]>): Promise<readonly string[] | undefined> {
+  try {
+    return await question;
+  } catch (error) {
+    return error instanceof Error && 'code' in error && NOTHING.has(String(error.code)) ? [] : undefined;
+  }
+}
+
+/** RFC 1035 3.5, RFC 3596 2.5. */
+function reverseName(address: string): string {
+  if (isIP(address) === 4) return `${address.split('.').reverse().join('.')}.in-addr.arpa`;
+  // A URL has it in hexadecimal groups alone.
+  const halves = new URL(`http://[${address}]`).hostname.slice(1, -1).split('::');
+  const [head = '', tail = ''] = halves.map((half) => half.replace(/:?(\w+)/g, (_, group) => group.padStart(4, '0')));
+  return `${(head.padEnd(32 - tail.length, '0') + tail).split('').reverse().join('.')}.ip6.arpa`;
+}

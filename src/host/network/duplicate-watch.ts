@@ -1,0 +1,120 @@
+/**
+ * Does another machine answer for an address that this host has: one that had it before and was cut off, or a stranger?
+ * RFC 5227 (2.4) leaves a server its address: it says again where it is, and tells its administrator.
+ */
+import type { Cancel, Clock } from '../../base/clock.ts';
+import type { Logger } from '../../base/logger.ts';
+import { isProblem } from '../../base/problem.ts';
+import { type Periodical, runPeriodically } from '../../cluster/run-periodically.ts';
+
+/** Longer than an answer may take. */
+const INTERVAL_MS = 3_000;
+/** The holder before this one may have it for four more seconds, and is no fault. */
+const HANDOVER_MS = 5_000;
+/**
+ * The other machine may be the next holder, of whom this host hears in a moment. To answer it would lead everybody back
+ * here, just before the address is given up. So it counts only if the address is still here after this time.
+ */
+const SUCCESSOR_MS = 1_500;
+
+export interface PlacedAddress {
+  readonly text: string;
+  readonly card: string;
+  readonly sinceMs: number;
+}
+
+/** As in address-program.ts: the answer to a question is there before the next one. */
+export interface DuplicateProbe {
+  readonly ask: (address: string, card: string) => Promise<void>;
+  /** A hardware address. Problem('AddressNotWatched') */
+  readonly answer: (address: string, card: string) => Promise<string | undefined>;
+}
+
+export interface DuplicateWatchOptions {
+  /** Those that this host has at this moment. */
+  readonly held: () => readonly PlacedAddress[];
+  readonly probe: DuplicateProbe;
+  /** Another machine has begun to answer for it. */
+  readonly onFound: (address: string) => void;
+  readonly clock: Clock;
+  readonly logger: Logger;
+}
+
+export class DuplicateWatch {
+  readonly #options: DuplicateWatchOptions;
+  readonly #loop: Periodical;
+  /** Address to the hardware address of the other machine; undefined while nobody else has answered. */
+  #asked: ReadonlyMap<string, string | undefined> = new Map();
+  /** By address, while the other machine may be the next holder. */
+  readonly #doubts = new Map<string, Cancel>();
+  #hasWarned = false;
+
+  constructor(options: DuplicateWatchOptions) {
+    this.#options = options;
+    const { clock, logger } = options;
+    this.#loop = runPeriodically({ clock, logger, name: 'duplicates', intervalMs: INTERVAL_MS }, () => this.#look());
+  }
+
+  has(address: string): boolean {
+    return this.#asked.get(address) !== undefined && !this.#doubts.has(address);
+  }
+
+  /** In words for the administrator, with what to do. */
+  get faults(): readonly string[] {
+    return this.#options.held().flatMap(({ text, card }) => {
+      const other = this.#asked.get(text);
+      return other === undefined ? [] : [describe(text, card, other)];
+    });
+  }
+
+  stop(): void {
+    this.#loop.stop();
+    for (const cancel of this.#doubts.values()) cancel();
+  }
+
+  async #look(): Promise<void> {
+    const { held, clock } = this.#options;
+    const settled = held().filter(({ sinceMs }) => clock.monotonicMs() - sinceMs >= HANDOVER_MS);
+    const before = this.#asked;
+    this.#asked = new Map(await Promise.all(settled.map((placed) => this.#lookAt(placed))));
+    for (const [address, other] of this.#asked) {
+      if (other === undefined || other === before.get(address)) continue;
+      this.#doubts.get(address)?.();
+      this.#doubts.set(
+        address,
+        clock.after(SUCCESSOR_MS, () => this.#tell(address, other)),
+      );
+    }
+  }
+
+  #tell(address: string, hardwareAddress: string): void {
+    const { held, logger, onFound } = this.#options;
+    this.#doubts.delete(address);
+    if (!held().some(({ text }) => text === address)) return;
+    logger.warn({ address, hardwareAddress }, 'another machine answers for an address of ours');
+    onFound(address);
+  }
+
+  async #lookAt({ text, card }: PlacedAddress): Promise<readonly [string, string | undefined]> {
+    // What is known from before the first question is the holder before this one.
+    const other = this.#asked.has(text) ? await this.#answer(text, card) : undefined;
+    await this.#options.probe.ask(text, card);
+    return [text, other];
+  }
+
+  /** An address that cannot be watched is told of once, and keeps no other from being watched. */
+  async #answer(address: string, card: string): Promise<string | undefined> {
+    try {
+      return await this.#options.probe.answer(address, card);
+    } catch (error) {
+      if (!isProblem(error, 'AddressNotWatched')) throw error;
+      if (!this.#hasWarned) this.#options.logger.warn({ reason: error.message }, 'an address is not watched');
+      this.#hasWarned = true;
+      return undefined;
+    }
+  }
+}
+
+function describe(address: string, card: string, other: string): string {
+  return `another machine on the network of ${card} answers for ${address} too, so some people reach that one. Its hardware address is ${other}: find it, and take ${address} from it`;
+}

@@ -1,0 +1,90 @@
+/** From the names of endpoints and copies to addresses, by the configuration. */
+import type { EndpointName } from '../../base/wire/network.ts';
+import { copyName, hostOf, placeOf } from '../../cluster/copy-name.ts';
+import { addressOn, type ClusterNetwork, networksBetween } from '../../cluster/networks/cluster-network.ts';
+import { type HostConfig, type HostEntry, networkHosts, networksOf } from '../config/config.ts';
+
+/** One way to an endpoint. */
+export interface Place {
+  readonly address: string;
+  readonly port: number;
+  /** The cluster network that the address belongs to. */
+  readonly network: string;
+}
+
+/** Whether heartbeats call the way to a host over a network down. */
+export type IsDown = (host: string, network: ClusterNetwork) => boolean;
+
+const nothingIsDown: IsDown = () => false;
+
+/** A host's first copy has its port under the storage group's name, a further one under `STORAGE GROUP:PLACE`. */
+export function copyPortName(storageGroup: string, copy: string): string {
+  return copyName(storageGroup, placeOf(copy));
+}
+
+/**
+ * Where a hub keeps mail for others: the port below the cluster's. It follows from that one, so that clusters which
+ * were formed before there was such a port have it, too.
+ */
+const QUEUE_PORT_OFFSET = -1;
+
+/** The hosts that take mail in, without this one. */
+export function otherHubs({ host, hosts }: Pick<HostConfig, 'host' | 'hosts'>): readonly string[] {
+  return hosts.filter(({ name, roles }) => name !== host && roles.includes('hub')).map(({ name }) => name);
+}
+
+/** Every copy of the storage group that has a port. */
+export function copiesIn({ hosts }: Pick<HostConfig, 'hosts'>, storageGroup: string): readonly string[] {
+  return hosts.flatMap(({ name, copyPorts }) =>
+    Object.keys(copyPorts)
+      .filter((port) => hostOf(port) === storageGroup)
+      .map((port) => copyName(name, placeOf(port))),
+  );
+}
+
+/**
+ * The ways to an endpoint, best first; none = it is not in the configuration. `HOST/cluster` is a host's cluster
+ * service, `HOST/queue` its hub, `COPY/copy/STORAGE GROUP` the process of a copy. For an endpoint of this host: where
+ * it listens.
+ */
+export function locateEndpoint(
+  config: HostConfig,
+  endpoint: EndpointName,
+  isDown: IsDown = nothingIsDown,
+): readonly Place[] {
+  const slash = endpoint.indexOf('/');
+  const copy = endpoint.slice(0, slash);
+  const host = config.hosts.find((entry) => entry.name === hostOf(copy));
+  const port = host && portOf(host, copy, endpoint.slice(slash + 1));
+  if (host === undefined || port === undefined) return [];
+  return host.name === config.host ? ownPlaces(config, host, port) : placesAt(config, host, port, isDown);
+}
+
+function portOf(host: HostEntry, copy: string, service: string): number | undefined {
+  if (service === 'cluster') return host.clusterPort;
+  if (service === 'queue') return host.roles.includes('hub') ? host.clusterPort + QUEUE_PORT_OFFSET : undefined;
+  if (!service.startsWith('copy/')) return undefined;
+  const name = copyPortName(service.slice('copy/'.length), copy);
+  return Object.hasOwn(host.copyPorts, name) ? host.copyPorts[name] : undefined;
+}
+
+function placesAt(config: HostConfig, host: HostEntry, port: number, isDown: IsDown): readonly Place[] {
+  const hosts = networkHosts(config);
+  const from = hosts.find(({ name }) => name === config.host);
+  const to = hosts.find(({ name }) => name === host.name);
+  if (from === undefined || to === undefined) return [];
+  return networksBetween(networksOf(config), from, to, (network) => isDown(host.name, network)).flatMap((network) => {
+    const address = addressOn(network, host.name);
+    return address === undefined ? [] : [{ address, port, network: network.name }];
+  });
+}
+
+/** Every address of this host, and the one that administrators know it by, if that is on no network. */
+function ownPlaces(config: HostConfig, host: HostEntry, port: number): readonly Place[] {
+  const places = networksOf(config).flatMap((network) => {
+    const address = addressOn(network, host.name);
+    return address === undefined ? [] : [{ address, port, network: network.name }];
+  });
+  const isListed = places.some(({ address }) => address === host.address);
+  return isListed ? places : [...places, { address: host.address, port, network: '' }];
+}

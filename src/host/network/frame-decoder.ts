@@ -1,0 +1,89 @@
+/**
+ * Cuts a byte stream into frames, without copying a frame more than once and without trusting its length. A frame that
+ * lies in one chunk is given out as it lies there. Any other gets its memory when it begins and is copied there as it
+ * comes: no turn copies it whole, and what has not come yet was never touched, so it takes no memory.
+ */
+import { discard } from '../../base/discard.ts';
+import { Problem } from '../../base/problem.ts';
+import { networkLimits } from '../../base/wire/network.ts';
+
+export const LENGTH_BYTES = 4;
+
+/** Problem('FrameTooLarge') */
+export function checkFrameLength(length: number, maxBytes = networkLimits.maxFrameBytes): void {
+  if (length > maxBytes)
+    throw new Problem('FrameTooLarge', `Cannot accept a frame of ${length} bytes: the limit is ${maxBytes}`);
+}
+
+export class FrameDecoder {
+  readonly #maxFrameBytes: number;
+  readonly #chunks: Buffer[] = [];
+  /** In the first chunk: where the next byte is, and whether a frame lies in it. */
+  #at = 0;
+  #isChunkShared = false;
+  readonly #length = Buffer.alloc(LENGTH_BYTES);
+  /** Undefined while its length comes. `#filled` bytes are there, of the one or the other. */
+  #frame: Buffer | undefined;
+  #filled = 0;
+
+  constructor(maxFrameBytes = networkLimits.maxFrameBytes) {
+    this.#maxFrameBytes = maxFrameBytes;
+  }
+
+  /** The chunk is nobody else's from now on. */
+  push(chunk: Buffer): void {
+    this.#chunks.push(chunk);
+  }
+
+  /** The next whole frame (empty = heartbeat), or undefined. Problem('FrameTooLarge') */
+  next(): Buffer | undefined {
+    if (this.#frame === undefined) {
+      if (!this.#fill(this.#length)) return undefined;
+      const length = this.#length.readUInt32LE(0);
+      checkFrameLength(length, this.#maxFrameBytes);
+      const whole = this.#inFirstChunk(length);
+      if (whole !== undefined) return whole;
+      this.#frame = Buffer.allocUnsafe(length);
+    }
+    const frame = this.#frame;
+    if (!this.#fill(frame)) return undefined;
+    this.#frame = undefined;
+    return frame;
+  }
+
+  /** Nobody looks at it any more. */
+  giveBack(frame: Uint8Array): void {
+    discard(frame);
+  }
+
+  #inFirstChunk(length: number): Buffer | undefined {
+    const [chunk] = this.#chunks;
+    if (chunk === undefined || this.#at + length > chunk.length) return undefined;
+    const frame = chunk.subarray(this.#at, this.#at + length);
+    this.#isChunkShared = true;
+    this.#pass(chunk, length);
+    return frame;
+  }
+
+  /** True when it is full. */
+  #fill(memory: Buffer): boolean {
+    while (this.#filled < memory.length) {
+      const [chunk] = this.#chunks;
+      if (chunk === undefined) return false;
+      const copied = chunk.copy(memory, this.#filled, this.#at);
+      this.#filled += copied;
+      this.#pass(chunk, copied);
+    }
+    this.#filled = 0;
+    return true;
+  }
+
+  #pass(chunk: Buffer, bytes: number): void {
+    this.#at += bytes;
+    if (this.#at < chunk.length) return;
+    this.#chunks.shift();
+    if (!this.#isChunkShared) discard(chunk);
+    this.#at = 0;
+    this.#isChunkShared = false;
+  }
+}

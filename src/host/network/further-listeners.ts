@@ -1,0 +1,77 @@
+/**
+ * The same ports at further addresses, which come and go while people are connected at the others. Each further socket
+ * hands its clients to the server that has the port already, so that nothing of a protocol is there twice.
+ */
+import { createServer, type Server, type Socket } from 'node:net';
+import type { Logger } from '../../base/logger.ts';
+import { messageOf } from '../../base/problem.ts';
+
+export interface ListeningPort {
+  readonly port: number;
+  /** Undefined while it is closed. */
+  readonly server: () => Server | undefined;
+}
+
+interface FurtherListener {
+  readonly listener: Server;
+  readonly sockets: Set<Socket>;
+}
+
+export class FurtherListeners {
+  readonly #ports: readonly ListeningPort[];
+  readonly #logger: Logger;
+  readonly #listeners = new Map<string, FurtherListener>();
+  /** Of which it was said that nobody can listen there. */
+  readonly #silent = new Set<string>();
+
+  constructor(options: { ports: readonly ListeningPort[]; logger: Logger }) {
+    this.#ports = options.ports;
+    this.#logger = options.logger;
+  }
+
+  /** There and nowhere else. Said again and again: what did not work is tried again. */
+  listenAt(addresses: readonly string[]): void {
+    const wanted = new Map<string, { readonly address: string; readonly port: ListeningPort }>();
+    for (const address of addresses) {
+      for (const port of this.#ports) wanted.set(`${address} ${port.port}`, { address, port });
+    }
+    for (const [place, listener] of this.#listeners) {
+      if (wanted.has(place)) continue;
+      this.#listeners.delete(place);
+      end(listener);
+    }
+    for (const [place, { address, port }] of wanted)
+      if (!this.#listeners.has(place)) this.#listen(place, address, port);
+  }
+
+  #listen(place: string, address: string, port: ListeningPort): void {
+    const sockets = new Set<Socket>();
+    const first = port.server();
+    // Node's HTTP servers are so, and their types do not say it.
+    const allowHalfOpen = first !== undefined && 'allowHalfOpen' in first && first.allowHalfOpen === true;
+    const listener = createServer({ allowHalfOpen, noDelay: true }, (socket) => {
+      const server = port.server();
+      if (server === undefined) return void socket.destroy();
+      sockets.add(socket);
+      socket.once('close', () => sockets.delete(socket));
+      server.emit('connection', socket);
+    });
+    this.#listeners.set(place, { listener, sockets });
+    listener.on('error', (error) => {
+      if (this.#listeners.get(place)?.listener === listener) this.#listeners.delete(place);
+      if (!this.#silent.has(place))
+        this.#logger.warn({ address, port: port.port, reason: messageOf(error) }, 'cannot listen');
+      this.#silent.add(place);
+    });
+    listener.listen(port.port, address, () => this.#silent.delete(place));
+  }
+
+  close(): void {
+    this.listenAt([]);
+  }
+}
+
+function end({ listener, sockets }: FurtherListener): void {
+  listener.close();
+  for (const socket of sockets) socket.destroy();
+}

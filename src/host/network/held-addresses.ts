@@ -1,0 +1,227 @@
+/**
+ * The addresses that move, as far as this host has them now: given to the network card in whose subnet they are, or
+ * moved by the administrator's program, or, on loopback, only listened on. What is wanted is said again and again, and
+ * this follows.
+ */
+import { type Clock, sleep } from '../../base/clock.ts';
+import type { Logger } from '../../base/logger.ts';
+import { messageOf, Problem } from '../../base/problem.ts';
+import type { MovingAddress } from '../../cluster/addresses/address-keeper.ts';
+import {
+  isLoopback,
+  parseMovingAddress,
+  placeFor,
+  type WrittenAddress,
+} from '../../cluster/addresses/moving-address.ts';
+import { nearbyV4 } from '../../cluster/networks/ip-address.ts';
+import { type Periodical, runPeriodically } from '../../cluster/run-periodically.ts';
+import {
+  announceV4,
+  announceV6,
+  askForOthers,
+  isV6,
+  lendAddress,
+  lendNewV6Address,
+  otherHolder,
+  otherV6Holder,
+  runAddressCommand,
+  takeAddress,
+} from './address-program.ts';
+import { type DuplicateProbe, DuplicateWatch, type PlacedAddress } from './duplicate-watch.ts';
+import { cardAddresses } from './network-cards.ts';
+
+const RENEWAL_MS = 1_000;
+/** Clients hear the end of their connections before the address is gone. */
+const GOODBYE_MS = 50;
+/** A holder before this one may still answer for some seconds; later it may wake up. */
+const OFTEN_ANNOUNCED_MS = 10_000;
+const ANNOUNCED_AGAIN_MS = 15_000;
+/** DEFEND_INTERVAL of RFC 5227: two that both want it must not flood the network. */
+const DEFENDED_AGAIN_MS = 10_000;
+/** At first more often: the one before gives it back about now, and machines ignore what changes twice in a second. */
+const FIRST_ANNOUNCEMENTS_MS: readonly number[] = [250, 600, 1_200];
+/** For so long a host that could not have an address leaves it to another one. */
+const FAULT_MS = 60_000;
+
+const probe: DuplicateProbe = {
+  ask: (address, card) => (isV6(address) ? Promise.resolve() : askForOthers(address, card)),
+  answer: (address, card) => (isV6(address) ? otherV6Holder : otherHolder)(address, card),
+};
+
+export interface HeldAddressesOptions {
+  /** Addresses of the other hosts: this one talks to them all the time. */
+  readonly neighbours: () => readonly string[];
+  /** The front ends listen there too, from now on, and nowhere else. */
+  readonly listenAt: (addresses: readonly string[]) => void;
+  readonly clock: Clock;
+  readonly logger: Logger;
+}
+
+interface Held extends MovingAddress, Pick<WrittenAddress, 'text' | 'ip'> {
+  /** Undefined: it is not ours to give to one. */
+  readonly card: string | undefined;
+  readonly sinceMs: number;
+  announcedMs: number;
+}
+
+export class HeldAddresses {
+  readonly #options: HeldAddressesOptions;
+  readonly #held = new Map<string, Held>();
+  #wanted: readonly MovingAddress[] = [];
+  #loop: Periodical | undefined;
+  #duplicates: DuplicateWatch | undefined;
+  #work: Promise<void> = Promise.resolve();
+  #fault: { readonly text: string; readonly atMs: number } | undefined;
+
+  constructor(options: HeldAddressesOptions) {
+    this.#options = options;
+  }
+
+  /** Why this host could not have what it should, a moment ago. */
+  get fault(): string | undefined {
+    const { clock } = this.#options;
+    return this.#fault !== undefined && clock.monotonicMs() - this.#fault.atMs < FAULT_MS
+      ? this.#fault.text
+      : undefined;
+  }
+
+  /** Which other machines have what is here, and what to do. */
+  get duplicates(): readonly string[] {
+    return this.#duplicates?.faults ?? [];
+  }
+
+  hold(wanted: readonly MovingAddress[]): void {
+    const isSame = JSON.stringify(wanted) === JSON.stringify(this.#wanted);
+    this.#wanted = wanted;
+    if (isSame) return;
+    const { clock, logger } = this.#options;
+    this.#loop ??= runPeriodically({ clock, logger, name: 'addresses', intervalMs: RENEWAL_MS }, () => this.#follow());
+    this.#loop.nudge();
+    this.#duplicates ??= new DuplicateWatch({
+      held: () => [...this.#held.values()].flatMap(askable),
+      probe,
+      onFound: (address) => this.#defend(address),
+      clock,
+      logger,
+    });
+  }
+
+  async stop(): Promise<void> {
+    this.#loop?.stop();
+    this.#duplicates?.stop();
+    this.#wanted = [];
+    await this.#work;
+    await this.#follow();
+  }
+
+  #follow(): Promise<void> {
+    this.#work = this.#followOnce();
+    return this.#work;
+  }
+
+  async #followOnce(): Promise<void> {
+    const wanted = this.#wanted;
+    const gone = [...this.#held.values()].filter((held) => !wanted.some((each) => isSameAddress(each, held)));
+    for (const { address } of gone) this.#held.delete(address);
+    if (gone.length > 0) {
+      this.#tellFrontEnds();
+      await sleep(this.#options.clock, GOODBYE_MS);
+      await Promise.all(gone.map((held) => this.#tried(() => giveBack(held))));
+    }
+    await Promise.all(wanted.map((each) => this.#tried(() => this.#keep(each))));
+    if (wanted.length > 0) this.#tellFrontEnds();
+  }
+
+  #tellFrontEnds(): void {
+    this.#options.listenAt([...this.#held.values()].map(({ text }) => text));
+  }
+
+  async #tried(work: () => Promise<void>): Promise<void> {
+    const { logger, clock } = this.#options;
+    try {
+      await work();
+    } catch (error) {
+      const text = messageOf(error);
+      if (this.fault !== text) logger.error({ reason: text }, 'an address is not as it should be');
+      this.#fault = { text, atMs: clock.monotonicMs() };
+    }
+  }
+
+  async #keep(wanted: MovingAddress): Promise<void> {
+    const { clock, logger } = this.#options;
+    const nowMs = clock.monotonicMs();
+    let held = this.#held.get(wanted.address);
+    if (held === undefined) {
+      held = { ...placeOf(wanted), sinceMs: nowMs, announcedMs: Number.NEGATIVE_INFINITY };
+      await begin(held);
+      this.#held.set(wanted.address, held);
+      // One that takes longer keeps nobody from this one.
+      this.#tellFrontEnds();
+      logger.info({ address: held.text, card: held.card ?? null }, 'this host has the address of the server');
+      for (const delayMs of FIRST_ANNOUNCEMENTS_MS) clock.after(delayMs, () => this.#announceAgain(wanted.address));
+    } else if (held.card !== undefined) await lendAddress(held.text, held.card);
+    await (isV6(held.text) ? this.#defendV6(held, nowMs) : this.#announce(held, nowMs));
+  }
+
+  #announceAgain(address: string): void {
+    const held = this.#held.get(address);
+    if (held !== undefined) void this.#tried(() => this.#announce(held, this.#options.clock.monotonicMs()));
+  }
+
+  /** Whom the other machine has led astray hears at once where to go. */
+  #defend(text: string): void {
+    const held = [...this.#held.values()].find((each) => each.text === text);
+    if (held === undefined) return;
+    held.announcedMs = Number.NEGATIVE_INFINITY;
+    this.#loop?.nudge();
+  }
+
+  /** Only between two renewals: one that came while the address is gone would have the kernel yield to the other. */
+  async #defendV6(held: Held, nowMs: number): Promise<void> {
+    const { card, text, announcedMs } = held;
+    if (card === undefined || !this.#duplicates?.has(text) || nowMs - announcedMs <= DEFENDED_AGAIN_MS) return;
+    held.announcedMs = nowMs;
+    await announceV6(text, card);
+  }
+
+  async #announce(held: Held, nowMs: number): Promise<void> {
+    const { card, text, ip } = held;
+    const againMs = this.#duplicates?.has(text) === true ? DEFENDED_AGAIN_MS : ANNOUNCED_AGAIN_MS;
+    const isDue = nowMs - held.sinceMs < OFTEN_ANNOUNCED_MS || nowMs - held.announcedMs > againMs;
+    if (card === undefined || ip.bytes.length !== 4 || !isDue) return;
+    held.announcedMs = nowMs;
+    const prefixLength = cardAddresses().find((own) => own.card === card && own.address !== text)?.prefixLength ?? 32;
+    const neighbour = nearbyV4(ip, prefixLength, [...this.#options.neighbours(), text]);
+    if (neighbour !== undefined) await announceV4(text, card, neighbour);
+  }
+}
+
+function isSameAddress(one: MovingAddress, other: MovingAddress): boolean {
+  return one.address === other.address && one.command === other.command;
+}
+
+/** None where a program of the administrator has the say: there the wire may know nothing of addresses. */
+function askable({ text, card, sinceMs }: Held): readonly PlacedAddress[] {
+  return card === undefined ? [] : [{ text, card, sinceMs }];
+}
+
+/** Problem('AddressOutside') */
+function placeOf(moving: MovingAddress): Pick<Held, 'address' | 'command' | 'text' | 'ip' | 'card'> {
+  const written = parseMovingAddress(moving.address);
+  if (written === undefined) throw new Problem('AddressOutside', `Cannot hold ${moving.address}: it is no address`);
+  const { text, ip } = written;
+  if (moving.command !== undefined || isLoopback(ip)) return { ...moving, text, ip, card: undefined };
+  const card = placeFor(written, cardAddresses())?.card;
+  if (card !== undefined) return { ...moving, text, ip, card };
+  throw new Problem('AddressOutside', `Cannot hold ${text}: no network card that is up has its subnet`);
+}
+
+async function begin({ text, card, command }: Held): Promise<void> {
+  if (command !== undefined) await runAddressCommand(command, 'add', text);
+  else if (card !== undefined) await (isV6(text) ? lendNewV6Address(text, card) : lendAddress(text, card));
+}
+
+async function giveBack({ text, card, command }: Held): Promise<void> {
+  if (command !== undefined) await runAddressCommand(command, 'remove', text);
+  else if (card !== undefined) await takeAddress(text, card);
+}

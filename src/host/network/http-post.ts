@@ -1,0 +1,52 @@
+/**
+ * HTTP by node:http, on a connection for each request. `fetch` would load its parser in a turn of the serving thread,
+ * and says "fetch failed" whatever has happened.
+ */
+import http from 'node:http';
+import https from 'node:https';
+import { Readable } from 'node:stream';
+import { streamOfPieces } from '../../base/pieces.ts';
+import { BYTES_A_TURN } from '../../base/turns.ts';
+import type { HttpPost } from '../../base/wire/http-post.ts';
+
+export const httpPost: HttpPost = async ({ url, path, headers, body, timeoutMs, maxAnswerBytes }) => {
+  const target = new URL(path, url);
+  const fields = Object.entries(headers).map(([name, value]) => [name, onTheWire(value)] as const);
+  const request = (target.protocol === 'https:' ? https : http).request(target, {
+    method: 'POST',
+    agent: false,
+    headers: { ...Object.fromEntries(fields), 'Content-Length': body.sizeBytes },
+  });
+  const source = Readable.from(streamOfPieces(body, BYTES_A_TURN), { objectMode: false });
+  const { promise: failed, reject: fail } = Promise.withResolvers<never>();
+  const timer = setTimeout(() => fail(new Error(`no answer within ${timeoutMs / 1000} seconds`)), timeoutMs);
+  const read = async () => {
+    const answer = await new Promise<http.IncomingMessage>((resolve) => request.once('response', resolve));
+    return { status: answer.statusCode ?? 0, text: await textOf(answer, maxAnswerBytes) };
+  };
+  // Of several addresses that refuse, Node makes one error without a message.
+  request.on('error', (error) => fail(error instanceof AggregateError ? error.errors[0] : error));
+  source.on('error', fail).pipe(request);
+  try {
+    return await Promise.race([read(), failed]);
+  } finally {
+    clearTimeout(timer);
+    source.destroy();
+    request.destroy();
+  }
+};
+
+function onTheWire(text: string): string {
+  return Buffer.from(text.replace(/\p{Cc}/gu, ' ')).toString('latin1');
+}
+
+async function textOf(answer: AsyncIterable<Buffer>, maxBytes: number): Promise<string> {
+  const chunks: Buffer[] = [];
+  let sizeBytes = 0;
+  for await (const chunk of answer) {
+    sizeBytes += chunk.length;
+    if (sizeBytes > maxBytes) throw new Error(`an answer of more than ${maxBytes} bytes`);
+    chunks.push(chunk);
+  }
+  return Buffer.concat(chunks).toString();
+}

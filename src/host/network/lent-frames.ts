@@ -1,0 +1,114 @@
+/**
+ * Frames in memory that is used again (base/reused-blocks.ts), for a front end that passes on hundreds of megabytes.
+ * The socket reads into a block, and its frames are given out as they lie there. Whoever has one gives it back when he
+ * is done, and a block is written again when all of its frames are back. Until then others are taken, up to a bound,
+ * beyond which frames are copied out. Small ones always are: a few bytes must not hold a whole block.
+ */
+import { ReusedBlocks } from '../../base/reused-blocks.ts';
+import { checkFrameLength, LENGTH_BYTES } from './frame-decoder.ts';
+
+const BLOCK_BYTES = 512 * 1024;
+/** Behind what waits for its end a read has at least this much room. */
+const LEAST_ROOM_BYTES = 128 * 1024;
+const LEAST_LENT_BYTES = 16 * 1024;
+/** Of one connection, with frames that are not back. */
+const MAX_LENT_BLOCKS = 4;
+
+export class LentFrames {
+  readonly #blocks = new ReusedBlocks(BLOCK_BYTES, MAX_LENT_BLOCKS);
+  /** By their memory: how many frames are out. */
+  readonly #lent = new Map<ArrayBufferLike, { readonly block: Buffer; frames: number }>();
+  #block = this.#blocks.take();
+  #start = 0;
+  #end = 0;
+  /** A frame that is too long for a block, of which `#longEnd` bytes have come. */
+  #long: Buffer | undefined;
+  #longEnd = 0;
+  #onFilled: () => void = () => undefined;
+
+  /** Called whenever there may be another frame. */
+  onFilled(handler: () => void): void {
+    this.#onFilled = handler;
+  }
+
+  /** For the socket that the frames come from (`onread` of node:net). */
+  readonly reader = {
+    buffer: (): Buffer => this.#room(),
+    callback: (bytes: number): boolean => {
+      this.#end += bytes;
+      this.#onFilled();
+      return true;
+    },
+  };
+
+  #room(): Buffer {
+    const isLent = this.#lent.has(this.#block.buffer);
+    if (this.#start === this.#end && !isLent) this.#start = this.#end = 0;
+    if (this.#block.length - this.#end < LEAST_ROOM_BYTES) this.#moveOn(isLent);
+    return this.#block.subarray(this.#end);
+  }
+
+  /** The next whole frame (empty = heartbeat), or undefined. Problem('FrameTooLarge') */
+  next(): Buffer | undefined {
+    if (this.#long !== undefined) return this.#nextLong(this.#long);
+    const waitingBytes = this.#end - this.#start;
+    if (waitingBytes < LENGTH_BYTES) return undefined;
+    const length = this.#block.readUInt32LE(this.#start);
+    if (LENGTH_BYTES + length > BLOCK_BYTES - LEAST_ROOM_BYTES) return this.#beginLong(length);
+    if (waitingBytes < LENGTH_BYTES + length) return undefined;
+    const start = this.#start + LENGTH_BYTES;
+    this.#start = start + length;
+    return this.#lend(this.#block.subarray(start, this.#start));
+  }
+
+  /** A frame, or the part of it that was handed on: nobody looks at it any more. */
+  giveBack({ buffer }: Uint8Array): void {
+    const lent = this.#lent.get(buffer);
+    if (lent === undefined) return;
+    lent.frames -= 1;
+    if (lent.frames > 0) return;
+    this.#lent.delete(buffer);
+    if (lent.block !== this.#block) this.#blocks.giveBack(lent.block);
+  }
+
+  #lend(frame: Buffer): Buffer {
+    const lent = this.#lent.get(frame.buffer);
+    if (frame.length < LEAST_LENT_BYTES) return Buffer.from(frame);
+    if (lent === undefined && this.#lent.size >= MAX_LENT_BLOCKS) return copyOf(frame);
+    if (lent === undefined) this.#lent.set(frame.buffer, { block: this.#block, frames: 1 });
+    else lent.frames += 1;
+    return frame;
+  }
+
+  /** What waits for its end goes along. */
+  #moveOn(isLent: boolean): void {
+    const next = isLent ? this.#blocks.take() : this.#block;
+    this.#end = this.#block.copy(next, 0, this.#start, this.#end);
+    this.#start = 0;
+    this.#block = next;
+  }
+
+  #beginLong(length: number): Buffer | undefined {
+    checkFrameLength(length);
+    this.#start += LENGTH_BYTES;
+    this.#long = Buffer.allocUnsafeSlow(length);
+    this.#longEnd = 0;
+    return this.#nextLong(this.#long);
+  }
+
+  #nextLong(long: Buffer): Buffer | undefined {
+    const copied = this.#block.copy(long, this.#longEnd, this.#start, this.#end);
+    this.#start += copied;
+    this.#longEnd += copied;
+    if (this.#longEnd < long.length) return undefined;
+    this.#long = undefined;
+    return long;
+  }
+}
+
+/** In memory of its own, and not in the middle of Node's: it may be kept for long. */
+function copyOf(frame: Buffer): Buffer {
+  const copy = Buffer.allocUnsafeSlow(frame.length);
+  frame.copy(copy);
+  return copy;
+}

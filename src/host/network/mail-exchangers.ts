@@ -1,0 +1,79 @@
+/** Asks DNS to which servers mail for a domain goes. */
+import { Resolver } from 'node:dns/promises';
+import { isIP } from 'node:net';
+import { domainToASCII } from 'node:url';
+import type { Exchangers, MailExchangers, SendTarget } from '../../transport/sending/mail-exchangers.ts';
+
+/** What of node:dns is needed. */
+export type DnsQuestions = Pick<Resolver, 'resolveMx' | 'resolve4' | 'resolve6'>;
+
+const SMTP_PORT = 25;
+const TIMEOUT_MS = 5_000;
+const TRIES = 3;
+/** A domain may name thousands: of servers, and of each one's addresses. */
+const MAX_EXCHANGERS = 20;
+const MAX_ADDRESSES = 4;
+
+/** The name exists and has no record of this kind, or there is no such name. */
+const NOTHING = new Set(['ENODATA', 'ENOTFOUND']);
+/** Nobody's mail is meant for these, whatever a domain says: they are this machine. */
+const THIS_MACHINE = /^(127\.|0\.|::1$|::$|::ffff:(127|0)\.)/i;
+
+export class DnsMailExchangers implements MailExchangers {
+  readonly #dns: DnsQuestions;
+
+  constructor(dns: DnsQuestions = new Resolver({ timeout: TIMEOUT_MS, tries: TRIES })) {
+    this.#dns = dns;
+  }
+
+  async find(domain: string): Promise<Exchangers> {
+    const name = domainToASCII(domain);
+    // A literal would let anybody who may send look at the ports of machines inside.
+    if (name === '' || isIP(domain.replace(/^\[|\]$/g, '')) !== 0 || domain.startsWith('['))
+      return { kind: 'refused', reply: '5.1.2 Mail goes to names of domains only' };
+    try {
+      return await this.#find(name);
+    } catch (error) {
+      return { kind: 'deferred', reply: `4.4.3 DNS does not answer for ${name}: ${codeOf(error)}` };
+    }
+  }
+
+  async #find(name: string): Promise<Exchangers> {
+    const records = await orNothing(this.#dns.resolveMx(name));
+    // RFC 7505: a single record that names nobody.
+    if (records.length > 0 && records.every(({ exchange }) => exchange === '' || exchange === '.'))
+      return { kind: 'refused', reply: '5.1.10 The domain takes no mail' };
+    const hosts = records.toSorted((left, right) => left.priority - right.priority).map(({ exchange }) => exchange);
+    // RFC 5321 5.1: without any the domain itself is meant.
+    const asked = hosts.length === 0 ? [name] : hosts.slice(0, MAX_EXCHANGERS);
+    const answers = await Promise.allSettled(asked.flatMap((host) => this.#targetsOf(host)));
+    const found = answers.flatMap((answer) => (answer.status === 'fulfilled' ? answer.value : []));
+    const targets = found.filter(({ address }) => !THIS_MACHINE.test(address));
+    if (targets.length > 0) return { kind: 'found', targets };
+    const failure = answers.find((answer) => answer.status === 'rejected');
+    if (failure !== undefined) throw failure.reason;
+    if (found.length > 0) return { kind: 'refused', reply: '5.4.6 The domain leads to this machine itself' };
+    const what = hosts.length === 0 ? 'There is no such domain, or it takes no mail' : 'Its mail servers do not exist';
+    return { kind: 'refused', reply: `5.1.2 ${what}` };
+  }
+
+  /** Each kind by itself: some name servers fail at the question for IPv6 alone (RFC 4074). */
+  #targetsOf(host: string): readonly Promise<readonly SendTarget[]>[] {
+    return [this.#dns.resolve4(host), this.#dns.resolve6(host)].map(async (answer) =>
+      (await orNothing(answer)).slice(0, MAX_ADDRESSES).map((address) => ({ host, address, port: SMTP_PORT })),
+    );
+  }
+}
+
+async function orNothing<T>(answer: Promise<T[]>): Promise<T[]> {
+  try {
+    return await answer;
+  } catch (error) {
+    if (NOTHING.has(codeOf(error))) return [];
+    throw error;
+  }
+}
+
+function codeOf(error: unknown): string {
+  return error instanceof Error && 'code' in error ? String(error.code) : String(error);
+}

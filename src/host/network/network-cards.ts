@@ -1,0 +1,23 @@
+/** The addresses that this machine has on network cards that are up. One whose cable is out is not among them. */
+import { networkInterfaces } from 'node:os';
+import type { CardAddress } from '../../cluster/addresses/moving-address.ts';
+import { isLoopback } from '../../cluster/addresses/moving-address.ts';
+import { parseIpAddress } from '../../cluster/networks/ip-address.ts';
+
+export function cardAddresses(): readonly CardAddress[] {
+  return Object.entries(networkInterfaces()).flatMap(([card, addresses = []]) =>
+    addresses.map(({ address, cidr }) => ({ card, address, prefixLength: Number(cidr?.split('/')[1] ?? 0) })),
+  );
+}
+
+/** Of its network cards, as `ip` prints them. */
+export function hardwareAddresses(): readonly string[] {
+  return Object.values(networkInterfaces()).flatMap((addresses = []) => addresses.map(({ mac }) => mac));
+}
+
+/** Of an address to listen on: a name, or "any", is always there. */
+export function isConnected(address: string): boolean {
+  const ip = parseIpAddress(address);
+  if (ip === undefined || isLoopback(ip) || ip.bytes.every((byte) => byte === 0)) return true;
+  return cardAddresses().some((own) => own.address === address);
+}

@@ -1,0 +1,55 @@
+/**
+ * Asks a port as a mail program does: connects, waits for the greeting, says goodbye. So a process that hangs, a port
+ * that somebody else has and a server that turns everybody away are found, which a mere connection would not show.
+ */
+import net from 'node:net';
+import tls from 'node:tls';
+import { messageOf } from '../../base/problem.ts';
+
+export interface MailPort {
+  /** As people call it: `IMAP inside TLS`. */
+  readonly name: string;
+  readonly protocol: 'smtp' | 'imap';
+  readonly address: string;
+  readonly port: number;
+  readonly isTls: boolean;
+}
+
+const protocols = {
+  smtp: { greeting: /^220[ -]/, goodbye: 'QUIT\r\n' },
+  imap: { greeting: /^\* (OK|PREAUTH)\b/, goodbye: 'a LOGOUT\r\n' },
+} as const;
+
+const MAX_GREETING_BYTES = 1_024;
+
+/** What is wrong, or undefined. */
+export function probePort(port: MailPort, timeoutMs: number): Promise<string | undefined> {
+  const { greeting, goodbye } = protocols[port.protocol];
+  const place = { host: reachable(port.address), port: port.port };
+  return new Promise((resolve) => {
+    // Whether the certificate is good is another question (Get-ExchangeCertificate).
+    const socket = port.isTls ? tls.connect({ ...place, rejectUnauthorized: false }) : net.connect(place);
+    let heard = '';
+    const finish = (fault?: string): void => {
+      clearTimeout(timeout);
+      // Whoever does not end its side is not waited for.
+      if (fault === undefined) socket.end(goodbye).setTimeout(timeoutMs, () => socket.destroy());
+      else socket.destroy();
+      resolve(fault && `${port.name} at ${port.address}:${port.port}: ${fault}`);
+    };
+    const timeout = setTimeout(() => finish(`no greeting within ${timeoutMs} ms`), timeoutMs);
+    socket.on('error', (error) => finish(messageOf(error)));
+    socket.once('close', () => finish('it closes the connection without a greeting'));
+    socket.on('data', (bytes) => {
+      heard += bytes.toString('latin1');
+      if (!heard.includes('\n') && heard.length < MAX_GREETING_BYTES) return;
+      finish(greeting.test(heard) ? undefined : `it says ${JSON.stringify(heard.split('\r\n', 1)[0]?.slice(0, 100))}`);
+    });
+  });
+}
+
+/** A server that listens everywhere is asked on loopback. */
+function reachable(address: string): string {
+  if (address === '0.0.0.0') return '127.0.0.1';
+  return address === '::' ? '::1' : address;
+}

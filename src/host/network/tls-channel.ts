@@ -1,0 +1,292 @@
+/**
+ * One connection of the TLS network, or of a local socket (local-sockets.ts). Small frames of one turn of the event
+ * loop leave a few together, in one TLS record and one call. A large frame leaves in pieces: to encrypt 50 MB holds
+ * this thread for as long as a hundred small questions take, so the next piece waits until the socket has taken the one
+ * before and others have had their turn. Frames keep their order all the same.
+ */
+import type { Socket } from 'node:net';
+import { TLSSocket } from 'node:tls';
+import { assert } from '../../base/assert.ts';
+import { hold } from '../../base/discard.ts';
+import { messageOf } from '../../base/problem.ts';
+import { ReusedBlocks } from '../../base/reused-blocks.ts';
+import { DrainWaiters } from '../../base/wire/drain-waiters.ts';
+import { type Channel, type Frame, frameLength, frameParts, networkLimits } from '../../base/wire/network.ts';
+import { keyOfCertificate } from '../certificates/identity.ts';
+import { ByteQueue } from '../disk/byte-queue.ts';
+import { FrameDecoder } from './frame-decoder.ts';
+import { LentFrames } from './lent-frames.ts';
+
+const HEARTBEAT_INTERVAL_MS = 1_000;
+const SILENCE_LIMIT_MS = 4_000;
+/** For what was sent before the close, and for the other side to close as well. */
+const CLOSE_LIMIT_MS = 5_000;
+/** So much leaves in one turn, and so much is read. */
+const TURN_BYTES = 256 * 1024;
+/** Such a frame is worth its own system call. The other side works on it while this one makes the next. */
+const AT_ONCE_BYTES = 32 * 1024;
+/** So are this many. With all of a long turn, hub and copies would work one after the other, and not side by side. */
+const AT_ONCE_FRAMES = 4;
+
+/** Less is copied into one piece as quickly. */
+const LEAST_GATHERED_BYTES = 16 * 1024;
+/** For all connections of the process. */
+const blocks = new ReusedBlocks(TURN_BYTES, 4);
+
+interface FrameOnItsWay {
+  /** Where it ends, in bytes since the connection's beginning. */
+  readonly endBytes: number;
+  readonly letGo: () => void;
+  readonly taken: (() => void) | undefined;
+}
+
+/** Whom a certificate of the cluster's authority names. */
+export type Holder =
+  | { readonly host: string; readonly administrator?: never }
+  | { readonly host?: never; readonly administrator: string };
+
+/** Of the certificate at the other end, as Channel has it; '' where there is none. */
+export function keyOf(socket: Socket): string {
+  const certificate = socket instanceof TLSSocket ? socket.getPeerX509Certificate() : undefined;
+  return certificate === undefined ? '' : keyOfCertificate(certificate);
+}
+
+export class TlsChannel implements Channel {
+  readonly remoteHost: string;
+  readonly remoteKey: string;
+  readonly isAdministrator: boolean;
+  readonly network: string;
+  readonly #socket: Socket;
+  readonly #decoder: FrameDecoder | LentFrames;
+  readonly #outgoing = new ByteQueue();
+  /** Oldest first. */
+  readonly #toBeTaken: FrameOnItsWay[] = [];
+  #queuedBytes = 0;
+  #writtenBytes = 0;
+  #isFlushPlanned = false;
+  /** Since the last write. */
+  #gatheredFrames = 0;
+  /** The socket takes a piece, and more is to follow. */
+  #isPieceUnderWay = false;
+  /** It closes when all that was sent has left. */
+  #isEnding = false;
+  #frameHandler: ((frame: Buffer) => void) | undefined;
+  #closeHandler: ((reason: string) => void) | undefined;
+  #closed: string | undefined;
+  #sentSinceHeartbeat = false;
+  #heardAt = performance.now();
+  #paused = false;
+  /** In this turn. */
+  #readBytes = 0;
+  readonly #drainWaiters = new DrainWaiters();
+  readonly #heartbeat: NodeJS.Timeout;
+
+  /**
+   * `holder`: undefined for somebody without a certificate of the cluster; then the name is empty. `decoder`: one that
+   * lends frames has the socket's bytes already.
+   */
+  constructor(
+    socket: Socket,
+    holder: Holder | undefined,
+    network: string,
+    decoder: FrameDecoder | LentFrames = new FrameDecoder(),
+  ) {
+    this.#decoder = decoder;
+    this.remoteHost = holder?.host ?? holder?.administrator ?? '';
+    this.remoteKey = keyOf(socket);
+    this.isAdministrator = holder?.administrator !== undefined;
+    this.network = network;
+    this.#socket = socket;
+    socket.setNoDelay(true);
+    if (decoder instanceof LentFrames) decoder.onFilled(() => this.#onBytes());
+    else
+      socket.on('data', (chunk: Buffer) => {
+        this.#countRead(chunk.length);
+        decoder.push(chunk);
+        this.#onBytes();
+      });
+    socket.on('drain', () => this.#releaseDrained());
+    socket.on('error', (error) => this.#end(messageOf(error)));
+    socket.on('end', () => this.#end('the other side closed'));
+    socket.on('close', () => this.#end('the connection broke'));
+    this.#heartbeat = setInterval(() => this.#beat(), HEARTBEAT_INTERVAL_MS);
+    this.#heartbeat.unref();
+  }
+
+  get unsentBytes(): number {
+    return this.#outgoing.length + this.#socket.writableLength;
+  }
+
+  send(frame: Frame, taken?: () => void): void {
+    if (this.#closed !== undefined) return;
+    const length = frameLength(frame);
+    assert(length > 0 && length <= networkLimits.maxFrameBytes, `A frame of ${length} bytes cannot be sent`);
+    const head = Buffer.allocUnsafe(4);
+    head.writeUInt32LE(length);
+    this.#outgoing.push(head);
+    const parts = frameParts(frame);
+    for (const part of parts) this.#outgoing.push(part);
+    this.#queuedBytes += head.length + length;
+    this.#toBeTaken.push({ endBytes: this.#queuedBytes, letGo: hold(parts), taken });
+    this.#gatheredFrames += 1;
+    const isWorthACall = length >= AT_ONCE_BYTES || this.#gatheredFrames >= AT_ONCE_FRAMES;
+    if (isWorthACall && this.#outgoing.length <= TURN_BYTES) this.#flush();
+    else this.#planFlush();
+  }
+
+  #planFlush(): void {
+    if (this.#isFlushPlanned || this.#isPieceUnderWay) return;
+    this.#isFlushPlanned = true;
+    setImmediate(() => this.#flush());
+  }
+
+  #flush(): void {
+    this.#isFlushPlanned = false;
+    if (this.#isPieceUnderWay || this.#socket.destroyed) return;
+    const { length, parts } = this.#outgoing.take(TURN_BYTES);
+    if (length > 0) this.#write(parts, length);
+    if (this.#outgoing.length === 0 && this.#isEnding && !this.#socket.writableEnded) this.#socket.end();
+  }
+
+  #write(parts: readonly Uint8Array[], length: number): void {
+    this.#sentSinceHeartbeat = true;
+    this.#gatheredFrames = 0;
+    const isLast = this.#outgoing.length === 0;
+    this.#isPieceUnderWay = !isLast;
+    const taken = (): void => this.#onWritten(length, isLast);
+    const [first] = parts;
+    if (parts.length === 1 && first !== undefined) return void this.#socket.write(first, taken);
+    if (length < LEAST_GATHERED_BYTES) return void this.#socket.write(Buffer.concat(parts, length), taken);
+    if (this.#socket instanceof TLSSocket) return this.#writeJoined(parts, length, taken);
+    // The system gathers them, and nothing is copied here.
+    this.#socket.cork();
+    for (const [index, part] of parts.entries())
+      this.#socket.write(part, index === parts.length - 1 ? taken : undefined);
+    this.#socket.uncork();
+  }
+
+  /** TLS wants one piece. A block for each of many pieces that wait would be far more memory than they are. */
+  #writeJoined(parts: readonly Uint8Array[], length: number, taken: () => void): void {
+    const block = this.#socket.writableLength < TURN_BYTES / 4 ? blocks.take() : Buffer.allocUnsafeSlow(length);
+    let at = 0;
+    for (const part of parts) {
+      block.set(part, at);
+      at += part.length;
+    }
+    this.#socket.write(block.subarray(0, length), () => {
+      blocks.giveBack(block);
+      taken();
+    });
+  }
+
+  #onWritten(bytes: number, isLast: boolean): void {
+    this.#writtenBytes += bytes;
+    const next = this.#toBeTaken.findIndex(({ endBytes }) => endBytes > this.#writtenBytes);
+    for (const { letGo, taken } of this.#toBeTaken.splice(0, next === -1 ? this.#toBeTaken.length : next)) {
+      letGo();
+      taken?.();
+    }
+    this.#releaseDrained();
+    if (!isLast) this.#onPieceTaken();
+  }
+
+  #onPieceTaken(): void {
+    setImmediate(() => {
+      this.#isPieceUnderWay = false;
+      this.#flush();
+    });
+  }
+
+  drained(belowBytes?: number): Promise<void> {
+    return this.#drainWaiters.wait(this.#closed === undefined ? this.unsentBytes : 0, belowBytes);
+  }
+
+  /** While paused, silence is our own doing and says nothing about the other side. */
+  pause(): void {
+    this.#paused = true;
+    this.#socket.pause();
+  }
+
+  resume(): void {
+    this.#paused = false;
+    this.#heardAt = performance.now();
+    this.#socket.resume();
+  }
+
+  #releaseDrained(): void {
+    this.#drainWaiters.release(this.#closed === undefined ? this.unsentBytes : 0);
+  }
+
+  onFrame(handler: (frame: Buffer) => void): void {
+    this.#frameHandler = handler;
+  }
+
+  onClose(handler: (reason: string) => void): void {
+    this.#closeHandler = handler;
+    if (this.#closed !== undefined) queueMicrotask(() => handler(this.#closed ?? ''));
+  }
+
+  close(reason: string): void {
+    if (this.#closed !== undefined) return;
+    this.#isEnding = true;
+    this.#end(reason);
+    // At once: whoever says why he goes may end his process right after.
+    this.#flush();
+  }
+
+  /** Without a word to the other side: what it would be said over is believed to be cut. */
+  abandon(reason: string): void {
+    this.#socket.destroy();
+    this.#end(reason);
+  }
+
+  giveBack(frame: Uint8Array): void {
+    this.#decoder.giveBack(frame);
+  }
+
+  /** Node would read 2 MiB in one turn, and a short answer needs several turns. */
+  #countRead(bytes: number): void {
+    if (bytes < LEAST_GATHERED_BYTES) return;
+    if (this.#readBytes === 0) setImmediate(() => this.#readOn());
+    this.#readBytes += bytes;
+    if (this.#readBytes >= TURN_BYTES) this.#socket.pause();
+  }
+
+  #readOn(): void {
+    if (this.#readBytes >= TURN_BYTES && !this.#paused) this.#socket.resume();
+    this.#readBytes = 0;
+  }
+
+  #onBytes(): void {
+    this.#heardAt = performance.now();
+    try {
+      for (let frame = this.#decoder.next(); frame !== undefined; frame = this.#decoder.next()) {
+        if (this.#closed !== undefined) return;
+        if (frame.length > 0) this.#frameHandler?.(frame);
+      }
+    } catch (error) {
+      this.#socket.destroy();
+      this.#end(messageOf(error));
+    }
+  }
+
+  #beat(): void {
+    if (!this.#paused && performance.now() - this.#heardAt > SILENCE_LIMIT_MS) {
+      this.#socket.destroy();
+      return this.#end(`nothing was heard for ${SILENCE_LIMIT_MS} ms`);
+    }
+    // A heartbeat in the middle of a frame would be taken for a part of it.
+    if (!this.#sentSinceHeartbeat && this.unsentBytes === 0) this.#socket.write(Buffer.alloc(4));
+    this.#sentSinceHeartbeat = false;
+  }
+
+  #end(reason: string): void {
+    if (this.#closed !== undefined) return;
+    this.#closed = reason;
+    clearInterval(this.#heartbeat);
+    this.#releaseDrained();
+    const socket = this.#socket;
+    setTimeout(() => socket.destroy(), CLOSE_LIMIT_MS).unref();
+    queueMicrotask(() => this.#closeHandler?.(reason));
+  }
+}

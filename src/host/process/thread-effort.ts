@@ -1,0 +1,38 @@
+/** What Linux says of a thread (proc(5)), for a watchdog that has heard nothing of it. Other systems say nothing. */
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import type { Effort } from '../../base/watchdog.ts';
+
+const NANOSECONDS_A_MS = 1e6;
+const STATES: Readonly<Record<string, Effort['state']>> = { R: 'runnable', D: 'disk' };
+
+export const tellsEffort = existsSync('/proc/self/schedstat');
+
+/** Without `threadId`: of the main thread. Undefined: it has ended, or the system does not tell. */
+export function effortOf(processId: number, threadId = processId): Effort | undefined {
+  const folder = `/proc/${processId}/task/${threadId}`;
+  const [stat, schedstat] = [read(`${folder}/stat`), read(`${folder}/schedstat`)];
+  if (stat === undefined || schedstat === undefined) return undefined;
+  const [processorMs = 0, runQueueMs = 0] = schedstat.split(' ').map((each) => Number(each) / NANOSECONDS_A_MS);
+  // read_bytes has what a page fault reads: a process that is swapped in makes progress, too.
+  const counts = (read(`${folder}/io`) ?? '').matchAll(/^(?:rchar|wchar|read_bytes): (\d+)$/gm);
+  return {
+    // "id (name) state …"; the name may hold brackets.
+    state: STATES[stat.charAt(stat.lastIndexOf(')') + 2)] ?? 'other',
+    processorMs,
+    runQueueMs,
+    ioBytes: counts.reduce((sum, [, bytes]) => sum + Number(bytes), 0),
+  };
+}
+
+export function threadsOf(processId: number): readonly { readonly id: number; readonly name: string }[] {
+  const folder = `/proc/${processId}/task`;
+  return readdirSync(folder).map((id) => ({ id: Number(id), name: (read(`${folder}/${id}/comm`) ?? '').trimEnd() }));
+}
+
+function read(path: string): string | undefined {
+  try {
+    return readFileSync(path, 'latin1');
+  } catch {
+    return undefined; // it ended while it was looked at, or this is no Linux
+  }
+}

@@ -1,0 +1,96 @@
+/**
+ * Every worker thread is started here, and watched by the thread that started it (base/watchdog.ts). One that hangs is
+ * ended, and its owner hears an `error` as if it had failed: for that every owner has a way already. The `exit` may
+ * come much later, or never, for a thread cannot be ended in the middle of a system call.
+ *
+ * Only Linux tells a thread that works long from one that hangs. Elsewhere none is ended.
+ */
+import { Worker, type WorkerOptions } from 'node:worker_threads';
+import type { Clock } from '../../base/clock.ts';
+import { Problem } from '../../base/problem.ts';
+import { LOOKS_IN_LIMIT, Watchdog } from '../../base/watchdog.ts';
+import { machineClock } from './machine.ts';
+import { effortOf, tellsEffort, threadsOf } from './thread-effort.ts';
+
+export const threadLimits = {
+  /** Without progress, of a thread that mail waits for. */
+  urgentMs: 10_000,
+  /** Of any other. */
+  patientMs: 60_000,
+};
+
+/** Linux keeps 15 characters of a thread's name: up to 10, a blank, and a number below this. */
+const NUMBERS = 10_000;
+let started = 0;
+
+/** Its timers keep no process alive. */
+const clock: Clock = {
+  ...machineClock,
+  after: (delayMs, fire) => {
+    const timer = setTimeout(fire, delayMs).unref();
+    return () => clearTimeout(timer);
+  },
+};
+
+export interface ThreadOptions extends WorkerOptions {
+  /** As `top -H` shows it; at most 10 characters. */
+  readonly name: string;
+  readonly limitMs: number;
+}
+
+export function startThread(file: URL, { limitMs, ...options }: ThreadOptions): Worker {
+  const name = `${options.name} ${++started % NUMBERS}`;
+  const worker = new Worker(file, { ...options, name });
+  if (tellsEffort) watch(worker, name, limitMs);
+  return worker;
+}
+
+function watch(worker: Worker, name: string, limitMs: number): void {
+  let threadId: number | undefined;
+  const watchdog = new Watchdog({
+    clock,
+    limitMs: () => limitMs,
+    hasLongTurns: true,
+    effort: () => {
+      threadId ??= threadsOf(process.pid).find((thread) => thread.name === name)?.id;
+      return threadId === undefined ? undefined : effortOf(process.pid, threadId);
+    },
+    onDead: () => {
+      void worker.terminate();
+      worker.emit('error', new Problem('ThreadHung', `the thread "${name}" has made no progress for ${limitMs} ms`));
+    },
+  });
+  const stopAsking = askForLife(worker, limitMs / LOOKS_IN_LIMIT / 2, () => watchdog.heard());
+  // One that always has work is never idle.
+  worker.on('message', () => watchdog.heard());
+  worker.once('exit', () => {
+    watchdog.stop();
+    stopAsking();
+  });
+}
+
+/**
+ * A thread needs no code for it. It answers a question for its processor time unless it is stopped or in a system call,
+ * and its idle time grows unless it is in a loop.
+ */
+function askForLife(worker: Worker, intervalMs: number, onLife: () => void): () => void {
+  let idleMs = 0;
+  let isAsked = false;
+  const onAnswer = (): void => {
+    const { idle } = worker.performance.eventLoopUtilization();
+    if (idle > idleMs) onLife();
+    idleMs = idle;
+  };
+  const timer = setInterval(() => {
+    if (isAsked) return;
+    isAsked = true;
+    // It is refused while the thread begins or ends: no sign of life.
+    void worker
+      .cpuUsage()
+      .then(onAnswer, () => undefined)
+      .finally(() => {
+        isAsked = false;
+      });
+  }, intervalMs).unref();
+  return () => clearInterval(timer);
+}

@@ -1,0 +1,98 @@
+/**
+ * How long the turns of this process are. One thread serves everybody, so whoever asks while a turn lasts waits for its
+ * end. The last minutes are told, so that a bad moment is still there when somebody looks.
+ *
+ * A turn also lasts while it waits for a processor or a disk. So its processor time is told too: that says whether the
+ * work was too much, or the machine had something else to do.
+ *
+ * Node's `monitorEventLoopDelay` will not do. By its timer it wakes a process a hundred times a second. By iteration it
+ * counts a rest as a turn whenever a socket was opened, closed or paused just before.
+ */
+import { createHistogram } from 'node:perf_hooks';
+import type { TurnTimes } from '../../base/turns.ts';
+
+/** Then its start is forgotten: it has loaded its code, beside all other processes of its host. */
+const START_MS = 2_000;
+const PERIOD_MS = 5 * 60_000;
+/** What is told stays the same for so long: nobody wants news of it ten times a second. */
+const TOLD_AGAIN_MS = 10_000;
+const MICROSECONDS_A_MS = 1_000;
+/** To ask for processor time is a system call, so shorter turns count with the next one. */
+const LEAST_COUNTED_MS = 1;
+const NO_TURNS = { longestMs: 0, most999Ms: 0, mostProcessorMs: 0 };
+
+export class TurnWatch {
+  /** In microseconds. */
+  readonly #turns = createHistogram({ figures: 2 });
+  #mostProcessorUs = 0;
+  #counted = { workedMs: workedMs(), processorUs: processorUs() };
+  #before: Required<TurnTimes> = NO_TURNS;
+  #told: TurnTimes | undefined;
+
+  constructor() {
+    setImmediate(() => this.#watchTurn(workedMs())).unref();
+    setTimeout(() => this.#forget(), START_MS).unref();
+    setInterval(() => this.#nextPeriod(), PERIOD_MS).unref();
+    setInterval(() => {
+      this.#told = undefined;
+    }, TOLD_AGAIN_MS).unref();
+  }
+
+  /** An immediate that keeps nothing alive runs at the end of the next turn, and makes none of its own. */
+  #watchTurn(startMs: number): void {
+    setImmediate(() => {
+      const endMs = workedMs();
+      this.#turns.record(Math.max(1, Math.round((endMs - startMs) * MICROSECONDS_A_MS)));
+      if (endMs - this.#counted.workedMs >= LEAST_COUNTED_MS) this.#countProcessor(endMs);
+      this.#watchTurn(endMs);
+    }).unref();
+  }
+
+  #countProcessor(endMs: number): void {
+    const before = this.#counted;
+    this.#counted = { workedMs: endMs, processorUs: processorUs() };
+    this.#mostProcessorUs = Math.max(this.#mostProcessorUs, this.#counted.processorUs - before.processorUs);
+  }
+
+  #forget(): void {
+    this.#turns.reset();
+    this.#mostProcessorUs = 0;
+  }
+
+  #nextPeriod(): void {
+    this.#before = this.#now();
+    this.#forget();
+  }
+
+  #now(): Required<TurnTimes> {
+    if (this.#turns.count === 0) return NO_TURNS;
+    const [longestMs, most999Ms] = [rounded(this.#turns.max), rounded(this.#turns.percentile(99.9))];
+    return { longestMs, most999Ms, mostProcessorMs: Math.min(longestMs, rounded(this.#mostProcessorUs)) };
+  }
+
+  /** Of the last 5 to 10 minutes. */
+  report(): TurnTimes {
+    if (this.#told !== undefined) return this.#told;
+    const [now, before] = [this.#now(), this.#before];
+    this.#told = {
+      longestMs: Math.max(now.longestMs, before.longestMs),
+      most999Ms: Math.max(now.most999Ms, before.most999Ms),
+      mostProcessorMs: Math.max(now.mostProcessorMs, before.mostProcessorMs),
+    };
+    return this.#told;
+  }
+}
+
+/** A clock that stands still while the thread waits for something to do. */
+function workedMs(): number {
+  return performance.now() - performance.nodeTiming.idleTime;
+}
+
+function processorUs(): number {
+  const { user, system } = process.threadCpuUsage();
+  return user + system;
+}
+
+function rounded(microseconds: number): number {
+  return Math.round(microseconds / MICROSECONDS_A_MS);
+}

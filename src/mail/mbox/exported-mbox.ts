@@ -1,0 +1,17 @@
+/** What marks an mbox file as an export of ours, so that an import gives each message back as it was. */
+import { findHeaderEnd } from '../message/header.ts';
+
+/** In the place of a sender. Other programs have a date of their own time zone there. */
+export const WRITER = 'holdfast-export';
+
+/** When a message that was written here had come to its mailbox; `before`: what ends with the line before it. */
+export function exportedDateMs(before: string): number | undefined {
+  const date = /(?:^|\n)From (\S+) (.{24})\r?\n$/.exec(before);
+  return date?.[1] === WRITER ? Date.parse(`${date[2]} UTC`) : undefined;
+}
+
+/** Of a message that was written here, with CR LF again: so much was put in front of it. Undefined: changed since. */
+export function exportedStateBytes(kept: Buffer): number | undefined {
+  const header = kept.toString('latin1', 0, findHeaderEnd(kept));
+  return /^Status: R?O\r\n(?:X-Status: [AFTD]+\r\n)?(?:X-Keywords: \S.*\r\n)?/.exec(header)?.[0].length;
+}

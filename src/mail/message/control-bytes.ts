@@ -1,0 +1,72 @@
+/**
+ * Finds line ends in mail, four bytes at a step, or sixteen where many lines are looked at together. Lines are short,
+ * and a call of `Buffer.indexOf` costs more than to look through one: three such calls for each line were a third of a
+ * hub's work for large mail.
+ */
+import { type Vectors, vectorLimits, vectors } from '../../base/vectors.ts';
+
+const [NUL, LF, CR] = [0, 0x0a, 0x0d];
+/** NUL, LF and CR are below it. */
+const FIRST_PLAIN = 0x0e;
+const EACH_FIRST_PLAIN = 0x0e_0e_0e_0e;
+const EACH_HIGH_BIT = 0x80_80_80_80 | 0;
+/** In a longer line `indexOf` is quicker. */
+const SHORT_LINE_BYTES = 160;
+
+export class ControlBytes {
+  readonly #bytes: Buffer;
+  readonly #words: DataView;
+
+  constructor(bytes: Buffer) {
+    this.#bytes = bytes;
+    this.#words = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
+  }
+
+  /** Where the first byte from NUL to CR stands, from `from` on. `end` when there is none before that. */
+  next(from: number, end: number): number {
+    const words = this.#words;
+    let at = from;
+    for (; at + 4 <= end; at += 4) {
+      const word = words.getInt32(at, true);
+      // Such a byte borrows, and so gets a high bit that it did not have. The lowest one that is marked is right.
+      const marks = (word - EACH_FIRST_PLAIN) & ~word & EACH_HIGH_BIT;
+      if (marks !== 0) return at + ((31 - Math.clz32(marks & -marks)) >> 3);
+    }
+    for (; at < end; at++) if (words.getUint8(at) < FIRST_PLAIN) return at;
+    return end;
+  }
+
+  /** How many LF stand from `from` up to `end`. */
+  countLineFeeds(from: number, end: number): number {
+    const quick = vectorsFor(end - from);
+    if (quick !== undefined) return quick.countLineFeeds(this.#bytes, from, end);
+    let count = 0;
+    for (let at = this.next(from, end); at < end; at = this.next(at + 1, end)) if (this.#bytes[at] === LF) count += 1;
+    return count;
+  }
+
+  /** Whether there is a NUL from `from` up to `end`, or a CR or LF that is no part of a CR LF there. */
+  hasStray(from: number, end: number): boolean {
+    const bytes = this.#bytes;
+    const quick = vectorsFor(end - from);
+    if (quick !== undefined) return quick.hasStray(bytes, from, end);
+    for (let at = this.next(from, end); at < end; at = this.next(at + 1, end)) {
+      const byte = bytes[at];
+      if (byte === CR && at + 1 < end && bytes[at + 1] === LF) at += 1;
+      else if (byte === CR || byte === LF || byte === NUL) return true;
+    }
+    return false;
+  }
+
+  /** As `indexOf(LF, from)`. */
+  nextLineFeed(from: number): number {
+    const bytes = this.#bytes;
+    const end = Math.min(bytes.length, from + SHORT_LINE_BYTES);
+    for (let at = this.next(from, end); at < end; at = this.next(at + 1, end)) if (bytes[at] === LF) return at;
+    return bytes.indexOf(LF, end);
+  }
+}
+
+function vectorsFor(lengthBytes: number): Vectors | undefined {
+  return lengthBytes < vectorLimits.leastLookBytes ? undefined : vectors();
+}

@@ -1,0 +1,427 @@
+/**
+ * The MIME structure of a message as a tree of byte ranges. One scan from the first byte to the last: the parts that
+ * are open stand on a stack, a line that starts with `--` is looked up among their boundaries, and whatever it ends is
+ * closed. Nothing is copied or decoded, and no line is visited again, so a message costs time in proportion to its
+ * length whatever its author intended.
+ *
+ * The scan sees a window of the message, and asks for the next one. Only a header that does not lie in one window is
+ * asked for again, as a whole. So a message in a file is never in memory.
+ *
+ * A message is parsed once, when it is accepted, and its structure is stored with it for good. A better parser
+ * does not touch what an older one has stored: RFC 3501 2.3.1.1 lets nothing but the flags of a UID change,
+ * and clients have kept the old numbers of its parts. Searching reads the bytes again (search-text.ts), so what
+ * a person looks for is found there, too.
+ */
+import { assert, present } from '../../base/assert.ts';
+import { type Pieces, piecesOf } from '../../base/pieces.ts';
+import { BYTES_A_TURN, type GiveWay } from '../../base/turns.ts';
+import { MAX_BOUNDARY_BYTES, MAX_HEADER_BYTES, MAX_PART_DEPTH, MAX_PARTS } from '../limits.ts';
+import { OpenBoundaries } from './boundaries.ts';
+import { ControlBytes } from './control-bytes.ts';
+import { ENVELOPE_FIELDS, type Envelope, readEnvelope } from './envelope.ts';
+import { FieldNames } from './field-names.ts';
+import { findFieldsInSteps } from './header.ts';
+import type { MessageBytes } from './message-bytes.ts';
+import { type ContentType, parameterBytes } from './parameters.ts';
+import { EMBEDDED_MESSAGE, MIME_FIELDS, type PartFields, PLAIN_TEXT, readPartFields } from './part-fields.ts';
+
+export interface MessageStructure {
+  readonly envelope: Envelope;
+  /** The message itself: its header is the message's header. */
+  readonly root: Part;
+}
+
+/** Offsets count from the first byte of the outermost message. headerStart <= headerEnd = bodyStart <= bodyEnd. */
+export interface Part extends PartFields {
+  readonly headerStart: number;
+  /** Behind the empty line, if there is one. */
+  readonly headerEnd: number;
+  readonly bodyStart: number;
+  /** Before the line end that belongs to the delimiter behind the part. */
+  readonly bodyEnd: number;
+  /** Octets of the body, transfer encoding included. */
+  readonly sizeBytes: number;
+  /** Line ends in the body. */
+  readonly lines: number;
+  /** The parts of a multipart, at least one; otherwise empty. */
+  readonly children: readonly Part[];
+  /** The message in a message/rfc822, otherwise null. */
+  readonly message: MessageStructure | null;
+}
+
+/** Never throws. Beyond 100 levels or 10,000 parts everything is application/octet-stream. */
+export function parseMessage(bytes: MessageBytes): MessageStructure {
+  const isHere = Buffer.isBuffer(bytes);
+  const memory = isHere ? undefined : Buffer.allocUnsafeSlow(BYTES_A_TURN + MARGIN_BYTES);
+  const scan = new StructureScanner(bytes.length, isHere ? bytes : NOTHING, BYTES_A_TURN).scan();
+  for (let step = scan.next(); ; ) {
+    if (step.done === true) return step.value;
+    const wanted = step.value;
+    if (!wanted) step = scan.next();
+    else step = scan.next(bytes.subarray(wanted.start, wanted.end, wanted.isWindow ? memory : undefined));
+  }
+}
+
+/** The same, with turns for others in it. `windowBytes`: for tests. Problems as of Pieces. */
+export async function parseMessageInTurns(
+  message: Buffer | Pieces,
+  giveWay: GiveWay,
+  windowBytes = BYTES_A_TURN,
+): Promise<MessageStructure> {
+  const isHere = Buffer.isBuffer(message);
+  const { sizeBytes, read } = isHere ? piecesOf(message) : message;
+  const first = isHere ? message.subarray(0, windowBytes + MARGIN_BYTES) : NOTHING;
+  const memory = isHere ? undefined : Buffer.allocUnsafeSlow(Math.min(sizeBytes, windowBytes + MARGIN_BYTES));
+  const scan = new StructureScanner(sizeBytes, first, windowBytes).scan();
+  for (let step = scan.next(); ; ) {
+    if (step.done === true) return step.value;
+    await giveWay();
+    const wanted = step.value;
+    if (!wanted) step = scan.next();
+    else step = scan.next(await read(wanted.start, wanted.end - wanted.start, wanted.isWindow ? memory : undefined));
+  }
+}
+
+/** Bytes that the scan needs. `isWindow`: it looks at the window before no more. */
+interface Wanted {
+  readonly start: number;
+  readonly end: number;
+  readonly isWindow: boolean;
+}
+
+/** It stops for bytes, or only to let others have their turn. */
+type Scan<T> = Generator<Wanted | undefined, T, Buffer>;
+
+type PartDraft = { -readonly [Key in keyof Part]: Part[Key] } & { children: Part[] };
+
+/** A part whose header was read and whose end was not. */
+interface Frame {
+  readonly part: PartDraft;
+  /** While delimiters with it are looked for. */
+  boundary: Buffer | undefined;
+  lineFeedsBeforeBody: number;
+}
+
+/** A part whose header is being read. */
+interface Pending {
+  readonly headerStart: number;
+  /** The type of a part that states none. */
+  readonly fallback: ContentType;
+  /** Receives the part. */
+  readonly attach: (part: Part, envelope: () => Envelope) => void;
+}
+
+interface Delimiter {
+  readonly frame: Frame;
+  readonly close: boolean;
+  readonly lineStart: number;
+  /** Before the line end that stands in front of it, and belongs to it. */
+  readonly contentEnd: number;
+  readonly boundaryEnd: number;
+}
+
+const LF = 0x0a;
+const CR = 0x0d;
+const DASH = 0x2d;
+const TWO_DASHES = Buffer.from('--');
+/** A body is leapt over up to its next dashes. That costs three calls, so this much is read between two leaps. */
+const NO_LEAP_BYTES = 512;
+/** As much work as BYTES_A_TURN of usual lines. */
+const LINES_A_TURN = 16_384;
+const PARTS_A_TURN = 128;
+const READ_FIELDS = new FieldNames([...MIME_FIELDS, ...ENVELOPE_FIELDS]);
+/** Of a line the scan sees the line end before it, and as much as a closing delimiter may have. */
+const BEFORE_LINE_BYTES = 2;
+const DELIMITER_BYTES = 2 + MAX_BOUNDARY_BYTES + 2;
+const MARGIN_BYTES = BEFORE_LINE_BYTES + DELIMITER_BYTES;
+const NOTHING = Buffer.alloc(0);
+
+class StructureScanner {
+  readonly #sizeBytes: number;
+  readonly #windowBytes: number;
+  /** The bytes of the message from `#windowStart` on. */
+  #window: Buffer;
+  #windowStart = 0;
+  #position = 0;
+  /** Line ends before `#position`. */
+  #lineFeeds = 0;
+  #partCount = 0;
+  readonly #frames: Frame[] = [];
+  #pending: Pending | undefined;
+  readonly #boundaries = new OpenBoundaries<Frame>();
+
+  #structure: MessageStructure | undefined;
+
+  /** `first`: as much of the message's beginning as is at hand. */
+  constructor(sizeBytes: number, first: Buffer, windowBytes: number) {
+    this.#sizeBytes = sizeBytes;
+    this.#window = first;
+    this.#windowBytes = windowBytes;
+    this.#openMessage((message) => {
+      this.#structure = message;
+    });
+  }
+
+  *scan(): Scan<MessageStructure> {
+    let [lastLine, lastPart] = [LINES_A_TURN, PARTS_A_TURN];
+    while (this.#position < this.#sizeBytes) {
+      if (this.#lineFeeds >= lastLine || this.#partCount >= lastPart) {
+        [lastLine, lastPart] = [this.#lineFeeds + LINES_A_TURN, this.#partCount + PARTS_A_TURN];
+        yield;
+      }
+      if (this.#position >= this.#lastLineStart) yield* this.#moveWindow();
+      const found = this.#scanLines(lastLine);
+      if (found === 'empty line') yield* this.#finishHeader(this.#position);
+      else if (found === 'long line') yield* this.#passLine();
+      else if (found !== undefined) yield* this.#takeDelimiter(found);
+    }
+    yield* this.#finishPending(this.#sizeBytes);
+    while (this.#frames.length > 0) this.#closePart(this.#sizeBytes, this.#sizeBytes);
+    return present(this.#structure, 'The scan ends with the root part attached');
+  }
+
+  get #windowEnd(): number {
+    return this.#windowStart + this.#window.length;
+  }
+
+  /** Of a line that begins here or later, the window may show too little. */
+  get #lastLineStart(): number {
+    return this.#windowEnd === this.#sizeBytes ? this.#sizeBytes : this.#windowEnd - DELIMITER_BYTES;
+  }
+
+  *#moveWindow(): Scan<void> {
+    const start = Math.max(0, this.#position - BEFORE_LINE_BYTES);
+    const end = Math.min(this.#sizeBytes, start + this.#windowBytes + MARGIN_BYTES);
+    this.#window = yield { start, end, isWindow: true };
+    this.#windowStart = start;
+    assert(this.#windowEnd === end, 'There are as many bytes as was said');
+  }
+
+  /**
+   * Moves to the next line that means something: a delimiter, or the empty line behind a header. Stops behind an empty
+   * line, before a delimiter, and in a line that does not end in the window. Undefined: at some other line.
+   */
+  #scanLines(lastLine: number): Delimiter | 'empty line' | 'long line' | undefined {
+    const [bytes, start] = [this.#window, this.#windowStart];
+    const controls = new ControlBytes(bytes);
+    const inHeader = this.#pending !== undefined;
+    const inMultipart = !this.#boundaries.isEmpty;
+    const stop = this.#lastLineStart - start;
+    let index = this.#position - start;
+    let nextLeap = inHeader ? stop : index + NO_LEAP_BYTES;
+    while (index < stop && this.#lineFeeds < lastLine) {
+      if (index >= nextLeap) {
+        const lineStart = lineWithDashes(
+          bytes.subarray(index, Math.min(stop - 1, index + this.#windowBytes)),
+          inMultipart,
+        );
+        this.#lineFeeds += controls.countLineFeeds(index, index + lineStart);
+        index += lineStart;
+        nextLeap = index + NO_LEAP_BYTES;
+      }
+      const first = bytes[index];
+      if (inHeader && (first === LF || (first === CR && bytes[index + 1] === LF))) {
+        this.#position = start + index + (first === LF ? 1 : 2);
+        this.#lineFeeds += 1;
+        return 'empty line';
+      }
+      if (inMultipart && first === DASH && bytes[index + 1] === DASH) {
+        const delimiter = this.#delimiterAt(index);
+        if (delimiter !== undefined) return delimiter;
+      }
+      const lineFeed = first === LF ? index : controls.nextLineFeed(index + 1);
+      if (lineFeed === -1) {
+        this.#position = this.#windowEnd;
+        return 'long line';
+      }
+      this.#lineFeeds += 1;
+      index = lineFeed + 1;
+    }
+    this.#position = start + index;
+    return undefined;
+  }
+
+  /** From the middle of a line to the next one, through as many windows as it takes. */
+  *#passLine(): Scan<void> {
+    while (this.#position < this.#sizeBytes) {
+      if (this.#position >= this.#windowEnd) yield* this.#moveWindow();
+      const lineFeed = this.#window.indexOf(LF, this.#position - this.#windowStart);
+      this.#position = lineFeed === -1 ? this.#windowEnd : this.#windowStart + lineFeed + 1;
+      if (lineFeed === -1) continue;
+      this.#lineFeeds += 1;
+      return;
+    }
+  }
+
+  /** `index`: in the window. */
+  #delimiterAt(index: number): Delimiter | undefined {
+    const [bytes, start] = [this.#window, this.#windowStart];
+    const found = this.#boundaries.find(bytes, index + 2);
+    if (found === undefined) return undefined;
+    const close = bytes[found.end] === DASH && bytes[found.end + 1] === DASH;
+    const lineStart = start + index;
+    // A delimiter at the very start of a message has no line end before it.
+    const contentEnd = Math.max(0, lineStart - (bytes[index - 2] === CR ? 2 : 1));
+    return { frame: found.owner, close, lineStart, contentEnd, boundaryEnd: start + found.end };
+  }
+
+  *#takeDelimiter({ frame, close, lineStart, contentEnd, boundaryEnd }: Delimiter): Scan<void> {
+    this.#position = lineStart;
+    yield* this.#finishPending(lineStart);
+    while (this.#frames.at(-1) !== frame) this.#closePart(contentEnd, lineStart);
+    this.#position = boundaryEnd;
+    yield* this.#passLine();
+    if (close) this.#forgetBoundary(frame);
+    else this.#openChild(frame, this.#position);
+  }
+
+  #openMessage(attach: (structure: MessageStructure) => void): void {
+    this.#partCount += 1;
+    this.#pending = {
+      headerStart: this.#position,
+      fallback: PLAIN_TEXT,
+      attach: (root, envelope) => attach({ envelope: envelope(), root }),
+    };
+  }
+
+  #openChild(frame: Frame, headerStart: number): void {
+    const { children, subtype } = frame.part;
+    // The first one was counted with its multipart.
+    if (children.length > 0) this.#partCount += 1;
+    // The last part that may be takes all that follows, so that every byte of the message is in the tree.
+    if (this.#partCount === MAX_PARTS) this.#boundaries.clear();
+    this.#pending = {
+      headerStart,
+      fallback: subtype === 'digest' ? EMBEDDED_MESSAGE : PLAIN_TEXT,
+      attach: (part) => children.push(part),
+    };
+  }
+
+  /** Ends a header that has no empty line behind it: a delimiter or the end of the message came first. */
+  *#finishPending(headerEnd: number): Scan<void> {
+    while (this.#pending !== undefined) yield* this.#finishHeader(headerEnd);
+  }
+
+  *#finishHeader(headerEnd: number): Scan<void> {
+    const { headerStart: start, fallback, attach } = present(this.#pending, 'A header is being read');
+    this.#pending = undefined;
+    const end = Math.min(headerEnd, start + MAX_HEADER_BYTES);
+    const header =
+      start >= this.#windowStart
+        ? this.#window.subarray(start - this.#windowStart, end - this.#windowStart)
+        : yield { start, end, isWindow: false };
+    const fields = yield* findFieldsInSteps(header, READ_FIELDS);
+    const part = newPart(readPartFields(header, fields, fallback), start, headerEnd);
+    const frame: Frame = { part, boundary: undefined, lineFeedsBeforeBody: this.#lineFeeds };
+    this.#frames.push(frame);
+    attach(part, () => readEnvelope(header, fields));
+    if (this.#partCount === MAX_PARTS) makeOpaque(part);
+    else if (isContainer(part)) this.#enterContainer(frame);
+  }
+
+  #enterContainer(frame: Frame): void {
+    const { part } = frame;
+    // Two are needed: the part inside, and one for the rest of the message if that is the last.
+    if (this.#frames.length >= MAX_PART_DEPTH || this.#partCount + 2 > MAX_PARTS) makeOpaque(part);
+    else if (part.type === 'multipart') {
+      this.#partCount += 1;
+      this.#rememberBoundary(frame);
+    } else {
+      this.#openMessage((message) => {
+        part.message = message;
+      });
+    }
+  }
+
+  #rememberBoundary(frame: Frame): void {
+    const boundary = withoutBlanksBehind(parameterBytes(frame.part.parameters, 'boundary'));
+    if (boundary.length === 0 || boundary.length > MAX_BOUNDARY_BYTES) return;
+    frame.boundary = boundary;
+    this.#boundaries.open(boundary, frame);
+  }
+
+  /** Frames end from the top of the stack, so of equal boundaries the last one is this frame's. */
+  #forgetBoundary(frame: Frame): void {
+    if (frame.boundary !== undefined) this.#boundaries.close(frame.boundary);
+    frame.boundary = undefined;
+  }
+
+  /** Closes the innermost part. `lineStart`: of the line that ended it; `contentEnd`: the same without the line end. */
+  #closePart(contentEnd: number, lineStart: number): void {
+    const frame = present(this.#frames.pop(), 'A part is open');
+    const { part } = frame;
+    this.#forgetBoundary(frame);
+    const innermost = part.message?.root ?? part.children.at(-1);
+    // An empty line right before the delimiter belongs to the header; then nothing is left to take away.
+    part.bodyEnd = Math.max(part.bodyStart, contentEnd, innermost?.bodyEnd ?? 0);
+    part.sizeBytes = part.bodyEnd - part.bodyStart;
+    part.lines = this.#lineFeeds - frame.lineFeedsBeforeBody - (part.bodyEnd < lineStart ? 1 : 0);
+    if (part.type === 'multipart' && part.children.length === 0) part.children.push(impliedChild(part));
+  }
+}
+
+/** Where the first line of `lines` begins that may be a delimiter; their last one if none may. */
+function lineWithDashes(lines: Buffer, inMultipart: boolean): number {
+  const dashes = inMultipart ? lines.indexOf(TWO_DASHES) : -1;
+  return lines.lastIndexOf(LF, dashes) + 1;
+}
+
+/** RFC 2046 5.1.1: a boundary does not end in a blank, whatever its parameter says. */
+function withoutBlanksBehind(boundary: Buffer): Buffer {
+  let end = boundary.length;
+  while (end > 0 && (boundary[end - 1] as number) <= 0x20) end -= 1;
+  return boundary.subarray(0, end);
+}
+
+function isContainer(part: Part): boolean {
+  return part.type === 'multipart' || (part.type === 'message' && part.subtype === 'rfc822');
+}
+
+function makeOpaque(part: PartDraft): void {
+  part.type = 'application';
+  part.subtype = 'octet-stream';
+  part.parameters = [];
+}
+
+function newPart(fields: PartFields, headerStart: number, headerEnd: number): PartDraft {
+  return {
+    type: fields.type,
+    subtype: fields.subtype,
+    parameters: fields.parameters,
+    id: fields.id,
+    description: fields.description,
+    encoding: fields.encoding,
+    disposition: fields.disposition,
+    languages: fields.languages,
+    location: fields.location,
+    md5: fields.md5,
+    headerStart,
+    headerEnd,
+    bodyStart: headerEnd,
+    bodyEnd: headerEnd,
+    sizeBytes: 0,
+    lines: 0,
+    children: [],
+    message: null,
+  };
+}
+
+/**
+ * A multipart in which no delimiter was found holds its whole body as one text: IMAP's grammar knows no multipart
+ * without parts, and a reader sees what the sender wrote.
+ */
+function impliedChild(multipart: Part): Part {
+  const { bodyStart, bodyEnd, sizeBytes, lines } = multipart;
+  const child = newPart({ ...NO_FIELDS, ...PLAIN_TEXT }, bodyStart, bodyStart);
+  return { ...child, bodyEnd, sizeBytes, lines };
+}
+
+const NO_FIELDS = {
+  id: null,
+  description: null,
+  encoding: '7bit',
+  disposition: null,
+  languages: [],
+  location: null,
+  md5: null,
+};

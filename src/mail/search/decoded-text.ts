@@ -1,0 +1,211 @@
+/**
+ * A message as a person reads it, for searching: fields with their encoded words decoded; texts without
+ * transfer encoding, charset and markup; reports; the names of what is attached. Bounded, because base64 and
+ * multi-byte charsets make work out of very little.
+ *
+ * Everything comes from the message's bytes, nothing from the structure that is stored with it: that one is as old as
+ * the message, and mail that an older parser misunderstood is to be found, too. The index and a search without it both
+ * ask here, so they always say the same.
+ */
+import { MAX_HEADER_BYTES, MAX_HTML_CHARACTERS, MAX_SEARCH_TEXT_CHARACTERS, MAX_WHOLE_ADDRESSES } from '../limits.ts';
+import { addressesAsText, parseAddressList } from '../message/address-list.ts';
+import { type Charset, decodeCharset } from '../message/charset.ts';
+import { decodedWords, decodeEncodedWords } from '../message/encoded-word.ts';
+import { type HeaderField, headerText, parseHeader } from '../message/header.ts';
+import type { MessageBytes } from '../message/message-bytes.ts';
+import { type MessageStructure, type Part, parseMessage } from '../message/mime.ts';
+import { decodedParameter, findParameter } from '../message/parameters.ts';
+import { decodeTransferEncoding } from '../message/transfer-encoding.ts';
+import { htmlText } from './html-text.ts';
+import { plainText } from './plain-text.ts';
+
+export interface DecodedField {
+  readonly lowerName: string;
+  /** Unfolded and decoded. */
+  readonly value: string;
+  /** Of From, To, Cc and Bcc: the addresses as ENVELOPE has them, decoded. Few searches ask for it. */
+  readonly addresses?: () => string;
+}
+
+const SEARCHED_ADDRESS_FIELDS = new Set(['from', 'to', 'cc', 'bcc']);
+
+/** Between two texts: no search text has a NUL, so no phrase reaches from one into the next. */
+const APART = '\0';
+/** As far as browsers look for a page's charset. */
+const META_BYTES = 1_024;
+/** Of a long text so much is read for each character that is wanted; the second if the first was too little. */
+const USUAL_CHARACTER_BYTES = 2;
+/** A quoted-printable UTF-8 character: no encoding in use needs more. */
+const MAX_CHARACTER_BYTES = 12;
+/** RFC 5322 2.1.1. */
+const MAX_LINE_BYTES = 1_000;
+const LF = 0x0a;
+
+/**
+ * `header`: the message's own one. `whole` is asked for the message only when the
+ * header has bytes of an unnamed charset.
+ */
+export function decodedHeader(header: Buffer, whole: () => MessageBytes): DecodedField[] {
+  const charset = once(() => textCharset(parseMessage(header).root) ?? textCharset(parseMessage(whole()).root));
+  return parseHeader(header).map((field) => decodedField(header, field, charset));
+}
+
+/**
+ * Where SUBJECT, FROM, TO, CC and BCC look. RFC 3501 6.4.4 names the envelope; the field as it is written counts too,
+ * for the comments that the envelope leaves out.
+ */
+export function searchedTexts({ value, addresses }: DecodedField): readonly string[] {
+  const shown = addresses?.() ?? '';
+  return value.includes(shown) ? [value] : [value, shown];
+}
+
+/**
+ * The texts of a message, those of embedded messages and the headers of these included, and the names
+ * of its parts; at most `limit` characters.
+ */
+export function decodedText(bytes: MessageBytes, limit = MAX_SEARCH_TEXT_CHARACTERS): string {
+  const texts: string[] = [];
+  const room: Room = { characters: limit, htmlCharacters: MAX_HTML_CHARACTERS };
+  const pending: OpenPart[] = [openMessage(bytes, parseMessage(bytes), false)];
+  for (let open = pending.pop(); open !== undefined && room.characters > 0; open = pending.pop()) {
+    const enclosed = enclosedMessage(open);
+    const content = enclosed === undefined ? contentText(open, room) : headerTextOf(enclosed, room);
+    for (const text of [content, ...namesOf(open)]) {
+      if (text === '' || room.characters === 0) continue;
+      texts.push(text.slice(0, room.characters));
+      room.characters -= Math.min(room.characters, text.length);
+    }
+    if (enclosed !== undefined) pending.push(enclosed);
+    else for (const part of open.part.children.toReversed()) pending.push({ ...open, part });
+  }
+  return texts.join(APART);
+}
+
+/** What may still be read of a message. */
+interface Room {
+  characters: number;
+  htmlCharacters: number;
+}
+
+interface OpenPart {
+  /** In which the part's offsets count. */
+  readonly bytes: MessageBytes;
+  readonly part: Part;
+  readonly charset: Charset;
+  /** The bytes are those of a message that was encoded within the one that is read. */
+  readonly wasEncoded: boolean;
+}
+
+function openMessage(bytes: MessageBytes, { root }: MessageStructure, wasEncoded: boolean): OpenPart {
+  return { bytes, part: root, charset: once(() => textCharset(root)), wasEncoded };
+}
+
+/**
+ * The message in a message/rfc822 or message/global (RFC 6532). It may not be encoded (RFC 2046 5.2.1), and sometimes
+ * is; one that is, within another one that is, stays closed, so that a message is decoded once at most.
+ */
+function enclosedMessage({ bytes, part, wasEncoded }: OpenPart): OpenPart | undefined {
+  const isEncoded = part.encoding === 'base64' || part.encoding === 'quoted-printable';
+  if (part.message !== null && (!isEncoded || wasEncoded)) return openMessage(bytes, part.message, wasEncoded);
+  if (part.type !== 'message' || !['rfc822', 'global'].includes(part.subtype) || wasEncoded) return undefined;
+  const message = decodeTransferEncoding(bytes.subarray(part.bodyStart, part.bodyEnd), part.encoding);
+  return openMessage(message, parseMessage(message), true);
+}
+
+/** What the part is called; each name once. */
+function namesOf({ part, charset }: OpenPart): Iterable<string> {
+  const fileName = decodedParameter(part.disposition?.parameters ?? [], 'filename', charset);
+  const name = decodedParameter(part.parameters, 'name', charset);
+  return new Set([fileName ?? '', name ?? '', decodedWords(part.description ?? '', charset)]);
+}
+
+/** '' for what is no text. Reports (RFC 3464, RFC 8098) and other `message/*` parts are. */
+function contentText({ bytes, part }: OpenPart, room: Room): string {
+  if (part.type !== 'text' && part.type !== 'message') return '';
+  const isHtml = part.subtype === 'html';
+  const limit = isHtml ? room.htmlCharacters : room.characters;
+  const text = firstCharacters(bytes, part, limit);
+  if (isHtml) {
+    room.htmlCharacters -= text.length;
+    return htmlText(text);
+  }
+  if (part.subtype === 'plain') return plainText(text, isDelSp(part));
+  // What came back of a mail that could not be delivered (RFC 6522), headers as they were written.
+  return part.subtype.endsWith('headers') ? decodeEncodedWords(text) : text;
+}
+
+function firstCharacters(bytes: MessageBytes, part: Part, limit: number): string {
+  const usualEnd = part.bodyStart + limit * USUAL_CHARACTER_BYTES;
+  const usual = usualEnd < part.bodyEnd ? textUpTo(bytes, part, usualEnd) : '';
+  if (usual.length > limit) return usual.slice(0, limit);
+  return textUpTo(bytes, part, Math.min(part.bodyEnd, part.bodyStart + limit * MAX_CHARACTER_BYTES)).slice(0, limit);
+}
+
+function textUpTo(bytes: MessageBytes, part: Part, end: number): string {
+  const written = bytes.subarray(part.bodyStart, end);
+  // Half a character at the end would make it look like another charset.
+  const linesEnd = end === part.bodyEnd ? 0 : written.lastIndexOf(LF) + 1;
+  const lines = linesEnd > 0 && written.length - linesEnd <= MAX_LINE_BYTES ? written.subarray(0, linesEnd) : written;
+  const content = decodeTransferEncoding(lines, part.encoding);
+  return decodeCharset(content, namedCharset(part) ?? (part.subtype === 'html' ? metaCharset(content) : undefined));
+}
+
+/** Undefined, too, when it is the one that stands for none. */
+function namedCharset(part: Part): string | undefined {
+  const charset = findParameter(part.parameters, 'charset');
+  return charset?.toLowerCase() === 'us-ascii' ? undefined : charset;
+}
+
+/**
+ * What the page says of itself, at its beginning: browsers and mail programs believe it where the mail says nothing.
+ */
+function metaCharset(content: Buffer): string | undefined {
+  const charset = /<meta\s[^>]*charset\s*=\s*["']?([^\s"'/>;]+)/i.exec(content.toString('latin1', 0, META_BYTES))?.[1];
+  // A page in one of these could not be read as far as here.
+  return charset === undefined || /^(?:utf-?16|ucs|unicode)/i.test(charset) ? undefined : charset;
+}
+
+function isDelSp({ parameters }: Part): boolean {
+  const is = (name: string, value: string): boolean => findParameter(parameters, name)?.toLowerCase() === value;
+  return is('format', 'flowed') && is('delsp', 'yes');
+}
+
+function headerTextOf({ bytes, part, charset }: OpenPart, room: Room): string {
+  const header = bytes.subarray(part.headerStart, Math.min(part.headerEnd, part.headerStart + MAX_HEADER_BYTES));
+  let text = '';
+  for (const field of parseHeader(header)) {
+    if (text.length >= room.characters) break;
+    const { lowerName, value } = decodedField(header, field, charset);
+    text += `${text === '' ? '' : '\n'}${lowerName}: ${value}`;
+  }
+  return text;
+}
+
+function decodedField(header: Buffer, field: HeaderField, charset: Charset): DecodedField {
+  const { lowerName } = field;
+  const text = headerText(header, field);
+  const value = decodedWords(text, charset);
+  if (!SEARCHED_ADDRESS_FIELDS.has(lowerName)) return { lowerName, value };
+  // Taken apart before it is decoded: an encoded word may hold commas and brackets.
+  const addresses = once(() => decodedWords(addressesAsText(parseAddressList(text, MAX_WHOLE_ADDRESSES)), charset));
+  return { lowerName, value, addresses };
+}
+
+/** Of the first text that names one: a multipart has none itself. */
+function textCharset(root: Part): string | undefined {
+  const pending: Part[] = [root];
+  for (let part = pending.pop(); part !== undefined; part = pending.pop()) {
+    const charset = part.type === 'text' ? namedCharset(part) : undefined;
+    if (charset !== undefined) return charset;
+    for (let index = part.children.length - 1; index >= 0; index--) pending.push(part.children[index] as Part);
+  }
+  return undefined;
+}
+
+function once<T>(find: () => T): () => T {
+  let found: { readonly value: T } | undefined;
+  return () => {
+    found ??= { value: find() };
+    return found.value;
+  };
+}

@@ -1,0 +1,121 @@
+/**
+ * What a search compares: text without regard to case, accents, width and ligatures, to the kind of quotes and dashes,
+ * and to where a line ends. One folding for the scan of a message and for the index of a storage group, so that both
+ * always give the same answer. RFC 3501 6.4.4 asks for a substring without regard to case; that `cafe` finds `café` is
+ * what RFC 5051's casemap does too, and what people want.
+ *
+ * Which characters are accents and which are part of a word is listed by blocks and not by Unicode's properties: the
+ * index outlives the program, and a newer table must not change what was written by an older one. For the same reason
+ * nothing here depends on a locale. Accents are the marks of Latin, Greek and Cyrillic, and the vowel points of Hebrew
+ * and Arabic, which most people leave out; the marks of other scripts are letters, and stay.
+ *
+ * Whoever changes the result for any text raises INDEX_VERSION of store/index/search-index.ts.
+ */
+
+const ASCII = /^\p{ASCII}*$/u;
+const ACCENT_BLOCKS = [
+  '\\u0300-\\u036f',
+  '\\u1ab0-\\u1aff',
+  '\\u1dc0-\\u1dff',
+  '\\u20d0-\\u20ff',
+  '\\ufe20-\\ufe2f',
+  // Hebrew points and accents.
+  '\\u0591-\\u05bd\\u05bf\\u05c1\\u05c2\\u05c4\\u05c5\\u05c7',
+  // Arabic vowel marks, signs of the Koran, and the stroke that makes a word longer.
+  '\\u0610-\\u061a\\u0640\\u064b-\\u065f\\u0670\\u06d6-\\u06dc\\u06df-\\u06e4\\u06e7\\u06e8\\u06ea-\\u06ed\\u08d3-\\u08e1\\u08e3-\\u08ff',
+  // What is not seen: soft hyphens, joiners, marks of direction, variation selectors, byte order marks.
+  '\\u00ad\\u061c\\u180b-\\u180e\\u200b-\\u200f\\u202a-\\u202e\\u2060-\\u206f\\ufe00-\\ufe0f\\ufeff',
+];
+const ACCENTS = new RegExp(`[${ACCENT_BLOCKS.join('')}]`, 'g');
+
+/**
+ * What Arabic, Persian and Urdu keyboards write differently for the same word or number, by what it becomes. As
+ * escapes, because they look alike and turn the line around. Letters with hamza or madda are decomposed before.
+ */
+export const ARABIC_VARIANTS: ReadonlyMap<string, string> = new Map([
+  ...variantsOf('\u064a', '\u0649\u06cc\u06d2'), // yeh: alef maksura, Farsi yeh, yeh barree
+  ...variantsOf('\u0643', '\u06a9\u06aa'), // kaf: keheh, swash kaf
+  ...variantsOf('\u0647', '\u0629\u06be\u06c1\u06c3\u06d5'), // heh: teh marbuta, doachashmee, both goal forms, ae
+  ...variantsOf('\u0627', '\u0671\u0672\u0673'), // alef: with wasla, with wavy hamza
+  ...variantsOf(',', '\u060c\u066c'),
+  ...variantsOf('.', '\u066b\u06d4'),
+  ...variantsOf(';', '\u061b'),
+  ...variantsOf('?', '\u061f'),
+  ...variantsOf('%', '\u066a'),
+  ...Array.from({ length: 10 }, (_, digit) =>
+    variantsOf(String(digit), String.fromCharCode(0x660 + digit, 0x6f0 + digit)),
+  ).flat(),
+]);
+
+function variantsOf(plain: string, variants: string): (readonly [variant: string, plain: string])[] {
+  return Array.from(variants, (variant) => [variant, plain]);
+}
+
+/** Letters that no decomposition takes apart. */
+const LETTERS: Readonly<Record<string, string>> = {
+  ...Object.fromEntries(ARABIC_VARIANTS),
+  ß: 'ss',
+  æ: 'ae',
+  œ: 'oe',
+  ø: 'o',
+  đ: 'd',
+  ð: 'd',
+  ħ: 'h',
+  ı: 'i',
+  ł: 'l',
+  þ: 'th',
+  ς: 'σ',
+};
+const SPECIAL_LETTERS = new RegExp(`[${Object.keys(LETTERS).join('')}]`, 'g');
+
+/** Typographic marks, and the plain ones that a keyboard has. */
+const APOSTROPHES = /[\u00b4\u02b9\u02bb-\u02bd\u02c8\u05f3\u2018-\u201b\u2032\u2035\u2039\u203a]/g;
+const QUOTES = /[\u00ab\u00bb\u02ba\u05f4\u201c-\u201f\u2033\u2036\u301d-\u301f]/g;
+const DASHES = /[\u05be\u2010-\u2015\u2043\u2212]/g;
+
+/**
+ * Scripts that write no blanks between words (Chinese, Japanese, Thai, Lao,
+ * Burmese, Khmer), with their wide punctuation.
+ */
+const UNSPACED =
+  '\\u0e00-\\u0eff\\u1000-\\u109f\\u1780-\\u17ff\\u2e80-\\u2fdf\\u3001-\\u303f\\u3040-\\u312f\\u31a0-\\u31ff\\u3400-\\u4dbf' +
+  '\\u4e00-\\u9fff\\uf900-\\ufaff\\uff01-\\uff0f\\uff1a-\\uff20\\uff3b-\\uff40\\uff5b-\\uff9f';
+const BLANKS_IN_UNSPACED = new RegExp(`(^|[${UNSPACED}])\\s+(?=[${UNSPACED}])|([${UNSPACED}])\\s+$`, 'g');
+/** Every run of blanks but a single space, which is what it becomes. */
+const BLANKS = / \s+|[^\S ]\s*/g;
+
+/** One sign may stand for so many letters: U+FDFA (UAX #15, on the expansion of NFKD). */
+const MOST_GROWTH = 18;
+const SLICE_CHARACTERS = 4_096;
+
+/** Folding twice is folding once. */
+export function foldForSearch(text: string): string {
+  if (ASCII.test(text)) return text.replace(BLANKS, ' ').toLowerCase();
+  // Before, because wide punctuation becomes ASCII; and behind, because what stood between two blanks may be gone.
+  const joined = withoutLineEnds(text);
+  const plain = decomposed(decomposed(withPlainMarks(joined)).toLowerCase());
+  const letters = withPlainMarks(plain).replace(SPECIAL_LETTERS, (letter) => LETTERS[letter] ?? letter);
+  return withoutLineEnds(letters.normalize('NFC'));
+}
+
+/** Whether `text` has at most `limit` characters at any time while it is folded. */
+export function foldsWithin(text: string, limit: number): boolean {
+  if (text.length * MOST_GROWTH <= limit) return true;
+  let length = 0;
+  for (let at = 0; at < text.length && length <= limit; at += SLICE_CHARACTERS)
+    length += text.slice(at, at + SLICE_CHARACTERS).normalize('NFKD').length;
+  return length <= limit;
+}
+
+function decomposed(text: string): string {
+  return text.normalize('NFKD').replace(ACCENTS, '');
+}
+
+function withPlainMarks(text: string): string {
+  return text.replace(APOSTROPHES, "'").replace(QUOTES, '"').replace(DASHES, '-');
+}
+
+/** A line ends where a blank is, and in a script without blanks in the middle of a word. */
+function withoutLineEnds(text: string): string {
+  return text.replace(BLANKS_IN_UNSPACED, '$1$2').replace(BLANKS, ' ');
+}

@@ -1,0 +1,60 @@
+/**
+ * The field Authentication-Results (RFC 8601): what a server has found out about who sent a message. Readers and their
+ * filters trust the one that begins with their own server's name. So a message from outside must not bring one that
+ * does: such fields are left out before it is stored.
+ */
+import type { Steps } from '../../base/turns.ts';
+import { canonicalDomain } from '../address.ts';
+import { MAX_TRACE_WORD_BYTES } from '../limits.ts';
+import { FieldNames } from '../message/field-names.ts';
+import { findFieldsInSteps, type HeaderField, headerText, withoutFields } from '../message/header.ts';
+
+const RESULTS = new FieldNames(['authentication-results']);
+/** Of a value, as much as is looked at for the name, behind the comments that may stand before it. */
+const MAX_NAME_CHARACTERS = 1_000;
+const MAX_RESULTS_BYTES = 2_000;
+const FIELDS_A_TURN = 256;
+
+/**
+ * `findings`: one for each method, such as `spf=pass smtp.mailfrom=a@b.test`; those that are too much are left out.
+ * Strangers have a say in them. A word that would be cut might lose the quote at its end, and what follows would mean
+ * something else: of such a finding only the result is told.
+ */
+export function printResults(server: string, findings: readonly string[]): string {
+  let text = server;
+  for (const finding of findings) {
+    const words = finding.trim().split(/[\s\p{Cc}]+/u);
+    const isWhole = words.every((word) => Buffer.byteLength(word) <= MAX_TRACE_WORD_BYTES);
+    const next = `${text}; ${isWhole ? words.join(' ') : words[0]}`;
+    if (Buffer.byteLength(next) <= MAX_RESULTS_BYTES) text = next;
+  }
+  return text === server ? `${server}; none` : text;
+}
+
+/** The message without those of its fields that speak in the name of `server`; itself when there is none. */
+export function* withoutForgedResults(message: Buffer, server: string): Steps<Buffer> {
+  const forged: HeaderField[] = [];
+  for (const [index, field] of (yield* findFieldsInSteps(message, RESULTS)).entries()) {
+    if (isBy(headerText(message, field), server)) forged.push(field);
+    if ((index + 1) % FIELDS_A_TURN === 0) yield;
+  }
+  return withoutFields(message, forged);
+}
+
+function isBy(value: string, server: string): boolean {
+  const name = /^"?([^\s;"(]*)/.exec(behindComments(value).slice(0, MAX_NAME_CHARACTERS))?.[1] ?? '';
+  return canonicalDomain(name) === canonicalDomain(server);
+}
+
+/** Comments may stand inside one another. */
+function behindComments(value: string): string {
+  let depth = 0;
+  for (let index = 0; index < value.length; index++) {
+    const character = value.charAt(index);
+    if (character === '(') depth += 1;
+    else if (character === ')' && depth > 0) depth -= 1;
+    else if (character === '\\' && depth > 0) index += 1;
+    else if (depth === 0 && character.trim() !== '') return value.slice(index);
+  }
+  return '';
+}

@@ -1,0 +1,84 @@
+/**
+ * Whom a reader could take for the author of a message. Mail programs disagree on a field that is not well formed, and
+ * many show only the display name. So this is every address that any of them could show, and not only the one that
+ * address-list.ts would give to IMAP.
+ */
+import type { Steps } from '../../base/turns.ts';
+import { formatAddress } from '../address.ts';
+import { MAX_AUTHOR_FIELD_BYTES, MAX_AUTHORS } from '../limits.ts';
+import { type EnvelopeAddress, parseAddressList } from '../message/address-list.ts';
+import { decodeEncodedWords } from '../message/encoded-word.ts';
+import { FieldNames } from '../message/field-names.ts';
+import { findFieldsInSteps, type HeaderField, headerText } from '../message/header.ts';
+
+const AUTHOR_FIELDS = new FieldNames(['from', 'sender', 'resent-from', 'resent-sender']);
+
+/** Addresses, and names that stand where an address should: some server would add its domain to them. */
+export interface Authors {
+  /** Of From and Sender. */
+  readonly written: readonly string[];
+  /** Of the newest Resent-From and its Resent-Sender; undefined where no Resent-From has an address. */
+  readonly resent: readonly string[] | undefined;
+}
+
+export function* authorsOf(message: Buffer): Steps<Authors | 'not-one-from' | 'too-many'> {
+  const all = yield* findFieldsInSteps(message, AUTHOR_FIELDS);
+  const named = (name: string): readonly HeaderField[] => all.filter(({ lowerName }) => lowerName === name);
+  if (named('from').length !== 1) return 'not-one-from';
+  // The newest block stands first (RFC 5322 3.6.6).
+  const [resentFrom, older] = named('resent-from');
+  const resentSenders = named('resent-sender').filter(({ start }) => older === undefined || start < older.start);
+  const fields = [[...named('from'), ...named('sender')], resentFrom ? [resentFrom] : [], resentSenders];
+  if (fields.flat().length > MAX_AUTHORS || fields.flat().some(isTooLong)) return 'too-many';
+  const [written = [], resenders = [], agents = []] = fields.map((each) => [
+    ...new Set(each.flatMap((field) => addressesShownBy(headerText(message, field)))),
+  ]);
+  if (written.length + resenders.length + agents.length > MAX_AUTHORS) return 'too-many';
+  const resent = [...resenders, ...agents];
+  return resenders.some((each) => each.includes('@'))
+    ? { written, resent }
+    : { written: [...written, ...resent], resent: undefined };
+}
+
+/** In which authors of the message have their addresses; undefined where that cannot be told. */
+export function* authorDomainsOf(message: Buffer): Steps<readonly string[] | undefined> {
+  const fields = (yield* findFieldsInSteps(message, AUTHOR_FIELDS)).filter(({ lowerName }) => lowerName === 'from');
+  if (fields.length > MAX_AUTHORS || fields.some(isTooLong)) return undefined;
+  return fields.flatMap((field) => readingsOf(headerText(message, field)).flatMap(({ host }) => host || []));
+}
+
+function isTooLong({ valueStart, valueEnd }: HeaderField): boolean {
+  return valueEnd - valueStart > MAX_AUTHOR_FIELD_BYTES;
+}
+
+/** The list as we read it, and with each pair of angle brackets, and what stands between them, as an address. */
+function readingsOf(text: string): readonly EnvelopeAddress[] {
+  const apart = parseAddressList(text.replaceAll('<', ',<').replaceAll('>', '>,'));
+  return [...parseAddressList(text), ...apart.filter(({ host }) => host?.includes('.'))];
+}
+
+function addressesShownBy(text: string): readonly string[] {
+  const read = readingsOf(text);
+  const addresses = read.flatMap(({ mailbox, host }) => {
+    if (!mailbox || host === null) return [];
+    if (host !== '') return formatAddress({ localPart: mailbox, domain: host });
+    return /[\s@]/.test(mailbox) ? [] : mailbox;
+  });
+  const phrases = read.flatMap(({ name, mailbox, host }) => [name ?? '', host ? '' : (mailbox ?? '')]);
+  return [...addresses, ...[text, ...phrases].flatMap(lookingLikeAddresses)];
+}
+
+/** What takes no room on a screen, and the backslash of a quoted pair. */
+const UNSEEN = /[\p{Default_Ignorable_Code_Point}\\]/gu;
+const BETWEEN_WORDS = /[\s\p{Cc}<>()[\],;:"“”„«»]+/u;
+/** Without the punctuation around it. A domain has a dot: `Team@Work` is a name. */
+const ADDRESS_IN_WORD = /^['‘’`]*([^@]+@[\p{L}\p{M}\p{N}-]+(?:\.[\p{L}\p{M}\p{N}-]+)+)/u;
+
+/** NFKC makes an @ of its wide and small forms. */
+function lookingLikeAddresses(text: string): readonly string[] {
+  const words = decodeEncodedWords(text).normalize('NFKC').replace(UNSEEN, '').split(BETWEEN_WORDS);
+  return words.flatMap((word) => {
+    const parts = word.split('@');
+    return parts.slice(1).flatMap((behind, index) => ADDRESS_IN_WORD.exec(`${parts[index]}@${behind}`)?.[1] ?? []);
+  });
+}

@@ -1,0 +1,134 @@
+/**
+ * Tells a sender what has become of his mail: a report that people can read and programs understand (RFC 3464, in a
+ * multipart/report of RFC 6522), with the header of the message that it is about. It comes from nobody, so that nothing
+ * answers it.
+ *
+ * Much of it was said by strangers: whatever they said stays on its line.
+ */
+import { domainToASCII } from 'node:url';
+import { findHeaderEnd } from '../message/header.ts';
+import { type OutgoingMessage, type OutgoingRecipient, type ReportDue, timesOf } from './outgoing.ts';
+
+export interface ReportFacts {
+  readonly message: OutgoingMessage;
+  readonly report: ReportDue;
+  /** Of the message, or as much of its beginning as has the header. */
+  readonly original: Buffer;
+  /** That gave up, or goes on trying. */
+  readonly host: string;
+  /** From whose postmaster it comes: one of ours. */
+  readonly domain: string;
+  readonly nowMs: number;
+}
+
+/** Of a header that is given back: what is longer is cut at the end of a line. */
+const MAX_HEADER_BYTES = 64 * 1024;
+const LINE_BREAKS = /[\p{Cc}\u2028\u2029]+/gu;
+/** RFC 3463, as it stands behind the code of a reply. */
+const ENHANCED = /^(?:\d{3}[ -])?([245]\.\d{1,3}\.\d{1,3})(?= |$)/;
+const CODES = /^(?:\d{3}(?:[ -]|$))?(?:[245]\.\d{1,3}\.\d{1,3}(?= |$))?/;
+const PASSED_ON = 'Mail for this address is passed on to another one, which has not taken it';
+const HOUR_MS = 3_600_000;
+
+/**
+ * As the sender wrote them, each once: who is behind a group or a forwarding is none of his business. Other servers
+ * repeat that address in their replies, so of these only the codes are told. `nameOf`: undefined where he named it.
+ */
+export function asNamed(
+  recipients: readonly OutgoingRecipient[],
+  nameOf: (address: string) => string | undefined,
+): readonly OutgoingRecipient[] {
+  const shown = recipients.map((each) => {
+    const address = nameOf(each.address);
+    if (address === undefined) return each;
+    const codes = CODES.exec(each.lastReply)?.[0] ?? '';
+    return { ...each, address, lastReply: `${codes.replace('-', ' ').trim()} ${PASSED_ON}`.trim() };
+  });
+  return [...new Map(shown.map((each) => [each.address, each])).values()];
+}
+
+/** The whole message, lines with CR LF. */
+export function printReport(facts: ReportFacts): Buffer {
+  const { message, report, original, host, nowMs, domain } = facts;
+  const boundary = `report-${message.id}-${report.kind}`;
+  const isFailed = report.kind === 'failed';
+  const head = [
+    `From: Mail Delivery System <postmaster@${oneLine(domainToASCII(domain))}>`,
+    `To: <${oneLine(message.sender)}>`,
+    `Subject: ${isFailed ? 'Your message was not delivered' : 'Your message is delayed'}`,
+    `Date: ${dateOf(nowMs)}`,
+    `Message-ID: <${message.id}.${report.kind}.${nowMs}@${oneLine(host)}>`,
+    'Auto-Submitted: auto-replied',
+    'MIME-Version: 1.0',
+    `Content-Type: multipart/report; report-type=delivery-status; boundary="${boundary}"`,
+    '',
+  ];
+  const parts = [
+    ['Content-Type: text/plain; charset=utf-8', 'Content-Transfer-Encoding: 8bit', '', ...explanation(facts)],
+    ['Content-Type: message/delivery-status', '', ...statusFields(facts)],
+  ];
+  const lines = [...head, ...parts.flatMap((part) => [`--${boundary}`, ...part]), `--${boundary}`];
+  const last = Buffer.from(
+    `${[...lines, 'Content-Type: text/rfc822-headers', 'Content-Transfer-Encoding: 8bit', '', ''].join('\r\n')}`,
+  );
+  return Buffer.concat([last, headerOf(original), Buffer.from(`\r\n--${boundary}--\r\n`)]);
+}
+
+function explanation({ message, report }: ReportFacts): readonly string[] {
+  const recipients = report.recipients.flatMap(({ address, lastReply }) => [
+    `  ${oneLine(address)}`,
+    `    ${oneLine(lastReply)}`,
+    '',
+  ]);
+  const hours = Math.round(timesOf(message).expiresAfterMs / HOUR_MS);
+  const span = hours < 48 ? `${hours} hours` : `${Math.round(hours / 24)} days`;
+  const words =
+    report.kind === 'failed'
+      ? ['Your message was not delivered to:', '', ...recipients, 'Nothing more will be tried.']
+      : [
+          'Your message could not be delivered yet to:',
+          '',
+          ...recipients,
+          `Delivery is tried again for ${span} from when you sent it. You need not do anything.`,
+        ];
+  return [...words, `The message was sent on ${dateOf(message.acceptedMs)}. Its header is attached.`, ''];
+}
+
+function statusFields({ message, report, host }: ReportFacts): readonly string[] {
+  const perMessage = [`Reporting-MTA: dns; ${oneLine(host)}`, `Arrival-Date: ${dateOf(message.acceptedMs)}`, ''];
+  return [...perMessage, ...report.recipients.flatMap((recipient) => recipientFields(recipient, report, message))];
+}
+
+function recipientFields(
+  { address, lastReply }: OutgoingRecipient,
+  { kind }: ReportDue,
+  message: OutgoingMessage,
+): readonly string[] {
+  const isFailed = kind === 'failed';
+  const said = ENHANCED.exec(lastReply)?.[1];
+  // RFC 3464 2.3.4: the class says what became of it here, and not what the last attempt was told.
+  const detail = said === undefined ? '.0.0' : said.slice(1);
+  const untilMs = message.acceptedMs + timesOf(message).expiresAfterMs;
+  return [
+    `Final-Recipient: rfc822; ${oneLine(address)}`,
+    `Action: ${kind}`,
+    `Status: ${isFailed ? '5' : '4'}${detail}`,
+    ...(/^\d{3}[ -]/.test(lastReply) ? [`Diagnostic-Code: smtp; ${oneLine(lastReply)}`] : []),
+    ...(isFailed ? [] : [`Will-Retry-Until: ${dateOf(untilMs)}`]),
+    '',
+  ];
+}
+
+function headerOf(original: Buffer): Buffer {
+  const header = original.subarray(0, Math.min(findHeaderEnd(original), original.length));
+  if (header.length <= MAX_HEADER_BYTES) return header;
+  return header.subarray(0, header.lastIndexOf('\n', MAX_HEADER_BYTES - 1) + 1);
+}
+
+function oneLine(text: string): string {
+  return text.replace(LINE_BREAKS, ' ').trim();
+}
+
+function dateOf(timeMs: number): string {
+  return new Date(timeMs).toUTCString().replace('GMT', '+0000');
+}

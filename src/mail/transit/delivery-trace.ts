@@ -1,0 +1,66 @@
+/**
+ * What travels beside a message as its `trace`: the value of its Received field and, a line each, its origin, what
+ * was found out about its sender and the mailboxes to which the envelope gave another name than their own (a tag,
+ * postmaster, another form of the domain). One text, because it goes through hubs, queues and copies of every version,
+ * and the first of them knew of a Received field only.
+ */
+import { deliveryLimits } from './delivery.ts';
+import { type Origin, origins } from './origin.ts';
+
+export interface DeliveryTrace {
+  readonly received: string;
+  /** Absent where the Received field tells it: originOf. */
+  readonly origin?: Origin | undefined;
+  /** As the envelope named it, by the address of the mailbox. */
+  readonly names: ReadonlyMap<string, string>;
+  /** The value of its Authentication-Results field, if there is one. */
+  readonly results?: string | undefined;
+  /** What a spam filter has said (spam-status.ts). */
+  readonly spam?: string | undefined;
+}
+
+/** No mailbox is called so: an earlier version takes them for names of some that it never asks for. */
+const RESULTS = '';
+const SPAM = ' ';
+
+/** Without a tab: an earlier version passes over such a line. */
+const ORIGIN = 'origin=';
+
+const CONTROLS = /\p{Cc}/u;
+
+/** Names for which there is no room are left out: the recipient then finds the mailbox's own. */
+export function encodeTrace({ received, origin, names, results, spam }: DeliveryTrace): string {
+  let text = origin === undefined ? received : `${received}\n${ORIGIN}${origin}`;
+  for (const [key, found] of [
+    [RESULTS, results],
+    [SPAM, spam],
+  ])
+    if (found !== undefined && !CONTROLS.test(found)) text += `\n${key}\t${found}`;
+  for (const [mailbox, name] of names) {
+    const line = `\n${mailbox}\t${name}`;
+    const isLine = name !== mailbox && !CONTROLS.test(mailbox + name);
+    if (isLine && Buffer.byteLength(text + line) <= deliveryLimits.maxTraceBytes) text += line;
+  }
+  return text;
+}
+
+/** False where a name may have been left out. */
+export function hasAllNames(text: string): boolean {
+  return Buffer.byteLength(text) + deliveryLimits.maxAddressBytes <= deliveryLimits.maxTraceBytes;
+}
+
+export function decodeTrace(text: string): DeliveryTrace {
+  const [received = '', ...lines] = text.split('\n');
+  const names = lines.map((line) => line.split('\t')).filter((parts): parts is [string, string] => parts.length === 2);
+  const all = new Map(names);
+  const [results, spam] = [all.get(RESULTS), all.get(SPAM)];
+  for (const key of [RESULTS, SPAM]) all.delete(key);
+  const origin = origins.find((each) => lines[0] === ORIGIN + each);
+  return {
+    received,
+    names: all,
+    ...(origin && { origin }),
+    ...(results !== undefined && { results }),
+    ...(spam !== undefined && { spam }),
+  };
+}

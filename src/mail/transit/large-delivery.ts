@@ -1,0 +1,110 @@
+/**
+ * A large message on its way into mailboxes. What is said about it goes ahead, with its first bytes, and whoever takes
+ * it asks for the rest piece by piece: so no more of it is under way than is being written.
+ */
+import { ByteWriter } from '../../base/bytes.ts';
+import { crc32OfPieces, type Pieces, piecesOf, wholeOf } from '../../base/pieces.ts';
+import { isProblem } from '../../base/problem.ts';
+import type { GiveWay } from '../../base/turns.ts';
+import { type Frame, frameLength, frameParts } from '../../base/wire/network.ts';
+import {
+  type ComingBytes,
+  type Delivery,
+  decodeAnnouncedDelivery,
+  decodeDelivery,
+  encodeBeforeMessage,
+} from './delivery.ts';
+
+/** Enough to see how it begins. */
+export const FIRST_BYTES = 1_024;
+
+/** What stands before a message is seldom longer. */
+const USUAL_HEAD_BYTES = 32 * 1024;
+
+export interface LargeDelivery {
+  /** Everything before the message. */
+  readonly head: Uint8Array;
+  readonly message: ComingBytes;
+}
+
+/** What is handed to a copy: encodeDelivery's bytes, also in parts, or a message that is not in memory. */
+export type Parcel = Frame | LargeDelivery;
+
+/** The message is not copied. */
+export function parcelOf(delivery: Delivery): Parcel {
+  const head = encodeBeforeMessage(delivery);
+  return delivery.coming === undefined ? [head, delivery.bytes] : { head, message: delivery.coming };
+}
+
+/** What encodeDelivery would make, and nothing is copied. */
+export function encodedInPieces(delivery: Delivery): Pieces {
+  return piecesOf(encodeBeforeMessage(delivery), delivery.coming ?? piecesOf(delivery.bytes));
+}
+
+/**
+ * Of encodeDelivery's bytes: all but the message, and of that at least `firstBytes`. How long the rest is, it says
+ * itself. Problem('Malformed'), and as of Pieces.
+ */
+export async function beginningOf(
+  encoded: Pieces,
+  firstBytes: number,
+): Promise<Delivery & { readonly sizeBytes: number }> {
+  for (let length = USUAL_HEAD_BYTES + firstBytes; ; length *= 2) {
+    const isAll = length >= encoded.sizeBytes;
+    const bytes = await encoded.read(0, length);
+    try {
+      const delivery = decodeAnnouncedDelivery(bytes);
+      if (isAll || delivery.bytes.length >= firstBytes) return delivery;
+    } catch (error) {
+      if (isAll || !isProblem(error, 'Malformed')) throw error;
+    }
+  }
+}
+
+export function isInMemory(parcel: Parcel): parcel is Frame {
+  return !('message' in parcel);
+}
+
+export function parcelBytes(parcel: Parcel): number {
+  return isInMemory(parcel) ? frameLength(parcel) : parcel.head.length + parcel.message.sizeBytes;
+}
+
+/** Reads all of it, for its checksum. Problems as of Pieces. */
+export async function asComing(pieces: Pieces, giveWay: GiveWay): Promise<ComingBytes> {
+  return { ...pieces, crc32: await crc32OfPieces(pieces, giveWay) };
+}
+
+/** For a copy that takes it in pieces. */
+export async function asLarge(parcel: Parcel, giveWay: GiveWay): Promise<LargeDelivery> {
+  if (!isInMemory(parcel)) return parcel;
+  const [first = Buffer.alloc(0), second] = frameParts(parcel);
+  const bytes =
+    second === undefined ? decodeDelivery(first).bytes : Buffer.from(second.buffer, second.byteOffset, second.length);
+  const head = second === undefined ? first.subarray(0, first.length - bytes.length) : first;
+  return { head, message: await asComing(piecesOf(bytes), giveWay) };
+}
+
+/** For one that does not. Problems as of Pieces. */
+export async function asFrame(parcel: Parcel, giveWay: GiveWay): Promise<Frame> {
+  return isInMemory(parcel) ? parcel : [parcel.head, await wholeOf(parcel.message, giveWay)];
+}
+
+/** crc32 of the message u32 · what stands before it · its first bytes. Problems as of Pieces. */
+export async function announceDelivery({ head, message }: LargeDelivery): Promise<Frame> {
+  return [new ByteWriter(4).u32(message.crc32).finish(), head, await message.read(0, FIRST_BYTES)];
+}
+
+/** `readerOf` gives what asks for a message of that size. Problem('Malformed') */
+export function readAnnouncement(encoded: Buffer, readerOf: (sizeBytes: number) => ComingBytes['read']): Delivery {
+  const { sizeBytes, ...delivery } = decodeAnnouncedDelivery(encoded.subarray(4));
+  return { ...delivery, coming: { sizeBytes, crc32: encoded.readUInt32LE(0), read: readerOf(sizeBytes) } };
+}
+
+/** The same with all of its bytes in memory. Problems as of Pieces. */
+export async function madeWhole<T extends Pick<Delivery, 'bytes' | 'coming'>>(
+  message: T,
+  giveWay: GiveWay,
+): Promise<T> {
+  const { coming } = message;
+  return coming === undefined ? message : { ...message, bytes: await wholeOf(coming, giveWay), coming: undefined };
+}

@@ -1,0 +1,218 @@
+/**
+ * A message on its way to other domains: how it stands with each recipient, and what comes next. The active copy of the
+ * sender's storage group keeps it (store/outbox/outbox.ts), and a hub sends it. Nothing here asks what time it is:
+ * whoever knows an answer of the other side says when it came.
+ *
+ * 4xx and a server that cannot be reached mean later, 5xx means never (RFC 5321 4.2.1), for each recipient by himself.
+ * What has been answered 250 never goes back: an answer that comes late, or twice, changes nothing.
+ */
+import { canonicalDomain } from '../address.ts';
+import { type Delivery, sizeOf } from './delivery.ts';
+
+const MINUTE_MS = 60_000;
+const HOUR_MS = 60 * MINUTE_MS;
+
+export const outgoingLimits = {
+  /** Pauses behind the first attempts; the last one goes for all that follow. */
+  pausesMs: [1, 2, 5, 10, 15, 30, 60].map((minutes) => minutes * MINUTE_MS),
+  /** Neither report is made before so many attempts: a clock that jumps ahead returns no mail. */
+  leastAttempts: { delayed: 8, failed: 12 },
+  maxReplyCharacters: 500,
+};
+
+/** Since the message was taken. */
+export interface SendingTimes {
+  /** The sender is told that it takes long. */
+  readonly delayedAfterMs: number;
+  /** The sender is told that it has failed. */
+  readonly expiresAfterMs: number;
+}
+
+export const defaultSendingTimes: SendingTimes = { delayedAfterMs: 4 * HOUR_MS, expiresAfterMs: 48 * HOUR_MS };
+
+export const AT_ONCE = 0;
+
+export interface OutgoingRecipient {
+  readonly address: string;
+  readonly state: 'waiting' | 'delivered' | 'failed';
+  readonly attempts: number;
+  /** Of one that waits, by the wall clock; AT_ONCE before the first attempt, whatever any clock says. */
+  readonly nextAttemptMs: number;
+  /** What the other server said last, or why it could not be asked; '' before the first attempt. */
+  readonly lastReply: string;
+  /** What his sender was told of him. */
+  readonly told: 'nothing' | 'delayed' | 'failed';
+}
+
+export interface OutgoingMessage {
+  /** The delivery id, as hex: it stands in every log. */
+  readonly id: string;
+  /** Of the envelope; '' for the null sender, who is told nothing. */
+  readonly sender: string;
+  readonly acceptedMs: number;
+  readonly sizeBytes: number;
+  readonly recipients: readonly OutgoingRecipient[];
+  /** As they were when it was taken; absent: the default ones. */
+  readonly times?: SendingTimes | undefined;
+  /**
+   * Of a message for people of other storage groups: the delivery id under which it arrives there, as hex. It is the
+   * one under which the message came here, so nobody has it twice who was also named besides.
+   */
+  readonly originalId?: string;
+}
+
+/** What one attempt came to for one recipient. */
+export interface AttemptResult {
+  readonly address: string;
+  readonly outcome: 'delivered' | 'deferred' | 'refused';
+  readonly reply: string;
+}
+
+/** Of mail that was not delivered, or not yet. */
+export interface ReportDue {
+  readonly kind: 'delayed' | 'failed';
+  readonly recipients: readonly OutgoingRecipient[];
+}
+
+export function newOutgoing(
+  { deliveryId, sender, acceptedMs, recipients, ...message }: Delivery,
+  times?: SendingTimes,
+  originalId?: Buffer,
+): OutgoingMessage {
+  return {
+    ...(times && { times }),
+    ...(originalId && { originalId: originalId.toString('hex') }),
+    id: deliveryId.toString('hex'),
+    sender,
+    acceptedMs,
+    sizeBytes: sizeOf(message),
+    recipients: recipients.map((address) => ({
+      address,
+      state: 'waiting',
+      attempts: 0,
+      nextAttemptMs: AT_ONCE,
+      lastReply: '',
+      told: 'nothing',
+    })),
+  };
+}
+
+export function afterAttempt(
+  message: OutgoingMessage,
+  results: readonly AttemptResult[],
+  nowMs: number,
+): OutgoingMessage {
+  const byAddress = new Map(results.map((result) => [result.address, result]));
+  const recipients = message.recipients.map((recipient) => {
+    const result = byAddress.get(recipient.address);
+    return result === undefined ? recipient : afterResult(recipient, result, message, nowMs);
+  });
+  return { ...message, recipients };
+}
+
+function afterResult(
+  recipient: OutgoingRecipient,
+  { outcome, reply }: AttemptResult,
+  message: OutgoingMessage,
+  nowMs: number,
+): OutgoingRecipient {
+  if (recipient.state === 'delivered' || (recipient.state === 'failed' && outcome !== 'delivered')) return recipient;
+  const attempts = recipient.attempts + 1;
+  const tried = { ...recipient, attempts, lastReply: reply.slice(0, outgoingLimits.maxReplyCharacters) };
+  if (outcome === 'delivered') return { ...tried, state: 'delivered' };
+  const times = timesOf(message);
+  const isTooLate = nowMs - message.acceptedMs >= times.expiresAfterMs && attempts >= leastAttempts('failed', times);
+  if (outcome === 'refused' || isTooLate) return { ...tried, state: 'failed' };
+  return { ...tried, nextAttemptMs: nowMs + pauseAfter(attempts) };
+}
+
+export function timesOf({ times = defaultSendingTimes }: OutgoingMessage): SendingTimes {
+  return times;
+}
+
+/** Before a report is made: a clock that jumps ahead returns no mail. */
+export function leastAttempts(kind: ReportDue['kind'], times: SendingTimes): number {
+  const timeMs = kind === 'failed' ? times.expiresAfterMs : times.delayedAfterMs;
+  return attemptsWithin(timeMs, outgoingLimits.leastAttempts[kind]);
+}
+
+/** At most `most`; where little time is given there are fewer. */
+function attemptsWithin(timeMs: number, most: number): number {
+  let count = 1;
+  for (let atMs = pauseAfter(1); count < most && atMs <= timeMs; atMs += pauseAfter(count)) count += 1;
+  return count;
+}
+
+export function pauseAfter(attempts: number): number {
+  const { pausesMs } = outgoingLimits;
+  return pausesMs[Math.min(attempts, pausesMs.length) - 1] ?? HOUR_MS;
+}
+
+export function recipientsDue({ recipients }: OutgoingMessage, nowMs: number): readonly string[] {
+  return recipients
+    .filter(({ state, nextAttemptMs }) => state === 'waiting' && nextAttemptMs <= nowMs)
+    .map(({ address }) => address);
+}
+
+/** A failure comes first: it says more. Nobody answers the null sender (RFC 5321 4.5.5). */
+export function reportDue(message: OutgoingMessage, nowMs: number): ReportDue | undefined {
+  if (message.sender === '') return undefined;
+  const failed = message.recipients.filter(({ state, told }) => state === 'failed' && told !== 'failed');
+  if (failed.length > 0) return { kind: 'failed', recipients: failed };
+  const times = timesOf(message);
+  if (nowMs - message.acceptedMs < times.delayedAfterMs) return undefined;
+  const least = leastAttempts('delayed', times);
+  const delayed = message.recipients.filter(({ state, told, attempts }) => {
+    return state === 'waiting' && told === 'nothing' && attempts >= least;
+  });
+  return delayed.length > 0 ? { kind: 'delayed', recipients: delayed } : undefined;
+}
+
+export function afterReport(message: OutgoingMessage, { kind, recipients }: ReportDue): OutgoingMessage {
+  const told = new Set(recipients.map(({ address }) => address));
+  return {
+    ...message,
+    recipients: message.recipients.map((each) => (told.has(each.address) ? { ...each, told: kind } : each)),
+  };
+}
+
+/** By the wall clock; undefined when nobody waits. */
+export function nextAttemptMs({ recipients }: OutgoingMessage): number | undefined {
+  const waiting = recipients.filter(({ state }) => state === 'waiting');
+  return waiting.length === 0 ? undefined : Math.min(...waiting.map((each) => each.nextAttemptMs));
+}
+
+/** By the wall clock; undefined when there is nothing to tell, as it stands now. */
+export function nextReportMs(message: OutgoingMessage): number | undefined {
+  const report = reportDue(message, Number.MAX_SAFE_INTEGER);
+  if (report === undefined) return undefined;
+  return report.kind === 'failed' ? 0 : message.acceptedMs + timesOf(message).delayedAfterMs;
+}
+
+/** When there is something to do for it, by the wall clock; undefined when nothing is left. */
+export function nextStepMs(message: OutgoingMessage): number | undefined {
+  const steps = [nextAttemptMs(message), nextReportMs(message)].filter((atMs) => atMs !== undefined);
+  return steps.length === 0 ? undefined : Math.min(...steps);
+}
+
+/** As an administrator wants it: those who wait are tried now. */
+export function retriedAt(message: OutgoingMessage, nowMs: number): OutgoingMessage {
+  const recipients = message.recipients.map((each) =>
+    each.state === 'waiting' ? { ...each, nextAttemptMs: Math.min(each.nextAttemptMs, nowMs) } : each,
+  );
+  return { ...message, recipients };
+}
+
+/** Where mail to the address goes: one domain, however it is written. */
+export function domainOf(address: string): string {
+  return canonicalDomain(address.slice(address.lastIndexOf('@') + 1));
+}
+
+export function encodeOutgoing(message: OutgoingMessage): Buffer {
+  return Buffer.from(JSON.stringify(message));
+}
+
+/** Of what encodeOutgoing made: the store's checksums vouch for it. */
+export function decodeOutgoing(bytes: Uint8Array): OutgoingMessage {
+  return JSON.parse(Buffer.from(bytes).toString('utf8')) as OutgoingMessage;
+}

@@ -1,0 +1,76 @@
+/**
+ * Which way mail takes to another domain: through a server that takes it on (a smarthost), or straight to the servers
+ * that the domain names in DNS. An administrator says so with send connectors; without one nothing leaves.
+ *
+ * Of several connectors the one with the most exact address space counts, as in Exchange.
+ */
+import { canonicalDomain } from '../address.ts';
+
+export interface SmartHost {
+  /** A name, or an address without brackets. */
+  readonly host: string;
+  readonly port: number;
+}
+
+export interface SendConnector {
+  readonly name: string;
+  /** `*`, `*.example.org` (all below it) or `example.org`. */
+  readonly addressSpaces: readonly string[];
+  /** Tried one after the other; none: the servers of the domain itself. */
+  readonly smartHosts: readonly SmartHost[];
+  /** To log in with at the smarthosts; null: no login. */
+  readonly user: string | null;
+  readonly password: string | null;
+  /** As the hub calls itself (EHLO); null: its host's name in the main domain. */
+  readonly fqdn: string | null;
+  /** Nothing is sent in the clear. */
+  readonly requiresTls: boolean;
+  readonly isEnabled: boolean;
+}
+
+export const SMTP_PORT = 25;
+
+const HOST = /^(?:\[([0-9A-Fa-f:.]+)\]|([A-Za-z0-9](?:[A-Za-z0-9.-]{0,251}[A-Za-z0-9])?))(?::(\d{1,5}))?$/;
+const LABEL = /^[A-Za-z0-9](?:[A-Za-z0-9-]{0,61}[A-Za-z0-9])?$/;
+const SPACE = /^(?:\*|(?:\*\.)?[^\s*@,:;[\]]+)$/u;
+
+/** `relay.example.net:587`, `192.0.2.1`, `[2001:db8::1]:25`. Undefined for what is none of them. */
+export function parseSmartHost(text: string): SmartHost | undefined {
+  const [, literal, name, port = String(SMTP_PORT)] = HOST.exec(text) ?? [];
+  const host = literal ?? name;
+  const number = Number(port);
+  return host === undefined || number < 1 || number > 65_535 ? undefined : { host, port: number };
+}
+
+export function printSmartHost({ host, port }: SmartHost): string {
+  return `${host.includes(':') ? `[${host}]` : host}:${port}`;
+}
+
+/** As others want to hear it in EHLO (RFC 5321 4.1.1.1): with a dot at least. */
+export function isFullName(text: string): boolean {
+  return text.includes('.') && text.length <= 253 && text.split('.').every((label) => LABEL.test(label));
+}
+
+export function isAddressSpace(text: string): boolean {
+  return SPACE.test(text);
+}
+
+/** Of those that are enabled; undefined when none takes mail for the domain. */
+export function connectorFor(connectors: readonly SendConnector[], domain: string): SendConnector | undefined {
+  const wanted = canonicalDomain(domain);
+  let best: { readonly connector: SendConnector; readonly rank: number } | undefined;
+  for (const connector of connectors) {
+    if (!connector.isEnabled) continue;
+    const rank = Math.max(...connector.addressSpaces.map((space) => rankOf(space, wanted)));
+    if (rank > (best?.rank ?? 0)) best = { connector, rank };
+  }
+  return best?.connector;
+}
+
+/** The longer the part that is the same, the higher; 0: the domain is not in this space. */
+function rankOf(space: string, domain: string): number {
+  if (space === '*') return 1;
+  if (!space.startsWith('*.')) return canonicalDomain(space) === domain ? Number.MAX_SAFE_INTEGER : 0;
+  const parent = canonicalDomain(space.slice(2));
+  return domain.endsWith(`.${parent}`) ? 1 + parent.length : 0;
+}

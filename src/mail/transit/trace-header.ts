@@ -1,0 +1,121 @@
+/**
+ * The fields that a delivery puts in front of a message (RFC 5321 4.4): who sent it, to which address, what was found
+ * out about the sender, what a spam filter says, how it came here.
+ *
+ * Much of what stands in them was said by strangers, so no value can end its line or reach into another field. Lines
+ * are folded where a value has a space, and a reader who unfolds them gets the value back as it was.
+ */
+import { MAX_TRACE_FIELD_BYTES, MAX_TRACE_HEADER_BYTES, MAX_TRACE_WORD_BYTES } from '../limits.ts';
+
+export interface TraceField {
+  readonly name: string;
+  readonly value: string;
+}
+
+export interface TracedDelivery {
+  /** Of the envelope; '' for the null sender. */
+  readonly sender: string;
+  /** As the envelope named it, with its tag. */
+  readonly recipient: string;
+  /** The value of its Received field; '' when nobody knows. */
+  readonly received: string;
+  /** The value of its Authentication-Results field: above Received, where filters may trust it (RFC 8601 5). */
+  readonly results?: string | undefined;
+  /** What a spam filter has said. */
+  readonly spam?: string | undefined;
+}
+
+export function traceFields({
+  sender,
+  recipient,
+  received,
+  results = '',
+  spam = '',
+}: TracedDelivery): readonly TraceField[] {
+  return [
+    { name: 'Return-Path', value: `<${sender}>` },
+    { name: 'Delivered-To', value: recipient },
+    { name: 'Authentication-Results', value: results },
+    { name: 'X-Spam-Status', value: spam },
+    { name: 'Received', value: received },
+  ];
+}
+
+const CRLF = '\r\n';
+/** RFC 5322 2.1.1: longer lines are lawful, and hard to read. */
+const LINE_CHARACTERS = 78;
+/** Controls, and what some programs take for the end of a line. */
+const UNSAFE = /[\p{Cc}\u2028\u2029]+/gu;
+const PRINTABLE = /^[ -~]*$/;
+const SPACE = 0x20;
+const TAB = 0x09;
+
+/**
+ * The fields as they stand before `message`: never longer than MAX_TRACE_HEADER_BYTES, for which the last ones stay
+ * away. A message that begins with a blank would go on with the last field; it gets an empty one to go on with.
+ */
+export function printTraceHeader(fields: readonly TraceField[], message: Uint8Array): Buffer {
+  const isContinuation = message[0] === SPACE || message[0] === TAB;
+  const end = isContinuation ? `Comments:${CRLF}` : '';
+  let text = '';
+  for (const { name, value } of fields) {
+    const clean = cleaned(value);
+    if (clean === '') continue;
+    const line = `${folded(`${name}: ${clean}`)}${CRLF}`;
+    if (!isWithin(text + line + end, MAX_TRACE_HEADER_BYTES)) break;
+    text += line;
+  }
+  return Buffer.from(text + end);
+}
+
+function cleaned(value: string): string {
+  if (value.length <= MAX_TRACE_WORD_BYTES && PRINTABLE.test(value)) return value.trim();
+  const words = value.replace(UNSAFE, ' ').toWellFormed().trim().split(' ');
+  return cut(words.map((word) => cut(word, MAX_TRACE_WORD_BYTES)).join(' '), MAX_TRACE_FIELD_BYTES).trimEnd();
+}
+
+const FIELD_END = String.raw`[^\r\n]*\r?\n(?:[ \t][^\r\n]*\r?\n)*`;
+const DELIVERED = new RegExp(
+  `^Return-Path:${FIELD_END}Delivered-To:${FIELD_END}(?:(?:Authentication-Results|X-Spam-Status):${FIELD_END})*Received:${FIELD_END}(?:Comments:\\r?\\n(?=[ \\t]))?`,
+);
+
+/**
+ * A delivered message as it was accepted; undefined when it does not begin as ours do. For whoever compares what was
+ * sent with what is there, also after a program that keeps lines with LF.
+ */
+export function behindTraceHeader(shown: Buffer): Buffer | undefined {
+  const header = DELIVERED.exec(shown.toString('latin1', 0, MAX_TRACE_HEADER_BYTES))?.[0];
+  return header === undefined ? undefined : shown.subarray(header.length);
+}
+
+/** A short text needs no count: UTF-8 has at most three bytes for each of its units. */
+function isWithin(text: string, maxBytes: number): boolean {
+  return 3 * text.length <= maxBytes || Buffer.byteLength(text) <= maxBytes;
+}
+
+/** At a character's end. */
+function cut(value: string, maxBytes: number): string {
+  if (isWithin(value, maxBytes)) return value;
+  const bytes = Buffer.from(value);
+  let end = maxBytes;
+  while (((bytes[end] as number) & 0xc0) === 0x80) end -= 1;
+  return bytes.toString('utf8', 0, end);
+}
+
+/** The space before the word that is too much begins the next line. The name and the first word stay together. */
+function folded(field: string): string {
+  if (field.length <= LINE_CHARACTERS) return field;
+  let text = '';
+  let lineStart = 0;
+  for (let space = field.indexOf(' ', field.indexOf(' ') + 1); space !== -1; ) {
+    const next = field.indexOf(' ', space + 1);
+    const wordEnd = next === -1 ? field.length : next;
+    // An empty word is a second space: a line of nothing but blanks would be taken for the end of the header.
+    if (wordEnd > space + 1 && wordEnd - lineStart > LINE_CHARACTERS) {
+      text += field.slice(lineStart, space) + CRLF;
+      lineStart = space;
+    }
+    space = next;
+  }
+  return text + field.slice(lineStart);
+}

@@ -1,0 +1,70 @@
+/** The rule of the mail service: no answer leaves before what it rests on is committed, and the lease still held. */
+import { Problem } from '../base/problem.ts';
+import { type Answering, answering, type Method } from '../base/wire/method.ts';
+import type { Mailbox, MailStore } from '../store/mail-store.ts';
+import type { OutgoingWork } from './outgoing-work.ts';
+
+/** Of a mounted storage group, what mail from outside and administrators touch. */
+export type CopyStore = Pick<
+  MailStore,
+  | 'settled'
+  | 'people'
+  | 'settings'
+  | 'outbox'
+  | 'deletedItems'
+  | 'departing'
+  | 'arriving'
+  | 'mailboxes'
+  | 'mailboxById'
+  | 'mailboxByAddress'
+  | 'createMailbox'
+  | 'setCredential'
+  | 'folders'
+  | 'folderByName'
+  | 'createFolder'
+  | 'subscriptions'
+  | 'setSubscribed'
+  | 'messages'
+  | 'structure'
+  | 'body'
+  | 'checksum'
+  | 'deliver'
+  | 'append'
+  | 'returnMessage'
+>;
+
+/** What an active copy answers from. */
+export interface Served {
+  readonly store: CopyStore;
+  /** Begun by the first who asks for it: nothing is read for it where no hub sends mail. */
+  readonly outgoing: () => OutgoingWork;
+  /** The host that asks. */
+  readonly caller: string;
+}
+
+export type CopyAnswer = Answering<Served>;
+
+export function committed<Q, A>(
+  method: Method<Q, A>,
+  carryOut: (store: CopyStore, question: Q, served: Served) => NoInfer<A> | Promise<NoInfer<A>>,
+): CopyAnswer {
+  return answering(method, async (question, served: Served) => {
+    const answer = await carryOut(served.store, question, served);
+    await served.store.settled();
+    return answer;
+  });
+}
+
+/** Or group. Problem('MailboxNotFound') */
+export function mailboxAt(store: CopyStore, address: string): Mailbox {
+  return store.mailboxByAddress(address) ?? noMailbox(address);
+}
+
+export function noMailbox(wanted: string): never {
+  throw new Problem('MailboxNotFound', `Cannot find mailbox ${JSON.stringify(wanted)}: there is none here.`);
+}
+
+/** Without what was left out. */
+export function given<T extends object>(fields: T): { [K in keyof T]?: Exclude<T[K], undefined> } {
+  return Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== undefined)) as never;
+}

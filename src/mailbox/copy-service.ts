@@ -1,0 +1,186 @@
+/**
+ * The copy's side of the mail service: deliveries, addresses, credentials. It answers while the copy is active, and
+ * only after what the answer rests on is committed and the lease was still held (`settled`); every other time the
+ * caller hears NotActive and looks elsewhere. Who serves is pushed to every client at once: a failover must not wait
+ * for anybody's polling.
+ */
+import type { Clock } from '../base/clock.ts';
+import type { Logger } from '../base/logger.ts';
+import { isProblem, messageOf, Problem } from '../base/problem.ts';
+import type { Gate } from '../base/wire/callers.ts';
+import { answering, decodeBody, encodeBody, handlersOf } from '../base/wire/method.ts';
+import type { Channel } from '../base/wire/network.ts';
+import { Rpc } from '../base/wire/rpc.ts';
+import { type CopyState, copyNotices, loginSeenSchema } from '../copy-api/copy-protocol.ts';
+import { mailMethods } from '../copy-api/mail-methods.ts';
+import { piecesFrom } from '../copy-api/message-pieces.ts';
+import { type Delivery, decodeDelivery, encodeDeliveryResults } from '../mail/transit/delivery.ts';
+import { readAnnouncement } from '../mail/transit/large-delivery.ts';
+import type { CopyAnswer, CopyStore, Served } from './committed.ts';
+import { deletedItemAnswers } from './deleted-item-answers.ts';
+import { groupAnswers } from './group-answers.ts';
+import { mailAnswers } from './mail-answers.ts';
+import { mergeAnswers } from './mailbox-merge.ts';
+import { movingAnswers } from './mailbox-moving.ts';
+import { exportAnswer } from './message-export.ts';
+import { outgoingAnswers } from './outgoing-answers.ts';
+import { OutgoingWork } from './outgoing-work.ts';
+import { peopleAnswers } from './people-answers.ts';
+import { returnAnswer } from './returned-mail.ts';
+import { sendAsAnswers } from './send-as-answers.ts';
+import { settingsAnswers } from './sending-settings.ts';
+
+export interface CopyServiceOptions {
+  readonly storageGroup: string;
+  readonly host: string;
+  readonly clock: Clock;
+  readonly logger: Logger;
+  readonly gate: Gate;
+  readonly mainDomain?: (() => string | undefined) | undefined;
+}
+
+export const copyAnswers: readonly CopyAnswer[] = [
+  answering(mailMethods.deliver, (body, { store }: Served) => take(store, decodeDelivery(body))),
+  ...mailAnswers,
+  ...peopleAnswers,
+  ...groupAnswers,
+  ...sendAsAnswers,
+  ...deletedItemAnswers,
+  ...mergeAnswers,
+  exportAnswer,
+  returnAnswer,
+  ...movingAnswers,
+  ...outgoingAnswers,
+  ...settingsAnswers,
+];
+
+export interface Activation {
+  readonly epoch: number;
+  /** The takeover may have lost records; true for the whole epoch. */
+  readonly lossy: boolean;
+  readonly mode: CopyState['mode'];
+  readonly store: CopyStore;
+}
+
+export class CopyService {
+  readonly #options: CopyServiceOptions;
+  readonly #clients = new Set<Rpc>();
+  #store: CopyStore | undefined;
+  #outgoing: OutgoingWork | undefined;
+  #state: CopyState;
+
+  constructor(options: CopyServiceOptions) {
+    this.#options = options;
+    const { storageGroup, host } = options;
+    this.#state = { storageGroup, host, active: false, epoch: 0, lossy: false, mode: 'sync' };
+  }
+
+  get state(): CopyState {
+    return this.#state;
+  }
+
+  /** Hosts that ask it for mail. */
+  get callers(): readonly string[] {
+    return [...new Set([...this.#clients].map((client) => client.channel.remoteHost))].sort();
+  }
+
+  /** Takes over a channel whose hello named the mail service; the client hears the state at once. */
+  serve(channel: Channel): void {
+    const { clock, gate } = this.#options;
+    const announce = answering(mailMethods.announce, (body, { store }: Served) =>
+      take(
+        store,
+        readAnnouncement(body, (sizeBytes) => piecesFrom(rpc, sizeBytes)),
+      ),
+    );
+    const rpc: Rpc = new Rpc(channel, {
+      clock,
+      handlers: {
+        ...handlersOf([...copyAnswers, announce, this.#room(() => rpc)], gate, (caller) => this.#served(caller)),
+        // Also while it is passive.
+        ...handlersOf([answering(mailMethods.ping, () => undefined)], gate, () => undefined),
+      },
+      keepNothing: [mailMethods.deliver.name],
+      notices: { [copyNotices.loginSeen]: (body) => this.#passOn(rpc, body) },
+      onClose: () => this.#clients.delete(rpc),
+      onInternalError: (method, error) =>
+        this.#options.logger.error({ method, error: messageOf(error) }, 'mail service: internal error'),
+    });
+    this.#clients.add(rpc);
+    rpc.notify(copyNotices.state, encodeBody(this.#state));
+  }
+
+  #passOn(from: Rpc, body: Buffer): void {
+    const method = copyNotices.loginSeen;
+    const call = { caller: from.channel.remoteHost, service: method, roles: ['access'] as const };
+    if (this.#options.gate(call) !== undefined) return;
+    decodeBody(loginSeenSchema, body);
+    for (const client of this.#clients) if (client !== from) client.notify(method, body);
+  }
+
+  /** From now on this copy serves; call it when the store is open for changes under `epoch`. */
+  activate(activation: Activation): void {
+    this.#store = activation.store;
+    this.#outgoing = undefined;
+    this.#change({
+      ...this.#state,
+      active: true,
+      epoch: activation.epoch,
+      lossy: activation.lossy,
+      mode: activation.mode,
+    });
+  }
+
+  /** From now on this copy serves nobody. `epoch` is the highest that it has seen. */
+  deactivate(epoch: number): void {
+    this.#store = undefined;
+    this.#change({ ...this.#state, active: false, epoch, lossy: false });
+  }
+
+  /** Ends all channels of this service. */
+  close(): void {
+    for (const client of this.#clients) client.channel.close('the copy stops');
+  }
+
+  #change(state: CopyState): void {
+    this.#state = state;
+    const notice = encodeBody(state);
+    for (const client of this.#clients) client.notify(copyNotices.state, notice);
+  }
+
+  /** Problem('NotActive') */
+  #served(caller: string): Served {
+    const store = this.#store;
+    if (store === undefined) {
+      const { storageGroup, host } = this.#options;
+      const message = `Cannot serve ${storageGroup}: the copy on ${host} is not active. Ask the active copy.`;
+      throw new Problem('NotActive', message, { temporary: true });
+    }
+    return { store, caller, outgoing: () => (this.#outgoing ??= new OutgoingWork({ store, ...this.#options })) };
+  }
+
+  /** That there is room promises nothing, so it waits for nothing; a refusal is an answer like others. */
+  #room(caller: () => Rpc): CopyAnswer {
+    const onChange = (): void => caller().notify(copyNotices.roomChanged, Buffer.alloc(0));
+    return answering(mailMethods.room, async ({ address, sizeBytes }, { store }: Served) => {
+      const takesEverything = store.people.takesEverything(address, onChange);
+      if (takesEverything) caller().notify(copyNotices.takesEverything, Buffer.from(address));
+      const problem = takesEverything ? undefined : store.people.refusal(address, sizeBytes);
+      if (problem !== undefined) await store.settled();
+      return { problem: problem ?? null };
+    });
+  }
+}
+
+async function take(store: CopyStore, delivery: Delivery): Promise<Buffer> {
+  try {
+    const results = await (delivery.isOutgoing === true ? store.outbox.accept(delivery) : store.deliver(delivery));
+    await store.settled();
+    return encodeDeliveryResults(results);
+  } catch (cause) {
+    if (!isProblem(cause, 'NotActive')) throw cause;
+    // The record may be in the log, and the next active copy may have it: that is not what NotActive says.
+    const message = 'Cannot confirm the delivery: this copy stopped serving. Ask the active copy.';
+    throw new Problem('OutcomeUnknown', message, { temporary: true, cause });
+  }
+}

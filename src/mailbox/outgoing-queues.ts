@@ -1,0 +1,124 @@
+/**
+ * Mail that waits, as administrators see it: a queue for each domain. A queue that is held stays so through every
+ * takeover; nothing in it is tried, and nothing is returned for it.
+ */
+import { type Clock, sleep } from '../base/clock.ts';
+import type { AnswerOf } from '../base/wire/method.ts';
+import type { outgoingMethods } from '../copy-api/outgoing-methods.ts';
+import { canonicalDomain } from '../mail/address.ts';
+import { afterAttempt, domainOf, nextStepMs, type OutgoingMessage, retriedAt } from '../mail/transit/outgoing.ts';
+import type { Outbox } from '../store/outbox/outbox.ts';
+import type { OutgoingIndex, OutgoingStep } from './outgoing-index.ts';
+
+/** Of the settings that hold a queue; the rest of the name is its domain. */
+const HELD = 'held/';
+
+/** Both null: everything. */
+export interface Selection {
+  readonly domain: string | null;
+  readonly messageId: string | null;
+}
+
+export function heldDomains(outbox: Outbox): ReadonlySet<string> {
+  return new Set(namesOfHeld(outbox).map(canonicalDomain));
+}
+
+/** An earlier version kept them as they were typed. */
+function namesOfHeld(outbox: Outbox): readonly string[] {
+  return outbox.settings().flatMap(({ name }) => (name.startsWith(HELD) ? [name.slice(HELD.length)] : []));
+}
+
+export async function holdQueue(outbox: Outbox, domain: string, isHeld: boolean): Promise<void> {
+  const wanted = canonicalDomain(domain);
+  if (isHeld) return outbox.set(HELD + wanted, Buffer.from('held'));
+  for (const name of namesOfHeld(outbox)) if (canonicalDomain(name) === wanted) await outbox.set(HELD + name, null);
+}
+
+export class OutgoingQueues {
+  readonly #outbox: Outbox;
+  readonly #index: OutgoingIndex;
+  readonly #clock: Clock;
+  /** How often something was to be tried at once. */
+  retries = 0;
+
+  constructor(outbox: Outbox, index: OutgoingIndex, clock: Clock) {
+    this.#outbox = outbox;
+    this.#index = index;
+    this.#clock = clock;
+  }
+
+  async queues(): Promise<AnswerOf<typeof outgoingMethods.queues>> {
+    await this.#readAll();
+    const held = heldDomains(this.#outbox);
+    const found = new Map<string, { ids: number[]; dueMs: number }>();
+    for (const [id, { domains, dueMs }] of this.#index.steps) {
+      for (const domain of domains) {
+        const queue = found.get(domain) ?? { ids: [], dueMs };
+        queue.ids.push(id);
+        found.set(domain, { ids: queue.ids, dueMs: Math.min(queue.dueMs, dueMs) });
+      }
+    }
+    return [...new Set([...found.keys(), ...held])].sort().map((domain) => {
+      const { ids = [], dueMs = null } = found.get(domain) ?? {};
+      const oldest = this.#outbox.message(ids[0] ?? 0)?.recipients.find(({ address }) => domainOf(address) === domain);
+      const isHeld = held.has(domain);
+      const pauseMs = Math.max(0, (dueMs ?? 0) - this.#clock.monotonicMs());
+      const nextAttemptMs = isHeld || dueMs === null ? null : this.#clock.wallMs() + pauseMs;
+      return { domain, messages: ids.length, isHeld, nextAttemptMs, lastReply: oldest?.lastReply ?? '' };
+    });
+  }
+
+  async messages(selection: Selection, limit: number): Promise<readonly OutgoingMessage[]> {
+    const ids = (await this.#select(selection)).slice(0, limit);
+    return ids.flatMap((id) => this.#outbox.message(id) ?? []);
+  }
+
+  /** In the outbox. */
+  async idOf(messageId: string): Promise<number | undefined> {
+    return (await this.#select({ domain: null, messageId }))[0];
+  }
+
+  /** Tries them now. Returns how many there are. */
+  retry(selection: Selection): Promise<number> {
+    this.retries += 1;
+    return this.#changeAll(selection, (message) => retriedAt(message, this.#clock.wallMs()));
+  }
+
+  /** Takes them away; `isReturned`: their senders are told. */
+  remove(selection: Selection, isReturned: boolean): Promise<number> {
+    return this.#changeAll(selection, (message) => {
+      if (!isReturned) return undefined;
+      const reply = '5.7.0 Removed by an administrator';
+      const results = message.recipients.map(({ address }) => ({ address, outcome: 'refused', reply }) as const);
+      return afterAttempt(message, results, this.#clock.wallMs());
+    });
+  }
+
+  async #changeAll(
+    selection: Selection,
+    next: (message: OutgoingMessage) => OutgoingMessage | undefined,
+  ): Promise<number> {
+    const ids = await this.#select(selection);
+    for (const id of ids) {
+      await this.#outbox.change(id, (message) => {
+        const changed = next(message);
+        return changed === undefined || nextStepMs(changed) === undefined ? undefined : changed;
+      });
+      this.#index.note(id);
+    }
+    return ids.length;
+  }
+
+  async #select({ domain, messageId }: Selection): Promise<readonly number[]> {
+    await this.#readAll();
+    const isMeant = (step: OutgoingStep): boolean =>
+      (domain === null || step.domains.includes(canonicalDomain(domain))) &&
+      (messageId === null || step.messageId === messageId.toLowerCase());
+    return [...this.#index.steps].filter(([, step]) => isMeant(step)).map(([id]) => id);
+  }
+
+  /** Others have their turn in between. */
+  async #readAll(): Promise<void> {
+    while (this.#index.readOn()) await sleep(this.#clock, 0);
+  }
+}

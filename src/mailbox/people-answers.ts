@@ -1,0 +1,80 @@
+/** What the active copy answers to commands about its mailboxes (copy-api/people-methods.ts). */
+import { Problem } from '../base/problem.ts';
+import type { AnswerOf } from '../base/wire/method.ts';
+import { peopleMethods } from '../copy-api/people-methods.ts';
+import { parseAddress } from '../mail/address.ts';
+import type { Mailbox } from '../store/mail-store.ts';
+import { ALL_MAILBOXES } from '../store/mailbox-keeping.ts';
+import { type CopyAnswer, type CopyStore, committed, given, mailboxAt, noMailbox } from './committed.ts';
+
+type ListedMailbox = AnswerOf<typeof peopleMethods.createMailbox>;
+
+export const peopleAnswers: readonly CopyAnswer[] = [
+  committed(peopleMethods.mailboxes, (store) => {
+    const addresses = store.people.addresses();
+    const groupIds = store.people.groupIds();
+    const mailboxes = store.mailboxes().filter(({ id }) => !groupIds.has(id));
+    return mailboxes.map((mailbox) => listed(store, mailbox, addresses.get(mailbox.id) ?? []));
+  }),
+  committed(peopleMethods.createMailbox, async (store, mailbox) => {
+    if (parseAddress(mailbox.address) === undefined)
+      throw new Problem('AddressInvalid', `Cannot create a mailbox: ${JSON.stringify(mailbox.address)} is no address`);
+    return shownNames(await store.createMailbox(mailbox));
+  }),
+  committed(peopleMethods.setCredential, async (store, { address, credential }) => {
+    await store.setCredential(mailboxAt(store, address).id, credential);
+  }),
+  committed(peopleMethods.renameMailbox, async (store, { address, change }) => {
+    await store.people.rename(mailboxAt(store, address).id, given(change));
+  }),
+  committed(peopleMethods.forwardMailbox, async (store, { address, elsewhere = [], ...change }) => {
+    await store.people.forward(mailboxAt(store, address).id, { ...given(change), elsewhere });
+  }),
+  committed(peopleMethods.removeMailbox, async (store, { address }) => {
+    await store.people.remove(mailboxAt(store, address).id);
+  }),
+  committed(peopleMethods.removedMailboxes, (store) =>
+    store.people.removed().map((mailbox) => ({ ...shownNames(mailbox), removedMs: mailbox.removedMs })),
+  ),
+  committed(peopleMethods.connectMailbox, async (store, { guid, address }) => {
+    const removed = store.people.removed().find((mailbox) => mailbox.guid === guid) ?? noMailbox(guid);
+    return { address: (await store.people.bringBack(removed.id, address)).address };
+  }),
+  committed(peopleMethods.lockAccount, async (store, { address, isLocked }) => {
+    await store.people.setLocked(mailboxAt(store, address).id, isLocked);
+  }),
+  committed(peopleMethods.limitedAccounts, (store) => ({ addresses: store.people.limitedAddresses() })),
+  committed(peopleMethods.unbindMailbox, async (store, { address }) => {
+    await store.people.identities.unbind(address);
+  }),
+  committed(peopleMethods.setSettings, async (store, { address, settings }) => {
+    await store.settings.set(mailboxAt(store, address).id, given(settings));
+  }),
+  committed(peopleMethods.limits, (store, { address }) => store.settings.limits(idOrAll(store, address))),
+  committed(peopleMethods.setLimits, async (store, { address, limits }) => {
+    await store.settings.setLimits(idOrAll(store, address), given(limits));
+  }),
+];
+
+/** Never the credential. */
+export function shownNames({ guid, address, displayName, createdMs }: ListedMailbox): ListedMailbox {
+  return { guid, address, displayName, createdMs };
+}
+
+function listed(store: CopyStore, mailbox: Mailbox, otherAddresses: readonly string[]): ListedMailbox {
+  const { lockedMs } = store.people.account(mailbox.id);
+  const { recipientIds = [], elsewhere = [], keepsCopy = false } = store.people.recipients(mailbox.id) ?? {};
+  const to = [...recipientIds.flatMap((id) => store.mailboxById(id)?.address ?? []), ...elsewhere][0];
+  return {
+    ...shownNames(mailbox),
+    ...(lockedMs !== null && { lockedMs }),
+    quota: store.settings.quota(mailbox.id),
+    settings: store.settings.of(mailbox.id),
+    otherAddresses,
+    forwarding: to === undefined ? null : { to, keepsCopy },
+  };
+}
+
+function idOrAll(store: CopyStore, address: string | null): number {
+  return address === null ? ALL_MAILBOXES : mailboxAt(store, address).id;
+}

@@ -1,0 +1,75 @@
+/**
+ * Mail that goes back from a copy's quarantine through the copy that is active: both ends. A
+ * delivery is a delivery like any other. What a session had added goes to its folder, which is made
+ * if it is not there, with its flags and date.
+ */
+import { ByteReader, ByteWriter } from '../base/bytes.ts';
+import type { Clock } from '../base/clock.ts';
+import { Problem } from '../base/problem.ts';
+import { call, type Method } from '../base/wire/method.ts';
+import type { Network } from '../base/wire/network.ts';
+import { Rpc } from '../base/wire/rpc.ts';
+import { copyEndpoint, encodeHello, MAIL_SERVICE } from '../copy-api/copy-protocol.ts';
+import { directoryLimits } from '../copy-api/limits.ts';
+import { lineTimeMs } from '../copy-api/line-time.ts';
+import { mailMethods } from '../copy-api/mail-methods.ts';
+import { messageMethods } from '../copy-api/message-methods.ts';
+import { parseMessage } from '../mail/message/mime.ts';
+import {
+  type Delivery,
+  type DeliveryResult,
+  decodeDeliveryResults,
+  deliveryLimits,
+  encodeDelivery,
+} from '../mail/transit/delivery.ts';
+import type { ReturnedMessage } from '../store/mail-store.ts';
+import { committed, mailboxAt } from './committed.ts';
+import { decodeImport, encodeImport, folderFor } from './mailbox-merge.ts';
+
+export interface ReturnedMailOptions {
+  readonly network: Network;
+  readonly clock: Clock;
+  readonly storageGroup: string;
+  readonly answerTimeoutMs: number;
+}
+
+export interface ReturnedMail {
+  /** Problems of the copy, or Problem('TimedOut' | 'ChannelClosed'): then the outcome is unknown. */
+  deliver(delivery: Delivery): Promise<readonly DeliveryResult[]>;
+  /** The same problems. */
+  put(
+    place: { readonly address: string; readonly folderName: string },
+    message: Omit<ReturnedMessage, 'structure'>,
+  ): Promise<void>;
+  close(): void;
+}
+
+/** To the copy on `host`. Problem('Unreachable') */
+export async function returnMailTo(host: string, options: ReturnedMailOptions): Promise<ReturnedMail> {
+  const { network, clock, storageGroup, answerTimeoutMs } = options;
+  const channel = await network.connect(copyEndpoint(host, storageGroup), directoryLimits.connectTimeoutMs);
+  const rpc = new Rpc(channel, { clock });
+  channel.send(encodeHello({ service: MAIL_SERVICE }));
+  const ask = <A>(method: Method<Buffer, A>, body: Buffer): Promise<A> =>
+    call(rpc, method, body, answerTimeoutMs + lineTimeMs(rpc, body.length));
+  return {
+    deliver: async (delivery) => decodeDeliveryResults(await ask(mailMethods.deliver, encodeDelivery(delivery))),
+    put: async (place, { returnId, ...message }) => {
+      const encoded = encodeImport({ ...place, messages: [message] });
+      const body = new ByteWriter(returnId.length + encoded.length).raw(returnId).raw(encoded).finish();
+      await ask(messageMethods.returnMessage, body);
+    },
+    close: () => channel.close('nothing more is to be brought back'),
+  };
+}
+
+export const returnAnswer = committed(messageMethods.returnMessage, async (store, body) => {
+  const reader = new ByteReader(body);
+  const returnId = Buffer.from(reader.raw(deliveryLimits.idBytes));
+  const { address, folderName, messages } = decodeImport(reader.raw(reader.remaining));
+  const [message] = messages;
+  if (message === undefined || messages.length > 1)
+    throw new Problem('Malformed', 'Cannot bring back mail: an id is of one message');
+  const folder = await folderFor(store, mailboxAt(store, address).id, folderName);
+  await store.returnMessage(folder.id, { ...message, structure: parseMessage(message.bytes), returnId });
+});

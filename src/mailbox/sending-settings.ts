@@ -1,0 +1,81 @@
+/**
+ * What administrators have set about mail that leaves: send connectors and DKIM keys. Both stand in the outbox's
+ * settings, with secrets that hubs get and nobody else.
+ */
+import { Problem } from '../base/problem.ts';
+import { type PeopleSettings, settingsMethods } from '../copy-api/settings-methods.ts';
+import type { DkimKey, SigningKey } from '../mail/transit/dkim-key.ts';
+import { defaultSendingTimes } from '../mail/transit/outgoing.ts';
+import type { SendConnector } from '../mail/transit/send-connector.ts';
+import type { MailStore } from '../store/mail-store.ts';
+import { TIMES_SETTING } from '../store/outbox/plan-outgoing.ts';
+import { type CopyAnswer, type CopyStore, committed } from './committed.ts';
+
+/** Of the settings that are send connectors; the rest of the name is the connector's, in lower case. */
+const CONNECTOR = 'connector/';
+
+/** Of those that are DKIM keys; domain and selector follow, in lower case. */
+const KEY = 'dkim/';
+
+/** How the directory of people is reached. */
+const PEOPLE_SETTING = 'people';
+
+export function sendConnectors(store: Pick<MailStore, 'outbox'>): readonly SendConnector[] {
+  return settingsOf(store, CONNECTOR) as SendConnector[];
+}
+
+export function signingKeys(store: Pick<MailStore, 'outbox'>): readonly SigningKey[] {
+  return settingsOf(store, KEY) as SigningKey[];
+}
+
+/** As they were set: the store's checksums vouch for them. */
+function settingsOf({ outbox }: Pick<MailStore, 'outbox'>, kind: string): readonly unknown[] {
+  const settings = outbox.settings().filter(({ name }) => name.startsWith(kind));
+  return settings.map(({ value }): unknown => JSON.parse(value.toString('utf8')));
+}
+
+function withoutPassword({ name, addressSpaces, smartHosts, user, fqdn, requiresTls, isEnabled }: SendConnector) {
+  return { name, addressSpaces, smartHosts, user, fqdn, requiresTls, isEnabled };
+}
+
+function shownPart({ domain, selector, algorithm, publicKey, signing, createdMs }: SigningKey): DkimKey {
+  return { domain, selector, algorithm, publicKey, signing, createdMs };
+}
+
+function set({ outbox }: CopyStore, name: string, value: object | null): Promise<void> {
+  return outbox.set(name, value && Buffer.from(JSON.stringify(value)));
+}
+
+export const settingsAnswers: readonly CopyAnswer[] = [
+  committed(settingsMethods.sendConnectors, (store) => sendConnectors(store).map(withoutPassword)),
+  committed(settingsMethods.setSendConnector, (store, { name, connector }) => {
+    const before = sendConnectors(store).find((each) => each.name.toLowerCase() === name.toLowerCase());
+    const password = connector?.password === undefined ? (before?.password ?? null) : connector.password;
+    return set(store, CONNECTOR + name.toLowerCase(), connector && { ...connector, password });
+  }),
+  committed(settingsMethods.dkimKeys, (store) => signingKeys(store).map(shownPart)),
+  committed(settingsMethods.setDkimKey, (store, { domain, selector, key }) => {
+    const isThis = (each: SigningKey): boolean => each.domain === domain && each.selector === selector;
+    const privateKey = key?.privateKey ?? signingKeys(store).find(isThis)?.privateKey;
+    if (key !== null && privateKey === undefined)
+      throw new Problem('DkimKeyNotFound', `Cannot change the DKIM key ${selector}: it is not here. Make a new one.`);
+    return set(store, `${KEY}${domain}/${selector}`, key && { ...key, privateKey });
+  }),
+  committed(settingsMethods.sendingTimes, (store) => ({
+    ...defaultSendingTimes,
+    ...(settingsOf(store, TIMES_SETTING)[0] as object | undefined),
+  })),
+  committed(settingsMethods.setSendingTimes, (store, times) => set(store, TIMES_SETTING, times)),
+  committed(settingsMethods.peopleSettings, (store) => ({
+    settings: (settingsOf(store, PEOPLE_SETTING)[0] as PeopleSettings | undefined) ?? null,
+  })),
+  committed(settingsMethods.setPeopleSettings, (store, { settings }) => set(store, PEOPLE_SETTING, settings)),
+  committed(settingsMethods.sendingSettings, (store) => {
+    const shared = [CONNECTOR, KEY, TIMES_SETTING, PEOPLE_SETTING];
+    const own = store.outbox.settings().filter(({ name }) => shared.some((kind) => name.startsWith(kind)));
+    return { settings: own.map(({ name, value }) => ({ name, value: value.toString('utf8') })) };
+  }),
+  committed(settingsMethods.adoptSendingSettings, async (store, { settings }) => {
+    for (const { name, value } of settings) await store.outbox.set(name, Buffer.from(value));
+  }),
+];

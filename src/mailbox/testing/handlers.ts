@@ -1,0 +1,15 @@
+/** The mail service of one store, without a channel and for any caller. */
+import assert from 'node:assert/strict';
+import { handlersOf } from '../../base/wire/method.ts';
+import type { RpcHandler } from '../../base/wire/rpc.ts';
+import type { CopyStore } from '../committed.ts';
+import { copyAnswers } from '../copy-service.ts';
+
+export function handlersOver(store: CopyStore): Readonly<Record<string, RpcHandler>> {
+  const outgoing = () => assert.fail('mail that leaves needs a CopyService');
+  return handlersOf(
+    copyAnswers,
+    () => undefined,
+    (caller) => ({ store, caller, outgoing }),
+  );
+}

@@ -1,0 +1,54 @@
+/** The outbox of a storage group in memory. */
+import type { Delivery, DeliveryResult } from '../../mail/transit/delivery.ts';
+import { newOutgoing, type OutgoingMessage } from '../../mail/transit/outgoing.ts';
+import type { Annotation } from '../../store/mailbox-keeping.ts';
+import type { Outbox, OutgoingContents } from '../../store/outbox/outbox.ts';
+
+export class MemoryOutbox implements Outbox {
+  readonly formatLevel = 7;
+  isOpen = true;
+  lastId = 0;
+  readonly #messages = new Map<number, { readonly delivery: Delivery; state: OutgoingMessage }>();
+  readonly #settings = new Map<string, Buffer>();
+  readonly #known = new Set<string>();
+
+  async accept(delivery: Delivery, originalId?: Buffer): Promise<readonly DeliveryResult[]> {
+    const key = delivery.deliveryId.toString('hex');
+    const outcome = this.#known.has(key) ? 'duplicate' : 'delivered';
+    const state = newOutgoing(delivery, undefined, originalId);
+    if (outcome === 'delivered') this.#messages.set(++this.lastId, { delivery, state });
+    this.#known.add(key);
+    return delivery.recipients.map((recipient) => ({ recipient, outcome }));
+  }
+
+  idsBehind(id: number, limit: number): readonly number[] {
+    return [...this.#messages.keys()].filter((each) => each > id).slice(0, limit);
+  }
+
+  message(id: number): OutgoingMessage | undefined {
+    return this.#messages.get(id)?.state;
+  }
+
+  contents(id: number): OutgoingContents | undefined {
+    const delivery = this.#messages.get(id)?.delivery;
+    if (delivery === undefined) return undefined;
+    const { sender, trace, bytes } = delivery;
+    return { sender, trace, sizeBytes: bytes.length, read: (start, end) => bytes.subarray(start, end) };
+  }
+
+  async change(id: number, next: (message: OutgoingMessage) => OutgoingMessage | undefined): Promise<void> {
+    const message = this.#messages.get(id);
+    const state = message && next(message.state);
+    if (message !== undefined && state !== undefined) message.state = state;
+    else this.#messages.delete(id);
+  }
+
+  settings(): readonly Annotation[] {
+    return [...this.#settings].map(([name, value]) => ({ name, value }));
+  }
+
+  async set(name: string, value: Buffer | null): Promise<void> {
+    if (value === null) this.#settings.delete(name);
+    else this.#settings.set(name, value);
+  }
+}

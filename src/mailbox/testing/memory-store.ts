@@ -1,0 +1,277 @@
+/**
+ * The mail side of a storage group in memory: mailboxes, deliveries, and the store's rule for duplicates. `hold` keeps
+ * answers back, as a commit that waits for a slow copy does; `fail` makes it stop serving in the middle.
+ */
+import { type Deferred, deferred } from '../../base/deferred.ts';
+import { Problem } from '../../base/problem.ts';
+import { canonicalAddress } from '../../mail/address.ts';
+import type { Envelope } from '../../mail/message/envelope.ts';
+import type { MessageStructure } from '../../mail/message/mime.ts';
+import type { ComingBytes, Delivery, DeliveryResult } from '../../mail/transit/delivery.ts';
+import { UNLIMITED } from '../../settings/setting.ts';
+import { DELIVERY_MEMORY_MS, DUPLICATE_WINDOW_MS } from '../../store/limits.ts';
+import type { Folder, Mailbox, MessageRow } from '../../store/mail-store.ts';
+import type { DeletedItems, MailboxQuota, MailboxSettings } from '../../store/mailbox-keeping.ts';
+import { deliveryProblem } from '../../store/messages/room.ts';
+import type { People } from '../../store/people/people.ts';
+import type { CopyStore } from '../committed.ts';
+import { MemoryOutbox } from './memory-outbox.ts';
+
+/** No whole part of anything. */
+const PIECE_BYTES = 100_000;
+const NO_LIMITS = { retentionMs: null, warningBytes: null, storageBytes: null, messages: null };
+export class MemoryStore implements CopyStore {
+  readonly #mailboxes: Mailbox[] = [];
+  readonly outbox = new MemoryOutbox();
+  /** What has arrived, by mailbox address: one entry for each copy of a message. */
+  readonly arrived = new Map<string, Delivery[]>();
+  readonly deletedItems: DeletedItems = {
+    list: () => [],
+    restore: async () => 0,
+    timePassed: async () => undefined,
+    purgeExpired: async () => 0,
+  };
+  readonly settings: MailboxSettings = {
+    of: () => ({}),
+    set: async () => undefined,
+    limits: () => NO_LIMITS,
+    setLimits: async () => undefined,
+    quota: (mailboxId) => this.#quota(mailboxId),
+    annotations: () => [],
+    rights: () => [],
+    rightsOf: () => '',
+    setRights: async () => undefined,
+    sharedFolders: () => [],
+    setAnnotations: async () => undefined,
+  };
+  /** Of this store a mailbox has one address, and stays. */
+  readonly people: People = {
+    identities: {
+      isKept: () => false,
+      addressOf: () => undefined,
+      holderOf: () => undefined,
+      unbound: () => [],
+      bind: async () => undefined,
+      unbind: async () => undefined,
+      release: async () => undefined,
+      rename: async () => undefined,
+    },
+    addresses: () => new Map(),
+    addressesOf: () => [],
+    account: () => ({ generation: 0, lockedMs: null }),
+    accountsVersion: () => 0,
+    countSent: async () => 'allowed',
+    limitedAddresses: () => [],
+    setLocked: async () => undefined,
+    rename: async () => undefined,
+    remove: async () => undefined,
+    removed: () => [],
+    bringBack: () => Promise.reject(noFolders()),
+    recipients: () => undefined,
+    forward: async () => undefined,
+    refusal: (address, sizeBytes) => {
+      const mailbox = this.mailboxByAddress(address);
+      return mailbox === undefined ? 'MailboxUnknown' : deliveryProblem(this.#quota(mailbox.id), sizeBytes);
+    },
+    takesEverything: () => false,
+    isExpected: () => false,
+    groupIds: () => new Set(),
+    createGroup: () => Promise.reject(noFolders()),
+    changeMembers: async () => undefined,
+    removeGroup: async () => undefined,
+  };
+  /** Its mailboxes stay where they are. */
+  get departing(): never {
+    throw noFolders();
+  }
+
+  get arriving(): never {
+    throw noFolders();
+  }
+
+  readonly #served = new Map<string, number>();
+  readonly #limits = new Map<string, { messages?: number; storageBytes?: number }>();
+  #held: Deferred<void> | undefined;
+  #failure: Problem | undefined;
+  /** As from format level 4 on. */
+  takesPieces = true;
+  /** Messages that it takes for nobody. */
+  isUnfit = (_bytes: Buffer): boolean => false;
+  /** Every call of deliver, duplicates included. */
+  attempts = 0;
+
+  constructor(addresses: readonly string[] = []) {
+    for (const address of addresses) this.add(address, null);
+  }
+
+  add(address: string, credential: string | null): Mailbox {
+    const id = this.#mailboxes.length + 1;
+    const mailbox = { id, guid: `${id}`.padStart(32, '0'), address, displayName: '', credential, createdMs: 0 };
+    this.#mailboxes.push(mailbox);
+    return mailbox;
+  }
+
+  /** Messages of one mailbox as text. */
+  messagesOf(address: string): readonly string[] {
+    return (this.arrived.get(address) ?? []).map((delivery) => delivery.bytes.toString('latin1'));
+  }
+
+  /** Undefined: no limit. */
+  limit(address: string, limits: { messages?: number; storageBytes?: number }): void {
+    this.#limits.set(address, limits);
+  }
+
+  #quota(mailboxId: number): MailboxQuota {
+    const address = this.#mailboxes.find((mailbox) => mailbox.id === mailboxId)?.address ?? '';
+    const messages = this.arrived.get(address) ?? [];
+    return {
+      retentionMs: 0,
+      warningBytes: UNLIMITED,
+      storageBytes: UNLIMITED,
+      messages: UNLIMITED,
+      usedBytes: messages.reduce((sum, { bytes }) => sum + bytes.length, 0),
+      usedMessages: messages.length,
+      ...this.#limits.get(address),
+    };
+  }
+
+  hold(): void {
+    this.#held = deferred();
+  }
+
+  release(): void {
+    this.#held?.resolve();
+    this.#held = undefined;
+  }
+
+  /** From now on nothing can be answered: the copy has lost its place. */
+  fail(): void {
+    this.#failure = new Problem('NotActive', 'Cannot serve: not active any more', { temporary: true });
+    this.release();
+  }
+
+  recover(): void {
+    this.#failure = undefined;
+  }
+
+  /** As after a takeover that lost the last records. */
+  forgetDeliveries(): void {
+    this.arrived.clear();
+    this.#served.clear();
+  }
+
+  async settled(): Promise<void> {
+    await this.#held?.promise;
+    if (this.#failure !== undefined) throw this.#failure;
+  }
+
+  mailboxes(): readonly Mailbox[] {
+    return this.#mailboxes;
+  }
+
+  mailboxById(id: number): Mailbox | undefined {
+    return this.#mailboxes.find((mailbox) => mailbox.id === id);
+  }
+
+  mailboxByAddress(address: string): Mailbox | undefined {
+    return this.#mailboxes.find((mailbox) => canonicalAddress(mailbox.address) === canonicalAddress(address));
+  }
+
+  async createMailbox(request: { address: string; displayName: string; credential: string | null }): Promise<Mailbox> {
+    if (this.mailboxByAddress(request.address) !== undefined)
+      throw new Problem('MailboxExists', 'Cannot create: exists');
+    return this.add(request.address, request.credential);
+  }
+
+  async setCredential(mailboxId: number, credential: string | null): Promise<void> {
+    const index = this.#mailboxes.findIndex((mailbox) => mailbox.id === mailboxId);
+    const mailbox = this.#mailboxes[index];
+    if (mailbox !== undefined) this.#mailboxes[index] = { ...mailbox, credential };
+  }
+
+  structure(): MessageStructure {
+    throw noFolders();
+  }
+
+  envelope(): Envelope {
+    throw noFolders();
+  }
+
+  body(): Buffer {
+    throw noFolders();
+  }
+
+  checksum(): number {
+    throw noFolders();
+  }
+
+  folders(): readonly Folder[] {
+    return [];
+  }
+
+  folderByName(): Folder | undefined {
+    return undefined;
+  }
+
+  messages(): readonly MessageRow[] {
+    return [];
+  }
+
+  createFolder(): Promise<Folder> {
+    return Promise.reject(noFolders());
+  }
+
+  subscriptions(): readonly string[] {
+    return [];
+  }
+
+  setSubscribed(): Promise<void> {
+    return Promise.reject(noFolders());
+  }
+
+  append(): Promise<{ uidValidity: number; uids: readonly number[] }> {
+    return Promise.reject(noFolders());
+  }
+
+  returnMessage(): Promise<boolean> {
+    return Promise.reject(noFolders());
+  }
+
+  async deliver({ coming, ...delivery }: Delivery): Promise<readonly DeliveryResult[]> {
+    if (coming !== undefined && !this.takesPieces) throw new Problem('FormatLevelTooLow', 'Cannot take pieces');
+    this.attempts += 1;
+    const bytes = coming === undefined ? delivery.bytes : await allOf(coming);
+    if (this.isUnfit(bytes)) throw new Problem('Malformed', 'Cannot store the message: it is not as announced');
+    return delivery.recipients.map((recipient) => this.#deliverTo(recipient, { ...delivery, bytes }));
+  }
+
+  #deliverTo(recipient: string, delivery: Delivery): DeliveryResult {
+    const mailbox = this.mailboxByAddress(recipient);
+    if (mailbox === undefined) {
+      return { recipient, outcome: 'refused', code: 'MailboxUnknown', message: 'Cannot deliver: no such mailbox' };
+    }
+    const key = `${delivery.deliveryId.toString('hex')}/${mailbox.id}`;
+    const servedMs = this.#served.get(key);
+    if (servedMs !== undefined && Math.abs(servedMs - delivery.acceptedMs) <= DUPLICATE_WINDOW_MS) {
+      return { recipient, outcome: 'duplicate' };
+    }
+    const code = deliveryProblem(this.#quota(mailbox.id), delivery.bytes.length);
+    if (code !== undefined) return { recipient, outcome: 'refused', code, message: 'Cannot deliver: no room' };
+    this.#served.set(key, delivery.acceptedMs);
+    for (const [old, ms] of this.#served) if (ms < delivery.acceptedMs - DELIVERY_MEMORY_MS) this.#served.delete(old);
+    const messages = this.arrived.get(mailbox.address) ?? [];
+    messages.push({ ...delivery, bytes: Buffer.from(delivery.bytes) });
+    this.arrived.set(mailbox.address, messages);
+    return { recipient, outcome: 'delivered' };
+  }
+}
+
+async function allOf({ sizeBytes, read }: ComingBytes): Promise<Buffer> {
+  const pieces: Buffer[] = [];
+  for (let at = 0; at < sizeBytes; at += PIECE_BYTES) pieces.push(await read(at, PIECE_BYTES));
+  return Buffer.concat(pieces);
+}
+
+function noFolders(): Problem {
+  return new Problem('FolderNotFound', 'Cannot look into a folder: this store keeps none');
+}

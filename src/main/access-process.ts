@@ -1,0 +1,148 @@
+/** The process of the role access: IMAP clients are authenticated and led to the active copy; the HTTP interface. */
+import { readFileSync } from 'node:fs';
+import { domainToASCII } from 'node:url';
+import { startImapFront } from '../access/front/imap-front.ts';
+import { hostMethods } from '../admin/host-methods.ts';
+import type { AdminAnswer } from '../admin/registry.ts';
+import type { ClusterPicture } from '../admin/watching/cluster-picture.ts';
+import { LivePictures } from '../admin/watching/live-pictures.ts';
+import { encodeBody } from '../base/wire/method.ts';
+import { hostFiles } from '../host/config/cluster-files.ts';
+import { FurtherListeners } from '../host/network/further-listeners.ts';
+import { machineClock, machineRandom } from '../host/process/machine.ts';
+import { notedAdministrators } from '../node/roles/administrators-note.ts';
+import { HistoryKeeper } from '../node/roles/history-keeper.ts';
+import { endWithService } from '../node/roles/lifeline.ts';
+import { notedSettings } from '../node/roles/settings-note.ts';
+import { HostLinks } from '../node/service/host-links.ts';
+import { defaultImapSettings } from '../settings/imap-settings.ts';
+import { answerTimeoutMs } from '../tools/shell/admin-client.ts';
+import { startAdminApi } from '../web/server/admin-api.ts';
+import { AdministratorLogins, type AdministratorLoginsOptions } from '../web/server/administrator-logins.ts';
+import { readConsole } from '../web/server/console-files.ts';
+import type { AdminApiOptions } from '../web/server/http.ts';
+import { SecurityKeys } from '../web/server/security-keys.ts';
+import { openRole, type RoleParts } from './role-parts.ts';
+
+const machine = { clock: machineClock, random: machineRandom };
+
+/** Problem('PortInUse' | ...) */
+export async function runAccess(dataFolder: string): Promise<void> {
+  const parts = openRole(dataFolder, 'access');
+  const { config, clients, logger, copies, groups, certificate } = parts;
+  const front = await startImapFront({
+    listeners: [
+      { address: clients.address, port: clients.imap, implicitTls: false },
+      { address: clients.address, port: clients.imaps, implicitTls: true },
+    ],
+    certificate,
+    allowPlaintextLogin: config.allowPlaintextLogin,
+    verify: parts.login,
+    finders: groups.finders,
+    network: copies,
+    clock: machineClock,
+    logger,
+    limits: notedSettings(hostFiles.imap(dataFolder), defaultImapSettings, machineClock),
+  });
+  parts.traffic.sessions = () => front.connectionCount();
+  const { keepKey, ...service } = askService(parts);
+  const alerts = await startAlerts(parts, dataFolder, service.picture);
+  const { history, picture, live } = openPictures(parts, hostFiles.history(dataFolder), service.picture);
+  const api = await startAdminApi({
+    ...service,
+    picture,
+    live,
+    history: () => history.history,
+    console: readConsole(),
+    administrators: new AdministratorLogins({
+      administrators: () => notedAdministrators(hostFiles.administrators(dataFolder)),
+      keys: new SecurityKeys({ acceptedDomains: () => config.acceptedDomains, ...machine }),
+      keepKey,
+      ...machine,
+      logger,
+    }),
+    tokenSha256: readFileSync(hostFiles.apiTokenSha256(dataFolder), 'utf8').trim(),
+    config,
+    clients,
+    certificate,
+    clock: machineClock,
+    logger,
+  });
+  const watch = parts.watchCertificate((renewed) => {
+    front.showCertificate(renewed);
+    api.showCertificate(renewed);
+  });
+  const mail = front.servers.map((server, index) => ({ port: front.ports[index] ?? 0, server: () => server }));
+  const further = new FurtherListeners({ ports: [...mail, ...api.ports], logger });
+  logger.info({ ports: front.ports, api: clients.api }, 'clients may connect');
+  endWithService(logger, {
+    stop: async () => {
+      watch.stop();
+      further.close();
+      await Promise.all([alerts?.stop(), history.stop(), front.close(), api.close()]);
+      parts.people.close();
+      groups.close();
+    },
+    onHostsChanged: () => groups.reread(),
+    onClusterNews: () => live.noticed(),
+    onAddresses: (addresses) => {
+      api.isAlsoAt(addresses);
+      further.listenAt(addresses);
+    },
+    report: parts.report,
+    read: parts.read,
+  });
+}
+
+/** What the console shows: the cluster now, as it goes on, and as it was. */
+function openPictures({ groups, logger }: RoleParts, path: string, look: AdminApiOptions['picture']) {
+  const sharedLook = async (): Promise<ClusterPicture> => {
+    const seen = await look();
+    live.saw(seen);
+    return seen;
+  };
+  const history = new HistoryKeeper({ path, picture: sharedLook, clock: machineClock, logger });
+  const picture = () => history.picture();
+  const live = new LivePictures({ picture, clock: machineClock });
+  // They hear first that a copy serves, or does no more; on a host without copies nobody else does.
+  groups.follow({ onAdded: (finder) => void finder.onChange(() => live.noticed()) });
+  return { history, picture, live };
+}
+
+/** Commands are carried out by this host's service, and it looks at the cluster: it knows the register. */
+function askService({
+  network,
+  config,
+}: RoleParts): Pick<AdminApiOptions, 'execute' | 'picture'> & Pick<AdministratorLoginsOptions, 'keepKey'> {
+  const links = new HostLinks({ network, clock: machineClock });
+  return {
+    execute: async (command, parameters, caller, onProgress) => {
+      const limitMs = answerTimeoutMs({ command, parameters });
+      const order = encodeBody({ command, parameters, caller });
+      const answer =
+        onProgress === undefined
+          ? links.ask(config.host, hostMethods.command, order, limitMs)
+          : links.askLong(config.host, hostMethods.command, order, onProgress, limitMs);
+      return JSON.parse(String(await answer)) as AdminAnswer;
+    },
+    keepKey: (given) => links.ask(config.host, hostMethods.keepSecurityKey, given),
+    picture: () => links.ask(config.host, hostMethods.picture, undefined),
+  };
+}
+
+/** Loaded only where the configuration has a way to send them. */
+async function startAlerts(
+  { config, logger }: RoleParts,
+  dataFolder: string,
+  picture: AdminApiOptions['picture'],
+): Promise<{ stop(): Promise<void> } | undefined> {
+  const { alerts: settings, host, acceptedDomains } = config;
+  if (settings === undefined) return undefined;
+  const [{ AlertTeller }, { alertWays }] = await Promise.all([
+    import('../node/roles/alert-teller.ts'),
+    import('../node/roles/alert-ways.ts'),
+  ]);
+  const common = { settings, clock: machineClock, logger };
+  const ways = alertWays({ ...common, hostName: host, domain: domainToASCII(acceptedDomains[0] ?? host) });
+  return new AlertTeller({ ...common, host, path: hostFiles.alerts(dataFolder), ways, picture });
+}

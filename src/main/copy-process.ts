@@ -1,0 +1,182 @@
+/**
+ * The process of one copy: "one database, one process". It holds the database and the sessions that work on it, does
+ * what the cluster service tells it through the pipe, and ends with it: a copy whose service is gone cannot know
+ * whether it still owns anything.
+ */
+import { existsSync, readdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { ImapSessions } from '../access/imap/imap-sessions.ts';
+import { type SpamController, SpamTeacher } from '../access/spam-teacher.ts';
+import { AssembledCopy } from '../assembly/assembled-copy.ts';
+import type { Logger } from '../base/logger.ts';
+import { messageOf, Problem } from '../base/problem.ts';
+import { formatRange } from '../cluster/register/format-level.ts';
+import { defaultTiming } from '../cluster/timing.ts';
+import { identityFolders, readIdentity } from '../host/certificates/identity.ts';
+import { adoptHosts } from '../host/config/adopt-hosts.ts';
+import { hostFiles } from '../host/config/cluster-files.ts';
+import { CopyFolder } from '../host/disk/copy-folder.ts';
+import { markShared } from '../host/disk/database-location.ts';
+import { namelessFiles } from '../host/disk/nameless-file.ts';
+import { locateEndpoint } from '../host/network/endpoints.ts';
+import { httpPost } from '../host/network/http-post.ts';
+import { IpcChannel } from '../host/network/ipc-channel.ts';
+import { LocalSockets } from '../host/network/local-sockets.ts';
+import { TlsNetwork } from '../host/network/tls-network.ts';
+import { endProcess } from '../host/process/end-process.ts';
+import { tuneGarbageCollection } from '../host/process/garbage.ts';
+import { machineClock, machineRandom, yieldTurn } from '../host/process/machine.ts';
+import { pinoLogger } from '../host/process/pino-logger.ts';
+import { sendLastWords } from '../host/process/pulse.ts';
+import { ThreadContentIndex } from '../node/copy/content-index.ts';
+import type { CopyArguments } from '../node/copy/copy-arguments.ts';
+import { ServiceLink } from '../node/copy/copy-ipc.ts';
+import { CopyMaintenance } from '../node/copy/maintenance/copy-maintenance.ts';
+import { folderMissing, storageMissing } from '../node/copy/missing-folder.ts';
+import { ThreadSearchReader } from '../node/copy/search-reader.ts';
+import { endOnInternalError } from '../node/roles/lifeline.ts';
+import { openSetting } from '../node/roles/sealed-setting.ts';
+import { notedSettings } from '../node/roles/settings-note.ts';
+import { takeFolder } from '../node/roles/sole-process.ts';
+import { belongsTo, gateBy } from '../node/service/host-callers.ts';
+import { defaultTransportSettings } from '../settings/transport-settings.ts';
+import { recordFormats } from '../store/record-formats.ts';
+import { takeSnapshot } from '../store/snapshot.ts';
+
+export async function runCopy(args: CopyArguments): Promise<void> {
+  tuneGarbageCollection('copy');
+  await serveCopy(args);
+}
+
+async function serveCopy(args: CopyArguments): Promise<void> {
+  const { config, storageGroup, folder: root } = args;
+  const logger = pinoLogger({ host: args.copy, role: 'copy', storageGroup });
+  const stop = (reason: string): void => {
+    logger.error({ reason }, 'the copy process ends');
+    sendLastWords(reason);
+    endProcess(1);
+  };
+  const link = new ServiceLink({
+    channel: new IpcChannel(process, 'service'),
+    clock: machineClock,
+    onClose: (reason) => stop(`the cluster service is gone: ${reason}`),
+    onInternalError: (method, error) =>
+      logger.error({ method, reason: messageOf(error) }, 'a step asked by the cluster service failed'),
+    onHostsChanged: (latest) => adoptHosts(config, latest, network),
+    onNetworkLost: (peer, name) => network.closeOver(peer, name, `${name} is lost`),
+    onNetworkBack: (peer, name) => network.returnTo(peer, name),
+  });
+  const network = openNetwork(args, logger, stop);
+  const folder = await openFolder(args, root, logger);
+  const common = { host: args.copy, storageGroup, network, clock: machineClock, logger };
+  const assembled = new AssembledCopy({
+    ...common,
+    known: args.known,
+    incarnation: args.incarnation,
+    circularLogging: args.circularLogging,
+    seedsItself: args.seedsItself,
+    ...(args.standby === undefined ? {} : { standby: args.standby }),
+    storage: folder,
+    requests: link,
+    random: machineRandom,
+    formats: { ...formatRange, ...recordFormats },
+    ...defaultTiming,
+    yieldTurn,
+    gate: gateBy(config),
+    mainDomain: () => config.acceptedDomains[0],
+    sessions: openSessions(args, link, logger),
+    acceptRepair: (channel) => maintenance.accept(channel),
+    onServing: () => link.sendView(),
+    onFatal: (error) => stop(messageOf(error)),
+    onMended: () => maintenance.partMended(),
+    onUnreadableFile: (generation, what) => maintenance.logFileDamaged(generation, what),
+  });
+  const { copy, copies } = assembled;
+  const maintenance: CopyMaintenance = new CopyMaintenance({
+    ...common,
+    copies,
+    root,
+    inTurn: (work) => copy.upkeep.inTurn(work),
+    state: () => ({ endLsn: copy.view().endLsn, isActive: copy.view().state === 'active' }),
+    parts: copy.parts,
+    onDatabaseDamaged: (what) => copy.databaseDamaged(what),
+  });
+  folder.onBodyDamaged = (bodyId) => maintenance.bodyDamaged(bodyId);
+  endOnInternalError(logger);
+  await copy.open({ suspended: args.suspended });
+  link.connect(copy, maintenance, () => assembled.callers);
+  maintenance.start();
+  const ways = new LocalSockets({ network, host: config.host, folder: hostFiles.sockets(args.dataFolder), logger });
+  const close = assembled.listen(ways);
+  stopOnSignal(stop, [
+    async () => close(),
+    () => maintenance.stop(),
+    () => copy.close('the host stops'),
+    () => folder.close(),
+  ]);
+}
+
+/** Nobody else has it from now on. */
+async function openFolder(args: CopyArguments, root: string, logger: Logger): Promise<CopyFolder> {
+  const { copy, dataFolder, storageGroup, shared } = args;
+  const missing = (why: string): Problem => new Problem('FolderMissing', `Cannot open the copy ${copy}: ${why}.`);
+  const isElsewhere = root !== hostFiles.copy(dataFolder, storageGroup);
+  // On shared storage the first host makes it.
+  if (isElsewhere && shared === null && !existsSync(root)) throw missing(folderMissing(root));
+  if (shared?.hasLog === true && !hasLog(root)) throw missing(storageMissing(root));
+  const common = { clock: machineClock, logger };
+  // Other hosts may hold locks on shared storage long after they have died; an earlier process of this one holds this.
+  if (shared !== null) await takeFolder({ folder: hostFiles.copy(dataFolder, storageGroup), dataFolder, ...common });
+  await takeFolder({ folder: root, dataFolder, isShared: shared !== null, ...common });
+  if (shared !== null) markShared(root);
+  const thread = new URL('../node/copy/content-index-thread.ts', import.meta.url);
+  return new CopyFolder(root, takeSnapshot, new ThreadContentIndex({ root, thread, ...common }));
+}
+
+function openSessions({ dataFolder, storageGroup }: CopyArguments, link: ServiceLink, logger: Logger): ImapSessions {
+  const openFile = namelessFiles(hostFiles.uploads(dataFolder, storageGroup));
+  const searchReader = new ThreadSearchReader(machineClock, logger).search;
+  const teacher = new SpamTeacher({ controller: spamControllerOf(dataFolder), post: httpPost, logger });
+  link.lessons = () => teacher.counts();
+  return new ImapSessions({ clock: machineClock, logger, yieldTurn, openFile, searchReader, teacher });
+}
+
+function spamControllerOf(dataFolder: string): () => SpamController | undefined {
+  const settings = notedSettings(hostFiles.transport(dataFolder), defaultTransportSettings, machineClock);
+  return () => {
+    const { spamController: url, sealedSpamPassword: sealed } = settings();
+    return url === '' ? undefined : { url, password: sealed === '' ? undefined : openSetting(dataFolder, sealed) };
+  };
+}
+
+function hasLog(root: string): boolean {
+  const log = join(root, 'log');
+  return existsSync(log) && readdirSync(log).length > 0;
+}
+
+function openNetwork(
+  { config, dataFolder }: CopyArguments,
+  logger: Logger,
+  stop: (reason: string) => void,
+): TlsNetwork {
+  return new TlsNetwork({
+    identity: readIdentity(join(dataFolder, identityFolders.host)),
+    locate: (endpoint) => locateEndpoint(config, endpoint),
+    belongs: belongsTo(config),
+    logger,
+    onListenError: (_endpoint, problem) => stop(problem.message),
+  });
+}
+
+/** In this order, one after the other. */
+function stopOnSignal(fail: (reason: string) => void, steps: readonly (() => Promise<void>)[]): void {
+  const end = async (): Promise<void> => {
+    for (const step of steps) await step();
+  };
+  process.once('SIGTERM', () => {
+    end().then(
+      () => endProcess(0),
+      (error: unknown) => fail(messageOf(error)),
+    );
+  });
+}

@@ -1,0 +1,374 @@
+/**
+ * A host's one service: the cluster service (register, lease, decisions), the supervision of the role
+ * processes, and the front end for administrators and other hosts. No mail passes through here, so that nothing a
+ * client sends can delay a renewal of the lease.
+ */
+import { existsSync, readFileSync } from 'node:fs';
+import { storageMethods } from '../admin/host-methods.ts';
+import { execute } from '../admin/registry.ts';
+import type { Logger } from '../base/logger.ts';
+import { isProblem, messageOf } from '../base/problem.ts';
+import type { Gate } from '../base/wire/callers.ts';
+import type { Channel } from '../base/wire/network.ts';
+import { Rpc, type RpcHandler } from '../base/wire/rpc.ts';
+import type { AddressPort } from '../cluster/addresses/address-keeper.ts';
+import { ClusterService } from '../cluster/cluster-service.ts';
+import { forgetOldRecords } from '../cluster/joining/join-records.ts';
+import { formatLevelOf, formatRange } from '../cluster/register/format-level.ts';
+import type { Register } from '../cluster/register/register.ts';
+import type { RegisterDocument } from '../cluster/register/register-document.ts';
+import { RegisterNews } from '../cluster/register/register-news.ts';
+import type { Periodical } from '../cluster/run-periodically.ts';
+import type { ClusterServiceOptions } from '../cluster/service-options.ts';
+import { defaultTiming } from '../cluster/timing.ts';
+import { AcceptorSet } from '../cluster/votes/acceptor-set.ts';
+import { hostFiles } from '../host/config/cluster-files.ts';
+import { type HostConfig, hostEntry, loadWrittenConfig } from '../host/config/config.ts';
+import { lockFolder } from '../host/disk/folder-lock.ts';
+import { locateEndpoint } from '../host/network/endpoints.ts';
+import { type TlsIdentity, TlsNetwork } from '../host/network/tls-network.ts';
+import { endProcess } from '../host/process/end-process.ts';
+import { machineClock, machineRandom } from '../host/process/machine.ts';
+import { pinoLogger } from '../host/process/pino-logger.ts';
+import { runShellCommand } from '../host/process/shell-command.ts';
+import { notifySystemd } from '../host/process/systemd-watchdog.ts';
+import { EditedConfig, startConfig } from '../node/hosts/edited-config.ts';
+import { HostList, refuseEvicted } from '../node/hosts/host-list.ts';
+import { watchHostList } from '../node/hosts/host-list-watch.ts';
+import { JoinListener } from '../node/joining/join-listener.ts';
+import { AdminService, type AdminServiceOptions } from '../node/orders/admin-service.ts';
+import { MailboxImports } from '../node/orders/import-orders.ts';
+import { MailboxRestores } from '../node/orders/restore-orders.ts';
+import { noteAdministrators } from '../node/roles/administrators-note.ts';
+import { endOnInternalError } from '../node/roles/lifeline.ts';
+import { notePostmaster } from '../node/roles/postmaster-note.ts';
+import { noteSettings } from '../node/roles/settings-note.ts';
+import { CopyMoves } from '../node/service/copy-moves.ts';
+import { HostAddresses } from '../node/service/host-addresses.ts';
+import { belongsTo, gateBy, takesCommands } from '../node/service/host-callers.ts';
+import { HostConditions } from '../node/service/host-conditions.ts';
+import { HostCopies } from '../node/service/host-copies.ts';
+import { HostFrontEnds } from '../node/service/host-front-ends.ts';
+import { readHostIdentity } from '../node/service/host-identity.ts';
+import { HostKeys } from '../node/service/host-keys.ts';
+import { HostLinks } from '../node/service/host-links.ts';
+import { openHostNetworks } from '../node/service/host-networks.ts';
+import { watchHostReach } from '../node/service/host-reach.ts';
+import { localVote, noticing, openVote, voteHandler } from '../node/votes/open-votes.ts';
+import { ShareVotes } from '../node/votes/share-votes.ts';
+import { VoteMemory } from '../node/votes/vote-memory.ts';
+import { programVersion } from '../tools/shell/command-line.ts';
+import { NearbyListener } from '../tools/shell/nearby-listener.ts';
+import { nearbySocket, ownBuild } from '../tools/shell/nearby-protocol.ts';
+import { MailboxMoves } from '../transfer/mailbox-moves.ts';
+
+const EVICTED_ANSWER_MS = 500;
+const FORGET_TIMEOUT_MS = 3_000;
+/** A machine that is switched off by its own controller may take this long. */
+const FENCE_LIMIT_MS = 60_000;
+
+/** Runs until SIGTERM or SIGINT; Problems at the start are the caller's to print. */
+export async function runHost(dataFolder: string): Promise<void> {
+  const { host: name } = loadWrittenConfig(dataFolder);
+  refuseEvicted(dataFolder, name);
+  const identity = readHostIdentity(dataFolder, name, machineClock.wallMs());
+  const lock = lockFolder(dataFolder);
+  const logger = pinoLogger({ host: name, role: 'service' });
+  endOnInternalError(logger, (error) => {
+    if (isProblem(error)) process.stderr.write(`${messageOf(error)}\n`);
+  });
+  const fail = (reason: string): never => {
+    logger.error({ reason }, 'the host stops');
+    process.stderr.write(`${reason}\n`);
+    endProcess(1);
+  };
+  notifySystemd(machineClock, logger);
+  const start = await startConfig(dataFolder, logger);
+  const host = openHost({ ...start, dataFolder, identity, logger, fail });
+  await host.start();
+  logger.info({ roles: hostEntry(start.config, start.config.host).roles }, 'the host is up');
+  await untilAskedToStop();
+  await host.stop();
+  lock.release();
+  logger.info({}, 'the host has stopped');
+  endProcess(0);
+}
+
+interface HostParts {
+  readonly config: HostConfig;
+  /** Of what somebody has edited in its file. */
+  readonly refused: readonly string[];
+  readonly moved: readonly string[];
+  readonly dataFolder: string;
+  readonly identity: TlsIdentity;
+  readonly logger: Logger;
+  readonly fail: (reason: string) => never;
+}
+
+/** What the processes of this host need of the register, and do not read there. Old tokens go from it. */
+function noteSeen(dataFolder: string, document: RegisterDocument, register: Register): void {
+  notePostmaster(hostFiles.postmaster(dataFolder), document);
+  noteSettings(hostFiles.transport(dataFolder), document.transport);
+  noteSettings(hostFiles.formatLevel(dataFolder), { level: formatLevelOf(document) });
+  noteSettings(hostFiles.imap(dataFolder), document.imap);
+  noteAdministrators(hostFiles.administrators(dataFolder), document);
+  const nowMs = machineClock.wallMs();
+  if (forgetOldRecords(document, nowMs) === undefined) return;
+  void register.change((current) => current && forgetOldRecords(current, nowMs), { timeoutMs: FORGET_TIMEOUT_MS });
+}
+
+/** For each look at the register: calls `onNews` when it says something that people would want to see. */
+function newsIn(onNews: () => void): (document: RegisterDocument | undefined) => void {
+  const news = new RegisterNews();
+  return (document) => {
+    if (news.isNews(document)) onNews();
+  };
+}
+
+function openHost(parts: HostParts): { start(): Promise<void>; stop(): Promise<void> } {
+  const { config, dataFolder, logger } = parts;
+  const onNews = (): void => frontEnds.clusterNews();
+  const { network, networks, onLost, onBack, links, local, shares, register } = openRegister(parts, onNews);
+  const onPeeked = newsIn(onNews);
+  const onNowEvicted = (): void => hostList.evictedByRegister();
+  const ways = { onEvicted: onNowEvicted, onPeeked, addresses: () => addresses };
+  const cluster = openClusterService(parts, register, ways);
+  const copies = new HostCopies({ config, dataFolder, cluster, clock: machineClock, logger });
+  onLost.push((peer, name) => copies.networkLost(peer, name));
+  onBack.push((peer, name) => copies.networkBack(peer, name));
+  const frontEnds = new HostFrontEnds({ ...parts, areCopiesOpen: () => areOpen(copies), clock: machineClock });
+  const addresses = new HostAddresses({ config, frontEnds, networks, clock: machineClock, logger });
+  const onChanged = (): void => {
+    networks.hostsChanged();
+    network.placesChanged();
+    copies.hostsChanged();
+    frontEnds.hostsChanged();
+  };
+  /** After the answer to whoever gave the order. */
+  const onEvicted = (): void => void machineClock.after(EVICTED_ANSWER_MS, () => process.kill(process.pid, 'SIGTERM'));
+  const hostList = new HostList({ ...parts, onChanged, onEvicted });
+  const configFaults = (): readonly string[] => [...edited.faults(), ...hostList.unlearned];
+  const asked = { roles: frontEnds.processes, addressFault: () => addresses.fault, configFaults };
+  const conditions = new HostConditions({ config, dataFolder, links, ...asked, clock: machineClock });
+  const common = { config, dataFolder, register, cluster, copies, links, network, networks, hostList, conditions };
+  const onSeen = (document: RegisterDocument): void => {
+    onPeeked(document);
+    frontEnds.seen(document);
+    void orders.copyMoves.look(document);
+    noteSeen(dataFolder, document, register);
+  };
+  const keys = new HostKeys({ ...common, identity: parts.identity, logger });
+  const orders = { ...mailboxOrders(common), copyMoves: openCopyMoves(parts, copies, () => admin) };
+  const admin = new AdminService({ ...common, ...orders, frontEnds, onChanged: onSeen, clock: machineClock, logger });
+  const edited = openEdited(parts, hostList, admin);
+  const stopListening = listenForQuestions(parts, admin, { network, local });
+  const isMailboxHost = hostEntry(config, config.host).roles.includes('mailbox');
+  const watches: Periodical[] = [];
+  return {
+    start: async () => {
+      networks.start();
+      if (isMailboxHost) {
+        cluster.start();
+        copies.start();
+        addresses.start();
+        watches.push(watchHostReach({ config, cluster, copies, links, clock: machineClock, logger }));
+      }
+      frontEnds.start();
+      watches.push(watchHostList({ ...common, keys, clock: machineClock, logger, onSeen }, () => frontEnds.onLooked()));
+      if (takesCommands(config)) watches.push(edited.watch());
+    },
+    stop: async () => {
+      for (const watch of watches) watch.stop();
+      // Others serve before the front ends close here; they still hear this host, and it still votes.
+      if (isMailboxHost) await cluster.stop(() => copies.stop());
+      await addresses.stop();
+      await frontEnds.stop();
+      await copies.stop();
+      stopListening();
+      networks.stop();
+      shares.stop();
+    },
+  };
+}
+
+function openCopyMoves(
+  { config, dataFolder, logger }: HostParts,
+  copies: HostCopies,
+  admin: () => AdminService,
+): CopyMoves {
+  const context = () => admin().context(() => undefined);
+  return new CopyMoves({
+    host: config.host,
+    dataFolder,
+    copies,
+    readRegister: () => context().register(),
+    changeRegister: (change) => context().changeRegister(change),
+    resume: (storageGroup, host) => context().askHost(config.host, storageMethods.resume, { storageGroup, host }),
+    clock: machineClock,
+    logger,
+  });
+}
+
+function openEdited(parts: HostParts, hostList: HostList, admin: AdminService): EditedConfig {
+  const context = () => admin.context((line) => parts.logger.info({ line }, 'an edit of holdfast.yaml'));
+  return new EditedConfig({
+    ...parts,
+    hostList,
+    run: (request) => execute(context(), request, 'Server Administrator'),
+    readRegister: () => context().register(),
+    changeRegister: (change) => context().changeRegister(change),
+    clock: machineClock,
+  });
+}
+
+/** Of other hosts, of administrators and of machines that join; returns what ends it. */
+function listenForQuestions(
+  parts: HostParts,
+  admin: AdminService,
+  { network, local }: Pick<ReturnType<typeof openRegister>, 'network' | 'local'>,
+): () => void {
+  const gate = gateBy(parts.config);
+  const accept = (channel: Channel): void => serve(channel, admin, gate, voteHandler(gate, local));
+  const stopListening = network.listen(`${parts.config.host}/cluster`, accept, listenerForMachines(parts, admin));
+  const nearby = listenerForCommands(parts, admin);
+  nearby?.start();
+  return () => {
+    stopListening();
+    nearby?.stop();
+  };
+}
+
+/** Only hosts that have the HTTP interface know its token. Sources that run as they are do without a front end. */
+function listenerForCommands(
+  { config, dataFolder, logger }: HostParts,
+  admin: AdminService,
+): NearbyListener | undefined {
+  const token = hostFiles.apiTokenSha256(dataFolder);
+  const path = nearbySocket(dataFolder);
+  if (ownBuild === undefined || path === undefined || !existsSync(token)) return undefined;
+  return new NearbyListener({
+    path,
+    build: ownBuild,
+    tokenSha256: () => readFileSync(token, 'utf8').trim(),
+    command: (body, reportProgress) => admin.command(body, `administrator of ${config.cluster.name}`, reportProgress),
+    logger,
+  });
+}
+
+function listenerForMachines({ config, dataFolder, logger }: HostParts, admin: AdminService) {
+  if (!takesCommands(config)) return undefined;
+  const frontEnd = new JoinListener({
+    config,
+    dataFolder,
+    context: (reportProgress) => admin.context(reportProgress),
+    command: (body, from, reportProgress) => admin.command(body, from, reportProgress),
+    clock: machineClock,
+    logger,
+  });
+  return (channel: Channel): void => frontEnd.accept(channel);
+}
+
+/** What is done to whole mailboxes, step by step. */
+function mailboxOrders({
+  dataFolder,
+  register,
+  network,
+}: Pick<AdminServiceOptions, 'dataFolder' | 'register' | 'network'>) {
+  const common = { dataFolder, register, network, clock: machineClock };
+  return {
+    mailboxRestores: new MailboxRestores(common),
+    mailboxImports: new MailboxImports(common),
+    mailboxMoves: new MailboxMoves(common),
+  };
+}
+
+type OnNetwork = (peer: string, network: string) => void;
+
+function openRegister({ config, dataFolder, identity, logger, fail }: HostParts, onChange: () => void) {
+  const onLost: OnNetwork[] = [];
+  const onBack: OnNetwork[] = [];
+  const networks = openHostNetworks({
+    config,
+    dataFolder,
+    logger,
+    onLost: (peer, name) => {
+      for (const tell of onLost) tell(peer, name);
+    },
+    onBack: (peer, name) => {
+      for (const tell of onBack) tell(peer, name);
+    },
+    onChange,
+  });
+  const network = new TlsNetwork({
+    identity,
+    locate: (endpoint) => locateEndpoint(config, endpoint, (peer, { name }) => networks.isDown(peer, name)),
+    belongs: belongsTo(config),
+    logger,
+    onListenError: (_endpoint, problem) => fail(problem.message),
+  });
+  onLost.push((peer, name) => network.closeOver(peer, name, `${name} is lost`));
+  const links = new HostLinks({ network, clock: machineClock });
+  const local = localVote(config, dataFolder);
+  const shares = new ShareVotes({ clock: machineClock, logger });
+  const memory = new VoteMemory({ path: hostFiles.votes(dataFolder), config, logger });
+  const register = new AcceptorSet({
+    clusterId: config.cluster.id,
+    first: memory.known,
+    openVote: (place) => noticing(openVote(config, place, links, local, shares), onChange),
+    onLearned: (set) => memory.learn(set),
+    proposer: config.host,
+    clock: machineClock,
+    random: machineRandom,
+    logger,
+  });
+  return { network, networks, onLost, onBack, links, local, shares, register };
+}
+
+function openClusterService(
+  { config, logger, fail }: HostParts,
+  register: Register,
+  {
+    addresses,
+    ...listeners
+  }: Pick<ClusterServiceOptions, 'onEvicted' | 'onPeeked'> & { readonly addresses: () => AddressPort },
+): ClusterService {
+  return new ClusterService({
+    host: config.host,
+    register,
+    clock: machineClock,
+    logger,
+    timing: defaultTiming,
+    formats: { ...formatRange, software: programVersion() },
+    onUnfit: (problem) => fail(problem.message),
+    ...listeners,
+    fence: (host, command) =>
+      runShellCommand(command, { environment: { HOLDFAST_FENCE_HOST: host }, timeoutMs: FENCE_LIMIT_MS }),
+    addresses: { frontEnd: () => addresses().frontEnd(), hold: (held) => addresses().hold(held) },
+    onSuperseded: () =>
+      fail(
+        `Cannot go on as ${config.host}: another process with this host's name has joined the cluster. Stop one of them.`,
+      ),
+  });
+}
+
+function serve(channel: Channel, admin: AdminService, gate: Gate, vote: Readonly<Record<string, RpcHandler>>): void {
+  const rpc: Rpc = new Rpc(channel, {
+    clock: machineClock,
+    handlers: { ...vote, ...admin.handlers(gate, (notice, line) => rpc.notify(notice, Buffer.from(line))) },
+    onInternalError: (method, error) => admin.reportInternalError(method, error),
+  });
+}
+
+/** One that the register gives to nobody has no process, and is not waited for for ever. */
+function areOpen(copies: HostCopies): boolean {
+  return copies.all.every(({ storageGroup, copy }) => {
+    const { state } = copies.view(storageGroup, copy) ?? {};
+    return state !== undefined && state !== 'starting';
+  });
+}
+
+function untilAskedToStop(): Promise<void> {
+  return new Promise((resolve) => {
+    for (const signal of ['SIGTERM', 'SIGINT'] as const) process.once(signal, () => resolve());
+  });
+}

@@ -1,0 +1,213 @@
+/**
+ * The process of the role hub: SMTP, LMTP and submission in, deliveries to the active copies out, its queue between.
+ */
+import { existsSync, mkdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { domainToASCII } from 'node:url';
+import { FIRST_LEVEL } from '../base/format-levels.ts';
+import type { Logger } from '../base/logger.ts';
+import { messageOf } from '../base/problem.ts';
+import { runPeriodically } from '../cluster/run-periodically.ts';
+import { hostFiles } from '../host/config/cluster-files.ts';
+import { replaceFile } from '../host/config/cluster-marker.ts';
+import type { ClientPorts, HostConfig } from '../host/config/config.ts';
+import { FileDirectoryCache } from '../host/disk/directory-cache.ts';
+import { FileSystemDisk } from '../host/disk/disk.ts';
+import { ThreadLogDevice } from '../host/disk/log-device.ts';
+import { namelessFiles } from '../host/disk/nameless-file.ts';
+import { clientNames } from '../host/network/client-name.ts';
+import { otherHubs } from '../host/network/endpoints.ts';
+import { FurtherListeners } from '../host/network/further-listeners.ts';
+import { httpPost } from '../host/network/http-post.ts';
+import { DnsMailExchangers } from '../host/network/mail-exchangers.ts';
+import { AuthenticationWorker } from '../host/peers/mailauth/authentication-worker.ts';
+import { MailAuthentication } from '../host/peers/mailauth/mail-authentication.ts';
+import { PublishedPolicies } from '../host/peers/mailauth/published-policies.ts';
+import { endProcess } from '../host/process/end-process.ts';
+import { machineClock, machineRandom } from '../host/process/machine.ts';
+import { readDerivedKey } from '../node/roles/heartbeat-key.ts';
+import { HubQueues, type QueueLog } from '../node/roles/hub-queues.ts';
+import { endWithService } from '../node/roles/lifeline.ts';
+import { readPostmaster } from '../node/roles/postmaster-note.ts';
+import { QueueScrub } from '../node/roles/queue-scrub.ts';
+import { notedSettings } from '../node/roles/settings-note.ts';
+import { takeFolder } from '../node/roles/sole-process.ts';
+import { gateBy } from '../node/service/host-callers.ts';
+import {
+  defaultSmtpConnections,
+  defaultTransportSettings,
+  type TransportSettings,
+} from '../settings/transport-settings.ts';
+import { type HubListener, type HubOptions, startHub } from '../transport/hub.ts';
+import { spamFilterLimits } from '../transport/limits.ts';
+import { type ModeFile, ModeMemory } from '../transport/mode-memory.ts';
+import { openQueueLog } from '../transport/queue/queue-log.ts';
+import { RspamdFilter } from '../transport/reception/rspamd-filter.ts';
+import { SmtpSender } from '../transport/sending/smtp-sender.ts';
+import { openRole, type RoleParts } from './role-parts.ts';
+
+/** Problem('PortInUse' | 'LogDamaged' | ...) */
+export async function runHub(dataFolder: string): Promise<void> {
+  const parts = openRole(dataFolder, 'hub');
+  const { config, clients, logger, groups, traffic, certificate } = parts;
+  await takeFolder({ folder: hostFiles.queues(dataFolder), dataFolder, clock: machineClock, logger });
+  const queues = queuesOf(dataFolder, parts);
+  const exchangers = new DnsMailExchangers();
+  const worker = new AuthenticationWorker({}, logger);
+  const policies = new PublishedPolicies(worker, machineClock);
+  const outgoing = new SmtpSender({ hostName: fullNameOf(config), exchangers, policies, clock: machineClock, logger });
+  const settings = notedSettings(hostFiles.transport(dataFolder), defaultTransportSettings, machineClock);
+  const written = notedSettings(hostFiles.formatLevel(dataFolder), { level: FIRST_LEVEL }, machineClock);
+  const judges = judgesOf(config, settings, worker, logger);
+  const hub = await startHub({
+    storageGroups: await queues.openFirst(),
+    catchUp: () => queues.catchUp(),
+    acceptedDomains: config.acceptedDomains,
+    tagSeparator: config.tagSeparator,
+    people: parts.people,
+    postmaster: () => readPostmaster(hostFiles.postmaster(dataFolder)),
+    settings,
+    formatLevel: () => written().level,
+    connections: () => ({ ...defaultSmtpConnections, ...settings().connections }),
+    directoryCache: new FileDirectoryCache(hostFiles.recipients(dataFolder)),
+    listeners: listenersOf(clients),
+    hostName: config.host,
+    certificate,
+    allowPlaintextLogin: config.allowPlaintextLogin,
+    openFile: namelessFiles(hostFiles.coming(dataFolder)),
+    login: parts.login,
+    hubs: { host: config.host, others: otherHubs(config), network: parts.network, gate: gateBy(config) },
+    outgoing,
+    returnKey: readDerivedKey(dataFolder, 'return addresses', logger),
+    ...judges,
+    clock: machineClock,
+    random: machineRandom,
+    logger,
+    onAnswered: (verdict, elapsedMs) => traffic.answered(verdict, elapsedMs),
+    onFatal: (error) => endWithFailedLog(error, logger),
+  });
+  queues.follow(hub);
+  const ports = hub.servers.map((server, index) => ({ port: hub.ports[index] ?? 0, server: () => server }));
+  const further = new FurtherListeners({ ports, logger });
+  traffic.hub = () => hub.status();
+  const watch = parts.watchCertificate((renewed) => hub.showCertificate(renewed));
+  logger.info({ ports: hub.ports }, 'the hub takes mail');
+  const scrub = scrubOf(queues, logger);
+  endWithService(logger, {
+    stop: async () => {
+      watch.stop();
+      scrub.stop();
+      further.close();
+      await queues.stop();
+      await hub.close();
+      outgoing.close();
+      await worker.close();
+      parts.people.close();
+      groups.close();
+      await queues.close();
+    },
+    onHostsChanged: () => {
+      groups.reread();
+      hub.lookOnHubs(otherHubs(config));
+    },
+    onAddresses: (addresses) => further.listenAt(addresses),
+    report: () => ({ ...parts.report(), spamFilter: judges.spamFilter.report() }),
+    read: parts.read,
+    probe: () => queues.probe(),
+  });
+}
+
+function scrubOf(queues: HubQueues, logger: Logger): QueueScrub {
+  const onDamaged = (): void => endWithDamagedLog(logger);
+  return new QueueScrub({ queues: () => queues.logs, clock: machineClock, logger, onDamaged });
+}
+
+function endWithDamagedLog(logger: Logger): void {
+  logger.error({}, 'the log of a queue is damaged: the process ends, and the next one keeps what can be read');
+  endProcess(1);
+}
+
+/** What clients were not told yet they will ask again; the next process begins from what is on the disk. */
+function endWithFailedLog(error: Error, logger: Logger): void {
+  logger.error({ reason: messageOf(error) }, 'the log of the queue has failed: the process ends');
+  endProcess(1);
+}
+
+/** They vouch for what leaves, and look at what comes. */
+function judgesOf(
+  config: HostConfig,
+  settings: () => TransportSettings,
+  worker: AuthenticationWorker,
+  logger: Logger,
+): Pick<HubOptions, 'signer' | 'checks'> & { readonly spamFilter: RspamdFilter } {
+  const authentication = new MailAuthentication({
+    worker,
+    clock: machineClock,
+    logger,
+    server: () => mainDomainOf(config),
+    checksSenders: () => settings().checksSenders,
+  });
+  const common = { clock: machineClock, logger };
+  const hostName = (): string => fullNameOf(config);
+  const spamFilter = new RspamdFilter({ ...common, settings, hostName, post: httpPost, clientNames: clientNames() });
+  const probing = { ...common, name: 'probe of the spam filter', intervalMs: spamFilterLimits.probeIntervalMs };
+  runPeriodically(probing, () => spamFilter.probe());
+  return { signer: authentication, checks: authentication, spamFilter };
+}
+
+/** Many servers take no mail from a name without a domain. */
+function fullNameOf(config: HostConfig): string {
+  return `${config.host}.${mainDomainOf(config)}`;
+}
+
+function mainDomainOf({ acceptedDomains }: HostConfig): string {
+  return domainToASCII(acceptedDomains[0] ?? '') || 'invalid';
+}
+
+/** A configuration of the first release has no port for submission inside TLS. */
+function listenersOf({ address, smtp, lmtp, submission, submissions }: ClientPorts): readonly HubListener[] {
+  const inTls = submissions === undefined ? [] : [submissions];
+  return [
+    { kind: 'smtp', address, port: smtp },
+    { kind: 'lmtp', address, port: lmtp },
+    { kind: 'submission', address, port: submission },
+    ...inTls.map((port) => ({ kind: 'submission', address, port, implicitTls: true }) as const),
+  ];
+}
+
+function modeFile(path: string): ModeFile {
+  return {
+    load: () => (existsSync(path) ? readFileSync(path, 'utf8') : undefined),
+    save: (text) => replaceFile(path, text),
+  };
+}
+
+function queuesOf(dataFolder: string, parts: RoleParts): HubQueues {
+  const { groups, logger } = parts;
+  const modes = new ModeMemory({ file: modeFile(hostFiles.modes(dataFolder)), logger });
+  const openLog = (storageGroup: string): Promise<QueueLog> => openQueue(dataFolder, storageGroup, parts);
+  return new HubQueues({ groups, openLog, modes, clock: machineClock, logger });
+}
+
+async function openQueue(dataFolder: string, storageGroup: string, parts: RoleParts): Promise<QueueLog> {
+  const root = join(hostFiles.queues(dataFolder), storageGroup);
+  mkdirSync(root, { recursive: true, mode: 0o700 });
+  const disk = new FileSystemDisk(root);
+  const { log, device } = await openQueueLog({
+    disk,
+    openDevice: () => new ThreadLogDevice(root),
+    folder: '',
+    clock: machineClock,
+    random: machineRandom,
+    logger: parts.logger.child({ storageGroup }),
+  });
+  return {
+    storageGroup,
+    disk,
+    log,
+    close: async () => {
+      await log.close();
+      await device.close();
+    },
+  };
+}

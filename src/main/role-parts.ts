@@ -1,0 +1,163 @@
+/** The parts that the hub's and the access role's processes have in common, made from the host's configuration. */
+import { join } from 'node:path';
+import { descriptionMethods } from '../admin/host-methods.ts';
+import { assert } from '../base/assert.ts';
+import type { Logger } from '../base/logger.ts';
+import { Problem } from '../base/problem.ts';
+import type { Network } from '../base/wire/network.ts';
+import type { Periodical } from '../cluster/run-periodically.ts';
+import { CopyFinder } from '../copy-api/copy-finder.ts';
+import { GroupFinders } from '../directory/known-groups.ts';
+import { Authenticator, type LoginRequest, type LoginResult, type Logins } from '../directory/login/authentication.ts';
+import type { LoginExchange, LoginStep } from '../directory/login/scram-logins.ts';
+import { probeRead } from '../directory/read-probe.ts';
+import { readClientCertificate, watchClientCertificate } from '../host/certificates/client-certificate.ts';
+import { type Identity, identityFolders, readIdentity } from '../host/certificates/identity.ts';
+import { adoptHosts } from '../host/config/adopt-hosts.ts';
+import { hostFiles } from '../host/config/cluster-files.ts';
+import type { ClientPorts, HostConfig } from '../host/config/config.ts';
+import { copiesIn, locateEndpoint } from '../host/network/endpoints.ts';
+import { LocalSockets } from '../host/network/local-sockets.ts';
+import { TlsNetwork } from '../host/network/tls-network.ts';
+import { OrganisationPeople } from '../host/peers/ldap/organisation-people.ts';
+import { tuneGarbageCollection } from '../host/process/garbage.ts';
+import { machineClock, machineRandom } from '../host/process/machine.ts';
+import { pinoLogger } from '../host/process/pino-logger.ts';
+import { loadAgreedConfig } from '../node/hosts/agreed-config.ts';
+import { covers } from '../node/hosts/host-list-watch.ts';
+import { readDerivedKey } from '../node/roles/heartbeat-key.ts';
+import { endOnInternalError, type RoleDuties, type RoleReport } from '../node/roles/lifeline.ts';
+import { RoleTraffic } from '../node/roles/role-traffic.ts';
+import { notedSettings } from '../node/roles/settings-note.ts';
+import { belongsTo } from '../node/service/host-callers.ts';
+import { HostLinks } from '../node/service/host-links.ts';
+import { defaultImapSettings } from '../settings/imap-settings.ts';
+
+export interface RoleParts {
+  readonly config: HostConfig;
+  readonly clients: ClientPorts;
+  readonly logger: Logger;
+  readonly network: TlsNetwork;
+  /** The same, with a shorter way to this host's own copies. */
+  readonly copies: Network;
+  /** Told to reread when hosts, storage groups or domains are others: it takes them all into `config`. */
+  readonly groups: GroupFinders;
+  /** Where people are kept by somebody else, if they are. */
+  readonly people: OrganisationPeople;
+  readonly login: Logins;
+  readonly traffic: RoleTraffic;
+  /** What it says of itself to the service. */
+  readonly report: () => RoleReport;
+  readonly read: RoleDuties['read'];
+  /** What clients are shown to begin with. */
+  readonly certificate: Identity;
+  /** Tells of each later one, from now on. */
+  readonly watchCertificate: (onRenewed: (identity: Identity) => void) => Periodical;
+}
+
+export function openRole(dataFolder: string, role: 'hub' | 'access'): RoleParts {
+  tuneGarbageCollection(role);
+  const config = loadAgreedConfig(dataFolder);
+  const { clients } = config;
+  assert(clients !== undefined, `A host with the role ${role} has ports for clients`);
+  const logger = pinoLogger({ host: config.host, role });
+  endOnInternalError(logger);
+  const network = new TlsNetwork({
+    identity: readIdentity(join(dataFolder, identityFolders.host)),
+    locate: (endpoint) => locateEndpoint(config, endpoint),
+    belongs: belongsTo(config),
+    logger,
+    // People come in all the same. Without its port a hub keeps no mail for others.
+    onListenError: (endpoint, problem) => logger.error({ endpoint, reason: problem.message }, 'a port cannot be used'),
+  });
+  const copies = new LocalSockets({ network, host: config.host, folder: hostFiles.sockets(dataFolder), logger });
+  const groups = findGroups(dataFolder, { config, network, copies, logger });
+  const { finders, catchUp } = groups;
+  const bindsIn = role === 'hub' ? config.acceptedDomains : undefined;
+  const people = new OrganisationPeople({ finders, bindsIn, clock: machineClock, logger });
+  people.start();
+  const imap = notedSettings(hostFiles.imap(dataFolder), defaultImapSettings, machineClock);
+  const authenticator = new Authenticator({
+    finders,
+    catchUp,
+    people: { directory: people, acceptedDomains: config.acceptedDomains },
+    get mainDomain() {
+      return config.acceptedDomains[0];
+    },
+    loginKey: readDerivedKey(dataFolder, 'logins', logger),
+    wantsScram: () => wantsScram(imap(), people),
+    clock: machineClock,
+    random: machineRandom,
+    logger,
+  });
+  groups.follow({ onAdded: (finder) => authenticator.onStorageGroup(finder) });
+  const place = { folder: join(dataFolder, identityFolders.clients), clock: machineClock, logger };
+  const certificate = readClientCertificate(place);
+  const watchCertificate: RoleParts['watchCertificate'] = (onRenewed) =>
+    watchClientCertificate({ ...place, shown: certificate, onRenewed });
+  const traffic = new RoleTraffic();
+  const login = countedLogins(authenticator, traffic);
+  const report = (): RoleReport => ({
+    traffic: traffic.report(),
+    sendsAlerts: role === 'access' && config.alerts !== undefined,
+    ...(people.fault !== undefined && { directoryFault: people.fault, entryFault: people.entryFault ?? null }),
+    lost: finders.filter((finder) => finder.active() === undefined).map((finder) => finder.storageGroup),
+  });
+  const common = { config, clients, logger, network, copies, groups, people, login, traffic };
+  return { ...common, report, read: readerOf(groups), certificate, watchCertificate };
+}
+
+function readerOf({ finders }: GroupFinders): RoleDuties['read'] {
+  return ({ storageGroup, limitMs }) =>
+    probeRead(
+      finders.find((finder) => finder.storageGroup === storageGroup),
+      limitMs,
+    );
+}
+
+function findGroups(
+  dataFolder: string,
+  { config, network, copies, logger }: Pick<RoleParts, 'config' | 'network' | 'copies' | 'logger'>,
+): GroupFinders {
+  const clock = machineClock;
+  const links = new HostLinks({ network, clock });
+  const groups: GroupFinders = new GroupFinders({
+    read: () => {
+      adoptHosts(config, loadAgreedConfig(dataFolder), network);
+      return new Map(config.clusteredMailboxServer.storageGroups.map((name) => [name, copiesIn(config, name)]));
+    },
+    askCluster: async () => {
+      const scope = await links.ask(config.host, descriptionMethods.mailScope, undefined);
+      if (!covers(config, scope)) groups.reread();
+      if (covers(config, scope)) return scope.storageGroups;
+      const message = `Cannot take up every storage group and domain on ${config.host}. See Test-ReplicationHealth.`;
+      throw new Problem('HostBehind', message, { temporary: true });
+    },
+    open: (storageGroup, hosts) => new CopyFinder({ network: copies, clock, logger, storageGroup, hosts }),
+    clock,
+    logger,
+  });
+  return groups;
+}
+
+/** A directory that checks passwords itself has no keys for it, and clients choose the strongest that is announced. */
+export function wantsScram(settings: { readonly offersScram: boolean }, people: OrganisationPeople): boolean {
+  return settings.offersScram && people.isNone;
+}
+
+function countedLogins(authenticator: Authenticator, traffic: RoleTraffic): Logins {
+  const counted = <T extends LoginStep>(step: T): T => {
+    if (step.outcome !== 'challenge') traffic.loggedIn(step.outcome);
+    return step;
+  };
+  const { scram } = authenticator;
+  const begin = (remoteAddress: string): LoginExchange => {
+    const exchange = scram.begin(remoteAddress);
+    return { next: async (message) => counted(await exchange.next(message)) };
+  };
+  const verify = async (request: LoginRequest): Promise<LoginResult> => counted(await authenticator.verify(request));
+  return Object.assign(verify, {
+    scram: { isOffered: () => scram.isOffered(), begin },
+    watch: authenticator.watch.bind(authenticator),
+  });
+}

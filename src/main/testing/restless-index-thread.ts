@@ -1,5 +1,0 @@
-/** The thread of the content index without its rests, which on a busy machine are a hundred times its work. */
-import { BackgroundRest } from '../copy/background-rest.ts';
-
-BackgroundRest.prototype.after = () => 0;
-await import('../copy/content-index-thread.ts');

@@ -1,0 +1,89 @@
+/**
+ * Bodies for a reader beside the serving thread: whatever a committed row names has been written and synced. Of a large
+ * one only the ranges are read that somebody looks at. Most of it is attachments, in which nobody searches.
+ */
+import { closeSync, openSync, readSync } from 'node:fs';
+import { join } from 'node:path';
+import { crc32 } from '../../base/checksum.ts';
+import { BYTES_A_TURN } from '../../base/turns.ts';
+import type { MessageBytes } from '../../mail/message/message-bytes.ts';
+import { type BodyPlace, PACK_HEAD_BYTES } from '../../store/bodies/packs.ts';
+
+/** What is longer is freed as soon as it is done with. A thread that has nothing to do collects no garbage. */
+const LARGE_BYTES = 256 * 1024;
+
+export class PackReader {
+  readonly #folder: string;
+  #pack = 0;
+  #descriptor: number | undefined;
+  readonly #given: ArrayBuffer[] = [];
+
+  constructor(folder: string) {
+    this.#folder = folder;
+  }
+
+  /**
+   * Undefined when it is not as it was: a damaged body is repaired elsewhere, here it is one that nothing is known of.
+   * The bytes are there until the next one is asked for.
+   */
+  body(place: BodyPlace): MessageBytes | undefined {
+    const descriptor = this.#open(place.pack);
+    if (descriptor === undefined) return undefined;
+    this.letGo();
+    const { sizeBytes } = place;
+    const subarray: MessageBytes['subarray'] = (start, end, memory) => {
+      const length = Math.max(0, Math.min(end, sizeBytes) - start);
+      const position = place.position + PACK_HEAD_BYTES + start;
+      return filled(descriptor, position, memory?.subarray(0, length) ?? this.#memory(length));
+    };
+    const first = subarray(0, BYTES_A_TURN);
+    let [checksum, seenBytes] = [crc32(first), first.length];
+    for (let at = BYTES_A_TURN; at < sizeBytes && seenBytes === at; at += BYTES_A_TURN) {
+      const piece = subarray(at, at + BYTES_A_TURN, first);
+      checksum = crc32(piece, checksum);
+      seenBytes += piece.length;
+    }
+    if (seenBytes !== sizeBytes || checksum !== place.crc32) return undefined;
+    return sizeBytes === first.length ? first : { length: sizeBytes, subarray };
+  }
+
+  /** Of the last body. */
+  letGo(): void {
+    for (const memory of this.#given.splice(0)) memory.transfer(0);
+  }
+
+  close(): void {
+    if (this.#descriptor !== undefined) closeSync(this.#descriptor);
+    this.#descriptor = undefined;
+    this.#pack = 0;
+  }
+
+  #memory(length: number): Buffer {
+    const bytes = Buffer.allocUnsafeSlow(length);
+    if (length > LARGE_BYTES) this.#given.push(bytes.buffer);
+    return bytes;
+  }
+
+  #open(pack: number): number | undefined {
+    if (this.#pack === pack) return this.#descriptor;
+    this.close();
+    try {
+      this.#descriptor = openSync(join(this.#folder, `${String(pack).padStart(8, '0')}.pack`), 'r');
+      this.#pack = pack;
+    } catch (error) {
+      // Its last body was just removed, and the pack with it.
+      if ((error as NodeJS.ErrnoException).code !== 'ENOENT') throw error;
+    }
+    return this.#descriptor;
+  }
+}
+
+/** As much of `memory` as the file has bytes for. */
+function filled(descriptor: number, position: number, memory: Buffer): Buffer {
+  for (let at = 0; at < memory.length; ) {
+    const count = readSync(descriptor, memory, at, memory.length - at, position + at);
+    if (count === 0) return memory.subarray(0, at);
+    at += count;
+  }
+  return memory;
+}

@@ -1,0 +1,47 @@
+/**
+ * The thread behind search-reader.ts: one message after the other. It asks the serving thread for the ranges that it
+ * looks at, and sleeps until they lie in the memory that both see.
+ */
+import { parentPort, workerData } from 'node:worker_threads';
+import { present } from '../../base/assert.ts';
+import type { MessageBytes } from '../../mail/message/message-bytes.ts';
+import { type ContentQuestion, searchInBytes } from '../../mail/search/search-in-bytes.ts';
+
+export interface SearchReaderSettings {
+  readonly piece: SharedArrayBuffer;
+  /** One number: 1 when the piece that was asked for is there. */
+  readonly isThere: SharedArrayBuffer;
+}
+
+export interface ToSearchReader extends ContentQuestion {
+  readonly sizeBytes: number;
+}
+
+export type FromSearchReader =
+  | { readonly type: 'read'; readonly offset: number; readonly length: number }
+  | { readonly type: 'found'; readonly found: readonly boolean[] };
+
+const port = present(parentPort, 'This file runs as a thread');
+const settings = workerData as SearchReaderSettings;
+const piece = Buffer.from(settings.piece);
+const isThere = new Int32Array(settings.isThere);
+
+function fill(memory: Buffer, start: number): Buffer {
+  for (let at = 0; at < memory.length; at += piece.length) {
+    const length = Math.min(piece.length, memory.length - at);
+    Atomics.store(isThere, 0, 0);
+    port.postMessage({ type: 'read', offset: start + at, length } satisfies FromSearchReader);
+    while (Atomics.load(isThere, 0) === 0) Atomics.wait(isThere, 0, 0);
+    piece.copy(memory, at, 0, length);
+  }
+  return memory;
+}
+
+port.on('message', ({ sizeBytes, ...question }: ToSearchReader) => {
+  const subarray: MessageBytes['subarray'] = (start, end, memory) => {
+    const length = Math.max(0, Math.min(end, sizeBytes) - start);
+    return fill(memory?.subarray(0, length) ?? Buffer.allocUnsafe(length), start);
+  };
+  const found = searchInBytes({ length: sizeBytes, subarray }, question);
+  port.postMessage({ type: 'found', found } satisfies FromSearchReader);
+});

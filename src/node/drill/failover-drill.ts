@@ -1,0 +1,192 @@
+/**
+ * What people notice of a takeover, measured by clients of its own: one sends mail all the time, one reads all the
+ * time. Each does one thing after the other, as fast as the server answers, and tries again as mail programs do. In the
+ * end every message that was accepted must be there, once.
+ */
+import { ImapFlow } from 'imapflow';
+import SMTPConnection from 'nodemailer/lib/smtp-connection';
+import { type Clock, sleep } from '../../base/clock.ts';
+import { Problem } from '../../base/problem.ts';
+
+export interface DrillAccount {
+  /** Mail to it is accepted without a login. */
+  readonly address: string;
+  readonly password: string;
+  readonly host: string;
+  readonly smtpPort: number;
+  /** TLS from the first byte. */
+  readonly imapsPort: number;
+}
+
+export interface DrillResult {
+  readonly sent: number;
+  /** Accepted and not there. */
+  readonly lost: number;
+  /** There twice although the answer had come. */
+  readonly doubled: number;
+  /** From the first attempt to the answer, at most. */
+  readonly longestSendMs: number;
+  readonly longestReadMs: number;
+}
+
+const PAUSE_MS = 40;
+const SERVED_LIMIT_MS = 30_000;
+const ANSWER_LIMIT_MS = 5_000;
+/** What was accepted while no copy served comes out of the hub's queue. */
+const ARRIVAL_LIMIT_MS = 60_000;
+
+export class FailoverDrill {
+  readonly #account: DrillAccount;
+  readonly #clock: Clock;
+  readonly #run = crypto.randomUUID();
+  readonly #accepted = new Set<string>();
+  /** Of these an answer was lost, so a second one is as it should be. */
+  readonly #retried = new Set<string>();
+  #isOver = false;
+  #longestSendMs = 0;
+  #longestReadMs = 0;
+
+  constructor(account: DrillAccount, clock: Clock) {
+    this.#account = account;
+    this.#clock = clock;
+  }
+
+  /**
+   * Until `ended`, then until everything has arrived. `onServed`: both clients have had an answer.
+   * Problem('DrillFailed') when they get none to begin with.
+   */
+  async run(ended: Promise<unknown>, onServed: () => void): Promise<DrillResult> {
+    const clients = [this.#sendAllTheTime(), this.#readAllTheTime()];
+    const deadlineMs = this.#clock.monotonicMs() + SERVED_LIMIT_MS;
+    while (this.#accepted.size < 2 || this.#longestReadMs === 0) {
+      if (this.#clock.monotonicMs() > deadlineMs) throw notServed(this.#account);
+      await sleep(this.#clock, PAUSE_MS);
+    }
+    this.#longestSendMs = 0;
+    this.#longestReadMs = 0;
+    onServed();
+    await ended;
+    this.#isOver = true;
+    await Promise.all(clients);
+    const there = await this.#untilArrived();
+    const counts = Map.groupBy(there, (subject) => subject);
+    const isDoubled = (subject: string): boolean => (counts.get(subject)?.length ?? 0) > 1;
+    return {
+      sent: this.#accepted.size,
+      lost: [...this.#accepted].filter((subject) => !counts.has(subject)).length,
+      doubled: [...this.#accepted].filter((subject) => isDoubled(subject) && !this.#retried.has(subject)).length,
+      longestSendMs: Math.round(this.#longestSendMs),
+      longestReadMs: Math.round(this.#longestReadMs),
+    };
+  }
+
+  async #sendAllTheTime(): Promise<void> {
+    const { address, host, smtpPort: port } = this.#account;
+    for (let number = 1; !this.#isOver; number++) {
+      const subject = `${this.#run} ${number}`;
+      const text = `From: ${address}\r\nTo: ${address}\r\nSubject: ${subject}\r\n\r\nA test of a takeover.\r\n`;
+      const startedMs = this.#clock.monotonicMs();
+      while (!(await this.#send({ host, port }, address, text))) {
+        this.#retried.add(subject);
+        await sleep(this.#clock, PAUSE_MS);
+      }
+      this.#accepted.add(subject);
+      this.#longestSendMs = Math.max(this.#longestSendMs, this.#clock.monotonicMs() - startedMs);
+      await sleep(this.#clock, PAUSE_MS);
+    }
+  }
+
+  /** False: it was not accepted, or nobody knows. */
+  #send(server: { host: string; port: number }, address: string, text: string): Promise<boolean> {
+    const limits = { connectionTimeout: ANSWER_LIMIT_MS, socketTimeout: ANSWER_LIMIT_MS };
+    const connection = new SMTPConnection({ ...server, ...limits, name: 'drill.invalid', ignoreTLS: true });
+    return new Promise((resolve) => {
+      const end = (isAccepted: boolean): void => {
+        resolve(isAccepted); // what closing says comes too late
+        connection.close();
+      };
+      connection.on('error', () => end(false));
+      connection.once('end', () => resolve(false));
+      connection.connect((error) => {
+        if (error) return end(false);
+        connection.send({ from: address, to: [address] }, text, (refusal) => end(!refusal));
+      });
+    });
+  }
+
+  async #readAllTheTime(): Promise<void> {
+    let client: ImapFlow | undefined;
+    let answeredMs = this.#clock.monotonicMs();
+    while (!this.#isOver) {
+      try {
+        client ??= await this.#logIn();
+        await withinLimit(client.noop());
+        const nowMs = this.#clock.monotonicMs();
+        this.#longestReadMs = Math.max(this.#longestReadMs, nowMs - answeredMs);
+        answeredMs = nowMs;
+      } catch {
+        client?.close(); // as a mail program does, it comes again
+        client = undefined;
+      }
+      await sleep(this.#clock, PAUSE_MS);
+    }
+    client?.close();
+  }
+
+  async #logIn(): Promise<ImapFlow> {
+    const { address: user, password: pass, host, imapsPort: port } = this.#account;
+    const client = new ImapFlow({
+      host,
+      port,
+      secure: true,
+      auth: { user, pass },
+      // It is this cluster's own front end, asked by its address.
+      tls: { rejectUnauthorized: false },
+      logger: false,
+      disableAutoIdle: true,
+      greetingTimeout: ANSWER_LIMIT_MS,
+      socketTimeout: ANSWER_LIMIT_MS,
+    });
+    client.on('error', () => undefined); // whoever waits for an answer hears of it
+    await withinLimit(client.connect());
+    await withinLimit(client.mailboxOpen('INBOX'));
+    return client;
+  }
+
+  /** The subjects that are there in the end; they are deleted. */
+  async #untilArrived(): Promise<readonly string[]> {
+    const deadlineMs = this.#clock.monotonicMs() + ARRIVAL_LIMIT_MS;
+    for (;;) {
+      const subjects = await this.#subjects().catch((): readonly string[] => []);
+      const isWhole = [...this.#accepted].every((subject) => subjects.includes(subject));
+      if (isWhole || this.#clock.monotonicMs() > deadlineMs) return subjects;
+      await sleep(this.#clock, 10 * PAUSE_MS);
+    }
+  }
+
+  async #subjects(): Promise<readonly string[]> {
+    const client = await this.#logIn();
+    try {
+      const subjects: string[] = [];
+      for await (const { envelope } of client.fetch('1:*', { envelope: true })) subjects.push(envelope?.subject ?? '');
+      return subjects;
+    } finally {
+      client.close();
+    }
+  }
+}
+
+function notServed({ host, smtpPort, imapsPort }: DrillAccount): Problem {
+  const frontEnds = `${host}:${smtpPort} and ${host}:${imapsPort}`;
+  return new Problem('DrillFailed', `Cannot test a failover: clients get no answer at ${frontEnds}. Mend that first.`);
+}
+
+async function withinLimit<T>(answer: Promise<T>): Promise<T> {
+  const late = AbortSignal.timeout(ANSWER_LIMIT_MS);
+  return await Promise.race([
+    answer,
+    new Promise<never>((_resolve, reject) => {
+      late.addEventListener('abort', () => reject(new Error('no answer in time')), { once: true });
+    }),
+  ]);
+}

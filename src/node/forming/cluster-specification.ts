@@ -1,0 +1,179 @@
+/**
+ * What a cluster is to be, and what follows from that for each host: its configuration, its copies and its ports.
+ * Nothing here touches a disk, so a plan can be checked before anything is made (form-cluster.ts).
+ */
+import { join } from 'node:path';
+import { assert } from '../../base/assert.ts';
+import { isFrontEnd } from '../../cluster/addresses/front-end-state.ts';
+import { copyName, LOCAL_PLACE } from '../../cluster/copy-name.ts';
+import type { CopyTraits, ReplicationMode, StandbyLag } from '../../cluster/register/register-document.ts';
+import { clusterFiles } from '../../host/config/cluster-files.ts';
+import type { ClusterMarker } from '../../host/config/cluster-marker.ts';
+import type { ClientPorts, HostConfig } from '../../host/config/config.ts';
+import { copyPortName } from '../../host/network/endpoints.ts';
+
+export interface HostSpecification {
+  readonly name: string;
+  readonly roles: readonly HostConfig['hosts'][number]['roles'][number][];
+  readonly address: string;
+  /** Its copies are standby ones. */
+  readonly standby?: StandbyLag;
+  /** A folder on another disk of it, for a second copy of each storage group. */
+  readonly secondDisk?: string;
+}
+
+export interface SharedStoragePlan {
+  /** With a folder for each storage group. */
+  readonly folder: string;
+  readonly fenceCommand?: string;
+}
+
+export interface ClusterSpecification {
+  readonly clusterName: string;
+  /** The clustered mailbox server. */
+  readonly server: string;
+  readonly storageGroups: readonly string[];
+  readonly mode: ReplicationMode;
+  /** Every port is this plus the well-known one. */
+  readonly basePort: number;
+  readonly acceptedDomains: readonly string[];
+  /** That move to the node where people reach the mail (Set-ClusteredMailboxServer); absent: none. */
+  readonly addresses?: readonly string[];
+  readonly addressCommand?: string;
+  /** The address that takes mail for postmaster; its mailbox may be made later. */
+  readonly postmaster?: string;
+  readonly allowPlaintextLogin: boolean;
+  /** The HTTP interface without TLS beyond loopback; absent: no. */
+  readonly allowPlaintextApi?: boolean;
+  /**
+   * The vote beside the nodes': a directory of the cluster's folder, or the host that has the role witness. With `disk`
+   * a directory is the only vote.
+   */
+  readonly witness: ClusterMarker['witness'];
+  /**
+   * The directory of a witness `share`, where every host and this machine reach it;
+   * without it one in the cluster's folder.
+   */
+  readonly witnessShare?: string;
+  /** The same of a `disk`. */
+  readonly quorumDisk?: string;
+  /** One set of files for each storage group, which all mailbox hosts reach by this path, instead of copies. */
+  readonly sharedStorage?: SharedStoragePlan;
+  /** The mailbox hosts have a copy of every storage group, in this order of preference. */
+  readonly hosts: readonly HostSpecification[];
+  /** Without it there is one mixed network, on the hosts' addresses. */
+  readonly networks?: NonNullable<HostConfig['networks']>;
+}
+
+/** Offsets of the cluster's own ports; the ports of further copies follow the first. */
+const CLUSTER_PORT = 3343;
+const FIRST_COPY_PORT = 3344;
+const clientPortOffsets = {
+  smtp: 25,
+  lmtp: 24,
+  submission: 587,
+  submissions: 465,
+  imap: 143,
+  imaps: 993,
+  api: 80,
+  apiTls: 443,
+} as const;
+
+export const HIGHEST_PORT_OFFSET = FIRST_COPY_PORT;
+
+/** Each host's configuration, for this folder and these ports. */
+export function configurationsOf(
+  folder: string,
+  specification: ClusterSpecification,
+  clusterId: string,
+): readonly HostConfig[] {
+  const { basePort, storageGroups } = specification;
+  const hosts = specification.hosts.map((host) => ({
+    name: host.name,
+    roles: [...host.roles],
+    address: host.address,
+    clusterPort: basePort + CLUSTER_PORT,
+    copyPorts: Object.fromEntries(
+      copiesOn(host, specification).map(({ copy, storageGroup }, index) => [
+        copyPortName(storageGroup, copy),
+        basePort + FIRST_COPY_PORT + index,
+      ]),
+    ),
+  }));
+  return specification.hosts.map((host) => ({
+    format: 1,
+    cluster: { id: clusterId, name: specification.clusterName },
+    host: host.name,
+    hosts,
+    ...(specification.networks === undefined ? {} : { networks: structuredClone(specification.networks) }),
+    ...witnessOf(folder, specification),
+    clusteredMailboxServer: { name: specification.server, storageGroups: [...storageGroups] },
+    ...(isFrontEnd(host) ? { clients: clientPorts(host.address, basePort) } : {}),
+    acceptedDomains: [...specification.acceptedDomains],
+    allowPlaintextLogin: specification.allowPlaintextLogin,
+    allowPlaintextApi: specification.allowPlaintextApi ?? false,
+  }));
+}
+
+interface FormedCopy {
+  readonly storageGroup: string;
+  readonly copy: string;
+  readonly traits?: CopyTraits;
+}
+
+/** The first copies first, so that they have the same ports everywhere. */
+export function copiesOn(
+  host: HostSpecification,
+  { storageGroups, sharedStorage }: Pick<ClusterSpecification, 'storageGroups' | 'sharedStorage'>,
+): readonly FormedCopy[] {
+  const { name, roles, standby, secondDisk } = host;
+  if (!roles.includes('mailbox')) return [];
+  if (sharedStorage !== undefined) {
+    const { folder } = sharedStorage;
+    return storageGroups.map((group) => ({ storageGroup: group, copy: name, traits: { folder: join(folder, group) } }));
+  }
+  const first = storageGroups.map((storageGroup) => ({
+    storageGroup,
+    copy: name,
+    ...(standby === undefined ? {} : { traits: { standby } }),
+  }));
+  if (secondDisk === undefined) return first;
+  const second = storageGroups.map((storageGroup) => ({
+    storageGroup,
+    copy: copyName(name, LOCAL_PLACE),
+    traits: { folder: join(secondDisk, storageGroup), isManual: true },
+  }));
+  return [...first, ...second];
+}
+
+function witnessOf(
+  folder: string,
+  { witness, witnessShare, quorumDisk, hosts }: ClusterSpecification,
+): Pick<HostConfig, 'witness' | 'quorumDisk'> {
+  if (witness === 'none') return {};
+  if (witness === 'disk') return { quorumDisk: quorumDisk ?? clusterFiles.quorumDisk(folder) };
+  if (witness === 'share') return { witness: { share: witnessShare ?? clusterFiles.witness(folder) } };
+  const host = hosts.find(({ roles }) => roles.includes('witness'))?.name;
+  assert(host !== undefined, 'A witness process runs on a host with the role witness');
+  return { witness: { host } };
+}
+
+/** Of a host whose configuration is lost, as it was formed. */
+export function clientPortsOf({ address, clusterPort }: HostConfig['hosts'][number]): ClientPorts {
+  return clientPorts(address, clusterPort - CLUSTER_PORT);
+}
+
+function clientPorts(address: string, basePort: number): ClientPorts {
+  const { smtp, lmtp, submission, submissions, imap, imaps, api, apiTls } = clientPortOffsets;
+  return {
+    address,
+    smtp: basePort + smtp,
+    lmtp: basePort + lmtp,
+    submission: basePort + submission,
+    submissions: basePort + submissions,
+    imap: basePort + imap,
+    imaps: basePort + imaps,
+    api: basePort + api,
+    apiTls: basePort + apiTls,
+  };
+}

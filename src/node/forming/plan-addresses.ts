@@ -1,0 +1,64 @@
+/** Do the addresses of a plan go together? Every machine has its own, and what moves between them is none of these. */
+import { isFrontEnd } from '../../cluster/addresses/front-end-state.ts';
+import { bareAddress, findRepeated, meansSubnet, parseMovingAddress } from '../../cluster/addresses/moving-address.ts';
+import type { ClusterNetwork } from '../../cluster/networks/cluster-network.ts';
+import { isSameSubnet, parseIpAddress } from '../../cluster/networks/ip-address.ts';
+
+export interface PlannedAddresses {
+  readonly hosts: readonly { readonly name: string; readonly address: string; readonly roles: readonly string[] }[];
+  readonly networks: readonly Pick<ClusterNetwork, 'name' | 'prefixLength' | 'addresses'>[];
+  /** Of the server. */
+  readonly moving: readonly string[];
+}
+
+/** The field, what is wrong with it and what to do; undefined: nothing. */
+export function plannedFault({ hosts, networks, moving }: PlannedAddresses): string | undefined {
+  const lists = [
+    { place: 'hosts', addresses: hosts.map(({ name, address }) => [name, address] as const) },
+    ...networks.map(({ name, addresses }) => ({ place: `networks: ${name}`, addresses: Object.entries(addresses) })),
+  ];
+  const shared = lists.map(sharedFault).find((fault) => fault !== undefined);
+  if (shared !== undefined) return shared;
+  const own = new Map(lists.flatMap(({ addresses }) => addresses.map(([name, there]) => [bareAddress(there), name])));
+  const unfit = movingFault(moving, own, networks);
+  if (unfit !== undefined) return `address: ${unfit}`;
+  const hasFrontEnd = hosts.some((host) => host.roles.includes('mailbox') && isFrontEnd(host));
+  if (moving.length === 0 || hasFrontEnd) return undefined;
+  return 'address: people come in at none of the nodes. Give them the roles hub and access';
+}
+
+interface AddressList {
+  readonly place: string;
+  readonly addresses: readonly (readonly [host: string, address: string])[];
+}
+
+function sharedFault({ place, addresses }: AddressList): string | undefined {
+  const repeated = findRepeated(addresses.map(([, address]) => address));
+  if (repeated === undefined) return undefined;
+  const names = addresses.filter(([, there]) => bareAddress(there) === bareAddress(repeated)).map(([name]) => name);
+  return `${place}: ${names.join(' and ')} both have the address ${repeated}. Give each machine its own`;
+}
+
+function movingFault(
+  moving: readonly string[],
+  own: ReadonlyMap<string, string>,
+  networks: PlannedAddresses['networks'],
+): string | undefined {
+  const repeated = findRepeated(moving);
+  if (repeated !== undefined) return `${repeated} is there twice. Write it once`;
+  for (const written of moving) {
+    const host = own.get(bareAddress(written));
+    if (host !== undefined)
+      return `${written} is ${host}'s own, and that stays where it is. Take one that no machine has`;
+    const network = networks.find((each) => isEndOf(written, each));
+    if (network !== undefined) return `${written} means the whole subnet of ${network.name}. Take one between its ends`;
+  }
+  return undefined;
+}
+
+function isEndOf(written: string, { prefixLength, addresses }: PlannedAddresses['networks'][number]): boolean {
+  const { ip } = parseMovingAddress(written) ?? {};
+  const there = parseIpAddress(Object.values(addresses)[0] ?? '');
+  if (ip === undefined || there === undefined) return false;
+  return isSameSubnet(ip, there, prefixLength) && meansSubnet(ip, prefixLength);
+}

@@ -1,0 +1,127 @@
+import assert from 'node:assert/strict';
+import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { after, test } from 'node:test';
+import { configurationsOf } from './cluster-specification.ts';
+import { formClusterIn } from './form-cluster.ts';
+import { readPlan } from './plan-file.ts';
+
+const root = mkdtempSync(join(tmpdir(), 'holdfast-plan-'));
+after(() => rmSync(root, { recursive: true }));
+
+const clean = `
+cluster: corp
+server: mbx01
+mode: async
+acceptedDomains: [example.test]
+hosts:
+  - { name: node1, roles: [mailbox], address: 192.0.2.1 }
+  - { name: node2, roles: [mailbox], address: 192.0.2.2 }
+  - { name: hub1, roles: [hub, access, witness], address: 192.0.2.3 }
+networks:
+  - { name: Office, role: mixed, priority: 1, prefixLength: 24, addresses: { node1: 192.0.2.1, node2: 192.0.2.2, hub1: 192.0.2.3 } }
+witness: { host: hub1 }
+basePort: 2000
+allowPlaintextLogin: true
+`;
+
+function planOf(text: string) {
+  const path = join(root, 'plan.yaml');
+  writeFileSync(path, text);
+  return readPlan(path);
+}
+
+test('plan: as people write it: numbers in quotes, words in any letter case, one word for a list: the same plan', () => {
+  const written = clean
+    .replace('mode: async', 'mode: Async')
+    .replaceAll('roles: [mailbox]', 'roles: Mailbox')
+    .replace('[hub, access, witness]', '"Hub, Access, Witness"')
+    .replace('role: mixed', 'role: Mixed')
+    .replace('prefixLength: 24', 'prefixLength: "24"')
+    .replace('basePort: 2000', "basePort: '2000'")
+    .replace('allowPlaintextLogin: true', 'allowPlaintextLogin: yes');
+  assert.deepEqual(planOf(written), planOf(clean));
+});
+
+test('plan: a network has a name in any script, composed or not', () => {
+  for (const name of ['Büro', 'Bu\u0308ro', '内部', 'Réseau 2']) {
+    assert.equal(planOf(clean.replace('Office', name)).networks?.[0]?.name, name.normalize());
+  }
+  assert.throws(() => planOf(clean.replace('Office', '"-x"')), /a network name: letters, digits, spaces and hyphens/);
+});
+
+test('plan: a file that cannot be read: one sentence with the file, the cause and what to do', () => {
+  assert.throws(() => planOf(''), {
+    code: 'PlanInvalid',
+    message: /^Cannot use the plan \S+plan\.yaml: it is empty\. Correct it/,
+  });
+  assert.throws(() => planOf(clean.replace('roles: [mailbox]', 'roles: [mailbx]')), /hosts\.0\.roles/);
+});
+
+test('plan: an address that moves: one or several; one that a machine has, or that leads to no front end, is refused', () => {
+  const frontEnds = clean.replaceAll('roles: [mailbox]', 'roles: [mailbox, hub, access]');
+  assert.deepEqual(planOf(`${frontEnds}address: 192.0.2.20/24\n`).addresses, ['192.0.2.20/24']);
+  assert.deepEqual(planOf(`${frontEnds}address: [192.0.2.20, "2001:db8::20"]\n`).addresses, [
+    '192.0.2.20',
+    '2001:db8::20',
+  ]);
+  assert.throws(() => planOf(`${frontEnds}address: 192.0.2.2\n`), /address: 192\.0\.2\.2 is node2's own/);
+  assert.throws(() => planOf(`${frontEnds}address: mail.example.org\n`), /an address is wanted, such as 192\.0\.2\.20/);
+  assert.throws(() => planOf(`${clean}address: 192.0.2.20\n`), /Give them the roles hub and access/);
+});
+
+test('plan: one address for two hosts, a witness without its kind, a domain with a space: each says what to write', () => {
+  const twice = clean.replace('address: 192.0.2.2 }', 'address: 192.0.2.1 }');
+  assert.throws(() => planOf(twice), /node1 and node2 both have the address 192\.0\.2\.1/);
+  assert.throws(() => planOf(clean.replace('{ host: hub1 }', 'hub1')), /witness: write \{ host: hub1 \}/);
+  assert.throws(() => planOf(clean.replace('{ host: hub1 }', '/mnt/w')), /witness: write \{ share: \/mnt\/w \}/);
+  assert.throws(() => planOf(clean.replace('[example.test]', '["example test"]')), /a domain is wanted/);
+});
+
+test('plan: addresses that cannot be, or that two have: refused with the field and what to do, on every network', () => {
+  const frontEnds = clean.replaceAll('roles: [mailbox]', 'roles: [mailbox, hub, access]');
+  const refused: readonly (readonly [text: string, message: RegExp])[] = [
+    ...['192.0.2.300', '192.0.2.2/24', '192.0.2.2:25', 'node 2', '""'].map(
+      (written) => [clean.replace('address: 192.0.2.2 }', `address: ${written} }`), /hosts\.1\.address: /] as const,
+    ),
+    [
+      clean.replace('node2: 192.0.2.2', 'node2: 192.0.2.1'),
+      /networks: Office: node1 and node2 both have .*192\.0\.2\.1/,
+    ],
+    [`${frontEnds}address: [192.0.2.20, 192.0.2.20/24]\n`, /address: 192\.0\.2\.20\/24 is there twice\. Write it once/],
+    [`${frontEnds}address: 192.0.2.255\n`, /address: 192\.0\.2\.255 means the whole subnet of Office/],
+    [`${frontEnds.replaceAll(': 192.0.2.1,', ': 192.0.2.9,')}address: 192.0.2.9\n`, /192\.0\.2\.9 is node1's own/],
+  ];
+  for (const [text, message] of refused) assert.throws(() => planOf(text), { code: 'PlanInvalid', message });
+  assert.equal(planOf(clean.replace('address: 192.0.2.2 }', 'address: node2.example.test }')).hosts.length, 3);
+});
+
+test('plan: a second disk, a standby copy, shared storage: taken; what does not go together is refused', () => {
+  const given = (host: string, field: string) => clean.replace(`name: ${host},`, `name: ${host}, ${field},`);
+  const shared = 'sharedStorage: { folder: /mnt/mail }';
+  assert.equal(planOf(given('node1', 'secondDisk: /disk2')).hosts[0]?.secondDisk, '/disk2');
+  const late = given('node2', 'standby: { replayLag: 1h }');
+  assert.deepEqual(planOf(late).hosts[1]?.standby, { replayLagMs: 3_600_000, truncationLagMs: 0 });
+  assert.deepEqual(planOf(clean + shared).sharedStorage, { folder: '/mnt/mail' });
+  assert.throws(() => planOf(given('node1', 'secondDisk: disk2')), /a whole path/);
+  assert.throws(() => planOf(given('node2', 'standby: { replayLag: 8d }')), /up to 7 days/);
+  assert.throws(() => planOf(given('node1', 'standby: {}')), /Put a host that serves before it/);
+  assert.throws(() => planOf(late + shared), /node2 has copies of its own beside sharedStorage/);
+});
+
+test('plan: a quorum disk: every host names it, and it has the vote; missing, relative or beside a witness: refused', async () => {
+  const disk = mkdtempSync(join(root, 'quorum-'));
+  const withDisk = (path: string) =>
+    planOf(clean.replace(', witness]', ']').replace('witness: { host: hub1 }', `quorumDisk: ${path}`));
+  const folder = mkdtempSync(join(root, 'corp-'));
+  await formClusterIn(folder, withDisk(disk));
+  assert.deepEqual(
+    configurationsOf(folder, withDisk(disk), '').map(({ quorumDisk }) => quorumDisk),
+    [disk, disk, disk],
+  );
+  assert.notDeepEqual(readdirSync(disk), []);
+  assert.throws(() => withDisk(join(disk, 'none')), /quorumDisk: .* is not a directory here/);
+  assert.throws(() => withDisk('quorum'), /a whole path/);
+  assert.throws(() => planOf(`${clean}quorumDisk: ${disk}`), /Leave one of the two out/);
+});

@@ -1,0 +1,409 @@
+/**
+ * What a host's service answers to administrators and to the services of other hosts. It implements the port that the
+ * commands work through (admin/context.ts): facts are gathered from the register and from every host, orders go to the
+ * host that can carry them out.
+ */
+import { gatherFacts } from '../../admin/cluster-facts.ts';
+import type { AdminContext, CopyReport } from '../../admin/context.ts';
+import {
+  descriptionMethods,
+  hostMethods,
+  LONG_ORDER_MS,
+  storageMethods,
+  transferMethods,
+} from '../../admin/host-methods.ts';
+import { adminLimits } from '../../admin/limits.ts';
+import { execute } from '../../admin/registry.ts';
+import { withWarnings } from '../../admin/warnings.ts';
+import { ClusterWatch } from '../../admin/watching/cluster-watch.ts';
+import { present } from '../../base/assert.ts';
+import { lookUntil } from '../../base/look-until.ts';
+import { isProblem, Problem } from '../../base/problem.ts';
+import { commandHosts, type Gate } from '../../base/wire/callers.ts';
+import type { Method } from '../../base/wire/method.ts';
+import { type Answering, answering, call, handlersOf, type QuestionOf } from '../../base/wire/method.ts';
+import type { Network } from '../../base/wire/network.ts';
+import { Rpc, type RpcHandler } from '../../base/wire/rpc.ts';
+import { hostOf, isOn } from '../../cluster/copy-name.ts';
+import { askRegister, changeRegister } from '../../cluster/register/change-register.ts';
+import { recordMove, resumeCopy, suspendCopy } from '../../cluster/register/configuration-changes.ts';
+import { member, type RegisterDocument } from '../../cluster/register/register-document.ts';
+import type { AcceptorSet } from '../../cluster/votes/acceptor-set.ts';
+import { copyEndpoint, encodeHello, MAIL_SERVICE } from '../../copy-api/copy-protocol.ts';
+import { loginCredential } from '../../directory/login/login-credential.ts';
+import { hashPassword } from '../../directory/login/password-hash.ts';
+import { hostEntry, networkHosts, networksOf } from '../../host/config/config.ts';
+import { addressFault } from '../../host/network/address-fitness.ts';
+import { textLookup } from '../../host/network/text-records.ts';
+import { askDirectory } from '../../host/peers/ldap/directory-question.ts';
+import { machineRandom } from '../../host/process/machine.ts';
+import type { MailboxMoves } from '../../transfer/mailbox-moves.ts';
+import { prepareCopyPlace } from '../copy/copy-place.ts';
+import { StorageLocks } from '../copy/storage-lock.ts';
+import { runDrill } from '../drill/run-drill.ts';
+import type { AddHostOrder, HostList } from '../hosts/host-list.ts';
+import { learnDescription, learnHosts, learnMailScope } from '../hosts/host-list-watch.ts';
+import { clusterAuthority } from '../joining/cluster-authority.ts';
+import { sealSetting } from '../roles/sealed-setting.ts';
+import type { CopyMoves } from '../service/copy-moves.ts';
+import type { HostConditions } from '../service/host-conditions.ts';
+import { progressNoticeOf } from '../service/host-links.ts';
+import { evicted, onlyVotes } from '../service/host-problems.ts';
+import { reportVotes } from '../votes/vote-reports.ts';
+import { keepSecurityKey, restoreCopy } from './admin-orders.ts';
+import { backUpCopy } from './backup-orders.ts';
+import { ClusterReports, type ClusterReportsOptions, REPORT_TIMEOUT_MS } from './cluster-reports.ts';
+import { exportMessage } from './export-message-order.ts';
+import type { MailboxImports } from './import-orders.ts';
+import { callerIn, loggedParts } from './logged-command.ts';
+import { OwnPasswords } from './own-passwords.ts';
+import type { MailboxRestores } from './restore-orders.ts';
+import { updateCopy } from './seed-order.ts';
+import { copySendingSettings } from './sending-settings-order.ts';
+
+const REGISTER_TIMEOUT_MS = 3_000;
+const COPY_TIMEOUT_MS = 10_000;
+const HOST_START_LIMIT_MS = 30_000;
+const REGISTER_WAIT = { limitMs: 90_000, pauseMs: 200 };
+const MOVED_WAIT = { limitMs: 15_000, pauseMs: 25 };
+const OBEYED_WAIT = { limitMs: adminLimits.obeyedWithinMs, pauseMs: 100 };
+
+interface Asked {
+  /** The host that asks. */
+  readonly caller: string;
+  readonly onProgress: (line: string) => void;
+}
+type HostAnswer = Answering<Asked>;
+
+export interface AdminServiceOptions extends ClusterReportsOptions {
+  readonly dataFolder: string;
+  readonly register: AcceptorSet;
+  readonly network: Network;
+  readonly mailboxRestores: MailboxRestores;
+  readonly mailboxImports: MailboxImports;
+  readonly mailboxMoves: MailboxMoves;
+  readonly copyMoves: CopyMoves;
+  readonly conditions: HostConditions;
+  readonly hostList: HostList;
+  /** The register, after a command has changed it: what this host notes of it need not wait for its next look. */
+  readonly onChanged: (document: RegisterDocument) => void;
+}
+
+export class AdminService {
+  readonly #options: AdminServiceOptions;
+  readonly #watch: ClusterWatch;
+  readonly #answers: readonly HostAnswer[];
+  readonly #passwords: OwnPasswords;
+  readonly #storageTrials: AdminContext['storageTrials'] = new Map();
+  readonly #reports: ClusterReports;
+
+  constructor(options: AdminServiceOptions) {
+    this.#options = options;
+    this.#reports = new ClusterReports(options);
+    this.#passwords = new OwnPasswords({ ...options, random: machineRandom });
+    this.#watch = new ClusterWatch({ ...options, context: () => this.#watchingContext() });
+    this.#answers = [...this.#hostAnswers(), ...this.#storageAnswers()];
+  }
+
+  reportInternalError(method: string, error: unknown): void {
+    this.#options.logger.error(
+      { method, reason: error instanceof Error ? error.stack : String(error) },
+      'a request failed',
+    );
+  }
+
+  /** For one channel. `notify`: a notice on it. */
+  handlers(gate: Gate, notify: (notice: string, line: string) => void): Record<string, RpcHandler> {
+    const partsOf =
+      ({ method }: HostAnswer) =>
+      (caller: string): Asked => ({
+        caller,
+        onProgress: (line) => notify(progressNoticeOf(method), line),
+      });
+    return Object.assign({}, ...this.#answers.map((each) => handlersOf([each], gate, partsOf(each))));
+  }
+
+  #hostAnswers(): readonly HostAnswer[] {
+    const options = this.#options;
+    const { cluster, hostList, config, clock } = options;
+    return [
+      answering(hostMethods.command, (body, { caller, onProgress }: Asked) => this.command(body, caller, onProgress)),
+      answering(hostMethods.picture, () => this.#watch.picture()),
+      answering(hostMethods.keepSecurityKey, (given) =>
+        keepSecurityKey(given, (change) => this.#changeRegister(change)),
+      ),
+      answering(hostMethods.ping, () => ({
+        links: options.networks.status(),
+        wallMs: clock.wallMs(),
+        storageGroups: config.clusteredMailboxServer.storageGroups,
+      })),
+      answering(hostMethods.nudge, () => cluster.nudge()),
+      answering(hostMethods.copyReports, () => this.#reports.local()),
+      answering(hostMethods.condition, () => options.conditions.own()),
+      answering(hostMethods.probe, (storageGroups) => this.#reports.localProbe(storageGroups)),
+      answering(hostMethods.handOff, (request) => this.#handOff(request)),
+      answering(hostMethods.runDrill, (wish, { onProgress }: Asked) => runDrill(config, wish, onProgress)),
+      answering(hostMethods.checkAddresses, async (question) => ({
+        fault: (await addressFault({ ...question, host: config.host })) ?? null,
+      })),
+      answering(hostMethods.askDirectory, (question) => askDirectory(question, clock)),
+
+      answering(descriptionMethods.addHost, (order) => hostList.add(order as AddHostOrder)),
+      answering(descriptionMethods.removeHost, (order) => hostList.remove(order)),
+      answering(descriptionMethods.changeNetworks, (change) => hostList.changeNetworks(change)),
+      answering(descriptionMethods.changeStorageGroups, (list) => hostList.changeStorageGroups(list)),
+      answering(descriptionMethods.changeDomains, (change) => hostList.changeDomains(change)),
+      answering(descriptionMethods.learnDescription, () => learnDescription(options)),
+      answering(descriptionMethods.learnHosts, () => learnHosts(options)),
+      answering(descriptionMethods.mailScope, () => learnMailScope(options)),
+
+      answering(transferMethods.restoreMailbox, (order, { onProgress }: Asked) =>
+        options.mailboxRestores.run(order, onProgress),
+      ),
+      answering(transferMethods.importMailbox, (order, { onProgress }: Asked) =>
+        options.mailboxImports.run(order, onProgress),
+      ),
+      answering(transferMethods.exportMailbox, (order, { onProgress }: Asked) =>
+        options.mailboxImports.export(order, onProgress),
+      ),
+      answering(transferMethods.moveMailbox, (order, { onProgress }: Asked) =>
+        options.mailboxMoves.run(order, onProgress),
+      ),
+      answering(transferMethods.exportMessage, (order) => exportMessage(options, order)),
+      answering(transferMethods.copySendingSettings, (order) => copySendingSettings(options, order)),
+    ];
+  }
+
+  #storageAnswers(): readonly HostAnswer[] {
+    const options = this.#options;
+    const { cluster, copies, config } = options;
+    const storageLocks = new StorageLocks(options.clock);
+    const copyIn = ({ storageGroup, copy }: QuestionOf<typeof storageMethods.logFiles>) =>
+      copies.remote(storageGroup, copy);
+    const resume = (storageGroup: string, copy: string) => this.#setSuspended(storageGroup, copy, null);
+    const seeding = { config, copies, resume, readRegister: () => this.#readRegister() };
+    return [
+      answering(
+        storageMethods.release,
+        async ({ storageGroup, copy }) => void (await cluster.release(storageGroup, copy)),
+      ),
+      answering(storageMethods.kill, ({ storageGroup }) => copies.kill(storageGroup)),
+      answering(storageMethods.suspend, ({ storageGroup, host, comment }) =>
+        this.#setSuspended(storageGroup, host, comment),
+      ),
+      answering(storageMethods.resume, ({ storageGroup, host }) => resume(storageGroup, host)),
+      answering(storageMethods.suspended, (notice) => copyIn(notice).setSuspended(notice.comment)),
+      answering(storageMethods.activate, (order) => restoreCopy(options, order)),
+      answering(storageMethods.seed, (order, { onProgress }: Asked) => updateCopy(seeding, order, onProgress)),
+      answering(storageMethods.prepare, (order) => prepareCopyPlace(config, options.dataFolder, order)),
+      answering(storageMethods.moveFiles, (order, { onProgress }: Asked) => options.copyMoves.run(order, onProgress)),
+      answering(storageMethods.lockStorage, (order) => storageLocks.run(order)),
+      answering(storageMethods.backUp, (order, { onProgress }: Asked) => backUpCopy(options, order, onProgress)),
+      answering(storageMethods.backupTaken, (notice) => copyIn(notice).noteBackup(notice.taken)),
+      answering(storageMethods.compare, (question) => copyIn(question).compare()),
+      answering(storageMethods.optimize, (order, { onProgress }: Asked) => copyIn(order).defragment(onProgress)),
+      answering(storageMethods.rebuildIndex, (order) => copyIn(order).rebuildContentIndex()),
+      answering(storageMethods.logFiles, (question) => copyIn(question).logFiles()),
+      answering(storageMethods.quarantinedChanges, (question) => copyIn(question).quarantinedChanges()),
+      answering(storageMethods.returnQuarantined, (order) => copyIn(order).returnQuarantined()),
+    ];
+  }
+
+  /** Of somebody who may give it, or who says as whom. */
+  async command(body: Buffer, remoteHost: string, onProgress: (line: string) => void): Promise<Buffer> {
+    const { config } = this.#options;
+    if (!hostEntry(config, config.host).roles.some((role) => commandHosts.includes(role))) throw onlyVotes(config.host);
+    const { request, caller } = callerIn(JSON.parse(body.toString('utf8')));
+    const by = caller.name === null ? {} : { administrator: caller.name };
+    this.#options.logger.info({ from: remoteHost, ...by, ...loggedParts(request) }, 'command');
+    const answer = await withWarnings(onProgress, (report) =>
+      execute({ ...this.context(report), caller }, request, caller.permission),
+    );
+    return Buffer.from(JSON.stringify(answer));
+  }
+
+  context(reportProgress: (line: string) => void): AdminContext {
+    const { config, links, clock } = this.#options;
+    return {
+      caller: { name: null },
+      hostName: config.host,
+      acceptedDomains: config.acceptedDomains,
+      networks: { networks: networksOf(config), hosts: networkHosts(config) },
+      configuration: {
+        hosts: config.hosts,
+        storageGroups: config.clusteredMailboxServer.storageGroups,
+        witness: config.witness,
+      },
+      register: () => this.#readRegister(),
+      untilRegister: (isSo) => this.#untilRegister(isSo),
+      untilFacts: (isSo) => lookUntil(clock, OBEYED_WAIT, async () => isSo(await gatherFacts(this.#watchingContext()))),
+      copyReports: async () => this.#reports.ofCopies(await this.#readRegister()),
+      hostReports: () => this.#reports.ofHosts(),
+      probe: (hosts, storageGroups) => this.#reports.probe(hosts, storageGroups),
+      hostConditions: () => this.#options.conditions.all(),
+      changeRegister: (change) => this.#changeRegister(change),
+      acceptorReports: () => reportVotes(this.#options.register, this.#options.clock),
+      admitAcceptor: (name) => this.#options.register.admit(name),
+      changeAcceptors: (places) => this.#options.register.changePlaces(places),
+      askActiveCopy: (storageGroup, method, body) => this.#askActiveCopy(storageGroup, method, body),
+      askHost: (host, method, body, onProgress) => this.#askHost(host, method, body, onProgress ?? (() => undefined)),
+      untilHostAnswers: async (host) => host === config.host || (await links.untilAnswers(host, HOST_START_LIMIT_MS)),
+      keyShownBy: (host) => links.untilShowsKey(host, HOST_START_LIMIT_MS),
+      authority: () => clusterAuthority(this.#options.dataFolder),
+      storageTrials: this.#storageTrials,
+      reportProgress,
+      textRecords: textLookup(),
+      loginCredential: async (password) => {
+        const { imap } = await this.#watchingContext().register();
+        return loginCredential(password, imap?.offersScram === true, machineRandom);
+      },
+      sealSetting: (text) => sealSetting(this.#options.dataFolder, text),
+      hashPassword: (password) => hashPassword(password, machineRandom),
+      isPassword: (password, of) => this.#passwords.isRight(password, of),
+    };
+  }
+
+  #changeRegister(change: (document: RegisterDocument) => RegisterDocument | undefined): Promise<boolean> {
+    return changeRegister(this.#options.register, change, this.#options.onChanged);
+  }
+
+  /** Whoever only watches must not duel with the renewals of a lease. */
+  #watchingContext(): AdminContext {
+    const register = async (): Promise<RegisterDocument> => {
+      const peeked = await this.#options.register.peek({ timeoutMs: REPORT_TIMEOUT_MS });
+      return peeked?.document ?? this.#readRegister();
+    };
+    const copyReports = async (): Promise<readonly CopyReport[]> => this.#reports.ofCopies(await register());
+    return { ...this.context(() => undefined), register, copyReports };
+  }
+
+  // ── facts ────────────────────────────────────────────────────────────────────────────────────────────────────────
+
+  async #readRegister(): Promise<RegisterDocument> {
+    const outcome = await askRegister(this.#options.register, () => undefined);
+    if (outcome.kind === 'unchanged' && outcome.document !== undefined) return outcome.document;
+    if (this.#options.cluster.status().isEvicted) throw evicted(this.#options.config.host);
+    const said = 'reason' in outcome && outcome.reason !== '' ? ` (${outcome.reason})` : '';
+    throw new Problem(
+      'NoQuorum',
+      `Cannot read the cluster register: no majority of its acceptors answers. Start the hosts that are down, or bring the witness back.${said}`,
+      { temporary: true },
+    );
+  }
+
+  #untilRegister(isSo: (document: RegisterDocument) => boolean): Promise<boolean> {
+    const { register, clock } = this.#options;
+    return lookUntil(clock, REGISTER_WAIT, async () => {
+      const peeked = await register.peek({ timeoutMs: REPORT_TIMEOUT_MS });
+      return peeked !== undefined && isSo(peeked.document);
+    });
+  }
+
+  // ── orders ───────────────────────────────────────────────────────────────────────────────────────────────────────
+
+  /** `copy`: the host, or a further copy on it that the question is about. */
+  async #askHost<Q, A>(copy: string, method: Method<Q, A>, asked: Q, onProgress: (line: string) => void): Promise<A> {
+    const { config, links } = this.#options;
+    const host = hostOf(copy);
+    const question = copy === host ? asked : { ...asked, copy };
+    if (host === config.host) {
+      const own = present(
+        this.#answers.find((each) => each.method === method),
+        'A host answers all of its methods',
+      );
+      return (await own.carryOut(question, { caller: host, onProgress })) as A;
+    }
+    if (method.timeoutMs === LONG_ORDER_MS) return await links.askLong(host, method, question, onProgress);
+    return await links.ask(host, method, question);
+  }
+
+  async #askActiveCopy<Q, A>(storageGroup: string, method: Method<Q, A>, question: Q): Promise<A> {
+    const { network, clock } = this.#options;
+    const { active = null, mounted = true } = member((await this.#readRegister()).storageGroups, storageGroup) ?? {};
+    if (!mounted) throw new Problem('NotActive', `Cannot ask ${storageGroup}: it is dismounted. See Mount-Database.`);
+    if (active === null)
+      throw new Problem('NotActive', `Cannot ask ${storageGroup}: no copy of it is active. Try again in a moment.`, {
+        temporary: true,
+      });
+    const channel = await network.connect(copyEndpoint(active, storageGroup), REPORT_TIMEOUT_MS);
+    const rpc = new Rpc(channel, { clock, peer: `the copy of ${storageGroup} on ${active}` });
+    channel.send(encodeHello({ service: MAIL_SERVICE }));
+    try {
+      return await call(rpc, method, question, Math.max(method.timeoutMs, COPY_TIMEOUT_MS));
+    } finally {
+      channel.close('done');
+    }
+  }
+
+  async #setSuspended(storageGroup: string, copy: string, comment: string | null): Promise<void> {
+    const { register, config, copies, links, logger } = this.#options;
+    const outcome = await register.change(
+      (document) =>
+        document &&
+        (comment === null
+          ? resumeCopy(document, storageGroup, copy)
+          : suspendCopy(document, storageGroup, copy, comment)),
+      { timeoutMs: REGISTER_TIMEOUT_MS },
+    );
+    if (outcome.kind === 'unavailable' || outcome.kind === 'unknown') {
+      throw new Problem('NoQuorum', `Cannot change the copy on ${copy}: ${outcome.reason}. Try again.`, {
+        temporary: true,
+      });
+    }
+    try {
+      const question = { storageGroup, copy, comment };
+      if (isOn(copy, config.host)) await copies.remote(storageGroup, copy).setSuspended(comment);
+      else await links.ask(hostOf(copy), storageMethods.suspended, question);
+    } catch (error) {
+      if (!isProblem(error)) throw error;
+      // It reads the register when it starts; the order stands.
+      logger.warn(
+        { copy, storageGroup, reason: error.message },
+        'a copy learns later that it was suspended or resumed',
+      );
+    }
+  }
+
+  async #handOff(request: QuestionOf<typeof hostMethods.handOff>): Promise<void> {
+    const { cluster, config, links, register, clock, logger } = this.#options;
+    const startedMs = clock.monotonicMs();
+    const document = await this.#readRegister();
+    const server = member(document.clusteredMailboxServers, request.clusteredMailboxServer);
+    const groups = (server?.storageGroups ?? []).filter((name) =>
+      isOn(member(document.storageGroups, name)?.active, config.host),
+    );
+    for (const storageGroup of groups) {
+      const answer = await cluster.handOff(storageGroup, request.target);
+      if (answer.kind !== 'moved') {
+        throw new Problem(
+          'MoveFailed',
+          `Cannot move ${storageGroup} to ${request.target}: ${answer.reason}. Get-ClusteredMailboxServerStatus says where it is now.`,
+          { temporary: true },
+        );
+      }
+      if (isOn(request.target, config.host)) cluster.nudge();
+      else await links.ask(hostOf(request.target), hostMethods.nudge, undefined);
+      await this.#untilActive(storageGroup, request.target);
+    }
+    const move = { from: config.host, to: request.target, comment: request.comment, atMs: Math.floor(clock.wallMs()) };
+    await register.change((current) => current && recordMove(current, request.clusteredMailboxServer, move), {
+      timeoutMs: REGISTER_TIMEOUT_MS,
+    });
+    logger.info(
+      { ...move, elapsedMs: Math.round(clock.monotonicMs() - startedMs), event: 100 },
+      'a clustered mailbox server was moved',
+    );
+  }
+
+  async #untilActive(storageGroup: string, copy: string): Promise<void> {
+    const isActive = async (): Promise<boolean> => {
+      const reports = await this.#reports.ofCopiesOn(hostOf(copy));
+      return reports.find((each) => each.storageGroup === storageGroup && each.host === copy)?.view?.state === 'active';
+    };
+    if (await lookUntil(this.#options.clock, MOVED_WAIT, isActive)) return;
+    throw new Problem(
+      'MoveUnfinished',
+      `Cannot say that ${storageGroup} serves on ${copy} yet: it was moved, but is not active after ${MOVED_WAIT.limitMs} ms. See Get-StorageGroupCopyStatus.`,
+    );
+  }
+}

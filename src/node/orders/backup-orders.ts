@@ -1,0 +1,68 @@
+/** A backup as a host's service carries it out: by the process of its copy; then every copy learns of it. */
+import { join } from 'node:path';
+import { storageMethods } from '../../admin/host-methods.ts';
+import type { Clock } from '../../base/clock.ts';
+import type { Logger } from '../../base/logger.ts';
+import { isProblem, Problem } from '../../base/problem.ts';
+import type { QuestionOf } from '../../base/wire/method.ts';
+import { hostOf, isOn } from '../../cluster/copy-name.ts';
+import type { Register } from '../../cluster/register/register.ts';
+import { member } from '../../cluster/register/register-document.ts';
+import type { HostConfig } from '../../host/config/config.ts';
+import type { BackupSummary } from '../copy/copy-ipc.ts';
+import type { HostCopies } from '../service/host-copies.ts';
+import type { HostLinks } from '../service/host-links.ts';
+
+const REGISTER_TIMEOUT_MS = 3_000;
+
+export type BackupOrder = QuestionOf<typeof storageMethods.backUp>;
+
+export type BackupNotice = QuestionOf<typeof storageMethods.backupTaken>;
+
+export interface BackupParts {
+  readonly config: HostConfig;
+  readonly register: Register;
+  readonly copies: HostCopies;
+  readonly links: HostLinks;
+  readonly clock: Clock;
+  readonly logger: Logger;
+}
+
+export async function backUpCopy(
+  parts: BackupParts,
+  order: BackupOrder,
+  onProgress: (line: string) => void,
+): Promise<BackupSummary> {
+  const { register, copies, logger } = parts;
+  const { storageGroup, copy, path, type } = order;
+  const group = member(
+    (await register.peek({ timeoutMs: REGISTER_TIMEOUT_MS }))?.document.storageGroups ?? {},
+    storageGroup,
+  );
+  if (group === undefined) {
+    throw new Problem('NoQuorum', `Cannot back up ${storageGroup}: the cluster register cannot be read. Try again.`, {
+      temporary: true,
+    });
+  }
+  const summary = await copies.remote(storageGroup, copy).backUp(join(path, storageGroup), type, onProgress);
+  logger.info({ storageGroup, type, ...summary }, 'a backup was taken');
+  const { takenMs, endLsn } = summary;
+  const taken = { type, takenMs, endLsn };
+  await Promise.all(group.copies.map((each) => tell(parts, { storageGroup, copy: each, taken })));
+  return summary;
+}
+
+/** A copy that does not hear of it keeps its log until the next backup. */
+async function tell(
+  { config, copies, links, logger }: BackupParts,
+  notice: BackupNotice & { copy: string },
+): Promise<void> {
+  const { storageGroup, copy, taken } = notice;
+  try {
+    if (isOn(copy, config.host)) await copies.remote(storageGroup, copy).noteBackup(taken);
+    else await links.ask(hostOf(copy), storageMethods.backupTaken, notice);
+  } catch (error) {
+    if (!isProblem(error)) throw error;
+    logger.warn({ peer: copy, reason: error.message }, 'a copy was not told of a backup');
+  }
+}

@@ -1,0 +1,32 @@
+/**
+ * Whether an administrator knows the password that he has, asked before he sets another one. Whoever has only his open
+ * session must not find it out by trying: one is tried at a time, and the answer to a wrong one takes longer each time.
+ */
+import { type Clock, sleep } from '../../base/clock.ts';
+import { Problem } from '../../base/problem.ts';
+import type { Random } from '../../base/random.ts';
+import { FailureDelays } from '../../directory/login/failure-delays.ts';
+import { PasswordCheck } from '../../directory/login/password-check.ts';
+
+const turns = { maxConcurrentHashes: 1, maxFirstHashes: 1, maxWaitingHashes: 8, maxWaitingPerAddress: 1 };
+
+export class OwnPasswords {
+  readonly #clock: Clock;
+  readonly #delays: FailureDelays;
+  readonly #check: PasswordCheck;
+
+  constructor({ clock, random }: { readonly clock: Clock; readonly random: Random }) {
+    this.#clock = clock;
+    this.#delays = new FailureDelays(clock);
+    this.#check = new PasswordCheck(turns, random);
+  }
+
+  /** Problem('Busy') */
+  async isRight(password: string, { name, phc }: { readonly name: string; readonly phc: string }): Promise<boolean> {
+    const isRight = await this.#check.isRight(password, phc, name);
+    if (isRight === undefined)
+      throw new Problem('Busy', 'Cannot set the password: it is being tried already. Try again.', { temporary: true });
+    if (!isRight) await sleep(this.#clock, this.#delays.failed(name));
+    return isRight;
+  }
+}

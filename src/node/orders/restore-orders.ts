@@ -1,0 +1,57 @@
+/**
+ * Restore-Mailbox as a host's service carries it out: a thread reads the backup, and what it asks of the active copy
+ * goes through here. One at a time on a host: each needs room for a whole copy.
+ */
+import { mkdirSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import type { transferMethods } from '../../admin/host-methods.ts';
+import { Problem } from '../../base/problem.ts';
+import type { QuestionOf } from '../../base/wire/method.ts';
+import { folderOfBackups } from '../../host/disk/backup-folder.ts';
+import type { MergeResult } from '../../transfer/merge/merge-mailbox.ts';
+import { ActiveCopy, type ActiveCopyParts, runMergeThread } from '../../transfer/merge/merge-threads.ts';
+import type { RecoveryOrder } from '../../transfer/restore/recovery-thread.ts';
+
+const FOLDER = 'recovery';
+
+export type MailboxRestoreOrder = QuestionOf<typeof transferMethods.restoreMailbox>;
+
+interface Parts extends ActiveCopyParts {
+  readonly dataFolder: string;
+}
+
+export class MailboxRestores {
+  readonly #parts: Parts;
+  #isBusy = false;
+
+  constructor(parts: Parts) {
+    this.#parts = parts;
+  }
+
+  /** Problem('RestoreBusy' | 'BackupMissing' | 'BackupDamaged' | 'MailboxNotFound' | 'MailboxFull' | …) */
+  async run(order: MailboxRestoreOrder, onProgress: (line: string) => void): Promise<MergeResult & { lsn: number }> {
+    if (this.#isBusy) {
+      throw new Problem('RestoreBusy', 'Cannot restore a mailbox: another one is being restored here. Wait for it.', {
+        temporary: true,
+      });
+    }
+    this.#isBusy = true;
+    const folder = join(this.#parts.dataFolder, FOLDER);
+    const copy = new ActiveCopy(this.#parts, order.storageGroup);
+    try {
+      // What a restore left whose host was stopped.
+      rmSync(folder, { recursive: true, force: true });
+      mkdirSync(folder, { mode: 0o700 });
+      const { source, address, targetFolder, until } = order;
+      const from = await folderOfBackups(order.path, this.#parts.clock, order.storageGroup);
+      const target = { address, targetFolder };
+      const workerData: RecoveryOrder = { from, to: join(folder, 'copy'), until, source, target };
+      const thread = new URL('../../transfer/restore/recovery-thread.ts', import.meta.url);
+      return (await runMergeThread(thread, workerData, copy, onProgress)) as MergeResult & { lsn: number };
+    } finally {
+      copy.close();
+      rmSync(folder, { recursive: true, force: true });
+      this.#isBusy = false;
+    }
+  }
+}

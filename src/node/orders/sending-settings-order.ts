@@ -1,0 +1,45 @@
+/**
+ * Gives a new storage group the send connectors and DKIM keys that the others have, or its people could write to nobody
+ * outside. They have secrets in them, so a node carries this out: it has them in its copies anyway.
+ */
+import type { transferMethods } from '../../admin/host-methods.ts';
+import { sleep } from '../../base/clock.ts';
+import { isProblem } from '../../base/problem.ts';
+import { call, type QuestionOf } from '../../base/wire/method.ts';
+import { settingsMethods } from '../../copy-api/settings-methods.ts';
+import { ActiveCopy, type ActiveCopyParts } from '../../transfer/merge/merge-threads.ts';
+
+export type SendingSettingsOrder = QuestionOf<typeof transferMethods.copySendingSettings>;
+
+/** A storage group that was just made serves after a moment. */
+const PATIENCE_MS = 30_000;
+const PAUSE_MS = 250;
+
+/** Only what it lacks, so that the order may be given again. Problem('NotActive' | …) */
+export async function copySendingSettings(parts: ActiveCopyParts, { from, to }: SendingSettingsOrder): Promise<void> {
+  const [source, target] = [new ActiveCopy(parts, from), new ActiveCopy(parts, to)];
+  const deadlineMs = parts.clock.monotonicMs() + PATIENCE_MS;
+  try {
+    const settings = await settingsOf(source);
+    if (settings.length === 0) return;
+    for (;;) {
+      try {
+        const known = new Set((await settingsOf(target)).map(({ name }) => name));
+        const missing = settings.filter(({ name }) => !known.has(name));
+        if (missing.length > 0) await call(target, settingsMethods.adoptSendingSettings, { settings: missing });
+        return;
+      } catch (error) {
+        if (!isProblem(error) || parts.clock.monotonicMs() > deadlineMs) throw error;
+        target.close();
+        await sleep(parts.clock, PAUSE_MS);
+      }
+    }
+  } finally {
+    source.close();
+    target.close();
+  }
+}
+
+async function settingsOf(copy: ActiveCopy) {
+  return (await call(copy, settingsMethods.sendingSettings, undefined)).settings;
+}

@@ -1,0 +1,135 @@
+/**
+ * The logs of a hub's queues, one for each storage group, opened and closed as storage groups come and go. Each has a
+ * line of its own: one that is slow to close keeps no other from opening, and one that comes back under the same name
+ * finds its folder free.
+ */
+import type { Cancel, Clock } from '../../base/clock.ts';
+import type { Logger } from '../../base/logger.ts';
+import { messageOf } from '../../base/problem.ts';
+import type { CopyFinder } from '../../copy-api/copy-finder.ts';
+import type { GroupFinders } from '../../directory/known-groups.ts';
+import { probeDisk } from '../../log/disk-probe.ts';
+import type { TransactionLog } from '../../log/transaction-log.ts';
+import type { HubCore, HubStorageGroup } from '../../transport/hub-core.ts';
+import type { ModeMemory } from '../../transport/mode-memory.ts';
+import type { ScrubbedQueue } from './queue-scrub.ts';
+
+/** A queue that cannot be opened, say on a full disk, is tried again after this. */
+export const OPEN_AGAIN_MS = 2_000;
+
+export interface QueueLog extends ScrubbedQueue {
+  readonly log: TransactionLog;
+  close(): Promise<void>;
+}
+
+export interface HubQueuesOptions {
+  readonly groups: Pick<GroupFinders, 'finders' | 'follow' | 'catchUp'>;
+  readonly openLog: (storageGroup: string) => Promise<QueueLog>;
+  readonly modes: Pick<ModeMemory, 'modeOf'>;
+  readonly clock: Clock;
+  readonly logger: Logger;
+}
+
+type GroupRecipient = Pick<HubCore, 'addStorageGroup' | 'removeStorageGroup'>;
+
+export class HubQueues {
+  readonly #options: HubQueuesOptions;
+  /** Those that the hub has. */
+  readonly #open = new Map<CopyFinder, QueueLog>();
+  /** By storage group: the last step in its line. None rejects. */
+  readonly #lines = new Map<string, Promise<void>>();
+  readonly #retries = new Map<CopyFinder, Cancel>();
+  #isStopped = false;
+
+  constructor(options: HubQueuesOptions) {
+    this.#options = options;
+  }
+
+  get logs(): readonly QueueLog[] {
+    return [...this.#open.values()];
+  }
+
+  /** What the hub begins with. Problem('LogDamaged' | ...) */
+  openFirst(): Promise<readonly HubStorageGroup[]> {
+    const { groups, openLog, modes } = this.#options;
+    const open = async (finder: CopyFinder): Promise<HubStorageGroup> => {
+      const queue = await openLog(finder.storageGroup);
+      this.#open.set(finder, queue);
+      return { finder, log: queue.log, mode: modes.modeOf(finder) };
+    };
+    return Promise.all(groups.finders.map(open));
+  }
+
+  /** Tells `hub` of what has changed since it began, and from now on. */
+  follow(hub: GroupRecipient): void {
+    const { groups } = this.#options;
+    const onRemoved = (finder: CopyFinder): void => this.#inLine(finder, () => this.#remove(hub, finder));
+    for (const finder of this.#open.keys()) if (!groups.finders.includes(finder)) onRemoved(finder);
+    groups.follow({ onAdded: (finder) => this.#inLine(finder, () => this.#add(hub, finder)), onRemoved });
+  }
+
+  /** True when the hub has every storage group that the cluster had at the call. */
+  async catchUp(): Promise<boolean> {
+    const { groups } = this.#options;
+    if (!(await groups.catchUp())) return false;
+    const missing = (): readonly CopyFinder[] => groups.finders.filter((finder) => !this.#open.has(finder));
+    await Promise.all(missing().flatMap(({ storageGroup }) => this.#lines.get(storageGroup) ?? []));
+    return missing().length === 0;
+  }
+
+  /** Resolves when the disk of each queue has synced. Problem('DiskFailed' | 'FileMissing') */
+  async probe(): Promise<void> {
+    await Promise.all(this.logs.map(({ disk, log }) => probeDisk(disk, log)));
+  }
+
+  /** Before the hub closes: it hears of no more changes. */
+  async stop(): Promise<void> {
+    this.#isStopped = true;
+    for (const cancel of this.#retries.values()) cancel();
+    await Promise.all(this.#lines.values());
+  }
+
+  /** After the hub. */
+  async close(): Promise<void> {
+    for (const queue of this.logs) await queue.close();
+  }
+
+  #inLine({ storageGroup }: CopyFinder, step: () => Promise<void>): void {
+    const before = this.#lines.get(storageGroup) ?? Promise.resolve();
+    const done = before
+      .then(() => (this.#isStopped ? undefined : step()))
+      .catch((error: unknown) =>
+        this.#options.logger.error({ storageGroup, reason: messageOf(error) }, 'a queue cannot be opened or closed'),
+      );
+    this.#lines.set(storageGroup, done);
+  }
+
+  async #add(hub: GroupRecipient, finder: CopyFinder): Promise<void> {
+    const { groups, openLog, modes, clock, logger } = this.#options;
+    this.#retries.delete(finder);
+    if (this.#open.has(finder) || !groups.finders.includes(finder)) return;
+    let queue: QueueLog | undefined;
+    try {
+      queue = await openLog(finder.storageGroup);
+      await hub.addStorageGroup({ finder, log: queue.log, mode: modes.modeOf(finder) });
+      this.#open.set(finder, queue);
+      logger.info({ storageGroup: finder.storageGroup }, 'the hub takes mail for one more storage group');
+    } catch (error) {
+      const again = (): void => this.#inLine(finder, () => this.#add(hub, finder));
+      this.#retries.set(finder, clock.after(OPEN_AGAIN_MS, again));
+      await queue?.close();
+      throw error;
+    }
+  }
+
+  async #remove(hub: GroupRecipient, finder: CopyFinder): Promise<void> {
+    const queue = this.#open.get(finder);
+    if (queue === undefined) return;
+    this.#open.delete(finder);
+    try {
+      await hub.removeStorageGroup(finder.storageGroup);
+    } finally {
+      await queue.close();
+    }
+  }
+}

@@ -1,0 +1,58 @@
+/** What a process with a role for clients counts, for whoever watches: a few numbers, whatever comes in. */
+import type { FrontEndTraffic } from '../../admin/context.ts';
+import type { LoginResult } from '../../directory/login/authentication.ts';
+import type { HubStatus } from '../../transport/hub-core.ts';
+import type { Verdict } from '../../transport/reception/acceptance.ts';
+
+/** Upper bounds, in seconds: from a commit on two fast disks to the wait for a takeover. */
+const REPLY_SECONDS = [0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30];
+
+export class RoleTraffic {
+  /** Of the role access. */
+  sessions: () => number = () => 0;
+  /** Of the role hub. */
+  hub: () => Pick<HubStatus, 'queues' | 'otherHubs'> = () => ({ queues: [] });
+  readonly #logins = { right: 0, wrong: 0, unavailable: 0 };
+  readonly #messages = { accepted: 0, deferred: 0, refused: 0, unanswered: 0 };
+  /** How many took at most as long as the bound at the same place. */
+  readonly #replies = REPLY_SECONDS.map(() => 0);
+  #sumSeconds = 0;
+
+  loggedIn(outcome: LoginResult['outcome']): void {
+    this.#logins[outcome === 'ok' ? 'right' : outcome] += 1;
+  }
+
+  answered(verdict: Verdict, elapsedMs: number): void {
+    this.#messages[heard(verdict)] += 1;
+    const seconds = elapsedMs / 1000;
+    this.#sumSeconds += seconds;
+    for (const [index, bound] of REPLY_SECONDS.entries()) if (seconds <= bound) this.#replies[index]! += 1;
+  }
+
+  report(): FrontEndTraffic {
+    const { queues, otherHubs } = this.hub();
+    return {
+      sessions: this.sessions(),
+      logins: { ...this.#logins },
+      messages: { ...this.#messages },
+      replyTimes: {
+        upTo: REPLY_SECONDS.map((bound, index) => [bound, this.#replies[index] ?? 0] as const),
+        sumSeconds: this.#sumSeconds,
+      },
+      queues: queues.map(({ storageGroup, queuedMessages, queuedBytes, ...rest }) => {
+        const { exposedMessages, dumpsterMessages, dumpsterBytes, exposedDumpsterMessages } = rest;
+        const waiting = { messages: queuedMessages, bytes: queuedBytes, exposedMessages };
+        return { storageGroup, ...waiting, dumpsterMessages, dumpsterBytes, exposedDumpsterMessages };
+      }),
+      ...(otherHubs && { otherHubs }),
+    };
+  }
+}
+
+/** LMTP has a reply for each recipient: one that took the message is enough. */
+function heard(verdict: Verdict): keyof FrontEndTraffic['messages'] {
+  if (verdict.kind === 'no-answer') return 'unanswered';
+  const codes = verdict.replies.map(({ code }) => code);
+  if (codes.some((code) => code < 400)) return 'accepted';
+  return codes.some((code) => code < 500) ? 'deferred' : 'refused';
+}

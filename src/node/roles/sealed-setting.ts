@@ -1,0 +1,38 @@
+/**
+ * A password among the settings in the register. The register also lies on a witness's share, so it stands there locked
+ * with a key that only the hosts have.
+ */
+import { createCipheriv, createDecipheriv, hkdfSync, randomBytes } from 'node:crypto';
+import { readFileSync } from 'node:fs';
+import { messageOf, Problem } from '../../base/problem.ts';
+import { hostFiles } from '../../host/config/cluster-files.ts';
+
+const ALGORITHM = 'aes-256-gcm';
+const KEY_BYTES = 32;
+const NONCE_BYTES = 12;
+const TAG_BYTES = 16;
+
+/** Base64. Problem('KeyMissing') */
+export function sealSetting(dataFolder: string, text: string): string {
+  const nonce = randomBytes(NONCE_BYTES);
+  const cipher = createCipheriv(ALGORITHM, keyOf(dataFolder), nonce);
+  return Buffer.concat([nonce, cipher.update(text, 'utf8'), cipher.final(), cipher.getAuthTag()]).toString('base64');
+}
+
+/** Throws when it was locked in another cluster, or is damaged. */
+export function openSetting(dataFolder: string, sealed: string): string {
+  const bytes = Buffer.from(sealed, 'base64');
+  const decipher = createDecipheriv(ALGORITHM, keyOf(dataFolder), bytes.subarray(0, NONCE_BYTES));
+  decipher.setAuthTag(bytes.subarray(-TAG_BYTES));
+  return Buffer.concat([decipher.update(bytes.subarray(NONCE_BYTES, -TAG_BYTES)), decipher.final()]).toString('utf8');
+}
+
+function keyOf(dataFolder: string): Buffer {
+  try {
+    const shared = readFileSync(hostFiles.heartbeatKey(dataFolder));
+    return Buffer.from(hkdfSync('sha256', shared, '', 'holdfast settings', KEY_BYTES));
+  } catch (error) {
+    const next = 'Copy that file from another host of the cluster';
+    throw new Problem('KeyMissing', `Cannot lock or unlock a password: ${messageOf(error)}. ${next}.`);
+  }
+}

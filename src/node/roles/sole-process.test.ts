@@ -1,0 +1,58 @@
+import assert from 'node:assert/strict';
+import { type ChildProcess, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { type TestContext, test } from 'node:test';
+import { setTimeout as pause } from 'node:timers/promises';
+import { fileURLToPath } from 'node:url';
+
+const PROGRAM = fileURLToPath(new URL('./testing/folder-program.ts', import.meta.url));
+
+/** `value` after the time, unless `first` comes before. */
+async function within<T>(first: Promise<T>, limitMs: number, value: T): Promise<T> {
+  return await Promise.race([first, pause(limitMs, value, { ref: false })]);
+}
+
+/** Ends with the test, also when it is stopped. */
+function start(t: TestContext, role: string, folder: string): { child: ChildProcess; taken: Promise<unknown> } {
+  const child = spawn(process.execPath, [PROGRAM, role, folder], { stdio: ['ignore', 'pipe', 'inherit'] });
+  t.after(() => child.kill('SIGKILL'));
+  return { child, taken: once(child.stdout ?? assert.fail(), 'data') };
+}
+
+function folderOf(t: TestContext): string {
+  const folder = mkdtempSync(join(tmpdir(), 'holdfast-sole-'));
+  t.after(() => rmSync(folder, { recursive: true }));
+  return folder;
+}
+
+test('role process: the one before it still ends: waits for its end, and only then has the folder', async (t) => {
+  const folder = folderOf(t);
+  const before = start(t, 'copy', folder);
+  await before.taken;
+  const next = start(t, 'copy', folder);
+  const taken = next.taken.then(() => true);
+  assert.equal(await within(taken, 1_000, false), false);
+  before.child.kill('SIGTERM');
+  assert.equal(await taken, true);
+});
+
+test('role process: the one before it is stopped and never ends: it is killed, but not a tool of an administrator', {
+  skip: process.platform === 'linux' ? false : 'whose process it is can be seen on Linux only',
+}, async (t) => {
+  for (const [role, isKilled] of [
+    ['copy', true],
+    ['eseutil', false],
+  ] as const) {
+    const folder = folderOf(t);
+    const before = start(t, role, folder);
+    await before.taken;
+    before.child.kill('SIGSTOP');
+    const ended = once(before.child, 'exit').then(() => true);
+    const next = start(t, 'copy', folder);
+    assert.equal(await within(ended, isKilled ? 15_000 : 5_000, false), isKilled, role);
+    if (isKilled) await next.taken;
+  }
+});

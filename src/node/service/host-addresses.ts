@@ -1,0 +1,106 @@
+/**
+ * What the cluster service needs for the addresses that move (cluster/addresses/): how the front ends of this host are,
+ * looked at three times a second, and a hand that gives addresses to it and takes them back.
+ */
+import type { Clock } from '../../base/clock.ts';
+import type { Logger } from '../../base/logger.ts';
+import type { AddressPort, MovingAddress } from '../../cluster/addresses/address-keeper.ts';
+import { type FrontEndState, SteadyFrontEnd } from '../../cluster/addresses/front-end-state.ts';
+import { type Periodical, runPeriodically } from '../../cluster/run-periodically.ts';
+import { type HostConfig, networksOf } from '../../host/config/config.ts';
+import { HeldAddresses } from '../../host/network/held-addresses.ts';
+import { isConnected } from '../../host/network/network-cards.ts';
+import type { HostFrontEnds } from './host-front-ends.ts';
+import type { HostNetworks } from './host-networks.ts';
+
+const LOOK_INTERVAL_MS = 300;
+/** A process that is busy says nothing for a while, and is no less alive. */
+const REPORT_LIMIT_MS = 3_000;
+
+export interface HostAddressesOptions {
+  readonly config: HostConfig;
+  readonly frontEnds: HostFrontEnds;
+  readonly networks: Pick<HostNetworks, 'status'>;
+  readonly clock: Clock;
+  readonly logger: Logger;
+}
+
+export class HostAddresses implements AddressPort {
+  readonly #options: HostAddressesOptions;
+  readonly #steady = new SteadyFrontEnd();
+  readonly #held: HeldAddresses;
+  #loop: Periodical | undefined;
+
+  constructor(options: HostAddressesOptions) {
+    const { config, frontEnds, clock, logger } = options;
+    this.#options = options;
+    this.#held = new HeldAddresses({
+      neighbours: () => neighboursOf(config),
+      listenAt: (addresses) => frontEnds.listenAt(addresses),
+      clock,
+      logger,
+    });
+  }
+
+  start(): void {
+    const { frontEnds, clock, logger } = this.#options;
+    if (frontEnds.processes.length === 0) return;
+    this.#loop = runPeriodically({ clock, logger, name: 'front ends', intervalMs: LOOK_INTERVAL_MS }, () =>
+      this.#look(),
+    );
+  }
+
+  /**
+   * A front end that cannot have the address is as good as any other for whoever knows the host by name. One whose disk
+   * hangs still leads to the active copy.
+   */
+  frontEnd(): FrontEndState | undefined {
+    const { state } = this.#steady;
+    const isImpaired = this.#held.fault !== undefined || this.#options.frontEnds.hasHungDisk;
+    return state === 'open' && isImpaired ? 'doubtful' : state;
+  }
+
+  hold(addresses: readonly MovingAddress[]): void {
+    this.#held.hold(addresses);
+  }
+
+  /** For the checks. A front end with an address that another machine has too is no worse than the next one. */
+  get fault(): string | undefined {
+    const { fault, duplicates } = this.#held;
+    const all = fault === undefined ? duplicates : [fault, ...duplicates];
+    return all.length === 0 ? undefined : all.join('; ');
+  }
+
+  async stop(): Promise<void> {
+    this.#loop?.stop();
+    await this.#held.stop();
+  }
+
+  async #look(): Promise<void> {
+    const { config, frontEnds, clock } = this.#options;
+    const answers = await frontEnds.answer(REPORT_LIMIT_MS);
+    const connected = config.clients === undefined || isConnected(config.clients.address);
+    this.#steady.observe({ answers, isConnected: connected, heard: this.#heard() }, clock.monotonicMs());
+  }
+
+  /**
+   * Networks for clients alone have no heartbeats, so they say nothing. Half the silence that ends a network is enough
+   * here: all others must be silent at once, and the addresses go only to a host that hears somebody.
+   */
+  #heard(): readonly boolean[] {
+    const forClients = networksOf(this.#options.config)
+      .filter(({ role }) => role !== 'private')
+      .map(({ name }) => name);
+    return this.#options.networks
+      .status()
+      .filter(({ network, state }) => forClients.includes(network) && state !== 'starting')
+      .map(({ state, isLate }) => state === 'up' && !isLate);
+  }
+}
+
+function neighboursOf(config: HostConfig): readonly string[] {
+  const onNetworks = networksOf(config).flatMap(({ addresses }) =>
+    Object.entries(addresses).flatMap(([host, address]) => (host === config.host ? [] : [address])),
+  );
+  return [...onNetworks, ...config.hosts.filter(({ name }) => name !== config.host).map(({ address }) => address)];
+}

@@ -1,0 +1,136 @@
+/**
+ * Questions from one host's cluster service to the others'. One connection per host, made when it is first needed and
+ * again after it broke; a host that cannot be reached is left alone for a moment, so that a dead one costs nothing.
+ */
+import { PROGRESS_NOTICE } from '../../admin/admin-protocol.ts';
+import { hostMethods } from '../../admin/host-methods.ts';
+import { type Clock, sleep } from '../../base/clock.ts';
+import { isProblem, Problem } from '../../base/problem.ts';
+import { call, type Method } from '../../base/wire/method.ts';
+import type { Network } from '../../base/wire/network.ts';
+import { Rpc } from '../../base/wire/rpc.ts';
+
+const CONNECT_TIMEOUT_MS = 1_000;
+/** After a failed attempt, questions to that host fail at once for this long. */
+const REST_MS = 100;
+const POLL_MS = 200;
+
+/** By this notice a host tells how far it is; its body is one line of UTF-8. */
+export function progressNoticeOf(method: Method): string {
+  return method === hostMethods.command ? PROGRESS_NOTICE : 'step-progress';
+}
+
+interface Link {
+  rpc: Rpc | undefined;
+  connecting: Promise<Rpc> | undefined;
+  restUntilMs: number;
+}
+
+export class HostLinks {
+  readonly #network: Network;
+  readonly #clock: Clock;
+  readonly #links = new Map<string, Link>();
+
+  constructor(options: { network: Network; clock: Clock }) {
+    this.#network = options.network;
+    this.#clock = options.clock;
+  }
+
+  isConnected(host: string): boolean {
+    return this.#links.get(host)?.rpc?.isClosed === false;
+  }
+
+  /** Of the certificate that a host shows now, be it the one that it is known by or not. Problem('Unreachable') */
+  async keyShownBy(host: string): Promise<string | undefined> {
+    const channel = await this.#network.connect(`${host}/cluster`, CONNECT_TIMEOUT_MS, { anyKey: true });
+    channel.close('done');
+    return channel.remoteKey;
+  }
+
+  /** Problem('Unreachable'), and as `call`. */
+  async ask<Q, A>(host: string, method: Method<Q, A>, question: NoInfer<Q>, timeoutMs?: number): Promise<A> {
+    return await call(await this.#rpc(host), method, question, timeoutMs);
+  }
+
+  async answers(host: string, timeoutMs: number): Promise<boolean> {
+    try {
+      await this.ask(host, hostMethods.ping, undefined, timeoutMs);
+      return true;
+    } catch (error) {
+      if (!isProblem(error)) throw error;
+      return false;
+    }
+  }
+
+  /** False when it does not within `limitMs`. */
+  untilAnswers(host: string, limitMs: number): Promise<boolean> {
+    return this.#until(limitMs, async () => (await this.answers(host, CONNECT_TIMEOUT_MS)) || undefined, false);
+  }
+
+  /** As keyShownBy; undefined when it does not answer within `limitMs`. */
+  untilShowsKey(host: string, limitMs: number): Promise<string | undefined> {
+    const shown = async (): Promise<string | undefined> => {
+      try {
+        return await this.keyShownBy(host);
+      } catch (error) {
+        if (!isProblem(error)) throw error;
+        return undefined;
+      }
+    };
+    return this.#until(limitMs, shown, undefined);
+  }
+
+  async #until<T>(limitMs: number, look: () => Promise<T | undefined>, otherwise: T): Promise<T> {
+    const deadlineMs = this.#clock.monotonicMs() + limitMs;
+    for (;;) {
+      const found = await look();
+      if (found !== undefined) return found;
+      if (this.#clock.monotonicMs() > deadlineMs) return otherwise;
+      await sleep(this.#clock, POLL_MS);
+    }
+  }
+
+  /** On a connection of its own, whose progress notices go to `onProgress`. */
+  async askLong<Q, A>(
+    host: string,
+    method: Method<Q, A>,
+    question: NoInfer<Q>,
+    onProgress: (line: string) => void,
+    timeoutMs?: number,
+  ): Promise<A> {
+    const channel = await this.#network.connect(`${host}/cluster`, CONNECT_TIMEOUT_MS);
+    const rpc = new Rpc(channel, {
+      clock: this.#clock,
+      notices: { [progressNoticeOf(method)]: (line) => onProgress(line.toString('utf8')) },
+    });
+    try {
+      return await call(rpc, method, question, timeoutMs);
+    } finally {
+      channel.close('done');
+    }
+  }
+
+  async #rpc(host: string): Promise<Rpc> {
+    const link = this.#links.get(host) ?? { rpc: undefined, connecting: undefined, restUntilMs: 0 };
+    this.#links.set(host, link);
+    if (link.rpc !== undefined && !link.rpc.isClosed) return link.rpc;
+    if (link.connecting === undefined && this.#clock.monotonicMs() < link.restUntilMs) {
+      throw new Problem('Unreachable', `Cannot reach ${host}: it did not answer a moment ago`, { temporary: true });
+    }
+    link.connecting ??= this.#connect(host, link);
+    return link.connecting;
+  }
+
+  async #connect(host: string, link: Link): Promise<Rpc> {
+    try {
+      const channel = await this.#network.connect(`${host}/cluster`, CONNECT_TIMEOUT_MS);
+      link.rpc = new Rpc(channel, { clock: this.#clock });
+      return link.rpc;
+    } catch (error) {
+      link.restUntilMs = this.#clock.monotonicMs() + REST_MS;
+      throw error;
+    } finally {
+      link.connecting = undefined;
+    }
+  }
+}

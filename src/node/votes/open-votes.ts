@@ -1,0 +1,113 @@
+/**
+ * From the places of acceptors to votes that can be asked: this host's own file, another host's over its connection (a
+ * node, or a witness process: the same question, the same answer), a directory that every host reaches.
+ */
+import type { Gate } from '../../base/wire/callers.ts';
+import { defineMethod } from '../../base/wire/method.ts';
+import type { RpcHandler } from '../../base/wire/rpc.ts';
+import { unchecked } from '../../base/wire/schemas.ts';
+import { evictionOf } from '../../cluster/register/known-hosts.ts';
+import { encodeRegisterValue, parseRegisterValue } from '../../cluster/register/register-value.ts';
+import type { AcceptorReply, AcceptorRequest } from '../../cluster/votes/acceptor.ts';
+import { parseAcceptorReply, parseAcceptorRequest } from '../../cluster/votes/acceptor-message.ts';
+import type { AcceptorPlace } from '../../cluster/votes/acceptor-places.ts';
+import type { Vote } from '../../cluster/votes/acceptor-set.ts';
+import { hostFiles } from '../../host/config/cluster-files.ts';
+import { type HostConfig, hostEntry } from '../../host/config/config.ts';
+import { FileAcceptor } from '../../host/disk/file-acceptor.ts';
+import { voteCallers } from '../service/host-callers.ts';
+import type { HostLinks } from '../service/host-links.ts';
+import type { ShareVotes } from './share-votes.ts';
+
+/** Both are read by cluster/votes/acceptor-message.ts, and who may ask depends on what it is. */
+const acceptorMethod = defineMethod('acceptor', {
+  callers: voteCallers.look,
+  timeoutMs: 1_000,
+  question: unchecked<unknown>(),
+  answer: unchecked<unknown>(),
+});
+
+/** The vote on this host's disk, on hosts whose role lets them have one; whether it counts is the set's matter. */
+export function localVote(config: HostConfig, dataFolder: string): FileAcceptor | undefined {
+  const { roles } = hostEntry(config, config.host);
+  if (!roles.includes('mailbox') && !roles.includes('witness')) return undefined;
+  return new FileAcceptor({ name: config.host, identity: identityOf(config), folder: hostFiles.acceptor(dataFolder) });
+}
+
+export function openVote(
+  config: HostConfig,
+  place: AcceptorPlace,
+  links: HostLinks,
+  local: FileAcceptor | undefined,
+  shares: Pick<ShareVotes, 'ask'>,
+): Vote {
+  const { name } = place;
+  if ('path' in place) {
+    const { path } = place;
+    return { name, ask: (request) => shares.ask({ name, clusterId: config.cluster.id, path, request }) };
+  }
+  if (name === config.host && local !== undefined) return { name, ask: (request) => local.ask(request) };
+  const ask: Vote['ask'] = async (request) => parseAcceptorReply(await links.ask(name, acceptorMethod, request));
+  return { name, ask };
+}
+
+/** Tells when the vote stops answering, or answers again. Every host asks every vote every few seconds anyway. */
+export function noticing(vote: Vote, onChange: () => void): Vote {
+  let didAnswer = true;
+  const note = (doesAnswer: boolean): void => {
+    if (doesAnswer !== didAnswer) onChange();
+    didAnswer = doesAnswer;
+  };
+  const ask: Vote['ask'] = (request) => {
+    const reply = vote.ask(request);
+    // Only a look: a change may also fail because another host was faster.
+    if (request.kind === 'peek')
+      reply.then(
+        ({ kind }) => note(kind === 'state'),
+        () => note(false),
+      );
+    return reply;
+  };
+  return { name: vote.name, ask };
+}
+
+/**
+ * This host's vote, for the other hosts of the cluster. A node that was evicted while it was dead looks at the votes
+ * when it is back: it is told that it was evicted, and nothing else of what they hold.
+ */
+export function voteHandler(gate: Gate, local: FileAcceptor | undefined): Record<string, RpcHandler> {
+  if (local === undefined) return {};
+  return {
+    acceptor: async (body, caller) => {
+      const request = parseAcceptorRequest(JSON.parse(body.toString('utf8')));
+      const isLook = request.kind === 'peek';
+      const refusal = gate({ caller, service: 'acceptor', roles: isLook ? voteCallers.look : voteCallers.change });
+      const reply = refusal === undefined ? await local.ask(request) : await noticeOf(request, caller, local);
+      if (reply === undefined) throw refusal;
+      return Buffer.from(JSON.stringify(reply));
+    },
+  };
+}
+
+/** What a look at the vote answers to a host that was evicted: a register that says so, and nothing else. */
+async function noticeOf(
+  request: AcceptorRequest,
+  host: string,
+  local: FileAcceptor,
+): Promise<AcceptorReply | undefined> {
+  if (request.kind !== 'peek') return undefined;
+  let reply = await local.ask(request);
+  // It comes with the set of votes that it last knew.
+  if (reply.kind === 'not-admitted' && reply.incarnation !== undefined) {
+    reply = await local.ask({ kind: 'peek', identity: { ...request.identity, incarnation: reply.incarnation } });
+  }
+  if (reply.kind !== 'state' || reply.accepted === undefined) return undefined;
+  const { ballot, value } = reply.accepted;
+  const document = evictionOf(parseRegisterValue(value).document, host);
+  return document && { ...reply, accepted: { ballot, value: encodeRegisterValue({ document, writes: {} }) } };
+}
+
+/** Files answer requests of every incarnation by what they hold; their own identity is not used here. */
+function identityOf(config: HostConfig): { clusterId: string; incarnation: number } {
+  return { clusterId: config.cluster.id, incarnation: 1 };
+}

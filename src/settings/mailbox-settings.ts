@@ -1,0 +1,50 @@
+/** What can be set for one mailbox (Set-Mailbox). It is a fact of its storage group's log, and moves with it. */
+import { FIRST_LEVEL, neededLevel } from '../base/format-levels.ts';
+import type { Settings } from './setting.ts';
+
+/** Each is a row of the table `mailbox_setting`. Whoever acts on one reads it by `queries.settings.of(mailboxId)`. */
+export const mailboxSettings = {
+  recipientsPerHour: {
+    name: 'ExternalRecipientsPerHour',
+    kind: 'countLimit',
+    level: neededLevel.mailboxSettings,
+    description: 'To how many recipients in other domains it may send in an hour; default: as in Set-TransportConfig.',
+  },
+  recipientsPerDay: {
+    name: 'ExternalRecipientsPerDay',
+    kind: 'countLimit',
+    level: neededLevel.mailboxSettings,
+    description: 'To how many recipients in other domains it may send in a day; default: as in Set-TransportConfig.',
+  },
+} as const satisfies Settings;
+
+/**
+ * The columns of the table `mailbox_limit`, which every delivery reads. A storage group has them too, for the mailboxes
+ * that have none of their own (Set-MailboxDatabase).
+ */
+export const limitSettings = {
+  warningBytes: {
+    name: 'IssueWarningQuota',
+    kind: 'sizeLimit',
+    level: FIRST_LEVEL,
+    description: 'The size above which clients and administrators are warned: such as 900MB, unlimited, default.',
+  },
+  storageBytes: {
+    name: 'ProhibitSendReceiveQuota',
+    kind: 'sizeLimit',
+    level: FIRST_LEVEL,
+    description: 'The size above which nothing more is taken: such as 1GB, unlimited, default.',
+  },
+  messages: {
+    name: 'MessageLimit',
+    kind: 'countLimit',
+    level: FIRST_LEVEL,
+    description: 'How many messages the mailbox may hold: a number, unlimited, default.',
+  },
+  retentionMs: {
+    name: 'RetainDeletedItemsFor',
+    kind: 'days',
+    level: FIRST_LEVEL,
+    description: 'Days for which deleted items can be got back; 0 keeps none, default asks the storage group.',
+  },
+} as const satisfies Settings;

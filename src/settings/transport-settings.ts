@@ -1,0 +1,112 @@
+/** What is set for all hubs (Set-TransportConfig), with Exchange's names and defaults. It stands in the register. */
+import { neededLevel } from '../base/format-levels.ts';
+import type { ConnectionLimits } from '../base/wire/connection-room.ts';
+import { connectionSettings } from './connection-settings.ts';
+import { defaultsOf, type Settings, type ValuesOf } from './setting.ts';
+
+const MIB = 1024 * 1024;
+/** The copies recognise a message that comes again for a day longer. */
+export const MAX_DUMPSTER_MS = 7 * 24 * 3_600_000;
+/** Of one message that a hub takes. */
+export const LARGEST_MESSAGE_BYTES = 50 * MIB;
+
+export const hubSettings = {
+  maxDumpsterBytes: {
+    name: 'MaxDumpsterSizePerStorageGroup',
+    kind: 'size',
+    most: MIB * MIB,
+    level: neededLevel.frontEndSettings,
+    // 1.5 times Exchange's largest message of 12 MB.
+    byDefault: 18 * MIB,
+    description: 'The most that a hub keeps, such as 75MB.',
+  },
+  maxDumpsterMs: {
+    name: 'MaxDumpsterTime',
+    kind: 'duration',
+    most: MAX_DUMPSTER_MS,
+    level: neededLevel.frontEndSettings,
+    byDefault: MAX_DUMPSTER_MS,
+    description: 'How long a hub keeps a message at most, such as 7.00:00:00.',
+  },
+  checksSenders: {
+    name: 'CheckSenders',
+    kind: 'truth',
+    level: neededLevel.frontEndSettings,
+    byDefault: true,
+    description:
+      'Whether mail from outside is checked (SPF, DKIM, DMARC, ARC), and Authentication-Results says the result.',
+  },
+  signedAddresses: {
+    name: 'SignedAddresses',
+    kind: 'addresses',
+    level: neededLevel.namedClients,
+    byDefault: [],
+    description:
+      "Addresses and networks of machines that write in your name without a login, such as an application or a scanner: their mail is signed when it is forwarded. Never a server that brings strangers' mail.",
+  },
+  internalServers: {
+    name: 'InternalSMTPServers',
+    kind: 'addresses',
+    level: neededLevel.namedClients,
+    byDefault: [],
+    description:
+      'Addresses and networks of your own mail servers outside private networks: their mail is not checked again, and by LMTP not filtered.',
+  },
+  spamFilter: {
+    name: 'SpamFilter',
+    kind: 'url',
+    level: neededLevel.frontEndSettings,
+    byDefault: '',
+    description: 'The address of an rspamd that judges mail from outside, as each hub reaches it; none: no filter.',
+  },
+  defersUnfiltered: {
+    name: 'SpamFilterFailureAction',
+    kind: 'choice',
+    words: ['Pass', 'Defer'],
+    level: neededLevel.spamFilterSettings,
+    byDefault: false,
+    description: 'While the filter or its virus scan fails. Pass: mail comes in. Defer: senders are to come again.',
+  },
+  spamController: {
+    name: 'SpamFilterController',
+    kind: 'url',
+    level: neededLevel.spamFilterSettings,
+    byDefault: '',
+    description:
+      "The address of rspamd's controller, as each node reaches it. It learns what people move into Junk and out of it; none: it does not.",
+  },
+} as const satisfies Settings;
+
+export const smtpConnectionSettings = connectionSettings(1_000, 100);
+export const defaultSmtpConnections = defaultsOf(smtpConnectionSettings);
+
+const recipientsIn = (span: string) =>
+  ({
+    kind: 'count',
+    most: 1_000_000_000,
+    level: neededLevel.accounts,
+    description: `To how many recipients in other domains one account may send in ${span}, over all hubs; 0: any number.`,
+  }) as const;
+
+export const sendingLimitSettings = {
+  recipientsPerHour: { name: 'ExternalRecipientsPerHour', ...recipientsIn('an hour') },
+  recipientsPerDay: { name: 'ExternalRecipientsPerDay', ...recipientsIn('a day') },
+} as const satisfies Settings;
+
+export type SendingLimits = ValuesOf<typeof sendingLimitSettings>;
+export const noSendingLimits: SendingLimits = { recipientsPerHour: 0, recipientsPerDay: 0 };
+/** Of a new cluster: more than a person writes, and too few for a thief to get a domain onto a block list. */
+export const advisedSendingLimits: SendingLimits = { recipientsPerHour: 1_000, recipientsPerDay: 2_500 };
+
+export interface TransportSettings extends ValuesOf<typeof hubSettings> {
+  /** What was set of it. */
+  readonly connections?: Partial<ConnectionLimits>;
+  /** Absent: nobody has decided yet, and there are none. */
+  readonly sendingLimits?: SendingLimits;
+  /** Of the spam filter's controller, locked with a key of the hosts; '': none. */
+  readonly sealedSpamPassword: string;
+  /** Accepted domains whose unknown recipients go on by a send connector (Set-AcceptedDomain). */
+  readonly relayDomains?: readonly string[];
+}
+
+export const defaultTransportSettings: TransportSettings = { ...defaultsOf(hubSettings), sealedSpamPassword: '' };

@@ -1,0 +1,88 @@
+/**
+ * What befalls front ends, and the ways between people, front ends and copies. Nothing of it where there are no front
+ * ends.
+ */
+import type { Random } from '../../base/random.ts';
+import type { FrontEnds } from '../front-ends/front-ends.ts';
+import type { SimulatedFrontEnd } from '../front-ends/simulated-front-end.ts';
+import { CLIENTS } from '../simulated-cluster.ts';
+import { bothWays, cut, type Fault, nothing, oneOf } from './fault.ts';
+
+function anyFrontEnd({ all, address }: FrontEnds, random: Random): SimulatedFrontEnd {
+  // Mostly the one that people use.
+  const used = random.below(4) > 0 ? all.find(({ host }) => host === address.host) : undefined;
+  return used ?? oneOf(random, all);
+}
+
+/** For so long at most the other copies get nothing before the active one is lost. */
+const BEHIND_MS = 800;
+
+export const frontEndFaults = {
+  /**
+   * The other copies are behind, and the hubs are not. Once in a run the hub's disk is gone for good, if its status
+   * says that nothing lies there alone.
+   */
+  'active lost with its hub': ({ frontEnds, serving: host, hosts, time }, random) => {
+    const hub = host?.frontEnd?.hub;
+    if (frontEnds === undefined || host === undefined || hub === undefined) return nothing;
+    const behind = hosts.filter((other) => other !== host).map(({ home }) => home.disk);
+    for (const disk of behind) disk.hang();
+    let isOver = false;
+    time.after(random.below(BEHIND_MS), () => {
+      const isSparable =
+        hub.isOpen && hub.exposedMessages === 0 && !frontEnds.all.some((frontEnd) => frontEnd.hub.hasLostDisk);
+      if (!isOver) host.losePower();
+      if (!isOver && isSparable) hub.loseDisk();
+      for (const disk of behind) disk.release();
+    });
+    return () => {
+      isOver = true;
+      host.start();
+    };
+  },
+  'front end closed': ({ frontEnds }, random) => {
+    if (frontEnds === undefined) return nothing;
+    const frontEnd = anyFrontEnd(frontEnds, random);
+    frontEnd.hub.kill('and not started again');
+    return () => frontEnd.reopen();
+  },
+  'front end stopped': ({ frontEnds }, random) => {
+    if (frontEnds === undefined) return nothing;
+    const { hub } = anyFrontEnd(frontEnds, random);
+    hub.pause();
+    return () => hub.resume();
+  },
+  /** The card of the network that people come by, and the witness with them; the nodes have another network. */
+  "clients' cable out": (cluster, random) => {
+    const { frontEnds, hosts, hub, network, share, story } = cluster;
+    if (frontEnds === undefined) return nothing;
+    const frontEnd = anyFrontEnd(frontEnds, random);
+    const others = hosts.filter(({ name }) => name !== frontEnd.host).map(({ name }) => name);
+    const card = network.names.at(-1) ?? '';
+    story.tell(frontEnd.host, `the cable of ${card} is out`);
+    frontEnd.isCableOut = true;
+    for (const other of others) network.cutNetwork(card, frontEnd.host, other);
+    const heal = cut(cluster, bothWays(frontEnd.host, [CLIENTS, hub.name, share]));
+    return () => {
+      frontEnd.isCableOut = false;
+      for (const other of others) network.healNetwork(card, frontEnd.host, other);
+      heal();
+    };
+  },
+  /** One front end is closed, and between the other one and the copy that serves is a filter. */
+  'front ends lose the active copy': ({ frontEnds, group, story }) => {
+    const active = group?.active;
+    if (frontEnds === undefined || active === undefined || active === null) return nothing;
+    for (const { host, hub, filter } of frontEnds.all) {
+      if (host === active) hub.kill('and not started again');
+      else filter.block(active);
+    }
+    story.tell('network', `no front end reaches the copy on ${active}`);
+    return () => {
+      for (const frontEnd of frontEnds.all) {
+        frontEnd.filter.clear();
+        frontEnd.reopen();
+      }
+    };
+  },
+} as const satisfies Record<string, Fault>;

@@ -1,0 +1,47 @@
+/**
+ * The network as a front end uses it, with a filter between the front end and single copies: the hosts reach each other
+ * still.
+ */
+import { Problem } from '../../base/problem.ts';
+import type { Channel, Network } from '../../base/wire/network.ts';
+import { hostOf } from '../../cluster/copy-name.ts';
+
+export class Filter {
+  readonly #blocked = new Set<string>();
+  readonly #channels = new Set<{ readonly host: string; readonly channel: Channel }>();
+
+  isBlocked(host: string): boolean {
+    return this.#blocked.has(host);
+  }
+
+  block(host: string): void {
+    this.#blocked.add(host);
+    for (const known of this.#channels) {
+      if (known.host !== host) continue;
+      this.#channels.delete(known);
+      known.channel.close('a filter is in the way');
+    }
+  }
+
+  clear(): void {
+    this.#blocked.clear();
+  }
+
+  over(network: Network): Network {
+    return {
+      listen: (endpoint, accept) => network.listen(endpoint, accept),
+      connect: async (endpoint, timeoutMs, options) => {
+        const host = hostOf(endpoint.slice(0, endpoint.indexOf('/')));
+        const refuse = (): void => {
+          if (this.#blocked.has(host))
+            throw new Problem('Unreachable', `Cannot reach ${endpoint}: a filter is in the way`, { temporary: true });
+        };
+        refuse();
+        const channel = await network.connect(endpoint, timeoutMs, options);
+        refuse();
+        this.#channels.add({ host, channel });
+        return channel;
+      },
+    };
+  }
+}

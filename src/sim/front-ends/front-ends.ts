@@ -1,0 +1,49 @@
+/** All front ends of a simulated cluster, the address that moves between them, and the people who come by it. */
+import type { Random } from '../../base/random.ts';
+import type { BugPorts } from '../planted-bugs/planted-bug.ts';
+import type { SimulatedHost } from '../simulated-host.ts';
+import { type HubOptions, receptionEndpoint } from '../simulated-hub.ts';
+import { MovingAddress } from './moving-address.ts';
+import { People, type PeopleOptions } from './people.ts';
+import { accessEndpoint, SimulatedFrontEnd } from './simulated-front-end.ts';
+
+/** As administrators write it. */
+export const SERVER_ADDRESS = '192.0.2.20/24';
+
+export interface FrontEndsOptions {
+  readonly machines: readonly SimulatedHost[];
+  /** Of the processes of each front end. */
+  readonly hub: HubOptions;
+  readonly random: Random;
+  readonly ports: BugPorts;
+  readonly people: Omit<PeopleOptions, 'address'>;
+}
+
+export class FrontEnds {
+  readonly all: readonly SimulatedFrontEnd[];
+  readonly address = new MovingAddress();
+  readonly people: People;
+  readonly #random: Random;
+
+  constructor({ machines, hub, random, ports, people }: FrontEndsOptions) {
+    const { address } = this;
+    this.#random = random;
+    this.all = machines.map((machine) => {
+      const known = machines.filter((other) => other !== machine).map(({ name }) => name);
+      const others = ports.wrapOtherHubs?.(known) ?? known;
+      return new SimulatedFrontEnd({ ...hub, machine, others, nodes: () => machines, address, ports });
+    });
+    for (const [index, machine] of machines.entries()) machine.frontEnd = this.all[index];
+    this.people = new People({ ...people, address });
+  }
+
+  /** Where mail from elsewhere comes in: at any of them, for all are named in the DNS. */
+  get reception(): string {
+    return receptionEndpoint(this.all[this.#random.below(this.all.length)]?.host ?? '');
+  }
+
+  /** Where sessions come in: where the address is, or was. */
+  get access(): string {
+    return accessEndpoint(this.address.host ?? this.all[0]?.host ?? '');
+  }
+}

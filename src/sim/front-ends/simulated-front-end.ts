@@ -1,0 +1,154 @@
+/**
+ * The front end of a simulated node: people come in there, and the address of the server may lead to it. Its mail goes
+ * through the same parts as that of a hub on a machine of its own; sessions are led to the copy that it takes for the
+ * active one. How the front end is, who has the address and when a copy is handed over is decided by the code of
+ * production.
+ */
+import type { Clock } from '../../base/clock.ts';
+import type { Logger } from '../../base/logger.ts';
+import { Problem } from '../../base/problem.ts';
+import { Rpc, type RpcHandler } from '../../base/wire/rpc.ts';
+import type { AddressPort } from '../../cluster/addresses/address-keeper.ts';
+import { SteadyFrontEnd } from '../../cluster/addresses/front-end-state.ts';
+import type { ClusterService } from '../../cluster/cluster-service.ts';
+import type { CopyView } from '../../cluster/copy-control.ts';
+import { watchReach } from '../../cluster/ownership/reach-watch.ts';
+import { runPeriodically } from '../../cluster/run-periodically.ts';
+import { copyEndpoint, encodeHello, IMAP_SERVICE } from '../../copy-api/copy-protocol.ts';
+import type { SimulatedProcess } from '../machine/simulated-process.ts';
+import type { BugPorts } from '../planted-bugs/planted-bug.ts';
+import { sessionMethods } from '../session-service.ts';
+import type { SimulatedHost } from '../simulated-host.ts';
+import { type HubOptions, type HubParts, SimulatedHub } from '../simulated-hub.ts';
+import { Filter } from './filter.ts';
+import type { MovingAddress } from './moving-address.ts';
+
+const LOOK_INTERVAL_MS = 300;
+const CONNECT_TIMEOUT_MS = 1_000;
+const SESSION_TIMEOUT_MS = 5_000;
+
+export interface FrontEndOptions extends HubOptions {
+  readonly machine: SimulatedHost;
+  /** Every node; each has a front end. */
+  readonly nodes: () => readonly SimulatedHost[];
+  readonly address: MovingAddress;
+  readonly ports: BugPorts;
+}
+
+/** The service of the host, for as long as it runs. */
+export interface FrontEndKeeper {
+  readonly service: SimulatedProcess;
+  readonly clock: Clock;
+  /** What its heartbeats say of a network between it and a peer. */
+  readonly isDown: (peer: string, network: string) => boolean;
+}
+
+/** Where people's sessions come in. */
+export function accessEndpoint(host: string): string {
+  return `${host}/access`;
+}
+
+export class SimulatedFrontEnd {
+  readonly host: string;
+  /** Its processes. */
+  readonly hub: SimulatedHub;
+  readonly filter = new Filter();
+  /** The network card that people come in by has no cable. */
+  isCableOut = false;
+  readonly #options: FrontEndOptions;
+
+  constructor(options: FrontEndOptions) {
+    const { machine, ports } = options;
+    this.#options = options;
+    this.host = machine.name;
+    this.hub = new SimulatedHub({
+      ...options,
+      host: machine.name,
+      hostClock: machine.clock,
+      wrapNetwork: (network) => this.filter.over(ports.wrapFrontEndNetwork?.(network) ?? network),
+      onOpen: (parts) => this.#serveSessions(parts),
+    });
+  }
+
+  /** The service starts its front end, takes it with it when it ends, and tells the others how it is. */
+  keep(keeper: FrontEndKeeper): AddressPort {
+    const { address, ports, story } = this.#options;
+    const { service, clock } = keeper;
+    this.hub.start();
+    service.onDeath(() => this.hub.kill('with its service'));
+    const steady = new SteadyFrontEnd();
+    const logger = story.logger(this.host);
+    runPeriodically({ clock, logger, name: 'front ends', intervalMs: LOOK_INTERVAL_MS }, async () => {
+      const facts = { answers: this.hub.isOpen, isConnected: !this.isCableOut, heard: this.#heard(keeper) };
+      steady.observe(facts, clock.monotonicMs());
+    });
+    const port: AddressPort = {
+      frontEnd: () => steady.state,
+      hold: (addresses) => address.hold(this.host, addresses.length > 0),
+    };
+    return ports.wrapAddresses?.(port) ?? port;
+  }
+
+  /** Where its machine runs. */
+  reopen(): void {
+    if (this.#options.machine.isUp) this.hub.start();
+  }
+
+  /** Whether each of the others is heard over the network of the clients; with one network nothing tells. */
+  #heard({ isDown }: FrontEndKeeper): readonly boolean[] {
+    const { names } = this.#options.network;
+    const ofClients = names.at(-1);
+    if (names.length === 1 || ofClients === undefined) return [];
+    return this.#others.map(({ name }) => !isDown(name, ofClients));
+  }
+
+  get #others(): readonly SimulatedHost[] {
+    return this.#options.nodes().filter((host) => host !== this.#options.machine);
+  }
+
+  /** Hands a storage group over that no front end reaches here. */
+  watchReach(cluster: ClusterService, clock: Clock, logger: Logger): void {
+    const { machine, nodes, storageGroup, network } = this.#options;
+    watchReach({
+      frontEndHosts: () => nodes().map(({ name }) => name),
+      cluster,
+      copies: { all: [{ storageGroup, copy: this.host }], view: () => this.#viewOf(machine) },
+      askView: async ({ copy }) => {
+        const other = this.#others.find(({ name }) => name === copy);
+        const answers = other?.isUp === true && !other.isPaused && network.reaches(this.host, other.name);
+        return answers ? this.#viewOf(other) : undefined;
+      },
+      clock,
+      logger,
+    });
+  }
+
+  #viewOf({ liveView, callers }: SimulatedHost): CopyView | undefined {
+    const { wrapCallers = (own: readonly string[]) => own } = this.#options.ports;
+    const frontEnds = wrapCallers(callers);
+    return liveView && { ...liveView, ...(frontEnds && { doors: frontEnds }) };
+  }
+
+  #serveSessions({ network, clock, finder }: HubParts): void {
+    const sessions = new Map<string, Rpc>();
+    const sessionOn = async (host: string): Promise<Rpc> => {
+      const known = sessions.get(host);
+      if (known?.isClosed === false) return known;
+      const channel = await network.connect(copyEndpoint(host, this.#options.storageGroup), CONNECT_TIMEOUT_MS);
+      channel.send(encodeHello({ service: IMAP_SERVICE }));
+      const rpc = new Rpc(channel, { clock });
+      sessions.set(host, rpc);
+      return rpc;
+    };
+    const leadOn =
+      (method: string): RpcHandler =>
+      async (body) => {
+        const active = finder.active();
+        if (active === undefined)
+          throw new Problem('NotActive', 'Cannot serve: no copy is active', { temporary: true });
+        return (await sessionOn(active.host)).ask(method, body, SESSION_TIMEOUT_MS);
+      };
+    const handlers = Object.fromEntries(Object.values(sessionMethods).map((method) => [method, leadOn(method)]));
+    network.listen(accessEndpoint(this.host), (channel) => void new Rpc(channel, { clock, handlers }));
+  }
+}

@@ -1,0 +1,51 @@
+/** Planted bugs between people, front ends and copies: everything runs, and nobody is served. */
+import type { Channel, Network } from '../../base/wire/network.ts';
+import { copyNotices } from '../../copy-api/copy-protocol.ts';
+import { twoFrontEnds } from '../seed-world.ts';
+import { altered, type PlantedBug } from './planted-bug.ts';
+
+/** What a copy says of itself counts once, when the front end has connected to it. */
+function believedOnce(channel: Channel): Channel {
+  let hasHeard = false;
+  return altered(channel, {
+    onFrame: (handler) =>
+      channel.onFrame((bytes) => {
+        const isState = bytes.includes(copyNotices.state);
+        if (isState && hasHeard) return;
+        hasHeard ||= isState;
+        handler(bytes);
+      }),
+  });
+}
+
+function asksOnce(network: Network): Network {
+  return altered(network, {
+    connect: async (endpoint, timeoutMs) => believedOnce(await network.connect(endpoint, timeoutMs)),
+  });
+}
+
+const common = { breaks: 'L7', topology: twoFrontEnds, mode: 'sync', budgetSeeds: 20 } as const;
+
+export const frontEndBugs: readonly PlantedBug[] = [
+  {
+    ...common,
+    name: 'closed front end keeps the address',
+    what: 'a host says that its front end is open for as long as its service runs',
+    faults: ['front end closed'],
+    ports: { wrapAddresses: (port) => altered(port, { frontEnd: () => port.frontEnd() && 'open' }) },
+  },
+  {
+    ...common,
+    name: 'copy that no front end reaches stays',
+    what: 'a copy does not say which front ends are connected to it, so nobody learns that none is',
+    faults: ['front ends lose the active copy'],
+    ports: { wrapCallers: () => undefined },
+  },
+  {
+    ...common,
+    name: 'front end asks once',
+    what: 'a front end asks a copy whether it is active when it connects to it, and not again',
+    faults: ['move', 'copy killed'],
+    ports: { wrapFrontEndNetwork: asksOnce },
+  },
+];

@@ -1,0 +1,84 @@
+/**
+ * Large messages while their pieces come (piece-facts.ts). Each lies as a whole in the end, like every other
+ * message. But what comes meanwhile must not lie in the middle of it, so they have a pack of their own, to which one
+ * is added after the other. How far that has come stands in the database's counters: a copy goes on from any commit.
+ *
+ * When nobody goes on with a message, its beginning stays at the end of that pack, and the next one begins another.
+ */
+import type { Database, Tally } from '../database/database.ts';
+import { impossible } from '../database/record-problem.ts';
+import { SCHEMA_VERSION_WITH_PIECES } from '../database/schema.ts';
+import { type BodyPlace, PACK_HEAD_BYTES, type Packs, takePackBelow } from './packs.ts';
+import type { MessagePiece } from './piece-facts.ts';
+
+export class ComingMessages {
+  readonly #database: Database;
+  readonly #packs: Packs;
+  /** Behind the one that was settled last: a record brings in up to a thousand, in the order in which they came. */
+  #settled: { readonly bodyId: number; readonly end: number } | undefined;
+
+  constructor(database: Database, packs: Packs) {
+    this.#database = database;
+    this.#packs = packs;
+  }
+
+  add(piece: MessagePiece): void {
+    this.#settled = undefined;
+    this.#database.takeSchemaStep(SCHEMA_VERSION_WITH_PIECES);
+    const { tally } = this.#database;
+    if (piece.isFirst) this.#begin(tally);
+    else if (tally.longPack === 0) throw impossible(`what came before message ${piece.bodyId} is missing`);
+    const { bodyId, offset, bytes } = piece;
+    const position = tally.comingEnd - (offset === 0 ? 0 : PACK_HEAD_BYTES + offset);
+    const place: BodyPlace = { ...piece, pack: tally.longPack, position };
+    if (offset > 0 && !this.#isBegun(place)) throw impossible(`message ${bodyId} lacks what stands before ${offset}`);
+    this.#packs.appendPiece(place, offset, bytes);
+    tally.comingEnd = position + PACK_HEAD_BYTES + offset + bytes.length;
+    tally.comingBodyId = bodyId;
+  }
+
+  /** A record brings it in: from now on it is a message like every other. */
+  settle(bodyId: number): BodyPlace {
+    const { tally } = this.#database;
+    const before = this.#settled;
+    let position = before !== undefined && before.bodyId < bodyId ? before.end : tally.longEnd;
+    while (position < tally.comingEnd) {
+      const head = this.#packs.headAt(tally.longPack, position);
+      if (head === undefined) break;
+      const end = position + PACK_HEAD_BYTES + head.sizeBytes;
+      if (end > tally.comingEnd) break;
+      if (head.bodyId === bodyId) {
+        if (end === tally.comingEnd) tally.longEnd = end;
+        this.#settled = { bodyId, end };
+        return { ...head, pack: tally.longPack, position };
+      }
+      position = end;
+    }
+    throw impossible(`message ${bodyId} did not come as a whole`);
+  }
+
+  /** Ids that were meant for what does not come any more are not given out again. */
+  giveUp(): void {
+    const { tally } = this.#database;
+    if (tally.comingEnd === tally.longEnd) return;
+    tally.nextBodyId = Math.max(tally.nextBodyId, tally.comingBodyId + 1);
+    // A pack that was never counted would never be found empty.
+    this.#database.countBodies(tally.longPack, 0);
+    tally.longPack = 0;
+    tally.longEnd = 0;
+    tally.comingEnd = 0;
+  }
+
+  #begin(tally: Tally): void {
+    this.giveUp();
+    if (tally.longPack > 0 && tally.longEnd < this.#packs.packBytes) return;
+    tally.longPack = takePackBelow(tally);
+    tally.longEnd = 0;
+    tally.comingEnd = 0;
+  }
+
+  #isBegun({ pack, position, bodyId, sizeBytes, crc32 }: BodyPlace): boolean {
+    const head = position < this.#database.tally.longEnd ? undefined : this.#packs.headAt(pack, position);
+    return head?.bodyId === bodyId && head.sizeBytes === sizeBytes && head.crc32 === crc32;
+  }
+}

@@ -1,0 +1,127 @@
+/**
+ * What a message consists of, as whoever reads it sees it: the bytes that were accepted, which all recipients
+ * share, and since format level 2 a *head* of its own in front of them, the fields of its delivery
+ * (mail/transit/trace-header.ts). Sizes, ranges, offsets and checksums are those of both together, and nothing else
+ * gives out a message's bytes: so no reader can forget the head.
+ *
+ * A head is a body like any other, with an id, an entry in a pack, a checksum and references of its own; only that it
+ * goes on with another body, to which it holds a reference. A message refers to its head and so, wherever it is copied,
+ * moved or restored to, keeps it; and whatever checks, mends, moves or seeds bodies does so for heads. A column in
+ * `message` was the other way: every statement that copies a message would have to name it, and a database of a million
+ * messages would have to be rewritten.
+ *
+ * Which body follows stands twice: where `body` has the structure of others, for questions in SQL, and at the beginning
+ * of the entry, for a repair that has only the pack. Both begin with a 0, which no structure and no mail does.
+ */
+import { crc32, joinedCrc32 } from '../../base/checksum.ts';
+import { Problem } from '../../base/problem.ts';
+import type { MessageStructure } from '../../mail/message/mime.ts';
+import type { ByteRange } from '../../mail/message/section.ts';
+import { decodeStructure } from '../../mail/message/structure-codec.ts';
+import type { KeptStructure, MessageSource } from '../mail-store.ts';
+import type { BodyPlace, LongCheck, Packs } from './packs.ts';
+
+/** A row of `body`. */
+export interface StoredBody {
+  readonly place: BodyPlace;
+  readonly structure: Uint8Array;
+  readonly source: MessageSource;
+}
+
+const MARK = 0x00;
+const LF = 0x0a;
+const HIGHEST_ID_DIGITS = 16;
+
+/** For the column `structure`. */
+export function headStructure(nextBodyId: number): Buffer {
+  return Buffer.from(`\0${nextBodyId}`);
+}
+
+/** For the pack. */
+export function headEntry(nextBodyId: number, fields: Uint8Array): Buffer {
+  return Buffer.concat([headStructure(nextBodyId), Buffer.of(LF), fields]);
+}
+
+/** Which body a head goes on with, by its `structure`; undefined for a body that is no head. */
+export function nextBodyId(structure: Uint8Array): number | undefined {
+  return structure[0] === MARK ? Number(Buffer.from(structure).toString('latin1', 1)) : undefined;
+}
+
+/** The same by an entry of a pack. */
+export function readHeadEntry(entry: Buffer): { readonly nextBodyId: number; readonly fields: Buffer } | undefined {
+  if (entry[0] !== MARK) return undefined;
+  const end = entry.subarray(0, HIGHEST_ID_DIGITS + 2).indexOf(LF);
+  const id = end < 0 ? '' : entry.toString('latin1', 1, end);
+  return /^[1-9]\d*$/.test(id) ? { nextBodyId: Number(id), fields: entry.subarray(end + 1) } : undefined;
+}
+
+export class Contents {
+  readonly #head: StoredBody | undefined;
+  readonly #body: StoredBody;
+  /** Of the head's entry, before its fields. */
+  readonly #markBytes: number;
+  readonly headBytes: number;
+
+  constructor(body: StoredBody, head?: StoredBody) {
+    this.#body = body;
+    this.#head = head;
+    this.#markBytes = head === undefined ? 0 : head.structure.length + 1;
+    this.headBytes = head === undefined ? 0 : head.place.sizeBytes - this.#markBytes;
+  }
+
+  get sizeBytes(): number {
+    return this.headBytes + this.#body.place.sizeBytes;
+  }
+
+  /** CRC-32 of all bytes, without reading them. */
+  get checksum(): number {
+    const { place } = this.#body;
+    if (this.#head === undefined) return place.crc32;
+    const mark = crc32(Buffer.concat([this.#head.structure, Buffer.of(LF)]));
+    const fields = joinedCrc32(mark, this.#head.place.crc32, this.headBytes);
+    return joinedCrc32(fields, place.crc32, place.sizeBytes);
+  }
+
+  get source(): MessageSource {
+    return this.#body.source;
+  }
+
+  /** The header's end and all that follows lie behind the head. */
+  structure(): MessageStructure {
+    return decodeStructure(this.#body.structure, this.headBytes);
+  }
+
+  /** As it is kept, for whoever makes nothing else of it. */
+  keptStructure(): KeptStructure {
+    return { bytes: this.#body.structure, addedBytes: this.headBytes };
+  }
+
+  /** The bytes [start, end), cut to what is there. Not to be changed by the caller. Problem('BodyDamaged') */
+  read(packs: Pick<Packs, 'read'>, start = 0, end = this.sizeBytes): Buffer {
+    const { headBytes } = this;
+    const body =
+      end <= headBytes ? [] : [packs.read(this.#body.place, Math.max(0, start - headBytes), end - headBytes)];
+    if (this.#head === undefined || start >= headBytes) return body[0] ?? Buffer.alloc(0);
+    const fieldsAt = this.#markBytes;
+    const head = packs.read(this.#head.place, fieldsAt + start, fieldsAt + Math.min(end, headBytes));
+    return body.length === 0 ? head : Buffer.concat([head, ...body]);
+  }
+
+  /** As of Packs. */
+  checkOn(packs: Pick<Packs, 'checkOn'>, check: LongCheck): boolean {
+    return packs.checkOn(this.#body.place, check);
+  }
+
+  /** Gives `take` the bytes [start, end), in pieces to be copied at once. Problem('BodyDamaged') */
+  copy(packs: Pick<Packs, 'look'>, { start, end }: ByteRange, take: (bytes: Uint8Array) => void): void {
+    const { headBytes } = this;
+    const fieldsAt = this.#markBytes;
+    if (this.#head !== undefined && start < headBytes)
+      take(packs.look(this.#head.place, fieldsAt + start, fieldsAt + Math.min(end, headBytes)));
+    if (end > headBytes) take(packs.look(this.#body.place, Math.max(0, start - headBytes), end - headBytes));
+  }
+}
+
+export function bodyNotFound(bodyId: number): never {
+  throw new Problem('BodyNotFound', `Cannot read message body ${bodyId}: no message has it any more.`);
+}

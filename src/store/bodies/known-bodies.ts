@@ -1,0 +1,57 @@
+/**
+ * What is known of bodies beside their bytes, for whoever asks for a whole folder's. A single row with a blob costs
+ * more than all that is printed of it, so from the fifth question about neighbours on they are read together. An id is
+ * never given out twice, and nothing of a body ever changes but its place, when live bodies are moved together.
+ */
+import type { Queries } from '../queries.ts';
+import type { BodyBlock } from './body-block.ts';
+import type { Contents, StoredBody } from './contents.ts';
+
+const IDS_A_BLOCK = 128;
+/** About 300 bytes for each body of ordinary mail. */
+const MAX_BLOCKS = 64;
+/** Longer structures are not kept. */
+const MAX_STRUCTURE_BYTES = 2 * 1024;
+/** Single questions about a block. One message with a head asks two. */
+const SINGLE_QUESTIONS = 4;
+
+export class KnownBodies {
+  readonly #queries: Queries;
+  /** The one that was read first comes first. */
+  readonly #blocks = new Map<number, BodyBlock>();
+  #asked = { block: -1, times: 0 };
+  /** How far packs had come when these were read: every move goes on in one, or begins another one. */
+  #moved = { pack: 0, movePack: 0, moveEnd: 0 };
+
+  constructor(queries: Queries) {
+    this.#queries = queries;
+  }
+
+  contents(bodyId: number): Contents | undefined {
+    const { pack, movePack, moveEnd } = this.#queries.tally;
+    const known = this.#moved;
+    if (known.pack !== pack || known.movePack !== movePack || known.moveEnd !== moveEnd) {
+      this.#blocks.clear();
+      this.#moved = { pack, movePack, moveEnd };
+    }
+    return this.#queries.contents(bodyId, this.#storedBody);
+  }
+
+  readonly #storedBody = (bodyId: number): StoredBody | undefined => {
+    const number = Math.floor(bodyId / IDS_A_BLOCK);
+    const block = this.#blocks.get(number) ?? this.#read(number);
+    return block?.get(bodyId) ?? this.#queries.storedBody(bodyId);
+  };
+
+  #read(number: number): BodyBlock | undefined {
+    const times = this.#asked.block === number ? this.#asked.times + 1 : 1;
+    this.#asked = { block: number, times };
+    // Whoever has gone through the one before goes on.
+    if (times <= SINGLE_QUESTIONS && !this.#blocks.has(number - 1)) return undefined;
+    const block = this.#queries.storedBodies(number * IDS_A_BLOCK, IDS_A_BLOCK, MAX_STRUCTURE_BYTES);
+    const [oldest] = this.#blocks.keys();
+    if (this.#blocks.size >= MAX_BLOCKS && oldest !== undefined) this.#blocks.delete(oldest);
+    this.#blocks.set(number, block);
+    return block;
+  }
+}

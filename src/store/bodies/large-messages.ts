@@ -1,0 +1,171 @@
+/**
+ * Brings large messages into the log: in pieces, one message after the other, and other people's records between them.
+ * What brings them in is decided twice: before, because a message that nobody takes need not come, and when they are
+ * there, because much may have changed meanwhile.
+ *
+ * Bodies have ascending ids, in the order in which records bring them in: the content index relies on it. But a
+ * piece has to say which message it is of. So a large message gets an id that leaves room for those that come in
+ * before it.
+ */
+import { crc32 } from '../../base/checksum.ts';
+import { neededLevel } from '../../base/format-levels.ts';
+import { piecesOf } from '../../base/pieces.ts';
+import { Problem } from '../../base/problem.ts';
+import { type ComingBytes, type Delivery, sizeOf } from '../../mail/transit/delivery.ts';
+import { asComing } from '../../mail/transit/large-delivery.ts';
+import type { ChangePort } from '../database/change-port.ts';
+import type { Fact } from '../facts.ts';
+import { BODIES_MEANWHILE } from '../limits.ts';
+import type { Present } from '../messages/plan-folders.ts';
+import { carriedMessages, withBytes } from './carried-messages.ts';
+import { CAME_IN_PIECES } from './piece-facts.ts';
+
+/** What is to be recorded, and what whoever asked for it is told. */
+export interface Plan<T> {
+  readonly facts: readonly Fact[];
+  readonly result: T;
+}
+
+export interface PieceSizes {
+  /** A longer message is recorded in pieces, and so is each that has not come yet. */
+  readonly wholeBytes: number;
+  /** At most BODY_PIECE_BYTES, of which it is a whole part. */
+  readonly pieceBytes: number;
+  /** Of pieces that are in the log and not committed. Everybody else's change waits behind them. */
+  readonly underWayBytes: number;
+}
+
+type Port = Omit<ChangePort, 'bringIn'>;
+
+/** A message that is here, or only its beginning. */
+export type Incoming = Pick<Delivery, 'bytes' | 'coming'>;
+
+/** By the ids that they will have. */
+type Coming = ReadonlyMap<number, Incoming>;
+
+/** Of the messages of one change. */
+interface Way {
+  /** Pieces that are not known to be committed, oldest first. */
+  readonly underWay: { readonly lsn: number; readonly sizeBytes: number }[];
+  /** For the next piece. */
+  readonly memory: Buffer;
+  isBegun: boolean;
+}
+
+export class LargeMessages {
+  readonly #port: Port;
+  readonly #sizes: PieceSizes;
+  #last: Promise<unknown> = Promise.resolve();
+
+  constructor(port: Port, sizes: PieceSizes) {
+    this.#port = port;
+    this.#sizes = sizes;
+  }
+
+  /**
+   * Records what `plan` says of the present state. `messages`: all that it may bring in. Problem('FormatLevelTooLow')
+   * for one that is not here.
+   */
+  async bringIn<T>(messages: readonly Incoming[], plan: (present: Present) => Plan<T>): Promise<T> {
+    const isToCome = messages.some(({ coming }) => coming !== undefined);
+    const isAllowed = this.#port.present().formatLevel >= neededLevel.pieces;
+    if (isToCome && !isAllowed) throw levelTooLow();
+    if (!isAllowed || !messages.some((message) => this.#isLarge(message)))
+      return this.#port.change((present) => this.#take(plan(present)));
+    const result = this.#last.then(() => this.#inPieces(messages, plan));
+    this.#last = result.catch(() => undefined);
+    return result;
+  }
+
+  /** Of a short one that is still to come only the beginning is here, too. */
+  #isLarge(message: Incoming): boolean {
+    return message.coming !== undefined || sizeOf(message) > this.#sizes.wholeBytes;
+  }
+
+  #take<T>({ facts, result }: Plan<T>): T {
+    if (facts.length > 0) this.#port.record(facts);
+    return result;
+  }
+
+  async #inPieces<T>(messages: readonly Incoming[], plan: (present: Present) => Plan<T>): Promise<T> {
+    const { facts, result, firstId } = await this.#port.change((present) => {
+      return { ...plan(present), firstId: present.tally.nextBodyId };
+    });
+    if (facts.length === 0) return result;
+    const large = new Map(messages.filter((message) => this.#isLarge(message)).map((each) => [each.bytes, each]));
+    const nextBodyId = this.#roomFrom() + BODIES_MEANWHILE;
+    const coming = new Map<number, Incoming>();
+    for (const { bytes, bodyId } of facts.flatMap(carriedMessages)) {
+      const message = large.get(bytes);
+      if (message !== undefined) coming.set(nextBodyId + bodyId - firstId, message);
+    }
+    await this.#send(coming);
+    return await this.#port.change((present) => {
+      if (present.tally.nextBodyId > nextBodyId) throw overtaken();
+      const planned = plan({ ...present, tally: { ...present.tally, nextBodyId } });
+      const marked = planned.facts.map((fact) =>
+        withBytes(fact, ({ bodyId, bytes }) => {
+          if (!large.has(bytes)) return bytes;
+          if (coming.get(bodyId)?.bytes !== bytes) throw overtaken();
+          return CAME_IN_PIECES;
+        }),
+      );
+      return this.#take({ facts: marked, result: planned.result });
+    });
+  }
+
+  /** Behind everything that has an id, and what is given up now. */
+  #roomFrom(): number {
+    const { nextBodyId, comingBodyId } = this.#port.present().tally;
+    return Math.max(nextBodyId, comingBodyId + 1);
+  }
+
+  async #send(coming: Coming): Promise<void> {
+    const way: Way = { underWay: [], memory: Buffer.allocUnsafeSlow(this.#sizes.pieceBytes), isBegun: false };
+    for (const [bodyId, message] of coming)
+      await this.#sendOne(bodyId, message.coming ?? (await this.#here(message.bytes)), way);
+  }
+
+  async #sendOne(bodyId: number, { sizeBytes, crc32: checksum, read }: ComingBytes, way: Way): Promise<void> {
+    const { pieceBytes } = this.#sizes;
+    let seen = 0;
+    for (let offset = 0; offset < sizeBytes; offset += pieceBytes) {
+      const bytes = await read(offset, pieceBytes, way.memory);
+      if (bytes.length !== Math.min(pieceBytes, sizeBytes - offset)) throw notAsAnnounced();
+      seen = crc32(bytes, seen);
+      const about = { bodyId, sizeBytes, crc32: checksum, offset, isFirst: !way.isBegun };
+      way.isBegun = true;
+      const lsn = await this.#port.change(() => this.#port.record([{ type: 'MessagePiece', ...about, bytes }]));
+      way.underWay.push({ lsn, sizeBytes: bytes.length });
+      await Promise.all([this.#port.giveWay(), this.#roomOn(way)]);
+    }
+    if (seen !== checksum) throw notAsAnnounced();
+  }
+
+  /** Until another piece may follow. */
+  async #roomOn({ underWay }: Way): Promise<void> {
+    const mostBytes = this.#sizes.underWayBytes - this.#sizes.pieceBytes;
+    let lsn: number | undefined;
+    while (underWay.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0) > mostBytes) lsn = underWay.shift()?.lsn;
+    if (lsn !== undefined) await this.#port.committed(lsn);
+  }
+
+  #here(message: Buffer): Promise<ComingBytes> {
+    return asComing(piecesOf(message), () => this.#port.giveWay());
+  }
+}
+
+function overtaken(): Problem {
+  return new Problem('Busy', 'Cannot store the message: too much has changed while it came. Try again.', {
+    temporary: true,
+  });
+}
+
+function notAsAnnounced(): Problem {
+  return new Problem('Malformed', 'Cannot store the message: what came of it is not what was announced.');
+}
+
+function levelTooLow(): Problem {
+  const state = `the cluster writes at a format level below ${neededLevel.pieces}`;
+  return new Problem('FormatLevelTooLow', `Cannot take a message in pieces: ${state}. Send it as a whole.`);
+}

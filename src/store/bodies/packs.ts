@@ -1,0 +1,350 @@
+/**
+ * Message bodies, one instance per message however many recipients, in append-only packs. Where a body lies is a copy's
+ * own affair: new ones go behind each other in the order of the log, a defragmentation moves old ones (body-mover.ts).
+ * What a pack holds beyond the committed database's mark is worth nothing and is written over.
+ *
+ *     0  magic   u32     4  body id  u64     12  length  u32     16  crc32 of the body  u32     20  body
+ *
+ * Nothing is given out before its checksum was found right. A body is checked whole once; short ones are then kept in
+ * memory for a while, of long ones the checksums of their pieces, so that a range costs the pieces it touches.
+ */
+import { present } from '../../base/assert.ts';
+import { crc32, joinedCrc32 } from '../../base/checksum.ts';
+import { isProblem, Problem } from '../../base/problem.ts';
+import type { Tally } from '../database/database.ts';
+import { BODY_CACHE_BYTES, BODY_PIECE_BYTES, LONG_BODIES_REMEMBERED, PACK_BYTES } from '../limits.ts';
+
+/** Where packs lie: the host's disk, or a simulated one. Numbers of packs begin at 1. */
+export interface PackDevice {
+  /** A read sees `bytes` at once. They may be gone after the call. Throws when the device failed: that is final. */
+  append(pack: number, position: number, bytes: Uint8Array): void;
+  /** Fewer bytes than asked for only where the pack ends; none if there is no such pack. */
+  read(pack: number, position: number, length: number): Buffer;
+  /** The same, in memory that has other bytes after the next look. Absent: `read` will do. */
+  look?(pack: number, position: number, length: number): Buffer;
+  /** Everything appended before the call is durable after. */
+  sync(): Promise<void>;
+  /** Forgets what lies beyond `length`; a pack that is not there, or is shorter, stays as it is. */
+  truncate(pack: number, length: number): void;
+  /** A pack that is not there is no error. */
+  remove(pack: number): void;
+  list(): readonly { readonly pack: number; readonly length: number }[];
+  /** Lets go of all files. What was not synced may be gone; the log has it. */
+  close(): void;
+  /** Told when a read found this body damaged: whoever can mend it writes the same bytes to the same place. */
+  bodyDamaged?(bodyId: number): void;
+}
+
+/** What an entry's head says. */
+export interface PackHead {
+  readonly bodyId: number;
+  readonly sizeBytes: number;
+  readonly crc32: number;
+}
+
+export interface BodyPlace extends PackHead {
+  readonly pack: number;
+  /** Of the entry's head. */
+  readonly position: number;
+}
+
+/** `isLook`: the bytes are of use until the next one. */
+interface Wanted {
+  readonly start: number;
+  readonly end: number;
+  readonly isLook: boolean;
+}
+
+/** How far the check of a long body has come. */
+export interface LongCheck {
+  readonly checksums: number[];
+  whole: number;
+}
+
+const MAGIC = 0x59_44_4f_42; // "BODY"
+const HEAD_BYTES = 20;
+
+export { HEAD_BYTES as PACK_HEAD_BYTES, MAGIC as PACK_MAGIC };
+
+const LONGEST_KEPT_BYTES = BODY_CACHE_BYTES / 4;
+
+export class Packs {
+  readonly #device: PackDevice;
+  /** Oldest use first. */
+  readonly #kept = new Map<number, Buffer>();
+  #keptBytes = 0;
+  readonly #pieceChecksums = new Map<number, number[]>();
+  readonly packBytes: number;
+  #cuts = 0;
+
+  /** `packBytes`: for tests, so that packs end soon. Must be the same on every copy. */
+  constructor(device: PackDevice, packBytes = PACK_BYTES) {
+    this.#device = device;
+    this.packBytes = packBytes;
+  }
+
+  /** Appends a body at the place that `tally` names and moves the mark on. */
+  append(tally: Tally, bodyId: number, bytes: Buffer): BodyPlace {
+    if (tally.packEnd >= this.packBytes) {
+      tally.pack += 1;
+      tally.packEnd = 0;
+    }
+    const checksum = bytes.length <= LONGEST_KEPT_BYTES ? crc32(bytes) : this.#checksumOfLong(bodyId, bytes);
+    const place = { bodyId, pack: tally.pack, position: tally.packEnd, sizeBytes: bytes.length, crc32: checksum };
+    this.#device.append(place.pack, place.position, headOf(place));
+    this.#device.append(place.pack, place.position + HEAD_BYTES, bytes);
+    tally.packEnd += HEAD_BYTES + bytes.length;
+    return place;
+  }
+
+  /** Whoever reads it soon need not go over all of it first. */
+  #checksumOfLong(bodyId: number, bytes: Buffer): number {
+    const checksums: number[] = [];
+    let whole = 0;
+    for (let at = 0; at < bytes.length; at += BODY_PIECE_BYTES) {
+      const piece = bytes.subarray(at, at + BODY_PIECE_BYTES);
+      const checksum = crc32(piece);
+      whole = joinedCrc32(whole, checksum, piece.length);
+      checksums.push(checksum);
+    }
+    this.#rememberPieces(bodyId, checksums);
+    return whole;
+  }
+
+  /** A body that comes in pieces, from its beginning on (coming-messages.ts). None lies in two of BODY_PIECE_BYTES. */
+  appendPiece(place: BodyPlace, offset: number, bytes: Buffer): void {
+    if (offset === 0) this.#device.append(place.pack, place.position, headOf(place));
+    this.#device.append(place.pack, place.position + HEAD_BYTES + offset, bytes);
+    if (place.sizeBytes <= LONGEST_KEPT_BYTES) return;
+    if (offset === 0) this.#rememberPieces(place.bodyId, []);
+    const checksums = this.#pieceChecksums.get(place.bodyId);
+    const piece = Math.floor(offset / BODY_PIECE_BYTES);
+    if (checksums !== undefined) checksums[piece] = crc32(bytes, checksums[piece] ?? 0);
+  }
+
+  /** Undefined when no entry begins there. */
+  headAt(pack: number, position: number): PackHead | undefined {
+    return decodeHead(this.#device.read(pack, position, HEAD_BYTES));
+  }
+
+  #rememberPieces(bodyId: number, checksums: number[]): void {
+    this.#pieceChecksums.set(bodyId, checksums);
+    for (const oldest of this.#pieceChecksums.keys()) {
+      if (this.#pieceChecksums.size <= LONG_BODIES_REMEMBERED) break;
+      this.#pieceChecksums.delete(oldest);
+    }
+  }
+
+  /** The bytes [start, end) of a body, cut to its length. Not to be changed by the caller. Problem('BodyDamaged') */
+  read(place: BodyPlace, start = 0, end = place.sizeBytes): Buffer {
+    return this.#guarded(place, () => this.#read(place, { start, end, isLook: false }));
+  }
+
+  /** The same for whoever copies them at once: after the next look they are others. Problem('BodyDamaged') */
+  look(place: BodyPlace, start: number, end: number): Buffer {
+    return this.#guarded(place, () => this.#read(place, { start, end, isLook: true }));
+  }
+
+  /**
+   * Takes one piece of the check that the first read of a long body would do all at once. False: none is left.
+   * Problem('BodyDamaged')
+   */
+  checkOn(place: BodyPlace, check: LongCheck): boolean {
+    if (place.sizeBytes <= LONGEST_KEPT_BYTES || this.#pieceChecksums.has(place.bodyId)) return false;
+    return this.#guarded(place, () => this.#checkPiece(place, check));
+  }
+
+  #guarded<T>(place: BodyPlace, read: () => T): T {
+    try {
+      return read();
+    } catch (error) {
+      const isUnreadable = isProblem(error, 'DiskFailed');
+      if (isUnreadable || isProblem(error, 'BodyDamaged')) this.damageFound(place.bodyId);
+      throw isUnreadable ? unreadable(place, error) : error;
+    }
+  }
+
+  #read(place: BodyPlace, { start, end, isLook }: Wanted): Buffer {
+    const last = Math.min(end, place.sizeBytes);
+    if (start >= last) return Buffer.alloc(0);
+    const kept = this.#kept.get(place.bodyId);
+    if (kept !== undefined) {
+      this.#keep(place.bodyId, kept);
+      return kept.subarray(start, last);
+    }
+    if (place.sizeBytes > LONGEST_KEPT_BYTES) return this.#readPieces(place, start, last);
+    // Who has all of it seldom comes again.
+    if (last - start === place.sizeBytes) return this.#readWhole(place, isLook);
+    const whole = this.#readWhole(place);
+    this.#keep(place.bodyId, whole);
+    return whole.subarray(start, last);
+  }
+
+  /** A part of an entry, its head included, as it lies there: whoever takes all parts has to check them. */
+  readUnchecked(place: BodyPlace, start: number, length: number): Buffer {
+    return this.#device.read(place.pack, place.position + start, length);
+  }
+
+  /** Bytes for the place `position` of a pack, beyond everything that is referred to. */
+  write(pack: number, position: number, bytes: Uint8Array): void {
+    this.#device.append(pack, position, bytes);
+  }
+
+  truncate(pack: number, length: number): void {
+    this.#device.truncate(pack, length);
+  }
+
+  damageFound(bodyId: number): void {
+    this.#device.bodyDamaged?.(bodyId);
+  }
+
+  /** How often `returnTo` has cut bytes away: what was written and not referred to before, is gone after. */
+  get cuts(): number {
+    return this.#cuts;
+  }
+
+  sync(): Promise<void> {
+    return this.#device.sync();
+  }
+
+  /** Cuts away what the committed database does not know. */
+  returnTo(tally: Tally): void {
+    this.#cuts += 1;
+    this.#kept.clear();
+    this.#keptBytes = 0;
+    this.#pieceChecksums.clear();
+    for (const { pack } of this.#device.list()) if (pack > tally.pack) this.#device.remove(pack);
+    this.#device.truncate(tally.pack, tally.packEnd);
+    if (tally.movePack > 0) this.#device.truncate(tally.movePack, tally.moveEnd);
+    if (tally.longPack > 0) this.#device.truncate(tally.longPack, tally.comingEnd);
+  }
+
+  list(): readonly { readonly pack: number; readonly length: number }[] {
+    return this.#device.list();
+  }
+
+  close(): void {
+    this.#device.close();
+  }
+
+  remove(pack: number): void {
+    this.#device.remove(pack);
+  }
+
+  #readWhole(place: BodyPlace, isLook = false): Buffer {
+    const entry = this.#fromDevice(place, { start: 0, end: HEAD_BYTES + place.sizeBytes, isLook });
+    checkHead(place, entry);
+    const bytes = entry.subarray(HEAD_BYTES);
+    if (bytes.length !== place.sizeBytes || crc32(bytes) !== place.crc32) throw damaged(place);
+    return bytes;
+  }
+
+  /** Counted from the entry's head. */
+  #fromDevice({ pack, position }: BodyPlace, { start, end, isLook }: Wanted): Buffer {
+    const where = [pack, position + start, end - start] as const;
+    return (isLook ? this.#device.look?.(...where) : undefined) ?? this.#device.read(...where);
+  }
+
+  #keep(bodyId: number, bytes: Buffer): void {
+    this.#forget(bodyId);
+    this.#kept.set(bodyId, bytes);
+    this.#keptBytes += bytes.length;
+    for (const oldest of this.#kept.keys()) {
+      if (this.#keptBytes <= BODY_CACHE_BYTES) return;
+      this.#forget(oldest);
+    }
+  }
+
+  #forget(bodyId: number): void {
+    this.#keptBytes -= this.#kept.get(bodyId)?.length ?? 0;
+    this.#kept.delete(bodyId);
+    this.#pieceChecksums.delete(bodyId);
+  }
+
+  #readPieces(place: BodyPlace, start: number, end: number): Buffer {
+    const checksums = this.#pieceChecksums.get(place.bodyId) ?? this.#checkPieces(place);
+    const first = Math.floor(start / BODY_PIECE_BYTES);
+    const last = Math.floor((end - 1) / BODY_PIECE_BYTES);
+    const bytes = this.#readPiece(place, first, last - first + 1);
+    for (let piece = first; piece <= last; piece++) {
+      const at = (piece - first) * BODY_PIECE_BYTES;
+      const checksum = crc32(bytes.subarray(at, at + BODY_PIECE_BYTES));
+      if (checksum !== present(checksums[piece], 'Every piece has a checksum')) throw damaged(place);
+    }
+    return bytes.subarray(start - first * BODY_PIECE_BYTES, end - first * BODY_PIECE_BYTES);
+  }
+
+  #checkPieces(place: BodyPlace): readonly number[] {
+    const check: LongCheck = { checksums: [], whole: 0 };
+    while (this.#checkPiece(place, check));
+    return check.checksums;
+  }
+
+  /** False: that was the last one. */
+  #checkPiece(place: BodyPlace, check: LongCheck): boolean {
+    const { checksums } = check;
+    if (checksums.length === 0) checkHead(place, this.#device.read(place.pack, place.position, HEAD_BYTES));
+    const bytes = this.#readPiece(place, checksums.length, 1, true);
+    const checksum = crc32(bytes);
+    checksums.push(checksum);
+    check.whole = joinedCrc32(check.whole, checksum, bytes.length);
+    if (checksums.length * BODY_PIECE_BYTES < place.sizeBytes) return true;
+    if (check.whole !== place.crc32) throw damaged(place);
+    this.#rememberPieces(place.bodyId, checksums);
+    return false;
+  }
+
+  #readPiece(place: BodyPlace, piece: number, count: number, isLook = false): Buffer {
+    const start = HEAD_BYTES + piece * BODY_PIECE_BYTES;
+    const end = Math.min(start + count * BODY_PIECE_BYTES, HEAD_BYTES + place.sizeBytes);
+    const bytes = this.#fromDevice(place, { start, end, isLook });
+    if (bytes.length !== end - start) throw damaged(place);
+    return bytes;
+  }
+}
+
+/**
+ * For bodies that do not lie in the order of the log. The number is below that of the pack that grows with the log, so
+ * it is kept by every rule about older packs.
+ */
+export function takePackBelow(tally: Tally): number {
+  const pack = tally.packEnd === 0 ? tally.pack : tally.pack + 1;
+  tally.pack = pack + 1;
+  tally.packEnd = 0;
+  return pack;
+}
+
+/** The head that begins `bytes`, if one does. */
+export function decodeHead(bytes: Buffer): PackHead | undefined {
+  if (bytes.length < HEAD_BYTES || bytes.readUInt32LE(0) !== MAGIC) return undefined;
+  const bodyId = bytes.readUInt32LE(8) * 0x1_0000_0000 + bytes.readUInt32LE(4);
+  return { bodyId, sizeBytes: bytes.readUInt32LE(12), crc32: bytes.readUInt32LE(16) };
+}
+
+/** An entry's head as it lies in its pack. */
+export function headOf(place: PackHead): Buffer {
+  const head = Buffer.allocUnsafe(HEAD_BYTES);
+  head.writeUInt32LE(MAGIC, 0);
+  head.writeUInt32LE(place.bodyId % 0x1_0000_0000, 4);
+  head.writeUInt32LE(Math.floor(place.bodyId / 0x1_0000_0000), 8);
+  head.writeUInt32LE(place.sizeBytes, 12);
+  head.writeUInt32LE(place.crc32, 16);
+  return head;
+}
+
+/** The head tells a misplaced write from a rotten one, and lets a pack be read without its database. */
+function checkHead(place: BodyPlace, entry: Buffer): void {
+  if (!entry.subarray(0, HEAD_BYTES).equals(headOf(place))) throw damaged(place);
+}
+
+function damaged(place: BodyPlace): Problem {
+  return new Problem(
+    'BodyDamaged',
+    `Cannot read message body ${place.bodyId}: pack ${place.pack} is damaged at ${place.position}. Repair it from another copy.`,
+  );
+}
+
+/** To whoever wants it, bytes that the disk does not give are as bad as wrong ones. */
+function unreadable(place: BodyPlace, cause: Problem): Problem {
+  return new Problem('BodyDamaged', `Cannot read message body ${place.bodyId}: ${cause.message}`, { cause });
+}

@@ -1,0 +1,70 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { neededLevel } from '../../base/format-levels.ts';
+import { digestApplied } from '../digest.ts';
+import { checkRows } from '../maintenance/check-database.ts';
+import { checkSums } from '../maintenance/check-sums.ts';
+import { recount } from '../maintenance/repair-rows.ts';
+import { salvage } from '../maintenance/salvage.ts';
+import { MemoryJournal } from '../testing/memory-journal.ts';
+import { makeMailbox, makeWorld, newDelivery, rebuild, SIGNATURE, type World } from '../testing/store-world.ts';
+import { Database } from './database.ts';
+import { MIGRATED_TABLES, MIGRATIONS } from './migrations.ts';
+import { SCHEMA_VERSION } from './schema.ts';
+
+const LATEST = MIGRATIONS.at(-1)?.version;
+const worldAt = (formatLevel: number): World => makeWorld({ journal: new MemoryJournal({ formatLevel }) });
+
+test('migrations: below their format level: nothing is logged', async () => {
+  const { store, journal, database } = worldAt(neededLevel.migrations - 1);
+  await store.migrate();
+  assert.deepEqual([journal.records.length, database.schemaVersion], [0, SCHEMA_VERSION]);
+});
+
+test('migrations: at their level: each step is one record, replay gives the same, and the file opens again', async () => {
+  const world = worldAt(neededLevel.migrations);
+  const { store, journal, database } = world;
+  await makeMailbox(store, 'anna@example.test');
+  await store.migrate();
+  await store.migrate();
+  assert.equal(journal.records.length, 1 + MIGRATIONS.length);
+  await store.deliver(newDelivery(1, ['anna@example.test']));
+  assert.equal(rebuild(world).digest, digestApplied(database).sha256);
+  await store.commitDatabase();
+  assert.equal(makeWorld({ image: database.connection.serialize() }).database.schemaVersion, LATEST);
+});
+
+test('migrations: a step that was not committed: a rollback takes its tables away', async () => {
+  const { store, database } = worldAt(neededLevel.migrations);
+  await store.migrate();
+  database.rollback();
+  assert.equal(database.has('account'), false);
+  assert.equal(makeWorld({ image: database.connection.serialize() }).database.schemaVersion, SCHEMA_VERSION);
+});
+
+test('migrations: every new table: its rows are digested, checked and salvaged', async () => {
+  const { store, database } = worldAt(neededLevel.migrations);
+  await makeMailbox(store, 'anna@example.test');
+  await store.migrate();
+  await store.deliver(newDelivery(1, ['anna@example.test']));
+  const { connection } = database;
+  for (const [name, { key, columns }] of Object.entries(MIGRATED_TABLES)) {
+    assert.equal(key[0], 'mailbox');
+    const before = digestApplied(database).sha256;
+    connection.exec(`INSERT INTO ${name} VALUES (${columns.map(() => 1).join(', ')})`);
+    assert.notEqual(digestApplied(database).sha256, before, name);
+  }
+  const file = { connection, name: 'database', sizeBytes: 0 };
+  assert.deepEqual([...checkSums(file), ...checkRows(file)], []);
+  const target = new Database({ path: ':memory:', signature: SIGNATURE });
+  for (const { version } of MIGRATIONS) target.migrate(version);
+  async function* noPages() {
+    yield* [];
+  }
+  await salvage(connection, target.connection, { mailboxId: 9, folderId: 9, bodyId: 9 }, noPages());
+  recount(target.connection);
+  target.rollback();
+  assert.equal(target.schemaVersion, LATEST);
+  for (const name of Object.keys(MIGRATED_TABLES))
+    assert.equal(target.connection.prepare(`SELECT * FROM ${name}`).all().length, 1, name);
+});

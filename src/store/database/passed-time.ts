@@ -1,0 +1,118 @@
+/**
+ * How much time has certainly passed since something was recorded. No date answers that: a machine whose clock is weeks
+ * ahead would take what was deleted today for old, and one whose clock is behind would date it back. So the active copy
+ * counts the time for which it serves, on the clock that nobody sets, and records it every few minutes. What the
+ * records add up to is never more than the time that has truly passed: hours in which nobody served are missing.
+ * Whatever is forgotten for good because it is old is forgotten by this count.
+ *
+ * The counted periods are kept, the newest first. A deleted item has a date and no position in the log, so each period
+ * knows between which dates its removals lie, whatever clock gave them. An item may go when its date lies outside all
+ * that the periods of its retention have given. A wrong clock thus makes a few items stay longer, and none for ever:
+ * its dates go out of use with their period.
+ */
+import { PERIOD_PRECISION } from '../limits.ts';
+import type { Tally } from './database.ts';
+
+/** Dates that removals were given, both ends included. */
+export interface Dates {
+  readonly fromMs: number;
+  readonly toMs: number;
+}
+
+export interface Period {
+  readonly passedMs: number;
+  /** Of the record that counted it. */
+  readonly endLsn: number;
+  /** Null when nothing was removed. */
+  readonly dates: Dates | null;
+}
+
+/** The removals since the newest period ended. */
+type SinceThen = Pick<Tally, 'removedFromMs' | 'removedToMs'>;
+
+/** Widens the dates that were given since the newest period ended. */
+export function noteRemoval(tally: SinceThen, removedMs: number): void {
+  tally.removedFromMs = tally.removedFromMs === 0 ? removedMs : Math.min(tally.removedFromMs, removedMs);
+  tally.removedToMs = Math.max(tally.removedToMs, removedMs);
+}
+
+/** The periods with the one that ends now; `tally` is ready for the next. */
+export function endPeriod(
+  periods: readonly Period[],
+  tally: SinceThen,
+  { passedMs, endLsn }: Omit<Period, 'dates'>,
+): readonly Period[] {
+  const dates = datesSince(tally);
+  tally.removedFromMs = 0;
+  tally.removedToMs = 0;
+  return thinned([{ passedMs, endLsn, dates }, ...periods]);
+}
+
+/**
+ * Every date that a removal may have which is not older than `ageMs` for certain; null when there was no removal.
+ * Undefined while less than that has been counted.
+ */
+export function datesWithin(periods: readonly Period[], tally: SinceThen, ageMs: number): Dates | null | undefined {
+  const within = periodsWithin(periods, ageMs);
+  return within?.reduce(
+    (dates: Dates | null, period) => joined(dates, period.dates),
+    ageMs > 0 ? datesSince(tally) : null,
+  );
+}
+
+/** Everything up to here was recorded more than `ageMs` ago; 0 while nothing is known to be so old. */
+export function agedLsn(periods: readonly Period[], ageMs: number): number {
+  const within = periodsWithin(periods, ageMs);
+  return within === undefined ? 0 : (periods[within.length]?.endLsn ?? 0);
+}
+
+/** The newest ones that add up to `ageMs`. */
+function periodsWithin(periods: readonly Period[], ageMs: number): readonly Period[] | undefined {
+  let passedMs = 0;
+  for (const [index, period] of periods.entries()) {
+    if (passedMs >= ageMs) return periods.slice(0, index);
+    passedMs += period.passedMs;
+  }
+  return passedMs >= ageMs ? periods : undefined;
+}
+
+/** The older, the longer: a few hundred periods reach back ten years. */
+function thinned(periods: readonly Period[]): Period[] {
+  const kept: Period[] = [];
+  let ageMs = 0;
+  for (const period of periods) {
+    const last = kept.at(-1);
+    if (last !== undefined && (last.passedMs + period.passedMs) * PERIOD_PRECISION <= ageMs) {
+      const passedMs = last.passedMs + period.passedMs;
+      kept[kept.length - 1] = { passedMs, endLsn: last.endLsn, dates: joined(last.dates, period.dates) };
+    } else {
+      ageMs += last?.passedMs ?? 0;
+      kept.push(period);
+    }
+  }
+  return kept;
+}
+
+function datesSince({ removedFromMs, removedToMs }: SinceThen): Dates | null {
+  return removedFromMs === 0 ? null : { fromMs: removedFromMs, toMs: removedToMs };
+}
+
+function joined(one: Dates | null, other: Dates | null): Dates | null {
+  if (one === null || other === null) return one ?? other;
+  return { fromMs: Math.min(one.fromMs, other.fromMs), toMs: Math.max(one.toMs, other.toMs) };
+}
+
+/** As a row of `meta` keeps them. */
+export function printPeriods(periods: readonly Period[]): string {
+  return JSON.stringify(periods.map(({ passedMs, endLsn, dates }) => [passedMs, endLsn, dates?.fromMs, dates?.toMs]));
+}
+
+/** Of a row whose checksum is right. */
+export function parsePeriods(text: string): readonly Period[] {
+  const rows = JSON.parse(text) as readonly (readonly [number, number, number | null, number | null])[];
+  return rows.map(([passedMs, endLsn, fromMs, toMs]) => ({
+    passedMs,
+    endLsn,
+    dates: fromMs === null || toMs === null ? null : { fromMs, toMs },
+  }));
+}

@@ -1,0 +1,126 @@
+/**
+ * A checksum in every row of the database, so that a bit that turned over on the disk is noticed before its value is
+ * given out. SQLite checks nothing of what it reads back: a flag, a date or a body's place that changed is a value like
+ * any other. What was weighed:
+ *
+ * - Checksums of pages, in SQLite's checksum VFS: the thing itself, and not to be had without compiled code of our own.
+ * - A side file of page checksums, written by the checkpoint: costs nothing when rows are read, because it can only be
+ *   compared when a copy is opened or scrubbed. What turns over in between is served for a day.
+ * - A checksum in each row: is compared whenever a row is read, goes through the same transaction as the row, and says
+ *   which row it was. It is the only one that also covers what passes through memory, a copy by `backup`, or a seed.
+ *
+ * The last one was taken. It is a stored generated column that SQLite fills in by a function of ours: no statement can
+ * forget it, and a row that is changed has a new one. Measured by itself, in processor time: a body, a message and
+ * their folder are written in 5.4 µs instead of 3, the rows of 100,000 messages are read in a tenth to a quarter more.
+ *
+ * A row that is missing has no checksum: folder.uid_total (queries.ts), SQLite's integrity check and the rules of
+ * maintenance/check-database.ts are for those. A change takes the other columns of its row as it finds them; what is
+ * served or planned from was checked when it was read, and the copies' digests are compared for the rest.
+ */
+import type { DatabaseSync, StatementSync } from 'node:sqlite';
+import { crc32 } from '../../base/checksum.ts';
+import { Problem } from '../../base/problem.ts';
+import { MIGRATED_TABLES } from './migrations.ts';
+import { TABLES, type Table } from './schema.ts';
+
+export type Column = null | number | string | Uint8Array;
+export type Row = readonly Column[];
+
+type Parameter = null | number | string | Uint8Array;
+
+const TWO_TO_32 = 2 ** 32;
+const SEED = 0x52_4f_57_53;
+/** So that NULL, '' and an empty blob are three different things. */
+const TAG = { null: 0x6e_75_6c_6c, text: 0x74_65_78_74, bytes: 0x62_79_74_65, real: 0x72_65_61_6c };
+
+/** The checksum of a table that a migration has made begins with the table's name. */
+const SEEDS = new Map(Object.keys(MIGRATED_TABLES).map((name) => [name, addColumn(SEED, name)]));
+
+/** Every connection that writes to a storage group's tables needs it. */
+export function enableRowSums(connection: DatabaseSync): void {
+  connection.function('row_sum', { deterministic: true, varargs: true }, (...columns) =>
+    sumOf(columns as unknown as Row, columns.length),
+  );
+}
+
+/** `row` begins with the columns of wholeRow(table); more may follow. */
+export function isWhole(table: Table, row: Row): boolean {
+  const count = TABLES[table].columns.length;
+  return row[count] === sumOf(row, count, SEEDS.get(table));
+}
+
+/** The select list for a row that can be checked: all columns, then the checksum. */
+export function wholeRow(table: Table, alias = table as string): string {
+  return [...TABLES[table].columns, 'checksum'].map((column) => `${alias}.${column}`).join(', ');
+}
+
+/** "message (folder 3, uid 17)" */
+export function nameOfRow(table: Table, row: Row): string {
+  const keys = TABLES[table].key.map((column, index) => `${column} ${printed(row[index])}`);
+  return `${table} (${keys.join(', ')})`;
+}
+
+/** Gives out rows that are whole, or none. */
+export class CheckedRows {
+  readonly #onDamaged: (what: string) => void;
+
+  /** Told of what is damaged, before the Problem goes to whoever asked. */
+  constructor(onDamaged: (what: string) => void) {
+    this.#onDamaged = onDamaged;
+  }
+
+  /** The statement selects wholeRow(table). Problem('DatabaseDamaged') */
+  all(table: Table, statement: StatementSync, ...parameters: Parameter[]): readonly Row[] {
+    const rows = statement.all(...parameters) as unknown as readonly Row[];
+    for (const row of rows) if (!isWhole(table, row)) throw this.damaged(rowDamage(table, row));
+    return rows;
+  }
+
+  /** Problem('DatabaseDamaged') */
+  get(table: Table, statement: StatementSync, ...parameters: Parameter[]): Row | undefined {
+    const row = statement.get(...parameters) as unknown as Row | undefined;
+    if (row !== undefined && !isWhole(table, row)) throw this.damaged(rowDamage(table, row));
+    return row;
+  }
+
+  damaged(what: string): Problem {
+    this.#onDamaged(what);
+    return new Problem('DatabaseDamaged', `Cannot read the database: ${what}. ${NEXT_STEP}`, { temporary: true });
+  }
+}
+
+const NEXT_STEP = 'It is mended from another copy; without one, stop this copy and repair it with eseutil /p.';
+
+export function rowDamage(table: Table, row: Row): string {
+  return `the row ${nameOfRow(table, row)} does not agree with its checksum`;
+}
+
+/** Every step is one to one in the value that it takes in: one value that changed is always seen. */
+function sumOf(row: Row, count: number, seed = SEED): number {
+  let sum = seed;
+  for (let index = 0; index < count; index++) sum = addColumn(sum, row[index] as Column);
+  return sum;
+}
+
+function addColumn(sum: number, column: Column): number {
+  if (typeof column === 'number') return addNumber(sum, column);
+  if (column === null) return mix(sum, TAG.null);
+  return typeof column === 'string'
+    ? mix(mix(sum, TAG.text), crc32(column))
+    : mix(mix(sum, TAG.bytes), crc32(column) ^ column.length);
+}
+
+function addNumber(sum: number, value: number): number {
+  const whole = mix(mix(sum, value), Math.floor(value / TWO_TO_32));
+  return Number.isInteger(value) ? whole : mix(mix(whole, TAG.real), crc32(String(value)));
+}
+
+/** Takes the lowest 32 bits of `value`. */
+function mix(sum: number, value: number): number {
+  const mixed = Math.imul(sum ^ value, 0x9e_37_79_b1);
+  return (mixed << 13) | (mixed >>> 19);
+}
+
+function printed(key: Column | undefined): string {
+  return key instanceof Uint8Array ? Buffer.from(key).toString('hex') : String(key);
+}

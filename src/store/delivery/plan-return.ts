@@ -1,0 +1,53 @@
+/**
+ * Decides how a message comes back to the folder where a session, or a restore, had put it: the record that had it was
+ * lost in a takeover and stands in a copy's quarantine. It is recorded as a delivery to that folder, because a delivery
+ * is known by its id for days, on every copy: several copies may have the same lost record, each brings it back, and
+ * whoever deletes it in between has deleted it.
+ */
+import { present as mustBe } from '../../base/assert.ts';
+import type { Fact } from '../facts.ts';
+import type { Folder, ReturnedMessage } from '../mail-store.ts';
+import { rememberedFromMs } from '../messages/delivery-memory.ts';
+import type { Present } from '../messages/plan-folders.ts';
+import { planAppend } from '../messages/plan-messages.ts';
+import type { DeliveryTarget, MessageDelivered } from './delivery-facts.ts';
+
+/** Undefined when it came back already. Problem('MailboxFull' | 'FolderFull' | 'MessageTooLarge') */
+export function planReturn(present: Present, folder: Folder, message: ReturnedMessage): readonly Fact[] | undefined {
+  const { queries } = present;
+  const { returnId: deliveryId, source } = message;
+  if (queries.delivery(deliveryId) !== undefined) return undefined;
+  const [planned] = planAppend(present, folder, [message]).messages;
+  const { uid, bodyId, flags, keywords, internalDateMs, structure, bytes } = mustBe(planned, 'One message was planned');
+  const mailbox = mustBe(queries.mailboxById(folder.mailboxId), 'A folder has a mailbox');
+  const delivered: Fact = {
+    type: 'MessageDelivered',
+    deliveryId,
+    acceptedMs: rememberedFromMs(present),
+    sender: source?.sender ?? '',
+    trace: source?.trace ?? '',
+    targets: [{ mailboxId: mailbox.id, folderId: folder.id, uid, recipient: mailbox.address }],
+    internalDateMs,
+    bodyId,
+    structure,
+    bytes,
+  };
+  if (flags === 0 && keywords.length === 0) return [delivered];
+  const groups = [{ ranges: [{ first: uid, last: uid }], flags, keywords }];
+  return [delivered, { type: 'FlagsChanged', folderId: folder.id, groups }];
+}
+
+/**
+ * Where a record of `planReturn` has put its message; undefined for a delivery. That has heads, or, from before there
+ * were any, a trace and the time of its acceptance as its date.
+ */
+export function returnedTo({
+  targets,
+  trace,
+  acceptedMs,
+  internalDateMs,
+}: MessageDelivered): DeliveryTarget | undefined {
+  const [target] = targets;
+  const isDelivery = target?.head !== undefined || (trace !== '' && internalDateMs === acceptedMs);
+  return isDelivery || targets.length > 1 ? undefined : target;
+}

@@ -1,0 +1,256 @@
+/**
+ * Keeps the content index in step with the database, a small step at a time, through a connection that only reads. It
+ * follows what is committed and not the stream of records: bodies get ascending ids that are never used twice, so what
+ * is new is what lies behind the last id, and the way of every second is also the way after a restart or a rebuild.
+ * There is no queue that could overflow, and the serving thread has no part in it.
+ *
+ * A sweep compares both sides from time to time: bodies that nobody refers to any more leave the index. The first sweep
+ * after the opening comes before anything is answered, because the database may be another one than last time
+ * (restored, seeded, or set back by a loss of power).
+ */
+import type { DatabaseSync, StatementSync } from 'node:sqlite';
+import { headerOf, type MessageBytes } from '../../mail/message/message-bytes.ts';
+import { decodedHeader, decodedText } from '../../mail/search/decoded-text.ts';
+import { readHeadEntry } from '../bodies/contents.ts';
+import type { BodyPlace } from '../bodies/packs.ts';
+import { readTally } from '../database/database.ts';
+import { NEXT_BODY } from '../database/schema.ts';
+import {
+  INDEX_BATCH_BYTES,
+  INDEX_BATCH_MESSAGES,
+  INDEX_SWEEP_BODIES,
+  MAX_DELIVERY_INBOXES,
+  MAX_INDEXED_HEADER_BYTES,
+} from '../limits.ts';
+import type { FolderAnswer, TextAnswer, TextQuestion } from './content-index.ts';
+import type { BodyRange, SearchIndex } from './search-index.ts';
+
+export interface IndexerOptions {
+  readonly index: SearchIndex;
+  /** An older one of the same bodies, by the rules of another version. */
+  readonly former?: SearchIndex | undefined;
+  /** Of openReader, on the copy's database. Only this object uses it. */
+  readonly reader: DatabaseSync;
+  /** The body's bytes, checked, and good until the next call; undefined when they cannot be read. */
+  readonly readBody: (place: BodyPlace) => MessageBytes | undefined;
+}
+
+type BodyRow = readonly [
+  id: number,
+  pack: number,
+  position: number,
+  sizeBytes: number,
+  crc32: number,
+  next: number | null,
+];
+
+const BODY = `id, pack, position, size_bytes, crc32, ${NEXT_BODY}`;
+
+const NONE_COUNTED = { count: 0, lastId: 0 };
+
+export class SearchIndexer {
+  readonly #options: IndexerOptions;
+  readonly #bodiesBehind: StatementSync;
+  readonly #body: StatementSync;
+  readonly #checksums: StatementSync;
+  readonly #backlog: StatementSync;
+  readonly #folder: StatementSync;
+  readonly #uidsBehind: StatementSync;
+  readonly #uidsOf: StatementSync;
+  /** Where the sweep under way goes on; undefined between two. */
+  #sweptTo: number | undefined = 0;
+  #isSwept = false;
+  /** As far as they were counted. */
+  #waiting = NONE_COUNTED;
+
+  constructor(options: IndexerOptions) {
+    this.#options = options;
+    const prepare = (sql: string): StatementSync => {
+      const statement = options.reader.prepare(sql);
+      statement.setReturnArrays(true);
+      return statement;
+    };
+    this.#bodiesBehind = prepare(`SELECT ${BODY} FROM body WHERE id > ? ORDER BY id LIMIT ?`);
+    this.#body = prepare(`SELECT ${BODY} FROM body WHERE id = ?`);
+    this.#checksums = prepare('SELECT id, crc32 FROM body WHERE id > ? ORDER BY id LIMIT ?');
+    this.#backlog = prepare('SELECT count(*), max(id) FROM body WHERE id > ?');
+    this.#folder = prepare(
+      'SELECT f.uid_next, min(m.body), max(m.body) FROM folder f LEFT JOIN message m ON m.folder = f.id WHERE f.id = ?',
+    );
+    this.#uidsBehind = prepare('SELECT uid FROM message WHERE folder = ? AND body > ? ORDER BY uid');
+    this.#uidsOf = prepare(
+      'SELECT uid FROM message WHERE folder = ? AND body IN (SELECT value FROM json_each(?)) ORDER BY uid',
+    );
+  }
+
+  /** False until the index was compared with this database: it may be of another one. */
+  get isTrusted(): boolean {
+    return this.#isSwept;
+  }
+
+  /** To be called after every commit, and again as long as it returns true: there is more to do. */
+  step(): boolean {
+    if (this.#sweptTo !== undefined && !this.#isSwept) {
+      this.#sweep(this.#sweptTo);
+      return true;
+    }
+    if (this.#takeNew()) return true;
+    return this.#sweptTo === undefined ? false : this.#sweep(this.#sweptTo);
+  }
+
+  /** Begins to look for bodies that are gone. */
+  startSweep(): void {
+    this.#sweptTo ??= 0;
+  }
+
+  /**
+   * Bodies that are committed and not in the index. Each is counted once: to count all of them every time would be more
+   * work than the index has time for. So one that is deleted while it waits still counts, until the index is past it.
+   */
+  backlog(): number {
+    const { lastBodyId } = this.#options.index;
+    if (this.#waiting.lastId <= lastBodyId) this.#waiting = { count: 0, lastId: lastBodyId };
+    const row: unknown = this.#backlog.get(this.#waiting.lastId);
+    const [count, lastId] = row as readonly [number, number | null];
+    this.#waiting = { count: this.#waiting.count + count, lastId: lastId ?? this.#waiting.lastId };
+    return this.#waiting.count;
+  }
+
+  databaseLsn(): number {
+    return readTally(this.#options.reader).appliedLsn;
+  }
+
+  /** Undefined when there is no such folder yet, or the index is not to be trusted. */
+  search(folderId: number, questions: readonly TextQuestion[]): FolderAnswer | undefined {
+    if (!this.#isSwept) return undefined;
+    return this.#inOneMoment(() => {
+      const row: unknown = this.#folder.get(folderId);
+      const [uidNext, first, last] = row as readonly [number | null, number | null, number | null];
+      if (uidNext === null) return undefined;
+      const answers = questions.map((question) =>
+        // Heads follow the body that they share.
+        this.#answer(folderId, question, {
+          first: Math.max(0, (first ?? 0) - MAX_DELIVERY_INBOXES),
+          last: last ?? 0,
+        }),
+      );
+      return { uidNext, indexedLsn: this.#options.index.indexedLsn, answers };
+    });
+  }
+
+  #answer(folderId: number, question: TextQuestion, range: BodyRange): TextAnswer {
+    const { index } = this.#options;
+    const { found, open } = index.find(question.field, question.text, range);
+    const known = new Set(found);
+    const partial = open === 'all' ? [] : index.partial(range).filter((id) => !known.has(id));
+    const unsure = open === 'all' ? [] : this.#uidsIn(folderId, [...open, ...partial]);
+    const late = uidsFrom(this.#uidsBehind.all(folderId, open === 'all' ? -1 : index.lastBodyId));
+    // What one of the two has, head or body, the other need not be read for.
+    const foundUids = new Set(this.#uidsIn(folderId, found));
+    const openUids = new Set([...unsure, ...late]).difference(foundUids);
+    return {
+      found: Uint32Array.from(foundUids),
+      open: Uint32Array.from(openUids).sort(),
+      unlikely: Uint32Array.from(open === 'all' ? [] : this.#unlikely(folderId, question, late)),
+    };
+  }
+
+  /** Those of `late` that the former index knows, and in which it does not find the text. */
+  #unlikely(folderId: number, question: TextQuestion, late: readonly number[]): readonly number[] {
+    const { index, former } = this.#options;
+    // One that knows more than there is belongs to another history of the database.
+    if (former === undefined || late.length === 0 || former.indexedLsn > this.databaseLsn()) return [];
+    const range = { first: index.lastBodyId + 1, last: former.lastBodyId };
+    const bodies = former.likely(question.field, question.text, range);
+    if (bodies === 'all') return [];
+    const likely = new Set(this.#uidsIn(folderId, bodies));
+    for (const uid of uidsFrom(this.#uidsBehind.all(folderId, former.lastBodyId))) likely.add(uid);
+    return late.filter((uid) => !likely.has(uid));
+  }
+
+  #uidsIn(folderId: number, bodies: readonly number[]): readonly number[] {
+    const all = this.#options.index.withHeads(bodies);
+    return all.length === 0 ? [] : uidsFrom(this.#uidsOf.all(folderId, JSON.stringify(all)));
+  }
+
+  /** One batch of bodies behind the last one. Everything is read before anything is written. */
+  #takeNew(): boolean {
+    const { index } = this.#options;
+    const { rows, isAll, tally } = this.#inOneMoment(() => ({
+      ...oneBatch(this.#bodiesBehind.all(index.lastBodyId, INDEX_BATCH_MESSAGES + 1)),
+      tally: readTally(this.#options.reader),
+    }));
+    this.#waiting = isAll ? NONE_COUNTED : { ...this.#waiting, count: Math.max(0, this.#waiting.count - rows.length) };
+    if (rows.length === 0 && tally.appliedLsn === index.indexedLsn) return false;
+    index.change(() => {
+      for (const row of rows) this.#add(row);
+      const last = rows.at(-1)?.[0] ?? index.lastBodyId;
+      index.moveTo(last, isAll ? tally.appliedLsn : index.indexedLsn);
+    });
+    return !isAll;
+  }
+
+  /** Compares a stretch of bodies with the index. True when there is more to compare. */
+  #sweep(from: number): boolean {
+    const { index } = this.#options;
+    const bodies = this.#checksums.all(from, INDEX_SWEEP_BODIES) as unknown as readonly (readonly [number, number])[];
+    const isLast = bodies.length < INDEX_SWEEP_BODIES;
+    const last = isLast ? Number.MAX_SAFE_INTEGER : (bodies.at(-1)?.[0] ?? from);
+    const documents = index.documents({ first: from + 1, last });
+    const wanted = new Map(bodies);
+    const gone = [...documents.keys()].filter((id) => documents.get(id) !== wanted.get(id));
+    const missing = bodies.filter(([id, crc32]) => id <= index.lastBodyId && documents.get(id) !== crc32);
+    index.change(() => {
+      for (const id of gone) index.remove(id);
+      for (const [id] of missing) this.#addById(id);
+      const end = bodies.at(-1)?.[0] ?? from;
+      // A database that was set back gives the ids behind its end a second time.
+      if (isLast && index.lastBodyId > end) index.moveTo(end, Math.min(index.indexedLsn, this.databaseLsn()));
+    });
+    this.#sweptTo = isLast ? undefined : last;
+    this.#isSwept ||= isLast;
+    return !isLast;
+  }
+
+  #addById(bodyId: number): void {
+    const row: unknown = this.#body.get(bodyId);
+    if (row !== undefined) this.#add(row as BodyRow);
+  }
+
+  #add([bodyId, pack, position, sizeBytes, crc32, next]: BodyRow): void {
+    const { index, readBody } = this.#options;
+    const entry = readBody({ bodyId, pack, position, sizeBytes, crc32 });
+    if (entry === undefined) return index.addUnread(bodyId, crc32, next ?? undefined);
+    const bytes = (next === null ? undefined : readHeadEntry(entry.subarray(0, entry.length))?.fields) ?? entry;
+    const written = headerOf(bytes);
+    if (written.length > MAX_INDEXED_HEADER_BYTES) return index.addUnread(bodyId, crc32, next ?? undefined);
+    const header = decodedHeader(written, () => bytes);
+    index.add({ bodyId, nextBodyId: next ?? undefined, crc32, header, text: decodedText(bytes) });
+  }
+
+  /** A short read transaction: as long as it is open, the database's write-ahead file cannot start again. */
+  #inOneMoment<T>(read: () => T): T {
+    const { reader } = this.#options;
+    reader.exec('BEGIN');
+    try {
+      return read();
+    } finally {
+      reader.exec('COMMIT');
+    }
+  }
+}
+
+/** Of those that come next. */
+function oneBatch(found: unknown): { readonly rows: readonly BodyRow[]; readonly isAll: boolean } {
+  const next = found as readonly BodyRow[];
+  let bytes = 0;
+  const tooMany = next.findIndex(([, , , sizeBytes], index) => {
+    bytes += sizeBytes;
+    return index > 0 && (bytes > INDEX_BATCH_BYTES || index === INDEX_BATCH_MESSAGES);
+  });
+  return tooMany === -1 ? { rows: next, isAll: true } : { rows: next.slice(0, tooMany), isAll: false };
+}
+
+function uidsFrom(rows: unknown): number[] {
+  return (rows as readonly [number][]).map(([uid]) => uid);
+}

@@ -1,0 +1,69 @@
+/** Adds a session's messages to a folder, once for each command, whichever way they come (append-facts.ts). */
+import { neededLevel } from '../../base/format-levels.ts';
+import { isProblem } from '../../base/problem.ts';
+import { madeWhole } from '../../mail/transit/large-delivery.ts';
+import type { Plan } from '../bodies/large-messages.ts';
+import type { ChangePort } from '../database/change-port.ts';
+import type { AppendResult, NewMessage } from '../mail-store.ts';
+import { returnIdOfCommand } from './append-facts.ts';
+import type { CommandAnswer } from './command-facts.ts';
+import { knownAnswer, noteOf, type Once, refuseSaidBefore, uidsOf } from './command-memory.ts';
+import { rememberedFromMs } from './delivery-memory.ts';
+import { folderOrProblem, type Present } from './plan-folders.ts';
+import { planAppend } from './plan-messages.ts';
+
+interface Asked {
+  readonly folderId: number;
+  readonly messages: readonly NewMessage[];
+  readonly once: Once | undefined;
+}
+
+type Port = Pick<ChangePort, 'bringIn' | 'committed' | 'present' | 'giveWay'>;
+
+export async function appendMessages(port: Port, given: Asked): Promise<AppendResult> {
+  // A later epoch may have heard it first, and keeps no id for it. So the lease is checked before, too: what a
+  // superseded copy logs comes back from its quarantine.
+  if (given.once?.saidSinceLsn !== undefined) await port.committed(port.present().queries.tally.appliedLsn);
+  const mustBeWhole = given.messages.some(({ coming }) => coming) && port.present().formatLevel < neededLevel.pieces;
+  const asked = mustBeWhole ? { ...given, messages: await allMadeWhole(port, given.messages) } : given;
+  const { uidValidity, pairs } = await port.bringIn(asked.messages, (present) => {
+    const { once } = asked;
+    const known = knownAnswer(present, once);
+    if (known !== undefined) return { facts: [], result: known };
+    return once?.saidSinceLsn === undefined ? plan(present, asked, 0) : planAgain(present, asked, once);
+  });
+  return { uidValidity, uids: uidsOf(pairs, 'target') };
+}
+
+async function allMadeWhole(port: Port, messages: readonly NewMessage[]): Promise<NewMessage[]> {
+  const whole: NewMessage[] = [];
+  for (const message of messages) whole.push(await madeWhole(message, () => port.giveWay()));
+  return whole;
+}
+
+/** The copy before may have it in its log, and brings it back from there sooner or later. */
+function planAgain(present: Present, asked: Asked, once: Once): Plan<CommandAnswer> {
+  const back = asked.messages.filter((_, index) => present.queries.delivery(returnIdOfCommand(once, index)));
+  if (back.length === asked.messages.length) return { facts: [], result: { uidValidity: 0, pairs: [] } };
+  if (back.length > 0) refuseSaidBefore(once);
+  try {
+    return plan(present, asked, rememberedFromMs(present));
+  } catch (error) {
+    // NO would promise that the messages never appear.
+    if (isProblem(error)) refuseSaidBefore(once);
+    throw error;
+  }
+}
+
+function plan(present: Present, { folderId, messages, once }: Asked, repeatedMs: number): Plan<CommandAnswer> {
+  const folder = folderOrProblem(present, folderId);
+  const fact = planAppend(present, folder, messages);
+  const [first] = fact.messages;
+  const { uidValidity } = folder;
+  if (first === undefined) return { facts: [], result: { uidValidity, pairs: [] } };
+  const result = { uidValidity, pairs: [{ source: 1, target: first.uid, count: messages.length }] };
+  const namesCommand =
+    once !== undefined && fact.type === 'MessagesAppended' && present.formatLevel >= neededLevel.commandIds;
+  const named = namesCommand ? { ...fact, command: { id: once.id, repeatedMs } } : fact;
+  return { facts: [...noteOf(present, once, result), named], result };
+}

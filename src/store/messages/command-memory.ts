@@ -1,0 +1,124 @@
+/**
+ * What the database remembers of commands that changed something, so that none is done twice. When a copy dies, nobody
+ * knows whether the command under way was done. Its front end says it to the next copy again, and that one asks here:
+ * was it done, the client gets the answer of then; was it not, it is done now.
+ *
+ * Only what would do something else the second time needs it. Absolute flags, a subscription, an EXPUNGE leave the same
+ * when they are done again, and are.
+ *
+ * It stands among the annotations, as people-queries.ts has it and for its reason. Ids are forgotten half by half, by
+ * count and by the times in the records; no clock is looked at, so all copies forget the same. Whoever asks says since
+ * when the command may have been done. So what was forgotten is never taken for what was not done.
+ */
+import type { StatementSync } from 'node:sqlite';
+import { ByteReader, ByteWriter } from '../../base/bytes.ts';
+import { neededLevel } from '../../base/format-levels.ts';
+import { Problem } from '../../base/problem.ts';
+import type { Database } from '../database/database.ts';
+import { type CheckedRows, wholeRow } from '../database/row-sum.ts';
+import { runsOf } from '../database/uid-ranges.ts';
+import type { UidPairs } from '../facts.ts';
+import { COMMAND_ID_BYTES, type CommandAnswer, type CommandNoted, readAnswer } from './command-facts.ts';
+import type { Present } from './plan-folders.ts';
+
+/** A command that may be said to two copies. */
+export interface Once {
+  /** COMMAND_ID_BYTES, the same whichever copy hears it. */
+  readonly id: Buffer;
+  /** Another copy may have done it, behind this LSN. Absent: it is said for the first time. */
+  readonly saidSinceLsn?: number;
+  /** Of a command that is several changes. */
+  readonly part?: number;
+}
+
+/** `connectionId`: 16 bytes. `position`: of the command's end, in bytes that the client has said. */
+export function commandId(connectionId: Buffer, position: number): Buffer {
+  return new ByteWriter(COMMAND_ID_BYTES).raw(connectionId).u64(position).finish();
+}
+
+/** Ids of mailboxes count from 1 and never come here. */
+const COMMANDS = 0xff_ff_ff_fc;
+
+/** SQL, to be followed by a condition on the name. */
+export const OF_COMMANDS = `annotation WHERE mailbox = 0 AND folder = 0 AND owner = ${COMMANDS}`;
+export const INSERT_COMMAND = `INSERT INTO annotation VALUES (0, 0, ${COMMANDS}, ?, ?)`;
+/** In front of the answer: the LSN of the record. */
+export const LSN_BYTES = 8;
+
+/** Names of an earlier half come before those of a later one. */
+export function halfName(halfLsn: number): string {
+  return halfLsn.toString(16).padStart(14, '0');
+}
+
+export function commandName(halfLsn: number, { id, part = 0 }: Once): string {
+  return `${halfName(halfLsn)} ${id.toString('hex')} ${part}`;
+}
+
+export class CommandQueries {
+  readonly #database: Database;
+  readonly #rows: CheckedRows;
+  readonly #named: StatementSync;
+
+  constructor(database: Database) {
+    this.#database = database;
+    this.#rows = database.rows;
+    this.#named = database.prepare(`SELECT ${wholeRow('annotation')} FROM ${OF_COMMANDS} AND name = ?`);
+  }
+
+  /** Undefined: it was not done. Problem('CommandForgotten') */
+  answerTo(once: Once): CommandAnswer | undefined {
+    const { commandsFromLsn, commandHalfLsn } = this.#database.tally;
+    for (const halfLsn of [commandHalfLsn, commandsFromLsn]) {
+      const row = this.#rows.get('annotation', this.#named, commandName(halfLsn, once));
+      if (row !== undefined) return readAnswer(new ByteReader((row[4] as Uint8Array).subarray(LSN_BYTES)));
+    }
+    if (once.saidSinceLsn !== undefined && once.saidSinceLsn < commandsFromLsn) throw forgotten();
+    return undefined;
+  }
+}
+
+/** Undefined: it is to be done. Problem('CommandForgotten') */
+export function knownAnswer({ commands }: Present, once: Once | undefined): CommandAnswer | undefined {
+  return once && commands.answerTo(once);
+}
+
+/**
+ * To be recorded right before what decides. Nothing for a command that is said once, or that not every copy can know.
+ */
+export function noteOf(
+  { formatLevel, wallMs }: Present,
+  once: Once | undefined,
+  { uidValidity, pairs }: CommandAnswer = { uidValidity: 0, pairs: [] },
+): readonly CommandNoted[] {
+  if (once === undefined || formatLevel < neededLevel.commandIds) return [];
+  const { id: commandId, part = 0 } = once;
+  return [{ type: 'CommandNoted', commandId, part, notedMs: Math.floor(wallMs), uidValidity, pairs }];
+}
+
+/** For a change that its command's answer does not tell. Problem('CommandDone') */
+export function refuseDone(present: Present, once: Once | undefined): void {
+  if (knownAnswer(present, once) === undefined) return;
+  throw new Problem('CommandDone', 'Cannot do the command: it was done before.');
+}
+
+/** Problem('CommandForgotten') for a command that may have been done and is not noted. */
+export function refuseSaidBefore(once: Once | undefined): void {
+  if (once?.saidSinceLsn !== undefined) throw forgotten();
+}
+
+/** An answer that names messages where they are. */
+export function sameUids(runs: readonly (readonly number[])[]): CommandAnswer {
+  const ranges = runsOf(runs.flat());
+  return {
+    uidValidity: 0,
+    pairs: ranges.map(({ first, last }) => ({ source: first, target: first, count: last - first + 1 })),
+  };
+}
+
+export function uidsOf(pairs: readonly UidPairs[], end: 'source' | 'target'): number[] {
+  return pairs.flatMap((pair) => Array.from({ length: pair.count }, (_, index) => pair[end] + index));
+}
+
+function forgotten(): Problem {
+  return new Problem('CommandForgotten', 'Cannot say whether the command was done: that is not remembered. Look.');
+}

@@ -1,0 +1,59 @@
+/**
+ * What changed in a folder since somebody looked at it last: what lets a mail program catch up with a folder of 100,000
+ * messages by a few lines (RFC 7162). The LSN of the record that changed a message is its MODSEQ, and an LSN is never
+ * used twice, on any copy.
+ */
+import type { StatementSync } from 'node:sqlite';
+import { MAX_UID } from '../../mail/limits.ts';
+import { UidSet } from '../../mail/uid-set.ts';
+import type { Database } from '../database/database.ts';
+import { wholeRow } from '../database/row-sum.ts';
+import type { MessageRow } from '../mail-store.ts';
+import type { Queries } from '../queries.ts';
+
+export interface FolderChanges {
+  /** Those that changed behind `sinceModseq`, with UIDs behind `afterUid`, ascending; at most `limit`. */
+  messages(folderId: number, since: { afterUid: number; sinceModseq: number }, limit: number): readonly MessageRow[];
+  /** Undefined when that is so long ago that it is forgotten. */
+  removed(folderId: number, sinceModseq: number): UidSet | undefined;
+}
+
+/** Columns of `folder` and `tombstone`, in the order of TABLES. */
+const FOLDER_MODSEQ = 5;
+const FOLDER_TOMBSTONE_FLOOR = 12;
+const TOMBSTONE_FIRST_UID = 2;
+
+export class StoredChanges implements FolderChanges {
+  readonly #database: Database;
+  readonly #queries: Queries;
+  readonly #folder: StatementSync;
+  readonly #tombstones: StatementSync;
+
+  constructor(database: Database, queries: Queries) {
+    this.#database = database;
+    this.#queries = queries;
+    this.#folder = database.prepare(`SELECT ${wholeRow('folder')} FROM folder WHERE id = ?`);
+    this.#tombstones = database.prepare(
+      `SELECT ${wholeRow('tombstone')} FROM tombstone WHERE folder = ? AND modseq > ? ORDER BY first_uid`,
+    );
+  }
+
+  messages(folderId: number, since: { afterUid: number; sinceModseq: number }, limit: number): readonly MessageRow[] {
+    return this.#queries.changedMessages(folderId, { ...since, newFrom: MAX_UID + 1 }, limit);
+  }
+
+  removed(folderId: number, sinceModseq: number): UidSet | undefined {
+    const { rows } = this.#database;
+    const folder = rows.get('folder', this.#folder, folderId);
+    if (folder === undefined || sinceModseq < Number(folder[FOLDER_TOMBSTONE_FLOOR])) return undefined;
+    // It comes from another storage group, or from a history that was lost.
+    if (sinceModseq > Number(folder[FOLDER_MODSEQ])) return undefined;
+    const tombstones = rows.all('tombstone', this.#tombstones, folderId, sinceModseq);
+    return UidSet.fromRanges(
+      tombstones.map((row) => ({
+        first: Number(row[TOMBSTONE_FIRST_UID]),
+        last: Number(row[TOMBSTONE_FIRST_UID + 1]),
+      })),
+    );
+  }
+}

@@ -1,0 +1,49 @@
+/**
+ * The UIDs of folders that were opened lately. To list those of a large folder is most of what opening it costs, and
+ * mail programs open one several times. New messages are added here; after a removal the list is read again.
+ */
+import type { FolderEvent } from '../mail-store.ts';
+import type { Queries } from '../queries.ts';
+import { UidList } from './uid-list.ts';
+
+/** Of all lists together, four bytes each. */
+const MAX_UIDS = 1_000_000;
+/** Shorter lists are read as quickly. */
+const LEAST_UIDS = 1_000;
+
+export class FolderUids {
+  readonly #queries: Pick<Queries, 'uids' | 'hasUids'>;
+  /** The one that was asked for last comes last. */
+  readonly #lists = new Map<number, UidList>();
+
+  constructor(queries: Pick<Queries, 'uids' | 'hasUids'>) {
+    this.#queries = queries;
+  }
+
+  /** Ascending. What it holds does not change any more. Problem('DatabaseDamaged') */
+  of(folderId: number): Uint32Array {
+    const known = this.#lists.get(folderId);
+    this.#lists.delete(folderId);
+    // Whatever became of a list here, nobody is given a wrong one.
+    const isKnown = known !== undefined && this.#queries.hasUids(folderId, known.all);
+    const list = isKnown ? known : new UidList(Uint32Array.from(this.#queries.uids(folderId)));
+    if (list.length >= LEAST_UIDS) this.#keep(folderId, list);
+    return list.all;
+  }
+
+  #keep(folderId: number, list: UidList): void {
+    this.#lists.set(folderId, list);
+    let count = this.#lists.values().reduce((sum, { length }) => sum + length, 0);
+    for (const [oldest, { length }] of this.#lists) {
+      if (count <= MAX_UIDS) return;
+      this.#lists.delete(oldest);
+      count -= length;
+    }
+  }
+
+  /** Of a change that was applied. */
+  note(event: FolderEvent): void {
+    if (event.type === 'added') this.#lists.get(event.folderId)?.append(event.uids);
+    else if (event.type === 'expunged' || event.type === 'deleted') this.#lists.delete(event.folderId);
+  }
+}

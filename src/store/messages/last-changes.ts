@@ -1,0 +1,61 @@
+/**
+ * How far the log must be committed before somebody is told what he sees. Whoever sees one mailbox need not wait for
+ * changes of messages in others: a large one takes long to commit. Any other change may concern everybody.
+ */
+import type { Fact } from '../facts.ts';
+import { WHOLE_MAILBOX } from '../mailbox-keeping.ts';
+
+export class LastChanges {
+  readonly #mailboxOf: (folderId: number) => number | undefined;
+  #lastLsn: number;
+  #everybodysLsn: number;
+  /** Of the mailboxes whose messages changed since; at most one entry for each mailbox. */
+  readonly #lsns = new Map<number, number>();
+
+  /** `lsn`: the last change before those that will be noted. */
+  constructor(lsn: number, mailboxOf: (folderId: number) => number | undefined) {
+    this.#lastLsn = lsn;
+    this.#everybodysLsn = lsn;
+    this.#mailboxOf = mailboxOf;
+  }
+
+  /** Changes that were applied, the last one under `lsn`. */
+  note(facts: readonly Fact[], lsn: number): void {
+    this.#lastLsn = lsn;
+    const mailboxIds = facts.flatMap((fact) => this.#mailboxesOf(fact));
+    if (mailboxIds.includes(undefined)) {
+      this.#everybodysLsn = lsn;
+      this.#lsns.clear();
+    }
+    for (const mailboxId of mailboxIds) if (mailboxId !== undefined) this.#lsns.set(mailboxId, lsn);
+  }
+
+  /** Undefined: for whoever may see several mailboxes. */
+  lsnFor(mailboxId: number | undefined): number {
+    return mailboxId === undefined ? this.#lastLsn : (this.#lsns.get(mailboxId) ?? this.#everybodysLsn);
+  }
+
+  /** Undefined stands for all. */
+  #mailboxesOf(fact: Fact): readonly (number | undefined)[] {
+    switch (fact.type) {
+      case 'MessageDelivered':
+        return fact.targets.map(({ mailboxId }) => mailboxId);
+      case 'MessagesAppended':
+      case 'FlagsChanged':
+      case 'MessagesExpunged':
+      case 'MessagesRetained':
+        return [this.#mailboxOf(fact.folderId)];
+      case 'MessagesCopied':
+      case 'MessagesMoved':
+        return [fact.sourceFolderId, fact.targetFolderId].map(this.#mailboxOf);
+      case 'AnnotationsSet':
+        return [fact.folderId === WHOLE_MAILBOX ? undefined : fact.mailboxId];
+      case 'MessagePiece':
+      case 'CommandNoted':
+      case 'SentCounted':
+        return [];
+      default:
+        return [undefined];
+    }
+  }
+}

@@ -1,0 +1,159 @@
+/**
+ * The rows of messages that were read lately, as columns in memory: mail programs ask for the flags of a whole folder
+ * again and again, and a row from the database costs as much as everything else that is done to answer.
+ *
+ * A block has the messages of 1,024 neighbouring UIDs. It is read whole, and forgotten with the first change of any of
+ * them: every record that changes a row tells so (FolderEvent), and there is no second truth to keep in step.
+ */
+import { isProblem } from '../../base/problem.ts';
+import type { FolderEvent, MessageRow } from '../mail-store.ts';
+import type { Queries } from '../queries.ts';
+
+const UIDS_A_BLOCK = 1_024;
+/** 48 KB each when full: half a million messages in 24 MB. */
+const MAX_BLOCKS = 512;
+/** Fewer rows are not worth a block of their own. */
+const LEAST_ROWS = 128;
+/** Where most UIDs are gone, blocks hold next to nothing. */
+const MOST_UIDS_A_ROW = 16;
+/** uid flags modseq internalDateMs sizeBytes bodyId */
+const COLUMNS = 6;
+const NO_KEYWORDS: readonly string[] = [];
+/** In place of a message's flags. */
+export const NOT_THERE = -1;
+
+interface Wanted {
+  readonly first: number;
+  readonly last: number;
+  readonly limit: number;
+}
+
+interface Block {
+  readonly columns: Float64Array;
+  /** By the place of the row. */
+  readonly keywords: ReadonlyMap<number, readonly string[]>;
+}
+
+export class MessageBlocks {
+  readonly #queries: Pick<Queries, 'messages'>;
+  /** The one that was asked for last comes last. */
+  readonly #blocks = new Map<number, Block>();
+
+  constructor(queries: Pick<Queries, 'messages'>) {
+    this.#queries = queries;
+  }
+
+  /** As Queries.messages. */
+  messages(folderId: number, first: number, last: number, limit: number): readonly MessageRow[] {
+    if (limit < LEAST_ROWS || last - first >= limit * MOST_UIDS_A_ROW)
+      return this.#queries.messages(folderId, first, last, limit);
+    try {
+      return this.#fromBlocks(folderId, { first, last, limit });
+    } catch (error) {
+      // The damaged row may be one that nobody asked for.
+      if (!isProblem(error, 'DatabaseDamaged')) throw error;
+      return this.#queries.messages(folderId, first, last, limit);
+    }
+  }
+
+  /** Of `uids`, which ascend: the flag word of each, or NOT_THERE. */
+  flags(folderId: number, uids: Uint32Array): Int32Array {
+    const [first = 0, last = 0] = [uids[0], uids.at(-1)];
+    try {
+      if (uids.length >= LEAST_ROWS && last - first < uids.length * MOST_UIDS_A_ROW)
+        return this.#flagsFromBlocks(folderId, uids);
+    } catch (error) {
+      if (!isProblem(error, 'DatabaseDamaged')) throw error;
+    }
+    return Int32Array.from(uids, (uid) => this.#queries.messages(folderId, uid, uid, 1)[0]?.flags ?? NOT_THERE);
+  }
+
+  #flagsFromBlocks(folderId: number, uids: Uint32Array): Int32Array {
+    const flags = new Int32Array(uids.length).fill(NOT_THERE);
+    for (let index = 0; index < uids.length; ) {
+      const number = Math.floor((uids[index] ?? 0) / UIDS_A_BLOCK);
+      const { columns } = this.#block(folderId, number);
+      const endUid = (number + 1) * UIDS_A_BLOCK;
+      let at = firstPlace(columns, uids[index] ?? 0) * COLUMNS;
+      for (let uid = uids[index] ?? endUid; uid < endUid; uid = uids[++index] ?? endUid) {
+        while ((columns[at] ?? endUid) < uid) at += COLUMNS;
+        if (columns[at] === uid) flags[index] = columns[at + 1] ?? NOT_THERE;
+      }
+    }
+    return flags;
+  }
+
+  #fromBlocks(folderId: number, wanted: Wanted): MessageRow[] {
+    const rows: MessageRow[] = [];
+    const step = (uid: number): number => UIDS_A_BLOCK - (uid % UIDS_A_BLOCK);
+    for (let uid = wanted.first; uid <= wanted.last && rows.length < wanted.limit; uid += step(uid))
+      addRows(rows, this.#block(folderId, Math.floor(uid / UIDS_A_BLOCK)), wanted);
+    return rows;
+  }
+
+  /** Of a change that was applied. */
+  note(event: FolderEvent): void {
+    if (!('uids' in event)) return;
+    let previous = -1;
+    for (const uid of event.uids) {
+      const number = Math.floor(uid / UIDS_A_BLOCK);
+      if (number !== previous) this.#blocks.delete(keyOf(event.folderId, number));
+      previous = number;
+    }
+  }
+
+  #block(folderId: number, number: number): Block {
+    const key = keyOf(folderId, number);
+    const known = this.#blocks.get(key);
+    const firstUid = number * UIDS_A_BLOCK;
+    const block = known ?? pack(this.#queries.messages(folderId, firstUid, firstUid + UIDS_A_BLOCK - 1, UIDS_A_BLOCK));
+    this.#blocks.delete(key);
+    this.#blocks.set(key, block);
+    const [oldest] = this.#blocks.keys();
+    if (this.#blocks.size > MAX_BLOCKS && oldest !== undefined) this.#blocks.delete(oldest);
+    return block;
+  }
+}
+
+/** UIDs have 32 bits, and folders are counted from 1: no two blocks have the same. */
+function keyOf(folderId: number, number: number): number {
+  return folderId * (2 ** 32 / UIDS_A_BLOCK) + number;
+}
+
+function pack(rows: readonly MessageRow[]): Block {
+  const columns = new Float64Array(rows.length * COLUMNS);
+  const keywords = new Map<number, readonly string[]>();
+  for (const [place, row] of rows.entries()) {
+    columns.set([row.uid, row.flags, row.modseq, row.internalDateMs, row.sizeBytes, row.bodyId], place * COLUMNS);
+    if (row.keywords.length > 0) keywords.set(place, row.keywords);
+  }
+  return { columns, keywords };
+}
+
+function addRows(rows: MessageRow[], { columns, keywords }: Block, { first, last, limit }: Wanted): void {
+  for (let place = firstPlace(columns, first); place * COLUMNS < columns.length && rows.length < limit; place++) {
+    const at = place * COLUMNS;
+    const uid = columns[at] ?? 0;
+    if (uid > last) return;
+    rows.push({
+      uid,
+      flags: columns[at + 1] ?? 0,
+      keywords: keywords.size === 0 ? NO_KEYWORDS : (keywords.get(place) ?? NO_KEYWORDS),
+      modseq: columns[at + 2] ?? 0,
+      internalDateMs: columns[at + 3] ?? 0,
+      sizeBytes: columns[at + 4] ?? 0,
+      bodyId: columns[at + 5] ?? 0,
+    });
+  }
+}
+
+/** Of the first row whose UID is not below `uid`. */
+function firstPlace(columns: Float64Array, uid: number): number {
+  let [low, high] = [0, columns.length / COLUMNS];
+  while (low < high) {
+    const middle = (low + high) >>> 1;
+    if ((columns[middle * COLUMNS] ?? 0) < uid) low = middle + 1;
+    else high = middle;
+  }
+  return low;
+}

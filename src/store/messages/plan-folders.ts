@@ -1,0 +1,282 @@
+/**
+ * Decides what a change of mailboxes and folders means, from the database's present state, and says it as facts. Runs
+ * on the active copy only, synchronously with applying, so nothing changes between the look and the deed.
+ *
+ * Folders follow RFC 3501 section 6.3: a missing parent is made along with its child; of a folder that is
+ * deleted before its children only the name stays, as long as there are any (\Noselect); INBOX cannot be
+ * deleted, and renaming it moves its messages away.
+ */
+import { neededLevel } from '../../base/format-levels.ts';
+import { Problem } from '../../base/problem.ts';
+import type { Random } from '../../base/random.ts';
+import { canonicalAddress } from '../../mail/address.ts';
+import { MAX_UID } from '../../mail/limits.ts';
+import {
+  INBOX,
+  isAscii,
+  normaliseMailboxName,
+  parentNames,
+  spelledLike,
+  writtenMailboxName,
+} from '../../mail/mailbox-name.ts';
+import type { Tally } from '../database/database.ts';
+import type { InboxEnds } from '../delivery/inbox-ends.ts';
+import type { PlainMailboxes } from '../delivery/plain-mailboxes.ts';
+import type {
+  CredentialSet,
+  Fact,
+  FoldersCreated,
+  FoldersDeleted,
+  MailboxCreated,
+  NewFolder,
+  SubscriptionSet,
+} from '../facts.ts';
+import type { KeepingQueries } from '../keeping/keeping-queries.ts';
+import { MAX_FOLDERS_PER_MAILBOX, MAX_MAILBOX_TEXT_BYTES, MAX_SUBSCRIPTIONS_PER_MAILBOX } from '../limits.ts';
+import type { Folder, SpecialUse } from '../mail-store.ts';
+import type { Queries } from '../queries.ts';
+import type { CommandQueries } from './command-memory.ts';
+
+/** What a plan may look at. */
+export interface Present {
+  readonly queries: Queries;
+  readonly keeping: KeepingQueries;
+  readonly commands: CommandQueries;
+  readonly plain: PlainMailboxes;
+  readonly inboxes: InboxEnds;
+  readonly tally: Readonly<Tally>;
+  readonly wallMs: number;
+  /** Of the cluster (record-formats.ts). */
+  readonly formatLevel: number;
+}
+
+const GUID_BYTES = 16;
+
+const DEFAULT_FOLDERS: readonly { name: string; specialUse: SpecialUse | null }[] = [
+  { name: INBOX, specialUse: null },
+  { name: 'Drafts', specialUse: '\\Drafts' },
+  { name: 'Sent', specialUse: '\\Sent' },
+  { name: 'Trash', specialUse: '\\Trash' },
+  { name: 'Junk', specialUse: '\\Junk' },
+  { name: 'Archive', specialUse: '\\Archive' },
+];
+
+export function planMailbox(
+  present: Present,
+  random: Random,
+  request: { address: string; displayName: string; credential: string | null },
+): MailboxCreated {
+  const { address, displayName, credential } = request;
+  checkTexts(address, displayName, credential ?? '');
+  const existing = present.queries.mailboxByAddress(address);
+  if (existing !== undefined) {
+    const name = existing.address === address ? '' : ` as ${existing.address}`;
+    throw new Problem('MailboxExists', `Cannot create ${address}: this mailbox exists${name}. Choose another address.`);
+  }
+  return {
+    type: 'MailboxCreated',
+    id: present.tally.nextMailboxId,
+    guid: random.bytes(GUID_BYTES).toString('hex'),
+    address,
+    addressKey: canonicalAddress(address),
+    displayName,
+    credential,
+    createdMs: present.wallMs,
+    folders: newFolders(present, DEFAULT_FOLDERS),
+  };
+}
+
+export function planCredential(present: Present, mailboxId: number, credential: string | null): CredentialSet {
+  checkMailbox(present, mailboxId);
+  checkTexts(credential ?? '');
+  return { type: 'CredentialSet', mailboxId, credential };
+}
+
+export function planFolder(present: Present, mailboxId: number, wanted: string): FoldersCreated {
+  const name = nameToKeep(present, mailboxId, wanted);
+  checkMailbox(present, mailboxId);
+  if (present.queries.folderByName(mailboxId, name) !== undefined) throw folderExists(name);
+  return planMissing(present, mailboxId, name);
+}
+
+/** What is left to be moved when the records are there: of an INBOX with many messages. */
+interface RenamePlan {
+  readonly facts: readonly Fact[];
+  /** Of an INBOX that is not empty: its messages up to this one are to move. */
+  readonly lastUid?: number | undefined;
+}
+
+/** A rename is one record, and one more before it when parents are missing; of INBOX, a new folder and a move. */
+export function planRename(present: Present, mailboxId: number, fromName: string, toName: string): RenamePlan {
+  const from = present.queries.folderByName(mailboxId, validName(fromName));
+  const fromPrefix = from?.name ?? spelledLike(present.queries.folderNames(mailboxId), validName(fromName));
+  const subtree = [...(from === undefined ? [] : [from]), ...childrenOf(present, mailboxId, fromPrefix)];
+  if (subtree.length === 0) throw folderNotFound(fromName);
+  const to = nameToKeep(present, mailboxId, toName, new Set(subtree.map(({ name }) => name)));
+  const there = present.queries.folderByName(mailboxId, to);
+  // It may be the folder itself, which then gets another spelling.
+  if (there !== undefined && (there.id !== from?.id || there.name === to)) throw folderExists(to);
+  if (from?.name === INBOX)
+    return { facts: [planMissing(present, mailboxId, to)], lastUid: present.queries.uids(from.id).at(-1) };
+  if (to.startsWith(`${fromPrefix}/`)) throw invalidName(to);
+  const renamed = subtree.map(({ id, name }) => ({ id, name: checkedName(to + name.slice(fromPrefix.length)) }));
+  // Where the folder `to` was deleted, others may still be below that name.
+  const taken = new Set(childrenOf(present, mailboxId, to).map(({ name }) => normalName(name)));
+  for (const { name } of renamed) if (taken.has(normalName(name))) throw folderExists(name);
+  const missing = planParents(present, mailboxId, to);
+  const rename: Fact = { type: 'FoldersRenamed', mailboxId, folders: renamed };
+  return { facts: missing.folders.length === 0 ? [rename] : [missing, rename] };
+}
+
+export function planDelete(present: Present, mailboxId: number, wanted: string): FoldersDeleted {
+  const folder = folderNamed(present, mailboxId, wanted);
+  if (folder.name === INBOX) throw invalidName(folder.name);
+  if (present.formatLevel < neededLevel.freeFolders && childrenOf(present, mailboxId, folder.name).length > 0) {
+    throw new Problem('FolderNotEmpty', `Cannot delete ${folder.name}: it has children. Delete them first.`);
+  }
+  return { type: 'FoldersDeleted', folderIds: [folder.id] };
+}
+
+/** Undefined when it is so already. A name without a folder may be subscribed (RFC 3501 section 6.3.6). */
+export function planSubscription(
+  present: Present,
+  mailboxId: number,
+  wanted: string,
+  subscribed: boolean,
+): SubscriptionSet | undefined {
+  const checked = validName(wanted);
+  checkMailbox(present, mailboxId);
+  const names = present.queries.subscriptions(mailboxId);
+  const known = names.find((name) => normalName(name) === normalName(checked));
+  if ((known !== undefined) === subscribed) return undefined;
+  const name = known ?? present.queries.folderByName(mailboxId, checked)?.name ?? normalName(checked);
+  if (subscribed && names.length >= MAX_SUBSCRIPTIONS_PER_MAILBOX) throw tooMany('subscriptions');
+  return { type: 'SubscriptionSet', mailboxId, name, subscribed };
+}
+
+function checkTexts(...texts: readonly string[]): void {
+  if (texts.every((text) => Buffer.byteLength(text) <= MAX_MAILBOX_TEXT_BYTES)) return;
+  throw new Problem('MailboxInvalid', 'Cannot change the mailbox: a text is too long. Shorten it.');
+}
+
+function checkMailbox(present: Present, mailboxId: number): void {
+  if (present.queries.mailboxById(mailboxId) !== undefined) return;
+  throw new Problem('MailboxNotFound', `Cannot find mailbox ${mailboxId}: it does not exist.`);
+}
+
+export function folderOrProblem(present: Present, folderId: number): Folder {
+  const folder = present.queries.folderById(folderId);
+  if (folder === undefined) throw folderNotFound(String(folderId));
+  return folder;
+}
+
+/** The folder `name`, and those above it that are not there. */
+export function planMissing(present: Present, mailboxId: number, name: string): FoldersCreated {
+  const parents = planParents(present, mailboxId, name);
+  return planFolders(present, mailboxId, [...parents.folders.map((folder) => folder.name), name]);
+}
+
+/** Maybe none. A deleted one whose name stands for others below it stays so (RFC 3501 6.3.4). */
+function planParents(present: Present, mailboxId: number, name: string): FoldersCreated {
+  const absent = parentNames(name).filter((each) => present.queries.folderByName(mailboxId, each) === undefined);
+  const names = absent.length === 0 ? [] : present.queries.folderNames(mailboxId);
+  const missing = absent.filter((each) => !names.some((known) => known.startsWith(`${each}/`)));
+  return planFolders(present, mailboxId, missing);
+}
+
+function planFolders(present: Present, mailboxId: number, missing: readonly string[]): FoldersCreated {
+  if (missing.length > 0 && present.queries.folders(mailboxId).length + missing.length > MAX_FOLDERS_PER_MAILBOX) {
+    throw tooMany('folders');
+  }
+  const folders = newFolders(
+    present,
+    missing.map((name) => ({ name, specialUse: freeUseOf(present, mailboxId, name) })),
+  );
+  return { type: 'FoldersCreated', mailboxId, folders };
+}
+
+/** A Trash that was deleted and is made again is the Trash again. */
+function freeUseOf(present: Present, mailboxId: number, name: string): SpecialUse | null {
+  const use = DEFAULT_FOLDERS.find((folder) => folder.name === name)?.specialUse ?? null;
+  const isTaken = use === null || present.queries.folders(mailboxId).some(({ specialUse }) => specialUse === use);
+  return isTaken ? null : use;
+}
+
+/** 2097 in seconds. A clock that is further ahead would use up all that there are, for ever. */
+const LAST_DATED_UIDVALIDITY = 0xf000_0000;
+
+/** UIDVALIDITY is the time in seconds, but grows with every folder made, so that no name and value come twice. */
+function newFolders(
+  { tally, wallMs }: Present,
+  folders: readonly { name: string; specialUse: SpecialUse | null }[],
+): NewFolder[] {
+  const seconds = Math.floor(wallMs / 1000);
+  const firstValidity = Math.max(seconds < LAST_DATED_UIDVALIDITY ? seconds : 1, tally.lastUidValidity + 1);
+  if (firstValidity + folders.length > MAX_UID) throw tooMany('folders');
+  return folders.map(({ name, specialUse }, index) => ({
+    id: tally.nextFolderId + index,
+    name,
+    uidValidity: firstValidity + index,
+    specialUse,
+  }));
+}
+
+export function folderNamed(present: Present, mailboxId: number, wanted: string): Folder {
+  const folder = present.queries.folderByName(mailboxId, validName(wanted));
+  if (folder === undefined) throw folderNotFound(wanted);
+  return folder;
+}
+
+function childrenOf(present: Present, mailboxId: number, name: string): Folder[] {
+  const prefix = `${name}/`;
+  return present.queries.folders(mailboxId).filter((folder) => folder.name.startsWith(prefix));
+}
+
+/**
+ * How a folder is to be called: as its maker wrote it, below the names that are there and not `leaving`.
+ * Problem('FolderNameInvalid')
+ */
+function nameToKeep(present: Present, mailboxId: number, wanted: string, leaving = new Set<string>()): string {
+  const name = checkedName(wanted);
+  const hasOneSpelling = isAscii(name) || present.formatLevel < neededLevel.freeFolders;
+  if (hasOneSpelling) return validName(name);
+  const staying = present.queries.folderNames(mailboxId).filter((known) => !leaving.has(known));
+  return spelledLike(staying, name);
+}
+
+/** In its own spelling. Problem('FolderNameInvalid') */
+function checkedName(wanted: string): string {
+  const name = writtenMailboxName(wanted);
+  if (name === undefined) throw invalidName(wanted);
+  return name;
+}
+
+function normalName(name: string): string {
+  return name.normalize('NFC');
+}
+
+/** In the form in which names are compared. Problem('FolderNameInvalid') */
+export function validName(wanted: string): string {
+  const name = normaliseMailboxName(wanted);
+  if (name === undefined) throw invalidName(wanted);
+  return name;
+}
+
+function invalidName(name: string): Problem {
+  return new Problem(
+    'FolderNameInvalid',
+    `Cannot use ${JSON.stringify(name)} as a folder's name here. Choose another.`,
+  );
+}
+
+function folderExists(name: string): Problem {
+  return new Problem('FolderExists', `Cannot create ${JSON.stringify(name)}: a folder of this name exists.`);
+}
+
+function folderNotFound(name: string): Problem {
+  return new Problem('FolderNotFound', `Cannot find folder ${JSON.stringify(name)}: it does not exist.`);
+}
+
+function tooMany(what: string): Problem {
+  return new Problem('TooManyFolders', `Cannot add to the mailbox: it has too many ${what}. Delete some first.`);
+}

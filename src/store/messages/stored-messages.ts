@@ -1,0 +1,101 @@
+/** What readers are given of messages: rows, structures, bytes. Most of it is remembered for the next one who asks. */
+import type { Pieces } from '../../base/pieces.ts';
+import type { Steps } from '../../base/turns.ts';
+import type { MessageStructure } from '../../mail/message/mime.ts';
+import type { ByteRange } from '../../mail/message/section.ts';
+import { bodyNotFound, type Contents } from '../bodies/contents.ts';
+import { KnownBodies } from '../bodies/known-bodies.ts';
+import type { Packs } from '../bodies/packs.ts';
+import { BODY_PIECE_BYTES } from '../limits.ts';
+import type { FolderEvent, KeptStructure, MessageRow } from '../mail-store.ts';
+import type { Queries } from '../queries.ts';
+import { FolderUids } from './folder-uids.ts';
+import { MessageBlocks } from './message-blocks.ts';
+
+export class StoredMessages {
+  readonly #packs: Packs;
+  readonly #blocks: MessageBlocks;
+  readonly #bodies: KnownBodies;
+  readonly #uids: FolderUids;
+
+  constructor(queries: Queries, packs: Packs) {
+    this.#packs = packs;
+    this.#blocks = new MessageBlocks(queries);
+    this.#bodies = new KnownBodies(queries);
+    this.#uids = new FolderUids(queries);
+  }
+
+  /** Of every change, before anybody reads again. */
+  readonly note = (event: FolderEvent): void => {
+    this.#blocks.note(event);
+    this.#uids.note(event);
+  };
+
+  uids(folderId: number): Uint32Array {
+    return this.#uids.of(folderId);
+  }
+
+  rows(folderId: number, first: number, last: number, limit: number): readonly MessageRow[] {
+    return this.#blocks.messages(folderId, first, last, limit);
+  }
+
+  /** Of `uids`, which ascend: the flag word of each, or NOT_THERE. Without an object for each of them. */
+  flags(folderId: number, uids: Uint32Array): Int32Array {
+    return this.#blocks.flags(folderId, uids);
+  }
+
+  structure(bodyId: number): MessageStructure {
+    return this.contents(bodyId).structure();
+  }
+
+  keptStructure(bodyId: number): KeptStructure {
+    return this.contents(bodyId).keptStructure();
+  }
+
+  body(bodyId: number, start?: number, end?: number): Buffer {
+    return this.contents(bodyId).read(this.#packs, start, end);
+  }
+
+  /**
+   * Before any of a large message is read: all of it is checked first, and that would hold the thread. It may move to
+   * another pack between two steps. Problem('BodyDamaged' | 'BodyNotFound')
+   */
+  *checkBody(bodyId: number): Steps<void> {
+    const check = { checksums: [], whole: 0 };
+    while (this.contents(bodyId).checkOn(this.#packs, check)) yield;
+  }
+
+  /** Gives `take` this part of the message, in pieces to be copied at once. Problem('BodyDamaged') */
+  copyBody(bodyId: number, range: ByteRange, take: (bytes: Uint8Array) => void): void {
+    this.contents(bodyId).copy(this.#packs, range, take);
+  }
+
+  /** A read into the reader's own memory leaves no garbage. Problem('BodyDamaged' | 'BodyNotFound') */
+  pieces(bodyId: number): Pieces {
+    return {
+      sizeBytes: this.contents(bodyId).sizeBytes,
+      read: async (offset, length, memory) =>
+        memory === undefined
+          ? this.body(bodyId, offset, offset + length)
+          : this.#fill(bodyId, offset, memory.subarray(0, length)),
+    };
+  }
+
+  /** From `start` on, as far as the message goes. */
+  #fill(bodyId: number, start: number, memory: Buffer): Buffer {
+    const contents = this.contents(bodyId);
+    const end = Math.min(start + memory.length, contents.sizeBytes);
+    let filled = 0;
+    const take = (bytes: Uint8Array): void => {
+      memory.set(bytes, filled);
+      filled += bytes.length;
+    };
+    for (let at = start; at < end; at += BODY_PIECE_BYTES)
+      contents.copy(this.#packs, { start: at, end: Math.min(at + BODY_PIECE_BYTES, end) }, take);
+    return memory.subarray(0, filled);
+  }
+
+  contents(bodyId: number): Contents {
+    return this.#bodies.contents(bodyId) ?? bodyNotFound(bodyId);
+  }
+}

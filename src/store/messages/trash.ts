@@ -1,0 +1,78 @@
+/**
+ * Room in Trash, so that a full mailbox can be emptied. Most mail programs delete by a copy to Trash and
+ * an expunge, and for a moment the mailbox has both. So Trash stands beside the limit: it takes copies of
+ * what is in the mailbox already, up to as much again as the limit; where a limit was set that is lower
+ * than what is there, a copy of all that too.
+ *
+ * This is no way round the limit. Whatever comes from outside (mail, APPEND) is refused as long as everything together
+ * is above it; copies share their bytes with the original; and what leaves Trash again counts, so that copying there
+ * and moving back gains nothing.
+ */
+import type { Folder } from '../mail-store.ts';
+import type { MailboxQuota } from '../mailbox-keeping.ts';
+import type { Growth } from './room.ts';
+
+/** Where programs put what is deleted that do not ask which folder is for it: last level, lower case. */
+const NAMES = new Set([
+  'trash',
+  'deleted',
+  'deleted items',
+  'deleted messages',
+  'papierkorb',
+  'gelöschte elemente',
+  'gelöschte objekte',
+  'corbeille',
+  'éléments supprimés',
+  'papelera',
+  'elementos eliminados',
+  'cestino',
+  'posta eliminata',
+]);
+
+export function isTrash({ specialUse, name }: Pick<Folder, 'specialUse' | 'name'>): boolean {
+  if (specialUse !== null) return specialUse === '\\Trash';
+  return NAMES.has(
+    name
+      .slice(name.lastIndexOf('/') + 1)
+      .normalize('NFC')
+      .toLowerCase(),
+  );
+}
+
+/** Whether a copy of this size may go to Trash. `folders`: all of the mailbox. */
+export function hasRoomInTrash(
+  quota: MailboxQuota,
+  folders: readonly Folder[],
+  { sizeBytes, messages }: Growth,
+): boolean {
+  const trash = inTrash(folders);
+  return (
+    trash.sizeBytes + sizeBytes <= most(quota.storageBytes, quota.usedBytes - trash.sizeBytes) &&
+    trash.messages + messages <= most(quota.messages, quota.usedMessages - trash.messages)
+  );
+}
+
+function most(limit: number, outside: number): number {
+  return outside > limit ? limit + outside : limit;
+}
+
+/** Whether this much may be moved out of the Trash of a mailbox that is above its limit. */
+export function hasRoomOutsideTrash(
+  quota: MailboxQuota,
+  folders: readonly Folder[],
+  { sizeBytes, messages }: Growth,
+): boolean {
+  const trash = inTrash(folders);
+  return (
+    quota.usedBytes - trash.sizeBytes + sizeBytes <= quota.storageBytes &&
+    quota.usedMessages - trash.messages + messages <= quota.messages
+  );
+}
+
+function inTrash(folders: readonly Folder[]): Growth {
+  const trash = folders.filter(isTrash);
+  return {
+    sizeBytes: trash.reduce((sum, folder) => sum + folder.sizeBytes, 0),
+    messages: trash.reduce((sum, folder) => sum + folder.messageCount, 0),
+  };
+}

@@ -1,0 +1,53 @@
+/** The records of a mailbox that comes from another storage group, as rows. Part of apply.ts, the only writer. */
+import type { StatementSync } from 'node:sqlite';
+import type { Database } from '../database/database.ts';
+import { noteRemoval } from '../database/passed-time.ts';
+import { expectRows } from '../database/record-problem.ts';
+import type { FolderEvent } from '../mail-store.ts';
+import type { MessageWriter } from '../messages/apply-messages.ts';
+import { encodeMailboxes, mailboxesServed } from '../messages/delivery-memory.ts';
+import { keywordColumn, type Queries } from '../queries.ts';
+import type { DeliveriesKnown, FolderContinued, ItemsArrived } from './moving-facts.ts';
+
+export class MovingWriter {
+  readonly #database: Database;
+  readonly #queries: Queries;
+  readonly #messages: MessageWriter;
+  readonly #continue: StatementSync;
+  readonly #insertItem: StatementSync;
+  readonly #remember: StatementSync;
+
+  constructor(database: Database, queries: Queries, messages: MessageWriter) {
+    this.#database = database;
+    this.#queries = queries;
+    this.#messages = messages;
+    this.#continue = database.prepare('UPDATE folder SET uid_next = ? WHERE id = ? AND uid_next <= ?');
+    this.#insertItem = database.prepare('INSERT INTO retained VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?)');
+    this.#remember = database.prepare('INSERT OR REPLACE INTO delivery VALUES (?, ?, ?, ?)');
+  }
+
+  continued({ folderId, uidNext }: FolderContinued): FolderEvent[] {
+    expectRows(1, this.#continue.run(uidNext, folderId, uidNext), `the end of folder ${folderId}`);
+    return [];
+  }
+
+  itemsArrived({ mailboxId, folderId, folderName, items }: ItemsArrived): FolderEvent[] {
+    const { tally } = this.#database;
+    tally.nextFolderId = Math.max(tally.nextFolderId, folderId + 1);
+    for (const { uid, bodyId, flags, keywords, internalDateMs, structure, bytes, removedMs } of items) {
+      const sizeBytes = this.#messages.addBody(bodyId, bytes, structure, 1);
+      const kept = [flags, keywordColumn(keywords), internalDateMs, sizeBytes, removedMs] as const;
+      this.#insertItem.run(folderId, uid, mailboxId, folderName, bodyId, ...kept);
+      noteRemoval(tally, removedMs);
+    }
+    return [];
+  }
+
+  deliveriesKnown({ mailboxId, deliveries }: DeliveriesKnown, lsn: number): FolderEvent[] {
+    for (const { deliveryId, acceptedMs } of deliveries) {
+      const served = mailboxesServed(this.#queries.delivery(deliveryId), acceptedMs).add(mailboxId);
+      this.#remember.run(deliveryId, acceptedMs, lsn, encodeMailboxes(served));
+    }
+    return [];
+  }
+}

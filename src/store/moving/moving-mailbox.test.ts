@@ -1,0 +1,239 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { isProblem } from '../../base/problem.ts';
+import { FLAG_DELETED, FLAG_FLAGGED, FLAG_SEEN } from '../../mail/flags.ts';
+import { MAX_UID } from '../../mail/limits.ts';
+import { UidSet } from '../../mail/uid-set.ts';
+import { digestApplied } from '../digest.ts';
+import { checkRows } from '../maintenance/check-database.ts';
+import type { StorageGroup } from '../storage-group.ts';
+import { MemoryJournal } from '../testing/memory-journal.ts';
+import { makeMailbox, makeWorld, newDelivery, newMessage, rebuild, type World } from '../testing/store-world.ts';
+import type { DescribedMailbox } from './departing-mailboxes.ts';
+
+const ANNA = 'anna@example.test';
+const THERE = 'Second Storage Group';
+
+function worldOf(seed: number): World {
+  return makeWorld({ seed, packBytes: 1_000_000, journal: new MemoryJournal({ epoch: seed, formatLevel: 3 }) });
+}
+
+/** As the host does that moves it; what was told is returned. */
+async function copy(from: StorageGroup, to: StorageGroup, guid: string): Promise<DescribedMailbox> {
+  const described = from.departing.describe(guid);
+  const { mailbox } = described;
+  const begins = new Map((await to.arriving.prepare(mailbox, 'First')).map(({ id, uidNext }) => [id, uidNext]));
+  for (const folder of mailbox.folders) {
+    const place = { ...folder, guid };
+    const newFrom = begins.get(folder.id) ?? 1;
+    for (let afterUid = 0; afterUid < MAX_UID; ) {
+      const page = from.departing.messages({ folderId: folder.id, afterUid, sinceModseq: 0, newFrom });
+      if (folder.uidValidity !== null) await to.arriving.takeMessages(place, page.messages);
+      afterUid = page.throughUid;
+    }
+    const missing = await to.arriving.takeOutline(place, from.departing.outline(folder.id));
+    await to.arriving.takeItems(place, from.departing.items(folder.id, missing).messages);
+  }
+  return described;
+}
+
+async function move(from: StorageGroup, to: StorageGroup, guid: string): Promise<void> {
+  const { mailbox, digest } = await copy(from, to, guid);
+  await to.arriving.expect(mailbox);
+  assert.equal(await from.departing.leave(guid, digest, THERE), true);
+  await to.arriving.arrive(mailbox);
+}
+
+/** Everything that a mail program can see, and what can be got back. */
+function seenIn(store: StorageGroup, address: string): object {
+  const mailbox = store.mailboxByAddress(address) ?? assert.fail(`${address} is not there`);
+  const { id, credential, displayName, guid } = mailbox;
+  const folders = store.folders(id).map((folder) => {
+    const messages = store.messages(folder.id, 1, MAX_UID, 1_000).map((row) => {
+      const { uid, flags, keywords, internalDateMs, bodyId } = row;
+      const structure = store.structure(bodyId);
+      return { uid, flags, keywords, internalDateMs, bytes: store.body(bodyId).toString(), structure };
+    });
+    const { name, uidValidity, uidNext, specialUse, subscribed, unseenCount, sizeBytes } = folder;
+    const rights = store.settings.rights(folder.id);
+    const untoldFrom = store.toldMessages.untoldFrom(folder);
+    return { name, uidValidity, uidNext, specialUse, subscribed, unseenCount, sizeBytes, rights, untoldFrom, messages };
+  });
+  const items = store.deletedItems.list(id, 100).map(({ folderName, uid, removedMs, bodyId }) => {
+    return { folderName, uid, removedMs, bytes: store.body(bodyId).toString() };
+  });
+  const limits = store.settings.limits(id);
+  const { usedBytes, usedMessages } = store.settings.quota(id);
+  const others = store.people.addressesOf(id);
+  const subscriptions = store.subscriptions(id);
+  const notes = [0, ...store.folders(id).map((folder) => folder.id)].map((folderId) =>
+    [0, id, 0xff_ff_ff_fd].map((owner) =>
+      store.settings
+        .annotations({ mailboxId: id, folderId, owner })
+        .map(({ name, value }) => `${name} ${value.toString()}`),
+    ),
+  );
+  items.sort((a, b) => (JSON.stringify(a) < JSON.stringify(b) ? -1 : 1));
+  return {
+    credential,
+    displayName,
+    guid,
+    folders,
+    items,
+    limits,
+    usedBytes,
+    usedMessages,
+    others,
+    subscriptions,
+    notes,
+  };
+}
+
+function assertWhole({ database, journal }: World): void {
+  database.writeTally();
+  assert.deepEqual(checkRows({ connection: database.connection, name: 'database', sizeBytes: 0 }), []);
+  assert.equal(rebuild({ database, journal } as World).digest, digestApplied(database).sha256);
+}
+
+/** A mailbox with a bit of everything. */
+async function furnish(store: StorageGroup): Promise<string> {
+  await makeMailbox(store, 'bo@example.test');
+  const { mailbox, inbox } = await makeMailbox(store, ANNA);
+  await store.toldMessages.begin();
+  await store.setCredential(mailbox.id, '$hash');
+  await store.people.rename(mailbox.id, { added: ['info@example.test'], displayName: 'Anna' });
+  await store.settings.setLimits(mailbox.id, { messages: 1_000 });
+  await store.deliver(newDelivery(1, [ANNA, 'bo@example.test']));
+  await store.append(inbox.id, [newMessage('two', { flags: FLAG_SEEN, keywords: ['work'] }), newMessage('three')]);
+  await store.append(inbox.id, [newMessage('four', { flags: FLAG_DELETED }), newMessage('five')]);
+  await store.expunge(inbox.id);
+  const work = await store.createFolder(mailbox.id, 'Work/2026');
+  await store.move(inbox.id, UidSet.of([5]), work.id);
+  await store.settings.setRights(work.id, { granteeId: 0, rights: 'lr' });
+  const old = await store.createFolder(mailbox.id, 'Old');
+  await store.append(old.id, [newMessage('six'), newMessage('seven')]);
+  await store.deleteFolder(mailbox.id, 'Old');
+  await store.setSubscribed(mailbox.id, 'Gone', true);
+  const place = { mailboxId: mailbox.id, folderId: work.id, owner: 0 };
+  const values = [{ name: '/comment', value: Buffer.from('ours') }];
+  await store.settings.setAnnotations([
+    { place, values },
+    { place: { ...place, owner: mailbox.id }, values },
+    // As directory/send-as.ts notes who may send as her.
+    { place: { ...place, folderId: 0, owner: 0xff_ff_ff_fd }, values },
+  ]);
+  return mailbox.guid;
+}
+
+test('moving: a mailbox has there what it had here: UIDs, flags, deleted items, names, settings; both stores are whole', async () => {
+  const [here, there] = [worldOf(1), worldOf(2)];
+  await there.store.toldMessages.begin();
+  const guid = await furnish(here.store);
+  await makeMailbox(there.store, 'carla@example.test');
+  const before = seenIn(here.store, ANNA);
+  const inboxOf = (store: StorageGroup) =>
+    store.folderByName(store.mailboxByAddress(ANNA)?.id ?? 0, 'INBOX') ?? assert.fail();
+  const { highestModseq } = inboxOf(here.store);
+  await move(here.store, there.store, guid);
+  assert.deepEqual(seenIn(there.store, ANNA), before);
+  assert.equal(here.store.mailboxByAddress(ANNA), undefined);
+  // A program that had seen everything hears of what changes from now on.
+  const inbox = inboxOf(there.store);
+  assert.ok(inbox.highestModseq > highestModseq);
+  const { modseq = 0 } = there.store.message(inbox.id, 1) ?? {};
+  assert.ok(modseq > highestModseq, 'told once more, and never passed over');
+  assert.equal(there.store.mailboxByAddress('INFO@example.test')?.guid, guid);
+  assertWhole(here);
+  assertWhole(there);
+});
+
+test('moving: it is used meanwhile: it does not leave before all of that is there; then it does, and may come back', async () => {
+  const [here, there] = [worldOf(1), worldOf(2)];
+  await there.store.toldMessages.begin();
+  const guid = await furnish(here.store);
+  const { store } = here;
+  const first = await copy(store, there.store, guid);
+  assert.equal(there.store.mailboxes().length, 0, 'nobody sees it yet');
+  assert.equal(there.store.people.removed().length, 0);
+
+  const { id, inbox } = { id: store.mailboxByAddress(ANNA)?.id ?? 0, inbox: store.folderByName(1, 'INBOX') };
+  assert.ok(inbox);
+  const own = store.folderByName(id, 'INBOX') ?? assert.fail();
+  await store.deliver(newDelivery(2, [ANNA]));
+  await store.changeFlags(own.id, UidSet.of([1]), { operation: 'add', flags: FLAG_FLAGGED, keywords: [] });
+  await store.changeFlags(own.id, UidSet.of([2]), { operation: 'add', flags: FLAG_DELETED, keywords: [] });
+  await store.expunge(own.id);
+  // Names change places, a folder goes, one comes, and a message came and went.
+  await store.renameFolder(id, 'Sent', 'Between');
+  await store.renameFolder(id, 'Junk', 'Sent');
+  await store.renameFolder(id, 'Between', 'Junk');
+  await store.deleteFolder(id, 'Work/2026');
+  const made = await store.createFolder(id, 'Sent/new');
+  await store.append(made.id, [newMessage('eight', { flags: FLAG_DELETED })]);
+  await store.expunge(made.id);
+  const [item] = store.deletedItems.list(id, 1);
+  await store.deletedItems.restore(id, item ? [item] : [], 'Back');
+
+  assert.equal(await store.departing.leave(guid, first.digest, THERE), false);
+  const before = seenIn(store, ANNA);
+  await move(store, there.store, guid);
+  assert.deepEqual(seenIn(there.store, ANNA), before);
+  await assert.rejects(move(there.store, store, guid), (error) => isProblem(error, 'EpochTooLow'));
+  here.journal.startEpoch(3);
+  await store.createMailbox({ address: 'first@example.test', displayName: '', credential: null });
+  await move(there.store, store, guid);
+  assert.deepEqual(seenIn(store, ANNA), before, 'and back');
+  assert.equal(there.store.mailboxByAddress(ANNA), undefined);
+  assertWhole(here);
+  assertWhole(there);
+});
+
+test('moving: mail during and after the move: no message is refused or doubled, whichever store is asked', async () => {
+  const [here, there] = [worldOf(1), worldOf(2)];
+  await there.store.toldMessages.begin();
+  const guid = await furnish(here.store);
+  const { mailbox, digest } = await copy(here.store, there.store, guid);
+  const outcomes = async (store: StorageGroup, id: number, recipients = [ANNA]) =>
+    (await store.deliver(newDelivery(id, recipients))).map((each) =>
+      each.outcome === 'refused' ? each : each.outcome,
+    );
+  // A hub that takes it to be there already hears where it is.
+  assert.equal(there.store.people.refusal(ANNA, 1), undefined);
+  const isHere = { recipient: ANNA, outcome: 'refused', code: 'MailboxMoved', message: 'First' };
+  assert.deepEqual(await outcomes(there.store, 7), [isHere]);
+  await there.store.arriving.expect(mailbox);
+  await here.store.departing.leave(guid, digest, THERE);
+  // Nobody serves it for a moment: the hub tries again.
+  await assert.rejects(outcomes(there.store, 9), (error) => isProblem(error, 'Busy') && error.temporary);
+  assert.deepEqual(await outcomes(here.store, 1), ['duplicate']);
+  await there.store.arriving.takeDeliveries(guid, here.store.departing.deliveries(guid, 1_699_999_999_999));
+  await there.store.arriving.arrive(mailbox);
+  await there.store.arriving.arrive(mailbox);
+  assert.deepEqual(await outcomes(there.store, 1), ['duplicate'], 'the hub brings once more what it delivered here');
+  const moved = { outcome: 'refused', code: 'MailboxMoved', message: THERE };
+  assert.deepEqual(await outcomes(here.store, 9, ['info@example.test', 'bo@example.test', 'nobody@example.test']), [
+    { recipient: 'info@example.test', ...moved },
+    'delivered',
+    {
+      recipient: 'nobody@example.test',
+      outcome: 'refused',
+      code: 'MailboxUnknown',
+      message: 'Cannot deliver to nobody@example.test: there is no such mailbox here.',
+    },
+  ]);
+  assert.equal(here.store.people.refusal(ANNA, 1), undefined);
+  assert.deepEqual(await outcomes(there.store, 9), ['delivered']);
+});
+
+test('moving: an address that somebody has there, a mailbox that is gone: refused, and nothing changes here', async () => {
+  const [here, there] = [worldOf(1), worldOf(2)];
+  await there.store.toldMessages.begin();
+  const guid = await furnish(here.store);
+  await makeMailbox(there.store, 'info@example.test');
+  await assert.rejects(copy(here.store, there.store, guid), (error) => isProblem(error, 'AddressTaken'));
+  assert.throws(
+    () => here.store.departing.describe('0'.repeat(32)),
+    (error) => isProblem(error, 'MailboxNotFound'),
+  );
+  assert.ok(here.store.mailboxByAddress(ANNA));
+});

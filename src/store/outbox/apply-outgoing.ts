@@ -1,0 +1,62 @@
+/**
+ * The records about mail that leaves, as rows. Part of apply.ts, the only writer. The outbox is a folder of no mailbox
+ * (outbox.ts): what is done to its messages is what is done to all messages.
+ */
+import type { StatementSync } from 'node:sqlite';
+import type { Database } from '../database/database.ts';
+import { expectRows } from '../database/record-problem.ts';
+import { SCHEMA_VERSION_WITH_OUTBOX } from '../database/schema.ts';
+import type { FolderEvent } from '../mail-store.ts';
+import { ALL_MAILBOXES, SHARED, WHOLE_MAILBOX } from '../mailbox-keeping.ts';
+import type { MessageWriter } from '../messages/apply-messages.ts';
+import type { OutgoingAccepted, OutgoingChanged, OutgoingRemoved, SendingSet } from './outgoing-facts.ts';
+
+/** Of the annotation that says how a message of the outbox stands; its owner is the message's UID. */
+export const STATE_NAME = 'state';
+
+export class OutgoingWriter {
+  readonly #database: Database;
+  readonly #messages: MessageWriter;
+  readonly #countOutbox: StatementSync;
+  readonly #set: StatementSync;
+  readonly #forget: StatementSync;
+
+  constructor(database: Database, messages: MessageWriter) {
+    this.#database = database;
+    this.#messages = messages;
+    this.#countOutbox = database.prepare(`INSERT OR IGNORE INTO mailbox_usage VALUES (${ALL_MAILBOXES}, 0, 0)`);
+    this.#set = database.prepare('INSERT OR REPLACE INTO annotation VALUES (?, ?, ?, ?, ?)');
+    this.#forget = database.prepare(
+      'DELETE FROM annotation WHERE mailbox = ? AND folder = ? AND owner = ? AND name = ?',
+    );
+  }
+
+  accepted(fact: OutgoingAccepted, lsn: number): FolderEvent[] {
+    const { folderId, uid, state, type: _, ...delivery } = fact;
+    this.#database.takeSchemaStep(SCHEMA_VERSION_WITH_OUTBOX);
+    this.#countOutbox.run();
+    const targets = [{ mailboxId: ALL_MAILBOXES, folderId, uid, recipient: '' }];
+    const delivered = { ...delivery, type: 'MessageDelivered', internalDateMs: fact.acceptedMs, targets } as const;
+    const events = this.#messages.delivered(delivered, lsn);
+    this.#set.run(ALL_MAILBOXES, folderId, uid, STATE_NAME, state);
+    return events;
+  }
+
+  changed({ folderId, uid, state }: OutgoingChanged): FolderEvent[] {
+    this.#set.run(ALL_MAILBOXES, folderId, uid, STATE_NAME, state);
+    return [];
+  }
+
+  removed({ folderId, uid }: OutgoingRemoved, lsn: number): FolderEvent[] {
+    const state = this.#forget.run(ALL_MAILBOXES, folderId, uid, STATE_NAME);
+    expectRows(1, state, 'how the message stands');
+    return this.#messages.expunged({ type: 'MessagesExpunged', folderId, ranges: [{ first: uid, last: uid }] }, lsn);
+  }
+
+  sendingSet({ name, value }: SendingSet): FolderEvent[] {
+    const place = [ALL_MAILBOXES, WHOLE_MAILBOX, SHARED, name] as const;
+    if (value === null) this.#forget.run(...place);
+    else this.#set.run(...place, value);
+    return [];
+  }
+}

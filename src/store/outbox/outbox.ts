@@ -1,0 +1,138 @@
+/**
+ * Mail of a storage group's people that leaves, until every recipient has it or its sender knows why not. It is a fact
+ * like all mail: on every copy before its sender hears a success, and there after every takeover.
+ *
+ * The outbox is a folder that belongs to no mailbox, and how a message stands is an annotation beside it. So everything
+ * that looks after messages (packs, checks, repair, seeds, backups) looks after these as well. Rejected: tables of its
+ * own, which each of those would have to learn.
+ *
+ * How mail leaves (send connectors) stands here too: a password in it is as well kept as the mail.
+ */
+import { neededLevel } from '../../base/format-levels.ts';
+import { Problem } from '../../base/problem.ts';
+import type { Delivery, DeliveryResult } from '../../mail/transit/delivery.ts';
+import { decodeOutgoing, encodeOutgoing, type OutgoingMessage } from '../../mail/transit/outgoing.ts';
+import type { ChangePort } from '../database/change-port.ts';
+import { MAX_SENDING_SETTINGS } from '../limits.ts';
+import type { Folder, MessageSource } from '../mail-store.ts';
+import { ALL_MAILBOXES, type Annotation } from '../mailbox-keeping.ts';
+import type { Present } from '../messages/plan-folders.ts';
+import { STATE_NAME } from './apply-outgoing.ts';
+import { outboxOf, planOutgoing, settingsOf } from './plan-outgoing.ts';
+
+export interface OutgoingContents extends MessageSource {
+  readonly sizeBytes: number;
+  /** The bytes [start, end) as they were accepted, cut to what is there. Problem('BodyDamaged') */
+  read(start: number, end: number): Buffer;
+}
+
+export interface Outbox {
+  /** False while an earlier version of the software may have to lead. */
+  readonly isOpen: boolean;
+  readonly formatLevel: number;
+  /** All recipients, or none. `originalId`: as of planOutgoing. Problem('FormatLevelTooLow') */
+  accept(delivery: Delivery, originalId?: Buffer): Promise<readonly DeliveryResult[]>;
+  /** In the order in which they came; an id is never used again. */
+  idsBehind(id: number, limit: number): readonly number[];
+  /** Of the newest message that was ever there; 0 without one. */
+  readonly lastId: number;
+  message(id: number): OutgoingMessage | undefined;
+  contents(id: number): OutgoingContents | undefined;
+  /** What `next` makes of it: undefined takes it away. Nothing happens to one that is gone. */
+  change(id: number, next: (message: OutgoingMessage) => OutgoingMessage | undefined): Promise<void>;
+  settings(): readonly Annotation[];
+  /** Null takes it away. Problem('FormatLevelTooLow') */
+  set(name: string, value: Buffer | null): Promise<void>;
+}
+
+/** The message that refers to a body, as its store has it. */
+type ReadBody = (bodyId: number) => OutgoingContents | undefined;
+
+export class StoredOutbox implements Outbox {
+  readonly #port: ChangePort;
+  readonly #readBody: ReadBody;
+
+  constructor(port: ChangePort, readBody: ReadBody) {
+    this.#port = port;
+    this.#readBody = readBody;
+  }
+
+  get formatLevel(): number {
+    return this.#port.present().formatLevel;
+  }
+
+  get isOpen(): boolean {
+    return this.formatLevel >= neededLevel.outgoingMail;
+  }
+
+  accept(delivery: Delivery, originalId?: Buffer): Promise<readonly DeliveryResult[]> {
+    return this.#port.bringIn([delivery], (present) => planOutgoing(present, delivery, originalId));
+  }
+
+  idsBehind(id: number, limit: number): readonly number[] {
+    const present = this.#port.present();
+    const folder = outboxOf(present);
+    if (folder === undefined) return [];
+    return present.queries.messages(folder.id, id + 1, folder.uidNext - 1, limit).map(({ uid }) => uid);
+  }
+
+  get lastId(): number {
+    return (outboxOf(this.#port.present())?.uidNext ?? 1) - 1;
+  }
+
+  message(id: number): OutgoingMessage | undefined {
+    const present = this.#port.present();
+    const folder = outboxOf(present);
+    return folder && stateOf(present, folder, id);
+  }
+
+  contents(id: number): OutgoingContents | undefined {
+    const present = this.#port.present();
+    const folder = outboxOf(present);
+    const row = folder && present.queries.message(folder.id, id);
+    return row && this.#readBody(row.bodyId);
+  }
+
+  change(id: number, next: (message: OutgoingMessage) => OutgoingMessage | undefined): Promise<void> {
+    return this.#port.change((present) => {
+      const folder = outboxOf(present);
+      const message = folder && stateOf(present, folder, id);
+      if (folder === undefined || message === undefined) return;
+      const changed = next(message);
+      if (changed === message) return;
+      const place = { folderId: folder.id, uid: id };
+      this.#port.record([
+        changed === undefined
+          ? { type: 'OutgoingRemoved', ...place }
+          : { type: 'OutgoingChanged', ...place, state: encodeOutgoing(changed) },
+      ]);
+    });
+  }
+
+  settings(): readonly Annotation[] {
+    return settingsOf(this.#port.present());
+  }
+
+  set(name: string, value: Buffer | null): Promise<void> {
+    return this.#port.change((present) => {
+      const known = settingsOf(present);
+      const before = known.find((each) => each.name === name);
+      if (value === null ? before === undefined : before?.value.equals(value)) return;
+      if (before === undefined && known.length >= MAX_SENDING_SETTINGS) throw tooManySettings();
+      this.#port.record([{ type: 'SendingSet', name, value }]);
+    });
+  }
+}
+
+function stateOf({ keeping }: Present, { id: folderId }: Folder, uid: number): OutgoingMessage | undefined {
+  const kept = keeping.annotations({ mailboxId: ALL_MAILBOXES, folderId, owner: uid });
+  const state = kept.find(({ name }) => name === STATE_NAME);
+  return state && decodeOutgoing(state.value);
+}
+
+function tooManySettings(): Problem {
+  return new Problem(
+    'TooManySettings',
+    `Cannot keep this: ${MAX_SENDING_SETTINGS} connectors and held queues are there. Remove some first.`,
+  );
+}

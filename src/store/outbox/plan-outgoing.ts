@@ -1,0 +1,72 @@
+/** Decides what is recorded of a message that goes into the outbox (outbox.ts). */
+import { assert } from '../../base/assert.ts';
+import { type Delivery, type DeliveryResult, deliveryLimits, sizeOf } from '../../mail/transit/delivery.ts';
+import { encodeOutgoing, newOutgoing, type SendingTimes } from '../../mail/transit/outgoing.ts';
+import type { Plan } from '../bodies/large-messages.ts';
+import { MAX_MESSAGE_BYTES, MAX_OUTGOING_BYTES, MAX_OUTGOING_MESSAGES } from '../limits.ts';
+import type { Folder } from '../mail-store.ts';
+import { ALL_MAILBOXES, type Annotation, SHARED, WHOLE_MAILBOX } from '../mailbox-keeping.ts';
+import { mailboxesServed } from '../messages/delivery-memory.ts';
+import { type Present, planMissing } from '../messages/plan-folders.ts';
+import { checkUidsLeft } from '../messages/room.ts';
+import type { OutgoingAccepted } from './outgoing-facts.ts';
+
+const OUTBOX = 'Outbox';
+/** Of the setting that holds SendingTimes. */
+export const TIMES_SETTING = 'times';
+
+/** `originalId`: under which people of other storage groups get it; absent for mail to other domains. */
+export function planOutgoing(
+  present: Present,
+  delivery: Delivery,
+  originalId?: Buffer,
+): Plan<readonly DeliveryResult[]> {
+  const { recipients, deliveryId, acceptedMs } = delivery;
+  const known = present.queries.delivery(deliveryId);
+  if (mailboxesServed(known, acceptedMs).has(ALL_MAILBOXES))
+    return { facts: [], result: recipients.map((recipient) => ({ recipient, outcome: 'duplicate' })) };
+  const folder = outboxOf(present);
+  const problem = whyNotOut(present, sizeOf(delivery));
+  if (problem !== undefined)
+    return { facts: [], result: recipients.map((recipient) => ({ recipient, outcome: 'refused', ...problem })) };
+  const created = folder === undefined ? [planMissing(present, ALL_MAILBOXES, OUTBOX)] : [];
+  const folderId = folder?.id ?? created[0]?.folders[0]?.id;
+  assert(folderId !== undefined, 'A folder that is made has an id');
+  const accepted = acceptance(present, delivery, { folderId, uid: folder?.uidNext ?? 1 }, originalId);
+  const result = recipients.map((recipient) => ({ recipient, outcome: 'delivered' }) as const);
+  return { facts: [...created, accepted], result };
+}
+
+/** Why a message of this size cannot be taken. */
+export function whyNotOut(present: Present, sizeBytes: number): { code: string; message: string } | undefined {
+  if (sizeBytes > MAX_MESSAGE_BYTES)
+    return { code: 'MessageTooLarge', message: `Cannot send the message: ${sizeBytes} bytes are too many.` };
+  const folder = outboxOf(present);
+  if (folder === undefined) return undefined;
+  checkUidsLeft(folder, 1);
+  const isFull = folder.messageCount >= MAX_OUTGOING_MESSAGES || folder.sizeBytes + sizeBytes > MAX_OUTGOING_BYTES;
+  return isFull ? { code: 'OutboxFull', message: 'Cannot send the message: too much waits already.' } : undefined;
+}
+
+export function outboxOf({ queries }: Present): Folder | undefined {
+  return queries.folderByName(ALL_MAILBOXES, OUTBOX);
+}
+
+/** How mail leaves. */
+export function settingsOf({ keeping }: Present): readonly Annotation[] {
+  return keeping.annotations({ mailboxId: ALL_MAILBOXES, folderId: WHOLE_MAILBOX, owner: SHARED });
+}
+
+function acceptance(
+  present: Present,
+  delivery: Delivery,
+  place: { readonly folderId: number; readonly uid: number },
+  originalId: Buffer | undefined,
+): OutgoingAccepted {
+  assert(delivery.deliveryId.length === deliveryLimits.idBytes, 'A delivery id has 16 bytes');
+  const { deliveryId, acceptedMs, sender, trace, structure, bytes } = delivery;
+  const message = { deliveryId, acceptedMs, sender, trace, structure, bytes, bodyId: present.tally.nextBodyId };
+  const times = settingsOf(present).find(({ name }) => name === TIMES_SETTING);
+  const state = newOutgoing(delivery, times && (JSON.parse(times.value.toString()) as SendingTimes), originalId);
+  return { type: 'OutgoingAccepted', ...message, ...place, state: encodeOutgoing(state) };
+}

@@ -1,0 +1,169 @@
+/**
+ * Whose a mailbox is in a directory of people. Addresses change hands there, so a mailbox is bound to what does not: an
+ * objectGUID or entryUUID. Front ends say what the directory says; each change is decided here, and only while the
+ * mailbox still is whose they took it for.
+ */
+import { neededLevel } from '../../base/format-levels.ts';
+import { Problem } from '../../base/problem.ts';
+import { canonicalAddress } from '../../mail/address.ts';
+import { domainOf } from '../../mail/transit/outgoing.ts';
+import type { ChangePort } from '../database/change-port.ts';
+import { CHANGE_SLICE_MESSAGES } from '../limits.ts';
+import type { Mailbox } from '../mail-store.ts';
+import type { Present } from '../messages/plan-folders.ts';
+import { ToldMessages } from '../messages/told-messages.ts';
+import type { NameChange } from './people.ts';
+import { ARRIVING } from './people-queries.ts';
+import { planNames } from './plan-people.ts';
+
+/** The mailbox or group that has an address. */
+export interface AddressHolder {
+  readonly address: string;
+  readonly identity: string | null;
+  /** A group, or a mailbox with a password of its own: the directory has no say over it. */
+  readonly isLocal: boolean;
+}
+
+export interface UnboundMailbox {
+  readonly id: number;
+  readonly guid: string;
+  /** The primary one first. */
+  readonly addresses: readonly string[];
+  /** Somebody has looked at mail in its inbox. */
+  readonly wasRead: boolean;
+}
+
+export interface Identities {
+  /** False below the format level that has them. */
+  isKept(): boolean;
+  /** The primary address of his mailbox. Problem('Busy') for one that will be here in a moment, as the next. */
+  addressOf(identity: string): string | undefined;
+  holderOf(address: string): AddressHolder | undefined;
+  /** Of the mailboxes without a password behind this id. */
+  unbound(afterId: number, limit: number): readonly UnboundMailbox[];
+  /** Problem('MailboxNotFound' | 'IdentityTaken') when one of the two has another already. */
+  bind(address: string, identity: string): Promise<void>;
+  /** Null: of all mailboxes. */
+  unbind(address: string | null): Promise<void>;
+  /** His mailbox loses the address. If that was its primary one, it is called `former.GUID` for the time being. */
+  release(address: string, identity: string): Promise<void>;
+  /** His mailbox gets this primary address. Problem('AddressTaken') */
+  rename(address: string, identity: string): Promise<void>;
+}
+
+export class StoredIdentities implements Identities {
+  readonly #port: ChangePort;
+
+  constructor(port: ChangePort) {
+    this.#port = port;
+  }
+
+  isKept(): boolean {
+    return this.#port.present().formatLevel >= neededLevel.identities;
+  }
+
+  addressOf(identity: string): string | undefined {
+    const { queries } = this.#port.present();
+    const id = queries.identities.mailboxOf(identity);
+    if (id === undefined) return undefined;
+    const mailbox = queries.mailboxById(id);
+    if (mailbox === undefined && queries.people.markOf(id, ARRIVING) !== undefined) {
+      const arriving = queries.removedMailboxes().find((each) => each.id === id);
+      if (arriving !== undefined) this.holderOf(arriving.address);
+    }
+    return mailbox?.address;
+  }
+
+  holderOf(address: string): AddressHolder | undefined {
+    const state = this.#port.present();
+    const mailbox = state.queries.mailboxByAddress(address);
+    if (mailbox !== undefined)
+      return {
+        address,
+        identity: state.queries.identities.identityOf(mailbox.id) ?? null,
+        isLocal: isLocal(state, mailbox),
+      };
+    if (!state.queries.people.isExpected(address)) return undefined;
+    throw new Problem('Busy', `Cannot say whose ${address} is: the mailbox is just being moved here.`, {
+      temporary: true,
+    });
+  }
+
+  unbound(afterId: number, limit: number): readonly UnboundMailbox[] {
+    const state = this.#port.present();
+    const { queries } = state;
+    const told = new ToldMessages(this.#port);
+    const later = queries
+      .mailboxes()
+      .filter(({ id }) => id > afterId)
+      .toSorted((one, other) => one.id - other.id);
+    const isUnbound = (each: Mailbox) => !isLocal(state, each) && queries.identities.identityOf(each.id) === undefined;
+    return [...later.values().filter(isUnbound).take(limit)].map(({ id, guid, address }) => {
+      const inbox = queries.folderByName(id, 'INBOX');
+      const wasRead = inbox !== undefined && told.untoldFrom(inbox) > 1;
+      return { id, guid, addresses: [address, ...queries.people.addressesOf(id)], wasRead };
+    });
+  }
+
+  bind(address: string, identity: string): Promise<void> {
+    return this.#port.change((state) => {
+      const { id: mailboxId } = mailboxAt(state, address);
+      const before = state.queries.identities.identityOf(mailboxId);
+      if (before === identity) return;
+      if (before !== undefined || this.addressOf(identity) !== undefined)
+        throw new Problem('IdentityTaken', `Cannot bind ${address} to ${identity}: one of them is bound already.`);
+      this.#port.record([{ type: 'IdentityBound', mailboxId, identity }]);
+    });
+  }
+
+  async unbind(address: string | null): Promise<void> {
+    const all =
+      address === null ? this.#port.present().queries.mailboxes() : [mailboxAt(this.#port.present(), address)];
+    for (let start = 0; start < all.length; start += CHANGE_SLICE_MESSAGES) {
+      await this.#port.change(({ queries }) => {
+        const some = all.slice(start, start + CHANGE_SLICE_MESSAGES);
+        for (const { id: mailboxId } of some.filter(({ id }) => queries.identities.identityOf(id) !== undefined))
+          this.#port.record([{ type: 'IdentityBound', mailboxId, identity: null }]);
+      });
+      await this.#port.giveWay();
+    }
+  }
+
+  release(address: string, identity: string): Promise<void> {
+    return this.#name(identity, (state, mailbox) => {
+      if (state.queries.mailboxByAddress(address)?.id !== mailbox.id) return {};
+      if (canonicalAddress(address) !== canonicalAddress(mailbox.address)) return { removed: [address] };
+      return { address: `${formerName(mailbox)}${domainOf(address)}`, removed: [address] };
+    });
+  }
+
+  rename(address: string, identity: string): Promise<void> {
+    return this.#name(identity, (_state, mailbox) => ({
+      address,
+      removed: mailbox.address.startsWith(formerName(mailbox)) ? [mailbox.address] : [],
+    }));
+  }
+
+  #name(identity: string, change: (state: Present, mailbox: Mailbox) => NameChange): Promise<void> {
+    return this.#port.change((state) => {
+      const mailbox = state.queries.mailboxById(state.queries.identities.mailboxOf(identity) ?? 0);
+      if (mailbox === undefined || isLocal(state, mailbox)) return;
+      const fact = planNames(state, mailbox.id, change(state, mailbox));
+      if (fact !== undefined) this.#port.record([fact]);
+    });
+  }
+}
+
+function formerName({ guid }: Mailbox): string {
+  return `former.${guid}@`;
+}
+
+function isLocal({ queries }: Present, { id, credential }: Mailbox): boolean {
+  return credential !== null || queries.people.isGroup(id);
+}
+
+function mailboxAt({ queries }: Present, address: string): Mailbox {
+  const mailbox = queries.mailboxByAddress(address);
+  if (mailbox !== undefined) return mailbox;
+  throw new Problem('MailboxNotFound', `Cannot find mailbox ${JSON.stringify(address)}: there is none here.`);
+}

@@ -1,0 +1,45 @@
+/**
+ * The table `directory_identity`: read by anybody, and written for apply.ts. It comes by a migration, which a rollback
+ * may take back, so its statements are prepared when they are first needed.
+ */
+import type { StatementSync } from 'node:sqlite';
+import type { Database } from '../database/database.ts';
+import { migratedTables } from '../database/migrations.ts';
+import { type Row, wholeRow } from '../database/row-sum.ts';
+import type { FolderEvent } from '../mail-store.ts';
+import type { IdentityBound } from './identity-facts.ts';
+
+const TABLE = 'directory_identity';
+
+export class IdentityRows {
+  readonly #database: Database;
+  readonly #byColumn: Partial<Record<'mailbox' | 'identity', StatementSync>> = {};
+
+  constructor(database: Database) {
+    this.#database = database;
+  }
+
+  identityOf(mailboxId: number): string | undefined {
+    const row = this.#find('mailbox', mailboxId);
+    return row && String(row[1]);
+  }
+
+  /** It may be a removed one. */
+  mailboxOf(identity: string): number | undefined {
+    const row = this.#find('identity', identity);
+    return row && Number(row[0]);
+  }
+
+  bound({ mailboxId, identity }: IdentityBound): FolderEvent[] {
+    this.#database.prepare(`DELETE FROM ${TABLE} WHERE mailbox = ? OR identity = ?`).run(mailboxId, identity);
+    if (identity !== null) this.#database.prepare(`INSERT INTO ${TABLE} VALUES (?, ?)`).run(mailboxId, identity);
+    return [];
+  }
+
+  #find(column: 'mailbox' | 'identity', value: number | string): Row | undefined {
+    const database = this.#database;
+    if (!migratedTables(database.schemaVersion).includes(TABLE)) return undefined;
+    this.#byColumn[column] ??= database.prepare(`SELECT ${wholeRow(TABLE)} FROM ${TABLE} WHERE ${column} = ?`);
+    return database.rows.get(TABLE, this.#byColumn[column], value);
+  }
+}

@@ -1,0 +1,162 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { isProblem } from '../../base/problem.ts';
+import { FLAG_DELETED } from '../../mail/flags.ts';
+import { SCHEMA_VERSION, SCHEMA_VERSION_WITH_PEOPLE } from '../database/schema.ts';
+import { digestApplied } from '../digest.ts';
+import { checkRows } from '../maintenance/check-database.ts';
+import { makeMailbox, makeWorld, newDelivery, newMessage, rebuild, type World } from '../testing/store-world.ts';
+
+const DAY_MS = 86_400_000;
+
+const hasCode = (code: string) => (error: unknown) => isProblem(error, code);
+
+function assertReplays(world: World): void {
+  assert.equal(rebuild(world).digest, digestApplied(world.database).sha256);
+}
+
+async function deliverTo(world: World, id: number, address: string): Promise<string> {
+  const [result] = await world.store.deliver(newDelivery(id, [address]));
+  return result?.outcome === 'refused' ? result.code : (result?.outcome ?? '');
+}
+
+test('people: further addresses: mail to each comes once, and they are taken away again', async () => {
+  const world = makeWorld();
+  const { store } = world;
+  const { mailbox, inbox } = await makeMailbox(store, 'anna@example.test');
+  await store.people.rename(mailbox.id, { added: ['Info@Example.test', 'anna@bücher.test'] });
+  assert.equal(store.mailboxByAddress('INFO@example.test')?.id, mailbox.id);
+  assert.equal(store.mailboxByAddress('anna@xn--bcher-kva.test')?.id, mailbox.id);
+  await store.deliver(newDelivery(1, ['anna@example.test', 'info@example.test', 'anna@bücher.test']));
+  assert.deepEqual([...store.uids(inbox.id)], [1]);
+  assert.deepEqual([...store.people.addresses()], [[mailbox.id, ['anna@bücher.test', 'Info@Example.test']]]);
+  await store.people.rename(mailbox.id, { removed: ['info@example.test'] });
+  assert.equal(await deliverTo(world, 2, 'info@example.test'), 'MailboxUnknown');
+  assert.deepEqual(store.people.addressesOf(mailbox.id), ['anna@bücher.test']);
+  await store.people.rename(mailbox.id, { others: ['a@example.test', 'anna@example.test'] });
+  assert.deepEqual(store.people.addressesOf(mailbox.id), ['a@example.test']);
+  assertReplays(world);
+});
+
+test('people: an address that somebody has, or that is none: refused, and nothing is recorded', async () => {
+  const world = makeWorld();
+  const { store } = world;
+  const { mailbox } = await makeMailbox(store, 'anna@example.test');
+  const other = await makeMailbox(store, 'bo@example.test');
+  await store.people.rename(other.mailbox.id, { added: ['info@example.test'] });
+  const records = world.journal.records.length;
+  for (const taken of ['BO@example.test', 'info@example.test'])
+    await assert.rejects(store.people.rename(mailbox.id, { added: [taken] }), hasCode('AddressTaken'));
+  await assert.rejects(makeMailbox(store, 'Info@example.test'), hasCode('MailboxExists'));
+  await assert.rejects(store.people.rename(mailbox.id, { added: ['no address'] }), hasCode('AddressInvalid'));
+  await assert.rejects(store.people.rename(mailbox.id, { removed: ['anna@example.test'] }), hasCode('AddressNeeded'));
+  await assert.rejects(store.people.rename(mailbox.id, { removed: ['x@example.test'] }), hasCode('AddressUnknown'));
+  const many = Array.from({ length: 201 }, (_, index) => `a${index}@example.test`);
+  await assert.rejects(store.people.rename(mailbox.id, { others: many }), hasCode('TooManyAddresses'));
+  await store.people.rename(mailbox.id, { displayName: 'anna@example.test', added: ['anna@example.test'] });
+  assert.equal(world.journal.records.length, records);
+});
+
+test('people: renamed: the old address still leads there, and the new one is the first', async () => {
+  const world = makeWorld();
+  const { store } = world;
+  const { mailbox } = await makeMailbox(store, 'anna@example.test');
+  await store.people.rename(mailbox.id, { address: 'anna.berg@example.test', displayName: 'Anna Berg' });
+  assert.deepEqual(store.people.addressesOf(mailbox.id), ['anna@example.test']);
+  const found = store.mailboxByAddress('anna@example.test');
+  assert.deepEqual(
+    [found?.id, found?.address, found?.displayName],
+    [mailbox.id, 'anna.berg@example.test', 'Anna Berg'],
+  );
+  await store.people.rename(mailbox.id, { address: 'anna@example.test', removed: ['anna.berg@example.test'] });
+  assert.deepEqual(
+    [store.mailboxById(mailbox.id)?.address, store.people.addressesOf(mailbox.id)],
+    ['anna@example.test', []],
+  );
+  await store.people.rename(mailbox.id, { address: 'Anna@example.test' });
+  assert.equal(store.mailboxById(mailbox.id)?.address, 'Anna@example.test');
+  assertReplays(world);
+});
+
+test('people: removed: not there for anybody, its addresses are free, and it comes back with all it had', async () => {
+  const world = makeWorld();
+  const { store } = world;
+  const { mailbox, inbox } = await makeMailbox(store, 'anna@example.test');
+  const { mailbox: guest } = await makeMailbox(store, 'guest@example.test');
+  await store.people.rename(mailbox.id, { added: ['info@example.test', 'a@example.test'] });
+  await store.settings.setRights(inbox.id, { granteeId: guest.id, rights: 'lr' });
+  await store.append(inbox.id, [newMessage('one')]);
+  const events: string[] = [];
+  store.listen(inbox.id, ({ type }) => events.push(type));
+  await store.people.remove(mailbox.id);
+  assert.deepEqual(events, ['deleted']);
+  assert.deepEqual([store.mailboxById(mailbox.id), store.mailboxByAddress('a@example.test')], [undefined, undefined]);
+  assert.deepEqual([store.mailboxes().length, store.people.addresses().size], [1, 0]);
+  assert.deepEqual(store.settings.sharedFolders(guest.id), []);
+  assert.equal(await deliverTo(world, 1, 'anna@example.test'), 'MailboxUnknown');
+  await assert.rejects(store.setCredential(mailbox.id, 'x'), hasCode('MailboxNotFound'));
+  await assert.rejects(store.people.remove(mailbox.id), hasCode('MailboxNotFound'));
+  const [removed] = store.people.removed();
+  assert.deepEqual([removed?.address, removed?.removedMs], ['anna@example.test', world.clock.nowMs]);
+
+  await store.people.rename(guest.id, { added: ['info@example.test'] });
+  const { mailbox: next } = await makeMailbox(store, 'anna@example.test');
+  await assert.rejects(store.people.bringBack(mailbox.id, null), hasCode('AddressTaken'));
+  await store.people.rename(next.id, { address: 'new@example.test', removed: ['anna@example.test'] });
+  assert.equal((await store.people.bringBack(mailbox.id, null)).address, 'anna@example.test');
+  assert.deepEqual(store.people.addressesOf(mailbox.id), ['a@example.test'], 'somebody has the other one now');
+  assert.equal(store.mailboxByAddress('info@example.test')?.id, guest.id);
+  assert.deepEqual([[...store.uids(inbox.id)], store.people.removed()], [[1], []]);
+  await store.people.remove(mailbox.id);
+  await store.people.bringBack(mailbox.id, 'x@example.test');
+  assert.deepEqual(store.people.addressesOf(mailbox.id), []);
+  assertReplays(world);
+});
+
+test('people: a database from before: opens, and says from the first change on that earlier programs cannot', async () => {
+  const before = makeWorld();
+  const { mailbox } = await makeMailbox(before.store, 'anna@example.test');
+  const versionOf = (world: World): unknown =>
+    world.database.connection.prepare("SELECT value FROM meta WHERE name = 'schema_version'").get()?.['value'];
+  await before.store.commitDatabase();
+  const world = makeWorld({ journal: before.journal, image: before.database.connection.serialize() });
+  assert.equal(versionOf(world), SCHEMA_VERSION);
+  await world.store.people.rename(mailbox.id, { added: ['info@example.test'] });
+  await world.store.commitDatabase();
+  assert.equal(versionOf(world), SCHEMA_VERSION_WITH_PEOPLE);
+  const again = makeWorld({ journal: before.journal, image: world.database.connection.serialize() });
+  assert.equal(again.store.mailboxByAddress('info@example.test')?.id, mailbox.id);
+});
+
+test('people: removed 30 days ago: gone for good with everything, step by step, and nobody else loses anything', async () => {
+  const world = makeWorld();
+  const { store, clock } = world;
+  const { mailbox, inbox } = await makeMailbox(store, 'anna@example.test');
+  const { mailbox: other, inbox: kept } = await makeMailbox(store, 'bo@example.test');
+  await store.settings.setRights(kept.id, { granteeId: mailbox.id, rights: 'lr' });
+  await store.people.rename(mailbox.id, { added: ['a@example.test'] });
+  await store.deliver(newDelivery(1, ['anna@example.test', 'bo@example.test']));
+  await store.append(inbox.id, [newMessage('one', { flags: FLAG_DELETED }), newMessage('two')]);
+  await store.expunge(inbox.id);
+  await store.people.remove(mailbox.id);
+  const serve = async (days: number) => {
+    clock.nowMs += days * DAY_MS;
+    await store.deletedItems.timePassed(days * DAY_MS);
+    let steps = 0;
+    while ((await store.deletedItems.purgeExpired()) > 0) steps += 1;
+    return steps;
+  };
+  // The period in which it was removed counts as a whole.
+  assert.deepEqual([await serve(1), await serve(29)], [0, 0]);
+  assert.equal(store.people.removed().length, 1);
+  assert.ok((await serve(1)) > 2);
+  assert.deepEqual([store.people.removed(), store.mailboxes().map(({ id }) => id)], [[], [other.id]]);
+  assert.deepEqual([[...store.uids(kept.id)], store.settings.rights(kept.id)], [[1], []]);
+  world.database.writeTally();
+  assert.deepEqual(checkRows({ connection: world.database.connection, name: 'x', sizeBytes: 0 }), []);
+  const left = world.database.connection
+    .prepare('SELECT count(*) AS n FROM annotation WHERE mailbox = ?')
+    .get(mailbox.id);
+  assert.equal(left?.['n'], 0);
+  assertReplays(world);
+});

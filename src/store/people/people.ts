@@ -1,0 +1,261 @@
+/**
+ * Whose the mailboxes of a mounted storage group are: their names and addresses, who gets their mail, groups, and those
+ * that were removed.
+ */
+import { present } from '../../base/assert.ts';
+import { Problem } from '../../base/problem.ts';
+import type { Random } from '../../base/random.ts';
+import type { SendingLimits } from '../../settings/transport-settings.ts';
+import type { ChangePort } from '../database/change-port.ts';
+import type { FurtherRecipients } from '../delivery/further-recipients.ts';
+import { planRefusal } from '../delivery/plan-delivery.ts';
+import type { Mailbox } from '../mail-store.ts';
+import type { Present } from '../messages/plan-folders.ts';
+import type { Account } from './account-facts.ts';
+import { type Identities, StoredIdentities } from './identities.ts';
+import { ARRIVING } from './people-queries.ts';
+import { limitedAddresses, planEndOfSessions, planLock, planSending, type SendingVerdict } from './plan-account.ts';
+import { planNames, planReturnOfMailbox } from './plan-people.ts';
+import { planForwarding, planGroup, planMembers } from './plan-recipients.ts';
+
+/** What is left out stays. */
+export interface NameChange {
+  readonly displayName?: string;
+  /** The one that it has first stays as a further one. */
+  readonly address?: string;
+  /** All further addresses. */
+  readonly others?: readonly string[];
+  readonly added?: readonly string[];
+  readonly removed?: readonly string[];
+}
+
+/** What is left out stays. */
+export interface ForwardingChange {
+  /** The address of a mailbox or a group; null: to nobody. */
+  readonly to?: string | null;
+  /** As of MembersChange. */
+  readonly elsewhere?: readonly string[];
+  readonly keepsCopy?: boolean;
+}
+
+export interface NewGroup {
+  readonly address: string;
+  readonly displayName: string;
+}
+
+/** Addresses of mailboxes and groups. */
+export interface MembersChange {
+  readonly added: readonly string[];
+  readonly removed: readonly string[];
+  /** Those of `added` that another storage group has: no store can tell by itself. */
+  readonly elsewhere?: readonly string[];
+}
+
+export interface RemovedMailbox extends Mailbox {
+  readonly removedMs: number;
+}
+
+/** Mailboxes and groups have ids of the same row of numbers, and share what is said of a mailbox unless it says so. */
+export interface People {
+  /** Whose they are in a directory of people. */
+  readonly identities: Identities;
+
+  /** The further ones of everybody who has some, by id. */
+  addresses(): ReadonlyMap<number, readonly string[]>;
+  addressesOf(mailboxId: number): readonly string[];
+  /** Problem('MailboxNotFound' | 'AddressTaken' | 'FormatLevelTooLow' | …) */
+  rename(mailboxId: number, change: NameChange): Promise<void>;
+
+  account(mailboxId: number): Account;
+  /** Another one after every change that may end a session, and under every epoch. */
+  accountsVersion(): number;
+  /** Mail comes all the same. Problem('MailboxNotFound' | 'FormatLevelTooLow') */
+  setLocked(mailboxId: number, isLocked: boolean): Promise<void>;
+  /** Counts recipients in other domains, if the limits have room for them. Problem('FormatLevelTooLow') */
+  countSent(mailboxId: number, recipients: number, limits: SendingLimits): Promise<SendingVerdict>;
+  /** Of the open accounts that have lately wanted more than that. */
+  limitedAddresses(): readonly string[];
+
+  /** Not of a group. Its addresses are free at once; it can be brought back for a time. Problem('MailboxNotFound') */
+  remove(mailboxId: number): Promise<void>;
+  removed(): readonly RemovedMailbox[];
+  /** `address` null: as it was called. Problem('MailboxNotFound' | 'AddressTaken' | 'AddressInvalid') */
+  bringBack(mailboxId: number, address: string | null): Promise<Mailbox>;
+
+  /** Undefined: mail goes nowhere else. */
+  recipients(mailboxId: number): FurtherRecipients | undefined;
+  /** Problem('MailboxNotFound' | 'RecipientNotFound' | 'MailLoop' | 'NotForwarded') */
+  forward(mailboxId: number, change: ForwardingChange): Promise<void>;
+  /** What a recipient would hear of a message of this size now. */
+  refusal(recipient: string, sizeBytes: number): ReturnType<typeof planRefusal>;
+  /** True: nothing is refused to this recipient until `onChange` is called, which is once at most. */
+  takesEverything(recipient: string, onChange: () => void): boolean;
+
+  /** Its mailbox comes from another storage group and will be served here at any moment. */
+  isExpected(address: string): boolean;
+
+  groupIds(): ReadonlySet<number>;
+  /** Problem('MailboxExists' | 'AddressInvalid' | …) as for its members; then there is no group. */
+  createGroup(group: NewGroup, members: readonly string[], elsewhere?: readonly string[]): Promise<Mailbox>;
+  /**
+   * Problem('GroupNotFound' | 'RecipientNotFound' | 'MemberExists' | 'MemberUnknown' | 'MailLoop' | 'GroupTooLarge')
+   */
+  changeMembers(groupId: number, change: MembersChange): Promise<void>;
+  /** For good. Problem('GroupNotFound') */
+  removeGroup(groupId: number): Promise<void>;
+}
+
+export class StoredPeople implements People {
+  readonly identities: Identities;
+  readonly #port: ChangePort;
+  readonly #random: Random;
+
+  constructor(port: ChangePort, random: Random) {
+    this.identities = new StoredIdentities(port);
+    this.#port = port;
+    this.#random = random;
+  }
+
+  get #queries() {
+    return this.#port.present().queries;
+  }
+
+  addresses(): ReadonlyMap<number, readonly string[]> {
+    return this.#queries.people.allAddresses();
+  }
+
+  addressesOf(mailboxId: number): readonly string[] {
+    return this.#queries.people.addressesOf(mailboxId);
+  }
+
+  rename(mailboxId: number, change: NameChange): Promise<void> {
+    return this.#port.change((state) => {
+      const fact = planNames(state, mailboxId, change);
+      if (fact !== undefined) this.#port.record([fact]);
+    });
+  }
+
+  account(mailboxId: number): Account {
+    return this.#queries.accounts.of(mailboxId);
+  }
+
+  countSent(mailboxId: number, recipients: number, limits: SendingLimits): Promise<SendingVerdict> {
+    return this.#port.change((state) => {
+      mailboxOrProblem(state, mailboxId);
+      const { facts, verdict } = planSending(state, mailboxId, recipients, limits);
+      if (facts.length > 0) this.#port.record(facts);
+      return verdict;
+    });
+  }
+
+  limitedAddresses(): readonly string[] {
+    return limitedAddresses(this.#port.present());
+  }
+
+  accountsVersion(): number {
+    return this.#queries.accounts.changedLsn;
+  }
+
+  setLocked(mailboxId: number, isLocked: boolean): Promise<void> {
+    return this.#port.change((state) => {
+      mailboxOrProblem(state, mailboxId);
+      const facts = planLock(state, mailboxId, isLocked ? Math.floor(state.wallMs) : null);
+      if (facts.length > 0) this.#port.record(facts);
+    });
+  }
+
+  remove(mailboxId: number): Promise<void> {
+    return this.#port.change((state) => {
+      mailboxOrProblem(state, mailboxId);
+      this.#port.record([
+        ...planEndOfSessions(state, mailboxId),
+        { type: 'MailboxRemoved', mailboxId, removedMs: state.wallMs },
+      ]);
+    });
+  }
+
+  removed(): readonly RemovedMailbox[] {
+    const { people } = this.#queries;
+    return this.#queries.removedMailboxes().filter(({ id }) => people.markOf(id, ARRIVING) === undefined);
+  }
+
+  bringBack(mailboxId: number, address: string | null): Promise<Mailbox> {
+    return this.#port.change((state) => {
+      const removed = state.queries.removedMailboxes().find(({ id }) => id === mailboxId);
+      if (removed === undefined) throw notFound(mailboxId);
+      this.#port.record([planReturnOfMailbox(state, removed, address)]);
+      return mailboxOrProblem(state, mailboxId);
+    });
+  }
+
+  recipients(mailboxId: number): FurtherRecipients | undefined {
+    return this.#queries.people.recipientsOf(mailboxId);
+  }
+
+  forward(mailboxId: number, change: ForwardingChange): Promise<void> {
+    return this.#port.change((state) => {
+      mailboxOrProblem(state, mailboxId);
+      this.#port.record(planForwarding(state, mailboxId, change));
+    });
+  }
+
+  refusal(recipient: string, sizeBytes: number): ReturnType<typeof planRefusal> {
+    return planRefusal(this.#port.present(), recipient, sizeBytes);
+  }
+
+  takesEverything(recipient: string, onChange: () => void): boolean {
+    const { plain } = this.#port.present();
+    if (plain.byAddress(recipient) === undefined) return false;
+    plain.onNextChange(onChange);
+    return true;
+  }
+
+  isExpected(address: string): boolean {
+    return this.#queries.people.isExpected(address);
+  }
+
+  groupIds(): ReadonlySet<number> {
+    return this.#queries.people.groupIds();
+  }
+
+  async createGroup(group: NewGroup, members: readonly string[], elsewhere?: readonly string[]): Promise<Mailbox> {
+    return this.#port.change((state) => {
+      const fact = planGroup(state, this.#random, group);
+      // As it will be: its members are looked at before there is a record.
+      const made = { id: fact.id, address: group.address };
+      const recipients = planMembers(state, made, { added: members, removed: [], ...(elsewhere && { elsewhere }) });
+      this.#port.record(members.length === 0 ? [fact] : [fact, ...recipients]);
+      return present(state.queries.mailboxById(fact.id), 'The group was just made');
+    });
+  }
+
+  changeMembers(groupId: number, change: MembersChange): Promise<void> {
+    return this.#port.change((state) => {
+      this.#port.record(planMembers(state, groupOrProblem(state, groupId), change));
+    });
+  }
+
+  removeGroup(groupId: number): Promise<void> {
+    return this.#port.change((state) => {
+      const { id: mailboxId } = groupOrProblem(state, groupId);
+      const removed = { type: 'MailboxRemoved', mailboxId, removedMs: state.wallMs } as const;
+      this.#port.record([removed, { type: 'MailboxPurged', mailboxId }]);
+    });
+  }
+}
+
+function mailboxOrProblem({ queries }: Present, mailboxId: number): Mailbox {
+  const mailbox = queries.mailboxById(mailboxId);
+  if (mailbox === undefined || queries.people.isGroup(mailboxId)) throw notFound(mailboxId);
+  return mailbox;
+}
+
+function groupOrProblem({ queries }: Present, groupId: number): Mailbox {
+  const group = queries.mailboxById(groupId);
+  if (group !== undefined && queries.people.isGroup(groupId)) return group;
+  throw new Problem('GroupNotFound', `Cannot find group ${groupId}: it does not exist.`);
+}
+
+function notFound(mailboxId: number): Problem {
+  return new Problem('MailboxNotFound', `Cannot find mailbox ${mailboxId}: it does not exist.`);
+}

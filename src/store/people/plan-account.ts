@@ -1,0 +1,61 @@
+/** Decides what is recorded of an account (account-facts.ts). */
+import { neededLevel } from '../../base/format-levels.ts';
+import { UNLIMITED } from '../../settings/setting.ts';
+import type { SendingLimits } from '../../settings/transport-settings.ts';
+import { SENT_PERIOD_MS } from '../limits.ts';
+import type { Present } from '../messages/plan-folders.ts';
+import type { AccountSet, SentCounted } from './account-facts.ts';
+
+/** `sinceMs` null: it is opened. Nothing where it is so already. */
+export function planLock({ queries }: Present, mailboxId: number, sinceMs: number | null): readonly AccountSet[] {
+  const { generation, lockedMs } = queries.accounts.of(mailboxId);
+  if ((lockedMs === null) === (sinceMs === null)) return [];
+  return [{ type: 'AccountSet', mailboxId, generation: generation + 1, lockedMs: sinceMs }];
+}
+
+/** Below the format level that has accounts, sessions end because their mailbox is not found. */
+export function planEndOfSessions({ queries, formatLevel }: Present, mailboxId: number): readonly AccountSet[] {
+  if (formatLevel < neededLevel.accounts) return [];
+  const account = queries.accounts.of(mailboxId);
+  return [{ type: 'AccountSet', mailboxId, ...account, generation: account.generation + 1 }];
+}
+
+const HOUR_MS = 3_600_000;
+const DAY_MS = 24 * HOUR_MS;
+
+/** `too-many`: more than a limit allows at all, so that waiting does not help. */
+export type SendingVerdict = 'allowed' | 'later' | 'too-many';
+
+/**
+ * Counts all of the recipients or none. A refusal is recorded once in a period, however often it is tried. `limits`:
+ * the organisation's, for a mailbox that has none of its own.
+ */
+export function planSending(
+  { queries, wallMs }: Present,
+  mailboxId: number,
+  wanted: number,
+  limits: SendingLimits,
+): { readonly facts: readonly SentCounted[]; readonly verdict: SendingVerdict } {
+  const { recipientsPerHour, recipientsPerDay } = { ...limits, ...queries.settings.of(mailboxId) };
+  const [hourly, daily] = [recipientsPerHour || UNLIMITED, recipientsPerDay || UNLIMITED];
+  if (Math.min(hourly, daily) === UNLIMITED) return { facts: [], verdict: 'allowed' };
+  const fromMs = Math.floor(wallMs / SENT_PERIOD_MS) * SENT_PERIOD_MS;
+  // What a clock that was far ahead has counted must not stop anybody until that day.
+  const counts = queries.sentCounts.of(mailboxId).filter((each) => each.fromMs <= fromMs + HOUR_MS);
+  const sentIn = (spanMs: number): number =>
+    counts.reduce((sum, each) => sum + (each.fromMs >= fromMs - spanMs ? each.recipients : 0), 0);
+  const { recipients = 0, isRefused = false } = counts.find((each) => each.fromMs === fromMs) ?? {};
+  const fact = { type: 'SentCounted', mailboxId, fromMs, keptFromMs: Math.max(0, fromMs - DAY_MS) } as const;
+  if (sentIn(HOUR_MS) + wanted <= hourly && sentIn(DAY_MS) + wanted <= daily)
+    return { facts: [{ ...fact, recipients: recipients + wanted, isRefused }], verdict: 'allowed' };
+  const verdict = wanted > Math.min(hourly, daily) ? 'too-many' : 'later';
+  return { facts: isRefused ? [] : [{ ...fact, recipients, isRefused: true }], verdict };
+}
+
+/** The open accounts that were refused within about an hour. */
+export function limitedAddresses({ queries, wallMs }: Present): readonly string[] {
+  const refusals = queries.sentCounts.refusedSince(Math.floor(wallMs) - HOUR_MS - SENT_PERIOD_MS);
+  const ids = new Set(refusals.filter(({ fromMs }) => fromMs <= wallMs + HOUR_MS).map(({ mailboxId }) => mailboxId));
+  const open = [...ids].filter((id) => queries.accounts.of(id).lockedMs === null);
+  return open.flatMap((id) => queries.mailboxById(id)?.address ?? []);
+}

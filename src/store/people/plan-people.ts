@@ -1,0 +1,102 @@
+/**
+ * Decides how a mailbox is called, and what removing it and bringing it back mean, from the database's present state.
+ * Runs on the active copy only, synchronously with applying.
+ */
+import { Problem } from '../../base/problem.ts';
+import { canonicalAddress, parseAddress } from '../../mail/address.ts';
+import { MAX_FURTHER_ADDRESSES, MAX_MAILBOX_TEXT_BYTES } from '../limits.ts';
+import type { Mailbox } from '../mail-store.ts';
+import type { Present } from '../messages/plan-folders.ts';
+import type { NameChange, RemovedMailbox } from './people.ts';
+import type { MailboxNamed, NamedAddress } from './people-facts.ts';
+
+/**
+ * Undefined when it is so already. An address that is replaced as the first one stays as a further one, so that mail
+ * and people under way find the mailbox. Problem('AddressInvalid' | 'AddressTaken' | 'AddressNeeded' |
+ * 'AddressUnknown' | 'TooManyAddresses')
+ */
+export function planNames(present: Present, mailboxId: number, change: NameChange): MailboxNamed | undefined {
+  const mailbox = mailboxOrProblem(present, mailboxId);
+  const known = present.queries.people.addressesOf(mailboxId);
+  const address = change.address ?? mailbox.address;
+  const isRenamed = canonicalAddress(address) !== canonicalAddress(mailbox.address);
+  const kept = [...(isRenamed ? [mailbox.address] : []), ...(change.others ?? known), ...(change.added ?? [])];
+  const others = without([address, ...kept], change.removed ?? []).filter((other) => !isSame(other, address));
+  const before = named(mailbox, known);
+  const after = named({ id: mailboxId, address, displayName: change.displayName ?? mailbox.displayName }, others);
+  for (const other of [after.address, ...after.others]) checkFree(present, mailboxId, other.address);
+  checkSizes(after);
+  return isSameName(before, after) ? undefined : after;
+}
+
+/**
+ * Under another address when one is given; else as it was called, with those of its further addresses that nobody has
+ * taken since. Problem('AddressInvalid' | 'AddressTaken')
+ */
+export function planReturnOfMailbox(present: Present, removed: RemovedMailbox, wanted: string | null): MailboxNamed {
+  const address = wanted ?? removed.address;
+  checkFree(present, removed.id, address);
+  const former = wanted === null ? present.queries.people.addressesOf(removed.id) : [];
+  return named(
+    { ...removed, address },
+    former.filter((other) => present.queries.mailboxByAddress(other) === undefined),
+  );
+}
+
+function mailboxOrProblem(present: Present, mailboxId: number): Mailbox {
+  const mailbox = present.queries.mailboxById(mailboxId);
+  if (mailbox !== undefined) return mailbox;
+  throw new Problem('MailboxNotFound', `Cannot find mailbox ${mailboxId}: it does not exist.`);
+}
+
+/** The first is the mailbox's own and cannot be taken away. */
+function without(addresses: readonly string[], removed: readonly string[]): readonly string[] {
+  const [first = ''] = addresses;
+  for (const address of removed) {
+    if (isSame(address, first))
+      throw new Problem('AddressNeeded', `Cannot take ${address} away: it is the primary address. Set another first.`);
+    if (!addresses.some((other) => isSame(other, address)))
+      throw new Problem('AddressUnknown', `Cannot take ${address} away: the mailbox does not have it.`);
+  }
+  return addresses.filter((other) => !removed.some((address) => isSame(address, other)));
+}
+
+function isSame(one: string, other: string): boolean {
+  return canonicalAddress(one) === canonicalAddress(other);
+}
+
+function named(
+  { id: mailboxId, address, displayName }: Pick<Mailbox, 'id' | 'address' | 'displayName'>,
+  others: readonly string[],
+): MailboxNamed {
+  const byKey = new Map(others.map((other) => [canonicalAddress(other), namedAddress(other)]));
+  return { type: 'MailboxNamed', mailboxId, displayName, address: namedAddress(address), others: [...byKey.values()] };
+}
+
+function namedAddress(address: string): NamedAddress {
+  return { address, key: canonicalAddress(address) };
+}
+
+function isSameName(before: MailboxNamed, after: MailboxNamed): boolean {
+  const texts = ({ displayName, address, others }: MailboxNamed) =>
+    JSON.stringify([displayName, address.address, ...others.map((other) => other.address).sort()]);
+  return texts(before) === texts(after);
+}
+
+function checkFree(present: Present, mailboxId: number, address: string): void {
+  if (parseAddress(address) === undefined)
+    throw new Problem('AddressInvalid', `Cannot use ${JSON.stringify(address)}: it is no mail address.`);
+  const owner = present.queries.mailboxByAddress(address);
+  if (owner === undefined || owner.id === mailboxId) return;
+  throw new Problem('AddressTaken', `Cannot use ${address}: it belongs to mailbox ${owner.address}.`);
+}
+
+function checkSizes({ displayName, others }: MailboxNamed): void {
+  if (Buffer.byteLength(displayName) > MAX_MAILBOX_TEXT_BYTES)
+    throw new Problem('MailboxInvalid', 'Cannot change the mailbox: its name is too long. Shorten it.');
+  if (others.length <= MAX_FURTHER_ADDRESSES) return;
+  throw new Problem(
+    'TooManyAddresses',
+    `Cannot add an address: a mailbox may have ${MAX_FURTHER_ADDRESSES} further ones. Take some away.`,
+  );
+}

@@ -1,0 +1,164 @@
+/**
+ * Decides who gets the mail to a mailbox or a group from now on (further-recipients.ts). A circle is refused when it is
+ * closed, so no message ever goes in one.
+ */
+import { neededLevel } from '../../base/format-levels.ts';
+import { Problem } from '../../base/problem.ts';
+import type { Random } from '../../base/random.ts';
+import { canonicalAddress, parseAddress } from '../../mail/address.ts';
+import { type FurtherRecipients, leadsTo, NO_RECIPIENTS, recipientsOf } from '../delivery/further-recipients.ts';
+import type { Fact } from '../facts.ts';
+import { EARLIER_GROUP_PEOPLE, MAX_GROUP_PEOPLE } from '../limits.ts';
+import type { Mailbox } from '../mail-store.ts';
+import { WHOLE_MAILBOX } from '../mailbox-keeping.ts';
+import type { Present } from '../messages/plan-folders.ts';
+import type { ForwardingChange, MembersChange, NewGroup } from './people.ts';
+import type { GroupCreated } from './people-facts.ts';
+import { ELSEWHERE, PEOPLE } from './people-queries.ts';
+
+const GUID_BYTES = 16;
+
+/** Problem('RecipientNotFound' | 'MailLoop' | 'NotForwarded') */
+export function planForwarding(present: Present, mailboxId: number, change: ForwardingChange): readonly Fact[] {
+  const before = present.queries.people.recipientsOf(mailboxId);
+  const wanted = change.to === null ? [] : [change.to ?? []].flat();
+  const { recipientIds, elsewhere } =
+    change.to === undefined ? (before ?? NO_RECIPIENTS) : found(present, wanted, change);
+  if (recipientIds.length + elsewhere.length === 0 && change.keepsCopy !== undefined)
+    throw new Problem('NotForwarded', 'Cannot keep a copy of what is forwarded: nothing is. Say to whom, too.');
+  refuseLoop(present, mailboxId, recipientIds);
+  const keepsCopy = change.keepsCopy ?? before?.keepsCopy ?? false;
+  return recipientsSet(mailboxId, { keepsCopy, recipientIds, elsewhere }, before);
+}
+
+/** Problem('AddressInvalid' | 'MailboxExists') */
+export function planGroup(present: Present, random: Random, { address, displayName }: NewGroup): GroupCreated {
+  if (parseAddress(address) === undefined)
+    throw new Problem('AddressInvalid', `Cannot make a group: ${JSON.stringify(address)} is no mail address.`);
+  const owner = present.queries.mailboxByAddress(address);
+  if (owner !== undefined)
+    throw new Problem('MailboxExists', `Cannot make group ${address}: ${owner.address} has this address.`);
+  return {
+    type: 'GroupCreated',
+    id: present.tally.nextMailboxId,
+    guid: random.bytes(GUID_BYTES).toString('hex'),
+    address: { address, key: canonicalAddress(address) },
+    displayName,
+    createdMs: present.wallMs,
+  };
+}
+
+/** Problem('RecipientNotFound' | 'MemberExists' | 'MemberUnknown' | 'MailLoop' | 'GroupTooLarge') */
+export function planMembers(
+  present: Present,
+  group: Pick<Mailbox, 'id' | 'address'>,
+  { added, removed, ...change }: MembersChange,
+): readonly Fact[] {
+  const before = present.queries.people.recipientsOf(group.id) ?? NO_RECIPIENTS;
+  const members = [...known(present, before.recipientIds), ...before.elsewhere];
+  const gone = new Set(removed.map((address) => memberNamed(present, members, address)));
+  const left = members.filter((member) => !gone.has(member));
+  const came = added.map((address) => placeOf(present, address, change));
+  const all = new Set(left);
+  const twice = came.findIndex((member) => all.size === all.add(member).size);
+  if (twice >= 0) throw new Problem('MemberExists', `Cannot add ${added[twice]}: it is a member of ${group.address}.`);
+  refuseLoop(present, group.id, came.filter(isHere));
+  const after = sorted([...left, ...came]);
+  if (came.length > 0) refuseTooMany(present, group.address, countOf(present, after));
+  return recipientsSet(group.id, { keepsCopy: false, ...after }, before);
+}
+
+function refuseTooMany({ formatLevel }: Present, address: string, count: number): void {
+  const isEarlier = formatLevel < neededLevel.largeGroups;
+  const most = isEarlier ? EARLIER_GROUP_PEOPLE : MAX_GROUP_PEOPLE;
+  if (count <= most) return;
+  const next = isEarlier ? `After Set-ClusterVersion it may have ${MAX_GROUP_PEOPLE}.` : 'Divide it.';
+  throw new Problem(
+    'GroupTooLarge',
+    `Cannot add to ${address}: a group may have ${most} people, those of groups in it included. ${next}`,
+  );
+}
+
+/** Whoever sends mail on to a mailbox goes on with it when it is in another storage group. */
+export function planRecipientLeft(
+  { queries }: Present,
+  { id, address }: Pick<Mailbox, 'id' | 'address'>,
+): readonly Fact[] {
+  return queries.people.whoSendOnTo(id).flatMap((source) => {
+    const before = queries.people.recipientsOf(source) ?? NO_RECIPIENTS;
+    const recipientIds = before.recipientIds.filter((each) => each !== id);
+    return recipientsSet(source, { ...before, recipientIds, elsewhere: [...before.elsewhere, address] }, before);
+  });
+}
+
+/**
+ * Those of another storage group take a record of their own, which the first versions that knew groups keep as well.
+ */
+export function recipientsSet(
+  mailboxId: number,
+  after: FurtherRecipients,
+  before: FurtherRecipients | undefined,
+): readonly Fact[] {
+  const { keepsCopy, recipientIds, elsewhere: addresses } = after;
+  const here: Fact = { type: 'TakersSet', mailboxId, keepsCopy, recipientIds };
+  if (addresses.length === 0 && (before ?? NO_RECIPIENTS).elsewhere.length === 0) return [here];
+  const value = addresses.length === 0 ? null : Buffer.from(JSON.stringify({ keepsCopy, addresses }));
+  const place = { mailboxId, folderId: WHOLE_MAILBOX, ownerId: PEOPLE };
+  return [here, { type: 'AnnotationsSet', ...place, values: [{ name: ELSEWHERE, value }] }];
+}
+
+/** The people behind these members, or the members, whichever are more. */
+function countOf({ queries }: Present, { recipientIds, elsewhere }: Taking): number {
+  const people = recipientsOf(queries, recipientIds);
+  if (people === undefined) return Number.POSITIVE_INFINITY;
+  const all = new Set([...people.elsewhere, ...elsewhere]);
+  return Math.max(people.mailboxes.length + all.size, recipientIds.length + elsewhere.length);
+}
+
+/** Without those that are gone for good. */
+function known({ queries }: Present, ids: readonly number[]): readonly number[] {
+  const removed = new Set(queries.people.removals().map(({ mailboxId }) => mailboxId));
+  return ids.filter((id) => removed.has(id) || queries.mailboxById(id) !== undefined);
+}
+
+function memberNamed(present: Present, members: readonly Place[], address: string): Place {
+  const id = present.queries.mailboxByAddress(address)?.id;
+  if (id !== undefined && members.includes(id)) return id;
+  const key = canonicalAddress(address);
+  const elsewhere = members.find((member) => !isHere(member) && canonicalAddress(member) === key);
+  if (elsewhere !== undefined) return elsewhere;
+  throw new Problem('MemberUnknown', `Cannot take ${address} out of the group: it is no member.`);
+}
+
+/** An id of this storage group, or an address of another one. */
+type Place = number | string;
+
+type Taking = Pick<FurtherRecipients, 'recipientIds' | 'elsewhere'>;
+
+function isHere(place: Place): place is number {
+  return typeof place === 'number';
+}
+
+function sorted(places: readonly Place[]): Taking {
+  return { recipientIds: places.filter(isHere), elsewhere: places.filter((place) => !isHere(place)) };
+}
+
+function found(present: Present, addresses: readonly string[], change: Pick<MembersChange, 'elsewhere'>): Taking {
+  return sorted(addresses.map((address) => placeOf(present, address, change)));
+}
+
+function placeOf({ queries }: Present, address: string, { elsewhere = [] }: Pick<MembersChange, 'elsewhere'>): Place {
+  const here = queries.mailboxByAddress(address);
+  if (here !== undefined) return here.id;
+  if (elsewhere.includes(address)) return address;
+  throw new Problem('RecipientNotFound', `Cannot send mail on to ${address}: there is no such mailbox or group.`);
+}
+
+function refuseLoop({ queries }: Present, id: number, recipientIds: readonly number[]): void {
+  if (!leadsTo(queries, recipientIds, id)) return;
+  const address = queries.mailboxById(id)?.address ?? '';
+  throw new Problem(
+    'MailLoop',
+    `Cannot send the mail of ${address} on in a circle: it would come back. Get-Mailbox and Get-DistributionGroupMember show who gets what.`,
+  );
+}

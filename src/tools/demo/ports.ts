@@ -1,0 +1,124 @@
+/** Whether every port is free, looked at before anything is made or started. */
+import { createServer, type Server } from 'node:net';
+import { isProblem, messageOf, Problem } from '../../base/problem.ts';
+import type { HostConfig } from '../../host/config/config.ts';
+import { locateEndpoint } from '../../host/network/endpoints.ts';
+
+export interface ListenedPort {
+  readonly name: string;
+  readonly address: string;
+  readonly port: number;
+}
+
+/** All ports of all hosts, those of clients first. */
+export function portsOf(configurations: readonly HostConfig[]): readonly ListenedPort[] {
+  const clients = configurations.flatMap(({ clients: ports }) => {
+    if (ports === undefined) return [];
+    const { address, ...byName } = ports;
+    return Object.entries(byName).map(([name, port]) => ({ name: name.toUpperCase(), address, port }));
+  });
+  const hosts = configurations.flatMap((config) =>
+    config.hosts
+      .filter((host) => host.name === config.host)
+      .flatMap((host) => [
+        ...placesOf(config, `${host.name}/cluster`, `${host.name}, cluster`),
+        ...placesOf(config, `${host.name}/queue`, `${host.name}, queue`),
+        ...Object.keys(host.copyPorts).flatMap((group) =>
+          placesOf(config, `${host.name}/copy/${group}`, `${host.name}, copy of ${group}`),
+        ),
+      ]),
+  );
+  return [...clients, ...hosts];
+}
+
+function placesOf(config: HostConfig, endpoint: string, name: string): readonly ListenedPort[] {
+  return locateEndpoint(config, endpoint).map(({ address, port, network }) => ({
+    name: network === '' ? name : `${name}, ${network}`,
+    address,
+    port,
+  }));
+}
+
+/** Problem('PortInUse' | 'PortForbidden' | 'AddressMissing') for the first that cannot be listened on. */
+export async function checkPorts(ports: readonly ListenedPort[]): Promise<void> {
+  for (const place of ports) await tryPort(place);
+}
+
+export interface FreeBase {
+  readonly basePort: number;
+  /** What was in the way of the first one. */
+  readonly taken: ListenedPort | undefined;
+}
+
+/**
+ * The first of `bases` whose ports are all free. It is held for this process: hosts listen only seconds later, and
+ * another demo may choose meanwhile. Only a port that is in use leads to the next one.
+ * Problem('PortForbidden' | 'AddressMissing'), or 'PortInUse' when none is free.
+ */
+export async function firstFreeBase(
+  bases: readonly number[],
+  portsFrom: (basePort: number) => readonly ListenedPort[],
+): Promise<FreeBase> {
+  let first: { readonly problem: unknown; readonly taken: ListenedPort } | undefined;
+  for (const basePort of bases) {
+    let trying = blockOf(basePort);
+    let hold: Server | undefined;
+    try {
+      hold = await listenAt(trying);
+      for (trying of portsFrom(basePort)) await tryPort(trying);
+      return { basePort, taken: first?.taken };
+    } catch (problem) {
+      hold?.close();
+      if (!isProblem(problem, 'PortInUse')) throw problem;
+      first ??= { problem, taken: trying };
+    }
+  }
+  throw first?.problem;
+}
+
+/** No new demo takes these ports while this process lives. Whether somebody else has them, `checkPorts` says. */
+export async function holdBlock(basePort: number): Promise<void> {
+  await listenAt(blockOf(basePort)).catch(() => undefined);
+}
+
+/** The port below all that a demo uses stands for them. The system gives it to one process, until that one ends. */
+function blockOf(basePort: number): ListenedPort {
+  return { name: 'another demo', address: '127.0.0.1', port: basePort };
+}
+
+async function tryPort(place: ListenedPort): Promise<void> {
+  const server = await listenAt(place);
+  await new Promise((resolve) => server.close(resolve));
+}
+
+function listenAt(place: ListenedPort): Promise<Server> {
+  return new Promise((resolve, reject) => {
+    const server = createServer((socket) => socket.destroy());
+    server.unref();
+    server.once('error', (error: NodeJS.ErrnoException) => reject(portProblem(place, error)));
+    server.listen({ host: place.address, port: place.port, exclusive: true }, () => resolve(server));
+  });
+}
+
+function portProblem(place: ListenedPort, error: NodeJS.ErrnoException): Problem {
+  const cannot = `Cannot listen on ${place.address}:${place.port} (${place.name})`;
+  switch (error.code) {
+    case 'EADDRINUSE':
+      return new Problem(
+        'PortInUse',
+        `${cannot}: port ${place.port} is in use. Stop what uses it, or take others with --port BASE.`,
+      );
+    case 'EACCES':
+      return new Problem(
+        'PortForbidden',
+        `${cannot}: ports this low are not for ordinary users. Take others with --port BASE.`,
+      );
+    case 'EADDRNOTAVAIL':
+      return new Problem(
+        'AddressMissing',
+        `${cannot}: this machine has no address ${place.address}. Add it (macOS: sudo ifconfig lo0 alias ${place.address}).`,
+      );
+    default:
+      return new Problem('CannotListen', `${cannot}: ${messageOf(error)}.`);
+  }
+}

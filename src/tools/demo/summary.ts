@@ -1,0 +1,157 @@
+/** What the demo prints when it is up: what listens where, how to log in, what to try next. */
+import { resolve } from 'node:path';
+import { isOn } from '../../cluster/copy-name.ts';
+import { clusterFiles } from '../../host/config/cluster-files.ts';
+import type { ClientPorts } from '../../host/config/config.ts';
+import { DEFAULT_DATA_FOLDER } from '../../host/config/default-data-folder.ts';
+import { PROGRAM_NAME } from '../../host/config/own-name.ts';
+import { PASSWORD, SERVER_NAME, STORAGE_GROUP } from './specification.ts';
+
+export interface Summary {
+  readonly clients: ClientPorts;
+  /** Addresses where the same ports are open too. */
+  readonly otherFrontEnds: readonly string[];
+  /** Those of them that lead to whichever node serves. */
+  readonly movingAddresses: readonly string[];
+  readonly users: readonly string[];
+  readonly folder: string;
+  readonly hosts: readonly { readonly name: string; readonly address: string; readonly processGroup: number }[];
+  readonly activeHost: string;
+  /** The first passive copy; empty without one. */
+  readonly passiveCopy: string;
+  /** It leads only when somebody says so. */
+  readonly isStandby: boolean;
+  /** The one folder of all nodes; absent: each has a copy. */
+  readonly sharedFolder?: string;
+  /** Of the HTTP interface. */
+  readonly token: string;
+}
+
+export function summaryText(summary: Summary): string {
+  const rows = [
+    ...serviceRows(summary.clients),
+    ...otherFrontEndRows(summary),
+    ...hostRows(summary),
+    ...loginRows(summary),
+    ...nextRows(summary),
+  ];
+  const widths = [0, 1].map((column) => Math.max(...rows.map((row) => row[column]?.length ?? 0)));
+  const lines = rows.map((row) =>
+    row
+      .map((cell, column) => cell.padEnd(widths[column] ?? 0))
+      .join('  ')
+      .trimEnd(),
+  );
+  return `\n${lines.join('\n')}\n\n`;
+}
+
+type TableRow = readonly [string, string, string];
+
+function serviceRows({
+  address,
+  smtp,
+  lmtp,
+  submission,
+  submissions,
+  imap,
+  imaps,
+  api,
+  apiTls,
+}: ClientPorts): readonly TableRow[] {
+  return [
+    ['Listens', 'SMTP', `${address}:${smtp}`],
+    ['', 'LMTP', `${address}:${lmtp}`],
+    ['', 'Submission', `${address}:${submission}`],
+    ...(submissions === undefined ? [] : [['', 'Submission, TLS', `${address}:${submissions}`] as const]),
+    ['', 'IMAP', `${address}:${imap}`],
+    ['', 'IMAPS', `${address}:${imaps}`],
+    ['', 'API', `http://${address}:${api}`],
+    ...(apiTls === undefined ? [] : [['', 'API, TLS', `https://${address}:${apiTls}`] as const]),
+  ];
+}
+
+function otherFrontEndRows({ otherFrontEnds, movingAddresses }: Summary): readonly TableRow[] {
+  const frontEnds: readonly TableRow[] =
+    otherFrontEnds.length === 0 ? [] : [['', 'the same, also at', otherFrontEnds.join(', ')]];
+  const moving = movingAddresses.map((address): TableRow => ['', 'wherever it is served', address]);
+  return [...frontEnds, ...moving];
+}
+
+function hostRows({ hosts, activeHost }: Summary): readonly TableRow[] {
+  return hosts.map((host, index) => [
+    index === 0 ? 'Hosts' : '',
+    host.name,
+    `${host.address}, process group ${host.processGroup}${host.name === activeHost ? ', active' : ''}`,
+  ]);
+}
+
+function loginRows({ users, folder }: Summary): readonly TableRow[] {
+  const last = users.at(-1);
+  const names = users.length > 1 ? `${users[0]} … ${last}` : (last ?? 'none');
+  return [
+    ['Log in', names, `password ${PASSWORD}`],
+    ['API token', clusterFiles.token(folder), ''],
+  ];
+}
+
+/** As they can be pasted, with --data only where the shell would not find the folder by itself. */
+function nextRows(summary: Summary): readonly TableRow[] {
+  const { folder, hosts, activeHost, clients, token } = summary;
+  const data = dataOption(folder);
+  const group = hosts.find((host) => host.name === activeHost)?.processGroup ?? 0;
+  return [
+    // Behind the # it reaches no server and no log; the page takes it out of the address.
+    ['Try next', 'watch it in a browser', `http://${clients.address}:${clients.api}/#login/${token}`],
+    ...lookRows(summary, data),
+    ...changeRows(summary, data),
+    ...sharedRows(summary, data, group),
+    ['', 'kill the active', `kill -9 -- -${group}; ${PROGRAM_NAME} Get-ClusteredMailboxServerStatus${data}`],
+  ];
+}
+
+function lookRows({ sharedFolder }: Summary, data: string): readonly TableRow[] {
+  if (sharedFolder === undefined) return [['', 'see replication', `${PROGRAM_NAME} Get-StorageGroupCopyStatus${data}`]];
+  return [['', 'see who has the files', `${PROGRAM_NAME} Get-StorageGroup${data}; ls ${shellWord(sharedFolder)}`]];
+}
+
+/** `group`: the process group of the active host. */
+function sharedRows(
+  { sharedFolder, activeHost, passiveCopy }: Summary,
+  data: string,
+  group: number,
+): readonly TableRow[] {
+  if (sharedFolder === undefined || passiveCopy === '') return [];
+  const place = `-Machines ${passiveCopy},${activeHost} -SharedStoragePath ${shellWord(resolve(sharedFolder, '../Sales'))}`;
+  return [
+    ['', 'add a second server', `${PROGRAM_NAME} New-ClusteredMailboxServer mbx02 -StorageGroup Sales ${place}${data}`],
+    [
+      '',
+      'get the active fenced',
+      `kill -s STOP -- -${group}; sleep 10; ${PROGRAM_NAME} Get-ClusteredMailboxServerStatus${data}`,
+    ],
+  ];
+}
+
+/** How the passive copy becomes the active one. */
+function changeRows({ activeHost, passiveCopy, isStandby }: Summary, data: string): readonly TableRow[] {
+  if (passiveCopy === '') return [];
+  if (isStandby) {
+    const command = `Restore-StorageGroupCopy '${STORAGE_GROUP}' -StandbyMachine ${passiveCopy}`;
+    return [['', 'once the active is dead', `${PROGRAM_NAME} ${command}${data}`]];
+  }
+  if (isOn(passiveCopy, activeHost)) {
+    const command = `Restore-StorageGroupCopy '${STORAGE_GROUP}' -ReplaceLocations`;
+    return [['', 'serve from the other disk', `${PROGRAM_NAME} ${command}${data}`]];
+  }
+  const command = `Move-ClusteredMailboxServer ${SERVER_NAME} -TargetMachine ${passiveCopy} -MoveComment try`;
+  return [['', 'move the server', `${PROGRAM_NAME} ${command}${data}`]];
+}
+
+export function dataOption(folder: string): string {
+  return folder === resolve(DEFAULT_DATA_FOLDER) ? '' : ` --data ${shellWord(folder)}`;
+}
+
+/** Quoted for a Unix shell where it needs it. */
+export function shellWord(text: string): string {
+  return /^[A-Za-z0-9_./-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`;
+}

@@ -1,0 +1,77 @@
+/**
+ * `holdfast form-cluster --plan FILE --to DIR`: forms a cluster from a plan: its authority, and for
+ * each host a folder with everything that it begins with, to be carried to its machine. Nothing is
+ * started, and nothing is asked of any machine.
+ */
+import { join, resolve } from 'node:path';
+import { stringify } from 'yaml';
+import { Problem } from '../../base/problem.ts';
+import { clusterFiles } from '../../host/config/cluster-files.ts';
+import { parseConfig } from '../../host/config/config.ts';
+import { PROGRAM_NAME } from '../../host/config/own-name.ts';
+import { lockFolder } from '../../host/disk/folder-lock.ts';
+import { type ClusterSpecification, configurationsOf } from '../../node/forming/cluster-specification.ts';
+import { formClusterIn, inspectFolder, networkFindings } from '../../node/forming/form-cluster.ts';
+import { readPlan } from '../../node/forming/plan-file.ts';
+import { explainSystemError } from '../shell/error-line.ts';
+import { parseWords } from './words.ts';
+
+const NO_CLUSTER_ID = '0'.repeat(32);
+
+const usage = 'holdfast form-cluster --plan FILE --to DIR';
+
+/**
+ * Problem('ArgumentInvalid' | 'PlanUnreadable' | 'PlanInvalid' | 'ConfigInvalid'
+ * | 'NetworksUnfit' | 'ClusterFormed' | …)
+ */
+export async function runFormCluster(words: readonly string[], print: (line: string) => void): Promise<void> {
+  const { values } = parseWords(words, usage, { plan: { type: 'string' }, to: { type: 'string' } }, ['plan', 'to']);
+  const plan = String(values['plan']);
+  const specification = readPlan(plan);
+  const folder = resolve(String(values['to']));
+  mustBeReadable(specification, folder, plan);
+  try {
+    await formOnce(folder, specification);
+  } catch (error) {
+    throw explainSystemError(`form a cluster in ${folder}`, error);
+  }
+  for (const warning of networkFindings(specification).warnings) print(`Warning: ${warning}`);
+  for (const line of nextSteps(folder, specification)) print(line);
+}
+
+/** Before anything is made: what each host would read. */
+function mustBeReadable(specification: ClusterSpecification, folder: string, plan: string): void {
+  for (const config of configurationsOf(folder, specification, NO_CLUSTER_ID)) parseConfig(stringify(config), plan);
+}
+
+async function formOnce(folder: string, specification: ClusterSpecification): Promise<void> {
+  const marker = inspectFolder(folder);
+  if (marker?.formed) {
+    throw new Problem(
+      'ClusterFormed',
+      `Cannot form a cluster in ${folder}: ${marker.clusterName} was formed there. Use another folder with --to.`,
+    );
+  }
+  const lock = lockFolder(folder);
+  try {
+    await formClusterIn(folder, specification);
+  } finally {
+    lock.release();
+  }
+}
+
+function nextSteps(folder: string, specification: ClusterSpecification): readonly string[] {
+  const { clusterName, hosts, storageGroups } = specification;
+  const places = hosts.flatMap(({ name, secondDisk }) =>
+    secondDisk === undefined ? [] : storageGroups.map((group) => ({ name, place: join(secondDisk, group) })),
+  );
+  return [
+    `The cluster ${clusterName} is formed in ${folder}. What is left to do:`,
+    ...hosts.map(({ name, address }) => `  carry ${clusterFiles.host(folder, name)} to ${name} (${address})`),
+    ...places.map(({ name, place }) => `  make the folder ${place} on ${name}, on its second disk`),
+    `  start each host there, as the user that owns its folder: ${PROGRAM_NAME} host --data FOLDER`,
+    `  carry ${clusterFiles.administrator(folder)} to where you give commands, beside or into a host's folder`,
+    `  keep ${clusterFiles.authority(folder)} where only you reach it: whoever has it can make hosts of this cluster`,
+    'What was carried away is to be deleted here: two services with one folder would each believe that it is theirs.',
+  ];
+}

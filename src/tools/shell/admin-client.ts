@@ -1,0 +1,181 @@
+/**
+ * The administrator's connection: finds the cluster from a folder, shows the administrator's
+ * certificate to the first host that answers, and asks it. Every host but a mere witness can answer
+ * every command, so which one it is does not matter.
+ */
+import { existsSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { z } from 'zod';
+import { outcomeUnknown, PROGRESS_NOTICE } from '../../admin/admin-protocol.ts';
+import type { AdminAnswer, AdminRequest } from '../../admin/registry.ts';
+import { silentLogger } from '../../base/logger.ts';
+import { isProblem, messageOf, Problem } from '../../base/problem.ts';
+import { Rpc } from '../../base/wire/rpc.ts';
+import { readIdentity } from '../../host/certificates/identity.ts';
+import { clusterFiles } from '../../host/config/cluster-files.ts';
+import { readMarker } from '../../host/config/cluster-marker.ts';
+import { type HostEntry, loadConfig, loadWrittenConfig } from '../../host/config/config.ts';
+import { CONFIG_FILE_NAME } from '../../host/config/config-file-name.ts';
+import { PROGRAM_NAME, START_COMMAND } from '../../host/config/own-name.ts';
+import { type TlsIdentity, TlsNetwork } from '../../host/network/tls-network.ts';
+import { machineClock } from '../../host/process/machine.ts';
+import { refuseEvicted } from '../../node/hosts/host-list.ts';
+
+const CONNECT_TIMEOUT_MS = 1_500;
+const ANSWER_TIMEOUT_MS = 120_000;
+/** At most, by the monotonic clock. */
+const TIMERS_ARE_EARLY_MS = 100;
+/** They take as long as the database, or the mail, is large. */
+const LONG_COMMANDS = /^((update|enable|backup|optimize|restore|import|export)-|move-(mailbox|\w+path)$)/i;
+/** As long as a list is. */
+const LISTS = 'FromCsv';
+const SEED_TIMEOUT_MS = 24 * 60 * 60 * 1000;
+
+export function answerTimeoutMs({ command, parameters }: AdminRequest): number {
+  return LONG_COMMANDS.test(command) || LISTS in parameters ? SEED_TIMEOUT_MS : ANSWER_TIMEOUT_MS;
+}
+
+export interface ClusterAccess {
+  readonly hosts: readonly HostEntry[];
+  readonly identity: TlsIdentity;
+}
+
+/**
+ * `folder` is the folder in which the cluster was formed, or one host's data folder.
+ * Problem('ClusterNotFound' | 'NoAdministrator'), or what its files have.
+ */
+export function findCluster(folder: string): ClusterAccess {
+  if (existsSync(join(folder, CONFIG_FILE_NAME))) {
+    const beside = [folder, dirname(folder)].map(clusterFiles.administrator).find((each) => existsSync(each));
+    if (beside !== undefined) return { hosts: loadWrittenConfig(folder).hosts, identity: readIdentity(beside) };
+    throw new Problem(
+      'NoAdministrator',
+      `Cannot give commands from here: there is no certificate for administrators. Give them where the cluster was formed, or copy the folder admin from there to ${clusterFiles.administrator(folder)}.`,
+    );
+  }
+  const marker = readMarker(folder);
+  if (marker === undefined) {
+    throw new Problem(
+      'ClusterNotFound',
+      `Cannot find a cluster in ${folder}: neither a demo nor a host has its data there. Start one with "${START_COMMAND}", or give the right folder with --data.`,
+    );
+  }
+  return { hosts: anyConfig(folder, marker.hosts), identity: readIdentity(clusterFiles.administrator(folder)) };
+}
+
+/**
+ * A host's folder may be damaged or gone: that is what the demo is for. Any other one that
+ * was not evicted knows the hosts as well.
+ */
+function anyConfig(folder: string, hosts: readonly string[]): readonly HostEntry[] {
+  const faults: unknown[] = [];
+  for (const host of hosts) {
+    try {
+      const dataFolder = clusterFiles.host(folder, host);
+      refuseEvicted(dataFolder, host);
+      return loadConfig(dataFolder).hosts;
+    } catch (error) {
+      faults.push(error);
+    }
+  }
+  throw faults[0] ?? new Problem('ClusterNotFound', `Cannot find a cluster in ${folder}: it names no host`);
+}
+
+const answerSchema = z.object({
+  rows: z.array(z.record(z.string(), z.union([z.string(), z.number(), z.boolean(), z.null(), z.array(z.string())]))),
+  whatIf: z.string().optional(),
+});
+
+export class AdminClient {
+  readonly #access: ClusterAccess;
+  readonly #network: TlsNetwork;
+  readonly #onProgress: (line: string) => void;
+
+  constructor(access: ClusterAccess, onProgress: (line: string) => void = () => undefined) {
+    this.#access = access;
+    this.#onProgress = onProgress;
+    this.#network = new TlsNetwork({
+      identity: access.identity,
+      locate: (endpoint) => {
+        const host = access.hosts.find((each) => `${each.name}/cluster` === endpoint);
+        return host === undefined ? [] : [{ address: host.address, port: host.clusterPort, network: '' }];
+      },
+      logger: silentLogger,
+      onListenError: () => undefined,
+    });
+  }
+
+  /** What the command answers, or its Problem. Problem('ClusterUnreachable') when no host answers. */
+  async run(request: AdminRequest): Promise<AdminAnswer> {
+    const connection = await this.#connect();
+    const timeoutMs = answerTimeoutMs(request);
+    const lateMs = machineClock.monotonicMs() + timeoutMs - TIMERS_ARE_EARLY_MS;
+    try {
+      const answer = await connection.ask('admin', Buffer.from(JSON.stringify(request)), timeoutMs);
+      return understand(answer);
+    } catch (error) {
+      if (!isProblem(error) || !['ChannelClosed', 'TimedOut'].includes(error.code)) throw error;
+      if (connection.isClosed || machineClock.monotonicMs() >= lateMs)
+        throw outcomeUnknown(request.command, connection.channel.remoteHost, error);
+      // This host has answered: it names another one that has not.
+      throw new Problem('OutcomeUnknown', error.message, { temporary: true, cause: error });
+    } finally {
+      connection.channel.close('done');
+    }
+  }
+
+  /** Whether a host accepts this administrator. */
+  async answers(): Promise<boolean> {
+    try {
+      (await this.#connect()).channel.close('done');
+      return true;
+    } catch (error) {
+      if (isProblem(error, 'ClusterUnreachable')) return false;
+      throw error;
+    }
+  }
+
+  async #connect(): Promise<Rpc> {
+    const faults: string[] = [];
+    for (const host of commandHostsFirst(this.#access.hosts)) {
+      try {
+        const channel = await this.#network.connect(`${host.name}/cluster`, CONNECT_TIMEOUT_MS);
+        const notices = { [PROGRESS_NOTICE]: (body: Buffer) => this.#onProgress(body.toString('utf8')) };
+        return new Rpc(channel, { clock: machineClock, notices });
+      } catch (error) {
+        if (!isProblem(error)) throw error;
+        faults.push(`${host.name} (${host.address}:${host.clusterPort})`);
+      }
+    }
+    throw new Problem(
+      'ClusterUnreachable',
+      `Cannot reach the cluster: no host answers; tried ${faults.join(', ')}. Start it with "${START_COMMAND}", or start a host with "${PROGRAM_NAME} demo start-host NAME".`,
+      { temporary: true },
+    );
+  }
+}
+
+/** One that runs nothing but its vote carries out no commands: it can only say so. */
+function commandHostsFirst(hosts: readonly HostEntry[]): readonly HostEntry[] {
+  const onlyVotes = ({ roles }: HostEntry): boolean => roles.every((role) => role === 'witness');
+  return [...hosts.filter((host) => !onlyVotes(host)), ...hosts.filter(onlyVotes)];
+}
+
+/** Whether the cluster service of one host accepts connections; by its own folder, for others may not know it yet. */
+export async function hostAnswers(folder: string, host: string): Promise<boolean> {
+  const access = findCluster(clusterFiles.host(folder, host));
+  return await new AdminClient({ ...access, hosts: access.hosts.filter((each) => each.name === host) }).answers();
+}
+
+function understand(answer: Buffer): AdminAnswer {
+  try {
+    const { rows, whatIf } = answerSchema.parse(JSON.parse(answer.toString('utf8')));
+    return whatIf === undefined ? { rows } : { rows, whatIf };
+  } catch (error) {
+    throw new Problem(
+      'AnswerInvalid',
+      `Cannot understand the host's answer: ${messageOf(error).split('\n')[0]}. It may run another version.`,
+      { cause: error },
+    );
+  }
+}

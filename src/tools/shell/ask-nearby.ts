@@ -1,0 +1,162 @@
+/**
+ * A command as it is typed on a machine where a host runs: its service does all but the printing. This is all that the
+ * command loads then, so it imports next to nothing.
+ */
+import { existsSync, readFileSync } from 'node:fs';
+import { connect } from 'node:net';
+import { dirname, join } from 'node:path';
+import { isatty } from 'node:tty';
+import { outcomeUnknown } from '../../admin/admin-protocol.ts';
+import type { AdminAnswer } from '../../admin/registry.ts';
+import { unreachable } from '../../base/assert.ts';
+import { clusterFiles, hostFiles } from '../../host/config/cluster-files.ts';
+import { nearestDataFolder } from '../../host/config/default-data-folder.ts';
+import { formatAnswer } from './format.ts';
+import {
+  type Greeting,
+  nearbyLimits,
+  nearbySocket,
+  ownBuild,
+  type Said,
+  splitLines,
+  type Typed,
+} from './nearby-protocol.ts';
+
+export interface NearbyStreams {
+  readonly out: (text: string) => void;
+  readonly error: (text: string) => void;
+}
+
+/** Of whoever asks, when it is not this program as it is. */
+interface Caller {
+  readonly build: string | undefined;
+  readonly isAtTerminal: boolean;
+}
+
+/** The exit code; undefined: no host here does it, and nothing was done. Problem('OutcomeUnknown') */
+export async function askNearby(
+  words: readonly string[],
+  streams: NearbyStreams,
+  { build, isAtTerminal }: Caller = { build: ownBuild, isAtTerminal: isatty(0) && isatty(2) },
+): Promise<0 | 1 | undefined> {
+  if (build === undefined || process.env['NODE_DEBUG'] !== undefined) return undefined;
+  const data = dataIn(words);
+  const { token, hosts } = placesIn(data ?? nearestDataFolder()) ?? { hosts: [] };
+  if (token === undefined) return undefined;
+  const typed = { words, data: data ?? null, token, isAtTerminal };
+  for (const path of hosts.flatMap((host) => nearbySocket(host) ?? [])) {
+    const ending = await new Conversation(typed, build, streams).hold(path);
+    if (ending !== 'nobody') return ending;
+  }
+  return undefined;
+}
+
+/** As most people write it; the service looks whether it was so. */
+function dataIn(words: readonly string[]): string | undefined {
+  for (const [index, word] of words.entries()) {
+    const named = /^--?data(?:[:=](.*))?$/is.exec(word);
+    if (named !== null) return named[1] || words[index + 1];
+  }
+  return undefined;
+}
+
+/** As findCluster has it: a host's own folder, or that of a cluster which was formed here. */
+function placesIn(folder: string): { readonly token: string; readonly hosts: readonly string[] } | undefined {
+  try {
+    const isHost = existsSync(hostFiles.config(folder));
+    const home = isHost && !existsSync(clusterFiles.administrator(folder)) ? dirname(folder) : folder;
+    const token = readFileSync(clusterFiles.token(home), 'utf8').trim();
+    if (isHost) return { token, hosts: [folder] };
+    const { hosts } = JSON.parse(readFileSync(clusterFiles.marker(folder), 'utf8')) as { hosts: readonly string[] };
+    return { token, hosts: hosts.map((host) => join(folder, host)) };
+  } catch {
+    return undefined; // what is missing or wrong, the longer way says
+  }
+}
+
+/** 'nobody': no service is there, or it ended before it began with the command. */
+type Ending = 0 | 1 | undefined | 'nobody';
+
+class Conversation {
+  readonly #typed: Typed;
+  readonly #build: string;
+  readonly #streams: NearbyStreams;
+  readonly #ended = Promise.withResolvers<Ending>();
+  /** What is under way, once the service has the words. */
+  #command: string | undefined;
+  #hasBegun = false;
+  #sheet: Extract<Said, { type: 'answer' }> | undefined;
+  #patience: NodeJS.Timeout | undefined;
+  #limit: NodeJS.Timeout | undefined;
+
+  constructor(typed: Typed, build: string, streams: NearbyStreams) {
+    this.#typed = typed;
+    this.#build = build;
+    this.#streams = streams;
+  }
+
+  async hold(path: string): Promise<Ending> {
+    const socket = connect(path);
+    const split = splitLines((line) => {
+      if (line === '') return;
+      if (this.#command !== undefined) return this.#hear(line);
+      if ((JSON.parse(line) as Greeting).build !== this.#build) return this.#ended.resolve(undefined);
+      this.#command = this.#typed.words[0] ?? '';
+      socket.write(`${JSON.stringify(this.#typed)}\n`);
+    });
+    this.#waitFor(nearbyLimits.greetingMs);
+    socket.on('data', (chunk: Buffer) => {
+      this.#waitFor(nearbyLimits.silenceMs);
+      split(chunk);
+    });
+    socket.on('error', () => socket.destroy());
+    socket.on('close', () => (this.#hasBegun ? this.#giveUp() : this.#ended.resolve('nobody')));
+    try {
+      return await this.#ended.promise;
+    } finally {
+      clearTimeout(this.#patience);
+      clearTimeout(this.#limit);
+      socket.destroy();
+    }
+  }
+
+  #waitFor(limitMs: number): void {
+    clearTimeout(this.#patience);
+    this.#patience = setTimeout(() => this.#giveUp(), limitMs);
+  }
+
+  /** A service that was halted may still read the words when it goes on. */
+  #giveUp(): void {
+    if (this.#command === undefined) this.#ended.resolve('nobody');
+    else this.#ended.reject(outcomeUnknown(this.#command, 'the service of this host'));
+  }
+
+  #hear(line: string): void {
+    if (this.#sheet !== undefined) {
+      const { format } = this.#sheet;
+      this.#streams.out(formatAnswer(this.#sheet, JSON.parse(line) as AdminAnswer, format));
+      this.#sheet = undefined;
+      return;
+    }
+    const said = JSON.parse(line) as Said;
+    switch (said.type) {
+      case 'out':
+      case 'error':
+        return this.#streams[said.type](said.text);
+      case 'begins':
+        this.#hasBegun = true;
+        this.#command = said.command;
+        this.#limit = setTimeout(() => this.#giveUp(), said.withinMs);
+        return;
+      case 'answer':
+        this.#sheet = said;
+        return;
+      case 'ends':
+        return this.#ended.resolve(said.code);
+      case 'declines':
+        return this.#ended.resolve(undefined);
+      default:
+        return unreachable(said);
+    }
+  }
+}

@@ -1,0 +1,130 @@
+/**
+ * Where a host's service takes commands that are typed on its own machine. It reads the words as the shell does
+ * (tools/shell/shell.ts) and leaves to it what wants a person, a file or a secret.
+ *
+ * The socket is its owner's alone. Beyond that whoever calls shows the token of the HTTP interface: a role process that
+ * was broken into has the same owner, and may not give commands.
+ */
+import { createServer, type Server, type Socket } from 'node:net';
+import type { AdminAnswer, AdminRequest } from '../../admin/registry.ts';
+import { isApiToken } from '../../admin/security/api-token.ts';
+import { unreachable } from '../../base/assert.ts';
+import type { Logger } from '../../base/logger.ts';
+import { isProblem, messageOf, Problem } from '../../base/problem.ts';
+import { removeFile } from '../../host/disk/folders.ts';
+import { answerTimeoutMs } from './admin-client.ts';
+import { escapeControl } from './format.ts';
+import { nearbyLimits, type Said, splitLines, type Typed } from './nearby-protocol.ts';
+import { printQuietly, readWords, runShell, wantsTerminal } from './shell.ts';
+
+export interface NearbyListenerOptions {
+  readonly path: string;
+  readonly build: string;
+  /** SHA-256 as hex; an administrator may change it. */
+  readonly tokenSha256: () => string;
+  /** Runs a command as AdminService does; the answer is an AdminAnswer in JSON. */
+  readonly command: (body: Buffer, reportProgress: (line: string) => void) => Promise<Uint8Array>;
+  readonly logger: Logger;
+}
+
+export class NearbyListener {
+  readonly #options: NearbyListenerOptions;
+  readonly #server: Server;
+  readonly #sockets = new Set<Socket>();
+
+  constructor(options: NearbyListenerOptions) {
+    this.#options = options;
+    this.#server = createServer((socket) => this.#accept(socket));
+    this.#server.maxConnections = nearbyLimits.connections;
+    // The file system knows no sockets: commands take the longer way.
+    this.#server.on('error', (error) =>
+      options.logger.info({ reason: messageOf(error) }, 'commands on this machine come over the network'),
+    );
+  }
+
+  /** The folder is locked by this process, so a socket that lies there is a dead one's. */
+  start(): void {
+    removeFile(this.#options.path);
+    this.#server.listen(this.#options.path);
+  }
+
+  stop(): void {
+    this.#server.close();
+    for (const socket of this.#sockets) socket.destroy();
+  }
+
+  #accept(socket: Socket): void {
+    this.#sockets.add(socket);
+    const say = (line: string): void => void (socket.writable && socket.write(`${line}\n`));
+    const patience = setTimeout(() => socket.destroy(), nearbyLimits.greetingMs);
+    const heartbeat = setInterval(() => say(''), nearbyLimits.heartbeatMs);
+    socket.on('error', () => socket.destroy());
+    socket.on('close', () => {
+      clearTimeout(patience);
+      clearInterval(heartbeat);
+      this.#sockets.delete(socket);
+    });
+    let isAsked = false;
+    const split = splitLines((line) => {
+      if (isAsked) return socket.destroy();
+      isAsked = true;
+      clearTimeout(patience);
+      void this.#answer(line, say).finally(() => socket.end());
+    });
+    socket.on('data', (chunk: Buffer) => {
+      if (socket.bytesRead > nearbyLimits.typedBytes) return socket.destroy();
+      split(chunk);
+    });
+    say(JSON.stringify({ build: this.#options.build }));
+  }
+
+  async #answer(line: string, sayLine: (line: string) => void): Promise<void> {
+    const say = (said: Said): void => sayLine(JSON.stringify(said));
+    try {
+      const typed = JSON.parse(line) as Typed;
+      say(
+        isApiToken(typed.token, this.#options.tokenSha256())
+          ? await this.#run(typed, say, sayLine)
+          : { type: 'declines' },
+      );
+    } catch (error) {
+      const { message } = isProblem(error) ? error : this.#internal(error);
+      say({ type: 'error', text: `${escapeControl(message)}\n` });
+      say({ type: 'ends', code: 1 });
+    }
+  }
+
+  /** As a host says it over the network. */
+  #internal(error: unknown): Problem {
+    this.#options.logger.error({ reason: error instanceof Error ? error.stack : String(error) }, 'a command failed');
+    return new Problem('Internal', `Cannot answer: internal error (${messageOf(error).slice(0, 200)})`);
+  }
+
+  async #run(
+    { words, data, isAtTerminal }: Typed,
+    say: (said: Said) => void,
+    sayLine: (line: string) => void,
+  ): Promise<Said> {
+    const error = (text: string): void => say({ type: 'error', text });
+    const { command, given } = readWords(words);
+    if (given.help || !command.needsCluster) {
+      const out = (text: string): void => say({ type: 'out', text });
+      const secrets = (names: readonly string[]): never => unreachable(names as never);
+      return { type: 'ends', code: await runShell(words, { out, error, ask: undefined, secrets }) };
+    }
+    if ((given.data ?? null) !== data || wantsTerminal(command, given, isAtTerminal)) return { type: 'declines' };
+    const request: AdminRequest = { command: command.name, parameters: { ...given.parameters } };
+    say({ type: 'begins', command: command.name, withinMs: answerTimeoutMs(request) });
+    for (const warning of given.warnings) error(`Warning: ${warning}\n`);
+    const body = Buffer.from(JSON.stringify(request));
+    const answer = Buffer.from(await this.#options.command(body, (line) => error(`${line}\n`))).toString('utf8');
+    const { columns, table, defaultFormat, isFailure, isQuiet } = command;
+    if (isQuiet?.(given.parameters) === true) error(printQuietly(command, given, JSON.parse(answer) as AdminAnswer));
+    else {
+      say({ type: 'answer', columns, table, format: given.format ?? defaultFormat });
+      sayLine(answer);
+    }
+    const hasFailed = isFailure?.(given.parameters, (JSON.parse(answer) as AdminAnswer).rows) === true;
+    return { type: 'ends', code: hasFailed ? 1 : 0 };
+  }
+}

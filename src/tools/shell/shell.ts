@@ -1,0 +1,165 @@
+/**
+ * `bin/holdfast <Cmdlet> …`: one command from the command line to the cluster and back. The words are
+ * judged here (form, abbreviations, help), everything else by the host that runs the command.
+ * Get-Command and Get-Help need no cluster.
+ */
+import { createInterface } from 'node:readline/promises';
+import { type ParsedArguments, parseArguments } from '../../admin/arguments.ts';
+import type { Command, Row } from '../../admin/command.ts';
+import { helpText } from '../../admin/help.ts';
+import { nearestNames } from '../../admin/nearest-names.ts';
+import { parametersOf } from '../../admin/parameters.ts';
+import { type AdminAnswer, executeLocally, registry } from '../../admin/registry.ts';
+import { Problem } from '../../base/problem.ts';
+import { nearestDataFolder } from '../../host/config/default-data-folder.ts';
+import { AdminClient, findCluster } from './admin-client.ts';
+import { subCommands } from './command-line.ts';
+import { fileParameter } from './file-parameter.ts';
+import { escapeControl, formatAnswer } from './format.ts';
+
+export interface ShellStreams {
+  readonly out: (text: string) => void;
+  readonly error: (text: string) => void;
+  /** Asks a person; undefined when nobody sits there. */
+  readonly ask: ((question: string) => Promise<boolean>) | undefined;
+  /** What nobody else should see, typed or piped in. */
+  readonly secrets: (names: readonly string[]) => Promise<readonly string[]>;
+}
+
+/** Runs `words[0]` with the rest. Resolves with the exit code. Problems are thrown; the caller prints them. */
+export async function runShell(words: readonly string[], streams: ShellStreams): Promise<0 | 1> {
+  const { command, given: typed } = readWords(words);
+  const given = typed.help ? typed : withFiles(command, typed);
+  const rows = given.help ? streams.out(helpText(command)) : await runGiven(command, given, streams);
+  return command.isFailure?.(given.parameters, rows ?? []) === true ? 1 : 0;
+}
+
+/** Problem('CommandUnknown' | 'ArgumentInvalid') */
+export function readWords(words: readonly string[]): { readonly command: Command; readonly given: ParsedArguments } {
+  const command = findCommand(words[0] ?? '');
+  return { command, given: parseArguments(command, words.slice(1)) };
+}
+
+/** Whether more is wanted from where the words were typed: an answer, a password, a file. */
+export function wantsTerminal(command: Command, given: ParsedArguments, isAtTerminal: boolean): boolean {
+  const { change } = command;
+  const mayAsk = given.confirm === true || (isAtTerminal && (change?.asks || change?.consequence !== undefined));
+  return mayAsk || given.secrets.length > 0 || filesOf(command, given).length > 0;
+}
+
+/** Undefined when nothing was done. */
+async function runGiven(
+  command: Command,
+  given: ParsedArguments,
+  streams: ShellStreams,
+): Promise<readonly Row[] | undefined> {
+  for (const warning of given.warnings) streams.error(`Warning: ${warning}\n`);
+  if (await declined(command, given, streams)) return nothingDone(streams);
+  const accepted = await withConsequence(command, given, streams);
+  if (accepted === undefined) return nothingDone(streams);
+  const answered = await answer(command, await withSecrets(accepted, streams), streams);
+  if (command.isQuiet?.(given.parameters) === true) streams.error(printQuietly(command, given, answered));
+  else streams.out(print(command, given, answered));
+  return answered.rows;
+}
+
+function nothingDone(streams: ShellStreams): undefined {
+  streams.error('Nothing was done.\n');
+}
+
+/** Somebody may have mistyped a word of the program itself, such as `demo`. */
+function findCommand(name: string): Command {
+  const near = name.includes('-') ? undefined : nearestNames(name, subCommands, 1)[0];
+  if (near === undefined) return registry.find(name);
+  throw new Problem(
+    'CommandUnknown',
+    `Cannot run ${JSON.stringify(name)}: there is no such command. Did you mean ${near}?`,
+  );
+}
+
+/** Empty without objects, in every format: cron mails whatever is printed. */
+export function printQuietly(command: Command, given: ParsedArguments, answered: AdminAnswer): string {
+  return answered.rows.length === 0 ? '' : print(command, given, answered);
+}
+
+function print(command: Command, given: ParsedArguments, answered: AdminAnswer): string {
+  if (command.name === 'Get-Help' && given.format === undefined) {
+    return answered.rows.map((row) => helpText(registry.find(String(row['Name'])))).join('\n');
+  }
+  return formatAnswer(command, answered, given.format ?? command.defaultFormat);
+}
+
+async function answer(command: Command, given: ParsedArguments, streams: ShellStreams): Promise<AdminAnswer> {
+  const request = { command: command.name, parameters: { ...given.parameters } };
+  if (!command.needsCluster) return await executeLocally(request);
+  const access = findCluster(given.data ?? nearestDataFolder());
+  const client = new AdminClient(access, (line) => streams.error(`${escapeControl(line)}\n`));
+  return await client.run(request);
+}
+
+/**
+ * The question is for people at a terminal, who may have mistyped. A script has no way to answer, and has written what
+ * it wants; only an explicit -Confirm makes it fail.
+ */
+async function declined(command: Command, given: ParsedArguments, streams: ShellStreams): Promise<boolean> {
+  const { change } = command;
+  const { WhatIf: whatIf, Force: force } = given.parameters;
+  if (change === undefined || whatIf === true || force === true) return false;
+  const wanted = given.confirm ?? (change.asks && streams.ask !== undefined);
+  if (!wanted) return false;
+  if (streams.ask === undefined) {
+    throw new Problem(
+      'CannotAsk',
+      `Cannot run ${command.name}: -Confirm asks, and nobody sits at a terminal. Leave it out.`,
+    );
+  }
+  const parameters = command.parameters.safeParse(given.parameters);
+  if (!parameters.success) return false; // the host will say what is wrong
+  return !(await streams.ask(`${escapeControl(change.describe(parameters.data))}? [y/N] `));
+}
+
+/**
+ * The second question of a command that may lose something: the cluster says from its facts what. Yes to it is what
+ * -Force says in a script. `given` as it goes on; undefined after a no.
+ */
+async function withConsequence(
+  command: Command,
+  given: ParsedArguments,
+  streams: ShellStreams,
+): Promise<ParsedArguments | undefined> {
+  const { parameters } = given;
+  const isSettled = parameters['WhatIf'] === true || parameters['Force'] === true || given.confirm === false;
+  if (command.change?.consequence === undefined || isSettled || streams.ask === undefined) return given;
+  const { whatIf } = await answer(command, { ...given, parameters: { ...parameters, WhatIf: true } }, streams);
+  const question = `${escapeControl(whatIf ?? '')}. Are you sure? [y/N] `;
+  return (await streams.ask(question)) ? { ...given, parameters: { ...parameters, Force: true } } : undefined;
+}
+
+function filesOf(command: Command, given: ParsedArguments): readonly string[] {
+  const files = parametersOf(command).filter(({ name, isFile }) => isFile && name in given.parameters);
+  return files.map(({ name }) => name);
+}
+
+/** With the texts of the files that were named. */
+function withFiles(command: Command, given: ParsedArguments): ParsedArguments {
+  const texts = filesOf(command, given).map((name) => [name, fileParameter(name, String(given.parameters[name]))]);
+  return texts.length === 0 ? given : { ...given, parameters: { ...given.parameters, ...Object.fromEntries(texts) } };
+}
+
+/** With the values of parameters that were named without one. Nothing is asked for what is not done. */
+async function withSecrets(given: ParsedArguments, streams: ShellStreams): Promise<ParsedArguments> {
+  if (given.parameters['WhatIf'] === true) return given;
+  const values = given.secrets.length === 0 ? [] : await streams.secrets(given.secrets);
+  const secrets = given.secrets.map((name, index) => [name, values[index]]);
+  return { ...given, parameters: { ...given.parameters, ...Object.fromEntries(secrets) } };
+}
+
+/** A question on the terminal; anything but y or yes is no. */
+export async function askOnTerminal(question: string): Promise<boolean> {
+  const terminal = createInterface({ input: process.stdin, output: process.stderr });
+  try {
+    return /^\s*y(es)?\s*$/i.test(await terminal.question(question));
+  } finally {
+    terminal.close();
+  }
+}

@@ -1,0 +1,38 @@
+/** The thread behind Export-Mailbox: it writes a mailbox of the cluster into files of this host. */
+import { rmSync } from 'node:fs';
+import { workerData } from 'node:worker_threads';
+import type { transferMethods } from '../../admin/host-methods.ts';
+import type { QuestionOf } from '../../base/wire/method.ts';
+import { freshFolder } from '../../host/disk/folders.ts';
+import { progressLine } from '../import/progress-line.ts';
+import { runThread } from '../merge/merge-thread.ts';
+import { foldersOf, messagesOf } from './mailbox-reader.ts';
+import { MaildirWriter } from './maildir-writer.ts';
+import { MboxWriter } from './mbox-writer.ts';
+
+export type ExportOrder = QuestionOf<typeof transferMethods.exportMailbox>;
+
+await runThread(async (port, onProgress) => {
+  const { address, path, format } = workerData as ExportOrder;
+  const target = freshFolder(path);
+  try {
+    const folders = await foldersOf(port, address);
+    const total = folders.reduce((sum, { messages }) => sum + messages, 0);
+    const writer = new (format === 'Mbox' ? MboxWriter : MaildirWriter)(target.temporary);
+    const startMs = performance.now();
+    for (const { id, name } of folders) {
+      const folder = writer.folder(name);
+      for await (const page of messagesOf(port, id)) {
+        for (const message of page) folder.add(message);
+        const { messages } = writer.written;
+        onProgress(progressLine(messages, Math.max(messages, total), performance.now() - startMs));
+      }
+      folder.close();
+    }
+    writer.subscribe(folders.map(({ name }) => name));
+    target.finish();
+    return writer.written;
+  } finally {
+    rmSync(target.temporary, { recursive: true, force: true });
+  }
+});

@@ -1,0 +1,34 @@
+/** Reads a mailbox from its active copy, folder by folder, for who writes it to files. */
+import { call } from '../../base/wire/method.ts';
+import { messageMethods } from '../../copy-api/message-methods.ts';
+import { decodePage, type ExportedMessage } from '../../mailbox/message-export.ts';
+import { heldMessages, type MergePort, patiently } from '../merge/merge-mailbox.ts';
+
+export interface ExportedFolder {
+  readonly id: number;
+  readonly name: string;
+  readonly messages: number;
+}
+
+/** Those with messages. */
+export async function foldersOf(port: MergePort, address: string): Promise<readonly ExportedFolder[]> {
+  const held = await patiently(port.rest, () => heldMessages(port, address));
+  const byFolder = Map.groupBy(held, ({ folderId }) => folderId);
+  return [...byFolder].map(([id, messages]) => ({
+    id,
+    name: messages[0]?.folderName ?? '',
+    messages: messages.length,
+  }));
+}
+
+/** Page by page. What comes while it reads comes too. */
+export async function* messagesOf(port: MergePort, folderId: number): AsyncGenerator<readonly ExportedMessage[]> {
+  for (let afterUid = 0; ; ) {
+    const question = { folderId, afterUid };
+    const page = decodePage(await patiently(port.rest, () => call(port, messageMethods.exportMessages, question)));
+    const last = page.at(-1);
+    if (last === undefined) return;
+    yield page;
+    afterUid = last.uid;
+  }
+}

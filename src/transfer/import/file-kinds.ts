@@ -1,0 +1,48 @@
+/**
+ * What a file is. Its first bytes decide, since people call their folders `cron.log` or `Outlook.pst`, and programs
+ * call the file after the folder. The name only says what to tell of a file that is no mail.
+ */
+import { parseHeader } from '../../mail/message/header.ts';
+
+/** Mail programs and servers keep them beside mail. */
+export const COMPANIONS =
+  /^\.|\.(msf|dat|lock|index|cache|log|sqlite|db|plist|emlxpart|cmeta)$|^(dovecot[.-]|cyrus\.|Envelope Index|table_of_contents$|desktop\.ini$|filterlog\.html$)/i;
+
+const OUTLOOK = 'an Outlook data file: let Outlook copy it to the mailbox, or convert it to mbox with readpst';
+const BY_IMAP = 'import from its server, with -From imaps://';
+
+const BY_BEGINNING: readonly (readonly [RegExp, string])[] = [
+  [/^!BDN/, OUTLOOK],
+  [/^\d M[0-9a-f]+ C[0-9a-f]+\n/, `a file of Dovecot's mdbox or sdbox: ${BY_IMAP}`],
+  [/^CRYPTED/, `a message that Dovecot has encrypted: ${BY_IMAP}`],
+  [/^\xff\xfeF\0r\0o\0m\0 \0/, 'an mbox file saved as UTF-16: save it as UTF-8'],
+  [/^From [^\r\n]*\r[^\n]+$/, 'its lines end in CR alone: convert them to LF'],
+];
+
+export const ARCHIVE = 'an archive: unpack it first';
+
+const BY_NAME: readonly (readonly [RegExp, string])[] = [
+  [/\.(pst|ost)$/i, OUTLOOK],
+  [/\.msg$/i, 'an Outlook message: save it as .eml'],
+  [/\.(olm|olk1[45]\w+)$/i, 'a file of Outlook for Mac: let Outlook copy it to the mailbox'],
+  [/\.(zip|gz|tgz|tar|bz2|xz|zst|7z)$/i, ARCHIVE],
+];
+
+/** What to do with mail in a form that is not read here. `beginning`: as latin1. */
+export function otherFormatOf(name: string, beginning: string): string | undefined {
+  const found = BY_BEGINNING.find(([form]) => form.test(beginning)) ?? BY_NAME.find(([form]) => form.test(name));
+  return found?.[1];
+}
+
+/** A `From ` line with a field behind it. */
+export function beginsAsMbox(beginning: string): boolean {
+  return /^[\r\n]*From [^\n]*\n(?:[!-9;-~]+[ \t]*:|>?From )/.test(beginning);
+}
+
+const MAIL_FIELDS = new Set(['from', 'to', 'date', 'subject', 'message-id', 'received', 'return-path']);
+
+/** Stricter than beginning with a header, which a log or a list of settings may do. */
+export function looksLikeMessage(bytes: Buffer): boolean {
+  const fields = parseHeader(bytes);
+  return fields[0]?.start === 0 && fields.filter(({ lowerName }) => MAIL_FIELDS.has(lowerName)).length >= 2;
+}

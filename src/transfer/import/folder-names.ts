@@ -1,0 +1,47 @@
+/**
+ * Which folder of a mailbox mail from a file belongs into. Programs call the same folders by many names; what was the
+ * trash or the sent mail there is so here too.
+ */
+import { decodeModifiedUtf7, INBOX, isAscii, normaliseMailboxName } from '../../mail/mailbox-name.ts';
+import { COMPANIONS, otherFormatOf } from './file-kinds.ts';
+import { specialFolder } from './special-folders.ts';
+
+/** By them a Maildir, or a folder of Apple Mail, is known. */
+const LAYOUT_NAMES: readonly string[] = ['cur', 'new', 'mbox'];
+
+/** Gmail has its own folders below this one. */
+export const GMAIL_LEVEL = /^\[(Gmail|Google Mail)\]$/;
+
+/** Undefined when no folder can be called so. */
+export function folderNameOf(levels: readonly string[]): string | undefined {
+  const clean = levels
+    .map((level) => level.trim().replace(/[/\p{Cc}\p{Zl}\p{Zp}]|^\.\.?$/gu, '_'))
+    .filter((level) => level !== '');
+  const isOfGmail = GMAIL_LEVEL.test(clean[0] ?? '') && specialFolder(clean[1] ?? '') !== undefined;
+  const [first = INBOX, ...rest] = isOfGmail ? clean.slice(1) : clean;
+  return normaliseMailboxName([specialFolder(first) ?? first, ...rest].join('/'));
+}
+
+/** Of a directory that is a Maildir or lies in one: `.Work.2019` of Maildir++, or one level as it is called. */
+export function maildirLevels(name: string): readonly string[] {
+  if (KMAIL_BELOW.test(name)) return [levelOfFile(name)];
+  const levels = name.startsWith('.') ? name.split('.').filter((level) => level !== '') : [name];
+  // In modified UTF-7 or, as some write it, in UTF-8. Dovecot writes a dot within a name as the standard would not.
+  return levels.map((level) => decodeModifiedUtf7(level.replaceAll('&AC4-', '.')) ?? level);
+}
+
+/** What is below KMail's folder `Work` lies in `.Work.directory`. */
+const KMAIL_BELOW = /^\.(.+)\.directory$/;
+
+/** Without what mail programs add to the name of a file or a folder. Servers write names in modified UTF-7. */
+export function levelOfFile(name: string): string {
+  const level = KMAIL_BELOW.exec(name)?.[1] ?? name.replace(/\.(mbox|imapmbox|mbx|sbd|mbs)$/i, '');
+  const decoded = decodeModifiedUtf7(level) ?? level;
+  return isAscii(decoded) ? level : decoded;
+}
+
+/** Whether every program takes an mbox file of this name for the folder of the same name. */
+export function isPlainFileName(name: string): boolean {
+  const isOtherKind = COMPANIONS.test(name) || otherFormatOf(name, '') !== undefined;
+  return !isOtherKind && !LAYOUT_NAMES.includes(name) && levelOfFile(name) === name;
+}

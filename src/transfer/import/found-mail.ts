@@ -1,0 +1,148 @@
+/**
+ * The messages in a file or a directory, whatever program has left them, each with its folder, flags and date. What is
+ * no message, or cannot be read, is named with the reason and keeps nothing else from being read. Nothing is changed.
+ */
+import { statSync } from 'node:fs';
+import { basename } from 'node:path';
+import { crc32 } from '../../base/checksum.ts';
+import { messageOf, Problem } from '../../base/problem.ts';
+import { FLAG_SEEN } from '../../mail/flags.ts';
+import { arrivalOf, beginsWithHeader, type Marks } from '../../mail/mbox/kept-message.ts';
+import type { MboxRange } from '../../mail/mbox/mbox.ts';
+import { MAX_MESSAGE_BYTES } from '../../store/limits.ts';
+import { isEmlx } from './apple-mail.ts';
+import { isCompressed } from './compressed.ts';
+import { ARCHIVE, beginsAsMbox, looksLikeMessage, otherFormatOf } from './file-kinds.ts';
+import { folderNameOf } from './folder-names.ts';
+import type { OldMessage } from './import-mail.ts';
+import { type MailFile, MailFiles } from './mail-files.ts';
+import { isMaildirName } from './maildir.ts';
+import { beginningOf, type KeptMail, rangesOf, readPart, readSingle, withFile } from './message-files.ts';
+import { Tally, TOO_LARGE } from './tally.ts';
+
+export interface FoundMessage extends OldMessage {
+  readonly path: string;
+  /** Of an mbox file: which part of it. */
+  readonly range: MboxRange | undefined;
+}
+
+const READ: Marks = { flags: FLAG_SEEN, keywords: [], isGone: false };
+const UNREAD: Marks = { ...READ, flags: 0 };
+
+export class MailSearch extends Tally {
+  readonly messages: FoundMessage[] = [];
+  readonly #onFile: () => void;
+  /** Takeout's file for each label has a message with all its labels: in which file it was first. */
+  readonly #labelled = new Map<string, string>();
+
+  /** `onFile`: told after each file. */
+  constructor(onFile: () => void) {
+    super();
+    this.#onFile = onFile;
+  }
+
+  /** Problem('SourceMissing') */
+  search(root: string): void {
+    new MailFiles(this, (file) => {
+      try {
+        this.#file(file);
+      } catch (error) {
+        this.passOver(file.path, messageOf(error));
+      }
+      this.#onFile();
+    }).walk(root);
+  }
+
+  #file(file: MailFile): void {
+    const name = basename(file.path);
+    const bytes = beginningOf(file.path);
+    const beginning = bytes.toString('latin1');
+    const isOne = file.part !== undefined && (isMaildirName(name) || /\.eml$/i.test(name));
+    if (beginsAsMbox(beginning)) return isOne || /\.eml$/i.test(name) ? this.#single(file) : this.#mbox(file);
+    const isMessage = looksLikeMessage(bytes);
+    const isPacked = isCompressed(bytes) && (file.part !== undefined || /\.eml\.\w+$/i.test(name));
+    const other = isMessage || isPacked ? undefined : otherFormatOf(name, beginning);
+    if (other !== undefined) return this.passOver(file.path, other);
+    if (isCompressed(bytes) && !isPacked) return this.passOver(file.path, ARCHIVE);
+    if (file.isCompanion && !isMessage && !isPacked && !isEmlx(name, beginning)) return;
+    const isMbox = !isOne && (/^From (?![ \t]*:)/.test(beginning) || /(^|\.)(mbox|mbx)$/i.test(name));
+    return isMbox && beginning !== '' ? this.#mbox(file, isMessage) : this.#single(file);
+  }
+
+  /** `mayBeOne`: it begins as a message does. */
+  #mbox(found: MailFile, mayBeOne = false): void {
+    const { path, levels } = found;
+    withFile(path, (file) => {
+      const ranges = rangesOf(file);
+      if (ranges.length === 0) return mayBeOne ? this.#single(found) : this.passOver(path, 'no message is in it');
+      this.inSource += ranges.length;
+      const unmarked: number[] = [];
+      let isMarking = false;
+      for (const [index, range] of ranges.entries()) {
+        const place = `${path}, message ${index + 1}`;
+        try {
+          const mail = readPart(file, range);
+          const next = this.messages.length;
+          this.#add({ path, range, place }, mail, levels);
+          if (mail.marks === undefined && this.messages.length > next) unmarked.push(next);
+          isMarking ||= mail.marks?.isOfStatus === true;
+        } catch (error) {
+          this.leaveOut(place, messageOf(error));
+        }
+      }
+      // mutt, Dovecot and readpst write no Status into mail that is new.
+      for (const index of isMarking ? unmarked : [])
+        this.messages[index] = { ...(this.messages[index] as FoundMessage), flags: 0 };
+    });
+  }
+
+  #single({ path, own, part, marks: named }: MailFile): void {
+    const mail = readSingle(path);
+    // A server has the time of arrival as that of the file; Thunderbird that of its last change.
+    const isOfServer = part !== undefined && (named !== undefined || !/(\/\d+|\.eml)$/i.test(path));
+    const marks = named ?? mail.marks ?? (isOfServer ? UNREAD : READ);
+    const dateMs = isOfServer ? statSync(path).mtimeMs : mail.dateMs;
+    this.#add({ path, range: undefined, place: path }, { ...mail, marks, dateMs }, own);
+    this.inSource += 1;
+  }
+
+  #add(origin: Pick<FoundMessage, 'path' | 'range' | 'place'>, mail: KeptMail, levels: readonly string[]): void {
+    const { bytes, marks: { flags, keywords } = READ, folders = [levels] } = mail;
+    const { path, place } = origin;
+    const names = new Set(folders.map(folderNameOf));
+    const hasBadName = names.delete(undefined);
+    const fault = faultOf(mail) ?? (names.size === 0 ? 'no folder can be called so' : undefined);
+    if (fault !== undefined) return this.leaveOut(place, fault);
+    const timeMs = mail.dateMs ?? arrivalOf(bytes) ?? mail.roughDateMs ?? statSync(path).mtimeMs;
+    // Whole seconds: IMAP knows no others, and a Maildir that was copied keeps no others.
+    const content = { sizeBytes: bytes.length, crc32: crc32(bytes), internalDateMs: Math.floor(timeMs / 1000) * 1000 };
+    if (mail.folders !== undefined && this.#isRepeated(JSON.stringify([content, ...names]), path)) {
+      this.inSource -= 1;
+      return;
+    }
+    if (mail.remark !== undefined) this.remark(place, mail.remark);
+    if (hasBadName) this.remark(place, 'it came without one of its labels: no folder can be called so');
+    for (const folderName of names as Set<string>)
+      this.messages.push({ ...origin, flags, keywords, folderName, ...content });
+  }
+
+  #isRepeated(key: string, path: string): boolean {
+    const first = this.#labelled.get(key) ?? path;
+    this.#labelled.set(key, first);
+    return first !== path;
+  }
+}
+
+function faultOf({ bytes, marks }: KeptMail): string | undefined {
+  if (marks?.isGone === true) return 'it was deleted there';
+  if (bytes.length === 0) return 'it is empty';
+  if (bytes.length > MAX_MESSAGE_BYTES) return TOO_LARGE;
+  return beginsWithHeader(bytes) ? undefined : 'it is no message: it does not begin with a header';
+}
+
+/** As it was when it was found. Problem('SourceChanged'), or what keeps the file from being read. */
+export function readFound({ path, range, sizeBytes, crc32: checksum }: FoundMessage): Buffer {
+  const { bytes } = range === undefined ? readSingle(path) : withFile(path, (file) => readPart(file, range));
+  if (bytes.length === sizeBytes && crc32(bytes) === checksum) return bytes;
+  throw new Problem('SourceChanged', 'it has changed since it was read');
+}

@@ -1,0 +1,44 @@
+/** What the folders of another IMAP server are here, and which of them only show what lies in others. */
+import type { ListResponse } from 'imapflow';
+import { folderNameOf, GMAIL_LEVEL } from './folder-names.ts';
+
+export interface OldFolder {
+  /** Its name there. */
+  readonly box: string;
+  /** Undefined when no folder can be called so. */
+  readonly folderName: string | undefined;
+  /** It shows again what lies in other folders, and perhaps more: Gmail's archived mail is in All Mail alone. */
+  readonly isView: boolean;
+}
+
+/** RFC 6154 and RFC 8457, and the words of Gmail's XLIST. */
+const ALL = ['\\All', '\\AllMail'];
+const VIEWS = [...ALL, '\\Flagged', '\\Starred', '\\Important'];
+
+/** Those that can hold mail; views last. */
+export function oldFolders(listed: readonly ListResponse[]): readonly OldFolder[] {
+  const real = listed.filter(({ flags }) => !flags.has('\\Noselect') && !flags.has('\\NonExistent'));
+  const rankOf = (box: ListResponse): number => (showsAll(box) ? 1 : VIEWS.some((flag) => box.flags.has(flag)) ? 2 : 0);
+  return real
+    .toSorted((one, other) => rankOf(one) - rankOf(other))
+    .map((box) => {
+      const isView = rankOf(box) > 0;
+      return { box: box.path, folderName: isView ? 'Archive' : folderNameOf(levelsOf(box)), isView };
+    });
+}
+
+export function showsAll({ flags, specialUse, path }: ListResponse): boolean {
+  return ALL.some((flag) => flags.has(flag) || specialUse === flag) || path === '[Gmail]/All Mail';
+}
+
+/** Without the prefix of servers that have every folder below the inbox. */
+function levelsOf({ path, delimiter, specialUse, specialUseSource }: ListResponse): readonly string[] {
+  const levels = delimiter ? path.split(delimiter) : [path];
+  const [first = '', ...rest] = levels;
+  const isBelowInbox = rest.length > 0 && first.toUpperCase() === 'INBOX';
+  // The client guesses by the last level, and would take Customers/Archive for the archive.
+  const isAtTop = rest.length === 0 || (rest.length === 1 && (isBelowInbox || GMAIL_LEVEL.test(first)));
+  const special = /^\\(Sent|Drafts|Trash|Junk|Archive)$/.exec(specialUse ?? '')?.[1];
+  if (special !== undefined && (isAtTop || specialUseSource === 'extension')) return [special];
+  return isBelowInbox && delimiter === '.' ? rest : levels;
+}

@@ -1,0 +1,251 @@
+/**
+ * The mail of one user on another IMAP server, as a source to merge from. It is only read there: folders are opened for
+ * reading, and no flag changes. What this host has not read before is fetched into a folder of its own first, because
+ * only its bytes say whether the mailbox has it.
+ *
+ * A server's OK proves nothing: what comes is held against what was asked for, and that against the folder's EXISTS.
+ */
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import type { FetchMessageObject, ImapFlow } from 'imapflow';
+import { crc32 } from '../../base/checksum.ts';
+import { isProblem, Problem } from '../../base/problem.ts';
+import { addKeywords, parseFlag } from '../../mail/flags.ts';
+import { MAX_KEYWORDS } from '../../mail/limits.ts';
+import { mendedContent } from '../../mail/message/mended-content.ts';
+import { MAX_MESSAGE_BYTES } from '../../store/limits.ts';
+import { type OldFolder, oldFolders, showsAll } from './imap-folders.ts';
+import type { OldMail, OldMessage } from './import-mail.ts';
+import { importLimits } from './limits.ts';
+import { type ImapAccount, lost, OldServer } from './old-server.ts';
+import { progressLine } from './progress-line.ts';
+import type { KnownContent, ReadBefore } from './read-before.ts';
+import { Tally, TOO_LARGE } from './tally.ts';
+
+interface RemoteMessage extends OldMessage {
+  readonly box: string;
+  readonly uid: number;
+  readonly path: string | undefined;
+}
+
+/** One folder as it was listed. */
+interface Listed extends OldFolder {
+  readonly folderName: string;
+  readonly uidValidity: bigint;
+  /** What is to be fetched. */
+  readonly uids: number[];
+  readonly messages: RemoteMessage[];
+}
+
+type Listing = Pick<FetchMessageObject, 'uid' | 'flags' | 'size' | 'emailId'>;
+
+const NOT_SENT = 'it sends nothing of it';
+/** Exchange sends a notice of its own in place of a message that it cannot convert. */
+const STAND_IN = /^Subject: Retrieval using the IMAP4 protocol failed for the following message/m;
+
+export class ImapMail implements OldMail<RemoteMessage> {
+  readonly messages: RemoteMessage[] = [];
+  readonly tally = new Tally();
+  readonly #server: OldServer;
+  readonly #folder: string;
+  readonly #readBefore: ReadBefore;
+  /** Gmail's X-GM-MSGID or EMAILID (RFC 8474) of what was listed: a view's message is known without its bytes. */
+  readonly #ids = new Set<string>();
+  #fetched = 0;
+  /** The server's losses when it last sent a message, or a folder was begun. */
+  #lossesBefore = 0;
+
+  /** `folder`: for what is fetched; whoever gave it removes it. */
+  constructor(account: ImapAccount, { folder, readBefore }: { folder: string; readBefore: ReadBefore }) {
+    this.#folder = folder;
+    this.#readBefore = readBefore;
+    this.#server = new OldServer(account);
+  }
+
+  /** Problem('SourceUnreachable' | 'SourceRefused' | 'SourceLost' | 'SourceChanged') */
+  async open(onProgress: (line: string) => void): Promise<void> {
+    mkdirSync(this.#folder, { recursive: true, mode: 0o700 });
+    const client = await this.#server.connect();
+    try {
+      // All folders are counted first, so that the time left is that of the whole account.
+      const folders: Listed[] = [];
+      for (const folder of await this.#foldersOf(client)) folders.push(...(await this.#list(folder)));
+      await this.#fetchAll(folders, onProgress);
+      this.#gather(folders);
+    } catch (error) {
+      throw isProblem(error) ? error : lost(error);
+    } finally {
+      this.#readBefore.save();
+    }
+  }
+
+  async read({ box, uid, path }: RemoteMessage): Promise<Buffer> {
+    if (path !== undefined) return readFileSync(path);
+    let bytes: Buffer | undefined;
+    const why = await this.#server.attempt(box, async (client) => {
+      const message = await client.fetchOne(String(uid), { source: true }, { uid: true });
+      const source = message ? message.source : undefined;
+      if (source?.length) bytes = mendedContent(source);
+    });
+    if (bytes === undefined) throw new Error(unreadable(why));
+    return bytes;
+  }
+
+  close(): void {
+    this.#server.close();
+  }
+
+  async #foldersOf(client: ImapFlow): Promise<readonly OldFolder[]> {
+    const listed = await client.list();
+    if (!client.usable) throw new Error('it has closed the connection');
+    if (client.capabilities.has('X-GM-EXT-1') && !listed.some(showsAll))
+      this.tally.remark(
+        'All Mail',
+        "it is hidden, and archived mail with it: turn on Show in IMAP in Gmail's settings",
+      );
+    return oldFolders(listed);
+  }
+
+  /** Nothing when it cannot be read. */
+  async #list({ box, folderName, isView }: OldFolder): Promise<readonly Listed[]> {
+    const { listings, exists, uidValidity, why } = await this.#listingOf(box);
+    if (exists === undefined || folderName === undefined) {
+      const reason = exists === undefined ? `the old server cannot open it: ${why}` : 'no folder can be called so';
+      this.tally.passOver(box, reason, exists ?? 1);
+      return [];
+    }
+    const unlisted = exists - listings.length;
+    if (unlisted > 0)
+      this.tally.passOver(box, `the old server does not list ${unlisted} of its ${exists} messages`, unlisted);
+    const folder: Listed = { box, folderName, isView, uidValidity, uids: [], messages: [] };
+    for (const { uid, flags, size = 0, emailId } of listings) {
+      if (isView && emailId !== undefined && this.#ids.has(emailId)) continue;
+      if (emailId !== undefined) this.#ids.add(emailId);
+      this.tally.inSource += 1;
+      const known = flags && this.#readBefore.get(keyOf(folder, uid));
+      if (size > MAX_MESSAGE_BYTES) this.tally.leaveOut(placeOf(box, uid), TOO_LARGE);
+      else if (known === undefined) folder.uids.push(uid);
+      else folder.messages.push(remoteMessage(folder, { uid, flags }, known, undefined));
+    }
+    return [folder];
+  }
+
+  /** `exists`: undefined when it cannot be opened. */
+  async #listingOf(box: string) {
+    const found = new Map<number, Listing>();
+    const state: { exists: number | undefined; uidValidity: bigint } = { exists: undefined, uidValidity: 0n };
+    const ask = async (client: ImapFlow, query: object): Promise<void> => {
+      if (client.mailbox === false) return;
+      Object.assign(state, { exists: client.mailbox.exists, uidValidity: client.mailbox.uidValidity });
+      if (client.mailbox.exists === 0) return;
+      for await (const listing of client.fetch('1:*', { uid: true, ...query }))
+        if (listing.uid > 0) found.set(listing.uid, { ...found.get(listing.uid), ...listing });
+    };
+    const isWhole = (): boolean => found.size >= (state.exists ?? Infinity);
+    let why = await this.#server.attempt(box, (client) => ask(client, { flags: true, size: true }));
+    // For a size the server may have to read the message.
+    if (!isWhole()) why = await this.#server.attempt(box, (client) => ask(client, { flags: true }));
+    if (!isWhole() && state.exists !== undefined) {
+      await this.#server.attempt(box, async (client) => {
+        for (const uid of (await client.search({ all: true }, { uid: true })) || [])
+          if (!found.has(uid)) found.set(uid, { uid });
+      });
+    }
+    return { ...state, why, listings: [...found.values()].sort((one, other) => one.uid - other.uid) };
+  }
+
+  async #fetchAll(folders: readonly Listed[], onProgress: (line: string) => void): Promise<void> {
+    const total = folders.reduce((sum, { uids }) => sum + uids.length, 0);
+    const startMs = performance.now();
+    let done = 0;
+    for (const folder of folders) {
+      this.#lossesBefore = this.#server.losses;
+      for (let from = 0; from < folder.uids.length; from += importLimits.fetchedAtOnce) {
+        const some = folder.uids.slice(from, from + importLimits.fetchedAtOnce);
+        await this.#fetchSome(folder, new Set(some));
+        done += some.length;
+        onProgress(progressLine(done, total, performance.now() - startMs, 'messages read'));
+      }
+    }
+  }
+
+  /** A server may stop at a message that it cannot read: the first missing one is asked for alone, then the rest. */
+  async #fetchSome(folder: Listed, left: Set<number>): Promise<void> {
+    while (left.size > 0 && this.#server.losses - this.#lossesBefore < importLimits.lossesInARow) {
+      await this.#fetch(folder, [...left], left);
+      const [first] = left;
+      if (first === undefined) return;
+      const why = await this.#fetch(folder, [first], left);
+      if (left.delete(first)) this.tally.leaveOut(placeOf(folder.box, first), unreadable(why));
+    }
+    for (const uid of left)
+      this.tally.leaveOut(placeOf(folder.box, uid), 'the old server closes every connection: run the command again');
+  }
+
+  /** What comes is taken out of `left`. */
+  #fetch(folder: Listed, uids: readonly number[], left: Set<number>): Promise<string | undefined> {
+    const { box } = folder;
+    return this.#server.attempt(box, async (client) => {
+      if (client.mailbox !== false && client.mailbox.uidValidity !== folder.uidValidity)
+        throw new Problem('SourceChanged', `Cannot read ${box}: it was recreated since. Run the command again.`);
+      const query = { uid: true, flags: true, internalDate: true, source: true };
+      for await (const message of client.fetch(uids.join(','), query, { uid: true }))
+        if (message.source?.length && left.delete(message.uid))
+          this.#keep(folder, message, mendedContent(message.source));
+    });
+  }
+
+  #keep(folder: Listed, message: FetchMessageObject, bytes: Buffer): void {
+    const place = placeOf(folder.box, message.uid);
+    this.#lossesBefore = this.#server.losses;
+    if (bytes.length > MAX_MESSAGE_BYTES) return this.tally.leaveOut(place, TOO_LARGE);
+    if (STAND_IN.test(bytes.toString('latin1', 0, Math.min(bytes.indexOf('\r\n\r\n'), importLimits.beginningBytes))))
+      return this.tally.leaveOut(place, 'Exchange cannot convert it for IMAP: copy it with Outlook');
+    const path = join(this.#folder, String(++this.#fetched));
+    writeFileSync(path, bytes, { mode: 0o600 });
+    const internalDateMs = new Date(message.internalDate ?? 0).getTime() || 0;
+    const content = { sizeBytes: bytes.length, crc32: crc32(bytes), internalDateMs };
+    this.#readBefore.note(keyOf(folder, message.uid), content);
+    folder.messages.push(remoteMessage(folder, message, content, path));
+  }
+
+  /** Of a view only what no folder before it has. */
+  #gather(folders: readonly Listed[]): void {
+    const seen = new Set<string>();
+    const contentOf = (each: KnownContent): string => `${each.sizeBytes} ${each.crc32} ${each.internalDateMs}`;
+    for (const { messages, isView } of folders) {
+      const own = isView ? messages.filter((message) => !seen.has(contentOf(message))) : messages;
+      this.tally.inSource -= messages.length - own.length;
+      for (const message of own.toSorted((one, other) => one.uid - other.uid)) {
+        seen.add(contentOf(message));
+        this.messages.push(message);
+      }
+    }
+  }
+}
+
+function unreadable(why: string | undefined): string {
+  return `the old server cannot read it: ${why ?? NOT_SENT}`;
+}
+
+function placeOf(box: string, uid: number): string {
+  return `${box}, UID ${uid}`;
+}
+
+/** In what was read before. */
+function keyOf({ uidValidity, box }: Listed, uid: number): string {
+  return `${uidValidity} ${uid} ${box}`;
+}
+
+function remoteMessage(
+  { box, folderName }: Listed,
+  { uid, flags: names }: { readonly uid: number; readonly flags?: ReadonlySet<string> | undefined },
+  content: KnownContent,
+  path: string | undefined,
+): RemoteMessage {
+  const known = [...(names ?? [])].flatMap((name) => parseFlag(name) ?? []);
+  const flags = known.reduce((all, flag) => (flag.kind === 'system' ? all | flag.bit : all), 0);
+  const words = known.flatMap((flag) => (flag.kind === 'keyword' ? flag.keyword : []));
+  const keywords = addKeywords([], words).slice(0, MAX_KEYWORDS);
+  return { box, uid, path, place: placeOf(box, uid), folderName, flags, keywords, ...content };
+}

@@ -1,0 +1,73 @@
+/**
+ * The messages of a source, merged into a mailbox and counted. One that cannot be read a second time is named, and the
+ * others come. A message with several labels lies in several folders, and counts once.
+ */
+import { isProblem, messageOf } from '../../base/problem.ts';
+import { normaliseMailboxName } from '../../mail/mailbox-name.ts';
+import { MailboxMerger, type MergePort, type MergeTarget, type SourceMessage } from '../merge/merge-mailbox.ts';
+import { folderOf } from '../merge/merge-plan.ts';
+import type { LeftOut, Tally } from './tally.ts';
+
+export interface OldMessage extends SourceMessage {
+  /** Where it is in the source, for people; no other message has the same. */
+  readonly place: string;
+}
+
+export interface OldMail<M extends OldMessage> {
+  readonly messages: readonly M[];
+  readonly tally: Tally;
+  /** Problem('SourceLost') ends the import; any other error is this message's alone. */
+  read(message: M): Buffer | Promise<Buffer>;
+}
+
+export interface ImportResult {
+  /** The sum of the next three. */
+  readonly inSource: number;
+  readonly imported: number;
+  readonly alreadyThere: number;
+  readonly leftOut: number;
+  readonly report: readonly LeftOut[];
+}
+
+/** Problem('SourceLost' | 'MailboxFull' | …) */
+export async function importMail<M extends OldMessage>(
+  source: OldMail<M>,
+  target: MergeTarget,
+  port: MergePort,
+  onProgress: (line: string) => void,
+): Promise<ImportResult> {
+  const { tally } = source;
+  const brought = new Set<string>();
+  const failed = new Map<string, string>();
+  const fitting = source.messages.filter((message) => {
+    const fits = normaliseMailboxName(folderOf(message, target.targetFolder)) !== undefined;
+    if (!fits) failed.set(message.place, `no folder can be called ${folderOf(message, target.targetFolder)}`);
+    return fits;
+  });
+  const read = async (message: M) => {
+    try {
+      const bytes = await source.read(message);
+      brought.add(message.place);
+      return { bytes };
+    } catch (error) {
+      if (isProblem(error, 'SourceLost')) throw error;
+      failed.set(message.place, `${messageOf(error)}: run the command again`);
+      return undefined;
+    }
+  };
+  // A batch is of one folder, and labels take turns in a file.
+  const messages = [...Map.groupBy(fitting, ({ folderName }) => folderName).values()].flat();
+  await new MailboxMerger({ messages, subscriptions: [], read }, target, port).run(onProgress);
+  for (const [place, why] of failed) tally.leaveOut(place, why, brought.has(place) ? 0 : 1);
+  const places = new Set(source.messages.map(({ place }) => place));
+  const alreadyThere = [...places].filter((place) => !brought.has(place) && !failed.has(place)).length;
+  const unknown = tally.inSource - brought.size - alreadyThere - tally.notTaken;
+  if (unknown > 0) tally.leaveOut('the source', `it has counted ${unknown} more than it has shown`, unknown);
+  return {
+    inSource: tally.inSource,
+    imported: brought.size,
+    alreadyThere,
+    leftOut: tally.notTaken,
+    report: tally.leftOut,
+  };
+}

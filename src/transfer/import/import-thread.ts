@@ -1,0 +1,64 @@
+/**
+ * The thread behind Import-Mailbox: it finds the messages in files of this host or on another server, and merges them.
+ */
+import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
+import { dirname } from 'node:path';
+import { workerData } from 'node:worker_threads';
+import type { transferMethods } from '../../admin/host-methods.ts';
+import type { QuestionOf } from '../../base/wire/method.ts';
+import { runThread } from '../merge/merge-thread.ts';
+import { type FoundMessage, MailSearch, readFound } from './found-mail.ts';
+import { type ImportResult, importMail, type OldMail, type OldMessage } from './import-mail.ts';
+import { importLimits } from './limits.ts';
+import { progressLine } from './progress-line.ts';
+import { ReadBefore } from './read-before.ts';
+
+export type ImportOrder = QuestionOf<typeof transferMethods.importMailbox>;
+
+/** Where what is fetched lies meanwhile, what is remembered of it, and a report that is too long for an answer. */
+export interface ImportPlaces {
+  readonly fetched: string;
+  readonly readBefore: string;
+  readonly report: string;
+}
+
+await runThread(async (port, onProgress) => {
+  const { from, target, places } = workerData as ImportOrder & { readonly places: ImportPlaces };
+  const merge = async <M extends OldMessage>(source: OldMail<M>): Promise<ImportResult> => {
+    const startMs = performance.now();
+    const describe = (brought: number, missing: number): string =>
+      progressLine(brought, missing, performance.now() - startMs);
+    return withShortReport(await importMail(source, target, { ...port, describe }, onProgress), places.report);
+  };
+  if ('path' in from) return merge(findMail(from.path, onProgress));
+  // Whoever reads files does not need the client.
+  const { ImapMail } = await import('./imap-mail.ts');
+  const mail = new ImapMail(from.account, { folder: places.fetched, readBefore: new ReadBefore(places.readBefore) });
+  try {
+    await mail.open(onProgress);
+    return await merge(mail);
+  } finally {
+    mail.close();
+    rmSync(places.fetched, { recursive: true, force: true });
+  }
+});
+
+function findMail(path: string, onProgress: (line: string) => void): OldMail<FoundMessage> {
+  let files = 0;
+  const search = new MailSearch(() => {
+    files += 1;
+    if (files % importLimits.progressFiles === 0) onProgress(`${files} files read`);
+  });
+  search.search(path);
+  return { messages: search.messages, tally: search, read: readFound };
+}
+
+function withShortReport(result: ImportResult, path: string): ImportResult {
+  const { report } = result;
+  rmSync(path, { force: true });
+  if (report.length <= importLimits.reportedLines) return result;
+  mkdirSync(dirname(path), { recursive: true, mode: 0o700 });
+  writeFileSync(path, report.map(({ place, why }) => `${place}: ${why}\n`).join(''), { mode: 0o600 });
+  const whole = { place: path, why: `this file has all ${report.length} lines of the report`, count: 0 };
+  return { ...result, report: [...report.slice(0, importLimits.reportedLines - 1), whole] };
+}

@@ -1,0 +1,64 @@
+/**
+ * What the names of files say in a Maildir (cr.yp.to/proto/maildir.html), Dovecot's list of keywords beside them, and
+ * the list in which an MH folder has its flags.
+ */
+import { type Dirent, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { FLAG_ANSWERED, FLAG_DELETED, FLAG_DRAFT, FLAG_FLAGGED, FLAG_SEEN, isKeyword } from '../../mail/flags.ts';
+import { FORWARDED, type Marks } from '../../mail/mbox/kept-message.ts';
+
+const LETTERS: ReadonlyMap<string, number> = new Map([
+  ['D', FLAG_DRAFT],
+  ['F', FLAG_FLAGGED],
+  ['R', FLAG_ANSWERED],
+  ['S', FLAG_SEEN],
+  ['T', FLAG_DELETED],
+]);
+
+/** Windows cannot have a colon in a name: another character stands there. */
+const INFO = /[:;!_\uf022\uf03a]2,([A-Za-z]*)/;
+
+export const MAILDIR_PARTS: readonly string[] = ['cur', 'new', 'tmp'];
+
+/** As a server calls a message: it begins with the time, or ends with flags. */
+export function isMaildirName(name: string): boolean {
+  return /^\d{9}/.test(name) || INFO.test(name);
+}
+
+/** By their letter; none where there is no list. */
+export function maildirKeywords(folder: string, entries: readonly Dirent[]): ReadonlyMap<string, string> {
+  const text = listIn(folder, entries, 'dovecot-keywords') ?? '';
+  const lines = [...text.matchAll(/^(\d{1,2}) (\S+)$/gm)].filter(([, , word = '']) => isKeyword(word));
+  const listed = lines.map(([, index, word = '']) => [String.fromCharCode(97 + Number(index)), word] as const);
+  return new Map([['P', FORWARDED], ...listed]);
+}
+
+/** Undefined when the name says nothing. */
+export function maildirMarks(name: string, known: ReadonlyMap<string, string>): Marks | undefined {
+  const letters = INFO.exec(name)?.[1]?.split('');
+  if (letters === undefined) return undefined;
+  const flags = letters.reduce((all, letter) => all | (LETTERS.get(letter) ?? 0), 0);
+  return { flags, keywords: [...new Set(letters.flatMap((letter) => known.get(letter) ?? []))], isGone: false };
+}
+
+/** The marks of a file by its name, from lines such as `unseen: 3 7-9`; undefined where it is no message of MH. */
+export function mhMarks(folder: string, entries: readonly Dirent[]): (name: string) => Marks | undefined {
+  const text = listIn(folder, entries, '.mh_sequences')?.replace(/\r?\n[ \t]/g, ' ');
+  if (text === undefined || text.trim() === '') return () => undefined;
+  const sequence = (name: string, flag: number) => {
+    const words = new RegExp(`^${name}:(.*)$`, 'm').exec(text)?.[1]?.match(/\d+(-\d+)?/g) ?? [];
+    const ranges = words.map((word) => word.split('-').map(Number));
+    return (number: number) => (ranges.some(([from = 0, to = from]) => from <= number && number <= to) ? flag : 0);
+  };
+  const all = [sequence('unseen', FLAG_SEEN), sequence('flagged', FLAG_FLAGGED), sequence('replied', FLAG_ANSWERED)];
+  return (name) => {
+    if (!/^\d+$/.test(name)) return undefined;
+    return { flags: all.reduce((flags, of) => flags ^ of(Number(name)), FLAG_SEEN), keywords: [], isGone: false };
+  };
+}
+
+/** Throws what keeps a list that is there from being read. */
+function listIn(folder: string, entries: readonly Dirent[], name: string): string | undefined {
+  const isThere = entries.some((entry) => entry.name === name && entry.isFile());
+  return isThere ? readFileSync(join(folder, name), 'utf8') : undefined;
+}

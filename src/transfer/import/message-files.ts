@@ -1,0 +1,108 @@
+/**
+ * One message out of a file, as it is stored: unpacked, sendable, and without what an editor or the file's format has
+ * added. Each is read twice, to be compared and to be brought, and is the same both times.
+ */
+import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
+import { basename } from 'node:path';
+import { exportedDateMs, exportedStateBytes } from '../../mail/mbox/exported-mbox.ts';
+import { type Marks, marksOf } from '../../mail/mbox/kept-message.ts';
+import { withoutState } from '../../mail/mbox/kept-state.ts';
+import { type MboxRange, MboxSplitter, separatorDateMs, withoutFromQuotes } from '../../mail/mbox/mbox.ts';
+import { mendedContent } from '../../mail/message/mended-content.ts';
+import { MAX_MESSAGE_BYTES } from '../../store/limits.ts';
+import { isEmlx, readEmlx } from './apple-mail.ts';
+import { unpacked } from './compressed.ts';
+import { importLimits } from './limits.ts';
+import { readLabels } from './takeout-labels.ts';
+import { TOO_LARGE } from './tally.ts';
+
+export interface KeptMail {
+  readonly bytes: Buffer;
+  /** Undefined: the file does not say. */
+  readonly marks: Marks | undefined;
+  /** When it came, if the file knows that better than the message. */
+  readonly dateMs?: number | undefined;
+  /** For a message that has no date. */
+  readonly roughDateMs?: number | undefined;
+  /** The levels of each folder that it lay in, if it says so itself. */
+  readonly folders?: readonly (readonly string[])[];
+  /** What is to be told although it is taken. */
+  readonly remark?: string;
+}
+
+export function withFile<T>(path: string, use: (file: number) => T): T {
+  const file = openSync(path, 'r');
+  try {
+    return use(file);
+  } finally {
+    closeSync(file);
+  }
+}
+
+/** Without the mark of UTF-8. */
+export function beginningOf(path: string): Buffer {
+  return withoutMark(withFile(path, (file) => readRange(file, { start: 0, end: importLimits.beginningBytes })));
+}
+
+/** Of a file that is one message. An Error says why it cannot be read, for the report. */
+export function readSingle(path: string): KeptMail {
+  const whole = unpacked(withFile(path, (file) => readRange(file, { start: 0, end: fstatSync(file).size })));
+  if (isEmlx(basename(path), whole.toString('latin1', 0, 32))) return readEmlx(path, whole);
+  const bytes = withoutSeparator(mendedContent(plainText(whole)));
+  // Thunderbird writes into the files of its Maildir as into an mbox file.
+  const isOfThunderbird = /^X-(Mozilla-Status|Account-Key):/.test(bytes.toString('latin1', 0, 32));
+  const isRewritten = isOfThunderbird && /[/\\]cur[/\\](\d+|[^/\\]+\.eml)$/.test(path);
+  return { bytes: isRewritten ? withoutState(bytes) : bytes, marks: marksOf(bytes) };
+}
+
+/** Where the messages of an mbox file are; text before the first `From ` line counts as one. */
+export function rangesOf(file: number): readonly MboxRange[] {
+  const ranges: MboxRange[] = [];
+  const splitter = new MboxSplitter((range) => ranges.push(range));
+  const piece = Buffer.allocUnsafe(importLimits.pieceBytes);
+  for (let count = readSync(file, piece); count > 0; count = readSync(file, piece))
+    splitter.push(piece.subarray(0, count));
+  splitter.finish();
+  return splitter.lead === undefined ? ranges : [splitter.lead, ...ranges];
+}
+
+/** Of an mbox file. In an export of ours it is known which fields of state came with the message. */
+export function readPart(file: number, range: MboxRange): KeptMail {
+  const kept = withoutSeparator(mendedContent(withoutFromQuotes(plainText(readRange(file, range)))));
+  const before = readRange(file, { start: Math.max(0, range.start - importLimits.separatorBytes), end: range.start });
+  const separator = before.toString('latin1', before.lastIndexOf('\n', -2) + 1);
+  const dateMs = exportedDateMs(separator);
+  const stateBytes = dateMs === undefined ? undefined : exportedStateBytes(kept);
+  if (stateBytes !== undefined)
+    return { bytes: kept.subarray(stateBytes), marks: marksOf(kept.subarray(0, stateBytes)), dateMs };
+  const mail = readLabels(kept, separator) ?? { bytes: withoutState(kept), marks: marksOf(kept) };
+  return { ...mail, dateMs, roughDateMs: separatorDateMs(separator) };
+}
+
+function readRange(file: number, { start, end }: MboxRange): Buffer {
+  if (end - start > MAX_MESSAGE_BYTES) throw new Error(TOO_LARGE);
+  const bytes = Buffer.allocUnsafe(end - start);
+  for (let at = 0; at < bytes.length; ) {
+    const count = readSync(file, bytes, at, bytes.length - at, start + at);
+    if (count === 0) return bytes.subarray(0, at);
+    at += count;
+  }
+  return bytes;
+}
+
+/** procmail and Thunderbird leave the line of an mbox file before a single message, too. */
+function withoutSeparator(bytes: Buffer): Buffer {
+  const isThere = /^From (?![ \t]*:)/.test(bytes.toString('latin1', 0, 32));
+  return isThere ? bytes.subarray(bytes.indexOf('\n') + 1) : bytes;
+}
+
+function plainText(bytes: Buffer): Buffer {
+  const isWide = bytes[0] === 0xff && bytes[1] === 0xfe;
+  return isWide ? Buffer.from(bytes.toString('utf16le', 2)) : withoutMark(bytes);
+}
+
+const UTF8_MARK = Buffer.from([0xef, 0xbb, 0xbf]);
+
+function withoutMark(bytes: Buffer): Buffer {
+  return bytes.subarray(0, UTF8_MARK.length).equals(UTF8_MARK) ? bytes.subarray(UTF8_MARK.length) : bytes;
+}

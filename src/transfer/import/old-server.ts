@@ -1,0 +1,121 @@
+/**
+ * The connection to the IMAP server that mail is imported from. It is made again when the server has closed it: Dovecot
+ * does that over one message that it cannot read. So a question has three ends: an answer, a failure that belongs to
+ * what was asked for, or a server that is gone.
+ */
+import { ImapFlow } from 'imapflow';
+import type { imapAccount } from '../../admin/host-methods.ts';
+import { isProblem, messageOf, Problem } from '../../base/problem.ts';
+import type { Checked } from '../../base/wire/method.ts';
+
+export type ImapAccount = Checked<typeof imapAccount>;
+
+const THIS_MACHINE = /^(localhost|127\.\d+\.\d+\.\d+|::1)$/;
+const TOKEN_METHODS = ['AUTH=OAUTHBEARER', 'AUTH=XOAUTH2'];
+
+export class OldServer {
+  readonly #account: ImapAccount;
+  #client: ImapFlow | undefined;
+  /** How often the connection was made again. */
+  losses = 0;
+
+  constructor(account: ImapAccount) {
+    this.#account = account;
+  }
+
+  /** Problem('SourceUnreachable' | 'SourceRefused') */
+  async connect(): Promise<ImapFlow> {
+    const { host, port, isTls, user, password: pass = '', accessToken, acceptsAnyCertificate } = this.#account;
+    this.close();
+    const client = new ImapFlow({
+      host,
+      port,
+      secure: isTls,
+      ...(isTls || THIS_MACHINE.test(host) ? {} : { doSTARTTLS: true }),
+      auth: accessToken === undefined ? { user, pass } : { user, accessToken },
+      tls: { rejectUnauthorized: !acceptsAnyCertificate },
+      logger: false,
+      disableAutoIdle: true,
+    });
+    this.#client = client;
+    // Whoever waits for an answer hears of it.
+    client.on('error', () => undefined);
+    try {
+      await client.connect();
+      return client;
+    } catch (error) {
+      throw cannotOpen(
+        error,
+        accessToken !== undefined,
+        TOKEN_METHODS.some((name) => client.capabilities.has(name)),
+      );
+    }
+  }
+
+  /**
+   * With the folder open for reading. Resolves to why it failed, or to undefined. Problem('SourceLost'), and the
+   * Problems of `ask`.
+   */
+  async attempt(box: string, ask: (client: ImapFlow) => Promise<void>): Promise<string | undefined> {
+    const client = await this.#usable();
+    try {
+      const lock = await client.getMailboxLock(box, { readOnly: true });
+      try {
+        await ask(client);
+      } finally {
+        lock.release();
+      }
+      if (client.usable) return undefined;
+    } catch (error) {
+      // What this host's disk says is no fault of a message.
+      if (isProblem(error) || (error instanceof Error && 'path' in error && 'syscall' in error)) throw error;
+      if (client.usable) return wordsOf(error);
+    }
+    // Nothing is held against a message while it may be the server that is gone.
+    await this.#usable();
+    return 'it closes the connection';
+  }
+
+  close(): void {
+    this.#client?.close();
+  }
+
+  async #usable(): Promise<ImapFlow> {
+    if (this.#client?.usable === true) return this.#client;
+    this.losses += 1;
+    try {
+      return await this.connect();
+    } catch (error) {
+      throw lost(error);
+    }
+  }
+}
+
+export function lost(error: unknown): Problem {
+  const why = messageOf(error).replace(/\.$/, '');
+  return new Problem('SourceLost', `Cannot go on reading the old server: ${why}. Run the command again.`);
+}
+
+/** The server's own, where it has said some. */
+function wordsOf(error: unknown): string {
+  const said = error instanceof Error && 'responseText' in error ? error.responseText : undefined;
+  return (typeof said === 'string' ? said : messageOf(error)).replace(/\p{Cc}/gu, ' ').slice(0, 200);
+}
+
+function cannotOpen(error: unknown, hasToken: boolean, takesTokens: boolean): Problem {
+  const isRefused =
+    (error instanceof Error && 'authenticationFailed' in error && error.authenticationFailed === true) ||
+    // The client's words when the server offers no way for a token.
+    messageOf(error).startsWith('Unsupported authentication mechanism');
+  if (isRefused)
+    return new Problem('SourceRefused', `Cannot log in to the old server: ${whyRefused(hasToken, takesTokens)}.`);
+  const isUntrusted = /certificate|self.signed/i.test(messageOf(error));
+  const next = isUntrusted ? 'If it is the right server, add -AcceptUntrustedCertificates' : 'Check its name and port';
+  return new Problem('SourceUnreachable', `Cannot connect to the old server: ${messageOf(error)}. ${next}.`);
+}
+
+function whyRefused(hasToken: boolean, takesTokens: boolean): string {
+  if (!hasToken) return `wrong user or password${takesTokens ? '. If it wants a token, give -OAuthToken' : ''}`;
+  if (!takesTokens) return 'it takes no OAuth tokens. Give -Password';
+  return 'the token has run out, or is not for this user and IMAP. Get a new one';
+}

@@ -1,0 +1,48 @@
+/**
+ * What a host has read of other servers before: length, checksum and date of each message, by its place there. So a
+ * second import need not fetch what it knows. It is a convenience: without the file, everything is fetched once more.
+ */
+import { existsSync, mkdirSync, readFileSync } from 'node:fs';
+import { dirname } from 'node:path';
+import * as v from 'valibot';
+import { replaceFile } from '../../host/config/cluster-marker.ts';
+
+const known = v.strictObject({ sizeBytes: v.number(), crc32: v.number(), internalDateMs: v.number() });
+const schema = v.strictObject({ format: v.literal(1), messages: v.record(v.string(), known) });
+
+export type KnownContent = v.InferOutput<typeof known>;
+
+export class ReadBefore {
+  readonly #path: string;
+  readonly #messages: Map<string, KnownContent>;
+
+  constructor(path: string) {
+    this.#path = path;
+    this.#messages = new Map(Object.entries(load(path)));
+  }
+
+  /** A UID never means another message while the folder has the same UIDVALIDITY (RFC 3501 2.3.1.1). */
+  get(place: string): KnownContent | undefined {
+    return this.#messages.get(place);
+  }
+
+  note(place: string, { sizeBytes, crc32, internalDateMs }: KnownContent): void {
+    this.#messages.set(place, { sizeBytes, crc32, internalDateMs });
+  }
+
+  save(): void {
+    mkdirSync(dirname(this.#path), { recursive: true, mode: 0o700 });
+    replaceFile(this.#path, JSON.stringify({ format: 1, messages: Object.fromEntries(this.#messages) }));
+  }
+}
+
+function load(path: string): Readonly<Record<string, KnownContent>> {
+  if (!existsSync(path)) return {};
+  try {
+    const result = v.safeParse(schema, JSON.parse(readFileSync(path, 'utf8')));
+    return result.success ? result.output.messages : {};
+  } catch (error) {
+    if (!(error instanceof SyntaxError)) throw error;
+    return {};
+  }
+}

@@ -1,0 +1,39 @@
+/**
+ * The accounts of an import. A source counts what it holds before it tries to read it, and names what it does not hand
+ * over. At the end the two are held against what was stored, so that no message goes missing without a word.
+ */
+import { MAX_MESSAGE_BYTES } from '../../store/limits.ts';
+
+export interface LeftOut {
+  /** A path or a folder, and which message of it. */
+  readonly place: string;
+  readonly why: string;
+  /** How many messages; one for a file or a folder that does not say. None: a remark on what was taken. */
+  readonly count: number;
+}
+
+export const TOO_LARGE = `it is larger than ${MAX_MESSAGE_BYTES / 2 ** 20} MB`;
+
+export class Tally {
+  readonly leftOut: LeftOut[] = [];
+  inSource = 0;
+
+  /** Of what is counted in `inSource` already. */
+  leaveOut(place: string, why: string, count = 1): void {
+    this.leftOut.push({ place, why, count });
+  }
+
+  /** Counts it and leaves it out. */
+  passOver(place: string, why: string, count = 1): void {
+    this.inSource += count;
+    this.leaveOut(place, why, count);
+  }
+
+  remark(place: string, why: string): void {
+    this.leaveOut(place, why, 0);
+  }
+
+  get notTaken(): number {
+    return this.leftOut.reduce((sum, { count }) => sum + count, 0);
+  }
+}

@@ -1,0 +1,149 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { isProblem, Problem } from '../base/problem.ts';
+import { ManualClock, settle } from '../base/testing/manual-clock.ts';
+import { call, type Method } from '../base/wire/method.ts';
+import { movingMethods } from '../copy-api/moving-methods.ts';
+import { FLAG_DELETED } from '../mail/flags.ts';
+import { MAX_UID } from '../mail/limits.ts';
+import { handlersOver } from '../mailbox/testing/handlers.ts';
+import type { StorageGroup } from '../store/storage-group.ts';
+import { MemoryJournal } from '../store/testing/memory-journal.ts';
+import { makeMailbox, makeWorld, newMessage } from '../store/testing/store-world.ts';
+import { MailboxMove } from './mailbox-moves.ts';
+
+const ANNA = 'anna@example.test';
+
+type Asked = (store: StorageGroup, method: string) => Promise<void> | void;
+
+async function story(onAsked: Asked = () => undefined, messages = 700, largeBytes = 600_000) {
+  const journals = [new MemoryJournal({ formatLevel: 3 }), new MemoryJournal({ formatLevel: 3 })] as const;
+  const [here, there] = journals.map((journal, seed) => makeWorld({ seed, packBytes: 50_000_000, journal }).store) as [
+    StorageGroup,
+    StorageGroup,
+  ];
+  const { mailbox, inbox } = await makeMailbox(here, ANNA);
+  // More than one page, by bytes and by number.
+  await here.append(inbox.id, [newMessage('a'.repeat(largeBytes)), newMessage('b'.repeat(largeBytes))]);
+  await here.append(
+    inbox.id,
+    Array.from({ length: messages }, (_, index) => newMessage(`${index}`, { flags: index < 100 ? FLAG_DELETED : 0 })),
+  );
+  await here.expunge(inbox.id);
+  const askOf = (store: StorageGroup) => {
+    const handlers = handlersOver(store);
+    const ask = async (method: string, body: Uint8Array): Promise<Buffer> => {
+      await onAsked(store, method);
+      const answer = (await handlers[method]?.(Buffer.from(body), 'node1')) ?? assert.fail(method);
+      return Buffer.from(answer);
+    };
+    return <Q, A>(method: Method<Q, A>, question: Q) => call({ ask }, method, question);
+  };
+  const order = { guid: mailbox.guid, from: 'First', to: 'Second', endsTies: false };
+  const clock = new ManualClock();
+  const passSource = async (): Promise<void> => {
+    journals[1].startEpoch(2);
+    await there.toldMessages.begin();
+    void settle().then(() => clock.advance(1_000));
+  };
+  const port = { askSource: askOf(here), askTarget: askOf(there), passSource, clock };
+  const told: string[] = [];
+  const run = () => new MailboxMove(order, port).run((line) => told.push(line));
+  return { here, there, mailbox, inbox, run, clock, told };
+}
+
+function textsIn(store: StorageGroup): readonly string[] {
+  const inbox = store.folderByName(store.mailboxByAddress(ANNA)?.id ?? 0, 'INBOX');
+  if (inbox === undefined) return [];
+  return store.messages(inbox.id, 1, MAX_UID, 1_000).map(({ uid, bodyId }) => `${uid} ${store.checksum(bodyId)}`);
+}
+
+const [BO, CY, SALES] = ['bo@example.test', 'cy@example.test', 'sales@example.test'] as const;
+
+test('move mailbox: whoever does it is killed at any question: it is in use at one place, and the next try ends it', async () => {
+  let left = 0;
+  const kill: Asked = () => {
+    left -= 1;
+    if (left === 0) throw new Problem('Killed', 'Cannot go on: killed');
+  };
+  for (let at = 1; ; at++) {
+    const { here, there, mailbox, run } = await story(kill, 130, 1_000);
+    const before = textsIn(here);
+    left = at;
+    const isKilled = await run().then(
+      () => false,
+      (error: unknown) => isProblem(error, 'Killed'),
+    );
+    assert.ok(!(here.mailboxByAddress(ANNA) && there.mailboxByAddress(ANNA)), `killed at ${at}`);
+    left = 0;
+    assert.equal((await run()).address, ANNA);
+    assert.deepEqual(textsIn(there), before);
+    assert.equal(there.deletedItems.list(there.mailboxByAddress(ANNA)?.id ?? 0, 1_000).length, 100);
+    assert.equal(here.mailboxByAddress(ANNA), undefined);
+    assert.equal(there.mailboxByAddress(ANNA)?.guid, mailbox.guid);
+    if (!isKilled) return;
+  }
+});
+
+test('move mailbox: messages come all the while, at every look: it goes all the same, with all of them', async () => {
+  let came = 0;
+  const { here, there, inbox, run } = await story(async (store, method) => {
+    if (method !== movingMethods.leaveMailbox.name) return;
+    came += 1;
+    await store.append(inbox.id, [newMessage(`new ${came}`)]);
+  });
+  await run();
+  assert.ok(came > 0);
+  assert.equal(textsIn(there).length, 602 + came);
+  assert.equal(here.mailboxByAddress(ANNA), undefined);
+});
+
+test('move mailbox: it cannot arrive after all: it is in use again where it was', async () => {
+  const { here, there, run } = await story(async (store, method) => {
+    if (method === movingMethods.arriveMailbox.name) await makeMailbox(store, ANNA);
+  });
+  await assert.rejects(run(), (error) => isProblem(error, 'AddressTaken'));
+  assert.equal(textsIn(here).length, 602);
+  assert.equal(textsIn(there).length, 0);
+});
+
+test('move mailbox: it shares folders with others: refused, before anything is copied', async () => {
+  const { here, there, mailbox, run } = await story();
+  const { mailbox: bo } = await makeMailbox(here, 'bo@example.test');
+  const inbox = here.folderByName(mailbox.id, 'INBOX');
+  await here.settings.setRights(inbox?.id ?? 0, { granteeId: bo.id, rights: 'lr' });
+  await assert.rejects(run(), { code: 'MailboxTied', message: /1 folders are shared.*-Force/ });
+  assert.ok(here.mailboxByAddress(ANNA));
+  assert.throws(() => there.departing.describe(mailbox.guid));
+});
+
+test('move mailbox: groups and forwardings that lead to it, and where its own mail goes, stay as they are', async () => {
+  const { here, there, run } = await story();
+  const [{ mailbox: bo }, { mailbox: cy }] = [await makeMailbox(here, BO), await makeMailbox(here, CY)];
+  const idOf = (address: string): number => here.mailboxByAddress(address)?.id ?? 0;
+  await here.people.forward(bo.id, { to: ANNA, keepsCopy: true });
+  await here.people.createGroup({ address: SALES, displayName: '' }, [BO, ANNA]);
+  await here.people.forward(idOf(ANNA), { to: CY, keepsCopy: true });
+  await run();
+  const leadsThere = { keepsCopy: true, recipientIds: [], elsewhere: [ANNA] };
+  assert.deepEqual(here.people.recipients(bo.id), leadsThere);
+  assert.deepEqual(here.people.recipients(idOf(SALES)), { keepsCopy: false, recipientIds: [bo.id], elsewhere: [ANNA] });
+  const anna = there.mailboxByAddress(ANNA)?.id ?? 0;
+  assert.deepEqual(there.people.recipients(anna), { keepsCopy: true, recipientIds: [], elsewhere: [cy.address] });
+});
+
+test('move mailbox: page by page: it says how many of all messages are there, and the time left', async () => {
+  const { run, clock, told } = await story(async (_store, method): Promise<void> => {
+    if (method === movingMethods.takeMessages.name) await clock.advance(1_000);
+  });
+  await run();
+  assert.match(told[0] ?? '', /^anna@example.test: \d+ of 602 messages, \d+ a second, \d+ (s|min) left$/);
+  assert.equal(told.at(-1), `${ANNA}: 602 of 602 messages`);
+});
+
+test('move mailbox: its settings go along', async () => {
+  const { here, there, mailbox, run } = await story(() => undefined, 130, 1_000);
+  await here.settings.set(mailbox.id, { recipientsPerDay: 7 });
+  await run();
+  assert.deepEqual(there.settings.of(there.mailboxByAddress(ANNA)?.id ?? 0), { recipientsPerDay: 7 });
+});

@@ -1,0 +1,275 @@
+/**
+ * Move-Mailbox as a host's service carries it out, where the storage group is active that the mailbox comes to. It is
+ * copied while it is in use, again and again what has changed since, until nothing has; then it leaves the one storage
+ * group by one record and is in use in the other by the next. One that changes all the time leaves as soon as little is
+ * left to copy, which is done while nobody serves it. Whoever is killed in between has only to be told again.
+ */
+import type { transferMethods } from '../admin/host-methods.ts';
+import { type Clock, sleep } from '../base/clock.ts';
+import { isProblem, Problem } from '../base/problem.ts';
+import type { AnswerOf, Checked, Method } from '../base/wire/method.ts';
+import { call, type QuestionOf } from '../base/wire/method.ts';
+import { changeRegister } from '../cluster/register/change-register.ts';
+import { passEpoch } from '../cluster/register/configuration-changes.ts';
+import { member } from '../cluster/register/register-document.ts';
+import { movingMethods, type placeSchema } from '../copy-api/moving-methods.ts';
+import { peopleMethods } from '../copy-api/people-methods.ts';
+import { MAX_UID } from '../mail/limits.ts';
+import { FOLDERS_APART } from '../store/moving/departing-mailboxes.ts';
+import type { MovedFolder, MovedMailbox } from '../store/moving/moving-mailbox.ts';
+import { mayHelp, patiently } from './merge/merge-mailbox.ts';
+import { ActiveCopy, type ActiveCopyParts } from './merge/merge-threads.ts';
+import { MoveProgress } from './move-progress.ts';
+
+export type MoveOrder = QuestionOf<typeof transferMethods.moveMailbox>;
+
+export type MoveResult = AnswerOf<typeof transferMethods.moveMailbox>;
+
+/** Each has a mailbox's worth of pages under way. */
+const MAX_MOVES = 4;
+/** A takeover takes seconds. */
+const MAX_ATTEMPTS = 30;
+const REST_MS = 1_000;
+/** Looks at a mailbox that changes all the time, before it leaves although something is left to copy. */
+const ROUNDS_IN_USE = 10;
+/** Only if that was copied as quickly the last time. */
+const MAX_PAUSE_MS = 2_000;
+/** Looks at one that changes faster than it can be copied. */
+const MAX_ROUNDS = 500;
+const ITEMS_AT_ONCE = 500;
+/** Of two hubs, as far as one may have accepted a message later than another that came before. */
+const CLOCKS_APART_MS = 10 * 60_000;
+
+type Ask = <Q, A>(method: Method<Q, A>, question: NoInfer<Q>) => Promise<A>;
+type Place = Checked<typeof placeSchema>;
+
+export interface MovePort {
+  readonly askSource: Ask;
+  readonly askTarget: Ask;
+  /** Lets the target's records come after all that the source has. */
+  readonly passSource: () => Promise<void>;
+  readonly clock: Clock;
+}
+
+export class MailboxMoves {
+  readonly #parts: ActiveCopyParts;
+  readonly #guids = new Set<string>();
+
+  constructor(parts: ActiveCopyParts) {
+    this.#parts = parts;
+  }
+
+  /** Problem('MoveBusy' | 'MailboxTied' | 'MailboxInUse' | 'AddressTaken' | 'MailboxNotFound' | …) */
+  async run(order: MoveOrder, onProgress: (line: string) => void): Promise<MoveResult> {
+    const { guid, from, to } = order;
+    if (this.#guids.has(guid) || this.#guids.size >= MAX_MOVES) throw busy();
+    this.#guids.add(guid);
+    const copies = [new ActiveCopy(this.#parts, from), new ActiveCopy(this.#parts, to)] as const;
+    const { clock } = this.#parts;
+    // Every question may be asked again: it makes things be as it says.
+    const asking =
+      (copy: ActiveCopy): Ask =>
+      (method, question) =>
+        patiently(
+          () => sleep(clock, REST_MS),
+          () => call(copy, method, question),
+        );
+    try {
+      const passSource = () => this.#pass(order);
+      const port = { askSource: asking(copies[0]), askTarget: asking(copies[1]), passSource, clock };
+      return await new MailboxMove(order, port).run(onProgress);
+    } finally {
+      for (const copy of copies) copy.close();
+      this.#guids.delete(guid);
+    }
+  }
+
+  /** Its copy begins a new epoch, and whoever is connected to it connects once more. */
+  async #pass({ from, to }: MoveOrder): Promise<void> {
+    await changeRegister(this.#parts.register, (document) =>
+      passEpoch(document, to, member(document.storageGroups, from)?.epoch ?? 0),
+    );
+  }
+}
+
+export class MailboxMove {
+  readonly #order: MoveOrder;
+  readonly #askSource: Ask;
+  readonly #askTarget: Ask;
+  readonly #port: MovePort;
+  readonly #clock: Clock;
+  /** What of each folder is there, as the source called it. */
+  readonly #copied = new Map<number, Pick<MovedFolder, 'version' | 'modseq'>>();
+  #deliveriesAfterMs = 0;
+
+  constructor(order: MoveOrder, port: MovePort) {
+    this.#order = order;
+    this.#port = port;
+    this.#askSource = port.askSource;
+    this.#askTarget = port.askTarget;
+    this.#clock = port.clock;
+  }
+
+  async run(onProgress: (line: string) => void): Promise<MoveResult> {
+    const { leftMs, address } = await this.#leave(onProgress);
+    if (!(await this.#isThere())) await this.#arrive();
+    return { address, pauseMs: Math.round(this.#clock.monotonicMs() - leftMs) };
+  }
+
+  /** Nearly everything of it is there, and nobody can change it any more. */
+  async #leave(onProgress: (line: string) => void): Promise<{ readonly leftMs: number; readonly address: string }> {
+    const { guid, to: storageGroup } = this.#order;
+    for (let round = 0; round < MAX_ROUNDS; round++) {
+      const beginMs = this.#clock.monotonicMs();
+      const description = await this.#look();
+      const { mailbox, digest, leftFor } = description;
+      const { address } = mailbox;
+      if (leftFor === storageGroup) return { leftMs: beginMs, address };
+      if (leftFor !== null) throw elsewhere(address, leftFor);
+      this.#checkTies(mailbox);
+      await this.#copy(mailbox, round === 0 ? await this.#count(mailbox, onProgress) : undefined);
+      await this.#askTarget(movingMethods.expectMailbox, description);
+      const leftMs = this.#clock.monotonicMs();
+      const isEnough = round >= ROUNDS_IN_USE && leftMs - beginMs < MAX_PAUSE_MS;
+      const [asTold = ''] = isEnough ? digest.split(FOLDERS_APART) : [digest];
+      const question = { guid, digest: asTold, storageGroup };
+      const { left } = await this.#askSource(movingMethods.leaveMailbox, question);
+      if (left) return { leftMs, address };
+    }
+    throw new Problem(
+      'MailboxInUse',
+      `Cannot move mailbox ${guid}: it changes faster than it can be copied. What is copied stays; give the command again when it is quieter.`,
+      { temporary: true },
+    );
+  }
+
+  #look() {
+    return this.#askSource(movingMethods.describeMailbox, { guid: this.#order.guid });
+  }
+
+  /** Its move was interrupted after the last step. */
+  async #isThere(): Promise<boolean> {
+    try {
+      const answer = await this.#askTarget(movingMethods.describeMailbox, { guid: this.#order.guid });
+      return answer.leftFor === null;
+    } catch (error) {
+      if (isProblem(error, 'MailboxNotFound')) return false;
+      throw error;
+    }
+  }
+
+  /** Who gets whose mail stays as it is, wherever they are. */
+  #checkTies({ address, ties: { sharedFolders } }: MovedMailbox): void {
+    if (sharedFolders === 0 || this.#order.endsTies) return;
+    throw new Problem(
+      'MailboxTied',
+      `Cannot move ${address}: ${sharedFolders} folders are shared with others. That reaches within one storage group only. End it first, or give -Force: it ends with the move.`,
+    );
+  }
+
+  async #count({ address, folders }: MovedMailbox, onProgress: (line: string) => void): Promise<MoveProgress> {
+    const progress = new MoveProgress(this.#clock, (line) => onProgress(`${address}: ${line}`));
+    for (const { id, name, uidValidity } of folders) {
+      const place = { guid: this.#order.guid, id, name, uidValidity };
+      if (uidValidity !== null)
+        progress.expect(id, (await this.#askSource(movingMethods.giveOutline, place)).outline.runs);
+    }
+    return progress;
+  }
+
+  async #copy(mailbox: MovedMailbox, progress?: MoveProgress): Promise<void> {
+    const prepared = await this.#prepare(mailbox);
+    const begins = new Map(prepared.map(({ id, uidNext }) => [id, uidNext]));
+    for (const folder of mailbox.folders) {
+      const { id, name, uidValidity, version, modseq } = folder;
+      const before = this.#copied.get(id);
+      if (before?.version === version) continue;
+      const place = { guid: this.#order.guid, id, name, uidValidity };
+      if (uidValidity !== null) {
+        const wanted = { ...place, sinceModseq: before?.modseq ?? 0, newFrom: begins.get(id) ?? 1 };
+        await this.#bringMessages(wanted, (uid) => progress?.onCopied(id, uid));
+      }
+      await this.#bringItems(place);
+      this.#copied.set(id, { version, modseq });
+    }
+    await this.#bringDeliveries();
+  }
+
+  async #prepare(mailbox: MovedMailbox): Promise<AnswerOf<typeof movingMethods.prepareMailbox>> {
+    const question = { mailbox, from: this.#order.from };
+    for (let attempt = 1; ; attempt++) {
+      try {
+        return await this.#askTarget(movingMethods.prepareMailbox, question);
+      } catch (error) {
+        if (!isProblem(error, 'EpochTooLow') || attempt >= MAX_ATTEMPTS) throw error;
+        await this.#port.passSource();
+        await sleep(this.#clock, REST_MS);
+      }
+    }
+  }
+
+  /** Hubs may bring a message again of which they do not know whether it was taken. */
+  async #bringDeliveries(): Promise<void> {
+    for (;;) {
+      const question = { guid: this.#order.guid, afterMs: this.#deliveriesAfterMs };
+      const told = await this.#askSource(movingMethods.giveDeliveries, question);
+      await this.#askTarget(movingMethods.takeDeliveries, told);
+      const { deliveries, throughMs } = told;
+      const newestMs = throughMs ?? deliveries.at(-1)?.acceptedMs ?? 0;
+      this.#deliveriesAfterMs = Math.max(this.#deliveriesAfterMs, newestMs - CLOCKS_APART_MS);
+      if (throughMs === null) return;
+    }
+  }
+
+  async #bringMessages(
+    wanted: Place & { sinceModseq: number; newFrom: number },
+    onProgress: (throughUid: number) => void,
+  ): Promise<void> {
+    for (let afterUid = 0; afterUid < MAX_UID; ) {
+      const page = await this.#askSource(movingMethods.giveMessages, { ...wanted, afterUid });
+      const { throughUid } = await this.#askTarget(movingMethods.takeMessages, page);
+      onProgress(throughUid);
+      afterUid = throughUid;
+    }
+  }
+
+  async #bringItems(place: Place): Promise<void> {
+    const outline = await this.#askSource(movingMethods.giveOutline, place);
+    const answer = await this.#askTarget(movingMethods.takeOutline, outline);
+    for (let { missing } = answer; missing.length > 0; ) {
+      const question = { ...place, uids: missing.slice(0, ITEMS_AT_ONCE) };
+      const items = await this.#askSource(movingMethods.giveItems, question);
+      const { throughUid } = await this.#askTarget(movingMethods.takeItems, items);
+      missing = missing.filter((uid) => uid > throughUid);
+    }
+  }
+
+  /** With what came at the very end. If it cannot be there, it is where it was. */
+  async #arrive(): Promise<void> {
+    try {
+      const description = await this.#look();
+      await this.#copy(description.mailbox);
+      await this.#askTarget(movingMethods.arriveMailbox, description);
+    } catch (error) {
+      if (!isProblem(error) || mayHelp(error)) throw error;
+      const question = { guid: this.#order.guid, address: null };
+      await this.#askSource(peopleMethods.connectMailbox, question);
+      throw error;
+    }
+  }
+}
+
+function elsewhere(address: string, storageGroup: string): Problem {
+  return new Problem(
+    'MailboxMoved',
+    `Cannot move ${address} there: its move to ${storageGroup} was interrupted. Give the command for ${storageGroup} again first.`,
+  );
+}
+
+function busy(): Problem {
+  return new Problem(
+    'MoveBusy',
+    `Cannot move the mailbox: this host moves it already, or ${MAX_MOVES} others. Wait for one.`,
+    { temporary: true },
+  );
+}

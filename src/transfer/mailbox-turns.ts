@@ -1,0 +1,34 @@
+/**
+ * Imports into mailboxes, a few at a time and never two into one: both would bring what it lacks. The others wait. An
+ * import goes on when whoever gave the command has gone, so the same command given again often meets the first one.
+ */
+import { KeyedTurnstile } from '../base/keyed-turnstile.ts';
+import { Problem } from '../base/problem.ts';
+
+/** Each has a thread, and the list of its messages in memory. */
+const MAX_AT_ONCE = 4;
+const MAX_WAITING = 1_000;
+
+export class MailboxTurns {
+  readonly #turnstile = new KeyedTurnstile<string>(MAX_AT_ONCE);
+  #waiting = 0;
+
+  /** Problem('ImportBusy'), or whatever `task` throws. */
+  async take<T>(address: string, task: () => Promise<T>, onProgress: (line: string) => void): Promise<T> {
+    if (this.#waiting >= MAX_WAITING) throw busy(address);
+    if (this.#turnstile.has(address)) onProgress('another import into this mailbox is under way; this one comes next');
+    this.#waiting += 1;
+    return await this.#turnstile.pass(address, () => {
+      this.#waiting -= 1;
+      return task();
+    });
+  }
+}
+
+function busy(address: string): Problem {
+  return new Problem(
+    'ImportBusy',
+    `Cannot import mail into ${address}: ${MAX_WAITING} other imports wait on this host. Give the command later.`,
+    { temporary: true },
+  );
+}

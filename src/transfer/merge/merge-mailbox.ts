@@ -1,0 +1,185 @@
+/**
+ * Mail from elsewhere, merged into a mailbox of the cluster: what the source has and the mailbox does not is brought to
+ * the active copy in small batches. A batch whose answer does not come may have been taken in; so after a failover
+ * everything is compared again, and nothing comes twice.
+ */
+import { isProblem, Problem } from '../../base/problem.ts';
+import { call, type Peer } from '../../base/wire/method.ts';
+import { directoryLimits } from '../../copy-api/limits.ts';
+import { messageMethods } from '../../copy-api/message-methods.ts';
+import { encodeImport, type MailboxContents } from '../../mailbox/mailbox-merge.ts';
+import type { MessageSource } from '../../store/mail-store.ts';
+import { folderOf, type HeldMessage, missingMessages } from './merge-plan.ts';
+
+export interface SourceMessage extends HeldMessage {
+  readonly flags: number;
+  readonly keywords: readonly string[];
+}
+
+export interface MessageContents {
+  readonly bytes: Buffer;
+  readonly source?: MessageSource;
+}
+
+export interface MailSource<M extends SourceMessage> {
+  readonly messages: readonly M[];
+  /** Names of folders. */
+  readonly subscriptions: readonly string[];
+  /** With what is known of its delivery, if it had one. Undefined: it cannot be read, and the source tells of that. */
+  read(message: M): MessageContents | Promise<MessageContents | undefined>;
+}
+
+export interface MergeTarget {
+  readonly address: string;
+  /** Null: every message into the folder that it was in. */
+  readonly targetFolder: string | null;
+}
+
+export interface MergePort extends Peer {
+  /** Between two attempts. */
+  readonly rest: () => Promise<void>;
+  /** What is said after a batch. */
+  readonly describe?: (brought: number, missing: number) => string;
+}
+
+export interface MergeResult {
+  readonly restored: number;
+  readonly alreadyThere: number;
+  readonly inBackup: number;
+}
+
+const BATCH_BYTES = 1024 * 1024;
+const MAX_ATTEMPTS = 30;
+
+export class MailboxMerger<M extends SourceMessage> {
+  readonly #source: MailSource<M>;
+  readonly #target: MergeTarget;
+  readonly #port: MergePort;
+
+  constructor(source: MailSource<M>, target: MergeTarget, port: MergePort) {
+    this.#source = source;
+    this.#target = target;
+    this.#port = port;
+  }
+
+  /** Problem('MailboxNotFound' | 'MailboxFull' | …): what was brought until then stays, and is not brought again. */
+  async run(onProgress: (line: string) => void): Promise<MergeResult> {
+    const { messages } = this.#source;
+    const inBackup = messages.length;
+    let restored: number | undefined;
+    for (let attempt = 1; ; attempt++) {
+      try {
+        const missing = missingMessages(
+          messages,
+          await heldMessages(this.#port, this.#target.address),
+          this.#target.targetFolder,
+        );
+        onProgress(`${missing.length} of ${inBackup} messages are missing`);
+        restored ??= missing.length;
+        await this.#bring(missing, onProgress);
+        await this.#subscribe();
+        return { restored, alreadyThere: inBackup - restored, inBackup };
+      } catch (error) {
+        if (!isProblem(error) || attempt >= MAX_ATTEMPTS || !mayHelp(error)) throw error;
+        onProgress(`${error.message}; comparing again`);
+        await this.#port.rest();
+      }
+    }
+  }
+
+  async #bring(missing: readonly M[], onProgress: (line: string) => void): Promise<void> {
+    let brought = 0;
+    for (const batch of batchesOf(missing)) {
+      const folderName = folderOf(batch[0] as M, this.#target.targetFolder);
+      const messages: (M & MessageContents)[] = [];
+      for (const message of batch) {
+        const contents = await this.#source.read(message);
+        if (contents !== undefined) messages.push({ ...message, ...contents });
+      }
+      if (messages.length === 0) continue;
+      const taken = await this.#put(folderName, messages);
+      brought += taken;
+      onProgress(this.#port.describe?.(brought, missing.length) ?? `${brought} messages restored`);
+      if (taken < messages.length) throw full(this.#target.address, brought, missing.length);
+    }
+  }
+
+  /** As many as there is room for: a copy takes all of a question or none. */
+  async #put(folderName: string, messages: readonly (M & MessageContents)[]): Promise<number> {
+    const { address } = this.#target;
+    try {
+      await call(this.#port, messageMethods.importMessages, encodeImport({ address, folderName, messages }));
+      return messages.length;
+    } catch (error) {
+      if (!isProblem(error, 'MailboxFull')) throw error;
+    }
+    if (messages.length === 1) return 0;
+    const half = Math.ceil(messages.length / 2);
+    const taken = await this.#put(folderName, messages.slice(0, half));
+    return taken < half ? taken : taken + (await this.#put(folderName, messages.slice(half)));
+  }
+
+  /** What the mailbox is subscribed to beside stays. */
+  async #subscribe(): Promise<void> {
+    const { address, targetFolder } = this.#target;
+    const folderNames = this.#source.subscriptions.map((folderName) => folderOf({ folderName }, targetFolder));
+    for (let first = 0; first < folderNames.length; first += directoryLimits.maxSubscriptionsPerQuestion) {
+      const some = folderNames.slice(first, first + directoryLimits.maxSubscriptionsPerQuestion);
+      await call(this.#port, messageMethods.subscribe, { address, folderNames: some });
+    }
+  }
+}
+
+/** What a mailbox has. */
+export async function heldMessages(copy: Peer, address: string): Promise<MailboxContents['messages']> {
+  const held: MailboxContents['messages'][number][] = [];
+  let from = { afterFolderId: 0, afterUid: 0 };
+  for (;;) {
+    const { messages, isEnd } = await call(copy, messageMethods.contents, { address, ...from });
+    for (const message of messages) held.push(message);
+    const last = messages.at(-1);
+    if (isEnd || last === undefined) return held;
+    from = { afterFolderId: last.folderId, afterUid: last.uid };
+  }
+}
+
+/** The copy has failed over, or is about to: its answer may be lost. */
+export function mayHelp(error: Problem): boolean {
+  return error.temporary || ['TimedOut', 'ChannelClosed', 'Unreachable', 'NotActive'].includes(error.code);
+}
+
+/** For questions that may be asked again: a failover takes seconds. `rest`: between two attempts. */
+export async function patiently<T>(rest: () => Promise<void>, ask: () => Promise<T>): Promise<T> {
+  for (let attempt = 1; ; attempt++) {
+    try {
+      return await ask();
+    } catch (error) {
+      if (!isProblem(error) || attempt >= MAX_ATTEMPTS || !mayHelp(error)) throw error;
+      await rest();
+    }
+  }
+}
+
+function full(address: string, brought: number, missing: number): Problem {
+  return new Problem(
+    'MailboxFull',
+    `Cannot bring all mail into ${address}: it is full, and ${brought} of ${missing} messages came. Raise its limits with Set-Mailbox, and give the command again: it brings the rest.`,
+  );
+}
+
+/** Of one folder each, and not too large together. */
+function* batchesOf<M extends HeldMessage>(messages: readonly M[]): Generator<readonly M[]> {
+  let batch: M[] = [];
+  let sizeBytes = 0;
+  for (const message of messages) {
+    const isFull = sizeBytes + message.sizeBytes > BATCH_BYTES || batch.length >= directoryLimits.maxImportedMessages;
+    if (batch.length > 0 && (isFull || batch[0]?.folderName !== message.folderName)) {
+      yield batch;
+      batch = [];
+      sizeBytes = 0;
+    }
+    batch.push(message);
+    sizeBytes += message.sizeBytes;
+  }
+  if (batch.length > 0) yield batch;
+}

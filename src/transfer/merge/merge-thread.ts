@@ -1,0 +1,58 @@
+/**
+ * What a thread that merges mail into a mailbox and the service that started it say to each other.
+ * The service beside it renews leases and must not wait for files; the thread has no network, and
+ * asks the active copy through the service.
+ */
+import { setTimeout as pause } from 'node:timers/promises';
+import { parentPort } from 'node:worker_threads';
+import { present } from '../../base/assert.ts';
+import { deferred } from '../../base/deferred.ts';
+import { isProblem, messageOf, Problem } from '../../base/problem.ts';
+import type { MergePort } from './merge-mailbox.ts';
+
+export interface ToldProblem {
+  readonly code: string;
+  readonly message: string;
+  readonly temporary: boolean;
+}
+
+export interface ThreadQuestion {
+  readonly method: string;
+  readonly body: Uint8Array;
+  readonly timeoutMs: number;
+}
+
+export type FromThread =
+  | { readonly progress: string }
+  | ThreadQuestion
+  | { readonly result: unknown }
+  | { readonly problem: ToldProblem };
+export type ToThread = { readonly answer: Uint8Array } | { readonly problem: ToldProblem };
+
+/** Between two attempts: a failover takes seconds. */
+const REST_MS = 1_000;
+
+/** To be called once, as what the thread is for. */
+export async function runThread(
+  work: (port: Pick<MergePort, 'ask' | 'rest'>, onProgress: (line: string) => void) => Promise<object>,
+): Promise<void> {
+  const port = present(parentPort, 'This runs in a thread');
+  const tell = (message: FromThread): void => port.postMessage(message);
+  /** One question at a time. */
+  const ask = async (method: string, body: Uint8Array, timeoutMs: number): Promise<Buffer> => {
+    const answered = deferred<ToThread>();
+    port.once('message', (message: ToThread) => answered.resolve(message));
+    tell({ method, body, timeoutMs });
+    const answer = await answered.promise;
+    if ('answer' in answer) return Buffer.from(answer.answer);
+    const { code, message, temporary } = answer.problem;
+    throw new Problem(code, message, { temporary });
+  };
+  try {
+    tell({ result: await work({ ask, rest: () => pause(REST_MS) }, (progress) => tell({ progress })) });
+  } catch (error) {
+    if (!isProblem(error)) throw error;
+    tell({ problem: { code: error.code, message: messageOf(error), temporary: error.temporary } });
+  }
+  port.close();
+}

@@ -1,0 +1,90 @@
+/**
+ * Runs a thread that merges mail into a mailbox (transfer/merge/merge-thread.ts). What it asks of the active copy goes
+ * through here.
+ */
+import type { Clock } from '../../base/clock.ts';
+import { isProblem, messageOf, Problem } from '../../base/problem.ts';
+import type { Peer } from '../../base/wire/method.ts';
+import type { Network } from '../../base/wire/network.ts';
+import { Rpc } from '../../base/wire/rpc.ts';
+import type { Register } from '../../cluster/register/register.ts';
+import { member } from '../../cluster/register/register-document.ts';
+import { copyEndpoint, encodeHello, MAIL_SERVICE } from '../../copy-api/copy-protocol.ts';
+import { startThread, threadLimits } from '../../host/process/threads.ts';
+import type { ThreadQuestion, ToThread } from './merge-thread.ts';
+import { resultOf } from './thread-result.ts';
+
+const CONNECT_TIMEOUT_MS = 1_500;
+const REGISTER_TIMEOUT_MS = 3_000;
+
+export interface ActiveCopyParts {
+  readonly register: Register;
+  readonly network: Network;
+  readonly clock: Clock;
+}
+
+/** Resolves to the thread's result. Problem: the thread's, or 'MergeFailed' */
+export async function runMergeThread(
+  thread: URL,
+  workerData: object,
+  copy: ActiveCopy,
+  onProgress: (line: string) => void,
+): Promise<unknown> {
+  return await resultOf(startThread(thread, { name: 'merge', limitMs: threadLimits.patientMs, workerData }), {
+    onProgress,
+    answer: (question) => answerOf(copy, question),
+    failed: (reason) => new Problem('MergeFailed', `Cannot bring the mail: ${reason}. Run it again.`),
+  });
+}
+
+async function answerOf(copy: ActiveCopy, { method, body, timeoutMs }: ThreadQuestion): Promise<ToThread> {
+  try {
+    return { answer: await copy.ask(method, body, timeoutMs) };
+  } catch (error) {
+    if (!isProblem(error)) throw error;
+    return { problem: { code: error.code, message: messageOf(error), temporary: error.temporary } };
+  }
+}
+
+/** The mail service of whichever copy is active. */
+export class ActiveCopy implements Peer {
+  readonly #parts: ActiveCopyParts;
+  readonly #storageGroup: string;
+  #rpc: Rpc | undefined;
+
+  constructor(parts: ActiveCopyParts, storageGroup: string) {
+    this.#parts = parts;
+    this.#storageGroup = storageGroup;
+  }
+
+  async ask(method: string, body: Uint8Array, timeoutMs: number): Promise<Buffer> {
+    const rpc = this.#rpc?.isClosed === false ? this.#rpc : await this.#connect();
+    try {
+      return await rpc.ask(method, body, timeoutMs);
+    } catch (error) {
+      // Another copy may serve by now.
+      if (isProblem(error, 'NotActive') || isProblem(error, 'TimedOut')) this.close();
+      throw error;
+    }
+  }
+
+  close(): void {
+    this.#rpc?.channel.close('done');
+    this.#rpc = undefined;
+  }
+
+  async #connect(): Promise<Rpc> {
+    const { register, network, clock } = this.#parts;
+    const document = (await register.peek({ timeoutMs: REGISTER_TIMEOUT_MS }))?.document;
+    const active = member(document?.storageGroups ?? {}, this.#storageGroup)?.active ?? null;
+    if (active === null) {
+      throw new Problem('NotActive', `Cannot ask ${this.#storageGroup}: no copy of it is known to be active.`, {
+        temporary: true,
+      });
+    }
+    const channel = await network.connect(copyEndpoint(active, this.#storageGroup), CONNECT_TIMEOUT_MS);
+    this.#rpc = new Rpc(channel, { clock });
+    channel.send(encodeHello({ service: MAIL_SERVICE }));
+    return this.#rpc;
+  }
+}

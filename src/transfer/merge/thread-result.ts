@@ -1,0 +1,40 @@
+/** What a thread that runs `runThread` (transfer/merge/merge-thread.ts) comes to, and what it says and asks before. */
+import type { Worker } from 'node:worker_threads';
+import { deferred } from '../../base/deferred.ts';
+import { messageOf, Problem } from '../../base/problem.ts';
+import type { FromThread, ThreadQuestion, ToThread } from './merge-thread.ts';
+
+interface ThreadTalk {
+  readonly onProgress: (line: string) => void;
+  /** Absent: it asks nothing. */
+  readonly answer?: (question: ThreadQuestion) => Promise<ToThread>;
+  /** It ended without a word. */
+  readonly failed: (reason: string) => Problem;
+}
+
+/** The thread is ended afterwards, whatever it waits for. Problem: the thread's, or that of `failed` */
+export async function resultOf(worker: Worker, { onProgress, answer, failed }: ThreadTalk): Promise<unknown> {
+  const done = deferred<unknown>();
+  const carryOut = async (message: FromThread): Promise<void> => {
+    if ('progress' in message) return onProgress(message.progress);
+    if ('method' in message) return worker.postMessage(await answer?.(message));
+    if ('result' in message) return done.resolve(message.result);
+    const { code, message: text, temporary } = message.problem;
+    done.reject(new Problem(code, text, { temporary }));
+  };
+  worker.on('message', (message: FromThread) => {
+    carryOut(message).catch((error: unknown) => done.reject(error));
+  });
+  let hasFailed = false;
+  worker.on('error', (error) => {
+    hasFailed = true;
+    done.reject(failed(messageOf(error)));
+  });
+  worker.once('exit', (code) => done.reject(failed(`its thread has ended (${code})`)));
+  try {
+    return await done.promise;
+  } finally {
+    // One that has failed ends by itself, and one that hangs perhaps never.
+    if (!hasFailed) await worker.terminate();
+  }
+}

@@ -1,0 +1,64 @@
+/**
+ * One mailbox of a restored copy as a Maildir (maildir-writer.ts). The live mailbox is left alone: what of it is wanted
+ * back is for a person to choose.
+ */
+import { join } from 'node:path';
+import { Problem } from '../../base/problem.ts';
+import { FilePackDevice } from '../../host/disk/pack-device.ts';
+import { MAX_UID } from '../../mail/limits.ts';
+import { Packs } from '../../store/bodies/packs.ts';
+import { Database } from '../../store/database/database.ts';
+import type { Folder, MessageRow } from '../../store/mail-store.ts';
+import { Queries } from '../../store/queries.ts';
+import { type ExportedMailbox, MaildirWriter } from '../export/maildir-writer.ts';
+
+const PAGE_ROWS = 1_000;
+
+interface Parts {
+  readonly queries: Queries;
+  readonly packs: Packs;
+}
+
+/**
+ * `copy`: a copy's folder that nobody has open. `target`: an empty folder. Problem('MailboxNotFound' | 'BodyDamaged')
+ */
+export function exportMailbox(copy: string, signature: string, address: string, target: string): ExportedMailbox {
+  const database = new Database({ path: join(copy, 'database.sqlite'), signature: Buffer.from(signature, 'hex') });
+  const packs = new Packs(new FilePackDevice(join(copy, 'packs')));
+  try {
+    const queries = new Queries(database);
+    const mailbox = queries.mailboxByAddress(address);
+    if (mailbox === undefined) {
+      const known = queries.mailboxes().map((each) => each.address);
+      const some = known.slice(0, 5).join(', ');
+      throw new Problem(
+        'MailboxNotFound',
+        `Cannot restore ${address}: the backup has no such mailbox. It has ${some}.`,
+      );
+    }
+    const writer = new MaildirWriter(target);
+    for (const folder of queries.folders(mailbox.id)) exportFolder({ queries, packs }, folder, writer);
+    writer.subscribe(queries.subscriptions(mailbox.id));
+    return writer.written;
+  } finally {
+    database.close();
+    packs.close();
+  }
+}
+
+function exportFolder(parts: Parts, { id, name }: Folder, writer: MaildirWriter): void {
+  const folder = writer.folder(name);
+  for (let first = 1; ; ) {
+    const rows = parts.queries.messages(id, first, MAX_UID, PAGE_ROWS);
+    for (const row of rows) folder.add({ ...row, bytes: bytesOf(parts, row) });
+    const last = rows.at(-1);
+    if (last === undefined) return folder.close();
+    first = last.uid + 1;
+  }
+}
+
+function bytesOf({ queries, packs }: Parts, { uid, bodyId }: MessageRow): Buffer {
+  const contents = queries.contents(bodyId);
+  if (contents === undefined) throw new Problem('BodyDamaged', `Cannot restore message ${uid}: it has no body.`);
+  return contents.read(packs);
+}

@@ -1,0 +1,138 @@
+/**
+ * One attempt to hand one message to one copy. It ends in one of three ways, and the difference is what keeps mail:
+ * the copy answered (then it is so); the copy itself refuses the whole message (an error of content or of ours: trying
+ * again the same way does not help); or nobody knows (no answer, wrong copy): then the same id goes to whoever is
+ * active next, and whatever had happened before is found out by the store.
+ */
+import { type Clock, sleep } from '../../base/clock.ts';
+import { isProblem, type Problem } from '../../base/problem.ts';
+import type { GiveWay } from '../../base/turns.ts';
+import type { Rpc } from '../../base/wire/rpc.ts';
+import type { ActiveCopy, CopyFinder } from '../../copy-api/copy-finder.ts';
+import { lineTimeMs } from '../../copy-api/line-time.ts';
+import { mailMethods } from '../../copy-api/mail-methods.ts';
+import { pieceHandlers } from '../../copy-api/message-pieces.ts';
+import { type ComingBytes, type DeliveryResult, decodeDeliveryResults } from '../../mail/transit/delivery.ts';
+import {
+  announceDelivery,
+  asFrame,
+  asLarge,
+  isInMemory,
+  type Parcel,
+  parcelBytes,
+} from '../../mail/transit/large-delivery.ts';
+import type { DeliveryClientLimits } from '../limits.ts';
+
+export type Attempt =
+  | { readonly kind: 'answered'; readonly results: readonly DeliveryResult[]; readonly epoch: number }
+  | { readonly kind: 'refused'; readonly problem: Problem }
+  /** `asked`: the copy may have taken the message without our hearing of it. */
+  | { readonly kind: 'unknown'; readonly asked: boolean };
+
+/**
+ * After these the copy is not there, not active, or has trouble with its disk: it has said nothing about the message.
+ */
+const NOT_THERE = new Set([
+  'NotActive',
+  'OutcomeUnknown',
+  'ChannelClosed',
+  'TimedOut',
+  'Busy',
+  'LogBusy',
+  'DiskFull',
+  'DiskFailed',
+  'TooManyFiles',
+  'DatabaseDamaged',
+]);
+
+/** And after these it has certainly not touched it. */
+const NOT_ASKED = new Set(['NotActive', 'Busy', 'LogBusy', 'DiskFull']);
+
+export interface AttemptOptions {
+  readonly finder: CopyFinder;
+  readonly clock: Clock;
+  readonly limits: Pick<DeliveryClientLimits, 'attemptTimeoutMs' | 'largeMessageBytes'>;
+}
+
+/** Never rejects for the world's errors. Gives up at once when another copy becomes active. */
+export async function attemptDelivery(
+  { finder, clock, limits }: AttemptOptions,
+  copy: ActiveCopy,
+  parcel: Parcel,
+): Promise<Attempt> {
+  const { replaced, forget } = whenReplaced(finder, copy);
+  const sizeBytes = parcelBytes(parcel);
+  const timeoutMs = limits.attemptTimeoutMs + lineTimeMs(copy.rpc, sizeBytes);
+  try {
+    const answer =
+      isInMemory(parcel) && sizeBytes < limits.largeMessageBytes
+        ? copy.rpc.ask(mailMethods.deliver.name, parcel, timeoutMs)
+        : deliverLarge(copy, parcel, timeoutMs, () => sleep(clock, 0));
+    const body = await Promise.race([answer, replaced]);
+    if (body === undefined) {
+      answer.catch(ignoreLateAnswer);
+      return { kind: 'unknown', asked: true };
+    }
+    return { kind: 'answered', results: decodeDeliveryResults(body), epoch: copy.epoch };
+  } catch (error) {
+    if (!isProblem(error)) throw error;
+    if (!NOT_THERE.has(error.code)) return { kind: 'refused', problem: error };
+    return { kind: 'unknown', asked: !NOT_ASKED.has(error.code) };
+  } finally {
+    forget();
+  }
+}
+
+/** On a channel of its own: small mail and questions pass it there. The copy asks for its pieces. */
+async function deliverLarge(copy: ActiveCopy, parcel: Parcel, timeoutMs: number, giveWay: GiveWay): Promise<Buffer> {
+  const large = await asLarge(parcel, giveWay);
+  const announcement = await announceDelivery(large);
+  const line = await furtherLine(copy, large.message);
+  if (line === undefined) return copy.rpc.ask(mailMethods.deliver.name, await asFrame(parcel, giveWay), timeoutMs);
+  try {
+    return await line.ask(mailMethods.announce.name, announcement, timeoutMs);
+  } catch (error) {
+    // An earlier copy, or one that must write what an earlier one can read.
+    if (!isProblem(error, 'UnknownMethod') && !isProblem(error, 'FormatLevelTooLow')) throw error;
+    return await line.ask(mailMethods.deliver.name, await asFrame(parcel, giveWay), timeoutMs);
+  } finally {
+    line.channel.close('the message was handed over');
+  }
+}
+
+/** Undefined: there is none to be had, and the message goes with all others. */
+async function furtherLine(copy: ActiveCopy, message: ComingBytes): Promise<Rpc | undefined> {
+  try {
+    return await copy.further(pieceHandlers(message));
+  } catch (error) {
+    if (!isProblem(error)) throw error;
+    return undefined;
+  }
+}
+
+/** The store remembers the id: what the former copy still says makes no difference any more. */
+function ignoreLateAnswer(): undefined {
+  return undefined;
+}
+
+/** A copy whose channel is lost counts as replaced: its answer cannot come any more. */
+function whenReplaced(finder: CopyFinder, copy: ActiveCopy): { replaced: Promise<undefined>; forget: () => void } {
+  const { promise, resolve } = Promise.withResolvers<undefined>();
+  const forget = finder.onChange((active) => {
+    if (active?.rpc !== copy.rpc) resolve(undefined);
+  });
+  return { replaced: promise, forget };
+}
+
+/** Resolves at the next change of the active copy, or after `delayMs`. */
+export function changeOrDelay(finder: CopyFinder, clock: Clock, delayMs: number): Promise<void> {
+  return new Promise((resolve) => {
+    const finish = () => {
+      undo();
+      cancel();
+      resolve();
+    };
+    const undo = finder.onChange(finish);
+    const cancel = clock.after(delayMs, finish);
+  });
+}

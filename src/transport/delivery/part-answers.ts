@@ -1,0 +1,59 @@
+/**
+ * What each recipient of a message hears whom one storage group has, or had: the message goes after a mailbox that has
+ * moved to another one since.
+ */
+import type { Delivery } from '../../mail/transit/delivery.ts';
+import { type Reply, refusalOf, replies } from '../replies.ts';
+import type { Route, Taken } from '../route.ts';
+import { MAX_PASSED_ON, movedRecipients, passedOn } from './passing-on.ts';
+
+/** By address. */
+export type Answers = ReadonlyMap<string, Reply>;
+
+/** What one storage group gets. */
+export interface Part<R extends Pick<Route, 'take'>> {
+  readonly route: R | undefined;
+  readonly delivery: Delivery;
+}
+
+/** `parts`: all of the same message. Undefined when no answer may be given. */
+export async function answersOf<R extends Pick<Route, 'take'>>(
+  { route, delivery }: Part<R>,
+  parts: readonly Part<R>[],
+  routes: ReadonlyMap<string, R>,
+  passed = 0,
+): Promise<Answers | undefined> {
+  // Without a route the storage group has just come or gone, and the next attempt finds the way.
+  const taken: Taken = (await route?.take(delivery)) ?? { kind: 'not-taken', reason: 'no-copy' };
+  if (taken.kind === 'unknown') return undefined;
+  const answers = answersTo(taken, delivery);
+  const moved = taken.kind === 'answered' && passed < MAX_PASSED_ON ? movedRecipients(taken.results) : new Map();
+  for (const [storageGroup, recipients] of moved) {
+    const next = routes.get(storageGroup);
+    const isAlone = parts.every((each) => each.route !== next);
+    // With the same id, if it can be: the sender may come again when the hub knows where the mailbox is.
+    const rest = isAlone ? { ...delivery, recipients } : passedOn(delivery, recipients);
+    const further = await answersOf({ route: next, delivery: rest }, parts, routes, passed + 1);
+    if (further === undefined) return undefined;
+    for (const [address, reply] of further) answers.set(address, reply);
+  }
+  return answers;
+}
+
+export function isSuccess(reply: Reply): boolean {
+  return reply.code === 250;
+}
+
+function answersTo(taken: Exclude<Taken, { kind: 'unknown' }>, delivery: Delivery): Map<string, Reply> {
+  const accepted = replies.accepted(delivery.deliveryId);
+  if (taken.kind === 'answered') {
+    return new Map(
+      taken.results.map((result) => [
+        result.recipient,
+        result.outcome === 'refused' ? refusalOf(result.code) : accepted,
+      ]),
+    );
+  }
+  const reply = taken.kind === 'queued' ? accepted : replies.notTaken[taken.reason];
+  return new Map(delivery.recipients.map((address) => [address, reply]));
+}

@@ -1,0 +1,152 @@
+/**
+ * The channel to one other hub, kept up while both run: connected again after every loss, with a bounded backoff. It is
+ * there for use once `greet` is through. One that is silent for longer than its answer may take is given up.
+ */
+import type { Cancel, Clock } from '../../base/clock.ts';
+import type { Logger } from '../../base/logger.ts';
+import type { Pieces } from '../../base/pieces.ts';
+import { isProblem, messageOf, Problem } from '../../base/problem.ts';
+import { type Frame, frameLength, type Network } from '../../base/wire/network.ts';
+import { Rpc } from '../../base/wire/rpc.ts';
+import { lineTimeMs } from '../../copy-api/line-time.ts';
+import { answerPieceQuestion } from '../../copy-api/message-pieces.ts';
+import { shadowLimits } from '../limits.ts';
+import { shadowEndpoint, shadowMethods } from './shadow-protocol.ts';
+
+export interface HubLinkOptions {
+  /** The other one. */
+  readonly host: string;
+  readonly network: Network;
+  readonly clock: Clock;
+  readonly logger: Logger;
+  /** What is settled with it first, on each new channel. */
+  readonly greet: (link: HubLink) => Promise<void>;
+}
+
+export class HubLink {
+  readonly host: string;
+  readonly #options: HubLinkOptions;
+  #rpc: Rpc | undefined;
+  #isGreeted = false;
+  #lostMs = Number.NEGATIVE_INFINITY;
+  readonly #madeMs: number;
+  #backoffMs = shadowLimits.reconnectMinMs;
+  #cancel: Cancel = () => undefined;
+  #isClosed = false;
+  #offered: Pieces | undefined;
+
+  constructor(options: HubLinkOptions) {
+    this.host = options.host;
+    this.#options = options;
+    this.#madeMs = options.clock.monotonicMs();
+    void this.#connect();
+  }
+
+  get isThere(): boolean {
+    return this.#rpc !== undefined && this.#isGreeted;
+  }
+
+  /** Or was a moment ago: it may be back in another. */
+  get wasThere(): boolean {
+    return this.isThere || this.#options.clock.monotonicMs() - this.#lostMs < shadowLimits.patienceMs;
+  }
+
+  /** It has been looked for only for a moment: that is no reason yet to go on without it. */
+  get isExpected(): boolean {
+    const awayMs = this.#options.clock.monotonicMs() - Math.max(this.#madeMs, this.#lostMs);
+    return !this.isThere && awayMs < shadowLimits.maxDumpsterWaitMs;
+  }
+
+  /** Rejects with the other hub's Problem, or Problem('TimedOut' | 'ChannelClosed'): then the outcome is unknown. */
+  async ask(method: string, body: Frame, moreBytes = 0): Promise<Buffer> {
+    const rpc = this.#rpc;
+    if (rpc === undefined)
+      throw new Problem('Unreachable', `Cannot ask ${this.host} to ${method}: it is not there`, { temporary: true });
+    try {
+      return await rpc.ask(method, body, shadowLimits.holdTimeoutMs + lineTimeMs(rpc, frameLength(body) + moreBytes));
+    } catch (error) {
+      // Nobody may wait for it again. What it has done is found out by the next greeting.
+      if (isProblem(error, 'TimedOut')) this.#lost(rpc, error.message);
+      throw error;
+    }
+  }
+
+  /** The same, and the other hub may ask for `pieces` until it has answered. One at a time. */
+  async offer(method: string, body: Frame, pieces: Pieces): Promise<Buffer> {
+    this.#offered = pieces;
+    try {
+      return await this.ask(method, body, pieces.sizeBytes);
+    } finally {
+      this.#offered = undefined;
+    }
+  }
+
+  #piece(question: Buffer): Promise<Buffer> {
+    if (this.#offered !== undefined) return answerPieceQuestion(question, this.#offered.read);
+    throw new Problem('NotOffered', `Cannot give ${this.host} a piece of a message: none is on its way there`);
+  }
+
+  notify(method: string, body: Frame): void {
+    if (this.isThere) this.#rpc?.notify(method, body);
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    this.#cancel();
+    this.#rpc?.channel.close('no longer needed');
+  }
+
+  /** Never rejects. */
+  async #connect(): Promise<void> {
+    const { network, clock, logger } = this.#options;
+    try {
+      const channel = await network.connect(shadowEndpoint(this.host), shadowLimits.connectTimeoutMs);
+      if (this.#isClosed) return channel.close('no longer needed');
+      const rpc: Rpc = new Rpc(channel, {
+        clock,
+        handlers: { [shadowMethods.piece]: (question) => this.#piece(question) },
+        onClose: (reason) => this.#lost(rpc, reason),
+      });
+      this.#rpc = rpc;
+      void this.#greet(rpc);
+    } catch (error) {
+      if (!isProblem(error)) logger.error({ hub: this.host, error: messageOf(error) }, 'queue: cannot call a hub');
+      this.#connectLater();
+    }
+  }
+
+  async #greet(rpc: Rpc): Promise<void> {
+    const { greet, logger } = this.#options;
+    try {
+      await greet(this);
+      if (rpc !== this.#rpc) return;
+      this.#isGreeted = true;
+      this.#backoffMs = shadowLimits.reconnectMinMs;
+      logger.info({ hub: this.host }, 'queue: another hub can keep what waits here');
+    } catch (error) {
+      if (!isProblem(error)) logger.error({ hub: this.host, error: messageOf(error) }, 'queue: cannot greet a hub');
+      this.#lost(rpc, messageOf(error));
+    }
+  }
+
+  /** Does not wait for the channel's own close: flushing towards a silent host may take for ever. */
+  #lost(rpc: Rpc, reason: string): void {
+    if (rpc !== this.#rpc) return;
+    const { clock, logger } = this.#options;
+    if (this.#isGreeted) {
+      this.#lostMs = clock.monotonicMs();
+      logger.info({ hub: this.host, reason }, 'queue: another hub is lost');
+    }
+    this.#rpc = undefined;
+    this.#isGreeted = false;
+    rpc.channel.close(reason);
+    this.#connectLater();
+  }
+
+  #connectLater(): void {
+    if (this.#isClosed) return;
+    this.#cancel();
+    this.#cancel = this.#options.clock.after(this.#backoffMs, () => void this.#connect());
+    this.#backoffMs = Math.min(this.#backoffMs * 2, shadowLimits.reconnectMaxMs);
+  }
+}

@@ -1,0 +1,106 @@
+/**
+ * The two sides of one hub put together: what others keep of its queues (other-hubs.ts), and what it keeps of theirs
+ * (shadow-keeper.ts).
+ */
+import type { Clock } from '../../base/clock.ts';
+import type { Logger } from '../../base/logger.ts';
+import type { Gate } from '../../base/wire/callers.ts';
+import type { Network } from '../../base/wire/network.ts';
+import type { CopyFinder } from '../../copy-api/copy-finder.ts';
+import { OtherHubs } from './other-hubs.ts';
+import type { DeliveryQueue } from './queue.ts';
+import { SecondDisk } from './second-disk.ts';
+import { ShadowKeeper } from './shadow-keeper.ts';
+import { SHADOW_SERVICE, shadowCallers, shadowEndpoint } from './shadow-protocol.ts';
+
+export interface HubsOptions {
+  /** The name of this one. */
+  readonly host: string;
+  readonly others: readonly string[];
+  readonly network: Network;
+  readonly gate: Gate;
+}
+
+/** Of one storage group. */
+export interface ShadowedQueue {
+  readonly storageGroup: string;
+  readonly queue: DeliveryQueue;
+  readonly finder: CopyFinder;
+}
+
+export interface HubShadowsOptions extends HubsOptions {
+  readonly clock: Clock;
+  readonly logger: Logger;
+}
+
+export class HubShadows {
+  readonly #options: HubShadowsOptions;
+  readonly #others: OtherHubs;
+  readonly #keeper: ShadowKeeper;
+  #stopListening: () => void = () => undefined;
+
+  constructor(options: HubShadowsOptions) {
+    this.#options = options;
+    this.#others = new OtherHubs(options);
+    this.#keeper = new ShadowKeeper(options);
+  }
+
+  /** Returns what a reply waits for while no copy takes mail, and in async mode. */
+  add(shadowed: ShadowedQueue): SecondDisk {
+    this.#others.add(shadowed);
+    this.#keeper.add(shadowed);
+    const { clock, logger } = this.#options;
+    const { queue, finder } = shadowed;
+    const others = this.#others;
+    return new SecondDisk({
+      queue,
+      finder,
+      keep: (message, isLate) => others.keep(shadowed, message, isLate),
+      expectsOther: () => others.expectsOne,
+      hasOthers: () => others.count.known > 0,
+      clock,
+      logger,
+    });
+  }
+
+  remove(storageGroup: string): void {
+    this.#others.remove(storageGroup);
+    this.#keeper.remove(storageGroup);
+  }
+
+  start(): void {
+    const { host, others, network, gate, logger } = this.#options;
+    this.#stopListening = network.listen(shadowEndpoint(host), (channel) => {
+      const refusal = gate({ caller: channel.remoteHost, service: SHADOW_SERVICE, roles: shadowCallers });
+      if (refusal === undefined) return this.#keeper.accept(channel);
+      logger.warn({ from: channel.remoteHost, reason: refusal.message }, 'a channel was refused');
+      channel.close(refusal.message);
+    });
+    this.#others.lookOn(others);
+  }
+
+  /** On these other hubs from now on, and on no others. */
+  lookOn(hosts: readonly string[]): void {
+    this.#others.lookOn(hosts);
+  }
+
+  get otherHubs(): { readonly known: number; readonly reached: number } {
+    return this.#others.count;
+  }
+
+  /** Messages that this hub has answered for and that lie on no other disk within reach. */
+  exposedIn(queue: DeliveryQueue): number {
+    return queue.shadows.exposed((host) => this.#others.isThere(host));
+  }
+
+  /** The same of the dumpster. None where the cluster has chosen to have one hub. */
+  exposedInDumpster({ dumpster }: DeliveryQueue): number {
+    return this.#others.count.known === 0 ? 0 : dumpster.exposed((host) => this.#others.keepsDumpster(host));
+  }
+
+  close(): void {
+    this.#stopListening();
+    this.#others.close();
+    this.#keeper.close();
+  }
+}

@@ -1,0 +1,46 @@
+/**
+ * A storage group is removed when its mailboxes have moved, and a hub that had not heard of either may have answered
+ * for mail to them. No copy is left to say where they went (passing-on.ts), so the directory is asked.
+ */
+import type { RecipientDirectory } from '../../directory/recipients.ts';
+import type { Delivery } from '../../mail/transit/delivery.ts';
+import { encodedInPieces } from '../../mail/transit/large-delivery.ts';
+import { passedOn } from '../delivery/passing-on.ts';
+import type { DeliveryQueue } from './queue.ts';
+
+export interface LeftBehindOptions {
+  /** Of the storage group that is gone. Nobody else works on it any more. */
+  readonly queue: DeliveryQueue;
+  readonly directory: Pick<RecipientDirectory, 'locate'>;
+  readonly queueOf: (storageGroup: string) => DeliveryQueue | undefined;
+}
+
+/** What nobody takes stays in the queue. Problem('LogDamaged' | 'QueueFull'), and those of the logs. */
+export async function passOnLeftBehind(options: LeftBehindOptions): Promise<void> {
+  const { queue } = options;
+  queue.unpark('all');
+  for (const host of queue.shadows.hosts) queue.shadows.takeOver(host);
+  const passed = new Map<string, boolean>();
+  for await (const { deliveryId, delivery } of queue.waiting()) {
+    const key = deliveryId.toString('hex');
+    passed.set(key, (await passOn(delivery, options)) && passed.get(key) !== false);
+  }
+  for (const [key, isPassed] of passed) if (isPassed) await queue.withdraw(Buffer.from(key, 'hex'));
+}
+
+/** True when it is durable in other queues for all its recipients. */
+async function passOn(delivery: Delivery, { directory, queueOf }: LeftBehindOptions): Promise<boolean> {
+  if (delivery.isOutgoing === true) return false;
+  const byQueue = new Map<DeliveryQueue | undefined, string[]>();
+  for (const recipient of delivery.recipients) {
+    const answer = await directory.locate(recipient);
+    const queue = answer.outcome === 'known' ? queueOf(answer.storageGroup) : undefined;
+    byQueue.set(queue, [...(byQueue.get(queue) ?? []), recipient]);
+  }
+  for (const [queue, recipients] of byQueue) {
+    // The same on every hub that has the message, so it arrives once.
+    const rest = passedOn(delivery, recipients);
+    await queue?.add({ deliveryId: rest.deliveryId, encoded: encodedInPieces(rest) }, 'waiting');
+  }
+  return !byQueue.has(undefined);
+}

@@ -1,0 +1,261 @@
+/**
+ * The other hubs, as the one sees them that has taken a message: who keeps its shadow or its place in the
+ * dumpster, and who is told when it has arrived. One is enough, and the first one that answers is taken.
+ */
+import { type Cancel, type Clock, sleep } from '../../base/clock.ts';
+import type { Logger } from '../../base/logger.ts';
+import { wholeOf } from '../../base/pieces.ts';
+import { isProblem, messageOf } from '../../base/problem.ts';
+import { Turnstile } from '../../base/turnstile.ts';
+import type { Network } from '../../base/wire/network.ts';
+import { shadowLimits } from '../limits.ts';
+import { HubLink } from './hub-link.ts';
+import type { ShadowedQueue } from './hub-shadows.ts';
+import {
+  deliveryOf,
+  type EncodedMessage,
+  encodedOf,
+  envelopeOf,
+  type QueuedMessage,
+  sizeOfEncoded,
+} from './queued-message.ts';
+import { decodeIds, encodeIds, encodeShadowMessage, shadowMethods } from './shadow-protocol.ts';
+import type { Delivered } from './shared-dumpster.ts';
+
+export interface OtherHubsOptions {
+  readonly network: Network;
+  readonly clock: Clock;
+  readonly logger: Logger;
+}
+
+const NOTHING = Buffer.alloc(0);
+
+export class OtherHubs {
+  readonly #options: OtherHubsOptions;
+  #queues: ShadowedQueue[] = [];
+  readonly #links = new Map<string, HubLink>();
+  readonly #turnstile = new Turnstile({
+    maxInside: shadowLimits.maxConcurrent,
+    maxInsideBytes: shadowLimits.maxConcurrentBytes,
+  });
+  /** A line of their own: short messages pass between their pieces. */
+  readonly #large = new Turnstile({ maxInside: 1, maxInsideBytes: Number.POSITIVE_INFINITY });
+  #cancelLook: Cancel = () => undefined;
+  /** Those whose version can keep the dumpster, as of their last greeting. */
+  readonly #dumpsterKeepers = new WeakSet<HubLink>();
+  readonly #spreading = new Set<ShadowedQueue>();
+
+  constructor(options: OtherHubsOptions) {
+    this.#options = options;
+    this.#lookLater();
+  }
+
+  add(shadowed: ShadowedQueue): void {
+    this.#queues.push(shadowed);
+    shadowed.queue.shadows.onEnded((deliveryId, hosts) => this.#tellArrived(shadowed, deliveryId, hosts));
+  }
+
+  remove(storageGroup: string): void {
+    this.#queues = this.#queues.filter((each) => each.storageGroup !== storageGroup);
+  }
+
+  /** These from now on, and no others. */
+  lookOn(hosts: readonly string[]): void {
+    const { network, clock, logger } = this.#options;
+    for (const [host, link] of this.#links) {
+      if (hosts.includes(host)) continue;
+      this.#links.delete(host);
+      link.close();
+    }
+    const greet = (link: HubLink): Promise<void> => this.#compare(link);
+    for (const host of hosts)
+      if (!this.#links.has(host)) this.#links.set(host, new HubLink({ host, network, clock, logger, greet }));
+  }
+
+  get count(): { readonly known: number; readonly reached: number } {
+    const links = [...this.#links.values()];
+    return { known: links.length, reached: links.filter(({ isThere }) => isThere).length };
+  }
+
+  isThere(host: string): boolean {
+    return this.#links.get(host)?.isThere === true;
+  }
+
+  keepsDumpster(host: string): boolean {
+    const link = this.#links.get(host);
+    return link?.isThere === true && this.#dumpsterKeepers.has(link);
+  }
+
+  get expectsOne(): boolean {
+    return this.#links.values().some(({ isExpected }) => isExpected);
+  }
+
+  /** True when the message is on another hub's disk too, or needs that no longer. */
+  keep(shadowed: ShadowedQueue, message: QueuedMessage, isLate = (): boolean => false): Promise<boolean> {
+    const { deliveryId, encoded } = message;
+    // A copy may take it while it stands in line here, and then its file is gone.
+    const keep = async (): Promise<boolean> =>
+      !shadowed.queue.has(deliveryId) || (!isLate() && this.#keepAtFirst(shadowed, message));
+    return Buffer.isBuffer(encoded) ? this.#turnstile.pass(encoded.length, keep) : this.#large.pass(0, keep);
+  }
+
+  close(): void {
+    this.#cancelLook();
+    for (const link of this.#links.values()) link.close();
+  }
+
+  async #keepAtFirst(shadowed: ShadowedQueue, { deliveryId, encoded }: QueuedMessage): Promise<boolean> {
+    const { storageGroup, queue } = shadowed;
+    for (const link of this.#links.values()) {
+      const delivered = queue.dumpster.delivered(deliveryId);
+      if (!(delivered === undefined ? link.isThere : this.keepsDumpster(link.host))) continue;
+      try {
+        const envelope = await envelopeOf(encoded);
+        if (delivered === undefined) await this.#keepAt(link, storageGroup, encoded);
+        else await retainAt(link, storageGroup, encoded, delivered);
+        const isWaiting = queue.shadows.lieAt(link.host, envelope);
+        const isAsTold = delivered === undefined ? isWaiting : queue.has(deliveryId);
+        if (!isAsTold) this.#tellArrived(shadowed, deliveryId, [link.host]);
+        return true;
+      } catch (error) {
+        if (!isProblem(error)) throw error;
+        this.#options.logger.warn({ hub: link.host, problem: error.code }, 'queue: another hub did not keep a message');
+      }
+    }
+    return false;
+  }
+
+  async #keepAt(link: HubLink, storageGroup: string, encoded: EncodedMessage): Promise<unknown> {
+    if (Buffer.isBuffer(encoded))
+      return link.ask(shadowMethods.keep, encodeShadowMessage({ storageGroup, rest: encoded }));
+    try {
+      const body = encodeShadowMessage({ storageGroup, rest: NOTHING }, encoded.sizeBytes);
+      return await link.offer(shadowMethods.keepLarge, body, encoded);
+    } catch (error) {
+      if (!isProblem(error, 'UnknownMethod')) throw error;
+      // A hub of an earlier version.
+      return this.#keepAt(link, storageGroup, await wholeOf(encoded, () => sleep(this.#options.clock, 0)));
+    }
+  }
+
+  /** Either of the two may have missed something, or lost its disk. */
+  async #compare(link: HubLink): Promise<void> {
+    for (const { storageGroup, queue } of this.#queues) {
+      const kept = queue.shadows.keptBy(link.host);
+      queue.shadows.lieHereAlone(await lackingAt(link, shadowMethods.compare, storageGroup, kept));
+    }
+    try {
+      for (const shadowed of this.#queues) await compareDumpster(link, shadowed);
+      this.#dumpsterKeepers.add(link);
+    } catch (error) {
+      if (!isProblem(error, 'UnknownMethod')) throw error;
+      // A hub of an earlier version.
+      this.#dumpsterKeepers.delete(link);
+    }
+  }
+
+  /** What is in the dumpster here goes into that of the others. Of anything else they let go. */
+  #tellArrived({ storageGroup, queue }: ShadowedQueue, deliveryId: Buffer, hosts: readonly string[]): void {
+    const message = { storageGroup, rest: deliveryId };
+    const epoch = queue.dumpster.delivered(deliveryId)?.epoch;
+    for (const host of hosts) {
+      const link = this.#links.get(host);
+      if (epoch !== undefined && this.keepsDumpster(host))
+        link?.notify(shadowMethods.retained, encodeShadowMessage(message, epoch));
+      else link?.notify(shadowMethods.arrived, encodeShadowMessage(message));
+    }
+  }
+
+  #lookLater(): void {
+    this.#cancelLook = this.#options.clock.after(shadowLimits.wordMs, () => {
+      for (const shadowed of this.#queues) {
+        if (!shadowed.queue.isEmpty && shadowed.finder.active() !== undefined) this.#sayAtWork(shadowed);
+        if (this.count.reached > 0) void this.#spread(shadowed);
+      }
+      this.#lookLater();
+    });
+  }
+
+  /** While there is something to deliver and a copy to take it: who is silent is taken for dead. */
+  #sayAtWork({ storageGroup }: ShadowedQueue): void {
+    const body = encodeShadowMessage({ storageGroup, rest: NOTHING });
+    for (const link of this.#links.values()) link.notify(shadowMethods.atWork, body);
+  }
+
+  /** What was answered for while no other hub was there, or lay on one that is gone. Never rejects. */
+  async #spread(shadowed: ShadowedQueue): Promise<void> {
+    const { storageGroup } = shadowed;
+    if (this.#spreading.has(shadowed)) return;
+    this.#spreading.add(shadowed);
+    try {
+      await this.#spreadQueue(shadowed);
+      if (this.#links.keys().some((host) => this.keepsDumpster(host))) await this.#spreadDumpster(shadowed);
+    } catch (error) {
+      this.#options.logger.error({ storageGroup, error: messageOf(error) }, 'queue: not everything is on two disks');
+    } finally {
+      this.#spreading.delete(shadowed);
+    }
+  }
+
+  /** While no copy takes it. */
+  async #spreadQueue(shadowed: ShadowedQueue): Promise<void> {
+    const { queue, finder } = shadowed;
+    if (queue.isEmpty || finder.active() !== undefined) return;
+    for await (const message of queue.shadows.alone((host) => this.#links.get(host)?.wasThere === true))
+      if (finder.active() !== undefined || !(await this.keep(shadowed, message))) break;
+  }
+
+  /** Several messages share a sync of the other hub's log. */
+  async #spreadDumpster(shadowed: ShadowedQueue): Promise<void> {
+    const keeps = (host: string): boolean => {
+      const link = this.#links.get(host);
+      return link?.wasThere === true && this.#dumpsterKeepers.has(link);
+    };
+    const some: QueuedMessage[] = [];
+    const areKept = async (): Promise<boolean> =>
+      (await Promise.all(some.splice(0).map((message) => this.keep(shadowed, message)))).every(Boolean);
+    for await (const message of shadowed.queue.dumpster.alone(keeps)) {
+      some.push(message);
+      if (some.length >= shadowLimits.maxSpreading && !(await areKept())) return;
+    }
+    await areKept();
+  }
+}
+
+/** For those who have it, and for nobody who was told no. Rejects as the link does, and as of Pieces. */
+async function retainAt(
+  link: HubLink,
+  storageGroup: string,
+  whole: EncodedMessage,
+  { epoch, recipients }: Delivered,
+): Promise<unknown> {
+  const encoded = recipients === undefined ? whole : encodedOf({ ...(await deliveryOf(whole)), recipients });
+  const rest = Buffer.isBuffer(encoded) ? encoded : NOTHING;
+  const body = encodeShadowMessage({ storageGroup, rest }, epoch, sizeOfEncoded(encoded));
+  const method = shadowMethods.keepRetained;
+  return Buffer.isBuffer(encoded) ? link.ask(method, body) : link.offer(method, body, encoded);
+}
+
+/** It asks at least once: the answer shows that the other hub knows the question. */
+async function compareDumpster(link: HubLink, { storageGroup, queue }: ShadowedQueue): Promise<void> {
+  const ids = queue.dumpster.keptBy(link.host);
+  for (let first = 0; first === 0 || first < ids.length; first += shadowLimits.maxIds) {
+    const some = ids.slice(first, first + shadowLimits.maxIds);
+    queue.shadows.lieHereAlone(await lackingAt(link, shadowMethods.compareDumpster, storageGroup, some));
+  }
+}
+
+async function lackingAt(
+  link: HubLink,
+  method: string,
+  storageGroup: string,
+  ids: readonly Buffer[],
+): Promise<readonly Buffer[]> {
+  try {
+    return decodeIds(await link.ask(method, encodeShadowMessage({ storageGroup, rest: encodeIds(ids) })));
+  } catch (error) {
+    // It has not heard of that one yet, and keeps the mail of the others all the same.
+    if (!isProblem(error, 'StorageGroupUnknown')) throw error;
+    return ids;
+  }
+}

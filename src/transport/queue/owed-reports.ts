@@ -1,0 +1,134 @@
+/**
+ * What the hub has answered for and a mailbox does not take: its sender hears when that takes long, and when it is
+ * given up, as with mail to other domains. It is given up only when the report is as safe as any mail. Where nobody can
+ * be told, because no mail leaves for the sender's domain, it is kept.
+ *
+ * A report's id follows from what it says: one that is sent again, by this hub or by another that owes the same, comes
+ * once.
+ */
+import { sha256 } from '../../base/checksum.ts';
+import type { Clock } from '../../base/clock.ts';
+import type { Logger } from '../../base/logger.ts';
+import type { CopyFinder } from '../../copy-api/copy-finder.ts';
+import { settingsMethods } from '../../copy-api/settings-methods.ts';
+import { tryActive } from '../../copy-api/try-active.ts';
+import type { RecipientDirectory } from '../../directory/recipients.ts';
+import { askForWayOut } from '../../directory/way-out-question.ts';
+import { parseMessage } from '../../mail/message/mime.ts';
+import { encodeStructure } from '../../mail/message/structure-codec.ts';
+import { type Delivery, deliveryLimits, sizeOf } from '../../mail/transit/delivery.ts';
+import { printReport } from '../../mail/transit/delivery-report.ts';
+import { decodeTrace } from '../../mail/transit/delivery-trace.ts';
+import { departureOf } from '../../mail/transit/departure.ts';
+import { defaultSendingTimes, type OutgoingRecipient, type SendingTimes } from '../../mail/transit/outgoing.ts';
+import type { InternalRelay } from '../reception/internal-relay.ts';
+import type { Route } from '../route.ts';
+import type { DeliveryQueue } from './queue.ts';
+import type { WaitingMessage } from './queued-message.ts';
+import type { OwedReport } from './standing.ts';
+
+export interface OwedReportsOptions {
+  readonly directory: Pick<RecipientDirectory, 'locate'>;
+  readonly relay?: Pick<InternalRelay, 'shares'>;
+  /** The first is the main one. */
+  readonly acceptedDomains: readonly string[];
+  readonly host: string;
+  readonly clock: Clock;
+  readonly logger: Logger;
+}
+
+/** The storage group whose people owe the message, or are owed it. */
+export interface OwingGroup {
+  readonly queue: DeliveryQueue;
+  readonly finder: CopyFinder;
+}
+
+export class OwedReports {
+  /** By storage group; each is there before its queue begins to work. */
+  readonly routes = new Map<string, Route>();
+  readonly #options: OwedReportsOptions;
+
+  constructor(options: OwedReportsOptions) {
+    this.#options = options;
+  }
+
+  /** Of a message that somebody has just refused. */
+  async tell({ queue, finder }: OwingGroup, { deliveryId, delivery }: WaitingMessage): Promise<void> {
+    const times = await timesOf(finder);
+    const report = queue.reportDue(deliveryId, times);
+    if (report === undefined) return;
+    const { isReported } = departureOf(decodeTrace(delivery.trace), delivery.sender);
+    const isTold = !isReported || (await this.#send(finder, reportOn(delivery, report, this.#options)));
+    const facts = { deliveryId: deliveryId.toString('hex'), kind: report.kind };
+    const outcome = isTold ? 'queue: its sender was told' : 'queue: its sender could not be told';
+    this.#options.logger.info(
+      facts,
+      isReported ? outcome : 'queue: no report goes to a sender that is none, or made up',
+    );
+    if (isTold) await queue.onTold(deliveryId, report);
+  }
+
+  /** False: not now. */
+  async #send(finder: CopyFinder, report: Delivery): Promise<boolean> {
+    const [sender = ''] = report.recipients;
+    const answer = await this.#options.directory.locate(sender);
+    if (answer.outcome === 'known') {
+      const all = [answer, ...(answer.others ?? [])];
+      const taken = all.map(({ address, storageGroup, isOutgoing }) =>
+        this.#take(storageGroup, { ...report, recipients: [address], ...(isOutgoing && { isOutgoing }) }),
+      );
+      return (await Promise.all(taken)).every(Boolean);
+    }
+    const isRelayed = answer.outcome === 'unknown' && this.#options.relay?.shares(sender) === true;
+    if (answer.outcome !== 'not-local' && !isRelayed) return answer.outcome === 'unknown';
+    const way = await askForWayOut(finder, sender);
+    if (way === 'open') return this.#take(finder.storageGroup, { ...report, isOutgoing: true });
+    return way === 'invalid';
+  }
+
+  async #take(storageGroup: string, report: Delivery): Promise<boolean> {
+    const taken = await this.routes.get(storageGroup)?.take(report);
+    if (taken?.kind !== 'answered') return taken?.kind === 'queued';
+    return taken.results.every((result) => result.outcome !== 'refused' || result.code === 'MailboxUnknown');
+  }
+}
+
+/** As they are set now. A copy of an earlier version knows of none. */
+async function timesOf(finder: CopyFinder): Promise<SendingTimes> {
+  return (await tryActive(finder, settingsMethods.sendingTimes, undefined)) ?? defaultSendingTimes;
+}
+
+function reportOn(
+  { sender, bytes, coming, trace }: Delivery,
+  { kind, messageId, acceptedMs, times, recipients }: OwedReport,
+  { acceptedDomains, host, clock }: OwedReportsOptions,
+): Delivery {
+  const { names } = decodeTrace(trace);
+  const shown = recipients.map(({ address, state }): OutgoingRecipient => {
+    const lastReply = state.kind === 'refused' ? `${state.reply.code} ${state.reply.text}` : '';
+    // As the sender wrote it: whose mailbox is behind it is none of his business.
+    const name = names.get(address) ?? address;
+    return { address: name, state: 'failed', attempts: 1, nextAttemptMs: 0, lastReply, told: 'nothing' };
+  });
+  const [domain = host] = acceptedDomains;
+  const nowMs = clock.wallMs();
+  const message = {
+    id: messageId.toString('hex'),
+    sender,
+    acceptedMs,
+    sizeBytes: sizeOf({ bytes, coming }),
+    recipients: shown,
+    times,
+  };
+  const text = printReport({ message, report: { kind, recipients: shown }, original: bytes, host, domain, nowMs });
+  const about = [message.id, kind, ...recipients.map(({ address }) => address)].join('\n');
+  return {
+    deliveryId: sha256(Buffer.from(about)).subarray(0, deliveryLimits.idBytes),
+    acceptedMs: nowMs,
+    sender: '',
+    recipients: [sender],
+    trace: '',
+    bytes: text,
+    structure: encodeStructure(parseMessage(text)),
+  };
+}

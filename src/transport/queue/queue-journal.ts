@@ -1,0 +1,229 @@
+/** The log of a queue as the queue uses it: its records in and out, and one word to its owner when it has failed. */
+import { type Clock, sleep } from '../../base/clock.ts';
+import { neededLevel } from '../../base/format-levels.ts';
+import type { Logger } from '../../base/logger.ts';
+import { type Pieces, piecesInOrder, piecesOf, wholeOf } from '../../base/pieces.ts';
+import { isProblem, Problem } from '../../base/problem.ts';
+import { Turnstile } from '../../base/turnstile.ts';
+import { type LogRecord, readFrame } from '../../log/record.ts';
+import type { TransactionLog } from '../../log/transaction-log.ts';
+import { DELIVERY_HEAD_BYTES, deliveryHeadOf } from '../../mail/transit/delivery.ts';
+import type { QueueLimits } from '../limits.ts';
+import { decodeInPieces, decodePiece, encodeInPieces, encodePiece, type MessageInPieces } from './queue-pieces.ts';
+import { type Confirmation, encodeConfirmation, encodeStanding, queueRecordKinds } from './queue-records.ts';
+import { type EncodedMessage, sizeOfEncoded, whileTheDiskReads } from './queued-message.ts';
+import type { Standing } from './standing.ts';
+
+export interface QueueJournalOptions {
+  /** Its caller's to close, after the queue. */
+  readonly log: TransactionLog;
+  readonly clock: Clock;
+  readonly logger: Logger;
+  readonly limits: Pick<QueueLimits, 'wholeBytes' | 'pieceBytes' | 'readWholeBytes' | 'hangMs'>;
+  /** Of the cluster, as it is now. Absent: the first one. */
+  readonly formatLevel?: (() => number) | undefined;
+  /** The log takes nothing any more, for ever: whoever runs the queue begins again from the disk. */
+  readonly onLogFailed: (failure: Error) => void;
+}
+
+/** Where a message stands in the log. */
+export interface Place {
+  readonly lsn: number;
+  /** The record before it: where a reader begins in order to meet it. */
+  readonly previousLsn: number;
+  readonly sizeBytes: number;
+  /** Of one in pieces: the record before the first of them. */
+  readonly piecesFromLsn?: number;
+}
+
+/** What a record says that brings a message into the queue. Undefined for any other. Problem('Malformed') */
+export function placeOf({ lsn, kind, payload }: LogRecord, previousLsn: number): Place | undefined {
+  if (kind === queueRecordKinds.messageQueued) return { lsn, previousLsn, sizeBytes: payload.length };
+  if (kind !== queueRecordKinds.messageInPieces) return undefined;
+  const { sizeBytes, fromLsn } = decodeInPieces(payload);
+  return { lsn, previousLsn, sizeBytes, piecesFromLsn: fromLsn };
+}
+
+/** Appends the record by which a message is in the queue. `head`: as deliveryHeadOf reads it. */
+export type AppendMessage = () => { readonly head: Buffer; readonly place: Place };
+
+export interface LoggedMessage {
+  readonly lsn: number;
+  readonly deliveryId: Buffer;
+  /** Pieces are for one reader, and fail when the message has left the queue. Problem('LogDamaged') */
+  readonly read: () => Promise<EncodedMessage>;
+}
+
+export class QueueJournal {
+  readonly log: TransactionLog;
+  readonly #options: QueueJournalOptions;
+  readonly #placeNow: (deliveryId: Buffer) => Place | undefined;
+  /** One large message after the other: other mail would wait for a piece of each. */
+  readonly #large = new Turnstile({ maxInside: 1, maxInsideBytes: Number.POSITIVE_INFINITY });
+  #coming: Omit<MessageInPieces, 'head'> | undefined;
+  /** Since when somebody waits for the log to get beyond this record. */
+  #awaited = { durableLsn: -1, sinceMs: 0 };
+
+  /** `placeNow`: of a message that is in the queue. */
+  constructor(options: QueueJournalOptions, placeNow: (deliveryId: Buffer) => Place | undefined) {
+    this.log = options.log;
+    this.#options = options;
+    this.#placeNow = placeNow;
+  }
+
+  async begin(): Promise<void> {
+    const { lsn } = this.log.startEpoch(1, queueRecordKinds.started, Buffer.alloc(0));
+    await this.log.durable(lsn);
+  }
+
+  /** The message whose pieces are being written. */
+  get coming(): Omit<MessageInPieces, 'head'> | undefined {
+    return this.#coming;
+  }
+
+  /**
+   * Calls `enter` as soon as one record can bring the message in: at once for a short one that is here. Much may have
+   * changed until then, so `enter` need not append it. Problems of the log, and as of Pieces.
+   */
+  message<T>(encoded: EncodedMessage, enter: (append: AppendMessage) => T): T | Promise<T> {
+    const { limits, formatLevel, clock } = this.#options;
+    const sizeBytes = sizeOfEncoded(encoded);
+    const isHere = Buffer.isBuffer(encoded);
+    if (sizeBytes > limits.wholeBytes && (formatLevel?.() ?? 1) >= neededLevel.queuePieces)
+      return this.#large.pass(0, () => this.#inPieces(isHere ? piecesOf(encoded) : encoded, enter));
+    const enterWhole = (whole: Buffer): T =>
+      enter(() => ({ head: whole, place: { ...this.#place(queueRecordKinds.messageQueued, whole), sizeBytes } }));
+    return isHere ? enterWhole(encoded) : wholeOf(encoded, () => sleep(clock, 0)).then(enterWhole);
+  }
+
+  async #inPieces<T>({ sizeBytes, read }: Pieces, enter: (append: AppendMessage) => T): Promise<T> {
+    const { pieceBytes } = this.#options.limits;
+    const memory = Buffer.allocUnsafeSlow(pieceBytes);
+    const head = await read(0, DELIVERY_HEAD_BYTES);
+    let bytes = await read(0, pieceBytes, memory);
+    const fromLsn = this.log.endLsn;
+    this.#coming = { fromLsn, sizeBytes };
+    try {
+      for (let offset = pieceBytes; ; offset += pieceBytes) {
+        const lsn = this.#append(queueRecordKinds.messagePiece, encodePiece({ fromLsn, bytes }));
+        if (offset >= sizeBytes) break;
+        [bytes] = await Promise.all([read(offset, pieceBytes, memory), this.durable(lsn)]);
+      }
+      return enter(() => {
+        const place = this.#place(queueRecordKinds.messageInPieces, encodeInPieces({ head, fromLsn, sizeBytes }));
+        return { head, place: { ...place, sizeBytes, piecesFromLsn: fromLsn } };
+      });
+    } finally {
+      this.#coming = undefined;
+    }
+  }
+
+  #place(kind: number, payload: Buffer): Pick<Place, 'lsn' | 'previousLsn'> {
+    const previousLsn = this.log.endLsn;
+    return { lsn: this.#append(kind, payload), previousLsn };
+  }
+
+  /** These two throw the log's problems. */
+  confirmation(confirmation: Confirmation): number {
+    return this.#append(queueRecordKinds.messageConfirmed, encodeConfirmation(confirmation));
+  }
+
+  standing(deliveryId: Buffer, standing: Standing, hosts: readonly string[]): number {
+    return this.#append(queueRecordKinds.messageStands, encodeStanding({ deliveryId, standing, hosts }));
+  }
+
+  /** For what nobody waits for: if it is lost, there is one more attempt, which the copy recognises by its id. */
+  note(append: () => number): void {
+    try {
+      append();
+    } catch (error) {
+      if (!isProblem(error)) throw error;
+      this.#options.logger.warn({ problem: error.code }, 'queue: what became of a message was not recorded');
+    }
+  }
+
+  /** A sender who is refused tries the next hub; one who waits does so for minutes. Problem('QueueHung') */
+  refuseWhileHung(): void {
+    const { clock, limits } = this.#options;
+    const { durableLsn, sinceMs } = this.#awaited;
+    if (durableLsn !== this.log.durableLsn || clock.monotonicMs() - sinceMs < limits.hangMs) return;
+    throw new Problem('QueueHung', 'Cannot queue a message: the disk of the queue hangs. Check that disk.', {
+      temporary: true,
+    });
+  }
+
+  async durable(lsn = this.log.endLsn): Promise<void> {
+    const { durableLsn } = this.log;
+    if (lsn > durableLsn && this.#awaited.durableLsn !== durableLsn)
+      this.#awaited = { durableLsn, sinceMs: this.#options.clock.monotonicMs() };
+    try {
+      await this.log.durable(lsn);
+    } catch (error) {
+      this.#reportFailure();
+      throw error;
+    }
+  }
+
+  /** Problem('LogDamaged') */
+  async *records(behindLsn: number): AsyncGenerator<LogRecord, void, undefined> {
+    for await (const item of this.log.reader.readFrom(behindLsn))
+      if (item.type === 'record') yield readFrame(item.frame);
+  }
+
+  /** Also those that are not needed any more. Problem('LogDamaged') */
+  async *messages(behindLsn: number): AsyncGenerator<LoggedMessage, void, undefined> {
+    for await (const { lsn, kind, payload } of this.records(behindLsn)) {
+      const isWhole = kind === queueRecordKinds.messageQueued;
+      if (!isWhole && kind !== queueRecordKinds.messageInPieces) continue;
+      const read = async (): Promise<EncodedMessage> => (isWhole ? payload : this.#read(decodeInPieces(payload)));
+      yield { lsn, deliveryId: deliveryHeadOf(payload).deliveryId, read };
+    }
+  }
+
+  async #read(message: MessageInPieces): Promise<EncodedMessage> {
+    const pieces = piecesInOrder(message.sizeBytes, () => this.#followPieces(message));
+    return message.sizeBytes > this.#options.limits.readWholeBytes ? pieces : wholeOf(pieces, whileTheDiskReads);
+  }
+
+  /** A message that waits for long is moved forward, and its old files go. That may happen while it is read. */
+  async *#followPieces({ head, fromLsn, sizeBytes }: MessageInPieces): AsyncGenerator<Buffer, never, undefined> {
+    let givenBytes = 0;
+    for (let lsn = fromLsn; ; ) {
+      try {
+        let seenBytes = 0;
+        for await (const bytes of this.#piecesBehind(lsn)) {
+          seenBytes += bytes.length;
+          if (seenBytes <= givenBytes) continue;
+          yield bytes.subarray(givenBytes - seenBytes);
+          givenBytes = seenBytes;
+        }
+        const state = `${seenBytes} of its ${sizeBytes} bytes are in the log`;
+        throw new Problem('LogDamaged', `Cannot read a queued message: ${state}.`);
+      } catch (error) {
+        const movedLsn = this.#placeNow(deliveryHeadOf(head).deliveryId)?.piecesFromLsn ?? lsn;
+        if (movedLsn === lsn || !isProblem(error, 'LogTruncated')) throw error;
+        lsn = movedLsn;
+      }
+    }
+  }
+
+  async *#piecesBehind(fromLsn: number): AsyncGenerator<Buffer, void, undefined> {
+    for await (const { kind, payload } of this.records(fromLsn)) {
+      const piece = kind === queueRecordKinds.messagePiece ? decodePiece(payload) : undefined;
+      if (piece?.fromLsn === fromLsn) yield piece.bytes;
+    }
+  }
+
+  #append(kind: number, payload: Buffer): number {
+    try {
+      return this.log.append(kind, payload).lsn;
+    } catch (error) {
+      this.#reportFailure();
+      throw error;
+    }
+  }
+
+  #reportFailure(): void {
+    if (this.log.failure !== undefined) this.#options.onLogFailed(this.log.failure);
+  }
+}

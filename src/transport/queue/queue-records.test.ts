@@ -1,0 +1,49 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import fc from 'fast-check';
+import { isProblem } from '../../base/problem.ts';
+import { decodeStanding, encodeStanding, type MessageStands } from './queue-records.ts';
+import type { RecipientState } from './standing.ts';
+
+const ms = fc.nat({ max: Number.MAX_SAFE_INTEGER });
+const state: fc.Arbitrary<RecipientState> = fc.oneof(
+  fc.record({ kind: fc.constant('waiting' as const) }),
+  fc.record({ kind: fc.constant('delivered' as const), epoch: fc.nat() }),
+  fc.record({
+    kind: fc.constant('refused' as const),
+    reply: fc.record({ code: fc.integer({ min: 400, max: 599 }), text: fc.string({ unit: 'grapheme' }) }),
+  }),
+);
+const all: fc.Arbitrary<MessageStands> = fc.record({
+  deliveryId: fc.uint8Array({ minLength: 16, maxLength: 16 }).map((id) => Buffer.from(id)),
+  standing: fc.record({
+    refusals: fc.nat(),
+    nextAttemptMs: ms,
+    expiresMs: ms,
+    recipients: fc.array(fc.record({ address: fc.string({ unit: 'grapheme' }), acceptedMs: ms, state })),
+  }),
+  hosts: fc.array(fc.string()),
+});
+
+test('queue records: how a message stands: read back as it was written', () => {
+  fc.assert(
+    fc.property(all, (message) => {
+      assert.equal(JSON.stringify(decodeStanding(encodeStanding(message))), JSON.stringify(message));
+    }),
+  );
+});
+
+test('queue records: any bytes: read or refused, never more', () => {
+  fc.assert(
+    fc.property(fc.uint8Array({ maxLength: 200 }), all, fc.nat(), (noise, message, cut) => {
+      const whole = encodeStanding(message);
+      for (const bytes of [noise, whole.subarray(0, cut % whole.length)]) {
+        try {
+          decodeStanding(bytes);
+        } catch (error) {
+          assert.ok(isProblem(error, 'Malformed'), String(error));
+        }
+      }
+    }),
+  );
+});

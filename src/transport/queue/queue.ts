@@ -1,0 +1,437 @@
+/**
+ * Queue and transport dumpster of one storage group in one log (architecture: Transport). A message that the hub has
+ * answered for stands in the log until all its recipients have it: that is the queue. In async mode it stays a while
+ * after that, because a takeover may lose what the former active copy had confirmed: that is the dumpster. Redelivery
+ * after such a takeover carries the same ids, so the store takes each message once.
+ *
+ *   delivering ──confirm──► retained (async mode) ──too old, too much──► gone
+ *      │  ▲                     │
+ *   release └─ (restart) ─┐     │ lossy takeover: confirmed under an epoch below it
+ *      ▼                  │     │
+ *    waiting ◄────────────┴─────┘        refused, as a whole or by a recipient ─► parked ─► waiting
+ *
+ * Memory holds the places, and how a message stands where its recipients fare differently (standing.ts); the messages
+ * are read back from the log, in its order.
+ */
+import { assert } from '../../base/assert.ts';
+import { type Deferred, deferred } from '../../base/deferred.ts';
+import { messageOf, Problem } from '../../base/problem.ts';
+import { DEFAULT_FILE_SIZE_BYTES } from '../../log/limits.ts';
+import type { Delivery, DeliveryResult } from '../../mail/transit/delivery.ts';
+import { encodedInPieces } from '../../mail/transit/large-delivery.ts';
+import type { SendingTimes } from '../../mail/transit/outgoing.ts';
+import type { TransportSettings } from '../../settings/transport-settings.ts';
+import type { QueueLimits } from '../limits.ts';
+import { type Entry, keyOf, QueueContents, type QueueStatus } from './queue-contents.ts';
+import { QueueJournal, type QueueJournalOptions } from './queue-journal.ts';
+import { QueueShadows } from './queue-shadows.ts';
+import {
+  deliveryOf,
+  type EncodedMessage,
+  envelopeOf,
+  type QueuedMessage,
+  sizeOfEncoded,
+  type WaitingMessage,
+} from './queued-message.ts';
+import { SharedDumpster } from './shared-dumpster.ts';
+import {
+  addressesOwed,
+  afterAttempt,
+  afterReport,
+  deliveriesFor,
+  firstStanding,
+  type Outcome,
+  type OwedReport,
+  outcomeOf,
+  pauseAfter,
+  reportDue,
+  type Standing,
+  stillWaiting,
+} from './standing.ts';
+
+export type { QueueStatus };
+
+/** How a storage group's copies commit, and with it what the hub must keep (guarantees). */
+export type CommitMode = 'sync' | 'sync-strict' | 'async';
+
+export interface QueueOptions extends QueueJournalOptions {
+  readonly limits: QueueLimits;
+  /** Of the dumpster, as they are set now. Absent: as in `limits`. */
+  readonly settings?: () => TransportSettings;
+  readonly mode: () => CommitMode;
+  /** The name of this one, where others may keep what is here. */
+  readonly host?: string;
+}
+
+export class DeliveryQueue {
+  /** What lies on the disks of two hubs. */
+  readonly shadows: QueueShadows;
+  readonly dumpster: SharedDumpster;
+  readonly #options: QueueOptions;
+  readonly #journal: QueueJournal;
+  readonly #contents: QueueContents;
+  /** Messages on their way into the log, by keyOf. */
+  readonly #coming = new Map<string, Promise<void>>();
+  #knownEpoch = 0;
+  /** A confirmation of an earlier epoch may have been lost. */
+  #cleanSinceEpoch = 0;
+  #waiting: Deferred<void> = deferred();
+  #tidying: Promise<void> | undefined;
+
+  /** Rebuilds the queue from the log. Problem('LogDamaged') */
+  static async open(options: QueueOptions): Promise<DeliveryQueue> {
+    const queue = new DeliveryQueue(options);
+    if (options.log.generation === 0) await queue.#journal.begin();
+    else await queue.#rebuild();
+    return queue;
+  }
+
+  private constructor(options: QueueOptions) {
+    this.#options = options;
+    this.#journal = new QueueJournal(options, (deliveryId) => this.#contents.get(deliveryId)?.place);
+    const { host = '', limits, settings = () => limits } = options;
+    this.#contents = new QueueContents(settings, host);
+    const wake = (): void => this.#waiting.resolve();
+    this.shadows = new QueueShadows({ host, limits, journal: this.#journal, contents: this.#contents, wake });
+    this.dumpster = new SharedDumpster({
+      host,
+      journal: this.#journal,
+      contents: this.#contents,
+      isNeeded: () => options.mode() === 'async',
+      retain: (deliveryId, entry, epoch) => this.#retain(deliveryId, entry, epoch),
+    });
+  }
+
+  get status(): QueueStatus {
+    return this.#contents.status;
+  }
+
+  /** Nothing waits for a copy, or for room in a mailbox. */
+  get isEmpty(): boolean {
+    return this.#contents.queuedMessages === 0;
+  }
+
+  /** Coming, waiting, in the dumpster, or as a shadow. */
+  has(deliveryId: Buffer): boolean {
+    return this.#contents.get(deliveryId) !== undefined || this.#coming.has(keyOf(deliveryId));
+  }
+
+  /** So much that the mailbox counts as full. */
+  owesMuchTo(address: string): boolean {
+    return this.#contents.owedTo(address) >= this.#options.limits.maxOwedBytes;
+  }
+
+  /**
+   * Resolves when the message is durable here. `delivering`: the caller tries to deliver it and will say how that
+   * ended (confirm, release, withdraw); `waiting`: the queue's own loop does. A message that is in the queue already
+   * is not appended again. Problem('QueueFull' | 'QueueHung') and the log's; then it is not in the queue.
+   */
+  async add({ deliveryId, encoded }: QueuedMessage, phase: 'delivering' | 'waiting'): Promise<void> {
+    if (!this.has(deliveryId)) {
+      this.#journal.refuseWhileHung();
+      this.#refuseWhenFull(sizeOfEncoded(encoded));
+    }
+    const coming = this.#enter(deliveryId, encoded, phase);
+    if (coming !== undefined) await coming;
+    await this.#journal.durable(this.#contents.get(deliveryId)?.place.lsn);
+    if (phase === 'waiting') this.release(deliveryId);
+  }
+
+  /** Resolves when a message that is being added stands in the log, durable or not, or never will. */
+  async whenEntered(deliveryId: Buffer): Promise<void> {
+    // Why not is told by `add`.
+    await Promise.allSettled([this.#coming.get(keyOf(deliveryId))]);
+  }
+
+  /** Unless it is here. Undefined: it is done. `onEntered` comes before anybody else sees it. */
+  #enter(
+    deliveryId: Buffer,
+    encoded: EncodedMessage,
+    phase: Entry['phase'],
+    onEntered?: (entry: Entry) => void,
+  ): Promise<void> | undefined {
+    const key = keyOf(deliveryId);
+    if (this.has(deliveryId)) return this.#coming.get(key);
+    const entered = this.#journal.message(encoded, (append): undefined => {
+      // Another hub may have brought its shadow meanwhile.
+      if (this.#contents.get(deliveryId) !== undefined) return;
+      const entry = this.#contents.enter(append(), phase);
+      onEntered?.(entry);
+    });
+    const coming = entered?.finally(() => this.#coming.delete(key));
+    if (coming !== undefined) this.#coming.set(key, coming);
+    return coming;
+  }
+
+  /**
+   * Others have the message, its sender hears a success, and these recipients refused it: it is kept for them. Resolves
+   * when that is durable. It is never too much: nobody is left who could be told so. What one mailbox is owed has a
+   * bound at RCPT (`owesMuchTo`).
+   */
+  async owe(delivery: Delivery, outcomes: readonly Outcome[]): Promise<void> {
+    const { deliveryId, recipients, acceptedMs } = delivery;
+    await this.#enter(deliveryId, encodedInPieces(delivery), 'delivering', (entry) =>
+      this.#settle(deliveryId, entry, firstStanding(recipients, acceptedMs), outcomes),
+    );
+    await this.#journal.durable();
+  }
+
+  /** The caller could not deliver it: now the loop does. */
+  release(deliveryId: Buffer): void {
+    const entry = this.#contents.queued(deliveryId);
+    if (entry === undefined) return;
+    entry.phase = 'waiting';
+    this.#waiting.resolve();
+  }
+
+  /** The active copy of `epoch` has it, for all recipients that are left. */
+  confirm(deliveryId: Buffer, epoch: number): void {
+    const entry = this.#contents.queued(deliveryId);
+    if (entry === undefined) return;
+    // A takeover that may have lost records came between the copy's answer and now.
+    if (epoch < this.#cleanSinceEpoch) return this.release(deliveryId);
+    if (this.#options.mode() === 'async') {
+      this.#retain(deliveryId, entry, epoch);
+      if (entry.hosts.length > 0 && this.has(deliveryId)) this.#contents.onEnded(deliveryId, entry.hosts);
+      return;
+    }
+    this.#journal.note(() => this.#journal.confirmation({ deliveryId, epoch, retained: false }));
+    this.#contents.drop(deliveryId, entry);
+    this.#tidy();
+  }
+
+  #retain(deliveryId: Buffer, entry: Entry, epoch: number): void {
+    this.#journal.note(() => this.#journal.confirmation({ deliveryId, epoch, retained: true }));
+    this.#contents.retain(deliveryId, entry, epoch);
+    // Another hub's word may be older than the last takeover.
+    if (epoch < this.#cleanSinceEpoch) {
+      this.#contents.lose(this.#cleanSinceEpoch, [[keyOf(deliveryId), entry]]);
+      this.#wakeWhenDurable();
+    }
+    this.#tidy();
+  }
+
+  /** The loop reads only what is durable. A log that fails tells its owner. */
+  #wakeWhenDurable(): void {
+    const wake = (): void => this.#waiting.resolve();
+    this.#journal.durable().then(wake, wake);
+  }
+
+  /**
+   * What the copy said to an attempt of the loop, for some or all recipients. Resolves when a refusal is durable: the
+   * next attempt has another id, and must not follow upon one that the disk has forgotten.
+   */
+  async answered(deliveryId: Buffer, results: readonly DeliveryResult[], epoch: number): Promise<void> {
+    const entry = this.#contents.queued(deliveryId);
+    if (entry === undefined) return;
+    if (epoch < this.#cleanSinceEpoch) return this.release(deliveryId);
+    const outcomes = results.map((result) => outcomeOf(result, this.#options.mode() === 'async' ? epoch : 0));
+    const addresses = results.map(({ recipient }) => recipient);
+    const before = entry.standing ?? firstStanding(addresses, entry.acceptedMs);
+    if (stillWaiting(afterAttempt(before, outcomes, 0)).length === 0) return this.confirm(deliveryId, epoch);
+    this.#settle(deliveryId, entry, before, outcomes);
+    await this.#journal.durable();
+  }
+
+  /** What the sender of a message is to hear now of those who have refused it. */
+  reportDue(deliveryId: Buffer, times: SendingTimes): OwedReport | undefined {
+    const entry = this.#contents.queued(deliveryId);
+    // From the dumpster: everybody has had it, and a takeover has lost it.
+    if (entry?.standing === undefined || entry.epoch > 0) return undefined;
+    const facts = { messageId: deliveryId, acceptedMs: entry.acceptedMs, times };
+    return reportDue(entry.standing, facts, this.#options.clock.wallMs());
+  }
+
+  /** He has heard it, or nobody is to. Resolves when that is durable. */
+  async onTold(deliveryId: Buffer, report: OwedReport): Promise<void> {
+    const entry = this.#contents.queued(deliveryId);
+    if (entry?.standing === undefined) return;
+    const standing = afterReport(entry.standing, report);
+    this.#journal.note(() => this.#journal.standing(deliveryId, standing, entry.hosts));
+    this.#contents.stand(entry, standing);
+    if (stillWaiting(standing).length === 0) this.confirm(deliveryId, this.#knownEpoch);
+    await this.#journal.durable();
+  }
+
+  /** The client hears an error: resolves when the message will certainly not come back after a restart. */
+  async withdraw(deliveryId: Buffer): Promise<void> {
+    const entry = this.#contents.queued(deliveryId);
+    if (entry === undefined) return;
+    const lsn = this.#journal.confirmation({ deliveryId, epoch: 0, retained: false });
+    this.#contents.drop(deliveryId, entry);
+    await this.#journal.durable(lsn);
+    this.#tidy();
+  }
+
+  /** The same message for fewer recipients: the others were told no. Resolves when that is durable. */
+  async narrow({ deliveryId, recipients, acceptedMs }: Delivery): Promise<void> {
+    const entry = this.#contents.queued(deliveryId);
+    if (entry === undefined) return;
+    const standing = firstStanding(recipients, acceptedMs);
+    const lsn = this.#journal.standing(deliveryId, standing, entry.hosts);
+    this.#contents.stand(entry, standing);
+    await this.#journal.durable(lsn);
+  }
+
+  /** Those that are due, or all. */
+  unpark(which: 'due' | 'all'): void {
+    const nowMs = this.#options.clock.monotonicMs();
+    for (const entry of this.#contents.all()) {
+      if (entry.phase !== 'parked' || (which === 'due' && entry.dueMs > nowMs)) continue;
+      entry.phase = 'waiting';
+      this.#waiting.resolve();
+    }
+  }
+
+  /** Mailboxes that are owed something, and the size of the smallest such message. */
+  owed(): ReadonlyMap<string, number> {
+    const smallest = new Map<string, number>();
+    for (const { phase, standing, place } of this.#contents.all()) {
+      if (phase !== 'parked') continue;
+      for (const address of addressesOwed(standing))
+        smallest.set(address, Math.min(place.sizeBytes, smallest.get(address) ?? place.sizeBytes));
+    }
+    return smallest;
+  }
+
+  /** The mailbox has room: what it is owed need not wait any longer. */
+  unparkFor(address: string): void {
+    for (const entry of this.#contents.all())
+      if (entry.phase === 'parked' && addressesOwed(entry.standing).includes(address)) entry.phase = 'waiting';
+    this.#waiting.resolve();
+  }
+
+  /**
+   * An active copy is seen under `epoch`. If its takeover may have lost records, or if epochs that nobody here saw lie
+   * between, every message that an earlier epoch confirmed and that is still here is delivered once more.
+   */
+  onActive(epoch: number, lossy: boolean): void {
+    if (epoch <= this.#knownEpoch) return;
+    const unbroken = !lossy && epoch === this.#knownEpoch + 1;
+    this.#knownEpoch = epoch;
+    if (unbroken) return;
+    this.#cleanSinceEpoch = epoch;
+    this.#contents.lose(epoch);
+    this.#waiting.resolve();
+  }
+
+  /** Resolves when there is something for the loop to do. */
+  async whenWaiting(): Promise<void> {
+    while (this.#firstWaiting() === undefined) {
+      this.#waiting = deferred();
+      await this.#waiting.promise;
+    }
+  }
+
+  /** The messages that wait, in the order of their coming, each for those who have not got it. Problem('LogDamaged') */
+  async *waiting(): AsyncGenerator<WaitingMessage, void, undefined> {
+    const first = this.#firstWaiting();
+    if (first === undefined) return;
+    for await (const { lsn, deliveryId, read } of this.#journal.messages(first.place.previousLsn)) {
+      const entry = this.#contents.get(deliveryId);
+      if (entry?.place.lsn !== lsn || entry.phase !== 'waiting') continue;
+      const message = await deliveryOf(await read());
+      for (const [index, envelope] of deliveriesFor(message, entry.standing).entries()) {
+        // Attempts may run beside each other, and pieces are for one reader.
+        const own = index > 0 && message.coming !== undefined ? await deliveryOf(await read()) : message;
+        yield { deliveryId, delivery: { ...own, ...envelope } };
+      }
+    }
+  }
+
+  /** Waits for what it had begun; wakes who waits for work. */
+  async close(): Promise<void> {
+    this.#waiting.resolve();
+    while (this.#tidying !== undefined) await this.#tidying;
+  }
+
+  #refuseWhenFull(sizeBytes: number): void {
+    const { maxQueuedBytes, maxQueuedMessages } = this.#options.limits;
+    const { queuedMessages, queuedBytes } = this.#contents;
+    if (queuedBytes + sizeBytes <= maxQueuedBytes && queuedMessages < maxQueuedMessages) return;
+    throw new Problem(
+      'QueueFull',
+      `Cannot queue a message: ${queuedMessages} messages wait already. Bring a copy back.`,
+      { temporary: true },
+    );
+  }
+
+  #settle(deliveryId: Buffer, entry: Entry, before: Standing, outcomes: readonly Outcome[]): void {
+    const standing = afterAttempt(before, outcomes, this.#options.clock.wallMs());
+    // Others do not know who has it. What comes from the dumpster they deliver themselves, and find out.
+    if (entry.epoch === 0) this.#contents.lieAlone(deliveryId, entry);
+    this.#journal.note(() => this.#journal.standing(deliveryId, standing, entry.hosts));
+    this.#contents.stand(entry, standing);
+    if (standing.refusals > before.refusals) this.#park(entry, pauseAfter(standing.refusals));
+  }
+
+  #park(entry: Entry, pauseMs: number): void {
+    entry.phase = 'parked';
+    entry.dueMs = this.#options.clock.monotonicMs() + pauseMs;
+  }
+
+  #firstWaiting(): Entry | undefined {
+    for (const entry of this.#contents.all()) {
+      if (entry.phase === 'waiting' && entry.place.lsn <= this.#journal.log.durableLsn) return entry;
+    }
+    return undefined;
+  }
+
+  async #rebuild(): Promise<void> {
+    const firstLsn = this.#journal.log.firstReadableLsn;
+    let previousLsn = firstLsn;
+    for await (const record of this.#journal.records(firstLsn)) {
+      this.#contents.replay(record, previousLsn, firstLsn);
+      previousLsn = record.lsn;
+    }
+    this.#tidy();
+  }
+
+  /** Lets go of what the dumpster need not keep, then of the log files that nothing needs. One at a time. */
+  #tidy(): void {
+    this.#contents.shrink();
+    const { log } = this.#journal;
+    if (this.#tidying !== undefined || log.firstGeneration === log.generation) return;
+    this.#tidying = this.#removeFiles()
+      .catch((error: unknown) => {
+        // An append that failed says the rest. Files that stay too long do no harm.
+        this.#options.logger.warn({ error: messageOf(error) }, 'queue: old log files stay');
+      })
+      .finally(() => {
+        this.#tidying = undefined;
+      });
+  }
+
+  async #removeFiles(): Promise<void> {
+    const { log, coming } = this.#journal;
+    const first = this.#contents.first();
+    await log.removeBelow(Math.min(log.durableLsn, this.#contents.neededBehindLsn, coming?.fromLsn ?? log.durableLsn));
+    if (first !== undefined && this.#isPinnedByFew()) await this.#moveForward(first);
+  }
+
+  /** One message that nobody takes would keep every file behind it. */
+  #isPinnedByFew(): boolean {
+    const files = this.#journal.log.generation - this.#journal.log.firstGeneration;
+    const neededFiles = (2 * (this.#contents.bytes + (this.#journal.coming?.sizeBytes ?? 0))) / DEFAULT_FILE_SIZE_BYTES;
+    return files > this.#options.limits.maxIdleFiles + neededFiles;
+  }
+
+  async #moveForward(entry: Entry): Promise<void> {
+    for await (const { lsn, read } of this.#journal.messages(entry.place.previousLsn)) {
+      if (lsn !== entry.place.lsn) continue;
+      const encoded = await read();
+      const { deliveryId, recipients, acceptedMs } = await envelopeOf(encoded);
+      await this.#journal.message(encoded, (append) => {
+        if (this.#contents.get(deliveryId) !== entry) return;
+        const { phase, epoch, standing, hosts } = this.#contents.enter(append(), entry.phase);
+        // With hosts, one in which all wait would be taken to say no more than where the message lies.
+        if (standing !== undefined) this.#journal.standing(deliveryId, standing, []);
+        if (hosts.length > 0)
+          this.#journal.standing(deliveryId, standing ?? firstStanding(recipients, acceptedMs), hosts);
+        if (phase === 'retained') this.#journal.confirmation({ deliveryId, epoch, retained: true });
+      });
+      return await this.#journal.durable();
+    }
+    assert(this.#contents.first() !== entry, 'A queued message is in the log');
+  }
+}

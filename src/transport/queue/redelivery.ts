@@ -1,0 +1,179 @@
+/**
+ * The queue's own loop: as soon as there is an active copy, what waits goes to it, in the order
+ * of its coming, a bounded number at a time. A round that the copy's end cuts short is begun
+ * again at the next copy; the ids make that safe.
+ */
+import type { Cancel, Clock } from '../../base/clock.ts';
+import { type Deferred, deferred } from '../../base/deferred.ts';
+import type { Logger } from '../../base/logger.ts';
+import { isProblem, messageOf, type Problem } from '../../base/problem.ts';
+import { Turnstile } from '../../base/turnstile.ts';
+import type { ActiveCopy, CopyFinder } from '../../copy-api/copy-finder.ts';
+import { type DeliveryResult, sizeOf } from '../../mail/transit/delivery.ts';
+import { encodedInPieces, parcelOf } from '../../mail/transit/large-delivery.ts';
+import { attemptDelivery, changeOrDelay } from '../delivery/delivery-attempt.ts';
+import { movedRecipients, passedOn } from '../delivery/passing-on.ts';
+import { deliveryClientLimits, redeliveryLimits } from '../limits.ts';
+import type { OwedReports } from './owed-reports.ts';
+import type { DeliveryQueue } from './queue.ts';
+import type { WaitingMessage } from './queued-message.ts';
+import { RoomForOwed } from './room-for-owed.ts';
+
+export interface RedeliveryOptions {
+  readonly queue: DeliveryQueue;
+  readonly finder: CopyFinder;
+  readonly clock: Clock;
+  readonly logger: Logger;
+  /** Of another storage group; undefined: there is none of this name here. */
+  readonly queueOf?: (storageGroup: string) => DeliveryQueue | undefined;
+  readonly reports: OwedReports;
+}
+
+export class Redelivery {
+  readonly #options: RedeliveryOptions;
+  readonly #room: RoomForOwed;
+  readonly #undo: () => void;
+  readonly #running: Promise<void>;
+  readonly #stop: Deferred<undefined> = deferred();
+  readonly #turnstile = new Turnstile({
+    maxInside: redeliveryLimits.maxConcurrent,
+    maxInsideBytes: redeliveryLimits.maxConcurrentBytes,
+  });
+  #cancelUnpark: Cancel | undefined;
+  #closed = false;
+
+  constructor(options: RedeliveryOptions) {
+    this.#options = options;
+    this.#room = new RoomForOwed(options);
+    this.#undo = options.finder.onChange((active) => this.#greet(active));
+    this.#greet(options.finder.active());
+    this.#unparkLater();
+    this.#running = this.#run();
+  }
+
+  /** Resolves when the round under way is over. */
+  async close(): Promise<void> {
+    this.#closed = true;
+    this.#undo();
+    this.#cancelUnpark?.();
+    this.#stop.resolve(undefined);
+    await this.#running;
+  }
+
+  #greet(active: ActiveCopy | undefined): void {
+    if (active === undefined) return;
+    this.#options.queue.onActive(active.epoch, active.lossy);
+    this.#options.queue.unpark('all');
+  }
+
+  #unparkLater(): void {
+    this.#cancelUnpark = this.#options.clock.after(redeliveryLimits.parkedLookMs, () => {
+      this.#options.queue.unpark('due');
+      void this.#room.look();
+      this.#unparkLater();
+    });
+  }
+
+  async #run(): Promise<void> {
+    const { queue, finder } = this.#options;
+    while (!this.#closed) {
+      await Promise.race([queue.whenWaiting(), this.#stop.promise]);
+      const copy = await this.#activeCopy();
+      if (copy === undefined) return;
+      const pauseMs = await this.#round(copy);
+      if (pauseMs > 0) await Promise.race([changeOrDelay(finder, this.#options.clock, pauseMs), this.#stop.promise]);
+    }
+  }
+
+  /** Undefined when the loop is to end. No timer: a copy may be away for days. */
+  async #activeCopy(): Promise<ActiveCopy | undefined> {
+    const { finder } = this.#options;
+    while (!this.#closed) {
+      const copy = finder.active();
+      if (copy !== undefined) return copy;
+      const changed = deferred<undefined>();
+      const undo = finder.onChange(() => changed.resolve(undefined));
+      await Promise.race([changed.promise, this.#stop.promise]);
+      undo();
+    }
+    return undefined;
+  }
+
+  /** Everything that waits, once. Returns how long to wait before the next round. */
+  async #round(copy: ActiveCopy): Promise<number> {
+    const underWay = new Set<Promise<void>>();
+    let interrupted = false;
+    try {
+      for await (const message of this.#options.queue.waiting()) {
+        if (this.#closed || interrupted) break;
+        const begun = deferred<void>();
+        const delivered = this.#turnstile.pass(sizeOf(message.delivery), () => {
+          begun.resolve();
+          return this.#deliver(copy, message);
+        });
+        const task = delivered.then((wasHeard) => {
+          interrupted ||= !wasHeard;
+          underWay.delete(task);
+        });
+        underWay.add(task);
+        // The next one is read when there is room for it.
+        await begun.promise;
+      }
+      await Promise.all(underWay);
+      return interrupted ? redeliveryLimits.retryDelayMs : 0;
+    } catch (error) {
+      this.#options.logger.error({ error: messageOf(error) }, 'queue: a round of redelivery ended early');
+      await Promise.allSettled(underWay);
+      return redeliveryLimits.parkedRetryMs;
+    }
+  }
+
+  /** What goes after a mailbox is in the other queue before it leaves this one. */
+  async #passOn(message: WaitingMessage, results: readonly DeliveryResult[]): Promise<readonly DeliveryResult[]> {
+    const passed = new Set<string>();
+    for (const [storageGroup, recipients] of movedRecipients(results)) {
+      const rest = passedOn(message.delivery, recipients);
+      try {
+        const queue = this.#options.queueOf?.(storageGroup);
+        await queue?.add({ deliveryId: rest.deliveryId, encoded: encodedInPieces(rest) }, 'waiting');
+        if (queue !== undefined) for (const recipient of recipients) passed.add(recipient);
+      } catch (error) {
+        if (!isProblem(error)) throw error;
+        this.#options.logger.warn(
+          { storageGroup, problem: error.code },
+          'queue: a message cannot go after its mailbox',
+        );
+      }
+    }
+    return results.map((result) =>
+      passed.has(result.recipient) ? { recipient: result.recipient, outcome: 'delivered' } : result,
+    );
+  }
+
+  /** True when the copy has said something about this message. */
+  async #deliver(copy: ActiveCopy, message: WaitingMessage): Promise<boolean> {
+    const { queue, finder, clock, logger, reports } = this.#options;
+    const deliveryId = message.deliveryId.toString('hex');
+    const attempt = await attemptDelivery(
+      { finder, clock, limits: deliveryClientLimits },
+      copy,
+      parcelOf(message.delivery),
+    );
+    if (attempt.kind === 'unknown') return false;
+    const isAnswered = attempt.kind === 'answered';
+    const results = isAnswered ? await this.#passOn(message, attempt.results) : refusedByAll(message, attempt.problem);
+    await queue.answered(message.deliveryId, results, copy.epoch);
+    const refusals = results.flatMap((result) => (result.outcome === 'refused' ? [result.code] : []));
+    if (refusals.length === 0) logger.info({ deliveryId }, 'queue: delivered');
+    else {
+      logger.warn({ deliveryId, refusals }, 'queue: not taken by every recipient, kept for the others');
+      await reports.tell({ queue, finder }, message);
+    }
+    return true;
+  }
+}
+
+/** The copy takes it for nobody. To the sender that is the same as if each mailbox had said so. */
+function refusedByAll({ delivery }: WaitingMessage, { code, message }: Problem): readonly DeliveryResult[] {
+  return delivery.recipients.map((recipient) => ({ recipient, outcome: 'refused', code, message }));
+}

@@ -1,0 +1,51 @@
+/**
+ * Notices when a full mailbox has room again. What it is owed may be large, so that is sent again
+ * after longer and longer pauses only. The question whether there is room is small: it is asked all
+ * the time, and the mail then comes at once.
+ */
+import type { Clock } from '../../base/clock.ts';
+import type { CopyFinder } from '../../copy-api/copy-finder.ts';
+import { RoomQuestion } from '../../directory/room-question.ts';
+import { redeliveryLimits } from '../limits.ts';
+import type { DeliveryQueue } from './queue.ts';
+
+export interface RoomForOwedOptions {
+  readonly queue: Pick<DeliveryQueue, 'owed' | 'unparkFor'>;
+  readonly finder: CopyFinder;
+  readonly clock: Clock;
+}
+
+export class RoomForOwed {
+  readonly #options: RoomForOwedOptions;
+  readonly #question: RoomQuestion;
+  /** By mailbox: when its mail was last tried for this reason. If it was refused all the same, we do not insist. */
+  readonly #triedMs = new Map<string, number>();
+  #isLooking = false;
+
+  constructor(options: RoomForOwedOptions) {
+    this.#options = options;
+    this.#question = new RoomQuestion(options.clock);
+  }
+
+  async look(): Promise<void> {
+    if (this.#isLooking) return;
+    this.#isLooking = true;
+    this.#forget();
+    const owed = [...this.#options.queue.owed()].filter(([address]) => !this.#triedMs.has(address));
+    for (const [address, sizeBytes] of owed.slice(0, redeliveryLimits.maxRoomQuestions))
+      await this.#lookAt(address, sizeBytes);
+    this.#isLooking = false;
+  }
+
+  async #lookAt(address: string, sizeBytes: number): Promise<void> {
+    const { queue, finder, clock } = this.#options;
+    if ((await this.#question.ask(finder, address, sizeBytes)) !== null) return;
+    this.#triedMs.set(address, clock.monotonicMs());
+    queue.unparkFor(address);
+  }
+
+  #forget(): void {
+    const oldestMs = this.#options.clock.monotonicMs() - redeliveryLimits.parkedRetryMs;
+    for (const [address, triedMs] of this.#triedMs) if (triedMs <= oldestMs) this.#triedMs.delete(address);
+  }
+}

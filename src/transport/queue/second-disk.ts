@@ -1,0 +1,116 @@
+/**
+ * When a message that stands in the queue may be answered for: as soon as another hub keeps its shadow or a copy has
+ * it. Where there is no other hub the reply waits for the copy, because a takeover takes seconds. Only when neither has
+ * taken anything for long does one disk count: senders would give up, or send everything again. A cluster that was made
+ * with one hub has chosen that disk.
+ *
+ * In async mode a copy's word is not enough, and speed comes first: the reply waits for another hub, and for a second
+ * at most. What it has not got by then is brought to it later (other-hubs.ts).
+ */
+import { type Clock, sleep } from '../../base/clock.ts';
+import type { Logger } from '../../base/logger.ts';
+import { isProblem } from '../../base/problem.ts';
+import type { CopyFinder } from '../../copy-api/copy-finder.ts';
+import { shadowLimits } from '../limits.ts';
+import type { DeliveryQueue } from './queue.ts';
+import type { QueuedMessage } from './queued-message.ts';
+
+export interface SecondDiskOptions {
+  readonly queue: DeliveryQueue;
+  readonly finder: CopyFinder;
+  /** True when another hub keeps the message, too. Within a bound. It is not sent when it `isLate` at its turn. */
+  readonly keep: (message: QueuedMessage, isLate?: () => boolean) => Promise<boolean>;
+  /** Whether another hub was there a moment ago, or has only just been called. */
+  readonly expectsOther: () => boolean;
+  /** Whether there is another hub at all, within reach or not. */
+  readonly hasOthers: () => boolean;
+  readonly clock: Clock;
+  readonly logger: Logger;
+}
+
+export class SecondDisk {
+  readonly #options: SecondDiskOptions;
+  /** Since when neither a copy nor another hub has taken anything. */
+  #untakenSinceMs: number | undefined;
+
+  constructor(options: SecondDiskOptions) {
+    this.#options = options;
+    options.finder.onChange((active) => {
+      if (active !== undefined) this.onTaken();
+    });
+  }
+
+  /** A copy takes mail, or another hub does. */
+  onTaken(): void {
+    this.#untakenSinceMs = undefined;
+  }
+
+  /** Of a message in the queue. Never rejects for the world's errors. */
+  async whenSafe(message: QueuedMessage): Promise<void> {
+    try {
+      await this.#whenSafe(message);
+    } finally {
+      this.#options.queue.shadows.answered(message.deliveryId);
+    }
+  }
+
+  /** Of a message in the queue or the dumpster, in async mode. Never rejects for the world's errors. */
+  async whenKept(message: QueuedMessage): Promise<void> {
+    const { queue, hasOthers, clock } = this.#options;
+    if (!hasOthers()) return;
+    let isLate = false;
+    const late = Promise.withResolvers<void>();
+    const cancel = clock.after(shadowLimits.maxDumpsterWaitMs, late.resolve);
+    queue.shadows.awaited(message.deliveryId);
+    try {
+      await Promise.race([this.#keepInTime(message, () => isLate), late.promise]);
+    } finally {
+      isLate = true;
+      cancel();
+      queue.shadows.answered(message.deliveryId);
+    }
+  }
+
+  async #keepInTime({ deliveryId, encoded: received }: QueuedMessage, isLate: () => boolean): Promise<void> {
+    const { queue, keep, expectsOther, clock, logger } = this.#options;
+    try {
+      // The file of a large message ends with the reply, and its way to the other hub may not.
+      const encoded = Buffer.isBuffer(received) ? received : await queue.shadows.logged(deliveryId);
+      if (encoded === undefined) return;
+      while (!(await keep({ deliveryId, encoded }, isLate)) && !isLate() && expectsOther())
+        await sleep(clock, shadowLimits.dumpsterRetryMs);
+    } catch (error) {
+      if (!isProblem(error)) throw error;
+      logger.warn({ problem: error.code }, 'dumpster: a message cannot be read for another hub');
+    }
+  }
+
+  async #whenSafe(message: QueuedMessage): Promise<void> {
+    const { queue, keep, hasOthers, clock, logger } = this.#options;
+    this.#untakenSinceMs ??= clock.monotonicMs();
+    const deadlineMs = this.#untakenSinceMs + shadowLimits.maxReplyWaitMs;
+    let hasEnded = false;
+    const ended = queue.shadows.whenEnded(message.deliveryId).then(() => {
+      hasEnded = true;
+    });
+    while (!hasEnded) {
+      const isKept = await Promise.race([keep(message), ended]);
+      if (isKept !== false) return this.onTaken();
+      if (!hasOthers()) return;
+      const leftMs = deadlineMs - clock.monotonicMs();
+      if (leftMs <= 0) {
+        const deliveryId = message.deliveryId.toString('hex');
+        logger.warn({ deliveryId }, 'queue: answered for, although the message is on this disk alone');
+        return;
+      }
+      await this.#pause(Math.min(leftMs, shadowLimits.retryMs), ended);
+    }
+  }
+
+  async #pause(delayMs: number, ended: Promise<void>): Promise<void> {
+    const over = Promise.withResolvers<void>();
+    const cancel = this.#options.clock.after(delayMs, over.resolve);
+    await Promise.race([over.promise, ended]);
+    cancel();
+  }
+}

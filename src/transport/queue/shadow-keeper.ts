@@ -1,0 +1,154 @@
+/**
+ * The shadows that this hub keeps for others, and what is asked about them. As long as their hub says that it delivers,
+ * they only lie here. When a copy takes mail and that hub has been silent for a while, they are delivered from here.
+ */
+import { ByteReader } from '../../base/bytes.ts';
+import type { Cancel, Clock } from '../../base/clock.ts';
+import type { Logger } from '../../base/logger.ts';
+import type { Pieces } from '../../base/pieces.ts';
+import { isProblem, messageOf, Problem } from '../../base/problem.ts';
+import type { Channel } from '../../base/wire/network.ts';
+import { Rpc, type RpcHandler } from '../../base/wire/rpc.ts';
+import { lineTimeMs } from '../../copy-api/line-time.ts';
+import { pieceQuestion } from '../../copy-api/message-pieces.ts';
+import { shadowLimits } from '../limits.ts';
+import type { ShadowedQueue } from './hub-shadows.ts';
+import type { DeliveryQueue } from './queue.ts';
+import { decodeIds, decodeShadowMessage, encodeIds, shadowMethods } from './shadow-protocol.ts';
+
+export interface ShadowKeeperOptions {
+  readonly clock: Clock;
+  readonly logger: Logger;
+}
+
+interface KeptQueue extends ShadowedQueue {
+  /** When each hub last said that it delivers. */
+  readonly heardMs: Map<string, number>;
+  /** Since when an active copy has been seen. */
+  servedSinceMs: number | undefined;
+}
+
+const NOTHING = Buffer.alloc(0);
+
+export class ShadowKeeper {
+  readonly #options: ShadowKeeperOptions;
+  #queues: KeptQueue[] = [];
+  readonly #channels = new Set<Channel>();
+  #cancel: Cancel = () => undefined;
+
+  constructor(options: ShadowKeeperOptions) {
+    this.#options = options;
+    this.#lookLater();
+  }
+
+  add(shadowed: ShadowedQueue): void {
+    this.#queues.push({ ...shadowed, heardMs: new Map(), servedSinceMs: undefined });
+  }
+
+  remove(storageGroup: string): void {
+    this.#queues = this.#queues.filter((each) => each.storageGroup !== storageGroup);
+  }
+
+  /** From a hub of this cluster. */
+  accept(channel: Channel): void {
+    const { clock, logger } = this.#options;
+    const from = channel.remoteHost;
+    const heard = (tell: (queue: KeptQueue, rest: Buffer) => void) => (body: Buffer) => {
+      try {
+        tell(...this.#read(body));
+      } catch (error) {
+        // One of the two hears of a change first.
+        if (isProblem(error, 'StorageGroupUnknown')) return;
+        logger.warn({ hub: from, reason: messageOf(error) }, 'queue: a hub said what cannot be');
+        channel.close(messageOf(error));
+      }
+    };
+    this.#channels.add(channel);
+    const rpc: Rpc = new Rpc(channel, {
+      clock,
+      onClose: () => this.#channels.delete(channel),
+      handlers: this.#handlers(from, (sizeBytes) => piecesAt(rpc, sizeBytes)),
+      notices: {
+        [shadowMethods.arrived]: heard(({ queue }, ids) => queue.shadows.arrived(from, decodeIds(ids))),
+        [shadowMethods.atWork]: heard(({ heardMs }) => heardMs.set(from, clock.monotonicMs())),
+        [shadowMethods.retained]: heard(({ queue }, rest) => {
+          const reader = new ByteReader(rest);
+          const epoch = reader.varint();
+          for (const id of decodeIds(reader.raw(reader.remaining))) queue.dumpster.onRetained(from, id, epoch);
+        }),
+      },
+      onInternalError: (method, error) => logger.error({ method, error: messageOf(error) }, 'queue: internal error'),
+    });
+  }
+
+  /** `offered`: the large message that `from` has announced. */
+  #handlers(from: string, offered: (sizeBytes: number) => Pieces): Readonly<Record<string, RpcHandler>> {
+    const handler =
+      (answer: (queue: DeliveryQueue, rest: Buffer) => Promise<unknown> | Buffer): RpcHandler =>
+      async (body) => {
+        const [{ queue }, rest] = this.#read(body);
+        const result = await answer(queue, rest);
+        return Buffer.isBuffer(result) ? result : NOTHING;
+      };
+    return {
+      [shadowMethods.keep]: handler(({ shadows }, encoded) => shadows.keep(from, encoded)),
+      [shadowMethods.keepLarge]: handler(({ shadows }, size) =>
+        shadows.keep(from, offered(new ByteReader(size).varint())),
+      ),
+      [shadowMethods.compare]: handler(({ shadows }, ids) => encodeIds(shadows.compare(from, decodeIds(ids)))),
+      [shadowMethods.compareDumpster]: handler(({ dumpster }, ids) => dumpster.lacking(decodeIds(ids)).then(encodeIds)),
+      [shadowMethods.keepRetained]: handler(({ dumpster }, rest) => {
+        const reader = new ByteReader(rest);
+        const [epoch, sizeBytes] = [reader.varint(), reader.varint()];
+        return dumpster.keep(from, epoch, reader.remaining === 0 ? offered(sizeBytes) : reader.raw(sizeBytes));
+      }),
+    };
+  }
+
+  /** Before the queues: nobody may count on what they take no more. */
+  close(): void {
+    this.#cancel();
+    for (const channel of this.#channels) channel.close('this hub ends');
+  }
+
+  /** Problem('Malformed' | 'StorageGroupUnknown') */
+  #read(body: Buffer): [queue: KeptQueue, rest: Buffer] {
+    const { storageGroup, rest } = decodeShadowMessage(body);
+    const queue = this.#queues.find((each) => each.storageGroup === storageGroup);
+    if (queue === undefined)
+      throw new Problem('StorageGroupUnknown', `Cannot keep mail of ${storageGroup}: this hub does not know it`);
+    return [queue, rest];
+  }
+
+  #lookLater(): void {
+    this.#cancel = this.#options.clock.after(shadowLimits.wordMs, () => {
+      for (const queue of this.#queues) this.#look(queue);
+      this.#lookLater();
+    });
+  }
+
+  #look(kept: KeptQueue): void {
+    const { queue, finder, heardMs, storageGroup } = kept;
+    const nowMs = this.#options.clock.monotonicMs();
+    kept.servedSinceMs = finder.active() === undefined ? undefined : (kept.servedSinceMs ?? nowMs);
+    if (kept.servedSinceMs === undefined) return;
+    for (const hub of queue.shadows.hosts) {
+      if (nowMs - Math.max(kept.servedSinceMs, heardMs.get(hub) ?? 0) < shadowLimits.patienceMs) continue;
+      this.#options.logger.warn({ storageGroup, hub }, 'queue: another hub does not deliver, this one does it');
+      queue.shadows.takeOver(hub);
+    }
+  }
+}
+
+/** Of the message that the other hub has offered. Rejects as Rpc does, or with Problem('Malformed'). */
+function piecesAt(rpc: Rpc, sizeBytes: number): Pieces {
+  const read = async (offset: number, length: number): Promise<Buffer> => {
+    const wanted = Math.max(0, Math.min(length, sizeBytes - offset));
+    // Short messages may be on the line before it.
+    const timeoutMs = shadowLimits.holdTimeoutMs + lineTimeMs(rpc, shadowLimits.maxConcurrentBytes + wanted);
+    const piece = await rpc.ask(shadowMethods.piece, pieceQuestion(offset, wanted), timeoutMs);
+    if (piece.length === wanted) return piece;
+    throw new Problem('Malformed', `Cannot keep a message for another hub: ${piece.length} of ${wanted} bytes came`);
+  };
+  return { sizeBytes, read };
+}

@@ -1,0 +1,166 @@
+/**
+ * How a queued message stands with each of its recipients. While all of them fare alike, the message
+ * itself says enough; from the moment when one has it and another has not, there is a standing, and
+ * only those are tried again who still wait.
+ *
+ * A storage group forgets delivery ids after some days, and a full mailbox may stay full for longer. A refusal is a
+ * certain end, though: what comes some hours after it is another delivery, with a time of its own and an id that
+ * follows from it. So an id is never older than the time within which copies know it.
+ */
+import { ByteWriter } from '../../base/bytes.ts';
+import { sha256 } from '../../base/checksum.ts';
+import { type DeliveryResult, deliveryLimits } from '../../mail/transit/delivery.ts';
+import { leastAttempts, type SendingTimes } from '../../mail/transit/outgoing.ts';
+import { redeliveryLimits } from '../limits.ts';
+import { isForGood, type Reply, refusalOf } from '../replies.ts';
+import type { Envelope } from './queued-message.ts';
+
+export interface Standing {
+  /** Attempts that somebody refused. */
+  readonly refusals: number;
+  /** When the next attempt is due, by the wall clock. */
+  readonly nextAttemptMs: number;
+  /** Until when it is tried, as its sender was told, by the wall clock; 0: he was told nothing. */
+  readonly expiresMs: number;
+  readonly recipients: readonly RecipientStanding[];
+}
+
+export interface RecipientStanding {
+  readonly address: string;
+  /** The time of acceptance that attempts for this recipient carry. */
+  readonly acceptedMs: number;
+  readonly state: RecipientState;
+}
+
+export type RecipientState =
+  | { readonly kind: 'waiting' }
+  /** `epoch`: of the copy that has it, if a takeover may lose that; else 0. */
+  | { readonly kind: 'delivered'; readonly epoch: number }
+  /** Owed: the sender has heard a success. `reply`: what it would hear now. */
+  | { readonly kind: 'refused'; readonly reply: Reply };
+
+/** What became of one attempt for one recipient. */
+export interface Outcome {
+  readonly address: string;
+  readonly state: RecipientState;
+}
+
+/** `epoch`: 0 when no takeover can lose what the copy has. */
+export function outcomeOf(result: DeliveryResult, epoch: number): Outcome {
+  const isRefused = result.outcome === 'refused';
+  const state = isRefused
+    ? ({ kind: 'refused', reply: refusalOf(result.code) } as const)
+    : ({ kind: 'delivered', epoch } as const);
+  return { address: result.recipient, state };
+}
+
+const WAITING: RecipientState = { kind: 'waiting' };
+
+/** Of a message whose recipients have fared alike until now. */
+export function firstStanding(addresses: readonly string[], acceptedMs: number): Standing {
+  const recipients = addresses.map((address) => ({ address, acceptedMs, state: WAITING }));
+  return { refusals: 0, nextAttemptMs: 0, expiresMs: 0, recipients };
+}
+
+/** It says no more than the message itself. */
+export function isUntouched({ refusals, recipients }: Standing): boolean {
+  return refusals === 0 && recipients.every(({ state }) => state.kind === 'waiting');
+}
+
+export function afterAttempt(standing: Standing, outcomes: readonly Outcome[], nowMs: number): Standing {
+  const states = new Map(outcomes.map(({ address, state }) => [address, state]));
+  const recipients = standing.recipients.map((recipient) => {
+    const state = states.get(recipient.address);
+    if (state === undefined) return recipient;
+    const acceptedMs = state.kind === 'refused' ? renewed(recipient.acceptedMs, nowMs) : recipient.acceptedMs;
+    return { ...recipient, acceptedMs, state };
+  });
+  if (outcomes.every(({ state }) => state.kind !== 'refused')) return { ...standing, recipients };
+  const refusals = standing.refusals + 1;
+  return { ...standing, refusals, nextAttemptMs: nowMs + pauseAfter(refusals), recipients };
+}
+
+/**
+ * Two hubs may both come to owe a message, when they have lost sight of each other. In whole steps they come to the
+ * same time, and so to the same id: the mailbox takes it once.
+ */
+function renewed(acceptedMs: number, nowMs: number): number {
+  const { idLifeMs } = redeliveryLimits;
+  return acceptedMs + idLifeMs * Math.max(0, Math.floor((nowMs - acceptedMs) / idLifeMs));
+}
+
+export function pauseAfter(refusals: number): number {
+  const { parkedRetryMs, maxParkedRetryMs } = redeliveryLimits;
+  return Math.min(maxParkedRetryMs, parkedRetryMs * 2 ** Math.min(20, refusals - 1));
+}
+
+/** A takeover to `epoch` may have lost what earlier epochs had. */
+export function afterLoss(standing: Standing, epoch: number): Standing {
+  const recipients = standing.recipients.map((recipient) => {
+    const { state } = recipient;
+    const isLost = state.kind === 'delivered' && state.epoch > 0 && state.epoch < epoch;
+    return isLost ? { ...recipient, state: WAITING } : recipient;
+  });
+  return { ...standing, recipients };
+}
+
+export function stillWaiting({ recipients }: Standing): readonly RecipientStanding[] {
+  return recipients.filter(({ state }) => state.kind !== 'delivered');
+}
+
+export function addressesOwed(standing: Standing | undefined): readonly string[] {
+  return standing?.recipients.filter(({ state }) => state.kind === 'refused').map(({ address }) => address) ?? [];
+}
+
+/** What the sender of a message is to hear of those who refuse it. */
+export interface OwedReport {
+  readonly kind: 'delayed' | 'failed';
+  readonly messageId: Buffer;
+  readonly acceptedMs: number;
+  readonly times: SendingTimes;
+  readonly recipients: readonly RecipientStanding[];
+}
+
+/** `facts`: of the message. A mailbox that is gone is a failure at once, a full one only after the time for it. */
+export function reportDue(
+  { refusals, expiresMs, recipients }: Standing,
+  facts: Pick<OwedReport, 'messageId' | 'acceptedMs' | 'times'>,
+  nowMs: number,
+): OwedReport | undefined {
+  const { acceptedMs, times } = facts;
+  const refused = recipients.filter(({ state }) => state.kind === 'refused');
+  const forGood = refused.filter(({ state }) => state.kind === 'refused' && isForGood(state.reply));
+  if (forGood.length > 0) return { ...facts, kind: 'failed', recipients: forGood };
+  if (refused.length === 0) return undefined;
+  const untilMs = expiresMs === 0 ? acceptedMs + times.expiresAfterMs : expiresMs;
+  if (nowMs >= untilMs && refusals >= leastAttempts('failed', times))
+    return { ...facts, kind: 'failed', recipients: refused };
+  const isLate = nowMs >= acceptedMs + times.delayedAfterMs && refusals >= leastAttempts('delayed', times);
+  return isLate && expiresMs === 0 ? { ...facts, kind: 'delayed', recipients: refused } : undefined;
+}
+
+/** Whom it says to have failed is owed nothing any more. */
+export function afterReport(standing: Standing, { kind, acceptedMs, times, recipients }: OwedReport): Standing {
+  if (kind === 'delayed') return { ...standing, expiresMs: acceptedMs + times.expiresAfterMs };
+  const settled = new Set(recipients.map(({ address }) => address));
+  const outcomes = standing.recipients
+    .filter(({ address, state }) => settled.has(address) && state.kind === 'refused')
+    .map(({ address }): Outcome => ({ address, state: { kind: 'delivered', epoch: 0 } }));
+  return afterAttempt(standing, outcomes, 0);
+}
+
+/** The deliveries that a message comes to now: one for all who wait since the same time. */
+export function deliveriesFor(message: Envelope, standing: Standing | undefined): readonly Envelope[] {
+  if (standing === undefined) return [message];
+  const groups = Map.groupBy(stillWaiting(standing), ({ acceptedMs }) => acceptedMs);
+  return [...groups].map(([acceptedMs, recipients]) => ({
+    deliveryId: idSince(message, acceptedMs),
+    acceptedMs,
+    recipients: recipients.map(({ address }) => address),
+  }));
+}
+
+function idSince(message: Envelope, acceptedMs: number): Buffer {
+  if (acceptedMs === message.acceptedMs) return message.deliveryId;
+  return sha256(message.deliveryId, new ByteWriter(8).u64(acceptedMs).finish()).subarray(0, deliveryLimits.idBytes);
+}

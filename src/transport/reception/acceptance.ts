@@ -1,0 +1,185 @@
+/**
+ * One message on its way from a client to an answer: looked through once, given its id, handed to the storage groups of
+ * its recipients, answered for each recipient. What is stored is exactly what is given; what a Received field would say
+ * travels beside it.
+ */
+import { createHash } from 'node:crypto';
+import { crc32, sha256 } from '../../base/checksum.ts';
+import { type Clock, sleep } from '../../base/clock.ts';
+import type { Logger } from '../../base/logger.ts';
+import { eachPiece, type Pieces, piecesOf } from '../../base/pieces.ts';
+import { isProblem } from '../../base/problem.ts';
+import type { GiveWay } from '../../base/turns.ts';
+import { parseMessageInTurns } from '../../mail/message/mime.ts';
+import { encodeStructure } from '../../mail/message/structure-codec.ts';
+import { type Delivery, deliveryLimits, sizeOf } from '../../mail/transit/delivery.ts';
+import { type Answers, answersOf, isSuccess, type Part } from '../delivery/part-answers.ts';
+import { type Reply, replies } from '../replies.ts';
+import type { Route } from '../route.ts';
+import type { DeliveryIds } from './delivery-id.ts';
+import type { HeldMessage } from './received-bytes.ts';
+
+export interface AcceptedRecipient {
+  /** Of the mailbox that takes the mail, whatever form or tag the envelope has. */
+  readonly address: string;
+  readonly storageGroup: string;
+  /** In another domain: the message goes to the outbox of this storage group, its sender's. */
+  readonly isOutgoing?: true;
+}
+
+export interface IncomingMessage extends HeldMessage {
+  /** Whoever has submitted it. */
+  readonly login?: { readonly address: string; readonly storageGroup: string } | undefined;
+  readonly sender: string;
+  readonly recipients: readonly AcceptedRecipient[];
+  readonly trace: string;
+  /** So many at its beginning were added here: they do not tell it from the same message sent again. */
+  readonly addedBytes?: number | undefined;
+  /** Of SMTP: it speaks for all recipients. LMTP has one for each. */
+  readonly hasOneReply: boolean;
+}
+
+export type Verdict =
+  | {
+      readonly kind: 'answer';
+      /** One for each recipient, in their order. */
+      readonly replies: readonly Reply[];
+    }
+  /** Nobody knows whether the message was taken: the connection ends without a word. */
+  | { readonly kind: 'no-answer' };
+
+export interface AcceptanceOptions {
+  /** By storage group, as they are at the moment. */
+  readonly routes: ReadonlyMap<string, Route>;
+  readonly ids: DeliveryIds;
+  readonly clock: Clock;
+  readonly logger: Logger;
+}
+
+interface Findings extends Pick<Delivery, 'structure' | 'coming'> {
+  /** What tells it from other messages: itself, or the digest of one that is not in memory. */
+  readonly content: Buffer;
+}
+
+export class Acceptance {
+  readonly #options: AcceptanceOptions;
+  readonly #routes: ReadonlyMap<string, Route>;
+
+  constructor(options: AcceptanceOptions) {
+    this.#options = options;
+    this.#routes = options.routes;
+  }
+
+  async accept(message: IncomingMessage): Promise<Verdict> {
+    const { ids, clock } = this.#options;
+    const found = await this.#lookThrough(message);
+    if (found === undefined) return { kind: 'answer', replies: message.recipients.map(() => replies.memory) };
+    const { sender, trace, bytes } = message;
+    const { structure, coming, content } = found;
+    const recipients = [...new Set(message.recipients.map((recipient) => recipient.address))];
+    const sending = { sender, recipients, bytes: content };
+    const { deliveryId, isRetry } = ids.idOf(sending);
+    const acceptedMs = clock.wallMs();
+    const whole: Delivery = { deliveryId, acceptedMs, trace, sender, recipients, bytes, coming, structure };
+    let answers: Answers | undefined;
+    try {
+      answers = await this.#take(message, whole);
+    } finally {
+      const isAnswered = isRetry ? answers?.values().some(isSuccess) : answers !== undefined;
+      if (isAnswered !== true) ids.onUnanswered(sending, deliveryId);
+    }
+    if (answers === undefined) return { kind: 'no-answer' };
+    const told = message.recipients.map(({ address }) => answers.get(address) ?? replies.internal);
+    this.#log(whole, told);
+    return { kind: 'answer', replies: told };
+  }
+
+  /** Undefined when its file cannot be read. */
+  async #lookThrough({ bytes, rest, addedBytes = 0 }: IncomingMessage): Promise<Findings | undefined> {
+    const giveWay = (): Promise<void> => sleep(this.#options.clock, 0);
+    try {
+      const pieces = rest && piecesOf(bytes, rest);
+      const structure = encodeStructure(await parseMessageInTurns(pieces ?? bytes, giveWay));
+      if (pieces === undefined) return { structure, content: bytes.subarray(addedBytes) };
+      return { structure, ...(await sumsOf(pieces, addedBytes, giveWay)) };
+    } catch (error) {
+      if (!isProblem(error)) throw error;
+      this.#options.logger.warn({ problem: error.code }, 'reception: a message cannot be read back from its file');
+      return undefined;
+    }
+  }
+
+  /** Undefined when no answer may be given. */
+  async #take(message: IncomingMessage, whole: Delivery): Promise<Answers | undefined> {
+    const [outgoing, incoming] = partition(message.recipients, (recipient) => recipient.isOutgoing === true);
+    const leaving = outgoing.length === 0 ? [] : this.#partsOf(outgoing, outgoingOf(whole));
+    const parts = [...this.#partsOf(incoming, whole), ...leaving];
+    const all = await Promise.all(parts.map((part) => answersOf(part, parts, this.#routes)));
+    if (!all.every((answers) => answers !== undefined)) return undefined;
+    const answers = new Map(all.flatMap((each) => [...each]));
+    const successes = [...answers.values()].filter(isSuccess).length;
+    const isMixed = successes > 0 && successes < answers.size;
+    return isMixed && message.hasOneReply ? oweTheRest(parts, answers, whole.deliveryId) : answers;
+  }
+
+  #partsOf(all: readonly AcceptedRecipient[], whole: Delivery): readonly Part<Route>[] {
+    return [...Map.groupBy(all, (recipient) => recipient.storageGroup)].map(([storageGroup, recipients]) => {
+      const addresses = new Set(recipients.map((recipient) => recipient.address));
+      return { route: this.#routes.get(storageGroup), delivery: { ...whole, recipients: [...addresses] } };
+    });
+  }
+
+  #log(delivery: Delivery, answers: readonly Reply[]): void {
+    const accepted = answers.filter(isSuccess).length;
+    this.#options.logger.info(
+      {
+        deliveryId: delivery.deliveryId.toString('hex'),
+        bytes: sizeOf(delivery),
+        recipients: answers.length,
+        accepted,
+      },
+      'message',
+    );
+  }
+}
+
+async function sumsOf(pieces: Pieces, addedBytes: number, giveWay: GiveWay): Promise<Omit<Findings, 'structure'>> {
+  const digest = createHash('sha256');
+  let checksum = 0;
+  let position = 0;
+  for await (const piece of eachPiece(pieces, giveWay)) {
+    checksum = crc32(piece, checksum);
+    digest.update(piece.subarray(Math.max(0, addedBytes - position)));
+    position += piece.length;
+  }
+  return { coming: { ...pieces, crc32: checksum }, content: digest.digest() };
+}
+
+function partition<T>(all: readonly T[], isFirst: (each: T) => boolean): [first: T[], rest: T[]] {
+  return [all.filter(isFirst), all.filter((each) => !isFirst(each))];
+}
+
+/** With an id of its own: the same storage group may get the message for a mailbox too, and its queue knows ids. */
+function outgoingOf(whole: Delivery): Delivery {
+  const deliveryId = sha256(whole.deliveryId, Buffer.from('outgoing')).subarray(0, deliveryLimits.idBytes);
+  return { ...whole, deliveryId, isOutgoing: true };
+}
+
+/**
+ * Some have the message and some refused it, and one reply speaks for all. A refusal would bring it
+ * to those who have it again and again, for days, and end with the report that nobody got it. So it
+ * is a success, and the hub goes on trying.
+ */
+async function oweTheRest(
+  parts: readonly Part<Route>[],
+  answers: Answers,
+  deliveryId: Buffer,
+): Promise<Answers | undefined> {
+  const kept = parts.map(async ({ route, delivery }) => {
+    const recipients = delivery.recipients.filter((address) => !isSuccess(answers.get(address) ?? replies.internal));
+    return recipients.length === 0 || route?.owe({ ...delivery, recipients }, answers);
+  });
+  if (!(await Promise.all(kept)).every((isKept) => isKept === true)) return undefined;
+  const accepted = replies.accepted(deliveryId);
+  return new Map([...answers.keys()].map((address) => [address, accepted]));
+}

@@ -1,0 +1,78 @@
+/**
+ * An accepted domain that is shared with another server, while people move from one to the other: mail for an address
+ * that nobody has here goes on by a send connector (Exchange's internal relay domain).
+ *
+ * The other server may do the same, and then an address that neither has would go to and fro. So what is relayed gets a
+ * field, and is not relayed again when it comes back with it. The field names a recipient only where he is the only
+ * one, or the others would read of him. Where it names the domain alone, the message may have come back for somebody
+ * else, by way of a list, and so it gets a second round.
+ */
+import { domainToASCII } from 'node:url';
+import type { RecipientDirectory } from '../../directory/recipients.ts';
+import { canonicalAddress, canonicalDomain, parseAddress } from '../../mail/address.ts';
+import { FieldNames } from '../../mail/message/field-names.ts';
+import { findFields, headerText } from '../../mail/message/header.ts';
+import { type AttemptResult, domainOf } from '../../mail/transit/outgoing.ts';
+import { outgoingSenderLimits } from '../limits.ts';
+import type { Envelope } from '../sending/departures.ts';
+
+export interface InternalRelayOptions {
+  /** Asked again and again: they may change. */
+  readonly domains: () => readonly string[];
+  readonly directory: Pick<RecipientDirectory, 'locate'>;
+}
+
+const FIELD = 'X-Holdfast-Relayed-For';
+const NAMES = new FieldNames([FIELD.toLowerCase()]);
+const LOOP = '554 5.4.6 Nobody has this address: the other server of its domain has sent the message back';
+
+export class InternalRelay {
+  readonly #options: InternalRelayOptions;
+
+  constructor(options: InternalRelayOptions) {
+    this.#options = options;
+  }
+
+  /** Is the address in such a domain? */
+  shares(address: string): boolean {
+    const domains = this.#options.domains();
+    if (domains.length === 0 || parseAddress(address) === undefined) return false;
+    return domains.some((domain) => canonicalDomain(domain) === domainOf(address));
+  }
+
+  /** And is it certain that nobody has it here? */
+  async takes(address: string): Promise<boolean> {
+    return this.shares(address) && (await this.#options.directory.locate(address)).outcome === 'unknown';
+  }
+
+  /** Recipients of each such domain get an envelope of their own, with the field. `message`: or its beginning. */
+  marked(
+    all: readonly Envelope[],
+    message: Buffer,
+  ): { readonly envelopes: readonly Envelope[]; readonly looping: readonly AttemptResult[] } {
+    const shared = new Set(all.flatMap(({ recipients }) => recipients.filter((address) => this.shares(address))));
+    if (shared.size === 0) return { envelopes: all, looping: [] };
+    const header = message.subarray(0, outgoingSenderLimits.firstBytes);
+    const marks = findFields(header, NAMES).map((field) => headerText(header, field));
+    const rounds = Map.groupBy(marks, domainOf);
+    const isLooping = (address: string): boolean => {
+      const before = (shared.has(address) && rounds.get(domainOf(address))) || [];
+      return before.length >= outgoingSenderLimits.maxRelayRounds || before.includes(markOf([address]));
+    };
+    const envelopes = all.flatMap(({ sender, recipients, fields }) => {
+      const going = recipients.filter((address) => !isLooping(address));
+      return [...Map.groupBy(going, (address) => shared.has(address) && domainOf(address))].map(([domain, some]) => {
+        const mark = Buffer.from(domain === false ? '' : `${FIELD}: ${markOf(some)}\r\n`);
+        return { sender, recipients: some, fields: Buffer.concat([mark, fields]) };
+      });
+    });
+    const looping = [...shared].filter(isLooping);
+    return { envelopes, looping: looping.map((address) => ({ address, outcome: 'refused', reply: LOOP })) };
+  }
+}
+
+/** In ASCII, which every server takes. */
+function markOf([first = '', ...others]: readonly string[]): string {
+  const name = canonicalAddress(first).replace(/@[^@]*$/, '');
+  return `${others.length === 0 && /^[!-~]+$/.test(name) ? name : ''}@${domainToASCII(domainOf(first))}`;
+}

@@ -1,0 +1,199 @@
+/**
+ * Reads one message off a connection: to its end, whatever is wrong with it, so that what the client says
+ * next is understood as commands and nothing else is. Only a client that goes far beyond the size limit, or
+ * hardly sends anything, is not heard out.
+ *
+ * A large message on a slow line takes hours, and that is right: RFC 5321 4.5.3.2 limits the wait
+ * for each piece and not the whole. Silence ends the connection (idleTimeoutMs); the least pace is
+ * for clients that send a byte now and then.
+ */
+import type { Cancel, Clock } from '../../base/clock.ts';
+import type { OpenNamelessFile } from '../../base/nameless-file.ts';
+import { isProblem } from '../../base/problem.ts';
+import { BYTES_A_TURN } from '../../base/turns.ts';
+import { MAX_HEADER_BYTES } from '../../mail/limits.ts';
+import { ContentScanner } from '../../mail/message/content.ts';
+import { deliveryClientLimits, type ReceptionLimits } from '../limits.ts';
+import { type HeldMessage, ReceivedBytes } from './received-bytes.ts';
+import type { ReceivingMemory, SlowMessage } from './receiving-memory.ts';
+
+/**
+ * Up to this size a message is read at once and stays in memory, whatever others send: with a file it would wait behind
+ * their writes. It is less than one chunk of Node's, which each connection may hold anyway.
+ */
+export const SHORT_MESSAGE_BYTES = 32 * 1024;
+/** Of a message that has a file. */
+const STORED_AT_ONCE_BYTES = 128 * 1024;
+/** Of a large message so much is in memory behind its header. */
+const BEHIND_HEADER_BYTES = 1_024;
+
+export interface WholeMessage extends HeldMessage {
+  readonly kind: 'message';
+  readonly receivedCount: number;
+  readonly isHeaderWithinLimits: boolean;
+}
+
+export type ReadMessage =
+  | WholeMessage
+  | { readonly kind: 'unclean' | 'too-large' | 'no-memory' }
+  /** The client is gone, or goes on and on, or comes too slowly: it is not heard out. */
+  | { readonly kind: 'gone' | 'endless' | 'too-slow' };
+
+export interface MessageReaderOptions {
+  readonly limits: ReceptionLimits;
+  readonly memory: ReceivingMemory;
+  readonly openFile: OpenNamelessFile;
+  readonly clock: Clock;
+}
+
+export class MessageReader implements SlowMessage {
+  readonly #scanner = new ContentScanner();
+  readonly #options: MessageReaderOptions;
+  /**
+   * Let go as soon as it is settled. This reader stood in a Map, and V8 keeps what was deleted from a busy Map until it
+   * goes through the whole heap. With the message it would have to do so several times a second.
+   */
+  #result: PromiseWithResolvers<ReadMessage> | undefined;
+  readonly #received: ReceivedBytes;
+  #heldBytes = 0;
+  /** A message of a file is being delivered, and others wait for that. */
+  #leaveTurn: (() => void) | undefined;
+  #storing: Promise<void> | undefined;
+  #noMemory = false;
+  #isOver = false;
+  #cancelPace: Cancel | undefined;
+
+  constructor(options: MessageReaderOptions) {
+    this.#options = options;
+    this.#received = new ReceivedBytes(options.openFile);
+  }
+
+  /** Begins. Call `release` when the message is not needed any more. */
+  read(): Promise<ReadMessage> {
+    this.#result = Promise.withResolvers<ReadMessage>();
+    this.#options.memory.begin(this);
+    this.#watchPace();
+    return this.#result.promise;
+  }
+
+  /** The chunk is nobody else's from now on. With a promise, which never rejects, the next one waits for that. */
+  add(chunk: Buffer): Promise<void> | undefined {
+    if (this.#isOver || chunk.length === 0) return undefined;
+    const { limits } = this.#options;
+    this.#onChunk(chunk);
+    this.#storing = this.#isToBeStored() ? this.#store() : undefined;
+    if (this.#scanner.sizeBytes > limits.maxMessageBytes + limits.maxExcessBytes) this.#end({ kind: 'endless' });
+    return this.#storing;
+  }
+
+  /** That was all. It need not wait for the last chunk's promise. */
+  finish(): void {
+    if (!this.#isOver) this.#end(this.#whole());
+  }
+
+  /** The client is gone. */
+  abandon(): void {
+    this.#end({ kind: 'gone' });
+  }
+
+  release(): void {
+    const { memory } = this.#options;
+    memory.give(this.#heldBytes);
+    this.#heldBytes = 0;
+    memory.inMemoryBytes -= this.#received.inMemoryBytes;
+    this.#received.clear();
+    this.#leaveTurn?.();
+    this.#leaveTurn = undefined;
+  }
+
+  giveWay(): void {
+    this.#end({ kind: 'too-slow' });
+    this.release();
+  }
+
+  /** What comes first counts: nothing changes a message any more that is here as a whole and still being joined. */
+  #end(result: ReadMessage | Promise<ReadMessage>): void {
+    this.#isOver = true;
+    this.#cancelPace?.();
+    this.#options.memory.end(this);
+    this.#result?.resolve(result);
+    this.#result = undefined;
+  }
+
+  #watchPace(sizeBytes = 0): void {
+    const { clock, limits } = this.#options;
+    this.#cancelPace = clock.after(limits.paceWindowMs, () => {
+      if (this.#scanner.sizeBytes - sizeBytes < limits.minWindowBytes) this.giveWay();
+      else this.#watchPace(this.#scanner.sizeBytes);
+    });
+  }
+
+  #onChunk(chunk: Buffer): void {
+    this.#scanner.add(chunk);
+    if (!this.#scanner.isClean || this.#isTooLarge() || this.#noMemory) return this.release();
+    if (!this.#options.memory.take(chunk.length, this)) {
+      this.#noMemory = true;
+      return this.release();
+    }
+    this.#heldBytes += chunk.length;
+    this.#options.memory.inMemoryBytes += chunk.length;
+    this.#received.add(chunk);
+  }
+
+  #isToBeStored(): boolean {
+    const { inMemoryBytes, isInFile } = this.#received;
+    if (this.#options.memory.isCrowded) return inMemoryBytes > (isInFile ? 0 : SHORT_MESSAGE_BYTES);
+    return inMemoryBytes > (isInFile ? STORED_AT_ONCE_BYTES : BYTES_A_TURN);
+  }
+
+  async #store(): Promise<void> {
+    try {
+      await this.#putAway();
+    } catch (error) {
+      if (!isProblem(error)) this.#result?.reject(error);
+      this.#noMemory = true;
+      this.release();
+    }
+  }
+
+  /** It counts as memory until the file has it. */
+  async #putAway(): Promise<void> {
+    const { inMemoryBytes } = this.#received;
+    try {
+      await this.#received.store();
+    } finally {
+      this.#options.memory.inMemoryBytes -= inMemoryBytes;
+    }
+  }
+
+  #isTooLarge(): boolean {
+    return this.#scanner.sizeBytes > this.#options.limits.maxMessageBytes;
+  }
+
+  #whole(): ReadMessage | Promise<ReadMessage> {
+    this.#scanner.finish();
+    if (!this.#scanner.isClean) return { kind: 'unclean' };
+    if (this.#isTooLarge()) return { kind: 'too-large' };
+    return this.#joined();
+  }
+
+  async #joined(): Promise<ReadMessage> {
+    const { memory } = this.#options;
+    const { sizeBytes, headerBytes, receivedCount, isHeaderWithinLimits } = this.#scanner;
+    const isLarge = sizeBytes >= deliveryClientLimits.largeMessageBytes;
+    const firstBytes = isLarge ? Math.min(headerBytes, MAX_HEADER_BYTES) + BEHIND_HEADER_BYTES : sizeBytes;
+    if (this.#storing !== undefined) await this.#storing;
+    if (this.#noMemory) return { kind: 'no-memory' };
+    try {
+      if (this.#received.isInFile) {
+        await this.#putAway();
+        this.#leaveTurn = await memory.turnFor(sizeBytes);
+      }
+      const { bytes, rest } = await this.#received.message(firstBytes);
+      return { kind: 'message', bytes, rest, receivedCount, isHeaderWithinLimits };
+    } catch (error) {
+      if (isProblem(error)) return { kind: 'no-memory' };
+      throw error;
+    }
+  }
+}

@@ -1,0 +1,89 @@
+/**
+ * What has come of a message. A short one stays in memory. A long one goes to a file, so that a sender who is slow, or
+ * has stopped in the middle, holds no memory; a large one is delivered from there, piece by piece.
+ */
+import { assert } from '../../base/assert.ts';
+import { discard } from '../../base/discard.ts';
+import type { NamelessFile, OpenNamelessFile } from '../../base/nameless-file.ts';
+import { type Pieces, partOf } from '../../base/pieces.ts';
+
+export interface HeldMessage {
+  /** All of it, or the beginning of a large one: its header, as far as that means something, and a little more. */
+  readonly bytes: Buffer;
+  /** Of a large one: what follows. It is there until the client has its answer. */
+  readonly rest?: Pieces | undefined;
+}
+
+export class ReceivedBytes {
+  readonly #openFile: OpenNamelessFile;
+  #chunks: Buffer[] = [];
+  #inMemoryBytes = 0;
+  #file: NamelessFile | undefined;
+  #sizeBytes = 0;
+  #isCleared = false;
+
+  constructor(openFile: OpenNamelessFile) {
+    this.#openFile = openFile;
+  }
+
+  get isInFile(): boolean {
+    return this.#file !== undefined;
+  }
+
+  get inMemoryBytes(): number {
+    return this.#inMemoryBytes;
+  }
+
+  /** The chunk is nobody else's from now on. */
+  add(chunk: Buffer): void {
+    this.#chunks.push(chunk);
+    this.#sizeBytes += chunk.length;
+    this.#inMemoryBytes += chunk.length;
+  }
+
+  /** Puts what is in memory into the file. Problems as of NamelessFile. */
+  async store(): Promise<void> {
+    const chunks = this.#chunks;
+    this.#chunks = [];
+    this.#inMemoryBytes = 0;
+    const file = this.#file ?? (await this.#openFile());
+    // The client may be gone since.
+    if (this.#isCleared) return file.close();
+    this.#file = file;
+    await file.append(chunks);
+    chunks.forEach(discard);
+  }
+
+  /**
+   * Everything that was added, once: all of it is in the file, or none. At most `firstBytes` of a file come into
+   * memory. Problems as of NamelessFile.
+   */
+  async message(firstBytes: number): Promise<HeldMessage> {
+    if (this.#file === undefined) return { bytes: this.#joined() };
+    const end = Math.min(firstBytes, this.#sizeBytes);
+    const rest = end === this.#sizeBytes ? undefined : partOf(this.#file, end, this.#sizeBytes);
+    return { bytes: await this.#file.read(0, end), rest };
+  }
+
+  #joined(): Buffer {
+    assert(!this.#isCleared && this.#inMemoryBytes === this.#sizeBytes, 'What is in no file is in memory');
+    // Kept until the reply, they would grow old, and old garbage is the dear one.
+    const chunks = this.#chunks.splice(0);
+    const [first] = chunks;
+    // The message may be kept for long, and must not hold much more memory than it is.
+    if (first?.length === this.#sizeBytes && first.buffer.byteLength <= 2 * first.length) return first;
+    const joined = Buffer.concat(chunks);
+    chunks.forEach(discard);
+    return joined;
+  }
+
+  /** Nothing is added any more. */
+  clear(): void {
+    this.#isCleared = true;
+    this.#chunks = [];
+    this.#inMemoryBytes = 0;
+    this.#sizeBytes = 0;
+    void this.#file?.close();
+    this.#file = undefined;
+  }
+}

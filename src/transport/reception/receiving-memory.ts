@@ -1,0 +1,106 @@
+/**
+ * Bytes of messages that are being received or delivered, over all connections: a bound for what strangers make us
+ * hold, in memory and in files. A message may come slowly, for hours, while there is room. When there is none, whoever
+ * has fallen silent gives way, and then whoever has taken longest.
+ */
+import type { Clock } from '../../base/clock.ts';
+import { Turnstile } from '../../base/turnstile.ts';
+import { SharedReading } from '../../base/wire/shared-reading.ts';
+import type { ReceptionLimits } from '../limits.ts';
+
+export interface SlowMessage {
+  /** Ends it, and gives back what it holds. */
+  giveWay(): void;
+}
+
+type MemoryLimits = Pick<
+  ReceptionLimits,
+  'maxReceivingBytes' | 'maxInMemoryBytes' | 'maxWholeBytes' | 'patienceMs' | 'silenceMs'
+>;
+
+/** Since when a message comes, and when some of it came last. */
+interface Times {
+  readonly sinceMs: number;
+  heardMs: number;
+}
+
+export class ReceivingMemory {
+  readonly reading: SharedReading;
+  /** A line of its own: each recipient of a message would stand behind all long messages once more. */
+  readonly commands: SharedReading;
+  readonly #clock: Clock;
+  readonly #limits: MemoryLimits;
+  /** Messages that are not here as a whole: the one that has taken longest first. */
+  readonly #coming = new Map<SlowMessage, Times>();
+  readonly #whole: Turnstile;
+  #bytes = 0;
+  /** Of what comes, and is in no file. */
+  inMemoryBytes = 0;
+
+  constructor(clock: Clock, limits: MemoryLimits) {
+    this.reading = new SharedReading(clock);
+    this.commands = new SharedReading(clock);
+    this.#clock = clock;
+    this.#limits = limits;
+    this.#whole = new Turnstile({ maxInside: Number.POSITIVE_INFINITY, maxInsideBytes: limits.maxWholeBytes });
+  }
+
+  /** What comes now belongs into a file. */
+  get isCrowded(): boolean {
+    return this.inMemoryBytes > this.#limits.maxInMemoryBytes;
+  }
+
+  /**
+   * Resolves when a message of a file may be delivered, with what to call afterwards. It counts as a whole: a copy or a
+   * hub of an earlier version takes it only so.
+   */
+  turnFor(sizeBytes: number): Promise<() => void> {
+    const begun = Promise.withResolvers<() => void>();
+    const over = Promise.withResolvers<void>();
+    void this.#whole.pass(sizeBytes, () => {
+      begun.resolve(over.resolve);
+      return over.promise;
+    });
+    return begun.promise;
+  }
+
+  get bytes(): number {
+    return this.#bytes;
+  }
+
+  begin(message: SlowMessage): void {
+    const nowMs = this.#clock.monotonicMs();
+    this.#coming.set(message, { sinceMs: nowMs, heardMs: nowMs });
+  }
+
+  /** It has come, or will not come any more: from now on it is not asked to give way. */
+  end(message: SlowMessage): void {
+    this.#coming.delete(message);
+  }
+
+  /** For more of `message`. False when there is no room; then nothing is held. */
+  take(bytes: number, message: SlowMessage): boolean {
+    const times = this.#coming.get(message);
+    if (times !== undefined) times.heardMs = this.#clock.monotonicMs();
+    while (this.#bytes + bytes > this.#limits.maxReceivingBytes) {
+      const slow = this.#whoGivesWay();
+      if (slow === undefined) return false;
+      this.#coming.delete(slow);
+      slow.giveWay();
+    }
+    this.#bytes += bytes;
+    return true;
+  }
+
+  #whoGivesWay(): SlowMessage | undefined {
+    const nowMs = this.#clock.monotonicMs();
+    const { silenceMs, patienceMs } = this.#limits;
+    for (const [message, { heardMs }] of this.#coming) if (nowMs - heardMs >= silenceMs) return message;
+    const [longest] = this.#coming;
+    return longest !== undefined && nowMs - longest[1].sinceMs >= patienceMs ? longest[0] : undefined;
+  }
+
+  give(bytes: number): void {
+    this.#bytes -= bytes;
+  }
+}

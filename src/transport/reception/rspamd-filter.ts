@@ -1,0 +1,182 @@
+/**
+ * Asks rspamd what is to become of a message, and does that. What it would refuse is refused in the session, where the
+ * sender hears it. rspamd lets mail pass that it could not scan for viruses, so that is looked for in its answer, and
+ * counts like its own silence: the administrator has said whether mail then waits.
+ */
+import type { Clock } from '../../base/clock.ts';
+import type { Logger } from '../../base/logger.ts';
+import { type Pieces, piecesOf } from '../../base/pieces.ts';
+import { messageOf } from '../../base/problem.ts';
+import type { HttpPost } from '../../base/wire/http-post.ts';
+import { printSpamStatus } from '../../mail/transit/spam-status.ts';
+import type { TransportSettings } from '../../settings/transport-settings.ts';
+import { spamFilterLimits } from '../limits.ts';
+import { type Reply, replies } from '../replies.ts';
+import { type Finding, headersOf, PROBE_HEADERS, probeMessage, readFinding } from './rspamd-protocol.ts';
+import type { ReceivedMessage } from './sender-checks.ts';
+import type { ClientNames, SpamFilter, SpamFilterReport, SpamResult, SpamSession, SpamVerdict } from './spam-filter.ts';
+
+/** `greylist` is only a score: where rspamd does greylist, it says `soft reject` for as long as a sender is to wait. */
+const RESULTS: ReadonlyMap<string, SpamResult> = new Map([
+  ['no action', 'clean'],
+  ['greylist', 'clean'],
+  ['add header', 'junk'],
+  ['rewrite subject', 'junk'],
+  ['quarantine', 'quarantined'],
+  ['discard', 'discarded'],
+  ['soft reject', 'deferred'],
+  ['reject', 'refused'],
+]);
+
+const SCAN_HANGS = 'the scanner does not answer';
+
+type Part = 'fault' | 'scanFault';
+
+export interface RspamdFilterOptions {
+  readonly settings: () => Pick<TransportSettings, 'spamFilter' | 'defersUnfiltered'>;
+  /** Ours, with its domain. */
+  readonly hostName: () => string;
+  readonly post: HttpPost;
+  readonly clientNames: ClientNames;
+  readonly clock: Clock;
+  readonly logger: Logger;
+}
+
+export class RspamdFilter implements SpamFilter {
+  readonly #options: RspamdFilterOptions;
+  readonly #messages = { clean: 0, junk: 0, quarantined: 0, discarded: 0, refused: 0, deferred: 0, unjudged: 0 };
+  readonly #failures = { filter: 0, 'virus-scan': 0 };
+  #viruses = 0;
+  #probing: Promise<void> | undefined;
+  /** As the last probe found them. */
+  #faults: Pick<SpamFilterReport, Part> = { fault: null, scanFault: null };
+  /** The last message that either has failed at. Where probes pass, something is wrong with messages like it. */
+  #missed: Partial<Record<Part, { readonly reason: string; readonly atMs: number }>> = {};
+
+  constructor(options: RspamdFilterOptions) {
+    this.#options = options;
+  }
+
+  async judge(message: ReceivedMessage, recipients: readonly string[], session: SpamSession): Promise<SpamVerdict> {
+    const { settings, clientNames, hostName } = this.#options;
+    const { spamFilter: url, defersUnfiltered: defers } = settings();
+    if (url === '') return { kind: 'unknown' };
+    const body = piecesOf(message.bytes, message.rest);
+    const { sender, clientAddress } = message;
+    const named = recipients.slice(0, spamFilterLimits.loggedRecipients);
+    const about = { session: session.id, clientAddress, sender, recipients: named, sizeBytes: body.sizeBytes };
+    const logger = this.#options.logger.child(about);
+    const client = await clientNames(clientAddress);
+    const found = await this.#ask(url, headersOf({ message, recipients, session, client, hostName: hostName() }), body);
+    const then = defers ? 'its sender is to come again' : 'it comes in';
+    if (typeof found === 'string') {
+      this.#miss('fault', found);
+      logger.warn({ url, reason: found }, `spam filter: no verdict on a message: ${then}`);
+      this.#messages[defers ? 'deferred' : 'unjudged'] += 1;
+      return defers ? { kind: 'stopped', reply: replies.spam.unfiltered } : { kind: 'unknown' };
+    }
+    const result = resultOf(found);
+    const scanFault = replyTo(result, found) === undefined ? await this.#scanFaultOf(found) : undefined;
+    if (scanFault !== undefined) {
+      this.#miss('scanFault', scanFault);
+      logger.warn({ reason: scanFault }, `spam filter: a message was not scanned for viruses: ${then}`);
+      if (defers) {
+        this.#messages.deferred += 1;
+        return { kind: 'stopped', reply: replies.spam.unscanned };
+      }
+    }
+    return this.#follow(found, result, logger);
+  }
+
+  /** Has a harmless message judged, so that a fault is known before mail comes, and its end without any. */
+  probe(): Promise<void> {
+    this.#probing ??= this.#probe().finally(() => {
+      this.#probing = undefined;
+    });
+    return this.#probing;
+  }
+
+  /** A slow answer may have waited for the scanner in vain, or for a sender's DNS. A probe tells which. */
+  async #scanFaultOf({ scanFault, isSlow }: Finding): Promise<string | undefined> {
+    if (scanFault !== undefined || !isSlow) return scanFault;
+    if (this.#faults.scanFault === null) await this.probe();
+    return this.#faults.scanFault ?? undefined;
+  }
+
+  /** A probe tells whether it was this message alone. */
+  #miss(part: Part, reason: string): void {
+    this.#failures[part === 'fault' ? 'filter' : 'virus-scan'] += 1;
+    this.#missed[part] = { reason, atMs: this.#options.clock.monotonicMs() };
+    void this.probe();
+  }
+
+  async #probe(): Promise<void> {
+    const { settings, hostName, clock, logger } = this.#options;
+    const { spamFilter: url } = settings();
+    const message = piecesOf(probeMessage(`${hostName()} ${clock.wallMs()}`));
+    const found = url === '' ? undefined : await this.#ask(url, PROBE_HEADERS, message);
+    const before = this.#faults;
+    this.#faults =
+      typeof found === 'string'
+        ? { fault: `${url}: ${found}`, scanFault: null }
+        : { fault: null, scanFault: found?.scanFault ?? (found?.isSlow === true ? SCAN_HANGS : null) };
+    for (const part of ['fault', 'scanFault'] as const) {
+      const [was, is] = [before[part], this.#faults[part]];
+      if (was !== null || found === undefined) delete this.#missed[part];
+      const what = part === 'fault' ? 'spam filter: it' : 'spam filter: its virus scan';
+      if (was === null && is !== null) logger.error({ reason: is }, `${what} fails`);
+      if (was !== null && is === null && this.#faults.fault === null) logger.info({}, `${what} fails no more`);
+    }
+  }
+
+  /** Undefined: there is no filter. */
+  report(): SpamFilterReport | undefined {
+    if (this.#options.settings().spamFilter === '') return undefined;
+    const counts = { messages: { ...this.#messages }, failures: { ...this.#failures }, viruses: this.#viruses };
+    return { fault: this.#faultOf('fault'), scanFault: this.#faultOf('scanFault'), ...counts };
+  }
+
+  #faultOf(part: Part): string | null {
+    const { missedMs } = spamFilterLimits;
+    const missed = this.#missed[part];
+    if (missed === undefined || this.#options.clock.monotonicMs() - missed.atMs >= missedMs) return this.#faults[part];
+    return this.#faults[part] ?? `for a message in the last ${missedMs / 60_000} minutes: ${missed.reason}`;
+  }
+
+  /** Or why it has said nothing. */
+  async #ask(url: string, headers: Record<string, string>, body: Pieces): Promise<Finding | string> {
+    const { timeoutMs, maxAnswerBytes } = spamFilterLimits;
+    try {
+      return readFinding(await this.#options.post({ url, path: '/checkv2', headers, body, timeoutMs, maxAnswerBytes }));
+    } catch (error) {
+      return messageOf(error);
+    }
+  }
+
+  #follow(found: Finding, result: SpamResult, logger: Logger): SpamVerdict {
+    const { action, score, required, reason, virus } = found;
+    this.#messages[result] += 1;
+    if (virus !== undefined) this.#viruses += 1;
+    const facts = { action, result, score, reason, virus };
+    if (virus !== undefined) logger.warn(facts, 'spam filter: a message has a virus');
+    else if (!RESULTS.has(action)) logger.warn(facts, 'spam filter: an action of its own means nothing here');
+    else if (result !== 'clean' && result !== 'junk') logger.info(facts, `spam filter: a message is ${result}`);
+    const reply = replyTo(result, found);
+    if (reply !== undefined) return { kind: 'stopped', reply };
+    const status = printSpamStatus({ isSpam: result !== 'clean', score, required });
+    return { kind: 'judged', status, subject: action === 'rewrite subject' ? found.subject : undefined };
+  }
+}
+
+/** A scanner's finding has no action and no points until an administrator gives it some. It is not for an inbox. */
+function resultOf({ action, virus }: Finding): SpamResult {
+  const result = RESULTS.get(action) ?? 'clean';
+  return result === 'clean' && virus !== undefined ? 'junk' : result;
+}
+
+/** Undefined: the message is delivered. */
+function replyTo(result: SpamResult, { virus, reason }: Finding): Reply | undefined {
+  if (result === 'refused') return virus === undefined ? replies.spam.refused(reason) : replies.spam.virus(virus);
+  if (result === 'deferred') return replies.spam.later(reason);
+  return result === 'discarded' ? replies.spam.discarded : undefined;
+}

@@ -1,0 +1,27 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { readFinding } from './rspamd-protocol.ts';
+
+const read = (answer: object) => readFinding({ status: 200, text: JSON.stringify({ action: 'no action', ...answer }) });
+
+test('rspamd: an answer that is no verdict: says what it is', () => {
+  assert.throws(() => readFinding({ status: 503, text: 'busy\r\n' }), /it answers 503 busy$/);
+  for (const text of ['', 'no json', 'null', '{"action":1}'])
+    assert.throws(() => readFinding({ status: 200, text }), /not that of rspamd/);
+});
+
+test('rspamd: no score at which it rejects: a verdict all the same', () => {
+  assert.equal(read({ score: 1, required_score: null }).required, undefined);
+});
+
+test('rspamd: words for the sender: one short line of ASCII', () => {
+  const { reason } = read({ messages: { smtp_message: `nö\r\n250 OK ${'x'.repeat(1_000)}` } });
+  assert.match(reason ?? '', /^n 250 OK x{1,200}$/);
+});
+
+test('rspamd: symbols of other rules: neither a virus nor a failed scan', () => {
+  const names = ['R_SPF_FAIL', 'RBL_VIRUSFREE_BOTNET', 'RBL_VIRUSFREE_FAIL', 'CLAM_VIRUS_MACRO'];
+  const symbols = Object.fromEntries(names.map((name) => [name, { options: ['x'] }]));
+  const { virus, scanFault } = read({ groups: { antivirus: {} }, symbols });
+  assert.deepEqual([virus, scanFault], [undefined, undefined]);
+});

@@ -1,0 +1,123 @@
+/** The words of rspamd's `/checkv2`: what it is told beside a message, and what its answer means. */
+import * as v from 'valibot';
+import { plainAddress } from '../../base/wire/address-set.ts';
+import type { PostAnswer } from '../../base/wire/http-post.ts';
+import { spamFilterLimits } from '../limits.ts';
+import type { ReceivedMessage } from './sender-checks.ts';
+import type { ClientName, SpamSession } from './spam-filter.ts';
+
+export interface Question {
+  readonly message: Pick<ReceivedMessage, 'sender' | 'clientAddress' | 'clientName'>;
+  readonly recipients: readonly string[];
+  readonly session: SpamSession;
+  readonly client: ClientName;
+  /** Ours. */
+  readonly hostName: string;
+}
+
+export function headersOf({ message, recipients, session, client, hostName }: Question): Record<string, string> {
+  const address = plainAddress(message.clientAddress);
+  // It takes an address in brackets for no name, which costs points. Our own trouble with DNS is to cost nobody any.
+  const noName = client.kind === 'none' ? `[${address}]` : 'unknown';
+  return {
+    Flags: 'groups',
+    IP: address,
+    Hostname: client.kind === 'confirmed' ? client.name : noName,
+    Helo: message.clientName,
+    From: `<${message.sender}>`,
+    Rcpt: recipientList(recipients),
+    'Queue-Id': session.id,
+    'MTA-Name': hostName,
+    ...(session.tls && { 'TLS-Version': session.tls.version, 'TLS-Cipher': session.tls.name }),
+  };
+}
+
+/** It hangs up on a long header, and a sender could pass unjudged by naming many. */
+function recipientList(recipients: readonly string[]): string {
+  let roomBytes = spamFilterLimits.recipientBytes;
+  const named = [...new Set(recipients)].map((recipient) => `<${recipient}>`);
+  const fits = (each: string): boolean => {
+    roomBytes -= Buffer.byteLength(each) + 1;
+    return roomBytes >= 0;
+  };
+  return named.filter(fits).join(',');
+}
+
+/** Only the virus scan runs, and neither its log nor its statistics have a trace of it. */
+export const PROBE_HEADERS = {
+  Flags: 'groups,no_log,no_stat',
+  IP: '127.0.0.1',
+  Hostname: 'localhost',
+  Settings: '{"groups_enabled":["antivirus"]}',
+};
+
+/** Only attachments are scanned, and none that was scanned a while ago: `mark` makes it another each time. */
+export function probeMessage(mark: string): Buffer {
+  const header = ['Subject: Holdfast tries the filter', 'MIME-Version: 1.0', 'Content-Type: application/octet-stream'];
+  return Buffer.from([...header, 'Content-Disposition: attachment; filename=probe.bin', '', mark, ''].join('\r\n'));
+}
+
+const answerSchema = v.object({
+  action: v.string(),
+  score: v.nullish(v.number()),
+  /** None where nothing is rejected by its score. */
+  required_score: v.nullish(v.number()),
+  subject: v.optional(v.string()),
+  time_real: v.optional(v.number(), 0),
+  messages: v.fallback(v.object({ smtp_message: v.optional(v.string()) }), {}),
+  groups: v.optional(v.record(v.string(), v.unknown()), {}),
+  symbols: v.optional(v.record(v.string(), v.object({ options: v.optional(v.array(v.string()), []) })), {}),
+});
+
+export interface Finding {
+  readonly action: string;
+  readonly score: number;
+  readonly required: number | undefined;
+  readonly subject: string | undefined;
+  /** What a rule wants the sender to hear. */
+  readonly reason: string | undefined;
+  /** Its name. */
+  readonly virus: string | undefined;
+  readonly scanFault: string | undefined;
+  /** It has waited for somebody. When its own time is over it answers with what it has, and does not say so. */
+  readonly isSlow: boolean;
+}
+
+/** Administrators name the symbols of a scanner, and the answer does not say which ones are of the group antivirus. */
+const OF_SCANNER = /(^|_)(VIRUS|ANTIVIRUS|AV|CLAM|CLAMAV|CLAMD)(_|$)/;
+const NO_VIRUS = /_(FAIL|ENCRYPTED|MACRO)$/;
+const SCANNER_SAYS = /virus found: "(.*)"$/;
+
+/** Throws, with the reason in words, when it is no verdict. */
+export function readFinding({ status, text }: PostAnswer): Finding {
+  if (status !== 200) throw new Error(`it answers ${status} ${plainLine(text)}`.trim());
+  const parsed = v.safeParse(v.pipe(v.string(), v.parseJson(), answerSchema), text);
+  if (!parsed.success) throw new Error('its answer is not that of rspamd');
+  const { action, score, required_score: required, subject, messages, groups, symbols } = parsed.output;
+  const reason = messages.smtp_message === undefined ? undefined : plainLine(messages.smtp_message);
+  const scans = 'antivirus' in groups ? Object.entries(symbols) : [];
+  const said = (isMeant: (name: string, words: string) => boolean): string | undefined => {
+    const found = scans.find(([name, { options }]) => isMeant(name, options[0] ?? ''));
+    return found && plainLine(found[1].options[0] ?? found[0]);
+  };
+  return {
+    action: plainLine(action),
+    score: score ?? 0,
+    required: required ?? undefined,
+    subject,
+    reason: reason || undefined,
+    virus: said((name) => OF_SCANNER.test(name) && !NO_VIRUS.test(name)) ?? SCANNER_SAYS.exec(reason ?? '')?.[1],
+    scanFault: said(
+      (name, words) => name.endsWith('_FAIL') && (OF_SCANNER.test(name) || words.startsWith('failed to scan')),
+    ),
+    isSlow: parsed.output.time_real * 1000 >= spamFilterLimits.slowMs,
+  };
+}
+
+/** Fit for a reply of SMTP, and for the log. */
+function plainLine(text: string): string {
+  return text
+    .slice(0, spamFilterLimits.reasonCharacters)
+    .replace(/[^!-~]+/g, ' ')
+    .trim();
+}

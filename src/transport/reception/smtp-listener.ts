@@ -1,0 +1,477 @@
+/**
+ * One listening port of the reception. What the three kinds have in common is the session; what differs is who may talk
+ * and for whom:
+ *
+ *   smtp        25: anybody, for our recipients
+ *   lmtp        24: the same, with a reply for each; what our own mail servers bring is not checked again
+ *   submission 587: our users after a login, as themselves; to other domains where a send connector opens the way
+ *
+ * Submission has a second port, 465, whose clients begin with TLS (RFC 8314 3.3).
+ */
+import type net from 'node:net';
+import {
+  SMTPServer,
+  type SMTPServerAddress,
+  type SMTPServerAuthentication,
+  type SMTPServerAuthenticationResponse,
+  type SMTPServerOptions,
+  type SMTPServerSession,
+} from 'smtp-server';
+import { present } from '../../base/assert.ts';
+import { type Clock, sleep } from '../../base/clock.ts';
+import type { Logger } from '../../base/logger.ts';
+import type { OpenNamelessFile } from '../../base/nameless-file.ts';
+import { messageOf } from '../../base/problem.ts';
+import { inTurns } from '../../base/turns.ts';
+import type { ConnectionRoom } from '../../base/wire/connection-room.ts';
+import type { RecipientAnswer } from '../../directory/recipients.ts';
+import { canonicalAddress } from '../../mail/address.ts';
+import { authorsOf } from '../../mail/transit/authors.ts';
+import { maxRecipientsAt } from '../../mail/transit/delivery.ts';
+import type { Origin } from '../../mail/transit/origin.ts';
+import { domainOf } from '../../mail/transit/outgoing.ts';
+import { isCatchAll } from '../../mail/transit/recipient-names.ts';
+import { withSubject } from '../../mail/transit/rewritten-subject.ts';
+import { asSubmitted, type SubmittedMessage } from '../../mail/transit/submitted-message.ts';
+import type { ReceptionLimits } from '../limits.ts';
+import { type Reply, replies } from '../replies.ts';
+import type { AcceptedRecipient, IncomingMessage, Verdict } from './acceptance.ts';
+import type { KnownClient } from './known-clients.ts';
+import type { LoginExchange, LoginOutcome, LoginPort } from './login-port.ts';
+import type { WholeMessage } from './message-reader.ts';
+import type { ReceivingMemory } from './receiving-memory.ts';
+import type { CheckedMessage, ReceivedMessage, SenderChecks } from './sender-checks.ts';
+import { combine, type SessionHost, SmtpSession } from './smtp-session.ts';
+import type { SpamFilter, SpamVerdict } from './spam-filter.ts';
+import { originOfSubmitted } from './submitted-authors.ts';
+import { traceOf } from './trace.ts';
+import { wasDeliveredToAll } from './was-delivered.ts';
+
+export type ReceptionKind = 'smtp' | 'lmtp' | 'submission';
+
+export type WayOut = 'open' | keyof typeof replies.wayOut;
+
+/** What the reception wants from the rest of the hub. */
+export interface ReceptionPorts {
+  /** `sizeBytes`: as the client declared it, or 0. */
+  resolve(recipient: string, sizeBytes: number, mayRelay: boolean): Promise<RecipientAnswer>;
+  /** For an address in another domain: may somebody of this storage group send there? */
+  wayOut(recipient: string, storageGroup: string): Promise<WayOut>;
+  /** For an address that is none of the user's own. */
+  maySendAs(
+    sender: string,
+    login: { readonly address: string; readonly others?: readonly string[]; readonly storageGroup: string },
+  ): Promise<'allowed' | keyof typeof replies.sendAs>;
+  /** For a return address of forwarded mail: who gets the report, or why nobody can. Undefined for all others. */
+  wayBack(recipient: string): Promise<AcceptedRecipient | Exclude<WayOut, 'open'> | undefined>;
+  /** As of AuthorRules. */
+  mayRedirect(): boolean;
+  clientAt(address: string): KnownClient;
+  accept(message: IncomingMessage): Promise<Verdict>;
+  /** Absent: nobody looks who a message is really from. */
+  readonly checks?: SenderChecks | undefined;
+  readonly spamFilter?: SpamFilter | undefined;
+  readonly login: LoginPort;
+}
+
+/** PEM. */
+export interface ServerCertificate {
+  readonly certificate: string;
+  readonly key: string;
+}
+
+export interface SmtpListenerOptions extends ReceptionPorts {
+  readonly kind: ReceptionKind;
+  /** TLS from the first byte on, without STARTTLS. */
+  readonly implicitTls: boolean;
+  /** As it greets. */
+  readonly hostName: string;
+  /** Of the cluster. Absent: the first one. */
+  readonly formatLevel?: (() => number) | undefined;
+  readonly certificate: ServerCertificate;
+  /** Passwords may come without TLS: only sensible over loopback. */
+  readonly allowPlaintextLogin: boolean;
+  readonly limits: ReceptionLimits;
+  readonly room: ConnectionRoom;
+  readonly memory: ReceivingMemory;
+  readonly openFile: OpenNamelessFile;
+  readonly clock: Clock;
+  readonly logger: Logger;
+}
+
+/** Of the library's commands, those that are not for us. */
+const NEVER = ['XCLIENT', 'XFORWARD', 'WIZ', 'SHELL', 'KILL'];
+
+/**
+ * Both send the password as it is. Scanners and older mail programs know nothing but LOGIN, and some of
+ * them read no further than the first name.
+ */
+const LOGIN_METHODS = ['LOGIN', 'PLAIN'];
+const SCRAM = 'SCRAM-SHA-256';
+
+/** Shutdown: so long a message that is being accepted may take to get its answer. */
+const CLOSE_TIMEOUT_MS = 2_000;
+
+const NOT_JUDGED: SpamVerdict = { kind: 'unknown' };
+
+interface SessionState {
+  failedLogins: number;
+  /** The connection is closing; a client that goes on sending gets nothing through. */
+  hasLostAccount?: true;
+  releaseAccount?: (() => void) | undefined;
+  /** By each RCPT of the transaction that was accepted; `name`: as it was given. A group gives several to one. */
+  recipients: (AcceptedRecipient & { readonly name: string })[];
+  /** For each accepted RCPT: its first recipient. */
+  rcpts: number[];
+}
+
+export class SmtpListener extends SMTPServer implements SessionHost {
+  readonly limits: ReceptionLimits;
+  readonly memory: ReceivingMemory;
+  readonly openFile: OpenNamelessFile;
+  readonly clock: Clock;
+  readonly eventLog: Logger;
+  readonly isLmtp: boolean;
+  readonly #ports: SmtpListenerOptions;
+  readonly #sockets = new Set<net.Socket>();
+  readonly #states = new WeakMap<SMTPServerSession, SessionState>();
+
+  constructor(options: SmtpListenerOptions) {
+    super(libraryOptions(options));
+    this.#ports = options;
+    const authMethods = (): string[] =>
+      options.login.scram?.isOffered() === true ? [...LOGIN_METHODS, SCRAM] : LOGIN_METHODS;
+    Object.defineProperty(this.options, 'authMethods', { get: authMethods });
+    this.limits = options.limits;
+    this.memory = options.memory;
+    this.openFile = options.openFile;
+    this.clock = options.clock;
+    this.eventLog = options.logger.child({ listener: options.kind });
+    this.isLmtp = options.kind === 'lmtp';
+    // Broken connections and failed handshakes are the clients' business, and end nothing but themselves.
+    this.on('error', (error) => this.eventLog.info({ error: messageOf(error) }, 'connection error'));
+  }
+
+  /** The port that was bound. Rejects with the system's error. */
+  start(address: string, port: number): Promise<number> {
+    return new Promise((resolve, reject) => {
+      this.server.once('error', reject);
+      this.server.listen(port, address, () => {
+        this.server.off('error', reject);
+        const bound = this.server.address();
+        resolve(bound !== null && typeof bound === 'object' ? bound.port : port);
+      });
+    });
+  }
+
+  /** Idle clients are told at once, a message that is being accepted gets its answer, within a bound. */
+  async stop(): Promise<void> {
+    const closed = new Promise<void>((resolve) => this.close(resolve));
+    for (const connection of this.connections) {
+      if (connection instanceof SmtpSession && !connection.isInMessage)
+        connection.send(replies.closing.code, replies.closing.text);
+    }
+    await closed;
+    for (const socket of this.#sockets) socket.destroy();
+  }
+
+  override connect(...[socket, socketOptions]: Parameters<SMTPServer['connect']>): void {
+    const session = new SmtpSession(this, socket, socketOptions);
+    this.connections.add(session);
+    this.#sockets.add(socket);
+    socket.once('close', () => this.#sockets.delete(socket));
+    session.on('error', (error) => this._onError(error));
+    session.init();
+  }
+
+  override onConnect(session: SMTPServerSession, callback: Callback): void {
+    this.#states.set(session, { failedLogins: 0, recipients: [], rcpts: [] });
+    const { kind, allowPlaintextLogin } = this.#ports;
+    // A password that is offered in the clear has been seen already: AUTH does not exist before TLS.
+    if (kind === 'submission' && !allowPlaintextLogin) session.disabledCommands = [...NEVER, 'AUTH'];
+    let sameAddress = 0;
+    for (const connection of this.connections) if (connection.remoteAddress === session.remoteAddress) sameAddress += 1;
+    // This one is among them.
+    const hasRoom = this.#isOwnLmtp(session) || this.#ports.room.hasRoomFrom(session.remoteAddress, sameAddress - 1);
+    callback(hasRoom ? undefined : errorOf(replies.tooManyFromAddress));
+  }
+
+  maxErrorsOf(session: SMTPServerSession): number {
+    return this.#isOwnLmtp(session) ? Number.POSITIVE_INFINITY : this.limits.maxErrors;
+  }
+
+  /** The port is open to the world like the others: whoever else comes to it is a stranger. */
+  #isOwnLmtp({ remoteAddress }: SMTPServerSession): boolean {
+    const client = this.isLmtp ? this.#ports.clientAt(remoteAddress) : undefined;
+    return client !== undefined && (client.isNear || client.isInternal);
+  }
+
+  override onSecure(_socket: net.Socket, session: SMTPServerSession, callback: Callback): void {
+    if (this.#ports.kind === 'submission') session.disabledCommands = NEVER;
+    callback();
+  }
+
+  override onAuth(auth: SMTPServerAuthentication, session: SMTPServerSession, callback: AuthCallback): void {
+    const { username, password, authzid } = auth;
+    if (!LOGIN_METHODS.includes(auth.method) || username === undefined || typeof password !== 'string')
+      return callback(errorOf(replies.loginWrong));
+    if (authzid && canonicalAddress(authzid) !== canonicalAddress(username))
+      return callback(errorOf(replies.loginWrong));
+    this.#ports.login({ user: username, password, remoteAddress: session.remoteAddress }).then(
+      (outcome) => {
+        const user = this.afterLogin(outcome, session);
+        if ('code' in user) callback(errorOf(user));
+        else callback(null, { user });
+      },
+      (error: unknown) => this.#fail(error, callback),
+    );
+  }
+
+  beginExchange(method: string, { remoteAddress }: SMTPServerSession): LoginExchange | undefined {
+    const { scram } = this.#ports.login;
+    return method === SCRAM && scram?.isOffered() === true ? scram.begin(remoteAddress) : undefined;
+  }
+
+  afterLogin(outcome: LoginOutcome, session: SMTPServerSession): Login | Reply {
+    if (outcome.outcome === 'ok') {
+      this.#watchAccount(outcome, session);
+      const { address, storageGroup, others = [] } = outcome;
+      return { address, storageGroup, others };
+    }
+    if (outcome.outcome === 'unavailable') return replies.loginUnavailable;
+    const state = this.#stateOf(session);
+    state.failedLogins += 1;
+    return state.failedLogins >= this.limits.maxFailedLogins ? replies.tooManyErrors : replies.loginWrong;
+  }
+
+  #watchAccount(login: LoginOutcome, session: SMTPServerSession): void {
+    const connection = [...this.connections].find((each) => each.session === session);
+    if (connection === undefined) return;
+    const state = this.#stateOf(session);
+    state.releaseAccount?.();
+    state.releaseAccount = this.#ports.login.watch?.(login, () => {
+      state.hasLostAccount = true;
+      connection.send(replies.accountChanged.code, replies.accountChanged.text);
+    });
+  }
+
+  override onClose(session: SMTPServerSession): void {
+    this.#states.get(session)?.releaseAccount?.();
+  }
+
+  override onMailFrom(sender: SMTPServerAddress, session: SMTPServerSession, callback: Callback): void {
+    const state = this.#stateOf(session);
+    state.recipients = [];
+    state.rcpts = [];
+    if (this.#ports.kind !== 'submission') return callback();
+    const login = loginOf(session);
+    if (login === undefined) return callback(errorOf(replies.loginFirst));
+    // Read receipts and other reports come from nobody, so that nothing answers them (RFC 8098 3, RFC 5321 4.5.5).
+    if (sender.address === '') return callback();
+    if (!sender.address.includes('@')) sender.address += `@${domainOf(login.address)}`;
+    this.#maySendAs(login, sender.address).then(
+      (answer) => callback(answer === 'allowed' ? null : errorOf(replies.sendAs[answer])),
+      (error: unknown) => this.#fail(error, callback),
+    );
+  }
+
+  async #maySendAs(login: Login, sender: string): Promise<'allowed' | keyof typeof replies.sendAs> {
+    const own = [login.address, ...login.others].map(canonicalAddress);
+    return own.includes(canonicalAddress(sender)) ? 'allowed' : this.#ports.maySendAs(sender, login);
+  }
+
+  /** A name without a domain, as devices write it, is free unless it is somebody else's. */
+  async #mayBeAuthor(login: Login, author: string): Promise<'allowed' | keyof typeof replies.sendAs> {
+    if (author.includes('@')) return this.#maySendAs(login, author);
+    const address = `${author}@${domainOf(login.address)}`;
+    const owner = await this.#ports.resolve(address, 0, true);
+    const isFree = owner.outcome === 'known' ? isCatchAll(owner.address) : /unknown|not-local/.test(owner.outcome);
+    return isFree ? 'allowed' : this.#maySendAs(login, address);
+  }
+
+  override onRcptTo(recipient: SMTPServerAddress, session: SMTPServerSession, callback: Callback): void {
+    const { recipients, rcpts } = this.#stateOf(session);
+    if (rcpts.length >= this.limits.maxRecipients) return callback(errorOf(replies.tooManyRecipients));
+    this.#resolve(recipient.address, session).then(
+      (answer) => {
+        if ('code' in answer) return callback(errorOf(answer));
+        if (recipients.length + answer.length > maxRecipientsAt(this.#ports.formatLevel?.() ?? 1))
+          return callback(errorOf(replies.tooManyRecipients));
+        rcpts.push(recipients.length);
+        recipients.push(...answer.map((each) => ({ name: recipient.address, ...each })));
+        callback();
+      },
+      (error: unknown) => this.#fail(error, callback),
+    );
+  }
+
+  /** Or why not. Who has not logged in sends to nobody but our recipients. */
+  async #resolve(recipient: string, session: SMTPServerSession): Promise<readonly AcceptedRecipient[] | Reply> {
+    const back = await this.#ports.wayBack(recipient);
+    if (typeof back === 'string') return replies.wayOut[back];
+    if (back !== undefined) return senderOf(session) === '' ? [back] : replies.onlyReports;
+    const storageGroup = loginOf(session)?.storageGroup;
+    const answer = await this.#ports.resolve(recipient, declaredBytes(session), storageGroup !== undefined);
+    if (answer.outcome === 'known') {
+      const { outcome: _known, others = [], ...first } = answer;
+      return [first, ...others];
+    }
+    if (answer.outcome !== 'not-local' || storageGroup === undefined) return replies.recipient[answer.outcome];
+    const way = await this.#ports.wayOut(recipient, storageGroup);
+    return way === 'open' ? [{ address: recipient, storageGroup, isOutgoing: true }] : replies.wayOut[way];
+  }
+
+  acceptedRecipients(session: SMTPServerSession): number {
+    return this.#stateOf(session).rcpts.length;
+  }
+
+  async accept(message: WholeMessage, session: SMTPServerSession): Promise<Verdict> {
+    const { recipients, rcpts, hasLostAccount } = this.#stateOf(session);
+    if (hasLostAccount) return { kind: 'answer', replies: rcpts.map(() => replies.accountChanged) };
+    const login = loginOf(session);
+    const origin = this.#refusal(message, session) ?? (await this.#originOf(message.bytes, session));
+    if (typeof origin === 'object') return { kind: 'answer', replies: rcpts.map(() => origin) };
+    const mailboxes = recipients.map(({ name, address }) => [name, address] as const);
+    const sender = senderOf(session);
+    const [{ bytes, results }, verdict] = this.#isOwnLmtp(session)
+      ? [{ bytes: message.bytes, results: undefined }, NOT_JUDGED]
+      : await this.#examined(this.#receivedFrom(session, message, sender), session);
+    if (verdict.kind === 'stopped') return { kind: 'answer', replies: rcpts.map(() => verdict.reply) };
+    const answered = await this.#ports.accept({
+      login,
+      sender,
+      recipients,
+      ...(login === undefined ? { bytes } : await this.#submitted(bytes, login, session)),
+      rest: message.rest,
+      // Of a group too: one reply speaks for its members.
+      hasOneReply: !this.isLmtp || recipients.length > rcpts.length,
+      trace: traceOf(session, {
+        login: login?.address,
+        origin,
+        hostName: this.#ports.hostName,
+        wallMs: this.clock.wallMs(),
+        mailboxes,
+        results,
+        spam: verdict.kind === 'judged' ? verdict.status : undefined,
+      }),
+    });
+    if (answered.kind !== 'answer' || !this.isLmtp) return answered;
+    const told = rcpts.map((first, index) => combine(answered.replies.slice(first, rcpts[index + 1])));
+    return { ...answered, replies: told };
+  }
+
+  #receivedFrom(session: SMTPServerSession, { bytes, rest }: WholeMessage, sender: string): ReceivedMessage {
+    const { remoteAddress: clientAddress, hostNameAppearsAs } = session;
+    const isSubmitted = this.#ports.kind === 'submission';
+    return { bytes, rest, sender, clientAddress, clientName: String(hostNameAppearsAs), isSubmitted };
+  }
+
+  /** The spam filter sees only what strangers bring. */
+  async #examined(message: ReceivedMessage, session: SMTPServerSession): Promise<[CheckedMessage, SpamVerdict]> {
+    const { checks, spamFilter, kind } = this.#ports;
+    const names = [...new Set(this.#stateOf(session).recipients.map(({ name }) => name))];
+    const way = { id: session.id, tls: session.tlsOptions || undefined };
+    const isChecked = message.isSubmitted || !this.#ports.clientAt(message.clientAddress).isInternal;
+    const [checked, verdict] = await Promise.all([
+      (isChecked ? checks?.check(message) : undefined) ?? { ...message, results: undefined },
+      spamFilter !== undefined && kind !== 'submission' ? spamFilter.judge(message, names, way) : NOT_JUDGED,
+    ]);
+    if (verdict.kind !== 'judged' || verdict.subject === undefined) return [checked, verdict];
+    const bytes = await inTurns(withSubject(checked.bytes, verdict.subject), () => sleep(this.clock, 0));
+    return [{ ...checked, bytes }, verdict];
+  }
+
+  #refusal(message: WholeMessage, session: SMTPServerSession): Reply | undefined {
+    if (message.receivedCount > this.limits.maxReceivedFields) return replies.loop;
+    if (this.#isOwnLmtp(session)) return undefined;
+    // Behind the limits a second From, or Authentication-Results in our name, would be seen by readers alone.
+    if (!message.isHeaderWithinLimits) return replies.headerTooLarge;
+    const names = this.#stateOf(session).recipients.map(({ name }) => name);
+    if (this.#ports.kind !== 'submission' && wasDeliveredToAll(message.bytes, names)) return replies.returned;
+    return undefined;
+  }
+
+  /** Or why a submitted message is refused. */
+  async #originOf(message: Buffer, session: SMTPServerSession): Promise<Origin | Reply> {
+    const login = loginOf(session);
+    if (login === undefined) return this.#ports.clientAt(session.remoteAddress).isNeighbour ? 'neighbour' : 'outside';
+    const authors = await inTurns(authorsOf(message), () => sleep(this.clock, 0));
+    const mayUse = (author: string) => this.#mayBeAuthor(login, author);
+    return originOfSubmitted(authors, { mayUse, mayRedirect: this.#ports.mayRedirect() });
+  }
+
+  #submitted(message: Buffer, login: Login, session: SMTPServerSession): Promise<SubmittedMessage> {
+    const acceptedMs = this.clock.wallMs();
+    const id = `${acceptedMs.toString(36)}.${session.id}.${session.transaction}`;
+    const identity = { id, sender: senderOf(session) || login.address, acceptedMs };
+    return inTurns(asSubmitted(message, identity), () => sleep(this.clock, 0));
+  }
+
+  #stateOf(session: SMTPServerSession): SessionState {
+    return present(this.#states.get(session), 'A session begins with onConnect');
+  }
+
+  #fail(error: unknown, callback: (error: Error) => void): void {
+    this.eventLog.error({ error: messageOf(error) }, 'reception: internal error');
+    callback(errorOf(replies.internal));
+  }
+}
+
+type Callback = (error?: Error | null) => void;
+type AuthCallback = (error: Error | null | undefined, response?: SMTPServerAuthenticationResponse) => void;
+
+function senderOf({ envelope: { mailFrom } }: SMTPServerSession): string {
+  return mailFrom === false ? '' : mailFrom.address;
+}
+
+/** RFC 1870; the library has checked that it is a number within the limit. */
+function declaredBytes({ envelope: { mailFrom } }: SMTPServerSession): number {
+  const parameters = mailFrom !== false && mailFrom.args;
+  return parameters ? Number(parameters['SIZE'] ?? 0) : 0;
+}
+
+export interface Login {
+  readonly address: string;
+  readonly storageGroup: string;
+  /** Further addresses of the same mailbox. */
+  readonly others: readonly string[];
+}
+
+/** As onAuth has left it there; undefined before a login. */
+function loginOf(session: SMTPServerSession): Login | undefined {
+  const user: unknown = session.user;
+  return typeof user === 'object' && user !== null && 'address' in user ? (user as Login) : undefined;
+}
+
+function errorOf(reply: Reply): Error {
+  return Object.assign(new Error(reply.text), { responseCode: reply.code });
+}
+
+function libraryOptions(options: SmtpListenerOptions): SMTPServerOptions {
+  const { limits, kind } = options;
+  return {
+    name: options.hostName,
+    lmtp: kind === 'lmtp',
+    secure: options.implicitTls,
+    key: options.certificate.key,
+    cert: options.certificate.certificate,
+    size: limits.maxMessageBytes,
+    hideENHANCEDSTATUSCODES: false,
+    heloResponse: '%s',
+    disabledCommands: kind === 'submission' ? NEVER : [...NEVER, 'AUTH'],
+    authMethods: LOGIN_METHODS,
+    authRequiredMessage: replies.loginFirst.text,
+    allowInsecureAuth: options.allowPlaintextLogin,
+    disableReverseLookup: true,
+    logger: false,
+    // Asked at each connection: those that are at their handshake count as well.
+    get maxClients() {
+      return options.room.maxConnections;
+    },
+    maxRecipients: limits.maxRecipients,
+    maxCommandLength: limits.maxCommandBytes,
+    maxAllowedUnauthenticatedCommands: limits.maxErrors,
+    socketTimeout: limits.idleTimeoutMs,
+    closeTimeout: CLOSE_TIMEOUT_MS,
+  };
+}

@@ -1,0 +1,330 @@
+/**
+ * One client connection of the reception, on smtp-server's. The library splits lines and keeps the envelope. What it
+ * leaves open is closed here: content with bare CR, LF or NUL ends the connection after its 550, a BDAT (whose chunk it
+ * would read as commands) ends it at once, so does everything that looks like a browser, and every reply carries the
+ * enhanced status code that we mean.
+ *
+ * Members with an underscore are the library's inner ones; its version is pinned, and the tests beside this file hold
+ * each of them to what is used here.
+ */
+import type { SMTPServer, SMTPServerSession } from 'smtp-server';
+import { SMTPConnection } from 'smtp-server/lib/smtp-connection.js';
+import type { Clock } from '../../base/clock.ts';
+import { discard } from '../../base/discard.ts';
+import type { Logger } from '../../base/logger.ts';
+import type { OpenNamelessFile } from '../../base/nameless-file.ts';
+import { messageOf } from '../../base/problem.ts';
+import { READ_BYTES_A_TURN } from '../../base/wire/shared-reading.ts';
+import type { ReceptionLimits } from '../limits.ts';
+import { type Reply, replies } from '../replies.ts';
+import type { Verdict } from './acceptance.ts';
+import { standardGreeting, standardPath } from './dialects.ts';
+import { DotDecoder } from './dot-decoder.ts';
+import type { LoginExchange, LoginOutcome } from './login-port.ts';
+import { MessageReader, type ReadMessage, SHORT_MESSAGE_BYTES, type WholeMessage } from './message-reader.ts';
+import { plainAddressIn } from './plain-address.ts';
+import type { ReceivingMemory } from './receiving-memory.ts';
+import type { Login } from './smtp-listener.ts';
+
+/** `5.7.1 text`: then the library adds no code of its own. */
+const ENHANCED = /^[245]\.\d{1,3}\.\d{1,3} /;
+
+/**
+ * A browser that was sent here by a foreign page (ALPACA), or a client that
+ * would go on with bytes that are no commands.
+ */
+const ENDING_COMMAND = /^(?:BDAT|GET|HEAD|POST|PUT|DELETE|OPTIONS|PATCH|CONNECT|TRACE|PRI|HOST:)(?: |$)/i;
+
+/** As scanners call themselves. The library takes none. */
+const SENDER_WITHOUT_DOMAIN = /^MAIL FROM:<([^<>@]+)>/i;
+
+/** What a session wants from the port it came in by. */
+export interface SessionHost {
+  readonly limits: ReceptionLimits;
+  readonly memory: ReceivingMemory;
+  readonly openFile: OpenNamelessFile;
+  readonly clock: Clock;
+  readonly eventLog: Logger;
+  readonly isLmtp: boolean;
+  /** 5xx replies on one connection. */
+  maxErrorsOf(session: SMTPServerSession): number;
+  /**
+   * RCPTs of the transaction that were answered 250, repeated ones too: the library's envelope has each address once.
+   */
+  acceptedRecipients(session: SMTPServerSession): number;
+  /** The message is gone when this has resolved. */
+  accept(message: WholeMessage, session: SMTPServerSession): Promise<Verdict>;
+  /** undefined: the library knows this method, or nobody does. */
+  beginExchange(method: string, session: SMTPServerSession): LoginExchange | undefined;
+  /** Who he is, or what he hears. */
+  afterLogin(outcome: LoginOutcome, session: SMTPServerSession): Login | Reply;
+}
+
+type Parser = Exclude<SMTPConnection['_parser'], false>;
+
+/** After a chunk with more lines that begin with a dot, others have their turn. */
+const DOTS_A_TURN = 500;
+/**
+ * So many commands for one message stand in no line. Further ones share a turn with those of all other connections: the
+ * library would give a hundred to each of them.
+ */
+const FREE_COMMANDS = 8;
+/** A command and the system call for its reply are about as much work as so many bytes of a message. */
+const COMMAND_WORK_BYTES = 16 * 1024;
+
+type SocketAndOptions = ConstructorParameters<typeof SMTPConnection> extends [unknown, ...infer Rest] ? Rest : never;
+
+export class SmtpSession extends SMTPConnection {
+  readonly #host: SessionHost;
+  #errors = 0;
+  /** Since its last message. */
+  #commands = 0;
+  /** Corked: what it was told waits for the end of this turn. */
+  #corked: SMTPConnection['_socket'] | undefined;
+
+  /** From DATA to its answer. */
+  #reader: MessageReader | undefined;
+  /** Once the message is whole: goes on with what the client has sent behind it. */
+  #readOn: (() => void) | undefined;
+
+  constructor(host: SessionHost & SMTPServer, ...rest: SocketAndOptions) {
+    super(host, ...rest);
+    this.#host = host;
+  }
+
+  /** A message comes, or waits for its answer. */
+  get isInMessage(): boolean {
+    return this.#reader !== undefined;
+  }
+
+  override _onClose(): void {
+    this.#reader?.abandon();
+    super._onClose();
+  }
+
+  /** A client that waits for us is not idle. */
+  override _onTimeout(): void {
+    if (this.#readOn === undefined || this._closing) super._onTimeout();
+    else this._armTimeout();
+  }
+
+  override send(code: number, data?: string | string[] | null, context?: string | false): void {
+    const isOurs = typeof data === 'string' && ENHANCED.test(data);
+    if (code === 250) this.#cork();
+    super.send(code, data, isOurs ? false : context);
+    if (code !== 250) this.#uncork();
+    if (code >= 500 && ++this.#errors >= this.#host.maxErrorsOf(this.session)) this.#say(replies.tooManyErrors);
+  }
+
+  /**
+   * MAIL, RCPT and DATA come together (RFC 2920), and so do their replies: one write instead of three. Only a success
+   * waits, and never longer than this turn of the event loop.
+   */
+  #cork(): void {
+    if (this.#corked !== undefined) return;
+    this.#corked = this._socket;
+    this._socket.cork();
+    setImmediate(() => this.#uncork());
+  }
+
+  #uncork(): void {
+    const socket = this.#corked;
+    this.#corked = undefined;
+    socket?.uncork();
+  }
+
+  override _onCommand(command: Buffer, callback?: () => void): void {
+    if (command.includes(0x0d) || command.includes(0)) return this.#end(replies.badLine);
+    const isCommand = !this._upgrading && this._nextHandler === false;
+    if (isCommand && ENDING_COMMAND.test(command.toString('latin1', 0, 8))) return this.#end(replies.notHere);
+    this.#commands += 1;
+    // What was sent behind STARTTLS is thrown away while the handshake lasts: it must not wait until that is over.
+    if (this._upgrading || this.#commands <= FREE_COMMANDS) return super._onCommand(command, callback);
+    this.#host.memory.commands.spend(COMMAND_WORK_BYTES, () =>
+      this._closing || this._closed ? callback?.() : super._onCommand(command, callback),
+    );
+  }
+
+  /**
+   * The library writes xn-- domains in Unicode. Of recipients we keep what was sent:
+   * two mailboxes may differ in nothing else.
+   */
+  override _parseAddressCommand(
+    name: string,
+    command: Buffer | string,
+  ): ReturnType<SMTPConnection['_parseAddressCommand']> {
+    const plain = plainAddressIn(name, command.toString());
+    if (plain !== undefined) return { address: plain, args: false };
+    const line = standardPath(command.toString());
+    const [, bare] = SENDER_WITHOUT_DOMAIN.exec(line) ?? [];
+    if (bare !== undefined) {
+      const parsed = super._parseAddressCommand(name, line.replace('>', '@invalid>'));
+      return parsed && { ...parsed, address: bare };
+    }
+    const parsed = super._parseAddressCommand(name, line);
+    const [, written] = /<(?:@[^:>]*:)?([^<>]*)>/.exec(line) ?? [];
+    return parsed === false || written === undefined || name !== 'rcpt to' ? parsed : { ...parsed, address: written };
+  }
+
+  override handler_EHLO(command: Buffer, callback: () => void): void {
+    super.handler_EHLO(Buffer.from(standardGreeting(command.toString())), callback);
+  }
+
+  override handler_HELO(command: Buffer, callback: () => void): void {
+    super.handler_HELO(Buffer.from(standardGreeting(command.toString())), callback);
+  }
+
+  override handler_AUTH(command: Buffer, callback: () => void): void {
+    const [, method = '', initial] = command.toString().trim().split(/\s+/);
+    const exchange = this.session.user ? undefined : this.#host.beginExchange(method.toUpperCase(), this.session);
+    if (exchange === undefined) return super.handler_AUTH(command, callback);
+    if (initial !== undefined) return this.#exchange(exchange, initial, callback);
+    this._nextHandler = (line, done) => this.#exchange(exchange, line.toString().trim(), done);
+    this.send(334);
+    callback();
+  }
+
+  /** RFC 4954 4: one line of the client in a login of several steps. */
+  #exchange(exchange: LoginExchange, line: string, callback: () => void): void {
+    if (line === '*') {
+      this.send(501, 'Authentication aborted');
+      return callback();
+    }
+    exchange
+      .next(Buffer.from(line, 'base64').toString())
+      .then((step) => {
+        if (step.outcome !== 'challenge') return this.#enter(this.#host.afterLogin(step, this.session));
+        this._nextHandler = (next, done) => this.#exchange(exchange, next.toString().trim(), done);
+        this.send(334, Buffer.from(step.message).toString('base64'));
+      })
+      .catch((error: unknown) => {
+        this.#host.eventLog.error({ error: messageOf(error) }, 'reception: internal error');
+        this.#say(replies.internal);
+      })
+      .finally(callback);
+  }
+
+  #enter(login: Login | Reply): void {
+    if ('code' in login) return this.#say(login);
+    this.session.user = login;
+    this.session.transmissionType = this._transmissionType();
+    this.send(235, 'Authentication successful');
+  }
+
+  override handler_DATA(_command: Buffer, callback: () => void): void {
+    if (this.session.envelope.rcptTo.length === 0) {
+      this.#say(replies.noRecipients);
+      return callback();
+    }
+    if (this._parser === false) return callback();
+    const reader = new MessageReader(this.#host);
+    this.#reader = reader;
+    this.#decodeInto(reader, this._parser);
+    this.#receive(reader).catch((error: unknown) => {
+      this.#host.eventLog.error({ error: messageOf(error) }, 'reception: internal error');
+      this._socket.destroy();
+    });
+    this.send(354, 'End data with <CR><LF>.<CR><LF>');
+    callback();
+  }
+
+  /** For one message, in place of the library's own way (dot-decoder.ts says why) and its stream. */
+  #decodeInto(reader: MessageReader, parser: Parser): void {
+    const { reading } = this.#host.memory;
+    const decoder = new DotDecoder();
+    let sizeBytes = 0;
+    parser._dataMode = true;
+    parser._feedDataStream = (chunk, done) => {
+      const { length } = chunk;
+      sizeBytes += length;
+      const { content, rest, dots } = decoder.decode(chunk);
+      const storing = reader.add(content);
+      if (rest !== undefined) {
+        parser._dataMode = false;
+        this.#readOn = () => parser._write(rest, 'binary', done);
+        return reader.finish();
+      }
+      const goOn = (): void => {
+        if (dots > DOTS_A_TURN) reading.spend(READ_BYTES_A_TURN, done);
+        else if (sizeBytes > SHORT_MESSAGE_BYTES) reading.spend(length, done);
+        else done();
+      };
+      if (storing === undefined) goOn();
+      else void storing.then(goOn);
+    };
+  }
+
+  async #receive(reader: MessageReader): Promise<void> {
+    try {
+      await this.#onMessage(await reader.read());
+    } finally {
+      reader.release();
+    }
+  }
+
+  async #onMessage(message: ReadMessage): Promise<void> {
+    switch (message.kind) {
+      case 'gone':
+        return;
+      case 'endless':
+        return this.#end(replies.tooLarge);
+      case 'too-slow':
+        return this.#end(replies.tooSlow);
+      case 'unclean':
+        return this.#endForAll(replies.unclean);
+      case 'too-large':
+        return this.#answer({ kind: 'answer', replies: this.#forAll(replies.tooLarge) });
+      case 'no-memory':
+        return this.#answer({ kind: 'answer', replies: this.#forAll(replies.memory) });
+      case 'message':
+        this.#answer(await this.#host.accept(message, this.session));
+        return discard(message.bytes);
+    }
+  }
+
+  #forAll(reply: Reply): readonly Reply[] {
+    return Array.from({ length: this.#host.acceptedRecipients(this.session) }, () => reply);
+  }
+
+  /** Then the next transaction may begin. */
+  #answer(verdict: Verdict): void {
+    if (this._parser === false) return; // the client is gone
+    if (verdict.kind === 'no-answer') {
+      this._socket.destroy();
+      return;
+    }
+    const readOn = this.#readOn;
+    this.#reader = undefined;
+    this.#readOn = undefined;
+    for (const reply of this.#host.isLmtp ? verdict.replies : [combine(verdict.replies)]) this.#say(reply);
+    this.#commands = 0;
+    this._transactionCounter++;
+    this._unrecognizedCommands = 0;
+    this._resetSession();
+    readOn?.();
+  }
+
+  #say(reply: Reply): void {
+    this.send(reply.code, reply.text);
+  }
+
+  /** Nothing that the client has sent behind this is looked at. */
+  #end(reply: Reply): void {
+    if (this._closing || this._closed) return;
+    this.#say(reply);
+    this.close();
+  }
+
+  /** One for each recipient where the client waits for as many (RFC 2033 4.2). */
+  #endForAll(reply: Reply): void {
+    if (this.#host.isLmtp) for (const each of this.#forAll(reply).slice(1)) this.#say(each);
+    this.#end(reply);
+  }
+}
+
+/** One reply for several recipients. Either all have the message, or the hub answers for it, or nobody has it. */
+export function combine(all: readonly Reply[]): Reply {
+  const [first = replies.internal] = all;
+  const isSame = all.every(({ code }) => code === first.code || (code >= 500 && first.code >= 500));
+  return isSame ? first : replies.mixed;
+}

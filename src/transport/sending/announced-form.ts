@@ -1,0 +1,56 @@
+/**
+ * A server is given only what it has announced in its answer to EHLO: 8-bit text with 8BITMIME (RFC 6152 3), addresses
+ * beyond ASCII with SMTPUTF8 (RFC 6531 3.2), no more than its SIZE (RFC 1870). One that gets more may take it and
+ * garble it, and then nobody is told.
+ */
+import { isAscii } from 'node:buffer';
+import { domainToASCII } from 'node:url';
+import type { AttemptResult } from '../../mail/transit/outgoing.ts';
+import { deferAll, type OutgoingJob, type SignedBytes } from './outgoing-sender.ts';
+
+export interface Announced {
+  readonly takesEightBit: boolean;
+  readonly takesUtf8Addresses: boolean;
+  readonly maxBytes: number;
+}
+
+const NO_UTF8 = '553 5.6.7 The next server takes no address with letters beyond ASCII (SMTPUTF8)';
+const NO_EIGHT_BIT = '554 5.6.3 The next server takes no 8-bit text (8BITMIME), and this message cannot be converted';
+
+/** `fitted`: what can be offered to it, perhaps for nobody. `unfit`: the others, each with the reason. */
+export async function fitTo(
+  { takesEightBit, takesUtf8Addresses, maxBytes }: Announced,
+  job: OutgoingJob,
+): Promise<{ readonly fitted: OutgoingJob; readonly unfit: readonly AttemptResult[] }> {
+  const forNobody = (unfit: readonly AttemptResult[]) => ({ fitted: { ...job, recipients: [] }, unfit });
+  const fits = (address: string): boolean => takesUtf8Addresses || isAscii(Buffer.from(onTheWire(address)));
+  const recipients = fits(job.sender) ? job.recipients.filter(fits) : [];
+  if (recipients.length === 0) return forNobody(refuseAll(job.recipients, NO_UTF8));
+  const form = takesEightBit || !hasEightBit(job) ? job : ((await job.inSevenBits?.()) ?? job);
+  if (typeof form === 'string') return forNobody(deferAll(job.recipients, form));
+  if (!takesEightBit && hasEightBit(form)) return forNobody(refuseAll(job.recipients, NO_EIGHT_BIT));
+  if (sizeOnTheWire(form) > maxBytes)
+    return forNobody(refuseAll(job.recipients, `552 5.3.4 The next server takes no message above ${maxBytes} bytes`));
+  const { signatures, bytes, rest } = form;
+  const others = job.recipients.filter((address) => !fits(address));
+  return { fitted: { ...job, signatures, bytes, rest, recipients }, unfit: refuseAll(others, NO_UTF8) };
+}
+
+export function hasEightBit({ signatures, bytes, rest }: SignedBytes): boolean {
+  return (signatures !== undefined && !isAscii(signatures)) || !(rest?.isAscii ?? isAscii(bytes));
+}
+
+export function sizeOnTheWire({ signatures, bytes, rest }: SignedBytes): number {
+  return (signatures?.length ?? 0) + bytes.length + (rest?.sizeBytes ?? 0);
+}
+
+/** Domains have a form that every server understands; what stands before the @ has not. */
+export function onTheWire(address: string): string {
+  const start = address.lastIndexOf('@') + 1;
+  const domain = address.slice(start);
+  return address === '' ? '' : `${address.slice(0, start)}${domainToASCII(domain) || domain}`;
+}
+
+function refuseAll(recipients: readonly string[], reply: string): readonly AttemptResult[] {
+  return recipients.map((address) => ({ address, outcome: 'refused', reply }));
+}

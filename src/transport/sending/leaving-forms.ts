@@ -1,0 +1,72 @@
+/**
+ * The forms in which one message is offered to other servers. Mail that was written here is mended first and signed
+ * then, so no server on the way has to break a line, and the signature with it. The form in seven bits is made when the
+ * first server without 8BITMIME is met, with a signature of its own. All other mail has one form: as it came.
+ */
+import { type Clock, sleep } from '../../base/clock.ts';
+import type { OpenNamelessFile } from '../../base/nameless-file.ts';
+import { piecesOf } from '../../base/pieces.ts';
+import { isProblem } from '../../base/problem.ts';
+import { wireMessage } from '../../mail/transit/wire-message.ts';
+import { type LeavingBytes, LeavingMessage } from './leaving-message.ts';
+import type { OutgoingJob, SignedBytes } from './outgoing-sender.ts';
+
+export interface LeavingFormsOptions {
+  readonly contents: LeavingBytes;
+  readonly isWrittenHere: boolean;
+  readonly sign: (contents: LeavingBytes) => Promise<Buffer | undefined>;
+  readonly openFile: OpenNamelessFile;
+  readonly clock: Clock;
+}
+
+export class LeavingForms {
+  readonly #options: LeavingFormsOptions;
+  readonly #made: LeavingMessage[] = [];
+  #usual: Promise<SignedBytes | string> | undefined;
+  #inSevenBits: Promise<SignedBytes | string> | undefined;
+
+  constructor(options: LeavingFormsOptions) {
+    this.#options = options;
+  }
+
+  /** With these fields before it; or why it cannot be made now. Good until `release`. */
+  async behind(fields: Buffer): Promise<(SignedBytes & Pick<OutgoingJob, 'inSevenBits'>) | string> {
+    const { contents, isWrittenHere } = this.#options;
+    const withFields = (form: SignedBytes | string): SignedBytes | string =>
+      typeof form === 'string' ? form : { ...form, signatures: Buffer.concat([fields, form.signatures ?? NOTHING]) };
+    this.#usual ??= isWrittenHere && contents.hasLongLine === true ? this.#mended(false) : this.#signed(contents);
+    const usual = withFields(await this.#usual);
+    if (typeof usual === 'string' || !isWrittenHere) return usual;
+    const inSevenBits = async (): Promise<SignedBytes | string> => {
+      this.#inSevenBits ??= this.#mended(true);
+      return withFields(await this.#inSevenBits);
+    };
+    return { ...usual, inSevenBits };
+  }
+
+  release(): void {
+    for (const message of this.#made) message.release();
+  }
+
+  async #signed(contents: LeavingBytes): Promise<SignedBytes> {
+    return { ...contents, signatures: await this.#options.sign(contents) };
+  }
+
+  async #mended(isSevenBit: boolean): Promise<SignedBytes | string> {
+    const { contents, openFile, clock } = this.#options;
+    const pieces = piecesOf(contents.bytes, contents.rest);
+    const message = new LeavingMessage(pieces.sizeBytes, openFile);
+    this.#made.push(message);
+    try {
+      // A copy of each, because the message frees what it is given.
+      for await (const piece of wireMessage(pieces, { isSevenBit, giveWay: () => sleep(clock, 0) }))
+        if (piece.length > 0) await message.add(Buffer.from(new Uint8Array(piece).buffer));
+      return await this.#signed(await message.bytes());
+    } catch (error) {
+      if (!isProblem(error)) throw error;
+      return `4.3.0 ${error.message}`;
+    }
+  }
+}
+
+const NOTHING = Buffer.alloc(0);

@@ -1,0 +1,31 @@
+/**
+ * To which servers mail for a domain goes (RFC 5321 5.1): those of its MX records, the most preferred first;
+ * without any the domain itself; none at all where the domain says that it takes no mail (RFC 7505). The port
+ * is the hub's; who asks DNS implements it.
+ */
+import type { MailServerPolicy } from '../../mail/transit/mail-server-policy.ts';
+
+/** One server at one of its addresses. */
+export interface SendTarget {
+  /** As its certificate names it. */
+  readonly host: string;
+  readonly address: string;
+  readonly port: number;
+  /** By a certificate for `host`: its domain wants that. */
+  readonly mustProveName?: true;
+}
+
+export type Exchangers =
+  | { readonly kind: 'found'; readonly targets: readonly SendTarget[] }
+  /** `refused`: for good. `reply` as a server would put it, with its enhanced status code. */
+  | { readonly kind: 'refused' | 'deferred'; readonly reply: string };
+
+export interface MailExchangers {
+  /** Never rejects for the world's errors. */
+  find(domain: string): Promise<Exchangers>;
+}
+
+export interface MailServerPolicies {
+  /** Undefined: the domain says nothing, or binds nobody. Never rejects. */
+  find(domain: string): Promise<MailServerPolicy | undefined>;
+}

@@ -1,0 +1,329 @@
+/**
+ * Sends the mail of one storage group to other domains. The active copy says what is due and who may send it; this hub
+ * says again and again what it is busy with, tries, and tells what the other side answered until a copy has heard it. A
+ * takeover in the middle changes nothing: the next active copy is asked and told the same.
+ *
+ * How a message travels is the transport's business. This part runs unchanged in a simulated world.
+ */
+import type { Clock } from '../../base/clock.ts';
+import { type Deferred, deferred } from '../../base/deferred.ts';
+import type { Logger } from '../../base/logger.ts';
+import type { OpenNamelessFile } from '../../base/nameless-file.ts';
+import { isProblem, messageOf } from '../../base/problem.ts';
+import { call } from '../../base/wire/method.ts';
+import type { ActiveCopy, CopyFinder } from '../../copy-api/copy-finder.ts';
+import { directoryLimits } from '../../copy-api/limits.ts';
+import { lineTimeMs } from '../../copy-api/line-time.ts';
+import { type OutgoingWorkItem, outgoingMethods } from '../../copy-api/outgoing-methods.ts';
+import type { SigningKey } from '../../mail/transit/dkim-key.ts';
+import { type AttemptResult, domainOf } from '../../mail/transit/outgoing.ts';
+import { connectorFor, type SendConnector } from '../../mail/transit/send-connector.ts';
+import { changeOrDelay } from '../delivery/delivery-attempt.ts';
+import { outgoingSenderLimits } from '../limits.ts';
+import type { InternalRelay } from '../reception/internal-relay.ts';
+import { replies } from '../replies.ts';
+import type { Departures, Envelope } from './departures.ts';
+import { LeavingForms } from './leaving-forms.ts';
+import { type LeavingBytes, LeavingMessage } from './leaving-message.ts';
+import type { MailSigner } from './mail-signer.ts';
+import type { SendingOn } from './sending-on.ts';
+import { SlowDomains } from './slow-domains.ts';
+
+export interface SignedBytes extends LeavingBytes {
+  /** Fields that stand before the message. */
+  readonly signatures?: Buffer | undefined;
+}
+
+/** One attempt, for recipients that have the same way. */
+export interface OutgoingJob extends SignedBytes {
+  readonly sender: string;
+  readonly recipients: readonly string[];
+  /** Of the recipients; with a smarthost they may have several, and it is the first one's. */
+  readonly domain: string;
+  readonly connector: SendConnector;
+  /** Asked before the last byte leaves: another hub may be at it otherwise. */
+  readonly isMine: () => boolean;
+  /** Hears results that are final while the attempt goes on for others. They are among its results, too. */
+  readonly onSettled?: (results: readonly AttemptResult[]) => Promise<void>;
+  /** The message for a server without 8BITMIME, or why it cannot be made now. Absent: it may not be changed. */
+  readonly inSevenBits?: (() => Promise<SignedBytes | string>) | undefined;
+}
+
+export interface OutgoingTransport {
+  /** A result for each recipient, or none when it was another hub's by then. Never rejects for the world's errors. */
+  send(job: OutgoingJob): Promise<readonly AttemptResult[]>;
+  /** An administrator wants to know: what was found out before counts no more. */
+  tryAgain?(): void;
+  close(): void;
+}
+
+export interface OutgoingSenderOptions {
+  readonly finder: CopyFinder;
+  readonly transport: OutgoingTransport;
+  /** For people of other storage groups. */
+  readonly sendingOn?: SendingOn | undefined;
+  readonly departures: Departures;
+  /** For people of our domains who are on another server. */
+  readonly relay?: InternalRelay | undefined;
+  /** Absent: mail leaves as it is. */
+  readonly signer?: MailSigner | undefined;
+  /** For large messages. */
+  readonly openFile: OpenNamelessFile;
+  readonly clock: Clock;
+  readonly logger: Logger;
+}
+
+/** As administrators have made them, of the moment in which the message was taken. */
+interface SendingSettings {
+  readonly connectors: readonly SendConnector[];
+  readonly signingKeys?: readonly SigningKey[] | undefined;
+}
+
+interface Held {
+  readonly sizeBytes: number;
+  readonly domains: readonly string[];
+  readonly sinceMs: number;
+  /** By the monotonic clock: until then it is ours. */
+  untilMs: number;
+}
+
+export class OutgoingSender {
+  readonly #options: OutgoingSenderOptions;
+  readonly #held = new Map<number, Held>();
+  readonly #underWay = new Set<Promise<void>>();
+  readonly #slow = new SlowDomains();
+  readonly #running: Promise<void>;
+  #woken: Deferred<void> = deferred();
+  /** As the copy has told it last. */
+  #retries = 0;
+  #isClosed = false;
+  /** Nobody waits any more for what is still under way. */
+  #isOver = false;
+
+  constructor(options: OutgoingSenderOptions) {
+    this.#options = options;
+    this.#running = this.#run();
+  }
+
+  /** There may be something to send: a message was taken just now. */
+  wake(): void {
+    this.#woken.resolve();
+  }
+
+  /** Takes nothing more, and waits a moment for the answers to what is under way. */
+  async close(): Promise<void> {
+    this.#isClosed = true;
+    this.wake();
+    await this.#running;
+    const { promise: isLate, resolve } = Promise.withResolvers<void>();
+    const cancel = this.#options.clock.after(outgoingSenderLimits.closeMs, resolve);
+    await Promise.race([Promise.all(this.#underWay), isLate]);
+    cancel();
+    this.#isOver = true;
+  }
+
+  async #run(): Promise<void> {
+    const { finder, clock, logger } = this.#options;
+    while (!this.#isClosed) {
+      this.#woken = deferred();
+      const copy = finder.active();
+      try {
+        if (copy !== undefined) await this.#take(copy);
+      } catch (error) {
+        // An earlier version does not know the question, and has nothing to send.
+        if (!isProblem(error)) logger.error({ error: messageOf(error) }, 'outgoing: a round ended early');
+      }
+      const cancel = clock.after(outgoingSenderLimits.askEveryMs, () => this.wake());
+      await this.#woken.promise;
+      cancel();
+    }
+  }
+
+  async #take(copy: ActiveCopy): Promise<void> {
+    const askedMs = this.#options.clock.monotonicMs();
+    const { maxHeld, maxHeldWithSlow, maxHeldBytes, maxPerDomain, maxSlow } = outgoingSenderLimits;
+    const heldBytes = this.#held.values().reduce((sum, { sizeBytes }) => sum + sizeBytes, 0);
+    // A server that does not answer is known as one when the attempt has failed, half a minute later.
+    const late = [...this.#held.values()].filter(({ sinceMs }) => askedMs - sinceMs > outgoingSenderLimits.slowAfterMs);
+    const slow = new Set([...late.flatMap(({ domains }) => domains), ...this.#slow.all]);
+    const question = {
+      holding: [...this.#held.keys()],
+      room: Math.max(0, Math.min(maxHeld - this.#held.size + late.length, maxHeldWithSlow - this.#held.size)),
+      roomBytes: Math.max(0, maxHeldBytes - heldBytes),
+      places: { perDomain: maxPerDomain, slow: [...slow].slice(0, directoryLimits.maxHeldMessages), maxSlow },
+    };
+    const { kept, leaseMs, work, retries = 0, ...ways } = await call(copy.rpc, outgoingMethods.take, question);
+    if (retries !== this.#retries) this.#options.transport.tryAgain?.();
+    this.#retries = retries;
+    for (const id of kept) {
+      const held = this.#held.get(id);
+      if (held !== undefined) held.untilMs = askedMs + leaseMs;
+    }
+    for (const item of work) {
+      const { id, sizeBytes, recipients } = item;
+      const domains = [...new Set(recipients.map(domainOf))];
+      this.#held.set(id, { sizeBytes, domains, sinceMs: askedMs, untilMs: askedMs + leaseMs });
+      const task = this.#work(item, ways).finally(() => this.#underWay.delete(task));
+      this.#underWay.add(task);
+    }
+    // The copy may have held more back (mailbox/outgoing-pace.ts).
+    if (work.length >= directoryLimits.backlogAtOnce) this.wake();
+  }
+
+  async #work(item: OutgoingWorkItem, ways: SendingSettings): Promise<void> {
+    try {
+      const { sendingOn, relay } = this.#options;
+      const ours: string[] = [];
+      const others: string[] = [];
+      for (const address of item.recipients) {
+        const isOurs = item.arrival !== undefined && sendingOn?.isOurs(address) === true;
+        (isOurs && (await relay?.takes(address)) !== true ? ours : others).push(address);
+      }
+      if (ours.length > 0) await this.#sendOn({ ...item, recipients: ours });
+      if (others.length > 0) await this.#send({ ...item, recipients: others }, ways);
+    } catch (error) {
+      this.#options.logger.error({ messageId: item.messageId, error: messageOf(error) }, 'outgoing: internal error');
+    }
+    this.#held.delete(item.id);
+    this.wake();
+  }
+
+  async #sendOn({ arrival, ...item }: OutgoingWorkItem): Promise<void> {
+    if (arrival === undefined) return;
+    const message = new LeavingMessage(item.sizeBytes, this.#options.openFile);
+    const read = (): Promise<LeavingBytes | string | undefined> => this.#contents(item.id, message, { asItCame: true });
+    try {
+      await this.#tell(item.id, (await this.#options.sendingOn?.send({ ...item, arrival }, read)) ?? []);
+    } finally {
+      message.release();
+    }
+  }
+
+  async #send(item: OutgoingWorkItem, settings: SendingSettings): Promise<void> {
+    const message = new LeavingMessage(item.sizeBytes, this.#options.openFile);
+    try {
+      const contents = await this.#contents(item.id, message);
+      if (typeof contents === 'string') await this.#tell(item.id, deferAll(item.recipients, contents));
+      else if (contents !== undefined) await this.#sendAll(item, contents, settings);
+    } finally {
+      message.release();
+    }
+  }
+
+  async #sendAll(
+    item: OutgoingWorkItem,
+    contents: LeavingBytes,
+    { connectors, signingKeys = [] }: SendingSettings,
+  ): Promise<void> {
+    const { departures, relay, signer, openFile, clock } = this.#options;
+    const { isSigned, isWrittenHere, withheld, ...leaving } = await departures.of(item, contents.bytes);
+    const { envelopes, looping } = relay?.marked(leaving.envelopes, contents.bytes) ?? { ...leaving, looping: [] };
+    await this.#tell(item.id, [...withheld.map(notForwarded), ...looping]);
+    const sign = async ({ bytes, rest }: LeavingBytes): Promise<Buffer | undefined> =>
+      isSigned ? signer?.sign(bytes, signingKeys, rest) : undefined;
+    const forms = new LeavingForms({ contents, isWrittenHere, sign, openFile, clock });
+    try {
+      await Promise.all(envelopes.map((envelope) => this.#sendEnvelope(item.id, envelope, forms, connectors)));
+    } finally {
+      forms.release();
+    }
+  }
+
+  async #sendEnvelope(
+    id: number,
+    { sender, recipients, fields }: Envelope,
+    forms: LeavingForms,
+    connectors: readonly SendConnector[],
+  ): Promise<void> {
+    const form = await forms.behind(fields);
+    if (typeof form === 'string') return this.#tell(id, deferAll(recipients, form));
+    const isMine = (): boolean => (this.#held.get(id)?.untilMs ?? 0) > this.#options.clock.monotonicMs();
+    const onSettled = (results: readonly AttemptResult[]): Promise<void> => this.#tell(id, results);
+    const jobs = jobsFor(recipients, connectors).map(async ({ connector, ...to }) => {
+      const results =
+        connector === undefined
+          ? deferAll(to.recipients, '4.4.4 No send connector takes mail for this domain any more')
+          : await this.#options.transport.send({ sender, ...to, connector, ...form, isMine, onSettled });
+      this.#slow.note(to.domain, results);
+      await this.#tell(id, results);
+    });
+    await Promise.all(jobs);
+  }
+
+  /**
+   * Or why it cannot be read. Undefined when its copy has gone meanwhile: that says nothing about the message, which
+   * the next copy gives out again.
+   */
+  async #contents(
+    id: number,
+    message: LeavingMessage,
+    form: { readonly asItCame?: true } = {},
+  ): Promise<LeavingBytes | string | undefined> {
+    const { finder } = this.#options;
+    let asked: ActiveCopy | undefined;
+    try {
+      for (let from = 0; ; ) {
+        const copy = await finder.whenActive(outgoingMethods.contents.timeoutMs);
+        if (copy === undefined) return undefined;
+        asked = copy;
+        const timeoutMs = outgoingMethods.contents.timeoutMs + lineTimeMs(copy.rpc, 0);
+        const piece = await call(copy.rpc, outgoingMethods.contents, { id, from, ...form }, timeoutMs);
+        const isLast = piece.length < directoryLimits.outgoingPieceBytes;
+        from += piece.length;
+        await message.add(piece);
+        if (isLast) return await message.bytes();
+      }
+    } catch (error) {
+      if (!isProblem(error)) throw error;
+      return finder.active()?.rpc === asked?.rpc ? `4.3.0 ${error.message}` : undefined;
+    }
+  }
+
+  /** Until a copy has it: what the other side has answered must not be asked for again. */
+  async #tell(id: number, results: readonly AttemptResult[]): Promise<void> {
+    const { finder, clock } = this.#options;
+    for (let isTold = results.length === 0; !isTold && !this.#isOver; ) {
+      const copy = finder.active();
+      try {
+        if (copy !== undefined) await call(copy.rpc, outgoingMethods.results, { id, results });
+        isTold = copy !== undefined;
+      } catch (error) {
+        if (!isProblem(error)) throw error;
+      }
+      if (!isTold) await changeOrDelay(finder, clock, outgoingSenderLimits.tellPauseMs);
+    }
+  }
+}
+
+interface Way {
+  readonly connector: SendConnector | undefined;
+  readonly domain: string;
+  readonly recipients: readonly string[];
+}
+
+/** A smarthost takes all of its recipients at once, the servers of a domain those of that domain. */
+function jobsFor(recipients: readonly string[], connectors: readonly SendConnector[]): readonly Way[] {
+  const ways = new Map<string, Way>();
+  for (const address of recipients) {
+    const domain = domainOf(address);
+    const connector = connectorFor(connectors, domain);
+    const key = connector !== undefined && connector.smartHosts.length > 0 ? connector.name : `@${domain}`;
+    const way = ways.get(key) ?? { connector, domain, recipients: [] };
+    ways.set(key, { ...way, recipients: [...way.recipients, address] });
+  }
+  return [...ways.values()];
+}
+
+function notForwarded(address: string): AttemptResult {
+  const { code, text } = replies.spam.notForwarded;
+  return { address, outcome: 'refused', reply: `${code} ${text}` };
+}
+
+export function deferAll(recipients: readonly string[], reply: string): readonly AttemptResult[] {
+  return recipients.map((address) => ({ address, outcome: 'deferred', reply: cutReply(reply) }));
+}
+
+/** As long as the copy takes it. */
+export function cutReply(reply: string): string {
+  return reply.slice(0, outgoingSenderLimits.maxReplyCharacters);
+}

@@ -1,0 +1,151 @@
+/**
+ * Takes mail from the outbox of one storage group to people of others: what groups and forwardings owe them, and
+ * reports to senders. It arrives under the id with which it came, so whoever was named besides has it once, and a hub
+ * that died on the way did no harm: the next one does the same again.
+ *
+ * Nothing waits in a queue here, because the outbox keeps the message until a storage group has it. Async mode is the
+ * exception: there a copy's answer may be lost with it, and the dumpster has to have the message (route.ts). It knows
+ * messages by their ids, so there the way has one of its own.
+ */
+import { type Clock, sleep } from '../../base/clock.ts';
+import { piecesOf } from '../../base/pieces.ts';
+import type { OutgoingWorkItem } from '../../copy-api/outgoing-methods.ts';
+import type { RecipientDirectory, RecipientMailbox } from '../../directory/recipients.ts';
+import { parseMessageInTurns } from '../../mail/message/mime.ts';
+import { encodeStructure } from '../../mail/message/structure-codec.ts';
+import { type Delivery, deliveryLimits } from '../../mail/transit/delivery.ts';
+import { decodeTrace, encodeTrace } from '../../mail/transit/delivery-trace.ts';
+import { asComing } from '../../mail/transit/large-delivery.ts';
+import type { AttemptResult } from '../../mail/transit/outgoing.ts';
+import { type Answers, answersOf, isSuccess, type Part } from '../delivery/part-answers.ts';
+import type { HeldMessage } from '../reception/received-bytes.ts';
+import { isForGood, type Reply, replies } from '../replies.ts';
+import type { Route } from '../route.ts';
+
+export interface SendingOnOptions {
+  readonly directory: Pick<RecipientDirectory, 'locate' | 'namesFor'>;
+  /** By storage group. */
+  readonly routes: ReadonlyMap<string, Route>;
+  /** Waits a moment for a copy that can take it. */
+  readonly isServed: (storageGroup: string) => Promise<boolean>;
+  readonly clock: Clock;
+}
+
+export interface MailToPeople extends Pick<OutgoingWorkItem, 'messageId' | 'sender' | 'recipients'> {
+  readonly arrival: NonNullable<OutgoingWorkItem['arrival']>;
+}
+
+interface Located {
+  readonly address: string;
+  readonly mailboxes: readonly RecipientMailbox[];
+}
+
+export class SendingOn {
+  readonly #options: SendingOnOptions;
+
+  constructor(options: SendingOnOptions) {
+    this.#options = options;
+  }
+
+  /** Is the address in a domain of ours? */
+  isOurs(address: string): boolean {
+    return this.#options.directory.namesFor(address).length > 0;
+  }
+
+  /**
+   * A result for each recipient of whom somebody has said something. `read`: the message as it came, or why it cannot
+   * be read; undefined when nobody can say that now.
+   */
+  async send(
+    mail: MailToPeople,
+    read: () => Promise<HeldMessage | string | undefined>,
+  ): Promise<readonly AttemptResult[]> {
+    const { located: all, results } = await this.#locate(mail.recipients);
+    const served = await this.#servedOf(all);
+    const located = all.filter(({ mailboxes }) => mailboxes.every(({ storageGroup }) => served.has(storageGroup)));
+    if (located.length === 0) return results;
+    const message = await read();
+    if (message === undefined) return results;
+    if (typeof message === 'string')
+      return [...results, ...located.map(({ address }) => resultOf(address, { code: 451, text: message }))];
+    const answers = await this.#deliver(await this.#deliveryOf(mail, located, message), mail, located);
+    return [...results, ...located.flatMap((each) => resultsOf(each, answers))];
+  }
+
+  async #locate(
+    recipients: readonly string[],
+  ): Promise<{ readonly located: readonly Located[]; readonly results: readonly AttemptResult[] }> {
+    const located: Located[] = [];
+    const results: AttemptResult[] = [];
+    for (const address of recipients) {
+      const answer = await this.#options.directory.locate(address);
+      if (answer.outcome === 'known') located.push({ address, mailboxes: [answer, ...(answer.others ?? [])] });
+      else results.push(resultOf(address, replies.recipient[answer.outcome]));
+    }
+    return { located, results };
+  }
+
+  /** So that a message is not read again and again while nobody can take it. */
+  async #servedOf(all: readonly Located[]): Promise<ReadonlySet<string>> {
+    const groups = [...new Set(all.flatMap((each) => each.mailboxes.map(({ storageGroup }) => storageGroup)))];
+    const served = await Promise.all(groups.map((group) => this.#options.isServed(group)));
+    return new Set(groups.filter((_, index) => served[index]));
+  }
+
+  /** Whoever is called otherwise by now still finds the name that the sender used. */
+  async #deliveryOf(
+    { sender, arrival }: MailToPeople,
+    located: readonly Located[],
+    { bytes, rest }: HeldMessage,
+  ): Promise<Delivery> {
+    const giveWay = (): Promise<void> => sleep(this.#options.clock, 0);
+    const pieces = rest && piecesOf(bytes, rest);
+    const { names, ...trace } = decodeTrace(arrival.trace);
+    const named = located.flatMap(({ address, mailboxes }) =>
+      mailboxes.map((mailbox) => [mailbox.address, names.get(address) ?? address] as const),
+    );
+    return {
+      deliveryId: Buffer.from(arrival.deliveryId, 'hex'),
+      acceptedMs: arrival.acceptedMs,
+      sender,
+      recipients: [],
+      trace: encodeTrace({ ...trace, names: new Map(named) }),
+      bytes,
+      coming: pieces && (await asComing(pieces, giveWay)),
+      structure: encodeStructure(await parseMessageInTurns(pieces ?? bytes, giveWay)),
+    };
+  }
+
+  async #deliver(whole: Delivery, { messageId }: MailToPeople, located: readonly Located[]): Promise<Answers> {
+    const ownId = Buffer.from(messageId, 'hex').subarray(0, deliveryLimits.idBytes);
+    const routes = new Map(
+      [...this.#options.routes].map(([name, route]) => [
+        name,
+        { take: (delivery: Delivery) => route.takeOver(delivery, ownId) },
+      ]),
+    );
+    const mailboxes = located.flatMap((each) => each.mailboxes);
+    const parts = [...Map.groupBy(mailboxes, ({ storageGroup }) => storageGroup)].map(
+      ([name, each]): Part<Pick<Route, 'take'>> => {
+        const recipients = [...new Set(each.map(({ address }) => address))];
+        return { route: routes.get(name), delivery: { ...whole, recipients } };
+      },
+    );
+    const answers = await Promise.all(parts.map((part) => answersOf(part, parts, routes)));
+    return new Map(answers.flatMap((each) => [...(each ?? [])]));
+  }
+}
+
+/** None while one of its mailboxes has not answered: then the message is still owed, and comes again. */
+function resultsOf({ address, mailboxes }: Located, answers: Answers): readonly AttemptResult[] {
+  const own = mailboxes.map((mailbox) => answers.get(mailbox.address));
+  if (own.includes(undefined)) return [];
+  const refusals = own.filter((reply) => reply !== undefined && !isSuccess(reply));
+  const reply = refusals.find((each) => each && !isForGood(each)) ?? refusals[0] ?? own[0];
+  return reply === undefined ? [] : [resultOf(address, reply)];
+}
+
+function resultOf(address: string, reply: Reply): AttemptResult {
+  const refused = isForGood(reply) ? 'refused' : 'deferred';
+  return { address, outcome: isSuccess(reply) ? 'delivered' : refused, reply: `${reply.code} ${reply.text}` };
+}

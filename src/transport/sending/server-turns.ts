@@ -1,0 +1,115 @@
+/**
+ * One attempt, as it goes from server to server (RFC 5321 5.1). Whoever is neither delivered nor refused by one is
+ * offered to the next, whatever the stage at which he was put off. Every server has its turn before any has a third
+ * one, so the many dead addresses of the first do not keep mail from the second.
+ */
+import type { AttemptResult } from '../../mail/transit/outgoing.ts';
+import { smtpSenderLimits } from '../limits.ts';
+import type { SendTarget } from './mail-exchangers.ts';
+import { cutReply } from './outgoing-sender.ts';
+
+/** What came of one server at one address. */
+export type Turn =
+  /** `unfit`: those whose mail needs what it has not announced. They were not offered to it. */
+  | { readonly kind: 'answered'; readonly results: readonly AttemptResult[]; readonly unfit?: readonly AttemptResult[] }
+  /** The whole message has left, and nobody knows whether it was taken: the next server might make two of it. */
+  | { readonly kind: 'unanswered'; readonly results: readonly AttemptResult[] }
+  | { readonly kind: 'unreached'; readonly reason: string }
+  /** Another hub may be at it by now. */
+  | { readonly kind: 'not-mine' };
+
+export interface Attempt {
+  readonly recipients: readonly string[];
+  readonly ask: (target: SendTarget, recipients: readonly string[]) => Promise<Turn>;
+  /** Hears what is final before further servers are asked, which may take minutes. */
+  readonly onSettled?: ((results: readonly AttemptResult[]) => Promise<void>) | undefined;
+}
+
+/** `targets`: the most preferred first. Two addresses of each server, of both families; then the rest. */
+export function inTurn(targets: readonly SendTarget[]): readonly SendTarget[] {
+  const servers = [...Map.groupBy(targets, serverOf).values()].map(alternating);
+  const { maxTargets, turnsPerServer } = smtpSenderLimits;
+  const first = servers.length * turnsPerServer > maxTargets ? 1 : turnsPerServer;
+  const ordered = [...servers.flatMap((each) => each.slice(0, first)), ...servers.flatMap((each) => each.slice(first))];
+  return ordered.slice(0, maxTargets);
+}
+
+/** A result for each recipient; only the final ones when the message has become another hub's. */
+export async function askInTurn(targets: readonly SendTarget[], attempt: Attempt): Promise<readonly AttemptResult[]> {
+  const standing = new Standing(attempt.recipients);
+  let untold: readonly AttemptResult[] = [];
+  for (const target of inTurn(targets)) {
+    const { open } = standing;
+    if (open.length === 0) break;
+    if (standing.hasHadItsSay(target)) continue;
+    if (untold.length > 0) await attempt.onSettled?.(untold);
+    const turn = await attempt.ask(target, open);
+    if (turn.kind === 'not-mine') return standing.settled;
+    untold = standing.note(target, turn);
+  }
+  return standing.results();
+}
+
+class Standing {
+  readonly #recipients: readonly string[];
+  /** By recipient, each. No further server is asked for the settled. */
+  readonly #settled = new Map<string, AttemptResult>();
+  readonly #putOff = new Map<string, AttemptResult>();
+  readonly #unfit = new Map<string, AttemptResult>();
+  /** By server, each. */
+  readonly #answers = new Map<string, number>();
+  readonly #unreached = new Map<string, string>();
+
+  constructor(recipients: readonly string[]) {
+    this.#recipients = recipients;
+  }
+
+  get open(): readonly string[] {
+    return this.#recipients.filter((address) => !this.#settled.has(address));
+  }
+
+  get settled(): readonly AttemptResult[] {
+    return [...this.#settled.values()];
+  }
+
+  /** One that greylists says the same at each of its addresses. */
+  hasHadItsSay(target: SendTarget): boolean {
+    return (this.#answers.get(serverOf(target)) ?? 0) >= smtpSenderLimits.turnsPerServer;
+  }
+
+  /** Gives those who are settled by it. */
+  note(target: SendTarget, turn: Exclude<Turn, { kind: 'not-mine' }>): readonly AttemptResult[] {
+    const server = serverOf(target);
+    if (turn.kind === 'unreached') {
+      this.#unreached.set(server, `4.4.1 ${target.host} (${target.address}:${target.port}): ${turn.reason}`);
+      return [];
+    }
+    this.#answers.set(server, (this.#answers.get(server) ?? 0) + 1);
+    if (turn.kind === 'answered') for (const each of turn.unfit ?? []) this.#unfit.set(each.address, each);
+    const settled = turn.results.filter(({ outcome }) => outcome !== 'deferred' || turn.kind === 'unanswered');
+    for (const each of turn.results) this.#putOff.set(each.address, each);
+    for (const each of settled) this.#settled.set(each.address, each);
+    return settled;
+  }
+
+  /** Mail is returned for what servers lack only when all were heard: one that is down may have it. */
+  results(): readonly AttemptResult[] {
+    const silence = [...this.#unreached].findLast(([server]) => !this.#answers.has(server))?.[1];
+    const reply = cutReply(silence ?? '4.4.1 No server is known for this domain');
+    return this.#recipients.map((address) => {
+      const unfit = silence === undefined ? this.#unfit.get(address) : undefined;
+      const said = this.#settled.get(address) ?? this.#putOff.get(address);
+      return said ?? unfit ?? { address, outcome: 'deferred', reply };
+    });
+  }
+}
+
+function serverOf({ host, port }: SendTarget): string {
+  return `${host.toLowerCase()}:${port}`;
+}
+
+/** A machine that has no way to one family of addresses fails at all of them. */
+function alternating(targets: readonly SendTarget[]): readonly SendTarget[] {
+  const families = [...Map.groupBy(targets, ({ address }) => address.includes(':')).values()];
+  return targets.flatMap((_, index) => families.flatMap((family) => family[index] ?? []));
+}

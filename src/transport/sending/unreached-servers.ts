@@ -1,0 +1,46 @@
+/**
+ * Servers that could not be reached a moment ago. To find that out takes half a minute, and thousands of messages may
+ * wait for such a server: those that come next hear at once what the ones before have found out, and wait for their
+ * next attempt. One failure alone says little: there are bad moments.
+ */
+import type { Clock } from '../../base/clock.ts';
+import { smtpSenderLimits } from '../limits.ts';
+
+interface Failures {
+  readonly count: number;
+  readonly reason: string;
+  readonly untilMs: number;
+}
+
+export class UnreachedServers {
+  readonly #clock: Clock;
+  /** The one that failed last comes last. */
+  readonly #failures = new Map<string, Failures>();
+
+  constructor(clock: Clock) {
+    this.#clock = clock;
+  }
+
+  /** Why there is no use in trying now. */
+  reasonFor(server: string): string | undefined {
+    const { count = 0, reason, untilMs = 0 } = this.#failures.get(server) ?? {};
+    const isKnown = count >= smtpSenderLimits.failuresUntilBelieved && this.#clock.monotonicMs() < untilMs;
+    return isKnown ? reason : undefined;
+  }
+
+  failed(server: string, reason: string): void {
+    const count = (this.#failures.get(server)?.count ?? 0) + 1;
+    this.#failures.delete(server);
+    this.#failures.set(server, { count, reason, untilMs: this.#clock.monotonicMs() + smtpSenderLimits.believedMs });
+    const [oldest] = this.#failures.keys();
+    if (this.#failures.size > smtpSenderLimits.maxUnreached && oldest !== undefined) this.#failures.delete(oldest);
+  }
+
+  reached(server: string): void {
+    this.#failures.delete(server);
+  }
+
+  forget(): void {
+    this.#failures.clear();
+  }
+}

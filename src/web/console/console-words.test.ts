@@ -1,0 +1,91 @@
+import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
+import { test } from 'node:test';
+import { FakeCluster } from '../../admin/testing/fake-cluster.ts';
+import { pictureOf } from '../../admin/testing/picture-of.ts';
+import { commandLine } from './command-line.ts';
+import { EventReader } from './event-reader.ts';
+import { happeningsBetween } from './happenings.ts';
+import { copyStory, duration, shareIn, size, workOf } from './words.ts';
+
+test('console: how far a command is: by what it says', () => {
+  const lines = ['anna@x.test: 1200 of 4800 messages, 350 a second, 54 s left', '45 % of 800 MiB', 'looking', '0 of 0'];
+  assert.deepEqual(lines.map(shareIn), [0.25, 0.45, undefined, undefined]);
+});
+
+test('console: events: cut anywhere, with signs of life between', () => {
+  const stream = ': nothing new\n\nevent: picture\ndata: {"a":1}\n\n: x\n\ndata: 2\n\n';
+  const expected = [
+    { kind: 'picture', data: '{"a":1}' },
+    { kind: 'message', data: '2' },
+  ];
+  for (let cut = 0; cut <= stream.length; cut++) {
+    const reader = new EventReader();
+    assert.deepEqual([...reader.read(stream.slice(0, cut)), ...reader.read(stream.slice(cut))], expected);
+  }
+});
+
+test('console: the command line: a shell reads it as it was typed in the form', () => {
+  const names = ["O'Neil", '<script>', '$(id)', 'a b', '-x', '', 'größe', '\\'];
+  for (const name of names) {
+    const line = commandLine('Set-Mailbox', { DisplayName: name }).replace(/^holdfast/, "printf '%s\\n'");
+    const words = execFileSync('/bin/sh', ['-c', line], { encoding: 'utf8' }).trimEnd().split('\n').slice(1);
+    assert.ok([`-DisplayName\n${name}`, `-DisplayName:${name}`].includes(words.join('\n')), line);
+  }
+  const given = { Identity: 'a@b.test', Password: 'secret', Force: true, EmailAddresses: ['x@b.test', 'y@b.test'] };
+  assert.equal(
+    commandLine('Set-Mailbox', given),
+    'holdfast Set-Mailbox -Identity a@b.test -Password … -Force -EmailAddresses x@b.test,y@b.test',
+  );
+});
+
+test('console: a takeover: told as it goes', async () => {
+  const cluster = new FakeCluster();
+  const before = await pictureOf(cluster);
+  cluster.silentHosts.add('mbx01-node1');
+  const during = await pictureOf(cluster);
+  assert.deepEqual(
+    happeningsBetween(before, during).map(({ text }) => text),
+    ['mbx01-node1 no longer answers.', 'Nobody serves First Storage Group now.'],
+  );
+  cluster.group = { ...cluster.group, active: 'mbx01-node2', inSync: ['mbx01-node2'] };
+  cluster.changeView('mbx01-node2', { state: 'active' });
+  assert.deepEqual(
+    happeningsBetween(during, await pictureOf(cluster)).map(({ level, text }) => `${level}: ${text}`),
+    [
+      'good: mbx01-node2 serves First Storage Group.',
+      'weak: The copy of First Storage Group on mbx01-node1 is no longer in step.',
+    ],
+  );
+});
+
+test('console: copies and numbers: in words', async () => {
+  const { groups } = await pictureOf(new FakeCluster());
+  const copy = groups[0]?.copies[1];
+  assert.ok(copy !== undefined);
+  assert.equal(copyStory(copy, 'mbx01-node1'), 'follows mbx01-node1, in step');
+  const seeding = { ...copy, status: 'Seeding', seedPercent: 45, seedSecondsLeft: 150 } as const;
+  assert.equal(copyStory(seeding, undefined), 'is reseeded: 45 %, 3 min left');
+  assert.deepEqual([size(82_299_547_648), size(0), duration(59), duration(7_000)], ['82 GB', '0 bytes', '59 s', '2 h']);
+});
+
+test('console: a copy that was repaired works its log off: a bar, and the time left once it is known', async () => {
+  const cluster = new FakeCluster();
+  cluster.changeView('mbx01-node2', { copyQueueLength: 100, replayQueueLength: 300 });
+  const [active, copy] = (await pictureOf(cluster)).groups[0]?.copies ?? [];
+  assert.ok(active !== undefined && copy !== undefined);
+  assert.deepEqual([workOf(active), workOf(copy)], [[], [{ text: '400 log files to work off', share: 0 }]]);
+  const backlogs = [{ kind: 'index', left: 5_000, percent: 75, secondsLeft: 100 }] as const;
+  assert.deepEqual(workOf({ ...copy, backlogs, defragmentation: '40 % of 90.0 MiB, 9.0 MiB/s, 6 s left' }), [
+    { text: '5000 messages to index for search, 2 min left', share: 0.75 },
+    { text: 'gives space back: 40 % of 90.0 MiB, 9.0 MiB/s, 6 s left', share: 0.4 },
+  ]);
+});
+
+test('events: a list of fifty thousand mailboxes, in small pieces: it is read whole', () => {
+  const data = 'x'.repeat(50_000 * 500);
+  const pieces = `event: answer\ndata: ${data}\n\n`.match(/[\s\S]{1,1400}/g) ?? [];
+  const reader = new EventReader();
+  const events = pieces.flatMap((piece) => reader.read(piece));
+  assert.ok(events.length === 1 && events[0]?.data === data);
+});

@@ -1,0 +1,39 @@
+/** Server-sent events out of a stream of text that is cut anywhere (HTML standard, 9.2.6). */
+
+export interface ServerEvent {
+  readonly kind: string;
+  readonly data: string;
+}
+
+/** An event is one line of JSON. The longest is a list: a mailbox takes about 500 characters. */
+const MAX_EVENT_CHARACTERS = 128 * 1024 * 1024;
+
+export class EventTooLong extends Error {}
+
+export class EventReader {
+  /** Of the event that has begun. They are joined once, when it ends. */
+  #parts: string[] = [];
+  #characters = 0;
+
+  /** The events that are complete with `text`. Comments, by which the server shows that it lives, are none. */
+  read(text: string): readonly ServerEvent[] {
+    if (text === '') return [];
+    const endsOne = `${this.#parts.at(-1)?.slice(-1) ?? ''}${text}`.includes('\n\n');
+    this.#parts.push(text);
+    this.#characters += text.length;
+    if (this.#characters > MAX_EVENT_CHARACTERS) throw new EventTooLong('The server sends an event without an end.');
+    if (!endsOne) return [];
+    const blocks = this.#parts.join('').split('\n\n');
+    const rest = blocks.pop() ?? '';
+    this.#parts = [rest];
+    this.#characters = rest.length;
+    return blocks.flatMap(eventOf);
+  }
+}
+
+function eventOf(block: string): readonly ServerEvent[] {
+  const fields = block.split('\n').map((line) => /^(event|data): ?(.*)$/.exec(line));
+  const fieldCalled = (name: string): string | undefined => fields.find((field) => field?.[1] === name)?.[2];
+  const data = fieldCalled('data');
+  return data === undefined ? [] : [{ kind: fieldCalled('event') ?? 'message', data }];
+}

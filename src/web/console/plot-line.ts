@@ -1,0 +1,35 @@
+/** What a plot draws of one measure, apart from the drawing: a line that is broken wherever nothing is known. */
+import type { HistoryPoint, Measure } from '../../admin/watching/history.ts';
+
+export type Line = [timesMs: number[], values: (number | null)[]];
+
+/** Between points that are more than `gapMs` apart nobody looked: a null stands there. */
+export function lineOf(points: readonly HistoryPoint[], measure: Measure, gapMs: number): Line {
+  const [timesMs, values]: Line = [[], []];
+  for (const point of points) {
+    const beforeMs = timesMs.at(-1) ?? point.atMs;
+    if (point.atMs - beforeMs > gapMs) {
+      timesMs.push((beforeMs + point.atMs) / 2);
+      values.push(null);
+    }
+    timesMs.push(point.atMs);
+    values.push(point.values[measure]);
+  }
+  return [timesMs, values];
+}
+
+/** The indexes of values without a neighbour, which no line would show. */
+export function loneValues([, values]: Line): number[] {
+  const isKnown = (index: number): boolean => typeof values[index] === 'number';
+  return [...values.keys()].filter((index) => isKnown(index) && !isKnown(index - 1) && !isKnown(index + 1));
+}
+
+/** For who does not see the line, or has no time for it. */
+export function storyOf([timesMs, values]: Line, gapMs: number, show: (value: number) => string): string {
+  const known = values.filter((value) => value !== null);
+  const last = known.at(-1);
+  if (last === undefined) return 'nothing known';
+  // Where no mail has come since, nobody knows how long it would take now.
+  const ageMs = (timesMs.at(-1) ?? 0) - (timesMs[values.lastIndexOf(last)] ?? 0);
+  return `${ageMs > gapMs ? 'last' : 'now'} ${show(last)}, at most ${show(Math.max(...known))}`;
+}

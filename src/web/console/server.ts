@@ -1,0 +1,206 @@
+/** What the page asks of the host that it came from, always with the token or the session that it has. */
+import type { TakeOverStory } from '../../admin/cluster/past-takeovers.ts';
+import type { ClusterPicture } from '../../admin/watching/cluster-picture.ts';
+import type { HistoryPoint, Period } from '../../admin/watching/history.ts';
+import { EventReader, EventTooLong, type ServerEvent } from './event-reader.ts';
+import { Patience } from './patience.ts';
+
+/** The host sends a sign of life every five seconds while it is watched, and every ten seconds of a long command. */
+const SILENCE_MS = { watching: 10_000, command: 30_000 };
+
+export type Value = string | number | boolean | null | readonly string[];
+export type Row = Readonly<Record<string, Value>>;
+
+export interface Property {
+  readonly type?: string;
+  /** `password` or `file`: the text of one. */
+  readonly format?: string;
+  readonly enum?: readonly string[];
+  readonly default?: unknown;
+  readonly description?: string;
+}
+
+/** As GET /api/v1/commands describes it. */
+export interface Command {
+  readonly name: string;
+  readonly synopsis: string;
+  readonly description: string;
+  readonly changes: boolean;
+  readonly parameters: {
+    readonly properties: Readonly<Record<string, Property>>;
+    readonly required?: readonly string[];
+  };
+  readonly columns: readonly { readonly name: string; readonly type: string; readonly description: string }[];
+  readonly table: readonly string[];
+}
+
+export interface Answer {
+  readonly rows: readonly Row[];
+  readonly whatIf?: string;
+  readonly warnings?: readonly string[];
+}
+
+/** What the host refused, in its words. */
+export class Refusal extends Error {
+  readonly status: number;
+
+  constructor(status: number, message: string) {
+    super(message);
+    this.status = status;
+  }
+}
+
+/** Who is logged in; without a name it is whoever has the token. */
+export interface Account {
+  readonly name: string | null;
+  readonly permission: string;
+  readonly keys: readonly { readonly title: string; readonly site: string; readonly addedMs: number }[];
+}
+
+interface KeyQuestion {
+  readonly ticket: string;
+  readonly options: object;
+}
+
+type Entered = { readonly name: string; readonly session: string };
+
+export async function logIn(typed: { name: string; password: string }): Promise<Entered | KeyQuestion> {
+  return (await (await ask('POST', '/api/v1/session', { body: typed })).json()) as Entered | KeyQuestion;
+}
+
+export async function answerKey(ticket: string, response: object): Promise<Entered> {
+  return (await (await ask('POST', '/api/v1/session/key', { body: { ticket, response } })).json()) as Entered;
+}
+
+export class Server {
+  readonly #token: string;
+  readonly #onLoggedOut: () => void;
+
+  /** `onLoggedOut`: the token is not, or no longer, that of the cluster. */
+  constructor(token: string, onLoggedOut: () => void) {
+    this.#token = token;
+    this.#onLoggedOut = onLoggedOut;
+  }
+
+  async commands(): Promise<readonly Command[]> {
+    return (await (await this.#ask('/api/v1/commands')).json()) as Command[];
+  }
+
+  async history(period: Period): Promise<readonly HistoryPoint[]> {
+    return (await (await this.#ask(`/api/v1/history/${period}`)).json()) as HistoryPoint[];
+  }
+
+  async takeOvers(): Promise<readonly TakeOverStory[]> {
+    return (await (await this.#ask('/api/v1/takeovers')).json()) as TakeOverStory[];
+  }
+
+  /** `onProgress`: hears how far it is, in words. */
+  async run(
+    command: string,
+    parameters: Readonly<Record<string, unknown>>,
+    onProgress: (line: string) => void = () => undefined,
+  ): Promise<Answer> {
+    const patience = new Patience(SILENCE_MS.command);
+    const request = { method: 'POST', body: parameters, accept: 'text/event-stream', signal: patience.signal };
+    const { body } = await this.#ask(`/api/v1/commands/${command}`, request);
+    try {
+      for await (const { kind, data } of eventsIn(body, patience)) {
+        if (kind === 'answer') return JSON.parse(data) as Answer;
+        if (kind === 'progress') onProgress((JSON.parse(data) as { line: string }).line);
+        else if (kind === 'refusal') {
+          const { status, error } = JSON.parse(data) as { status: number; error: { message: string } };
+          throw new Refusal(status, error.message);
+        }
+      }
+    } catch (error) {
+      if (error instanceof Refusal) throw error;
+      if (error instanceof EventTooLong)
+        throw new Refusal(500, 'The command is done, but its answer is too long for this page. Run it in the shell.');
+    }
+    throw new Refusal(503, 'The host stopped answering. The command may go on, or be done: look, then try again.');
+  }
+
+  async account(): Promise<Account> {
+    return (await (await this.#ask('/api/v1/session')).json()) as Account;
+  }
+
+  async newKey(): Promise<KeyQuestion> {
+    return (await (await this.#ask('/api/v1/session/new-key', { method: 'POST', body: {} })).json()) as KeyQuestion;
+  }
+
+  async addKey(made: { ticket: string; title: string; response: object }): Promise<void> {
+    await this.#ask('/api/v1/session/new-key', { method: 'PUT', body: made });
+  }
+
+  async logOut(): Promise<void> {
+    await this.#ask('/api/v1/session', { method: 'DELETE' });
+  }
+
+  /** Calls `onPicture` again and again until the connection ends or `signal` says so; then it resolves or rejects. */
+  async watch(onPicture: (picture: ClusterPicture) => void, signal: AbortSignal): Promise<void> {
+    const patience = new Patience(SILENCE_MS.watching);
+    const { body } = await this.#ask('/api/v1/events', { signal: AbortSignal.any([signal, patience.signal]) });
+    for await (const { kind, data } of eventsIn(body, patience)) {
+      const said = JSON.parse(data) as ClusterPicture | { message: string };
+      if (kind === 'picture') onPicture(said as ClusterPicture);
+      else if ('message' in said) throw new Refusal(503, said.message);
+    }
+  }
+
+  async #ask(path: string, { method = 'GET', ...request }: Request & { method?: string } = {}): Promise<Response> {
+    try {
+      return await ask(method, path, { ...request, secret: this.#token });
+    } catch (error) {
+      if (error instanceof Refusal && error.status === 401) this.#onLoggedOut();
+      throw error;
+    }
+  }
+}
+
+async function* eventsIn(body: Response['body'], patience: Patience): AsyncGenerator<ServerEvent> {
+  const reader = new EventReader();
+  try {
+    for await (const text of body?.pipeThrough(new TextDecoderStream()) ?? []) {
+      patience.heard();
+      yield* reader.read(text);
+    }
+  } finally {
+    patience.end();
+  }
+}
+
+interface Request {
+  readonly body?: object;
+  readonly secret?: string;
+  readonly accept?: string;
+  readonly signal?: AbortSignal;
+}
+
+async function ask(method: string, path: string, { body, secret, accept, signal }: Request): Promise<Response> {
+  const answer = await fetch(path, {
+    method,
+    headers: {
+      ...(secret !== undefined && { authorization: `Bearer ${secret}` }),
+      ...(body !== undefined && { 'content-type': 'application/json' }),
+      ...(accept !== undefined && { accept }),
+    },
+    ...(body !== undefined && { body: JSON.stringify(body) }),
+    ...(signal && { signal }),
+  });
+  if (answer.ok) return answer;
+  throw new Refusal(answer.status, await messageIn(answer));
+}
+
+async function messageIn(answer: Response): Promise<string> {
+  try {
+    return ((await answer.json()) as { error: { message: string } }).error.message;
+  } catch {
+    return `The host answered ${answer.status}, without a reason.`;
+  }
+}
+
+/** For people; a host that is gone makes `fetch` throw an error that says little. */
+export function sentenceOf(error: unknown): string {
+  if (error instanceof Refusal) return error.message;
+  return 'This host does not answer. Its page is kept; open the console of another host to go on.';
+}

@@ -1,0 +1,113 @@
+/**
+ * Whether somebody else has changed a thing between the preview of a Set- command and its button: the Get- command of
+ * the thing is asked both times. Only settings are compared; sizes, states and who serves change by themselves.
+ */
+
+type Rows = readonly Readonly<Record<string, unknown>>[];
+
+export interface SettingsSource {
+  readonly command: string;
+  /** Parameters of the Set- command that choose the thing, and mean the same here. */
+  readonly chosenBy?: readonly string[];
+  /** The column that tells rows apart, where there may be several. */
+  readonly key?: string;
+  readonly columns: readonly string[];
+}
+
+const chosenBy = ['Identity'];
+const names = ['DisplayName', 'PrimarySmtpAddress', 'EmailAddresses'];
+const quotas = ['IssueWarningQuota', 'ProhibitSendReceiveQuota', 'MessageLimit', 'RetainDeletedItemsFor'];
+const connections = ['MaxConnections', 'MaxConnectionFromSingleIP', 'TrustedAddresses'];
+
+/** A test holds this against the registry. */
+export const settingsSources: Readonly<Record<string, SettingsSource>> = {
+  'Set-AcceptedDomain': { command: 'Get-AcceptedDomain', chosenBy, columns: ['DomainType'] },
+  'Set-Cluster': { command: 'Get-Cluster', columns: ['TakeoverTime', 'Addresses'] },
+  'Set-ClusterNetwork': { command: 'Get-ClusterNetwork', key: 'Name', columns: ['Role', 'Priority', 'Heartbeat'] },
+  'Set-ClusterQuorum': { command: 'Get-ClusterQuorum', key: 'Name', columns: ['Kind', 'Path'] },
+  'Set-ClusterVersion': { command: 'Get-Cluster', columns: ['FormatLevel'] },
+  'Set-ClusteredMailboxServer': { command: 'Get-ClusteredMailboxServerStatus', chosenBy, columns: ['Addresses'] },
+  'Set-DistributionGroup': { command: 'Get-DistributionGroup', chosenBy, columns: names },
+  'Set-DkimKey': { command: 'Get-DkimKey', chosenBy: ['Domain'], key: 'Selector', columns: ['Signing'] },
+  'Set-ExchangeAdministrator': { command: 'Get-ExchangeAdministrator', chosenBy, columns: ['Role', 'SecurityKeys'] },
+  'Set-ImapSettings': { command: 'Get-ImapSettings', columns: [...connections, 'ScramLogin'] },
+  'Set-LdapDirectory': {
+    command: 'Get-LdapDirectory',
+    columns: ['Servers', 'BaseDN', 'User', 'RecipientFilter', 'RequireTLS', 'CertificateAuthority'],
+  },
+  'Set-Mailbox': {
+    command: 'Get-Mailbox',
+    chosenBy,
+    columns: [...names, ...quotas, 'ForwardingAddress', 'DeliverToMailboxAndForward'],
+  },
+  'Set-MailboxDatabase': { command: 'Get-MailboxDatabase', chosenBy, columns: quotas },
+  'Set-MailboxServer': {
+    command: 'Get-MailboxServer',
+    chosenBy,
+    columns: ['AutoDatabaseMountDial', 'ForcedDatabaseMountAfter', 'Failback', 'Postmaster'],
+  },
+  'Set-SendConnector': {
+    command: 'Get-SendConnector',
+    chosenBy,
+    columns: ['AddressSpaces', 'SmartHosts', 'AuthenticationUser', 'Fqdn', 'RequireTLS', 'Enabled'],
+  },
+  'Set-StorageGroup': {
+    command: 'Get-StorageGroup',
+    chosenBy,
+    columns: ['Name', 'Mode', 'CircularLoggingEnabled', 'AutomaticSeedingEnabled', 'FenceCommand'],
+  },
+  'Set-StorageGroupCopy': {
+    command: 'Get-StorageGroupCopyStatus',
+    chosenBy: ['Identity', 'StandbyMachine'],
+    key: 'CCRTargetNode',
+    columns: ['ReplayLagTime', 'TruncationLagTime'],
+  },
+  'Set-TransportConfig': {
+    command: 'Get-TransportConfig',
+    columns: [
+      ...connections,
+      'MaxDumpsterSizePerStorageGroup',
+      'MaxDumpsterTime',
+      'CheckSenders',
+      'SignedAddresses',
+      'InternalSMTPServers',
+      'SpamFilter',
+      'SpamFilterFailureAction',
+      'SpamFilterController',
+      'DelayNotificationTimeout',
+      'MessageExpirationTimeout',
+      'ExternalRecipientsPerHour',
+      'ExternalRecipientsPerDay',
+    ],
+  },
+};
+
+/** Values in words, by what people call them. */
+export type Settings = ReadonlyMap<string, string>;
+
+const UNSET = 'not set';
+
+export function settingsIn(rows: Rows, { key, columns }: SettingsSource): Settings {
+  const settings = new Map<string, string>();
+  for (const row of rows) {
+    const owner = key === undefined ? '' : ` of ${String(row[key])}`;
+    for (const column of columns) settings.set(`${column}${owner}`, inWords(column, row[column]));
+  }
+  return settings;
+}
+
+function inWords(column: string, value: unknown): string {
+  if (typeof value === 'boolean') return value ? 'on' : 'off';
+  const text = [value].flat().join(', ');
+  if (text === '') return UNSET;
+  // Behind an address that moves stands the host that has it now.
+  return `"${column === 'Addresses' ? text.replaceAll(/ <[^<>]*>/g, '') : text}"`;
+}
+
+/** A sentence for each setting that is another one now. */
+export function changesBetween(before: Settings, now: Settings): readonly string[] {
+  return [...new Set([...before.keys(), ...now.keys()])].flatMap((name) => {
+    const [was = UNSET, is = UNSET] = [before.get(name), now.get(name)];
+    return was === is ? [] : [`${name} is ${is} now; it was ${was}.`];
+  });
+}

@@ -1,0 +1,128 @@
+/**
+ * The login service for administrators who come by name: their passwords are checked as those of mailboxes are, in
+ * turns and with the same delays after a wrong one. Then comes their key, if they have registered one.
+ *
+ * A name that nobody has costs as much time as a wrong password, and is answered with the same words.
+ */
+import { type Clock, sleep } from '../../base/clock.ts';
+import type { Logger } from '../../base/logger.ts';
+import { isProblem, Problem } from '../../base/problem.ts';
+import type { Random } from '../../base/random.ts';
+import { type AdministratorRecord, keyOf, type SecurityKey } from '../../cluster/register/administrators.ts';
+import { FailureDelays } from '../../directory/login/failure-delays.ts';
+import { PasswordCheck } from '../../directory/login/password-check.ts';
+import { MAX_PASSWORD_BYTES } from '../../directory/login/password-hash.ts';
+import type { SecurityKeys } from './security-keys.ts';
+import type { BrowserPlace, KeyQuestion, LoginService, NamedKey } from './session-routes.ts';
+import { type Administrators, type ApiCaller, type NewSession, Sessions } from './sessions.ts';
+
+const hashLimits = {
+  /** Mail programs log in beside it, in the same four threads of libuv. */
+  maxConcurrentHashes: 1,
+  maxFirstHashes: 1,
+  maxWaitingHashes: 32,
+  maxWaitingPerAddress: 8,
+};
+
+export interface AdministratorLoginsOptions {
+  readonly administrators: () => Administrators;
+  readonly keys: SecurityKeys;
+  /** Makes the key part of the register. */
+  readonly keepKey: (given: { name: string; credential: string; key: SecurityKey }) => Promise<void>;
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly logger: Logger;
+}
+
+export class AdministratorLogins implements LoginService {
+  readonly #options: AdministratorLoginsOptions;
+  readonly #sessions: Sessions;
+  readonly #delays: FailureDelays;
+  readonly #passwords: PasswordCheck;
+
+  constructor(options: AdministratorLoginsOptions) {
+    this.#options = options;
+    this.#sessions = new Sessions(options);
+    this.#delays = new FailureDelays(options.clock);
+    this.#passwords = new PasswordCheck(hashLimits, options.random);
+  }
+
+  callerOf(session: string): ApiCaller | undefined {
+    return this.#sessions.callerOf(session);
+  }
+
+  logOut(session: string): void {
+    this.#sessions.end(session);
+  }
+
+  keysOf(name: string): readonly NamedKey[] {
+    const { keys = [] } = this.#find(name)?.record ?? {};
+    return keys.map(({ title, site, addedMs }) => ({ title, site, addedMs }));
+  }
+
+  async logIn(given: { name: string; password: string }, place: BrowserPlace): Promise<NewSession | KeyQuestion> {
+    const found = this.#find(given.name);
+    if (!(await this.#isRight(given.password, found?.record, place)) || found === undefined)
+      throw await this.#refusal(place, 'wrong name or password');
+    const { name, record } = found;
+    if (record.keys === undefined || record.keys.length === 0) return this.#begin(name, record, place);
+    return this.#options.keys.ask({ name, credential: record.credential, keys: record.keys }, place);
+  }
+
+  async answerKey(given: { ticket: string; response: object }, place: BrowserPlace): Promise<NewSession> {
+    const asked = this.#options.keys.take(given.ticket, 'ask');
+    const found = this.#find(asked.name);
+    // Another password, or another key, since the question.
+    const record = found?.record.credential === asked.credential ? found.record : undefined;
+    if (record === undefined) throw await this.#refusal(place, 'the login has changed meanwhile');
+    try {
+      await this.#options.keys.check(asked, record.keys ?? [], given.response, place);
+    } catch (error) {
+      if (!isProblem(error, 'KeyRefused')) throw error;
+      throw await this.#refusal(place, 'the key was not accepted');
+    }
+    return this.#begin(asked.name, record, place);
+  }
+
+  async newKey(name: string, place: BrowserPlace): Promise<KeyQuestion> {
+    const { record } = this.#find(name) ?? {};
+    if (record === undefined) throw new Problem('KeyRefused', 'Cannot register a key: this administrator was removed.');
+    return this.#options.keys.offer({ name, credential: record.credential, keys: record.keys ?? [] }, place);
+  }
+
+  async addKey(given: { ticket: string; title: string; response: object }, place: BrowserPlace): Promise<void> {
+    const { keys, clock, keepKey, logger } = this.#options;
+    const asked = keys.take(given.ticket, 'offer');
+    const made = await keys.register(asked, given.response, place);
+    const key = { ...made, title: given.title, addedMs: Math.floor(clock.wallMs()) };
+    await keepKey({ name: asked.name, credential: asked.credential, key });
+    logger.info({ administrator: asked.name, title: given.title }, 'an administrator has registered a key');
+  }
+
+  #find(wanted: string): { readonly name: string; readonly record: AdministratorRecord } | undefined {
+    const found = Object.entries(this.#options.administrators()).find(([name]) => keyOf(name) === keyOf(wanted.trim()));
+    return found && { name: found[0], record: found[1] };
+  }
+
+  #begin(name: string, record: AdministratorRecord, { remoteAddress }: BrowserPlace): NewSession {
+    this.#options.logger.info({ administrator: name, remoteAddress }, 'an administrator has logged in');
+    return this.#sessions.begin(name, record);
+  }
+
+  /** Problem('Busy') */
+  async #isRight(password: string, record: AdministratorRecord | undefined, place: BrowserPlace): Promise<boolean> {
+    if (Buffer.byteLength(password) > MAX_PASSWORD_BYTES) return false;
+    const isRight = await this.#passwords.isRight(password, record?.credential, place.remoteAddress);
+    if (isRight !== undefined) return isRight;
+    throw new Problem('Busy', 'Cannot log in: too many others are trying at this moment. Try again in a minute.', {
+      temporary: true,
+    });
+  }
+
+  async #refusal({ remoteAddress }: BrowserPlace, reason: string): Promise<Problem> {
+    const delayMs = this.#delays.failed(remoteAddress);
+    this.#options.logger.warn({ remoteAddress, delayMs, reason }, 'an administrator could not log in');
+    await sleep(this.#options.clock, delayMs);
+    return new Problem('LoginRefused', `Cannot log in: ${reason}.`);
+  }
+}

@@ -1,0 +1,48 @@
+/**
+ * How a command over HTTP is answered: as JSON when it is done; or, to whoever asks for `text/event-stream`, with a
+ * line each time that it says how far it is. A move or an import takes hours, and its answer comes at the end of the
+ * same response.
+ */
+import type { FastifyReply, FastifyRequest } from 'fastify';
+import { adminLimits } from '../../admin/limits.ts';
+import type { AdminAnswer } from '../../admin/registry.ts';
+
+export interface RefusedAnswer {
+  readonly status: number;
+  readonly error: { readonly code: string; readonly message: string; readonly temporary: boolean };
+}
+
+export function wantsProgress({ headers }: FastifyRequest): boolean {
+  return /\btext\/event-stream\b/i.test(headers.accept ?? '');
+}
+
+/** Whoever leaves ends nothing: the command goes on. `refused` makes of an error what the caller hears. */
+export async function sendWithProgress(
+  reply: FastifyReply,
+  run: (onProgress: (line: string) => void) => Promise<AdminAnswer>,
+  refused: (error: unknown) => RefusedAnswer,
+): Promise<void> {
+  reply.hijack();
+  const { raw } = reply;
+  raw.writeHead(200, {
+    'content-type': 'text/event-stream',
+    'cache-control': 'no-store',
+    'x-content-type-options': 'nosniff',
+  });
+  // Whoever hears no more from now on knows that the command may go on.
+  raw.flushHeaders();
+  const send = (kind: string, data: object): void => {
+    if (!raw.destroyed) raw.write(`event: ${kind}\ndata: ${JSON.stringify(data)}\n\n`);
+  };
+  const sign = setInterval(() => raw.write(': still at it\n\n'), adminLimits.signOfLifeMs);
+  const endSigns = (): void => clearInterval(sign);
+  raw.once('close', endSigns);
+  try {
+    send('answer', await run((line) => send('progress', { line })));
+  } catch (error) {
+    send('refusal', refused(error));
+  } finally {
+    endSigns();
+    raw.end();
+  }
+}

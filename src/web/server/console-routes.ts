@@ -1,0 +1,162 @@
+/**
+ * The console: a page for browsers, served by every host with the HTTP interface, so that it is there while any one
+ * host is dead. The page itself holds no secret and is open to all. What it shows it asks for with the administrator's
+ * token, which it sends as a header like every other program: no cookie that a foreign page could make use of.
+ *
+ * Its pictures come as server-sent events, read by `fetch`, because an EventSource can send no header.
+ */
+import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
+import { adminLimits } from '../../admin/limits.ts';
+import type { ClusterPicture } from '../../admin/watching/cluster-picture.ts';
+import { type History, joinedTakeOvers, type Period, periods } from '../../admin/watching/history.ts';
+import type { LivePictures } from '../../admin/watching/live-pictures.ts';
+import { isProblem, messageOf, Problem } from '../../base/problem.ts';
+
+/** What a browser loads; made from src/web/console when the program is built. */
+export interface ConsoleFiles {
+  readonly script: string;
+  readonly style: string;
+}
+
+const PAGE = `<!doctype html>
+<html lang="en">
+<head>
+<meta charset="utf-8">
+<meta name="viewport" content="width=device-width, initial-scale=1">
+<meta name="color-scheme" content="light dark">
+<title>Holdfast</title>
+<link rel="icon" href="data:,">
+<link rel="stylesheet" href="/console.css">
+<script type="module" src="/console.js"></script>
+</head>
+<body>
+<div id="console"></div>
+<noscript>This page needs JavaScript. The commands work without it: bin/holdfast Test-ReplicationHealth</noscript>
+</body>
+</html>
+`;
+
+/** Nothing from elsewhere, nothing inline, and no text that could become a script. */
+const POLICY = [
+  "default-src 'none'",
+  "script-src 'self'",
+  "style-src 'self'",
+  "connect-src 'self'",
+  'img-src data:',
+  "base-uri 'none'",
+  "form-action 'none'",
+  "frame-ancestors 'none'",
+  "require-trusted-types-for 'script'",
+  "trusted-types 'none'",
+].join('; ');
+
+/** Those that need no token. */
+export const consolePaths: readonly string[] = ['/console.js', '/console.css'];
+
+/** Programs that do not ask for a page get text. */
+export function wantsPage(accept: string | undefined): boolean {
+  return /\btext\/html\b/i.test(accept ?? '');
+}
+
+export function sendPage(reply: FastifyReply): FastifyReply {
+  return reply
+    .header('content-security-policy', POLICY)
+    .header('referrer-policy', 'no-referrer')
+    .header('cross-origin-opener-policy', 'same-origin')
+    .type('text/html; charset=utf-8')
+    .send(PAGE);
+}
+
+export type LiveSource = Pick<LivePictures, 'latest' | 'rest' | 'noticed'>;
+
+export interface ConsoleRoutes {
+  readonly files: ConsoleFiles | undefined;
+  readonly picture: () => Promise<ClusterPicture>;
+  readonly live: LiveSource;
+  readonly history: () => History;
+  /** Whether whoever asked may still ask: he was removed, or his session has ended. */
+  readonly isStill: (request: FastifyRequest) => boolean;
+}
+
+export function addConsoleRoutes(
+  app: FastifyInstance,
+  { files, picture, live, history, isStill }: ConsoleRoutes,
+): void {
+  if (files !== undefined) {
+    app.get('/console.js', async (_request, reply) => reply.type('text/javascript; charset=utf-8').send(files.script));
+    app.get('/console.css', async (_request, reply) => reply.type('text/css; charset=utf-8').send(files.style));
+  }
+  let watchers = 0;
+  app.get('/api/v1/picture', async () => picture());
+  app.get('/api/v1/history/:period', async (request) => {
+    const { period } = request.params as { period: string };
+    if (Object.hasOwn(periods, period)) return history()[period as Period];
+    const known = Object.keys(periods).join(', ');
+    throw new Problem('NotFound', `Cannot show the history of this period. There is ${known}.`);
+  });
+  app.get('/api/v1/takeovers', async () => {
+    // While the service of this host is down, what is remembered is all that there is.
+    const told = await picture().then(
+      ({ takeOvers }) => takeOvers,
+      () => [],
+    );
+    return joinedTakeOvers(history().takeOvers, told);
+  });
+  app.get('/api/v1/events', async (request, reply) => {
+    if (watchers >= adminLimits.watchers) {
+      const state = `${adminLimits.watchers} others are watching. Close a page, or ask another host`;
+      throw new Problem('Busy', `Cannot show the cluster live: ${state}.`, { temporary: true });
+    }
+    watchers += 1;
+    reply.raw.once('close', () => {
+      watchers -= 1;
+    });
+    await sendEvents(reply, live, () => isStill(request));
+  });
+}
+
+/** A picture when it is another one than before, and a sign of life in between. */
+async function sendEvents(reply: FastifyReply, live: LiveSource, isStill: () => boolean): Promise<void> {
+  reply.hijack();
+  const { raw } = reply;
+  raw.writeHead(200, {
+    'content-type': 'text/event-stream',
+    'cache-control': 'no-store',
+    'x-content-type-options': 'nosniff',
+  });
+  // Whoever opens a page has a reason, and is not shown the last look of a quiet one.
+  live.noticed();
+  let last: PictureEvent | undefined;
+  while (!raw.destroyed && isStill()) {
+    const event = await nextEvent(live, last);
+    // One who does not read is not written to: what waits in memory is one event at most.
+    if (!raw.writableNeedDrain) {
+      raw.write(event.text === last?.text ? ': nothing new\n\n' : `event: ${event.kind}\ndata: ${event.data}\n\n`);
+      last = event;
+    }
+    await live.rest(adminLimits.watcherSignMs);
+  }
+  // Whoever asks again hears why.
+  raw.end();
+}
+
+interface PictureEvent {
+  readonly kind: 'picture' | 'fault';
+  readonly seen?: ClusterPicture;
+  readonly data: string;
+  /** Without the time, which is always another one. */
+  readonly text: string;
+}
+
+/** `last`: while nobody has looked again, it is not rewritten to be compared. */
+async function nextEvent(live: LiveSource, last: PictureEvent | undefined): Promise<PictureEvent> {
+  try {
+    const seen = await live.latest();
+    if (last !== undefined && last.seen === seen) return last;
+    return { kind: 'picture', seen, data: JSON.stringify(seen), text: JSON.stringify({ ...seen, atMs: 0 }) };
+  } catch (error) {
+    const message = isProblem(error) ? messageOf(error) : 'Cannot look at the cluster: the log of this host says why';
+    const data = JSON.stringify({ message });
+    return { kind: 'fault', data, text: data };
+  }
+}

@@ -1,0 +1,311 @@
+/**
+ * The commands over HTTP, for programs and for the console. Everything below /api comes from the registry: one route
+ * runs any command, the list and the OpenAPI document say which there are.
+ *
+ * Whoever calls shows the token of the cluster, or the session that he got for his name and password, in the same
+ * header.
+ *
+ * A browser must not be made to speak for an administrator: there is no cookie, the bearer token is a header that no
+ * foreign page can set without a preflight that nobody here answers, the Host must be one of ours (DNS rebinding), a
+ * foreign Origin is refused, and only application/json is read. Loopback is no authentication.
+ *
+ * One app for each port: with a certificate it speaks TLS, without one plain HTTP.
+ */
+import { createServer, type RequestListener, type Server } from 'node:http';
+import { createServer as createTlsServer } from 'node:https';
+import type { Socket } from 'node:net';
+import type { SecureContextOptions } from 'node:tls';
+import fastify, { type FastifyInstance, type FastifyReply, type FastifyRequest } from 'fastify';
+import type { Command } from '../../admin/command.ts';
+import { adminLimits } from '../../admin/limits.ts';
+import { parametersSchema } from '../../admin/parameters.ts';
+import { type AdminAnswer, registry } from '../../admin/registry.ts';
+import { isApiToken } from '../../admin/security/api-token.ts';
+import type { ClusterPicture } from '../../admin/watching/cluster-picture.ts';
+import type { History } from '../../admin/watching/history.ts';
+import { METRICS_TYPE, metricsPage } from '../../admin/watching/metrics.ts';
+import { present } from '../../base/assert.ts';
+import type { Logger } from '../../base/logger.ts';
+import { isProblem, messageOf, Problem } from '../../base/problem.ts';
+import { sendWithProgress, wantsProgress } from './command-answers.ts';
+import { ConnectionBounds } from './connection-bounds.ts';
+import {
+  addConsoleRoutes,
+  type ConsoleFiles,
+  consolePaths,
+  type LiveSource,
+  sendPage,
+  wantsPage,
+} from './console-routes.ts';
+import { openApiDocument } from './open-api.ts';
+import { foreignRequest, type OwnHost } from './own-host.ts';
+import { addSessionRoutes, type LoginService, loginPaths } from './session-routes.ts';
+import type { ApiCaller } from './sessions.ts';
+
+export interface AdminApiOptions {
+  /** Runs a command with the permission of its caller. */
+  readonly execute: (
+    command: string,
+    parameters: Readonly<Record<string, unknown>>,
+    caller: ApiCaller,
+    onProgress?: (line: string) => void,
+  ) => Promise<AdminAnswer>;
+  /** Of those who come by name. Without it the token is the only way. */
+  readonly administrators?: LoginService;
+  readonly picture: () => Promise<ClusterPicture>;
+  /** The same for pages that stay open. */
+  readonly live: LiveSource;
+  /** What the host remembers of the pictures. */
+  readonly history: () => History;
+  /** Without it browsers get what programs get. */
+  readonly console?: ConsoleFiles | undefined;
+  /** SHA-256 of the bearer token, as hex: the server never needs the token itself. */
+  readonly tokenSha256: string;
+  readonly port: number;
+  /** Whether this server is called so: a name or an address, in lower case and without brackets. */
+  readonly isOurs: OwnHost['isOurs'];
+  /** PEM; without it the port is plain. */
+  readonly certificate?: ServerCertificate;
+  readonly logger: Logger;
+}
+
+export interface ServerCertificate {
+  readonly certificate: string;
+  readonly key: string;
+}
+
+/** At the start, and again when the certificate is renewed. */
+export function secureOptions({ certificate: cert, key }: ServerCertificate): SecureContextOptions {
+  return { cert, key, minVersion: 'TLSv1.2' };
+}
+
+const statusOfProblem: Readonly<Record<string, number>> = {
+  RequestInvalid: 400,
+  ParameterInvalid: 400,
+  CommandUnknown: 404,
+  LoginRefused: 403,
+  KeyRefused: 403,
+  NotFound: 404,
+  MailboxNotFound: 404,
+  StorageGroupNotFound: 404,
+  ClusteredMailboxServerNotFound: 404,
+  Unauthorized: 401,
+  PermissionDenied: 403,
+  OriginRefused: 403,
+  HostRefused: 421,
+  MailboxExists: 409,
+  MoveRefused: 409,
+};
+
+/** The app, not yet listening; `inject` and `listen` are Fastify's. */
+export function createAdminApi(options: AdminApiOptions): FastifyInstance {
+  const { certificate, port, isOurs } = options;
+  const own = { scheme: certificate === undefined ? 'http' : 'https', port, isOurs } as const;
+  const bounds = new ConnectionBounds({
+    strangers: adminLimits.httpStrangers,
+    strangersPerAddress: adminLimits.httpStrangersPerAddress,
+  });
+  const app = fastify({
+    bodyLimit: adminLimits.requestBytes,
+    forceCloseConnections: true,
+    logger: false,
+    serverFactory: (answer) => openServer(answer, certificate, bounds),
+  });
+  app.removeContentTypeParser('text/plain');
+  const callers = new WeakMap<FastifyRequest, ApiCaller>();
+  const callerOf = (request: FastifyRequest): ApiCaller =>
+    present(callers.get(request), 'The caller was asked who he is');
+  app.addHook('onRequest', (request, _reply, done) => {
+    const caller = isOpen(request) ? undefined : callerBy(secretIn(request), options);
+    if (caller !== undefined) callers.set(request, caller);
+    const problem = foreignRequest(request.headers, own) ?? (isOpen(request) || caller ? undefined : unauthorized());
+    if (problem === undefined && caller !== undefined) bounds.trusted(keyOf(request.raw.socket));
+    done(problem);
+  });
+  app.addHook('onSend', async (_request, reply) => {
+    reply.header('x-content-type-options', 'nosniff').header('cache-control', 'no-store');
+  });
+  app.setErrorHandler((error, request, reply) => sendError(error, request, reply, options.logger));
+  app.setNotFoundHandler(() => {
+    throw new Problem('NotFound', 'Cannot find this page: there is none. GET / says what is here.');
+  });
+  addRoutes(app, options, callerOf);
+  return app;
+}
+
+/** Not by Fastify's options: its own server would wait a minute for somebody who says nothing. */
+function openServer(
+  answer: RequestListener,
+  certificate: ServerCertificate | undefined,
+  bounds: ConnectionBounds,
+): Server {
+  const { httpSilenceMs, httpRequestTimeoutMs, httpConnections } = adminLimits;
+  const patience = {
+    headersTimeout: httpSilenceMs,
+    requestTimeout: httpRequestTimeoutMs,
+    keepAliveTimeout: httpSilenceMs,
+    connectionsCheckingInterval: httpSilenceMs / 10,
+  };
+  const server: Server =
+    certificate === undefined
+      ? createServer(patience, answer)
+      : createTlsServer(
+          {
+            ...patience,
+            handshakeTimeout: httpSilenceMs,
+            ...secureOptions(certificate),
+          },
+          answer,
+        );
+  server.maxConnections = httpConnections;
+  // Before a handshake as well: the connection below it.
+  server.on('connection', (socket: Socket) => {
+    const key = keyOf(socket);
+    bounds.opened({ key, address: socket.remoteAddress ?? '', end: () => socket.destroy() });
+    socket.once('close', () => bounds.closed(key));
+  });
+  return server;
+}
+
+/** The same of a connection and of the TLS on it. */
+function keyOf({ remoteAddress, remotePort }: Socket): string {
+  return `${remoteAddress} ${remotePort}`;
+}
+
+function addRoutes(
+  app: FastifyInstance,
+  options: AdminApiOptions,
+  callerOf: (request: FastifyRequest) => ApiCaller,
+): void {
+  app.get('/', async (request, reply) => {
+    reply.header('vary', 'accept');
+    if (options.console !== undefined && wantsPage(request.headers.accept)) return sendPage(reply);
+    return reply.type('text/plain; charset=utf-8').send(WELCOME);
+  });
+  addConsoleRoutes(app, {
+    files: options.console,
+    picture: options.picture,
+    live: options.live,
+    history: options.history,
+    isStill: (request) => callerBy(secretIn(request), options) !== undefined,
+  });
+  if (options.administrators !== undefined)
+    addSessionRoutes(app, options.administrators, { callerOf, shownBy: secretIn });
+  app.get('/health', async () => ({ status: 'ok' }));
+  app.get('/metrics', async (_request, reply) => reply.type(METRICS_TYPE).send(metricsPage(await options.picture())));
+  app.get('/openapi.json', async () => openApiDocument(registry.commands));
+  app.get('/api/v1/commands', async () => registry.commands.map(describeCommand));
+  app.post('/api/v1/commands/:name', { bodyLimit: adminLimits.commandBytes }, async (request, reply) => {
+    const { name } = registry.find((request.params as { name: string }).name);
+    const [parameters, caller] = [bodyOf(request.body), callerOf(request)];
+    const run = (onProgress?: (line: string) => void): Promise<AdminAnswer> =>
+      options.execute(name, parameters, caller, onProgress);
+    if (!wantsProgress(request)) return await run();
+    return await sendWithProgress(reply, run, (error) => {
+      const { status, ...said } = loggedError(error, request.url, options.logger);
+      return { status, error: said };
+    });
+  });
+}
+
+const WELCOME = `Holdfast: administration over HTTP.
+
+GET  /health                   whether this process answers
+GET  /api/v1/commands          the commands, with their parameters
+POST /api/v1/commands/<name>   runs one; the body is a JSON object of its parameters. With "Accept: text/event-stream"
+                               it tells how far it is
+GET  /openapi.json             the same as an OpenAPI document
+GET  /metrics                  how the cluster is doing, for Prometheus
+GET  /api/v1/picture           the same as JSON; /api/v1/events sends each new one
+GET  /api/v1/history/hour      how it was, by the minute; also day and month
+GET  /api/v1/takeovers         the last takeovers, with what was noticed, decided and lost
+POST /api/v1/session           logs an administrator in; the body has name and password
+
+All but / and /health want the header "Authorization: Bearer <token>"; the token lies in the file admin/token of the
+folder in which the cluster was formed. The session of an administrator does as well.
+`;
+
+/** Need no token: what they say a port scan says, and whoever logs in has none yet. */
+const openPaths: Readonly<Record<string, ReadonlySet<string>>> = {
+  GET: new Set(['/', '/health', ...consolePaths]),
+  POST: new Set(loginPaths),
+};
+
+function isOpen({ method, routeOptions }: FastifyRequest): boolean {
+  return openPaths[method]?.has(routeOptions.url ?? '') ?? false;
+}
+
+/** Empty: nothing that could be one. */
+function secretIn({ headers }: FastifyRequest): string {
+  return /^Bearer ([\x21-\x7e]{1,512})$/i.exec(headers.authorization ?? '')?.[1] ?? '';
+}
+
+function callerBy(
+  secret: string,
+  { tokenSha256, administrators }: Pick<AdminApiOptions, 'tokenSha256' | 'administrators'>,
+): ApiCaller | undefined {
+  if (secret === '') return undefined;
+  return isApiToken(secret, tokenSha256)
+    ? { name: null, permission: 'Server Administrator' }
+    : administrators?.callerOf(secret);
+}
+
+function unauthorized(): Problem {
+  return new Problem('Unauthorized', 'Cannot answer: the bearer token is missing or wrong, or the session has ended');
+}
+
+function bodyOf(body: unknown): Readonly<Record<string, unknown>> {
+  if (body === undefined || body === null) return {};
+  if (typeof body === 'object' && !Array.isArray(body)) return body as Record<string, unknown>;
+  throw new Problem('RequestInvalid', 'Cannot run a command: the body is not a JSON object of its parameters');
+}
+
+function describeCommand(command: Command): object {
+  const { name, synopsis, description, permission, columns, table, examples } = command;
+  const changes = command.change !== undefined;
+  const parameters = parametersSchema(command);
+  return { name, synopsis, description, permission, changes, parameters, columns, table, examples };
+}
+
+function sendError(error: unknown, request: FastifyRequest, reply: FastifyReply, logger: Logger): FastifyReply {
+  const { status, code, message, temporary } = loggedError(error, request.url, logger);
+  if (status === 401) reply.header('www-authenticate', 'Bearer');
+  return reply.status(status).send({ error: { code, message, temporary } });
+}
+
+function loggedError(error: unknown, url: string, logger: Logger): HttpError {
+  const said = errorOf(error);
+  if (said.status === 500) logger.error({ url, reason: messageOf(error) }, 'request failed');
+  return said;
+}
+
+interface HttpError {
+  readonly status: number;
+  readonly code: string;
+  readonly message: string;
+  readonly temporary: boolean;
+}
+
+function errorOf(error: unknown): HttpError {
+  if (isProblem(error)) {
+    const { code, message, temporary } = error;
+    const known = Object.hasOwn(statusOfProblem, code) ? statusOfProblem[code] : undefined;
+    return { status: known ?? (temporary ? 503 : 422), code, message, temporary };
+  }
+  // Fastify's own refusals (a body that is no JSON, too large, of another type) carry their status.
+  const status = error instanceof Error && 'statusCode' in error ? Number(error.statusCode) : 500;
+  if (status >= 400 && status < 500) {
+    return {
+      status,
+      code: 'RequestInvalid',
+      message: `Cannot read the request: ${messageOf(error)}`,
+      temporary: false,
+    };
+  }
+  return {
+    status: 500,
+    code: 'Internal',
+    message: 'Cannot answer: internal error; the log says more',
+    temporary: true,
+  };
+}

@@ -1,0 +1,53 @@
+/**
+ * Whether a request of HTTP was meant for this server, by its headers. A foreign page can lead its own
+ * name to our address (DNS rebinding) and then speaks with a Host that is not ours; it can send a request
+ * here, and then its Origin is another one.
+ *
+ * Names are compared as URLs have them: in any case of letters, with the dot at the end or without, IPv6 in any
+ * spelling, and the default port said or not.
+ */
+import { Problem } from '../../base/problem.ts';
+
+export interface OwnHost {
+  readonly scheme: 'http' | 'https';
+  readonly port: number;
+  /** A name or an address, in lower case and without brackets. */
+  readonly isOurs: (name: string) => boolean;
+}
+
+const defaultPorts = { http: 80, https: 443 } as const;
+const hostHeader = /^[a-z0-9._:[\]-]{1,300}$/i;
+
+/** Problem('HostRefused' | 'OriginRefused'), or undefined: it was meant for us. */
+export function foreignRequest(
+  headers: { host?: string | undefined; origin?: string | undefined },
+  own: OwnHost,
+): Problem | undefined {
+  const { host = '', origin } = headers;
+  const said = urlOf(own.scheme, host);
+  if (said === undefined || portOf(said) !== own.port || !own.isOurs(nameOf(said))) {
+    return new Problem('HostRefused', 'Cannot answer: the header Host does not name this server');
+  }
+  if (origin === undefined || isSameOrigin(origin, host)) return undefined;
+  return new Problem('OriginRefused', 'Cannot answer: the request comes from a page of another origin');
+}
+
+/** By http or https: a server before us may speak TLS for us. */
+function isSameOrigin(origin: string, host: string): boolean {
+  const [, scheme, from = ''] = /^(https?):\/\/([^/]+)$/i.exec(origin) ?? [];
+  const page = scheme && urlOf(scheme, from);
+  const server = scheme && urlOf(scheme, host);
+  return page && server ? nameOf(page) === nameOf(server) && page.port === server.port : false;
+}
+
+function urlOf(scheme: string, host: string): URL | undefined {
+  return hostHeader.test(host) ? (URL.parse(`${scheme}://${host}`) ?? undefined) : undefined;
+}
+
+function portOf({ protocol, port }: URL): number {
+  return port === '' ? defaultPorts[protocol === 'https:' ? 'https' : 'http'] : Number(port);
+}
+
+function nameOf({ hostname }: URL): string {
+  return hostname.replace(/^\[|\]$|\.$/g, '');
+}

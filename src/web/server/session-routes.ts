@@ -1,0 +1,105 @@
+/**
+ * Logging in by name and password, over HTTP: `POST /api/v1/session` gives a session, which is then shown like the
+ * token. Whoever has registered a key is given a question for it first, and the session with the answer.
+ *
+ * Who may log in, and how passwords and keys are checked, is the business of `LoginService`.
+ */
+import type { FastifyInstance, FastifyRequest } from 'fastify';
+import { z } from 'zod';
+import { adminLimits } from '../../admin/limits.ts';
+import { Problem } from '../../base/problem.ts';
+import type { ApiCaller, NewSession } from './sessions.ts';
+
+/** Where the browser is: keys belong to a site. */
+export interface BrowserPlace {
+  /** As the header Origin has it. */
+  readonly origin: string;
+  readonly remoteAddress: string;
+}
+
+/** The password was right, and a key is wanted. `options` are for the browser (WebAuthn). */
+export interface KeyQuestion {
+  readonly ticket: string;
+  readonly options: object;
+}
+
+export interface NamedKey {
+  readonly title: string;
+  readonly site: string;
+  readonly addedMs: number;
+}
+
+/** All throw Problems: 'LoginRefused', 'KeyRefused', 'Busy'. */
+export interface LoginService {
+  /** undefined: the session is none, or has ended. */
+  callerOf(session: string): ApiCaller | undefined;
+  logIn(
+    given: { readonly name: string; readonly password: string },
+    place: BrowserPlace,
+  ): Promise<NewSession | KeyQuestion>;
+  /** `response`: what the browser says to the options. */
+  answerKey(given: { readonly ticket: string; readonly response: object }, place: BrowserPlace): Promise<NewSession>;
+  logOut(session: string): void;
+  keysOf(name: string): readonly NamedKey[];
+  newKey(name: string, place: BrowserPlace): Promise<KeyQuestion>;
+  addKey(
+    given: { readonly ticket: string; readonly title: string; readonly response: object },
+    place: BrowserPlace,
+  ): Promise<void>;
+}
+
+/** Those that need no token: who calls them is about to show who he is. */
+export const loginPaths: readonly string[] = ['/api/v1/session', '/api/v1/session/key'];
+
+const text = z.string().max(adminLimits.passwordCharacters);
+const response = z.record(z.string(), z.unknown());
+const loginSchema = z.strictObject({ name: text, password: text });
+const answerSchema = z.strictObject({ ticket: text, response });
+const newKeySchema = z.strictObject({
+  ticket: text,
+  response,
+  title: z.string().trim().min(1).max(adminLimits.nameCharacters),
+});
+
+export function addSessionRoutes(
+  app: FastifyInstance,
+  logins: LoginService,
+  {
+    callerOf,
+    shownBy,
+  }: { callerOf: (request: FastifyRequest) => ApiCaller; shownBy: (request: FastifyRequest) => string },
+): void {
+  const nameOf = (request: FastifyRequest): string => {
+    const { name } = callerOf(request);
+    if (name !== null) return name;
+    throw new Problem('KeyRefused', 'Cannot register a key: whoever has the token has no name. Log in by name first.');
+  };
+  app.post('/api/v1/session', async (request) => logins.logIn(read(loginSchema, request), placeOf(request)));
+  app.post('/api/v1/session/key', async (request) => logins.answerKey(read(answerSchema, request), placeOf(request)));
+  app.get('/api/v1/session', async (request) => {
+    const { name, permission } = callerOf(request);
+    return { name, permission, keys: name === null ? [] : logins.keysOf(name) };
+  });
+  app.delete('/api/v1/session', async (request) => {
+    logins.logOut(shownBy(request));
+    return {};
+  });
+  app.post('/api/v1/session/new-key', async (request) => logins.newKey(nameOf(request), placeOf(request)));
+  app.put('/api/v1/session/new-key', async (request) => {
+    nameOf(request);
+    await logins.addKey(read(newKeySchema, request), placeOf(request));
+    return {};
+  });
+}
+
+function placeOf({ headers, protocol, ip }: FastifyRequest): BrowserPlace {
+  return { origin: headers.origin ?? `${protocol}://${headers.host}`, remoteAddress: ip };
+}
+
+function read<T>(schema: z.ZodType<T>, { body }: FastifyRequest): T {
+  const result = schema.safeParse(body);
+  if (result.success) return result.data;
+  // What was typed is not repeated: it may be a password.
+  const at = result.error.issues[0]?.path.join('.') ?? '';
+  throw new Problem('RequestInvalid', `Cannot read the request: ${at === '' ? 'its body' : at} is missing or wrong`);
+}

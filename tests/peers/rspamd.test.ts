@@ -1,0 +1,236 @@
+/** rspamd and clamd as Debian has them: first beside a hub's filter alone, then beside a cluster. */
+import assert from 'node:assert/strict';
+import { Resolver } from 'node:dns/promises';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { after, before, test } from 'node:test';
+import { type Logger, silentLogger } from '../../src/base/logger.ts';
+import { piecesOf } from '../../src/base/pieces.ts';
+import { ManualClock } from '../../src/base/testing/manual-clock.ts';
+import { clientNames } from '../../src/host/network/client-name.ts';
+import { httpPost } from '../../src/host/network/http-post.ts';
+import { spamFilterLimits } from '../../src/transport/limits.ts';
+import { RspamdFilter } from '../../src/transport/reception/rspamd-filter.ts';
+import { RawSmtpClient } from '../../src/transport/testing/raw-smtp-client.ts';
+import { sendMessage } from '../../src/transport/testing/reception-dialogue.ts';
+import { Demo, HUB } from '../support/demo.ts';
+import { ImapClient } from '../support/imap-client.ts';
+import { CONTROLLER_PASSWORD, Rspamd, SCANNED_BYTES, VIRUS } from '../support/rspamd.ts';
+import { skipWithout } from '../support/skip-without.ts';
+import { waitFor } from '../support/wait.ts';
+
+const skip = skipWithout(['rspamd', 'clamd']);
+const CLEAN = 'No, score=0.0 required=15.0';
+let rspamd: Rspamd;
+
+before(async () => {
+  if (skip === false) rspamd = await Rspamd.start();
+});
+after(() => rspamd?.stop());
+
+const letter = (field = 'X-Points: 0', text = 'hello'): string => `Subject: offer\r\n${field}\r\n\r\n${text}`;
+
+function attached(content: string): string {
+  const fields =
+    'Content-Type: application/zip\r\nContent-Disposition: attachment\r\nContent-Transfer-Encoding: base64';
+  return letter(fields, Buffer.from(content).toString('base64').replace(/.{76}/g, '$&\r\n'));
+}
+
+const until = (what: string, isSo: () => Promise<boolean> | boolean) =>
+  waitFor(what, async () => ((await isSo()) ? true : undefined));
+
+function filterStory() {
+  const settings = { spamFilter: rspamd.url, defersUnfiltered: false };
+  const dns = new Resolver();
+  dns.setServers([rspamd.dnsAddress]);
+  const clock = new ManualClock();
+  const events: string[] = [];
+  const note = (_: object, event: string) => void events.push(event);
+  const logger: Logger = { ...silentLogger, info: note, warn: note, child: () => logger };
+  const ports = { post: httpPost, clientNames: clientNames(dns), clock, logger };
+  const filter = new RspamdFilter({ ...ports, settings: () => settings, hostName: () => 'hub.example.test' });
+  /** What the sender hears, or what the recipient sees. */
+  const judge = async (text: string, envelope = {}, recipients = ['anna@example.test']): Promise<string> => {
+    const whole = Buffer.from(text);
+    const from = { sender: 'bo@outside.test', clientAddress: '127.0.0.1', clientName: 'helo.test', ...envelope };
+    const message = { bytes: whole.subarray(0, 9), rest: piecesOf(whole.subarray(9)), isSubmitted: false, ...from };
+    const verdict = await filter.judge(message, recipients, { id: 'id7', tls: { version: 'TLSv1.3', name: 'AES' } });
+    if (verdict.kind === 'stopped') return `${verdict.reply.code} ${verdict.reply.text}`;
+    return verdict.kind === 'judged' ? verdict.status : 'unjudged';
+  };
+  return { filter, settings, clock, events, judge };
+}
+
+test('rspamd: is told who brings a message: only a client without a confirmed name has points for it', {
+  skip,
+}, async () => {
+  const { judge } = filterStory();
+  const { pointers, addresses, ipv6Addresses } = rspamd.dns;
+  pointers.set('1.2.0.192.in-addr.arpa', ['gone.outside.test', 'mx.outside.test']);
+  pointers.set('2.2.0.192.in-addr.arpa', ['mx.outside.test']);
+  pointers.set(`a.2.${'0.'.repeat(22)}8.b.d.0.1.0.0.2.ip6.arpa`, ['mx.outside.test']);
+  addresses.set('mx.outside.test', '192.0.2.1');
+  ipv6Addresses.set('mx.outside.test', '2001:db8::2a');
+  for (const clientAddress of ['192.0.2.1', '::ffff:192.0.2.1', '2001:db8::2a'])
+    assert.equal(await judge(letter(), { clientAddress }), CLEAN, clientAddress);
+  for (const clientAddress of ['192.0.2.2', '192.0.2.3', '2001:db8::2b'])
+    assert.equal(await judge(letter(), { clientAddress }), 'No, score=2.5 required=15.0', clientAddress);
+  rspamd.dns.isSilent = true;
+  assert.equal(await judge(letter(), { clientAddress: '192.0.2.4' }), CLEAN, 'our DNS is silent');
+  rspamd.dns.isSilent = false;
+
+  await judge(letter(), { clientAddress: '192.0.2.1', sender: '' }, ['a@example.test', '"b,c"@example.test']);
+  const told = 'TOLD{mx.outside.test helo.test <> TLSv1.3 hub.example.test a@example.test b,c@example.test;}';
+  await until('its log has the envelope', () => rspamd.log().includes(told));
+  assert.match(rspamd.log(), / as id7 from 192\.0\.2\.1: /);
+  const crowd = Array.from({ length: 1_000 }, (_, index) => `${'ö'.repeat(50)}${index}@example.test`);
+  assert.equal(await judge(letter(), { sender: 'dörte@outside.test', clientName: 'a\r\nUser: b' }, crowd), CLEAN);
+});
+
+test('rspamd: each of its actions: followed and counted; what nobody gets is logged', { skip }, async () => {
+  const { judge, filter, events } = filterStory();
+  for (const [field, outcome] of [
+    ['X-Points: 0', /^No, score=0\.0 /],
+    ['X-Points: 5', /^No, score=5\.0 /],
+    ['X-Points: 7', /^Yes, score=7\.0 /],
+    ['X-Points: 9', /^Yes, score=9\.0 /],
+    ['X-Points: 16', /^550 5\.7\.1 The message was taken for spam$/],
+    ['X-Action: soft reject', /^451 4\.7\.1 /],
+    ['X-Action: quarantine', /^Yes, /],
+    ['X-Action: discard', /^250 /],
+    ['X-Action: phishing', /^No, /],
+  ] as const)
+    assert.match(await judge(letter(field)), outcome, field);
+  const counts = { clean: 3, junk: 2, quarantined: 1, discarded: 1, refused: 1, deferred: 1, unjudged: 0 };
+  assert.deepEqual(filter.report()?.messages, counts);
+  const words = events.map((event) => event.split(' ').at(-1));
+  assert.deepEqual(words, ['refused', 'deferred', 'quarantined', 'discarded', 'here']);
+});
+
+test('rspamd: too large for clamd: passes or waits, and is a fault for some minutes', { skip }, async () => {
+  const { judge, filter, settings, clock } = filterStory();
+  const large = attached('a'.repeat(SCANNED_BYTES) + VIRUS.text);
+  assert.equal(await judge(large), CLEAN);
+  settings.defersUnfiltered = true;
+  assert.match(await judge(large), /^451 4\.7\.0 .*viruses/);
+  assert.equal(await judge(attached('small')), CLEAN);
+  await filter.probe();
+  assert.match(filter.report()?.scanFault ?? '', /^for a message in the last 5 minutes: Limits Exceeded/);
+  assert.deepEqual(filter.report()?.failures, { filter: 0, 'virus-scan': 2 });
+  await clock.advance(spamFilterLimits.missedMs);
+  assert.equal(filter.report()?.scanFault, null);
+});
+
+test('rspamd: it hangs, or clamd does: a fault, and mail waits if that is wanted', { skip }, async () => {
+  const { judge, filter, settings } = filterStory();
+  settings.defersUnfiltered = true;
+  for (const [program, part, fault] of [
+    ['clamd', 'scanFault', /the scanner does not answer/],
+    ['rspamd', 'fault', /no answer within 10 seconds/],
+  ] as const) {
+    rspamd.signal(program, 'SIGSTOP');
+    try {
+      const [heard] = await Promise.all([judge(attached(program)), filter.probe()]);
+      assert.match(heard, /^451 4\.7\.0 /, program);
+      assert.match(filter.report()?.[part] ?? '', fault);
+    } finally {
+      rspamd.signal(program, 'SIGCONT');
+    }
+    await until('the fault is over', () => filter.probe().then(() => filter.report()?.[part] === null));
+  }
+});
+
+test('rspamd: beside a cluster', { skip }, async (t) => {
+  const demo = await Demo.start({ users: 1 });
+  t.after(() => demo.stop());
+  const { address, ports, users } = demo.description;
+  const apiToken = readFileSync(join(demo.folder, 'admin', 'token'), 'utf8').trim();
+  const [user] = users;
+  assert.ok(user !== undefined);
+  const imap = await ImapClient.open(address, ports.imap);
+  t.after(() => imap.close());
+  await imap.login(user.address, user.password);
+  const send = async (text: string): Promise<string> => {
+    const client = await RawSmtpClient.connect(ports.smtp);
+    await client.reply();
+    await client.ask('EHLO mx.outside.test');
+    return sendMessage(client, text, [user.address.replace('@', '+tag@')]).finally(() => client.close());
+  };
+  const countIn = async (folder: string) =>
+    Number(/MESSAGES (\d+)/.exec((await imap.ok(`STATUS ${folder} (MESSAGES)`)).untagged[0]?.text ?? '')?.[1]);
+  const checkSays = (name: string, result: string | undefined) =>
+    until(`${name}: ${result}`, async () => {
+      const rows = await demo.cmdlet('Test-ReplicationHealth');
+      return rows.find((row) => row['Check'] === name)?.['Result'] === result;
+    });
+  /** Of all hosts together. */
+  const metric = async (name: string, label: string) => {
+    const headers = { authorization: `Bearer ${apiToken}` };
+    const page = await (await fetch(`http://${address}:${ports.api}/metrics`, { headers })).text();
+    const samples = [...page.matchAll(new RegExp(`^holdfast_${name}\\{.*"${label}"\\} (\\d+)$`, 'gm'))];
+    return samples.length === 0 ? Number.NaN : samples.reduce((sum, [, value]) => sum + Number(value), 0);
+  };
+  const metricIs = (name: string, label: string, value: number) =>
+    until(`${name} ${label} is ${value}`, async () => (await metric(name, label)) === value);
+  const set = (parameters: Record<string, string>) => demo.cmdlet('Set-TransportConfig', parameters);
+  await set({ SpamFilter: rspamd.url, SpamFilterController: rspamd.controllerUrl, SpamFilterPassword: 'wrong' });
+  await checkSays('SpamFilter', 'Passed');
+
+  await t.test('a virus is refused by its name; what is discarded or quarantined is not in the inbox', async () => {
+    assert.match(await send(attached(VIRUS.text)), new RegExp(`^550 5.7.1 The message has a virus: ${VIRUS.name}`));
+    for (const field of ['X-Action: discard', 'X-Action: quarantine', 'X-Points: 9'])
+      assert.match(await send(letter(field)), /^250 /);
+    assert.deepEqual([await countIn('INBOX'), await countIn('Junk')], [0, 2]);
+    await imap.ok('SELECT Junk');
+    assert.match((await imap.ok('FETCH 2 ENVELOPE')).untagged[0]?.text ?? '', /"\*\*\* SPAM \*\*\* offer"/);
+    await metricIs('viruses_total', 'hub', 1);
+    await metricIs('spam_filter_messages_total', 'discarded', 1);
+    await until('the log tells', () => /Test\.Virus[\s\S]*is discarded/.test(demo.hostLog(HUB)));
+    await until('it knows the recipient as it was written', () => rspamd.log().includes('+tag@'));
+  });
+
+  await t.test('Junk teaches it; a wrong password fails the lesson and not the command', async () => {
+    const words = Array.from({ length: 30 }, (_, index) => `word${'abc'.repeat(index % 5)}${index}`).join(' ');
+    await send(letter('Message-ID: <1@outside.test>', words));
+    await imap.ok('SELECT INBOX');
+    // A setting takes a moment to reach the node, and rspamd's SQLite files refuse a lesson while it scans. The same
+    // lesson a second time is declined, so repeating it does not change what was taught.
+    const repeat = (command: string, result: string, lessons: number) =>
+      until(`${command}: ${lessons} ${result}`, async () => {
+        await imap.ok(command);
+        return (await metric('spam_lessons_total', result)) >= lessons;
+      });
+    await repeat('COPY 1 Junk', 'failed', 1);
+    const node = await demo.waitForActive();
+    await until('the log tells', () => demo.hostLog(node).includes('does not take the password'));
+    assert.deepEqual(await rspamd.learned(), { spam: 0, ham: 0 });
+    await set({ SpamFilterPassword: CONTROLLER_PASSWORD });
+    await repeat('COPY 1 Junk', 'taught', 1);
+    assert.ok((await rspamd.learned()).spam > 0, 'it has learned spam');
+    await imap.ok('MOVE 1 Junk');
+    await imap.ok('SELECT Junk');
+    await repeat('COPY * INBOX', 'taught', 2);
+    assert.ok((await rspamd.learned()).ham > 0, 'it has learned better');
+    assert.equal(await metric('spam_lessons_total', 'taught'), 2);
+  });
+
+  await t.test('clamd or rspamd is down: a check and a metric say so; mail passes, or waits', async () => {
+    for (const [program, check, part] of [
+      ['clamd', 'VirusScan', 'virus-scan'],
+      ['rspamd', 'SpamFilter', 'filter'],
+    ] as const) {
+      await rspamd.end(program);
+      await checkSays(check, '*FAILED*');
+      await metricIs('spam_filter_failed', part, 1);
+      assert.match(await send(attached(program)), /^250 /);
+      await set({ SpamFilterFailureAction: 'Defer' });
+      await until('mail waits', async () => (await send(attached(program))).startsWith('451 4.7.0 '));
+      await set({ SpamFilterFailureAction: 'Pass' });
+      await until('mail passes', async () => (await send(attached(program))).startsWith('250 '));
+      await rspamd.begin(program);
+      await metricIs('spam_filter_failed', part, 0);
+    }
+    await checkSays('SpamFilter', 'Passed');
+    await checkSays('VirusScan', undefined);
+  });
+});
