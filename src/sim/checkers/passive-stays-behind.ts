@@ -19,8 +19,9 @@ export class PassiveStaysBehind implements Checker {
     const isWhole = hosts.every(({ losses }) => losses.disks + losses.logs === 0);
     if (group === undefined || group.mode === 'async' || !isWhole) return;
     // A log that is closed to be cut says nothing, and what it said before is less than it has.
-    if (hosts.some(({ liveView }) => liveView?.resynchronizing === true && liveView.durableLsn === 0)) return;
-    const commonLsn = Math.min(...group.inSync.map((name) => this.#cluster.host(name).durableLsn));
+    const members = group.inSync.map((name) => this.#cluster.host(name));
+    if (members.some(({ liveView }) => liveView?.resynchronizing === true && liveView.durableLsn === 0)) return;
+    const commonLsn = Math.min(...members.map(({ durableLsn }) => durableLsn));
     for (const { name, liveView, database } of hosts) {
       if (liveView === undefined || database === undefined) continue;
       const isFollowing = liveView.state === 'passive' && name !== group.active;
