@@ -25,12 +25,19 @@ after(() => {
   for (const each of undo) each();
 });
 
+/** Hosts listen until the last test. A port that is free on one address may be that of an earlier host on another. */
+const givenPorts = new Set<number>();
+
 async function freePort(address: string): Promise<number> {
   const server = await listening(address, 0);
   const { port } = server.address() as AddressInfo;
   await new Promise((done) => server.close(done));
+  if (givenPorts.has(port)) return await freePort(address);
+  givenPorts.add(port);
   return port;
 }
+
+const onListenError = (_endpoint: string, error: Error): never => assert.fail(error);
 
 function listening(address: string, port: number): Promise<Server> {
   const server = createServer();
@@ -38,12 +45,7 @@ function listening(address: string, port: number): Promise<Server> {
 }
 
 function network(identityOf: typeof nearIdentity, places: readonly Place[]): TlsNetwork {
-  return new TlsNetwork({
-    identity: identityOf,
-    locate: () => places,
-    logger: silentLogger,
-    onListenError: () => undefined,
-  });
+  return new TlsNetwork({ identity: identityOf, locate: () => places, logger: silentLogger, onListenError });
 }
 
 /** A host `far` on two networks, and what it accepted. */
@@ -56,9 +58,13 @@ async function twoNetworks() {
   const far = network(farIdentity, places);
   const accepted: Channel[] = [];
   const guests: Channel[] = [];
-  const [onHost, onGuest] = [(channel: Channel) => accepted.push(channel), (channel: Channel) => guests.push(channel)];
-  undo.push(far.listen('far/cluster', onHost, onGuest));
-  return { places, port, accepted, guests };
+  const firstGuest = deferred<Channel>();
+  const onGuest = (channel: Channel): void => {
+    guests.push(channel);
+    firstGuest.resolve(channel);
+  };
+  undo.push(far.listen('far/cluster', (channel) => accepted.push(channel), onGuest));
+  return { places, port, accepted, guests, firstGuest: firstGuest.promise };
 }
 
 test('network of TLS: two ways: the preferred one is taken', async () => {
@@ -237,7 +243,7 @@ test('network of TLS: a host that belongs no more loses its connections, whoever
   const port = await freePort('127.0.0.9');
   const places = [{ address: '127.0.0.9', port, network: 'Public' }];
   const members = new Set(['near', 'far']);
-  const common = { locate: () => places, logger: silentLogger, onListenError: () => undefined };
+  const common = { locate: () => places, logger: silentLogger, onListenError };
   const far = new TlsNetwork({ ...common, identity: farIdentity, belongs: (host) => members.has(host) });
   undo.push(far.listen('far/cluster', () => undefined));
   const name = 'administrator of test';
@@ -264,7 +270,7 @@ test('network of TLS: a host came back under its name: its earlier certificate i
     locate: () => places,
     belongs: (host, key) => host === 'near' && (key === undefined || present === undefined || key === present),
     logger: silentLogger,
-    onListenError: () => undefined,
+    onListenError,
   });
   const accepted: Channel[] = [];
   undo.push(far.listen('far/cluster', (channel) => accepted.push(channel)));
@@ -292,7 +298,7 @@ test('network of TLS: a host answers with another key than it is known by: no co
     locate: () => places,
     belongs: (_host, key) => key === undefined || key === 'known',
     logger: silentLogger,
-    onListenError: () => undefined,
+    onListenError,
   });
   await assert.rejects(near.connect('far/cluster', 5_000), { code: 'Unreachable', message: /another key than far/ });
   const shown = await near.connect('far/cluster', 5_000, { anyKey: true });
@@ -315,12 +321,11 @@ function knock(port: number, options: ConnectionOptions): Promise<{ socket: TLSS
 }
 
 test('network of TLS: a machine without a certificate: is heard as a guest, and as nobody else', async () => {
-  const { port, accepted, guests } = await twoNetworks();
+  const { port, accepted, guests, firstGuest } = await twoNetworks();
   const knocking = knock(port, { ALPNProtocols: [GUEST_PROTOCOL] });
-  while (guests.length === 0) await turn();
-  const [guest] = guests;
-  assert.deepEqual([guest?.remoteHost, (guest as TlsChannel).isAdministrator], ['', false]);
-  guest?.send(Buffer.from('welcome'));
+  const guest = await firstGuest;
+  assert.deepEqual([guest.remoteHost, (guest as TlsChannel).isAdministrator], ['', false]);
+  guest.send(Buffer.from('welcome'));
   const { socket, session } = await knocking;
   assert(session !== undefined, 'it could resume');
   // Resumed without a certificate, Node calls a session authorised.
@@ -334,13 +339,13 @@ test('network of TLS: a machine without a certificate: is heard as a guest, and 
 });
 
 test('network of TLS: a guest with a long question: is cut off before it takes memory', async () => {
-  const { port, guests } = await twoNetworks();
+  const { port, firstGuest } = await twoNetworks();
   const socket = connect({ host: '127.0.0.9', port, rejectUnauthorized: false, ALPNProtocols: [GUEST_PROTOCOL] });
   const head = Buffer.alloc(4);
   head.writeUInt32LE(64 * 1024 + 1);
   socket.write(head);
-  socket.on('error', () => socket.destroy());
-  while (guests.length === 0) await turn();
-  assert.match(await new Promise<string>((closed) => guests[0]?.onClose(closed)), /limit is 65536/);
+  const failed = new Promise<never>((_resolve, reject) => socket.on('error', reject));
+  const guest = await Promise.race([firstGuest, failed]);
+  assert.match(await new Promise<string>((closed) => guest.onClose(closed)), /limit is 65536/);
   socket.destroy();
 });
