@@ -289,7 +289,7 @@ async function becomeWell(
   await cluster.until(() => cluster.client.openOperations === 0, recoveryLimitMs);
   const isDrained = (): boolean => cluster.queuedMessages === 0;
   if (!(await cluster.until(isDrained, DRAIN_LIMIT_MS * life.slowness)))
-    throw new Violation('L5', `the hub's queue is not empty: ${JSON.stringify(cluster.hub.queue)}`);
+    throw new Violation('L5', `a hub's queue is not empty: ${JSON.stringify(cluster.queues)}`);
   if (!(await cluster.until(() => cluster.hosts.every(tailsAreSettled), recoveryLimitMs)))
     throw new Violation('S20', 'mail in quarantine is not brought back');
   const isEven = (): boolean =>

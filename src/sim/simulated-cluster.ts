@@ -387,9 +387,13 @@ export class SimulatedCluster {
     this.break(new Violation(isProblem(error) ? 'unhandled problem' : 'internal error', what));
   }
 
+  get queues(): readonly SimulatedHub['queue'][] {
+    return [this.hub, ...(this.frontEnds?.all ?? []).map(({ hub }) => hub)].map(({ queue }) => queue);
+  }
+
   /** In all queues, and in dumpsters on their way to a second hub; undefined while one of them cannot be read. */
   get queuedMessages(): number | undefined {
-    const queues = [this.hub, ...(this.frontEnds?.all ?? []).map(({ hub }) => hub)].map(({ queue }) => queue);
+    const { queues } = this;
     return queues.includes(undefined)
       ? undefined
       : queues.reduce((sum, queue) => sum + (queue?.queuedMessages ?? 0) + (queue?.exposedDumpsterMessages ?? 0), 0);

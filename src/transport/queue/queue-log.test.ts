@@ -238,3 +238,31 @@ test('queue log: of the first release: it opens whole, and what waits in it is d
   );
   await close();
 });
+
+const WAYS_TO_BECOME_OURS = {
+  'its hub is silent': (queue: DeliveryQueue) => queue.shadows.takeOver('other'),
+  'its hub has forgotten it': (queue: DeliveryQueue) => queue.shadows.compare('other', []),
+};
+
+for (const [way, becomeOurs] of Object.entries(WAYS_TO_BECOME_OURS)) {
+  test(`queue log: the disk hangs while a shadow is written, and ${way}: it is delivered when the disk is back`, async (t) => {
+    const disk = new MemoryDisk();
+    const { queue, close } = await openQueue(disk);
+    const thawed = Promise.withResolvers<void>();
+    t.mock.method(disk, 'step', () => thawed.promise);
+    let isAwake = false;
+    void queue.whenWaiting().then(() => {
+      isAwake = true;
+    });
+    const kept = queue.shadows.keep('other', messageOf(1).encoded);
+    await settle();
+    becomeOurs(queue);
+    await settle();
+    assert.equal(isAwake, false, 'what is not durable is not read');
+    thawed.resolve();
+    await kept;
+    await settle();
+    assert.deepEqual([isAwake, await numbersOf(queue)], [true, [1]]);
+    await close();
+  });
+}

@@ -206,15 +206,9 @@ export class DeliveryQueue {
     // Another hub's word may be older than the last takeover.
     if (epoch < this.#cleanSinceEpoch) {
       this.#contents.lose(this.#cleanSinceEpoch, [[keyOf(deliveryId), entry]]);
-      this.#wakeWhenDurable();
+      this.#waiting.resolve();
     }
     this.#tidy();
-  }
-
-  /** The loop reads only what is durable. A log that fails tells its owner. */
-  #wakeWhenDurable(): void {
-    const wake = (): void => this.#waiting.resolve();
-    this.#journal.durable().then(wake, wake);
   }
 
   /**
@@ -315,11 +309,15 @@ export class DeliveryQueue {
     this.#waiting.resolve();
   }
 
-  /** Resolves when there is something for the loop to do. */
+  /** Resolves when there is something for the loop to do. It reads only what is durable, which may come later. */
   async whenWaiting(): Promise<void> {
     while (this.#firstWaiting() === undefined) {
-      this.#waiting = deferred();
-      await this.#waiting.promise;
+      const waiting = deferred<void>();
+      this.#waiting = waiting;
+      const unwritten = this.#contents.all().find(({ phase }) => phase === 'waiting');
+      // A log that fails tells its owner.
+      if (unwritten !== undefined) this.#journal.durable(unwritten.place.lsn).then(waiting.resolve, () => undefined);
+      await waiting.promise;
     }
   }
 
