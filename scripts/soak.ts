@@ -34,6 +34,12 @@ const steps: readonly Step[] = [
   { name: 'machines', minutes: 40, line: tests('machines'), env: { HOLDFAST_BUSY_MINUTES: '10' } },
   { name: 'topologies', minutes: 15, line: tests('topologies') },
   { name: 'long stories, every crash', minutes: 35, line: tests('long', 'crash-every') },
+  {
+    name: 'a million messages migrate',
+    minutes: 15,
+    line: [node, '--test', 'tests/topologies/migration.test.ts'],
+    env: { HOLDFAST_MESSAGES: '1000000' },
+  },
   { name: 'every decision', minutes: 15, line: sim('--seeds', '1000', '--coverage') },
   { name: 'every state of the rules', minutes: 15, line: sim('--exhaustive') },
   {

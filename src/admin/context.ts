@@ -102,6 +102,8 @@ export interface HostReport {
   readonly clockAheadMs?: number;
   /** As its holdfast.yaml lists them. Absent when it does not answer, or runs an earlier version. */
   readonly storageGroups?: readonly string[];
+  /** The highest format level that it reads. Absent when it does not answer, or its version is too old to say. */
+  readonly highestLevel?: number | undefined;
 }
 
 /** A certificate that a host shows, as it lies in its files. Times in milliseconds since 1970. */

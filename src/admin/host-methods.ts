@@ -61,7 +61,14 @@ export const hostMethods = {
   ping: defineMethod('ping', {
     ...report,
     callers: [...commandHosts, 'witness'],
-    answer: v.partial(v.object({ links: unchecked<readonly LinkStatus[]>(), wallMs: number, storageGroups: texts })),
+    answer: v.partial(
+      v.object({
+        links: unchecked<readonly LinkStatus[]>(),
+        wallMs: number,
+        storageGroups: texts,
+        highestLevel: count,
+      }),
+    ),
   }),
   nudge: defineMethod('nudge', { ...report, callers: ['mailbox'] }),
   copyReports: defineMethod('copy-report', { ...report, answer: unchecked<readonly CopyReport[]>() }),

@@ -47,6 +47,10 @@ export const neededLevel = {
 
   /** The record that takes a step of store/database/migrations.ts. */
   migrations: 7,
+  /** An id and a thread for every message, and OBJECTID in IMAP. */
+  messageIdentities: 7,
+  /** Hubs and access hosts say which level they read. */
+  frontEndLevels: 7,
   /** Locks, and counts of recipients. */
   accounts: 7,
   /** Those of settings/mailbox-settings.ts that are no limits of space. */

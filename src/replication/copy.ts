@@ -417,7 +417,7 @@ export class Copy implements CopyControl {
     this.#options.logger.info({ epoch, endLsn: files.endLsn, inSync }, 'this copy is active');
     this.#early.passOn((channel, hello) => active.subscribe(channel, hello));
     this.#options.onServing(this.#serving);
-    await migrate(store);
+    await migrate(store, this.#options.onFatal);
   }
 
   /** Those who wait for the log learn it too, but it may fail while nobody waits. */
@@ -475,7 +475,7 @@ export class Copy implements CopyControl {
       return;
     }
     try {
-      await migrate(serving.store);
+      await migrate(serving.store, this.#options.onFatal);
       await this.#purge?.run(serving.store.deletedItems);
       await this.#files.commitMounted(serving.store);
       const lsn = this.#active?.committedLsn;

@@ -8,15 +8,17 @@
  */
 import { epochOf, formatLsn, numberOf } from '../base/lsn.ts';
 import { messageOf, Problem } from '../base/problem.ts';
+import { leaveAnnotations } from './annotated/leave-annotations.ts';
 import { ComingMessages } from './bodies/coming-messages.ts';
 import type { Packs } from './bodies/packs.ts';
 import type { Database } from './database/database.ts';
+import { SCHEMA_VERSION_WITH_OWN_TABLES } from './database/migrations.ts';
 import { decodeFact, type Fact, type FactOf, type FactType } from './facts.ts';
 import { RetainedWriter } from './keeping/apply-retained.ts';
 import { SettingsWriter } from './keeping/apply-settings.ts';
 import { TimeWriter } from './keeping/apply-time.ts';
 import type { FolderEvent } from './mail-store.ts';
-import { CommandWriter } from './messages/apply-commands.ts';
+import { forgetUndoneCommand, noteCommand } from './messages/apply-commands.ts';
 import { FolderWriter } from './messages/apply-folders.ts';
 import { MessageWriter } from './messages/apply-messages.ts';
 import { MovingWriter } from './moving/apply-moving.ts';
@@ -25,6 +27,7 @@ import { OutgoingWriter } from './outbox/apply-outgoing.ts';
 import type { OutgoingFact } from './outbox/outgoing-facts.ts';
 import { PeopleWriter } from './people/apply-people.ts';
 import type { PeopleFact } from './people/people-facts.ts';
+import { isAboutPeople } from './people/people-notes.ts';
 import type { Queries } from './queries.ts';
 
 export interface StoredRecord {
@@ -33,7 +36,9 @@ export interface StoredRecord {
   readonly payload: Uint8Array;
 }
 
-type Handlers = { readonly [T in FactType]: (fact: FactOf<T>, lsn: number) => FolderEvent[] };
+/** Returns what sessions are to hear of, if there is anything. */
+type Handler<T extends Fact> = ((fact: T, lsn: number) => FolderEvent[]) | ((fact: T, lsn: number) => void);
+type Handlers = { readonly [T in FactType]: Handler<FactOf<T>> };
 
 export class Applier {
   readonly #database: Database;
@@ -48,21 +53,30 @@ export class Applier {
     const coming = new ComingMessages(database, packs);
     const messages = new MessageWriter(database, packs, queries, { coming, retained });
     const folders = new FolderWriter(database);
+    const settings = new SettingsWriter(database);
+    const time = new TimeWriter(database);
     this.#handlers = {
-      ...handlersOf(folders, messages, retained, new SettingsWriter(database)),
-      ...epochHandlers(coming, folders, new CommandWriter(database)),
+      ...mailHandlers(folders, messages, retained, settings),
+      ...outgoingHandlers(new OutgoingWriter(database, queries, messages)),
+      ...peopleHandlers(new PeopleWriter(database, queries)),
+      ...movingHandlers(new MovingWriter(database, queries, messages)),
+      // What was begun in several records does not outlive its epoch.
+      EpochStarted: (fact, lsn) => {
+        coming.giveUp();
+        forgetUndoneCommand(queries.commands, database.tally);
+        return folders.epochStarted(fact, lsn);
+      },
+      MessagePiece: (fact) => coming.add(fact),
+      CommandNoted: (fact, lsn) => noteCommand(queries.commands, database.tally, fact, lsn),
+      TimePassed: (fact, lsn) => time.passed(fact, lsn),
+      AnnotationsSet: (fact) => (isAboutPeople(fact) ? queries.people.note(fact) : settings.annotationsSet(fact)),
       SentCounted: (fact) => queries.sentCounts.counted(fact),
       SettingsSet: (fact) => queries.settings.set(fact),
       AccountSet: (fact) => queries.accounts.set(fact),
-      ...timeHandlers(new TimeWriter(database)),
-      ...outgoingHandlers(new OutgoingWriter(database, messages)),
       IdentityBound: (fact) => queries.identities.bound(fact),
-      ...peopleHandlers(new PeopleWriter(database)),
-      ...movingHandlers(new MovingWriter(database, queries, messages)),
-      SchemaMigrated: ({ version }) => {
-        database.migrate(version);
-        return [];
-      },
+      MessagesIdentified: (fact) => queries.messageIdentities.identified(fact),
+      SchemaMigrated: ({ version }) =>
+        database.migrate(version, version === SCHEMA_VERSION_WITH_OWN_TABLES ? leaveAnnotations : undefined),
     };
   }
 
@@ -79,8 +93,7 @@ export class Applier {
     const fact = decodeFact(record.kind, record.payload);
     try {
       this.#database.begin();
-      const handler = this.#handlers[fact.type] as (fact: Fact, lsn: number) => FolderEvent[];
-      const events = handler(fact, record.lsn);
+      const events = (this.#handlers[fact.type] as Handler<Fact>)(fact, record.lsn) ?? [];
       tally.appliedLsn = record.lsn;
       return events;
     } catch (error) {
@@ -101,7 +114,7 @@ export class Applier {
     connection.exec('SAVEPOINT behind_hole');
     try {
       const fact = decodeFact(record.kind, record.payload);
-      (this.#handlers[fact.type] as (fact: Fact, lsn: number) => FolderEvent[])(fact, record.lsn);
+      (this.#handlers[fact.type] as Handler<Fact>)(fact, record.lsn);
       return undefined;
     } catch (error) {
       connection.exec('ROLLBACK TO behind_hole');
@@ -131,26 +144,12 @@ export class Applier {
   }
 }
 
-function handlersOf(
+function mailHandlers(
   folders: FolderWriter,
   messages: MessageWriter,
   retained: RetainedWriter,
   settings: SettingsWriter,
-): Omit<
-  Handlers,
-  | 'EpochStarted'
-  | 'MessagePiece'
-  | 'AccountSet'
-  | 'SettingsSet'
-  | 'SentCounted'
-  | 'CommandNoted'
-  | 'TimePassed'
-  | 'SchemaMigrated'
-  | 'IdentityBound'
-  | MovingFact['type']
-  | OutgoingFact['type']
-  | PeopleFact['type']
-> {
+) {
   return {
     MailboxCreated: (fact, lsn) => folders.mailboxCreated(fact, lsn),
     CredentialSet: (fact) => folders.credentialSet(fact),
@@ -173,32 +172,7 @@ function handlersOf(
     RetainedRestored: (fact, lsn) => messages.restored(fact, lsn),
     MailboxLimitsSet: (fact) => settings.limitsSet(fact),
     RightsSet: (fact) => settings.rightsSet(fact),
-    AnnotationsSet: (fact) => settings.annotationsSet(fact),
-  };
-}
-
-/** What was begun in several records does not outlive its epoch. */
-function epochHandlers(
-  coming: ComingMessages,
-  folders: FolderWriter,
-  commands: CommandWriter,
-): Pick<Handlers, 'EpochStarted' | 'MessagePiece' | 'CommandNoted'> {
-  return {
-    EpochStarted: (fact, lsn) => {
-      coming.giveUp();
-      commands.epochEnded();
-      return folders.epochStarted(fact, lsn);
-    },
-    MessagePiece: (fact) => {
-      coming.add(fact);
-      return [];
-    },
-    CommandNoted: (fact, lsn) => commands.noted(fact, lsn),
-  };
-}
-
-function timeHandlers(time: TimeWriter): Pick<Handlers, 'TimePassed'> {
-  return { TimePassed: (fact, lsn) => time.passed(fact, lsn) };
+  } satisfies Partial<Handlers>;
 }
 
 function outgoingHandlers(outgoing: OutgoingWriter): Pick<Handlers, OutgoingFact['type']> {

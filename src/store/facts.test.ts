@@ -39,6 +39,7 @@ const pairs = fc.array(
   }),
   { maxLength: 8 },
 );
+const sixteenBytes = fc.uint8Array({ minLength: 16, maxLength: 16 }).map((array) => Buffer.from(array));
 const address = fc.record({ address: text, key: text });
 const target = { mailboxId: id, folderId: id, uid, recipient: text };
 const head = fc.record({ bodyId: id, fields: bytes });
@@ -252,6 +253,11 @@ const arbitraries: { readonly [T in FactType]: fc.Arbitrary<FactOf<T>> } = {
     uidValidity: id,
     pairs,
   }),
+  MessagesIdentified: fc.record({
+    type: type('MessagesIdentified'),
+    throughBodyId: id,
+    bodies: fc.array(fc.record({ bodyId: id, emailId: sixteenBytes, threadId: sixteenBytes }), { maxLength: 8 }),
+  }),
   SchemaMigrated: fc.record({ type: type('SchemaMigrated'), version: id }),
 };
 
@@ -326,6 +332,7 @@ test('facts: numbers of kinds: never change', () => {
     ['SendingSet', 43],
     ['MessagePiece', 70],
     ['CommandNoted', 80],
+    ['MessagesIdentified', 94],
     ['SchemaMigrated', 90],
   ]);
 });

@@ -40,6 +40,7 @@ import { type SettingsSet, settingKinds } from './keeping/setting-rows.ts';
 import type { MessageSource, SpecialUse } from './mail-store.ts';
 import { appendedByCommand, appendedWithoutCommand, type MessagesAppended } from './messages/append-facts.ts';
 import { type CommandNoted, commandKinds } from './messages/command-facts.ts';
+import { type MessagesIdentified, messageIdentityKinds } from './messages/identity-facts.ts';
 import { type MovingFact, movingKinds } from './moving/moving-facts.ts';
 import { type OutgoingFact, outgoingKinds } from './outbox/outgoing-facts.ts';
 import { type AccountSet, accountKinds, type SentCounted } from './people/account-facts.ts';
@@ -182,6 +183,7 @@ export type Fact =
   | SentCounted
   | MessagePiece
   | SchemaMigrated
+  | MessagesIdentified
   | CommandNoted;
 
 export type FactType = Fact['type'];
@@ -352,6 +354,7 @@ const kinds: { readonly [T in FactType]: Kind<FactOf<T>> } = {
   ...pieceKinds,
   ...commandKinds,
   ...migrationKinds,
+  ...messageIdentityKinds,
 };
 
 const kindsByNumber: ReadonlyMap<number, Kind<Fact>> = new Map(

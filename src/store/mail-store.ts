@@ -17,6 +17,7 @@ import type { DeletedItems, MailboxSettings } from './mailbox-keeping.ts';
 import type { CommandAnswer } from './messages/command-facts.ts';
 import type { Once } from './messages/command-memory.ts';
 import type { FolderChanges } from './messages/folder-changes.ts';
+import type { MessageIdentities } from './messages/message-identities.ts';
 import type { StoredMessages } from './messages/stored-messages.ts';
 import type { ToldMessages } from './messages/told-messages.ts';
 import type { ArrivingMailboxes } from './moving/arriving-mailboxes.ts';
@@ -132,6 +133,7 @@ export interface MailStore {
   readonly settings: MailboxSettings;
   readonly people: People;
   readonly toldMessages: Pick<ToldMessages, 'begin' | 'untoldFrom' | 'note'>;
+  readonly messageIdentities: Pick<MessageIdentities, 'isOffered' | 'of'>;
   readonly outbox: Outbox;
   readonly changes: FolderChanges;
   /** For whoever answers about whole folders. */

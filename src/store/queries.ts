@@ -15,11 +15,12 @@ import { type CheckedRows, type Column, isWhole, nameOfRow, type Row, wholeRow }
 import { SettingRows } from './keeping/setting-rows.ts';
 import type { Folder, Mailbox, MessageRow, SpecialUse } from './mail-store.ts';
 import { encodeMailboxes, mailboxesServed } from './messages/delivery-memory.ts';
+import { IdentityTable } from './messages/identity-table.ts';
 import { AccountRows } from './people/account-rows.ts';
 import { IdentityRows } from './people/identity-rows.ts';
 import type { RemovedMailbox } from './people/people.ts';
-import { PeopleQueries } from './people/people-queries.ts';
 import { SentCounts } from './people/sent-counts.ts';
+import { type PresentRows, presentRows } from './present-rows.ts';
 
 const MAILBOX = wholeRow('mailbox');
 const FOLDER = `${wholeRow('folder', 'f')},
@@ -44,8 +45,9 @@ export class Queries {
   readonly accounts: AccountRows;
   readonly settings: SettingRows;
   readonly sentCounts: SentCounts;
+  readonly messageIdentities: IdentityTable;
   readonly #database: Database;
-  readonly people: PeopleQueries;
+  readonly #presentRows: () => PresentRows;
   readonly identities: IdentityRows;
   readonly #rows: CheckedRows;
   readonly #mailboxes: StatementSync;
@@ -81,8 +83,9 @@ export class Queries {
     this.accounts = new AccountRows(database);
     this.settings = new SettingRows(database);
     this.sentCounts = new SentCounts(database);
+    this.messageIdentities = new IdentityTable(database);
     this.#rows = database.rows;
-    this.people = new PeopleQueries(database);
+    this.#presentRows = presentRows(database);
     this.identities = new IdentityRows(database);
     this.#mailboxes = prepare(`SELECT ${MAILBOX} FROM mailbox ORDER BY address_key`);
     this.#mailboxById = prepare(`SELECT ${MAILBOX} FROM mailbox WHERE id = ?`);
@@ -131,6 +134,18 @@ export class Queries {
 
   get tally(): Readonly<Tally> {
     return this.#database.tally;
+  }
+
+  get people(): PresentRows['people'] {
+    return this.#presentRows().people;
+  }
+
+  get commands(): PresentRows['commands'] {
+    return this.#presentRows().commands;
+  }
+
+  get outgoing(): PresentRows['outgoing'] {
+    return this.#presentRows().outgoing;
   }
 
   mailboxes(): Mailbox[] {

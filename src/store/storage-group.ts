@@ -59,12 +59,13 @@ import type { DeletedItems, MailboxSettings } from './mailbox-keeping.ts';
 import { appendMessages } from './messages/appended-messages.ts';
 import { changeFlags } from './messages/changed-flags.ts';
 import type { CommandAnswer } from './messages/command-facts.ts';
-import { CommandQueries, noteOf, type Once, refuseDone } from './messages/command-memory.ts';
+import { knownAnswer, noteOf, type Once, refuseDone } from './messages/command-memory.ts';
 import { copyOrMove } from './messages/copied-messages.ts';
 import { type FolderChanges, StoredChanges } from './messages/folder-changes.ts';
 import { FolderKeywords } from './messages/folder-keywords.ts';
 import { LastChanges } from './messages/last-changes.ts';
 import { type FolderListener, Listeners } from './messages/listeners.ts';
+import { MessageIdentities } from './messages/message-identities.ts';
 import {
   folderOrProblem,
   type Present,
@@ -115,12 +116,12 @@ export class StorageGroup implements MailStore {
   readonly settings: MailboxSettings;
   readonly people: People;
   readonly toldMessages: ToldMessages;
+  readonly messageIdentities: MessageIdentities;
   readonly outbox: Outbox;
   readonly changes: FolderChanges;
   readonly departing: DepartingMailboxes;
   readonly arriving: ArrivingMailboxes;
   readonly #keeping: KeepingQueries;
-  readonly #commands: CommandQueries;
   readonly #plain: PlainMailboxes;
   readonly #inboxes: InboxEnds;
   readonly #port: ChangePort;
@@ -142,7 +143,6 @@ export class StorageGroup implements MailStore {
     this.stored = new StoredMessages(this.#queries, packs);
     this.#listeners = new Listeners(logger, this.stored.note);
     this.#keeping = new KeepingQueries(database);
-    this.#commands = new CommandQueries(database);
     this.#plain = new PlainMailboxes(this.#queries, this.#keeping);
     this.#inboxes = new InboxEnds(this.#queries, this.#database);
     this.#keywords = new FolderKeywords(this.#queries);
@@ -155,6 +155,7 @@ export class StorageGroup implements MailStore {
     this.settings = new StoredSettings(port);
     this.people = new StoredPeople(port, random);
     this.toldMessages = new ToldMessages(port);
+    this.messageIdentities = new MessageIdentities(port, packs);
     this.departing = new DepartingMailboxes(port, packs, this.toldMessages);
     this.arriving = new ArrivingMailboxes(port);
     this.outbox = new StoredOutbox(port, (bodyId) => {
@@ -174,7 +175,7 @@ export class StorageGroup implements MailStore {
   }
 
   answerTo(once: Once): CommandAnswer | undefined {
-    return this.#commands.answerTo(once);
+    return knownAnswer(this.#present(), once);
   }
 
   /** This copy does not serve any more: changes, those that wait too, end in Problem('NotActive'). */
@@ -271,8 +272,9 @@ export class StorageGroup implements MailStore {
       const present = this.#present();
       refuseDone(present, once);
       const fact = planFolder(present, mailboxId, name);
-      this.#record([...noteOf(present, once), fact, ...inheritedRights(present, fact)]);
       const made = mustBe(fact.folders.at(-1), 'At least the wanted folder is missing');
+      const note = noteOf(present, once, { uidValidity: made.uidValidity, pairs: [] });
+      this.#record([...note, fact, ...inheritedRights(present, fact)]);
       return mustBe(this.#queries.folderById(made.id), 'The folder was just made');
     });
   }
@@ -411,7 +413,6 @@ export class StorageGroup implements MailStore {
     return {
       queries: this.#queries,
       keeping: this.#keeping,
-      commands: this.#commands,
       plain: this.#plain,
       inboxes: this.#inboxes,
       tally: this.#database.tally,

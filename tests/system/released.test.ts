@@ -175,6 +175,7 @@ for (const release of readdirSync(RELEASED)) {
         assert.deepEqual([...new Set(rows.map((row) => row['Result']))], ['Equal']);
         return true;
       });
+      if (has('described.json')) await assertDescribed(demo, release);
       await demo.kill(active);
       await demo.waitForActive();
       for (const [address, mailbox] of Object.entries(expected).slice(0, 2)) {

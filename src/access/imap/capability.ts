@@ -1,4 +1,5 @@
 /** What we announce, in one place, and nothing that does not work. */
+import type { MailStore } from '../../store/mail-store.ts';
 import { appendLimitBytes } from '../limits.ts';
 
 const ALWAYS = ['IMAP4rev1', 'LITERAL+', 'ID'];
@@ -10,7 +11,7 @@ export function capabilitiesBeforeLogin(state: { startTls: boolean; login: boole
   return [...ALWAYS, ...(state.startTls ? ['STARTTLS'] : []), ...login].join(' ');
 }
 
-export const capabilitiesAfterLogin = [
+const AFTER_LOGIN = [
   ...ALWAYS,
   'ENABLE', // RFC 5161
   'CONDSTORE', // RFC 7162
@@ -35,3 +36,7 @@ export const capabilitiesAfterLogin = [
   'METADATA', // RFC 5464
   `APPENDLIMIT=${appendLimitBytes}`, // RFC 7889
 ].join(' ');
+
+export function capabilitiesAfterLogin({ messageIdentities }: Pick<MailStore, 'messageIdentities'>): string {
+  return messageIdentities.isOffered ? `${AFTER_LOGIN} OBJECTID` : AFTER_LOGIN; // RFC 8474
+}

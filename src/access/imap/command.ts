@@ -61,7 +61,10 @@ export interface CommandDefinition {
   readonly needsSelected: boolean;
   readonly announcement: Announcement;
   /** Reads all arguments; SyntaxFault when they are wrong. What comes back carries the command out. */
-  readonly prepare: (args: ArgumentReader, limits: SessionLimits) => (session: SessionContext) => Promise<Completion>;
+  readonly prepare: (
+    args: ArgumentReader,
+    limits: SessionLimits,
+  ) => (session: SessionContext, wasDone: boolean) => Promise<Completion>;
 }
 
 interface CommandParts<Arguments> {
@@ -70,6 +73,8 @@ interface CommandParts<Arguments> {
   readonly announcement?: Announcement;
   readonly parse: (args: ArgumentReader, limits: SessionLimits) => Arguments;
   readonly run: (session: SessionContext, args: Arguments) => Promise<Completion> | Completion;
+  /** In place of `run`, where another copy has done it (said-again.ts). Absent: a plain OK. */
+  readonly done?: (session: SessionContext, args: Arguments) => Completion;
 }
 
 export function defineCommand<Arguments>(parts: CommandParts<Arguments>): CommandDefinition {
@@ -80,7 +85,7 @@ export function defineCommand<Arguments>(parts: CommandParts<Arguments>): Comman
     prepare: (args, limits) => {
       const parsed = parts.parse(args, limits);
       args.end();
-      return async (session) => parts.run(session, parsed);
+      return async (session, wasDone) => (wasDone ? (parts.done?.(session, parsed) ?? {}) : parts.run(session, parsed));
     },
   };
 }

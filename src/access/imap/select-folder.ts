@@ -6,6 +6,7 @@ import { hasAny, rightsIn } from './folder-rights.ts';
 import { type SelectWish, tellChanges } from './resync.ts';
 import { SelectedFolder } from './selected-folder.ts';
 import { existingFolder } from './syntax/folder-name.ts';
+import { mailboxIdCode } from './syntax/object-ids.ts';
 import { untagged } from './wire/print.ts';
 import { SyntaxFault } from './wire/token.ts';
 
@@ -32,6 +33,8 @@ export async function selectFolder(session: SessionContext, wish: SelectWish, as
   out.text(untagged('OK', 'UIDs are valid', `UIDVALIDITY ${folder.uidValidity}`));
   out.text(untagged('OK', 'Predicted next UID', `UIDNEXT ${folder.uidNext}`));
   out.text(untagged('OK', 'Highest', `HIGHESTMODSEQ ${folder.highestModseq}`));
+  const mailboxId = mailboxIdCode(session.store, folder);
+  if (mailboxId !== undefined) out.text(untagged('OK', 'Its id', mailboxId));
   if (isNearlyFull(session, folder)) out.text(untagged('NO', 'The mailbox is nearly full', 'OVERQUOTA'));
   const unseen = await firstUnseen(session, folder, selected);
   if (unseen !== undefined) out.text(untagged('OK', 'First unseen', `UNSEEN ${unseen}`));

@@ -164,7 +164,7 @@ export class ImapSession implements SessionContext {
   /** Answers the login that led here: `tag` is the one of the LOGIN or AUTHENTICATE. */
   start(tag: string): Promise<void> {
     return this.#turn(async () => {
-      this.out.text(tagged(tag, 'OK', 'Logged in', `CAPABILITY ${capabilitiesAfterLogin}`));
+      this.out.text(tagged(tag, 'OK', 'Logged in', `CAPABILITY ${capabilitiesAfterLogin(this.store)}`));
       await this.#endAnswer();
     });
   }
@@ -353,7 +353,7 @@ export class ImapSession implements SessionContext {
     }
     const run = definition.prepare(args, this.limits);
     if (definition.needsSelected && this.#selected === undefined) throw new SyntaxFault('Select a folder first');
-    const completion = how === 'done' ? {} : await run(this);
+    const completion = await run(this, how === 'done');
     if (definition.announcement !== 'nothing') await this.#announce(definition.announcement === 'all');
     return { text: `${definition.name} completed`, ...completion };
   }

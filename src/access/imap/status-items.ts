@@ -5,10 +5,11 @@ import type { SessionContext } from './command.ts';
 import { nameInSession } from './other-users.ts';
 import { printFolderName } from './syntax/folder-name.ts';
 import { enableCondstore } from './syntax/modseq.ts';
+import { printMailboxId } from './syntax/object-ids.ts';
 import type { ArgumentReader } from './wire/arguments.ts';
 import { SyntaxFault } from './wire/token.ts';
 
-type Item = (folder: Folder, session: SessionContext) => number;
+type Item = (folder: Folder, session: SessionContext) => number | string;
 
 const items = new Map<string, Item>([
   ['MESSAGES', (folder) => folder.messageCount],
@@ -21,6 +22,7 @@ const items = new Map<string, Item>([
   ['DELETED', (folder, session) => session.store.deletedSum(folder.id).messages], // RFC 9208 4.1.4
   ['DELETED-STORAGE', (folder, session) => session.store.deletedSum(folder.id).sizeBytes],
   ['APPENDLIMIT', () => appendLimitBytes], // RFC 7889
+  ['MAILBOXID', (folder, { store }) => printMailboxId(store, folder)], // RFC 8474
 ]);
 
 /** STATUS is asked often and finds something recent seldom: only then are the messages listed. */

@@ -1,6 +1,8 @@
 /** A cluster of facts for the commands' tests: a story sets what is so, and what was asked is kept. */
+
 import assert from 'node:assert/strict';
 import { present } from '../../base/assert.ts';
+import { HIGHEST_LEVEL } from '../../base/format-levels.ts';
 import { Problem } from '../../base/problem.ts';
 import { call, encodeBody, type Method } from '../../base/wire/method.ts';
 import type { CopyView } from '../../cluster/copy-control.ts';
@@ -137,6 +139,8 @@ export class FakeCluster implements AdminContext {
   readonly progress: string[] = [];
   onProgress: (line: string) => void = () => undefined;
   readonly silentHosts = new Set<string>();
+  /** They do not say which format level they read. */
+  readonly oldHosts = new Set<string>();
   clocksAheadMs: Readonly<Record<string, number>> = {};
   acceptorPlaces: readonly AcceptorPlace[] = [
     { kind: 'host', name: ACTIVE },
@@ -355,7 +359,8 @@ export class FakeCluster implements AdminContext {
     return this.networks.hosts.map(({ name: host, isNode }) => {
       const reachable = !this.silentHosts.has(host);
       const clockAheadMs = this.clocksAheadMs[host] ?? 0;
-      return { host, roles: rolesOf(isNode), reachable, links: this.#linksOf(host), clockAheadMs };
+      const highestLevel = reachable && !this.oldHosts.has(host) ? HIGHEST_LEVEL : undefined;
+      return { host, roles: rolesOf(isNode), reachable, links: this.#linksOf(host), clockAheadMs, highestLevel };
     });
   }
 

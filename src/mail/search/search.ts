@@ -33,6 +33,7 @@ export type SearchKey =
   | { readonly key: 'uid' | 'sequence'; readonly set: UidSet }
   /** Changed at or after. */
   | { readonly key: 'modseq'; readonly modseq: number }
+  | { readonly key: 'emailId' | 'threadId'; readonly id: string }
   | { readonly key: 'not'; readonly child: SearchKey }
   | { readonly key: 'or' | 'and'; readonly children: readonly SearchKey[] };
 
@@ -52,6 +53,8 @@ export interface SearchableMessage {
   header(): readonly DecodedField[];
   /** decodedText of decoded-text.ts, folded by search-fold.ts: once for all texts that are looked for in it. */
   foldedText(): string;
+  /** As clients know it (RFC 8474). Absent: it has none. */
+  objectId?(key: 'emailId' | 'threadId'): string;
   /** The first Subject field, decoded, or its beginning, where that is cheaper to have than the header. */
   subject?(): string;
   /** What an index says about this message and `key`; undefined: it does not know. */
@@ -139,6 +142,9 @@ export function matches(key: SearchKey, message: SearchableMessage, known?: Know
       return key.set.has(message.sequence);
     case 'modseq':
       return message.modseq >= key.modseq;
+    case 'emailId':
+    case 'threadId':
+      return message.objectId?.(key.key) === key.id;
     case 'before':
     case 'on':
     case 'since':

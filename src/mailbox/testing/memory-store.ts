@@ -58,6 +58,8 @@ export class MemoryStore implements CopyStore {
     },
     addresses: () => new Map(),
     addressesOf: () => [],
+    senders: () => [],
+    setSenders: async () => undefined,
     account: () => ({ generation: 0, lockedMs: null }),
     accountsVersion: () => 0,
     countSent: async () => 'allowed',

@@ -3,6 +3,7 @@
  * commands work through (admin/context.ts): facts are gathered from the register and from every host, orders go to the
  * host that can carry them out.
  */
+
 import { gatherFacts } from '../../admin/cluster-facts.ts';
 import type { AdminContext, CopyReport } from '../../admin/context.ts';
 import {
@@ -17,6 +18,7 @@ import { execute } from '../../admin/registry.ts';
 import { withWarnings } from '../../admin/warnings.ts';
 import { ClusterWatch } from '../../admin/watching/cluster-watch.ts';
 import { present } from '../../base/assert.ts';
+import { HIGHEST_LEVEL } from '../../base/format-levels.ts';
 import { lookUntil } from '../../base/look-until.ts';
 import { isProblem, Problem } from '../../base/problem.ts';
 import { commandHosts, type Gate } from '../../base/wire/callers.ts';
@@ -136,6 +138,7 @@ export class AdminService {
         links: options.networks.status(),
         wallMs: clock.wallMs(),
         storageGroups: config.clusteredMailboxServer.storageGroups,
+        highestLevel: HIGHEST_LEVEL,
       })),
       answering(hostMethods.nudge, () => cluster.nudge()),
       answering(hostMethods.copyReports, () => this.#reports.local()),

@@ -2,9 +2,11 @@
  * What hosts say of themselves and of their copies, gathered for a command. One that does not answer in time is told as
  * silent: a status must come most of all when something hangs.
  */
+
 import type { CopyReport, HostProbe, HostReport } from '../../admin/context.ts';
 import { hostMethods } from '../../admin/host-methods.ts';
 import type { Clock } from '../../base/clock.ts';
+import { HIGHEST_LEVEL } from '../../base/format-levels.ts';
 import type { Logger } from '../../base/logger.ts';
 import { isProblem } from '../../base/problem.ts';
 import type { ClusterService } from '../../cluster/cluster-service.ts';
@@ -85,14 +87,21 @@ export class ClusterReports {
     return Promise.all(
       config.hosts.map(async ({ name, roles }) => {
         if (name === config.host)
-          return { host: name, reachable: true, roles, links: networks.status(), clockAheadMs: 0 };
+          return {
+            host: name,
+            reachable: true,
+            roles,
+            links: networks.status(),
+            clockAheadMs: 0,
+            highestLevel: HIGHEST_LEVEL,
+          };
         try {
           const askedMs = clock.wallMs();
           const answer = await links.ask(name, hostMethods.ping, undefined);
-          const { wallMs, links: heard = [], storageGroups } = answer;
+          const { wallMs, links: heard = [], storageGroups, highestLevel } = answer;
           const clockAheadMs = wallMs === undefined ? {} : { clockAheadMs: wallMs - (askedMs + clock.wallMs()) / 2 };
           const listed = storageGroups === undefined ? {} : { storageGroups };
-          return { host: name, reachable: true, roles, links: heard, ...clockAheadMs, ...listed };
+          return { host: name, reachable: true, roles, links: heard, highestLevel, ...clockAheadMs, ...listed };
         } catch (error) {
           if (!isProblem(error)) throw error;
           return { host: name, reachable: false, roles };

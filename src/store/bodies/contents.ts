@@ -107,6 +107,11 @@ export class Contents {
     return body.length === 0 ? head : Buffer.concat([head, ...body]);
   }
 
+  /** Its first `length` bytes, as Packs.glance gives them. */
+  uncheckedBeginning(packs: Pick<Packs, 'glance'>, length: number): Buffer {
+    return this.read({ read: (place, start = 0, end = place.sizeBytes) => packs.glance(place, start, end) }, 0, length);
+  }
+
   /** As of Packs. */
   checkOn(packs: Pick<Packs, 'checkOn'>, check: LongCheck): boolean {
     return packs.checkOn(this.#body.place, check);

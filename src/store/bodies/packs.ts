@@ -185,6 +185,16 @@ export class Packs {
     return this.#device.read(place.pack, place.position + start, length);
   }
 
+  /** The bytes [start, end) of a body as they lie there, for whoever gives none of them out. Problem('BodyDamaged') */
+  glance(place: BodyPlace, start: number, end: number): Buffer {
+    const length = Math.max(0, Math.min(end, place.sizeBytes) - start);
+    return this.#guarded(place, () => {
+      const bytes = this.readUnchecked(place, HEAD_BYTES + start, length);
+      if (bytes.length !== length) throw damaged(place);
+      return bytes;
+    });
+  }
+
   /** Bytes for the place `position` of a pack, beyond everything that is referred to. */
   write(pack: number, position: number, bytes: Uint8Array): void {
     this.#device.append(pack, position, bytes);

@@ -12,7 +12,7 @@ import { AssertionError, assert } from '../../base/assert.ts';
 import { isProblem, messageOf, Problem } from '../../base/problem.ts';
 import { PAGE_CACHE_KIB, WAL_KEPT_BYTES } from '../limits.ts';
 import { databaseProblem, diskProblemOf, explained, isUnreadable } from './database-problem.ts';
-import { MIGRATIONS, type MigratedTable, migratedTables, migrationsUpTo } from './migrations.ts';
+import { hasTable, MIGRATIONS, type MigratedTable, migrationsUpTo } from './migrations.ts';
 import { CheckedRows, enableRowSums, wholeRow } from './row-sum.ts';
 import { KNOWN_SCHEMAS, SCHEMA_VERSION, schemaAt } from './schema.ts';
 
@@ -63,6 +63,8 @@ export interface Tally {
   commandHalfCount: number;
   /** Of the one that was noted last. */
   commandLsn: number;
+  /** Bodies up to this id have had their turn (message-identities.ts). */
+  identifiedBodyId: number;
 }
 
 const EMPTY: Tally = {
@@ -88,6 +90,7 @@ const EMPTY: Tally = {
   commandHalfMs: 0,
   commandHalfCount: 0,
   commandLsn: 0,
+  identifiedBodyId: 0,
 };
 
 /** A database that the first release wrote has none of them. */
@@ -105,6 +108,7 @@ const LATER: ReadonlySet<string> = new Set([
   'commandHalfMs',
   'commandHalfCount',
   'commandLsn',
+  'identifiedBodyId',
 ]);
 
 export interface DatabaseOptions {
@@ -194,7 +198,7 @@ export class Database {
 
   /** Before its migration, a table reads as if it had no rows. */
   has(table: MigratedTable): boolean {
-    return migratedTables(this.#schemaVersion).includes(table);
+    return hasTable(this.#schemaVersion, table);
   }
 
   #compile(sql: string): StatementSync {
@@ -257,14 +261,25 @@ export class Database {
     this.#schemaVersion = version;
   }
 
-  /** Within a transaction. A step that was taken is not taken again: repair may have applied it behind a hole. */
-  migrate(version: number): void {
+  /**
+   * Within a transaction. A step that was taken is not taken again: repair may have applied it behind a hole. `fill`
+   * finds the step's tables.
+   */
+  migrate(version: number, fill?: (database: Database) => void): void {
     if (this.#schemaVersion >= version) return;
     const step = MIGRATIONS.find((each) => each.version > this.#schemaVersion);
     if (step?.version !== version)
       throw unusable(`this version knows no step from schema ${this.#schemaVersion} to ${version}. Update this host.`);
+    const before = this.#schemaVersion;
     this.#execute(step.sql);
     this.takeSchemaStep(version);
+    try {
+      fill?.(this);
+    } catch (error) {
+      // Repair goes on behind a savepoint.
+      this.#schemaVersion = before;
+      throw error;
+    }
   }
 
   countBodies(pack: number, delta: number): void {

@@ -49,9 +49,14 @@ test('migrations: every new table: its rows are digested, checked and salvaged',
   await store.deliver(newDelivery(1, ['anna@example.test']));
   const { connection } = database;
   for (const [name, { key, columns }] of Object.entries(MIGRATED_TABLES)) {
-    assert.equal(key[0], 'mailbox');
+    const types = connection
+      .prepare(`PRAGMA table_info(${name})`)
+      .all()
+      .map(({ type }) => type);
+    assert.equal(types[0], 'INTEGER', `${name}.${key[0]}`);
     const before = digestApplied(database).sha256;
-    connection.exec(`INSERT INTO ${name} VALUES (${columns.map(() => 1).join(', ')})`);
+    const values = columns.map((_, index) => (types[index] === 'BLOB' ? "x'01'" : 1));
+    connection.exec(`INSERT INTO ${name} VALUES (${values.join(', ')})`);
     assert.notEqual(digestApplied(database).sha256, before, name);
   }
   const file = { connection, name: 'database', sizeBytes: 0 };

@@ -5,8 +5,8 @@
  * A new database begins with the first schema too, because replay from zero must give what a year of service gave.
  *
  * Checks, repair and digests learn the tables from this list. They rely on two rules: a table is WITHOUT ROWID, and
- * its key begins with `mailbox`, with which its rows go. Its name is part of each row's checksum, so that a row found
- * on a stray page says whose it is.
+ * its key begins with an integer. Where that column is called `mailbox`, `folder` or `body`, the rows go with that one.
+ * The table's name is part of each row's checksum, so that a row found on a stray page says whose it is.
  *
  * A step that was released never changes, down to its white space: databases are compared with its text.
  */
@@ -27,11 +27,32 @@ export const MIGRATED_TABLES = {
   sent_count: table('mailbox from_ms', 'recipients is_refused'),
   directory_identity: table('mailbox', 'identity'),
   mailbox_setting: table('mailbox name', 'value'),
+  further_address: table('mailbox address_key', 'address is_held'),
+  removed_mailbox: table('mailbox', 'removed_ms'),
+  distribution_group: table('mailbox'),
+  forwarding: table('mailbox', 'keeps_copy'),
+  recipient: table('mailbox place', 'id'),
+  recipient_elsewhere: table('mailbox place', 'address'),
+  send_as: table('mailbox place', 'guid'),
+  moving_mailbox: table('mailbox', 'storage_group is_arriving'),
+  moving_address: table('mailbox kind address_key'),
+  arriving_folder: table('mailbox source_folder', 'folder'),
+  outgoing_state: table('folder uid', 'state'),
+  command: table('half_lsn id part', 'lsn answer'),
+  message_identity: table('body', 'email_id thread_id'),
 } as const satisfies Record<string, TableShape>;
 
 export type MigratedTable = keyof typeof MIGRATED_TABLES;
 
 const checksumOf = (name: MigratedTable): string => checksumColumn([`'${name}'`, ...MIGRATED_TABLES[name].columns]);
+
+/** `columns`: with their types. Part of the text of steps that were released. */
+const created = (name: MigratedTable, columns: string): string =>
+  `CREATE TABLE ${name} (${columns}, ${checksumOf(name)}, PRIMARY KEY (${MIGRATED_TABLES[name].key.join(', ')}))
+  STRICT, WITHOUT ROWID;`;
+
+/** The step that also moves rows: from `annotation` into its tables (annotated/leave-annotations.ts). */
+export const SCHEMA_VERSION_WITH_OWN_TABLES = 10;
 
 /** Versions and levels ascend. */
 export const MIGRATIONS: readonly Migration[] = [
@@ -78,7 +99,78 @@ CREATE TABLE mailbox_setting (
 ) STRICT, WITHOUT ROWID;
 `,
   },
+  {
+    version: SCHEMA_VERSION_WITH_OWN_TABLES,
+    level: neededLevel.migrations,
+    tables: [
+      'further_address',
+      'removed_mailbox',
+      'distribution_group',
+      'forwarding',
+      'recipient',
+      'recipient_elsewhere',
+      'send_as',
+      'moving_mailbox',
+      'moving_address',
+      'arriving_folder',
+      'outgoing_state',
+      'command',
+    ],
+    sql: `
+-- A removed mailbox keeps its addresses and does not hold them: others may have them meanwhile.
+${created('further_address', 'mailbox INTEGER, address_key TEXT, address TEXT NOT NULL, is_held INTEGER NOT NULL')}
+CREATE UNIQUE INDEX further_address_held ON further_address (address_key) WHERE is_held;
+${created('removed_mailbox', 'mailbox INTEGER, removed_ms INTEGER NOT NULL')}
+${created('distribution_group', 'mailbox INTEGER')}
+
+-- Who gets the mail of a group or of a mailbox that forwards: in this storage group, and elsewhere.
+${created('forwarding', 'mailbox INTEGER, keeps_copy INTEGER NOT NULL')}
+${created('recipient', 'mailbox INTEGER, place INTEGER, id INTEGER NOT NULL')}
+CREATE INDEX recipient_id ON recipient (id);
+${created('recipient_elsewhere', 'mailbox INTEGER, place INTEGER, address TEXT NOT NULL')}
+${created('send_as', 'mailbox INTEGER, place INTEGER, guid TEXT NOT NULL')}
+
+-- A mailbox that is in use in another storage group, and the addresses that lead to it.
+${created('moving_mailbox', 'mailbox INTEGER, storage_group TEXT, is_arriving INTEGER NOT NULL')}
+${created('moving_address', 'mailbox INTEGER, kind TEXT, address_key TEXT')}
+CREATE UNIQUE INDEX moving_address_key ON moving_address (kind, address_key);
+${created('arriving_folder', 'mailbox INTEGER, source_folder INTEGER, folder INTEGER NOT NULL')}
+
+${created('outgoing_state', 'folder INTEGER, uid INTEGER, state BLOB NOT NULL')}
+${created('command', 'half_lsn INTEGER, id BLOB, part INTEGER, lsn INTEGER NOT NULL, answer BLOB NOT NULL')}
+`,
+  },
+  {
+    version: 11,
+    level: neededLevel.messageIdentities,
+    tables: ['message_identity'],
+    // Its rows come in turns (messages/message-identities.ts).
+    sql: `
+${created('message_identity', 'body INTEGER, email_id BLOB NOT NULL, thread_id BLOB NOT NULL')}
+CREATE TRIGGER body_gone AFTER DELETE ON body BEGIN DELETE FROM message_identity WHERE body = old.id; END;
+`,
+  },
 ];
+
+const VERSIONS = new Map(MIGRATIONS.flatMap(({ version, tables }) => tables.map((name) => [name, version] as const)));
+
+export function hasTable(version: number, name: MigratedTable): boolean {
+  return version >= (VERSIONS.get(name) ?? Number.POSITIVE_INFINITY);
+}
+
+/** The table to whose rows those of this one belong. */
+export function ownerOf(name: MigratedTable): 'mailbox' | 'folder' | 'body' | undefined {
+  return (['mailbox', 'folder', 'body'] as const).find((owner) => owner === MIGRATED_TABLES[name].key[0]);
+}
+
+/** SQL, behind FROM: for each table that has an owner, the rows whose owner is not there. 0 stands for all. */
+export function strayRows(version: number): readonly { readonly name: MigratedTable; readonly rows: string }[] {
+  return migratedTables(version).flatMap((name) => {
+    const owner = ownerOf(name);
+    if (owner === undefined) return [];
+    return { name, rows: `${name} WHERE ${owner} <> 0 AND ${owner} NOT IN (SELECT id FROM ${owner})` };
+  });
+}
 
 /** The steps that a database of this schema version has behind it. */
 export function migrationsUpTo(version: number): readonly Migration[] {

@@ -278,15 +278,21 @@ export class DivergentTail {
 /** Who, or which folder, is to get a message. */
 type Asked = Pick<Extract<TailMessageState, { state: 'missing' }>, 'recipients' | 'place'>;
 
-type SilentFact = FactOf<
-  'EpochStarted' | 'TimePassed' | 'MessagePiece' | 'CommandNoted' | 'SchemaMigrated' | 'SentCounted'
->;
+/** By themselves they change nothing for anybody. */
+const SILENT_TYPES = [
+  'EpochStarted',
+  'TimePassed',
+  'MessagePiece',
+  'CommandNoted',
+  'SchemaMigrated',
+  'MessagesIdentified',
+  'SentCounted',
+] as const;
 
-/** By itself it changes nothing for anybody. */
+type SilentFact = FactOf<(typeof SILENT_TYPES)[number]>;
+
 function isSilent(fact: Fact): fact is SilentFact {
-  return ['EpochStarted', 'TimePassed', 'MessagePiece', 'CommandNoted', 'SchemaMigrated', 'SentCounted'].includes(
-    fact.type,
-  );
+  return SILENT_TYPES.some((type) => type === fact.type);
 }
 
 /** Undefined when everybody has it who was to get it. */

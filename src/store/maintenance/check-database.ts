@@ -6,7 +6,7 @@ import type { DatabaseSync } from 'node:sqlite';
 import { messageOf } from '../../base/problem.ts';
 import { FLAG_SEEN } from '../../mail/flags.ts';
 import { readTally, schemaVersionOf } from '../database/database.ts';
-import { migratedTables } from '../database/migrations.ts';
+import { type MigratedTable, ownerOf, strayRows } from '../database/migrations.ts';
 import { BODY_USES, nextBodyOf, UID_TOTAL_MASK } from '../database/schema.ts';
 import { ALL_MAILBOXES } from '../mailbox-keeping.ts';
 import type { Finding } from './finding.ts';
@@ -85,14 +85,13 @@ const rules: readonly string[] = [
    WHERE mailbox <> ${ALL_MAILBOXES} AND mailbox NOT IN (SELECT id FROM mailbox)`,
 ];
 
-const ownerRule = (table: string): string =>
-  `SELECT '${table} has a row of mailbox ' || mailbox || ', which is not there' FROM ${table}
-   WHERE mailbox <> ${ALL_MAILBOXES} AND mailbox NOT IN (SELECT id FROM mailbox)`;
+const ownerRule = ({ name, rows }: { readonly name: MigratedTable; readonly rows: string }): string =>
+  `SELECT '${name} has a row of ${ownerOf(name)} ' || ${ownerOf(name)} || ', which is not there' FROM ${rows}`;
 
 /** Of a database whose pages are whole: the rows that do not agree, at most a fixed number for each rule. */
 export function checkRows(file: DatabaseFile): readonly Finding[] {
   try {
-    const ownerRules = migratedTables(schemaVersionOf(file.connection)).map(ownerRule);
+    const ownerRules = strayRows(schemaVersionOf(file.connection)).map(ownerRule);
     const found = [...rules, ...ownerRules].flatMap((rule) => {
       const rows = file.connection.prepare(`${rule} LIMIT ${MAX_DATABASE_ERRORS}`).all();
       return rows.map((row) => wholeFile(file, String(Object.values(row)[0])));

@@ -6,7 +6,7 @@
 import type { DatabaseSync } from 'node:sqlite';
 import { FLAG_SEEN } from '../../mail/flags.ts';
 import { schemaVersionOf } from '../database/database.ts';
-import { migratedTables } from '../database/migrations.ts';
+import { strayRows } from '../database/migrations.ts';
 import {
   BODY_USES,
   NEXT_BODY,
@@ -18,7 +18,7 @@ import {
   UID_TOTAL_MASK,
 } from '../database/schema.ts';
 import { ALL_MAILBOXES } from '../mailbox-keeping.ts';
-import { PEOPLE } from '../people/people-queries.ts';
+import { PEOPLE } from '../people/people-notes.ts';
 import type { LostMessage } from './repair.ts';
 import type { LostRange } from './salvage.ts';
 
@@ -178,8 +178,7 @@ export function recount(target: DatabaseSync): void {
     UPDATE meta SET value = max(value, ${SCHEMA_VERSION_WITH_PIECES})
       WHERE name = 'schema_version' AND EXISTS (SELECT 1 FROM meta WHERE name = 'longPack' AND value > 0);
   `);
-  for (const table of migratedTables(schemaVersionOf(target)))
-    target.exec(`DELETE FROM ${table} WHERE mailbox <> ${ALL_MAILBOXES} AND mailbox NOT IN (SELECT id FROM mailbox)`);
+  for (const { rows } of strayRows(schemaVersionOf(target))) target.exec(`DELETE FROM ${rows}`);
 }
 
 function ids(target: DatabaseSync, sql: string): readonly number[] {

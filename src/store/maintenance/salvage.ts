@@ -57,7 +57,7 @@ function tablesOf(target: DatabaseSync): readonly Keyed[] {
   const migrated = migratedTables(schemaVersionOf(target));
   return [
     ...FIRST_TABLES,
-    ...migrated.map((table) => ({ table, key: 'mailbox', order: TABLES[table].key.join(', ') })),
+    ...migrated.map((table) => ({ table, key: TABLES[table].key[0] ?? '', order: TABLES[table].key.join(', ') })),
   ];
 }
 
@@ -119,8 +119,10 @@ function shortFolders(target: DatabaseSync): LostRange[] {
 }
 
 function highestKey({ table, key }: Keyed, highest: Highest): number {
-  if (table === 'body') return highest.bodyId;
-  return table === 'mailbox' || key === 'mailbox' ? highest.mailboxId : highest.folderId;
+  const counted = key === 'id' ? table : key;
+  if (counted === 'body') return highest.bodyId;
+  if (counted === 'folder') return highest.folderId;
+  return counted === 'mailbox' ? highest.mailboxId : Number.MAX_SAFE_INTEGER;
 }
 
 const KEPT_UNSOUND = 'does not agree with its checksum, and is kept as it is';

@@ -19,7 +19,7 @@ import { StorageGroup } from '../storage-group.ts';
 import { MemoryJournal } from '../testing/memory-journal.ts';
 import { MemoryPacks } from '../testing/memory-packs.ts';
 import { makeMailbox, makeWorld, newMessage, SIGNATURE, TestClock, type World } from '../testing/store-world.ts';
-import { commandId, OF_COMMANDS, type Once } from './command-memory.ts';
+import { commandId, type Once } from './command-memory.ts';
 
 const PIECES = { wholeBytes: 300, pieceBytes: 128, underWayBytes: 1_024 };
 const CONNECTION = Buffer.alloc(16, 5);
@@ -204,23 +204,29 @@ test('command memory: the database is opened again: what was done is known', asy
   rmSync(folder, { recursive: true });
 });
 
-test('command memory: ids are forgotten after hours, and what is forgotten does not count as not done', async () => {
-  const { store, clock, database } = worldOf();
-  const { inbox } = await makeMailbox(store, 'ada@example.test');
-  const sinceLsn = database.appliedLsn;
-  const idAt = (position: number) => commandId(CONNECTION, position);
-  const add = (position: number) => store.append(inbox.id, [newMessage('x')], { id: idAt(position) });
-  const answerTo = (position: number, saidSinceLsn: number) => store.answerTo({ id: idAt(position), saidSinceLsn });
-  await add(1);
-  clock.nowMs += COMMAND_HALF_MS;
-  await add(2);
-  assert.equal(answerTo(1, sinceLsn)?.pairs[0]?.target, 1);
-  const laterLsn = database.appliedLsn;
-  clock.nowMs += COMMAND_HALF_MS;
-  await add(3);
-  assert.throws(() => answerTo(1, sinceLsn), { code: 'CommandForgotten' });
-  assert.throws(() => answerTo(4, sinceLsn), { code: 'CommandForgotten' });
-  assert.equal(answerTo(5, laterLsn), undefined, 'it was certainly not done');
-  const kept = database.connection.prepare(`SELECT count(*) AS n FROM ${OF_COMMANDS}`).get();
-  assert.equal(kept?.['n'], 2);
-});
+for (const [formatLevel, table] of [
+  [5, 'annotation'],
+  [7, 'command'],
+] as const) {
+  test(`command memory: level ${formatLevel}: ids are forgotten after hours, and what is forgotten does not count as not done`, async () => {
+    const { store, clock, database } = makeWorld({ journal: new MemoryJournal({ formatLevel }) });
+    await store.migrate();
+    const { inbox } = await makeMailbox(store, 'ada@example.test');
+    const sinceLsn = database.appliedLsn;
+    const idAt = (position: number) => commandId(CONNECTION, position);
+    const add = (position: number) => store.append(inbox.id, [newMessage('x')], { id: idAt(position) });
+    const answerTo = (position: number, saidSinceLsn: number) => store.answerTo({ id: idAt(position), saidSinceLsn });
+    await add(1);
+    clock.nowMs += COMMAND_HALF_MS;
+    await add(2);
+    assert.equal(answerTo(1, sinceLsn)?.pairs[0]?.target, 1);
+    const laterLsn = database.appliedLsn;
+    clock.nowMs += COMMAND_HALF_MS;
+    await add(3);
+    assert.throws(() => answerTo(1, sinceLsn), { code: 'CommandForgotten' });
+    assert.throws(() => answerTo(4, sinceLsn), { code: 'CommandForgotten' });
+    assert.equal(answerTo(5, laterLsn), undefined, 'it was certainly not done');
+    const kept = database.connection.prepare(`SELECT count(*) AS n FROM ${table}`).get();
+    assert.equal(kept?.['n'], 2);
+  });
+}

@@ -6,16 +6,13 @@
  * Only what would do something else the second time needs it. Absolute flags, a subscription, an EXPUNGE leave the same
  * when they are done again, and are.
  *
- * It stands among the annotations, as people-queries.ts has it and for its reason. Ids are forgotten half by half, by
- * count and by the times in the records; no clock is looked at, so all copies forget the same. Whoever asks says since
- * when the command may have been done. So what was forgotten is never taken for what was not done.
+ * Ids are forgotten half by half, by count and by the times in the records; no clock is looked at, so all copies forget
+ * the same. Whoever asks says since when the command may have been done. So what was forgotten is never taken for what
+ * was not done.
  */
-import type { StatementSync } from 'node:sqlite';
 import { ByteReader, ByteWriter } from '../../base/bytes.ts';
 import { neededLevel } from '../../base/format-levels.ts';
 import { Problem } from '../../base/problem.ts';
-import type { Database } from '../database/database.ts';
-import { type CheckedRows, wholeRow } from '../database/row-sum.ts';
 import { runsOf } from '../database/uid-ranges.ts';
 import type { UidPairs } from '../facts.ts';
 import { COMMAND_ID_BYTES, type CommandAnswer, type CommandNoted, readAnswer } from './command-facts.ts';
@@ -36,50 +33,16 @@ export function commandId(connectionId: Buffer, position: number): Buffer {
   return new ByteWriter(COMMAND_ID_BYTES).raw(connectionId).u64(position).finish();
 }
 
-/** Ids of mailboxes count from 1 and never come here. */
-const COMMANDS = 0xff_ff_ff_fc;
-
-/** SQL, to be followed by a condition on the name. */
-export const OF_COMMANDS = `annotation WHERE mailbox = 0 AND folder = 0 AND owner = ${COMMANDS}`;
-export const INSERT_COMMAND = `INSERT INTO annotation VALUES (0, 0, ${COMMANDS}, ?, ?)`;
-/** In front of the answer: the LSN of the record. */
-export const LSN_BYTES = 8;
-
-/** Names of an earlier half come before those of a later one. */
-export function halfName(halfLsn: number): string {
-  return halfLsn.toString(16).padStart(14, '0');
-}
-
-export function commandName(halfLsn: number, { id, part = 0 }: Once): string {
-  return `${halfName(halfLsn)} ${id.toString('hex')} ${part}`;
-}
-
-export class CommandQueries {
-  readonly #database: Database;
-  readonly #rows: CheckedRows;
-  readonly #named: StatementSync;
-
-  constructor(database: Database) {
-    this.#database = database;
-    this.#rows = database.rows;
-    this.#named = database.prepare(`SELECT ${wholeRow('annotation')} FROM ${OF_COMMANDS} AND name = ?`);
-  }
-
-  /** Undefined: it was not done. Problem('CommandForgotten') */
-  answerTo(once: Once): CommandAnswer | undefined {
-    const { commandsFromLsn, commandHalfLsn } = this.#database.tally;
-    for (const halfLsn of [commandHalfLsn, commandsFromLsn]) {
-      const row = this.#rows.get('annotation', this.#named, commandName(halfLsn, once));
-      if (row !== undefined) return readAnswer(new ByteReader((row[4] as Uint8Array).subarray(LSN_BYTES)));
-    }
-    if (once.saidSinceLsn !== undefined && once.saidSinceLsn < commandsFromLsn) throw forgotten();
-    return undefined;
-  }
-}
-
 /** Undefined: it is to be done. Problem('CommandForgotten') */
-export function knownAnswer({ commands }: Present, once: Once | undefined): CommandAnswer | undefined {
-  return once && commands.answerTo(once);
+export function knownAnswer({ queries, tally }: Present, once: Once | undefined): CommandAnswer | undefined {
+  if (once === undefined) return undefined;
+  const { id, part = 0, saidSinceLsn } = once;
+  for (const halfLsn of [tally.commandHalfLsn, tally.commandsFromLsn]) {
+    const answer = queries.commands.answerTo({ halfLsn, id, part });
+    if (answer !== undefined) return readAnswer(new ByteReader(answer));
+  }
+  if (saidSinceLsn !== undefined && saidSinceLsn < tally.commandsFromLsn) throw forgotten();
+  return undefined;
 }
 
 /**

@@ -53,6 +53,7 @@ export class LastChanges {
       case 'MessagePiece':
       case 'CommandNoted':
       case 'SentCounted':
+      case 'MessagesIdentified':
         return [];
       default:
         return [undefined];

@@ -35,13 +35,11 @@ import type { KeepingQueries } from '../keeping/keeping-queries.ts';
 import { MAX_FOLDERS_PER_MAILBOX, MAX_MAILBOX_TEXT_BYTES, MAX_SUBSCRIPTIONS_PER_MAILBOX } from '../limits.ts';
 import type { Folder, SpecialUse } from '../mail-store.ts';
 import type { Queries } from '../queries.ts';
-import type { CommandQueries } from './command-memory.ts';
 
 /** What a plan may look at. */
 export interface Present {
   readonly queries: Queries;
   readonly keeping: KeepingQueries;
-  readonly commands: CommandQueries;
   readonly plain: PlainMailboxes;
   readonly inboxes: InboxEnds;
   readonly tally: Readonly<Tally>;
@@ -159,8 +157,9 @@ function checkTexts(...texts: readonly string[]): void {
   throw new Problem('MailboxInvalid', 'Cannot change the mailbox: a text is too long. Shorten it.');
 }
 
-function checkMailbox(present: Present, mailboxId: number): void {
-  if (present.queries.mailboxById(mailboxId) !== undefined) return;
+/** A group has no folders: with one it could not be removed. */
+function checkMailbox({ queries }: Present, mailboxId: number): void {
+  if (queries.mailboxById(mailboxId) !== undefined && !queries.people.isGroup(mailboxId)) return;
   throw new Problem('MailboxNotFound', `Cannot find mailbox ${mailboxId}: it does not exist.`);
 }
 

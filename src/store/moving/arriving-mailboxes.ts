@@ -15,10 +15,9 @@ import type { Fact, MergedMessage } from '../facts.ts';
 import { planEndOfMailbox, planPurge } from '../keeping/plan-keeping.ts';
 import { CHANGE_SLICE_MESSAGES } from '../limits.ts';
 import type { Folder, MessageRow } from '../mail-store.ts';
-import { WHOLE_MAILBOX } from '../mailbox-keeping.ts';
 import { mailboxesServed } from '../messages/delivery-memory.ts';
 import type { Present } from '../messages/plan-folders.ts';
-import { ARRIVING, expectedName, MOVED_TO, movedName, PEOPLE } from '../people/people-queries.ts';
+import { ARRIVING, fromName, MOVED_TO, movingNote, peopleNote } from '../people/people-notes.ts';
 import { keywordColumn, REMOVED_KEY } from '../queries.ts';
 import type { FolderOutline, MovedDeliveries, MovedFolder, MovedMailbox, MovedMessage } from './moving-mailbox.ts';
 import { planArrivalOfFolders, planIdentity, planSettings } from './plan-arrival.ts';
@@ -28,8 +27,6 @@ export type MovedPlace = Pick<MovedFolder, 'id' | 'name' | 'uidValidity'> & {
   /** Of the mailbox. */
   readonly guid: string;
 };
-
-const notes = { type: 'AnnotationsSet', folderId: WHOLE_MAILBOX, ownerId: PEOPLE } as const;
 
 export class ArrivingMailboxes {
   readonly #port: ChangePort;
@@ -98,8 +95,7 @@ export class ArrivingMailboxes {
         return { ...message, removedMs: missing[index]?.removedMs ?? 0 };
       });
       const facts: Fact[] = [{ type: 'ItemsArrived', mailboxId, folderId, folderName: place.name, items }];
-      const note = { name: fromName(place.id), value: Buffer.from(String(folderId)) };
-      if (known === undefined) facts.push({ ...notes, mailboxId, values: [note] });
+      if (known === undefined) facts.push(peopleNote(mailboxId, { [fromName(place.id)]: String(folderId) }));
       return { facts, result: undefined };
     });
   }
@@ -120,12 +116,11 @@ export class ArrivingMailboxes {
   expect(mailbox: MovedMailbox): Promise<void> {
     return this.#port.change((state) => {
       checkFree(state, mailbox);
-      const value = Buffer.from(String(this.#idOf(mailbox.guid)));
+      const mailboxId = this.#idOf(mailbox.guid);
       const keys = keysOf(mailbox).filter((key) => !state.queries.people.isExpected(key));
-      const values = keys.map((key) => ({ name: expectedName(key), value }));
-      if (values.length > 0) this.#port.record([{ ...notes, mailboxId: 0, values }]);
+      if (keys.length > 0) this.#port.record([movingNote('expected', keys, mailboxId)]);
       // Nor that its person has no mailbox: he would get a new one.
-      for (const fact of planIdentity(state, this.#idOf(mailbox.guid), mailbox)) this.#port.record([fact]);
+      for (const fact of planIdentity(state, mailboxId, mailbox)) this.#port.record([fact]);
     });
   }
 
@@ -138,13 +133,13 @@ export class ArrivingMailboxes {
       const mailboxId = this.#idOf(guid);
       const keys = keysOf(mailbox);
       const named = (each: string) => ({ address: each, key: canonicalAddress(each) });
-      const over = keys.flatMap((key) => [expectedName(key), movedName(key)]);
-      const origins = mailbox.folders.map(({ id }) => fromName(id));
+      const over = [ARRIVING, MOVED_TO, ...mailbox.folders.map(({ id }) => fromName(id))];
       this.#port.record([
         ...planSettings(state, mailboxId, mailbox),
         { type: 'MailboxNamed', mailboxId, displayName, address: named(address), others: otherAddresses.map(named) },
-        { ...notes, mailboxId: 0, values: over.map((name) => ({ name, value: null })) },
-        { ...notes, mailboxId, values: [ARRIVING, MOVED_TO, ...origins].map((name) => ({ name, value: null })) },
+        movingNote('expected', keys, null),
+        movingNote('moved', keys, null),
+        peopleNote(mailboxId, Object.fromEntries(over.map((name) => [name, null]))),
       ]);
     });
   }
@@ -159,7 +154,7 @@ export class ArrivingMailboxes {
     }
     if (!known.isRemoved) throw new Problem('MailboxExists', `Cannot move ${mailbox.address}: it is here already.`);
     const { id } = known.mailbox;
-    if (state.queries.people.markOf(id, ARRIVING) === undefined) {
+    if (!state.queries.people.moveOf(id).isArriving) {
       // It was here once and went away. Somebody may still bring its mail: in no moment is it unknown here.
       const { facts } = planEndOfMailbox(state, id);
       this.#port.record(facts);
@@ -182,7 +177,6 @@ export class ArrivingMailboxes {
   #beginning({ tally, wallMs }: Present, mailbox: MovedMailbox, from: string): readonly Fact[] {
     const { guid, address, displayName, credential, createdMs } = mailbox;
     const id = tally.nextMailboxId;
-    const leadsHere = Buffer.from(String(id));
     const folders = mailbox.folders.flatMap(({ name, uidValidity, specialUse }) =>
       uidValidity === null ? [] : [{ name, uidValidity, specialUse }],
     );
@@ -191,15 +185,8 @@ export class ArrivingMailboxes {
     return [
       { type: 'MailboxCreated', id, ...whose, folders: made },
       { type: 'MailboxRemoved', mailboxId: id, removedMs: wallMs },
-      {
-        ...notes,
-        mailboxId: id,
-        values: [
-          { name: ARRIVING, value: Buffer.alloc(0) },
-          { name: MOVED_TO, value: Buffer.from(from) },
-        ],
-      },
-      { ...notes, mailboxId: 0, values: keysOf(mailbox).map((key) => ({ name: movedName(key), value: leadsHere })) },
+      peopleNote(id, { [ARRIVING]: '', [MOVED_TO]: from }),
+      movingNote('moved', keysOf(mailbox), id),
     ];
   }
 
@@ -235,8 +222,7 @@ export class ArrivingMailboxes {
   #idOf(guid: string): number {
     const { queries } = this.#port.present();
     const found = queries.mailboxByGuid(guid);
-    if (found?.isRemoved === true && queries.people.markOf(found.mailbox.id, ARRIVING) !== undefined)
-      return found.mailbox.id;
+    if (found?.isRemoved === true && queries.people.moveOf(found.mailbox.id).isArriving) return found.mailbox.id;
     throw notPrepared(guid);
   }
 
@@ -249,14 +235,8 @@ export class ArrivingMailboxes {
   /** Undefined: nothing of it is here yet. */
   #placeOfItems(state: Present, place: MovedPlace): number | undefined {
     if (place.uidValidity !== null) return this.#folderAt(state, place).id;
-    const noted = state.queries.people.markOf(this.#idOf(place.guid), fromName(place.id));
-    return noted === undefined ? undefined : Number(noted);
+    return state.queries.people.arrivingFolder(this.#idOf(place.guid), place.id);
   }
-}
-
-/** Of the note in which folder the items lie that come from a deleted one. */
-function fromName(folderId: number): string {
-  return `from ${folderId}`;
 }
 
 function keysOf({ address, otherAddresses }: MovedMailbox): readonly string[] {

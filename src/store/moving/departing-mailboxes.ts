@@ -18,7 +18,7 @@ import type { Folder } from '../mail-store.ts';
 import { ANYONE, WHOLE_MAILBOX } from '../mailbox-keeping.ts';
 import type { Present } from '../messages/plan-folders.ts';
 import type { ToldMessages } from '../messages/told-messages.ts';
-import { MOVED_TO, movedName, PEOPLE } from '../people/people-queries.ts';
+import { MOVED_TO, movingNote, peopleNote, sendersNote } from '../people/people-notes.ts';
 import { planRecipientLeft } from '../people/plan-recipients.ts';
 import type {
   FolderOutline,
@@ -73,7 +73,7 @@ export class DepartingMailboxes {
     const state = this.#port.present();
     const { queries, keeping } = state;
     const found = queries.mailboxByGuid(guid);
-    const leftFor = found && queries.people.markOf(found.mailbox.id, MOVED_TO);
+    const leftFor = found && queries.people.moveOf(found.mailbox.id).storageGroup;
     if (found === undefined || (found.isRemoved && leftFor === undefined)) throw notFound(guid);
     const { lockedMs } = queries.accounts.of(found.mailbox.id);
     const { id, address, displayName, credential, createdMs } = found.mailbox;
@@ -93,7 +93,7 @@ export class DepartingMailboxes {
       ...(lockedMs !== null && { lockedMs }),
       ties: tiesOf(state, id),
       subscriptions: queries.subscriptions(id),
-      annotations: annotationsOf(state, id, WHOLE_MAILBOX),
+      annotations: [...annotationsOf(state, id, WHOLE_MAILBOX), ...sendersOf(state, id)],
       folders: this.#folders(state, id),
     };
     return { mailbox, digest: digestOf(mailbox), leftFor: found.isRemoved ? (leftFor ?? null) : null };
@@ -158,14 +158,12 @@ export class DepartingMailboxes {
       if (leftFor !== null) return leftFor === storageGroup;
       if (present !== digest && !present.startsWith(`${digest}${FOLDERS_APART}`)) return false;
       const mailboxId = state.queries.mailboxByGuid(guid)?.mailbox.id ?? 0;
-      const names = [mailbox.address, ...mailbox.otherAddresses].map((each) => movedName(canonicalAddress(each)));
-      const leadsHere = Buffer.from(String(mailboxId));
-      const place = { type: 'AnnotationsSet', folderId: WHOLE_MAILBOX, ownerId: PEOPLE } as const;
+      const keys = [mailbox.address, ...mailbox.otherAddresses].map((each) => canonicalAddress(each));
       this.#port.record([
         ...planRecipientLeft(state, { id: mailboxId, address: mailbox.address }),
         { type: 'MailboxRemoved', mailboxId, removedMs: state.wallMs },
-        { ...place, mailboxId, values: [{ name: MOVED_TO, value: Buffer.from(storageGroup) }] },
-        { ...place, mailboxId: 0, values: names.map((name) => ({ name, value: leadsHere })) },
+        peopleNote(mailboxId, { [MOVED_TO]: storageGroup }),
+        movingNote('moved', keys, mailboxId),
       ]);
       return true;
     });
@@ -211,6 +209,12 @@ function annotationsOf({ keeping }: Present, mailboxId: number, folderId: number
       return { owner: owner === mailboxId ? null : owner, name, value: value.toString('base64') };
     }),
   );
+}
+
+/** Who may send as it goes along in the form of its record, which every version takes. */
+function sendersOf({ queries }: Present, mailboxId: number): MovedAnnotation[] {
+  const { ownerId: owner, values } = sendersNote(mailboxId, queries.people.sendersOf(mailboxId));
+  return values.flatMap(({ name, value }) => (value === null ? [] : { owner, name, value: value.toString('base64') }));
 }
 
 function tiesOf({ queries, keeping }: Present, mailboxId: number): MailboxTies {

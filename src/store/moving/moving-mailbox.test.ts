@@ -64,10 +64,10 @@ function seenIn(store: StorageGroup, address: string): object {
   });
   const limits = store.settings.limits(id);
   const { usedBytes, usedMessages } = store.settings.quota(id);
-  const others = store.people.addressesOf(id);
+  const others = [...store.people.addressesOf(id), ...store.people.senders(id)];
   const subscriptions = store.subscriptions(id);
   const notes = [0, ...store.folders(id).map((folder) => folder.id)].map((folderId) =>
-    [0, id, 0xff_ff_ff_fd].map((owner) =>
+    [0, id].map((owner) =>
       store.settings
         .annotations({ mailboxId: id, folderId, owner })
         .map(({ name, value }) => `${name} ${value.toString()}`),
@@ -119,9 +119,8 @@ async function furnish(store: StorageGroup): Promise<string> {
   await store.settings.setAnnotations([
     { place, values },
     { place: { ...place, owner: mailbox.id }, values },
-    // As directory/send-as.ts notes who may send as her.
-    { place: { ...place, folderId: 0, owner: 0xff_ff_ff_fd }, values },
   ]);
+  await store.people.setSenders(mailbox.id, ['the guid of her secretary']);
   return mailbox.guid;
 }
 

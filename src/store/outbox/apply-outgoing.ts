@@ -4,24 +4,24 @@
  */
 import type { StatementSync } from 'node:sqlite';
 import type { Database } from '../database/database.ts';
-import { expectRows } from '../database/record-problem.ts';
+import { impossible } from '../database/record-problem.ts';
 import { SCHEMA_VERSION_WITH_OUTBOX } from '../database/schema.ts';
 import type { FolderEvent } from '../mail-store.ts';
 import { ALL_MAILBOXES, SHARED, WHOLE_MAILBOX } from '../mailbox-keeping.ts';
 import type { MessageWriter } from '../messages/apply-messages.ts';
+import type { Queries } from '../queries.ts';
 import type { OutgoingAccepted, OutgoingChanged, OutgoingRemoved, SendingSet } from './outgoing-facts.ts';
-
-/** Of the annotation that says how a message of the outbox stands; its owner is the message's UID. */
-export const STATE_NAME = 'state';
 
 export class OutgoingWriter {
   readonly #database: Database;
+  readonly #queries: Queries;
   readonly #messages: MessageWriter;
   readonly #countOutbox: StatementSync;
   readonly #set: StatementSync;
   readonly #forget: StatementSync;
 
-  constructor(database: Database, messages: MessageWriter) {
+  constructor(database: Database, queries: Queries, messages: MessageWriter) {
+    this.#queries = queries;
     this.#database = database;
     this.#messages = messages;
     this.#countOutbox = database.prepare(`INSERT OR IGNORE INTO mailbox_usage VALUES (${ALL_MAILBOXES}, 0, 0)`);
@@ -38,18 +38,17 @@ export class OutgoingWriter {
     const targets = [{ mailboxId: ALL_MAILBOXES, folderId, uid, recipient: '' }];
     const delivered = { ...delivery, type: 'MessageDelivered', internalDateMs: fact.acceptedMs, targets } as const;
     const events = this.#messages.delivered(delivered, lsn);
-    this.#set.run(ALL_MAILBOXES, folderId, uid, STATE_NAME, state);
+    this.#queries.outgoing.set(folderId, uid, state);
     return events;
   }
 
   changed({ folderId, uid, state }: OutgoingChanged): FolderEvent[] {
-    this.#set.run(ALL_MAILBOXES, folderId, uid, STATE_NAME, state);
+    this.#queries.outgoing.set(folderId, uid, state);
     return [];
   }
 
   removed({ folderId, uid }: OutgoingRemoved, lsn: number): FolderEvent[] {
-    const state = this.#forget.run(ALL_MAILBOXES, folderId, uid, STATE_NAME);
-    expectRows(1, state, 'how the message stands');
+    if (!this.#queries.outgoing.remove(folderId, uid)) throw impossible(`message ${uid} is not in the outbox`);
     return this.#messages.expunged({ type: 'MessagesExpunged', folderId, ranges: [{ first: uid, last: uid }] }, lsn);
   }
 

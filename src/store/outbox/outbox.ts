@@ -2,9 +2,8 @@
  * Mail of a storage group's people that leaves, until every recipient has it or its sender knows why not. It is a fact
  * like all mail: on every copy before its sender hears a success, and there after every takeover.
  *
- * The outbox is a folder that belongs to no mailbox, and how a message stands is an annotation beside it. So everything
- * that looks after messages (packs, checks, repair, seeds, backups) looks after these as well. Rejected: tables of its
- * own, which each of those would have to learn.
+ * The outbox is a folder that belongs to no mailbox. So everything that looks after messages (packs, checks, repair,
+ * seeds, backups) looks after these as well. How each stands is a row beside it (outgoing-rows.ts).
  *
  * How mail leaves (send connectors) stands here too: a password in it is as well kept as the mail.
  */
@@ -15,9 +14,8 @@ import { decodeOutgoing, encodeOutgoing, type OutgoingMessage } from '../../mail
 import type { ChangePort } from '../database/change-port.ts';
 import { MAX_SENDING_SETTINGS } from '../limits.ts';
 import type { Folder, MessageSource } from '../mail-store.ts';
-import { ALL_MAILBOXES, type Annotation } from '../mailbox-keeping.ts';
+import type { Annotation } from '../mailbox-keeping.ts';
 import type { Present } from '../messages/plan-folders.ts';
-import { STATE_NAME } from './apply-outgoing.ts';
 import { outboxOf, planOutgoing, settingsOf } from './plan-outgoing.ts';
 
 export interface OutgoingContents extends MessageSource {
@@ -124,10 +122,9 @@ export class StoredOutbox implements Outbox {
   }
 }
 
-function stateOf({ keeping }: Present, { id: folderId }: Folder, uid: number): OutgoingMessage | undefined {
-  const kept = keeping.annotations({ mailboxId: ALL_MAILBOXES, folderId, owner: uid });
-  const state = kept.find(({ name }) => name === STATE_NAME);
-  return state && decodeOutgoing(state.value);
+function stateOf({ queries }: Present, folder: Folder, uid: number): OutgoingMessage | undefined {
+  const state = queries.outgoing.stateOf(folder.id, uid);
+  return state && decodeOutgoing(state);
 }
 
 function tooManySettings(): Problem {

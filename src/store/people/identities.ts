@@ -13,7 +13,6 @@ import type { Mailbox } from '../mail-store.ts';
 import type { Present } from '../messages/plan-folders.ts';
 import { ToldMessages } from '../messages/told-messages.ts';
 import type { NameChange } from './people.ts';
-import { ARRIVING } from './people-queries.ts';
 import { planNames } from './plan-people.ts';
 
 /** The mailbox or group that has an address. */
@@ -67,7 +66,7 @@ export class StoredIdentities implements Identities {
     const id = queries.identities.mailboxOf(identity);
     if (id === undefined) return undefined;
     const mailbox = queries.mailboxById(id);
-    if (mailbox === undefined && queries.people.markOf(id, ARRIVING) !== undefined) {
+    if (mailbox === undefined && queries.people.moveOf(id).isArriving) {
       const arriving = queries.removedMailboxes().find((each) => each.id === id);
       if (arriving !== undefined) this.holderOf(arriving.address);
     }

@@ -4,7 +4,6 @@
  */
 import type { StatementSync } from 'node:sqlite';
 import type { Database } from '../database/database.ts';
-import { migratedTables } from '../database/migrations.ts';
 import { type Row, wholeRow } from '../database/row-sum.ts';
 import type { FolderEvent } from '../mail-store.ts';
 import type { IdentityBound } from './identity-facts.ts';
@@ -38,7 +37,7 @@ export class IdentityRows {
 
   #find(column: 'mailbox' | 'identity', value: number | string): Row | undefined {
     const database = this.#database;
-    if (!migratedTables(database.schemaVersion).includes(TABLE)) return undefined;
+    if (!database.has(TABLE)) return undefined;
     this.#byColumn[column] ??= database.prepare(`SELECT ${wholeRow(TABLE)} FROM ${TABLE} WHERE ${column} = ?`);
     return database.rows.get(TABLE, this.#byColumn[column], value);
   }

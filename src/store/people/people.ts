@@ -13,7 +13,7 @@ import type { Mailbox } from '../mail-store.ts';
 import type { Present } from '../messages/plan-folders.ts';
 import type { Account } from './account-facts.ts';
 import { type Identities, StoredIdentities } from './identities.ts';
-import { ARRIVING } from './people-queries.ts';
+import { sendersNote } from './people-notes.ts';
 import { limitedAddresses, planEndOfSessions, planLock, planSending, type SendingVerdict } from './plan-account.ts';
 import { planNames, planReturnOfMailbox } from './plan-people.ts';
 import { planForwarding, planGroup, planMembers } from './plan-recipients.ts';
@@ -90,6 +90,11 @@ export interface People {
   refusal(recipient: string, sizeBytes: number): ReturnType<typeof planRefusal>;
   /** True: nothing is refused to this recipient until `onChange` is called, which is once at most. */
   takesEverything(recipient: string, onChange: () => void): boolean;
+
+  /** GUIDs of those who may send as this mailbox or group, beside its owner. */
+  senders(id: number): readonly string[];
+  /** Problem('MailboxNotFound') */
+  setSenders(id: number, guids: readonly string[]): Promise<void>;
 
   /** Its mailbox comes from another storage group and will be served here at any moment. */
   isExpected(address: string): boolean;
@@ -176,7 +181,7 @@ export class StoredPeople implements People {
 
   removed(): readonly RemovedMailbox[] {
     const { people } = this.#queries;
-    return this.#queries.removedMailboxes().filter(({ id }) => people.markOf(id, ARRIVING) === undefined);
+    return this.#queries.removedMailboxes().filter(({ id }) => !people.moveOf(id).isArriving);
   }
 
   bringBack(mailboxId: number, address: string | null): Promise<Mailbox> {
@@ -208,6 +213,17 @@ export class StoredPeople implements People {
     if (plain.byAddress(recipient) === undefined) return false;
     plain.onNextChange(onChange);
     return true;
+  }
+
+  senders(id: number): readonly string[] {
+    return this.#queries.people.sendersOf(id);
+  }
+
+  setSenders(id: number, guids: readonly string[]): Promise<void> {
+    return this.#port.change(({ queries }) => {
+      if (queries.mailboxById(id) === undefined) throw notFound(id);
+      this.#port.record([sendersNote(id, guids)]);
+    });
   }
 
   isExpected(address: string): boolean {

@@ -10,11 +10,10 @@ import { type FurtherRecipients, leadsTo, NO_RECIPIENTS, recipientsOf } from '..
 import type { Fact } from '../facts.ts';
 import { EARLIER_GROUP_PEOPLE, MAX_GROUP_PEOPLE } from '../limits.ts';
 import type { Mailbox } from '../mail-store.ts';
-import { WHOLE_MAILBOX } from '../mailbox-keeping.ts';
 import type { Present } from '../messages/plan-folders.ts';
 import type { ForwardingChange, MembersChange, NewGroup } from './people.ts';
 import type { GroupCreated } from './people-facts.ts';
-import { ELSEWHERE, PEOPLE } from './people-queries.ts';
+import { ELSEWHERE, peopleNote } from './people-notes.ts';
 
 const GUID_BYTES = 16;
 
@@ -102,9 +101,8 @@ export function recipientsSet(
   const { keepsCopy, recipientIds, elsewhere: addresses } = after;
   const here: Fact = { type: 'TakersSet', mailboxId, keepsCopy, recipientIds };
   if (addresses.length === 0 && (before ?? NO_RECIPIENTS).elsewhere.length === 0) return [here];
-  const value = addresses.length === 0 ? null : Buffer.from(JSON.stringify({ keepsCopy, addresses }));
-  const place = { mailboxId, folderId: WHOLE_MAILBOX, ownerId: PEOPLE };
-  return [here, { type: 'AnnotationsSet', ...place, values: [{ name: ELSEWHERE, value }] }];
+  const value = addresses.length === 0 ? null : JSON.stringify({ keepsCopy, addresses });
+  return [here, peopleNote(mailboxId, { [ELSEWHERE]: value })];
 }
 
 /** The people behind these members, or the members, whichever are more. */

@@ -213,6 +213,9 @@ function printItem(answer: AnswerBytes, folder: SelectedFolder, message: Fetched
       return answer.text(printFlags(row, folder.isRecent(row.uid)));
     case 'modseq':
       return answer.text(printModseq(row));
+    case 'emailId':
+    case 'threadId':
+      return answer.text(`${kind.toUpperCase()} (${message.objectId(kind)})`);
     case 'internalDate':
       return answer.text(`INTERNALDATE "${formatInternalDate(row.internalDateMs)}"`);
     case 'size':

@@ -8,6 +8,7 @@ import { SyntaxFault } from '../wire/token.ts';
 
 export type FetchItem =
   | { readonly kind: 'uid' | 'flags' | 'internalDate' | 'size' | 'envelope' | 'body' | 'bodyStructure' | 'modseq' }
+  | { readonly kind: 'emailId' | 'threadId' }
   | SectionItem;
 
 export interface SectionItem {
@@ -36,6 +37,8 @@ const simpleItems = new Map<string, FetchItem>([
   ['INTERNALDATE', { kind: 'internalDate' }],
   ['RFC822.SIZE', { kind: 'size' }],
   ['MODSEQ', { kind: 'modseq' }],
+  ['EMAILID', { kind: 'emailId' }],
+  ['THREADID', { kind: 'threadId' }],
   ['ENVELOPE', { kind: 'envelope' }],
   ['BODY', { kind: 'body' }],
   ['BODYSTRUCTURE', { kind: 'bodyStructure' }],

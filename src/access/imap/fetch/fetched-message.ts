@@ -3,6 +3,7 @@ import type { MessageStructure } from '../../../mail/message/mime.ts';
 import type { ByteRange } from '../../../mail/message/section.ts';
 import type { KeptStructure, MailStore, MessageRow } from '../../../store/mail-store.ts';
 import type { SessionContext } from '../command.ts';
+import { type ObjectKey, objectIdOf } from '../syntax/object-ids.ts';
 import type { AnswerBytes } from '../wire/answer-bytes.ts';
 import type { KnownStructures } from './known-structures.ts';
 import { printBody } from './print-structure.ts';
@@ -28,6 +29,11 @@ export class FetchedMessage {
   keptStructure(): KeptStructure {
     this.#keptStructure ??= this.#store.keptStructure(this.row.bodyId);
     return this.#keptStructure;
+  }
+
+  /** Problem('BodyDamaged') */
+  objectId(key: ObjectKey): string {
+    return objectIdOf(this.#store, this.row.bodyId, key);
   }
 
   printBodyStructure(answer: AnswerBytes): void {

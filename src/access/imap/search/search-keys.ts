@@ -74,6 +74,8 @@ const readers = new Map<string, KeyReader>([
   ['UNKEYWORD', (args) => not(readKeyword(args))],
   ['HEADER', readHeader],
   ['MODSEQ', readModseqKey],
+  ['EMAILID', readObjectId('emailId')],
+  ['THREADID', readObjectId('threadId')],
   ['UID', readUids],
   ['NOT', (args, depth) => not(readKey(args, depth + 1))],
   ['OR', readOr],
@@ -98,6 +100,15 @@ function readSize(key: (typeof sizes)[number]): KeyReader {
   return (args) => {
     const sizeBytes = args.number();
     return () => ({ key, sizeBytes });
+  };
+}
+
+/** RFC 8474 6 */
+function readObjectId(key: 'emailId' | 'threadId'): KeyReader {
+  return (args) => {
+    const id = args.word();
+    if (!/^[\w-]{1,255}$/.test(id)) throw new SyntaxFault('Not an id');
+    return () => ({ key, id });
   };
 }
 

@@ -8,6 +8,7 @@ import type { ContentKey, SearchableMessage } from '../../../mail/search/search.
 import { foldForSearch } from '../../../mail/search/search-fold.ts';
 import type { MailStore, MessageRow } from '../../../store/mail-store.ts';
 import type { SelectedFolder } from '../selected-folder.ts';
+import { type ObjectKey, objectIdOf } from '../syntax/object-ids.ts';
 import type { IndexedSearch } from './indexed-search.ts';
 
 export class SearchedMessage implements SearchableMessage {
@@ -62,6 +63,10 @@ export class SearchedMessage implements SearchableMessage {
   get headerBytes(): number {
     this.#headerBytes ??= this.#store.structure(this.#row.bodyId).root.headerEnd;
     return this.#headerBytes;
+  }
+
+  objectId(key: ObjectKey): string {
+    return objectIdOf(this.#store, this.#row.bodyId, key);
   }
 
   header(): readonly DecodedField[] {

@@ -239,6 +239,23 @@ test('version: one host is updated, then the other: the level is raised when bot
   await assert.rejects(run(cluster, 'Set-ClusterVersion', { FormatLevel: 1 }), { code: 'FormatLevelNotRaised' });
 });
 
+test('version: the nodes are updated, and a hub is not, or is away: the level stays, and the hub is named', async () => {
+  const cluster = new FakeCluster();
+  const ran = { incarnation: 1, lease: 1, formats: { lowest: 1, highest: 7, software: '1.7.0' } };
+  cluster.nodes = { [ACTIVE]: ran, [PASSIVE]: ran };
+  for (const [hosts, message] of [
+    [cluster.oldHosts, /to 7: hub1 runs a version that does not read it/],
+    [cluster.silentHosts, /to 7: hub1 does not answer.*Remove-ClusterNode/],
+  ] as const) {
+    hosts.add('hub1');
+    assert.equal((await run(cluster, 'Get-ClusterVersion'))[0]?.['CanRaiseTo'], null);
+    await assert.rejects(run(cluster, 'Set-ClusterVersion'), { code: 'FormatLevelNotRead', message });
+    hosts.clear();
+  }
+  await run(cluster, 'Set-ClusterVersion');
+  assert.equal((await run(cluster, 'Get-ClusterVersion'))[0]?.['FormatLevel'], 7);
+});
+
 test('vote: a lost one is given back; one that counts, or that nobody knows, is not', async () => {
   const cluster = new FakeCluster();
   await assert.rejects(run(cluster, 'Restore-ClusterVote', { Identity: 'witness' }), { code: 'VoteCounts' });

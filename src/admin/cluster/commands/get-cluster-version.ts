@@ -5,12 +5,13 @@ import { z } from 'zod';
 import { announcedBy, formatLevelOf, highestCommonLevel, membersOf } from '../../../cluster/register/format-level.ts';
 import { member } from '../../../cluster/register/register-document.ts';
 import { declareCommand } from '../../command.ts';
+import { frontEndsBehind } from '../front-end-levels.ts';
 
 export const getClusterVersion = declareCommand({
   name: 'Get-ClusterVersion',
   synopsis: 'Shows the versions of the hosts and the format level of the cluster.',
   description:
-    'One row for each host that has copies, as it announced itself when it joined last. The cluster writes at FormatLevel, whatever is installed, until Set-ClusterVersion raises it; CanRaiseTo is the highest level that all of them read.',
+    'One row for each host that has copies, as it announced itself when it joined last. The cluster writes at FormatLevel, whatever is installed, until Set-ClusterVersion raises it; CanRaiseTo is the highest level that all of them read. A warning names each hub or access host that is in the way.',
   parameters: () => z.strictObject({}),
   positional: [],
   permission: 'View-Only Administrator',
@@ -28,6 +29,9 @@ export const getClusterVersion = declareCommand({
     const document = await context.register();
     const level = formatLevelOf(document);
     const highest = highestCommonLevel(document);
+    const behind = highest > level ? await frontEndsBehind(context, document, highest) : [];
+    for (const why of behind)
+      context.reportProgress(`Warning: the format level cannot be raised to ${highest}: ${why}`);
     return membersOf(document).map((name) => {
       const node = member(document.nodes, name);
       const range = announcedBy(node);
@@ -37,7 +41,7 @@ export const getClusterVersion = declareCommand({
         LowestLevel: range.lowest,
         HighestLevel: range.highest,
         FormatLevel: level,
-        CanRaiseTo: highest > level ? highest : null,
+        CanRaiseTo: highest > level && behind.length === 0 ? highest : null,
       };
     });
   },

@@ -12,12 +12,13 @@ import { declareCommand } from '../../command.ts';
 import { takeDomainsOver } from '../../domains/accepted-domains.ts';
 import { force } from '../../schemas.ts';
 import { untilServed } from '../../until-obeyed.ts';
+import { frontEndsBehind } from '../front-end-levels.ts';
 
 export const setClusterVersion = declareCommand({
   name: 'Set-ClusterVersion',
   synopsis: 'Raises the format level of the cluster after an update.',
   description:
-    'Ends an update: from now on the cluster writes what the installed version can write. There is no way back: a host with a version that does not read the new level does not join any more. Refused while a host with copies has announced that it does not read it. Each storage group begins a new epoch where it is, which clients see as a short pause.',
+    'Ends an update: from now on the cluster writes what the installed version can write. There is no way back: a host with a version that does not read the new level does not join any more. Refused while a host with copies has announced that it does not read it, and while a hub or an access host runs an earlier version or does not answer. Each storage group begins a new epoch where it is, which clients see as a short pause.',
   parameters: () =>
     z.strictObject({
       FormatLevel: z
@@ -42,6 +43,9 @@ export const setClusterVersion = declareCommand({
     const document = await context.register();
     const level = wanted ?? highestCommonLevel(document);
     refuseUnlessRise(document, level);
+    const behind = await frontEndsBehind(context, document, level);
+    if (behind.length > 0)
+      throw new Problem('FormatLevelNotRead', `Cannot raise the format level to ${level}: ${behind.join(' ')}`);
     const isRaised = await context.changeRegister((current) => raiseFormatLevel(current, level));
     if (!isRaised) refuseUnlessRise(await context.register(), level);
     context.reportProgress(`The cluster writes at format level ${level} from now on`);

@@ -1,0 +1,45 @@
+/**
+ * outgoing-rows.ts as databases have it before schema 10: an annotation of the outbox, whose owner is the message's
+ * UID. As in annotated-people.ts, nothing here may change.
+ */
+import type { StatementSync } from 'node:sqlite';
+import type { Database } from '../database/database.ts';
+import { type Row, wholeRow } from '../database/row-sum.ts';
+import type { OutgoingRows } from '../outbox/outgoing-rows.ts';
+
+/** SQL, behind FROM. */
+export const OUTGOING_STATES = `annotation WHERE mailbox = 0 AND folder > 0 AND name = 'state'`;
+const ITS = `annotation WHERE mailbox = 0 AND folder = ? AND owner = ? AND name = 'state'`;
+
+export class AnnotatedOutgoing implements OutgoingRows {
+  readonly #database: Database;
+  readonly #get: () => StatementSync;
+  readonly #set: () => StatementSync;
+  readonly #remove: () => StatementSync;
+
+  constructor(database: Database) {
+    this.#database = database;
+    this.#get = database.prepareLater(`SELECT ${wholeRow('annotation')} FROM ${ITS}`);
+    this.#set = database.prepareLater(`INSERT OR REPLACE INTO annotation VALUES (0, ?, ?, 'state', ?)`);
+    this.#remove = database.prepareLater(`DELETE FROM ${ITS}`);
+  }
+
+  stateOf(folderId: number, uid: number): Buffer | undefined {
+    const row = this.#database.rows.get('annotation', this.#get(), folderId, uid);
+    return row && Buffer.from(row[4] as Uint8Array);
+  }
+
+  /** Without their states, which together may be large. */
+  all(): (readonly [folderId: number, uid: number])[] {
+    const rows = this.#database.prepare(`SELECT folder, owner FROM ${OUTGOING_STATES}`).all() as unknown as Row[];
+    return rows.map(([folderId, uid]) => [Number(folderId), Number(uid)]);
+  }
+
+  set(folderId: number, uid: number, state: Uint8Array): void {
+    this.#set().run(folderId, uid, state);
+  }
+
+  remove(folderId: number, uid: number): boolean {
+    return Number(this.#remove().run(folderId, uid).changes) > 0;
+  }
+}

@@ -1,0 +1,57 @@
+/** The annotations of whole mailboxes under one owner, which is no mailbox. Mailbox 0 stands for the storage group. */
+import type { StatementSync } from 'node:sqlite';
+import type { Database } from '../database/database.ts';
+import { type Row, wholeRow } from '../database/row-sum.ts';
+
+export interface OwnersRow {
+  readonly mailboxId: number;
+  readonly name: string;
+  readonly value: Buffer;
+}
+
+export class OwnersRows {
+  /** SQL, behind FROM. */
+  readonly rows: string;
+  readonly #database: Database;
+  readonly #one: () => StatementSync;
+  readonly #between: () => StatementSync;
+  readonly #all: () => StatementSync;
+  readonly #set: () => StatementSync;
+  readonly #remove: () => StatementSync;
+
+  constructor(database: Database, owner: number) {
+    this.rows = `annotation WHERE folder = 0 AND owner = ${owner}`;
+    const select = `SELECT ${wholeRow('annotation')} FROM ${this.rows}`;
+    this.#database = database;
+    this.#one = database.prepareLater(`${select} AND mailbox = ? AND name = ?`);
+    this.#between = database.prepareLater(`${select} AND mailbox = ? AND name > ? AND name < ? ORDER BY name`);
+    this.#all = database.prepareLater(`${select} AND name = coalesce(?, name) ORDER BY mailbox, name`);
+    this.#set = database.prepareLater(`INSERT OR REPLACE INTO annotation VALUES (?, 0, ${owner}, ?, ?)`);
+    this.#remove = database.prepareLater(`DELETE FROM ${this.rows} AND mailbox = ? AND name = ?`);
+  }
+
+  get(mailboxId: number, name: string): Buffer | undefined {
+    const row = this.#database.rows.get('annotation', this.#one(), mailboxId, name);
+    return row && rowOf(row).value;
+  }
+
+  /** Those whose names have this first word. */
+  beginningWith(mailboxId: number, word: string): OwnersRow[] {
+    return this.#database.rows.all('annotation', this.#between(), mailboxId, `${word} `, `${word}!`).map(rowOf);
+  }
+
+  /** Of all mailboxes, and without `name` of all names. */
+  all(name?: string): OwnersRow[] {
+    return this.#database.rows.all('annotation', this.#all(), name ?? null).map(rowOf);
+  }
+
+  /** Null takes it away. */
+  set(mailboxId: number, name: string, value: Uint8Array | null): void {
+    if (value === null) this.#remove().run(mailboxId, name);
+    else this.#set().run(mailboxId, name, value);
+  }
+}
+
+function rowOf([mailboxId, , , name, value]: Row): OwnersRow {
+  return { mailboxId: Number(mailboxId), name: String(name), value: Buffer.from(value as Uint8Array) };
+}

@@ -1,0 +1,55 @@
+/** The rows of command-memory.ts: the table `command`, and before its migration annotated/annotated-commands.ts. */
+import type { Database } from '../database/database.ts';
+import { TableRows } from '../database/table-rows.ts';
+import { COMMANDS_PURGED_AT_ONCE } from '../limits.ts';
+
+export interface CommandKey {
+  /** Where the half began in which it was noted. */
+  readonly halfLsn: number;
+  readonly id: Buffer;
+  readonly part: number;
+}
+
+export interface CommandRow extends CommandKey {
+  /** Of its record. */
+  readonly lsn: number;
+  /** As command-facts.ts writes it. */
+  readonly answer: Uint8Array;
+}
+
+export interface CommandRows {
+  answerTo(key: CommandKey): Uint8Array | undefined;
+  add(row: CommandRow): void;
+  /** At most COMMANDS_PURGED_AT_ONCE, the oldest half first. */
+  forgetSomeBefore(halfLsn: number): void;
+  forgetAt(lsn: number): void;
+}
+
+const SOME_BEFORE = `(half_lsn, id, part) IN
+  (SELECT half_lsn, id, part FROM command WHERE half_lsn < ? ORDER BY half_lsn, id, part LIMIT ${COMMANDS_PURGED_AT_ONCE})`;
+
+export class CommandTable implements CommandRows {
+  readonly #rows: TableRows;
+
+  constructor(database: Database) {
+    this.#rows = new TableRows(database, 'command');
+  }
+
+  answerTo({ halfLsn, id, part }: CommandKey): Uint8Array | undefined {
+    return this.#rows.where('half_lsn = ? AND id = ? AND part = ?', halfLsn, id, part)[0]?.[4] as
+      | Uint8Array
+      | undefined;
+  }
+
+  add({ halfLsn, id, part, lsn, answer }: CommandRow): void {
+    this.#rows.put(halfLsn, id, part, lsn, answer);
+  }
+
+  forgetSomeBefore(halfLsn: number): void {
+    this.#rows.remove(SOME_BEFORE, halfLsn);
+  }
+
+  forgetAt(lsn: number): void {
+    this.#rows.remove('lsn = ?', lsn);
+  }
+}

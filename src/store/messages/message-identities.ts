@@ -1,0 +1,92 @@
+/**
+ * The id and the thread of each message (mail/message/identity.ts). They are noted in a table, so that a list of them
+ * reads no mail. That is done in turns behind everything else, for the mail that a migration finds as for new mail:
+ * no delivery waits for it. Each turn is one record, so copies stay equal, and a turn that is broken off is no loss.
+ *
+ * Nobody waits for a turn either: what is not noted yet is worked out when it is asked for, and is the same.
+ */
+import { neededLevel } from '../../base/format-levels.ts';
+import { isProblem } from '../../base/problem.ts';
+import { IDENTIFYING_BYTES, identityOf, type MessageIdentity } from '../../mail/message/identity.ts';
+import { bodyNotFound } from '../bodies/contents.ts';
+import type { Packs } from '../bodies/packs.ts';
+import type { ChangePort } from '../database/change-port.ts';
+import { IDENTITY_TURN } from '../limits.ts';
+import type { IdentifiedBody } from './identity-facts.ts';
+
+/** Nearly every header ends within it. */
+const FIRST_READ_BYTES = 8_192;
+
+export class MessageIdentities {
+  readonly #port: ChangePort;
+  readonly #packs: Pick<Packs, 'glance'>;
+  #isCatchingUp = false;
+
+  constructor(port: ChangePort, packs: Pick<Packs, 'glance'>) {
+    this.#port = port;
+    this.#packs = packs;
+  }
+
+  /** Below their format level, a copy that takes over may know nothing of them. */
+  get isOffered(): boolean {
+    return this.#port.present().formatLevel >= neededLevel.messageIdentities;
+  }
+
+  /** Problem('BodyNotFound' | 'BodyDamaged') */
+  of(bodyId: number): MessageIdentity {
+    return this.#port.present().queries.messageIdentities.of(bodyId) ?? this.#workOut(bodyId);
+  }
+
+  /**
+   * Takes turns as long as there are enough bodies for one; a second call meanwhile does nothing. Problems of the
+   * journal.
+   */
+  async catchUp(): Promise<void> {
+    if (this.#isCatchingUp || !this.isOffered) return;
+    this.#isCatchingUp = true;
+    try {
+      while (this.#isTurnDue()) await this.#takeTurn();
+    } finally {
+      this.#isCatchingUp = false;
+    }
+  }
+
+  #isTurnDue(): boolean {
+    const { nextBodyId, identifiedBodyId } = this.#port.present().tally;
+    return nextBodyId - identifiedBodyId > IDENTITY_TURN.bodies;
+  }
+
+  async #takeTurn(): Promise<void> {
+    const port = this.#port;
+    const { bodyIds, throughBodyId } = await port.change(({ queries }) =>
+      queries.messageIdentities.waiting(IDENTITY_TURN.bodies),
+    );
+    const bodies: IdentifiedBody[] = [];
+    for (let from = 0; from < bodyIds.length; from += IDENTITY_TURN.readAtOnce) {
+      await port.giveWay();
+      const some = bodyIds.slice(from, from + IDENTITY_TURN.readAtOnce);
+      bodies.push(...(await port.change(() => some.flatMap((bodyId) => this.#identified(bodyId) ?? []))));
+    }
+    await port.giveWay();
+    await port.committed(await port.change(() => port.record([{ type: 'MessagesIdentified', throughBodyId, bodies }])));
+  }
+
+  /** Undefined for one that is gone, or that has to be mended first. */
+  #identified(bodyId: number): IdentifiedBody | undefined {
+    try {
+      return { bodyId, ...this.#workOut(bodyId) };
+    } catch (error) {
+      if (isProblem(error, 'BodyNotFound') || isProblem(error, 'BodyDamaged')) return undefined;
+      throw error;
+    }
+  }
+
+  /** To check a message would mean to read all of it. No byte of it is given out, and damage only makes another id. */
+  #workOut(bodyId: number): MessageIdentity {
+    const contents = this.#port.present().queries.contents(bodyId) ?? bodyNotFound(bodyId);
+    const first = contents.uncheckedBeginning(this.#packs, FIRST_READ_BYTES);
+    const isEnough = first.length === contents.sizeBytes || first.includes('\r\n\r\n');
+    const beginning = isEnough ? first : contents.uncheckedBeginning(this.#packs, IDENTIFYING_BYTES);
+    return identityOf(beginning, contents.sizeBytes, contents.checksum);
+  }
+}

@@ -1,0 +1,31 @@
+/** Where a database has its people, its commands and the states of its outbox: that depends on its schema. */
+import { AnnotatedCommands } from './annotated/annotated-commands.ts';
+import { AnnotatedOutgoing } from './annotated/annotated-outgoing.ts';
+import { AnnotatedPeople } from './annotated/annotated-people.ts';
+import type { Database } from './database/database.ts';
+import { SCHEMA_VERSION_WITH_OWN_TABLES } from './database/migrations.ts';
+import { type CommandRows, CommandTable } from './messages/command-rows.ts';
+import { type OutgoingRows, OutgoingTable } from './outbox/outgoing-rows.ts';
+import type { PeopleRows } from './people/people-rows.ts';
+import { PeopleTables } from './people/people-tables.ts';
+
+export interface PresentRows {
+  readonly people: PeopleRows;
+  readonly commands: CommandRows;
+  readonly outgoing: OutgoingRows;
+}
+
+/** To be asked at each use: a migration may come, and a rollback may take it back. */
+export function presentRows(database: Database): () => PresentRows {
+  const tables = {
+    people: new PeopleTables(database),
+    commands: new CommandTable(database),
+    outgoing: new OutgoingTable(database),
+  };
+  const annotated = {
+    people: new AnnotatedPeople(database),
+    commands: new AnnotatedCommands(database),
+    outgoing: new AnnotatedOutgoing(database),
+  };
+  return () => (database.schemaVersion >= SCHEMA_VERSION_WITH_OWN_TABLES ? tables : annotated);
+}

@@ -1,0 +1,111 @@
+/**
+ * A large database of the last release migrates under load, while its copies are killed in turn. HOLDFAST_MESSAGES says
+ * how large.
+ */
+import assert from 'node:assert/strict';
+import { globSync } from 'node:fs';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { openReader, readTally } from '../../src/store/database/database.ts';
+import { IDENTITY_TURN } from '../../src/store/limits.ts';
+import { Demo, HUB, NODES, otherNode } from '../support/demo.ts';
+import { fullCheck } from '../support/full-check.ts';
+import { faultsOf } from '../support/history-check.ts';
+import { ImapClient } from '../support/imap-client.ts';
+import { Load } from '../support/load.ts';
+import { releasedProgram, skipWithout } from '../support/released-program.ts';
+import { waitFor } from '../support/wait.ts';
+
+const COMMIT = '95774a1';
+const MESSAGES = Number(process.env['HOLDFAST_MESSAGES'] ?? 40_000);
+const A_FOLDER = 20_000;
+const A_COMMAND = 200;
+const KILLS = 6;
+const OWNER = { address: 'archive@example.test', password: 'twelve letters' };
+
+async function withClient<T>(demo: Demo, work: (client: ImapClient) => Promise<T>): Promise<T> {
+  const client = await ImapClient.open(demo.description.address, demo.description.ports.imap);
+  try {
+    await client.login(OWNER.address, OWNER.password);
+    return await work(client);
+  } finally {
+    client.close();
+  }
+}
+
+/** Threads of five messages. */
+async function fill(client: ImapClient): Promise<void> {
+  for (let first = 0; first < MESSAGES; first += A_COMMAND) {
+    const folder = `F${Math.floor(first / A_FOLDER)}`;
+    if (first % A_FOLDER === 0) await client.ok(`CREATE ${folder}`);
+    const literals = Array.from({ length: A_COMMAND }, (_, index) => {
+      const number = first + index;
+      const text = `Message-ID: <${number}@x>\r\nReferences: <${number - (number % 5)}@x>\r\n\r\nText\r\n`;
+      return `{${text.length}+}\r\n${text}`;
+    });
+    await client.ok(`APPEND ${folder} ${literals.join(' ')}`);
+  }
+}
+
+async function idsOfFirstFolder(client: ImapClient): Promise<readonly string[]> {
+  await client.ok('EXAMINE F0');
+  return (await client.ok('FETCH 1:* (EMAILID THREADID)')).untagged.map(({ text }) => text);
+}
+
+/** As of its last commit. */
+function identifiedOn(demo: Demo, host: string): number {
+  const [path = ''] = globSync(join(demo.hostFolder(host), '**', 'database.sqlite'));
+  const connection = openReader(path);
+  try {
+    return readTally(connection).identifiedBodyId;
+  } finally {
+    connection.close();
+  }
+}
+
+test(
+  `migration: ${MESSAGES} messages of ${COMMIT}, under load and with kills: nothing is lost, and the copies are equal`,
+  skipWithout(COMMIT),
+  async (t) => {
+    const demo = await Demo.start({ program: releasedProgram(t, COMMIT) });
+    t.after(() => demo.stop());
+    await demo.waitUntilHealthy();
+    await demo.cmdlet('New-Mailbox', { Identity: OWNER.address, Password: OWNER.password });
+    await withClient(demo, fill);
+    for (const host of [...NODES, HUB]) {
+      await demo.stopHost(host);
+      await demo.startHost(host);
+      await demo.waitUntilHealthy();
+    }
+    const before = await withClient(demo, idsOfFirstFolder);
+    assert.equal(new Set(before.map((line) => line.split('THREADID')[1])).size, before.length / 5);
+    const load = new Load(demo, 11);
+    t.after(() => load.end());
+    load.start();
+    await load.progress();
+    await demo.cmdlet('Set-ClusterVersion');
+    for (let kill = 0; kill < KILLS; kill++) {
+      const active = await demo.waitUntilHealthy();
+      await waitFor(
+        'the migration goes on',
+        async () => identifiedOn(demo, active) >= (MESSAGES * kill) / KILLS || undefined,
+      );
+      const host = kill % 3 === 2 ? otherNode(active) : active;
+      t.diagnostic(`${host} is killed at body ${identifiedOn(demo, active)}`);
+      await demo.kill(host);
+      await load.progress();
+      await demo.startHost(host);
+    }
+    await demo.waitUntilHealthy();
+    await load.hold();
+    await waitFor('the copies have migrated, and are equal', async () => {
+      for (const host of NODES) assert.ok(identifiedOn(demo, host) > MESSAGES - IDENTITY_TURN.bodies);
+      const rows = await demo.cmdlet('Test-StorageGroupCopy');
+      assert.deepEqual([...new Set(rows.map((row) => row['Result']))], ['Equal']);
+      return true;
+    });
+    assert.deepEqual(await withClient(demo, idsOfFirstFolder), before);
+    assert.deepEqual(faultsOf(await fullCheck(load.imap, load.users, load.history)).slice(0, 20), []);
+    assert.deepEqual(load.violations.slice(0, 20), []);
+  },
+);
