@@ -98,6 +98,19 @@ export const hostMethods = {
     question: v.object({ addresses: texts, command: v.nullable(text), present: texts }),
     answer: v.object({ fault: v.nullish(text) }),
   }),
+  /** Those of the addresses that its hub has last heard of in that storage group; null: it has heard nothing. */
+  cachedAddresses: defineMethod('cached-addresses', {
+    ...order,
+    level: 7,
+    question: v.object({ storageGroup: text, addresses: texts }),
+    answer: v.nullable(texts),
+  }),
+  /** As of node/organisation/organisation-keeper.ts, for all storage groups. */
+  settleOrganisation: defineMethod('settle-organisation', {
+    ...slowOrder,
+    level: 7,
+    answer: v.object({ notes: texts, behind: texts }),
+  }),
   /** `address` null: only whether it answers. */
   askDirectory: defineMethod('ask-directory', {
     ...order,

@@ -51,6 +51,8 @@ export const neededLevel = {
   messageIdentities: 7,
   /** Hubs and access hosts say which level they read. */
   frontEndLevels: 7,
+  /** Connectors, keys and the directory have a home and a version. */
+  organisation: 7,
   /** Locks, and counts of recipients. */
   accounts: 7,
   /** Those of settings/mailbox-settings.ts that are no limits of space. */

@@ -3,6 +3,7 @@
  * that says it is active: two copies may both say so for a moment, and the one with the lower epoch is fenced off by
  * the copies themselves, so following it costs a refused question and never a wrong answer.
  */
+
 import type { Clock } from '../base/clock.ts';
 import type { Logger } from '../base/logger.ts';
 import type { Network } from '../base/wire/network.ts';
@@ -10,6 +11,7 @@ import type { Rpc, RpcHandler } from '../base/wire/rpc.ts';
 import { CopyPeer } from './copy-peer.ts';
 import { type CopyState, copyEndpoint } from './copy-protocol.ts';
 import { type ChannelPace, directoryLimits } from './limits.ts';
+import { MailboxList } from './mailbox-list.ts';
 
 export interface ActiveCopy {
   readonly host: string;
@@ -50,6 +52,7 @@ export class CopyFinder {
   readonly #peers = new Map<string, CopyPeer>();
   readonly #listeners = new Set<(active: ActiveCopy | undefined) => void>();
   #active: ActiveCopy | undefined;
+  #addresses: MailboxList | undefined;
   #onLoginSeen: ((body: Buffer) => void) | undefined;
 
   constructor(options: CopyFinderOptions) {
@@ -73,6 +76,12 @@ export class CopyFinder {
 
   active(): ActiveCopy | undefined {
     return this.#active;
+  }
+
+  /** Followed from the first time that somebody wants them. */
+  get addresses(): MailboxList {
+    this.#addresses ??= new MailboxList(this, this.#options);
+    return this.#addresses;
   }
 
   /** The active copy as soon as there is one; undefined when there is none within `timeoutMs`. */
@@ -108,6 +117,7 @@ export class CopyFinder {
   }
 
   close(): void {
+    this.#addresses?.close();
     for (const peer of this.#peers.values()) peer.close();
   }
 
@@ -115,7 +125,11 @@ export class CopyFinder {
     const { network, clock, logger, storageGroup, pace = directoryLimits } = this.#options;
     const endpoint = copyEndpoint(host, storageGroup);
     const onLoginSeen = (body: Buffer): void => this.#onLoginSeen?.(body);
-    return new CopyPeer({ network, clock, logger, endpoint, pace, onLoginSeen, onChange: () => this.#reconsider() });
+    const onAddresses = (from: Rpc, body: Buffer): void => {
+      if (from === this.#active?.rpc) this.#addresses?.onChanged(body);
+    };
+    const onChange = (): void => this.#reconsider();
+    return new CopyPeer({ network, clock, logger, endpoint, pace, onLoginSeen, onAddresses, onChange });
   }
 
   #reconsider(): void {

@@ -22,6 +22,7 @@ export interface CopyPeerOptions {
   /** The state or the channel is another one than before. */
   readonly onChange: () => void;
   readonly onLoginSeen: (body: Buffer) => void;
+  readonly onAddresses: (from: Rpc, body: Buffer) => void;
 }
 
 const NOTHING = Buffer.alloc(0);
@@ -77,6 +78,7 @@ export class CopyPeer {
           [copyNotices.takesEverything]: (body) => rpc === this.#rpc && this.takingEverything.add(body.toString()),
           [copyNotices.roomChanged]: () => this.takingEverything.clear(),
           [copyNotices.loginSeen]: this.#options.onLoginSeen,
+          [copyNotices.addresses]: (body) => this.#options.onAddresses(rpc, body),
         },
         onClose: (reason) => this.#lost(rpc, reason),
       });

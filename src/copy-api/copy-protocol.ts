@@ -6,7 +6,7 @@
 import * as v from 'valibot';
 import { type CallerRole, commandHosts } from '../base/wire/callers.ts';
 import { decodeBody, encodeBody } from '../base/wire/method.ts';
-import { count, text } from '../base/wire/schemas.ts';
+import { count, mailAddress, text } from '../base/wire/schemas.ts';
 
 export function copyEndpoint(host: string, storageGroup: string): string {
   return `${host}/copy/${storageGroup}`;
@@ -62,6 +62,8 @@ export const copyNotices = {
   /** From the copy: nobody need ask `room` for this address, and that holds for none any more. */
   takesEverything: 'takes-everything',
   roomChanged: 'room-changed',
+  /** From the copy, to those who follow its addresses (mailbox-list.ts). */
+  addresses: 'addresses-changed',
   /** From a front end, and passed on to the others (directory/login/known-logins.ts). */
   loginSeen: 'login-seen',
 } as const;
@@ -77,6 +79,8 @@ export const copyStateSchema = v.strictObject({
   mode: v.picklist(['sync', 'sync-strict', 'async']),
 });
 export type CopyState = v.InferOutput<typeof copyStateSchema>;
+
+export const addressChangeSchema = v.strictObject({ added: v.array(mailAddress), removed: v.array(mailAddress) });
 
 export const loginSeenSchema = v.strictObject({
   mailboxId: v.pipe(v.number(), v.safeInteger(), v.minValue(1)),

@@ -11,6 +11,11 @@ const identity = text(1_024);
 /** A node brings back what its quarantine holds. Who asks adds time for the size of the message. */
 const delivering = { callers: ['hub', 'mailbox'], timeoutMs: 3_000, question: BYTES, answer: BYTES } as const;
 
+const listing = {
+  question: v.strictObject({ digest: text(64) }),
+  answer: v.strictObject({ digest: text(64), addresses: v.nullable(list(address, limits.maxMailboxes)) }),
+};
+
 export const mailMethods = {
   ping: defineMethod('ping', byCommands),
   /** mail/transit/delivery.ts */
@@ -19,7 +24,7 @@ export const mailMethods = {
   announce: defineMethod('announce-delivery', { ...delivering, level: 6 }),
 
   resolve: defineMethod('resolve', {
-    ...byHubs,
+    ...byFrontEnds,
     question: v.strictObject({ addresses }),
     answer: v.strictObject({ known: v.array(v.boolean()) }),
   }),
@@ -32,10 +37,14 @@ export const mailMethods = {
     answer: v.strictObject({ problem: v.nullable(v.picklist(['MailboxUnknown', 'MailboxFull', 'MailboxTooSmall'])) }),
   }),
   /** `digest` is what the hub has; addresses come only when the list is another one. */
-  addresses: defineMethod('mailboxes', {
-    ...byHubs,
-    question: v.strictObject({ digest: text(64) }),
-    answer: v.strictObject({ digest: text(64), addresses: v.nullable(list(address, limits.maxMailboxes)) }),
+  addresses: defineMethod('mailboxes', { ...byHubs, ...listing }),
+  /** The same, and every change is told on this channel from now on, for as long as the epoch lasts. */
+  followAddresses: defineMethod('follow-addresses', { ...byFrontEnds, ...listing, level: 7 }),
+  /** Its answer comes behind all changes that were told. Not `isWhole`: a mailbox is on its way, and on no list. */
+  confirmAddresses: defineMethod('confirm-addresses', {
+    ...byFrontEnds,
+    level: 7,
+    answer: v.strictObject({ isWhole: v.boolean() }),
   }),
 
   /** With the hash of a password: where clients log in, and where commands look whether there is one. */

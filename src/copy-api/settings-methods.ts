@@ -56,6 +56,8 @@ export type PeopleSettings = Checked<typeof peopleSettingsSchema>;
 const directory = v.strictObject({ settings: v.nullable(peopleSettingsSchema) });
 
 const stored = v.strictObject({ settings: v.array(v.strictObject({ name: v.string(), value: v.string() })) });
+const version = v.strictObject({ version: count, stamp: text(200) });
+const versioned = v.strictObject({ ...stored.entries, ...version.entries });
 const since6 = { ...byCommands, level: 6 };
 
 export const settingsMethods = {
@@ -81,9 +83,22 @@ export const settingsMethods = {
   sendingTimes: defineMethod('sending-times', { ...since6, answer: times }),
   setSendingTimes: defineMethod('set-sending-times', { ...since6, question: times }),
   /** With the password that reads the directory: front ends look people up there, and so do commands. */
-  peopleSettings: defineMethod('people-settings', { ...since6, answer: directory }),
+  peopleSettings: defineMethod('people-settings', {
+    ...since6,
+    answer: v.strictObject({ ...directory.entries, version: v.optional(count) }),
+  }),
   setPeopleSettings: defineMethod('set-people-settings', { ...since6, question: directory }),
-  /** All of them as they are stored, for a new storage group. */
+  version: defineMethod('settings-version', { ...byCommands, level: 7, answer: version }),
+  /** All of them as they are stored. */
+  versioned: defineMethod('versioned-settings', { ...byNodes, level: 7, timeoutMs: 10_000, answer: versioned }),
+  /** `over`: the stamp that it is known to have. */
+  replace: defineMethod('replace-settings', {
+    ...byNodes,
+    level: 7,
+    timeoutMs: 10_000,
+    question: v.strictObject({ ...versioned.entries, over: text(200) }),
+  }),
+  /** Below format level 7, for a new storage group. */
   sendingSettings: defineMethod('sending-settings', { ...byNodes, level: 6, answer: stored }),
   adoptSendingSettings: defineMethod('adopt-sending-settings', { ...byNodes, level: 6, question: stored }),
 };

@@ -2,10 +2,12 @@
  * The form in which the list of recipients outlives a restart: a line that names the format and the checksum of the
  * rest, then JSON. A file that is not exactly what was written is of no use: better to ask than to bounce.
  */
+
 import { z } from 'zod';
 import { sha256 } from '../base/checksum.ts';
 import { Problem } from '../base/problem.ts';
 import { directoryLimits } from '../copy-api/limits.ts';
+import { addressKeys } from '../mail/address.ts';
 
 const HEAD = 'holdfast-directory 1 ';
 
@@ -30,6 +32,18 @@ export function decodeDirectory(bytes: Buffer): ReadonlyMap<string, readonly str
   const result = schema.safeParse(JSON.parse(body.toString('utf8')));
   if (!result.success) throw damaged();
   return new Map(result.data.storageGroups.map(({ name, addresses }) => [name, addresses]));
+}
+
+/** Those of `addresses` that the file has in a storage group. Null: it says nothing of that one. */
+export function cachedAmong(
+  bytes: Buffer | undefined,
+  storageGroup: string,
+  addresses: readonly string[],
+): string[] | null {
+  const cached = bytes && decodeDirectory(bytes).get(storageGroup);
+  if (cached === undefined) return null;
+  const keys = new Set(cached.flatMap(addressKeys));
+  return addresses.filter((address) => addressKeys(address).some((key) => keys.has(key)));
 }
 
 function damaged(): Problem {

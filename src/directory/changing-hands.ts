@@ -5,8 +5,8 @@
 import type { Clock } from '../base/clock.ts';
 import { isProblem } from '../base/problem.ts';
 import { directoryLimits } from '../copy-api/limits.ts';
-import type { FoundMailbox } from './address-question.ts';
 import { askForHolders, changeIdentity, type FoundHolder } from './identity-questions.ts';
+import type { FoundMailbox } from './locator.ts';
 import type { PeopleDirectory } from './people-directory.ts';
 
 /** Is it the mailbox of another person of the directory? */

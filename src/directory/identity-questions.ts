@@ -5,7 +5,7 @@ import type { CopyFinder } from '../copy-api/copy-finder.ts';
 import { mailMethods } from '../copy-api/mail-methods.ts';
 import { tryActive } from '../copy-api/try-active.ts';
 import type { AddressHolder, UnboundMailbox } from '../store/people/identities.ts';
-import type { FoundMailbox } from './address-question.ts';
+import type { FoundMailbox } from './locator.ts';
 
 export interface FoundHolder extends AddressHolder, FoundMailbox {}
 

@@ -6,7 +6,7 @@ import { isProblem } from '../base/problem.ts';
 import { directoryLimits } from '../copy-api/limits.ts';
 import { canonicalDomain } from '../mail/address.ts';
 import { domainOf } from '../mail/transit/outgoing.ts';
-import type { FoundMailbox } from './address-question.ts';
+import type { FoundMailbox } from './locator.ts';
 import { type MailboxOfPersonParts, mailboxOfPerson } from './mailbox-of-person.ts';
 import type { Person } from './people-directory.ts';
 

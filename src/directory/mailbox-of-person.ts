@@ -11,10 +11,10 @@ import type { CopyFinder } from '../copy-api/copy-finder.ts';
 import { directoryLimits } from '../copy-api/limits.ts';
 import { peopleMethods } from '../copy-api/people-methods.ts';
 import { canonicalAddress, canonicalDomain, parseAddress } from '../mail/address.ts';
-import { askForMailbox, type FoundMailbox } from './address-question.ts';
 import { isAnothers, ownerNow } from './changing-hands.ts';
 import { askForHolders, changeIdentity, type FoundHolder, type Holders } from './identity-questions.ts';
 import { askAllGroups, type KnownGroups } from './known-groups.ts';
+import { askForMailbox, type FoundMailbox, listing } from './locator.ts';
 import type { PeopleDirectory, Person } from './people-directory.ts';
 
 export interface MailboxOfPersonParts extends KnownGroups {
@@ -40,8 +40,15 @@ export async function mailboxOfPerson(
   if (addresses.length === 0) return 'unknown';
   const question = { identity: person.identity ?? null, addresses };
   const waitMs = recalled(parts, addresses) === undefined ? directoryLimits.lookupWaitMs : 0;
+  const isBoundToHim = ({ identity }: FoundHolder): boolean => identity === person.identity;
   const isNew = (answer: Holders | 'not-kept') => answer !== 'not-kept' && answer.isWhole && answer.own === undefined;
-  const ask = () => askForHolders(parts.finders, question, waitMs);
+  const ask = async () => {
+    // Nearly everybody has his mailbox under his name.
+    const listed = listing(parts.finders, addresses);
+    const near = listed.length < parts.finders.length ? await askForHolders(listed, question, waitMs) : 'not-kept';
+    const isHis = near !== 'not-kept' && near.own !== undefined && near.holders.some(isBoundToHim);
+    return isHis ? near : await askForHolders(parts.finders, question, waitMs);
+  };
   const isByAddress = person.login === 'never' || (person.identity === undefined && parts.purpose === 'mail');
   const found = isByAddress ? 'not-kept' : await askAllGroups(parts, ask, isNew);
   if (found === 'undecided') return found;

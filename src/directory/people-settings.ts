@@ -1,20 +1,37 @@
 /**
- * How the directory of people is reached. It stands beside the send connectors in every storage group: a password in it
- * is as well kept as the mail, and a host needs nothing but an active copy to learn it.
+ * How the directory of people is reached. Every storage group has it among the organisation's settings, so a front end
+ * needs nothing but one active copy to learn it.
  */
+import type { AnswerOf } from '../base/wire/method.ts';
 import type { CopyFinder } from '../copy-api/copy-finder.ts';
-import { type PeopleSettings, settingsMethods } from '../copy-api/settings-methods.ts';
+import { settingsMethods } from '../copy-api/settings-methods.ts';
 import { tryActive } from '../copy-api/try-active.ts';
 
-/** Null: there is no such directory. Undefined: no copy can say it now. */
-export async function askForPeopleSettings(finders: readonly CopyFinder[]): Promise<PeopleSettings | null | undefined> {
-  const answers = await Promise.all(finders.map(askOne));
-  // A storage group that was just made has not got them yet, and speaks for no other.
-  return answers.find((answer) => answer) ?? (answers.includes(undefined) ? undefined : null);
+/** `settings` null: there is no such directory. */
+export type HeardSettings = AnswerOf<typeof settingsMethods.peopleSettings>;
+
+/** Undefined: no copy can say it now. What is older than `knownVersion` comes from a storage group that is behind. */
+export async function askForPeopleSettings(
+  finders: readonly CopyFinder[],
+  knownVersion = 0,
+): Promise<HeardSettings | undefined> {
+  const first = Promise.withResolvers<HeardSettings>();
+  const noting = async (finder: CopyFinder): Promise<HeardSettings | undefined> => {
+    const heard = await askOne(finder);
+    // Nobody waits for one that hangs.
+    if (heard?.version !== undefined && heard.version >= knownVersion) first.resolve(heard);
+    return heard;
+  };
+  const all = Promise.all(finders.map(noting)).then((answers) => (knownVersion > 0 ? undefined : unversioned(answers)));
+  return await Promise.race([first.promise, all]);
 }
 
-async function askOne(finder: CopyFinder): Promise<PeopleSettings | null | undefined> {
+/** A storage group that was just made has not got them yet, and speaks for no other. */
+function unversioned(answers: readonly (HeardSettings | undefined)[]): HeardSettings | undefined {
+  return answers.find((answer) => answer?.settings) ?? (answers.includes(undefined) ? undefined : { settings: null });
+}
+
+function askOne(finder: CopyFinder): Promise<HeardSettings | undefined> {
   // An earlier version knows of no directory but its own.
-  const ofEarlier = { settings: null };
-  return (await tryActive(finder, settingsMethods.peopleSettings, undefined, { ofEarlier }))?.settings;
+  return tryActive(finder, settingsMethods.peopleSettings, undefined, { ofEarlier: { settings: null } });
 }

@@ -320,6 +320,7 @@ test('recipients: a name with a tag: reaches the name, unless a mailbox is calle
   assert.equal(await recipient(directory, clock, 'carla+shop@example.com'), 'unknown');
   assert.equal(await recipient(directory, clock, '+shop@example.com'), 'unknown');
   store.add('anna+shop@example.com', null);
+  await settle();
   assert.equal(
     await recipient(directory, clock, 'anna+shop@example.com'),
     'anna+shop@example.com',
@@ -380,6 +381,7 @@ test('recipients: postmaster: the mailbox of that name, else whom the administra
   await settle();
   assert.equal(await recipient(directory, clock, 'postmaster@example.org'), 'Bernd@Example.com');
   store.add('postmaster@example.org', null);
+  await settle();
   assert.equal(await recipient(directory, clock, 'postmaster@example.org'), 'postmaster@example.org');
   assert.equal(await recipient(directory, clock, 'postmaster'), 'Bernd@Example.com');
   named = 'gone@example.com';

@@ -1,15 +1,15 @@
 /**
  * Whose mail do we take? Asked at every RCPT, and it must be answered while no copy is active too, or a failover would
  * refuse mail. So the list of all addresses is remembered, in memory and in a small file, and a recipient on it is
- * accepted without asking. One that is not on it may be new: then only the active copy can say no. An address is never
- * refused for good on the word of a list that may be old (RFC 5321 3.3: 550 makes the sender give up).
+ * accepted without asking (locator.ts). An address is never refused for good on the word of a list that may be old
+ * (RFC 5321 3.3: 550 makes the sender give up).
  *
- * Several mailboxes may be meant by one address (recipient-names.ts). One that the list knows is taken at once when no
- * other is preferred; otherwise the active copies say whether the preferred one has been made since.
+ * Several mailboxes may be meant by one address (recipient-names.ts). The first that the lists know is taken. Only a
+ * copy that does not tell its changes is asked whether a preferred one has been made since.
  *
  * What no mailbox takes may be an alias or a group of a directory of people, or somebody there who has no mailbox yet.
  */
-import type { Cancel, Clock } from '../base/clock.ts';
+import type { Clock } from '../base/clock.ts';
 import type { Logger } from '../base/logger.ts';
 import { isProblem, messageOf } from '../base/problem.ts';
 import type { CopyFinder } from '../copy-api/copy-finder.ts';
@@ -23,12 +23,11 @@ import {
   postmasterOf,
   recipientNames,
 } from '../mail/transit/recipient-names.ts';
-import { askForMailbox, type FoundMailbox } from './address-question.ts';
 import { decodeDirectory, encodeDirectory } from './cached-directory.ts';
 import { AddressWatch } from './changing-hands.ts';
 import { askAllGroups, type KnownGroups } from './known-groups.ts';
+import { askForMailbox, type FoundMailbox, listedMailbox } from './locator.ts';
 import { placesOfPeople } from './mail-of-people.ts';
-import { MailboxList } from './mailbox-list.ts';
 import type { PeopleDirectory, Person } from './people-directory.ts';
 import { makePostmaster } from './postmaster-mailbox.ts';
 import { RoomQuestion } from './room-question.ts';
@@ -79,13 +78,10 @@ export class RecipientDirectory {
   readonly #options: RecipientDirectoryOptions;
   /** Changes in place, for those who are in the middle of asking. */
   readonly #finders: CopyFinder[];
-  #lists: readonly MailboxList[];
   readonly #room: RoomQuestion;
   readonly #watch: AddressWatch | undefined;
-  readonly #undo = new Map<CopyFinder, () => void>();
   #openLookups = 0;
   #makingPostmaster: Promise<boolean> | undefined;
-  #cancelRefresh: Cancel | undefined;
   #saving: Promise<void> | undefined;
   #unsaved = false;
   #closed = false;
@@ -93,7 +89,6 @@ export class RecipientDirectory {
   constructor(options: RecipientDirectoryOptions) {
     this.#options = options;
     this.#finders = [...options.finders];
-    this.#lists = options.finders.map((finder) => new MailboxList(finder));
     this.#watch = options.people?.ownerOf && new AddressWatch(options.people, options.clock);
     this.#room = new RoomQuestion(options.clock);
   }
@@ -101,37 +96,31 @@ export class RecipientDirectory {
   /** Reads the remembered list; from then on the list follows the active copies. */
   async start(): Promise<void> {
     await this.#load();
-    for (const list of this.#lists) this.#follow(list);
-    this.#refreshLater();
+    for (const finder of this.#finders) this.#follow(finder);
+    this.#save();
   }
 
   /** After `start`. */
   addStorageGroup(finder: CopyFinder): void {
-    const list = new MailboxList(finder);
     this.#finders.push(finder);
-    this.#lists = [...this.#lists, list];
-    this.#follow(list);
+    this.#follow(finder);
+    this.#save();
   }
 
   /** One that it has. */
   removeStorageGroup(finder: CopyFinder): void {
-    this.#undo.get(finder)?.();
-    this.#undo.delete(finder);
     this.#finders.splice(this.#finders.indexOf(finder), 1);
-    this.#lists = this.#lists.filter((list) => list.finder !== finder);
     this.#save();
   }
 
   /** Stops following, and waits until what is known has been saved. */
   async close(): Promise<void> {
     this.#closed = true;
-    this.#cancelRefresh?.();
-    for (const undo of this.#undo.values()) undo();
     await this.#saving;
   }
 
   get mailboxCount(): number {
-    return this.#lists.reduce((count, list) => count + list.size, 0);
+    return this.#finders.reduce((count, { addresses }) => count + addresses.size, 0);
   }
 
   /**
@@ -142,7 +131,7 @@ export class RecipientDirectory {
     const answer = await this.locate(recipient);
     // Whoever of a group has no room is owed the message.
     if (answer.outcome !== 'known' || answer.others !== undefined || answer.isOutgoing) return answer;
-    const finder = this.#lists.find((list) => list.finder.storageGroup === answer.storageGroup)?.finder;
+    const finder = this.#finderOf(answer.storageGroup);
     const problem = finder && (await this.#room.ask(finder, answer.address, sizeBytes));
     return problem ? { outcome: OUTCOMES[problem] } : answer;
   }
@@ -184,7 +173,8 @@ export class RecipientDirectory {
     const rank = names.findIndex((name) => this.#recall(name) !== undefined);
     const remembered = this.#recall(names[rank] ?? '');
     if (remembered === undefined) return this.#lookUpNew(names);
-    const preferred = rank === 0 ? 'unknown' : await this.#lookUp(names.slice(0, rank), 0);
+    const untold = this.#finders.filter(({ addresses }) => !addresses.isFollowed);
+    const preferred = rank === 0 ? 'unknown' : await this.#lookUp(untold, names.slice(0, rank), 0);
     return known(typeof preferred === 'object' ? preferred : remembered);
   }
 
@@ -192,9 +182,9 @@ export class RecipientDirectory {
   async #isGone(answer: RecipientAnswer): Promise<boolean> {
     if (answer.outcome !== 'known' || isCatchAll(answer.address)) return false;
     const { address, storageGroup } = answer;
-    const list = this.#lists.find(({ finder }) => finder.storageGroup === storageGroup);
-    if (list === undefined || !(await this.#watch?.isGone({ finder: list.finder, address }))) return false;
-    list.remove(address);
+    const finder = this.#finderOf(storageGroup);
+    if (finder === undefined || !(await this.#watch?.isGone({ finder, address }))) return false;
+    this.#correct(finder, { added: [], removed: [address] });
     return true;
   }
 
@@ -246,7 +236,7 @@ export class RecipientDirectory {
   async #lookUpNew(names: readonly string[]): Promise<RecipientAnswer> {
     const isForPostmaster = names.includes(this.#mainPostmaster);
     const { lookupWaitMs, postmasterWaitMs } = directoryLimits;
-    const found = await this.#lookUp(names, isForPostmaster ? postmasterWaitMs : lookupWaitMs);
+    const found = await this.#lookUp(this.#finders, names, isForPostmaster ? postmasterWaitMs : lookupWaitMs);
     if (typeof found === 'object') return known(found);
     return found === 'unknown' && isForPostmaster ? this.#newPostmaster() : { outcome: found };
   }
@@ -278,18 +268,18 @@ export class RecipientDirectory {
   }
 
   #recall(name: string): FoundMailbox | undefined {
-    for (const list of this.#lists) {
-      const address = list.find(name);
-      if (address !== undefined) return { finder: list.finder, address };
-    }
-    return undefined;
+    return listedMailbox(this.#finders, name);
   }
 
-  async #lookUp(names: readonly string[], waitMs: number): Promise<FoundMailbox | 'unknown' | 'undecided'> {
+  async #lookUp(
+    finders: readonly CopyFinder[],
+    names: readonly string[],
+    waitMs: number,
+  ): Promise<FoundMailbox | 'unknown' | 'undecided'> {
     if (this.#openLookups >= directoryLimits.maxOpenLookups) return 'undecided';
     this.#openLookups += 1;
     try {
-      const found = await askForMailbox(this.#finders, names, waitMs);
+      const found = await askForMailbox(finders, names, waitMs);
       if (typeof found === 'object') this.#add(found);
       return found;
     } finally {
@@ -297,33 +287,21 @@ export class RecipientDirectory {
     }
   }
 
+  #finderOf(storageGroup: string): CopyFinder | undefined {
+    return this.#finders.find((finder) => finder.storageGroup === storageGroup);
+  }
+
   #add({ finder, address }: FoundMailbox): void {
-    this.#lists.find((list) => list.finder === finder)?.add(address);
-    this.#save();
+    this.#correct(finder, { added: [address], removed: [] });
   }
 
-  #follow(list: MailboxList): void {
-    const undo = list.finder.onChange((active) => active !== undefined && this.#refresh(list));
-    this.#undo.set(list.finder, undo);
-    this.#refresh(list);
+  /** By an answer. A copy that tells its changes has told this one before, and may have told a later one. */
+  #correct({ addresses }: CopyFinder, change: { added: string[]; removed: string[] }): void {
+    if (!addresses.isFollowed) addresses.change(change);
   }
 
-  #refreshLater(): void {
-    this.#cancelRefresh = this.#options.clock.after(directoryLimits.refreshIntervalMs, () => {
-      for (const list of this.#lists) this.#refresh(list);
-      this.#refreshLater();
-    });
-  }
-
-  #refresh(list: MailboxList): void {
-    list.refresh().then(
-      (changed) => changed && this.#save(),
-      (error) => {
-        const { storageGroup } = list.finder;
-        if (!isProblem(error))
-          this.#options.logger.error({ storageGroup, error: messageOf(error) }, 'directory: internal error');
-      },
-    );
+  #follow({ addresses }: CopyFinder): void {
+    addresses.onNews = () => this.#save();
   }
 
   async #load(): Promise<void> {
@@ -331,7 +309,7 @@ export class RecipientDirectory {
       const bytes = await this.#options.cache.load();
       if (bytes === undefined) return;
       const remembered = decodeDirectory(bytes);
-      for (const list of this.#lists) list.remember(remembered.get(list.finder.storageGroup) ?? []);
+      for (const [storageGroup, addresses] of remembered) this.#finderOf(storageGroup)?.addresses.remember(addresses);
     } catch (error) {
       // The list is a convenience: without it, mail for unknown recipients is put off until a copy answers.
       this.#options.logger.warn({ error: messageOf(error) }, 'directory: the remembered list is of no use');
@@ -350,7 +328,11 @@ export class RecipientDirectory {
   async #saveAll(): Promise<void> {
     while (this.#unsaved) {
       this.#unsaved = false;
-      const lists = new Map(this.#lists.map((list) => [list.finder.storageGroup, list.addresses()]));
+      const lists = new Map<string, readonly string[]>();
+      for (const { storageGroup, addresses } of this.#finders) {
+        const all = addresses.all();
+        if (all !== undefined) lists.set(storageGroup, all);
+      }
       try {
         await this.#options.cache.save(encodeDirectory(lists));
       } catch (error) {

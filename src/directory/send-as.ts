@@ -2,10 +2,12 @@
  * Who may send as whom. Everybody may use his own addresses; whose address somebody else may use, an administrator has
  * said of that mailbox or group.
  */
+
 import type { CopyFinder } from '../copy-api/copy-finder.ts';
 import { directoryLimits } from '../copy-api/limits.ts';
 import { peopleMethods } from '../copy-api/people-methods.ts';
 import { tryActive } from '../copy-api/try-active.ts';
+import { askWhereItMayBe } from './locator.ts';
 
 export type SendAsAnswer = 'allowed' | 'denied' | 'undecided';
 
@@ -23,7 +25,7 @@ export async function askForSendAs(
   const user = own && (await askOne(own, login.address));
   if (user === undefined) return 'undecided';
   for (const name of names) {
-    const owners = await Promise.all(finders.map((finder) => askOne(finder, name)));
+    const owners = await askWhereItMayBe(finders, [name], (finder) => askOne(finder, name), Boolean);
     const owner = owners.find((each) => each);
     if (owner) return user?.guid === owner.guid || owner.senders.includes(user?.guid ?? '') ? 'allowed' : 'denied';
     if (owners.includes(undefined)) return 'undecided';

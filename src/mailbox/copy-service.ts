@@ -16,10 +16,10 @@ import { mailMethods } from '../copy-api/mail-methods.ts';
 import { piecesFrom } from '../copy-api/message-pieces.ts';
 import { type Delivery, decodeDelivery, encodeDeliveryResults } from '../mail/transit/delivery.ts';
 import { readAnnouncement } from '../mail/transit/large-delivery.ts';
-import type { CopyAnswer, CopyStore, Served } from './committed.ts';
+import { type CopyAnswer, type CopyStore, committed, type Served } from './committed.ts';
 import { deletedItemAnswers } from './deleted-item-answers.ts';
 import { groupAnswers } from './group-answers.ts';
-import { mailAnswers } from './mail-answers.ts';
+import { listAddresses, mailAnswers } from './mail-answers.ts';
 import { mergeAnswers } from './mailbox-merge.ts';
 import { movingAnswers } from './mailbox-moving.ts';
 import { exportAnswer } from './message-export.ts';
@@ -65,6 +65,8 @@ export interface Activation {
 export class CopyService {
   readonly #options: CopyServiceOptions;
   readonly #clients = new Set<Rpc>();
+  /** Those of them that are told of changed addresses. */
+  readonly #followers = new WeakSet<Rpc>();
   #store: CopyStore | undefined;
   #outgoing: OutgoingWork | undefined;
   #state: CopyState;
@@ -93,10 +95,16 @@ export class CopyService {
         readAnnouncement(body, (sizeBytes) => piecesFrom(rpc, sizeBytes)),
       ),
     );
+    const follow = committed(mailMethods.followAddresses, (store, known) => {
+      this.#followers.add(rpc);
+      return listAddresses(store, known);
+    });
     const rpc: Rpc = new Rpc(channel, {
       clock,
       handlers: {
-        ...handlersOf([...copyAnswers, announce, this.#room(() => rpc)], gate, (caller) => this.#served(caller)),
+        ...handlersOf([...copyAnswers, announce, follow, this.#room(() => rpc)], gate, (caller) =>
+          this.#served(caller),
+        ),
         // Also while it is passive.
         ...handlersOf([answering(mailMethods.ping, () => undefined)], gate, () => undefined),
       },
@@ -122,6 +130,10 @@ export class CopyService {
   activate(activation: Activation): void {
     this.#store = activation.store;
     this.#outgoing = undefined;
+    activation.store.people.onAddresses((change) => {
+      for (const client of this.#clients)
+        if (this.#followers.has(client)) client.notify(copyNotices.addresses, encodeBody(change));
+    });
     this.#change({
       ...this.#state,
       active: true,

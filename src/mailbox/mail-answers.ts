@@ -12,12 +12,8 @@ export const mailAnswers: readonly CopyAnswer[] = [
   committed(mailMethods.resolve, (store, { addresses }) => ({
     known: addresses.map((address) => mailboxCalled(store, address) !== undefined),
   })),
-  committed(mailMethods.addresses, (store, question) => {
-    const further = [...store.people.addresses().values()].flat();
-    const addresses = [...store.mailboxes().map((mailbox) => mailbox.address), ...further];
-    const digest = digestOf(addresses);
-    return { digest, addresses: digest === question.digest ? null : addresses };
-  }),
+  committed(mailMethods.addresses, listAddresses),
+  committed(mailMethods.confirmAddresses, ({ people }) => ({ isWhole: !people.expectsAny() })),
   // A login waits for the changes of its own mailbox only.
   answering(mailMethods.credential, async ({ address }, { store }: Served) => {
     const mailbox = mailboxCalled(store, address);
@@ -59,6 +55,13 @@ export const mailAnswers: readonly CopyAnswer[] = [
     mailboxes: identities.isKept() ? identities.unbound(afterId, directoryLimits.peopleAtOnce) : null,
   })),
 ];
+
+export function listAddresses(store: CopyStore, known: { readonly digest: string }) {
+  const further = [...store.people.addresses().values()].flat();
+  const addresses = [...store.mailboxes().map((mailbox) => mailbox.address), ...further];
+  const digest = digestOf(addresses);
+  return { digest, addresses: digest === known.digest ? null : addresses };
+}
 
 function openAccount(store: CopyStore, mailboxId: number): { phc: string | null; generation: number } | null {
   const mailbox = store.mailboxById(mailboxId);

@@ -112,7 +112,7 @@ test('outgoing service: a new storage group gets the settings of another, secret
   await ask(outgoingMethods.holdQueue.name, { domain: 'elsewhere.test', isHeld: true });
   const settings = (await ask(settingsMethods.sendingSettings.name, {})) as { settings: object[] };
   assert.equal(settings.settings.length, 1);
-  for (const { name } of store.outbox.settings()) await store.outbox.set(name, null);
+  for (const { name } of store.outbox.settings.all()) await store.outbox.settings.set(name, null);
   await ask(settingsMethods.adoptSendingSettings.name, settings);
   await send(1, [BO]);
   assert.equal((await take()).connectors[0]?.password, 'secret');
@@ -136,7 +136,7 @@ test('outgoing service: a domain as people write it and as DNS has it: one queue
   const { store, ask, take, send } = await world();
   await ask(settingsMethods.setSendConnector.name, { name: 'Out', connector: CONNECTOR });
   // As an earlier version kept it.
-  await store.outbox.set('held/xn--bcher-kva.test', Buffer.from('held'));
+  await store.outbox.settings.set('held/xn--bcher-kva.test', Buffer.from('held'));
   await send(1, ['bo@Bücher.test', 'cy@xn--bcher-kva.test']);
   const queues = async () =>
     ((await ask(outgoingMethods.queues.name, {})) as { domain: string; messages: number; isHeld: boolean }[]).map(

@@ -25,13 +25,14 @@ export function heldDomains(outbox: Outbox): ReadonlySet<string> {
 
 /** An earlier version kept them as they were typed. */
 function namesOfHeld(outbox: Outbox): readonly string[] {
-  return outbox.settings().flatMap(({ name }) => (name.startsWith(HELD) ? [name.slice(HELD.length)] : []));
+  return outbox.settings.all().flatMap(({ name }) => (name.startsWith(HELD) ? [name.slice(HELD.length)] : []));
 }
 
 export async function holdQueue(outbox: Outbox, domain: string, isHeld: boolean): Promise<void> {
   const wanted = canonicalDomain(domain);
-  if (isHeld) return outbox.set(HELD + wanted, Buffer.from('held'));
-  for (const name of namesOfHeld(outbox)) if (canonicalDomain(name) === wanted) await outbox.set(HELD + name, null);
+  if (isHeld) return outbox.settings.set(HELD + wanted, Buffer.from('held'));
+  for (const name of namesOfHeld(outbox))
+    if (canonicalDomain(name) === wanted) await outbox.settings.set(HELD + name, null);
 }
 
 export class OutgoingQueues {

@@ -41,10 +41,9 @@ async function world() {
 }
 
 test('people: an alias: the hub takes mail for it, with a tag too, until it is taken away', async () => {
-  const { clock, ask, resolve } = await world();
+  const { ask, resolve } = await world();
   await ask(peopleMethods.renameMailbox.name, { address: 'anna@example.com', change: { added: ['Info@example.com'] } });
-  assert.equal(await resolve('INFO@example.com'), 'info@example.com', 'at once');
-  await clock.advance(directoryLimits.refreshIntervalMs);
+  assert.equal(await resolve('INFO@example.com'), 'Info@example.com', 'at once');
   assert.equal(await resolve('info+shop@example.com'), 'Info@example.com');
   const [listed] = (await ask(peopleMethods.mailboxes.name, {})) as { otherAddresses: unknown }[];
   assert.deepEqual(listed?.otherAddresses, ['Info@example.com']);

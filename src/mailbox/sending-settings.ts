@@ -1,6 +1,6 @@
 /**
- * What administrators have set about mail that leaves: send connectors and DKIM keys. Both stand in the outbox's
- * settings, with secrets that hubs get and nobody else.
+ * The organisation's settings (store/outbox/organisation-settings.ts): send connectors, DKIM keys, times and the
+ * directory. Their secrets go to the hosts that need them and to nobody else.
  */
 import { Problem } from '../base/problem.ts';
 import { type PeopleSettings, settingsMethods } from '../copy-api/settings-methods.ts';
@@ -30,7 +30,7 @@ export function signingKeys(store: Pick<MailStore, 'outbox'>): readonly SigningK
 
 /** As they were set: the store's checksums vouch for them. */
 function settingsOf({ outbox }: Pick<MailStore, 'outbox'>, kind: string): readonly unknown[] {
-  const settings = outbox.settings().filter(({ name }) => name.startsWith(kind));
+  const settings = outbox.settings.all().filter(({ name }) => name.startsWith(kind));
   return settings.map(({ value }): unknown => JSON.parse(value.toString('utf8')));
 }
 
@@ -43,7 +43,7 @@ function shownPart({ domain, selector, algorithm, publicKey, signing, createdMs 
 }
 
 function set({ outbox }: CopyStore, name: string, value: object | null): Promise<void> {
-  return outbox.set(name, value && Buffer.from(JSON.stringify(value)));
+  return outbox.settings.set(name, value && Buffer.from(JSON.stringify(value)));
 }
 
 export const settingsAnswers: readonly CopyAnswer[] = [
@@ -66,16 +66,28 @@ export const settingsAnswers: readonly CopyAnswer[] = [
     ...(settingsOf(store, TIMES_SETTING)[0] as object | undefined),
   })),
   committed(settingsMethods.setSendingTimes, (store, times) => set(store, TIMES_SETTING, times)),
-  committed(settingsMethods.peopleSettings, (store) => ({
-    settings: (settingsOf(store, PEOPLE_SETTING)[0] as PeopleSettings | undefined) ?? null,
-  })),
+  committed(settingsMethods.peopleSettings, (store) => {
+    const { version } = store.outbox.settings.version();
+    const settings = (settingsOf(store, PEOPLE_SETTING)[0] as PeopleSettings | undefined) ?? null;
+    // An earlier version takes no further field.
+    return version === 0 ? { settings } : { settings, version };
+  }),
   committed(settingsMethods.setPeopleSettings, (store, { settings }) => set(store, PEOPLE_SETTING, settings)),
+  committed(settingsMethods.version, ({ outbox }) => outbox.settings.version()),
+  committed(settingsMethods.versioned, ({ outbox }) => ({
+    ...outbox.settings.version(),
+    settings: outbox.settings.all().map(({ name, value }) => ({ name, value: value.toString('utf8') })),
+  })),
+  committed(settingsMethods.replace, ({ outbox }, { settings, over, ...version }) => {
+    const stored = settings.map(({ name, value }) => ({ name, value: Buffer.from(value) }));
+    return outbox.settings.replace(stored, version, over);
+  }),
   committed(settingsMethods.sendingSettings, (store) => {
     const shared = [CONNECTOR, KEY, TIMES_SETTING, PEOPLE_SETTING];
-    const own = store.outbox.settings().filter(({ name }) => shared.some((kind) => name.startsWith(kind)));
+    const own = store.outbox.settings.all().filter(({ name }) => shared.some((kind) => name.startsWith(kind)));
     return { settings: own.map(({ name, value }) => ({ name, value: value.toString('utf8') })) };
   }),
   committed(settingsMethods.adoptSendingSettings, async (store, { settings }) => {
-    for (const { name, value } of settings) await store.outbox.set(name, Buffer.from(value));
+    for (const { name, value } of settings) await store.outbox.settings.set(name, Buffer.from(value));
   }),
 ];

@@ -129,7 +129,11 @@ function openHost(parts: HostParts): { start(): Promise<void>; stop(): Promise<v
   const { config, dataFolder, logger } = parts;
   const onNews = (): void => frontEnds.clusterNews();
   const { network, networks, onLost, onBack, links, local, shares, register } = openRegister(parts, onNews);
-  const onPeeked = newsIn(onNews);
+  const tellNews = newsIn(onNews);
+  const onPeeked = (document: RegisterDocument | undefined): void => {
+    tellNews(document);
+    if (document !== undefined) void admin.organisation.seen(document);
+  };
   const onNowEvicted = (): void => hostList.evictedByRegister();
   const ways = { onEvicted: onNowEvicted, onPeeked, addresses: () => addresses };
   const cluster = openClusterService(parts, register, ways);

@@ -2,6 +2,7 @@
  * What is asked of the database, as kept statements: the read side of MailStore, and what planning and applying need
  * to know. Rows come as arrays, are checked against their checksums, and are named here once.
  */
+
 import type { StatementSync } from 'node:sqlite';
 import { present } from '../base/assert.ts';
 import type { Problem } from '../base/problem.ts';
@@ -17,6 +18,7 @@ import type { Folder, Mailbox, MessageRow, SpecialUse } from './mail-store.ts';
 import { encodeMailboxes, mailboxesServed } from './messages/delivery-memory.ts';
 import { IdentityTable } from './messages/identity-table.ts';
 import { AccountRows } from './people/account-rows.ts';
+import { AddressChanges } from './people/address-changes.ts';
 import { IdentityRows } from './people/identity-rows.ts';
 import type { RemovedMailbox } from './people/people.ts';
 import { SentCounts } from './people/sent-counts.ts';
@@ -45,6 +47,7 @@ export class Queries {
   readonly accounts: AccountRows;
   readonly settings: SettingRows;
   readonly sentCounts: SentCounts;
+  readonly addressChanges: AddressChanges = new AddressChanges(this);
   readonly messageIdentities: IdentityTable;
   readonly #database: Database;
   readonly #presentRows: () => PresentRows;

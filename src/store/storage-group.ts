@@ -467,7 +467,9 @@ export class StorageGroup implements MailStore {
       payloadBytes,
       encoded.map(({ kind }) => kind),
     );
-    for (const fact of encoded) this.#listeners.tell(this.#applyAndAppend(fact));
+    this.#queries.addressChanges.around(facts, () => {
+      for (const fact of encoded) this.#listeners.tell(this.#applyAndAppend(fact));
+    });
     for (const fact of facts) this.#keywords.note(fact);
     this.#plain.note(facts);
     this.#inboxes.note(facts);

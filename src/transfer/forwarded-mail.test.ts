@@ -25,7 +25,7 @@ async function forwarding(t: TestContext) {
   story.groups[1].activate('node1', story.there);
   const connector = { name: 'out', addressSpaces: ['*'], smartHosts: [{ host: 'relay.test', port: 25 }], fqdn: null };
   const rest = { user: null, password: null, requiresTls: false, isEnabled: true };
-  await here.outbox.set('connector/out', Buffer.from(JSON.stringify({ ...connector, ...rest })));
+  await here.outbox.settings.set('connector/out', Buffer.from(JSON.stringify({ ...connector, ...rest })));
   for (const [address, to] of Object.entries({ [ANNA]: HOME, [BO]: PRIVATE }))
     await here.people.forward(here.mailboxByAddress(address)?.id ?? 0, { to, elsewhere: [to] });
   await story.pass(2);

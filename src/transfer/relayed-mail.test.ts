@@ -16,7 +16,7 @@ async function halfMoved(t: TestContext) {
   const connector = { name: 'old', addressSpaces: ['example.test'], smartHosts: [{ host: 'old.test', port: 25 }] };
   const rest = { fqdn: null, user: null, password: null, requiresTls: false, isEnabled: true };
   for (const { outbox } of [story.here, story.there])
-    await outbox.set('connector/old', Buffer.from(JSON.stringify({ ...connector, ...rest })));
+    await outbox.settings.set('connector/old', Buffer.from(JSON.stringify({ ...connector, ...rest })));
   await story.pass(2);
   /** What leaves because of it. */
   const send = async (to: readonly string[], text = HELLO, origin: Origin = 'outside', sender: string = CARLA) => {

@@ -146,7 +146,7 @@ test('hub: a stranger asks for mail to be passed on, in every form that ever foo
   await finder.whenActive(1_000);
   // The way is open, for people who have logged in.
   const connector = { name: 'out', addressSpaces: ['*'], smartHosts: [], isEnabled: true };
-  await store.outbox.set('connector/out', Buffer.from(JSON.stringify(connector)));
+  await store.outbox.settings.set('connector/out', Buffer.from(JSON.stringify(connector)));
   const places = ['example.com', '[127.0.0.1]', 'localhost'];
   const forms = [
     'bo@outside.test',

@@ -10,11 +10,11 @@ export function submitMail(
   demo: Demo,
   to: readonly string[],
   subject: string,
-  user = 0,
+  user: number | { readonly address: string; readonly password: string } = 0,
   body = 'hello',
 ): Promise<string> {
   const { address, ports, users } = demo.description;
-  const { address: from = '', password: pass = '' } = users[user] ?? {};
+  const { address: from = '', password: pass = '' } = (typeof user === 'number' ? users[user] : user) ?? {};
   const connection = new SMTPConnection({ host: address, port: ports.submission, ignoreTLS: true });
   const message = `From: ${from}\r\nTo: ${to.join(', ')}\r\nSubject: ${subject}\r\n\r\n${body}\r\n`;
   return new Promise<string>((resolve, reject) => {

@@ -21,7 +21,7 @@ const MESSAGES = Number(process.env['HOLDFAST_MESSAGES'] ?? 40_000);
 const A_FOLDER = 20_000;
 const A_COMMAND = 200;
 const KILLS = 6;
-const OWNER = { address: 'archive@example.test', password: 'twelve letters' };
+const OWNER = { address: 'archive@example.test', password: 'secret1' };
 
 async function withClient<T>(demo: Demo, work: (client: ImapClient) => Promise<T>): Promise<T> {
   const client = await ImapClient.open(demo.description.address, demo.description.ports.imap);
@@ -77,7 +77,7 @@ test(
       await demo.startHost(host);
       await demo.waitUntilHealthy();
     }
-    const before = await withClient(demo, idsOfFirstFolder);
+    const before = await waitFor('the hub is back', () => withClient(demo, idsOfFirstFolder));
     assert.equal(new Set(before.map((line) => line.split('THREADID')[1])).size, before.length / 5);
     const load = new Load(demo, 11);
     t.after(() => load.end());

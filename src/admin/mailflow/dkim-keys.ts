@@ -1,7 +1,8 @@
 /**
- * DKIM keys as administrators make and see them. They stand in every storage group beside the send connectors, and for
- * the same reason: the active copy hands them to the hubs together with the mail. Their secret half is never shown.
+ * DKIM keys as administrators make and see them. They are among the organisation's settings. Their secret half is never
+ * shown.
  */
+
 import { generateKeyPair, type KeyObject } from 'node:crypto';
 import { promisify } from 'node:util';
 import { isProblem, Problem } from '../../base/problem.ts';
@@ -20,7 +21,8 @@ import {
 } from '../../mail/transit/dkim-key.ts';
 import type { Column, Row } from '../command.ts';
 import type { AdminContext } from '../context.ts';
-import { isoTime, quoted, storageGroupsOf } from '../objects.ts';
+import { isoTime, quoted } from '../objects.ts';
+import { askOrganisation, changeOrganisation, hasHome } from '../organisation.ts';
 import { lineOfText, name } from '../schemas.ts';
 
 const RSA_BITS = 2_048;
@@ -38,10 +40,7 @@ export const keySelector = name('The name of the key in DNS: letters, digits and
 
 /** The newest first. */
 export async function listKeys(context: AdminContext): Promise<readonly DkimKey[]> {
-  const groups = storageGroupsOf(await context.register());
-  const lists = await Promise.all(
-    groups.map(({ name: group }) => context.askActiveCopy(group, settingsMethods.dkimKeys, undefined)),
-  );
+  const lists = await askOrganisation(context, settingsMethods.dkimKeys);
   const byName = new Map(lists.flat().map((key) => [dkimName(key), key]));
   return [...byName.values()].sort((left, right) => right.createdMs - left.createdMs);
 }
@@ -60,11 +59,9 @@ export async function findKey(context: AdminContext, domain: string, selector: s
   throw new Problem('DkimKeyNotFound', `Cannot find a DKIM key${which} of ${quoted(domain)}: there is none. ${next}`);
 }
 
-/** In every storage group. */
 export async function changeKey(context: AdminContext, key: DkimKey, next: DkimKey | SigningKey | null): Promise<void> {
   const { domain, selector } = key;
-  for (const group of storageGroupsOf(await context.register()))
-    await context.askActiveCopy(group.name, settingsMethods.setDkimKey, { domain, selector, key: next });
+  await changeOrganisation(context, settingsMethods.setDkimKey, { domain, selector, key: next });
 }
 
 /** In every storage group, or in none. */
@@ -72,7 +69,7 @@ export async function addKey(context: AdminContext, key: SigningKey): Promise<vo
   try {
     await changeKey(context, key, key);
   } catch (error) {
-    if (!isProblem(error)) throw error;
+    if (!isProblem(error) || hasHome(await context.register())) throw error;
     await changeKey(context, key, null).catch((failure: unknown) => {
       if (!isProblem(failure)) throw failure;
       context.reportProgress(`Warning: a part of key ${key.selector} may be there. Remove-DkimKey takes it away.`);

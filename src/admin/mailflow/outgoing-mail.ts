@@ -1,4 +1,5 @@
 /** Mail for other domains that waits, as administrators see it, and the questions about it to the active copies. */
+
 import { Problem } from '../../base/problem.ts';
 import type { AnswerOf, Method } from '../../base/wire/method.ts';
 import { outgoingMethods } from '../../copy-api/outgoing-methods.ts';
@@ -6,6 +7,7 @@ import type { Column, Row } from '../command.ts';
 import type { AdminContext } from '../context.ts';
 import { askEach, listEach } from '../each-storage-group.ts';
 import { isoTime, quoted, type StorageGroup, storageGroupsOf } from '../objects.ts';
+import { changeOrganisation } from '../organisation.ts';
 import { printSize } from '../quantities.ts';
 import { isDomain, name } from '../schemas.ts';
 
@@ -93,8 +95,7 @@ export async function changeMessages(
 }
 
 export async function holdQueue(context: AdminContext, domain: string, isHeld: boolean): Promise<void> {
-  const ask = asking(context, outgoingMethods.holdQueue, { domain, isHeld });
-  await Promise.all(storageGroupsOf(await context.register()).map(ask));
+  await changeOrganisation(context, outgoingMethods.holdQueue, { domain, isHeld });
 }
 
 export function messageNotFound(identity: string): Problem {

@@ -1,7 +1,5 @@
-/**
- * Send connectors as administrators write and see them. They stand in every storage group, because its active copy
- * hands them to the hubs together with the mail: so a hub needs nothing else, and a password lies where the mail lies.
- */
+/** Send connectors as administrators write and see them. They are among the organisation's settings. */
+
 import { z } from 'zod';
 import { Problem } from '../../base/problem.ts';
 import type { AnswerOf } from '../../base/wire/method.ts';
@@ -15,7 +13,8 @@ import {
 } from '../../mail/transit/send-connector.ts';
 import type { Column, Row } from '../command.ts';
 import type { AdminContext } from '../context.ts';
-import { quoted, storageGroupsOf } from '../objects.ts';
+import { quoted } from '../objects.ts';
+import { askOrganisation, changeOrganisation } from '../organisation.ts';
 import { lineOfText, name, password } from '../schemas.ts';
 
 export type ShownConnector = AnswerOf<typeof settingsMethods.sendConnectors>[number];
@@ -59,12 +58,9 @@ export const connectorParameters = {
   Enabled: z.boolean().describe('Whether it takes mail.'),
 };
 
-/** In their order of names; every storage group has the same. */
+/** In their order of names. */
 export async function listConnectors(context: AdminContext): Promise<readonly ShownConnector[]> {
-  const groups = storageGroupsOf(await context.register());
-  const lists = await Promise.all(
-    groups.map((group) => context.askActiveCopy(group.name, settingsMethods.sendConnectors, undefined)),
-  );
+  const lists = await askOrganisation(context, settingsMethods.sendConnectors);
   const byName = new Map(lists.flat().map((each) => [each.name.toLowerCase(), each]));
   return [...byName.values()].sort((left, right) => (left.name.toLowerCase() < right.name.toLowerCase() ? -1 : 1));
 }
@@ -78,14 +74,13 @@ export async function findConnector(context: AdminContext, identity: string): Pr
   throw new Problem('ConnectorNotFound', `Cannot find send connector ${quoted(identity)}. ${names}`);
 }
 
-/** Null removes it. When it fails in the middle, giving the command again completes it. */
+/** Null removes it. */
 export async function setConnector(
   context: AdminContext,
   connectorName: string,
   connector: GivenConnector | null,
 ): Promise<void> {
-  for (const group of storageGroupsOf(await context.register()))
-    await context.askActiveCopy(group.name, settingsMethods.setSendConnector, { name: connectorName, connector });
+  await changeOrganisation(context, settingsMethods.setSendConnector, { name: connectorName, connector });
 }
 
 export interface ConnectorWords {

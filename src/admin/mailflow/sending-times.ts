@@ -1,12 +1,12 @@
 /**
- * When senders hear that their mail takes long, and when it is given up. Both stand in every storage group, beside the
- * send connectors. Mail to other domains keeps those with which it was sent.
+ * When senders hear that their mail takes long, and when it is given up. Both are among the organisation's
+ * settings. Mail to other domains keeps those with which it was sent.
  */
 import { isProblem, Problem } from '../../base/problem.ts';
 import { settingsMethods } from '../../copy-api/settings-methods.ts';
 import { defaultSendingTimes, type SendingTimes } from '../../mail/transit/outgoing.ts';
 import type { AdminContext } from '../context.ts';
-import { storageGroupsOf } from '../objects.ts';
+import { askOrganisation, changeOrganisation } from '../organisation.ts';
 import { DAY_MS, parseDuration, printDuration } from '../quantities.ts';
 import { lineOfText } from '../schemas.ts';
 
@@ -35,14 +35,12 @@ export const timeParameters = {
 
 /** Undefined: no storage group says it now. */
 export async function sendingTimes(context: AdminContext): Promise<SendingTimes | undefined> {
-  for (const { name } of storageGroupsOf(await context.register())) {
-    try {
-      return await context.askActiveCopy(name, settingsMethods.sendingTimes, undefined);
-    } catch (error) {
-      if (!isProblem(error)) throw error;
-    }
+  try {
+    return (await askOrganisation(context, settingsMethods.sendingTimes))[0];
+  } catch (error) {
+    if (!isProblem(error)) throw error;
+    return undefined;
   }
-  return undefined;
 }
 
 /** What is not given stays. Problem('ParameterInvalid') */
@@ -60,6 +58,5 @@ export async function setSendingTimes(
       'ParameterInvalid',
       `Cannot tell senders after ${printDuration(times.delayedAfterMs)} that their mail takes long: it is given up after ${printDuration(times.expiresAfterMs)}. Set both.`,
     );
-  for (const { name } of storageGroupsOf(await context.register()))
-    await context.askActiveCopy(name, settingsMethods.setSendingTimes, times);
+  await changeOrganisation(context, settingsMethods.setSendingTimes, times);
 }

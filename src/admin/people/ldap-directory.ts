@@ -1,7 +1,8 @@
 /**
- * The directory of people as administrators write and see it. How it is reached stands in every storage group, beside
- * the send connectors, because a password is in it; the hosts that ask it learn it from the active copies.
+ * The directory of people as administrators write and see it. How it is reached is among the organisation's settings.
+ * Its password is never shown.
  */
+
 import { X509Certificate } from 'node:crypto';
 import { z } from 'zod';
 import { isProblem, messageOf, Problem } from '../../base/problem.ts';
@@ -11,7 +12,8 @@ import { type PeopleSettings, settingsMethods } from '../../copy-api/settings-me
 import type { Column, Row } from '../command.ts';
 import type { AdminContext } from '../context.ts';
 import { hostMethods } from '../host-methods.ts';
-import { quoted, storageGroupsOf } from '../objects.ts';
+import { quoted } from '../objects.ts';
+import { askOrganisation, changeOrganisation } from '../organisation.ts';
 import { fileText, lineOfText, password } from '../schemas.ts';
 
 export type DirectoryAnswer = AnswerOf<typeof hostMethods.askDirectory>;
@@ -59,21 +61,18 @@ export interface DirectoryWords {
 
 /** Null: there is none. A storage group whose copy is of an earlier version has none. */
 export async function directorySettings(context: AdminContext): Promise<PeopleSettings | null> {
-  for (const group of storageGroupsOf(await context.register())) {
-    try {
-      const { settings } = await context.askActiveCopy(group.name, settingsMethods.peopleSettings, undefined);
-      if (settings !== null) return settings;
-    } catch (error) {
-      if (!isProblem(error, 'UnknownMethod')) throw error;
-    }
+  try {
+    const answers = await askOrganisation(context, settingsMethods.peopleSettings);
+    return answers.find(({ settings }) => settings !== null)?.settings ?? null;
+  } catch (error) {
+    if (!isProblem(error, 'UnknownMethod')) throw error;
+    return null;
   }
-  return null;
 }
 
-/** Null takes it away. When it fails in the middle, giving the command again completes it. */
+/** Null takes it away. */
 export async function setDirectory(context: AdminContext, settings: PeopleSettings | null): Promise<void> {
-  for (const group of storageGroupsOf(await context.register()))
-    await context.askActiveCopy(group.name, settingsMethods.setPeopleSettings, { settings });
+  await changeOrganisation(context, settingsMethods.setPeopleSettings, { settings });
 }
 
 /** As `host` hears it; without an address only whether it answers. Problem('Unreachable' | …) */

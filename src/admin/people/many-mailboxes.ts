@@ -2,10 +2,12 @@
  * Many mailboxes by one command. The whole list is looked at before anything is made. Who is there already stays as he
  * is, and gets the addresses that he lacks: so a list can be given again, after a failure or with new people in it.
  */
+
 import { isProblem, Problem } from '../../base/problem.ts';
 import { peopleMethods } from '../../copy-api/people-methods.ts';
 import { canonicalAddress, canonicalDomain } from '../../mail/address.ts';
 import type { AdminContext } from '../context.ts';
+import { askEach } from '../each-storage-group.ts';
 import { chooseStorageGroup, type StorageGroup, storageGroupsOf } from '../objects.ts';
 import { groupsIn } from './groups.ts';
 import {
@@ -17,6 +19,7 @@ import {
   setLimits,
 } from './mailboxes.ts';
 import { type ListedPerson, readPeopleList, refusePeople } from './people-list.ts';
+import { refuseCached } from './silent-addresses.ts';
 
 /** Hashes of passwords take a processor each. */
 const AT_ONCE = 4;
@@ -70,9 +73,13 @@ async function planOf(
   storageGroup: string | undefined,
 ): Promise<readonly Plan[]> {
   const document = await context.register();
-  const storageGroups = storageGroupsOf(document);
-  const distributionGroups = await groupsIn(context, storageGroups);
-  const owners = ownersOf([...(await mailboxesIn(context, storageGroups)), ...distributionGroups]);
+  const { answers, silent } = await askEach(storageGroupsOf(document), async (group) => {
+    return { groups: await groupsIn(context, [group]), mailboxes: await mailboxesIn(context, [group]) };
+  });
+  const wanted = people.flatMap(({ address, others }) => [address, ...others]);
+  for (const each of silent) await refuseCached(context, each, wanted);
+  const distributionGroups = answers.flatMap(({ groups }) => groups);
+  const owners = ownersOf([...answers.flatMap(({ mailboxes }) => mailboxes), ...distributionGroups]);
   const accepted = new Set(context.acceptedDomains.map(canonicalDomain));
   const faults: string[] = [];
   const plans = people.flatMap((person): Plan[] => {

@@ -1,11 +1,14 @@
 /** The questions to an active copy about how mailboxes are called, and about those that were removed. */
-import { isProblem, Problem } from '../../base/problem.ts';
+
+import { Problem } from '../../base/problem.ts';
 import { peopleMethods } from '../../copy-api/people-methods.ts';
 import { canonicalDomain } from '../../mail/address.ts';
 import type { AdminContext } from '../context.ts';
+import { askEach } from '../each-storage-group.ts';
 import { type StorageGroup, storageGroupsOf } from '../objects.ts';
 import type { AddressChange } from './email-addresses.ts';
 import { addressesOf, type FoundMailbox, type ListedMailbox, mayLogIn } from './mailboxes.ts';
+import { addressTaken, refuseCached } from './silent-addresses.ts';
 
 export interface MailboxChange extends AddressChange {
   readonly displayName?: string;
@@ -52,22 +55,14 @@ export async function checkAddresses(
 ): Promise<void> {
   for (const address of addresses) refuseForeignDomain(address, context.acceptedDomains);
   const others = storageGroupsOf(await context.register()).filter(({ name }) => name !== group.name);
-  for (const other of others) for (const address of addresses) await refuseTaken(context, other, address);
-}
-
-/** Two owners of one address would get each other's mail: a storage group that cannot be asked may have one. */
-async function refuseTaken(context: AdminContext, group: StorageGroup, address: string): Promise<void> {
-  try {
-    if ((await mayLogIn(context, group, address)) === undefined) return;
-  } catch (error) {
-    if (!isProblem(error)) throw error;
-    throw new Problem(
-      'AddressUnsure',
-      `Cannot use ${address}: ${group.identity} does not say now whether somebody has it there. Give the command again when it is served; Get-StorageGroup says who serves it.`,
-      { temporary: true, cause: error },
-    );
-  }
-  throw new Problem('AddressTaken', `Cannot use ${address}: a mailbox of ${group.identity} has it.`);
+  const { answers, silent } = await askEach(others, async (other) => {
+    for (const address of addresses)
+      if ((await mayLogIn(context, other, address)) !== undefined) return addressTaken(address, other);
+    return undefined;
+  });
+  const taken = answers.find((problem) => problem !== undefined);
+  if (taken !== undefined) throw taken;
+  for (const each of silent) await refuseCached(context, each, addresses);
 }
 
 /** Mail for it would never be routed here. */

@@ -2,6 +2,7 @@
  * The storage groups with the port of each copy. The register has them, and every host's holdfast.yaml follows. Below
  * format level 5 only the files have the ports, so every host hears of a change, or none does.
  */
+
 import { randomUUID } from 'node:crypto';
 import { isProblem, Problem } from '../../base/problem.ts';
 import type { QuestionOf } from '../../base/wire/method.ts';
@@ -9,6 +10,7 @@ import { hostOf } from '../../cluster/copy-name.ts';
 import { compose } from '../../cluster/register/changes.ts';
 import { addCopy, addStorageGroup, setFenceCommand, setTraits } from '../../cluster/register/configuration-changes.ts';
 import { describesCluster, forgetPorts, setPorts } from '../../cluster/register/description.ts';
+import { organisationOf } from '../../cluster/register/organisation.ts';
 import {
   type Attachment,
   type RegisterDocument,
@@ -19,6 +21,7 @@ import { spreadDescription, tellHosts } from '../cluster-nodes.ts';
 import type { AdminContext } from '../context.ts';
 import { descriptionMethods, storageMethods, transferMethods } from '../host-methods.ts';
 import { hostNotFound, isCalled, type StorageGroup, sameName, storageGroupsOf } from '../objects.ts';
+import { hasHome, spreadOrganisation } from '../organisation.ts';
 import { name as nameParameter } from '../schemas.ts';
 import { untilServed } from '../until-obeyed.ts';
 import { localFolders } from './local-copy.ts';
@@ -159,7 +162,10 @@ export async function makeStorageGroup(
   { name, copies, mode, shared }: MadeStorageGroup,
   changes: readonly Change[],
 ): Promise<void> {
-  const isDescribed = describesCluster(await context.register());
+  const document = await context.register();
+  const isDescribed = describesCluster(document);
+  // Or the new one would count as one that differs.
+  if (hasHome(document) && organisationOf(document).version === 0) await spreadOrganisation(context);
   if (isDescribed) await mustAnswer(context, name, copies);
   const list = await withStorageGroup(context, name, copies, shared);
   if (!isDescribed) await tellStorageGroups(context, list);
@@ -175,8 +181,8 @@ export async function makeStorageGroup(
     ]),
   );
   if (!isDescribed || (await spreadDescription(context))) context.reportProgress(`every host knows ${name}`);
-  await adoptSendingSettings(context, name);
   await untilServed(context, [name]);
+  await adoptSendingSettings(context, name);
 }
 
 /** Only a host itself can make the folder of its copy, and say which port is free. Problem('HostsSilent') */
@@ -201,7 +207,9 @@ function placeFiles(name: string, copies: readonly string[], { folder, fence }: 
 
 /** Its people send to other domains as all others do. */
 async function adoptSendingSettings(context: AdminContext, to: string): Promise<void> {
-  const others = storageGroupsOf(await context.register()).filter(({ name }) => name !== to);
+  const document = await context.register();
+  if (hasHome(document)) return await spreadOrganisation(context);
+  const others = storageGroupsOf(document).filter(({ name }) => name !== to);
   const other = others.find(({ record }) => record.active !== null);
   if (other === undefined || other.record.active === null) return;
   try {

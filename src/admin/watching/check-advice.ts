@@ -147,6 +147,11 @@ const advice: Readonly<Record<string, Advice>> = {
     next: 'Lock an account that is stolen. Set the limits with Set-TransportConfig.',
     page: 'docs/outgoing.md',
   },
+  OrganizationSettings: {
+    title: 'A storage group has older connectors or keys',
+    next: 'Mount the storage group that has the last change. The others get it by themselves.',
+    page: 'docs/storage-groups.md',
+  },
   PostmasterMailbox: {
     title: 'Nobody reads the mail to postmaster',
     next: 'Give that mailbox a password, or name somebody else.',

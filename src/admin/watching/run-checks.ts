@@ -1,9 +1,11 @@
 /** Every check that there is, on the facts of this moment. */
+
 import { isProblem } from '../../base/problem.ts';
 import { gatherServiceFacts } from '../cluster/service-state.ts';
 import { servedGroups } from '../cluster-facts.ts';
 import type { AcceptorReport, AdminContext, HostCondition } from '../context.ts';
 import { sendingLimitChecks } from '../mailflow/sending-limits.ts';
+import { organisationChecks } from '../organisation.ts';
 import { postmasterChecks } from '../people/postmaster.ts';
 import { storageLockChecks } from '../storage/storage-locks.ts';
 import { hostChecks } from './host-checks.ts';
@@ -32,6 +34,7 @@ export async function runChecks(context: AdminContext, looked?: Looked): Promise
       ...hostChecks(hosts, conditions, servedGroups(facts)),
       ...(await postmasterChecks(context, facts)),
       ...(await sendingLimitChecks(context, facts)),
+      ...(await organisationChecks(context, facts)),
       ...(await storageLockChecks(context, facts)),
     ];
   } catch (error) {

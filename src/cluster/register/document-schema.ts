@@ -233,6 +233,7 @@ const documentSchema = v.pipe(
     places: optional(named(place, MAX_NODES)),
     keys: optional(named(comment, MAX_NODES)),
     transport: optional(transport),
+    organisation: optional(fields({ home: name, version: count, stamp: comment })),
     clusterAddresses: optional(fields(movingAddresses)),
     imap: optional(fields(storedEntries(imapSettings))),
     administrators: optional(named(administrator, MAX_ADMINISTRATORS)),

@@ -202,6 +202,16 @@ export interface HostPlace {
 
 export type HubSettings = Partial<TransportSettings>;
 
+/** Of the settings that are too secret or too large for the register (node/organisation/organisation-keeper.ts). */
+export interface OrganisationRecord {
+  /** The storage group in whose log they are changed. */
+  readonly home: string;
+  /** It never falls. 0: each storage group has its own. */
+  readonly version: number;
+  /** Tells two changes apart that got one version, before and after a loss. */
+  readonly stamp: string;
+}
+
 export interface RegisterDocument {
   readonly clusterId: string;
   readonly version: number;
@@ -226,6 +236,8 @@ export interface RegisterDocument {
   readonly transport?: HubSettings;
   /** The same for the front ends of mail programs. */
   readonly imap?: Partial<ValuesOf<typeof imapSettings>>;
+  /** Absent: nothing was set yet, or each storage group has its own. From format level 7 on. */
+  readonly organisation?: OrganisationRecord;
   /** The cluster's own. */
   readonly clusterAddresses?: MovingAddresses;
   /** By the name that they log in with. Absent: none. */

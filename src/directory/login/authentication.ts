@@ -8,6 +8,7 @@
  *
  * A password that was right is recognised without hashing (known-logins.ts).
  */
+
 import { present } from '../../base/assert.ts';
 import { type Cancel, type Clock, sleep } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
@@ -19,6 +20,7 @@ import { mailMethods } from '../../copy-api/mail-methods.ts';
 import { canonicalAddress, canonicalDomain } from '../../mail/address.ts';
 import { askAboutAccounts } from '../account-questions.ts';
 import { askAllGroups, type KnownGroups } from '../known-groups.ts';
+import { askWhereItMayBe } from '../locator.ts';
 import { splitCredential } from '../login-keys.ts';
 import { mailboxOfPerson } from '../mailbox-of-person.ts';
 import type { PeopleDirectory } from '../people-directory.ts';
@@ -254,21 +256,15 @@ export class Authenticator {
 
   /** The first storage group that knows the user; `unavailable` when one that might could not be asked. */
   async #find(user: string): Promise<LoginMailbox | undefined | 'unavailable'> {
-    const { finders } = this.#options;
-    const served = finders.filter((finder) => finder.active() !== undefined);
-    const unserved = finders.filter((finder) => !served.includes(finder));
-    const askEach = (some: readonly CopyFinder[]) => Promise.all(some.map((finder) => this.#ask(finder, user)));
-    const answers = await askEach(served);
-    // A storage group that nobody serves keeps only its own people waiting.
-    if (!answers.some((answer) => answer !== 'unavailable' && hasPassword(answer)))
-      answers.push(...(await askEach(unserved)));
+    if (user.length > MAX_USER_CHARACTERS) return undefined;
+    const ask = (finder: CopyFinder) => this.#ask(finder, user);
+    const answers = await askWhereItMayBe(this.#options.finders, [user], ask, (answer) => typeof answer === 'object');
     const all = answers.filter((answer) => typeof answer === 'object');
     const known = all.find(hasPassword) ?? all[0];
     return known ?? (answers.includes('unavailable') ? 'unavailable' : undefined);
   }
 
   async #ask(finder: CopyFinder, user: string): Promise<LoginMailbox | undefined | 'unavailable'> {
-    if (user.length > MAX_USER_CHARACTERS) return undefined;
     const copy = await finder.whenActive(authenticationLimits.waitForActiveMs);
     if (copy === undefined) return 'unavailable';
     try {

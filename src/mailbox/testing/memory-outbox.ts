@@ -1,7 +1,6 @@
 /** The outbox of a storage group in memory. */
 import type { Delivery, DeliveryResult } from '../../mail/transit/delivery.ts';
 import { newOutgoing, type OutgoingMessage } from '../../mail/transit/outgoing.ts';
-import type { Annotation } from '../../store/mailbox-keeping.ts';
 import type { Outbox, OutgoingContents } from '../../store/outbox/outbox.ts';
 
 export class MemoryOutbox implements Outbox {
@@ -43,12 +42,10 @@ export class MemoryOutbox implements Outbox {
     else this.#messages.delete(id);
   }
 
-  settings(): readonly Annotation[] {
-    return [...this.#settings].map(([name, value]) => ({ name, value }));
-  }
-
-  async set(name: string, value: Buffer | null): Promise<void> {
-    if (value === null) this.#settings.delete(name);
-    else this.#settings.set(name, value);
-  }
+  readonly settings: Outbox['settings'] = {
+    all: () => [...this.#settings].map(([name, value]) => ({ name, value })),
+    version: () => ({ version: 0, stamp: '' }),
+    set: async (name, value) => void (value === null ? this.#settings.delete(name) : this.#settings.set(name, value)),
+    replace: () => Promise.reject(new Error('These settings have no version')),
+  };
 }

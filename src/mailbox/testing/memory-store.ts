@@ -58,6 +58,10 @@ export class MemoryStore implements CopyStore {
     },
     addresses: () => new Map(),
     addressesOf: () => [],
+    expectsAny: () => false,
+    onAddresses: (listener) => {
+      this.#onAddresses = listener;
+    },
     senders: () => [],
     setSenders: async () => undefined,
     account: () => ({ generation: 0, lockedMs: null }),
@@ -93,6 +97,7 @@ export class MemoryStore implements CopyStore {
 
   readonly #served = new Map<string, number>();
   readonly #limits = new Map<string, { messages?: number; storageBytes?: number }>();
+  #onAddresses: Parameters<People['onAddresses']>[0] | undefined;
   #held: Deferred<void> | undefined;
   #failure: Problem | undefined;
   /** As from format level 4 on. */
@@ -110,6 +115,7 @@ export class MemoryStore implements CopyStore {
     const id = this.#mailboxes.length + 1;
     const mailbox = { id, guid: `${id}`.padStart(32, '0'), address, displayName: '', credential, createdMs: 0 };
     this.#mailboxes.push(mailbox);
+    this.#onAddresses?.({ added: [address], removed: [] });
     return mailbox;
   }
 

@@ -23,18 +23,20 @@ import { lookUntil } from '../../base/look-until.ts';
 import { isProblem, Problem } from '../../base/problem.ts';
 import { commandHosts, type Gate } from '../../base/wire/callers.ts';
 import type { Method } from '../../base/wire/method.ts';
-import { type Answering, answering, call, handlersOf, type QuestionOf } from '../../base/wire/method.ts';
+import { type Answering, answering, handlersOf, type QuestionOf } from '../../base/wire/method.ts';
 import type { Network } from '../../base/wire/network.ts';
-import { Rpc, type RpcHandler } from '../../base/wire/rpc.ts';
+import type { RpcHandler } from '../../base/wire/rpc.ts';
 import { hostOf, isOn } from '../../cluster/copy-name.ts';
 import { askRegister, changeRegister } from '../../cluster/register/change-register.ts';
 import { recordMove, resumeCopy, suspendCopy } from '../../cluster/register/configuration-changes.ts';
 import { member, type RegisterDocument } from '../../cluster/register/register-document.ts';
 import type { AcceptorSet } from '../../cluster/votes/acceptor-set.ts';
-import { copyEndpoint, encodeHello, MAIL_SERVICE } from '../../copy-api/copy-protocol.ts';
+import { cachedAmong } from '../../directory/cached-directory.ts';
 import { loginCredential } from '../../directory/login/login-credential.ts';
 import { hashPassword } from '../../directory/login/password-hash.ts';
+import { hostFiles } from '../../host/config/cluster-files.ts';
 import { hostEntry, networkHosts, networksOf } from '../../host/config/config.ts';
+import { FileDirectoryCache } from '../../host/disk/directory-cache.ts';
 import { addressFault } from '../../host/network/address-fitness.ts';
 import { textLookup } from '../../host/network/text-records.ts';
 import { askDirectory } from '../../host/peers/ldap/directory-question.ts';
@@ -46,12 +48,14 @@ import { runDrill } from '../drill/run-drill.ts';
 import type { AddHostOrder, HostList } from '../hosts/host-list.ts';
 import { learnDescription, learnHosts, learnMailScope } from '../hosts/host-list-watch.ts';
 import { clusterAuthority } from '../joining/cluster-authority.ts';
+import { OrganisationKeeper } from '../organisation/organisation-keeper.ts';
 import { sealSetting } from '../roles/sealed-setting.ts';
 import type { CopyMoves } from '../service/copy-moves.ts';
 import type { HostConditions } from '../service/host-conditions.ts';
 import { progressNoticeOf } from '../service/host-links.ts';
 import { evicted, onlyVotes } from '../service/host-problems.ts';
 import { reportVotes } from '../votes/vote-reports.ts';
+import { askActiveCopy } from './active-copy-question.ts';
 import { keepSecurityKey, restoreCopy } from './admin-orders.ts';
 import { backUpCopy } from './backup-orders.ts';
 import { ClusterReports, type ClusterReportsOptions, REPORT_TIMEOUT_MS } from './cluster-reports.ts';
@@ -92,6 +96,7 @@ export interface AdminServiceOptions extends ClusterReportsOptions {
 }
 
 export class AdminService {
+  readonly organisation: OrganisationKeeper;
   readonly #options: AdminServiceOptions;
   readonly #watch: ClusterWatch;
   readonly #answers: readonly HostAnswer[];
@@ -104,6 +109,13 @@ export class AdminService {
     this.#reports = new ClusterReports(options);
     this.#passwords = new OwnPasswords({ ...options, random: machineRandom });
     this.#watch = new ClusterWatch({ ...options, context: () => this.#watchingContext() });
+    this.organisation = new OrganisationKeeper({
+      ...options,
+      host: options.config.host,
+      ask: async (storageGroup, method, question) =>
+        askActiveCopy(options, await this.#watchingContext().register(), { storageGroup, method, question }),
+      changeRegister: (change) => this.#changeRegister(change),
+    });
     this.#answers = [...this.#hostAnswers(), ...this.#storageAnswers()];
   }
 
@@ -149,6 +161,14 @@ export class AdminService {
       answering(hostMethods.checkAddresses, async (question) => ({
         fault: (await addressFault({ ...question, host: config.host })) ?? null,
       })),
+      answering(hostMethods.cachedAddresses, async ({ storageGroup, addresses }) =>
+        cachedAmong(
+          await new FileDirectoryCache(hostFiles.recipients(options.dataFolder)).load(),
+          storageGroup,
+          addresses,
+        ),
+      ),
+      answering(hostMethods.settleOrganisation, async () => this.organisation.settle(await this.#readRegister())),
       answering(hostMethods.askDirectory, (question) => askDirectory(question, clock)),
 
       answering(descriptionMethods.addHost, (order) => hostList.add(order as AddHostOrder)),
@@ -248,7 +268,13 @@ export class AdminService {
       acceptorReports: () => reportVotes(this.#options.register, this.#options.clock),
       admitAcceptor: (name) => this.#options.register.admit(name),
       changeAcceptors: (places) => this.#options.register.changePlaces(places),
-      askActiveCopy: (storageGroup, method, body) => this.#askActiveCopy(storageGroup, method, body),
+      askActiveCopy: async (storageGroup, method, question) =>
+        askActiveCopy(this.#options, await this.#readRegister(), {
+          storageGroup,
+          method,
+          question,
+          leastMs: COPY_TIMEOUT_MS,
+        }),
       askHost: (host, method, body, onProgress) => this.#askHost(host, method, body, onProgress ?? (() => undefined)),
       untilHostAnswers: async (host) => host === config.host || (await links.untilAnswers(host, HOST_START_LIMIT_MS)),
       keyShownBy: (host) => links.untilShowsKey(host, HOST_START_LIMIT_MS),
@@ -318,24 +344,6 @@ export class AdminService {
     }
     if (method.timeoutMs === LONG_ORDER_MS) return await links.askLong(host, method, question, onProgress);
     return await links.ask(host, method, question);
-  }
-
-  async #askActiveCopy<Q, A>(storageGroup: string, method: Method<Q, A>, question: Q): Promise<A> {
-    const { network, clock } = this.#options;
-    const { active = null, mounted = true } = member((await this.#readRegister()).storageGroups, storageGroup) ?? {};
-    if (!mounted) throw new Problem('NotActive', `Cannot ask ${storageGroup}: it is dismounted. See Mount-Database.`);
-    if (active === null)
-      throw new Problem('NotActive', `Cannot ask ${storageGroup}: no copy of it is active. Try again in a moment.`, {
-        temporary: true,
-      });
-    const channel = await network.connect(copyEndpoint(active, storageGroup), REPORT_TIMEOUT_MS);
-    const rpc = new Rpc(channel, { clock, peer: `the copy of ${storageGroup} on ${active}` });
-    channel.send(encodeHello({ service: MAIL_SERVICE }));
-    try {
-      return await call(rpc, method, question, Math.max(method.timeoutMs, COPY_TIMEOUT_MS));
-    } finally {
-      channel.close('done');
-    }
   }
 
   async #setSuspended(storageGroup: string, copy: string, comment: string | null): Promise<void> {

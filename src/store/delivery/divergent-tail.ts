@@ -6,6 +6,7 @@
  * Ids of mailboxes and folders that the tail itself made mean nothing in the new history, which gives the same numbers
  * to others. Such a place is known by its address and name only.
  */
+
 import { crc32 } from '../../base/checksum.ts';
 import type { UidRange } from '../../mail/uid-set.ts';
 import type { AppendedMessage, Fact, FactOf, MergedMessage, UidPairs } from '../facts.ts';
@@ -13,6 +14,7 @@ import { RETURN_WITHIN_MS } from '../limits.ts';
 import { returnIdOf, returnIdOfCommand } from '../messages/append-facts.ts';
 import { mailboxesServed, remembersSince } from '../messages/delivery-memory.ts';
 import { isAboutToldMessages } from '../messages/told-messages.ts';
+import { VERSION_SETTING } from '../outbox/organisation-settings.ts';
 import type { Queries } from '../queries.ts';
 import type { MessageDelivered } from './delivery-facts.ts';
 import { returnedTo } from './plan-return.ts';
@@ -104,6 +106,7 @@ export class DivergentTail {
     if (fact === undefined) return this.#unknown(lsn);
     if (isSilent(fact)) return;
     if (fact.type === 'AnnotationsSet' && isAboutToldMessages(fact)) return;
+    if (fact.type === 'SendingSet' && fact.name === VERSION_SETTING) return;
     if (fact.type === 'MessageDelivered') return this.#delivered(lsn, fact);
     if (fact.type === 'MessagesAppended' || fact.type === 'MessagesMerged') {
       for (const [index, message] of fact.messages.entries()) this.#added(record, fact.folderId, index, message);

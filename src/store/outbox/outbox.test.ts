@@ -75,7 +75,7 @@ test('outbox: when senders get reports: as it was set when the message came', as
   const { outbox } = worldAtLevel().store;
   const times = { delayedAfterMs: 1_000, expiresAfterMs: 2_000 };
   for (const [id, set] of [undefined, times, undefined].entries()) {
-    if (set !== undefined) await outbox.set(TIMES_SETTING, Buffer.from(JSON.stringify(set)));
+    if (set !== undefined) await outbox.settings.set(TIMES_SETTING, Buffer.from(JSON.stringify(set)));
     await outbox.accept(newDelivery(id + 1, OUTSIDE));
   }
   assert.deepEqual(
@@ -89,7 +89,7 @@ test('outbox: an earlier program opens a database: as before the first message, 
     database.connection.prepare("SELECT value FROM meta WHERE name = 'schema_version'").get()?.['value'];
   const world = worldAtLevel();
   await makeMailbox(world.store, 'sender@example.test');
-  await world.store.outbox.set('connector/out', Buffer.from('{}'));
+  await world.store.outbox.settings.set('connector/out', Buffer.from('{}'));
   assert.equal(version(world), 3);
   await world.store.outbox.accept(newDelivery(1, OUTSIDE));
   assert.equal(version(world), 5);
@@ -112,13 +112,13 @@ test('outbox: repair counts its rows again: it stays where it is', async () => {
 test('outbox: settings: set, replaced, taken away', async () => {
   const world = worldAtLevel();
   const { outbox } = world.store;
-  await outbox.set('a', Buffer.from('1'));
-  await outbox.set('a', Buffer.from('2'));
-  await outbox.set('b', Buffer.from('3'));
-  await outbox.set('b', null);
-  await outbox.set('c', null);
+  await outbox.settings.set('a', Buffer.from('1'));
+  await outbox.settings.set('a', Buffer.from('2'));
+  await outbox.settings.set('b', Buffer.from('3'));
+  await outbox.settings.set('b', null);
+  await outbox.settings.set('c', null);
   assert.deepEqual(
-    outbox.settings().map(({ name, value }) => `${name}=${value.toString()}`),
+    outbox.settings.all().map(({ name, value }) => `${name}=${value.toString()}`),
     ['a=2'],
   );
   assert.equal(world.journal.records.length, 4);

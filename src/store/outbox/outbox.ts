@@ -4,19 +4,15 @@
  *
  * The outbox is a folder that belongs to no mailbox. So everything that looks after messages (packs, checks, repair,
  * seeds, backups) looks after these as well. How each stands is a row beside it (outgoing-rows.ts).
- *
- * How mail leaves (send connectors) stands here too: a password in it is as well kept as the mail.
  */
 import { neededLevel } from '../../base/format-levels.ts';
-import { Problem } from '../../base/problem.ts';
 import type { Delivery, DeliveryResult } from '../../mail/transit/delivery.ts';
 import { decodeOutgoing, encodeOutgoing, type OutgoingMessage } from '../../mail/transit/outgoing.ts';
 import type { ChangePort } from '../database/change-port.ts';
-import { MAX_SENDING_SETTINGS } from '../limits.ts';
 import type { Folder, MessageSource } from '../mail-store.ts';
-import type { Annotation } from '../mailbox-keeping.ts';
 import type { Present } from '../messages/plan-folders.ts';
-import { outboxOf, planOutgoing, settingsOf } from './plan-outgoing.ts';
+import { type OrganisationSettings, StoredOrganisationSettings } from './organisation-settings.ts';
+import { outboxOf, planOutgoing } from './plan-outgoing.ts';
 
 export interface OutgoingContents extends MessageSource {
   readonly sizeBytes: number;
@@ -38,19 +34,20 @@ export interface Outbox {
   contents(id: number): OutgoingContents | undefined;
   /** What `next` makes of it: undefined takes it away. Nothing happens to one that is gone. */
   change(id: number, next: (message: OutgoingMessage) => OutgoingMessage | undefined): Promise<void>;
-  settings(): readonly Annotation[];
-  /** Null takes it away. Problem('FormatLevelTooLow') */
-  set(name: string, value: Buffer | null): Promise<void>;
+  /** How mail leaves. */
+  readonly settings: OrganisationSettings;
 }
 
 /** The message that refers to a body, as its store has it. */
 type ReadBody = (bodyId: number) => OutgoingContents | undefined;
 
 export class StoredOutbox implements Outbox {
+  readonly settings: OrganisationSettings;
   readonly #port: ChangePort;
   readonly #readBody: ReadBody;
 
   constructor(port: ChangePort, readBody: ReadBody) {
+    this.settings = new StoredOrganisationSettings(port);
     this.#port = port;
     this.#readBody = readBody;
   }
@@ -106,30 +103,9 @@ export class StoredOutbox implements Outbox {
       ]);
     });
   }
-
-  settings(): readonly Annotation[] {
-    return settingsOf(this.#port.present());
-  }
-
-  set(name: string, value: Buffer | null): Promise<void> {
-    return this.#port.change((present) => {
-      const known = settingsOf(present);
-      const before = known.find((each) => each.name === name);
-      if (value === null ? before === undefined : before?.value.equals(value)) return;
-      if (before === undefined && known.length >= MAX_SENDING_SETTINGS) throw tooManySettings();
-      this.#port.record([{ type: 'SendingSet', name, value }]);
-    });
-  }
 }
 
 function stateOf({ queries }: Present, folder: Folder, uid: number): OutgoingMessage | undefined {
   const state = queries.outgoing.stateOf(folder.id, uid);
   return state && decodeOutgoing(state);
-}
-
-function tooManySettings(): Problem {
-  return new Problem(
-    'TooManySettings',
-    `Cannot keep this: ${MAX_SENDING_SETTINGS} connectors and held queues are there. Remove some first.`,
-  );
 }

@@ -1,14 +1,16 @@
 /** Decides what is recorded of a message that goes into the outbox (outbox.ts). */
+
 import { assert } from '../../base/assert.ts';
 import { type Delivery, type DeliveryResult, deliveryLimits, sizeOf } from '../../mail/transit/delivery.ts';
 import { encodeOutgoing, newOutgoing, type SendingTimes } from '../../mail/transit/outgoing.ts';
 import type { Plan } from '../bodies/large-messages.ts';
 import { MAX_MESSAGE_BYTES, MAX_OUTGOING_BYTES, MAX_OUTGOING_MESSAGES } from '../limits.ts';
 import type { Folder } from '../mail-store.ts';
-import { ALL_MAILBOXES, type Annotation, SHARED, WHOLE_MAILBOX } from '../mailbox-keeping.ts';
+import { ALL_MAILBOXES } from '../mailbox-keeping.ts';
 import { mailboxesServed } from '../messages/delivery-memory.ts';
 import { type Present, planMissing } from '../messages/plan-folders.ts';
 import { checkUidsLeft } from '../messages/room.ts';
+import { settingsOf } from './organisation-settings.ts';
 import type { OutgoingAccepted } from './outgoing-facts.ts';
 
 const OUTBOX = 'Outbox';
@@ -50,11 +52,6 @@ export function whyNotOut(present: Present, sizeBytes: number): { code: string; 
 
 export function outboxOf({ queries }: Present): Folder | undefined {
   return queries.folderByName(ALL_MAILBOXES, OUTBOX);
-}
-
-/** How mail leaves. */
-export function settingsOf({ keeping }: Present): readonly Annotation[] {
-  return keeping.annotations({ mailboxId: ALL_MAILBOXES, folderId: WHOLE_MAILBOX, owner: SHARED });
 }
 
 function acceptance(

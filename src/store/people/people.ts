@@ -2,6 +2,7 @@
  * Whose the mailboxes of a mounted storage group are: their names and addresses, who gets their mail, groups, and those
  * that were removed.
  */
+
 import { present } from '../../base/assert.ts';
 import { Problem } from '../../base/problem.ts';
 import type { Random } from '../../base/random.ts';
@@ -12,6 +13,7 @@ import { planRefusal } from '../delivery/plan-delivery.ts';
 import type { Mailbox } from '../mail-store.ts';
 import type { Present } from '../messages/plan-folders.ts';
 import type { Account } from './account-facts.ts';
+import type { AddressChange } from './address-changes.ts';
 import { type Identities, StoredIdentities } from './identities.ts';
 import { sendersNote } from './people-notes.ts';
 import { limitedAddresses, planEndOfSessions, planLock, planSending, type SendingVerdict } from './plan-account.ts';
@@ -98,6 +100,10 @@ export interface People {
 
   /** Its mailbox comes from another storage group and will be served here at any moment. */
   isExpected(address: string): boolean;
+  /** Whether any mailbox is on its way here. */
+  expectsAny(): boolean;
+  /** As of address-changes.ts. */
+  onAddresses(listener: (change: AddressChange) => void): void;
 
   groupIds(): ReadonlySet<number>;
   /** Problem('MailboxExists' | 'AddressInvalid' | …) as for its members; then there is no group. */
@@ -228,6 +234,15 @@ export class StoredPeople implements People {
 
   isExpected(address: string): boolean {
     return this.#queries.people.isExpected(address);
+  }
+
+  expectsAny(): boolean {
+    const { people } = this.#queries;
+    return people.removals().some(({ mailboxId }) => people.moveOf(mailboxId).isArriving);
+  }
+
+  onAddresses(listener: (change: AddressChange) => void): void {
+    this.#queries.addressChanges.listen(listener);
   }
 
   groupIds(): ReadonlySet<number> {

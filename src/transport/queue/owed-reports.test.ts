@@ -111,7 +111,7 @@ test('owed mail: the mailbox is gone: its sender hears it at once, whoever he is
   assert.deepEqual(reportsIn(story.store.messagesOf(CY)), [`failed ${GONE}`]);
   assert.equal(story.queue.status.queuedMessages, 1);
   const { outbox } = story.store;
-  await outbox.set('connector/out', Buffer.from(JSON.stringify(CONNECTOR)));
+  await outbox.settings.set('connector/out', Buffer.from(JSON.stringify(CONNECTOR)));
   await passHours(story, 1);
   const [id = 0, ...others] = outbox.idsBehind(0, 10);
   const { sender, recipients } = outbox.message(id) ?? {};

@@ -49,7 +49,7 @@ class World {
       requiresTls: false,
       isEnabled: true,
     };
-    await this.store.outbox.set('connector/out', Buffer.from(JSON.stringify(connector)));
+    await this.store.outbox.settings.set('connector/out', Buffer.from(JSON.stringify(connector)));
     await this.clock.advance(SECOND_MS);
     return this;
   }

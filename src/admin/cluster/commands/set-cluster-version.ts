@@ -1,5 +1,7 @@
 /** Set-ClusterVersion: the end of an update. From then on records are written that the version before does not read. */
+
 import { z } from 'zod';
+import { neededLevel } from '../../../base/format-levels.ts';
 import { Problem } from '../../../base/problem.ts';
 import {
   formatLevelOf,
@@ -10,6 +12,7 @@ import {
 import type { RegisterDocument } from '../../../cluster/register/register-document.ts';
 import { declareCommand } from '../../command.ts';
 import { takeDomainsOver } from '../../domains/accepted-domains.ts';
+import { spreadOrganisation } from '../../organisation.ts';
 import { force } from '../../schemas.ts';
 import { untilServed } from '../../until-obeyed.ts';
 import { frontEndsBehind } from '../front-end-levels.ts';
@@ -51,6 +54,7 @@ export const setClusterVersion = declareCommand({
     context.reportProgress(`The cluster writes at format level ${level} from now on`);
     await takeDomainsOver(context);
     await untilServed(context, Object.keys(document.storageGroups), document);
+    if (level >= neededLevel.organisation) await spreadOrganisation(context);
     return [];
   },
 });

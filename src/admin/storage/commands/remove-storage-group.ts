@@ -2,6 +2,7 @@
  * Remove-StorageGroup: takes an empty storage group out of the cluster: first out of the register, then out of what
  * every host lists. Its files stay.
  */
+
 import { z } from 'zod';
 import type { Method } from '../../../base/wire/method.ts';
 import { compose } from '../../../cluster/register/changes.ts';
@@ -11,6 +12,7 @@ import { peopleMethods } from '../../../copy-api/people-methods.ts';
 import { declareCommand } from '../../command.ts';
 import type { AdminContext } from '../../context.ts';
 import { findStorageGroup, type StorageGroup, sameName, storageGroupsOf } from '../../objects.ts';
+import { hasHome, homeOutside } from '../../organisation.ts';
 import { force, storageGroupIdentity } from '../../schemas.ts';
 import { refused, unlistStorageGroup } from '../storage-group-list.ts';
 
@@ -33,6 +35,7 @@ export const removeStorageGroup = declareCommand({
       const group = findStorageGroup(document, identity);
       if (storageGroupsOf(document).length === 1) throw refused(group.identity, 'remove', 'it is the last one');
       await mustBeEmpty(context, group);
+      if (hasHome(document)) await homeOutside(context, group.name);
       await context.changeRegister((current) =>
         compose(current, [(each) => setMounted(each, group.name, false), (each) => removeFrom(each, group.name)]),
       );

@@ -42,6 +42,7 @@ export class OrganisationPeople implements PeopleDirectory {
   readonly #options: OrganisationPeopleOptions;
   #current: Current | undefined;
   #askedMs = Number.NEGATIVE_INFINITY;
+  #version = 0;
   #asking: Promise<void> | undefined;
   #fault: string | null = null;
   /** When mailboxes are bound next; never while it is under way. */
@@ -161,8 +162,10 @@ export class OrganisationPeople implements PeopleDirectory {
 
   /** While no copy can say it, what was known holds. */
   async #learn(): Promise<void> {
-    const settings = await askForPeopleSettings(this.#options.finders);
-    if (settings === undefined) return;
+    const heard = await askForPeopleSettings(this.#options.finders, this.#version);
+    if (heard === undefined) return;
+    const { settings, version = 0 } = heard;
+    this.#version = version;
     this.#askedMs = this.#options.clock.monotonicMs();
     if (JSON.stringify(settings) === JSON.stringify(this.#current?.settings ?? null)) return;
     this.#current?.ldap.close();

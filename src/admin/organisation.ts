@@ -1,0 +1,140 @@
+/**
+ * How commands read and change the organisation's settings (node/organisation/organisation-keeper.ts). Below format
+ * level 7 they have no home, and each storage group is told in turn.
+ */
+import { neededLevel } from '../base/format-levels.ts';
+import { isProblem, Problem } from '../base/problem.ts';
+import type { Method } from '../base/wire/method.ts';
+import { hostOf } from '../cluster/copy-name.ts';
+import { formatLevelOf } from '../cluster/register/format-level.ts';
+import { isCurrent, moveHome, organisationOf, servedFromHome } from '../cluster/register/organisation.ts';
+import type { RegisterDocument } from '../cluster/register/register-document.ts';
+import { settingsMethods } from '../copy-api/settings-methods.ts';
+import { type ClusterFacts, isServing } from './cluster-facts.ts';
+import type { AdminContext } from './context.ts';
+import { listEach } from './each-storage-group.ts';
+import { hostMethods } from './host-methods.ts';
+import { storageGroupsOf } from './objects.ts';
+import type { CheckResult } from './watching/replication-checks.ts';
+
+export function hasHome(document: RegisterDocument): boolean {
+  return formatLevelOf(document) >= neededLevel.organisation;
+}
+
+/** One answer; while each storage group has its own settings, that of each. Problem('NotActive' | …) */
+export async function askOrganisation<A>(context: AdminContext, method: Method<void, A>): Promise<readonly A[]> {
+  const document = await context.register();
+  const ask = async ({ name }: { name: string }): Promise<A[]> => [
+    await context.askActiveCopy(name, method, undefined),
+  ];
+  if (organisationOf(document).version === 0) return await listEach(context, storageGroupsOf(document), ask);
+  const name = await currentGroup(context, document);
+  if (name !== undefined) return await ask({ name });
+  const answers = await listEach(context, storageGroupsOf(document), ask);
+  context.reportProgress('Warning: no storage group that answers has the last change, so this may be out of date.');
+  return answers.slice(0, 1);
+}
+
+/** When it returns, every storage group that answers has the change. Problem('NotActive' | 'OrganisationAway' | …) */
+export async function changeOrganisation<Q>(
+  context: AdminContext,
+  method: Method<Q, void>,
+  question: NoInfer<Q>,
+): Promise<void> {
+  const document = await context.register();
+  if (!hasHome(document)) return await tellEach(document, (name) => context.askActiveCopy(name, method, question));
+  await context.askActiveCopy(await homeOutside(context), method, question);
+  await spreadOrganisation(context);
+}
+
+/** The home, after it was moved if it does not serve or is `leaving`. Problem('OrganisationAway') */
+export async function homeOutside(context: AdminContext, leaving?: string): Promise<string> {
+  await settle(context);
+  const document = await context.register();
+  const home = await currentGroup(context, document, leaving);
+  if (home === undefined)
+    throw new Problem(
+      'OrganisationAway',
+      `Cannot reach the organisation's settings: no ${leaving === undefined ? '' : 'other '}storage group that is served has their last change. Mount ${organisationOf(document).home}, or wait for its takeover.`,
+      { temporary: true },
+    );
+  if (await context.changeRegister((current) => moveHome(current, home)))
+    context.reportProgress(`the organisation's settings are changed in ${home} from now on`);
+  return home;
+}
+
+/** What does not happen now happens by itself later, and is said. */
+export async function spreadOrganisation(context: AdminContext): Promise<void> {
+  const behind = await settle(context);
+  if (behind.length === 0 || organisationOf(await context.register()).version === 0) return;
+  context.reportProgress(`Warning: ${behind.join(', ')} will get the organisation's settings when served again.`);
+}
+
+/** Returns the storage groups that are behind. They have secrets, so a node carries this out. */
+async function settle(context: AdminContext): Promise<readonly string[]> {
+  const document = await context.register();
+  const nodes = servedFromHome(document).map((name) => hostOf(document.storageGroups[name]?.active ?? ''));
+  for (const node of new Set(nodes)) {
+    const settled = await unlessAway(context.askHost(node, hostMethods.settleOrganisation, undefined));
+    if (settled === undefined) continue;
+    for (const note of settled.notes) context.reportProgress(`Warning: ${note}`);
+    return settled.behind;
+  }
+  return Object.keys(document.storageGroups);
+}
+
+async function currentGroup(
+  context: AdminContext,
+  document: RegisterDocument,
+  leaving?: string,
+): Promise<string | undefined> {
+  for (const name of servedFromHome(document).filter((each) => each !== leaving))
+    if ((await hasCurrent(context, document, name)) === true) return name;
+  return undefined;
+}
+
+/** Undefined: it does not answer. */
+async function hasCurrent(
+  context: AdminContext,
+  document: RegisterDocument,
+  name: string,
+): Promise<boolean | undefined> {
+  const own = await unlessAway(context.askActiveCopy(name, settingsMethods.version, undefined));
+  return own && isCurrent(own, organisationOf(document));
+}
+
+/** When it fails in the middle, giving the command again completes it. */
+async function tellEach(document: RegisterDocument, tell: (name: string) => Promise<void>): Promise<void> {
+  const served = servedFromHome(document);
+  // One that is known not to serve refuses before any has changed.
+  const names = Object.keys(document.storageGroups).sort(
+    (one, other) => Number(served.includes(one)) - Number(served.includes(other)),
+  );
+  for (const name of names) await tell(name);
+}
+
+/** One for each clustered mailbox server, where there are several storage groups with something to share. */
+export async function organisationChecks(context: AdminContext, facts: ClusterFacts): Promise<readonly CheckResult[]> {
+  const { document } = facts;
+  const groups = storageGroupsOf(document);
+  if (groups.length === 1 || organisationOf(document).version === 0) return [];
+  const behind: (typeof groups)[number][] = [];
+  // One after the other: each question looks at the register, which must stay free for leases.
+  for (const group of groups)
+    if (isServing(facts, group) && (await hasCurrent(context, document, group.name)) === false) behind.push(group);
+  return Object.keys(document.clusteredMailboxServers).map((server) => {
+    const names = behind.filter((group) => group.server === server).map(({ identity }) => identity);
+    const next = `mount ${organisationOf(document).home}, or another storage group that has it`;
+    const error = `${names.join(', ')} lacks the last change of connectors, keys or the directory: ${next}`;
+    return { server, check: 'OrganizationSettings', error: names.length === 0 ? undefined : error };
+  });
+}
+
+async function unlessAway<T>(answer: Promise<T>): Promise<T | undefined> {
+  try {
+    return await answer;
+  } catch (error) {
+    if (!isProblem(error)) throw error;
+    return undefined;
+  }
+}

@@ -1,0 +1,40 @@
+/**
+ * Two owners of one address would get each other's mail. A storage group that cannot be asked gets no new addresses
+ * either, so the lists that the hubs have kept of it say which it has.
+ */
+import { isProblem, Problem } from '../../base/problem.ts';
+import type { AdminContext } from '../context.ts';
+import { hostMethods } from '../host-methods.ts';
+import type { StorageGroup } from '../objects.ts';
+
+/** Problem('AddressTaken' | 'AddressUnsure') */
+export async function refuseCached(
+  context: AdminContext,
+  { group, problem }: { readonly group: StorageGroup; readonly problem: Problem },
+  addresses: readonly string[],
+): Promise<void> {
+  const ask = (hub: string) =>
+    context
+      .askHost(hub, hostMethods.cachedAddresses, { storageGroup: group.name, addresses })
+      .catch((error: unknown) => {
+        if (!isProblem(error)) throw error;
+        return null;
+      });
+  const hubs = context.configuration.hosts.filter(({ roles }) => roles.includes('hub'));
+  const lists = (await Promise.all(hubs.map(({ name }) => ask(name)))).filter((list) => list !== null);
+  if (lists.length === 0)
+    throw new Problem(
+      'AddressUnsure',
+      `Cannot use ${addresses[0]}: ${group.identity} does not say now whether somebody has it there, and no hub knows. Give the command again when it is served; Get-StorageGroup says who serves it.`,
+      { temporary: true, cause: problem },
+    );
+  const [taken] = lists.flat();
+  if (taken !== undefined) throw addressTaken(taken, group);
+  context.reportProgress(
+    `Warning: ${group.identity} does not answer. Its addresses were checked as the hubs have cached them.`,
+  );
+}
+
+export function addressTaken(address: string, group: StorageGroup): Problem {
+  return new Problem('AddressTaken', `Cannot use ${address}: a mailbox of ${group.identity} has it.`);
+}

@@ -1,0 +1,36 @@
+/** The register's part in the organisation's settings: where they are changed, and which version counts. */
+import type { OrganisationRecord, RegisterDocument } from './register-document.ts';
+
+export type SettingsVersion = Pick<OrganisationRecord, 'version' | 'stamp'>;
+
+export function organisationOf(document: RegisterDocument): OrganisationRecord {
+  return document.organisation ?? { home: Object.keys(document.storageGroups)[0] ?? '', version: 0, stamp: '' };
+}
+
+/** A higher version is a change that the register has not heard of yet. */
+export function isCurrent(own: SettingsVersion, wanted: SettingsVersion): boolean {
+  return own.version > wanted.version || own.stamp === wanted.stamp;
+}
+
+/** Those that somebody may serve, the home first. */
+export function servedFromHome(document: RegisterDocument): readonly string[] {
+  const { home } = organisationOf(document);
+  const served = Object.entries(document.storageGroups).filter(([, { mounted, active }]) => mounted && active !== null);
+  return served.map(([name]) => name).sort((one, other) => Number(other === home) - Number(one === home));
+}
+
+/** Undefined unless the version rises. */
+export function publishVersion(
+  document: RegisterDocument,
+  { version, stamp }: SettingsVersion,
+): RegisterDocument | undefined {
+  const present = organisationOf(document);
+  if (version <= present.version) return undefined;
+  return { ...document, version: document.version + 1, organisation: { ...present, version, stamp } };
+}
+
+export function moveHome(document: RegisterDocument, home: string): RegisterDocument | undefined {
+  const present = organisationOf(document);
+  if (present.home === home) return undefined;
+  return { ...document, version: document.version + 1, organisation: { ...present, home } };
+}

@@ -1,0 +1,154 @@
+/**
+ * The addresses of one storage group, found in every form. They are fetched from each copy that becomes active, which
+ * then tells every change. A copy of an earlier version tells nothing, and is asked again and again.
+ */
+import type { Cancel, Clock } from '../base/clock.ts';
+import type { Logger } from '../base/logger.ts';
+import { isProblem, messageOf } from '../base/problem.ts';
+import { type Checked, call, decodeBody } from '../base/wire/method.ts';
+import { addressKeys } from '../mail/address.ts';
+import type { ActiveCopy, CopyFinder } from './copy-finder.ts';
+import { addressChangeSchema } from './copy-protocol.ts';
+import { directoryLimits } from './limits.ts';
+import { mailMethods } from './mail-methods.ts';
+import { tryActive } from './try-active.ts';
+
+type Change = Checked<typeof addressChangeSchema>;
+
+export class MailboxList {
+  /** Called when the list is another one than before. */
+  onNews: () => void = () => undefined;
+  readonly #finder: CopyFinder;
+  readonly #clock: Clock;
+  readonly #logger: Logger;
+  /** As the copy has them, by the key of what is written. Undefined: nothing was ever heard. */
+  #addresses: Map<string, string> | undefined;
+  #digest = '';
+  /** The one that tells its changes. */
+  #followed: ActiveCopy | undefined;
+  /** While the list is fetched: what was told meanwhile, which it may lack. */
+  #meanwhile: Change[] | undefined;
+  #cancelFetch: Cancel = () => undefined;
+  /** Has not begun yet, so its answer is good for all who come until then. */
+  #nextConfirmation: Promise<boolean> | undefined;
+  #confirmed: Promise<unknown> = Promise.resolve();
+  readonly #undo: () => void;
+  #isClosed = false;
+
+  constructor(finder: CopyFinder, { clock, logger }: { readonly clock: Clock; readonly logger: Logger }) {
+    this.#finder = finder;
+    this.#clock = clock;
+    this.#logger = logger;
+    this.#undo = finder.onChange(() => void this.#fetch());
+    void this.#fetch();
+  }
+
+  /** Whether the active copy tells its changes. The last ones may be on their way. */
+  get isFollowed(): boolean {
+    return this.#followed !== undefined && this.#followed === this.#finder.active();
+  }
+
+  get size(): number {
+    return this.#addresses?.size ?? 0;
+  }
+
+  /** Undefined: nothing was ever heard. */
+  all(): readonly string[] | undefined {
+    return this.#addresses && [...this.#addresses.values()];
+  }
+
+  /** The address of the mailbox as its copy has it. */
+  find(address: string): string | undefined {
+    for (const key of addressKeys(address)) {
+      const found = this.#addresses?.get(key);
+      if (found !== undefined) return found;
+    }
+    return undefined;
+  }
+
+  /** True: the storage group certainly had none of them at the call. False says nothing. */
+  async lacks(names: readonly string[]): Promise<boolean> {
+    const followed = this.#followed;
+    if (!this.isFollowed || !(await this.#confirm()) || followed !== this.#finder.active()) return false;
+    return names.every((name) => this.find(name) === undefined);
+  }
+
+  /** What a notice of the active copy says. */
+  onChanged(body: Buffer): void {
+    const change = decodeBody(addressChangeSchema, body);
+    this.#meanwhile?.push(change);
+    this.change(change);
+  }
+
+  /** Also what an answer has shown. */
+  change({ added, removed }: Change): void {
+    this.#addresses ??= new Map();
+    for (const address of removed) this.#addresses.delete(keyOf(address));
+    for (const address of added) this.#addresses.set(keyOf(address), address);
+    this.#digest = '';
+    this.onNews();
+  }
+
+  /** What was known before a restart, unless more is known by now. */
+  remember(addresses: readonly string[]): void {
+    this.#addresses ??= byKey(addresses);
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    this.#undo();
+    this.#cancelFetch();
+  }
+
+  /** Strangers make the front end ask, so one question is under way at most, however many they are. */
+  #confirm(): Promise<boolean> {
+    this.#nextConfirmation ??= this.#confirmed.then(async () => {
+      this.#nextConfirmation = undefined;
+      const answer = tryActive(this.#finder, mailMethods.confirmAddresses, undefined);
+      this.#confirmed = Promise.allSettled([answer]);
+      return (await answer)?.isWhole === true;
+    });
+    return this.#nextConfirmation;
+  }
+
+  /** Never rejects. */
+  async #fetch(): Promise<void> {
+    const copy = this.#finder.active();
+    if (copy === undefined || this.#meanwhile !== undefined || this.#isClosed) return;
+    this.#cancelFetch();
+    const meanwhile: Change[] = [];
+    this.#meanwhile = meanwhile;
+    try {
+      await this.#fetchFrom(copy, meanwhile);
+    } catch (error) {
+      const { storageGroup } = this.#finder;
+      if (!isProblem(error)) this.#logger.error({ storageGroup, error: messageOf(error) }, 'directory: internal error');
+    }
+    this.#meanwhile = undefined;
+    if (copy !== this.#finder.active()) return await this.#fetch();
+    if (!this.isFollowed && !this.#isClosed)
+      this.#cancelFetch = this.#clock.after(directoryLimits.refreshIntervalMs, () => void this.#fetch());
+  }
+
+  async #fetchFrom(copy: ActiveCopy, meanwhile: readonly Change[]): Promise<void> {
+    const known = { digest: this.#digest };
+    const followed = await call(copy.rpc, mailMethods.followAddresses, known).catch((error: unknown) => {
+      if (!isProblem(error, 'UnknownMethod')) throw error;
+    });
+    const { digest, addresses } = followed ?? (await call(copy.rpc, mailMethods.addresses, known));
+    if (followed !== undefined) this.#followed = copy;
+    if (addresses === null) return;
+    this.#addresses = byKey(addresses);
+    this.#digest = digest;
+    for (const change of meanwhile) this.change(change);
+    this.onNews();
+  }
+}
+
+function byKey(addresses: readonly string[]): Map<string, string> {
+  return new Map(addresses.map((address) => [keyOf(address), address]));
+}
+
+function keyOf(address: string): string {
+  return addressKeys(address)[0] ?? address;
+}

@@ -1,0 +1,191 @@
+/**
+ * Connectors, DKIM keys and the directory are changed in the log of one storage group, the home, and the register has
+ * the version that counts. They are secrets, and the register lies on a witness's share. Every other storage group
+ * caches them in its own log: its copy hands them to the hubs with the mail, its backups have them, and it serves while
+ * all others are away.
+ *
+ * This keeps them the same. A storage group that is behind, the home too after a loss or a restore, gets the version
+ * that counts from any that has it. Each node sees to the storage groups that it serves, and a command to all.
+ */
+import type { Clock } from '../../base/clock.ts';
+import { neededLevel } from '../../base/format-levels.ts';
+import type { Logger } from '../../base/logger.ts';
+import { isProblem, messageOf } from '../../base/problem.ts';
+import type { AnswerOf, Method } from '../../base/wire/method.ts';
+import { isOn } from '../../cluster/copy-name.ts';
+import { formatLevelOf } from '../../cluster/register/format-level.ts';
+import {
+  organisationOf,
+  publishVersion,
+  type SettingsVersion,
+  servedFromHome,
+} from '../../cluster/register/organisation.ts';
+import type { RegisterDocument } from '../../cluster/register/register-document.ts';
+import { settingsMethods } from '../../copy-api/settings-methods.ts';
+import { mergeSettings } from './merge-settings.ts';
+
+const RETRY_MS = 500;
+/** While a version that counts is out of reach. */
+const LONGEST_RETRY_MS = 8_000;
+/** A command may have ended between its change and the register. */
+const LOOK_MS = 60_000;
+
+export interface OrganisationKeeperOptions {
+  readonly host: string;
+  /** Of the active copy. */
+  readonly ask: <Q, A>(storageGroup: string, method: Method<Q, A>, question: NoInfer<Q>) => Promise<A>;
+  readonly changeRegister: (change: (document: RegisterDocument) => RegisterDocument | undefined) => Promise<boolean>;
+  readonly clock: Clock;
+  readonly logger: Logger;
+}
+
+export interface Settled {
+  /** What an administrator should know. */
+  readonly notes: string[];
+  /** Storage groups that are not known to have the version that counts. */
+  readonly behind: string[];
+}
+
+type Versioned = AnswerOf<typeof settingsMethods.versioned>;
+/** Of those that have answered. */
+type Versions = ReadonlyMap<string, SettingsVersion>;
+
+export class OrganisationKeeper {
+  readonly #options: OrganisationKeeperOptions;
+  /** What the register said at the last look that is begun. */
+  #lookedAt = '';
+  #dueMs = 0;
+  #retryMs = RETRY_MS;
+  #isLooking = false;
+
+  constructor(options: OrganisationKeeperOptions) {
+    this.#options = options;
+  }
+
+  /** For each look at the register. Never rejects. */
+  async seen(document: RegisterDocument): Promise<void> {
+    const { host, clock, logger } = this.#options;
+    if (this.#isLooking || formatLevelOf(document) < neededLevel.organisation) return;
+    const own = servedFromHome(document).filter((name) => isOn(document.storageGroups[name]?.active, host));
+    const state = JSON.stringify([
+      document.organisation?.stamp,
+      own.map((name) => [name, document.storageGroups[name]?.epoch]),
+    ]);
+    if (state === this.#lookedAt && clock.monotonicMs() < this.#dueMs) return;
+    if (state !== this.#lookedAt) this.#retryMs = RETRY_MS;
+    this.#lookedAt = state;
+    this.#isLooking = true;
+    const isDone = await this.#look(document, own).catch((error: unknown) => {
+      if (!isProblem(error)) logger.error({ error: messageOf(error) }, 'organisation: internal error');
+      return false;
+    });
+    this.#isLooking = false;
+    this.#dueMs = clock.monotonicMs() + (isDone ? LOOK_MS : this.#retryMs);
+    this.#retryMs = isDone ? RETRY_MS : Math.min(2 * this.#retryMs, LONGEST_RETRY_MS);
+  }
+
+  /** True when all of `own` have the version that counts. */
+  async #look(document: RegisterDocument, own: readonly string[]): Promise<boolean> {
+    const versions = await this.#versions(own);
+    const { stamp } = organisationOf(document);
+    if ([...versions.values()].every((each) => each.stamp === stamp)) return versions.size === own.length;
+    const { notes, behind } = await this.settle(document);
+    for (const note of notes) this.#options.logger.warn({ note }, "the organisation's settings");
+    return !own.some((name) => behind.includes(name));
+  }
+
+  /** For all storage groups. Others may do the same at the same time. Problem('NoQuorum' | 'OutcomeUnknown') */
+  async settle(document: RegisterDocument): Promise<Settled> {
+    const names = Object.keys(document.storageGroups);
+    const versions = await this.#versions(names.filter((name) => servedFromHome(document).includes(name)));
+    const silent = names.filter((name) => !versions.has(name));
+    const notes: string[] = [];
+    const chosen = await this.#choose(organisationOf(document), versions, silent, notes);
+    const { stamp } = chosen ?? organisationOf(document);
+    const lacking = [...versions.keys()].filter((name) => versions.get(name)?.stamp !== stamp);
+    const replaced = chosen === undefined ? [] : await this.#spread(chosen, lacking, versions, notes);
+    const isAnywhere = lacking.length - replaced.length < versions.size;
+    if (chosen !== undefined && isAnywhere && chosen.version > organisationOf(document).version)
+      await this.#options.changeRegister((current) => publishVersion(current, chosen));
+    return { notes, behind: [...silent, ...lacking.filter((name) => !replaced.includes(name))] };
+  }
+
+  /** Returns those that have taken them. One that was changed meanwhile, or has a later version, keeps its own. */
+  async #spread(chosen: Versioned, names: readonly string[], versions: Versions, notes: string[]): Promise<string[]> {
+    const replace = (name: string): Promise<void> =>
+      this.#options.ask(name, settingsMethods.replace, { ...chosen, over: versions.get(name)?.stamp ?? '' });
+    const versionOf = (name: string): number => versions.get(name)?.version ?? 0;
+    const replaced = [
+      ...(
+        await this.#each(
+          names.filter((name) => versionOf(name) <= chosen.version),
+          replace,
+        )
+      ).keys(),
+    ];
+    for (const name of replaced.filter((each) => versionOf(each) === chosen.version))
+      notes.push(`The last change that was made in ${name} did not count, and is undone. Give that command again.`);
+    return replaced;
+  }
+
+  /** The settings that all are to have. Undefined: they have them, or nobody can give them now. */
+  async #choose(
+    counting: SettingsVersion,
+    versions: Versions,
+    silent: readonly string[],
+    notes: string[],
+  ): Promise<Versioned | undefined> {
+    const ranked = [...versions].sort(([, one], [, other]) => other.version - one.version);
+    const [newestName, newest] = ranked[0] ?? [];
+    if (newestName === undefined || newest === undefined) return undefined;
+    if (newest.version > counting.version) return await this.#fetch(newestName);
+    if (counting.version === 0) return await this.#merge([...versions.keys()], silent, notes);
+    const having = ranked.filter(([, { stamp }]) => stamp === counting.stamp).map(([name]) => name);
+    if (having.length === versions.size) return undefined;
+    if (having[0] !== undefined) return await this.#fetch(having[0]);
+    if (silent.length > 0) return undefined;
+    const left = await this.#fetch(newestName);
+    notes.push(
+      `Version ${counting.version} of connectors, keys and the directory is lost. Those of version ${newest.version} count; check them.`,
+    );
+    return (
+      left && {
+        ...left,
+        version: counting.version + 1,
+        stamp: `${newest.stamp.slice(-100)} as ${counting.version + 1}`,
+      }
+    );
+  }
+
+  async #merge(names: readonly string[], silent: readonly string[], notes: string[]): Promise<Versioned | undefined> {
+    const all = await this.#each(names, (name) => this.#options.ask(name, settingsMethods.versioned, undefined));
+    const { settings, differences } = mergeSettings(new Map([...all].map(([name, each]) => [name, each.settings])));
+    if (settings.length === 0 || all.size < names.length || [...all.values()].some(({ version }) => version > 0))
+      return undefined;
+    notes.push(...differences);
+    for (const name of silent)
+      notes.push(`${name} does not answer. Its own connectors and keys will be replaced by those of the others.`);
+    return { settings, version: 1, stamp: `${this.#options.clock.wallMs()}/merged` };
+  }
+
+  async #fetch(name: string): Promise<Versioned | undefined> {
+    return (await this.#each([name], () => this.#options.ask(name, settingsMethods.versioned, undefined))).get(name);
+  }
+
+  #versions(names: readonly string[]): Promise<Versions> {
+    return this.#each(names, (name) => this.#options.ask(name, settingsMethods.version, undefined));
+  }
+
+  /** Of those that have answered, in their order. Why another one has not, status says. */
+  async #each<T>(names: readonly string[], ask: (name: string) => Promise<T>): Promise<ReadonlyMap<string, T>> {
+    const answerOf = async (name: string): Promise<[string, T][]> => {
+      try {
+        return [[name, await ask(name)]];
+      } catch (error) {
+        if (!isProblem(error)) throw error;
+        return [];
+      }
+    };
+    return new Map((await Promise.all(names.map(answerOf))).flat());
+  }
+}

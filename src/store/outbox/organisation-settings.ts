@@ -1,0 +1,94 @@
+/**
+ * What is set for the whole organisation, as one storage group has it: connectors, keys, the directory, held queues. A
+ * password in it is as well kept as the mail. From format level 7 on it has a version, by which all storage groups come
+ * to have the same (node/organisation/organisation-keeper.ts).
+ */
+import { neededLevel } from '../../base/format-levels.ts';
+import { Problem } from '../../base/problem.ts';
+import type { ChangePort } from '../database/change-port.ts';
+import { MAX_SENDING_SETTINGS } from '../limits.ts';
+import { ALL_MAILBOXES, type Annotation, SHARED, WHOLE_MAILBOX } from '../mailbox-keeping.ts';
+import type { Present } from '../messages/plan-folders.ts';
+import type { SendingSet } from './outgoing-facts.ts';
+
+export interface SettingsVersion {
+  readonly version: number;
+  readonly stamp: string;
+}
+
+export interface OrganisationSettings {
+  all(): readonly Annotation[];
+  version(): SettingsVersion;
+  /** Null takes it away. Problem('FormatLevelTooLow' | 'TooManySettings') */
+  set(name: string, value: Buffer | null): Promise<void>;
+  /** All of them, unless they have another stamp than `over` by now. Problem('SettingsChanged') */
+  replace(settings: readonly Annotation[], version: SettingsVersion, over: string): Promise<void>;
+}
+
+/** It stands among them, in JSON. */
+export const VERSION_SETTING = 'version';
+
+export class StoredOrganisationSettings implements OrganisationSettings {
+  readonly #port: ChangePort;
+
+  constructor(port: ChangePort) {
+    this.#port = port;
+  }
+
+  all(): readonly Annotation[] {
+    return settingsOf(this.#port.present()).filter(({ name }) => name !== VERSION_SETTING);
+  }
+
+  version(): SettingsVersion {
+    const noted = settingsOf(this.#port.present()).find(({ name }) => name === VERSION_SETTING);
+    return noted === undefined ? { version: 0, stamp: '' } : (JSON.parse(noted.value.toString()) as SettingsVersion);
+  }
+
+  /** A log may end between two records. A new version without its change does no harm, so it goes first. */
+  set(name: string, value: Buffer | null): Promise<void> {
+    return this.#port.change(({ formatLevel, wallMs, tally }) => {
+      const known = this.all();
+      const before = known.find((each) => each.name === name);
+      if (value === null ? before === undefined : before?.value.equals(value)) return;
+      if (before === undefined && known.length >= MAX_SENDING_SETTINGS) throw tooManySettings();
+      const next = { version: this.version().version + 1, stamp: `${wallMs}/${tally.appliedLsn}` };
+      const versions = formatLevel < neededLevel.organisation ? [] : [versionSet(next)];
+      this.#port.record([...versions, { type: 'SendingSet', name, value }]);
+    });
+  }
+
+  /** Here the version goes last: a part of the settings must not pass for all of them. */
+  replace(settings: readonly Annotation[], version: SettingsVersion, over: string): Promise<void> {
+    return this.#port.change(() => {
+      const { stamp } = this.version();
+      if (stamp === version.stamp) return;
+      if (stamp !== over) throw changedMeanwhile();
+      const known = new Map(this.all().map(({ name, value }) => [name, value]));
+      const wanted = new Set(settings.map(({ name }) => name));
+      const gone = [...known.keys()].filter((name) => !wanted.has(name)).map((name) => ({ name, value: null }));
+      const changed = settings.filter(({ name, value }) => known.get(name)?.equals(value) !== true);
+      const facts = [...gone, ...changed].map(({ name, value }): SendingSet => ({ type: 'SendingSet', name, value }));
+      this.#port.record([...facts, versionSet(version)]);
+    });
+  }
+}
+
+export function settingsOf({ keeping }: Present): readonly Annotation[] {
+  return keeping.annotations({ mailboxId: ALL_MAILBOXES, folderId: WHOLE_MAILBOX, owner: SHARED });
+}
+
+function versionSet({ version, stamp }: SettingsVersion): SendingSet {
+  return { type: 'SendingSet', name: VERSION_SETTING, value: Buffer.from(JSON.stringify({ version, stamp })) };
+}
+
+function tooManySettings(): Problem {
+  return new Problem(
+    'TooManySettings',
+    `Cannot keep this: ${MAX_SENDING_SETTINGS} connectors and held queues are there. Remove some first.`,
+  );
+}
+
+function changedMeanwhile(): Problem {
+  const message = "Cannot replace the organisation's settings: they were changed meanwhile. Look again.";
+  return new Problem('SettingsChanged', message, { temporary: true });
+}

@@ -1,0 +1,43 @@
+/** Which addresses a change has added to a storage group and taken from it: for the front ends' lists. */
+import type { Fact } from '../facts.ts';
+import type { Queries } from '../queries.ts';
+
+export interface AddressChange {
+  readonly added: readonly string[];
+  readonly removed: readonly string[];
+}
+
+export class AddressChanges {
+  readonly #queries: Queries;
+  #listener: ((change: AddressChange) => void) | undefined;
+
+  constructor(queries: Queries) {
+    this.#queries = queries;
+  }
+
+  /** It hears of a change when that is recorded, so before any answer that rests on it. There is one listener. */
+  listen(listener: (change: AddressChange) => void): void {
+    this.#listener = listener;
+  }
+
+  /** Calls `apply`, which applies `facts`. */
+  around(facts: readonly Fact[], apply: () => void): void {
+    const ids = facts.flatMap(whoIsNamedBy);
+    if (ids.length === 0 || this.#listener === undefined) return apply();
+    const before = this.#addressesOf(ids);
+    apply();
+    const after = this.#addressesOf(ids);
+    const [added, removed] = [[...after.difference(before)], [...before.difference(after)]];
+    if (added.length + removed.length > 0) this.#listener({ added, removed });
+  }
+
+  #addressesOf(ids: readonly number[]): Set<string> {
+    const present = ids.flatMap((id) => this.#queries.mailboxById(id) ?? []);
+    return new Set(present.flatMap(({ id, address }) => [address, ...this.#queries.people.addressesOf(id)]));
+  }
+}
+
+function whoIsNamedBy(fact: Fact): number | readonly never[] {
+  if (fact.type === 'MailboxCreated' || fact.type === 'GroupCreated') return fact.id;
+  return fact.type === 'MailboxNamed' || fact.type === 'MailboxRemoved' ? fact.mailboxId : [];
+}
