@@ -32,7 +32,7 @@ async function threeGroups(t: TestContext, unknownMethods: readonly string[] = [
   assert(first && second && third);
   const finders = groups.map(({ finder }) => finder);
   const asked: string[] = [];
-  const { ask } = Rpc.prototype;
+  const ask = Reflect.get(Rpc.prototype, 'ask');
   t.mock.method(Rpc.prototype, 'ask', function noting(this: Rpc, ...question: Parameters<Rpc['ask']>) {
     const [method] = question;
     if (unknownMethods.includes(method)) return Promise.reject(new Problem('UnknownMethod', 'Cannot'));

@@ -97,7 +97,7 @@ export class Contents {
   }
 
   /** The bytes [start, end), cut to what is there. Not to be changed by the caller. Problem('BodyDamaged') */
-  read(packs: Pick<Packs, 'read'>, start = 0, end = this.sizeBytes): Buffer {
+  read(packs: { readonly read: Packs['glance'] }, start = 0, end = this.sizeBytes): Buffer {
     const { headBytes } = this;
     const body =
       end <= headBytes ? [] : [packs.read(this.#body.place, Math.max(0, start - headBytes), end - headBytes)];
@@ -109,7 +109,7 @@ export class Contents {
 
   /** Its first `length` bytes, as Packs.glance gives them. */
   uncheckedBeginning(packs: Pick<Packs, 'glance'>, length: number): Buffer {
-    return this.read({ read: (place, start = 0, end = place.sizeBytes) => packs.glance(place, start, end) }, 0, length);
+    return this.read({ read: (...range) => packs.glance(...range) }, 0, length);
   }
 
   /** As of Packs. */

@@ -316,7 +316,11 @@ export class DeliveryQueue {
       this.#waiting = waiting;
       const unwritten = this.#contents.all().find(({ phase }) => phase === 'waiting');
       // A log that fails tells its owner.
-      if (unwritten !== undefined) this.#journal.durable(unwritten.place.lsn).then(waiting.resolve, () => undefined);
+      if (unwritten !== undefined)
+        this.#journal.durable(unwritten.place.lsn).then(
+          () => waiting.resolve(),
+          () => undefined,
+        );
       await waiting.promise;
     }
   }
