@@ -4,7 +4,7 @@
  */
 import { isProblem, type Problem } from '../base/problem.ts';
 import type { AdminContext } from './context.ts';
-import type { StorageGroup } from './objects.ts';
+import { type StorageGroup, storageGroupsOf } from './objects.ts';
 
 export interface Answers<T> {
   /** Of those that have answered, in their order. */
@@ -42,4 +42,29 @@ export async function listEach<T>(
   if (silent[0] !== undefined && (answers.length === 0 || !isEnough(answers.flat()))) throw silent[0].problem;
   for (const { group, problem } of silent) context.reportProgress(`Not shown: ${group.identity}. ${problem.message}`);
   return answers.flat();
+}
+
+/** What all storage groups list. One that does not answer is named and passed over, if `mayLack` allows it. */
+export async function listAll<T>(
+  context: AdminContext,
+  listIn: (context: AdminContext, groups: readonly StorageGroup[]) => Promise<readonly T[]>,
+  mayLack = true,
+): Promise<readonly T[]> {
+  const groups = storageGroupsOf(await context.register());
+  return await listEach(
+    context,
+    groups,
+    (group) => listIn(context, [group]),
+    () => mayLack,
+  );
+}
+
+/** Undefined for a Problem. */
+export async function unlessSilent<T>(answer: Promise<T>): Promise<T | undefined> {
+  try {
+    return await answer;
+  } catch (error) {
+    if (!isProblem(error)) throw error;
+    return undefined;
+  }
 }

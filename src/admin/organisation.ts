@@ -3,7 +3,7 @@
  * level 7 they have no home, and each storage group is told in turn.
  */
 import { neededLevel } from '../base/format-levels.ts';
-import { isProblem, Problem } from '../base/problem.ts';
+import { Problem } from '../base/problem.ts';
 import type { Method } from '../base/wire/method.ts';
 import { hostOf } from '../cluster/copy-name.ts';
 import { formatLevelOf } from '../cluster/register/format-level.ts';
@@ -12,7 +12,7 @@ import type { RegisterDocument } from '../cluster/register/register-document.ts'
 import { settingsMethods } from '../copy-api/settings-methods.ts';
 import { type ClusterFacts, isServing } from './cluster-facts.ts';
 import type { AdminContext } from './context.ts';
-import { listEach } from './each-storage-group.ts';
+import { listEach, unlessSilent } from './each-storage-group.ts';
 import { hostMethods } from './host-methods.ts';
 import { storageGroupsOf } from './objects.ts';
 import type { CheckResult } from './watching/replication-checks.ts';
@@ -70,12 +70,17 @@ export async function spreadOrganisation(context: AdminContext): Promise<void> {
   context.reportProgress(`Warning: ${behind.join(', ')} will get the organisation's settings when served again.`);
 }
 
+/** A storage group that was away is about to be used. */
+export async function catchUpOrganisation(context: AdminContext): Promise<void> {
+  if (organisationOf(await context.register()).version > 0) await settle(context);
+}
+
 /** Returns the storage groups that are behind. They have secrets, so a node carries this out. */
 async function settle(context: AdminContext): Promise<readonly string[]> {
   const document = await context.register();
   const nodes = servedFromHome(document).map((name) => hostOf(document.storageGroups[name]?.active ?? ''));
   for (const node of new Set(nodes)) {
-    const settled = await unlessAway(context.askHost(node, hostMethods.settleOrganisation, undefined));
+    const settled = await unlessSilent(context.askHost(node, hostMethods.settleOrganisation, undefined));
     if (settled === undefined) continue;
     for (const note of settled.notes) context.reportProgress(`Warning: ${note}`);
     return settled.behind;
@@ -99,7 +104,7 @@ async function hasCurrent(
   document: RegisterDocument,
   name: string,
 ): Promise<boolean | undefined> {
-  const own = await unlessAway(context.askActiveCopy(name, settingsMethods.version, undefined));
+  const own = await unlessSilent(context.askActiveCopy(name, settingsMethods.version, undefined));
   return own && isCurrent(own, organisationOf(document));
 }
 
@@ -128,13 +133,4 @@ export async function organisationChecks(context: AdminContext, facts: ClusterFa
     const error = `${names.join(', ')} lacks the last change of connectors, keys or the directory: ${next}`;
     return { server, check: 'OrganizationSettings', error: names.length === 0 ? undefined : error };
   });
-}
-
-async function unlessAway<T>(answer: Promise<T>): Promise<T | undefined> {
-  try {
-    return await answer;
-  } catch (error) {
-    if (!isProblem(error)) throw error;
-    return undefined;
-  }
 }

@@ -10,6 +10,7 @@ import { type ClusterFacts, isServing, reachableHosts, viewOf } from './cluster-
 import type { AdminContext } from './context.ts';
 import { adminLimits } from './limits.ts';
 import { type StorageGroup, storageGroupsOf } from './objects.ts';
+import { catchUpOrganisation } from './organisation.ts';
 
 /** `warning`: it is not as it was wished, or nobody knows, and waiting will not change that. */
 type Standing = { readonly waitsFor: string } | { readonly warning?: string };
@@ -25,6 +26,7 @@ export async function untilDismounted(context: AdminContext, names: readonly str
 /** What cannot be served without somebody's help is a warning. Problem('NotObeyed' | 'NoQuorum') */
 export async function untilMounted(context: AdminContext, names: readonly string[]): Promise<void> {
   mustBeOver(await untilSettled(context, names, mounting), 'mounted');
+  await catchUpOrganisation(context);
 }
 
 /**

@@ -7,6 +7,7 @@ import { submitMail } from '../support/submit-mail.ts';
 import { waitFor } from '../support/wait.ts';
 
 const SECOND = 'Second';
+const TEAM = 'team@example.test';
 const ANNA = { address: 'anna@example.test', password: 'secret1' };
 
 test('sick storage group: the home is dismounted: commands and mail go on, and it has the changes when it is back', async (t) => {
@@ -29,15 +30,22 @@ test('sick storage group: the home is dismounted: commands and mail go on, and i
   await newMailbox(ANNA.address);
   assert.match(await submitMail(demo, ['bo@outside.test', 'anna+tag@example.test'], 'from the second', ANNA), /^250 /);
   await assert.rejects(submitMail(demo, ['nobody@example.test'], 'it may be in the first', ANNA), / 451 /);
+  await demo.cmdlet('New-DistributionGroup', {
+    Identity: TEAM,
+    Members: [ANNA.address, 'bo@outside.test'],
+    StorageGroup: SECOND,
+  });
+  await demo.cmdlet('Add-ADPermission', { Identity: TEAM, User: ANNA.address });
+  assert.equal((await demo.cmdlet('Get-ADPermission', { Identity: TEAM }))[0]?.['User'], ANNA.address);
+  assert.equal((await demo.cmdlet('Get-DistributionGroupMember', { Identity: TEAM })).length, 2);
 
   await demo.cmdlet('Mount-Database', { Identity: STORAGE_GROUP });
-  await waitFor('both have the same settings', async () => {
-    const checks = await demo.cmdlet('Test-ReplicationHealth');
-    return checks.find((row) => row['Check'] === 'OrganizationSettings')?.['Result'] === 'Passed' || undefined;
-  });
+  const checks = await demo.cmdlet('Test-ReplicationHealth');
+  assert.equal(checks.find((row) => row['Check'] === 'OrganizationSettings')?.['Result'], 'Passed');
   assert.match(await submitMail(demo, ['bo@outside.test'], 'from the first'), /^250 /);
   await waitFor('both messages have left', async () => sink.accepted.length === 2 || undefined);
 
+  await demo.cmdlet('Remove-DistributionGroup', { Identity: TEAM });
   await demo.cmdlet('Remove-Mailbox', { Identity: ANNA.address });
   await demo.cmdlet('Remove-StorageGroup', { Identity: SECOND });
   await demo.cmdlet('Remove-SendConnector', { Identity: 'out' });

@@ -3,12 +3,14 @@
  * another domain. A copy knows its own people only: it is told who is elsewhere, and a circle that leads through others
  * is found here.
  */
+
 import { isProblem, Problem } from '../../base/problem.ts';
 import { peopleMethods } from '../../copy-api/people-methods.ts';
 import { canonicalAddress, canonicalDomain } from '../../mail/address.ts';
 import { domainOf } from '../../mail/transit/outgoing.ts';
 import { connectorFor } from '../../mail/transit/send-connector.ts';
 import type { AdminContext } from '../context.ts';
+import { unlessSilent } from '../each-storage-group.ts';
 import { relayDomains } from '../mailflow/relay-domains.ts';
 import { listConnectors } from '../mailflow/send-connectors.ts';
 import { type StorageGroup, storageGroupsOf } from '../objects.ts';
@@ -183,10 +185,12 @@ class PeopleOfAll {
   /** Undefined: nobody has the address. Problem('RecipientNotFound') for another name. */
   async named(identity: string): Promise<FoundMailbox | undefined> {
     for (const group of isAddress(identity) ? this.#groups : []) {
-      // Thousands of members are each looked for: by their addresses that needs no search.
-      const own = (await this.#indexOf(group)).get(canonicalAddress(identity));
+      // Thousands of members are each looked for: by their addresses that needs no search. A storage group that does
+      // not answer counts below, for whom no other one has.
+      const own = (await unlessSilent(this.#indexOf(group)))?.get(canonicalAddress(identity));
       if (own !== undefined) return own;
     }
+    if (isOutside(this.#context, identity)) return undefined;
     for (const group of this.#groups) {
       const found = selectNamed(await this.#listOf(group), identity);
       if (found.length === 1) return found[0];

@@ -2,9 +2,10 @@
  * The old mail of many people by one command. The whole list is looked at before anything comes; then one who cannot be
  * helped, because his password is wrong, say, keeps nobody else's mail.
  */
+
 import { isProblem } from '../../base/problem.ts';
 import type { AdminContext } from '../context.ts';
-import { storageGroupsOf } from '../objects.ts';
+import { listAll } from '../each-storage-group.ts';
 import { readTable, refuseList } from './csv-table.ts';
 import { mailboxesIn, selectNamed } from './mailboxes.ts';
 import { ADDRESS_NAMES, addressAmong, addressFault } from './people-list.ts';
@@ -37,7 +38,7 @@ type Given = Pick<OldAccount, 'password' | 'token' | 'from'>;
 export async function readAccounts(context: AdminContext, text: string, common: Given): Promise<readonly OldAccount[]> {
   const { rows, unused } = readTable(text, COLUMNS, 'EmailAddress;OldUser;OldPassword');
   if (unused.length > 0) context.reportProgress(`Not used: the columns ${unused.join(', ')}`);
-  const mailboxes = await mailboxesIn(context, storageGroupsOf(await context.register()));
+  const mailboxes = await listAll(context, mailboxesIn);
   const faults: string[] = [];
   const accounts = rows.map(({ line, cell, every, exact, fault }) => {
     const address = addressAmong(every('address'));

@@ -3,7 +3,7 @@ import { Problem } from '../../base/problem.ts';
 import { peopleMethods } from '../../copy-api/people-methods.ts';
 import type { Column, Row } from '../command.ts';
 import type { AdminContext } from '../context.ts';
-import { storageGroupsOf } from '../objects.ts';
+import { listAll } from '../each-storage-group.ts';
 import { lineOfText, name } from '../schemas.ts';
 import { groupsIn } from './groups.ts';
 import { type FoundMailbox, findMailbox, mailboxesIn, selectNamed } from './mailboxes.ts';
@@ -21,8 +21,8 @@ export const extendedRights = lineOfText(40)
 
 /** Problem('MailboxNotFound' | 'ParameterInvalid') */
 export async function findSender(context: AdminContext, identity: string): Promise<FoundMailbox> {
-  const storageGroups = storageGroupsOf(await context.register());
-  const [found, second] = selectNamed(await groupsIn(context, storageGroups), identity);
+  // Only an address is unique.
+  const [found, second] = selectNamed(await listAll(context, groupsIn, identity.includes('@')), identity);
   return found !== undefined && second === undefined ? found : findMailbox(context, identity);
 }
 
@@ -61,7 +61,7 @@ export const permissionColumns: readonly Column[] = [
 export async function permissionRows(context: AdminContext, identity: string): Promise<readonly Row[]> {
   const of = await findSender(context, identity);
   const senders = await sendersOf(context, of);
-  const all = senders.length === 0 ? [] : await mailboxesIn(context, storageGroupsOf(await context.register()));
+  const all = senders.length === 0 ? [] : await listAll(context, mailboxesIn);
   return senders.map((guid) => ({
     Identity: of.mailbox.address,
     User: all.find(({ mailbox }) => mailbox.guid === guid)?.mailbox.address ?? guid,

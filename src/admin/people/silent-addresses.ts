@@ -2,8 +2,10 @@
  * Two owners of one address would get each other's mail. A storage group that cannot be asked gets no new addresses
  * either, so the lists that the hubs have kept of it say which it has.
  */
-import { isProblem, Problem } from '../../base/problem.ts';
+
+import { Problem } from '../../base/problem.ts';
 import type { AdminContext } from '../context.ts';
+import { unlessSilent } from '../each-storage-group.ts';
 import { hostMethods } from '../host-methods.ts';
 import type { StorageGroup } from '../objects.ts';
 
@@ -14,14 +16,11 @@ export async function refuseCached(
   addresses: readonly string[],
 ): Promise<void> {
   const ask = (hub: string) =>
-    context
-      .askHost(hub, hostMethods.cachedAddresses, { storageGroup: group.name, addresses })
-      .catch((error: unknown) => {
-        if (!isProblem(error)) throw error;
-        return null;
-      });
+    unlessSilent(context.askHost(hub, hostMethods.cachedAddresses, { storageGroup: group.name, addresses }));
   const hubs = context.configuration.hosts.filter(({ roles }) => roles.includes('hub'));
-  const lists = (await Promise.all(hubs.map(({ name }) => ask(name)))).filter((list) => list !== null);
+  const lists = (await Promise.all(hubs.map(({ name }) => ask(name)))).filter(
+    (list) => list !== null && list !== undefined,
+  );
   if (lists.length === 0)
     throw new Problem(
       'AddressUnsure',

@@ -1,9 +1,10 @@
 /** Connect-Mailbox: brings a removed mailbox back, as it was called or under another address. */
+
 import { z } from 'zod';
 import { Problem } from '../../../base/problem.ts';
 import { peopleMethods } from '../../../copy-api/people-methods.ts';
 import { declareCommand } from '../../command.ts';
-import { storageGroupsOf } from '../../objects.ts';
+import { listAll } from '../../each-storage-group.ts';
 import { mailAddress, name } from '../../schemas.ts';
 import { findMailbox, mailboxColumns, mailboxRow, selectNamed } from '../mailboxes.ts';
 import { checkAddresses, type FoundRemoved, removedMailboxesIn } from '../people.ts';
@@ -32,7 +33,7 @@ export const connectMailbox = declareCommand({
     },
   ],
   handler: async (context, { Identity: identity, User: address = null }) => {
-    const removed = await removedMailboxesIn(context, storageGroupsOf(await context.register()));
+    const removed = await listAll(context, removedMailboxesIn, identity.includes('@'));
     const { group, mailbox } = onlyOne(selectNamed(removed, identity), identity);
     await checkAddresses(context, group, [address ?? mailbox.address]);
     await context.askActiveCopy(group.name, peopleMethods.connectMailbox, { guid: mailbox.guid, address });
