@@ -80,7 +80,11 @@ export const copyStateSchema = v.strictObject({
 });
 export type CopyState = v.InferOutput<typeof copyStateSchema>;
 
-export const addressChangeSchema = v.strictObject({ added: v.array(mailAddress), removed: v.array(mailAddress) });
+export const addressChangeSchema = v.strictObject({
+  added: v.array(mailAddress),
+  removed: v.array(mailAddress),
+  isMove: v.exactOptional(v.boolean()),
+});
 
 export const loginSeenSchema = v.strictObject({
   mailboxId: v.pipe(v.number(), v.safeInteger(), v.minValue(1)),

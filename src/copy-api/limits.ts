@@ -36,7 +36,10 @@ export const directoryLimits = {
   postmasterWaitMs: 10_000,
   /** Who submits mail for another domain waits for a takeover. */
   wayOutWaitMs: 10_000,
+  /** Of the list of a copy that does not tell its changes. */
   refreshIntervalMs: 5_000,
+  /** For so long, mail for a mailbox that is moving and on no list goes to the storage group that it has left. */
+  departedMs: 30_000,
   /** As many as a group may have. */
   maxMembersPerQuestion: 10_000,
   /** Members of a directory's group whose mailboxes are looked for, or made, at the same time. */

@@ -23,6 +23,8 @@ export class MailboxList {
   readonly #logger: Logger;
   /** As the copy has them, by the key of what is written. Undefined: nothing was ever heard. */
   #addresses: Map<string, string> | undefined;
+  /** Of mailboxes that have just left for another storage group, oldest first. */
+  readonly #departed = new Map<string, { readonly address: string; readonly untilMs: number }>();
   #digest = '';
   /** The one that tells its changes. */
   #followed: ActiveCopy | undefined;
@@ -66,6 +68,16 @@ export class MailboxList {
     return undefined;
   }
 
+  /** The same of one that has just left. Its copy sends mail after it. */
+  findDeparted(address: string): string | undefined {
+    const nowMs = this.#clock.monotonicMs();
+    for (const [key, { untilMs }] of this.#departed) {
+      if (untilMs > nowMs) break;
+      this.#departed.delete(key);
+    }
+    return addressKeys(address).flatMap((key) => this.#departed.get(key)?.address ?? [])[0];
+  }
+
   /** True: the storage group certainly had none of them at the call. False says nothing. */
   async lacks(names: readonly string[]): Promise<boolean> {
     const followed = this.#followed;
@@ -77,6 +89,11 @@ export class MailboxList {
   onChanged(body: Buffer): void {
     const change = decodeBody(addressChangeSchema, body);
     this.#meanwhile?.push(change);
+    const untilMs = this.#clock.monotonicMs() + directoryLimits.departedMs;
+    for (const address of change.removed) {
+      this.#departed.delete(keyOf(address));
+      if (change.isMove === true) this.#departed.set(keyOf(address), { address, untilMs });
+    }
     this.change(change);
   }
 

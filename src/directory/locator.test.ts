@@ -112,15 +112,17 @@ test('locator: a storage group is away: a new mailbox elsewhere gets mail at onc
   assert.equal((await unknown).outcome, 'undecided');
 });
 
-test('locator: a mailbox has left one storage group and not arrived in the other: nobody hears that it is unknown', async (t) => {
-  const { first, second, anna, directory } = await threeGroups(t);
+test('locator: a mailbox has left one storage group and not arrived in the other: its mail goes after it, and is never unknown', async (t) => {
+  const { first, second, anna, directory, clock } = await threeGroups(t);
   await makeMailbox(second.store, BERND);
   const { mailbox, digest } = first.store.departing.describe(anna.guid);
   await second.store.arriving.prepare(mailbox, 'First');
   await second.store.arriving.expect(mailbox);
   await first.store.departing.leave(anna.guid, digest, 'Second');
   await settle();
-  assert.equal((await directory.locate(ANNA)).outcome, 'undecided');
+  assert.deepEqual(await directory.resolve(ANNA), { outcome: 'known', address: ANNA, storageGroup: 'First' });
+  await clock.advance(directoryLimits.departedMs);
+  assert.equal((await directory.locate(ANNA)).outcome, 'undecided', 'the move was interrupted');
   await second.store.arriving.arrive(mailbox);
   assert.deepEqual(await directory.locate(ANNA), { outcome: 'known', address: ANNA, storageGroup: 'Second' });
 });

@@ -18,10 +18,14 @@ export interface FoundMailbox {
   readonly address: string;
 }
 
-/** By the lists alone. */
+/** By the lists alone. Between the two steps of a move, it is the storage group that the mailbox has left. */
 export function listedMailbox(finders: readonly CopyFinder[], name: string): FoundMailbox | undefined {
   for (const finder of finders) {
     const address = finder.addresses.find(name);
+    if (address !== undefined) return { finder, address };
+  }
+  for (const finder of finders) {
+    const address = finder.addresses.findDeparted(name);
     if (address !== undefined) return { finder, address };
   }
   return undefined;

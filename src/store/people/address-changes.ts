@@ -5,6 +5,8 @@ import type { Queries } from '../queries.ts';
 export interface AddressChange {
   readonly added: readonly string[];
   readonly removed: readonly string[];
+  /** Those that are removed have gone to another storage group. */
+  readonly isMove?: boolean;
 }
 
 export class AddressChanges {
@@ -28,7 +30,8 @@ export class AddressChanges {
     apply();
     const after = this.#addressesOf(ids);
     const [added, removed] = [[...after.difference(before)], [...before.difference(after)]];
-    if (added.length + removed.length > 0) this.#listener({ added, removed });
+    const isMove = ids.some((id) => this.#queries.people.moveOf(id).storageGroup !== undefined);
+    if (added.length + removed.length > 0) this.#listener({ added, removed, isMove });
   }
 
   #addressesOf(ids: readonly number[]): Set<string> {
