@@ -1,8 +1,9 @@
 /** command-rows.ts as databases have it before schema 10. As in annotated-people.ts, nothing here may change. */
 import type { StatementSync } from 'node:sqlite';
-import { ByteReader, ByteWriter } from '../../base/bytes.ts';
+import { ByteWriter } from '../../base/bytes.ts';
 import type { Database } from '../database/database.ts';
 import { COMMANDS_PURGED_AT_ONCE } from '../limits.ts';
+import { COMMAND_ID_BYTES } from '../messages/command-facts.ts';
 import type { CommandKey, CommandRow, CommandRows } from '../messages/command-rows.ts';
 import { OwnersRows } from './owners-rows.ts';
 
@@ -10,15 +11,18 @@ import { OwnersRows } from './owners-rows.ts';
 const COMMANDS = 0xff_ff_ff_fc;
 /** In front of the answer: the LSN of the record. */
 const LSN_BYTES = 8;
+const HALF_DIGITS = 14;
 
 export class AnnotatedCommands implements CommandRows {
-  readonly commands: OwnersRows;
+  readonly #commands: OwnersRows;
+  readonly #database: Database;
   readonly #forgetOld: () => StatementSync;
   readonly #forgetAt: () => StatementSync;
 
   constructor(database: Database) {
-    this.commands = new OwnersRows(database, COMMANDS);
-    const rows = `${this.commands.rows} AND mailbox = 0`;
+    this.#database = database;
+    this.#commands = new OwnersRows(database, COMMANDS);
+    const rows = `${this.#commands.rows} AND mailbox = 0`;
     this.#forgetOld = database.prepareLater(
       `DELETE FROM ${rows} AND name IN
         (SELECT name FROM ${rows} AND name < ? ORDER BY name LIMIT ${COMMANDS_PURGED_AT_ONCE})`,
@@ -27,19 +31,27 @@ export class AnnotatedCommands implements CommandRows {
   }
 
   answerTo(key: CommandKey): Uint8Array | undefined {
-    return this.commands.get(0, nameOf(key))?.subarray(LSN_BYTES);
+    return this.#commands.get(0, nameOf(key))?.subarray(LSN_BYTES);
   }
 
-  all(): CommandRow[] {
-    return this.commands.all().map(({ name, value }) => {
-      const [half = '', id = '', part] = name.split(' ');
-      const key = { halfLsn: Number.parseInt(half, 16), id: Buffer.from(id, 'hex'), part: Number(part) };
-      return { ...key, lsn: new ByteReader(value).u64(), answer: value.subarray(LSN_BYTES) };
+  /**
+   * SQL: the rows of each half, and what makes rows of the table `command` of them. Their LSNs are left out: only that
+   * of the very last record is ever asked for.
+   */
+  asColumns(): readonly { readonly rows: string; readonly select: string }[] {
+    const rows = `${this.#commands.rows} AND mailbox = 0`;
+    const halves = this.#database.prepare(`SELECT DISTINCT substr(name, 1, ${HALF_DIGITS}) FROM ${rows}`).all();
+    const [idAt, idDigits] = [HALF_DIGITS + 2, 2 * COMMAND_ID_BYTES];
+    const key = `unhex(substr(name, ${idAt}, ${idDigits})), CAST(substr(name, ${idAt + idDigits + 1}) AS INTEGER)`;
+    return (halves as unknown as readonly [string][]).map(([half]) => {
+      const halfLsn = Number.parseInt(half, 16) || 0;
+      const select = `${halfLsn}, ${key}, 0, substr(value, ${LSN_BYTES + 1})`;
+      return { rows: `${rows} AND name > '${halfName(halfLsn)} ' AND name < '${halfName(halfLsn)}!'`, select };
     });
   }
 
   add(row: CommandRow): void {
-    this.commands.set(0, nameOf(row), Buffer.concat([lsnBytes(row.lsn), row.answer]));
+    this.#commands.set(0, nameOf(row), Buffer.concat([lsnBytes(row.lsn), row.answer]));
   }
 
   forgetSomeBefore(halfLsn: number): void {
@@ -53,7 +65,7 @@ export class AnnotatedCommands implements CommandRows {
 
 /** Names of an earlier half come before those of a later one. */
 function halfName(halfLsn: number): string {
-  return halfLsn.toString(16).padStart(14, '0');
+  return halfLsn.toString(16).padStart(HALF_DIGITS, '0');
 }
 
 function nameOf({ halfLsn, id, part }: CommandKey): string {

@@ -4,7 +4,7 @@
  */
 import type { StatementSync } from 'node:sqlite';
 import type { Database } from '../database/database.ts';
-import { type Row, wholeRow } from '../database/row-sum.ts';
+import { wholeRow } from '../database/row-sum.ts';
 import type { OutgoingRows } from '../outbox/outgoing-rows.ts';
 
 /** SQL, behind FROM. */
@@ -27,12 +27,6 @@ export class AnnotatedOutgoing implements OutgoingRows {
   stateOf(folderId: number, uid: number): Buffer | undefined {
     const row = this.#database.rows.get('annotation', this.#get(), folderId, uid);
     return row && Buffer.from(row[4] as Uint8Array);
-  }
-
-  /** Without their states, which together may be large. */
-  all(): (readonly [folderId: number, uid: number])[] {
-    const rows = this.#database.prepare(`SELECT folder, owner FROM ${OUTGOING_STATES}`).all() as unknown as Row[];
-    return rows.map(([folderId, uid]) => [Number(folderId), Number(uid)]);
   }
 
   set(folderId: number, uid: number, state: Uint8Array): void {

@@ -130,13 +130,24 @@ test('leaving the annotations: at any place of a history: every answer is as wit
   assert.deepEqual([...seen].sort(), Object.keys(answersOf(worldAtSix(1).database)).sort(), 'each was tried');
 });
 
+const DAMAGED: Readonly<Record<string, (store: World['store'], mailboxId: number) => Promise<unknown>>> = {
+  'right-guid': (store, id) => store.people.setSenders(id, ['right-guid']),
+  'far@elsewhere.test': (store) => store.outbox.accept(newDelivery(1, ['far@elsewhere.test'])),
+  '0303030303030303': (store, id) => store.createFolder(id, 'New', { id: commandId(CONNECTION, 1) }),
+};
+
 test('leaving the annotations: a row is damaged: the step is refused, and the damage gets no new checksum', async () => {
-  const { store, database } = worldAtSix(1);
-  const { mailbox } = await makeMailbox(store, 'anna@example.test');
-  await store.people.setSenders(mailbox.id, ['right-guid']);
-  await store.commitDatabase();
-  const image = Buffer.from(database.connection.serialize());
-  image.write('wrong', image.indexOf('right-guid'));
-  const journal = new MemoryJournal({ epoch: 2, formatLevel: neededLevel.migrations });
-  await assert.rejects(makeWorld({ image, journal }).store.migrate(), /annotation .* does not agree with its checksum/);
+  for (const [text, change] of Object.entries(DAMAGED)) {
+    const { store, database } = worldAtSix(1);
+    await change(store, (await makeMailbox(store, 'anna@example.test')).mailbox.id);
+    await store.commitDatabase();
+    const image = Buffer.from(database.connection.serialize());
+    image.write('1', image.indexOf(text));
+    const journal = new MemoryJournal({ epoch: 2, formatLevel: neededLevel.migrations });
+    await assert.rejects(
+      makeWorld({ image, journal }).store.migrate(),
+      /annotation .* does not agree with its checksum/,
+      text,
+    );
+  }
 });

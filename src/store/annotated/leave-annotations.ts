@@ -3,26 +3,29 @@
  * people are few beside messages, and commands and the outbox have their bounds (limits.ts). Every row is checked as it
  * is read, so that no damage gets a new checksum.
  */
-import { present } from '../../base/assert.ts';
 import type { Database } from '../database/database.ts';
-import { SCHEMA_VERSION_WITH_OWN_TABLES, strayRows } from '../database/migrations.ts';
-import { CommandTable } from '../messages/command-rows.ts';
-import { OutgoingTable } from '../outbox/outgoing-rows.ts';
+import { type MigratedTable, SCHEMA_VERSION_WITH_OWN_TABLES, strayRows } from '../database/migrations.ts';
+import { wholeRow } from '../database/row-sum.ts';
+import { TABLES } from '../database/schema.ts';
 import { wordsOf } from '../people/people-notes.ts';
 import { PeopleTables } from '../people/people-tables.ts';
 import { AnnotatedCommands } from './annotated-commands.ts';
-import { AnnotatedOutgoing, OUTGOING_STATES } from './annotated-outgoing.ts';
+import { OUTGOING_STATES } from './annotated-outgoing.ts';
 import { AnnotatedPeople, RECIPIENTS, type RecipientsHere } from './annotated-people.ts';
 
 /** Problem('DatabaseDamaged') */
 export function leaveAnnotations(database: Database): void {
-  const left = [...movePeople(database), moveCommands(database), moveOutgoing(database)];
+  const left = [
+    ...movePeople(database),
+    ...new AnnotatedCommands(database).asColumns().map(({ rows, select }) => move(database, 'command', rows, select)),
+    move(database, 'outgoing_state', OUTGOING_STATES, 'folder, owner, value'),
+  ];
   // Repair may have left annotations of a mailbox that was lost.
   const strays = strayRows(SCHEMA_VERSION_WITH_OWN_TABLES).map(({ rows }) => rows);
   for (const rows of [...left, ...strays]) database.prepare(`DELETE FROM ${rows}`).run();
 }
 
-/** Each of these returns the rows that it has copied, as SQL behind FROM. */
+/** Both of these return the rows that they have copied, as SQL behind FROM. */
 function movePeople(database: Database): readonly string[] {
   const [from, to] = [new AnnotatedPeople(database), new PeopleTables(database)];
   for (const removal of from.removals()) to.setRemoved(removal);
@@ -39,15 +42,14 @@ function movePeople(database: Database): readonly string[] {
   return [from.people.rows, from.senders.rows];
 }
 
-function moveCommands(database: Database): string {
-  const [from, to] = [new AnnotatedCommands(database), new CommandTable(database)];
-  for (const row of from.all()) to.add(row);
-  return from.commands.rows;
-}
-
-function moveOutgoing(database: Database): string {
-  const [from, to] = [new AnnotatedOutgoing(database), new OutgoingTable(database)];
-  for (const [folderId, uid] of from.all())
-    to.set(folderId, uid, present(from.stateOf(folderId, uid), 'It was listed just now'));
-  return OUTGOING_STATES;
+/**
+ * `rows`, `select`: SQL, behind FROM and behind SELECT. SQLite walks them in a fraction of the time that it would take
+ * here, and the copy must not look hung meanwhile.
+ */
+function move(database: Database, table: MigratedTable, rows: string, select: string): string {
+  const whole = `SELECT ${wholeRow('annotation')} FROM ${rows}`;
+  const damaged = database.prepare(`${whole} AND checksum <> row_sum(${TABLES.annotation.columns.join(', ')}) LIMIT 1`);
+  database.rows.get('annotation', damaged);
+  database.prepare(`INSERT INTO ${table} SELECT ${select} FROM ${rows}`).run();
+  return rows;
 }
