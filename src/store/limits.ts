@@ -71,8 +71,11 @@ export const COMMAND_HALF_MS = HOUR_MS;
 /** Forgotten ids that one command clears away: more than come in. */
 export const COMMANDS_PURGED_AT_ONCE = 8;
 
-/** One record of message-identities.ts is about so many bodies. Others have their turn after each few that are read. */
-export const IDENTITY_TURN = { bodies: 512, readAtOnce: 32 };
+/**
+ * One record of message-identities.ts is about so many bodies. Others have their turn after each few that are read.
+ * More than `calmBodies` new ones in a second are a flood.
+ */
+export const IDENTITY_TURN = { bodies: 512, readAtOnce: 16, calmBodies: 100 };
 
 /** Mail to other domains that waits in one storage group. */
 export const MAX_OUTGOING_MESSAGES = 100_000;

@@ -41,6 +41,18 @@ test('message identities: turns note them: they are what they were before, and a
   assert.equal(rebuild(world).digest, digestApplied(world.database).sha256);
 });
 
+test('message identities: mail pours in: its turns wait until that is over', async () => {
+  const world = await filled();
+  const { store } = world;
+  await store.messageIdentities.catchUp();
+  const before = noted(world);
+  for (let id = 1; id <= DELIVERIES; id++) await store.deliver(newDelivery(DELIVERIES + id, [ANNA]));
+  await store.messageIdentities.catchUp();
+  assert.equal(noted(world), before);
+  await store.messageIdentities.catchUp();
+  assert.equal(noted(world), 2 * before);
+});
+
 test('message identities: below their format level: nothing is logged, and they are the same', async () => {
   const [earlier, later] = [await filled(neededLevel.messageIdentities - 1), await filled()];
   const records = earlier.journal.records.length;

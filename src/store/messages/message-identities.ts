@@ -21,6 +21,9 @@ export class MessageIdentities {
   readonly #port: ChangePort;
   readonly #packs: Pick<Packs, 'glance'>;
   #isCatchingUp = false;
+  /** The next body id at the last call, and at the last one before which little mail had come. */
+  #seenBodyId: number | undefined;
+  #dueBodyId = 0;
 
   constructor(port: ChangePort, packs: Pick<Packs, 'glance'>) {
     this.#port = port;
@@ -38,10 +41,13 @@ export class MessageIdentities {
   }
 
   /**
-   * Takes turns as long as there are enough bodies for one; a second call meanwhile does nothing. Problems of the
-   * journal.
+   * To be called every second. Takes turns as long as there are enough bodies for one; a call meanwhile begins none.
+   * Mail that pours in waits until that is over: it is not in the system's cache. Problems of the journal.
    */
   async catchUp(): Promise<void> {
+    const { nextBodyId } = this.#port.present().tally;
+    if (nextBodyId - (this.#seenBodyId ?? nextBodyId) <= IDENTITY_TURN.calmBodies) this.#dueBodyId = nextBodyId;
+    this.#seenBodyId = nextBodyId;
     if (this.#isCatchingUp || !this.isOffered) return;
     this.#isCatchingUp = true;
     try {
@@ -52,8 +58,7 @@ export class MessageIdentities {
   }
 
   #isTurnDue(): boolean {
-    const { nextBodyId, identifiedBodyId } = this.#port.present().tally;
-    return nextBodyId - identifiedBodyId > IDENTITY_TURN.bodies;
+    return this.#dueBodyId - this.#port.present().tally.identifiedBodyId > IDENTITY_TURN.bodies;
   }
 
   async #takeTurn(): Promise<void> {
