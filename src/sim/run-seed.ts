@@ -12,6 +12,7 @@ import { CLOCK_DRIFT, defaultTiming } from '../cluster/timing.ts';
 import { replicationLimits } from '../replication/limits.ts';
 import { allCheckers } from './checkers/all.ts';
 import { tailsAreSettled } from './checkers/quarantine-returns.ts';
+import { isCaughtUp } from './checkers/same-history.ts';
 import type { ClusterOptions } from './cluster-options.ts';
 import { FaultLog } from './fault-log.ts';
 import { SLOWEST_DISK_MS } from './faults/faults.ts';
@@ -297,9 +298,7 @@ async function becomeWell(
   await cluster.until(isEven, recoveryLimitMs);
   // Passive copies apply what is committed a moment later, or when a disk has ended what it began while it was slow.
   await cluster.sleep(1_000);
-  const isApplied = (): boolean =>
-    cluster.hosts.every(({ database, view }) => (database?.appliedLsn ?? 0) >= (view?.endLsn ?? 0));
-  await cluster.until(isApplied, PROBE_LIMIT_MS * life.slowness);
+  await cluster.until(() => isCaughtUp(cluster), PROBE_LIMIT_MS * life.slowness);
   if (cluster.activations > activations)
     throw new Violation('L4', `a copy was activated although all is well: ${cluster.health()}`);
   await cluster.checkEnd();

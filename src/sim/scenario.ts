@@ -10,6 +10,7 @@ import { INBOX } from '../mail/mailbox-name.ts';
 import { missingMigrations } from '../store/database/migrations.ts';
 import { allCheckers } from './checkers/all.ts';
 import { tailsAreSettled } from './checkers/quarantine-returns.ts';
+import { isCaughtUp } from './checkers/same-history.ts';
 import type { ClusterOptions } from './cluster-options.ts';
 import { healEverything } from './faults/nemesis.ts';
 import { foldStory } from './fold-story.ts';
@@ -248,6 +249,7 @@ async function whole(stage: Stage, tell: (stage: Stage) => Promise<void>): Promi
   await stage.becomes('mail in quarantine is back', () => cluster.hosts.every(tailsAreSettled), WELL_LIMIT_MS);
   await stage.becomes('the schema is that of the format level', () => isMigrated(cluster), WELL_LIMIT_MS);
   await cluster.sleep(1_000);
+  await cluster.until(() => isCaughtUp(cluster), 1_000);
   await cluster.checkEnd();
 }
 

@@ -18,6 +18,13 @@ interface Log extends LogOnDisk {
   readonly host: SimulatedHost;
 }
 
+/** No record is on its way to a copy. Also without clients there may be one: ids of messages are noted by a timer. */
+export function isCaughtUp(cluster: SimulatedCluster): boolean {
+  const ends = cluster.hosts.flatMap(({ view }) => (view === undefined ? [] : [view.endLsn, view.durableLsn]));
+  const hasApplied = ({ database, view }: SimulatedHost): boolean => (database?.appliedLsn ?? 0) >= (view?.endLsn ?? 0);
+  return new Set(ends).size <= 1 && cluster.hosts.every((host) => cluster.isStandby(host) || hasApplied(host));
+}
+
 export class SameHistory implements Checker {
   readonly name = 'same history';
   readonly #cluster: SimulatedCluster;
