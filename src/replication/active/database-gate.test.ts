@@ -73,6 +73,18 @@ test('database gate: async: a copy is away for more log files than are held back
   assert.deepEqual(answers, [false, false, true]);
 });
 
+test('database gate: async: a copy goes away long after the last commit: the log files are counted from then on', async () => {
+  const { connected, log, answers, ask } = world();
+  connected.clear();
+  const { lostLogResilienceDepth: depth } = replicationLimits;
+  for (const generation of [50, 50 + depth, 51 + depth, 52 + depth]) {
+    log.generation = generation;
+    ask();
+    await settle();
+  }
+  assert.deepEqual(answers, [false, false, true, false]);
+});
+
 test('database gate: async: the copy goes away, or this one ends, in the middle of the wait: it is over at once', async () => {
   const { clock, connected, state, answers, ask } = world();
   ask();

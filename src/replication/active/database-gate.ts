@@ -27,12 +27,14 @@ export interface DatabaseGateOptions {
 
 export class DatabaseGate {
   readonly #options: DatabaseGateOptions;
-  /** The open log file when the database was last allowed to commit. */
-  #passedGeneration: number;
+  /**
+   * The open log file since which commits are held back. It is noted at the first refusal and not at the commit before:
+   * a copy may have followed until just now, and then it may still take over within the dial.
+   */
+  #heldSince: number | undefined;
 
   constructor(options: DatabaseGateOptions) {
     this.#options = options;
-    this.#passedGeneration = options.generation();
   }
 
   async mayPass(lsn: number): Promise<boolean> {
@@ -44,9 +46,13 @@ export class DatabaseGate {
       await sleep(clock, LOOK_INTERVAL_MS);
       this.#mustBeActive();
     }
-    const lag = generation() - this.#passedGeneration;
-    if (this.#lacking(lsn).length > 0 && lag <= replicationLimits.lostLogResilienceDepth) return false;
-    this.#passedGeneration = generation();
+    if (this.#lacking(lsn).length === 0) {
+      this.#heldSince = undefined;
+      return true;
+    }
+    this.#heldSince ??= generation();
+    if (generation() - this.#heldSince <= replicationLimits.lostLogResilienceDepth) return false;
+    this.#heldSince = generation();
     return true;
   }
 
