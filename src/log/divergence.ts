@@ -72,7 +72,7 @@ export async function removeEmptyLog(disk: Disk, folder: string): Promise<void> 
     const bytes = await readFile(disk, joinName(folder, name));
     const file = header === undefined ? undefined : emptyLogFile(header, name);
     if (file !== undefined) scanRecords(bytes, file);
-    assert(file === undefined || file.lastLsn === 0, 'A log that is removed holds no record');
+    assert(file === undefined || file.lastLsn === file.header.previousLsn, 'A log that is removed holds no record');
   }
   for (const { name } of files.toReversed()) await disk.remove(joinName(folder, name));
   await dropPrepared(disk, folder);

@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { present } from '../base/assert.ts';
+import { encodeNote } from '../base/checked-note.ts';
 import { silentLogger } from '../base/logger.ts';
 import { SeededRandom } from '../base/random.ts';
 import { ManualClock } from '../base/testing/manual-clock.ts';
@@ -12,8 +13,9 @@ import { MemoryDisk } from '../log/testing/memory-disk.ts';
 import { MemoryPacks } from '../store/testing/memory-packs.ts';
 import { CopyFiles } from './copy-files.ts';
 import { CopyParts } from './copy-parts.ts';
-import { listTails } from './divergent-tails.ts';
+import { listTails, readTail } from './divergent-tails.ts';
 import { epochStart } from './epoch-start.ts';
+import { SEEDED_FILE } from './seeding/seeded-note.ts';
 
 const clock = new ManualClock();
 const EPOCHS = 6;
@@ -34,8 +36,11 @@ async function turns(count: number): Promise<void> {
 class DiskOfCopy extends MemoryDisk {
   /** Before a log file that comes from another copy gets its name. */
   slowTurns = 0;
+  /** The file that cannot be written. */
+  refused = '';
 
   override async writeAtomically(name: string, bytes: Uint8Array): Promise<void> {
+    if (name === this.refused) throw new Error('no room');
     if (name === TAIL_FILE) await turns(this.slowTurns);
     await super.writeAtomically(name, bytes);
   }
@@ -158,6 +163,64 @@ test('copy files: the active copy was set back: what this one has from later sta
     const { files, disk, common } = await makeWorld();
     await files.continueFrom({ commonLsn: common.lsn, chain: common.chain, isSetBack }, EPOCHS + 1);
     assert.deepEqual(await tailsOf(disk), [!isSetBack]);
+    await files.close();
+  }
+});
+
+/** The LSNs in quarantine, by folder. */
+async function quarantined(disk: DiskOfCopy): Promise<Record<string, number[]>> {
+  const found: Record<string, number[]> = {};
+  for (const tail of await listTails(disk)) {
+    found[tail.folder] = (await Array.fromAsync(readTail(disk, tail))).map(({ lsn }) => lsn);
+  }
+  return found;
+}
+
+test('copy files: the log is cut twice in one epoch: the second cut leaves what the first one put aside', async () => {
+  const { files, disk, common } = await makeWorld();
+  const header = Buffer.from(present(disk.files().get(TAIL_FILE), 'the tail is there').subarray(0, LOG_HEADER_BYTES));
+  const end = { commonLsn: common.lsn, chain: common.chain, isSetBack: false };
+  const tail = files.log.epochEnds.slice(COMMON_EPOCH).map(({ lastLsn }) => lastLsn);
+  await files.continueFrom(end, EPOCHS + 1);
+  files.startFile(header);
+  await files.continueFrom(end, EPOCHS + 1);
+  assert.deepEqual(await quarantined(disk), {
+    'quarantine/before-epoch-7': tail,
+    'quarantine/before-epoch-7-2': [],
+  });
+  await files.close();
+});
+
+test('copy files: a cut fails again and again before it is decided: it keeps to one folder', async () => {
+  const { files, disk, common } = await makeWorld();
+  const end = { commonLsn: common.lsn, chain: common.chain, isSetBack: false };
+  disk.refused = 'log/E00cut.note';
+  for (let attempt = 0; attempt < 3; attempt++) await assert.rejects(files.continueFrom(end, EPOCHS + 1), /no room/);
+  disk.refused = '';
+  await files.continueFrom(end, EPOCHS + 1);
+  assert.deepEqual(Object.keys(await quarantined(disk)), ['quarantine/before-epoch-7']);
+  await files.close();
+});
+
+test('copy files: the first file behind a seed has no record yet when the link breaks or the copy stops: its log begins again', async (t) => {
+  const folder = mkdtempSync(join(tmpdir(), 'holdfast-copy-files-'));
+  t.after(() => rmSync(folder, { recursive: true }));
+  const databasePath = join(folder, 'copy.sqlite');
+  const source = await makeWorld(databasePath);
+  const { signature } = source.files;
+  const first = present(source.disk.files().get(`log/${closedName(COMMON_EPOCH)}`), 'the file is there');
+  await source.files.close();
+  const disk = new DiskOfCopy();
+  await disk.writeAtomically(SEEDED_FILE, encodeNote({ lsn: source.common.lsn, signature }));
+  const end = { commonLsn: source.common.lsn, chain: source.common.chain, isSetBack: false };
+  for (let start = 0; start < 2; start++) {
+    const files = filesOn(disk, databasePath);
+    await files.open();
+    for (let link = 0; link < 2; link++) {
+      await files.continueFrom(end, EPOCHS);
+      assert.deepEqual([files.generation, files.appliedLsn, files.lacksRecords], [0, source.common.lsn, true]);
+      files.startFile(Buffer.from(first.subarray(0, LOG_HEADER_BYTES)));
+    }
     await files.close();
   }
 });

@@ -10,7 +10,7 @@ import { formatLsn } from '../base/lsn.ts';
 import { Problem } from '../base/problem.ts';
 import { LogDamaged } from '../log/damage.ts';
 import type { LogDevice } from '../log/disk.ts';
-import { removeEmptyLog, truncateAfter } from '../log/divergence.ts';
+import { removeEmptyLog } from '../log/divergence.ts';
 import { readFrame } from '../log/record.ts';
 import { TransactionLog } from '../log/transaction-log.ts';
 import { Packs } from '../store/bodies/packs.ts';
@@ -22,7 +22,7 @@ import { Replayer } from '../store/replay.ts';
 import type { StorageGroup } from '../store/storage-group.ts';
 import { BackupNote } from './backup/backup-note.ts';
 import type { CopyOptions } from './copy-options.ts';
-import { noteTail, QUARANTINE, type Tail } from './divergent-tails.ts';
+import { putTailAside, QUARANTINE, type Tail } from './divergent-tails.ts';
 import { EpochFile } from './epoch-file.ts';
 import { checkIsKnown } from './format-gate.ts';
 import { replicationLimits } from './limits.ts';
@@ -137,9 +137,8 @@ export class CopyFiles {
     const { lastGoodLsn: lsn, file, fromByte } = damaged.damage;
     await this.#closeLog();
     await this.#lack.write(lsn, damaged.message);
-    const quarantineFolder = `${QUARANTINE}/damaged-behind-${lsn}`;
-    await noteTail(storage.disk, quarantineFolder, { behindLsn: lsn, isDamaged: true, returns: true });
-    await truncateAfter({ disk: storage.disk, folder: LOG_FOLDER, lsn, quarantineFolder });
+    const tail = { folder: `${QUARANTINE}/damaged-behind-${lsn}`, behindLsn: lsn, isDamaged: true, returns: true };
+    const { quarantineFolder } = await putTailAside(storage.disk, LOG_FOLDER, tail);
     logger.error(
       { file, fromByte, lastGoodLsn: formatLsn(lsn), quarantineFolder },
       'the log is damaged: the rest was put aside and is fetched again',
@@ -316,7 +315,8 @@ export class CopyFiles {
   async #continueFrom(commonLsn: number, chain: number, tail: TailPlace): Promise<void> {
     const place = await this.log.reader.find(commonLsn);
     const { generation, endLsn, appliedLsn } = this;
-    const continuation = decideContinuation({ commonLsn, chain, generation, endLsn, appliedLsn, place });
+    const hasRecords = this.log.epochEnds.length > 0;
+    const continuation = decideContinuation({ commonLsn, chain, generation, hasRecords, endLsn, appliedLsn, place });
     if (continuation === 'as-it-is') return;
     if (continuation === 'cut') return this.#cutLog(commonLsn, tail);
     if (continuation === 'empty') await this.#forgetEmptyLog();
@@ -325,23 +325,22 @@ export class CopyFiles {
 
   async #forgetEmptyLog(): Promise<void> {
     const { storage, logger } = this.#options;
-    await this.#close();
+    // The database of a seed stays open: it says from where the records are wanted.
+    await (this.appliedLsn > 0 ? this.#closeLog() : this.#close());
     await this.#whileClosed(() => removeEmptyLog(storage.disk, LOG_FOLDER));
     logger.warn({}, 'a log without any record was removed: it begins with that of the active copy');
   }
 
-  async #cutLog(lsn: number, { folder: quarantineFolder, returns }: TailPlace): Promise<void> {
+  async #cutLog(lsn: number, place: TailPlace): Promise<void> {
     const { storage, logger } = this.#options;
     if (this.appliedLsn > lsn) this.#passive().rollback();
     if (this.appliedLsn > lsn && this.endLsn > lsn) throw databaseIsAhead(lsn);
     this.#pending.clear();
     await this.#closeLog();
-    const report = await this.#whileClosed(async () => {
-      await noteTail(storage.disk, quarantineFolder, { behindLsn: lsn, isDamaged: false, returns });
-      return truncateAfter({ disk: storage.disk, folder: LOG_FOLDER, lsn, quarantineFolder });
-    });
+    const tail = { ...place, behindLsn: lsn, isDamaged: false };
+    const report = await this.#whileClosed(() => putTailAside(storage.disk, LOG_FOLDER, tail));
     logger.warn(
-      { lsn: formatLsn(lsn), files: report.quarantined, quarantineFolder },
+      { lsn: formatLsn(lsn), files: report.quarantined, quarantineFolder: report.quarantineFolder },
       'records that the active copy does not have were put aside',
     );
     this.#options.onPutAside?.();

@@ -6,6 +6,7 @@
  */
 import { decodeNote, encodeNote } from '../base/checked-note.ts';
 import { type Disk, joinName, readFile } from '../log/disk.ts';
+import { type CutReport, truncateAfter } from '../log/divergence.ts';
 import { listLogFiles } from '../log/folder.ts';
 import { emptyLogFile } from '../log/log-file.ts';
 import type { LogRecord } from '../log/record.ts';
@@ -54,6 +55,37 @@ export async function noteTail(disk: Disk, folder: string, { behindLsn, isDamage
   await disk.makeFolder(folder);
   await disk.remove(joinName(folder, SETTLED_NOTE));
   await disk.writeAtomically(joinName(folder, TAIL_NOTE), encodeNote({ behindLsn, isDamaged, returns }));
+}
+
+/**
+ * Ends the log in `logFolder` at `tail.behindLsn`, and puts the rest into `tail.folder`, or into one with a number
+ * behind that name. No `TransactionLog` is open. Problem('LogCutImpossible')
+ */
+export async function putTailAside(
+  disk: Disk,
+  logFolder: string,
+  tail: Omit<Tail, 'settled'>,
+): Promise<CutReport & { readonly quarantineFolder: string }> {
+  let quarantineFolder = tail.folder;
+  for (let number = 2; await holdsAnotherTail(disk, quarantineFolder, logFolder); number++) {
+    quarantineFolder = `${tail.folder}-${number}`;
+  }
+  await noteTail(disk, quarantineFolder, tail);
+  const report = await truncateAfter({ disk, folder: logFolder, lsn: tail.behindLsn, quarantineFolder });
+  return { ...report, quarantineFolder };
+}
+
+/**
+ * A log can be cut twice in one epoch, and its files have the same names then. A cut that was interrupted left only
+ * what the log still has: it goes on in its folder, or each attempt on a full disk would leave one more.
+ */
+async function holdsAnotherTail(disk: Disk, folder: string, logFolder: string): Promise<boolean> {
+  for (const { name } of await listLogFiles(disk, folder)) {
+    const inLog = joinName(logFolder, name);
+    if ((await disk.size(inLog)) === undefined) return true;
+    if (!(await readFile(disk, inLog)).equals(await readFile(disk, joinName(folder, name)))) return true;
+  }
+  return false;
 }
 
 export async function noteSettled(disk: Disk, { folder }: Tail, counts: TailCounts): Promise<void> {

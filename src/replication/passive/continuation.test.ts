@@ -11,6 +11,7 @@ const whole: ContinuationFacts = {
   commonLsn: LSN,
   chain: CHAIN,
   generation: 3,
+  hasRecords: true,
   endLsn: LSN,
   appliedLsn: LSN,
   place: PLACE,
@@ -23,15 +24,17 @@ test('continuation: the log ends with the common record: it stays as it is; with
 });
 
 test('continuation: no log, or one that ended before its first record: it begins with the active copy', () => {
-  const none = { ...whole, commonLsn: 0, endLsn: 0, appliedLsn: 0, place: undefined };
+  const none = { ...whole, commonLsn: 0, hasRecords: false, endLsn: 0, appliedLsn: 0, place: undefined };
   assert.equal(decideContinuation({ ...none, generation: 0 }), 'new');
   assert.equal(decideContinuation({ ...none, generation: 1 }), 'empty');
+  const seeded = { ...none, commonLsn: LSN, appliedLsn: LSN, endLsn: LSN - 3, generation: 3 };
+  assert.equal(decideContinuation(seeded), 'empty');
 });
 
 test('continuation: nothing in common, another history, or a database without its log: only a seed helps', () => {
   const others: Partial<ContinuationFacts>[] = [
     { commonLsn: 0, place: undefined },
-    { commonLsn: 0, endLsn: 0, place: undefined },
+    { commonLsn: 0, hasRecords: false, endLsn: 0, place: undefined },
     { place: undefined },
     { place: { ...PLACE, chain: CHAIN + 1 } },
   ];

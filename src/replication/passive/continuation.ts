@@ -20,6 +20,8 @@ export interface ContinuationFacts {
   /** The crc of that record at the active copy. */
   readonly chain: number;
   readonly generation: number;
+  /** A log that begins behind a seed has an end before it has a record: the one that its first file names. */
+  readonly hasRecords: boolean;
   readonly endLsn: number;
   readonly appliedLsn: number;
   /** Of the common record here, when it is here. */
@@ -36,9 +38,9 @@ export type Continuation = 'new' | 'empty' | 'as-it-is' | 'cut';
 
 /** Problem('Diverged') */
 export function decideContinuation(facts: ContinuationFacts): Continuation {
-  const { commonLsn, chain, generation, endLsn, appliedLsn, place } = facts;
+  const { commonLsn, chain, generation, hasRecords, endLsn, appliedLsn, place } = facts;
   if (generation === 0) return 'new';
-  if (commonLsn === 0 && endLsn === 0 && appliedLsn === 0) return 'empty';
+  if (!hasRecords && commonLsn === appliedLsn) return 'empty';
   if (place === undefined || place.chain !== chain) {
     throw diverged(`its history up to ${formatLsn(commonLsn)} is another one`);
   }
