@@ -2,19 +2,21 @@
  * Big folders as an IMAP client meets them: a session on the store, in this process, so that what is measured is the
  * server's work and not a network's. The content index runs in its thread, as in a copy's process.
  */
+
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { KnownStructures } from '../src/access/imap/fetch/known-structures.ts';
 import { RecentRegistry } from '../src/access/imap/recent.ts';
 import { ImapSession } from '../src/access/imap/session.ts';
-import { SessionTurns } from '../src/access/imap/session-turns.ts';
 import { UploadRoom } from '../src/access/imap/upload-room.ts';
-import { sessionLimits } from '../src/access/limits.ts';
 import { present } from '../src/base/assert.ts';
 import { silentLogger } from '../src/base/logger.ts';
 import { openMemoryFile } from '../src/base/testing/memory-file.ts';
 import { machineClock, yieldTurn } from '../src/host/process/machine.ts';
 import { parseMessage } from '../src/mail/message/mime.ts';
+import { Account } from '../src/mailbox/account/account.ts';
+import { accountLimits } from '../src/mailbox/account/limits.ts';
+import { SessionTurns } from '../src/mailbox/account/session-turns.ts';
 import { ThreadContentIndex } from '../src/node/copy/content-index.ts';
 import { ThreadSearchReader } from '../src/node/copy/search-reader.ts';
 import type { NewMessage } from '../src/store/mail-store.ts';
@@ -36,11 +38,11 @@ export class BenchClient {
   #tail = '';
 
   constructor(store: StorageGroup, mailboxId: number) {
+    const searchReader = new ThreadSearchReader(machineClock, silentLogger).search;
+    const turns = new SessionTurns({ clock: machineClock, sliceMs: accountLimits.sliceMs, yieldTurn });
     this.#session = new ImapSession({
-      searchReader: new ThreadSearchReader(machineClock, silentLogger).search,
+      account: new Account({ store, mailboxId, clock: machineClock, turns, searchReader }),
       uploads: new UploadRoom(machineClock, openMemoryFile),
-      store,
-      mailboxId,
       recent: new RecentRegistry({ store, clock: machineClock, logger: silentLogger }),
       structures: new KnownStructures(),
       clock: machineClock,
@@ -50,7 +52,6 @@ export class BenchClient {
         return Promise.resolve();
       },
       close: () => undefined,
-      turns: new SessionTurns({ clock: machineClock, sliceMs: sessionLimits.sliceMs, yieldTurn }),
     });
   }
 

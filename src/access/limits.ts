@@ -79,10 +79,6 @@ export interface SessionLimits {
   readonly outputBytes: number;
   /** A message leaves in pieces of this size. */
   readonly bodyPieceBytes: number;
-  /** A synchronous stretch of work ends after this long, of all sessions together (imap/session-turns.ts). */
-  readonly sliceMs: number;
-  /** Rows read from the store at once. */
-  readonly rows: number;
   /** The line that ends an IDLE. */
   readonly idleLineBytes: number;
   /** Rows looked at for the first unseen message when a folder is opened; not finding it is lawful. */
@@ -117,8 +113,6 @@ export const sessionLimits: SessionLimits = {
   pendingInputBytes: MIB,
   outputBytes: 128 * KIB,
   bodyPieceBytes: 256 * KIB,
-  sliceMs: 2,
-  rows: 256,
   idleLineBytes: KIB,
   firstUnseenRows: 5_000,
   inactivityMs: 31 * 60_000,

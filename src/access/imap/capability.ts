@@ -1,5 +1,5 @@
 /** What we announce, in one place, and nothing that does not work. */
-import type { MailStore } from '../../store/mail-store.ts';
+import type { MailQueries } from '../../mailbox/account/account.ts';
 import { appendLimitBytes } from '../limits.ts';
 
 const ALWAYS = ['IMAP4rev1', 'LITERAL+', 'ID'];
@@ -37,6 +37,6 @@ const AFTER_LOGIN = [
   `APPENDLIMIT=${appendLimitBytes}`, // RFC 7889
 ].join(' ');
 
-export function capabilitiesAfterLogin({ messageIdentities }: Pick<MailStore, 'messageIdentities'>): string {
+export function capabilitiesAfterLogin({ messageIdentities }: Pick<MailQueries, 'messageIdentities'>): string {
   return messageIdentities.isOffered ? `${AFTER_LOGIN} OBJECTID` : AFTER_LOGIN; // RFC 8474
 }

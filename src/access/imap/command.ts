@@ -2,36 +2,34 @@
  * The shape of a command: its name, where it may be said, what it takes, what it does. One file under commands/ holds
  * each; dispatch.ts is the list of them.
  */
+
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
-import type { MailStore } from '../../store/mail-store.ts';
+import type { Account, MailQueries } from '../../mailbox/account/account.ts';
+import type { Slice } from '../../mailbox/account/slice.ts';
 import type { Once } from '../../store/messages/command-memory.ts';
 import type { SessionLimits } from '../limits.ts';
-import type { SpamTeacher } from '../spam-teacher.ts';
 import type { KnownStructures } from './fetch/known-structures.ts';
 import type { Output } from './output.ts';
 import type { RecentRegistry } from './recent.ts';
-import type { SearchReader } from './search/large-message-search.ts';
 import type { SelectedFolder } from './selected-folder.ts';
-import type { Slice } from './slice.ts';
 import type { EnabledExtensions } from './syntax/modseq.ts';
 import type { Upload } from './upload.ts';
 import type { ArgumentReader } from './wire/arguments.ts';
 
 /** What a command sees of its session. */
 export interface SessionContext {
-  readonly store: MailStore;
-  readonly mailboxId: number;
+  readonly account: Account;
+  /** These two are the account's. */
+  readonly store: MailQueries;
+  readonly slice: Slice;
   readonly clock: Clock;
   readonly logger: Logger;
   readonly limits: SessionLimits;
   readonly recent: RecentRegistry;
   readonly structures: KnownStructures;
-  readonly searchReader: SearchReader;
-  readonly teacher: Pick<SpamTeacher, 'onFiled'> | undefined;
   readonly enabled: EnabledExtensions;
   readonly out: Output;
-  readonly slice: Slice;
   readonly upload: Pick<Upload, 'withFile'>;
   /** Of the command under way. */
   readonly tag: string;

@@ -2,7 +2,7 @@
  * How a session stands to the one before it, with which another copy has died, and to the one that may come after it:
  * what of a client's words was said before, and by what state they go on (session-at-rest.ts).
  */
-import type { MailStore } from '../../store/mail-store.ts';
+import type { MailQueries } from '../../mailbox/account/account.ts';
 import { commandId, type Once } from '../../store/messages/command-memory.ts';
 import type { SelectedFolder } from './selected-folder.ts';
 import type { SaidBefore, SessionAtRest, ToldAtRest } from './session-at-rest.ts';
@@ -18,7 +18,7 @@ interface Moment {
 }
 
 export class Continuity {
-  readonly #store: MailStore;
+  readonly #store: MailQueries;
   readonly #connectionId: Buffer | undefined;
   /** Of the client, when this session began. */
   #before: SessionAtRest['commands'];
@@ -28,7 +28,7 @@ export class Continuity {
   /** What the front end goes by, as long as the client hears nothing more. */
   #told: ToldAtRest | undefined;
 
-  constructor(store: MailStore, connectionId: Buffer | undefined) {
+  constructor(store: MailQueries, connectionId: Buffer | undefined) {
     this.#store = store;
     this.#connectionId = connectionId;
   }

@@ -2,18 +2,19 @@
  * What bench/disturbances.ts does to a copy, at a small size, with work counted in place of time: a mebibyte that is
  * read, written or sent is a millisecond, and so are fifty answers. A turn is one of Node's.
  */
+
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { openMemoryFile } from '../../base/testing/memory-file.ts';
-import { sessionLimits } from '../limits.ts';
-import { SessionTurns } from './session-turns.ts';
+import { accountLimits } from '../../mailbox/account/limits.ts';
+import { SessionTurns } from '../../mailbox/account/session-turns.ts';
 import { Client, literal, makeWorld } from './testing/imap-world.ts';
 import { UploadRoom } from './upload-room.ts';
 
 const MIB = 1024 * 1024;
 /** Two slices, and the step that ends each. */
-const MAX_TURN_MS = 2 * sessionLimits.sliceMs + 5;
+const MAX_TURN_MS = 2 * accountLimits.sliceMs + 5;
 
 const LINE = `${'x'.repeat(998)}\r\n`;
 const large = (): string => `Subject: large\r\n\r\n${LINE.repeat(20_000)}`;
@@ -78,7 +79,7 @@ async function countingWorld() {
     const file = await openMemoryFile();
     return { ...file, read: (offset, length, memory) => counted(length, file.read(offset, length, memory)) };
   });
-  const turns = new SessionTurns({ clock, sliceMs: sessionLimits.sliceMs, yieldTurn: () => nextTurn() });
+  const turns = new SessionTurns({ clock, sliceMs: accountLimits.sliceMs, yieldTurn: () => nextTurn() });
   const send = async ({ length }: Buffer): Promise<void> => counted(length + MIB / 50, undefined);
   return { world, client: (mailboxId = world.mailboxId) => new Client(world, { uploads, turns, send, mailboxId }) };
 }

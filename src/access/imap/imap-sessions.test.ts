@@ -4,12 +4,12 @@ import { silentLogger } from '../../base/logger.ts';
 import { ManualClock, settle } from '../../base/testing/manual-clock.ts';
 import { openMemoryFile } from '../../base/testing/memory-file.ts';
 import { MemoryNetwork } from '../../base/testing/memory-network.ts';
+import { searchHere } from '../../mailbox/testing/search-here.ts';
 import type { MailStore } from '../../store/mail-store.ts';
 import { MemoryJournal } from '../../store/testing/memory-journal.ts';
 import { makeMailbox, makeWorld } from '../../store/testing/store-world.ts';
 import { sessionLimits } from '../limits.ts';
 import { ImapSessions } from './imap-sessions.ts';
-import { searchHere } from './testing/search-here.ts';
 
 function sessionsOf(store: MailStore, clock = new ManualClock()): ImapSessions {
   const sessions = new ImapSessions({

@@ -3,20 +3,24 @@
  * the client's bytes and ours. When the copy stops serving, all of them end at once, so that they are led to the copy
  * that serves now: those at rest by their front end, which was told how to go on, and the others by their clients.
  */
+
 import * as v from 'valibot';
+import type { Logger } from '../../base/logger.ts';
 import type { OpenNamelessFile } from '../../base/nameless-file.ts';
 import { messageOf, Problem } from '../../base/problem.ts';
 import { ReusedBlocks } from '../../base/reused-blocks.ts';
 import type { Channel } from '../../base/wire/network.ts';
 import type { CopyHello } from '../../copy-api/copy-protocol.ts';
 import { INBOX } from '../../mail/mailbox-name.ts';
+import { Account, type AccountOptions } from '../../mailbox/account/account.ts';
+import { accountLimits } from '../../mailbox/account/limits.ts';
+import { SessionTurns } from '../../mailbox/account/session-turns.ts';
 import type { MailStore } from '../../store/mail-store.ts';
 import { sessionLimits } from '../limits.ts';
 import { KnownStructures } from './fetch/known-structures.ts';
 import { GatheredAnswers } from './gathered-answers.ts';
 import { RecentRegistry } from './recent.ts';
 import { ImapSession, type ImapSessionOptions } from './session.ts';
-import { SessionTurns } from './session-turns.ts';
 import { UploadRoom } from './upload-room.ts';
 
 const number = v.pipe(v.number(), v.safeInteger(), v.minValue(0));
@@ -65,7 +69,8 @@ const ANSWER_BLOCK_BYTES = sessionLimits.outputBytes + sessionLimits.bodyPieceBy
 /** Of all sessions. */
 const MAX_FREE_ANSWER_BLOCKS = 8;
 
-export interface ImapSessionsOptions extends Pick<ImapSessionOptions, 'clock' | 'logger' | 'searchReader' | 'teacher'> {
+export interface ImapSessionsOptions extends Pick<AccountOptions, 'clock' | 'searchReader' | 'teacher'> {
+  readonly logger: Logger;
   readonly yieldTurn: () => Promise<void>;
   /** For what comes of long messages. */
   readonly openFile: OpenNamelessFile;
@@ -77,11 +82,11 @@ export class ImapSessions {
   readonly #turns: SessionTurns;
   readonly #uploads: UploadRoom;
   readonly #answerMemory = new ReusedBlocks(ANSWER_BLOCK_BYTES, MAX_FREE_ANSWER_BLOCKS);
-  #serving: Pick<ImapSessionOptions, 'store' | 'recent' | 'structures'> | undefined;
+  #serving: (Pick<ImapSessionOptions, 'recent' | 'structures'> & { readonly store: MailStore }) | undefined;
 
   constructor({ openFile, ...options }: ImapSessionsOptions) {
     this.#options = options;
-    this.#turns = new SessionTurns({ ...options, sliceMs: sessionLimits.sliceMs });
+    this.#turns = new SessionTurns({ ...options, sliceMs: accountLimits.sliceMs });
     this.#uploads = new UploadRoom(options.clock, openFile);
   }
 
@@ -124,8 +129,7 @@ export class ImapSessions {
     const session = new ImapSession({
       ...this.#options,
       ...serving,
-      mailboxId,
-      turns: this.#turns,
+      account: new Account({ ...this.#options, store: serving.store, mailboxId, turns: this.#turns }),
       uploads: this.#uploads,
       answerMemory: this.#answerMemory,
       send: (parts, taken, rest) => {

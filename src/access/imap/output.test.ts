@@ -6,13 +6,12 @@ import { Output } from './output.ts';
 import { makeWorld } from './testing/imap-world.ts';
 
 test('output: long answers are taken late, in any order: each is whole until then, and its memory is used again', async () => {
-  const { store, mailboxId } = await makeWorld();
+  const { store } = await makeWorld();
   const random = new SeededRandom(5);
   const underWay: { readonly parts: readonly Buffer[]; readonly said: Buffer; readonly taken: () => void }[] = [];
   const memory = new Set<ArrayBufferLike>();
   const out = new Output({
-    store,
-    mailboxId,
+    account: store,
     memory: new ReusedBlocks(100_000, 4),
     highWaterBytes: 50_000,
     isClosed: () => false,

@@ -1,9 +1,10 @@
 /**
  * What a session is going to say. Lines gather here and leave together, and only through `flush`, which waits for the
- * store to be settled first: that is the commit rule, kept in the one place through which every byte goes.
+ * account to be settled first: that is the commit rule, kept in the one place through which every byte goes.
  */
+
 import type { ReusedBlocks } from '../../base/reused-blocks.ts';
-import type { MailStore } from '../../store/mail-store.ts';
+import type { Account } from '../../mailbox/account/account.ts';
 import type { ToldAtRest } from './session-at-rest.ts';
 import { AnswerBytes } from './wire/answer-bytes.ts';
 
@@ -13,8 +14,7 @@ export class SessionEnded extends Error {
 }
 
 export interface OutputOptions {
-  readonly store: MailStore;
-  readonly mailboxId: number;
+  readonly account: Pick<Account, 'settled'>;
   /** Bytes that stand behind each other. Resolves when the client's side has room again. */
   readonly send: (parts: readonly Buffer[], taken: () => void, rest?: ToldAtRest) => Promise<void>;
   /** For long answers; given back when `send` says that they were taken. */
@@ -32,17 +32,10 @@ export class Output {
   #flushes = 0;
   /** Bytes of the answer under way have left: what follows them belongs behind them. */
   #isMidAnswer = false;
-  /** What is said may depend on folders of other mailboxes. */
-  #tellsOfOthers = false;
 
   constructor(options: OutputOptions) {
     this.#options = options;
     this.answer = new AnswerBytes(options.memory);
-  }
-
-  /** From now on everything that was changed is waited for, whoever's it is. */
-  tellOfOthers(): void {
-    this.#tellsOfOthers = true;
   }
 
   text(text: string): void {
@@ -124,8 +117,7 @@ export class Output {
 
   async #settle(): Promise<void> {
     try {
-      const { store, mailboxId } = this.#options;
-      await store.settled(this.#tellsOfOthers ? undefined : mailboxId);
+      await this.#options.account.settled();
     } catch (error) {
       throw new SessionEnded('What was to be said is not settled', { cause: error });
     }

@@ -2,7 +2,9 @@
  * Catching up (QRESYNC, RFC 7162 3.2.5): a client that comes back says what it knows of a folder, and hears what
  * changed since: which messages are gone, and the flags of those that came or changed.
  */
+
 import { resolve, UidSet } from '../../mail/uid-set.ts';
+import { changedPages } from '../../mailbox/account/folder-changes.ts';
 import type { Folder } from '../../store/mail-store.ts';
 import type { Completion, SessionContext } from './command.ts';
 import type { SelectedFolder } from './selected-folder.ts';
@@ -67,8 +69,7 @@ export async function tellChanges(
   const wanted = known.uids ?? resolve([{ first: 1, last: '*' }], Math.max(1, folder.uidNext - 1));
   tellVanished(session, selected, { wanted, sinceModseq: known.modseq });
   const sinceModseq = known.modseq > folder.highestModseq ? 0 : known.modseq;
-  for (let afterUid = 0; ; ) {
-    const rows = session.store.changes.messages(folder.id, { afterUid, sinceModseq }, session.limits.rows);
+  for (const rows of changedPages(session.store, folder.id, sinceModseq)) {
     for (const row of rows) {
       const sequence = selected.sequenceOf(row.uid);
       // What is new is told too: who knows some UIDs wants to hear of all behind them.
@@ -78,9 +79,6 @@ export async function tellChanges(
       session.out.text(`* ${sequence} FETCH (UID ${row.uid} FLAGS ${flags} ${printModseq(row)})\r\n`);
       await session.out.flushIfLarge();
     }
-    const last = rows.at(-1);
-    if (last === undefined || rows.length < session.limits.rows) return;
-    afterUid = last.uid;
     await session.slice.step();
   }
 }
@@ -91,7 +89,7 @@ export function tellVanished(
   selected: SelectedFolder,
   { wanted, sinceModseq }: { readonly wanted: UidSet; readonly sinceModseq: number },
 ): void {
-  const removed = store.changes.removed(selected.folderId, sinceModseq) ?? gapsIn(selected.uids, lastOf(wanted));
+  const removed = store.changes.removed(selected.folder.id, sinceModseq) ?? gapsIn(selected.uids, lastOf(wanted));
   const vanished = removed.intersect(wanted);
   if (!vanished.isEmpty) out.text(`* VANISHED (EARLIER) ${vanished.toString()}\r\n`);
 }
@@ -114,10 +112,10 @@ function gapsIn(uids: Uint32Array, upTo: number): UidSet {
 /** RFC 7162 3.2.7: then the client knows all up to there, though what is gone can say no MODSEQ. */
 export function afterRemoval(
   session: SessionContext,
-  { folderId, hasRemovals }: SelectedFolder,
+  { folder: { id }, hasRemovals }: SelectedFolder,
   removed: readonly number[],
 ): Completion {
-  const folder = session.store.folderById(folderId);
+  const folder = session.store.folderById(id);
   // Another copy may have removed them, before it died.
   const isTold = session.enabled.qresync && (removed.length > 0 || hasRemovals) && folder !== undefined;
   return isTold ? { code: `HIGHESTMODSEQ ${folder.highestModseq}` } : {};

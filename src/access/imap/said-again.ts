@@ -2,9 +2,11 @@
  * Commands that a client said to another copy, which may have done them before it died. Most can be done again. Of the
  * others the store knows whether they were done, and what their answer was (store/messages/command-memory.ts).
  */
+
 import { isProblem } from '../../base/problem.ts';
 import { FLAG_DELETED } from '../../mail/flags.ts';
-import type { MailStore } from '../../store/mail-store.ts';
+import type { MailQueries } from '../../mailbox/account/account.ts';
+import { accountLimits } from '../../mailbox/account/limits.ts';
 import type { Once } from '../../store/messages/command-memory.ts';
 import type { CommandDefinition, SessionContext } from './command.ts';
 import { close } from './commands/close.ts';
@@ -17,7 +19,7 @@ import { isRepeatable } from './dispatch.ts';
  */
 export type SaidAgain = 'run' | 'done' | 'unknown';
 
-export function saidAgain(store: MailStore, definition: CommandDefinition, once: Once | undefined): SaidAgain {
+export function saidAgain(store: MailQueries, definition: CommandDefinition, once: Once | undefined): SaidAgain {
   if (isRepeatable(definition)) return 'run';
   if (once === undefined) return 'unknown';
   try {
@@ -32,19 +34,16 @@ export function saidAgain(store: MailStore, definition: CommandDefinition, once:
  * The commands behind it may have been done, too. Then it would remove what they have left: a folder that got its name
  * after the DELETE was refused, a message that got its flag after the EXPUNGE.
  */
-export function mayRemoveMore(
-  { store, selected, once, limits }: SessionContext,
-  definition: CommandDefinition,
-): boolean {
+export function mayRemoveMore({ store, selected, once }: SessionContext, definition: CommandDefinition): boolean {
   if (definition === deleteFolder) return true;
   if (selected === undefined || ![close, expunge, uidExpunge].includes(definition)) return false;
   const sinceModseq = once?.saidSinceLsn ?? 0;
-  const changed = store.changes.messages(selected.folderId, { afterUid: 0, sinceModseq }, limits.rows);
-  return changed.length >= limits.rows || changed.some(({ flags }) => (flags & FLAG_DELETED) !== 0);
+  const changed = store.changes.messages(selected.folder.id, { afterUid: 0, sinceModseq }, accountLimits.pageRows);
+  return changed.length >= accountLimits.pageRows || changed.some(({ flags }) => (flags & FLAG_DELETED) !== 0);
 }
 
 /** A command that was done and is refused now, because others have changed something since: NO would be wrong. */
-export function isDone(store: MailStore, once: Once | undefined, error: unknown): boolean {
+export function isDone(store: MailQueries, once: Once | undefined, error: unknown): boolean {
   if (isProblem(error, 'CommandForgotten') || isProblem(error, 'CommandDone')) return true;
   return once?.saidSinceLsn !== undefined && store.answerTo(once) !== undefined;
 }

@@ -1,8 +1,10 @@
 /** What SELECT and EXAMINE say of a folder (RFC 3501 6.3.1). */
+
 import { FLAG_SEEN } from '../../mail/flags.ts';
+import { accountLimits } from '../../mailbox/account/limits.ts';
+import { hasAny } from '../../mailbox/account/rights.ts';
 import type { Folder } from '../../store/mail-store.ts';
 import type { Completion, SessionContext } from './command.ts';
-import { hasAny, rightsIn } from './folder-rights.ts';
 import { type SelectWish, tellChanges } from './resync.ts';
 import { SelectedFolder } from './selected-folder.ts';
 import { existingFolder } from './syntax/folder-name.ts';
@@ -19,7 +21,7 @@ export async function selectFolder(session: SessionContext, wish: SelectWish, as
   if (session.selected !== undefined && enabled.qresync) session.out.text(untagged('OK', 'Left the folder', 'CLOSED'));
   session.select(undefined);
   const folder = existingFolder(session, name, { needs: 'r' });
-  const rights = rightsIn(session, folder);
+  const rights = session.account.rightsIn(folder);
   // RFC 4314 5.2: nothing that could be changed is READ-ONLY.
   const readOnly = asked || !hasAny(rights, 'istwe');
   if (condstore) enabled.condstore = true;
@@ -55,7 +57,8 @@ async function firstUnseen(
   selected: SelectedFolder,
 ): Promise<number | undefined> {
   if (folder.unseenCount === 0) return undefined;
-  const { rows: pageRows, firstUnseenRows } = session.limits;
+  const { pageRows } = accountLimits;
+  const { firstUnseenRows } = session.limits;
   const last = selected.uids.at(-1) ?? 0;
   let first = 1;
   for (let looked = 0; looked < firstUnseenRows; looked += pageRows) {

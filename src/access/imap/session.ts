@@ -7,12 +7,15 @@
  * a reason that is the client's becomes NO or BAD; one that fails because this copy no longer serves ends the
  * connection without a word, since any word would be a guess.
  */
+
 import { assert } from '../../base/assert.ts';
 import type { Cancel, Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { isProblem, messageOf } from '../../base/problem.ts';
 import type { ReusedBlocks } from '../../base/reused-blocks.ts';
-import type { MailStore } from '../../store/mail-store.ts';
+import type { Account, MailQueries } from '../../mailbox/account/account.ts';
+import { viewAt } from '../../mailbox/account/folder-changes.ts';
+import type { Slice } from '../../mailbox/account/slice.ts';
 import type { Once } from '../../store/messages/command-memory.ts';
 import { type SessionLimits, sessionLimits } from '../limits.ts';
 import { capabilitiesAfterLogin } from './capability.ts';
@@ -21,16 +24,12 @@ import { Continuity } from './continuity.ts';
 import { findCommand } from './dispatch.ts';
 import { type Reply, replyFor } from './errors.ts';
 import type { KnownStructures } from './fetch/known-structures.ts';
-import { rightsIn } from './folder-rights.ts';
 import { Output, SessionEnded } from './output.ts';
 import type { RecentRegistry } from './recent.ts';
 import { isDone, mayRemoveMore, saidAgain } from './said-again.ts';
-import type { SearchReader } from './search/large-message-search.ts';
 import { SelectedFolder } from './selected-folder.ts';
-import { type SaidBefore, type SessionAtRest, type ToldAtRest, viewOf } from './session-at-rest.ts';
-import type { SessionTurns } from './session-turns.ts';
+import type { SaidBefore, SessionAtRest, ToldAtRest } from './session-at-rest.ts';
 import { Silence } from './silence.ts';
-import { Slice } from './slice.ts';
 import type { EnabledExtensions } from './syntax/modseq.ts';
 import { Upload } from './upload.ts';
 import type { UploadRoom } from './upload-room.ts';
@@ -40,8 +39,7 @@ import { tagged, untagged } from './wire/print.ts';
 import { type Command, SyntaxFault } from './wire/token.ts';
 
 export interface ImapSessionOptions {
-  readonly store: MailStore;
-  readonly mailboxId: number;
+  readonly account: Account;
   /** One each for all sessions on this store. */
   readonly recent: RecentRegistry;
   readonly structures: KnownStructures;
@@ -58,11 +56,8 @@ export interface ImapSessionOptions {
   readonly clock: Clock;
   readonly logger: Logger;
   readonly limits?: SessionLimits;
-  /** One each for all sessions of the process. */
-  readonly turns: SessionTurns;
+  /** One for all sessions of the process. */
   readonly uploads: UploadRoom;
-  readonly searchReader: SearchReader;
-  readonly teacher?: SessionContext['teacher'];
   /** Told by and by, when nothing more is said. */
   readonly onRest?: (state: ToldAtRest) => void;
   /** 16 bytes of the client's connection, the same for the sessions that go on with it. Absent: none will. */
@@ -70,8 +65,8 @@ export interface ImapSessionOptions {
 }
 
 export class ImapSession implements SessionContext {
-  readonly store: MailStore;
-  readonly mailboxId: number;
+  readonly account: Account;
+  readonly store: MailQueries;
   readonly recent: RecentRegistry;
   readonly structures: KnownStructures;
   readonly clock: Clock;
@@ -80,8 +75,6 @@ export class ImapSession implements SessionContext {
   readonly out: Output;
   readonly slice: Slice;
   readonly upload: Upload;
-  readonly searchReader: SearchReader;
-  readonly teacher: SessionContext['teacher'];
   readonly enabled: EnabledExtensions = { condstore: false, qresync: false };
   readonly #close: () => void;
   readonly #reader: CommandReader;
@@ -103,25 +96,23 @@ export class ImapSession implements SessionContext {
   readonly #silence: Silence;
 
   constructor(options: ImapSessionOptions) {
-    this.store = options.store;
-    this.mailboxId = options.mailboxId;
+    const { account } = options;
+    this.account = account;
+    this.store = account.store;
+    this.slice = account.slice;
     this.recent = options.recent;
     this.structures = options.structures;
-    this.searchReader = options.searchReader;
-    this.teacher = options.teacher;
     this.clock = options.clock;
     this.logger = options.logger;
     this.limits = options.limits ?? sessionLimits;
     this.#close = options.close;
     this.#onRest = options.onRest;
-    this.#continuity = new Continuity(options.store, options.connectionId);
+    this.#continuity = new Continuity(account.store, options.connectionId);
     const giveWay = (): void => void this.bye('Nothing more came of the message');
-    this.upload = new Upload(options.uploads, { mailboxId: options.mailboxId, giveWay });
+    this.upload = new Upload(options.uploads, { mailboxId: account.mailboxId, giveWay });
     this.#reader = new CommandReader(this.limits.command);
-    this.slice = new Slice(options.clock, options.turns, options.mailboxId);
     this.out = new Output({
-      store: options.store,
-      mailboxId: options.mailboxId,
+      account,
       send: (parts, taken, rest) => {
         this.#silence.broken();
         this.#continuity.heard(rest);
@@ -180,10 +171,10 @@ export class ImapSession implements SessionContext {
       Object.assign(this.enabled, { condstore, qresync });
       if (known !== null) {
         const folder = this.store.folderById(known.id);
-        const view = folder && viewOf(this.store, folder, known, this.limits.rows);
+        const view = folder && viewAt(this.store, folder, known);
         if (folder === undefined || view === undefined) return this.#bye('The folder is another one now');
         this.select(new SelectedFolder(this, { folder, readOnly: known.readOnly, known: view }));
-        if (this.#isLost(this.selectedFolder())) return this.#bye('The selected folder was deleted');
+        if (this.selectedFolder().isLost) return this.#bye('The selected folder was deleted');
       }
       // The front end waits for a word: half a command that it has said again gets no answer.
       if (idleTag === null) return this.#tellRest();
@@ -323,8 +314,7 @@ export class ImapSession implements SessionContext {
   }
 
   async #onCommand(command: Command): Promise<void> {
-    if (this.#selected !== undefined && this.#isLost(this.#selected))
-      return this.#bye('The selected folder was deleted');
+    if (this.#selected?.isLost === true) return this.#bye('The selected folder was deleted');
     try {
       const completion = await this.#carryOut(command);
       this.#badCommands = 0;
@@ -362,14 +352,8 @@ export class ImapSession implements SessionContext {
     return this.#bye(`Nobody knows whether this ${name} was done. Look, and do it again if not`);
   }
 
-  /** To whom may not read it any more it is as if it were not there. */
-  #isLost(selected: SelectedFolder): boolean {
-    const { folderId, mailboxId } = selected;
-    return selected.isDeleted || !rightsIn(this, { id: folderId, mailboxId }).includes('r');
-  }
-
   async #announce(expunges: boolean): Promise<void> {
-    await this.#selected?.announce(this.out, this.slice, expunges);
+    await this.#selected?.announce(expunges);
   }
 
   async #complete(command: Command, completion: Completion): Promise<void> {
@@ -415,8 +399,7 @@ export class ImapSession implements SessionContext {
     void this.#turn(async () => {
       this.#wakeIsDue = false;
       if (this.#idleTag === undefined) return;
-      if (this.#selected !== undefined && this.#isLost(this.#selected))
-        return this.#bye('The selected folder was deleted');
+      if (this.#selected?.isLost === true) return this.#bye('The selected folder was deleted');
       await this.#announce(true);
       await this.#endAnswer();
     });
@@ -463,7 +446,7 @@ export class ImapSession implements SessionContext {
 
   #logFailure(error: unknown, during: string): void {
     const stack = error instanceof Error ? error.stack : undefined;
-    this.logger.error({ mailboxId: this.mailboxId, during, reason: messageOf(error), stack }, 'imap.failed');
+    this.logger.error({ mailboxId: this.account.mailboxId, during, reason: messageOf(error), stack }, 'imap.failed');
   }
 }
 

@@ -2,7 +2,6 @@
 import type { Folder } from '../../store/mail-store.ts';
 import { appendLimitBytes } from '../limits.ts';
 import type { SessionContext } from './command.ts';
-import { nameInSession } from './other-users.ts';
 import { printFolderName } from './syntax/folder-name.ts';
 import { enableCondstore } from './syntax/modseq.ts';
 import { printMailboxId } from './syntax/object-ids.ts';
@@ -46,5 +45,5 @@ export function readStatusItems(args: ArgumentReader): readonly string[] {
 
 export function printStatus(session: SessionContext, folder: Folder, names: readonly string[]): string {
   const values = names.map((name) => `${name} ${items.get(name)?.(folder, session) ?? 0}`);
-  return `* STATUS ${printFolderName(nameInSession(session, folder))} (${values.join(' ')})\r\n`;
+  return `* STATUS ${printFolderName(session.account.nameOf(folder))} (${values.join(' ')})\r\n`;
 }

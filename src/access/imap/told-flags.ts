@@ -6,19 +6,18 @@
  */
 import { ALL_FLAGS, addKeywords, flagNames, isKeyword } from '../../mail/flags.ts';
 import type { SessionContext } from './command.ts';
-import { selectedFlags } from './folder-rights.ts';
 import type { SelectedFolder } from './selected-folder.ts';
 import { list, untagged } from './wire/print.ts';
 
 export class ToldFlags {
   readonly #session: SessionContext;
-  readonly #folder: SelectedFolder;
+  readonly #selected: SelectedFolder;
   #keywords: readonly string[] = [];
   #lowerKeywords: ReadonlySet<string> = new Set();
 
-  constructor(session: SessionContext, folder: SelectedFolder) {
+  constructor(session: SessionContext, selected: SelectedFolder) {
     this.#session = session;
-    this.#folder = folder;
+    this.#selected = selected;
   }
 
   /** Never when the list is full: it would be told again before each message. */
@@ -37,15 +36,15 @@ export class ToldFlags {
   /** With all keywords of the folder, so that one line is enough for many messages with new ones. */
   tellFlags(shown: readonly string[] = []): void {
     const { store, limits, out } = this.#session;
-    const all = addKeywords(this.#keywords, [...shown, ...store.keywords(this.#folder.folderId)]);
+    const all = addKeywords(this.#keywords, [...shown, ...store.keywords(this.#selected.folder.id)]);
     this.#keywords = all.filter(isKeyword).slice(0, limits.toldKeywords);
     this.#lowerKeywords = new Set(this.#keywords.map((keyword) => keyword.toLowerCase()));
     out.text(untagged('FLAGS', list([...flagNames(ALL_FLAGS), ...this.#keywords])));
   }
 
   tellPermanentFlags(): void {
-    const { flags, keywords } = selectedFlags(this.#session, this.#folder);
-    const permanent = this.#folder.readOnly
+    const { flags, keywords } = this.#session.account.settableFlags(this.#selected.folder);
+    const permanent = this.#selected.readOnly
       ? []
       : [...flagNames(flags), ...(keywords ? [...this.#keywords, '\\*'] : [])];
     this.#session.out.text(untagged('OK', 'Flags that last', `PERMANENTFLAGS ${list(permanent)}`));

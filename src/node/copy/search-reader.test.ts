@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { ReaderQuestion } from '../../access/imap/search/large-message-search.ts';
 import { silentLogger } from '../../base/logger.ts';
 import { ManualClock, settle } from '../../base/testing/manual-clock.ts';
 import type { ContentKey } from '../../mail/search/search.ts';
 import { DEAR_MESSAGES } from '../../mail/testing/dear-messages.ts';
+import type { ReaderQuestion } from '../../mailbox/account/large-message-search.ts';
 import { searchReaderLimits, ThreadSearchReader } from './search-reader.ts';
 
 const MESSAGE = 'Subject: =?utf-8?q?B=C3=A4r?=\r\n\r\nthe quick brown fox\r\n';

@@ -1,10 +1,9 @@
 /**
- * The thread that looks through large messages for the sessions of a copy (access/imap/search/large-message-search.ts).
+ * The thread that looks through large messages for the sessions of a copy (mailbox/account/large-message-search.ts).
  * It has one message at a time, and of that the ranges that it asks for. People take turns, however many sessions each
  * of them has. The thread is there only while somebody searches.
  */
 import type { Worker } from 'node:worker_threads';
-import type { ReaderQuestion, SearchReader } from '../../access/imap/search/large-message-search.ts';
 import type { Cancel, Clock } from '../../base/clock.ts';
 import { type Deferred, deferred } from '../../base/deferred.ts';
 import { KeyedTurnstile } from '../../base/keyed-turnstile.ts';
@@ -13,6 +12,7 @@ import { filled } from '../../base/pieces.ts';
 import { messageOf, Problem } from '../../base/problem.ts';
 import { BYTES_A_TURN } from '../../base/turns.ts';
 import { startThread, threadLimits } from '../../host/process/threads.ts';
+import type { ReaderQuestion, SearchReader } from '../../mailbox/account/large-message-search.ts';
 import type { FromSearchReader, SearchReaderSettings, ToSearchReader } from './search-reader-thread.ts';
 
 export const searchReaderLimits = {

@@ -12,7 +12,6 @@ import { refuseSaidBefore } from '../../../store/messages/command-memory.ts';
 import type { SessionLimits } from '../../limits.ts';
 import { type Completion, defineCommand, type SessionContext } from '../command.ts';
 import { CommandRefused } from '../errors.ts';
-import { rightsIn, settableFlags } from '../folder-rights.ts';
 import { printUids } from '../syntax/copy-uid.ts';
 import { existingFolder, orTryCreate, readFolderName } from '../syntax/folder-name.ts';
 import { type Flags, readFlagList } from '../syntax/read-flags.ts';
@@ -59,14 +58,13 @@ async function run(
   // RFC 3502 4: so a client calls the whole thing off.
   if (messages.some(({ content }) => Buffer.isBuffer(content) && content.length === 0))
     throw new CommandRefused(undefined, 'An empty message');
-  const settable = settableFlags(rightsIn(session, folder));
   let contents: UploadedContents | undefined;
   try {
     const { uidValidity, uids } = await session.upload.withFile(async (file) => {
       contents = new UploadedContents(file, session.slice.step);
       const fit: NewMessage[] = [];
-      for (const message of messages) fit.push(await madeFit(session, message, contents, settable));
-      return orTryCreate(session.store.append(folder.id, fit, session.once));
+      for (const message of messages) fit.push(await madeFit(session, message, contents));
+      return orTryCreate(session.account.append(folder, fit, session.once));
     });
     // RFC 4315 3: a client that gets no APPENDUID looks for the message itself.
     return uids.length === 0 ? {} : { code: `APPENDUID ${uidValidity} ${printUids(uids)}` };
@@ -81,14 +79,10 @@ async function madeFit(
   { slice, clock }: SessionContext,
   { content, dateMs, ...given }: GivenMessage,
   contents: UploadedContents,
-  settable: ReturnType<typeof settableFlags>,
 ): Promise<NewMessage> {
   const fit = await contents.of(content);
   await slice.step();
-  // RFC 4314 4: flags that may not be set are left out.
-  const flags = given.flags & settable.flags;
-  const keywords = settable.keywords ? given.keywords : [];
-  return { ...fit, flags, keywords, internalDateMs: dateMs ?? clock.wallMs() };
+  return { ...fit, ...given, internalDateMs: dateMs ?? clock.wallMs() };
 }
 
 export const append = defineCommand({ name: 'APPEND', parse, run });

@@ -8,8 +8,8 @@ export const deleteFolder = defineCommand({
   run: async (session, name) => {
     const folder = existingFolder(session, name, { needs: 'x' });
     const { selected } = session;
-    const isSelected = selected?.folderId === folder.id;
-    await session.store.deleteFolder(folder.mailboxId, folder.name, session.once);
+    const isSelected = selected?.folder.id === folder.id;
+    await session.account.deleteFolder(folder, session.once);
     if (isSelected) session.select(undefined);
     return {};
   },

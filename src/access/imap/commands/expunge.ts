@@ -1,7 +1,6 @@
 /** EXPUNGE (RFC 3501 6.4.3) and UID EXPUNGE (RFC 4315 2.1). The announcement before the OK tells what went. */
 import { UidSet } from '../../../mail/uid-set.ts';
 import { defineCommand, nothing } from '../command.ts';
-import { demandSelected } from '../folder-rights.ts';
 import { readMessageSet, resolveMessages } from '../message-set.ts';
 import { refuseReadOnly } from '../read-only.ts';
 import { afterRemoval } from '../resync.ts';
@@ -11,8 +10,8 @@ export const expunge = defineCommand({
   needsSelected: true,
   parse: nothing,
   run: async (session) => {
-    const folder = demandSelected(session, refuseReadOnly(session.selectedFolder()), 'e');
-    return afterRemoval(session, folder, await session.store.expunge(folder.folderId));
+    const selected = refuseReadOnly(session.selectedFolder());
+    return afterRemoval(session, selected, await session.account.expunge(selected.folder));
   },
 });
 
@@ -21,9 +20,10 @@ export const uidExpunge = defineCommand({
   needsSelected: true,
   parse: (args) => readMessageSet(args, 'uid'),
   run: async (session, set) => {
-    const folder = demandSelected(session, refuseReadOnly(session.selectedFolder()), 'e');
-    const uids = resolveMessages(folder, set);
-    const removed = uids.length === 0 ? [] : await session.store.expunge(folder.folderId, UidSet.of(uids));
-    return afterRemoval(session, folder, removed);
+    const selected = refuseReadOnly(session.selectedFolder());
+    session.account.demand(selected.folder, 'e');
+    const uids = resolveMessages(selected, set);
+    const removed = uids.length === 0 ? [] : await session.account.expunge(selected.folder, UidSet.of(uids));
+    return afterRemoval(session, selected, removed);
   },
 });

@@ -2,19 +2,20 @@
  * FETCH and UID FETCH (RFC 3501 6.4.5). One message after the other; what is read without PEEK gets \Seen once its
  * bytes have been read, and the same response says so.
  */
+
 import { isProblem, messageOf } from '../../../base/problem.ts';
 import { FLAG_SEEN } from '../../../mail/flags.ts';
 import { formatInternalDate } from '../../../mail/internal-date.ts';
 import { resolve, UidSet } from '../../../mail/uid-set.ts';
+import { changedPages } from '../../../mailbox/account/folder-changes.ts';
+import { messageRows } from '../../../mailbox/account/message-rows.ts';
 import type { MessageRow } from '../../../store/mail-store.ts';
 import { type CommandDefinition, type Completion, defineCommand, type SessionContext } from '../command.ts';
 import { CommandRefused } from '../errors.ts';
 import { type FetchItem, readFetchItems } from '../fetch/fetch-items.ts';
 import { printSection, printShortSection } from '../fetch/fetch-section.ts';
 import { FetchedMessage } from '../fetch/fetched-message.ts';
-import { messageRows } from '../fetch/message-rows.ts';
 import { printBody, printEnvelope } from '../fetch/print-structure.ts';
-import { demandSelected, selectedFlags } from '../folder-rights.ts';
 import { type MessageSet, type Numbering, readMessageSet, resolveMessages } from '../message-set.ts';
 import { SessionEnded } from '../output.ts';
 import { tellVanished } from '../resync.ts';
@@ -39,24 +40,24 @@ interface ChangesWish {
 }
 
 async function run(session: SessionContext, { set, items, changes }: FetchArguments): Promise<Completion> {
-  const folder = demandSelected(session, session.selectedFolder(), 'r');
+  const selected = session.selectedFolder();
   if (changes !== undefined || items.some(({ kind }) => kind === 'modseq')) enableCondstore(session);
-  if (changes?.vanished === true) tellWhatVanished(session, folder, set, changes);
-  const all = resolveMessages(folder, set);
-  const uids = changes === undefined ? all : await changedOf(session, folder, all, changes);
-  const maySee = (selectedFlags(session, folder).flags & FLAG_SEEN) !== 0;
-  const setsSeen = maySee && !folder.readOnly && items.some((item) => item.kind === 'section' && !item.peek);
+  if (changes?.vanished === true) tellWhatVanished(session, selected, set, changes);
+  const all = resolveMessages(selected, set);
+  const uids = changes === undefined ? all : await changedOf(session, selected, all, changes);
+  const maySee = (session.account.settableFlags(selected.folder).flags & FLAG_SEEN) !== 0;
+  const setsSeen = maySee && !selected.readOnly && items.some((item) => item.kind === 'section' && !item.peek);
   const count = { printed: 0, gone: 0, damaged: 0 };
   const sections = items.filter(({ kind }) => kind === 'section').length;
   const showsFlags = setsSeen || items.some(({ kind }) => kind === 'flags');
   let unwatched = 0;
-  for (const row of messageRows(session.store, folder, uids, session.limits.rows)) {
-    if (showsFlags) folder.toldFlags.tellNew(row.keywords);
+  for (const row of messageRows(session.store, selected, uids)) {
+    if (showsFlags) selected.toldFlags.tellNew(row.keywords);
     const marksSeen = setsSeen && (row.flags & FLAG_SEEN) === 0;
     const isBrief = !marksSeen && sections * row.sizeBytes <= session.limits.bodyPieceBytes;
     const outcome = isBrief
-      ? printBrief(session, folder, row, items)
-      : await printOrSkip(session, folder, row, { items, marksSeen });
+      ? printBrief(session, selected, row, items)
+      : await printOrSkip(session, selected, row, { items, marksSeen });
     count[outcome]++;
     // A look at the clock costs as much as a line.
     const isWatched = sections > 0 || session.out.isLarge || ++unwatched % LINES_A_LOOK === 0;
@@ -69,31 +70,28 @@ async function run(session: SessionContext, { set, items, changes }: FetchArgume
 
 function tellWhatVanished(
   session: SessionContext,
-  folder: SelectedFolder,
+  selected: SelectedFolder,
   { numbering, ranges }: MessageSet,
   { sinceModseq }: ChangesWish,
 ): void {
   if (!session.enabled.qresync || numbering !== 'uid') throw new SyntaxFault('VANISHED is for UID FETCH with QRESYNC');
-  const wanted = resolve(ranges, folder.uids.at(-1) ?? 0);
-  tellVanished(session, folder, { wanted, sinceModseq });
+  const wanted = resolve(ranges, selected.uids.at(-1) ?? 0);
+  tellVanished(session, selected, { wanted, sinceModseq });
 }
 
 /** Without reading the others. */
 async function changedOf(
-  { store, limits, slice }: SessionContext,
-  { folderId }: SelectedFolder,
+  { store, slice }: SessionContext,
+  { folder }: SelectedFolder,
   uids: Uint32Array,
   { sinceModseq }: ChangesWish,
 ): Promise<Uint32Array> {
   const changed = new Set<number>();
-  for (let afterUid = (uids[0] ?? 1) - 1; ; ) {
-    const rows = store.changes.messages(folderId, { afterUid, sinceModseq }, limits.rows);
+  for (const rows of changedPages(store, folder.id, sinceModseq, (uids[0] ?? 1) - 1)) {
     for (const { uid } of rows) changed.add(uid);
-    const last = rows.at(-1);
-    if (last === undefined || rows.length < limits.rows) return uids.filter((uid) => changed.has(uid));
-    afterUid = last.uid;
     await slice.step();
   }
+  return uids.filter((uid) => changed.has(uid));
 }
 
 const LINES_A_LOOK = 32;
@@ -103,7 +101,7 @@ type Outcome = 'printed' | 'gone' | 'damaged';
 /** Without a promise for each message: answers about whole folders are made of these. */
 function printBrief(
   session: SessionContext,
-  folder: SelectedFolder,
+  selected: SelectedFolder,
   row: MessageRow,
   items: readonly FetchItem[],
 ): Outcome {
@@ -111,23 +109,23 @@ function printBrief(
   const start = answer.length;
   try {
     const message = new FetchedMessage(session, row);
-    beginMessage(answer, folder, row);
+    beginMessage(answer, selected, row);
     for (const [index, item] of items.entries()) {
       if (index > 0) answer.text(' ');
       if (item.kind === 'section') printShortSection(answer, message, item);
-      else printItem(answer, folder, message, item.kind);
+      else printItem(answer, selected, message, item.kind);
     }
     answer.text(')\r\n');
     return 'printed';
   } catch (error) {
     answer.cut(start);
-    return skipped(session, folder, row, { error, isUnsaid: true });
+    return skipped(session, selected, row, { error, isUnsaid: true });
   }
 }
 
-function beginMessage(answer: AnswerBytes, folder: SelectedFolder, { uid }: MessageRow): void {
+function beginMessage(answer: AnswerBytes, selected: SelectedFolder, { uid }: MessageRow): void {
   answer.text('* ');
-  answer.number(folder.sequenceOf(uid) ?? 0);
+  answer.number(selected.sequenceOf(uid) ?? 0);
   answer.text(' FETCH (');
 }
 
@@ -144,16 +142,16 @@ interface Printing {
  */
 async function printOrSkip(
   session: SessionContext,
-  folder: SelectedFolder,
+  selected: SelectedFolder,
   row: MessageRow,
   printing: Printing,
 ): Promise<Outcome> {
   const mark = session.out.mark();
   try {
-    await printMessage(session, folder, row, printing);
+    await printMessage(session, selected, row, printing);
     return 'printed';
   } catch (error) {
-    return skipped(session, folder, row, {
+    return skipped(session, selected, row, {
       error,
       isUnsaid: error instanceof SessionEnded || session.out.rewind(mark),
     });
@@ -162,12 +160,12 @@ async function printOrSkip(
 
 function skipped(
   session: SessionContext,
-  folder: SelectedFolder,
+  selected: SelectedFolder,
   row: MessageRow,
   { error, isUnsaid }: { readonly error: unknown; readonly isUnsaid: boolean },
 ): Outcome {
   if (error instanceof SessionEnded) throw error;
-  const fields = { folderId: folder.folderId, uid: row.uid, reason: messageOf(error) };
+  const fields = { folderId: selected.folder.id, uid: row.uid, reason: messageOf(error) };
   session.logger.error(fields, 'imap.message.unreadable');
   if (!isUnsaid) throw new SessionEnded('A message broke off in the middle', { cause: error });
   if (isProblem(error, 'BodyDamaged')) return 'damaged';
@@ -177,12 +175,12 @@ function skipped(
 
 async function printMessage(
   session: SessionContext,
-  folder: SelectedFolder,
+  selected: SelectedFolder,
   row: MessageRow,
   { items, marksSeen }: Printing,
 ): Promise<void> {
   const message = new FetchedMessage(session, row);
-  beginMessage(session.out.answer, folder, row);
+  beginMessage(session.out.answer, selected, row);
   let separator = '';
   for (const item of items) {
     if (session.out.pendingBytes >= session.limits.bodyPieceBytes) await session.out.flush();
@@ -191,26 +189,26 @@ async function printMessage(
     session.out.text(separator);
     separator = ' ';
     if (item.kind === 'section') await printSection(session, message, item);
-    else printItem(session.out.answer, folder, message, item.kind);
+    else printItem(session.out.answer, selected, message, item.kind);
   }
   if (marksSeen) {
     // RFC 7162 3.1: a change is told with its UID.
     const uid = session.enabled.condstore && !items.some(({ kind }) => kind === 'uid') ? `UID ${row.uid} ` : '';
-    session.out.text(separator + uid + (await markSeen(session, folder, row)));
+    session.out.text(separator + uid + (await markSeen(session, selected, row)));
   }
   session.out.text(')\r\n');
 }
 
-function printItem(answer: AnswerBytes, folder: SelectedFolder, message: FetchedMessage, kind: PlainKind): void {
+function printItem(answer: AnswerBytes, selected: SelectedFolder, message: FetchedMessage, kind: PlainKind): void {
   const { row } = message;
   switch (kind) {
     case 'uid':
       answer.text('UID ');
       return answer.number(row.uid);
     case 'flags':
-      folder.flagsKnown(row);
+      selected.flagsKnown(row);
       answer.text('FLAGS ');
-      return answer.text(printFlags(row, folder.isRecent(row.uid)));
+      return answer.text(printFlags(row, selected.isRecent(row.uid)));
     case 'modseq':
       return answer.text(printModseq(row));
     case 'emailId':
@@ -233,13 +231,13 @@ function printItem(answer: AnswerBytes, folder: SelectedFolder, message: Fetched
   }
 }
 
-async function markSeen(session: SessionContext, folder: SelectedFolder, row: MessageRow): Promise<string> {
+async function markSeen(session: SessionContext, selected: SelectedFolder, row: MessageRow): Promise<string> {
   const change = { operation: 'add', flags: FLAG_SEEN, keywords: [] } as const;
-  const [now = row] = await session.store.changeFlags(folder.folderId, UidSet.of([row.uid]), change);
+  const [now = row] = await session.account.changeFlags(selected.folder, UidSet.of([row.uid]), change);
   // Somebody gave it a new keyword meanwhile. FLAGS cannot come within this line: both follow behind the last message.
-  if (folder.toldFlags.lacks(now.keywords)) return folder.printChanged({ ...row, flags: row.flags | FLAG_SEEN });
-  folder.flagsKnown(now);
-  return folder.printChanged(now);
+  if (selected.toldFlags.lacks(now.keywords)) return selected.printChanged({ ...row, flags: row.flags | FLAG_SEEN });
+  selected.flagsKnown(now);
+  return selected.printChanged(now);
 }
 
 /** `(CHANGEDSINCE 12345 VANISHED)` */

@@ -1,8 +1,9 @@
 /** GETACL, LISTRIGHTS and MYRIGHTS (RFC 4314 3.3 to 3.5). */
+
+import { hasAny } from '../../../mailbox/account/rights.ts';
 import { ALL_RIGHTS } from '../../../store/mailbox-keeping.ts';
 import { defineCommand } from '../command.ts';
 import { CommandRefused } from '../errors.ts';
-import { hasAny, rightsIn } from '../folder-rights.ts';
 import { existingFolder, printFolderName, readFolderName } from '../syntax/folder-name.ts';
 import { granteeOf, identifierOf, printRights } from '../syntax/rights-words.ts';
 import { astring, line } from '../wire/print.ts';
@@ -40,7 +41,7 @@ export const myRights = defineCommand({
   parse: readFolderName,
   run: (session, name) => {
     const folder = existingFolder(session, name, { needs: '' });
-    const rights = rightsIn(session, folder);
+    const rights = session.account.rightsIn(folder);
     if (!hasAny(rights, 'lrikxa')) throw new CommandRefused('NONEXISTENT', 'No such folder');
     session.out.text(line(`* MYRIGHTS ${printFolderName(name)} ${printRights(rights)}`));
     return {};

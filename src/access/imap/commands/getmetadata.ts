@@ -4,7 +4,7 @@ import type { SessionLimits } from '../../limits.ts';
 import { type Completion, defineCommand, type SessionContext } from '../command.ts';
 import type { Output } from '../output.ts';
 import { printFolderName, readFolderName } from '../syntax/folder-name.ts';
-import { annotationsAt, placeOf, readEntry } from '../syntax/metadata-entries.ts';
+import { annotationsAt, readEntry } from '../syntax/metadata-entries.ts';
 import type { ArgumentReader } from '../wire/arguments.ts';
 import { astring, string } from '../wire/print.ts';
 import { SyntaxFault } from '../wire/token.ts';
@@ -56,7 +56,6 @@ function readDepth(args: ArgumentReader): number {
 
 function run(session: SessionContext, question: MetadataQuestion): Completion {
   const { name, entries, maxSizeBytes } = question;
-  placeOf(session, name, 'shared'); // so that a folder that is not there is refused, whatever is asked
   const asked = annotationsAt(session, name, entries).filter((annotation) => isAsked(annotation.name, question));
   const told = asked.filter(({ value }) => value.length <= maxSizeBytes);
   if (told.length > 0) print(session.out, name, told);

@@ -7,8 +7,9 @@ export const getQuota = defineCommand({
   name: 'GETQUOTA',
   parse: (args) => args.astring(),
   run: (session, root) => {
-    if (root !== quotaRootOf(session, session.mailboxId)) throw new CommandRefused('NONEXISTENT', 'No such quota');
-    session.out.text(printQuota(session, session.mailboxId, root));
+    if (root !== quotaRootOf(session, session.account.mailboxId))
+      throw new CommandRefused('NONEXISTENT', 'No such quota');
+    session.out.text(printQuota(session, session.account.mailboxId, root));
     return {};
   },
 });

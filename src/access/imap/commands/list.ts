@@ -2,15 +2,15 @@
  * LIST (RFC 3501 6.3.8), extended (RFC 5258), with SPECIAL-USE (RFC 6154) and STATUS (RFC 5819). The attributes that
  * cost nothing here (children, special use) are always said; RETURN adds subscriptions and STATUS.
  */
+
 import { compileListPattern } from '../../../mail/list-pattern.ts';
 import { parentNames } from '../../../mail/mailbox-name.ts';
+import { type ListedFolder, listFolders } from '../../../mailbox/account/folder-list.ts';
 import type { Folder, SpecialUse } from '../../../store/mail-store.ts';
 import type { SessionLimits } from '../../limits.ts';
 import { type Completion, defineCommand, type SessionContext } from '../command.ts';
-import { type ListedFolder, listFolders, printListed } from '../folder-list.ts';
-import { rightsIn } from '../folder-rights.ts';
 import { printStatus, readStatusItems } from '../status-items.ts';
-import { decodeName } from '../syntax/folder-name.ts';
+import { decodeName, printListed } from '../syntax/folder-name.ts';
 import type { ArgumentReader } from '../wire/arguments.ts';
 import { SyntaxFault } from '../wire/token.ts';
 
@@ -69,7 +69,7 @@ async function run(session: SessionContext, args: ListArguments): Promise<Comple
   const patterns = args.patterns.map(compileListPattern);
   const fitting: ListedFolder[] = [];
   const aboveLeftOut = new Set<string>();
-  for (const listed of listFolders(session)) {
+  for (const listed of listFolders(session.account)) {
     if (patterns.some((fits) => fits(listed.name))) fitting.push(listed);
     else if (args.select.has('RECURSIVEMATCH') && isSelected(listed, args, session))
       for (const name of parentNames(listed.name.normalize('NFC'))) aboveLeftOut.add(name);
@@ -98,7 +98,7 @@ function print(session: SessionContext, listed: ListedFolder, args: ListArgument
   const childInfo = args.select.has('RECURSIVEMATCH') && listed.hasSubscribedBelow;
   const info = childInfo ? ' ("CHILDINFO" ("SUBSCRIBED"))' : '';
   session.out.text(`${printListed('LIST', attributesOf(listed, args, session), listed.name)}${info}\r\n`);
-  if (args.status.length > 0 && listed.folder !== undefined && rightsIn(session, listed.folder).includes('r')) {
+  if (args.status.length > 0 && listed.folder !== undefined && session.account.rightsIn(listed.folder).includes('r')) {
     session.out.text(printStatus(session, listed.folder, args.status));
   }
 }
@@ -114,7 +114,7 @@ function attributesOf(listed: ListedFolder, { select, returns }: ListArguments, 
 
 /** Another one's Sent is not where this client should put what it sends. */
 function specialUseOf(session: SessionContext, folder: Folder | undefined): SpecialUse | null {
-  return folder === undefined || folder.mailboxId !== session.mailboxId ? null : folder.specialUse;
+  return folder === undefined || folder.mailboxId !== session.account.mailboxId ? null : folder.specialUse;
 }
 
 export const list = defineCommand({ name: 'LIST', parse, run });

@@ -2,15 +2,16 @@
  * LSUB (RFC 3501 6.3.9): subscribed names. With `%`, a name above a subscribed one that is not itself subscribed is
  * shown as \Noselect, so that the client can go on below it.
  */
+
 import { compileListPattern } from '../../../mail/list-pattern.ts';
+import { listFolders } from '../../../mailbox/account/folder-list.ts';
 import { type Completion, defineCommand, type SessionContext } from '../command.ts';
-import { listFolders, printListed } from '../folder-list.ts';
-import { decodeName } from '../syntax/folder-name.ts';
+import { decodeName, printListed } from '../syntax/folder-name.ts';
 
 async function run(session: SessionContext, pattern: string): Promise<Completion> {
   const fits = compileListPattern(pattern);
   const showsAbove = pattern.endsWith('%');
-  for (const { name, subscribed, hasSubscribedBelow } of listFolders(session)) {
+  for (const { name, subscribed, hasSubscribedBelow } of listFolders(session.account)) {
     if ((subscribed || (showsAbove && hasSubscribedBelow)) && fits(name)) {
       session.out.text(`${printListed('LSUB', subscribed ? [] : ['\\Noselect'], name)}\r\n`);
     }

@@ -1,7 +1,6 @@
 /** MOVE and UID MOVE (RFC 6851): one record, so a message is never in both folders nor in none. */
 import { UidSet } from '../../../mail/uid-set.ts';
 import { type CommandDefinition, defineCommand } from '../command.ts';
-import { demandSelected, rightsIn, settableFlags } from '../folder-rights.ts';
 import { type Numbering, readMessageSet, resolveMessages } from '../message-set.ts';
 import { refuseReadOnly } from '../read-only.ts';
 import { afterRemoval } from '../resync.ts';
@@ -15,19 +14,17 @@ function define(name: string, numbering: Numbering): CommandDefinition {
     needsSelected: true,
     parse: (args) => ({ set: readMessageSet(args, numbering), target: readFolderName(args) }),
     run: async (session, { set, target }) => {
-      const folder = demandSelected(session, refuseReadOnly(session.selectedFolder()), 'rte');
-      const uids = resolveMessages(folder, set);
+      const { account, once } = session;
+      const selected = refuseReadOnly(session.selectedFolder());
+      account.demand(selected.folder, 'rte');
+      const uids = resolveMessages(selected, set);
       const targetFolder = existingFolder(session, target, { needs: 'i', orElse: 'TRYCREATE' });
       if (uids.length === 0) return {};
-      const { once } = session;
-      const keeps = settableFlags(rightsIn(session, targetFolder));
-      const moved = session.store.move(folder.folderId, UidSet.of(uids), targetFolder.id, { keeps, once });
-      const result = await orTryCreate(moved);
-      session.teacher?.onFiled(session.store, folder.folderId, targetFolder, result);
+      const result = await orTryCreate(account.move(selected.folder, UidSet.of(uids), targetFolder, once));
       const { code } = copyUid(result);
       // Before the EXPUNGEs (RFC 6851 4.3), which the announcement then says.
       if (code !== undefined) session.out.text(untagged('OK', 'Moved', code));
-      return afterRemoval(session, folder, result.sourceUids);
+      return afterRemoval(session, selected, result.sourceUids);
     },
   });
 }

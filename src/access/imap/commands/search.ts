@@ -1,19 +1,13 @@
-/**
- * SEARCH and UID SEARCH (RFC 3501 6.4.4), with RETURN (RFC 4731). Message after message is held against the criteria;
- * what is in its bytes is read only when a criterion asks for it and the content index cannot tell.
- */
+/** SEARCH and UID SEARCH (RFC 3501 6.4.4), with RETURN (RFC 4731). */
+
 import { CHARSET_NAMES, charsetNamed } from '../../../mail/search/charset-name.ts';
-import { flagTest, matches, needsContent, type SearchKey } from '../../../mail/search/search.ts';
-import { NOT_THERE } from '../../../store/messages/message-blocks.ts';
+import type { SearchKey } from '../../../mail/search/search.ts';
+import { searchFolder } from '../../../mailbox/account/folder-search.ts';
+import { messageRows } from '../../../mailbox/account/message-rows.ts';
 import { type CommandDefinition, type Completion, defineCommand, type SessionContext } from '../command.ts';
 import { CommandRefused } from '../errors.ts';
-import { messageRows } from '../fetch/message-rows.ts';
 import type { Numbering } from '../message-set.ts';
-import { IndexedSearch } from '../search/indexed-search.ts';
-import { LargeMessageSearch } from '../search/large-message-search.ts';
-import { namedMessages } from '../search/named-messages.ts';
 import { type PendingKey, readSearchKeys } from '../search/search-keys.ts';
-import { SearchedMessage } from '../search/searched-message.ts';
 import type { SelectedFolder } from '../selected-folder.ts';
 import { printUids } from '../syntax/copy-uid.ts';
 import { enableCondstore } from '../syntax/modseq.ts';
@@ -28,7 +22,6 @@ interface SearchArguments {
   readonly key: PendingKey;
 }
 
-const ROWS_A_LOOK = 64;
 /** Printed before it is asked whether they are many. */
 const NUMBERS_A_LOOK = 1_024;
 const returnOptions = new Set(['MIN', 'MAX', 'ALL', 'COUNT']);
@@ -58,8 +51,7 @@ async function run(session: SessionContext, args: SearchArguments, numbering: Nu
   if (!args.hasKnownCharset) throw new CommandRefused(`BADCHARSET ${list(CHARSET_NAMES)}`, 'Unknown charset');
   const folder = session.selectedFolder();
   const key = args.key(folder);
-  const named = namedMessages(key, folder.uids);
-  const uids = named.isAnswer ? present(named.uids, folder) : await matching(session, folder, key, named.uids);
+  const uids = await searchFolder(session.account, folder, key);
   const found = numbering === 'uid' ? uids : uids.map((uid) => folder.sequenceOf(uid) ?? 0);
   const modseq = asksModseq(key) ? highestModseq(session, folder, returned(uids, args.returns)) : 0;
   if (args.returns !== undefined) printExtended(session, found, args.returns, { numbering, modseq });
@@ -82,61 +74,8 @@ function returned(uids: Uint32Array, returns: SearchArguments['returns']): Uint3
 function highestModseq(session: SessionContext, folder: SelectedFolder, uids: Uint32Array): number {
   enableCondstore(session);
   let highest = 0;
-  for (const { modseq } of messageRows(session.store, folder, uids, session.limits.rows))
-    highest = Math.max(highest, modseq);
+  for (const { modseq } of messageRows(session.store, folder, uids)) highest = Math.max(highest, modseq);
   return highest;
-}
-
-function present(uids: Uint32Array, folder: SelectedFolder): Uint32Array {
-  return uids.filter((uid) => !folder.isGone(uid));
-}
-
-async function matching(
-  session: SessionContext,
-  folder: SelectedFolder,
-  key: SearchKey,
-  named: Uint32Array,
-): Promise<Uint32Array> {
-  const { store, slice, limits } = session;
-  const test = flagTest(key, true);
-  if (test !== undefined) return await withFlags(session, folder, named, test);
-  const index = await IndexedSearch.ask(store, folder.folderId, key);
-  const uids = index?.candidates(key, named) ?? named;
-  slice.begin();
-  const found = new Uint32Array(uids.length);
-  let count = 0;
-  const readsContent = needsContent(key);
-  const large = new LargeMessageSearch(session, key);
-  let unwatched = 0;
-  for (const row of messageRows(store, folder, uids, limits.rows)) {
-    const message = new SearchedMessage(store, folder, row, index);
-    const isFound = large.isFor(row) ? await large.matches(message, row) : matches(key, message);
-    if (isFound) found[count++] = row.uid;
-    // A look at the clock costs more than one at a row.
-    if ((readsContent || ++unwatched % ROWS_A_LOOK === 0) && slice.isOver()) await slice.step();
-  }
-  return found.subarray(0, count);
-}
-
-async function withFlags(
-  { store, slice, limits }: SessionContext,
-  folder: SelectedFolder,
-  uids: Uint32Array,
-  test: (flags: number) => boolean,
-): Promise<Uint32Array> {
-  const found = new Uint32Array(uids.length);
-  let count = 0;
-  for (let start = 0; start < uids.length; start += limits.rows) {
-    const page = uids.subarray(start, start + limits.rows);
-    const pageFlags = store.stored.flags(folder.folderId, page);
-    for (let index = 0; index < page.length; index++) {
-      const uid = page[index] ?? 0;
-      const flags = pageFlags[index] ?? NOT_THERE;
-      if (flags !== NOT_THERE && test(flags) && !folder.isGone(uid)) found[count++] = uid;
-    }
-    if (slice.isOver()) await slice.step();
-  }
-  return found.subarray(0, count);
 }
 
 async function printPlain({ out }: SessionContext, found: Uint32Array, modseq: number): Promise<void> {

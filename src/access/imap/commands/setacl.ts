@@ -1,7 +1,6 @@
 /** SETACL and DELETEACL (RFC 4314 3.1, 3.2). The owner's rights stay as they are: all of them. */
 import type { Folder } from '../../../store/mail-store.ts';
 import { type Completion, defineCommand, type SessionContext } from '../command.ts';
-import { CommandRefused } from '../errors.ts';
 import { existingFolder, readFolderName } from '../syntax/folder-name.ts';
 import { changedRights, granteeOf, parseRights, type RightsChange } from '../syntax/rights-words.ts';
 
@@ -12,10 +11,9 @@ async function change(
   wanted: RightsChange,
 ): Promise<Completion> {
   const granteeId = granteeOf(session, identifier);
-  if (granteeId === folder.mailboxId) throw new CommandRefused('CANNOT', 'The owner has all rights');
   const known = session.store.settings.rights(folder.id).find((each) => each.granteeId === granteeId);
   const rights = changedRights(known?.rights ?? '', wanted);
-  await session.store.settings.setRights(folder.id, { granteeId, rights });
+  await session.account.setRights(folder, { granteeId, rights });
   return {};
 }
 

@@ -3,7 +3,7 @@ import type { SessionLimits } from '../../limits.ts';
 import { type Completion, defineCommand, type SessionContext } from '../command.ts';
 import { CommandRefused } from '../errors.ts';
 import { readFolderName } from '../syntax/folder-name.ts';
-import { placeOf, readEntry, scopeOf } from '../syntax/metadata-entries.ts';
+import { annotatedFolder, readEntry, scopeOf } from '../syntax/metadata-entries.ts';
 import type { ArgumentReader } from '../wire/arguments.ts';
 import { SyntaxFault } from '../wire/token.ts';
 
@@ -27,12 +27,8 @@ async function run(session: SessionContext, { name, values }: MetadataChange): P
   // The last one of two for the same entry counts.
   const last = [...new Map(values.map((each) => [each.name, each])).values()];
   const scopes = [...new Set(last.map((each) => scopeOf(each.name)))];
-  const changes = scopes.map((scope) => ({
-    // RFC 5464 3.3: shared values are everybody's, so they need the right to write.
-    place: placeOf(session, name, scope, scope === 'shared' ? 'lw' : 'lr'),
-    values: last.filter((each) => scopeOf(each.name) === scope),
-  }));
-  await session.store.settings.setAnnotations(changes);
+  const changes = scopes.map((scope) => ({ scope, values: last.filter((each) => scopeOf(each.name) === scope) }));
+  await session.account.setAnnotations(annotatedFolder(session, name), changes);
   return {};
 }
 

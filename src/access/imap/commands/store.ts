@@ -2,11 +2,13 @@
  * STORE and UID STORE (RFC 3501 6.4.6). A long set is changed in parts, each a record of its own: the flags of one
  * message change at once, those of a whole folder need not.
  */
+
 import { ALL_FLAGS } from '../../../mail/flags.ts';
 import { UidSet } from '../../../mail/uid-set.ts';
+import { accountLimits } from '../../../mailbox/account/limits.ts';
+import { notPermitted } from '../../../mailbox/account/rights.ts';
 import type { FlagChange, FlagMask, MessageRow } from '../../../store/mail-store.ts';
 import { type CommandDefinition, type Completion, defineCommand, type SessionContext } from '../command.ts';
-import { notPermitted, selectedFlags } from '../folder-rights.ts';
 import { type MessageSet, type Numbering, readMessageSet, resolveMessages } from '../message-set.ts';
 import { refuseReadOnly } from '../read-only.ts';
 import type { SelectedFolder } from '../selected-folder.ts';
@@ -53,27 +55,27 @@ function readCondition(args: ArgumentReader): number {
 async function run(session: SessionContext, args: StoreArguments, numbering: Numbering): Promise<Completion> {
   const { set, change, silent, isConditional } = args;
   if (isConditional) enableCondstore(session);
-  const folder = refuseReadOnly(session.selectedFolder());
-  const only = settable(selectedFlags(session, folder), change);
-  const uids = resolveMessages(folder, set);
-  const { rows: partSize } = session.limits;
+  const selected = refuseReadOnly(session.selectedFolder());
+  demandSettable(session.account.settableFlags(selected.folder), change);
+  const uids = resolveMessages(selected, set);
+  const partSize = accountLimits.pageRows;
   let changed = 0;
   const modified: number[] = [];
   for (let start = 0; start < uids.length; start += partSize) {
     const part = uids.slice(start, start + partSize);
-    const told = new Set(part.filter((uid) => folder.hasFlagNews(uid)));
+    const told = new Set(part.filter((uid) => selected.hasFlagNews(uid)));
     const once = isConditional && session.once ? { ...session.once, part: start } : undefined;
-    const rows = await session.store.changeFlags(folder.folderId, UidSet.of(part), { ...change, only, once });
+    const rows = await session.account.changeFlags(selected.folder, UidSet.of(part), { ...change, once });
     changed += rows.length;
-    if (isConditional) modified.push(...leftAlone(session, folder, part, rows));
-    for (const row of rows) folder.toldFlags.tellNew(row.keywords);
-    if (silent) noteSilently(folder, rows, told);
-    if (!silent || session.enabled.condstore) printRows(session, folder, rows, { numbering, silent });
+    if (isConditional) modified.push(...leftAlone(session, selected, part, rows));
+    for (const row of rows) selected.toldFlags.tellNew(row.keywords);
+    if (silent) noteSilently(selected, rows, told);
+    if (!silent || session.enabled.condstore) printRows(session, selected, rows, { numbering, silent });
     await session.out.flushIfLarge();
     await session.slice.step();
   }
   if (modified.length > 0) {
-    const numbers = numbering === 'uid' ? modified : modified.map((uid) => folder.sequenceOf(uid) ?? 0);
+    const numbers = numbering === 'uid' ? modified : modified.map((uid) => selected.sequenceOf(uid) ?? 0);
     return { code: `MODIFIED ${printUids(numbers)}`, text: 'Somebody else was faster with some' };
   }
   return changed < uids.length ? { code: 'EXPUNGEISSUED', text: 'Some messages are gone' } : {};
@@ -82,40 +84,40 @@ async function run(session: SessionContext, args: StoreArguments, numbering: Num
 /** They changed since the client looked, and are there. */
 function leftAlone(
   { store }: SessionContext,
-  { folderId }: SelectedFolder,
+  { folder }: SelectedFolder,
   asked: Uint32Array,
   rows: readonly MessageRow[],
 ): Uint32Array {
   const done = new Set(rows.map(({ uid }) => uid));
-  return asked.filter((uid) => !done.has(uid) && store.message(folderId, uid) !== undefined);
+  return asked.filter((uid) => !done.has(uid) && store.message(folder.id, uid) !== undefined);
 }
 
 /** RFC 4314 4: what may not be changed is left as it is; when that is everything, the command is refused. */
-function settable(only: FlagMask, { operation, flags, keywords }: FlagChange): FlagMask {
+function demandSettable(only: FlagMask, { operation, flags, keywords }: FlagChange): void {
   const names = operation === 'replace' && flags === 0 && keywords.length === 0 ? ALL_FLAGS : flags;
-  if ((names & only.flags) !== 0 || (keywords.length > 0 && only.keywords)) return only;
-  if (names === 0 && keywords.length === 0) return only;
+  if ((names & only.flags) !== 0 || (keywords.length > 0 && only.keywords)) return;
+  if (names === 0 && keywords.length === 0) return;
   throw notPermitted();
 }
 
 /** What others had changed before is still to be told; our own change is not. */
-function noteSilently(folder: SelectedFolder, rows: readonly MessageRow[], told: ReadonlySet<number>): void {
-  for (const row of rows) if (!told.has(row.uid)) folder.flagsKnown(row);
+function noteSilently(selected: SelectedFolder, rows: readonly MessageRow[], told: ReadonlySet<number>): void {
+  for (const row of rows) if (!told.has(row.uid)) selected.flagsKnown(row);
 }
 
 function printRows(
   session: SessionContext,
-  folder: SelectedFolder,
+  selected: SelectedFolder,
   rows: readonly MessageRow[],
   { numbering, silent }: { readonly numbering: Numbering; readonly silent: boolean },
 ): void {
   for (const row of rows) {
-    const sequence = folder.sequenceOf(row.uid);
+    const sequence = selected.sequenceOf(row.uid);
     if (sequence === undefined) continue;
     const uid = numbering === 'uid' || session.enabled.condstore ? `UID ${row.uid} ` : '';
     // Who asked for silence still hears the MODSEQ that his own change has made (RFC 7162 3.1.3).
-    session.out.text(`* ${sequence} FETCH (${uid}${silent ? printModseq(row) : folder.printChanged(row)})\r\n`);
-    folder.flagsKnown(row);
+    session.out.text(`* ${sequence} FETCH (${uid}${silent ? printModseq(row) : selected.printChanged(row)})\r\n`);
+    selected.flagsKnown(row);
   }
 }
 

@@ -1,16 +1,18 @@
 /** One message while FETCH answers for it: its structure is looked up once, however many parts are asked for. */
+
 import type { MessageStructure } from '../../../mail/message/mime.ts';
 import type { ByteRange } from '../../../mail/message/section.ts';
-import type { KeptStructure, MailStore, MessageRow } from '../../../store/mail-store.ts';
+import type { MailQueries } from '../../../mailbox/account/account.ts';
+import { type ObjectKey, objectIdOf } from '../../../mailbox/account/object-ids.ts';
+import type { KeptStructure, MessageRow } from '../../../store/mail-store.ts';
 import type { SessionContext } from '../command.ts';
-import { type ObjectKey, objectIdOf } from '../syntax/object-ids.ts';
 import type { AnswerBytes } from '../wire/answer-bytes.ts';
 import type { KnownStructures } from './known-structures.ts';
 import { printBody } from './print-structure.ts';
 
 export class FetchedMessage {
   readonly row: MessageRow;
-  readonly #store: MailStore;
+  readonly #store: MailQueries;
   readonly #structures: KnownStructures;
   #structure: MessageStructure | undefined;
   #keptStructure: KeptStructure | undefined;

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { SearchKey } from '../../../mail/search/search.ts';
+import { IndexedSearch } from '../../../mailbox/account/indexed-search.ts';
 import { MAX_UNLIKELY_READ } from '../../../store/limits.ts';
 import type { MailStore } from '../../../store/mail-store.ts';
-import { IndexedSearch } from './indexed-search.ts';
 
 const key: SearchKey = { key: 'body', text: 'x' };
 

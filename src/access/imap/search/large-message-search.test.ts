@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Problem } from '../../../base/problem.ts';
+import type { SearchReader } from '../../../mailbox/account/large-message-search.ts';
+import { searchHere } from '../../../mailbox/testing/search-here.ts';
 import { Client, literal, makeWorld } from '../testing/imap-world.ts';
-import { searchHere } from '../testing/search-here.ts';
-import type { SearchReader } from './large-message-search.ts';
 
 const HEADER = 'Date: 2 Nov 2026 10:00 +0000\r\nSubject: =?utf-8?q?B=C3=A4r?=\r\n';
 const SMALL = `${HEADER}\r\nthe quick brown fox\r\n`;

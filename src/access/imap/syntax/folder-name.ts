@@ -1,11 +1,9 @@
 /** Names of folders between the wire (modified UTF-7, RFC 3501 5.1.3) and the store. */
 import { isProblem } from '../../../base/problem.ts';
-import { decodeModifiedUtf7, encodeModifiedUtf7, parentNames, writtenMailboxName } from '../../../mail/mailbox-name.ts';
+import { decodeModifiedUtf7, encodeModifiedUtf7, writtenMailboxName } from '../../../mail/mailbox-name.ts';
 import type { Folder } from '../../../store/mail-store.ts';
 import type { SessionContext } from '../command.ts';
 import { CommandRefused } from '../errors.ts';
-import { hasAll, notPermitted, rightsIn } from '../folder-rights.ts';
-import { type FolderPlace, isOthers, placeOfName } from '../other-users.ts';
 import type { ArgumentReader } from '../wire/arguments.ts';
 import { astring } from '../wire/print.ts';
 
@@ -30,6 +28,10 @@ export function printFolderName(name: string): string {
   return astring(encodeModifiedUtf7(name));
 }
 
+export function printListed(command: 'LIST' | 'LSUB', attributes: readonly string[], name: string): string {
+  return `* ${command} (${attributes.join(' ')}) "/" ${printFolderName(name)}`;
+}
+
 interface Wanted {
   /** Rights that the one who is logged in must have there. */
   readonly needs: string;
@@ -37,13 +39,9 @@ interface Wanted {
   readonly orElse?: 'NONEXISTENT' | 'TRYCREATE';
 }
 
-/** RFC 4314 4: to whom may not list a folder it looks as if it were not there. */
-export function existingFolder(session: SessionContext, name: string, wanted: Wanted): Folder {
-  const place = placeOfName(session, name);
-  const folder = place && session.store.folderByName(place.mailboxId, place.name);
-  const rights = folder === undefined ? '' : rightsIn(session, folder);
-  if (folder !== undefined && hasAll(rights, wanted.needs)) return folder;
-  if (rights.includes('l')) throw notPermitted();
+export function existingFolder({ account }: SessionContext, name: string, wanted: Wanted): Folder {
+  const folder = account.findFolder(name, wanted.needs);
+  if (folder !== undefined) return folder;
   // RFC 3501 6.3.11: TRYCREATE only where CREATE could help.
   const code = writtenMailboxName(name) === undefined ? undefined : wanted.orElse;
   throw new CommandRefused(code ?? 'NONEXISTENT', withAdvice('No such folder', name));
@@ -59,19 +57,8 @@ export async function orTryCreate<Result>(change: Promise<Result>): Promise<Resu
   }
 }
 
-/**
- * Where a folder is to come into being; a separator at the end only says that folders will follow (RFC 3501 6.3.3). In
- * another mailbox the right to create is asked of the folder above it that is there.
- */
-export function newFolderPlace(session: SessionContext, name: string): FolderPlace {
-  const place = placeOfName(session, name.endsWith('/') ? name.slice(0, -1) : name);
-  if (place === undefined) throw new CommandRefused('CANNOT', withAdvice('This name is not possible', name));
-  if (place.mailboxId === session.mailboxId) {
-    if (isOthers(place.name)) throw new CommandRefused('CANNOT', 'This name stands for other users');
-    return place;
-  }
-  const above = parentNames(place.name).map((each) => session.store.folderByName(place.mailboxId, each));
-  const parent = above.findLast((folder) => folder !== undefined);
-  if (parent === undefined || !rightsIn(session, parent).includes('k')) throw notPermitted();
-  return place;
+/** Of a folder that is to come into being. A separator at the end only says that more will follow (RFC 3501 6.3.3). */
+export function newFolderName(name: string): string {
+  if (name === UNDECODED) throw new CommandRefused('CANNOT', withAdvice('This name is not possible', name));
+  return name.endsWith('/') ? name.slice(0, -1) : name;
 }

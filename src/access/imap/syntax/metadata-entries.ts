@@ -2,7 +2,10 @@
  * Entries of METADATA (RFC 5464 3.2): names in any case that begin with /private or /shared. Private values belong to
  * whoever is logged in, shared ones to the folder or, for the name "", to the mailbox as a whole.
  */
-import { type Annotation, type AnnotationPlace, SHARED, WHOLE_MAILBOX } from '../../../store/mailbox-keeping.ts';
+
+import type { AnnotationScope } from '../../../mailbox/account/account.ts';
+import type { Folder } from '../../../store/mail-store.ts';
+import type { Annotation } from '../../../store/mailbox-keeping.ts';
 import type { SessionLimits } from '../../limits.ts';
 import type { SessionContext } from '../command.ts';
 import type { ArgumentReader } from '../wire/arguments.ts';
@@ -12,8 +15,6 @@ import { existingFolder } from './folder-name.ts';
 /** Printable ASCII but for / * and %. */
 const ENTRY = /^\/(?:private|shared)(?:\/[ -$&-)+-.0-~]+)+$/;
 
-export type Scope = 'private' | 'shared';
-
 /** In the one spelling that is kept. */
 export function readEntry(args: ArgumentReader, limits: SessionLimits): string {
   const entry = args.astring().toLowerCase();
@@ -21,16 +22,13 @@ export function readEntry(args: ArgumentReader, limits: SessionLimits): string {
   return entry;
 }
 
-export function scopeOf(entry: string): Scope {
+export function scopeOf(entry: string): AnnotationScope {
   return entry.startsWith('/private') ? 'private' : 'shared';
 }
 
-/** Where the entries of a scope are kept; `name` "" is the mailbox as a whole. `needs`: rights in the folder. */
-export function placeOf(session: SessionContext, name: string, scope: Scope, needs = 'l'): AnnotationPlace {
-  const owner = scope === 'private' ? session.mailboxId : SHARED;
-  if (name === '') return { mailboxId: session.mailboxId, folderId: WHOLE_MAILBOX, owner };
-  const { id, mailboxId } = existingFolder(session, name, { needs });
-  return { mailboxId, folderId: id, owner };
+/** Undefined for the name "": the mailbox as a whole. */
+export function annotatedFolder(session: SessionContext, name: string): Folder | undefined {
+  return name === '' ? undefined : existingFolder(session, name, { needs: 'l' });
 }
 
 /** Of the scopes that the entries name. */
@@ -39,6 +37,6 @@ export function annotationsAt(
   name: string,
   entries: readonly string[],
 ): readonly Annotation[] {
-  const scopes = new Set(entries.map(scopeOf));
-  return [...scopes].flatMap((scope) => session.store.settings.annotations(placeOf(session, name, scope)));
+  const folder = annotatedFolder(session, name);
+  return [...new Set(entries.map(scopeOf))].flatMap((scope) => session.account.annotations(folder, scope));
 }

@@ -22,7 +22,7 @@ export interface EnabledExtensions {
 export function enableCondstore({ enabled, selected, store, out }: SessionContext): void {
   if (enabled.condstore) return;
   enabled.condstore = true;
-  const folder = selected && store.folderById(selected.folderId);
+  const folder = selected && store.folderById(selected.folder.id);
   if (selected === undefined || folder === undefined) return;
   out.text(untagged('OK', 'Highest', `HIGHESTMODSEQ ${Math.min(selected.toldModseq, folder.highestModseq)}`));
 }

@@ -47,10 +47,9 @@ export function printRights(rights: string): string {
 export function granteeOf(session: SessionContext, identifier: string): number {
   if (identifier === 'anyone') return ANYONE;
   // Negative rights are optional (RFC 4314 2), and are not kept here.
-  const mailbox = identifier.startsWith('-') ? undefined : session.store.mailboxByAddress(identifier);
-  const isGroup = mailbox !== undefined && session.store.people.groupIds().has(mailbox.id);
-  if (mailbox === undefined || isGroup) throw new CommandRefused('CANNOT', 'No such identifier');
-  return mailbox.id;
+  const id = identifier.startsWith('-') ? undefined : session.account.granteeId(identifier);
+  if (id === undefined) throw new CommandRefused('CANNOT', 'No such identifier');
+  return id;
 }
 
 export function identifierOf(session: SessionContext, granteeId: number): string | undefined {

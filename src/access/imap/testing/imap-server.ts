@@ -1,14 +1,16 @@
 /** A server for real clients: the smallest that joins greeting, login and session over a real socket. */
+
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { createServer, type Socket } from 'node:net';
 import type { TestContext } from 'node:test';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { silentLogger } from '../../../base/logger.ts';
-import { sessionLimits } from '../../limits.ts';
+import { Account } from '../../../mailbox/account/account.ts';
+import { accountLimits } from '../../../mailbox/account/limits.ts';
+import { SessionTurns } from '../../../mailbox/account/session-turns.ts';
 import { type GreetingEffect, GreetingSession } from '../greeting-session.ts';
 import { ImapSession } from '../session.ts';
-import { SessionTurns } from '../session-turns.ts';
 import type { ImapWorld } from './imap-world.ts';
 
 class Connection {
@@ -50,15 +52,16 @@ class Connection {
 
   #join(): void {
     const { tag, rest } = this.#greeting.handOver();
+    const turns = new SessionTurns({ clock: this.#world.clock, sliceMs: accountLimits.sliceMs, yieldTurn: nextTurn });
     const session = new ImapSession({
       ...this.#world,
+      account: new Account({ ...this.#world, turns }),
       logger: silentLogger,
       send: async (parts) => {
         if (!this.#socket.write(Buffer.concat(parts)))
           await Promise.race([once(this.#socket, 'drain'), once(this.#socket, 'close')]);
       },
       close: () => this.#socket.end(),
-      turns: new SessionTurns({ clock: this.#world.clock, sliceMs: sessionLimits.sliceMs, yieldTurn: nextTurn }),
     });
     this.#session = session;
     void session.start(tag);

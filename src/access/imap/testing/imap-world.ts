@@ -1,12 +1,18 @@
 /**
  * A storage group in memory with one mailbox, and clients that talk to sessions on it, all in one thread of promises.
  */
+
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { Logger } from '../../../base/logger.ts';
 import { silentLogger } from '../../../base/logger.ts';
 import { SeededRandom } from '../../../base/random.ts';
 import { ReusedBlocks } from '../../../base/reused-blocks.ts';
 import { openMemoryFile } from '../../../base/testing/memory-file.ts';
+import { Account, type FilingListener } from '../../../mailbox/account/account.ts';
+import type { SearchReader } from '../../../mailbox/account/large-message-search.ts';
+import { accountLimits } from '../../../mailbox/account/limits.ts';
+import { SessionTurns } from '../../../mailbox/account/session-turns.ts';
+import { searchHere } from '../../../mailbox/testing/search-here.ts';
 import { Packs } from '../../../store/bodies/packs.ts';
 import { Database } from '../../../store/database/database.ts';
 import type { MailStore } from '../../../store/mail-store.ts';
@@ -16,13 +22,10 @@ import { MemoryPacks } from '../../../store/testing/memory-packs.ts';
 import { type SessionLimits, sessionLimits } from '../../limits.ts';
 import { KnownStructures } from '../fetch/known-structures.ts';
 import { RecentRegistry } from '../recent.ts';
-import type { SearchReader } from '../search/large-message-search.ts';
 import { ImapSession } from '../session.ts';
 import type { ToldAtRest } from '../session-at-rest.ts';
-import { SessionTurns } from '../session-turns.ts';
 import { UploadRoom } from '../upload-room.ts';
 import { ManualClock } from './manual-clock.ts';
-import { searchHere } from './search-here.ts';
 
 export interface ImapWorld {
   readonly store: StorageGroup;
@@ -81,7 +84,8 @@ export interface ClientOptions {
   readonly onRest?: (state: ToldAtRest) => void;
   readonly connectionId?: Buffer;
   readonly uploads?: UploadRoom;
-  readonly teacher?: ImapSession['teacher'];
+  readonly teacher?: FilingListener;
+  readonly sliceMs?: number;
   /** Absent: it shares the thread with nobody. */
   readonly turns?: SessionTurns;
   /** In place of taking everything at once. */
@@ -95,13 +99,16 @@ export class Client {
   #received: Buffer[] = [];
 
   constructor(world: ImapWorld, options: ClientOptions = {}) {
+    const { store = world.store, mailboxId = world.mailboxId, sliceMs = accountLimits.sliceMs, teacher } = options;
+    const yieldTurn = async (): Promise<void> => {
+      this.turnsYielded++;
+      await nextTurn();
+    };
+    const turns = options.turns ?? new SessionTurns({ clock: world.clock, sliceMs, yieldTurn });
     this.session = new ImapSession({
-      store: options.store ?? world.store,
-      mailboxId: options.mailboxId ?? world.mailboxId,
+      account: new Account({ ...world, store, mailboxId, turns, teacher }),
       recent: world.recent,
       structures: world.structures,
-      searchReader: world.searchReader,
-      teacher: options.teacher,
       clock: world.clock,
       logger: options.logger ?? silentLogger,
       ...(options.limits === undefined ? {} : { limits: options.limits }),
@@ -119,16 +126,6 @@ export class Client {
       close: () => {
         this.isClosed = true;
       },
-      turns:
-        options.turns ??
-        new SessionTurns({
-          clock: world.clock,
-          sliceMs: (options.limits ?? sessionLimits).sliceMs,
-          yieldTurn: async () => {
-            this.turnsYielded++;
-            await nextTurn();
-          },
-        }),
     });
   }
 

@@ -3,11 +3,12 @@
  * third of a second, and cannot be cut into turns. So a reader beside the serving thread does it, and this thread only
  * hands it the bytes. What a session asks of small messages needs none of this: it has its turns between them.
  */
-import type { Pieces } from '../../../base/pieces.ts';
-import { type ContentKey, contentKeys, matches, type SearchKey } from '../../../mail/search/search.ts';
-import type { ContentQuestion } from '../../../mail/search/search-in-bytes.ts';
-import type { MessageRow } from '../../../store/mail-store.ts';
-import type { SessionContext } from '../command.ts';
+
+import type { Pieces } from '../../base/pieces.ts';
+import { type ContentKey, contentKeys, matches, type SearchKey } from '../../mail/search/search.ts';
+import type { ContentQuestion } from '../../mail/search/search-in-bytes.ts';
+import type { MessageRow } from '../../store/mail-store.ts';
+import type { Account } from './account.ts';
 import type { SearchedMessage } from './searched-message.ts';
 
 /** Up to these, the texts of a message or its header are looked through within a few milliseconds. */
@@ -23,15 +24,13 @@ export interface ReaderQuestion extends ContentQuestion {
 /** As searchInBytes. Problem('SearchFailed'), and what a read of the message throws. */
 export type SearchReader = (question: ReaderQuestion) => Promise<readonly boolean[]>;
 
-type Session = Pick<SessionContext, 'store' | 'slice' | 'mailboxId' | 'searchReader'>;
-
 export class LargeMessageSearch {
-  readonly #session: Session;
+  readonly #account: Account;
   readonly #key: SearchKey;
   readonly #keys: readonly ContentKey[];
 
-  constructor(session: Session, key: SearchKey) {
-    this.#session = session;
+  constructor(account: Account, key: SearchKey) {
+    this.#account = account;
     this.#key = key;
     this.#keys = contentKeys(key);
   }
@@ -42,7 +41,7 @@ export class LargeMessageSearch {
 
   /** As `matches`. The message is read only if its row, the index and a short header leave the answer open. */
   async matches(message: SearchedMessage, row: MessageRow): Promise<boolean> {
-    const { store, slice, searchReader, mailboxId } = this.#session;
+    const { store, slice, searchReader, mailboxId } = this.#account;
     const unread = this.#answerBy(message, () => false);
     if (unread !== undefined) return unread;
     await slice.through(store.stored.checkBody(row.bodyId));
@@ -79,7 +78,7 @@ export class LargeMessageSearch {
 
   #inTurns({ sizeBytes, read }: Pieces): Pieces {
     const readInTurn: Pieces['read'] = async (offset, length, memory) => {
-      await this.#session.slice.step();
+      await this.#account.slice.step();
       return await read(offset, length, memory);
     };
     return { sizeBytes, read: readInTurn };

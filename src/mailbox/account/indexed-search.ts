@@ -1,5 +1,5 @@
 /**
- * SEARCH with the help of the content index. Of each text among the criteria the index says which messages contain it,
+ * A search with the help of the content index. Of each text among the criteria the index says which messages contain it,
  * and for which it cannot tell; only the latter are read. So the answer is exactly the one that reading every message
  * would give (RFC 3501 6.4.4: a substring, wherever it stands), and a search for a word reads nothing.
  *
@@ -12,10 +12,11 @@
  * After an upgrade that changed what a search finds, the index is rebuilt, and the old one says where a text is
  * unlikely. Those messages are read, too, unless there are so many that somebody would wait for it.
  */
-import { type ContentKey, contentKeys, type SearchKey, type TextKey } from '../../../mail/search/search.ts';
-import type { FolderAnswer, TextAnswer, TextQuestion } from '../../../store/index/content-index.ts';
-import { MAX_UNLIKELY_READ } from '../../../store/limits.ts';
-import type { MailStore } from '../../../store/mail-store.ts';
+
+import { type ContentKey, contentKeys, type SearchKey, type TextKey } from '../../mail/search/search.ts';
+import type { FolderAnswer, TextAnswer, TextQuestion } from '../../store/index/content-index.ts';
+import { MAX_UNLIKELY_READ } from '../../store/limits.ts';
+import type { MailQueries } from './account.ts';
 
 interface Known {
   readonly found: ReadonlySet<number>;
@@ -33,7 +34,7 @@ export class IndexedSearch {
   }
 
   /** Undefined when there is nothing to ask, or nobody to answer. */
-  static async ask(store: MailStore, folderId: number, key: SearchKey): Promise<IndexedSearch | undefined> {
+  static async ask(store: MailQueries, folderId: number, key: SearchKey): Promise<IndexedSearch | undefined> {
     const keys = contentKeys(key).filter((each) => 'text' in each);
     if (keys.length === 0) return undefined;
     const answer = await store.searchTexts(folderId, keys.map(questionOf));

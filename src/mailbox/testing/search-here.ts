@@ -1,6 +1,6 @@
 /** A reader on the thread of whoever asks. */
-import { searchInBytes } from '../../../mail/search/search-in-bytes.ts';
-import type { SearchReader } from '../search/large-message-search.ts';
+import { searchInBytes } from '../../mail/search/search-in-bytes.ts';
+import type { SearchReader } from '../account/large-message-search.ts';
 
 export const searchHere: SearchReader = async ({ message, ...question }) =>
   searchInBytes(await message.read(0, message.sizeBytes), question);

@@ -1,9 +1,9 @@
 /**
- * Criteria of SEARCH that name messages: sets of UIDs and of sequence numbers, and ALL. Only the messages that they
+ * Criteria of a search that name messages: sets of UIDs and of sequence numbers, and ALL. Only the messages that they
  * name are looked at, and when there are no other criteria not even those.
  */
-import type { SearchKey } from '../../../mail/search/search.ts';
-import { UidSet } from '../../../mail/uid-set.ts';
+import type { SearchKey } from '../../mail/search/search.ts';
+import { UidSet } from '../../mail/uid-set.ts';
 
 export interface NamedMessages {
   /** Ascending. No others can match. */

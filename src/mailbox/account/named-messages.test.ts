@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { UidSet } from '../../../mail/uid-set.ts';
+import { UidSet } from '../../mail/uid-set.ts';
 import { namedMessages } from './named-messages.ts';
 
 const view = Uint32Array.of(3, 5, 8, 13, 21);

@@ -1,13 +1,12 @@
 /**
- * What LIST and LSUB know of a mailbox's folders: names, attributes, who has children, who is
+ * The tree of an account's folders: names, attributes, who has children, who is
  * subscribed. Those of others that may be listed come under their names here. Computed once per command,
  * in time linear in the number of folders.
  */
+
 import { parentNames } from '../../mail/mailbox-name.ts';
 import type { Folder } from '../../store/mail-store.ts';
-import type { SessionContext } from './command.ts';
-import { nameInSession } from './other-users.ts';
-import { printFolderName } from './syntax/folder-name.ts';
+import type { Account } from './account.ts';
 
 export interface ListedFolder {
   readonly name: string;
@@ -21,17 +20,14 @@ export interface ListedFolder {
 }
 
 /** Folders, subscribed names and the names above them; INBOX first, as people expect it. */
-export function listFolders(session: SessionContext): readonly ListedFolder[] {
-  const shared = session.store.settings.sharedFolders(session.mailboxId);
-  if (shared.length > 0) session.out.tellOfOthers();
-  const listed = [...shared, ...session.store.folders(session.mailboxId)];
-  const subscriptions = session.store.subscriptions(session.mailboxId);
+export function listFolders(account: Account): readonly ListedFolder[] {
+  const listed = account.folders();
+  const subscriptions = account.subscriptions();
   // By the form in which names are compared. Last comes what has the say in how a name is spelled, and who it belongs
   // to: a folder goes before a subscription, one of one's own before one of another user that has the same name here.
-  const folders = new Map(listed.map((folder) => [normal(nameInSession(session, folder)), folder]));
+  const folders = new Map(listed.map((folder) => [normal(account.nameOf(folder)), folder]));
   const names = new Map(subscriptions.flatMap(withParents));
-  for (const folder of listed)
-    for (const [key, name] of withParents(nameInSession(session, folder))) names.set(key, name);
+  for (const folder of listed) for (const [key, name] of withParents(account.nameOf(folder))) names.set(key, name);
   const subscribed = new Set(subscriptions.map(normal));
   const withChildren = new Set([...folders.keys()].flatMap(parentNames));
   const aboveSubscribed = new Set([...subscribed].flatMap(parentNames));
@@ -59,8 +55,4 @@ function normal(name: string): string {
 function byName(a: string, b: string): number {
   if (a === 'INBOX' || b === 'INBOX') return a === b ? 0 : a === 'INBOX' ? -1 : 1;
   return a < b ? -1 : a > b ? 1 : 0;
-}
-
-export function printListed(command: 'LIST' | 'LSUB', attributes: readonly string[], name: string): string {
-  return `* ${command} (${attributes.join(' ')}) "/" ${printFolderName(name)}`;
 }

@@ -3,8 +3,7 @@
  * and the folder's own name. A folder of one's own that is called so keeps its name and comes first.
  */
 import { HIERARCHY_SEPARATOR, writtenMailboxName } from '../../mail/mailbox-name.ts';
-import type { Folder, Mailbox } from '../../store/mail-store.ts';
-import type { SessionContext } from './command.ts';
+import type { Folder, MailStore } from '../../store/mail-store.ts';
 
 export const OTHER_USERS = 'Other Users';
 const PREFIX = OTHER_USERS + HIERARCHY_SEPARATOR;
@@ -16,30 +15,25 @@ export interface FolderPlace {
 }
 
 /** Where a name leads, whether or not a folder is there. Undefined when no folder may be called so, or nobody is. */
-export function placeOfName(session: SessionContext, name: string): FolderPlace | undefined {
+export function placeOfName(store: MailStore, ownId: number, name: string): FolderPlace | undefined {
   const written = writtenMailboxName(name);
   if (written === undefined) return undefined;
-  const own = { mailboxId: session.mailboxId, name: written };
-  if (!isOthers(written) || session.store.folderByName(own.mailboxId, written) !== undefined) return own;
+  if (!isOthers(written) || store.folderByName(ownId, written) !== undefined)
+    return { mailboxId: ownId, name: written };
   const [address = '', ...levels] = written.slice(PREFIX.length).split(HIERARCHY_SEPARATOR);
-  const mailbox = session.store.mailboxByAddress(address);
+  const mailbox = store.mailboxByAddress(address);
   const theirs = writtenMailboxName(levels.join(HIERARCHY_SEPARATOR));
-  if (mailbox === undefined || theirs === undefined || mailbox.id === session.mailboxId) return undefined;
+  if (mailbox === undefined || theirs === undefined || mailbox.id === ownId) return undefined;
   return { mailboxId: mailbox.id, name: theirs };
 }
 
-/** As this session calls the folder. */
-export function nameInSession(session: SessionContext, folder: Folder): string {
-  if (folder.mailboxId === session.mailboxId) return folder.name;
-  const mailbox = session.store.mailboxById(folder.mailboxId);
-  return mailbox === undefined ? folder.name : `${prefixOf(mailbox)}${folder.name}`;
+/** As the owner of `ownId` calls the folder. */
+export function nameOfFolder(store: MailStore, ownId: number, folder: Folder): string {
+  const mailbox = folder.mailboxId === ownId ? undefined : store.mailboxById(folder.mailboxId);
+  return mailbox === undefined ? folder.name : `${PREFIX}${mailbox.address}${HIERARCHY_SEPARATOR}${folder.name}`;
 }
 
 /** Of a name that may be one. */
 export function isOthers(name: string): boolean {
   return name === OTHER_USERS || name.startsWith(PREFIX);
-}
-
-function prefixOf(mailbox: Mailbox): string {
-  return `${PREFIX}${mailbox.address}${HIERARCHY_SEPARATOR}`;
 }

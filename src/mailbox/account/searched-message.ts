@@ -1,19 +1,24 @@
 /**
- * One message while SEARCH holds it against its criteria: what costs more than its row is read when it is asked for.
+ * One message while a search holds it against its criteria: what costs more than its row is read when it is asked for.
  */
-import { decodeEncodedWords } from '../../../mail/message/encoded-word.ts';
-import { decodeEnvelope } from '../../../mail/message/structure-codec.ts';
-import { type DecodedField, decodedHeader, decodedText } from '../../../mail/search/decoded-text.ts';
-import type { ContentKey, SearchableMessage } from '../../../mail/search/search.ts';
-import { foldForSearch } from '../../../mail/search/search-fold.ts';
-import type { MailStore, MessageRow } from '../../../store/mail-store.ts';
-import type { SelectedFolder } from '../selected-folder.ts';
-import { type ObjectKey, objectIdOf } from '../syntax/object-ids.ts';
+
+import { decodeEncodedWords } from '../../mail/message/encoded-word.ts';
+import { decodeEnvelope } from '../../mail/message/structure-codec.ts';
+import { type DecodedField, decodedHeader, decodedText } from '../../mail/search/decoded-text.ts';
+import type { ContentKey, SearchableMessage } from '../../mail/search/search.ts';
+import { foldForSearch } from '../../mail/search/search-fold.ts';
+import type { MessageRow } from '../../store/mail-store.ts';
+import type { MailQueries } from './account.ts';
+import type { FolderView } from './folder-view.ts';
 import type { IndexedSearch } from './indexed-search.ts';
+import { type ObjectKey, objectIdOf } from './object-ids.ts';
+
+/** Only IMAP4rev1 knows recent messages. */
+export type SearchedFolder = FolderView & { isRecent?(uid: number): boolean };
 
 export class SearchedMessage implements SearchableMessage {
-  readonly #store: MailStore;
-  readonly #folder: SelectedFolder;
+  readonly #store: MailQueries;
+  readonly #folder: SearchedFolder;
   readonly #row: MessageRow;
   readonly #index: IndexedSearch | undefined;
   #header: readonly DecodedField[] | undefined;
@@ -21,7 +26,7 @@ export class SearchedMessage implements SearchableMessage {
   #text: string | undefined;
   #subject: string | undefined;
 
-  constructor(store: MailStore, folder: SelectedFolder, row: MessageRow, index: IndexedSearch | undefined) {
+  constructor(store: MailQueries, folder: SearchedFolder, row: MessageRow, index: IndexedSearch | undefined) {
     this.#store = store;
     this.#folder = folder;
     this.#row = row;
@@ -45,7 +50,7 @@ export class SearchedMessage implements SearchableMessage {
   }
 
   get recent(): boolean {
-    return this.#folder.isRecent(this.#row.uid);
+    return this.#folder.isRecent?.(this.#row.uid) ?? false;
   }
 
   get internalDateMs(): number {

@@ -1,0 +1,69 @@
+/**
+ * Which messages of a folder match. One after the other is held against the criteria; what is in its bytes is read only
+ * when a criterion asks for it and the content index cannot tell.
+ */
+import { flagTest, matches, needsContent, type SearchKey } from '../../mail/search/search.ts';
+import { NOT_THERE } from '../../store/messages/message-blocks.ts';
+import type { Account } from './account.ts';
+import { IndexedSearch } from './indexed-search.ts';
+import { LargeMessageSearch } from './large-message-search.ts';
+import { accountLimits } from './limits.ts';
+import { messageRows } from './message-rows.ts';
+import { namedMessages } from './named-messages.ts';
+import { type SearchedFolder, SearchedMessage } from './searched-message.ts';
+
+const ROWS_A_LOOK = 64;
+
+/** Their UIDs, ascending. Problem('SearchFailed' | 'BodyDamaged') */
+export async function searchFolder(account: Account, view: SearchedFolder, key: SearchKey): Promise<Uint32Array> {
+  const { uids, isAnswer } = namedMessages(key, view.uids);
+  if (isAnswer) return uids.filter((uid) => !view.isGone(uid));
+  const test = flagTest(key, true);
+  return await (test === undefined ? matching(account, view, key, uids) : withFlags(account, view, uids, test));
+}
+
+async function matching(
+  account: Account,
+  view: SearchedFolder,
+  key: SearchKey,
+  named: Uint32Array,
+): Promise<Uint32Array> {
+  const { store, slice } = account;
+  const index = await IndexedSearch.ask(store, view.folder.id, key);
+  const uids = index?.candidates(key, named) ?? named;
+  slice.begin();
+  const found = new Uint32Array(uids.length);
+  let count = 0;
+  const readsContent = needsContent(key);
+  const large = new LargeMessageSearch(account, key);
+  let unwatched = 0;
+  for (const row of messageRows(store, view, uids)) {
+    const message = new SearchedMessage(store, view, row, index);
+    const isFound = large.isFor(row) ? await large.matches(message, row) : matches(key, message);
+    if (isFound) found[count++] = row.uid;
+    // A look at the clock costs more than one at a row.
+    if ((readsContent || ++unwatched % ROWS_A_LOOK === 0) && slice.isOver()) await slice.step();
+  }
+  return found.subarray(0, count);
+}
+
+async function withFlags(
+  { store, slice }: Account,
+  view: SearchedFolder,
+  uids: Uint32Array,
+  test: (flags: number) => boolean,
+): Promise<Uint32Array> {
+  const found = new Uint32Array(uids.length);
+  let count = 0;
+  for (let start = 0; start < uids.length; start += accountLimits.pageRows) {
+    const page = uids.subarray(start, start + accountLimits.pageRows);
+    const pageFlags = store.stored.flags(view.folder.id, page);
+    for (let index = 0; index < page.length; index++) {
+      const uid = page[index] ?? 0;
+      const flags = pageFlags[index] ?? NOT_THERE;
+      if (flags !== NOT_THERE && test(flags) && !view.isGone(uid)) found[count++] = uid;
+    }
+    if (slice.isOver()) await slice.step();
+  }
+  return found.subarray(0, count);
+}

@@ -1,0 +1,164 @@
+/**
+ * A folder as one session sees it: the messages that its client knows, and what has happened since. The view changes
+ * only when the session takes the news in order to tell them, so the places of messages never jump under a client's
+ * feet (RFC 3501 7.4.1, RFC 1939 5).
+ *
+ *     store events ──► news: added · gone · flagged ──► take… ──► view
+ */
+import type { Folder, FolderEvent, MessageRow } from '../../store/mail-store.ts';
+import { UidList } from '../../store/messages/uid-list.ts';
+import type { Account } from './account.ts';
+import type { KnownView, ViewMark } from './folder-changes.ts';
+
+export class FolderView {
+  /** As it was when the view began. */
+  readonly folder: Folder;
+  readonly #account: Account;
+  readonly #uids: UidList;
+  #added: number[] = [];
+  readonly #gone = new Set<number>();
+  /** UID to the LSN of the change that is to be told. */
+  readonly #flagged = new Map<number, number>();
+  #deleted = false;
+  /** The MODSEQ before the first change that is not told completely. */
+  #untoldSince: number | undefined;
+  /** Of the last change. */
+  #modseq: number;
+  readonly #unlisten: () => void;
+  #onChange: (() => void) | undefined;
+
+  /** `known`: of a session that goes on in another process. Absent: the client is told everything now. */
+  constructor(account: Account, folder: Folder, known?: KnownView) {
+    this.folder = folder;
+    this.#account = account;
+    this.#modseq = folder.highestModseq;
+    this.#unlisten = account.store.listen(folder.id, (event) => this.#onEvent(event));
+    this.#uids = new UidList(known === undefined ? account.store.uids(folder.id) : Uint32Array.from(known.uids));
+    if (known !== undefined) this.#goOnFrom(known);
+  }
+
+  #goOnFrom({ modseq: toldModseq, added, gone, flagged }: KnownView): void {
+    this.#added = [...added];
+    for (const uid of gone) this.#gone.add(uid);
+    for (const [uid, modseq] of flagged) this.#flagged.set(uid, modseq);
+    if (this.hasNews) this.#untoldSince = toldModseq;
+  }
+
+  /** Undefined once the folder is gone. It is asked behind every answer, so it looks nothing up. */
+  mark(): ViewMark | undefined {
+    if (this.#deleted) return undefined;
+    const { all, length: count, total: uidTotal } = this.#uids;
+    const { id, uidValidity } = this.folder;
+    return { id, uidValidity, modseq: this.toldModseq, lastUid: all.at(-1) ?? 0, count, uidTotal };
+  }
+
+  /** Up to here the client was told of every removal and every change. */
+  get toldModseq(): number {
+    return this.#untoldSince ?? this.#modseq;
+  }
+
+  leave(): void {
+    this.#unlisten();
+    this.#onChange = undefined;
+  }
+
+  /** Ascending; index + 1 is the sequence number. */
+  get uids(): Uint32Array {
+    return this.#uids.all;
+  }
+
+  /** The session cannot go on in it: the folder is gone, or may not be read any more. */
+  get isLost(): boolean {
+    return this.#deleted || !this.#account.rightsIn(this.folder).includes('r');
+  }
+
+  /** `undefined` when the client does not know the message. */
+  sequenceOf(uid: number): number | undefined {
+    return this.#uids.sequenceOf(uid);
+  }
+
+  /** Expunged, and the client does not know yet. */
+  isGone(uid: number): boolean {
+    return this.#gone.has(uid);
+  }
+
+  /** Called on every event, until the next call. */
+  onChange(handler: (() => void) | undefined): void {
+    this.#onChange = handler;
+  }
+
+  /** That the client does not know of. */
+  get hasRemovals(): boolean {
+    return this.#gone.size > 0;
+  }
+
+  get hasNews(): boolean {
+    return this.#deleted || this.#added.length > 0 || this.#gone.size > 0 || this.#flagged.size > 0;
+  }
+
+  /** The client has just been told, or has itself said, what this message's flags are. */
+  flagsKnown(row: MessageRow): void {
+    const lsn = this.#flagged.get(row.uid);
+    if (lsn !== undefined && lsn <= row.modseq) this.#flagged.delete(row.uid);
+  }
+
+  hasFlagNews(uid: number): boolean {
+    return this.#flagged.has(uid);
+  }
+
+  /** With the sequence numbers that they had, ascending. */
+  takeGone(): { readonly uids: ReadonlySet<number>; readonly sequences: number[] } {
+    const uids = new Set(this.#gone);
+    this.#gone.clear();
+    for (const uid of uids) this.#flagged.delete(uid);
+    return { uids, sequences: this.#uids.remove(uids) };
+  }
+
+  takeAdded(): readonly number[] {
+    const added = this.#added;
+    this.#added = [];
+    this.#uids.append(added);
+    return added;
+  }
+
+  takeFlagged(): readonly number[] {
+    const uids = [...this.#flagged.keys()];
+    this.#flagged.clear();
+    return uids;
+  }
+
+  /** The client was told all that was taken. */
+  told(): void {
+    if (!this.hasNews) this.#untoldSince = undefined;
+  }
+
+  #onEvent(event: FolderEvent): void {
+    this.#untoldSince ??= event.lsn - 1;
+    this.#modseq = event.lsn;
+    switch (event.type) {
+      case 'added':
+        for (const uid of event.uids) this.#added.push(uid);
+        break;
+      case 'flags':
+        for (const uid of event.uids) if (this.sequenceOf(uid) !== undefined) this.#flagged.set(uid, event.lsn);
+        break;
+      case 'expunged':
+        this.#noteGone(event.uids);
+        break;
+      case 'deleted':
+        this.#deleted = true;
+        break;
+      case 'renamed':
+        return;
+    }
+    this.#onChange?.();
+  }
+
+  #noteGone(uids: readonly number[]): void {
+    for (const uid of uids) if (this.sequenceOf(uid) !== undefined) this.#gone.add(uid);
+    if (this.#added.length === 0) return;
+    // Came and went before the client was told of it.
+    const gone = new Set(uids);
+    this.#added = this.#added.filter((uid) => !gone.has(uid));
+  }
+}

@@ -1,0 +1,23 @@
+/**
+ * The rows of messages that a command named, a page at a time: one query for neighbours, one each for scattered ones.
+ */
+import type { MessageRow } from '../../store/mail-store.ts';
+import type { MailQueries } from './account.ts';
+import type { FolderView } from './folder-view.ts';
+import { accountLimits } from './limits.ts';
+
+/** `uids` ascend and are in the view. What was expunged meanwhile is missing. */
+export function* messageRows(store: MailQueries, view: FolderView, uids: Uint32Array): Generator<MessageRow> {
+  for (let start = 0; start < uids.length; start += accountLimits.pageRows) {
+    const page = readPage(store, view, uids.subarray(start, start + accountLimits.pageRows));
+    for (const row of page) if (!view.isGone(row.uid)) yield row;
+  }
+}
+
+function readPage(store: MailQueries, view: FolderView, page: Uint32Array): readonly MessageRow[] {
+  const first = page[0] ?? 0;
+  const last = page.at(-1) ?? 0;
+  const areNeighbours = (view.sequenceOf(last) ?? 0) - (view.sequenceOf(first) ?? 0) === page.length - 1;
+  if (areNeighbours) return store.messages(view.folder.id, first, last, page.length);
+  return Array.from(page).flatMap((uid) => store.message(view.folder.id, uid) ?? []);
+}

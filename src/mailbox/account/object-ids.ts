@@ -1,0 +1,20 @@
+/**
+ * Ids of folders, messages and threads, the same in every protocol (RFC 8474 1). In hex and behind a letter, as its
+ * section 8.1 advises.
+ */
+import type { MessageIdentity } from '../../mail/message/identity.ts';
+import type { Folder } from '../../store/mail-store.ts';
+import type { MailQueries } from './account.ts';
+
+export type NamedFolder = Pick<Folder, 'mailboxId' | 'uidValidity'>;
+export type ObjectKey = keyof MessageIdentity;
+
+/** A folder keeps its UIDVALIDITY when it is renamed and when its mailbox moves, and no other one there has it. */
+export function folderObjectId(store: MailQueries, { mailboxId, uidValidity }: NamedFolder): string {
+  return `F${store.mailboxById(mailboxId)?.guid ?? ''}-${uidValidity.toString(16)}`;
+}
+
+/** Problem('BodyNotFound' | 'BodyDamaged') */
+export function objectIdOf(store: MailQueries, bodyId: number, key: ObjectKey): string {
+  return `${key === 'emailId' ? 'M' : 'T'}${Buffer.from(store.messageIdentities.of(bodyId)[key]).toString('hex')}`;
+}
