@@ -127,6 +127,40 @@ export const sessionLimits: SessionLimits = {
   appendMessages: 1_000,
 };
 
+/** Of a client's connection to a front end. */
+export const connectionLimits = {
+  /** From the first byte to the login; a slow speller does not hold a place for ever. */
+  loginTimeoutMs: 60_000,
+  /** With an answer under way of which the client takes nothing: what waits for it is memory here and in the copy. */
+  unreadTimeoutMs: 10 * 60_000,
+  /** Without a byte in either direction; the session itself ends idle clients sooner, with a word (RFC 3501 5.4). */
+  idleTimeoutMs: 35 * 60_000,
+  /**
+   * A client that is gone without a word (a phone out of reach) is noticed by TCP's own probes. They
+   * have ended before the session's next sign of life: while data is on its way the kernel does not
+   * probe, and tries for a quarter of an hour.
+   */
+  keepAlive: { enable: true, initialDelay: 90_000, interval: 5_000, count: 5 },
+  /** After our end of the connection, for the client's. */
+  closeTimeoutMs: 5_000,
+  /** Unread bytes for the client, above which the session is made to wait. */
+  highWaterBytes: MIB,
+  /** A login is as much work here as to pass on so many bytes, and shares the same turn. */
+  loginBytes: 16 * KIB,
+};
+
+/** Between a front end and a client's session. */
+export const relayLimits = {
+  connectTimeoutMs: 2_000,
+  /** How long a client at rest is kept while no copy serves, and the pause between two attempts. */
+  resumeTimeoutMs: 30_000,
+  resumePauseMs: 200,
+  /** Bytes of the client that wait for its session, above which it is not read. Each connection may have as many. */
+  unsentBytes: 64 * KIB,
+  /** Who sends more at once sends in bulk, and shares the turn with others who do. */
+  shortChunkBytes: 16 * KIB,
+};
+
 /** Of what people teach the spam filter, for each copy's process. */
 export const teachingLimits = {
   /** Messages. */

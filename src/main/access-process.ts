@@ -1,7 +1,9 @@
 /** The process of the role access: IMAP clients are authenticated and led to the active copy; the HTTP interface. */
+
 import { readFileSync } from 'node:fs';
 import { domainToASCII } from 'node:url';
-import { startImapFront } from '../access/front/imap-front.ts';
+import { startFront } from '../access/front/front.ts';
+import { imapProtocol } from '../access/imap/imap-protocol.ts';
 import { hostMethods } from '../admin/host-methods.ts';
 import type { AdminAnswer } from '../admin/registry.ts';
 import type { ClusterPicture } from '../admin/watching/cluster-picture.ts';
@@ -30,7 +32,8 @@ const machine = { clock: machineClock, random: machineRandom };
 export async function runAccess(dataFolder: string): Promise<void> {
   const parts = openRole(dataFolder, 'access');
   const { config, clients, logger, copies, groups, certificate } = parts;
-  const front = await startImapFront({
+  const front = await startFront({
+    protocol: imapProtocol,
     listeners: [
       { address: clients.address, port: clients.imap, implicitTls: false },
       { address: clients.address, port: clients.imaps, implicitTls: true },

@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { type GreetingEffect, type GreetingOptions, GreetingSession } from './greeting-session.ts';
+import type { GreetingEffect, GreetingOptions } from '../front/protocol.ts';
+import { GreetingSession } from './greeting-session.ts';
 
 const tls: GreetingOptions = { secure: true, startTls: false, allowPlaintext: false };
 const plain: GreetingOptions = { secure: false, startTls: true, allowPlaintext: false };

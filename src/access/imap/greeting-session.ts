@@ -1,17 +1,14 @@
 /**
  * The conversation before a login. It runs in the access role, where TLS ends and passwords are checked; it does
- * neither itself. Bytes go in, effects come out, in the order in which they are to be carried out:
- *
- *     greet() ──► feed(bytes) ──► send · close
- *                             ├─► startTls      carried out, then tlsStarted()
- *                             ├─► authenticate  carried out, then refused(...) or handOver()
- *                             └─► exchange      the same, or challenge(...), and the client says more
+ * neither itself (front/protocol.ts).
  *
  * While TLS or a password is being dealt with, input waits unread. After handOver() this object is done: the tagged OK
  * of the login is written by the session in the copy's process, which gets the tag and the bytes that were not read.
  * The time that a client may take before its login is the caller's to limit.
  */
+
 import { assert } from '../../base/assert.ts';
+import type { Greeting, GreetingEffect, GreetingOptions, LoginHandover } from '../front/protocol.ts';
 import { type GreetingLimits, greetingLimits } from '../limits.ts';
 import { capabilitiesBeforeLogin } from './capability.ts';
 import { idResponse, parseId } from './syntax/id.ts';
@@ -21,39 +18,12 @@ import { CommandReader, type ReaderEvent } from './wire/command-reader.ts';
 import { tagged, untagged } from './wire/print.ts';
 import { type Command, SyntaxFault } from './wire/token.ts';
 
-export type GreetingEffect =
-  | { readonly type: 'send'; readonly bytes: Buffer }
-  /** What was sent before leaves in the clear, then the handshake begins. No plaintext byte is left over. */
-  | { readonly type: 'startTls' }
-  | { readonly type: 'authenticate'; readonly tag: string; readonly user: string; readonly password: string }
-  /** A message of a login by SCRAM. */
-  | { readonly type: 'exchange'; readonly message: string; readonly isFirst: boolean }
-  | { readonly type: 'close' };
-
-export interface GreetingOptions {
-  /** TLS runs already (port 993). */
-  readonly secure: boolean;
-  /** STARTTLS can be done. */
-  readonly startTls: boolean;
-  /** Passwords may come without TLS: for loopback only. */
-  readonly allowPlaintext: boolean;
-  /** Absent: never. */
-  readonly offersScram?: () => boolean;
-  readonly limits?: GreetingLimits;
-}
-
-export interface LoginHandover {
-  readonly tag: string;
-  /** Bytes that the client sent behind its login. */
-  readonly rest: Buffer;
-}
-
 type State = 'command' | 'sasl' | 'startTls' | 'authenticating' | 'done';
 
 /** A browser that was sent here by a foreign page (ALPACA) is cut off without an echo of what it said. */
 const HTTP_VERBS = new Set(['GET', 'HEAD', 'POST', 'PUT', 'DELETE', 'OPTIONS', 'PATCH', 'CONNECT', 'TRACE', 'PRI']);
 
-export class GreetingSession {
+export class GreetingSession implements Greeting {
   readonly #limits: GreetingLimits;
   readonly #startTlsPossible: boolean;
   readonly #allowPlaintext: boolean;
@@ -69,7 +39,7 @@ export class GreetingSession {
   #refusedLogins = 0;
   #effects: GreetingEffect[] = [];
 
-  constructor(options: GreetingOptions) {
+  constructor(options: GreetingOptions & { readonly limits?: GreetingLimits }) {
     this.#limits = options.limits ?? greetingLimits;
     this.#secure = options.secure;
     this.#startTlsPossible = options.startTls;

@@ -9,7 +9,8 @@ import { silentLogger } from '../../../base/logger.ts';
 import { Account } from '../../../mailbox/account/account.ts';
 import { accountLimits } from '../../../mailbox/account/limits.ts';
 import { SessionTurns } from '../../../mailbox/account/session-turns.ts';
-import { type GreetingEffect, GreetingSession } from '../greeting-session.ts';
+import type { GreetingEffect } from '../../front/protocol.ts';
+import { GreetingSession } from '../greeting-session.ts';
 import { ImapSession } from '../session.ts';
 import type { ImapWorld } from './imap-world.ts';
 

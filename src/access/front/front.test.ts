@@ -13,10 +13,10 @@ import type { LoginStep } from '../../directory/login/scram-logins.ts';
 import { Copies, type CopyHost, STORAGE_GROUP } from '../../mailbox/testing/copies.ts';
 import { MemoryStore } from '../../mailbox/testing/memory-store.ts';
 import { defaultImapSettings } from '../../settings/imap-settings.ts';
-import { sessionLimits } from '../limits.ts';
+import { imapProtocol } from '../imap/imap-protocol.ts';
+import { connectionLimits, sessionLimits } from '../limits.ts';
 import { RawImapClient } from '../testing/raw-imap-client.ts';
-import { imapConnectionLimits } from './imap-connection.ts';
-import { type ImapFront, startImapFront } from './imap-front.ts';
+import { type Front, startFront } from './front.ts';
 
 /** A session in a copy's process, as far as this side sees it. */
 interface Joined {
@@ -33,7 +33,7 @@ class FrontStory {
   connectMs = 0;
   readonly #finder: CopyFinder = this.copies.finder('access');
   readonly #clients: RawImapClient[] = [];
-  #front: ImapFront | undefined;
+  #front: Front | undefined;
 
   async start(
     options: { allowPlaintextLogin?: boolean; offersScram?: boolean; limits?: Partial<ConnectionLimits> } = {},
@@ -41,7 +41,8 @@ class FrontStory {
     this.copies.onOther = (hello, channel, host) => this.#join(hello, channel, host);
     const { cert, key } = getTlsOptions();
     const network = this.copies.network.host('access');
-    this.#front = await startImapFront({
+    this.#front = await startFront({
+      protocol: imapProtocol,
       listeners: [
         { address: '127.0.0.1', port: 0, implicitTls: false },
         { address: '127.0.0.1', port: 0, implicitTls: true },
@@ -460,9 +461,9 @@ test('imap front: a client that does not read: the session is made to wait', asy
 });
 
 test('imap front: a client that reads nothing for too long: is cut off, and its session ends', async (context) => {
-  const { unreadTimeoutMs } = imapConnectionLimits;
-  context.after(() => Object.assign(imapConnectionLimits, { unreadTimeoutMs }));
-  imapConnectionLimits.unreadTimeoutMs = 100;
+  const { unreadTimeoutMs } = connectionLimits;
+  context.after(() => Object.assign(connectionLimits, { unreadTimeoutMs }));
+  connectionLimits.unreadTimeoutMs = 100;
   const story = await new FrontStory().start();
   await story.activate('node1');
   const { client, joined } = await story.loggedIn();
@@ -474,9 +475,9 @@ test('imap front: a client that reads nothing for too long: is cut off, and its 
 });
 
 test('imap front: half a login, and then nothing: hears why the connection ends', async (context) => {
-  const { loginTimeoutMs } = imapConnectionLimits;
-  context.after(() => Object.assign(imapConnectionLimits, { loginTimeoutMs }));
-  imapConnectionLimits.loginTimeoutMs = 100;
+  const { loginTimeoutMs } = connectionLimits;
+  context.after(() => Object.assign(connectionLimits, { loginTimeoutMs }));
+  connectionLimits.loginTimeoutMs = 100;
   const story = await new FrontStory().start();
   for (const half of ['a1 LOG', 'a1 LOGIN {4}\r\n', 'a1 AUTHENTICATE PLAIN\r\n', '']) {
     const client = await story.client();

@@ -1,7 +1,8 @@
 /**
- * Where IMAP clients connect: 143 with STARTTLS and 993 with TLS from the first byte. Each connection is its own object
- * (imap-connection.ts); here is what they share: ports, certificate, and how many there may be.
+ * Where the clients of one protocol connect, with STARTTLS or with TLS from the first byte. Each connection is its own
+ * object (client-connection.ts); here is what they share: ports, certificate, and how many there may be.
  */
+
 import net from 'node:net';
 import tls from 'node:tls';
 import type { Clock } from '../../base/clock.ts';
@@ -13,18 +14,19 @@ import { SharedReading } from '../../base/wire/shared-reading.ts';
 import type { CopyFinder } from '../../copy-api/copy-finder.ts';
 import { CopyLanes } from '../../copy-api/copy-lanes.ts';
 import type { Logins } from '../../directory/login/authentication.ts';
-import { defaultImapSettings } from '../../settings/imap-settings.ts';
-import { ImapConnection } from './imap-connection.ts';
+import { ClientConnection } from './client-connection.ts';
+import type { FrontProtocol } from './protocol.ts';
 import { UnansweredRoom } from './unanswered-bytes.ts';
 
 /** Of those who come when there is no room: so many are told so at once. The others cost too much. */
 const MAX_REFUSALS = 50;
 const REFUSAL_MS = 5_000;
-const NO_ROOM = '* BYE Too many connections, try again later\r\n';
+const NO_ROOM = 'Too many connections, try again later';
 /** One line for all of them. */
 const TELL_EVERY_MS = 60_000;
 
-export interface ImapFrontOptions {
+export interface FrontOptions {
+  readonly protocol: FrontProtocol;
   readonly listeners: readonly { readonly address: string; readonly port: number; readonly implicitTls: boolean }[];
   /** PEM. */
   readonly certificate: { readonly certificate: string; readonly key: string };
@@ -35,23 +37,23 @@ export interface ImapFrontOptions {
   readonly network: Network;
   readonly clock: Clock;
   readonly logger: Logger;
-  /** Asked at each connection; absent: as by default. */
-  readonly limits?: () => ConnectionLimits;
+  /** Asked at each connection. */
+  readonly limits: () => ConnectionLimits;
 }
 
-export interface ImapFront {
+export interface Front {
   /** As bound, in the order of `listeners`. */
   readonly ports: readonly number[];
   /** In the same order. They take clients from other sockets too, as connections. */
   readonly servers: readonly net.Server[];
   readonly connectionCount: () => number;
   /** To whoever connects, or begins TLS, from now on. */
-  showCertificate(certificate: ImapFrontOptions['certificate']): void;
+  showCertificate(certificate: FrontOptions['certificate']): void;
   close(): Promise<void>;
 }
 
 /** Rejects with the system's error when a port cannot be bound. */
-export async function startImapFront(options: ImapFrontOptions): Promise<ImapFront> {
+export async function startFront(options: FrontOptions): Promise<Front> {
   const clients = new ClientSet(options);
   const shared = {
     ...options,
@@ -71,13 +73,13 @@ export async function startImapFront(options: ImapFrontOptions): Promise<ImapFro
     for (const { address, port, implicitTls } of options.listeners) {
       const server = net.createServer({ pauseOnConnect: false }, (socket) => {
         if (clients.hasRoomFor(socket))
-          clients.add(socket, new ImapConnection({ ...shared, socket, implicitTls, secureContext }));
+          clients.add(socket, new ClientConnection({ ...shared, socket, implicitTls, secureContext }));
         else clients.refuse(socket, implicitTls ? secureContext : undefined);
       });
       servers.push(server);
-      ports.push(await listen(server, address, port, options.logger));
+      ports.push(await listen(server, address, port, options));
     }
-    const showCertificate: ImapFront['showCertificate'] = (certificate) => {
+    const showCertificate: Front['showCertificate'] = (certificate) => {
       secureContext = contextOf(certificate);
     };
     return { ports, servers, close, connectionCount: () => clients.size, showCertificate };
@@ -87,16 +89,21 @@ export async function startImapFront(options: ImapFrontOptions): Promise<ImapFro
   }
 }
 
-function contextOf({ certificate, key }: ImapFrontOptions['certificate']): tls.SecureContext {
+function contextOf({ certificate, key }: FrontOptions['certificate']): tls.SecureContext {
   return tls.createSecureContext({ cert: certificate, key, minVersion: 'TLSv1.2' });
 }
 
-function listen(server: net.Server, address: string, port: number, logger: Logger): Promise<number> {
+function listen(
+  server: net.Server,
+  address: string,
+  port: number,
+  { logger, protocol }: FrontOptions,
+): Promise<number> {
   return new Promise((resolve, reject) => {
     server.once('error', reject);
     server.listen(port, address, () => {
       server.off('error', reject);
-      server.on('error', (error) => logger.error({ error: messageOf(error) }, 'imap: listener error'));
+      server.on('error', (error) => logger.error({ error: messageOf(error) }, `${protocol.name}: listener error`));
       const bound = server.address();
       resolve(bound !== null && typeof bound === 'object' ? bound.port : port);
     });
@@ -104,17 +111,17 @@ function listen(server: net.Server, address: string, port: number, logger: Logge
 }
 
 class ClientSet {
-  readonly #options: Pick<ImapFrontOptions, 'limits' | 'clock' | 'logger'>;
-  readonly #clients = new Map<net.Socket, ImapConnection>();
+  readonly #options: FrontOptions;
+  readonly #clients = new Map<net.Socket, ClientConnection>();
   readonly #countByAddress = new Map<string, number>();
   readonly #room: ConnectionRoom;
   #refusals = 0;
   #refusedSinceTold = 0;
   #tellAgainMs = 0;
 
-  constructor(options: Pick<ImapFrontOptions, 'limits' | 'clock' | 'logger'>) {
+  constructor(options: FrontOptions) {
     this.#options = options;
-    this.#room = new ConnectionRoom(options.limits ?? (() => defaultImapSettings));
+    this.#room = new ConnectionRoom(options.limits);
   }
 
   get size(): number {
@@ -126,7 +133,7 @@ class ClientSet {
     return this.#clients.size < this.#room.maxConnections && this.#room.hasRoomFrom(remoteAddress, ofAddress);
   }
 
-  add(socket: net.Socket, connection: ImapConnection): void {
+  add(socket: net.Socket, connection: ClientConnection): void {
     const address = socket.remoteAddress ?? '';
     this.#countByAddress.set(address, (this.#countByAddress.get(address) ?? 0) + 1);
     this.#clients.set(socket, connection);
@@ -144,18 +151,22 @@ class ClientSet {
       this.#refusals -= 1;
       cancel();
     });
-    if (secureContext === undefined) return void socket.end(NO_ROOM);
+    const line = this.#options.protocol.farewell(NO_ROOM);
+    if (secureContext === undefined) return void socket.end(line);
     const secured = new tls.TLSSocket(socket, { isServer: true, secureContext });
     secured.on('error', () => socket.destroy());
-    secured.once('secure', () => secured.end(NO_ROOM));
+    secured.once('secure', () => secured.end(line));
   }
 
   #tell(remoteAddress: string | undefined): void {
-    const { clock, logger } = this.#options;
+    const { clock, logger, protocol } = this.#options;
     this.#refusedSinceTold += 1;
     if (clock.monotonicMs() < this.#tellAgainMs) return;
     const facts = { refused: this.#refusedSinceTold, lastFrom: remoteAddress, connections: this.#clients.size };
-    logger.warn(facts, 'imap: connections were refused. Set-ImapSettings sets how many there may be');
+    logger.warn(
+      facts,
+      `${protocol.name}: connections were refused. ${protocol.settingsCommand} sets how many there may be`,
+    );
     this.#refusedSinceTold = 0;
     this.#tellAgainMs = clock.monotonicMs() + TELL_EVERY_MS;
   }

@@ -1,0 +1,253 @@
+/**
+ * One client of the access role, from its first byte to its last:
+ *
+ *     greeting (here: TLS, password) ──login──► joined (session-relay.ts: bytes both ways to the active copy's process)
+ */
+import type net from 'node:net';
+import tls from 'node:tls';
+import type { Cancel } from '../../base/clock.ts';
+import { messageOf } from '../../base/problem.ts';
+import type { CopyFinder } from '../../copy-api/copy-finder.ts';
+import type { LoginResult, Logins } from '../../directory/login/authentication.ts';
+import type { LoginExchange } from '../../directory/login/scram-logins.ts';
+import { connectionLimits } from '../limits.ts';
+import type { FrontProtocol, Greeting, GreetingEffect, LoginHandover } from './protocol.ts';
+import { type RelayedClient, type RelayParts, SessionRelay } from './session-relay.ts';
+
+export interface ClientConnectionOptions extends RelayParts {
+  readonly protocol: FrontProtocol;
+  readonly socket: net.Socket;
+  readonly implicitTls: boolean;
+  readonly secureContext: tls.SecureContext;
+  readonly allowPlaintextLogin: boolean;
+  readonly verify: Logins;
+  readonly finders: readonly CopyFinder[];
+}
+
+export class ClientConnection {
+  readonly #options: ClientConnectionOptions;
+  readonly #greeting: Greeting;
+  readonly #remoteAddress: string;
+  readonly #cancelLoginTimeout: Cancel;
+  /** The one that the client's bytes come from: the TLS one once there is one. */
+  #socket: net.Socket;
+  /** Of a login in several steps. */
+  #exchange: LoginExchange | undefined;
+  /** While the session is made to wait. */
+  #cancelUnreadTimeout: Cancel | undefined;
+  #relay: SessionRelay | undefined;
+  #isJoined = false;
+  #releaseAccount: Cancel | undefined;
+  #isGathering = false;
+  #closed = false;
+
+  constructor(options: ClientConnectionOptions) {
+    this.#options = options;
+    const { socket, implicitTls, allowPlaintextLogin, verify, clock, protocol } = options;
+    this.#socket = socket;
+    this.#remoteAddress = socket.remoteAddress ?? '';
+    this.#greeting = protocol.greeting({
+      secure: implicitTls,
+      startTls: !implicitTls,
+      allowPlaintext: allowPlaintextLogin,
+      offersScram: () => verify.scram?.isOffered() === true,
+    });
+    this.#cancelLoginTimeout = clock.after(connectionLimits.loginTimeoutMs, () => {
+      // Whatever half of a command has come: no answer is under way.
+      this.#socket.write(protocol.farewell('Nobody has logged in for too long'));
+      this.close('no login in time');
+    });
+    socket.setNoDelay(true);
+    socket.setKeepAlive(connectionLimits.keepAlive);
+    socket.setTimeout(connectionLimits.idleTimeoutMs, () => this.close('idle'));
+    socket.on('error', (error) => this.close(messageOf(error)));
+    socket.on('close', () => this.close('the client left'));
+    if (implicitTls) this.#beginTls(() => this.#greet());
+    else this.#greet();
+  }
+
+  /** Ends both sides; what was written for the client still goes out. */
+  close(reason: string): void {
+    if (this.#closed) return;
+    this.#closed = true;
+    this.#cancelLoginTimeout();
+    this.#cancelUnreadTimeout?.();
+    this.#releaseAccount?.();
+    this.#relay?.close(reason);
+    const { socket, clock } = this.#options;
+    this.#socket.end();
+    this.#socket.resume(); // whatever still comes is dropped, so that the client's end is seen
+    const cancel = clock.after(connectionLimits.closeTimeoutMs, () => socket.destroy());
+    if (socket.destroyed) cancel();
+    else socket.once('close', cancel);
+  }
+
+  #greet(): void {
+    this.#socket.on('data', this.#onGreetingData);
+    this.#carryOut(this.#greeting.greet());
+  }
+
+  readonly #onGreetingData = (bytes: Buffer): void => {
+    this.#carryOut(this.#greeting.feed(bytes));
+  };
+
+  #carryOut(effects: readonly GreetingEffect[]): void {
+    for (const effect of effects) {
+      if (this.#closed) return;
+      if (effect.type === 'send') this.#write(effect.bytes);
+      else if (effect.type === 'startTls') this.#startTls();
+      else if (effect.type === 'close') this.close('the greeting ended');
+      else this.#login(effect);
+    }
+  }
+
+  /** A client that talks and does not listen is not listened to. */
+  #write(bytes: Buffer): void {
+    const socket = this.#socket;
+    if (socket.write(bytes) || socket.isPaused()) return;
+    socket.pause();
+    socket.once('drain', () => {
+      if (socket === this.#socket) socket.resume();
+    });
+  }
+
+  /**
+   * Reading stops before the handshake has the socket: what came before it in the clear must not look like a command.
+   */
+  #startTls(): void {
+    const socket = this.#socket;
+    socket.pause();
+    socket.off('data', this.#onGreetingData);
+    socket.removeAllListeners('drain');
+    if (socket.readableLength > 0) return this.close('plaintext behind STARTTLS');
+    this.#beginTls(() => {
+      this.#greeting.tlsStarted();
+      this.#socket.on('data', this.#onGreetingData);
+    });
+  }
+
+  #beginTls(onSecure: () => void): void {
+    const { socket, secureContext, protocol } = this.#options;
+    // Strict ALPN: a browser that was led here is refused in the handshake (ALPACA).
+    const secured = new tls.TLSSocket(socket, { isServer: true, secureContext, ALPNProtocols: [protocol.name] });
+    secured.on('error', (error) => this.close(messageOf(error)));
+    secured.on('close', () => this.close('the client left'));
+    secured.once('secure', () => {
+      if (!this.#closed) onSecure();
+    });
+    this.#socket = secured;
+  }
+
+  #login(effect: Extract<GreetingEffect, { type: 'authenticate' | 'exchange' }>): void {
+    this.#socket.pause();
+    new Promise<void>((go) => this.#options.reading.spend(connectionLimits.loginBytes, go))
+      .then(() =>
+        effect.type === 'authenticate' ? this.#tryLogin(effect.user, effect.password) : this.#goOnTalking(effect),
+      )
+      .catch((error: unknown) => {
+        this.#options.logger.error({ error: messageOf(error) }, `${this.#options.protocol.name}: internal error`);
+        this.close('internal error');
+      })
+      .finally(() => {
+        if (!this.#isJoined) this.#socket.resume();
+      });
+  }
+
+  async #tryLogin(user: string, password: string): Promise<void> {
+    await this.#enter(await this.#options.verify({ user, password, remoteAddress: this.#remoteAddress }));
+  }
+
+  async #goOnTalking({ message, isFirst }: Extract<GreetingEffect, { type: 'exchange' }>): Promise<void> {
+    if (isFirst) this.#exchange = this.#options.verify.scram?.begin(this.#remoteAddress);
+    const step = (await this.#exchange?.next(message)) ?? { outcome: 'unavailable' };
+    if (step.outcome !== 'challenge') return this.#enter(step);
+    if (!this.#closed) this.#carryOut(this.#greeting.challenge(step.message));
+  }
+
+  async #enter(result: LoginResult): Promise<void> {
+    if (this.#closed) return;
+    if (result.outcome !== 'ok') {
+      return this.#carryOut(this.#greeting.refused(result.outcome === 'wrong' ? 'wrong' : 'temporary'));
+    }
+    const finder = this.#options.finders.find((candidate) => candidate.storageGroup === result.storageGroup);
+    const restMark = crypto.randomUUID().replaceAll('-', '');
+    const { mailboxId } = result;
+    this.#relay =
+      finder && new SessionRelay({ ...this.#options, client: this.#asRelayed(), finder, mailboxId, restMark });
+    const relay = this.#relay;
+    const isJoined = await relay?.begin(() => this.#handOver(relay, result));
+    if (isJoined !== true && !this.#closed) this.#carryOut(this.#greeting.refused('temporary'));
+  }
+
+  #handOver(relay: SessionRelay, login: Extract<LoginResult, { outcome: 'ok' }>): LoginHandover {
+    this.#isJoined = true;
+    this.#cancelLoginTimeout();
+    this.#releaseAccount = this.#options.verify.watch?.(login, () => this.#accountChanged(relay));
+    this.#socket.off('data', this.#onGreetingData);
+    this.#socket.removeAllListeners('drain');
+    this.#socket.on('drain', () => this.#onDrain(relay));
+    this.#socket.on('data', (bytes: Buffer) => relay.forward(bytes));
+    return this.#greeting.handOver();
+  }
+
+  #accountChanged({ isAtRest }: SessionRelay): void {
+    // In the middle of an answer it would be read as part of a message.
+    if (isAtRest) this.#socket.write(this.#options.protocol.farewell('The account has changed, log in again'));
+    this.close('the account has changed');
+  }
+
+  #asRelayed(): RelayedClient {
+    const socket = this.#socket;
+    return {
+      tell: (bytes, taken) => {
+        this.#gather();
+        socket.write(bytes, taken);
+        if (socket.writableLength <= connectionLimits.highWaterBytes) return true;
+        this.#watchReader();
+        return false;
+      },
+      pause: () => socket.pause(),
+      resume: () => socket.resume(),
+      close: (reason) => this.close(reason),
+    };
+  }
+
+  /** Who reads slowly takes some of it in this time. */
+  #watchReader(): void {
+    const unread = this.#takenBytes();
+    this.#cancelUnreadTimeout ??= this.#options.clock.after(connectionLimits.unreadTimeoutMs, () => {
+      this.#cancelUnreadTimeout = undefined;
+      if (this.#takenBytes() > unread) return this.#watchReader();
+      const { logger, protocol, socket } = this.#options;
+      logger.info({ remoteAddress: this.#remoteAddress }, `${protocol.name}: a client that reads nothing is cut off`);
+      socket.destroy();
+      this.close('the client reads nothing');
+    });
+  }
+
+  /** By the system, for the client. */
+  #takenBytes(): number {
+    return this.#socket.bytesWritten - this.#socket.writableLength;
+  }
+
+  #onDrain(relay: SessionRelay): void {
+    this.#cancelUnreadTimeout?.();
+    this.#cancelUnreadTimeout = undefined;
+    relay.onDrained();
+  }
+
+  /**
+   * Answers to commands that came together arrive together, thousands in one turn: they leave in one write. A write for
+   * each would hold everybody else up for longer than the copy needs to answer them.
+   */
+  #gather(): void {
+    if (this.#isGathering) return;
+    this.#isGathering = true;
+    const socket = this.#socket;
+    socket.cork();
+    setImmediate(() => {
+      this.#isGathering = false;
+      socket.uncork();
+    });
+  }
+}
