@@ -145,8 +145,6 @@ export class GroupCommit {
   }
 
   pushFile(file: LogFile, header: Buffer): void {
-    // A log that begins behind a seed ends where its first file says: no write will ever tell of that LSN.
-    if (this.#options.files.all.length === 1) this.#durableLsn = Math.max(this.#durableLsn, file.header.previousLsn);
     this.#queue.push({ file, header });
     this.#queuedFiles += 1;
     this.#wake();

@@ -307,7 +307,9 @@ export class TransactionLog {
   /** Resolves once everything up to `lsn` is durable here. Rejects when the device failed before. */
   durable(lsn: number): Promise<void> {
     assert(lsn <= this.endLsn, `Nothing has the LSN ${formatLsn(lsn)} yet`);
-    return this.#commit.durable(lsn);
+    // What lies before the first file, as behind a seed, is none of this log's: no write will ever tell of it.
+    const isBefore = lsn <= (this.#files.all[0]?.header.previousLsn ?? 0);
+    return this.#commit.durable(isBefore ? 0 : lsn);
   }
 
   /** Resolves when the queue has room again (at most half full); rejects when the device failed. */
