@@ -1,55 +1,42 @@
 /**
  * The clients of a simulated cluster, on a host of their own. Mail comes through the hub, or straight through the
- * production delivery client, and either way it is tried until it is answered. Sessions add messages, look, and change
- * what they see. When an APPEND is not answered, the next copy hears it too, as a front end says it again; of all else
- * that is not answered the outcome stays unknown.
+ * production delivery client, and either way it is tried until it is answered. A mail program adds messages, looks, and
+ * changes what it sees. Where the nodes have no front ends, the access role runs on this host.
  */
+
 import { sha256 } from '../base/checksum.ts';
 import { type Clock, sleep } from '../base/clock.ts';
-import { epochOf } from '../base/lsn.ts';
-import { isProblem, messageOf } from '../base/problem.ts';
+import { isProblem } from '../base/problem.ts';
 import type { Random } from '../base/random.ts';
 import { call } from '../base/wire/method.ts';
 import type { Network } from '../base/wire/network.ts';
-import { Rpc } from '../base/wire/rpc.ts';
-import { CopyFinder, mayLackSince } from '../copy-api/copy-finder.ts';
-import { copyEndpoint, encodeHello, IMAP_SERVICE } from '../copy-api/copy-protocol.ts';
+import { CopyFinder } from '../copy-api/copy-finder.ts';
 import type { ChannelPace } from '../copy-api/limits.ts';
+import { mailMethods } from '../copy-api/mail-methods.ts';
 import { peopleMethods } from '../copy-api/people-methods.ts';
 import { INBOX } from '../mail/mailbox-name.ts';
 import { parseMessage } from '../mail/message/mime.ts';
 import { encodeStructure } from '../mail/message/structure-codec.ts';
 import { encodeDelivery } from '../mail/transit/delivery.ts';
-import { COMMAND_ID_BYTES } from '../store/messages/command-facts.ts';
 import { DeliveryClient } from '../transport/delivery/delivery-client.ts';
 import { deliveryClientLimits } from '../transport/limits.ts';
 import type { History } from './history.ts';
 import { LARGE_MESSAGE_BYTES } from './machine/piece-sizes.ts';
 import type { SimulatedProcess } from './machine/simulated-process.ts';
 import type { Story } from './machine/story.ts';
-import { MessageChanges, type SessionAnswer } from './message-changes.ts';
 import { SendingServer } from './sending-server.ts';
-import { type SeenFolder, sessionMethods } from './session-service.ts';
+import { MailProgram } from './sessions/mail-program.ts';
+import { MessageChanges } from './sessions/message-changes.ts';
+import type { SeenFolder } from './sessions/seen-mail.ts';
+import { serveAccess } from './sessions/simulated-access.ts';
 
 export const DOMAIN = 'example.org';
 export const ADDRESS = `anna@${DOMAIN}`;
-const SESSION_TIMEOUT_MS = 5_000;
-const CONNECT_TIMEOUT_MS = 1_000;
+const ASK_TIMEOUT_MS = 5_000;
 const RETRY_MS = 50;
-/** Of a command that was not answered. */
-const MAX_REPEATS = 10;
-/** Answers that say for certain that nothing was done. */
-const NOT_DONE = new Set([
-  'NotActive',
-  'Unreachable',
-  'NotRedundant',
-  'LogBusy',
-  'DiskFull',
-  'FolderNotFound',
-  'FormatLevelTooLow',
-]);
 
 export interface ClientOptions {
+  readonly host: string;
   readonly network: Network;
   readonly clock: Clock;
   readonly random: Random;
@@ -64,38 +51,38 @@ export interface ClientOptions {
   readonly trueNowMs: () => number;
   /** Of all places that take mail the one for the next attempt. */
   readonly reception: () => string;
-  /** The front end by which sessions come in; undefined: they go to the copies themselves. */
+  /** The node by whose front end sessions come in; undefined: none has one. */
   readonly frontEnd: () => string | undefined;
 }
 
 export class SimulatedClient {
   readonly finder: CopyFinder;
   readonly changes: MessageChanges;
+  /** Known once the mailbox is made. */
+  mailboxId = 0;
   readonly #options: ClientOptions;
   readonly #deliveries: DeliveryClient;
-  readonly #sessions = new Map<string, Rpc>();
+  readonly #program: MailProgram;
   readonly #server: SendingServer;
-  /** That the last answer told. */
-  #lastLsn: number | undefined;
   #isStopped = false;
   /** Operations that have begun and not ended. */
   #open = 0;
 
   constructor(options: ClientOptions) {
     this.#options = options;
-    const { network, clock, story, storageGroup, hosts, pace } = options;
-    this.finder = new CopyFinder({ network, clock, logger: story.logger('client'), storageGroup, hosts, pace });
-    this.changes = new MessageChanges({
-      ...options,
-      ask: (method, question) => this.#ask(method, { address: ADDRESS, ...question }),
-    });
+    const { host, network, clock, story, storageGroup, hosts, pace, frontEnd } = options;
+    const logger = story.logger('client');
+    this.finder = new CopyFinder({ network, clock, logger, storageGroup, hosts, pace });
+    serveAccess({ ...options, finder: this.finder, logger });
+    this.#program = new MailProgram({ ...options, mailboxId: () => this.mailboxId, access: () => frontEnd() ?? host });
+    this.changes = new MessageChanges({ ...options, program: this.#program });
     this.#server = new SendingServer(options);
     const limits = { ...deliveryClientLimits, largeMessageBytes: LARGE_MESSAGE_BYTES };
     this.#deliveries = new DeliveryClient({ finder: this.finder, clock, limits });
   }
 
   get openOperations(): number {
-    return this.#open;
+    return this.#open + this.#program.underWay;
   }
 
   /** Nothing new is begun, nothing is tried again. */
@@ -106,16 +93,18 @@ export class SimulatedClient {
   /** Makes the mailbox that everything goes to; tried until it is there. */
   async createMailbox(): Promise<void> {
     const { clock } = this.#options;
+    const mailbox = { address: ADDRESS, displayName: 'Anna', credential: null };
     for (;;) {
-      const active = await this.finder.whenActive(SESSION_TIMEOUT_MS);
+      const active = await this.finder.whenActive(ASK_TIMEOUT_MS);
       try {
-        const body = { address: ADDRESS, displayName: 'Anna', credential: null };
-        if (active !== undefined)
-          return void (await call(active.rpc, peopleMethods.createMailbox, body, SESSION_TIMEOUT_MS));
+        const known = active && (await call(active.rpc, mailMethods.credential, { address: ADDRESS }, ASK_TIMEOUT_MS));
+        this.mailboxId = known?.found?.mailboxId ?? 0;
+        if (this.mailboxId !== 0) return;
+        if (active !== undefined) await call(active.rpc, peopleMethods.createMailbox, mailbox, ASK_TIMEOUT_MS);
       } catch (error) {
-        if (isProblem(error, 'MailboxExists')) return;
+        if (!isProblem(error)) throw error;
+        await sleep(clock, RETRY_MS);
       }
-      await sleep(clock, RETRY_MS);
     }
   }
 
@@ -169,24 +158,12 @@ export class SimulatedClient {
   }
 
   async append(): Promise<void> {
-    const { history, clock, trueNowMs } = this.#options;
+    const { history, trueNowMs } = this.#options;
     const bytes = this.#message('append');
     const operation = history.begin('append', sha256(bytes).toString('hex'), trueNowMs());
-    const question = {
-      address: ADDRESS,
-      text: bytes.toString(),
-      internalDateMs: Math.floor(clock.wallMs()),
-      commandId: operation.sha256.slice(0, 2 * COMMAND_ID_BYTES),
-    };
-    const saidSinceLsn = this.#lastLsn;
-    const first = await this.#ask(sessionMethods.append, question);
-    const answer =
-      first.kind === 'unknown' && saidSinceLsn !== undefined
-        ? await this.#sayAgain(sessionMethods.append, { ...question, saidSinceLsn })
-        : first;
+    const answer = await this.#program.append(INBOX, bytes);
     if (answer.kind === 'answered') {
-      const { uid, uidValidity } = answer.value as { uid?: number; uidValidity: number };
-      if (uid !== undefined) history.seen.push({ folder: INBOX, uid, uidValidity, sha256: operation.sha256 });
+      if (answer.value !== undefined) history.seen.push({ folder: INBOX, ...answer.value, sha256: operation.sha256 });
       history.end(operation, 'acknowledged', trueNowMs());
     } else history.end(operation, answer.kind === 'not-done' ? 'refused' : 'unknown', trueNowMs());
   }
@@ -194,71 +171,27 @@ export class SimulatedClient {
   /** Looks at a folder; then changes something about one of the messages that it shows. */
   async look(): Promise<SeenFolder | undefined> {
     const { random } = this.#options;
-    const folder = await this.list(this.changes.anyFolder(), this.#supposedHost());
+    const folder = await this.list(this.changes.anyFolder(), this.#staleHost());
     const one = folder?.messages[random.below(Math.max(1, folder.messages.length))];
     if (folder !== undefined && one !== undefined) await this.changes.any(folder.name, one);
     return folder;
   }
 
-  async list(name = INBOX, host = this.finder.active()?.host): Promise<SeenFolder | undefined> {
-    const answer = await this.#ask(sessionMethods.list, { address: ADDRESS, folder: name }, host);
+  /** `host`: the copy there is asked, and no access role. */
+  async list(name = INBOX, host?: string): Promise<SeenFolder | undefined> {
+    const answer = await this.#program.list(name, host);
     if (answer.kind !== 'answered') return undefined;
-    const folder = answer.value as SeenFolder;
+    const folder = answer.value;
     for (const { uid, sha256: hash } of folder.messages) {
       this.#options.history.seen.push({ folder: name, uidValidity: folder.uidValidity, uid, sha256: hash });
     }
     return folder;
   }
 
-  /** As long as it may be that it was done: a copy that is not active says nothing about the others. */
-  async #sayAgain(method: string, question: { readonly saidSinceLsn: number }): Promise<SessionAnswer> {
-    for (let attempt = 0; attempt < MAX_REPEATS && !this.#isStopped; attempt++) {
-      const copy = await this.finder.whenActive(SESSION_TIMEOUT_MS);
-      if (copy === undefined || mayLackSince(copy, epochOf(question.saidSinceLsn))) break;
-      const answer = await this.#ask(method, question);
-      if (answer.kind === 'answered') return answer;
-      await sleep(this.#options.clock, RETRY_MS);
-    }
-    return { kind: 'unknown' };
-  }
-
-  async #ask(method: string, question: object, host = this.finder.active()?.host): Promise<SessionAnswer> {
-    this.#open += 1;
-    try {
-      const rpc = await this.#connected(host);
-      if (rpc === undefined) return { kind: 'not-done' };
-      const body = await rpc.ask(method, Buffer.from(JSON.stringify(question)), SESSION_TIMEOUT_MS);
-      const { result, lsn } = JSON.parse(body.toString('utf8')) as { result: unknown; lsn?: number };
-      this.#lastLsn = lsn;
-      return { kind: 'answered', value: result };
-    } catch (error) {
-      if (!isProblem(error)) throw error;
-      if (!NOT_DONE.has(error.code) && !error.temporary) this.#tell(`${method} failed: ${messageOf(error)}`);
-      return { kind: NOT_DONE.has(error.code) ? 'not-done' : 'unknown' };
-    } finally {
-      this.#open -= 1;
-    }
-  }
-
-  /** A session on `host`; kept, and opened again when it broke. */
-  async #connected(host: string | undefined): Promise<Rpc | undefined> {
-    const { network, clock, storageGroup } = this.#options;
-    const frontEnd = this.#options.frontEnd();
-    const endpoint = frontEnd ?? (host && copyEndpoint(host, storageGroup));
-    if (endpoint === undefined) return undefined;
-    const known = this.#sessions.get(endpoint);
-    if (known?.isClosed === false) return known;
-    const channel = await network.connect(endpoint, CONNECT_TIMEOUT_MS);
-    if (frontEnd === undefined) channel.send(encodeHello({ service: IMAP_SERVICE }));
-    const rpc = new Rpc(channel, { clock });
-    this.#sessions.set(endpoint, rpc);
-    return rpc;
-  }
-
-  /** Where the client believes the active copy to be; now and then it has not heard of the last change. */
-  #supposedHost(): string | undefined {
-    const { random, hosts } = this.#options;
-    return random.below(3) === 0 ? hosts[random.below(hosts.length)] : this.finder.active()?.host;
+  /** Now and then the access role of this host has not heard of the last change. */
+  #staleHost(): string | undefined {
+    const { random, hosts, frontEnd } = this.#options;
+    return frontEnd() === undefined && random.below(3) === 0 ? hosts[random.below(hosts.length)] : undefined;
   }
 
   #message(kind: string, fillerBytes?: number): Buffer {

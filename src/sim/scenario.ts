@@ -15,7 +15,7 @@ import type { ClusterOptions } from './cluster-options.ts';
 import { healEverything } from './faults/nemesis.ts';
 import { foldStory } from './fold-story.ts';
 import type { Outcome } from './history.ts';
-import type { SeenFolder } from './session-service.ts';
+import type { SeenFolder } from './sessions/seen-mail.ts';
 import { SERVER, SimulatedCluster, STORAGE_GROUP } from './simulated-cluster.ts';
 import type { SimulatedHost } from './simulated-host.ts';
 
@@ -90,7 +90,9 @@ export class Stage {
   async look(folder = INBOX): Promise<SeenFolder> {
     // A copy serves a moment before clients hear of it.
     if (this.cluster.serving !== undefined) await this.cluster.client.finder.whenActive(HEARD_LIMIT_MS);
-    const seen = await this.cluster.client.list(folder);
+    const { client } = this.cluster;
+    // After a loss the connections from before it are cut off, perhaps under the first command.
+    const seen = (await client.list(folder)) ?? (await client.list(folder));
     assert(seen !== undefined, `${folder} is shown; ${this.cluster.health()}`);
     return seen;
   }

@@ -25,7 +25,7 @@ import { CasPaxosRegister } from '../cluster/votes/caspaxos-register.ts';
 import { type ChannelPace, directoryLimits } from '../copy-api/limits.ts';
 import type { Serving } from '../replication/copy-options.ts';
 import { Administrator } from './administrator.ts';
-import { ADDRESS, DOMAIN, SimulatedClient } from './client.ts';
+import { DOMAIN, SimulatedClient } from './client.ts';
 import type { ClusterOptions, SharedStorageOptions } from './cluster-options.ts';
 import { CopyHome } from './copy-home.ts';
 import { FrontEnds, SERVER_ADDRESS } from './front-ends/front-ends.ts';
@@ -233,7 +233,7 @@ export class SimulatedCluster {
     const people = {
       network: this.network.of(CLIENTS, process),
       clock: new MachineClock(this.time, { drift: 0, startMs: 0 }).of(process),
-      question: { address: ADDRESS, folder: 'Sent' },
+      mailboxId: () => this.client.mailboxId,
       trueNowMs: () => this.time.nowMs,
     };
     const machines = this.hosts.slice(0, count);
@@ -243,6 +243,7 @@ export class SimulatedCluster {
   #clients(nodes: readonly string[], pace: ChannelPace): SimulatedClient {
     const process = new SimulatedProcess(CLIENTS);
     return new SimulatedClient({
+      host: CLIENTS,
       network: this.network.of(CLIENTS, process),
       clock: new MachineClock(this.time, { drift: 0, startMs: 0 }).of(process),
       random: this.#chance(),

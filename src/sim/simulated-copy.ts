@@ -1,9 +1,11 @@
 /** The process of one copy as production puts it together, over simulated ports, and with an eye on every answer. */
+
+import { ImapSessions } from '../access/imap/imap-sessions.ts';
 import { AssembledCopy, type AssemblyOptions, type Offer } from '../assembly/assembled-copy.ts';
+import { Problem } from '../base/problem.ts';
 import type { Copy } from '../replication/copy.ts';
 import type { Serving } from '../replication/copy-options.ts';
 import type { MailStore } from '../store/mail-store.ts';
-import { simulatedSessions } from './session-service.ts';
 
 export interface SimulatedCopyOptions
   extends Omit<AssemblyOptions, 'gate' | 'sessions' | 'acceptRepair' | 'wrapOffer'> {
@@ -20,13 +22,14 @@ export class SimulatedCopy {
   readonly #assembled: AssembledCopy;
 
   constructor(options: SimulatedCopyOptions) {
+    const { clock, logger, yieldTurn } = options;
     this.#options = options;
     this.#assembled = new AssembledCopy({
       ...options,
       // Simulated hosts have no certificates, and no threads that look for damaged bodies.
       gate: () => undefined,
       acceptRepair: (channel) => channel.close('no body is repaired here'),
-      sessions: simulatedSessions(options.clock),
+      sessions: new ImapSessions({ clock, logger, yieldTurn, openFile: notSimulated, searchReader: notSimulated }),
       wrapOffer: (serving) => this.#offer(serving),
     });
     this.copy = this.#assembled.copy;
@@ -62,4 +65,9 @@ export class SimulatedCopy {
       },
     });
   }
+}
+
+/** Simulated mail programs upload short messages only, and search for nothing. */
+function notSimulated(): Promise<never> {
+  return Promise.reject(new Problem('NotSimulated', 'Cannot do that in a simulated session'));
 }

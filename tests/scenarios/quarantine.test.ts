@@ -187,15 +187,19 @@ test('S20: two copies have the same tail, and bring it back at the same moment: 
       const [won, other] = cluster.hosts.filter((host) => host !== active);
       assert(won !== undefined && other !== undefined);
       await stage.deliver(1);
+      await stage.look();
       stage.cut(active.name, won.name);
       const appending = cluster.client.append();
       const delivery = stage.startDelivery();
       await stage.sleep(40);
       active.losePower();
       stage.heal();
+      // The client gives up before its APPEND can be said again.
+      stage.cut('client', won.name);
+      await appending;
+      stage.heal();
       await stage.servesOn(won, 8_000);
       active.start();
-      await appending;
       await delivery.ended;
       await stage.well();
       for (const host of [active, other]) await isBack(stage, host, 2);

@@ -147,13 +147,14 @@ const pureLayers = new Set([
   'assembly',
 ]);
 
-/** The hub's part that touches sockets; the rest of it runs in both worlds. */
-const socketFiles = /^src\/transport\/(\w+\/)?(hub|message-reader|smtp-[\w-]+|trace)\.ts$/;
+/** The parts of the front ends that touch sockets; the rest of them runs in both worlds. */
+const socketFiles =
+  /^src\/(transport\/(\w+\/)?(hub|message-reader|smtp-[\w-]+|trace)|access\/front\/(front|client-connection))\.ts$/;
 
 /** Whether a file must run unchanged in the simulated world. */
 export function isPure(path: string): boolean {
-  const isHub = layerOf(path) === 'transport' && !socketFiles.test(path);
-  return !isTestFile(path) && (pureLayers.has(layerOf(path)) || isHub);
+  const isFrontEnd = ['transport', 'access'].includes(layerOf(path)) && !socketFiles.test(path);
+  return !isTestFile(path) && (pureLayers.has(layerOf(path)) || isFrontEnd);
 }
 
 /** Of these modules, only functions of their arguments: no chance, and nothing that runs in the thread pool. */

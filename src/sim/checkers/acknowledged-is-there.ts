@@ -13,7 +13,7 @@ import type { Serving } from '../../replication/copy-options.ts';
 import type { MailStore } from '../../store/mail-store.ts';
 import { ADDRESS } from '../client.ts';
 import type { Fate, Operation } from '../history.ts';
-import { readMailbox, type SeenFolder } from '../session-service.ts';
+import { readMailbox, type SeenFolder } from '../sessions/seen-mail.ts';
 import { type Checker, type SimulatedCluster, Violation } from '../simulated-cluster.ts';
 import type { SimulatedHost } from '../simulated-host.ts';
 import type { SimulatedHub } from '../simulated-hub.ts';

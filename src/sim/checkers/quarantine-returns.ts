@@ -8,7 +8,7 @@ import { sha256 } from '../../base/checksum.ts';
 import { formatLsn } from '../../base/lsn.ts';
 import { decodeFact, type Fact } from '../../store/facts.ts';
 import { ADDRESS } from '../client.ts';
-import { readMailbox } from '../session-service.ts';
+import { readMailbox } from '../sessions/seen-mail.ts';
 import { type Checker, type SimulatedCluster, Violation } from '../simulated-cluster.ts';
 import type { SimulatedHost } from '../simulated-host.ts';
 import { quarantineFolders, readLog } from './read-log.ts';

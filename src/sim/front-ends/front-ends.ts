@@ -5,7 +5,7 @@ import type { SimulatedHost } from '../simulated-host.ts';
 import { type HubOptions, receptionEndpoint } from '../simulated-hub.ts';
 import { MovingAddress } from './moving-address.ts';
 import { People, type PeopleOptions } from './people.ts';
-import { accessEndpoint, SimulatedFrontEnd } from './simulated-front-end.ts';
+import { SimulatedFrontEnd } from './simulated-front-end.ts';
 
 /** As administrators write it. */
 export const SERVER_ADDRESS = '192.0.2.20/24';
@@ -42,8 +42,8 @@ export class FrontEnds {
     return receptionEndpoint(this.all[this.#random.below(this.all.length)]?.host ?? '');
   }
 
-  /** Where sessions come in: where the address is, or was. */
+  /** The host at which sessions come in: where the address is, or was. */
   get access(): string {
-    return accessEndpoint(this.address.host ?? this.all[0]?.host ?? '');
+    return this.address.host ?? this.all[0]?.host ?? '';
   }
 }

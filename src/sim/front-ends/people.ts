@@ -2,13 +2,13 @@
  * People who use the server by its address: again and again one of them looks into a folder. What counts is when
  * somebody was answered last.
  */
+
 import { type Clock, sleep } from '../../base/clock.ts';
 import { isProblem } from '../../base/problem.ts';
 import type { Network } from '../../base/wire/network.ts';
-import { Rpc } from '../../base/wire/rpc.ts';
-import { sessionMethods } from '../session-service.ts';
+import type { ImapLine } from '../sessions/imap-line.ts';
+import { logIn } from '../sessions/simulated-access.ts';
 import type { MovingAddress } from './moving-address.ts';
-import { accessEndpoint } from './simulated-front-end.ts';
 
 const PAUSE_MS = 250;
 const PATIENCE_MS = 1_000;
@@ -17,14 +17,13 @@ export interface PeopleOptions {
   readonly network: Network;
   readonly clock: Clock;
   readonly address: MovingAddress;
-  /** A folder that is there, and its owner. */
-  readonly question: { readonly address: string; readonly folder: string };
+  readonly mailboxId: () => number;
   readonly trueNowMs: () => number;
 }
 
 export class People {
   readonly #options: PeopleOptions;
-  #connection: { readonly host: string; readonly rpc: Rpc } | undefined;
+  #connection: { readonly host: string; readonly line: ImapLine } | undefined;
   /** In true time. */
   servedMs = 0;
   /** The longest time in which nobody was. */
@@ -52,11 +51,10 @@ export class People {
   }
 
   async #isAnswered(): Promise<boolean> {
-    const { question } = this.#options;
     try {
-      const rpc = await this.#connected();
-      await rpc?.ask(sessionMethods.list, Buffer.from(JSON.stringify(question)), PATIENCE_MS);
-      return rpc !== undefined;
+      const line = await this.#connected();
+      if ((await line?.ready)?.status !== 'OK') return false;
+      return (await line?.ask('STATUS Sent (MESSAGES)'))?.status === 'OK';
     } catch (error) {
       if (!isProblem(error)) throw error;
       return false;
@@ -64,15 +62,15 @@ export class People {
   }
 
   /** Whoever the address has left behind hears the end of his connection. */
-  async #connected(): Promise<Rpc | undefined> {
-    const { network, clock, address } = this.#options;
+  async #connected(): Promise<ImapLine | undefined> {
+    const { network, clock, address, mailboxId } = this.#options;
     const { host } = address;
     const known = this.#connection;
-    if (host === undefined || (known?.host === host && !known.rpc.isClosed)) return known?.rpc;
-    known?.rpc.channel.close('the address is elsewhere');
+    if (host === undefined || (known?.host === host && !known.line.isClosed)) return known?.line;
+    known?.line.close('the address is elsewhere');
     this.#connection = undefined;
-    const rpc = new Rpc(await network.connect(accessEndpoint(host), PATIENCE_MS), { clock });
-    this.#connection = { host, rpc };
-    return rpc;
+    const line = await logIn(host, { network, clock, mailboxId: mailboxId(), patienceMs: PATIENCE_MS });
+    this.#connection = { host, line };
+    return line;
   }
 }

@@ -4,28 +4,24 @@
  * active one. How the front end is, who has the address and when a copy is handed over is decided by the code of
  * production.
  */
+
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
-import { Problem } from '../../base/problem.ts';
-import { Rpc, type RpcHandler } from '../../base/wire/rpc.ts';
 import type { AddressPort } from '../../cluster/addresses/address-keeper.ts';
 import { SteadyFrontEnd } from '../../cluster/addresses/front-end-state.ts';
 import type { ClusterService } from '../../cluster/cluster-service.ts';
 import type { CopyView } from '../../cluster/copy-control.ts';
 import { watchReach } from '../../cluster/ownership/reach-watch.ts';
 import { runPeriodically } from '../../cluster/run-periodically.ts';
-import { copyEndpoint, encodeHello, IMAP_SERVICE } from '../../copy-api/copy-protocol.ts';
 import type { SimulatedProcess } from '../machine/simulated-process.ts';
 import type { BugPorts } from '../planted-bugs/planted-bug.ts';
-import { sessionMethods } from '../session-service.ts';
+import { serveAccess } from '../sessions/simulated-access.ts';
 import type { SimulatedHost } from '../simulated-host.ts';
-import { type HubOptions, type HubParts, SimulatedHub } from '../simulated-hub.ts';
+import { type HubOptions, SimulatedHub } from '../simulated-hub.ts';
 import { Filter } from './filter.ts';
 import type { MovingAddress } from './moving-address.ts';
 
 const LOOK_INTERVAL_MS = 300;
-const CONNECT_TIMEOUT_MS = 1_000;
-const SESSION_TIMEOUT_MS = 5_000;
 
 export interface FrontEndOptions extends HubOptions {
   readonly machine: SimulatedHost;
@@ -43,11 +39,6 @@ export interface FrontEndKeeper {
   readonly isDown: (peer: string, network: string) => boolean;
 }
 
-/** Where people's sessions come in. */
-export function accessEndpoint(host: string): string {
-  return `${host}/access`;
-}
-
 export class SimulatedFrontEnd {
   readonly host: string;
   /** Its processes. */
@@ -58,7 +49,7 @@ export class SimulatedFrontEnd {
   readonly #options: FrontEndOptions;
 
   constructor(options: FrontEndOptions) {
-    const { machine, ports } = options;
+    const { machine, ports, random, story } = options;
     this.#options = options;
     this.host = machine.name;
     this.hub = new SimulatedHub({
@@ -66,7 +57,7 @@ export class SimulatedFrontEnd {
       host: machine.name,
       hostClock: machine.clock,
       wrapNetwork: (network) => this.filter.over(ports.wrapFrontEndNetwork?.(network) ?? network),
-      onOpen: (parts) => this.#serveSessions(parts),
+      onOpen: (parts) => serveAccess({ ...parts, host: this.host, random, logger: story.logger(this.host) }),
     });
   }
 
@@ -127,28 +118,5 @@ export class SimulatedFrontEnd {
     const { wrapCallers = (own: readonly string[]) => own } = this.#options.ports;
     const frontEnds = wrapCallers(callers);
     return liveView && { ...liveView, ...(frontEnds && { doors: frontEnds }) };
-  }
-
-  #serveSessions({ network, clock, finder }: HubParts): void {
-    const sessions = new Map<string, Rpc>();
-    const sessionOn = async (host: string): Promise<Rpc> => {
-      const known = sessions.get(host);
-      if (known?.isClosed === false) return known;
-      const channel = await network.connect(copyEndpoint(host, this.#options.storageGroup), CONNECT_TIMEOUT_MS);
-      channel.send(encodeHello({ service: IMAP_SERVICE }));
-      const rpc = new Rpc(channel, { clock });
-      sessions.set(host, rpc);
-      return rpc;
-    };
-    const leadOn =
-      (method: string): RpcHandler =>
-      async (body) => {
-        const active = finder.active();
-        if (active === undefined)
-          throw new Problem('NotActive', 'Cannot serve: no copy is active', { temporary: true });
-        return (await sessionOn(active.host)).ask(method, body, SESSION_TIMEOUT_MS);
-      };
-    const handlers = Object.fromEntries(Object.values(sessionMethods).map((method) => [method, leadOn(method)]));
-    network.listen(accessEndpoint(this.host), (channel) => void new Rpc(channel, { clock, handlers }));
   }
 }

@@ -3,22 +3,18 @@
  * leaves, the history knows both ways it may end; the answer leaves one of them. A message whose change was not
  * answered is left alone from then on, so that what is expected of it stays exact.
  */
-import type { Random } from '../base/random.ts';
-import { INBOX } from '../mail/mailbox-name.ts';
-import type { Fate, History } from './history.ts';
-import { type SeenMessage, sessionMethods } from './session-service.ts';
 
-/** `not-done`: certainly. */
-export type SessionAnswer =
-  | { readonly kind: 'answered'; readonly value: unknown }
-  | { readonly kind: 'not-done' | 'unknown' };
+import type { Random } from '../../base/random.ts';
+import { INBOX } from '../../mail/mailbox-name.ts';
+import type { Fate, History } from '../history.ts';
+import type { MailProgram, SessionAnswer } from './mail-program.ts';
+import type { SeenMessage } from './seen-mail.ts';
 
 export interface MessageChangesOptions {
   readonly history: History;
   readonly random: Random;
   readonly trueNowMs: () => number;
-  /** Asks the active copy about the one mailbox. */
-  readonly ask: (method: string, question: object) => Promise<SessionAnswer>;
+  readonly program: MailProgram;
 }
 
 const MAX_FOLDERS = 5;
@@ -49,26 +45,27 @@ export class MessageChanges {
   }
 
   flag(folder: string, message: SeenMessage): Promise<boolean> {
-    return this.#change(sessionMethods.flag, folder, message, { maybe: {}, done: { isFlagged: true } });
+    const ends = { maybe: {}, done: { isFlagged: true } };
+    return this.#change(folder, message, ends, () => this.#options.program.flag(folder, message.uid));
   }
 
   move(folder: string, message: SeenMessage, target: string): Promise<boolean> {
     if (folder === target) return Promise.resolve(false);
     const ends = { maybe: { places: [folder, target], wasMoved: true }, done: { places: [target] } };
-    return this.#change(sessionMethods.move, folder, message, ends, { target });
+    return this.#change(folder, message, ends, () => this.#options.program.move(folder, message.uid, target));
   }
 
   expunge(folder: string, message: SeenMessage): Promise<boolean> {
     const ends = { maybe: { expunged: 'maybe', wasExpunged: true }, done: { expunged: 'yes' } } as const;
-    return this.#change(sessionMethods.expunge, folder, message, ends);
+    return this.#change(folder, message, ends, () => this.#options.program.expunge(folder, message.uid));
   }
 
   async createFolder(): Promise<string | undefined> {
-    const { history, trueNowMs, ask } = this.#options;
+    const { history, trueNowMs, program } = this.#options;
     if (this.#foldersAsked >= MAX_FOLDERS) return undefined;
     this.#foldersAsked += 1;
     const name = `Folder ${this.#foldersAsked}`;
-    const answer = await ask(sessionMethods.createFolder, { name });
+    const answer = await program.createFolder(name);
     if (answer.kind !== 'answered') return undefined;
     history.folders.push({ name, atMs: trueNowMs() });
     return name;
@@ -76,21 +73,20 @@ export class MessageChanges {
 
   /** True when it was answered. */
   async #change(
-    method: string,
     folder: string,
-    { uid, sha256 }: SeenMessage,
+    { sha256 }: SeenMessage,
     ends: { readonly maybe: Partial<Fate>; readonly done: Partial<Fate> },
-    more: object = {},
+    change: () => Promise<SessionAnswer<boolean>>,
   ): Promise<boolean> {
-    const { history, trueNowMs, ask } = this.#options;
+    const { history, trueNowMs } = this.#options;
     const fate = history.bySha256(sha256)?.fate;
     const isWhereSeen = fate?.places.length === 1 && fate.places[0] === folder && fate.expunged === 'no';
     if (fate === undefined || fate.isTaken || !isWhereSeen) return false;
     const before = { ...fate };
     Object.assign(fate, ends.maybe, { isTaken: true });
-    const answer = await ask(method, { folder, uid, ...more });
+    const answer = await change();
     if (answer.kind === 'not-done') Object.assign(fate, before);
-    const isDone = answer.kind === 'answered' && (answer.value as { count: number }).count === 1;
+    const isDone = answer.kind === 'answered' && answer.value;
     if (isDone) Object.assign(fate, ends.done, { isTaken: false, changedMs: trueNowMs() });
     return isDone;
   }

@@ -1,0 +1,93 @@
+/** The client's end of one IMAP connection: commands go out, and what is heard is sorted into their replies. */
+import type { Clock } from '../../base/clock.ts';
+import type { Channel } from '../../base/wire/network.ts';
+
+/** The tag of the answer that a session begins with. */
+export const LOGIN_TAG = 'login';
+
+export interface Untagged {
+  /** Without its literal. */
+  readonly line: string;
+  readonly literal: string | undefined;
+}
+
+export interface Reply {
+  /** `silent`: the connection has ended without a word about the command, or the client's patience has. */
+  readonly status: 'OK' | 'NO' | 'silent';
+  readonly line: string;
+  readonly untagged: readonly Untagged[];
+}
+
+const SILENT: Reply = { status: 'silent', line: '', untagged: [] };
+
+export class ImapLine {
+  isClosed = false;
+  /** The answer to the login. */
+  readonly ready: Promise<Reply>;
+  readonly #channel: Channel;
+  readonly #clock: Clock;
+  readonly #patienceMs: number;
+  readonly #waiting: { readonly tag: string; readonly resolve: (reply: Reply) => void }[] = [];
+  #heard = '';
+  #untagged: Untagged[] = [];
+  #commands = 0;
+
+  constructor(channel: Channel, clock: Clock, patienceMs: number) {
+    this.#channel = channel;
+    this.#clock = clock;
+    this.#patienceMs = patienceMs;
+    this.ready = this.#replyTo(LOGIN_TAG);
+    channel.onFrame((frame) => this.#hear(frame.toString('latin1')));
+    channel.onClose(() => this.close('the connection has ended'));
+  }
+
+  /** It may be called again before the reply is there. */
+  ask(command: string): Promise<Reply> {
+    if (this.isClosed) return Promise.resolve(SILENT);
+    const tag = `c${++this.#commands}`;
+    this.#channel.send(Buffer.from(`${tag} ${command}\r\n`, 'latin1'));
+    return this.#replyTo(tag);
+  }
+
+  close(reason: string): void {
+    this.isClosed = true;
+    this.#channel.close(reason);
+    for (const { resolve } of this.#waiting.splice(0)) resolve(SILENT);
+  }
+
+  #replyTo(tag: string): Promise<Reply> {
+    const { promise, resolve } = Promise.withResolvers<Reply>();
+    this.#waiting.push({ tag, resolve });
+    return promise.finally(this.#clock.after(this.#patienceMs, () => this.close('no answer')));
+  }
+
+  /** No command here is answered with more than one literal in a line. */
+  #hear(text: string): void {
+    const heard = this.#heard + text;
+    let start = 0;
+    for (let end = heard.indexOf('\r\n'); end !== -1; end = heard.indexOf('\r\n', start)) {
+      const line = heard.slice(start, end);
+      const size = line.endsWith('}') ? Number(line.slice(line.lastIndexOf('{') + 1, -1)) : undefined;
+      const literalEnd = size === undefined ? end : end + 2 + size;
+      const lineEnd = heard.indexOf('\r\n', literalEnd);
+      if (lineEnd === -1) break;
+      this.#onLine(
+        line + heard.slice(literalEnd, lineEnd),
+        size === undefined ? size : heard.slice(end + 2, literalEnd),
+      );
+      start = lineEnd + 2;
+    }
+    this.#heard = heard.slice(start);
+  }
+
+  /** A reply that is lost, doubled or out of its order, and a command that is not understood, end the run. */
+  #onLine(line: string, literal: string | undefined): void {
+    if (line.startsWith('* ')) return void this.#untagged.push({ line, literal });
+    const [tag, status] = line.split(' ', 2);
+    const next = this.#waiting.shift();
+    if (next?.tag !== tag || (status !== 'OK' && status !== 'NO') || line.includes('[SERVERBUG]'))
+      throw new Error(`A client waited for the reply to ${next?.tag}, and heard: ${line}`);
+    next?.resolve({ status, line, untagged: this.#untagged });
+    this.#untagged = [];
+  }
+}
