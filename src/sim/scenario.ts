@@ -92,7 +92,7 @@ export class Stage {
     if (this.cluster.serving !== undefined) await this.cluster.client.finder.whenActive(HEARD_LIMIT_MS);
     const { client } = this.cluster;
     // After a loss the connections from before it are cut off, perhaps under the first command.
-    const seen = (await client.list(folder)) ?? (await client.list(folder));
+    const seen = (await client.list(folder)) ?? (await this.sleep(1).then(() => client.list(folder)));
     assert(seen !== undefined, `${folder} is shown; ${this.cluster.health()}`);
     return seen;
   }

@@ -38,7 +38,7 @@ export class ImapLine {
     this.#patienceMs = patienceMs;
     this.ready = this.#replyTo(LOGIN_TAG);
     channel.onFrame((frame) => this.#hear(frame.toString('latin1')));
-    channel.onClose(() => this.close('the connection has ended'));
+    channel.onClose((reason) => this.close(reason));
   }
 
   /** It may be called again before the reply is there. */
