@@ -1,0 +1,101 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { present } from '../../base/assert.ts';
+import { SeededRandom } from '../../base/random.ts';
+import { ManualClock, settle } from '../../base/testing/manual-clock.ts';
+import { FLAG_DELETED, FLAG_SEEN } from '../../mail/flags.ts';
+import { parseMessage } from '../../mail/message/mime.ts';
+import { UidSet } from '../../mail/uid-set.ts';
+import { Packs } from '../../store/bodies/packs.ts';
+import { Database } from '../../store/database/database.ts';
+import { StorageGroup } from '../../store/storage-group.ts';
+import { MemoryJournal } from '../../store/testing/memory-journal.ts';
+import { MemoryPacks } from '../../store/testing/memory-packs.ts';
+import { searchHere } from '../testing/search-here.ts';
+import { Account } from './account.ts';
+import { searchFolder } from './folder-search.ts';
+import { FolderView } from './folder-view.ts';
+import { SessionTurns } from './session-turns.ts';
+
+const THEIR_INBOX = 'Other Users/jo@example.org/INBOX';
+const FIRST = UidSet.of([1]);
+
+function message(subject: string, flags = 0) {
+  const bytes = Buffer.from(`Subject: ${subject}\r\n\r\n`);
+  return { bytes, structure: parseMessage(bytes), flags, keywords: [], internalDateMs: 0 };
+}
+
+/** Jo has one message, and a colleague. */
+async function office({ commitsAtOnce = true } = {}) {
+  const clock = new ManualClock();
+  const journal = new MemoryJournal({ commitsAtOnce, formatLevel: 2 });
+  const database = new Database({ path: ':memory:', signature: Buffer.alloc(16, 1) });
+  const packs = new Packs(new MemoryPacks());
+  const store = new StorageGroup({ database, packs, journal, clock, random: new SeededRandom(1) });
+  const turns = new SessionTurns({ clock, sliceMs: 2, yieldTurn: settle });
+  const accountOf = async (address: string) => {
+    const { id: mailboxId } = await store.createMailbox({ address, displayName: '', credential: null });
+    return new Account({ store, mailboxId, clock, turns, searchReader: searchHere });
+  };
+  const [jo, guest] = [await accountOf('jo@example.org'), await accountOf('guest@example.org')];
+  const inbox = present(jo.findFolder('INBOX', 'r'), 'Every mailbox has one');
+  await jo.append(inbox, [message('first')]);
+  const give = (rights: string) => jo.setRights(inbox, { granteeId: guest.mailboxId, rights });
+  return { jo, guest, inbox, give, journal };
+}
+
+test('account: a guest who may only read: every change is refused, whatever protocol asks', async () => {
+  const { guest, inbox, give, journal } = await office();
+  assert.equal(guest.findFolder(THEIR_INBOX, 'r'), undefined, 'without the right to list it is not there');
+  await give('lr');
+  const own = present(guest.findFolder('INBOX', 'r'), 'Every mailbox has one');
+  const records = journal.records.length;
+  const changes = [
+    () => guest.append(inbox, [message('second')]),
+    () => guest.copy(own, FIRST, inbox),
+    () => guest.move(inbox, FIRST, own),
+    () => guest.expunge(inbox),
+    () => guest.createFolder(`${THEIR_INBOX}/Below`),
+    () => guest.renameFolder(THEIR_INBOX, 'Other Users/jo@example.org/Old'),
+    () => guest.deleteFolder(inbox),
+    () => guest.setRights(inbox, { granteeId: guest.mailboxId, rights: 'lra' }),
+    () => guest.setAnnotations(inbox, [{ scope: 'shared', values: [{ name: '/shared/a', value: Buffer.from('b') }] }]),
+  ];
+  for (const change of changes) await assert.rejects(change, { code: 'NotPermitted' }, String(change));
+  await guest.changeFlags(inbox, FIRST, { operation: 'add', flags: FLAG_SEEN, keywords: ['Mine'] });
+  assert.equal(journal.records.length, records);
+});
+
+test('account: a guest adds a message: it has only the flags that he may set', async () => {
+  const { guest, inbox, give } = await office();
+  await give('lris');
+  await guest.append(inbox, [message('second', FLAG_SEEN | FLAG_DELETED)]);
+  assert.equal(guest.store.message(inbox.id, 2)?.flags, FLAG_SEEN);
+});
+
+test("account: the commit rule: another one's change is waited for once his folder was looked at", async () => {
+  const { jo, guest, inbox, give, journal } = await office({ commitsAtOnce: false });
+  await give('lr');
+  journal.commit();
+  await jo.append(inbox, [message('second')]);
+  await guest.settled();
+  guest.findFolder(THEIR_INBOX, 'r');
+  let isSettled = false;
+  const settled = guest.settled().then(() => (isSettled = true));
+  await settle();
+  assert.equal(isSettled, false);
+  journal.commit();
+  await settled;
+});
+
+test('account: a view stands still until its news are taken, is searched as it stands, and is lost with the right', async () => {
+  const { jo, guest, inbox, give } = await office();
+  await give('lr');
+  const view = new FolderView(guest, inbox);
+  const found = async () => [...(await searchFolder(guest, view, { key: 'subject', text: 'second' }))];
+  await jo.append(inbox, [message('second')]);
+  assert.deepEqual([[...view.uids], await found()], [[1], []]);
+  assert.deepEqual([view.takeAdded(), await found(), view.isLost], [[2], [2], false]);
+  await give('l');
+  assert.equal(view.isLost, true);
+});
