@@ -26,3 +26,16 @@ test('continuity: a command was done and is forgotten, and the next copy dies to
   await third.session.resume(told.at(-1) as ToldAtRest, said);
   assert.match(await third.say(line), /^\* BYE Nobody knows /);
 });
+
+test('continuity: the next copy takes no change when it hears an APPEND again: the client hears BYE, and not NO', async () => {
+  const world = await makeWorld({ formatLevel: 5 });
+  const told: ToldAtRest[] = [];
+  const options = { connectionId: Buffer.alloc(16, 3), onRest: (state: ToldAtRest) => told.push(state) };
+  await new Client(world, options).say('a NOOP');
+  world.journal.isBusy = true;
+  const line = `b APPEND INBOX ${literal('x')}`;
+  const next = new Client(world, options);
+  await next.session.resume(told.at(-1) as ToldAtRest, { repeatedBytes: line.length + 2, invited: 0 });
+  assert.match(await next.say(line), /^\* BYE Nobody knows /);
+  assert.match(await new Client(world, options).say(line), /^b NO \[UNAVAILABLE\]/, 'said for the first time');
+});

@@ -20,7 +20,17 @@ interface Asked {
 
 type Port = Pick<ChangePort, 'bringIn' | 'committed' | 'present' | 'giveWay'>;
 
-export async function appendMessages(port: Port, given: Asked): Promise<AppendResult> {
+export async function appendMessages(port: Port, asked: Asked): Promise<AppendResult> {
+  try {
+    return await append(port, asked);
+  } catch (error) {
+    // A refusal would promise that the messages never appear, whether it is the mailbox's, the disk's or the mode's.
+    if (isProblem(error) && error.code !== 'NotActive') refuseSaidBefore(asked.once);
+    throw error;
+  }
+}
+
+async function append(port: Port, given: Asked): Promise<AppendResult> {
   // A later epoch may have heard it first, and keeps no id for it. So the lease is checked before, too: what a
   // superseded copy logs comes back from its quarantine.
   if (given.once?.saidSinceLsn !== undefined) await port.committed(port.present().queries.tally.appliedLsn);
@@ -46,13 +56,7 @@ function planAgain(present: Present, asked: Asked, once: Once): Plan<CommandAnsw
   const back = asked.messages.filter((_, index) => present.queries.delivery(returnIdOfCommand(once, index)));
   if (back.length === asked.messages.length) return { facts: [], result: { uidValidity: 0, pairs: [] } };
   if (back.length > 0) refuseSaidBefore(once);
-  try {
-    return plan(present, asked, rememberedFromMs(present));
-  } catch (error) {
-    // NO would promise that the messages never appear.
-    if (isProblem(error)) refuseSaidBefore(once);
-    throw error;
-  }
+  return plan(present, asked, rememberedFromMs(present));
 }
 
 function plan(present: Present, { folderId, messages, once }: Asked, repeatedMs: number): Plan<CommandAnswer> {
