@@ -2,6 +2,7 @@
  * What an administrator changes while everything runs, on real processes: the networks between the nodes, and a node
  * that is evicted while it is dead.
  */
+
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { test } from 'node:test';
@@ -10,6 +11,7 @@ import { Demo, HUB, NODES, otherNode, STORAGE_GROUP } from '../support/demo.ts';
 import { fullCheck } from '../support/full-check.ts';
 import { faultsOf } from '../support/history-check.ts';
 import { untilHostShows } from '../support/host-console.ts';
+import { lastWords } from '../support/last-words.ts';
 import { Load } from '../support/load.ts';
 import { runHoldfast } from '../support/program.ts';
 import { readMailbox } from '../support/read-mail.ts';
@@ -76,7 +78,7 @@ test('administration: a network between the nodes is enabled, preferred and take
   await untilLogTakes((connections) => connections === 0);
   await untilNetworks(demo, ['Public mixed Up', 'Private private Up']);
 
-  assert.equal(await demo.waitUntilHealthy(), active);
+  assert.equal(await demo.waitUntilHealthy(), active, `nobody has taken over\n${lastWords(demo.folder)}`);
   await load.hold();
   const [after] = await demo.cmdlet('Get-StorageGroup');
   assert.equal(after?.['Epoch'], before?.['Epoch'], 'the same activation all the time');

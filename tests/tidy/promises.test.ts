@@ -28,6 +28,7 @@ const table: readonly [sentence: string, file: string, story: string][] = [
   ['An SMTP 250 after the data', GUARANTEES, 'guarantee: Success comes last:'],
   ['No setting answers earlier', MODES, 'guarantee: No setting answers earlier:'],
   ['An error means', GUARANTEES, 'guarantee: An error means: not done:'],
+  ['An error means', 'src/access/imap/continuity.test.ts', 'continuity: the next copy takes no change'],
   ['No answer means', GUARANTEES, 'guarantee: No answer means: unknown:'],
   ['Each message that is answered 250', GUARANTEES, 'guarantee: Each message that is answered 250 arrives, once:'],
   ['Each message that is answered 250', DELIVERY, 'delivery: the same message twice, both answered:'],
@@ -150,6 +151,16 @@ const table: readonly [sentence: string, file: string, story: string][] = [
   ['When it follows again', QUARANTINE, 'S20: the old active copy returns:'],
   ['What is there already', QUARANTINE, 'S20: mail that the dumpster has brought back already:'],
   ['What is there already', QUARANTINE, 'S20: a message that was deleted in the moments that were lost:'],
+  [
+    "The active copy's database waits",
+    'src/replication/active/database-gate.test.ts',
+    'database gate: async: a copy goes away long after',
+  ],
+  [
+    'If a takeover loses records that its database has',
+    'tests/scenarios/missed-epochs.test.ts',
+    'C9: async, a copy has led alone',
+  ],
   [
     'Deliveries accepted more than 7 days',
     'src/store/delivery/divergent-tail.test.ts',

@@ -1,5 +1,5 @@
 /**
- * A search with the help of the content index. Of each text among the criteria the index says which messages contain it,
+ * A search by the content index. Of each text among the criteria the index says which messages contain it,
  * and for which it cannot tell; only the latter are read. So the answer is exactly the one that reading every message
  * would give (RFC 3501 6.4.4: a substring, wherever it stands), and a search for a word reads nothing.
  *
