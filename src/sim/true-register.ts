@@ -1,4 +1,7 @@
-/** The register as nobody in the cluster can see it: what a majority of the votes has stored at this moment. */
+/**
+ * The register as nobody in the cluster can see it: what a majority of the votes has stored at this moment. A vote that
+ * is written and not synced does not count: it has answered nobody, and a loss of power may take it back.
+ */
 import { isProblem } from '../base/problem.ts';
 import type { RegisterDocument } from '../cluster/register/register-document.ts';
 import { parseRegisterValue } from '../cluster/register/register-value.ts';
@@ -40,7 +43,7 @@ export class TrueRegister {
   /** The newest value that a majority has accepted; it stays chosen whatever becomes of the votes. */
   chosen(): RegisterDocument | undefined {
     if (this.#moving !== undefined) return this.#moving.chosen;
-    const stamps = this.disks.map((disk) => disk.stampOf(this.#voteFile));
+    const stamps = this.disks.map((disk) => this.#stampOf(disk));
     if (stamps.every((stamp, index) => stamp === this.#stamps[index])) return this.#last?.document;
     this.#stamps = stamps;
     const accepted = this.disks.flatMap((disk) => this.#acceptedOn(disk) ?? []);
@@ -98,8 +101,13 @@ export class TrueRegister {
     return this.#parsed.document;
   }
 
+  /** Under some planted bugs no file of a vote is ever durable: then it counts as it stands. */
+  #stampOf(disk: SimulatedDisk): number {
+    return disk.durableStampOf(this.#voteFile) || disk.stampOf(this.#voteFile);
+  }
+
   #acceptedOn(disk: SimulatedDisk): Accepted | undefined {
-    const stamp = disk.stampOf(this.#voteFile);
+    const stamp = this.#stampOf(disk);
     const known = this.#read.get(disk);
     if (known?.stamp === stamp) return known.accepted;
     const accepted = this.#readAccepted(disk);
@@ -111,8 +119,9 @@ export class TrueRegister {
   #readAccepted(disk: SimulatedDisk): Accepted | undefined {
     const size = disk.size(this.#voteFile);
     if (size === undefined) return undefined;
+    const bytes = disk.durable(this.#voteFile) ?? disk.read(this.#voteFile, 0, size);
     try {
-      return this.#decoders.get(disk)?.(disk.read(this.#voteFile, 0, size)).accepted;
+      return this.#decoders.get(disk)?.(bytes).accepted;
     } catch (error) {
       if (isProblem(error)) return undefined;
       throw error;
