@@ -24,7 +24,7 @@ export interface ClusterTiming {
   readonly peekTimeoutMs: number;
   /** How long the active copy may take to let its log drain to the target of a planned move. */
   readonly drainTimeoutMs: number;
-  /** A host that gave a storage group up leaves it to others for this long. */
+  /** A host that gave a storage group up leaves it to others for this long, if one of them may lead. */
   readonly abstainMs: number;
   /** A second death of a copy's process within this time gives its storage group up (case 18). */
   readonly restartPeriodMs: number;

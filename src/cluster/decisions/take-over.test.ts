@@ -45,6 +45,13 @@ test('take over: given up: at once; but not by the one that gave it up, for a wh
   assert.equal(decide({ host: 'A', group, facts: { stoodStillMs: 900, isAbstaining: true } }).kind, 'wait');
 });
 
+test('take over: given up by the only copy that may lead: it takes the group back after the grace', () => {
+  const kindOf = (inSync: string[], stoodStillMs: number) =>
+    decide({ host: 'A', group: { active: null, givenUpBy: 'A', inSync }, facts: { stoodStillMs, isAbstaining: true } })
+      .kind;
+  assert.deepEqual([kindOf(['A'], 1_899), kindOf(['A'], 1_900), kindOf(['A', 'B'], 4_000)], ['wait', 'take', 'wait']);
+});
+
 test('take over: the owner restarted: no grace, the set stays', () => {
   const decision = decide({ host: 'A', facts: { stoodStillMs: 0 } });
   assert.deepEqual(decision, { kind: 'take', how: 'owner-restart', inSync: ['A', 'B'], lossy: null });

@@ -99,7 +99,7 @@ function decideOwnership(facts: TakeOverFacts, timing: ClusterTiming): TakeOverD
   if (!activatesItself(group, facts.copy)) {
     return { kind: 'wait', reason: 'it is activated by hand, with Restore-StorageGroupCopy' };
   }
-  if (facts.isAbstaining)
+  if (abstains(facts, group, timing))
     return { kind: 'wait', reason: 'it was given up here a moment ago, for another copy to lead' };
   if (group.inSync.includes(facts.copy)) return take(facts, group, 'in-sync', null);
   if (group.mode !== 'async') {
@@ -162,6 +162,12 @@ export function mayBeInherited(group: StorageGroupRecord, owner: string): boolea
  */
 function makesWayForStandby(group: StorageGroupRecord, owner: string): boolean {
   return activatesItself(group, owner) && group.copies.some((copy) => traitsOf(group, copy).standby !== undefined);
+}
+
+/** Where no other copy may lead, waiting helps nobody. The pause that is left keeps a failing copy from spinning. */
+function abstains(facts: TakeOverFacts, group: StorageGroupRecord, timing: ClusterTiming): boolean {
+  const isForOthers = mayBeInherited(group, facts.copy) || makesWayForStandby(group, facts.copy);
+  return facts.isAbstaining && (isForOthers || facts.stoodStillMs < timing.graceMs);
 }
 
 function isUnready(obstacle: MayNotMount): boolean {
