@@ -3,14 +3,13 @@
  * as a client's APPEND would bring them, by ordinary records, so they reach every copy and count for the limits; those
  * that were delivered once bring along by whom and from where.
  */
-import { ByteReader, ByteWriter } from '../base/bytes.ts';
-import { Problem } from '../base/problem.ts';
+import * as b from '../base/binary.ts';
 import type { AnswerOf, QuestionOf } from '../base/wire/method.ts';
 import { directoryLimits } from '../copy-api/limits.ts';
 import { messageMethods } from '../copy-api/message-methods.ts';
 import { MAX_KEYWORDS, MAX_UID } from '../mail/limits.ts';
 import { parseMessage } from '../mail/message/mime.ts';
-import { readDate, readOptionalString, writeDate, writeOptionalString } from '../store/database/fact-fields.ts';
+import { date, sourceFields } from '../store/database/fact-fields.ts';
 import type { Folder, MessageSource, NewMessage } from '../store/mail-store.ts';
 import { type CopyAnswer, type CopyStore, committed, mailboxAt } from './committed.ts';
 
@@ -21,12 +20,29 @@ export interface MessageImport {
   readonly messages: readonly Omit<NewMessage, 'structure'>[];
 }
 
+const importedMessage = b.struct({
+  flags: b.u32,
+  keywords: b.list(b.string, MAX_KEYWORDS),
+  internalDateMs: date,
+  bytes: b.mapped(
+    b.bytes,
+    (bytes: Buffer) => bytes,
+    (view): Buffer => Buffer.from(view),
+  ),
+  source: b.struct(sourceFields),
+});
+export const messageImport = b.struct({
+  address: b.string,
+  folderName: b.string,
+  messages: b.list(importedMessage, directoryLimits.maxImportedMessages),
+});
+
 export type MailboxContents = AnswerOf<typeof messageMethods.contents>;
 
 export const mergeAnswers: readonly CopyAnswer[] = [
   committed(messageMethods.contents, contentsOf),
   committed(messageMethods.importMessages, async (store, body) => {
-    const { address, folderName, messages } = decodeImport(body);
+    const { address, folderName, messages } = b.decode(messageImport, body);
     const folder = await folderFor(store, mailboxAt(store, address).id, folderName);
     const parsed = messages.map((message) => ({ ...message, structure: parseMessage(message.bytes) }));
     await store.append(folder.id, parsed);
@@ -65,39 +81,10 @@ export async function folderFor(store: CopyStore, mailbox: number, name: string)
 
 export function encodeImport({ address, folderName, messages }: MessageImport): Buffer {
   const roomBytes = messages.reduce((sum, { bytes, source }) => sum + bytes.length + roomFor(source) + 256, 4_096);
-  const writer = new ByteWriter(roomBytes).string(address).string(folderName).varint(messages.length);
-  for (const { flags, keywords, internalDateMs, bytes, source } of messages) {
-    writer.u32(flags).varint(keywords.length);
-    for (const keyword of keywords) writer.string(keyword);
-    writeDate(writer, internalDateMs).bytes(bytes);
-    writeOptionalString(writer, source?.sender ?? null);
-    writeOptionalString(writer, source?.trace ?? null);
-  }
-  return writer.finish();
+  const sourced = messages.map((message) => ({ ...message, source: message.source ?? { sender: null, trace: null } }));
+  return b.encode(messageImport, { address, folderName, messages: sourced }, roomBytes);
 }
 
 function roomFor(source: MessageSource | undefined): number {
   return 4 * ((source?.sender?.length ?? 0) + (source?.trace?.length ?? 0));
-}
-
-/** Problem('Malformed') */
-export function decodeImport(encoded: Uint8Array): MessageImport {
-  const reader = new ByteReader(encoded);
-  const address = reader.string();
-  const folderName = reader.string();
-  const messages = Array.from({ length: countWithin(reader, directoryLimits.maxImportedMessages) }, () => ({
-    flags: reader.u32(),
-    keywords: Array.from({ length: countWithin(reader, MAX_KEYWORDS) }, () => reader.string()),
-    internalDateMs: readDate(reader),
-    bytes: Buffer.from(reader.bytes()),
-    source: { sender: readOptionalString(reader), trace: readOptionalString(reader) },
-  }));
-  reader.end();
-  return { address, folderName, messages };
-}
-
-function countWithin(reader: ByteReader, limit: number): number {
-  const count = reader.count();
-  if (count > limit) throw new Problem('Malformed', `Cannot read a list: ${count} items exceed ${limit}`);
-  return count;
 }

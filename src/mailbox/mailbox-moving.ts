@@ -2,27 +2,22 @@
  * What the active copies answer about a mailbox on its way from one storage group to another
  * (copy-api/moving-methods.ts), and the pages in which its messages travel.
  */
-import { ByteReader, ByteWriter } from '../base/bytes.ts';
+import * as b from '../base/binary.ts';
 import { type Checked, decodeBody } from '../base/wire/method.ts';
 import { movingMethods, placeSchema } from '../copy-api/moving-methods.ts';
 import { MAX_UID } from '../mail/limits.ts';
-import {
-  readBoolean,
-  readDate,
-  readFlags,
-  readList,
-  readOptionalString,
-  readUid,
-  writeBoolean,
-  writeDate,
-  writeFlags,
-  writeList,
-  writeOptionalString,
-} from '../store/database/fact-fields.ts';
+import { contentFields, date, flagFields, sourceFields, uid } from '../store/database/fact-fields.ts';
 import type { MovedMessage, MovedMessages } from '../store/moving/moving-mailbox.ts';
 import { type CopyAnswer, committed } from './committed.ts';
 
 type Place = Checked<typeof placeSchema>;
+
+const contents = b.optional(b.struct({ ...contentFields, ...sourceFields }), undefined);
+const page = b.struct({
+  from: b.mapped(b.string, JSON.stringify, (json): Place => decodeBody(placeSchema, Buffer.from(json))),
+  throughUid: b.mapped(b.varint, Number, (through) => Math.min(MAX_UID, through)),
+  messages: b.list(b.struct({ uid, ...flagFields, internalDateMs: date, removedMs: b.varint, contents })),
+});
 
 export const movingAnswers: readonly CopyAnswer[] = [
   committed(movingMethods.describeMailbox, ({ departing }, { guid }) => departing.describe(guid)),
@@ -43,7 +38,7 @@ export const movingAnswers: readonly CopyAnswer[] = [
 
   committed(movingMethods.prepareMailbox, ({ arriving }, { mailbox, from }) => arriving.prepare(mailbox, from)),
   committed(movingMethods.takeMessages, async ({ arriving }, body) => {
-    const { from, messages, throughUid } = decodeMessages(body);
+    const { from, messages, throughUid } = b.decode(page, body);
     await arriving.takeMessages(from, messages);
     return { throughUid };
   }),
@@ -51,7 +46,7 @@ export const movingAnswers: readonly CopyAnswer[] = [
     missing: await arriving.takeOutline(place, outline),
   })),
   committed(movingMethods.takeItems, async ({ arriving }, body) => {
-    const { from, messages, throughUid } = decodeMessages(body);
+    const { from, messages, throughUid } = b.decode(page, body);
     await arriving.takeItems(from, messages);
     return { throughUid };
   }),
@@ -62,45 +57,11 @@ export const movingAnswers: readonly CopyAnswer[] = [
 
 function encodeMessages(from: Place, { messages, throughUid }: MovedMessages): Buffer {
   const roomBytes = messages.reduce((sum, { contents }) => sum + 256 + lengthOf(contents), 4_096);
-  const writer = new ByteWriter(roomBytes).string(JSON.stringify(from)).varint(throughUid);
-  writeList(writer, messages, ({ uid, flags, keywords, internalDateMs, removedMs, contents }) => {
-    writeFlags(writer.varint(uid), flags, keywords);
-    writeBoolean(writeDate(writer, internalDateMs).varint(removedMs), contents !== undefined);
-    if (contents === undefined) return;
-    writer.bytes(contents.structure).bytes(contents.bytes);
-    writeOptionalString(writer, contents.sender);
-    writeOptionalString(writer, contents.trace);
-  });
-  return writer.finish();
+  return b.encode(page, { from, throughUid, messages }, roomBytes);
 }
 
 function lengthOf(contents: MovedMessage['contents']): number {
   if (contents === undefined) return 0;
   const { structure, bytes, sender, trace } = contents;
   return structure.length + bytes.length + 4 * ((sender?.length ?? 0) + (trace?.length ?? 0));
-}
-
-/** Problem('Malformed') */
-function decodeMessages(encoded: Uint8Array): MovedMessages & { readonly from: Place } {
-  const reader = new ByteReader(encoded);
-  const from = decodeBody(placeSchema, Buffer.from(reader.string()));
-  const throughUid = Math.min(MAX_UID, reader.varint());
-  const messages = readList(reader, () => ({
-    uid: readUid(reader),
-    ...readFlags(reader),
-    internalDateMs: readDate(reader),
-    removedMs: reader.varint(),
-    contents: readBoolean(reader) ? readContents(reader) : undefined,
-  }));
-  reader.end();
-  return { from, messages, throughUid };
-}
-
-function readContents(reader: ByteReader): NonNullable<MovedMessage['contents']> {
-  return {
-    structure: reader.bytes(),
-    bytes: reader.bytes(),
-    sender: readOptionalString(reader),
-    trace: readOptionalString(reader),
-  };
 }

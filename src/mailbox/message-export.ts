@@ -2,19 +2,16 @@
  * Messages of a mailbox with all that is known of them, page by page, for who writes them to files. Only hosts that
  * have copies get them: they hold all mail anyway.
  */
-import { ByteReader, ByteWriter } from '../base/bytes.ts';
+import * as b from '../base/binary.ts';
 import { messageMethods } from '../copy-api/message-methods.ts';
 import { MAX_UID } from '../mail/limits.ts';
-import { readDate, readList, writeDate, writeList } from '../store/database/fact-fields.ts';
+import { date, flagFields, uid } from '../store/database/fact-fields.ts';
 import { committed } from './committed.ts';
 
-export interface ExportedMessage {
-  readonly uid: number;
-  readonly flags: number;
-  readonly keywords: readonly string[];
-  readonly internalDateMs: number;
-  readonly bytes: Buffer;
-}
+const exportedMessage = b.struct({ uid, ...flagFields, internalDateMs: date, bytes: b.bytes });
+export type ExportedMessage = b.ValueOf<typeof exportedMessage>;
+/** An empty one: the folder has no more. */
+export const exportedPage = b.list(exportedMessage);
 
 /** A page ends behind the message with which it is this long. */
 const PAGE_BYTES = 1024 * 1024;
@@ -28,28 +25,5 @@ export const exportAnswer = committed(messageMethods.exportMessages, (store, { f
     page.push({ ...row, bytes: store.body(row.bodyId) });
     sizeBytes += row.sizeBytes;
   }
-  return encodePage(page);
+  return b.encode(exportedPage, page, sizeBytes + 256 * (page.length + 1));
 });
-
-function encodePage(page: readonly ExportedMessage[]): Buffer {
-  const writer = new ByteWriter(page.reduce((sum, { bytes }) => sum + bytes.length + 256, 256));
-  writeList(writer, page, ({ uid, flags, keywords, internalDateMs, bytes }) => {
-    writeList(writer.varint(uid).varint(flags), keywords, (keyword) => writer.string(keyword));
-    writeDate(writer, internalDateMs).bytes(bytes);
-  });
-  return writer.finish();
-}
-
-/** None: the folder has no more. Problem('Malformed') */
-export function decodePage(encoded: Uint8Array): readonly ExportedMessage[] {
-  const reader = new ByteReader(encoded);
-  const page = readList(reader, () => ({
-    uid: reader.varint(),
-    flags: reader.varint(),
-    keywords: readList(reader, () => reader.string()),
-    internalDateMs: readDate(reader),
-    bytes: reader.bytes(),
-  }));
-  reader.end();
-  return page;
-}

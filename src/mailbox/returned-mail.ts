@@ -3,7 +3,7 @@
  * delivery is a delivery like any other. What a session had added goes to its folder, which is made
  * if it is not there, with its flags and date.
  */
-import { ByteReader, ByteWriter } from '../base/bytes.ts';
+import { decode } from '../base/binary.ts';
 import type { Clock } from '../base/clock.ts';
 import { Problem } from '../base/problem.ts';
 import { call, type Method } from '../base/wire/method.ts';
@@ -24,7 +24,7 @@ import {
 } from '../mail/transit/delivery.ts';
 import type { ReturnedMessage } from '../store/mail-store.ts';
 import { committed, mailboxAt } from './committed.ts';
-import { decodeImport, encodeImport, folderFor } from './mailbox-merge.ts';
+import { encodeImport, folderFor, messageImport } from './mailbox-merge.ts';
 
 export interface ReturnedMailOptions {
   readonly network: Network;
@@ -56,17 +56,15 @@ export async function returnMailTo(host: string, options: ReturnedMailOptions): 
     deliver: async (delivery) => decodeDeliveryResults(await ask(mailMethods.deliver, encodeDelivery(delivery))),
     put: async (place, { returnId, ...message }) => {
       const encoded = encodeImport({ ...place, messages: [message] });
-      const body = new ByteWriter(returnId.length + encoded.length).raw(returnId).raw(encoded).finish();
-      await ask(messageMethods.returnMessage, body);
+      await ask(messageMethods.returnMessage, Buffer.concat([returnId, encoded]));
     },
     close: () => channel.close('nothing more is to be brought back'),
   };
 }
 
 export const returnAnswer = committed(messageMethods.returnMessage, async (store, body) => {
-  const reader = new ByteReader(body);
-  const returnId = Buffer.from(reader.raw(deliveryLimits.idBytes));
-  const { address, folderName, messages } = decodeImport(reader.raw(reader.remaining));
+  const returnId = Buffer.from(body.subarray(0, deliveryLimits.idBytes));
+  const { address, folderName, messages } = decode(messageImport, body.subarray(deliveryLimits.idBytes));
   const [message] = messages;
   if (message === undefined || messages.length > 1)
     throw new Problem('Malformed', 'Cannot bring back mail: an id is of one message');

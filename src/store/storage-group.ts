@@ -25,7 +25,7 @@ import { type Checkpoint, commitStore } from './commit.ts';
 import type { ChangePort } from './database/change-port.ts';
 import type { Database } from './database/database.ts';
 import type { Journal } from './database/journal.ts';
-import { planMigrations } from './database/migration-facts.ts';
+import { planMigrations } from './database/migrations.ts';
 import { runsOf } from './database/uid-ranges.ts';
 import { InboxEnds } from './delivery/inbox-ends.ts';
 import { PlainMailboxes } from './delivery/plain-mailboxes.ts';

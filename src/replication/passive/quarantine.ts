@@ -13,6 +13,7 @@ import { type Clock, sleep } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { epochOf } from '../../base/lsn.ts';
 import { isProblem, messageOf, Problem } from '../../base/problem.ts';
+import type { AppendedMessage } from '../../store/database/fact-fields.ts';
 import {
   DivergentTail,
   type MailPlace,
@@ -20,8 +21,9 @@ import {
   type TailMessage,
   type TailMessageState,
 } from '../../store/delivery/divergent-tail.ts';
-import type { AppendedMessage, Fact, MergedMessage } from '../../store/facts.ts';
+import type { Fact } from '../../store/facts.ts';
 import type { Delivery, DeliveryResult, ReturnedMessage } from '../../store/mail-store.ts';
+import type { MergedMessage } from '../../store/messages/message-facts.ts';
 import { Queries } from '../../store/queries.ts';
 import type { CopyFiles, Store } from '../copy-files.ts';
 import type { CopyStorage } from '../copy-storage.ts';

@@ -8,8 +8,8 @@
 
 import type { Database } from '../database/database.ts';
 import type { FurtherRecipients } from '../delivery/further-recipients.ts';
-import type { AnnotationsSet } from '../keeping/keeping-facts.ts';
-import type { NamedAddress, TakersSet } from '../people/people-facts.ts';
+import type { FactOf } from '../facts.ts';
+import type { NamedAddress } from '../people/people-facts.ts';
 import {
   ARRIVING,
   ELSEWHERE,
@@ -128,7 +128,7 @@ export class AnnotatedPeople extends PeopleRows {
     return names;
   }
 
-  setRecipients({ mailboxId, keepsCopy, recipientIds: takerIds }: TakersSet): void {
+  setRecipients({ mailboxId, keepsCopy, recipientIds: takerIds }: FactOf<'TakersSet'>): void {
     const value = takerIds.length === 0 ? null : Buffer.from(JSON.stringify({ keepsCopy, takerIds }));
     this.people.set(mailboxId, RECIPIENTS, value);
   }
@@ -137,7 +137,7 @@ export class AnnotatedPeople extends PeopleRows {
     this.people.set(0, `group ${id}`, Buffer.alloc(0));
   }
 
-  note({ mailboxId, ownerId, values }: AnnotationsSet): void {
+  note({ mailboxId, ownerId, values }: FactOf<'AnnotationsSet'>): void {
     for (const { name, value } of values) (ownerId === PEOPLE ? this.people : this.senders).set(mailboxId, name, value);
   }
 

@@ -6,7 +6,7 @@ import { isProblem } from '../../base/problem.ts';
 import { SeededRandom } from '../../base/random.ts';
 import { Packs } from '../bodies/packs.ts';
 import { Database } from '../database/database.ts';
-import { planMigrations } from '../database/migration-facts.ts';
+import { planMigrations } from '../database/migrations.ts';
 import { SCHEMA_VERSION } from '../database/schema.ts';
 import { encodeFact } from '../facts.ts';
 import { checkRows } from '../maintenance/check-database.ts';

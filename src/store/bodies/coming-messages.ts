@@ -8,8 +8,8 @@
 import type { Database, Tally } from '../database/database.ts';
 import { impossible } from '../database/record-problem.ts';
 import { SCHEMA_VERSION_WITH_PIECES } from '../database/schema.ts';
+import type { FactOf } from '../facts.ts';
 import { type BodyPlace, PACK_HEAD_BYTES, type Packs, takePackBelow } from './packs.ts';
-import type { MessagePiece } from './piece-facts.ts';
 
 export class ComingMessages {
   readonly #database: Database;
@@ -22,7 +22,7 @@ export class ComingMessages {
     this.#packs = packs;
   }
 
-  add(piece: MessagePiece): void {
+  add(piece: FactOf<'MessagePiece'>): void {
     this.#settled = undefined;
     this.#database.takeSchemaStep(SCHEMA_VERSION_WITH_PIECES);
     const { tally } = this.#database;

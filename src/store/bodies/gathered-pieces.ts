@@ -2,15 +2,15 @@
  * Puts large messages together again for whoever reads records and not the database: a repair, and the quarantine of a
  * copy.
  */
-import type { Fact } from '../facts.ts';
+import type { Fact, FactOf } from '../facts.ts';
 import { carriedMessages, withBytes } from './carried-messages.ts';
-import { cameInPieces, type MessagePiece } from './piece-facts.ts';
+import { cameInPieces } from './piece-facts.ts';
 
 export class GatheredPieces {
   /** By the message's id; each list is without a gap. */
   readonly #messages = new Map<number, { readonly sizeBytes: number; readonly pieces: Buffer[]; length: number }>();
 
-  add({ isFirst, bodyId, sizeBytes, offset, bytes }: MessagePiece): void {
+  add({ isFirst, bodyId, sizeBytes, offset, bytes }: FactOf<'MessagePiece'>): void {
     if (isFirst) this.#messages.clear();
     if (offset === 0) this.#messages.set(bodyId, { sizeBytes, pieces: [], length: 0 });
     const message = this.#messages.get(bodyId);

@@ -1,121 +1,59 @@
-/** The fields that facts are made of, as bytes: what every kind of record writes and reads the same way. */
-import type { ByteReader, ByteWriter } from '../../base/bytes.ts';
-import { Problem } from '../../base/problem.ts';
+/** The fields that facts are made of: what every kind of record writes and reads the same way. */
+import * as b from '../../base/binary.ts';
 import { MAX_UID } from '../../mail/limits.ts';
+import { deliveryLimits } from '../../mail/transit/delivery.ts';
 import { MAX_FLAGS } from '../limits.ts';
 
-export function writeList<T>(writer: ByteWriter, items: readonly T[], write: (item: T) => unknown): void {
-  writer.varint(items.length);
-  for (const item of items) write(item);
+/** A kind of record. `level`: the format level of the cluster from which on it is written; absent: the first. */
+export interface Kind {
+  readonly kind: number;
+  readonly level?: number;
+  readonly fields: b.Fields;
 }
 
-export function readList<T>(reader: ByteReader, read: () => T): T[] {
-  const items: T[] = [];
-  for (let left = reader.count(); left > 0; left--) items.push(read());
-  return items;
-}
+/** The facts of a table of kinds, by their type. */
+export type FactsOf<K extends Readonly<Record<string, Kind>>> = {
+  [T in keyof K]: { readonly type: T } & b.ValuesOf<K[T]['fields']>;
+}[keyof K];
+
+export const id = b.varint;
+export const deliveryId = b.raw(deliveryLimits.idBytes);
+export const optionalString = b.optional(b.string, null);
+export const optionalNumber = b.optional(b.varint, null);
+export const guid = b.mapped(
+  b.raw(16),
+  (hex: string) => Buffer.from(hex, 'hex'),
+  (bytes) => bytes.toString('hex'),
+);
 
 /** A message may be dated before 1970: the sign is in the lowest bit. */
-export function writeDate(writer: ByteWriter, dateMs: number): ByteWriter {
-  return writer.varint(dateMs < 0 ? -dateMs * 2 - 1 : dateMs * 2);
-}
+export const date = b.mapped(
+  b.varint,
+  (dateMs: number) => (dateMs < 0 ? -dateMs * 2 - 1 : dateMs * 2),
+  (code) => (code % 2 === 0 ? code / 2 : -(code + 1) / 2),
+);
 
-export function readDate(reader: ByteReader): number {
-  const code = reader.varint();
-  return code % 2 === 0 ? code / 2 : -(code + 1) / 2;
-}
-
-export function writeBoolean(writer: ByteWriter, value: boolean): void {
-  writer.u8(value ? 1 : 0);
-}
-
-export function readBoolean(reader: ByteReader): boolean {
-  const value = reader.u8();
-  if (value > 1) throw new Problem('Malformed', `Cannot read a yes or no: ${value}`);
-  return value === 1;
-}
-
-export function writeOptionalString(writer: ByteWriter, text: string | null): void {
-  writeBoolean(writer, text !== null);
-  if (text !== null) writer.string(text);
-}
-
-export function readOptionalString(reader: ByteReader): string | null {
-  return readBoolean(reader) ? reader.string() : null;
-}
-
-export function readUid(reader: ByteReader): number {
-  const uid = uidBelowMax(reader.varint());
-  if (uid === 0) throw new Problem('Malformed', 'Cannot read a UID: it is 0');
-  return uid;
-}
-
-export function uidBelowMax(uid: number): number {
-  if (uid > MAX_UID) throw new Problem('Malformed', `Cannot read a UID: ${uid} is above 2^32-1`);
-  return uid;
-}
-
-export function writeFlags(writer: ByteWriter, flags: number, keywords: readonly string[]): void {
-  writeList(writer.varint(flags), keywords, (keyword) => writer.string(keyword));
-}
-
-export function readFlags(reader: ByteReader): { flags: number; keywords: string[] } {
-  const flags = reader.varint();
-  if (flags > MAX_FLAGS) throw new Problem('Malformed', `Cannot read flags: ${flags} has bits that do not exist`);
-  return { flags, keywords: readList(reader, () => readKeyword(reader)) };
-}
+export const uidOrZero = b.checked('a UID', b.varint, (value) => value > MAX_UID && `${value} is above 2^32-1`);
+export const uid = b.checked('a UID', uidOrZero, (value) => value === 0 && 'it is 0');
 
 /** The database joins keywords with spaces, so none may be empty or hold one. */
-function readKeyword(reader: ByteReader): string {
-  const keyword = reader.string();
-  if (keyword === '' || keyword.includes(' ')) throw new Problem('Malformed', 'Cannot read a keyword: it is no atom');
-  return keyword;
-}
+export const flagFields = {
+  flags: b.checked('flags', b.varint, (flags) => flags > MAX_FLAGS && `${flags} has bits that do not exist`),
+  keywords: b.list(b.checked('a keyword', b.string, (word) => (word === '' || word.includes(' ')) && 'it is no atom')),
+};
 
-export interface AppendedMessage {
-  readonly uid: number;
-  readonly bodyId: number;
-  readonly flags: number;
-  readonly keywords: readonly string[];
-  readonly internalDateMs: number;
-  readonly structure: Buffer;
-  readonly bytes: Buffer;
-}
-
-export function writeAppended(writer: ByteWriter, message: AppendedMessage): void {
-  writer.varint(message.uid).varint(message.bodyId);
-  writeFlags(writer, message.flags, message.keywords);
-  writeDate(writer, message.internalDateMs).bytes(message.structure).bytes(message.bytes);
-}
-
-export function readAppended(reader: ByteReader): AppendedMessage {
-  return {
-    uid: readUid(reader),
-    bodyId: reader.varint(),
-    ...readFlags(reader),
-    internalDateMs: readDate(reader),
-    structure: reader.bytes(),
-    bytes: reader.bytes(),
-  };
-}
+export const envelopeFields = { deliveryId, acceptedMs: b.varint, sender: b.string, trace: b.string };
+/** `structure`: as of mail/message/structure-codec.ts. */
+export const contentFields = { structure: b.bytes, bytes: b.bytes };
+/** Of a message that was delivered once. */
+export const sourceFields = { sender: optionalString, trace: optionalString };
+export const appendedFields = { uid, bodyId: id, ...flagFields, internalDateMs: date, ...contentFields };
+export type AppendedMessage = b.ValuesOf<typeof appendedFields>;
 
 /** `count` messages with consecutive UIDs from `source` on get consecutive UIDs from `target` on. */
-export interface UidPairs {
-  readonly source: number;
-  readonly target: number;
-  readonly count: number;
-}
-
-export function writeUidPairs(writer: ByteWriter, pairs: readonly UidPairs[]): void {
-  writeList(writer, pairs, (pair) => writer.varint(pair.source).varint(pair.target).varint(pair.count));
-}
-
-export function readUidPairs(reader: ByteReader): UidPairs[] {
-  return readList(reader, () => {
-    const pair = { source: readUid(reader), target: readUid(reader), count: reader.varint() };
-    uidBelowMax(pair.source + pair.count);
-    uidBelowMax(pair.target + pair.count);
-    if (pair.count === 0) throw new Problem('Malformed', 'Cannot read UID pairs: none are there');
-    return pair;
-  });
-}
+export const uidPairs = b.checked('UID pairs', b.struct({ source: uid, target: uid, count: b.varint }), (pairs) =>
+  pairs.count === 0
+    ? 'none are there'
+    : Math.max(pairs.source, pairs.target) + pairs.count > MAX_UID && 'one is above 2^32-1',
+);
+export type UidPairs = b.ValueOf<typeof uidPairs>;

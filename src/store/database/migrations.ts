@@ -10,7 +10,9 @@
  *
  * A step that was released never changes, down to its white space: databases are compared with its text.
  */
+
 import { neededLevel } from '../../base/format-levels.ts';
+import type { FactOf } from '../facts.ts';
 import { checksumColumn, type TableShape, table } from './table.ts';
 
 export interface Migration {
@@ -185,4 +187,9 @@ export function migratedTables(version: number): readonly MigratedTable[] {
 /** The steps that a database of this schema version has yet to take in a cluster of this format level. */
 export function missingMigrations(version: number, formatLevel: number): readonly Migration[] {
   return MIGRATIONS.filter((step) => step.version > version && step.level <= formatLevel);
+}
+
+/** What brings a database of this schema version up to a format level. */
+export function planMigrations(schemaVersion: number, formatLevel: number): readonly FactOf<'SchemaMigrated'>[] {
+  return missingMigrations(schemaVersion, formatLevel).map(({ version }) => ({ type: 'SchemaMigrated', version }));
 }

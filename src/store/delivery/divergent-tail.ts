@@ -9,14 +9,15 @@
 
 import { crc32 } from '../../base/checksum.ts';
 import type { UidRange } from '../../mail/uid-set.ts';
-import type { AppendedMessage, Fact, FactOf, MergedMessage, UidPairs } from '../facts.ts';
+import type { AppendedMessage, UidPairs } from '../database/fact-fields.ts';
+import type { Fact, FactOf } from '../facts.ts';
 import { RETURN_WITHIN_MS } from '../limits.ts';
 import { returnIdOf, returnIdOfCommand } from '../messages/append-facts.ts';
 import { mailboxesServed, remembersSince } from '../messages/delivery-memory.ts';
+import type { MergedMessage } from '../messages/message-facts.ts';
 import { isAboutToldMessages } from '../messages/told-messages.ts';
 import { VERSION_SETTING } from '../outbox/organisation-settings.ts';
 import type { Queries } from '../queries.ts';
-import type { MessageDelivered } from './delivery-facts.ts';
 import { returnedTo } from './plan-return.ts';
 
 /** What is known of one message of the tail without its bytes. */
@@ -145,7 +146,7 @@ export class DivergentTail {
     this.#noteChange(() => ({ lsn, type: 'Unknown', mailboxId: undefined, folderId: undefined, what }));
   }
 
-  #delivered(lsn: number, fact: MessageDelivered): void {
+  #delivered(lsn: number, fact: FactOf<'MessageDelivered'>): void {
     const returned = returnedTo(fact);
     this.#lastReturned = returned && { lsn, ...returned };
     if (!this.#isKept()) return;

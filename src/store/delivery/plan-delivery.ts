@@ -21,7 +21,7 @@ import {
 import { decodeTrace, encodeTrace } from '../../mail/transit/delivery-trace.ts';
 import { saysSpam } from '../../mail/transit/spam-status.ts';
 import { printTraceHeader, traceFields } from '../../mail/transit/trace-header.ts';
-import type { Fact } from '../facts.ts';
+import type { Fact, FactOf } from '../facts.ts';
 import { EARLIER_DELIVERY_INBOXES, MAX_DELIVERY_INBOXES, MAX_MESSAGE_BYTES } from '../limits.ts';
 import type { Mailbox } from '../mail-store.ts';
 import { mailboxesServed } from '../messages/delivery-memory.ts';
@@ -29,7 +29,7 @@ import type { Present } from '../messages/plan-folders.ts';
 import { messageTooLarge } from '../messages/plan-messages.ts';
 import { checkUidsLeft, deliveryProblem, quotaOf } from '../messages/room.ts';
 import { planOutgoing, whyNotOut } from '../outbox/plan-outgoing.ts';
-import { type DeliveryTarget, deliveredWithHeads, type MessageDelivered } from './delivery-facts.ts';
+import { type DeliveryTarget, deliveredWithHeads } from './delivery-facts.ts';
 import { recipientsOf } from './further-recipients.ts';
 import type { FolderEnd } from './inbox-ends.ts';
 
@@ -79,7 +79,7 @@ export function planDelivery(present: Present, delivery: Delivery): DeliveryPlan
   const nextBodyId = targets.length === 0 ? bodyId : bodyId + 1 + targets.length;
   const sentOn = elsewhere.size === 0 ? [] : planSendingOn(present, delivery, elsewhere, nextBodyId);
   if (targets.length === 0) return { facts: sentOn, results };
-  const fact: MessageDelivered = {
+  const fact: FactOf<'MessageDelivered'> = {
     type: 'MessageDelivered',
     deliveryId,
     acceptedMs,

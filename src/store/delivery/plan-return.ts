@@ -5,12 +5,12 @@
  * whoever deletes it in between has deleted it.
  */
 import { present as mustBe } from '../../base/assert.ts';
-import type { Fact } from '../facts.ts';
+import type { Fact, FactOf } from '../facts.ts';
 import type { Folder, ReturnedMessage } from '../mail-store.ts';
 import { rememberedFromMs } from '../messages/delivery-memory.ts';
 import type { Present } from '../messages/plan-folders.ts';
 import { planAppend } from '../messages/plan-messages.ts';
-import type { DeliveryTarget, MessageDelivered } from './delivery-facts.ts';
+import type { DeliveryTarget } from './delivery-facts.ts';
 
 /** Undefined when it came back already. Problem('MailboxFull' | 'FolderFull' | 'MessageTooLarge') */
 export function planReturn(present: Present, folder: Folder, message: ReturnedMessage): readonly Fact[] | undefined {
@@ -46,7 +46,7 @@ export function returnedTo({
   trace,
   acceptedMs,
   internalDateMs,
-}: MessageDelivered): DeliveryTarget | undefined {
+}: FactOf<'MessageDelivered'>): DeliveryTarget | undefined {
   const [target] = targets;
   const isDelivery = target?.head !== undefined || (trace !== '' && internalDateMs === acceptedMs);
   return isDelivery || targets.length > 1 ? undefined : target;

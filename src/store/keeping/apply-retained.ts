@@ -4,8 +4,9 @@ import { FLAG_DELETED } from '../../mail/flags.ts';
 import { BodyReferences } from '../bodies/body-references.ts';
 import type { Database } from '../database/database.ts';
 import { impossible } from '../database/record-problem.ts';
+import type { FactOf } from '../facts.ts';
 import type { FolderEvent } from '../mail-store.ts';
-import type { RestoredMessage, RetainedPurged } from './keeping-facts.ts';
+import type { RestoredMessage } from './keeping-facts.ts';
 
 export class RetainedWriter {
   readonly #bodies: BodyReferences;
@@ -23,7 +24,7 @@ export class RetainedWriter {
     this.#deleteRun = database.prepare('DELETE FROM retained WHERE folder = ? AND uid BETWEEN ? AND ?');
   }
 
-  purged(fact: RetainedPurged): FolderEvent[] {
+  purged(fact: FactOf<'RetainedPurged'>): FolderEvent[] {
     for (const { folderId, ranges } of fact.folders) {
       for (const range of ranges) {
         this.#bodies.release(folderId, range);

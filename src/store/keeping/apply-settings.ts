@@ -1,9 +1,8 @@
 /** The records about limits, rights and annotations, as rows. Part of apply.ts, the only writer. */
 import type { StatementSync } from 'node:sqlite';
 import type { Database } from '../database/database.ts';
-import type { FoldersDeleted } from '../facts.ts';
+import type { FactOf } from '../facts.ts';
 import type { FolderEvent } from '../mail-store.ts';
-import type { AnnotationsSet, MailboxLimitsSet, RightsSet } from './keeping-facts.ts';
 
 export class SettingsWriter {
   readonly #setLimits: StatementSync;
@@ -29,19 +28,19 @@ export class SettingsWriter {
     );
   }
 
-  limitsSet({ mailboxId, limits }: MailboxLimitsSet): FolderEvent[] {
+  limitsSet({ mailboxId, limits }: FactOf<'MailboxLimitsSet'>): FolderEvent[] {
     const { retentionMs, warningBytes, storageBytes, messages } = limits;
     this.#setLimits.run(mailboxId, retentionMs, warningBytes, storageBytes, messages);
     return [];
   }
 
-  rightsSet({ folderId, granteeId, rights }: RightsSet): FolderEvent[] {
+  rightsSet({ folderId, granteeId, rights }: FactOf<'RightsSet'>): FolderEvent[] {
     if (rights === '') this.#deleteRights.run(folderId, granteeId);
     else this.#setRights.run(folderId, granteeId, rights);
     return [];
   }
 
-  annotationsSet({ mailboxId, folderId, ownerId, values }: AnnotationsSet): FolderEvent[] {
+  annotationsSet({ mailboxId, folderId, ownerId, values }: FactOf<'AnnotationsSet'>): FolderEvent[] {
     for (const { name, value } of values) {
       if (value === null) this.#deleteAnnotation.run(mailboxId, folderId, ownerId, name);
       else this.#setAnnotation.run(mailboxId, folderId, ownerId, name, value);
@@ -50,7 +49,7 @@ export class SettingsWriter {
   }
 
   /** While the folders are still there. */
-  foldersDeleted({ folderIds }: FoldersDeleted): void {
+  foldersDeleted({ folderIds }: FactOf<'FoldersDeleted'>): void {
     for (const id of folderIds) {
       this.#forgetRights.run(id);
       this.#forgetAnnotations.run(id, id);

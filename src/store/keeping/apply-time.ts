@@ -3,8 +3,8 @@ import type { StatementSync } from 'node:sqlite';
 import type { Database } from '../database/database.ts';
 import { endPeriod, printPeriods } from '../database/passed-time.ts';
 import { PERIODS_ROW } from '../database/schema.ts';
+import type { FactOf } from '../facts.ts';
 import type { FolderEvent } from '../mail-store.ts';
-import type { TimePassed } from './keeping-facts.ts';
 import { KeepingQueries } from './keeping-queries.ts';
 
 export class TimeWriter {
@@ -20,7 +20,7 @@ export class TimeWriter {
     );
   }
 
-  passed({ passedMs, agedLsn }: TimePassed, lsn: number): FolderEvent[] {
+  passed({ passedMs, agedLsn }: FactOf<'TimePassed'>, lsn: number): FolderEvent[] {
     const { tally } = this.#database;
     const periods = endPeriod(this.#keeping.periods(), tally, { passedMs, endLsn: lsn });
     this.#setPeriods.run(printPeriods(periods));

@@ -6,7 +6,7 @@ import { Problem } from '../../base/problem.ts';
 import { parentNames } from '../../mail/mailbox-name.ts';
 import type { UidRange } from '../../mail/uid-set.ts';
 import { runsOf } from '../database/uid-ranges.ts';
-import type { Fact, FoldersCreated, MessagesExpunged } from '../facts.ts';
+import type { Fact, FactOf } from '../facts.ts';
 import { CHANGE_SLICE_MESSAGES, MAX_ANNOTATIONS, MAX_RETENTION_MS, MAX_RIGHTS } from '../limits.ts';
 import type { Folder } from '../mail-store.ts';
 import {
@@ -21,15 +21,7 @@ import {
 } from '../mailbox-keeping.ts';
 import { folderOrProblem, type Present } from '../messages/plan-folders.ts';
 import { checkRoom, checkUidsLeft, quotaOf } from '../messages/room.ts';
-import type {
-  AnnotationsSet,
-  FolderRanges,
-  MailboxLimitsSet,
-  MessagesRetained,
-  RetainedPurged,
-  RetainedRestored,
-  RightsSet,
-} from './keeping-facts.ts';
+import type { FolderRanges } from './keeping-facts.ts';
 
 /** Of the first messages of a folder, and whether there are no others. */
 export function planFirstRemoval(present: Present, folderId: number): { fact: Fact | undefined; isWhole: boolean } {
@@ -44,14 +36,14 @@ export function planRemoval(
   present: Present,
   folder: Folder,
   ranges: readonly UidRange[],
-): MessagesRetained | MessagesExpunged {
+): FactOf<'MessagesRetained'> | FactOf<'MessagesExpunged'> {
   if (quotaOf(present, folder.mailboxId).retentionMs === 0) {
     return { type: 'MessagesExpunged', folderId: folder.id, ranges };
   }
   return { type: 'MessagesRetained', folderId: folder.id, ranges, removedMs: present.wallMs };
 }
 
-export function planPurge(items: readonly DeletedItem[]): RetainedPurged {
+export function planPurge(items: readonly DeletedItem[]): FactOf<'RetainedPurged'> {
   const byFolder = new Map<number, number[]>();
   for (const { folderId, uid } of items) byFolder.set(folderId, [...(byFolder.get(folderId) ?? []), uid]);
   const folders = [...byFolder].map(
@@ -61,7 +53,11 @@ export function planPurge(items: readonly DeletedItem[]): RetainedPurged {
 }
 
 /** Problem('MailboxFull' | 'FolderFull') */
-export function planRestore(present: Present, target: Folder, items: readonly DeletedItem[]): RetainedRestored {
+export function planRestore(
+  present: Present,
+  target: Folder,
+  items: readonly DeletedItem[],
+): FactOf<'RetainedRestored'> {
   checkUidsLeft(target, items.length);
   const sizeBytes = items.reduce((sum, item) => sum + item.sizeBytes, 0);
   checkRoom(present, target.mailboxId, { sizeBytes, messages: items.length });
@@ -69,7 +65,11 @@ export function planRestore(present: Present, target: Folder, items: readonly De
   return { type: 'RetainedRestored', targetFolderId: target.id, messages };
 }
 
-export function planLimits(present: Present, mailboxId: number, change: Partial<MailboxLimits>): MailboxLimitsSet {
+export function planLimits(
+  present: Present,
+  mailboxId: number,
+  change: Partial<MailboxLimits>,
+): FactOf<'MailboxLimitsSet'> {
   if (mailboxId !== ALL_MAILBOXES) quotaOf(present, mailboxId);
   const limits = { ...present.keeping.limits(mailboxId), ...change };
   for (const limit of Object.values(limits)) if (limit !== null && !isLimit(limit)) throw limitInvalid();
@@ -78,7 +78,7 @@ export function planLimits(present: Present, mailboxId: number, change: Partial<
 }
 
 /** Only what changes something. Problem('TooManyAnnotations' | 'FolderNotFound') */
-export function planAnnotations(present: Present, change: AnnotationChange): AnnotationsSet {
+export function planAnnotations(present: Present, change: AnnotationChange): FactOf<'AnnotationsSet'> {
   const { mailboxId, folderId, owner } = change.place;
   if (folderId !== WHOLE_MAILBOX) folderOrProblem(present, folderId);
   const known = new Map(present.keeping.annotations(change.place).map(({ name, value }) => [name, value]));
@@ -98,7 +98,7 @@ export function planAnnotations(present: Present, change: AnnotationChange): Ann
 /**
  * Undefined when it is so already. Problem('FolderNotFound' | 'MailboxNotFound' | 'RightsInvalid' | 'TooManyRights')
  */
-export function planRights(present: Present, folderId: number, wanted: FolderRights): RightsSet | undefined {
+export function planRights(present: Present, folderId: number, wanted: FolderRights): FactOf<'RightsSet'> | undefined {
   const { granteeId } = wanted;
   const { mailboxId } = folderOrProblem(present, folderId);
   if (granteeId !== ANYONE) quotaOf(present, granteeId);
@@ -113,14 +113,14 @@ export function planRights(present: Present, folderId: number, wanted: FolderRig
 }
 
 /** What is known of a folder that is made below another one: its rights are those of the parent. */
-export function inheritedRights(present: Present, created: FoldersCreated): RightsSet[] {
+export function inheritedRights(present: Present, created: FactOf<'FoldersCreated'>): FactOf<'RightsSet'>[] {
   const [top] = created.folders;
   const parentName = top === undefined ? undefined : parentNames(top.name).at(-1);
   const parent = parentName && present.queries.folderByName(created.mailboxId, parentName);
   if (!parent) return [];
   const rights = present.keeping.rights(parent.id);
   return created.folders.flatMap(({ id }) =>
-    rights.map((each): RightsSet => ({ type: 'RightsSet', folderId: id, ...each })),
+    rights.map((each): FactOf<'RightsSet'> => ({ type: 'RightsSet', folderId: id, ...each })),
   );
 }
 

@@ -7,8 +7,7 @@ import { wholeRecords } from '../../log/whole-records.ts';
 import { carriedMessages } from '../bodies/carried-messages.ts';
 import { headEntry } from '../bodies/contents.ts';
 import { GatheredPieces } from '../bodies/gathered-pieces.ts';
-import type { MessageDelivered } from '../delivery/delivery-facts.ts';
-import { factIfKnown } from '../facts.ts';
+import { type FactOf, factIfKnown } from '../facts.ts';
 
 /** Calls `found` with every wanted body that a whole record holds, also behind damage. `salt`: of the log's stream. */
 export async function bodiesFromLog(
@@ -43,7 +42,7 @@ function bodiesOf(
 function headsOf({
   bodyId,
   targets,
-}: MessageDelivered): readonly { readonly bodyId: number; readonly bytes: Buffer }[] {
+}: FactOf<'MessageDelivered'>): readonly { readonly bodyId: number; readonly bytes: Buffer }[] {
   return targets.flatMap(({ head }) =>
     head === undefined ? [] : [{ bodyId: head.bodyId, bytes: headEntry(bodyId, head.fields) }],
   );

@@ -1,11 +1,12 @@
 /** The record of a client's command, as a row (command-memory.ts). Part of apply.ts, the only writer. */
-import { ByteWriter } from '../../base/bytes.ts';
+import { encode } from '../../base/binary.ts';
 import type { Tally } from '../database/database.ts';
+import type { FactOf } from '../facts.ts';
 import { COMMAND_HALF_MS, COMMANDS_A_HALF } from '../limits.ts';
-import { type CommandNoted, writeAnswer } from './command-facts.ts';
+import { commandAnswer } from './command-facts.ts';
 import type { CommandRows } from './command-rows.ts';
 
-export function noteCommand(rows: CommandRows, tally: Tally, fact: CommandNoted, lsn: number): void {
+export function noteCommand(rows: CommandRows, tally: Tally, fact: FactOf<'CommandNoted'>, lsn: number): void {
   const isOver = Math.abs(fact.notedMs - tally.commandHalfMs) >= COMMAND_HALF_MS;
   if (isOver || tally.commandHalfCount >= COMMANDS_A_HALF) {
     const half = { commandHalfLsn: lsn, commandHalfMs: fact.notedMs, commandHalfCount: 0 };
@@ -13,9 +14,8 @@ export function noteCommand(rows: CommandRows, tally: Tally, fact: CommandNoted,
   }
   tally.commandHalfCount += 1;
   tally.commandLsn = lsn;
-  const answer = new ByteWriter(64);
-  writeAnswer(answer, fact);
-  rows.add({ halfLsn: tally.commandHalfLsn, id: fact.commandId, part: fact.part, lsn, answer: answer.finish() });
+  const answer = encode(commandAnswer, fact);
+  rows.add({ halfLsn: tally.commandHalfLsn, id: fact.commandId, part: fact.part, lsn, answer });
   rows.forgetSomeBefore(tally.commandsFromLsn);
 }
 

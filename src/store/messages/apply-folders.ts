@@ -4,16 +4,9 @@ import { epochOf } from '../../base/lsn.ts';
 import { MAX_UID } from '../../mail/limits.ts';
 import type { Database } from '../database/database.ts';
 import { expectRows, impossible } from '../database/record-problem.ts';
-import type {
-  CredentialSet,
-  EpochStarted,
-  FoldersCreated,
-  FoldersRenamed,
-  MailboxCreated,
-  NewFolder,
-  SubscriptionSet,
-} from '../facts.ts';
+import type { FactOf } from '../facts.ts';
 import type { FolderEvent } from '../mail-store.ts';
+import type { NewFolder } from './message-facts.ts';
 
 export class FolderWriter {
   readonly #database: Database;
@@ -43,13 +36,13 @@ export class FolderWriter {
     this.#jumpUids = prepare('UPDATE folder SET uid_next = min(uid_next + ?, ?)');
   }
 
-  epochStarted(fact: EpochStarted, lsn: number): FolderEvent[] {
+  epochStarted(fact: FactOf<'EpochStarted'>, lsn: number): FolderEvent[] {
     if (epochOf(lsn) !== fact.epoch) throw impossible(`it starts epoch ${fact.epoch} at LSN ${lsn}`);
     if (fact.uidJump > 0) this.#jumpUids.run(fact.uidJump, MAX_UID);
     return [];
   }
 
-  mailboxCreated(fact: MailboxCreated, lsn: number): FolderEvent[] {
+  mailboxCreated(fact: FactOf<'MailboxCreated'>, lsn: number): FolderEvent[] {
     const { id, guid, address, addressKey, displayName, credential, createdMs } = fact;
     this.#insertMailbox.run(id, guid, address, addressKey, displayName, credential, createdMs);
     this.#insertUsage.run(id);
@@ -60,22 +53,22 @@ export class FolderWriter {
     return [];
   }
 
-  credentialSet(fact: CredentialSet): FolderEvent[] {
+  credentialSet(fact: FactOf<'CredentialSet'>): FolderEvent[] {
     expectRows(1, this.#setCredential.run(fact.credential, fact.mailboxId), 'the mailbox');
     return [];
   }
 
-  foldersCreated(fact: FoldersCreated, lsn: number): FolderEvent[] {
+  foldersCreated(fact: FactOf<'FoldersCreated'>, lsn: number): FolderEvent[] {
     this.#insertFolders(fact.mailboxId, fact.folders, lsn);
     return [];
   }
 
-  foldersRenamed(fact: FoldersRenamed, lsn: number): FolderEvent[] {
+  foldersRenamed(fact: FactOf<'FoldersRenamed'>, lsn: number): FolderEvent[] {
     for (const folder of fact.folders) this.#rename(fact.mailboxId, folder.id, folder.name);
     return fact.folders.map(({ id }) => ({ type: 'renamed', folderId: id, lsn }));
   }
 
-  subscriptionSet(fact: SubscriptionSet): FolderEvent[] {
+  subscriptionSet(fact: FactOf<'SubscriptionSet'>): FolderEvent[] {
     (fact.subscribed ? this.#subscribe : this.#unsubscribe).run(fact.mailboxId, fact.name);
     return [];
   }

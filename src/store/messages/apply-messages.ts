@@ -16,28 +16,19 @@ import { headEntry, headStructure } from '../bodies/contents.ts';
 import type { Packs } from '../bodies/packs.ts';
 import { cameInPieces } from '../bodies/piece-facts.ts';
 import type { Database } from '../database/database.ts';
+import type { UidPairs } from '../database/fact-fields.ts';
 import { noteRemoval } from '../database/passed-time.ts';
 import { expectRows, impossible } from '../database/record-problem.ts';
 import { SCHEMA_VERSION_WITH_HEADS, UID_TOTAL_MASK } from '../database/schema.ts';
-import type { DeliveryHead, MessageDelivered } from '../delivery/delivery-facts.ts';
-import type {
-  FlagsChanged,
-  FlagsGroup,
-  FoldersDeleted,
-  MessagesAppended,
-  MessagesCopied,
-  MessagesExpunged,
-  MessagesMerged,
-  MessagesMoved,
-  UidPairs,
-} from '../facts.ts';
+import type { DeliveryHead } from '../delivery/delivery-facts.ts';
+import type { FactOf } from '../facts.ts';
 import type { RetainedWriter } from '../keeping/apply-retained.ts';
-import type { MessagesRetained, RetainedRestored } from '../keeping/keeping-facts.ts';
 import { DELIVERIES_PURGED_AT_ONCE, DELIVERY_MEMORY_MS, TOMBSTONE_RUNS } from '../limits.ts';
 import type { FolderEvent, MessageSource } from '../mail-store.ts';
 import { keywordColumn, type Queries } from '../queries.ts';
 import { returnIdOfCommand } from './append-facts.ts';
 import { encodeMailboxes, mailboxesServed, mayForget } from './delivery-memory.ts';
+import type { FlagsGroup } from './message-facts.ts';
 
 const RUN = 'message WHERE folder = ? AND uid BETWEEN ? AND ?';
 
@@ -158,7 +149,7 @@ export class MessageWriter {
     this.#forgetDelivery = prepare('DELETE FROM delivery WHERE id = ?');
   }
 
-  delivered(fact: MessageDelivered, lsn: number): FolderEvent[] {
+  delivered(fact: FactOf<'MessageDelivered'>, lsn: number): FolderEvent[] {
     const { bodyId, bytes, internalDateMs, targets } = fact;
     const bodyBytes = this.addBody(bodyId, bytes, fact.structure, targets.length, fact);
     const events = targets.map(({ folderId, uid, head }): FolderEvent => {
@@ -172,7 +163,7 @@ export class MessageWriter {
     return events;
   }
 
-  appended(fact: MessagesAppended | MessagesMerged, lsn: number): FolderEvent[] {
+  appended(fact: FactOf<'MessagesAppended'> | FactOf<'MessagesMerged'>, lsn: number): FolderEvent[] {
     const { folderId, messages } = fact;
     for (const message of messages) {
       const { uid, bodyId, flags, keywords, internalDateMs, structure, bytes } = message;
@@ -187,14 +178,14 @@ export class MessageWriter {
   }
 
   /** So that the copy which heard the command first does not bring them back. */
-  #rememberRepeated({ command, folderId, messages }: MessagesAppended, lsn: number): void {
+  #rememberRepeated({ command, folderId, messages }: FactOf<'MessagesAppended'>, lsn: number): void {
     if (command === undefined || command.repeatedMs === 0) return;
     const served = encodeMailboxes([present(this.#queries.folderById(folderId), 'It has just grown').mailboxId]);
     for (const index of messages.keys())
       this.#rememberDelivery.run(returnIdOfCommand(command, index), command.repeatedMs, lsn, served);
   }
 
-  flagsChanged(fact: FlagsChanged, lsn: number): FolderEvent[] {
+  flagsChanged(fact: FactOf<'FlagsChanged'>, lsn: number): FolderEvent[] {
     const { folderId } = fact;
     const uids = fact.groups.flatMap((group) =>
       group.ranges.flatMap((range) => this.#changeFlags(folderId, group, range, lsn)),
@@ -202,7 +193,7 @@ export class MessageWriter {
     return [{ type: 'flags', folderId, uids: uids.sort((a, b) => a - b), lsn }];
   }
 
-  copied(fact: MessagesCopied, lsn: number): FolderEvent[] {
+  copied(fact: FactOf<'MessagesCopied'>, lsn: number): FolderEvent[] {
     const uids = fact.pairs.flatMap((pair) => {
       const range = sourceOf(pair);
       this.#bodies.hold(fact.sourceFolderId, range);
@@ -213,7 +204,7 @@ export class MessageWriter {
   }
 
   /** The bodies are neither held nor released: as many refer to them after as before. */
-  moved(fact: MessagesMoved, lsn: number): FolderEvent[] {
+  moved(fact: FactOf<'MessagesMoved'>, lsn: number): FolderEvent[] {
     const { sourceFolderId, targetFolderId, pairs } = fact;
     const added = pairs.flatMap((pair) => {
       this.#copy(fact, pair, lsn);
@@ -227,7 +218,7 @@ export class MessageWriter {
     ];
   }
 
-  expunged(fact: MessagesExpunged, lsn: number): FolderEvent[] {
+  expunged(fact: FactOf<'MessagesExpunged'>, lsn: number): FolderEvent[] {
     const { folderId } = fact;
     const uids = fact.ranges.flatMap((range) => {
       this.#bodies.release(folderId, range);
@@ -238,7 +229,7 @@ export class MessageWriter {
   }
 
   /** As many refer to the bodies after as before: a deleted item holds its body like a message does. */
-  retained(fact: MessagesRetained, lsn: number): FolderEvent[] {
+  retained(fact: FactOf<'MessagesRetained'>, lsn: number): FolderEvent[] {
     const { folderId, removedMs } = fact;
     noteRemoval(this.#database.tally, removedMs);
     const uids = fact.ranges.flatMap((range) => {
@@ -250,7 +241,7 @@ export class MessageWriter {
   }
 
   /** Deleted items become messages again; they are looked up one by one, for each may come from another folder. */
-  restored(fact: RetainedRestored, lsn: number): FolderEvent[] {
+  restored(fact: FactOf<'RetainedRestored'>, lsn: number): FolderEvent[] {
     const folderId = fact.targetFolderId;
     for (const message of fact.messages) {
       const { sizeBytes, flags } = this.#retained.restore(message, folderId, lsn);
@@ -260,7 +251,7 @@ export class MessageWriter {
     return [{ type: 'added', folderId, uids: fact.messages.map(({ targetUid }) => targetUid), lsn }];
   }
 
-  foldersDeleted(fact: FoldersDeleted, lsn: number): FolderEvent[] {
+  foldersDeleted(fact: FactOf<'FoldersDeleted'>, lsn: number): FolderEvent[] {
     return fact.folderIds.map((folderId): FolderEvent => {
       this.#bodies.release(folderId, { first: 1, last: MAX_UID });
       this.#deleteRun.run(folderId, 1, MAX_UID);
@@ -313,7 +304,7 @@ export class MessageWriter {
     return run.uids;
   }
 
-  #copy(fact: MessagesCopied | MessagesMoved, pair: UidPairs, lsn: number): void {
+  #copy(fact: FactOf<'MessagesCopied'> | FactOf<'MessagesMoved'>, pair: UidPairs, lsn: number): void {
     const { first, last } = sourceOf(pair);
     const run = this.#lookAt(fact.sourceFolderId, { first, last });
     if (run.uids.length !== pair.count) throw impossible(`folder ${fact.sourceFolderId} lacks ${first}..${last}`);
@@ -344,7 +335,7 @@ export class MessageWriter {
     if (Number(changes) > 0) this.#setTombstones.run(changes, oldestModseq - 1, folderId);
   }
 
-  #remember(fact: MessageDelivered, lsn: number): void {
+  #remember(fact: FactOf<'MessageDelivered'>, lsn: number): void {
     const { deliveryId, acceptedMs, targets } = fact;
     const served = new Set(targets.map(({ mailboxId }) => mailboxId));
     // Nearly every id is new, so nobody asks first.

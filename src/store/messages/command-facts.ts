@@ -6,50 +6,24 @@
  * The other way was a record around the others. Then whoever reads logs, to repair, to list, to bring mail back, would
  * have to look into it.
  */
-import type { ByteReader, ByteWriter } from '../../base/bytes.ts';
+import * as b from '../../base/binary.ts';
 import { neededLevel } from '../../base/format-levels.ts';
-import { readUidPairs, type UidPairs, writeUidPairs } from '../database/fact-fields.ts';
-
-/** What a client is told of a command that was done; neither UIDs nor a UIDVALIDITY where its answer has none. */
-export interface CommandAnswer {
-  /** Of the folder with the targets, or 0. */
-  readonly uidValidity: number;
-  readonly pairs: readonly UidPairs[];
-}
-
-export interface CommandNoted extends CommandAnswer {
-  readonly type: 'CommandNoted';
-  readonly commandId: Buffer;
-  /** A long command is several changes: which one of them. They ascend. */
-  readonly part: number;
-  readonly notedMs: number;
-}
+import { uidPairs } from '../database/fact-fields.ts';
 
 /** 16 bytes of the client's connection, and where in it the command ends. */
 export const COMMAND_ID_BYTES = 24;
 
+/** `uidValidity`: of the folder with the targets, or 0. */
+const answerFields = { uidValidity: b.varint, pairs: b.list(uidPairs) };
+/** What a client is told of a command that was done; neither UIDs nor a UIDVALIDITY where its answer has none. */
+export const commandAnswer = b.struct(answerFields);
+export type CommandAnswer = b.ValueOf<typeof commandAnswer>;
+
 export const commandKinds = {
+  /** A long command is several changes: `part` says which one of them. They ascend. */
   CommandNoted: {
     kind: 80,
     level: neededLevel.commandIds,
-    write(writer: ByteWriter, fact: CommandNoted): void {
-      writer.raw(fact.commandId).varint(fact.part).varint(fact.notedMs);
-      writeAnswer(writer, fact);
-    },
-    read: (reader: ByteReader): CommandNoted => ({
-      type: 'CommandNoted',
-      commandId: reader.raw(COMMAND_ID_BYTES),
-      part: reader.varint(),
-      notedMs: reader.varint(),
-      ...readAnswer(reader),
-    }),
+    fields: { commandId: b.raw(COMMAND_ID_BYTES), part: b.varint, notedMs: b.varint, ...answerFields },
   },
 };
-
-export function writeAnswer(writer: ByteWriter, { uidValidity, pairs }: CommandAnswer): void {
-  writeUidPairs(writer.varint(uidValidity), pairs);
-}
-
-export function readAnswer(reader: ByteReader): CommandAnswer {
-  return { uidValidity: reader.varint(), pairs: readUidPairs(reader) };
-}

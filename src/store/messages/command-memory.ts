@@ -10,12 +10,14 @@
  * the same. Whoever asks says since when the command may have been done. So what was forgotten is never taken for what
  * was not done.
  */
-import { ByteReader, ByteWriter } from '../../base/bytes.ts';
+import { decodeStart } from '../../base/binary.ts';
+import { ByteWriter } from '../../base/bytes.ts';
 import { neededLevel } from '../../base/format-levels.ts';
 import { Problem } from '../../base/problem.ts';
+import type { UidPairs } from '../database/fact-fields.ts';
 import { runsOf } from '../database/uid-ranges.ts';
-import type { UidPairs } from '../facts.ts';
-import { COMMAND_ID_BYTES, type CommandAnswer, type CommandNoted, readAnswer } from './command-facts.ts';
+import type { FactOf } from '../facts.ts';
+import { COMMAND_ID_BYTES, type CommandAnswer, commandAnswer } from './command-facts.ts';
 import type { Present } from './plan-folders.ts';
 
 /** A command that may be said to two copies. */
@@ -39,7 +41,7 @@ export function knownAnswer({ queries, tally }: Present, once: Once | undefined)
   const { id, part = 0, saidSinceLsn } = once;
   for (const halfLsn of [tally.commandHalfLsn, tally.commandsFromLsn]) {
     const answer = queries.commands.answerTo({ halfLsn, id, part });
-    if (answer !== undefined) return readAnswer(new ByteReader(answer));
+    if (answer !== undefined) return decodeStart(commandAnswer, answer);
   }
   if (saidSinceLsn !== undefined && saidSinceLsn < tally.commandsFromLsn) throw forgotten();
   return undefined;
@@ -52,7 +54,7 @@ export function noteOf(
   { formatLevel, wallMs }: Present,
   once: Once | undefined,
   { uidValidity, pairs }: CommandAnswer = { uidValidity: 0, pairs: [] },
-): readonly CommandNoted[] {
+): readonly FactOf<'CommandNoted'>[] {
   if (once === undefined || formatLevel < neededLevel.commandIds) return [];
   const { id: commandId, part = 0 } = once;
   return [{ type: 'CommandNoted', commandId, part, notedMs: Math.floor(wallMs), uidValidity, pairs }];

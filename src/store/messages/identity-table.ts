@@ -4,7 +4,7 @@ import type { MessageIdentity } from '../../mail/message/identity.ts';
 import type { Database } from '../database/database.ts';
 import { NEXT_BODY } from '../database/schema.ts';
 import { TableRows } from '../database/table-rows.ts';
-import type { MessagesIdentified } from './identity-facts.ts';
+import type { FactOf } from '../facts.ts';
 
 export class IdentityTable {
   readonly #database: Database;
@@ -37,7 +37,7 @@ export class IdentityTable {
   }
 
   /** For apply.ts, the only writer. */
-  identified({ throughBodyId, bodies }: MessagesIdentified): void {
+  identified({ throughBodyId, bodies }: FactOf<'MessagesIdentified'>): void {
     for (const { bodyId, emailId, threadId } of bodies) this.#insert().run(emailId, threadId, bodyId);
     this.#database.tally.identifiedBodyId = throughBodyId;
   }

@@ -12,7 +12,7 @@ import { bodyNotFound } from '../bodies/contents.ts';
 import type { Packs } from '../bodies/packs.ts';
 import type { ChangePort } from '../database/change-port.ts';
 import { IDENTITY_TURN } from '../limits.ts';
-import type { IdentifiedBody } from './identity-facts.ts';
+import type { IdentifiedBody } from './message-facts.ts';
 
 /** Nearly every header ends within it. */
 const FIRST_READ_BYTES = 8_192;

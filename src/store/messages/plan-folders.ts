@@ -22,19 +22,12 @@ import {
 import type { Tally } from '../database/database.ts';
 import type { InboxEnds } from '../delivery/inbox-ends.ts';
 import type { PlainMailboxes } from '../delivery/plain-mailboxes.ts';
-import type {
-  CredentialSet,
-  Fact,
-  FoldersCreated,
-  FoldersDeleted,
-  MailboxCreated,
-  NewFolder,
-  SubscriptionSet,
-} from '../facts.ts';
+import type { Fact, FactOf } from '../facts.ts';
 import type { KeepingQueries } from '../keeping/keeping-queries.ts';
 import { MAX_FOLDERS_PER_MAILBOX, MAX_MAILBOX_TEXT_BYTES, MAX_SUBSCRIPTIONS_PER_MAILBOX } from '../limits.ts';
 import type { Folder, SpecialUse } from '../mail-store.ts';
 import type { Queries } from '../queries.ts';
+import type { NewFolder } from './message-facts.ts';
 
 /** What a plan may look at. */
 export interface Present {
@@ -63,7 +56,7 @@ export function planMailbox(
   present: Present,
   random: Random,
   request: { address: string; displayName: string; credential: string | null },
-): MailboxCreated {
+): FactOf<'MailboxCreated'> {
   const { address, displayName, credential } = request;
   checkTexts(address, displayName, credential ?? '');
   const existing = present.queries.mailboxByAddress(address);
@@ -84,13 +77,17 @@ export function planMailbox(
   };
 }
 
-export function planCredential(present: Present, mailboxId: number, credential: string | null): CredentialSet {
+export function planCredential(
+  present: Present,
+  mailboxId: number,
+  credential: string | null,
+): FactOf<'CredentialSet'> {
   checkMailbox(present, mailboxId);
   checkTexts(credential ?? '');
   return { type: 'CredentialSet', mailboxId, credential };
 }
 
-export function planFolder(present: Present, mailboxId: number, wanted: string): FoldersCreated {
+export function planFolder(present: Present, mailboxId: number, wanted: string): FactOf<'FoldersCreated'> {
   const name = nameToKeep(present, mailboxId, wanted);
   checkMailbox(present, mailboxId);
   if (present.queries.folderByName(mailboxId, name) !== undefined) throw folderExists(name);
@@ -126,7 +123,7 @@ export function planRename(present: Present, mailboxId: number, fromName: string
   return { facts: missing.folders.length === 0 ? [rename] : [missing, rename] };
 }
 
-export function planDelete(present: Present, mailboxId: number, wanted: string): FoldersDeleted {
+export function planDelete(present: Present, mailboxId: number, wanted: string): FactOf<'FoldersDeleted'> {
   const folder = folderNamed(present, mailboxId, wanted);
   if (folder.name === INBOX) throw invalidName(folder.name);
   if (present.formatLevel < neededLevel.freeFolders && childrenOf(present, mailboxId, folder.name).length > 0) {
@@ -141,7 +138,7 @@ export function planSubscription(
   mailboxId: number,
   wanted: string,
   subscribed: boolean,
-): SubscriptionSet | undefined {
+): FactOf<'SubscriptionSet'> | undefined {
   const checked = validName(wanted);
   checkMailbox(present, mailboxId);
   const names = present.queries.subscriptions(mailboxId);
@@ -170,20 +167,20 @@ export function folderOrProblem(present: Present, folderId: number): Folder {
 }
 
 /** The folder `name`, and those above it that are not there. */
-export function planMissing(present: Present, mailboxId: number, name: string): FoldersCreated {
+export function planMissing(present: Present, mailboxId: number, name: string): FactOf<'FoldersCreated'> {
   const parents = planParents(present, mailboxId, name);
   return planFolders(present, mailboxId, [...parents.folders.map((folder) => folder.name), name]);
 }
 
 /** Maybe none. A deleted one whose name stands for others below it stays so (RFC 3501 6.3.4). */
-function planParents(present: Present, mailboxId: number, name: string): FoldersCreated {
+function planParents(present: Present, mailboxId: number, name: string): FactOf<'FoldersCreated'> {
   const absent = parentNames(name).filter((each) => present.queries.folderByName(mailboxId, each) === undefined);
   const names = absent.length === 0 ? [] : present.queries.folderNames(mailboxId);
   const missing = absent.filter((each) => !names.some((known) => known.startsWith(`${each}/`)));
   return planFolders(present, mailboxId, missing);
 }
 
-function planFolders(present: Present, mailboxId: number, missing: readonly string[]): FoldersCreated {
+function planFolders(present: Present, mailboxId: number, missing: readonly string[]): FactOf<'FoldersCreated'> {
   if (missing.length > 0 && present.queries.folders(mailboxId).length + missing.length > MAX_FOLDERS_PER_MAILBOX) {
     throw tooMany('folders');
   }

@@ -9,16 +9,9 @@ import { sizeOf } from '../../mail/transit/delivery.ts';
 import type { UidRange } from '../../mail/uid-set.ts';
 import { UNLIMITED } from '../../settings/setting.ts';
 import { type Neighbours, rowsOf } from '../database/existing.ts';
+import type { AppendedMessage, UidPairs } from '../database/fact-fields.ts';
 import { runsOf } from '../database/uid-ranges.ts';
-import type {
-  AppendedMessage,
-  FlagsChanged,
-  MessagesAppended,
-  MessagesCopied,
-  MessagesMerged,
-  MessagesMoved,
-  UidPairs,
-} from '../facts.ts';
+import type { FactOf } from '../facts.ts';
 import { MAX_APPEND_BYTES, MAX_STORED_MESSAGE_BYTES } from '../limits.ts';
 import type { FlagChange, FlagMask, Folder, MessageRow, NewMessage } from '../mail-store.ts';
 import type { MailboxQuota } from '../mailbox-keeping.ts';
@@ -37,7 +30,7 @@ export function planAppend(
   present: Present,
   folder: Folder,
   messages: readonly NewMessage[],
-): MessagesAppended | MessagesMerged {
+): FactOf<'MessagesAppended'> | FactOf<'MessagesMerged'> {
   const { tally } = present;
   checkUidsLeft(folder, messages.length);
   const planned = messages.map(
@@ -72,7 +65,7 @@ export function planFlags(
   folderId: number,
   runs: readonly Neighbours[],
   change: FlagChange,
-): FlagsChanged | undefined {
+): FactOf<'FlagsChanged'> | undefined {
   const groups = new Map<string, Group>();
   for (const run of runs) groupRun(groups, rowsOf(queries, folderId, run), change);
   return groups.size === 0 ? undefined : { type: 'FlagsChanged', folderId, groups: [...groups.values()] };
@@ -90,7 +83,7 @@ export function planCopy(
   present: Present,
   type: 'MessagesCopied' | 'MessagesMoved',
   plan: CopyPlan,
-): MessagesCopied | MessagesMoved | undefined {
+): FactOf<'MessagesCopied'> | FactOf<'MessagesMoved'> | undefined {
   const { source, target, uids } = plan;
   if (uids.length === 0) return undefined;
   checkCopy(present, type, plan);
@@ -103,7 +96,7 @@ export function planCopiedFlags(
   queries: Queries,
   { source, target, uids }: CopyPlan,
   keeps: FlagMask | undefined,
-): FlagsChanged | undefined {
+): FactOf<'FlagsChanged'> | undefined {
   if (keeps === undefined || (keeps.flags === ALL_FLAGS && keeps.keywords)) return undefined;
   const rows = runsOf(uids).flatMap(({ first, last }) => queries.messages(source.id, first, last, uids.length));
   const copies = rows.map((row, index) => ({ ...row, uid: target.uidNext + index }));

@@ -7,7 +7,7 @@
  * software knows the record, and takes them along when folders are renamed, deleted or seeded.
  */
 import type { ChangePort } from '../database/change-port.ts';
-import type { AnnotationsSet } from '../keeping/keeping-facts.ts';
+import type { FactOf } from '../facts.ts';
 import type { Folder } from '../mail-store.ts';
 import { ALL_MAILBOXES, WHOLE_MAILBOX } from '../mailbox-keeping.ts';
 import { folderOrProblem } from './plan-folders.ts';
@@ -16,12 +16,12 @@ import { folderOrProblem } from './plan-folders.ts';
 export const SERVER = 0xff_ff_ff_ff;
 const NAME = 'untold';
 
-export function isAboutToldMessages({ ownerId }: AnnotationsSet): boolean {
+export function isAboutToldMessages({ ownerId }: FactOf<'AnnotationsSet'>): boolean {
   return ownerId === SERVER;
 }
 
 /** The record that says it. */
-export function toldNote(mailboxId: number, folderId: number, untoldFrom: number): AnnotationsSet {
+export function toldNote(mailboxId: number, folderId: number, untoldFrom: number): FactOf<'AnnotationsSet'> {
   const values = [{ name: NAME, value: Buffer.from(String(untoldFrom)) }];
   return { type: 'AnnotationsSet', mailboxId, folderId, ownerId: SERVER, values };
 }

@@ -3,11 +3,11 @@ import type { StatementSync } from 'node:sqlite';
 import type { Database } from '../database/database.ts';
 import { noteRemoval } from '../database/passed-time.ts';
 import { expectRows } from '../database/record-problem.ts';
+import type { FactOf } from '../facts.ts';
 import type { FolderEvent } from '../mail-store.ts';
 import type { MessageWriter } from '../messages/apply-messages.ts';
 import { encodeMailboxes, mailboxesServed } from '../messages/delivery-memory.ts';
 import { keywordColumn, type Queries } from '../queries.ts';
-import type { DeliveriesKnown, FolderContinued, ItemsArrived } from './moving-facts.ts';
 
 export class MovingWriter {
   readonly #database: Database;
@@ -26,12 +26,12 @@ export class MovingWriter {
     this.#remember = database.prepare('INSERT OR REPLACE INTO delivery VALUES (?, ?, ?, ?)');
   }
 
-  continued({ folderId, uidNext }: FolderContinued): FolderEvent[] {
+  continued({ folderId, uidNext }: FactOf<'FolderContinued'>): FolderEvent[] {
     expectRows(1, this.#continue.run(uidNext, folderId, uidNext), `the end of folder ${folderId}`);
     return [];
   }
 
-  itemsArrived({ mailboxId, folderId, folderName, items }: ItemsArrived): FolderEvent[] {
+  itemsArrived({ mailboxId, folderId, folderName, items }: FactOf<'ItemsArrived'>): FolderEvent[] {
     const { tally } = this.#database;
     tally.nextFolderId = Math.max(tally.nextFolderId, folderId + 1);
     for (const { uid, bodyId, flags, keywords, internalDateMs, structure, bytes, removedMs } of items) {
@@ -43,7 +43,7 @@ export class MovingWriter {
     return [];
   }
 
-  deliveriesKnown({ mailboxId, deliveries }: DeliveriesKnown, lsn: number): FolderEvent[] {
+  deliveriesKnown({ mailboxId, deliveries }: FactOf<'DeliveriesKnown'>, lsn: number): FolderEvent[] {
     for (const { deliveryId, acceptedMs } of deliveries) {
       const served = mailboxesServed(this.#queries.delivery(deliveryId), acceptedMs).add(mailboxId);
       this.#remember.run(deliveryId, acceptedMs, lsn, encodeMailboxes(served));

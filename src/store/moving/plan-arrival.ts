@@ -1,8 +1,9 @@
 /** Decides what a mailbox from another storage group needs to have the folders and settings that it had there. */
-import type { Fact, NewFolder } from '../facts.ts';
+import type { Fact } from '../facts.ts';
 import { planMailboxSettings } from '../keeping/setting-rows.ts';
 import type { Folder } from '../mail-store.ts';
 import { ANYONE, WHOLE_MAILBOX } from '../mailbox-keeping.ts';
+import type { NewFolder } from '../messages/message-facts.ts';
 import type { Present } from '../messages/plan-folders.ts';
 import { toldNote } from '../messages/told-messages.ts';
 import { planLock } from '../people/plan-account.ts';

@@ -6,11 +6,11 @@ import type { StatementSync } from 'node:sqlite';
 import type { Database } from '../database/database.ts';
 import { impossible } from '../database/record-problem.ts';
 import { SCHEMA_VERSION_WITH_OUTBOX } from '../database/schema.ts';
+import type { FactOf } from '../facts.ts';
 import type { FolderEvent } from '../mail-store.ts';
 import { ALL_MAILBOXES, SHARED, WHOLE_MAILBOX } from '../mailbox-keeping.ts';
 import type { MessageWriter } from '../messages/apply-messages.ts';
 import type { Queries } from '../queries.ts';
-import type { OutgoingAccepted, OutgoingChanged, OutgoingRemoved, SendingSet } from './outgoing-facts.ts';
 
 export class OutgoingWriter {
   readonly #database: Database;
@@ -31,7 +31,7 @@ export class OutgoingWriter {
     );
   }
 
-  accepted(fact: OutgoingAccepted, lsn: number): FolderEvent[] {
+  accepted(fact: FactOf<'OutgoingAccepted'>, lsn: number): FolderEvent[] {
     const { folderId, uid, state, type: _, ...delivery } = fact;
     this.#database.takeSchemaStep(SCHEMA_VERSION_WITH_OUTBOX);
     this.#countOutbox.run();
@@ -42,17 +42,17 @@ export class OutgoingWriter {
     return events;
   }
 
-  changed({ folderId, uid, state }: OutgoingChanged): FolderEvent[] {
+  changed({ folderId, uid, state }: FactOf<'OutgoingChanged'>): FolderEvent[] {
     this.#queries.outgoing.set(folderId, uid, state);
     return [];
   }
 
-  removed({ folderId, uid }: OutgoingRemoved, lsn: number): FolderEvent[] {
+  removed({ folderId, uid }: FactOf<'OutgoingRemoved'>, lsn: number): FolderEvent[] {
     if (!this.#queries.outgoing.remove(folderId, uid)) throw impossible(`message ${uid} is not in the outbox`);
     return this.#messages.expunged({ type: 'MessagesExpunged', folderId, ranges: [{ first: uid, last: uid }] }, lsn);
   }
 
-  sendingSet({ name, value }: SendingSet): FolderEvent[] {
+  sendingSet({ name, value }: FactOf<'SendingSet'>): FolderEvent[] {
     const place = [ALL_MAILBOXES, WHOLE_MAILBOX, SHARED, name] as const;
     if (value === null) this.#forget.run(...place);
     else this.#set.run(...place, value);

@@ -6,10 +6,10 @@
 import { neededLevel } from '../../base/format-levels.ts';
 import { Problem } from '../../base/problem.ts';
 import type { ChangePort } from '../database/change-port.ts';
+import type { FactOf } from '../facts.ts';
 import { MAX_SENDING_SETTINGS } from '../limits.ts';
 import { ALL_MAILBOXES, type Annotation, SHARED, WHOLE_MAILBOX } from '../mailbox-keeping.ts';
 import type { Present } from '../messages/plan-folders.ts';
-import type { SendingSet } from './outgoing-facts.ts';
 
 export interface SettingsVersion {
   readonly version: number;
@@ -67,7 +67,9 @@ export class StoredOrganisationSettings implements OrganisationSettings {
       const wanted = new Set(settings.map(({ name }) => name));
       const gone = [...known.keys()].filter((name) => !wanted.has(name)).map((name) => ({ name, value: null }));
       const changed = settings.filter(({ name, value }) => known.get(name)?.equals(value) !== true);
-      const facts = [...gone, ...changed].map(({ name, value }): SendingSet => ({ type: 'SendingSet', name, value }));
+      const facts = [...gone, ...changed].map(
+        ({ name, value }): FactOf<'SendingSet'> => ({ type: 'SendingSet', name, value }),
+      );
       this.#port.record([...facts, versionSet(version)]);
     });
   }
@@ -77,7 +79,7 @@ export function settingsOf({ keeping }: Present): readonly Annotation[] {
   return keeping.annotations({ mailboxId: ALL_MAILBOXES, folderId: WHOLE_MAILBOX, owner: SHARED });
 }
 
-function versionSet({ version, stamp }: SettingsVersion): SendingSet {
+function versionSet({ version, stamp }: SettingsVersion): FactOf<'SendingSet'> {
   return { type: 'SendingSet', name: VERSION_SETTING, value: Buffer.from(JSON.stringify({ version, stamp })) };
 }
 

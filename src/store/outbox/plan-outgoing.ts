@@ -4,6 +4,7 @@ import { assert } from '../../base/assert.ts';
 import { type Delivery, type DeliveryResult, deliveryLimits, sizeOf } from '../../mail/transit/delivery.ts';
 import { encodeOutgoing, newOutgoing, type SendingTimes } from '../../mail/transit/outgoing.ts';
 import type { Plan } from '../bodies/large-messages.ts';
+import type { FactOf } from '../facts.ts';
 import { MAX_MESSAGE_BYTES, MAX_OUTGOING_BYTES, MAX_OUTGOING_MESSAGES } from '../limits.ts';
 import type { Folder } from '../mail-store.ts';
 import { ALL_MAILBOXES } from '../mailbox-keeping.ts';
@@ -11,7 +12,6 @@ import { mailboxesServed } from '../messages/delivery-memory.ts';
 import { type Present, planMissing } from '../messages/plan-folders.ts';
 import { checkUidsLeft } from '../messages/room.ts';
 import { settingsOf } from './organisation-settings.ts';
-import type { OutgoingAccepted } from './outgoing-facts.ts';
 
 const OUTBOX = 'Outbox';
 /** Of the setting that holds SendingTimes. */
@@ -59,7 +59,7 @@ function acceptance(
   delivery: Delivery,
   place: { readonly folderId: number; readonly uid: number },
   originalId: Buffer | undefined,
-): OutgoingAccepted {
+): FactOf<'OutgoingAccepted'> {
   assert(delivery.deliveryId.length === deliveryLimits.idBytes, 'A delivery id has 16 bytes');
   const { deliveryId, acceptedMs, sender, trace, structure, bytes } = delivery;
   const message = { deliveryId, acceptedMs, sender, trace, structure, bytes, bodyId: present.tally.nextBodyId };

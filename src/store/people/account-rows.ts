@@ -2,9 +2,9 @@
 import type { StatementSync } from 'node:sqlite';
 import type { Database } from '../database/database.ts';
 import { wholeRow } from '../database/row-sum.ts';
-import type { Fact, FactType } from '../facts.ts';
+import type { Fact, FactOf, FactType } from '../facts.ts';
 import type { FolderEvent } from '../mail-store.ts';
-import type { Account, AccountSet } from './account-facts.ts';
+import type { Account } from './account-facts.ts';
 
 const OPEN: Account = { generation: 0, lockedMs: null };
 const MAY_END_SESSIONS: ReadonlySet<FactType> = new Set(['AccountSet', 'CredentialSet', 'MailboxRemoved'] as const);
@@ -29,7 +29,7 @@ export class AccountRows {
   }
 
   /** For apply.ts, the only writer. */
-  set({ mailboxId, generation, lockedMs }: AccountSet): FolderEvent[] {
+  set({ mailboxId, generation, lockedMs }: FactOf<'AccountSet'>): FolderEvent[] {
     this.#set().run(mailboxId, generation, lockedMs);
     return [];
   }

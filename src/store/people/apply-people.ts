@@ -5,9 +5,9 @@ import { migratedTables, ownerOf } from '../database/migrations.ts';
 import { noteRemoval } from '../database/passed-time.ts';
 import { expectRows, impossible } from '../database/record-problem.ts';
 import { SCHEMA_VERSION_WITH_PEOPLE } from '../database/schema.ts';
+import type { FactOf } from '../facts.ts';
 import type { FolderEvent } from '../mail-store.ts';
 import { type Queries, REMOVED_KEY } from '../queries.ts';
-import type { GroupCreated, MailboxNamed, MailboxPurged, MailboxRemoved, TakersSet } from './people-facts.ts';
 
 /** All ways in which something belongs to a mailbox that has no folders any more. */
 const LEFT_OF_MAILBOX = [
@@ -41,7 +41,7 @@ export class PeopleWriter {
     this.#purge = LEFT_OF_MAILBOX.map((rows) => prepare(`DELETE FROM ${rows}`));
   }
 
-  named({ mailboxId, displayName, address, others }: MailboxNamed): FolderEvent[] {
+  named({ mailboxId, displayName, address, others }: FactOf<'MailboxNamed'>): FolderEvent[] {
     this.#database.takeSchemaStep(SCHEMA_VERSION_WITH_PEOPLE);
     expectRows(1, this.#name.run(address.address, address.key, displayName, mailboxId), 'the mailbox');
     this.#queries.people.setAddresses(mailboxId, others);
@@ -49,7 +49,7 @@ export class PeopleWriter {
   }
 
   /** To whoever looks into its folders they are gone. */
-  removed({ mailboxId, removedMs }: MailboxRemoved, lsn: number): FolderEvent[] {
+  removed({ mailboxId, removedMs }: FactOf<'MailboxRemoved'>, lsn: number): FolderEvent[] {
     this.#database.takeSchemaStep(SCHEMA_VERSION_WITH_PEOPLE);
     expectRows(1, this.#remove.run(mailboxId), 'the mailbox');
     this.#queries.people.setRemoved({ mailboxId, removedMs });
@@ -57,7 +57,7 @@ export class PeopleWriter {
     return this.#folderIds(mailboxId).map((folderId) => ({ type: 'deleted', folderId, lsn }));
   }
 
-  purged({ mailboxId }: MailboxPurged): FolderEvent[] {
+  purged({ mailboxId }: FactOf<'MailboxPurged'>): FolderEvent[] {
     if (this.#folderIds(mailboxId).length > 0) throw impossible(`mailbox ${mailboxId} has folders`);
     this.#queries.people.forget(mailboxId);
     for (const statement of this.#purge) statement.run(mailboxId);
@@ -66,13 +66,13 @@ export class PeopleWriter {
     return [];
   }
 
-  recipientsSet(fact: TakersSet): FolderEvent[] {
+  recipientsSet(fact: FactOf<'TakersSet'>): FolderEvent[] {
     this.#database.takeSchemaStep(SCHEMA_VERSION_WITH_PEOPLE);
     this.#queries.people.setRecipients(fact);
     return [];
   }
 
-  groupCreated({ id, guid, address, displayName, createdMs }: GroupCreated): FolderEvent[] {
+  groupCreated({ id, guid, address, displayName, createdMs }: FactOf<'GroupCreated'>): FolderEvent[] {
     this.#database.takeSchemaStep(SCHEMA_VERSION_WITH_PEOPLE);
     this.#insertGroup.run(id, guid, address.address, address.key, displayName, createdMs);
     this.#insertUsage.run(id);

@@ -5,8 +5,8 @@
 import type { StatementSync } from 'node:sqlite';
 import type { Database } from '../database/database.ts';
 import { type Row, wholeRow } from '../database/row-sum.ts';
+import type { FactOf } from '../facts.ts';
 import type { FolderEvent } from '../mail-store.ts';
-import type { IdentityBound } from './identity-facts.ts';
 
 const TABLE = 'directory_identity';
 
@@ -29,7 +29,7 @@ export class IdentityRows {
     return row && Number(row[0]);
   }
 
-  bound({ mailboxId, identity }: IdentityBound): FolderEvent[] {
+  bound({ mailboxId, identity }: FactOf<'IdentityBound'>): FolderEvent[] {
     this.#database.prepare(`DELETE FROM ${TABLE} WHERE mailbox = ? OR identity = ?`).run(mailboxId, identity);
     if (identity !== null) this.#database.prepare(`INSERT INTO ${TABLE} VALUES (?, ?)`).run(mailboxId, identity);
     return [];

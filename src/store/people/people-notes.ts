@@ -3,7 +3,7 @@
  * move. They are logged as AnnotationsSet of an owner that no mailbox can be, which every version reads. The rules of
  * facts.ts hold: names and values stay as they are for ever. Replay turns them into rows (people-rows.ts).
  */
-import type { AnnotationsSet } from '../keeping/keeping-facts.ts';
+import type { FactOf } from '../facts.ts';
 import { WHOLE_MAILBOX } from '../mailbox-keeping.ts';
 
 /** Ids of mailboxes count from 1 and never come here. */
@@ -28,12 +28,15 @@ export interface RecipientsElsewhere {
   readonly addresses: readonly string[];
 }
 
-export function isAboutPeople({ ownerId, folderId }: AnnotationsSet): boolean {
+export function isAboutPeople({ ownerId, folderId }: FactOf<'AnnotationsSet'>): boolean {
   return folderId === WHOLE_MAILBOX && (ownerId === PEOPLE || ownerId === SENDERS);
 }
 
 /** Null takes one away. */
-export function peopleNote(mailboxId: number, values: Readonly<Record<string, string | null>>): AnnotationsSet {
+export function peopleNote(
+  mailboxId: number,
+  values: Readonly<Record<string, string | null>>,
+): FactOf<'AnnotationsSet'> {
   const encoded = Object.entries(values).map(([name, text]) => ({
     name,
     value: text === null ? null : Buffer.from(text),
@@ -42,12 +45,16 @@ export function peopleNote(mailboxId: number, values: Readonly<Record<string, st
 }
 
 /** These addresses lead to a mailbox that moves; with null, to none any more. */
-export function movingNote(kind: MovingKind, addressKeys: readonly string[], mailboxId: number | null): AnnotationsSet {
+export function movingNote(
+  kind: MovingKind,
+  addressKeys: readonly string[],
+  mailboxId: number | null,
+): FactOf<'AnnotationsSet'> {
   const value = mailboxId === null ? null : String(mailboxId);
   return peopleNote(0, Object.fromEntries(addressKeys.map((key) => [`${kind} ${key}`, value])));
 }
 
-export function sendersNote(mailboxId: number, guids: readonly string[]): AnnotationsSet {
+export function sendersNote(mailboxId: number, guids: readonly string[]): FactOf<'AnnotationsSet'> {
   return {
     ...peopleNote(mailboxId, { [SEND_AS]: guids.length === 0 ? null : JSON.stringify(guids) }),
     ownerId: SENDERS,

@@ -5,8 +5,8 @@
  */
 import { addressKeys } from '../../mail/address.ts';
 import type { FurtherRecipients } from '../delivery/further-recipients.ts';
-import type { AnnotationsSet } from '../keeping/keeping-facts.ts';
-import type { NamedAddress, TakersSet } from './people-facts.ts';
+import type { FactOf } from '../facts.ts';
+import type { NamedAddress } from './people-facts.ts';
 import type { MovingKind } from './people-notes.ts';
 
 export interface Removal {
@@ -68,10 +68,10 @@ export abstract class PeopleRows {
   /** It holds these further addresses and no others, and is not removed. */
   abstract setAddresses(mailboxId: number, addresses: readonly NamedAddress[]): void;
   abstract setRemoved(removal: Removal): void;
-  abstract setRecipients(fact: TakersSet): void;
+  abstract setRecipients(fact: FactOf<'TakersSet'>): void;
   abstract addGroup(id: number): void;
   /** One of people-notes.ts. */
-  abstract note(fact: AnnotationsSet): void;
+  abstract note(fact: FactOf<'AnnotationsSet'>): void;
   /** What names the mailbox in rows that are not its own. */
   abstract forget(mailboxId: number): void;
 }

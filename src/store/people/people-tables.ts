@@ -3,8 +3,8 @@ import type { Database } from '../database/database.ts';
 import { impossible } from '../database/record-problem.ts';
 import { TableRows } from '../database/table-rows.ts';
 import type { FurtherRecipients } from '../delivery/further-recipients.ts';
-import type { AnnotationsSet } from '../keeping/keeping-facts.ts';
-import type { NamedAddress, TakersSet } from './people-facts.ts';
+import type { FactOf } from '../facts.ts';
+import type { NamedAddress } from './people-facts.ts';
 import {
   ARRIVING,
   ELSEWHERE,
@@ -118,7 +118,7 @@ export class PeopleTables extends PeopleRows {
     this.#removed.put(mailboxId, removedMs);
   }
 
-  setRecipients({ mailboxId, keepsCopy, recipientIds }: Omit<TakersSet, 'type'>): void {
+  setRecipients({ mailboxId, keepsCopy, recipientIds }: Omit<FactOf<'TakersSet'>, 'type'>): void {
     this.#forwarding.put(mailboxId, Number(keepsCopy));
     setList(this.#recipients, mailboxId, recipientIds);
   }
@@ -127,7 +127,7 @@ export class PeopleTables extends PeopleRows {
     this.#groups.put(id);
   }
 
-  note({ mailboxId, values }: Pick<AnnotationsSet, 'mailboxId' | 'values'>): void {
+  note({ mailboxId, values }: Pick<FactOf<'AnnotationsSet'>, 'mailboxId' | 'values'>): void {
     for (const { name, value } of values) this.#note(mailboxId, name, value?.toString());
   }
 

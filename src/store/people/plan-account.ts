@@ -2,19 +2,26 @@
 import { neededLevel } from '../../base/format-levels.ts';
 import { UNLIMITED } from '../../settings/setting.ts';
 import type { SendingLimits } from '../../settings/transport-settings.ts';
+import type { FactOf } from '../facts.ts';
 import { SENT_PERIOD_MS } from '../limits.ts';
 import type { Present } from '../messages/plan-folders.ts';
-import type { AccountSet, SentCounted } from './account-facts.ts';
 
 /** `sinceMs` null: it is opened. Nothing where it is so already. */
-export function planLock({ queries }: Present, mailboxId: number, sinceMs: number | null): readonly AccountSet[] {
+export function planLock(
+  { queries }: Present,
+  mailboxId: number,
+  sinceMs: number | null,
+): readonly FactOf<'AccountSet'>[] {
   const { generation, lockedMs } = queries.accounts.of(mailboxId);
   if ((lockedMs === null) === (sinceMs === null)) return [];
   return [{ type: 'AccountSet', mailboxId, generation: generation + 1, lockedMs: sinceMs }];
 }
 
 /** Below the format level that has accounts, sessions end because their mailbox is not found. */
-export function planEndOfSessions({ queries, formatLevel }: Present, mailboxId: number): readonly AccountSet[] {
+export function planEndOfSessions(
+  { queries, formatLevel }: Present,
+  mailboxId: number,
+): readonly FactOf<'AccountSet'>[] {
   if (formatLevel < neededLevel.accounts) return [];
   const account = queries.accounts.of(mailboxId);
   return [{ type: 'AccountSet', mailboxId, ...account, generation: account.generation + 1 }];
@@ -35,7 +42,7 @@ export function planSending(
   mailboxId: number,
   wanted: number,
   limits: SendingLimits,
-): { readonly facts: readonly SentCounted[]; readonly verdict: SendingVerdict } {
+): { readonly facts: readonly FactOf<'SentCounted'>[]; readonly verdict: SendingVerdict } {
   const { recipientsPerHour, recipientsPerDay } = { ...limits, ...queries.settings.of(mailboxId) };
   const [hourly, daily] = [recipientsPerHour || UNLIMITED, recipientsPerDay || UNLIMITED];
   if (Math.min(hourly, daily) === UNLIMITED) return { facts: [], verdict: 'allowed' };

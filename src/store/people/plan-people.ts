@@ -4,18 +4,19 @@
  */
 import { Problem } from '../../base/problem.ts';
 import { canonicalAddress, parseAddress } from '../../mail/address.ts';
+import type { FactOf } from '../facts.ts';
 import { MAX_FURTHER_ADDRESSES, MAX_MAILBOX_TEXT_BYTES } from '../limits.ts';
 import type { Mailbox } from '../mail-store.ts';
 import type { Present } from '../messages/plan-folders.ts';
 import type { NameChange, RemovedMailbox } from './people.ts';
-import type { MailboxNamed, NamedAddress } from './people-facts.ts';
+import type { NamedAddress } from './people-facts.ts';
 
 /**
  * Undefined when it is so already. An address that is replaced as the first one stays as a further one, so that mail
  * and people under way find the mailbox. Problem('AddressInvalid' | 'AddressTaken' | 'AddressNeeded' |
  * 'AddressUnknown' | 'TooManyAddresses')
  */
-export function planNames(present: Present, mailboxId: number, change: NameChange): MailboxNamed | undefined {
+export function planNames(present: Present, mailboxId: number, change: NameChange): FactOf<'MailboxNamed'> | undefined {
   const mailbox = mailboxOrProblem(present, mailboxId);
   const known = present.queries.people.addressesOf(mailboxId);
   const address = change.address ?? mailbox.address;
@@ -33,7 +34,11 @@ export function planNames(present: Present, mailboxId: number, change: NameChang
  * Under another address when one is given; else as it was called, with those of its further addresses that nobody has
  * taken since. Problem('AddressInvalid' | 'AddressTaken')
  */
-export function planReturnOfMailbox(present: Present, removed: RemovedMailbox, wanted: string | null): MailboxNamed {
+export function planReturnOfMailbox(
+  present: Present,
+  removed: RemovedMailbox,
+  wanted: string | null,
+): FactOf<'MailboxNamed'> {
   const address = wanted ?? removed.address;
   checkFree(present, removed.id, address);
   const former = wanted === null ? present.queries.people.addressesOf(removed.id) : [];
@@ -68,7 +73,7 @@ function isSame(one: string, other: string): boolean {
 function named(
   { id: mailboxId, address, displayName }: Pick<Mailbox, 'id' | 'address' | 'displayName'>,
   others: readonly string[],
-): MailboxNamed {
+): FactOf<'MailboxNamed'> {
   const byKey = new Map(others.map((other) => [canonicalAddress(other), namedAddress(other)]));
   return { type: 'MailboxNamed', mailboxId, displayName, address: namedAddress(address), others: [...byKey.values()] };
 }
@@ -77,8 +82,8 @@ function namedAddress(address: string): NamedAddress {
   return { address, key: canonicalAddress(address) };
 }
 
-function isSameName(before: MailboxNamed, after: MailboxNamed): boolean {
-  const texts = ({ displayName, address, others }: MailboxNamed) =>
+function isSameName(before: FactOf<'MailboxNamed'>, after: FactOf<'MailboxNamed'>): boolean {
+  const texts = ({ displayName, address, others }: FactOf<'MailboxNamed'>) =>
     JSON.stringify([displayName, address.address, ...others.map((other) => other.address).sort()]);
   return texts(before) === texts(after);
 }
@@ -91,7 +96,7 @@ function checkFree(present: Present, mailboxId: number, address: string): void {
   throw new Problem('AddressTaken', `Cannot use ${address}: it belongs to mailbox ${owner.address}.`);
 }
 
-function checkSizes({ displayName, others }: MailboxNamed): void {
+function checkSizes({ displayName, others }: FactOf<'MailboxNamed'>): void {
   if (Buffer.byteLength(displayName) > MAX_MAILBOX_TEXT_BYTES)
     throw new Problem('MailboxInvalid', 'Cannot change the mailbox: its name is too long. Shorten it.');
   if (others.length <= MAX_FURTHER_ADDRESSES) return;

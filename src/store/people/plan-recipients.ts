@@ -7,12 +7,11 @@ import { Problem } from '../../base/problem.ts';
 import type { Random } from '../../base/random.ts';
 import { canonicalAddress, parseAddress } from '../../mail/address.ts';
 import { type FurtherRecipients, leadsTo, NO_RECIPIENTS, recipientsOf } from '../delivery/further-recipients.ts';
-import type { Fact } from '../facts.ts';
+import type { Fact, FactOf } from '../facts.ts';
 import { EARLIER_GROUP_PEOPLE, MAX_GROUP_PEOPLE } from '../limits.ts';
 import type { Mailbox } from '../mail-store.ts';
 import type { Present } from '../messages/plan-folders.ts';
 import type { ForwardingChange, MembersChange, NewGroup } from './people.ts';
-import type { GroupCreated } from './people-facts.ts';
 import { ELSEWHERE, peopleNote } from './people-notes.ts';
 
 const GUID_BYTES = 16;
@@ -31,7 +30,11 @@ export function planForwarding(present: Present, mailboxId: number, change: Forw
 }
 
 /** Problem('AddressInvalid' | 'MailboxExists') */
-export function planGroup(present: Present, random: Random, { address, displayName }: NewGroup): GroupCreated {
+export function planGroup(
+  present: Present,
+  random: Random,
+  { address, displayName }: NewGroup,
+): FactOf<'GroupCreated'> {
   if (parseAddress(address) === undefined)
     throw new Problem('AddressInvalid', `Cannot make a group: ${JSON.stringify(address)} is no mail address.`);
   const owner = present.queries.mailboxByAddress(address);

@@ -2,8 +2,9 @@
 import type { StatementSync } from 'node:sqlite';
 import type { Database } from '../database/database.ts';
 import { wholeRow } from '../database/row-sum.ts';
+import type { FactOf } from '../facts.ts';
 import type { FolderEvent } from '../mail-store.ts';
-import type { SentCount, SentCounted } from './account-facts.ts';
+import type { SentCount } from './account-facts.ts';
 
 export class SentCounts {
   readonly #database: Database;
@@ -30,7 +31,7 @@ export class SentCounts {
   }
 
   /** For apply.ts, the only writer. */
-  counted({ mailboxId, fromMs, recipients, isRefused, keptFromMs }: SentCounted): FolderEvent[] {
+  counted({ mailboxId, fromMs, recipients, isRefused, keptFromMs }: FactOf<'SentCounted'>): FolderEvent[] {
     this.#forget().run(mailboxId, keptFromMs);
     this.#set().run(mailboxId, fromMs, recipients, Number(isRefused));
     return [];

@@ -1,7 +1,8 @@
 /** Reads a mailbox from its active copy, folder by folder, for who writes it to files. */
+import { decode } from '../../base/binary.ts';
 import { call } from '../../base/wire/method.ts';
 import { messageMethods } from '../../copy-api/message-methods.ts';
-import { decodePage, type ExportedMessage } from '../../mailbox/message-export.ts';
+import { type ExportedMessage, exportedPage } from '../../mailbox/message-export.ts';
 import { heldMessages, type MergePort, patiently } from '../merge/merge-mailbox.ts';
 
 export interface ExportedFolder {
@@ -25,7 +26,10 @@ export async function foldersOf(port: MergePort, address: string): Promise<reado
 export async function* messagesOf(port: MergePort, folderId: number): AsyncGenerator<readonly ExportedMessage[]> {
   for (let afterUid = 0; ; ) {
     const question = { folderId, afterUid };
-    const page = decodePage(await patiently(port.rest, () => call(port, messageMethods.exportMessages, question)));
+    const page = decode(
+      exportedPage,
+      await patiently(port.rest, () => call(port, messageMethods.exportMessages, question)),
+    );
     const last = page.at(-1);
     if (last === undefined) return;
     yield page;

@@ -2,6 +2,7 @@
  * What the log of a queue comes to, in memory: where each message stands in it, how far it has come, and how it stands
  * with its recipients where they fare differently. Reading the log again makes the same contents.
  */
+import { decode } from '../../base/binary.ts';
 import type { Deferred } from '../../base/deferred.ts';
 import type { LogRecord } from '../../log/record.ts';
 import { deliveryHeadOf } from '../../mail/transit/delivery.ts';
@@ -9,7 +10,7 @@ import type { TransportSettings } from '../../settings/transport-settings.ts';
 import { Dumpster } from './dumpster.ts';
 import { OwedMail } from './owed-mail.ts';
 import { type Place, placeOf, type QueueJournal } from './queue-journal.ts';
-import { decodeConfirmation, decodeStanding, queueRecordKinds } from './queue-records.ts';
+import { messageConfirmed, messageStands, queueRecordKinds } from './queue-records.ts';
 import type { QueuedMessage } from './queued-message.ts';
 import { type Amount, ShadowCount } from './shadow-count.ts';
 import { addressesOwed, afterAttempt, afterLoss, isUntouched, type Standing, stillWaiting } from './standing.ts';
@@ -264,7 +265,7 @@ export class QueueContents {
     if (place !== undefined) this.enter({ head: payload, place }, 'waiting');
     else if (kind === queueRecordKinds.messageConfirmed) this.#replayConfirmed(payload);
     else if (kind === queueRecordKinds.messageStands) {
-      const { deliveryId, standing, hosts } = decodeStanding(payload);
+      const { deliveryId, standing, hosts } = decode(messageStands, payload);
       const entry = this.get(deliveryId);
       if (entry === undefined) return;
       // A record that only says where the message lies.
@@ -275,7 +276,7 @@ export class QueueContents {
   }
 
   #replayConfirmed(payload: Buffer): void {
-    const { deliveryId, epoch, retained } = decodeConfirmation(payload);
+    const { deliveryId, epoch, retained } = decode(messageConfirmed, payload);
     const entry = this.get(deliveryId);
     if (entry === undefined) return;
     if (!retained) this.drop(deliveryId, entry);

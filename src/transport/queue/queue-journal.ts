@@ -1,4 +1,5 @@
 /** The log of a queue as the queue uses it: its records in and out, and one word to its owner when it has failed. */
+import { decode, encode } from '../../base/binary.ts';
 import { type Clock, sleep } from '../../base/clock.ts';
 import { neededLevel } from '../../base/format-levels.ts';
 import type { Logger } from '../../base/logger.ts';
@@ -9,8 +10,15 @@ import { type LogRecord, readFrame } from '../../log/record.ts';
 import type { TransactionLog } from '../../log/transaction-log.ts';
 import { DELIVERY_HEAD_BYTES, deliveryHeadOf } from '../../mail/transit/delivery.ts';
 import type { QueueLimits } from '../limits.ts';
-import { decodeInPieces, decodePiece, encodeInPieces, encodePiece, type MessageInPieces } from './queue-pieces.ts';
-import { type Confirmation, encodeConfirmation, encodeStanding, queueRecordKinds } from './queue-records.ts';
+import {
+  type Confirmation,
+  type MessageInPieces,
+  messageConfirmed,
+  messageInPieces,
+  messagePiece,
+  messageStands,
+  queueRecordKinds,
+} from './queue-records.ts';
 import { type EncodedMessage, sizeOfEncoded, whileTheDiskReads } from './queued-message.ts';
 import type { Standing } from './standing.ts';
 
@@ -40,7 +48,7 @@ export interface Place {
 export function placeOf({ lsn, kind, payload }: LogRecord, previousLsn: number): Place | undefined {
   if (kind === queueRecordKinds.messageQueued) return { lsn, previousLsn, sizeBytes: payload.length };
   if (kind !== queueRecordKinds.messageInPieces) return undefined;
-  const { sizeBytes, fromLsn } = decodeInPieces(payload);
+  const { sizeBytes, fromLsn } = decode(messageInPieces, payload);
   return { lsn, previousLsn, sizeBytes, piecesFromLsn: fromLsn };
 }
 
@@ -105,12 +113,15 @@ export class QueueJournal {
     this.#coming = { fromLsn, sizeBytes };
     try {
       for (let offset = pieceBytes; ; offset += pieceBytes) {
-        const lsn = this.#append(queueRecordKinds.messagePiece, encodePiece({ fromLsn, bytes }));
+        const lsn = this.#append(queueRecordKinds.messagePiece, encode(messagePiece, { fromLsn, bytes }));
         if (offset >= sizeBytes) break;
         [bytes] = await Promise.all([read(offset, pieceBytes, memory), this.durable(lsn)]);
       }
       return enter(() => {
-        const place = this.#place(queueRecordKinds.messageInPieces, encodeInPieces({ head, fromLsn, sizeBytes }));
+        const place = this.#place(
+          queueRecordKinds.messageInPieces,
+          encode(messageInPieces, { head, fromLsn, sizeBytes }),
+        );
         return { head, place: { ...place, sizeBytes, piecesFromLsn: fromLsn } };
       });
     } finally {
@@ -125,11 +136,11 @@ export class QueueJournal {
 
   /** These two throw the log's problems. */
   confirmation(confirmation: Confirmation): number {
-    return this.#append(queueRecordKinds.messageConfirmed, encodeConfirmation(confirmation));
+    return this.#append(queueRecordKinds.messageConfirmed, encode(messageConfirmed, confirmation));
   }
 
   standing(deliveryId: Buffer, standing: Standing, hosts: readonly string[]): number {
-    return this.#append(queueRecordKinds.messageStands, encodeStanding({ deliveryId, standing, hosts }));
+    return this.#append(queueRecordKinds.messageStands, encode(messageStands, { deliveryId, standing, hosts }));
   }
 
   /** For what nobody waits for: if it is lost, there is one more attempt, which the copy recognises by its id. */
@@ -175,7 +186,8 @@ export class QueueJournal {
     for await (const { lsn, kind, payload } of this.records(behindLsn)) {
       const isWhole = kind === queueRecordKinds.messageQueued;
       if (!isWhole && kind !== queueRecordKinds.messageInPieces) continue;
-      const read = async (): Promise<EncodedMessage> => (isWhole ? payload : this.#read(decodeInPieces(payload)));
+      const read = async (): Promise<EncodedMessage> =>
+        isWhole ? payload : this.#read(decode(messageInPieces, payload));
       yield { lsn, deliveryId: deliveryHeadOf(payload).deliveryId, read };
     }
   }
@@ -209,7 +221,7 @@ export class QueueJournal {
 
   async *#piecesBehind(fromLsn: number): AsyncGenerator<Buffer, void, undefined> {
     for await (const { kind, payload } of this.records(fromLsn)) {
-      const piece = kind === queueRecordKinds.messagePiece ? decodePiece(payload) : undefined;
+      const piece = kind === queueRecordKinds.messagePiece ? decode(messagePiece, payload) : undefined;
       if (piece?.fromLsn === fromLsn) yield piece.bytes;
     }
   }

@@ -9,6 +9,7 @@
  * Each step may be repeated: whoever finds a folder without that last note begins with its messages again. The files
  * stay there for people to look at.
  */
+import { decode } from '../../base/binary.ts';
 import { numberOf } from '../../base/lsn.ts';
 import { isProblem } from '../../base/problem.ts';
 import { LogDamaged } from '../../log/damage.ts';
@@ -25,8 +26,7 @@ import { type LogRecord, saltOf } from '../../log/record.ts';
 import { type LogOptions, TransactionLog } from '../../log/transaction-log.ts';
 import { wholeRecords } from '../../log/whole-records.ts';
 import { deliveryHeadOf } from '../../mail/transit/delivery.ts';
-import { decodeInPieces, decodePiece } from './queue-pieces.ts';
-import { decodeConfirmation, decodeStanding, queueRecordKinds } from './queue-records.ts';
+import { messageConfirmed, messageInPieces, messagePiece, messageStands, queueRecordKinds } from './queue-records.ts';
 
 export interface QueueLogOptions extends Omit<LogOptions, 'device' | 'ifMissing'> {
   /** Another one for each attempt: what a failed one has seen of a damaged log is over. */
@@ -151,11 +151,11 @@ async function* withPiecesJoined(
   let last: { readonly fromLsn: number; readonly pieces: Buffer[] } | undefined;
   for await (const { lsn, kind, payload } of records) {
     if (kind === queueRecordKinds.messagePiece) {
-      const { fromLsn, bytes } = decodePiece(payload);
+      const { fromLsn, bytes } = decode(messagePiece, payload);
       if (last?.fromLsn !== fromLsn) last = { fromLsn, pieces: [] };
       last.pieces.push(bytes);
     } else if (kind === queueRecordKinds.messageInPieces) {
-      const { fromLsn, sizeBytes } = decodeInPieces(payload);
+      const { fromLsn, sizeBytes } = decode(messageInPieces, payload);
       const whole = Buffer.concat(last?.fromLsn === fromLsn ? last.pieces : []);
       if (whole.length === sizeBytes) yield { lsn, kind: queueRecordKinds.messageQueued, payload: whole };
     } else yield { lsn, kind, payload };
@@ -185,10 +185,10 @@ class DamagedLog {
         const key = deliveryHeadOf(payload).deliveryId.toString('latin1');
         kept.set(key, { ...kept.get(key), queued: lsn });
       } else if (kind === queueRecordKinds.messageStands) {
-        const message = kept.get(decodeStanding(payload).deliveryId.toString('latin1'));
+        const message = kept.get(decode(messageStands, payload).deliveryId.toString('latin1'));
         if (message !== undefined) message.stands = lsn;
       } else if (kind === queueRecordKinds.messageConfirmed) {
-        const { deliveryId, retained } = decodeConfirmation(payload);
+        const { deliveryId, retained } = decode(messageConfirmed, payload);
         const message = kept.get(deliveryId.toString('latin1'));
         if (!retained) kept.delete(deliveryId.toString('latin1'));
         else if (message !== undefined) message.confirmed = lsn;

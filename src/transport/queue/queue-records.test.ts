@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
+import { decode, encode } from '../../base/binary.ts';
 import { isProblem } from '../../base/problem.ts';
-import { decodeStanding, encodeStanding, type MessageStands } from './queue-records.ts';
+import { type MessageStands, messageStands } from './queue-records.ts';
 import type { RecipientState } from './standing.ts';
 
 const ms = fc.nat({ max: Number.MAX_SAFE_INTEGER });
@@ -28,7 +29,7 @@ const all: fc.Arbitrary<MessageStands> = fc.record({
 test('queue records: how a message stands: read back as it was written', () => {
   fc.assert(
     fc.property(all, (message) => {
-      assert.equal(JSON.stringify(decodeStanding(encodeStanding(message))), JSON.stringify(message));
+      assert.equal(JSON.stringify(decode(messageStands, encode(messageStands, message))), JSON.stringify(message));
     }),
   );
 });
@@ -36,10 +37,10 @@ test('queue records: how a message stands: read back as it was written', () => {
 test('queue records: any bytes: read or refused, never more', () => {
   fc.assert(
     fc.property(fc.uint8Array({ maxLength: 200 }), all, fc.nat(), (noise, message, cut) => {
-      const whole = encodeStanding(message);
+      const whole = encode(messageStands, message);
       for (const bytes of [noise, whole.subarray(0, cut % whole.length)]) {
         try {
-          decodeStanding(bytes);
+          decode(messageStands, bytes);
         } catch (error) {
           assert.ok(isProblem(error, 'Malformed'), String(error));
         }

@@ -2,54 +2,43 @@
  * The record kinds of the hub's own log, one per storage group: a message came in, all its recipients have it, or they
  * stand differently. The first three are those of the first release, and are still written: a hub that is taken back to
  * it reads its queue, and passes over the fourth, which costs attempts and no message. The last two are written only
- * when no hub can be taken back (queue-pieces.ts).
+ * when no hub can be taken back.
+ *
+ * A large message stands in records of its own, with other mail between them, and at last in a record that names them.
+ * Only that one counts. Pieces without it are nobody's, and go with their files.
  */
-import { ByteReader, ByteWriter } from '../../base/bytes.ts';
-import { Problem } from '../../base/problem.ts';
-import { deliveryLimits } from '../../mail/transit/delivery.ts';
-import type { RecipientStanding, RecipientState, Standing } from './standing.ts';
+import * as b from '../../base/binary.ts';
+import { DELIVERY_HEAD_BYTES, deliveryLimits } from '../../mail/transit/delivery.ts';
+import type { Standing } from './standing.ts';
 
 export const queueRecordKinds = {
   /** No payload: a log begins with a record. */
   started: 1,
   /** encodeDelivery's bytes. A second one with the same id replaces the first: the message was moved forward. */
   messageQueued: 2,
-  /**
-   * Delivery id · epoch of the copy that has it, 0 when it was withdrawn because the client was told no · retained u8.
-   */
   messageConfirmed: 3,
-  /** encodeStanding's bytes. The last one counts. */
+  /** The last one counts. */
   messageStands: 4,
-  /** encodePiece's bytes. */
   messagePiece: 5,
-  /** encodeInPieces' bytes. It counts as messageQueued does. */
+  /** It counts as messageQueued does. */
   messageInPieces: 6,
 } as const;
 
-export interface Confirmation {
-  readonly deliveryId: Buffer;
-  readonly epoch: number;
-  /** It belongs to the dumpster from now on. */
-  readonly retained: boolean;
-}
+const deliveryId = b.raw(deliveryLimits.idBytes);
 
-export function encodeConfirmation(confirmation: Confirmation): Buffer {
-  return new ByteWriter(32)
-    .raw(confirmation.deliveryId)
-    .u64(confirmation.epoch)
-    .u8(confirmation.retained ? 1 : 0)
-    .finish();
-}
+/**
+ * `epoch`: of the copy that has it; 0 when it was withdrawn because the client was told no. `retained`: it belongs to
+ * the dumpster from now on.
+ */
+export const messageConfirmed = b.struct({ deliveryId, epoch: b.u64, retained: b.boolean });
+export type Confirmation = b.ValueOf<typeof messageConfirmed>;
 
-/** Problem('Malformed') */
-export function decodeConfirmation(payload: Uint8Array): Confirmation {
-  const reader = new ByteReader(payload);
-  const deliveryId = reader.raw(deliveryLimits.idBytes);
-  const epoch = reader.u64();
-  const retained = reader.u8() === 1;
-  reader.end();
-  return { deliveryId, epoch, retained };
-}
+/** `fromLsn`: the record before the first piece of its message. No two messages have the same. */
+export const messagePiece = b.struct({ fromLsn: b.u64, bytes: b.rest });
+
+/** It begins as the record of a whole message does, which says whose the pieces are. `sizeBytes`: of all of them. */
+export const messageInPieces = b.struct({ head: b.raw(DELIVERY_HEAD_BYTES), fromLsn: b.u64, sizeBytes: b.u32 });
+export type MessageInPieces = b.ValueOf<typeof messageInPieces>;
 
 export interface MessageStands {
   readonly deliveryId: Buffer;
@@ -58,49 +47,22 @@ export interface MessageStands {
   readonly hosts: readonly string[];
 }
 
-const STANDING_FORMAT = 1;
-const STATES = ['waiting', 'delivered', 'refused'] as const;
-
-/**
- * Format u8 · delivery id · refusals varint · nextAttemptMs u64 · expiresMs u64 · hosts · recipients, each: address ·
- * acceptedMs u64 · state u8 · epoch u64 of the copy that has it, or code varint and text of the refusal.
- */
-export function encodeStanding({ deliveryId, standing, hosts }: MessageStands): Buffer {
-  const { refusals, nextAttemptMs, expiresMs, recipients } = standing;
-  const writer = new ByteWriter(64 + 128 * recipients.length).u8(STANDING_FORMAT).raw(deliveryId);
-  writer.varint(refusals).u64(nextAttemptMs).u64(expiresMs).varint(hosts.length);
-  for (const host of hosts) writer.string(host);
-  writer.varint(recipients.length);
-  for (const { address, acceptedMs, state } of recipients) {
-    writer.string(address).u64(acceptedMs).u8(STATES.indexOf(state.kind));
-    if (state.kind === 'delivered') writer.u64(state.epoch);
-    if (state.kind === 'refused') writer.varint(state.reply.code).string(state.reply.text);
-  }
-  return writer.finish();
-}
-
-/** Problem('Malformed') */
-export function decodeStanding(payload: Uint8Array): MessageStands {
-  const reader = new ByteReader(payload);
-  const format = reader.u8();
-  if (format !== STANDING_FORMAT)
-    throw new Problem('Malformed', `Cannot read how a queued message stands: format ${format} is unknown here`);
-  const deliveryId = reader.raw(deliveryLimits.idBytes);
-  const head = { refusals: reader.varint(), nextAttemptMs: reader.u64(), expiresMs: reader.u64() };
-  const hosts = Array.from({ length: reader.count() }, () => reader.string());
-  const recipients = Array.from({ length: reader.count() }, () => readRecipient(reader));
-  reader.end();
-  return { deliveryId, standing: { ...head, recipients }, hosts };
-}
-
-function readRecipient(reader: ByteReader): RecipientStanding {
-  return { address: reader.string(), acceptedMs: reader.u64(), state: readState(reader) };
-}
-
-function readState(reader: ByteReader): RecipientState {
-  const kind = STATES[reader.u8()];
-  if (kind === 'waiting') return { kind };
-  if (kind === 'delivered') return { kind, epoch: reader.u64() };
-  if (kind === 'refused') return { kind, reply: { code: reader.varint(), text: reader.string() } };
-  throw new Problem('Malformed', 'Cannot read how a queued message stands: unknown state of a recipient');
-}
+const state = b.union(
+  'the state of a recipient',
+  { tag: 'kind' },
+  { waiting: {}, delivered: { epoch: b.u64 }, refused: { reply: b.struct({ code: b.varint, text: b.string }) } },
+);
+const storedStanding = b.struct({
+  format: b.checked('how a queued message stands', b.u8, (code) => code !== 1 && `format ${code} is unknown here`),
+  deliveryId,
+  refusals: b.varint,
+  nextAttemptMs: b.u64,
+  expiresMs: b.u64,
+  hosts: b.list(b.string),
+  recipients: b.list(b.struct({ address: b.string, acceptedMs: b.u64, state })),
+});
+export const messageStands = b.mapped(
+  storedStanding,
+  ({ standing, ...message }: MessageStands) => ({ format: 1, ...message, ...standing }),
+  ({ format: _, deliveryId, hosts, ...standing }) => ({ deliveryId, standing, hosts }),
+);

@@ -1,0 +1,44 @@
+/**
+ * The records about folders and the messages in them. Part of the table of facts.ts, whose rules hold here too: numbers
+ * and bytes stay as they are for ever.
+ */
+import * as b from '../../base/binary.ts';
+import { neededLevel } from '../../base/format-levels.ts';
+import { IDENTITY_BYTES } from '../../mail/message/identity.ts';
+import { appendedFields, flagFields, id, sourceFields, uidPairs } from '../database/fact-fields.ts';
+import { uidRanges } from '../database/uid-ranges.ts';
+
+const specialUse = b.oneOf("a folder's special use", [null, '\\Drafts', '\\Sent', '\\Trash', '\\Junk', '\\Archive']);
+export const newFolder = b.struct({ id, name: b.string, uidValidity: b.u32, specialUse });
+const mergedMessage = b.struct({ ...appendedFields, ...sourceFields });
+const flagsGroup = b.struct({ ranges: uidRanges, ...flagFields });
+const pairFields = { sourceFolderId: id, targetFolderId: id, pairs: b.list(uidPairs) };
+const identity: b.Layout<Uint8Array> = b.raw(IDENTITY_BYTES);
+const identifiedBody = b.struct({ bodyId: id, emailId: identity, threadId: identity });
+
+export type NewFolder = b.ValueOf<typeof newFolder>;
+export type MergedMessage = b.ValueOf<typeof mergedMessage>;
+export type FlagsGroup = b.ValueOf<typeof flagsGroup>;
+export type IdentifiedBody = b.ValueOf<typeof identifiedBody>;
+
+export const messageKinds = {
+  FoldersCreated: { kind: 4, fields: { mailboxId: id, folders: b.list(newFolder) } },
+  /** A subscription to the old name follows to the new one. */
+  FoldersRenamed: { kind: 5, fields: { mailboxId: id, folders: b.list(b.struct({ id, name: b.string })) } },
+  FoldersDeleted: { kind: 6, fields: { folderIds: b.list(id) } },
+  SubscriptionSet: { kind: 7, fields: { mailboxId: id, name: b.string, subscribed: b.boolean } },
+  /** The flags that the messages now have, not what was added or removed. */
+  FlagsChanged: { kind: 10, fields: { folderId: id, groups: b.list(flagsGroup) } },
+  /** Copies keep flags, keywords, dates and bodies (RFC 9051 section 6.4.7). */
+  MessagesCopied: { kind: 11, fields: pairFields },
+  MessagesMoved: { kind: 12, fields: pairFields },
+  MessagesExpunged: { kind: 13, fields: { folderId: id, ranges: uidRanges } },
+  /** As MessagesAppended; messages that were delivered once bring along from where. */
+  MessagesMerged: { kind: 20, fields: { folderId: id, messages: b.list(mergedMessage) } },
+  /** One turn of message-identities.ts. All bodies up to `throughBodyId` have had theirs. */
+  MessagesIdentified: {
+    kind: 94,
+    level: neededLevel.messageIdentities,
+    fields: { throughBodyId: id, bodies: b.list(identifiedBody) },
+  },
+};
