@@ -1,5 +1,5 @@
 /** What adding and evicting a node have in common: who the nodes are, who votes then, and the word to every host. */
-import { isProblem, Problem } from '../base/problem.ts';
+import { isProblem, temporaryProblem } from '../base/problem.ts';
 import type { AnswerOf, Method } from '../base/wire/method.ts';
 import { compose } from '../cluster/register/changes.ts';
 import type { RegisterDocument } from '../cluster/register/register-document.ts';
@@ -93,10 +93,9 @@ export async function tellHosts<Q>(
   const reports = await context.hostReports();
   const silent = hosts.filter((host) => reports.some((report) => report.host === host && !report.reachable));
   if (silent.length > 0) {
-    throw new Problem(
+    throw temporaryProblem(
       'HostsSilent',
       `Cannot tell every host: ${silent.join(', ')} would not hear of it. Start what is down, or evict a node that is lost with Remove-ClusterNode.`,
-      { temporary: true },
     );
   }
   const isOwn = (host: string): number => (host === context.hostName ? 1 : 0);

@@ -98,12 +98,15 @@ export interface CommandDeclaration<Shape extends z.ZodRawShape> {
   readonly description: string;
   /** Called when it is needed: to make the schemas of all commands takes longer than a command. */
   readonly parameters: () => z.ZodObject<Shape>;
+  /** Absent: Identity, if it has one. */
   readonly positional?: readonly (keyof Shape & string)[];
   readonly aliases?: Readonly<Record<string, keyof Shape & string>>;
   readonly permission: Permission;
   readonly change?: ChangeDeclaration<z.output<z.ZodObject<Shape>>>;
-  readonly columns: readonly Column[];
-  readonly table: readonly string[];
+  /** Absent: it returns no objects. */
+  readonly columns?: readonly Column[];
+  /** Absent: all of them. */
+  readonly table?: readonly string[];
   readonly defaultFormat?: Format;
   readonly examples: readonly Example[];
   readonly needsCluster?: boolean;
@@ -113,7 +116,7 @@ export interface CommandDeclaration<Shape extends z.ZodRawShape> {
     context: AdminContext,
     parameters: z.output<z.ZodObject<Shape>>,
     catalog: Catalog,
-  ) => Promise<readonly Row[]>;
+  ) => Promise<readonly Row[]> | Promise<void>;
 }
 
 /**
@@ -131,14 +134,18 @@ export function declareCommand<Shape extends z.ZodRawShape>(declaration: Command
       parameters ??= declaration.parameters() as unknown as ParameterShape;
       return parameters;
     },
-    positional: declaration.positional ?? [],
+    get positional() {
+      return declaration.positional ?? ('Identity' in this.parameters.shape ? ['Identity'] : []);
+    },
+    columns: declaration.columns ?? [],
+    table: declaration.table ?? declaration.columns?.map(({ name }) => name) ?? [],
     aliases: declaration.aliases ?? {},
     defaultFormat: declaration.defaultFormat ?? 'Table',
     needsCluster: declaration.needsCluster ?? true,
     isFailure: declaration.isFailure,
     isQuiet: declaration.isQuiet,
     change: change && untypedChange(change, typed),
-    handler: (context, values, catalog) => handler(context, typed(values), catalog),
+    handler: async (context, values, catalog) => (await handler(context, typed(values), catalog)) ?? [],
   };
 }
 

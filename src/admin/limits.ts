@@ -50,8 +50,6 @@ export const adminLimits = {
   warningsInAnswer: 100,
   /** Command-line words that are looked at. */
   maxArguments: 200,
-  /** A seed of a big database takes its time; everything else ends long before. */
-  commandTimeoutMs: 24 * 60 * 60 * 1000,
   httpRequestTimeoutMs: 30_000,
   /** From the connection, or from the last answer, until the next request's headers are there. */
   httpSilenceMs: 10_000,

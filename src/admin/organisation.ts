@@ -3,7 +3,7 @@
  * level 7 they have no home, and each storage group is told in turn.
  */
 import { neededLevel } from '../base/format-levels.ts';
-import { Problem } from '../base/problem.ts';
+import { temporaryProblem } from '../base/problem.ts';
 import type { Method } from '../base/wire/method.ts';
 import { hostOf } from '../cluster/copy-name.ts';
 import { formatLevelOf } from '../cluster/register/format-level.ts';
@@ -53,10 +53,9 @@ export async function homeOutside(context: AdminContext, leaving?: string): Prom
   const document = await context.register();
   const home = await currentGroup(context, document, leaving);
   if (home === undefined)
-    throw new Problem(
+    throw temporaryProblem(
       'OrganisationAway',
       `Cannot reach the organisation's settings: no ${leaving === undefined ? '' : 'other '}storage group that is served has their last change. Mount ${organisationOf(document).home}, or wait for its takeover.`,
-      { temporary: true },
     );
   if (await context.changeRegister((current) => moveHome(current, home)))
     context.reportProgress(`the organisation's settings are changed in ${home} from now on`);

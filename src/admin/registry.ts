@@ -5,18 +5,18 @@
 import { z } from 'zod';
 import { assert } from '../base/assert.ts';
 import { Problem } from '../base/problem.ts';
-import { clusterCommands } from './cluster/commands.ts';
+import * as clusterCommands from './cluster/commands.ts';
 import type { Catalog, Command, Permission, Row } from './command.ts';
 import { getCommand } from './commands/get-command.ts';
 import { getHelp } from './commands/get-help.ts';
 import type { AdminContext } from './context.ts';
-import { domainCommands } from './domains/commands.ts';
-import { mailflowCommands } from './mailflow/commands.ts';
+import * as domainCommands from './domains/commands.ts';
+import * as mailflowCommands from './mailflow/commands.ts';
 import { nearestNames } from './nearest-names.ts';
 import { parametersOf, withoutBlanks } from './parameters.ts';
-import { peopleCommands } from './people/commands.ts';
-import { securityCommands } from './security/commands.ts';
-import { storageCommands } from './storage/commands.ts';
+import * as peopleCommands from './people/commands.ts';
+import * as securityCommands from './security/commands.ts';
+import * as storageCommands from './storage/commands.ts';
 import { suggestCommands } from './suggest-commands.ts';
 import { isUnanswered, withNextStep } from './unanswered.ts';
 import { testReplicationHealth } from './watching/commands/test-replication-health.ts';
@@ -63,12 +63,12 @@ class Registry implements Catalog {
 }
 
 export const registry: Catalog = new Registry([
-  ...peopleCommands,
-  ...domainCommands,
-  ...mailflowCommands,
-  ...storageCommands,
-  ...clusterCommands,
-  ...securityCommands,
+  ...Object.values(peopleCommands),
+  ...Object.values(domainCommands),
+  ...Object.values(mailflowCommands),
+  ...Object.values(storageCommands),
+  ...Object.values(clusterCommands),
+  ...Object.values(securityCommands),
   getCommand,
   getHelp,
   testReplicationHealth,

@@ -2,15 +2,17 @@
  * A command writes a wish into the register, and the hosts obey at their next look. It returns when they have: the next
  * command of a script counts on that. The wish stands whatever comes of the wait.
  */
-import { Problem } from '../base/problem.ts';
+import { isProblem, temporaryProblem } from '../base/problem.ts';
 import { hostOf } from '../cluster/copy-name.ts';
 import { member, type RegisterDocument, serverOf } from '../cluster/register/register-document.ts';
 import { blockedReason } from './cluster/service-state.ts';
 import { type ClusterFacts, isServing, reachableHosts, viewOf } from './cluster-facts.ts';
-import type { AdminContext } from './context.ts';
+import type { AdminContext, ConfiguredHost } from './context.ts';
+import { descriptionMethods } from './host-methods.ts';
 import { adminLimits } from './limits.ts';
 import { type StorageGroup, storageGroupsOf } from './objects.ts';
 import { catchUpOrganisation } from './organisation.ts';
+import { isUnanswered } from './unanswered.ts';
 
 /** `warning`: it is not as it was wished, or nobody knows, and waiting will not change that. */
 type Standing = { readonly waitsFor: string } | { readonly warning?: string };
@@ -47,6 +49,21 @@ export async function untilServed(
   for (const state of await untilSettled(context, names, look)) context.reportProgress(`Warning: ${state}. ${NEXT}`);
 }
 
+/** After a change of settings: the front ends go by them. A host that does not say so learns them by itself. */
+export async function untilSettingsHold(context: AdminContext): Promise<void> {
+  const hosts = context.configuration.hosts.filter(({ roles }) => roles.includes('hub') || roles.includes('access'));
+  const tell = async ({ name }: ConfiguredHost): Promise<void> => {
+    try {
+      await context.askHost(name, descriptionMethods.learnSettings, undefined);
+    } catch (error) {
+      if (!isProblem(error)) throw error;
+      const when = isUnanswered(error) ? 'does not answer, and learns it when it is back' : 'learns it within seconds';
+      context.reportProgress(`${name} ${when}`);
+    }
+  };
+  await Promise.all(hosts.map(tell));
+}
+
 /** Returns what was still waited for at the bound. */
 async function untilSettled(context: AdminContext, names: readonly string[], look: Look): Promise<readonly string[]> {
   let standings: readonly Standing[] = [];
@@ -62,9 +79,7 @@ async function untilSettled(context: AdminContext, names: readonly string[], loo
 function mustBeOver(states: readonly string[], wish: string): void {
   if (states.length === 0) return;
   const state = `after ${adminLimits.obeyedWithinMs / 1_000} s ${states.join(', and ')}`;
-  throw new Problem('NotObeyed', `Cannot say that it is ${wish} yet: ${state}. The order stands; ${NEXT}.`, {
-    temporary: true,
-  });
+  throw temporaryProblem('NotObeyed', `Cannot say that it is ${wish} yet: ${state}. The order stands; ${NEXT}.`);
 }
 
 function dismounting(facts: ClusterFacts, group: StorageGroup): Standing {

@@ -1,13 +1,10 @@
 /**
- * The hand-written binary codec's two ends. Little-endian fixed numbers, LEB128 `varint`s up to 2^53-1, and byte runs
+ * The two ends below every binary layout (binary.ts). Little-endian fixed numbers, LEB128 `varint`s up to 2^53-1, and byte runs
  * and strings with a varint length in front. The reader checks every length before it touches a byte, so a hostile or
  * damaged payload ends in a `Problem('Malformed')`, never in a crash or a huge allocation.
  */
 import { assert, assertUnsigned } from './assert.ts';
 import { Problem } from './problem.ts';
-
-/** To copy so many characters by hand is quicker than two calls into Node. Their number takes one byte. */
-const SHORT_TEXT = 64;
 
 export class ByteWriter {
   #buffer: Buffer;
@@ -81,27 +78,11 @@ export class ByteWriter {
   }
 
   string(text: string): this {
-    if (text.length <= SHORT_TEXT && this.#ascii(text)) return this;
     const length = Buffer.byteLength(text);
     this.varint(length);
     const at = this.#room(length);
     this.#buffer.write(text, at, 'utf8');
     return this;
-  }
-
-  /** False: it is something else, and nothing was written. */
-  #ascii(text: string): boolean {
-    const at = this.#room(1 + text.length);
-    const buffer = this.#buffer;
-    let all = 0;
-    buffer[at] = text.length;
-    for (let index = 0; index < text.length; index++) {
-      const code = text.charCodeAt(index);
-      buffer[at + 1 + index] = code;
-      all |= code;
-    }
-    if (all >= 0x80) this.#length = at;
-    return all < 0x80;
   }
 
   /** What was written, as a view of the writer's own memory: the writer must not be used again. */

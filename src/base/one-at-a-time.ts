@@ -2,7 +2,7 @@
  * Work on one file or one share, strictly one after the other, with a bound on how much may wait. A share that hangs
  * then holds one of libuv's few threads, and no more than one.
  */
-import { Problem } from './problem.ts';
+import { type Problem, temporaryProblem } from './problem.ts';
 
 export class OneAtATime {
   readonly #name: string;
@@ -29,7 +29,5 @@ export class OneAtATime {
 }
 
 export function tooManyWait(name: string): Problem {
-  return new Problem('AcceptorBusy', `Cannot use ${name}: earlier requests hang. Check its disk or share.`, {
-    temporary: true,
-  });
+  return temporaryProblem('AcceptorBusy', `Cannot use ${name}: earlier requests hang. Check its disk or share.`);
 }

@@ -16,6 +16,10 @@ export class Problem extends Error {
   }
 }
 
+export function temporaryProblem(code: string, message: string): Problem {
+  return new Problem(code, message, { temporary: true });
+}
+
 export function isProblem(error: unknown, code?: string): error is Problem {
   return error instanceof Problem && (code === undefined || error.code === code);
 }
@@ -27,4 +31,9 @@ export function messageOf(error: unknown): string {
 
 export function errorCode(error: unknown): string | undefined {
   return error instanceof Error && 'code' in error && typeof error.code === 'string' ? error.code : undefined;
+}
+
+/** Of a file or a folder. */
+export function isMissing(error: unknown): boolean {
+  return errorCode(error) === 'ENOENT';
 }

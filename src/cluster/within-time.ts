@@ -1,6 +1,6 @@
 /** A bound for any wait. The work is not stopped, only no longer waited for: it may still happen. */
 import type { Clock } from '../base/clock.ts';
-import { Problem } from '../base/problem.ts';
+import { temporaryProblem } from '../base/problem.ts';
 
 /**
  * Rejects with Problem('TimedOut') once the monotonic clock reaches `deadlineMs`; a late failure of `work` is dropped.
@@ -8,7 +8,7 @@ import { Problem } from '../base/problem.ts';
 export async function withinTime<T>(clock: Clock, deadlineMs: number, what: string, work: Promise<T>): Promise<T> {
   const { promise, reject } = Promise.withResolvers<never>();
   const cancel = clock.after(Math.max(0, deadlineMs - clock.monotonicMs()), () => {
-    reject(new Problem('TimedOut', `Cannot ${what}: no answer in time. Check the other side.`, { temporary: true }));
+    reject(temporaryProblem('TimedOut', `Cannot ${what}: no answer in time. Check the other side.`));
   });
   try {
     return await Promise.race([work, promise]);

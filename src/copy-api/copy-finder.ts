@@ -3,7 +3,6 @@
  * that says it is active: two copies may both say so for a moment, and the one with the lower epoch is fenced off by
  * the copies themselves, so following it costs a refused question and never a wrong answer.
  */
-
 import type { Clock } from '../base/clock.ts';
 import type { Logger } from '../base/logger.ts';
 import type { Network } from '../base/wire/network.ts';

@@ -3,7 +3,7 @@
  * Copies of an earlier version do not know lanes; there each session has a connection of its own.
  */
 import type { Clock } from '../base/clock.ts';
-import { Problem } from '../base/problem.ts';
+import { temporaryProblem } from '../base/problem.ts';
 import { Lanes } from '../base/wire/lanes.ts';
 import type { Channel, Network } from '../base/wire/network.ts';
 import { encodeHello, LANES_SERVICE } from './copy-protocol.ts';
@@ -45,7 +45,7 @@ export class CopyLanes {
     if (answer === 'known') return new Lanes({ carrier, onClose: () => this.#connections.delete(endpoint) });
     carrier.close('no answer');
     if (answer === 'unknown') return undefined;
-    throw new Problem('Unreachable', `Cannot reach ${endpoint}: it is silent`, { temporary: true });
+    throw temporaryProblem('Unreachable', `Cannot reach ${endpoint}: it is silent`);
   }
 }
 

@@ -2,7 +2,6 @@
  * The form in which the list of recipients outlives a restart: a line that names the format and the checksum of the
  * rest, then JSON. A file that is not exactly what was written is of no use: better to ask than to bounce.
  */
-
 import { z } from 'zod';
 import { sha256 } from '../base/checksum.ts';
 import { Problem } from '../base/problem.ts';

@@ -5,7 +5,7 @@
  * the directory goes on checking that. Below format level 7 nothing is bound, and addresses alone decide.
  */
 import { sha256 } from '../base/checksum.ts';
-import { isProblem, Problem } from '../base/problem.ts';
+import { isProblem, type Problem, temporaryProblem } from '../base/problem.ts';
 import { call } from '../base/wire/method.ts';
 import type { CopyFinder } from '../copy-api/copy-finder.ts';
 import { directoryLimits } from '../copy-api/limits.ts';
@@ -127,12 +127,9 @@ function anothers({ id, identity }: Person, address: string): Problem {
     identity === undefined
       ? 'Let -User read objectGUID or entryUUID.'
       : 'Test-LdapDirectory shows who has the address.';
-  return new Problem(
+  return temporaryProblem(
     'DirectoryAmbiguous',
     `Cannot give ${id} the mailbox ${address}: it is another person's. ${next}`,
-    {
-      temporary: true,
-    },
   );
 }
 
@@ -180,10 +177,9 @@ async function mustBeHis(
   if (certain.some((each) => canonicalAddress(each) === canonicalAddress(address))) return;
   const owner = await people.resolve(address);
   if (owner?.kind === 'person' && owner.person.id === person.id) return;
-  throw new Problem(
+  throw temporaryProblem(
     'DirectoryAmbiguous',
     `Cannot say whose mailbox ${address} is: ${person.id} has the address, and so has another entry of the directory. Take it from one of them.`,
-    { temporary: true },
   );
 }
 

@@ -2,7 +2,6 @@
  * Who may send as whom. Everybody may use his own addresses; whose address somebody else may use, an administrator has
  * said of that mailbox or group.
  */
-
 import type { CopyFinder } from '../copy-api/copy-finder.ts';
 import { directoryLimits } from '../copy-api/limits.ts';
 import { peopleMethods } from '../copy-api/people-methods.ts';

@@ -19,7 +19,7 @@ import { present } from '../base/assert.ts';
 import type { Clock } from '../base/clock.ts';
 import { type Deferred, deferred } from '../base/deferred.ts';
 import type { Logger } from '../base/logger.ts';
-import { messageOf, Problem } from '../base/problem.ts';
+import { messageOf, temporaryProblem } from '../base/problem.ts';
 import { type Disk, joinName, type LogDevice } from './disk.ts';
 import { FileNames, type NamedFile } from './file-names.ts';
 import { FileSupply, type PreparedFile } from './file-supply.ts';
@@ -161,10 +161,9 @@ export class GroupCommit {
   requireNextFile(): void {
     if (!this.#supply.full || this.#supply.readyFiles > this.#queuedFiles) return;
     this.lookForRoom();
-    throw new Problem(
+    throw temporaryProblem(
       'DiskFull',
       `Cannot append to the log: the disk is full, no further file fits into ${this.#options.folder}/. Make room on it.`,
-      { temporary: true },
     );
   }
 

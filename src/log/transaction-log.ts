@@ -15,7 +15,7 @@ import type { Clock } from '../base/clock.ts';
 import { FILE_BLOCK_BYTES, wholeBlocks } from '../base/file-blocks.ts';
 import type { Logger } from '../base/logger.ts';
 import { formatLsn } from '../base/lsn.ts';
-import { Problem } from '../base/problem.ts';
+import { Problem, temporaryProblem } from '../base/problem.ts';
 import type { Random } from '../base/random.ts';
 import { type ClosedFileState, closedFileState, isFile, replaceClosedFile } from './closed-file.ts';
 import type { Disk, LogDevice } from './disk.ts';
@@ -374,9 +374,7 @@ export class TransactionLog {
       });
     }
     if (this.#commit.queuedBytes + size > this.#maxQueuedBytes) {
-      throw new Problem('LogBusy', 'Cannot append to the log: too much is waiting for the disk. Try again later.', {
-        temporary: true,
-      });
+      throw temporaryProblem('LogBusy', 'Cannot append to the log: too much is waiting for the disk. Try again later.');
     }
     if (!evenIfFull && file !== undefined && file.endBytes + size > file.header.sizeBytes)
       this.#commit.requireNextFile();

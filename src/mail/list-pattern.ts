@@ -7,11 +7,6 @@
 import { MAX_MAILBOX_NAME_BYTES } from './limits.ts';
 import { HIERARCHY_SEPARATOR, INBOX } from './mailbox-name.ts';
 
-/** Whether LIST with `pattern` (reference and pattern already joined) shows `name`. */
-export function matchesListPattern(name: string, pattern: string): boolean {
-  return compileListPattern(pattern)(name);
-}
-
 /** The same for many names. Composed and decomposed letters are the same (mailbox-name.ts). */
 export function compileListPattern(pattern: string): (name: string) => boolean {
   const { literals, wildcards } = splitPattern(pattern.normalize('NFC'));

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { compileListPattern, matchesListPattern } from './list-pattern.ts';
+import { compileListPattern } from './list-pattern.ts';
 import {
   decodeModifiedUtf7,
   encodeModifiedUtf7,
@@ -148,7 +148,7 @@ test('list pattern: wildcards: star crosses levels, percent does not', () => {
     ['x'.repeat(70), `${'x'.repeat(69)}%y`, false],
   ];
   for (const [name, pattern, expected] of cases)
-    assert.equal(matchesListPattern(name, pattern), expected, `${name} ~ ${pattern}`);
+    assert.equal(compileListPattern(pattern)(name), expected, `${name} ~ ${pattern}`);
 });
 
 test('list pattern: any name and pattern: the same as a backtracking matcher', () => {
@@ -164,7 +164,7 @@ test('list pattern: any name and pattern: the same as a backtracking matcher', (
     fc.array(fc.constantFrom(...alphabet), { maxLength: 9 }).map((letters) => letters.join(''));
   fc.assert(
     fc.property(word(['a', 'b', '/']), word(['a', 'b', '/', '%', '*']), (name, pattern) => {
-      assert.equal(matchesListPattern(name, pattern), matches(name, pattern));
+      assert.equal(compileListPattern(pattern)(name), matches(name, pattern));
     }),
     { seed: 20, numRuns: 5_000 },
   );
@@ -181,7 +181,7 @@ test('list pattern: a thousand wildcards, or a long name: the time grows no fast
   for (const unit of ['%*', '*a', 'a']) {
     assertLinear(unit, (size) => {
       const pattern = unit.repeat(size);
-      return () => matchesListPattern('a'.repeat(1_000), pattern);
+      return () => compileListPattern(pattern)('a'.repeat(1_000));
     });
   }
 });

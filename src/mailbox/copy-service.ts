@@ -6,7 +6,7 @@
  */
 import type { Clock } from '../base/clock.ts';
 import type { Logger } from '../base/logger.ts';
-import { isProblem, messageOf, Problem } from '../base/problem.ts';
+import { isProblem, messageOf, Problem, temporaryProblem } from '../base/problem.ts';
 import type { Gate } from '../base/wire/callers.ts';
 import { answering, decodeBody, encodeBody, handlersOf } from '../base/wire/method.ts';
 import type { Channel } from '../base/wire/network.ts';
@@ -166,7 +166,7 @@ export class CopyService {
     if (store === undefined) {
       const { storageGroup, host } = this.#options;
       const message = `Cannot serve ${storageGroup}: the copy on ${host} is not active. Ask the active copy.`;
-      throw new Problem('NotActive', message, { temporary: true });
+      throw temporaryProblem('NotActive', message);
     }
     return { store, caller, outgoing: () => (this.#outgoing ??= new OutgoingWork({ store, ...this.#options })) };
   }

@@ -1,6 +1,6 @@
 /** What the active copy answers to hubs and front ends while they serve (copy-api/mail-methods.ts). */
 import { sha256 } from '../base/checksum.ts';
-import { Problem } from '../base/problem.ts';
+import { temporaryProblem } from '../base/problem.ts';
 import { answering } from '../base/wire/method.ts';
 import { directoryLimits } from '../copy-api/limits.ts';
 import { mailMethods } from '../copy-api/mail-methods.ts';
@@ -75,7 +75,7 @@ function openAccount(store: CopyStore, mailboxId: number): { phc: string | null;
 function mailboxCalled(store: CopyStore, address: string): Mailbox | undefined {
   const mailbox = store.mailboxByAddress(address);
   if (mailbox !== undefined || !store.people.isExpected(address)) return mailbox;
-  throw new Problem('Busy', `Cannot say who ${address} is: the mailbox is just being moved here.`, { temporary: true });
+  throw temporaryProblem('Busy', `Cannot say who ${address} is: the mailbox is just being moved here.`);
 }
 
 /** Of the list in its order: the same list has the same digest on every copy, because it follows from the log. */

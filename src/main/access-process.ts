@@ -1,5 +1,4 @@
 /** The process of the role access: IMAP clients are authenticated and led to the active copy; the HTTP interface. */
-
 import { readFileSync } from 'node:fs';
 import { domainToASCII } from 'node:url';
 import { startFront } from '../access/front/front.ts';

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { descriptionMethods } from '../admin/host-methods.ts';
 import { assert } from '../base/assert.ts';
 import type { Logger } from '../base/logger.ts';
-import { Problem } from '../base/problem.ts';
+import { temporaryProblem } from '../base/problem.ts';
 import type { Network } from '../base/wire/network.ts';
 import type { Periodical } from '../cluster/run-periodically.ts';
 import { CopyFinder } from '../copy-api/copy-finder.ts';
@@ -131,7 +131,7 @@ function findGroups(
       if (!covers(config, scope)) groups.reread();
       if (covers(config, scope)) return scope.storageGroups;
       const message = `Cannot take up every storage group and domain on ${config.host}. See Test-ReplicationHealth.`;
-      throw new Problem('HostBehind', message, { temporary: true });
+      throw temporaryProblem('HostBehind', message);
     },
     open: (storageGroup, hosts) => new CopyFinder({ network: copies, clock, logger, storageGroup, hosts }),
     clock,

@@ -7,7 +7,7 @@
  */
 import { assert, present } from '../base/assert.ts';
 import { formatLsn } from '../base/lsn.ts';
-import { Problem } from '../base/problem.ts';
+import { temporaryProblem } from '../base/problem.ts';
 import { LogDamaged } from '../log/damage.ts';
 import type { LogDevice } from '../log/disk.ts';
 import { removeEmptyLog } from '../log/divergence.ts';
@@ -467,9 +467,7 @@ export class CopyFiles {
   inTurn<T>(work: (store: Store) => T): Promise<T> {
     return this.takeTurn(() => {
       if (this.#store !== undefined && this.#replayer !== undefined) return work(this.#store);
-      throw new Problem('NotPassive', 'Cannot work on this copy: it is being opened or activated.', {
-        temporary: true,
-      });
+      throw temporaryProblem('NotPassive', 'Cannot work on this copy: it is being opened or activated.');
     });
   }
 

@@ -4,7 +4,7 @@
  * a record whose kind it does not know, before it is in its log: what it acknowledges counts as held by a
  * copy that can lead, and this one could not.
  */
-import { Problem } from '../base/problem.ts';
+import { Problem, temporaryProblem } from '../base/problem.ts';
 import { announcedBy, type FormatRange, reads } from '../cluster/register/format-level.ts';
 import type { RecordFormats } from '../store/record-formats.ts';
 import type { ReplicationHello } from './protocol.ts';
@@ -28,10 +28,9 @@ export function checkMayWrite(kinds: readonly number[], formats: RecordFormats, 
   for (const kind of kinds) {
     const needed = formats.levelOf(kind);
     if (needed !== undefined && needed <= level) continue;
-    throw new Problem(
+    throw temporaryProblem(
       'FormatLevelTooLow',
       `Cannot accept a change: it needs format level ${needed ?? 'of a newer version'}, and the cluster writes at ${level}. When every host is updated, run Set-ClusterVersion.`,
-      { temporary: true },
     );
   }
 }

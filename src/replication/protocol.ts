@@ -3,7 +3,6 @@
  * channel's first frame), then frames of one type byte each. Every frame of the source carries its epoch: a target
  * that has promised a higher one answers with it and closes (C2).
  */
-
 import * as v from 'valibot';
 import * as b from '../base/binary.ts';
 import { Problem } from '../base/problem.ts';

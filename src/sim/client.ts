@@ -3,7 +3,6 @@
  * production delivery client, and either way it is tried until it is answered. A mail program adds messages, looks, and
  * changes what it sees. Where the nodes have no front ends, the access role runs on this host.
  */
-
 import { sha256 } from '../base/checksum.ts';
 import { type Clock, sleep } from '../base/clock.ts';
 import { isProblem } from '../base/problem.ts';

@@ -1,5 +1,4 @@
 /** The process of one copy as production puts it together, over simulated ports, and with an eye on every answer. */
-
 import { ImapSessions } from '../access/imap/imap-sessions.ts';
 import { AssembledCopy, type AssemblyOptions, type Offer } from '../assembly/assembled-copy.ts';
 import { Problem } from '../base/problem.ts';

@@ -8,7 +8,7 @@
 import { createHash } from 'node:crypto';
 import type { DatabaseSync } from 'node:sqlite';
 import { type Database, readTally, schemaVersionOf } from './database/database.ts';
-import { DIGESTED_TABLES, migratedRows, nextBodyOf } from './database/schema.ts';
+import { DIGESTED_TABLES, migratedRows } from './database/schema.ts';
 
 export interface Digest {
   /** The LSN at which the rows stand. */
@@ -26,34 +26,10 @@ export function digestOf(connection: DatabaseSync): Digest {
     hash.update(JSON.stringify([appliedLsn, nextMailboxId, nextFolderId, nextBodyId, lastUidValidity]));
     for (const { table, order, columns = '*' } of DIGESTED_TABLES) {
       hash.update(`\n${table}\n`);
-      addRows(hash, connection, `SELECT ${columns} FROM ${table} ORDER BY ${order}`, []);
+      addRows(hash, connection, `SELECT ${columns} FROM ${table} ORDER BY ${order}`);
     }
-    for (const sql of migratedRows(schemaVersionOf(connection)))
-      addRows(hash.update(`\n${sql}\n`), connection, sql, []);
+    for (const sql of migratedRows(schemaVersionOf(connection))) addRows(hash.update(`\n${sql}\n`), connection, sql);
     return { lsn: tally.appliedLsn, sha256: hash.digest('hex') };
-  });
-}
-
-/**
- * Of one folder: its row, messages with the checksums of their bodies, what it remembers of
- * removals, deleted items, rights and annotations.
- */
-export function digestOfFolder(connection: DatabaseSync, folderId: number): Digest {
-  return inOneMoment(connection, () => {
-    const hash = createHash('sha256');
-    addRows(hash, connection, 'SELECT * FROM folder WHERE id = ?', [folderId]);
-    addRows(
-      hash,
-      connection,
-      `SELECT m.*, b.size_bytes, b.crc32, (SELECT n.crc32 FROM body n WHERE n.id = ${nextBodyOf('b')})
-        FROM message m JOIN body b ON b.id = m.body WHERE m.folder = ? ORDER BY m.uid`,
-      [folderId],
-    );
-    addRows(hash, connection, 'SELECT * FROM tombstone WHERE folder = ? ORDER BY modseq, first_uid', [folderId]);
-    addRows(hash, connection, 'SELECT * FROM retained WHERE folder = ? ORDER BY uid', [folderId]);
-    addRows(hash, connection, 'SELECT * FROM folder_right WHERE folder = ? ORDER BY grantee', [folderId]);
-    addRows(hash, connection, 'SELECT * FROM annotation WHERE folder = ? ORDER BY owner, name', [folderId]);
-    return { lsn: readTally(connection).appliedLsn, sha256: hash.digest('hex') };
   });
 }
 
@@ -73,15 +49,10 @@ function inOneMoment<T>(connection: DatabaseSync, read: () => T): T {
   }
 }
 
-function addRows(
-  hash: ReturnType<typeof createHash>,
-  connection: DatabaseSync,
-  sql: string,
-  parameters: readonly number[],
-): void {
+function addRows(hash: ReturnType<typeof createHash>, connection: DatabaseSync, sql: string): void {
   const statement = connection.prepare(sql);
   statement.setReturnArrays(true);
-  for (const row of statement.iterate(...parameters)) hash.update(canonical(row as unknown as readonly unknown[]));
+  for (const row of statement.iterate()) hash.update(canonical(row as unknown as readonly unknown[]));
 }
 
 /** JSON keeps texts, numbers and NULL apart; a blob is an object, as no other column is. */

@@ -2,7 +2,6 @@
  * What is asked of the database, as kept statements: the read side of MailStore, and what planning and applying need
  * to know. Rows come as arrays, are checked against their checksums, and are named here once.
  */
-
 import type { StatementSync } from 'node:sqlite';
 import { present } from '../base/assert.ts';
 import type { Problem } from '../base/problem.ts';

@@ -9,7 +9,7 @@ import { UidSet } from '../mail/uid-set.ts';
 import type { StoredRecord } from './apply.ts';
 import { Packs } from './bodies/packs.ts';
 import { Database } from './database/database.ts';
-import { digestApplied, digestOf, digestOfFolder } from './digest.ts';
+import { digestApplied, digestOf } from './digest.ts';
 import { encodeFact, type Fact } from './facts.ts';
 import { Replayer } from './replay.ts';
 import { takeImage } from './snapshot.ts';
@@ -65,10 +65,6 @@ test('replay: every record twice: is the same as once', async () => {
     for (const earlier of world.journal.records.slice(0, index + 1)) replayer.apply(earlier);
   }
   assert.deepEqual(digestApplied(database), digestApplied(world.database));
-  assert.deepEqual(
-    digestOfFolder(database.connection, world.inboxId),
-    digestOfFolder(world.database.connection, world.inboxId),
-  );
 });
 
 test('replay: a crash at any record, with a commit at any other before: the rest of the log gives the same database', async () => {

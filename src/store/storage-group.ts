@@ -12,7 +12,7 @@ import { type Deferred, deferred } from '../base/deferred.ts';
 import { discard } from '../base/discard.ts';
 import { neededLevel } from '../base/format-levels.ts';
 import { type Logger, silentLogger } from '../base/logger.ts';
-import { messageOf, Problem } from '../base/problem.ts';
+import { messageOf, type Problem, temporaryProblem } from '../base/problem.ts';
 import type { Random } from '../base/random.ts';
 import { MAX_UID } from '../mail/limits.ts';
 import { normaliseMailboxName } from '../mail/mailbox-name.ts';
@@ -27,7 +27,6 @@ import type { Database } from './database/database.ts';
 import type { Journal } from './database/journal.ts';
 import { planMigrations } from './database/migrations.ts';
 import { runsOf } from './database/uid-ranges.ts';
-import { InboxEnds } from './delivery/inbox-ends.ts';
 import { PlainMailboxes } from './delivery/plain-mailboxes.ts';
 import { planDelivery } from './delivery/plan-delivery.ts';
 import { planReturn } from './delivery/plan-return.ts';
@@ -123,7 +122,6 @@ export class StorageGroup implements MailStore {
   readonly arriving: ArrivingMailboxes;
   readonly #keeping: KeepingQueries;
   readonly #plain: PlainMailboxes;
-  readonly #inboxes: InboxEnds;
   readonly #port: ChangePort;
   readonly #keywords: FolderKeywords;
   readonly #lastChanges: LastChanges;
@@ -144,7 +142,6 @@ export class StorageGroup implements MailStore {
     this.#listeners = new Listeners(logger, this.stored.note);
     this.#keeping = new KeepingQueries(database);
     this.#plain = new PlainMailboxes(this.#queries, this.#keeping);
-    this.#inboxes = new InboxEnds(this.#queries, this.#database);
     this.#keywords = new FolderKeywords(this.#queries);
     this.#lastChanges = new LastChanges(database.appliedLsn, (id) => this.#queries.folderById(id)?.mailboxId);
     this.changes = new StoredChanges(database, this.#queries);
@@ -180,7 +177,7 @@ export class StorageGroup implements MailStore {
 
   /** This copy does not serve any more: changes, those that wait too, end in Problem('NotActive'). */
   stop(reason: string): void {
-    this.#stopped ??= new Problem('NotActive', `Cannot use the storage group: ${reason}`, { temporary: true });
+    this.#stopped ??= temporaryProblem('NotActive', `Cannot use the storage group: ${reason}`);
     this.#openGate();
   }
 
@@ -414,7 +411,6 @@ export class StorageGroup implements MailStore {
       queries: this.#queries,
       keeping: this.#keeping,
       plain: this.#plain,
-      inboxes: this.#inboxes,
       tally: this.#database.tally,
       wallMs: this.#clock.wallMs(),
       formatLevel: this.#journal.formatLevel ?? 1,
@@ -472,7 +468,6 @@ export class StorageGroup implements MailStore {
     });
     for (const fact of facts) this.#keywords.note(fact);
     this.#plain.note(facts);
-    this.#inboxes.note(facts);
     const lsn = this.#database.appliedLsn;
     this.#lastChanges.note(facts, lsn);
     this.#queries.accounts.note(facts, lsn);

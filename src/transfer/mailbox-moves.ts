@@ -6,7 +6,7 @@
  */
 import type { transferMethods } from '../admin/host-methods.ts';
 import { type Clock, sleep } from '../base/clock.ts';
-import { isProblem, Problem } from '../base/problem.ts';
+import { isProblem, Problem, temporaryProblem } from '../base/problem.ts';
 import type { AnswerOf, Checked, Method } from '../base/wire/method.ts';
 import { call, type QuestionOf } from '../base/wire/method.ts';
 import { changeRegister } from '../cluster/register/change-register.ts';
@@ -136,10 +136,9 @@ export class MailboxMove {
       const { left } = await this.#askSource(movingMethods.leaveMailbox, question);
       if (left) return { leftMs, address };
     }
-    throw new Problem(
+    throw temporaryProblem(
       'MailboxInUse',
       `Cannot move mailbox ${guid}: it changes faster than it can be copied. What is copied stays; give the command again when it is quieter.`,
-      { temporary: true },
     );
   }
 
@@ -267,9 +266,8 @@ function elsewhere(address: string, storageGroup: string): Problem {
 }
 
 function busy(): Problem {
-  return new Problem(
+  return temporaryProblem(
     'MoveBusy',
     `Cannot move the mailbox: this host moves it already, or ${MAX_MOVES} others. Wait for one.`,
-    { temporary: true },
   );
 }

@@ -3,7 +3,7 @@
  * import goes on when whoever gave the command has gone, so the same command given again often meets the first one.
  */
 import { KeyedTurnstile } from '../base/keyed-turnstile.ts';
-import { Problem } from '../base/problem.ts';
+import { type Problem, temporaryProblem } from '../base/problem.ts';
 
 /** Each has a thread, and the list of its messages in memory. */
 const MAX_AT_ONCE = 4;
@@ -26,9 +26,8 @@ export class MailboxTurns {
 }
 
 function busy(address: string): Problem {
-  return new Problem(
+  return temporaryProblem(
     'ImportBusy',
     `Cannot import mail into ${address}: ${MAX_WAITING} other imports wait on this host. Give the command later.`,
-    { temporary: true },
   );
 }

@@ -73,7 +73,6 @@ export const replies = {
   memory: reply(452, '4.3.1 Too many messages are being received, try again later'),
   tooManyRecipients,
   noRecipients: reply(503, '5.5.1 RCPT first'),
-  badSender: reply(553, '5.1.7 Not an address'),
   /** To an address that is none of those who logged in: in the envelope, and in the message itself. */
   sendAs: {
     denied: reply(553, '5.7.1 You may send as yourself only: an administrator allows more with Add-ADPermission'),
@@ -87,7 +86,6 @@ export const replies = {
   noRedirectYet: reply(550, '5.7.1 Mail cannot be redirected until an administrator has run Set-ClusterVersion'),
   onlyReports: reply(550, '5.7.1 This address takes delivery reports only, from the null sender'),
   loginFirst: reply(530, '5.7.0 Log in first'),
-  startTlsFirst: reply(538, '5.7.11 Passwords need STARTTLS'),
   loginWrong: reply(535, '5.7.8 Wrong user or password'),
   loginUnavailable: reply(454, '4.7.0 Logins cannot be checked now, try again later'),
   tooManyFromAddress: reply(421, '4.7.0 Too many connections from this address'),

@@ -2,7 +2,6 @@
  * Where the clients of one protocol connect, with STARTTLS or with TLS from the first byte. Each connection is its own
  * object (client-connection.ts); here is what they share: ports, certificate, and how many there may be.
  */
-
 import net from 'node:net';
 import tls from 'node:tls';
 import type { Clock } from '../../base/clock.ts';

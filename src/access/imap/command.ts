@@ -2,7 +2,6 @@
  * The shape of a command: its name, where it may be said, what it takes, what it does. One file under commands/ holds
  * each; dispatch.ts is the list of them.
  */
-
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import type { Account, MailQueries } from '../../mailbox/account/account.ts';

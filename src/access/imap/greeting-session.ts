@@ -6,7 +6,6 @@
  * of the login is written by the session in the copy's process, which gets the tag and the bytes that were not read.
  * The time that a client may take before its login is the caller's to limit.
  */
-
 import { assert } from '../../base/assert.ts';
 import type { Greeting, GreetingEffect, GreetingOptions, LoginHandover } from '../front/protocol.ts';
 import { type GreetingLimits, greetingLimits } from '../limits.ts';

@@ -3,11 +3,10 @@
  * the client's bytes and ours. When the copy stops serving, all of them end at once, so that they are led to the copy
  * that serves now: those at rest by their front end, which was told how to go on, and the others by their clients.
  */
-
 import * as v from 'valibot';
 import type { Logger } from '../../base/logger.ts';
 import type { OpenNamelessFile } from '../../base/nameless-file.ts';
-import { messageOf, Problem } from '../../base/problem.ts';
+import { messageOf, Problem, temporaryProblem } from '../../base/problem.ts';
 import { ReusedBlocks } from '../../base/reused-blocks.ts';
 import type { Channel } from '../../base/wire/network.ts';
 import type { CopyHello } from '../../copy-api/copy-protocol.ts';
@@ -109,7 +108,7 @@ export class ImapSessions {
   join(channel: Channel, hello: CopyHello): void {
     const serving = this.#serving;
     if (serving === undefined)
-      throw new Problem('NotActive', 'Cannot open an IMAP session: this copy is not active', { temporary: true });
+      throw temporaryProblem('NotActive', 'Cannot open an IMAP session: this copy is not active');
     const parsed = v.safeParse(helloSchema, hello);
     if (!parsed.success)
       throw new Problem('Malformed', 'Cannot open an IMAP session: the hello does not name a mailbox');

@@ -2,7 +2,6 @@
  * What a session is going to say. Lines gather here and leave together, and only through `flush`, which waits for the
  * account to be settled first: that is the commit rule, kept in the one place through which every byte goes.
  */
-
 import type { ReusedBlocks } from '../../base/reused-blocks.ts';
 import type { Account } from '../../mailbox/account/account.ts';
 import type { ToldAtRest } from './session-at-rest.ts';

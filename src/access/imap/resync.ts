@@ -2,7 +2,6 @@
  * Catching up (QRESYNC, RFC 7162 3.2.5): a client that comes back says what it knows of a folder, and hears what
  * changed since: which messages are gone, and the flags of those that came or changed.
  */
-
 import { resolve, UidSet } from '../../mail/uid-set.ts';
 import { changedPages } from '../../mailbox/account/folder-changes.ts';
 import type { Folder } from '../../store/mail-store.ts';

@@ -2,7 +2,6 @@
  * Commands that a client said to another copy, which may have done them before it died. Most can be done again. Of the
  * others the store knows whether they were done, and what their answer was (store/messages/command-memory.ts).
  */
-
 import { isProblem } from '../../base/problem.ts';
 import { FLAG_DELETED } from '../../mail/flags.ts';
 import type { MailQueries } from '../../mailbox/account/account.ts';

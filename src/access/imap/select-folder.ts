@@ -1,5 +1,4 @@
 /** What SELECT and EXAMINE say of a folder (RFC 3501 6.3.1). */
-
 import { FLAG_SEEN } from '../../mail/flags.ts';
 import { accountLimits } from '../../mailbox/account/limits.ts';
 import { hasAny } from '../../mailbox/account/rights.ts';

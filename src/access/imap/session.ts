@@ -7,7 +7,6 @@
  * a reason that is the client's becomes NO or BAD; one that fails because this copy no longer serves ends the
  * connection without a word, since any word would be a guess.
  */
-
 import { assert } from '../../base/assert.ts';
 import type { Cancel, Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';

@@ -1,13 +1,5 @@
 /** The commands on accepted domains. */
-import type { Command } from '../command.ts';
-import { addAcceptedDomain } from './commands/add-accepted-domain.ts';
-import { getAcceptedDomain } from './commands/get-accepted-domain.ts';
-import { removeAcceptedDomain } from './commands/remove-accepted-domain.ts';
-import { setAcceptedDomain } from './commands/set-accepted-domain.ts';
-
-export const domainCommands: readonly Command[] = [
-  addAcceptedDomain,
-  getAcceptedDomain,
-  removeAcceptedDomain,
-  setAcceptedDomain,
-];
+export { addAcceptedDomain } from './commands/add-accepted-domain.ts';
+export { getAcceptedDomain } from './commands/get-accepted-domain.ts';
+export { removeAcceptedDomain } from './commands/remove-accepted-domain.ts';
+export { setAcceptedDomain } from './commands/set-accepted-domain.ts';

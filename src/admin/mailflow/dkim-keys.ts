@@ -2,7 +2,6 @@
  * DKIM keys as administrators make and see them. They are among the organisation's settings. Their secret half is never
  * shown.
  */
-
 import { generateKeyPair, type KeyObject } from 'node:crypto';
 import { promisify } from 'node:util';
 import { isProblem, Problem } from '../../base/problem.ts';

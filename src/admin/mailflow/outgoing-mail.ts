@@ -1,5 +1,4 @@
 /** Mail for other domains that waits, as administrators see it, and the questions about it to the active copies. */
-
 import { Problem } from '../../base/problem.ts';
 import type { AnswerOf, Method } from '../../base/wire/method.ts';
 import { outgoingMethods } from '../../copy-api/outgoing-methods.ts';

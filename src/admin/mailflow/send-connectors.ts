@@ -1,5 +1,4 @@
 /** Send connectors as administrators write and see them. They are among the organisation's settings. */
-
 import { z } from 'zod';
 import { Problem } from '../../base/problem.ts';
 import type { AnswerOf } from '../../base/wire/method.ts';

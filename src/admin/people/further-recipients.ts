@@ -3,7 +3,6 @@
  * another domain. A copy knows its own people only: it is told who is elsewhere, and a circle that leads through others
  * is found here.
  */
-
 import { isProblem, Problem } from '../../base/problem.ts';
 import { peopleMethods } from '../../copy-api/people-methods.ts';
 import { canonicalAddress, canonicalDomain } from '../../mail/address.ts';

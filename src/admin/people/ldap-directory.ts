@@ -2,7 +2,6 @@
  * The directory of people as administrators write and see it. How it is reached is among the organisation's settings.
  * Its password is never shown.
  */
-
 import { X509Certificate } from 'node:crypto';
 import { z } from 'zod';
 import { isProblem, messageOf, Problem } from '../../base/problem.ts';

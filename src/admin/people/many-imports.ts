@@ -2,7 +2,6 @@
  * The old mail of many people by one command. The whole list is looked at before anything comes; then one who cannot be
  * helped, because his password is wrong, say, keeps nobody else's mail.
  */
-
 import { isProblem } from '../../base/problem.ts';
 import type { AdminContext } from '../context.ts';
 import { listAll } from '../each-storage-group.ts';

@@ -2,7 +2,6 @@
  * Many mailboxes by one command. The whole list is looked at before anything is made. Who is there already stays as he
  * is, and gets the addresses that he lacks: so a list can be given again, after a failure or with new people in it.
  */
-
 import { isProblem, Problem } from '../../base/problem.ts';
 import { peopleMethods } from '../../copy-api/people-methods.ts';
 import { canonicalAddress, canonicalDomain } from '../../mail/address.ts';

@@ -1,5 +1,4 @@
 /** The questions to an active copy about how mailboxes are called, and about those that were removed. */
-
 import { Problem } from '../../base/problem.ts';
 import { peopleMethods } from '../../copy-api/people-methods.ts';
 import { canonicalDomain } from '../../mail/address.ts';

@@ -2,7 +2,6 @@
  * Two owners of one address would get each other's mail. A storage group that cannot be asked gets no new addresses
  * either, so the lists that the hubs have kept of it say which it has.
  */
-
 import { Problem } from '../../base/problem.ts';
 import type { AdminContext } from '../context.ts';
 import { unlessSilent } from '../each-storage-group.ts';

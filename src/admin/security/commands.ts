@@ -1,23 +1,10 @@
 /** The commands on administrators, certificates and tokens. */
-import type { Command } from '../command.ts';
-import { addExchangeAdministrator } from './commands/add-exchange-administrator.ts';
-import { getClusterToken } from './commands/get-cluster-token.ts';
-import { getExchangeAdministrator } from './commands/get-exchange-administrator.ts';
-import { getExchangeCertificate } from './commands/get-exchange-certificate.ts';
-import { newClusterToken } from './commands/new-cluster-token.ts';
-import { removeClusterToken } from './commands/remove-cluster-token.ts';
-import { removeExchangeAdministrator } from './commands/remove-exchange-administrator.ts';
-import { setExchangeAdministrator } from './commands/set-exchange-administrator.ts';
-import { setExchangeAdministratorPassword } from './commands/set-exchange-administrator-password.ts';
-
-export const securityCommands: readonly Command[] = [
-  addExchangeAdministrator,
-  getClusterToken,
-  getExchangeAdministrator,
-  getExchangeCertificate,
-  newClusterToken,
-  removeClusterToken,
-  removeExchangeAdministrator,
-  setExchangeAdministrator,
-  setExchangeAdministratorPassword,
-];
+export { addExchangeAdministrator } from './commands/add-exchange-administrator.ts';
+export { getClusterToken } from './commands/get-cluster-token.ts';
+export { getExchangeAdministrator } from './commands/get-exchange-administrator.ts';
+export { getExchangeCertificate } from './commands/get-exchange-certificate.ts';
+export { newClusterToken } from './commands/new-cluster-token.ts';
+export { removeClusterToken } from './commands/remove-cluster-token.ts';
+export { removeExchangeAdministrator } from './commands/remove-exchange-administrator.ts';
+export { setExchangeAdministrator } from './commands/set-exchange-administrator.ts';
+export { setExchangeAdministratorPassword } from './commands/set-exchange-administrator-password.ts';

@@ -4,7 +4,7 @@
  * host and which network is meant. It is refused here, with what could be written instead, rather than found out by a
  * connection that does not come about.
  */
-import { Problem } from '../../base/problem.ts';
+import { Problem, temporaryProblem } from '../../base/problem.ts';
 import { addressOn, type ClusterNetwork, mayCarry, replicationName } from '../../cluster/networks/cluster-network.ts';
 import { isWayLost } from '../../cluster/networks/network-status.ts';
 import type { AdminContext, ClusterNetworks } from '../context.ts';
@@ -67,10 +67,9 @@ async function mustWork(context: AdminContext, network: ClusterNetwork, target: 
     );
   }
   if (isWayLost(network.name, target, source, heardBy(await context.hostReports())) !== true) return;
-  throw new Problem(
+  throw temporaryProblem(
     'DataHostUnreachable',
     `Cannot seed over ${network.name}: ${target} and ${source} do not hear each other there. Get-ClusterNetwork says which network works; without -DataHostNames the best one is taken.`,
-    { temporary: true },
   );
 }
 

@@ -2,9 +2,8 @@
  * The storage groups with the port of each copy. The register has them, and every host's holdfast.yaml follows. Below
  * format level 5 only the files have the ports, so every host hears of a change, or none does.
  */
-
 import { randomUUID } from 'node:crypto';
-import { isProblem, Problem } from '../../base/problem.ts';
+import { isProblem, Problem, temporaryProblem } from '../../base/problem.ts';
 import type { QuestionOf } from '../../base/wire/method.ts';
 import { hostOf } from '../../cluster/copy-name.ts';
 import { compose } from '../../cluster/register/changes.ts';
@@ -189,10 +188,9 @@ export async function makeStorageGroup(
 async function mustAnswer(context: AdminContext, name: string, hosts: readonly string[]): Promise<void> {
   const silent = (await context.hostReports()).filter(({ host, reachable }) => hosts.includes(host) && !reachable);
   if (silent.length === 0) return;
-  throw new Problem(
+  throw temporaryProblem(
     'HostsSilent',
     `Cannot make storage group ${name}: no answer from ${silent.map(({ host }) => host).join(', ')}, where a copy is to be. Start what is down, or name only machines that run; Enable-StorageGroupCopy adds the others later.`,
-    { temporary: true },
   );
 }
 

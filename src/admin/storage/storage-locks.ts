@@ -2,7 +2,7 @@
  * Storage that several hosts reach may forget their locks: some network file systems keep them on each host alone. Then
  * only a fence command holds two hosts back from writing there at once.
  */
-import { isProblem, Problem } from '../../base/problem.ts';
+import { isProblem, Problem, temporaryProblem } from '../../base/problem.ts';
 import { hostOf } from '../../cluster/copy-name.ts';
 import { member, traitsOf } from '../../cluster/register/register-document.ts';
 import { type ClusterFacts, isServing, reachableHosts } from '../cluster-facts.ts';
@@ -105,9 +105,7 @@ async function whoTakesHeldLock(
     return undefined;
   }
   const state = `${holder} did not hold its lock for long enough`;
-  throw new Problem('LockTrialUnclear', `Cannot tell whether ${folder} keeps locks: ${state}. Try again.`, {
-    temporary: true,
-  });
+  throw temporaryProblem('LockTrialUnclear', `Cannot tell whether ${folder} keeps locks: ${state}. Try again.`);
 }
 
 async function firstWithout(hosts: readonly string[], isHeld: (host: string) => Promise<boolean>) {

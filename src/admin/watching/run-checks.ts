@@ -1,5 +1,4 @@
 /** Every check that there is, on the facts of this moment. */
-
 import { isProblem } from '../../base/problem.ts';
 import { gatherServiceFacts } from '../cluster/service-state.ts';
 import { servedGroups } from '../cluster-facts.ts';

@@ -8,7 +8,7 @@ import { assert } from '../assert.ts';
 import { ByteReader, ByteWriter } from '../bytes.ts';
 import type { Cancel, Clock } from '../clock.ts';
 import { type Deferred, deferred } from '../deferred.ts';
-import { isProblem, messageOf, Problem } from '../problem.ts';
+import { isProblem, messageOf, Problem, temporaryProblem } from '../problem.ts';
 import { type Channel, type Frame, frameLength, frameParts } from './network.ts';
 
 const KIND_QUESTION = 1;
@@ -152,7 +152,7 @@ export class Rpc {
   /** What is to be done depends on who hears of it, and is added there. */
   #cannotAsk(code: string, method: string, state: string): Problem {
     const peer = this.#options.peer ?? this.channel.remoteHost;
-    return new Problem(code, `Cannot ask ${peer} for ${method}: ${state}`, { temporary: true });
+    return temporaryProblem(code, `Cannot ask ${peer} for ${method}: ${state}`);
   }
 }
 

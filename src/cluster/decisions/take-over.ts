@@ -11,7 +11,6 @@
  * Everything else waits, with the reason in words. Several hosts that may: the later ones in the order of preference
  * hold back a little, so that they do not duel. Only a courtesy: the register's compare decides.
  */
-
 import type { CopyView } from '../copy-control.ts';
 import { DETACH_PATIENCE_MS } from '../limits.ts';
 import {

@@ -9,7 +9,6 @@
  * After it was down, a network is up again only after several heartbeats in a row: one that flaps is not worth the
  * change, and while it flaps the others carry everything.
  */
-
 import type { HeartbeatSettings } from '../networks/cluster-network.ts';
 import { NOBODY_HEARD } from './datagram.ts';
 

@@ -6,7 +6,6 @@
  *   format u8 · length of all u8 · authority 16 · secret 16 · count of places u8 · places · CRC-32 u32
  *   place: length u8 (+ 128 for a name) · address · port u16
  */
-
 import { crc32 } from '../../base/checksum.ts';
 import { Problem } from '../../base/problem.ts';
 import { parseIpAddress } from '../networks/ip-address.ts';

@@ -1,5 +1,5 @@
 /** A change of the register for an administrator. Where it is not decided, the problem says what to do. */
-import { Problem } from '../../base/problem.ts';
+import { temporaryProblem } from '../../base/problem.ts';
 import type { ChangeOutcome, Decide, Register } from './register.ts';
 import type { RegisterDocument } from './register-document.ts';
 
@@ -18,16 +18,14 @@ export async function changeRegister(
   }
   if (outcome.kind === 'unchanged') return false;
   if (outcome.kind === 'unavailable') {
-    throw new Problem(
+    throw temporaryProblem(
       'NoQuorum',
       `Cannot change the cluster register: ${outcome.reason}. Test-ReplicationHealth says which acceptors answer.`,
-      { temporary: true },
     );
   }
-  throw new Problem(
+  throw temporaryProblem(
     'OutcomeUnknown',
     `Cannot tell whether the cluster register was changed: ${outcome.reason}. Look, then try again.`,
-    { temporary: true },
   );
 }
 

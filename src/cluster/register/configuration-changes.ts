@@ -1,5 +1,4 @@
 /** Changes of the register that administrators make. Same shape as changes.ts: undefined when the condition fails. */
-
 import { hostOf } from '../copy-name.ts';
 import { MAX_NODES } from '../limits.ts';
 import { next, withGroup } from './changes.ts';

@@ -13,7 +13,7 @@
  */
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
-import { isProblem, messageOf, Problem } from '../../base/problem.ts';
+import { isProblem, messageOf, Problem, temporaryProblem } from '../../base/problem.ts';
 import type { Random } from '../../base/random.ts';
 import { MAX_ACCEPTORS } from '../limits.ts';
 import type { ChangeOutcome, Decide, PeekedDocument, Register } from '../register/register.ts';
@@ -150,10 +150,9 @@ export class AcceptorSet implements Register {
     });
     const decided = outcome.kind === 'changed' ? outcome.document.votes : undefined;
     if (decided === undefined || Object.entries(invitations).some(([name, text]) => decided.awaited[name] !== text)) {
-      throw new Problem(
+      throw temporaryProblem(
         'VotesChanged',
         'Cannot change the set of votes: somebody else changes it, or the register does not answer. Look at it, and try again.',
-        { temporary: true },
       );
     }
     await this.#complete(decided, false);
@@ -166,10 +165,9 @@ export class AcceptorSet implements Register {
     const count = newcomers.length + votes.filter(Boolean).length;
     const needed = majorityOf(places.length);
     if (count >= needed) return;
-    throw new Problem(
+    throw temporaryProblem(
       'VotesNotMoved',
       `Cannot change the set of votes: ${count} of its ${places.length} votes would answer now, ${needed} are needed. Bring the others back first.`,
-      { temporary: true },
     );
   }
 
@@ -313,10 +311,9 @@ export class AcceptorSet implements Register {
     await this.#completing;
     if (outcome.kind === 'unchanged' && outcome.document !== undefined) return outcome.document;
     const said = 'reason' in outcome ? ` (${outcome.reason})` : '';
-    throw new Problem(
+    throw temporaryProblem(
       'NoQuorum',
       `Cannot change the set of votes: no majority of the present one answers${said}. Start the hosts that are down, or bring the witness back.`,
-      { temporary: true },
     );
   }
 

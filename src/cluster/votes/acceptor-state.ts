@@ -6,7 +6,6 @@
  * A prepare is granted only to a ballot above every promise, never twice for the same one: so two runs that should ever
  * share a proposer's name cannot both hold a majority of promises for one ballot.
  */
-
 import { MAX_INVITATIONS } from '../limits.ts';
 import type { VoteSet } from '../register/vote-set.ts';
 import {

@@ -11,7 +11,7 @@
  * instead: votes of the old one may be gone for good.
  */
 import type { Clock } from '../../base/clock.ts';
-import { isProblem, Problem } from '../../base/problem.ts';
+import { isProblem, type Problem, temporaryProblem } from '../../base/problem.ts';
 import { isSamePlace, type VoteSet } from '../register/vote-set.ts';
 import { type Accepted, type Acceptor, type Ballot, compareBallots, type PrepareReply } from './acceptor.ts';
 import type { AcceptorPlace } from './acceptor-places.ts';
@@ -81,9 +81,7 @@ async function promiseOfMajority(
     if (!round.isContested) throw notMoved(round.failures);
     counter = Math.max(counter, ...round.no.map((promised) => promised.counter)) + 1;
   }
-  throw new Problem('AcceptorOutbid', 'Cannot change the set of votes: the register is too busy. Try again.', {
-    temporary: true,
-  });
+  throw temporaryProblem('AcceptorOutbid', 'Cannot change the set of votes: the register is too busy. Try again.');
 }
 
 /** In a set that is in force, a vote that is not awaited and stands behind is one that was put back to what it was. */
@@ -120,9 +118,8 @@ function newestOf(accepted: readonly (Accepted | undefined)[]): Accepted | undef
 }
 
 function notMoved(failures: readonly string[]): Problem {
-  return new Problem(
+  return temporaryProblem(
     'VotesNotMoved',
     `Cannot change the set of votes: no majority answers (${failures.join('; ')}). It goes on when one does.`,
-    { temporary: true },
   );
 }

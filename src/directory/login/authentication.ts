@@ -8,7 +8,6 @@
  *
  * A password that was right is recognised without hashing (known-logins.ts).
  */
-
 import { present } from '../../base/assert.ts';
 import { type Cancel, type Clock, sleep } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';

@@ -2,10 +2,10 @@
  * cluster.json: the mark that a folder is ours. It is written first, as not yet formed, and last, as formed; so a
  * folder in which forming was interrupted is known to hold nothing of value, and a folder without it is never touched.
  */
-import { closeSync, existsSync, fsyncSync, openSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
-import { dirname } from 'node:path';
+import { existsSync, readFileSync } from 'node:fs';
 import { z } from 'zod';
 import { messageOf, Problem } from '../../base/problem.ts';
+import { replaceFile } from '../disk/synced-files.ts';
 import { clusterFiles } from './cluster-files.ts';
 
 const markerSchema = z.strictObject({
@@ -51,23 +51,4 @@ export function readMarker(folder: string): ClusterMarker | undefined {
 
 export function writeMarker(folder: string, marker: ClusterMarker): void {
   replaceFile(clusterFiles.marker(folder), `${JSON.stringify(marker, null, 2)}\n`);
-}
-
-/** Whole or not at all, also after a power loss: written beside, synced, renamed, and the folder synced. */
-export function replaceFile(path: string, text: string | Uint8Array, mode = 0o600): void {
-  const beside = `${path}.new`;
-  const file = openSync(beside, 'w', mode);
-  try {
-    writeFileSync(file, text);
-    fsyncSync(file);
-  } finally {
-    closeSync(file);
-  }
-  renameSync(beside, path);
-  const directory = openSync(dirname(path), 'r');
-  try {
-    fsyncSync(directory);
-  } finally {
-    closeSync(directory);
-  }
 }

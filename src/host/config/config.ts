@@ -7,7 +7,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
-import { isProblem, messageOf, Problem } from '../../base/problem.ts';
+import { isMissing, isProblem, messageOf, Problem } from '../../base/problem.ts';
 import {
   MAX_HEARTBEAT_INTERVAL_MS,
   MAX_NETWORK_PRIORITY,
@@ -157,8 +157,7 @@ export function loadWrittenConfig(dataFolder: string): HostConfig {
 }
 
 function unreadable(error: unknown): string {
-  const isMissing = error instanceof Error && 'code' in error && error.code === 'ENOENT';
-  return isMissing
+  return isMissing(error)
     ? 'it is not there. Give the right folder with --data; if the folder of this host was lost, put holdfast.yaml and tls/ back from a backup, start the host, then reseed its copy with Update-StorageGroupCopy'
     : `${messageOf(error)}. Mend that, or give another folder with --data`;
 }

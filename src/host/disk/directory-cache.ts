@@ -2,9 +2,11 @@
  * The list of recipients in a file of the hub's data folder. Written beside and renamed, so that a crash leaves the old
  * list or the new one; both are good.
  */
-import { open, readFile, rename, stat } from 'node:fs/promises';
+import { readFile, rename, stat } from 'node:fs/promises';
 import { dirname } from 'node:path';
+import { isMissing } from '../../base/problem.ts';
 import type { DirectoryCache } from '../../directory/recipients.ts';
+import { syncPathOnPool, writeSyncedOnPool } from './synced-files.ts';
 
 const MAX_FILE_BYTES = 256 * 1024 * 1024;
 
@@ -20,26 +22,15 @@ export class FileDirectoryCache implements DirectoryCache {
       if ((await stat(this.#path)).size > MAX_FILE_BYTES) return undefined;
       return await readFile(this.#path);
     } catch (error) {
-      if (error instanceof Error && 'code' in error && error.code === 'ENOENT') return undefined;
+      if (isMissing(error)) return undefined;
       throw error;
     }
   }
 
   async save(bytes: Buffer): Promise<void> {
     const temporary = `${this.#path}.new`;
-    const file = await open(temporary, 'w', 0o600);
-    try {
-      await file.writeFile(bytes);
-      await file.sync();
-    } finally {
-      await file.close();
-    }
+    await writeSyncedOnPool(temporary, bytes);
     await rename(temporary, this.#path);
-    const folder = await open(dirname(this.#path), 'r');
-    try {
-      await folder.sync();
-    } finally {
-      await folder.close();
-    }
+    await syncPathOnPool(dirname(this.#path));
   }
 }

@@ -8,11 +8,11 @@
  * vote is silent until the process starts again and reads what is there (a failed fsync is final). A failure before
  * that leaves the old file as it was.
  */
-import { mkdir, open, readFile, rename } from 'node:fs/promises';
+import { mkdir, readFile, rename } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { type Deferred, deferred } from '../../base/deferred.ts';
 import { tooManyWait } from '../../base/one-at-a-time.ts';
-import { Problem } from '../../base/problem.ts';
+import { isMissing, Problem } from '../../base/problem.ts';
 import {
   type AcceptorIdentity,
   type AcceptorReply,
@@ -23,7 +23,7 @@ import {
 import { decodeAcceptorState, encodeAcceptorState } from '../../cluster/votes/acceptor-codec.ts';
 import { type AcceptorState, stepAcceptor } from '../../cluster/votes/acceptor-state.ts';
 import { inOurWords } from './disk-problem.ts';
-import { syncFolderOnPool } from './folders.ts';
+import { syncPathOnPool, writeSyncedOnPool } from './synced-files.ts';
 
 /** Requests that may wait for one vote. All registers ask some fifty times a second, so more is a disk that hangs. */
 const MAX_WAITING_REQUESTS = 256;
@@ -101,7 +101,7 @@ export class FileAcceptor extends AskedAcceptor {
     try {
       const state = decodeAcceptorState(await readFile(this.#path));
       // A killed process may have put it in place and not lived to sync that: nobody is told before it is durable.
-      await syncFolderOnPool(dirname(this.#path));
+      await syncPathOnPool(dirname(this.#path));
       return state;
     } catch (error) {
       if (isMissing(error)) return undefined;
@@ -111,16 +111,10 @@ export class FileAcceptor extends AskedAcceptor {
 
   async #replace(bytes: Buffer): Promise<void> {
     const temporary = `${this.#path}.new`;
-    const file = await open(temporary, 'w', 0o600);
-    try {
-      await file.writeFile(bytes);
-      await file.sync();
-    } finally {
-      await file.close();
-    }
+    await writeSyncedOnPool(temporary, bytes);
     try {
       await rename(temporary, this.#path);
-      await syncFolderOnPool(dirname(this.#path));
+      await syncPathOnPool(dirname(this.#path));
     } catch (cause) {
       this.#isPoisoned = true;
       throw this.#failed(cause);
@@ -136,8 +130,4 @@ export class FileAcceptor extends AskedAcceptor {
       },
     );
   }
-}
-
-export function isMissing(error: unknown): boolean {
-  return error instanceof Error && 'code' in error && error.code === 'ENOENT';
 }

@@ -14,7 +14,7 @@ import {
   rmSync,
   unlinkSync,
 } from 'node:fs';
-import { mkdir, open } from 'node:fs/promises';
+import { mkdir } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
 import { promisify } from 'node:util';
 import { errorCode, Problem } from '../../base/problem.ts';
@@ -47,17 +47,7 @@ export async function makeFolderOnPool(path: string): Promise<void> {
   }
 }
 
-/** The names in it are durable when it resolves. */
-export async function syncFolderOnPool(path: string): Promise<void> {
-  const folder = await open(path, 'r');
-  try {
-    await folder.sync();
-  } finally {
-    await folder.close();
-  }
-}
-
-/** The same with one way to the pool in place of three, for a folder that this thread depends on anyway. */
+/** As syncPathOnPool with one way to the pool in place of three, for a folder that this thread depends on anyway. */
 export async function syncOwnFolder(path: string): Promise<void> {
   const folder = openSync(path, 'r');
   await fsyncOnPool(folder).finally(() => closeSync(folder));

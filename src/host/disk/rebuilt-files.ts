@@ -3,11 +3,12 @@
  * with the note `rebuilt/complete` the exchange is finished by whoever opens the copy next, without it `rebuilt/` is
  * worth nothing. The log stays as it is.
  */
-import { closeSync, existsSync, fsyncSync, openSync, renameSync, statSync } from 'node:fs';
+import { existsSync, renameSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { diskProblem } from './disk-problem.ts';
 import { makeFolder, removeFile, removeFolder } from './folders.ts';
-import { DATABASE_NAME, syncFolder, writeSynced } from './seed-files.ts';
+import { DATABASE_NAME } from './seed-files.ts';
+import { replaceFile, syncPath } from './synced-files.ts';
 
 const REBUILT = 'rebuilt';
 const COMPLETE = 'complete';
@@ -37,10 +38,10 @@ export class RebuiltFolder {
   /** The new files are written and closed. From here on they are the copy's, whatever happens. */
   install(): void {
     try {
-      syncFile(this.databasePath);
-      if (existsSync(this.packsFolder)) syncFolder(this.packsFolder);
-      syncFolder(join(this.#root, REBUILT));
-      writeSynced(join(this.#root, REBUILT, COMPLETE), '');
+      syncPath(this.databasePath);
+      if (existsSync(this.packsFolder)) syncPath(this.packsFolder);
+      syncPath(join(this.#root, REBUILT));
+      replaceFile(join(this.#root, REBUILT, COMPLETE), '');
       finishRebuild(this.#root);
     } catch (error) {
       throw diskProblem(error, `put the new files of the folder ${REBUILT} in place`);
@@ -59,10 +60,10 @@ export function finishRebuild(root: string): void {
     for (const name of [`${DATABASE_NAME}-wal`, `${DATABASE_NAME}-shm`]) removeFile(join(root, name));
     replace(root, DATABASE_NAME);
     replace(root, PACKS);
-    syncFolder(root);
+    syncPath(root);
   }
   removeFolder(rebuilt);
-  syncFolder(root);
+  syncPath(root);
 }
 
 function replace(root: string, name: string): void {
@@ -72,13 +73,4 @@ function replace(root: string, name: string): void {
   if (statSync(from).isDirectory()) removeFolder(to);
   else removeFile(to);
   renameSync(from, to);
-}
-
-function syncFile(path: string): void {
-  const file = openSync(path, 'r');
-  try {
-    fsyncSync(file);
-  } finally {
-    closeSync(file);
-  }
 }

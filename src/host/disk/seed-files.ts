@@ -2,9 +2,9 @@
  * The giving end of a seed on the file system: a snapshot is a copy of the database file, in `snapshots/`, and the
  * fixed beginnings of the packs where they lie.
  */
-import { closeSync, fsyncSync, linkSync, openSync, writeSync } from 'node:fs';
+import { linkSync } from 'node:fs';
 import { type FileHandle, open, rm } from 'node:fs/promises';
-import { basename, dirname, join } from 'node:path';
+import { basename, join } from 'node:path';
 import { Problem } from '../../base/problem.ts';
 import type { SeedSnapshot, SnapshotManifest } from '../../replication/seeding/seed-manifest.ts';
 import type { Snapshot } from '../../store/snapshot.ts';
@@ -118,24 +118,4 @@ async function readExactly(file: FileHandle, position: number, length: number): 
 /** Snapshots of an earlier life of the process. */
 export function forgetSnapshots(root: string): void {
   removeFolder(join(root, SNAPSHOTS));
-}
-
-export function writeSynced(path: string, text: string): void {
-  const file = openSync(path, 'w', 0o600);
-  try {
-    writeSync(file, text);
-    fsyncSync(file);
-  } finally {
-    closeSync(file);
-  }
-  syncFolder(dirname(path));
-}
-
-export function syncFolder(path: string): void {
-  const folder = openSync(path, 'r');
-  try {
-    fsyncSync(folder);
-  } finally {
-    closeSync(folder);
-  }
 }

@@ -18,16 +18,16 @@
  * lookupcache=none or a short actimeo all the same, so that watching is prompt.
  */
 import { randomBytes } from 'node:crypto';
-import { link, open, readdir, readFile, stat, unlink } from 'node:fs/promises';
+import { link, readdir, readFile, stat, unlink } from 'node:fs/promises';
 import { join } from 'node:path';
 import { OneAtATime } from '../../base/one-at-a-time.ts';
-import { Problem } from '../../base/problem.ts';
+import { isMissing, Problem, temporaryProblem } from '../../base/problem.ts';
 import { type AcceptorReply, type AcceptorRequest, AskedAcceptor, asksToWrite } from '../../cluster/votes/acceptor.ts';
 import { decodeAcceptorState, encodeAcceptorState } from '../../cluster/votes/acceptor-codec.ts';
 import { type AcceptorState, stepAcceptor } from '../../cluster/votes/acceptor-state.ts';
 import { inOurWords } from './disk-problem.ts';
-import { type AcceptorFolder, isMissing } from './file-acceptor.ts';
-import { syncFolderOnPool } from './folders.ts';
+import type { AcceptorFolder } from './file-acceptor.ts';
+import { syncPathOnPool, writeSyncedOnPool } from './synced-files.ts';
 
 const MAX_WAITING_REQUESTS = 32;
 /** Lost races in a row before a request is given back. The register pauses at random and tries again. */
@@ -142,7 +142,7 @@ export class ShareAcceptor extends AskedAcceptor {
       const isOurs = await linkExclusively(temporary, this.#path(stateName(version)));
       if (isOurs === undefined) throw this.#raced();
       if (!isOurs) return false;
-      await syncFolderOnPool(this.#folder);
+      await syncPathOnPool(this.#folder);
     } finally {
       await removeIfThere(temporary);
     }
@@ -179,9 +179,10 @@ export class ShareAcceptor extends AskedAcceptor {
   }
 
   #raced(): Problem {
-    return new Problem('AcceptorRace', `Cannot change the vote in ${this.#folder}: others were faster. Try again.`, {
-      temporary: true,
-    });
+    return temporaryProblem(
+      'AcceptorRace',
+      `Cannot change the vote in ${this.#folder}: others were faster. Try again.`,
+    );
   }
 }
 
@@ -199,14 +200,8 @@ function digits(version: number): string {
   return String(version).padStart(VERSION_DIGITS, '0');
 }
 
-async function writeSynced(path: string, bytes: Buffer): Promise<void> {
-  const file = await open(path, 'wx', 0o660);
-  try {
-    await file.writeFile(bytes);
-    await file.sync();
-  } finally {
-    await file.close();
-  }
+function writeSynced(path: string, bytes: Buffer): Promise<void> {
+  return writeSyncedOnPool(path, bytes, 'wx', 0o660);
 }
 
 /**

@@ -14,7 +14,7 @@
 import { createServer, type TLSSocket, connect as tlsConnect } from 'node:tls';
 import { assert } from '../../base/assert.ts';
 import type { Logger } from '../../base/logger.ts';
-import { messageOf, Problem } from '../../base/problem.ts';
+import { messageOf, Problem, temporaryProblem } from '../../base/problem.ts';
 import type { Channel, ConnectOptions, EndpointName, Network } from '../../base/wire/network.ts';
 import { hostOf } from '../../cluster/copy-name.ts';
 import type { Place } from './endpoints.ts';
@@ -320,7 +320,7 @@ function hostAt(endpoint: EndpointName): string {
 }
 
 function unreachable(endpoint: EndpointName, state: string): Problem {
-  return new Problem('Unreachable', `Cannot reach ${endpoint}: ${state}`, { temporary: true });
+  return temporaryProblem('Unreachable', `Cannot reach ${endpoint}: ${state}`);
 }
 
 function listenProblem(endpoint: EndpointName, place: { address: string; port: number }, error: Error): Problem {

@@ -4,7 +4,7 @@ import { ALL_FLAGS, FLAG_FLAGGED, FLAG_SEEN } from '../flags.ts';
 import { parseMessage } from '../message/mime.ts';
 import { UidSet } from '../uid-set.ts';
 import { decodedHeader, decodedText } from './decoded-text.ts';
-import { flagTest, matches, needsContent, type SearchableMessage, type SearchKey, searchDepth } from './search.ts';
+import { flagTest, matches, needsContent, type SearchableMessage, type SearchKey } from './search.ts';
 import { foldForSearch } from './search-fold.ts';
 
 const MAIL = Buffer.from(
@@ -157,14 +157,6 @@ test('search: named messages and flags: the names count where all must hold, and
   assert.equal(flagTest({ key: 'and', children: [{ key: 'and', children: [uid] }, seen] }, true)?.(FLAG_SEEN), true);
   for (const key of [not(uid), { key: 'or', children: [uid, seen] }] as const)
     assert.equal(flagTest(key, true), undefined);
-});
-
-test('search: depth of nesting: counted, and the count ends', () => {
-  assert.equal(searchDepth({ key: 'all' }), 1);
-  assert.equal(searchDepth(not({ key: 'or', children: [{ key: 'all' }, not({ key: 'all' })] })), 4);
-  let deep: SearchKey = { key: 'all' };
-  for (let level = 0; level < 100_000; level++) deep = not(deep);
-  assert.ok(searchDepth(deep) > 32);
 });
 
 test('decoded text: a limit: kept, over all parts together', () => {

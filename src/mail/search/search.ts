@@ -5,7 +5,6 @@
  */
 import { FLAG_ANSWERED, FLAG_DELETED, FLAG_DRAFT, FLAG_FLAGGED, FLAG_SEEN, hasKeyword } from '../flags.ts';
 import { parseMessageDay, startOfDayMs } from '../internal-date.ts';
-import { MAX_SEARCH_DEPTH } from '../limits.ts';
 import type { UidSet } from '../uid-set.ts';
 import { type DecodedField, searchedTexts } from './decoded-text.ts';
 import { foldForSearch } from './search-fold.ts';
@@ -59,16 +58,6 @@ export interface SearchableMessage {
   subject?(): string;
   /** What an index says about this message and `key`; undefined: it does not know. */
   indexed?(key: ContentKey): boolean | undefined;
-}
-
-/** Levels of `not`, `or` and `and` in `key`, counted without recursion: a parser refuses what is above its limit. */
-export function searchDepth(key: SearchKey): number {
-  let depth = 0;
-  for (let level: SearchKey[] = [key]; level.length > 0; depth++) {
-    level = level.flatMap((one) => ('child' in one ? [one.child] : 'children' in one ? [...one.children] : []));
-    if (depth > MAX_SEARCH_DEPTH) return depth;
-  }
-  return depth;
 }
 
 /** Whether the key needs the bytes of messages, so that a caller can slice its work accordingly. */

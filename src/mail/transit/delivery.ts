@@ -4,10 +4,9 @@
  * it would have at first.
  */
 import { assert } from '../../base/assert.ts';
-import { ByteReader, ByteWriter } from '../../base/bytes.ts';
+import * as b from '../../base/binary.ts';
 import { neededLevel } from '../../base/format-levels.ts';
 import type { Pieces } from '../../base/pieces.ts';
-import { Problem } from '../../base/problem.ts';
 
 export interface Delivery {
   /** 16 bytes; the same for every attempt to deliver this message to these recipients. */
@@ -68,11 +67,40 @@ export function maxRecipientsAt(formatLevel: number): number {
 const FORMAT = 1;
 /** The same fields, of mail that leaves: an earlier version must not look for mailboxes of its recipients. */
 const OUTGOING_FORMAT = 2;
-const OUTCOMES = ['delivered', 'duplicate', 'refused'] as const;
 
-/**
- * Format u8 · id 16 bytes · acceptedMs u64 · sender · recipients · trace · structure · bytes; each run with its length.
- */
+const formatUpTo = (what: string, highest: number) =>
+  b.checked(what, b.u8, (format) => (format < FORMAT || format > highest) && `format ${format} is unknown here`);
+const lengthOf = (what: string, maxBytes: number) =>
+  b.checked(what, b.varint, (length) => length > maxBytes && `${length} bytes exceed ${maxBytes}`);
+
+function bytesOf(what: string, maxBytes: number): b.Layout<Buffer> {
+  const length = lengthOf(what, maxBytes);
+  return { write: b.bytes.write, read: (from) => from.raw(length.read(from)) };
+}
+
+function textOf(what: string, maxBytes: number): b.Layout<string> {
+  const bytes = bytesOf(what, maxBytes);
+  return { write: b.string.write, read: (from) => bytes.read(from).toString('utf8') };
+}
+
+const recipient = textOf('the recipient', deliveryLimits.maxAddressBytes);
+const headFields = {
+  format: formatUpTo('a delivery', OUTGOING_FORMAT),
+  deliveryId: b.raw(deliveryLimits.idBytes),
+  acceptedMs: b.u64,
+};
+const head = b.struct(headFields);
+/** `bytes`: as many of the message's `sizeBytes` as are here. */
+const announced = b.struct({
+  ...headFields,
+  sender: textOf('the sender', deliveryLimits.maxAddressBytes),
+  recipients: b.list(recipient, deliveryLimits.maxRecipients),
+  trace: textOf('the trace', deliveryLimits.maxTraceBytes),
+  structure: bytesOf('the structure', deliveryLimits.maxStructureBytes),
+  sizeBytes: lengthOf('the message', deliveryLimits.maxMessageBytes),
+  bytes: b.rest,
+});
+
 export function encodeDelivery(delivery: Delivery): Buffer {
   assert(delivery.coming === undefined, 'All of the message is here');
   return Buffer.concat([encodeBeforeMessage(delivery), delivery.bytes]);
@@ -83,43 +111,22 @@ export function encodeBeforeMessage(delivery: Delivery): Buffer {
   assert(delivery.deliveryId.length === deliveryLimits.idBytes, 'A delivery id has 16 bytes');
   assert(delivery.recipients.length <= deliveryLimits.maxRecipients, 'A delivery has a bounded number of recipients');
   const roomForTexts = 64 + 4 * (delivery.sender.length + delivery.trace.length) + 520 * delivery.recipients.length;
-  const writer = new ByteWriter(roomForTexts + delivery.structure.length);
-  writer
-    .u8(delivery.isOutgoing === true ? OUTGOING_FORMAT : FORMAT)
-    .raw(delivery.deliveryId)
-    .u64(delivery.acceptedMs);
-  writer.string(delivery.sender).varint(delivery.recipients.length);
-  for (const recipient of delivery.recipients) writer.string(recipient);
-  return writer.string(delivery.trace).bytes(delivery.structure).varint(sizeOf(delivery)).finish();
+  const format = delivery.isOutgoing === true ? OUTGOING_FORMAT : FORMAT;
+  const before = { ...delivery, format, sizeBytes: sizeOf(delivery), bytes: Buffer.alloc(0) };
+  return b.encode(announced, before, roomForTexts + delivery.structure.length);
 }
 
 /** Problem('Malformed'). Message, structure and id are views into `encoded`, not copies. */
 export function decodeDelivery(encoded: Uint8Array): Delivery {
-  const reader = new ByteReader(encoded);
-  const delivery = readBeforeMessage(reader);
-  const bytes = boundedBytes(reader, deliveryLimits.maxMessageBytes, 'message');
-  reader.end();
-  return { ...delivery, bytes };
+  const { sizeBytes, ...delivery } = decodeAnnouncedDelivery(encoded);
+  if (delivery.bytes.length === sizeBytes) return delivery;
+  throw b.malformed('the message', `it has ${delivery.bytes.length} bytes in place of ${sizeBytes}`);
 }
 
 /** The same of a message of which only the beginning is here. Problem('Malformed') */
 export function decodeAnnouncedDelivery(encoded: Uint8Array): Delivery & { readonly sizeBytes: number } {
-  const reader = new ByteReader(encoded);
-  const delivery = readBeforeMessage(reader);
-  const sizeBytes = boundedLength(reader, deliveryLimits.maxMessageBytes, 'message');
-  return { ...delivery, sizeBytes, bytes: reader.raw(reader.remaining) };
-}
-
-function readBeforeMessage(reader: ByteReader): Omit<Delivery, 'bytes'> {
-  const isOutgoing = readFormat(reader) === OUTGOING_FORMAT;
-  const deliveryId = reader.raw(deliveryLimits.idBytes);
-  const acceptedMs = reader.u64();
-  const sender = boundedString(reader, deliveryLimits.maxAddressBytes, 'sender');
-  const recipients = readRecipients(reader);
-  const trace = boundedString(reader, deliveryLimits.maxTraceBytes, 'trace');
-  const structure = boundedBytes(reader, deliveryLimits.maxStructureBytes, 'structure');
-  const delivery = { deliveryId, acceptedMs, sender, recipients, trace, structure };
-  return isOutgoing ? { ...delivery, isOutgoing } : delivery;
+  const { format, ...delivery } = b.decode(announced, encoded);
+  return format === OUTGOING_FORMAT ? { ...delivery, isOutgoing: true } : delivery;
 }
 
 /** Of encodeDelivery's bytes, as many as deliveryHeadOf reads. */
@@ -127,80 +134,28 @@ export const DELIVERY_HEAD_BYTES = 1 + deliveryLimits.idBytes + 8;
 
 /** For whoever only needs to know which message it is. Problem('Malformed') */
 export function deliveryHeadOf(encoded: Uint8Array): Pick<Delivery, 'deliveryId' | 'acceptedMs'> {
-  const reader = new ByteReader(encoded);
-  readFormat(reader);
-  return { deliveryId: reader.raw(deliveryLimits.idBytes), acceptedMs: reader.u64() };
+  const { deliveryId, acceptedMs } = b.decodeStart(head, encoded);
+  return { deliveryId, acceptedMs };
 }
+
+const reason = textOf('the reason', deliveryLimits.maxReasonBytes);
+const outcomes = { delivered: {}, duplicate: {}, refused: { code: reason, message: reason } };
+const outcome = b.union('a delivery result', { tag: 'outcome' }, outcomes);
+const result: b.Layout<DeliveryResult> = {
+  write: (to, value) => outcome.write(to.string(value.recipient), value),
+  read: (from) => ({ recipient: recipient.read(from), ...outcome.read(from) }),
+};
+const answer = b.struct({
+  format: formatUpTo('a delivery result', FORMAT),
+  results: b.list(result, deliveryLimits.maxRecipients),
+});
 
 export function encodeDeliveryResults(results: readonly DeliveryResult[]): Buffer {
   assert(results.length <= deliveryLimits.maxRecipients, 'A delivery has a bounded number of recipients');
-  const writer = new ByteWriter(16 + 64 * results.length).u8(FORMAT).varint(results.length);
-  for (const result of results) {
-    writer.string(result.recipient).u8(OUTCOMES.indexOf(result.outcome));
-    if (result.outcome === 'refused') writer.string(result.code).string(result.message);
-  }
-  return writer.finish();
+  return b.encode(answer, { format: FORMAT, results }, 16 + 64 * results.length);
 }
 
 /** Problem('Malformed') */
 export function decodeDeliveryResults(encoded: Uint8Array): readonly DeliveryResult[] {
-  const reader = new ByteReader(encoded);
-  const format = reader.u8();
-  if (format !== FORMAT)
-    throw new Problem('Malformed', `Cannot read a delivery result: format ${format} is unknown here`);
-  const count = boundedCount(reader);
-  const results: DeliveryResult[] = [];
-  for (let index = 0; index < count; index++) results.push(readResult(reader));
-  reader.end();
-  return results;
-}
-
-function readResult(reader: ByteReader): DeliveryResult {
-  const recipient = boundedString(reader, deliveryLimits.maxAddressBytes, 'recipient');
-  const outcome = OUTCOMES[reader.u8()];
-  if (outcome === undefined) throw new Problem('Malformed', 'Cannot read a delivery result: unknown outcome');
-  if (outcome !== 'refused') return { recipient, outcome };
-  const code = boundedString(reader, deliveryLimits.maxReasonBytes, 'code');
-  const message = boundedString(reader, deliveryLimits.maxReasonBytes, 'reason');
-  return { recipient, outcome, code, message };
-}
-
-function readRecipients(reader: ByteReader): string[] {
-  const count = boundedCount(reader);
-  const recipients: string[] = [];
-  for (let index = 0; index < count; index++) {
-    recipients.push(boundedString(reader, deliveryLimits.maxAddressBytes, 'recipient'));
-  }
-  return recipients;
-}
-
-function readFormat(reader: ByteReader): number {
-  const format = reader.u8();
-  if (format === FORMAT || format === OUTGOING_FORMAT) return format;
-  throw new Problem('Malformed', `Cannot read a delivery: format ${format} is unknown here`);
-}
-
-function boundedCount(reader: ByteReader): number {
-  const count = reader.count();
-  if (count > deliveryLimits.maxRecipients) {
-    throw new Problem(
-      'Malformed',
-      `Cannot read ${count} recipients: at most ${deliveryLimits.maxRecipients} are allowed`,
-    );
-  }
-  return count;
-}
-
-function boundedBytes(reader: ByteReader, maxBytes: number, what: string): Buffer {
-  return reader.raw(boundedLength(reader, maxBytes, what));
-}
-
-function boundedLength(reader: ByteReader, maxBytes: number, what: string): number {
-  const length = reader.varint();
-  if (length > maxBytes) throw new Problem('Malformed', `Cannot read the ${what}: ${length} bytes exceed ${maxBytes}`);
-  return length;
-}
-
-function boundedString(reader: ByteReader, maxBytes: number, what: string): string {
-  return boundedBytes(reader, maxBytes, what).toString('utf8');
+  return b.decode(answer, encoded).results;
 }

@@ -3,7 +3,6 @@
  * subscribed. Those of others that may be listed come under their names here. Computed once per command,
  * in time linear in the number of folders.
  */
-
 import { parentNames } from '../../mail/mailbox-name.ts';
 import type { Folder } from '../../store/mail-store.ts';
 import type { Account } from './account.ts';

@@ -12,7 +12,6 @@
  * After an upgrade that changed what a search finds, the index is rebuilt, and the old one says where a text is
  * unlikely. Those messages are read, too, unless there are so many that somebody would wait for it.
  */
-
 import { type ContentKey, contentKeys, type SearchKey, type TextKey } from '../../mail/search/search.ts';
 import type { FolderAnswer, TextAnswer, TextQuestion } from '../../store/index/content-index.ts';
 import { MAX_UNLIKELY_READ } from '../../store/limits.ts';

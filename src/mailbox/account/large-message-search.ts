@@ -3,7 +3,6 @@
  * third of a second, and cannot be cut into turns. So a reader beside the serving thread does it, and this thread only
  * hands it the bytes. What a session asks of small messages needs none of this: it has its turns between them.
  */
-
 import type { Pieces } from '../../base/pieces.ts';
 import { type ContentKey, contentKeys, matches, type SearchKey } from '../../mail/search/search.ts';
 import type { ContentQuestion } from '../../mail/search/search-in-bytes.ts';

@@ -1,7 +1,6 @@
 /**
  * One message while a search holds it against its criteria: what costs more than its row is read when it is asked for.
  */
-
 import { decodeEncodedWords } from '../../mail/message/encoded-word.ts';
 import { decodeEnvelope } from '../../mail/message/structure-codec.ts';
 import { type DecodedField, decodedHeader, decodedText } from '../../mail/search/decoded-text.ts';

@@ -1,27 +1,26 @@
 /**
  * The port between the cluster service and a copy (cluster/copy-control.ts), spoken between two processes of one host:
- * the service's end looks to it like the copy, the copy's end looks to it like the service. Bodies are JSON: these are
- * a few messages a second, and people read them in traces.
+ * the service's end looks to it like the copy, the copy's end looks to it like the service.
  */
 import type { LessonCounts } from '../../access/spam-teacher.ts';
 import type { CopyComparison, CopyMaintenanceReport } from '../../admin/context.ts';
 import type { Clock } from '../../base/clock.ts';
-import { deferred } from '../../base/deferred.ts';
-import { Problem } from '../../base/problem.ts';
+import { type Deferred, deferred } from '../../base/deferred.ts';
+import { temporaryProblem } from '../../base/problem.ts';
 import type { TurnTimes } from '../../base/turns.ts';
 import { PROBE_TIMEOUT_MS, type Watchdog } from '../../base/watchdog.ts';
+import { callsOver, handlersFor, noticesFor } from '../../base/wire/calls.ts';
 import type { Channel } from '../../base/wire/network.ts';
-import { Rpc, type RpcHandler } from '../../base/wire/rpc.ts';
-import type {
-  ActivationGrant,
-  CopyControl,
-  CopyRequests,
-  CopyView,
-  RequestAnswer,
+import { Rpc, type RpcOptions } from '../../base/wire/rpc.ts';
+import {
+  type ActivationGrant,
+  type CopyControl,
+  type CopyRequests,
+  type CopyView,
+  STOPPED,
 } from '../../cluster/copy-control.ts';
-import { STOPPED } from '../../cluster/copy-control.ts';
 import { watchedView } from '../../cluster/decisions/hang.ts';
-import type { KnownCopies, LogPosition } from '../../cluster/register/register-document.ts';
+import type { KnownCopies } from '../../cluster/register/register-document.ts';
 import type { HostConfig } from '../../host/config/config.ts';
 import { openBackupFolder } from '../../host/disk/backup-folder.ts';
 import { TurnWatch } from '../../host/process/turn-watch.ts';
@@ -29,7 +28,7 @@ import type { BackupType } from '../../replication/backup/backup-manifest.ts';
 import type { BackupTaken } from '../../replication/backup/backup-note.ts';
 import type { CopySettings } from '../../replication/copy-options.ts';
 import type { CopyParts } from '../../replication/copy-parts.ts';
-import type { Quarantine, QuarantinedChange } from '../../replication/passive/quarantine.ts';
+import type { Quarantine } from '../../replication/passive/quarantine.ts';
 import type { SeedOrder } from '../../replication/seeding/copy-seeding.ts';
 import type { CopyUpkeep, UpkeepFacts } from '../../replication/upkeep/copy-upkeep.ts';
 import type { LogFileNeed } from '../../replication/upkeep/explain-truncation.ts';
@@ -41,29 +40,23 @@ import type { OnlineDefragmentation } from '../../store/maintenance/defragment-o
 const SHORT_STEP_MS = 10_000;
 const LONG_STEP_MS = 10 * 60_000;
 const REQUEST_MS = 10_000;
-const SEED_MS = 24 * 60 * 60_000;
-const BACKUP_MS = 24 * 60 * 60_000;
-const DEFRAGMENT_MS = 24 * 60 * 60_000;
+/** A seed, a backup, a defragmentation. */
+const LONG_JOB_MS = 24 * 60 * 60_000;
 /** The copy tells how it stands this often, and at once when something happened. */
 const VIEW_INTERVAL_MS = 100;
 
 /** The part of the configuration by which the other hosts are found. */
 export type KnownHosts = Pick<HostConfig, 'hosts' | 'networks'>;
 
-function json(value: unknown): Buffer {
-  return Buffer.from(JSON.stringify(value ?? null));
-}
-
-function parsed<T>(body: Buffer): T {
-  return JSON.parse(body.toString('utf8')) as T;
-}
+type Progress = (line: string) => void;
+type LongJob = 'seed' | 'backUp' | 'defragment';
 
 /** A copy as the cluster service sees it, with what administrators ask of it. */
 export interface ControlledCopy extends CopyControl {
   probe(): Promise<void>;
   setSuspended(comment: string | null): Promise<void>;
   configure(settings: CopySettings): void;
-  seed(order: SeedOrder, onProgress: (line: string) => void): Promise<void>;
+  seed(order: SeedOrder, onProgress: Progress): Promise<void>;
   logMarks(): LogMarks | null;
   logFileNeeds(): readonly LogFileNeed[];
   readonly quarantine: Pick<Quarantine, 'changes' | 'order'>;
@@ -71,25 +64,15 @@ export interface ControlledCopy extends CopyControl {
   readonly upkeep: Pick<CopyUpkeep, 'facts' | 'backUp' | 'noteBackup' | 'rebuildContentIndex'>;
 }
 
-export interface BackupSummary {
-  readonly id: string;
-  readonly host: string;
-  readonly takenMs: number;
-  readonly startLsn: number;
-  readonly endLsn: number;
-  readonly files: number;
-  readonly sizeBytes: number;
-}
-
 /** The part of a copy's maintenance that administrators ask. */
 export interface ControlledMaintenance {
   report(): CopyMaintenanceReport;
   compare(): Promise<readonly CopyComparison[]>;
-  defragment(onProgress: (line: string) => void): Promise<OnlineDefragmentation>;
+  defragment(onProgress: Progress): Promise<OnlineDefragmentation>;
 }
 
 /** What a copy tells of itself. */
-interface CopyNews {
+export interface CopyNews {
   readonly view: CopyView;
   readonly logs: LogMarks | null;
   readonly maintenance: CopyMaintenanceReport | null;
@@ -98,7 +81,22 @@ interface CopyNews {
   readonly lessons: LessonCounts | null;
 }
 
-const NO_NEWS: CopyNews = { view: STOPPED, logs: null, maintenance: null, upkeep: null, turns: null, lessons: null };
+export const NO_NEWS: CopyNews = {
+  view: STOPPED,
+  logs: null,
+  maintenance: null,
+  upkeep: null,
+  turns: null,
+  lessons: null,
+};
+
+/** What the service's end answers, and what it hears. */
+type Requests = Omit<CopyRequests, 'nudge'>;
+interface Notices {
+  nudge(): void;
+  news(news: CopyNews): void;
+  progress(job: LongJob, line: string): void;
+}
 
 export interface RemoteCopyOptions {
   readonly channel: Channel;
@@ -110,14 +108,34 @@ export interface RemoteCopyOptions {
   readonly watchdog: Watchdog;
 }
 
-/** The service's end. The process at the other end is ours and of our version: its messages are taken as they are. */
-export class RemoteCopy implements Omit<ControlledCopy, 'logFileNeeds' | 'upkeep' | 'quarantine' | 'parts'> {
+/** The service's end. */
+export class RemoteCopy implements CopyControl {
   readonly #options: RemoteCopyOptions;
   readonly #rpc: Rpc;
+  readonly #copy = callsOver<ReturnType<typeof ordersOf> & ReturnType<typeof noticesOf>>(() => this.#rpc);
+  readonly #onProgress = new Map<LongJob, Progress>();
   #news: CopyNews = { ...NO_NEWS, view: { ...STOPPED, state: 'starting', initializing: true } };
-  #onSeedProgress: ((line: string) => void) | undefined;
-  #onBackupProgress: ((line: string) => void) | undefined;
-  #onDefragmentProgress: ((line: string) => void) | undefined;
+
+  readonly fence = this.#copy.question('fence', SHORT_STEP_MS);
+  readonly unfence = this.#copy.question('unfence', SHORT_STEP_MS);
+  readonly activate = this.#copy.question('activate', LONG_STEP_MS);
+  readonly stepDown = this.#copy.question('stepDown', SHORT_STEP_MS);
+  readonly setSuspended = this.#copy.question('setSuspended', SHORT_STEP_MS);
+  readonly setBack = this.#copy.question('setBack', LONG_STEP_MS);
+  readonly logFiles = this.#copy.question('logFiles', SHORT_STEP_MS);
+  readonly quarantinedChanges = this.#copy.question('quarantinedChanges', LONG_STEP_MS);
+  readonly returnQuarantined = this.#copy.question('returnQuarantined', SHORT_STEP_MS);
+  readonly compare = this.#copy.question('compare', LONG_STEP_MS);
+  readonly noteBackup = this.#copy.question('noteBackup', SHORT_STEP_MS);
+  readonly rebuildContentIndex = this.#copy.question('rebuildContentIndex', SHORT_STEP_MS);
+  readonly leaseHeldUntil = this.#copy.notice('leaseHeldUntil');
+  readonly inSyncChanged = this.#copy.notice('inSyncChanged');
+  readonly copiesChanged = this.#copy.notice('copiesChanged');
+  readonly resume = this.#copy.notice('resume');
+  readonly configure = this.#copy.notice('configure');
+  readonly hostsChanged = this.#copy.notice('hostsChanged');
+  readonly networkLost = this.#copy.notice('networkLost');
+  readonly networkBack = this.#copy.notice('networkBack');
 
   constructor(options: RemoteCopyOptions) {
     const { requests, storageGroup, watchdog } = options;
@@ -126,41 +144,31 @@ export class RemoteCopy implements Omit<ControlledCopy, 'logFileNeeds' | 'upkeep
     const unlessEnded = (error: unknown): void => {
       if (!this.#rpc.isClosed) throw error;
     };
-    watchdog.probeWith(() => this.#ask('probe', {}, PROBE_TIMEOUT_MS).catch(unlessEnded));
-    const answer =
-      (handle: (args: never) => Promise<RequestAnswer>): RpcHandler =>
-      async (body) =>
-        json(await handle(parsed(body)));
+    watchdog.probeWith(() => this.#copy.question('probe', PROBE_TIMEOUT_MS)().catch(unlessEnded));
     this.#rpc = new Rpc(options.channel, {
       clock: options.clock,
       peer: `the process of a copy of ${storageGroup}`,
-      handlers: {
-        shrink: answer((args: { epoch: number; inSync: string[] }) =>
-          requests.requestShrink(storageGroup, args.epoch, args.inSync),
-        ),
-        grow: answer((args: { epoch: number; joiner: string }) =>
-          requests.requestGrow(storageGroup, args.epoch, args.joiner),
-        ),
-        hint: answer((args: { epoch: number; hint: LogPosition }) =>
-          requests.publishHint(storageGroup, args.epoch, args.hint),
-        ),
-        'give-up': answer((args: { epoch: number; reason: string }) =>
-          requests.giveUpLease(storageGroup, args.epoch, args.reason),
-        ),
-      },
-      notices: {
-        view: (body) => {
-          this.#news = parsed<CopyNews>(body);
-        },
+      handlers: handlersFor<Requests>({
+        requestShrink: (...args) => requests.requestShrink(...args),
+        requestGrow: (...args) => requests.requestGrow(...args),
+        publishHint: (...args) => requests.publishHint(...args),
+        giveUpLease: (...args) => requests.giveUpLease(...args),
+      }),
+      notices: noticesFor<Notices>({
         nudge: () => requests.nudge(),
-        'seed-progress': (body) => this.#onSeedProgress?.(body.toString('utf8')),
-        'backup-progress': (body) => this.#onBackupProgress?.(body.toString('utf8')),
-        'defragment-progress': (body) => this.#onDefragmentProgress?.(body.toString('utf8')),
-      },
-      onClose: () => {
-        this.#news = NO_NEWS;
-      },
+        news: (news) => this.#hear(news),
+        progress: (job, line) => this.#onProgress.get(job)?.(line),
+      }),
+      onClose: () => this.#hear(NO_NEWS),
     });
+  }
+
+  #hear(news: CopyNews): void {
+    this.#news = news;
+  }
+
+  news(): CopyNews {
+    return { ...this.#news, view: this.view() };
   }
 
   view(): CopyView {
@@ -173,135 +181,97 @@ export class RemoteCopy implements Omit<ControlledCopy, 'logFileNeeds' | 'upkeep
     return this.#options.watchdog.probe();
   }
 
-  async fence(epoch: number): Promise<boolean> {
-    return this.#ask('fence', { epoch }, SHORT_STEP_MS);
-  }
-
-  async unfence(epoch: number): Promise<void> {
-    await this.#ask('unfence', { epoch }, SHORT_STEP_MS);
-  }
-
-  async activate(grant: ActivationGrant): Promise<void> {
-    await this.#ask('activate', grant, LONG_STEP_MS);
-  }
-
-  leaseHeldUntil(untilMs: number, epoch: number, wallOffsetMs: number, sentMs?: number): void {
-    this.#rpc.notify('lease', json({ untilMs, epoch, wallOffsetMs, sentMs }));
-  }
-
-  inSyncChanged(epoch: number, inSync: readonly string[]): void {
-    this.#rpc.notify('in-sync', json({ epoch, inSync }));
-  }
-
-  copiesChanged(known: KnownCopies): void {
-    this.#rpc.notify('copies', json(known));
-  }
-
-  async stepDown(epoch: number, reason: string): Promise<void> {
-    await this.#ask('step-down', { epoch, reason }, SHORT_STEP_MS);
-  }
-
   drain(target: string, timeoutMs: number): Promise<boolean> {
-    return this.#ask('drain', { target, timeoutMs }, timeoutMs + SHORT_STEP_MS);
+    return this.#copy.question('drain', timeoutMs + SHORT_STEP_MS)(target, timeoutMs);
   }
 
-  resume(epoch: number): void {
-    this.#rpc.notify('resume', json({ epoch }));
-  }
-
-  async setSuspended(comment: string | null): Promise<void> {
-    await this.#ask('suspend', { comment }, SHORT_STEP_MS);
-  }
-
-  /** Returns its last record. */
-  setBack(point: RestorePoint): Promise<number> {
-    return this.#ask('set-back', point, LONG_STEP_MS);
-  }
-
-  configure(settings: CopySettings): void {
-    this.#rpc.notify('settings', json(settings));
-  }
-
-  hostsChanged(latest: KnownHosts): void {
-    this.#rpc.notify('hosts', json(latest));
-  }
-
-  networkLost(peer: string, network: string): void {
-    this.#rpc.notify('network-lost', json({ peer, network }));
-  }
-
-  networkBack(peer: string, network: string): void {
-    this.#rpc.notify('network-back', json({ peer, network }));
-  }
-
-  logMarks(): LogMarks | null {
-    return this.#news.logs;
-  }
-
-  maintenance(): CopyMaintenanceReport | null {
-    return this.#news.maintenance;
-  }
-
-  logFiles(): Promise<readonly LogFileNeed[]> {
-    return this.#ask('log-files', {}, SHORT_STEP_MS);
-  }
-
-  /** Reads every tail in quarantine. */
-  quarantinedChanges(): Promise<readonly QuarantinedChange[]> {
-    return this.#ask('quarantined-changes', {}, LONG_STEP_MS);
-  }
-
-  /** Resolves with the number of tails whose mail is brought back from now on. */
-  returnQuarantined(): Promise<number> {
-    return this.#ask('return-quarantined', {}, SHORT_STEP_MS);
-  }
-
-  compare(): Promise<readonly CopyComparison[]> {
-    return this.#ask('compare', {}, LONG_STEP_MS);
-  }
-
-  async seed(order: SeedOrder, onProgress: (line: string) => void): Promise<void> {
-    this.#onSeedProgress = onProgress;
-    await this.#ask('seed', order, SEED_MS);
-  }
-
-  upkeep(): UpkeepFacts | null {
-    return this.#news.upkeep;
-  }
-
-  turns(): TurnTimes | null {
-    return this.#news.turns;
-  }
-
-  lessons(): LessonCounts | null {
-    return this.#news.lessons;
+  seed(order: SeedOrder, onProgress: Progress): Promise<void> {
+    return this.#longJob('seed', onProgress)(order);
   }
 
   /** `path`: absolute, on this host. */
-  async backUp(path: string, type: BackupType, onProgress: (line: string) => void): Promise<BackupSummary> {
-    this.#onBackupProgress = onProgress;
-    return await this.#ask('back-up', { path, type }, BACKUP_MS);
+  backUp(path: string, type: BackupType, onProgress: Progress) {
+    return this.#longJob('backUp', onProgress)(path, type);
   }
 
-  async defragment(onProgress: (line: string) => void): Promise<OnlineDefragmentation> {
-    this.#onDefragmentProgress = onProgress;
-    return await this.#ask('defragment', {}, DEFRAGMENT_MS);
+  defragment(onProgress: Progress): Promise<OnlineDefragmentation> {
+    return this.#longJob('defragment', onProgress)();
   }
 
-  async noteBackup(taken: BackupTaken): Promise<void> {
-    await this.#ask('note-backup', taken, SHORT_STEP_MS);
-  }
-
-  async rebuildContentIndex(): Promise<void> {
-    await this.#ask('rebuild-content-index', {}, SHORT_STEP_MS);
-  }
-
-  async #ask<T>(method: string, args: unknown, timeoutMs: number): Promise<T> {
-    return parsed<T>(await this.#rpc.ask(method, json(args), timeoutMs));
+  #longJob<Job extends LongJob>(job: Job, onProgress: Progress) {
+    this.#onProgress.set(job, onProgress);
+    return this.#copy.question(job, LONG_JOB_MS);
   }
 }
 
-type Step<A> = (copy: ControlledCopy, args: A) => Promise<unknown>;
+/** What the copy's end works on. */
+interface CopyEnd {
+  readonly opened: Deferred<ControlledCopy>;
+  /** Absent while it is opening. */
+  open?: { readonly copy: ControlledCopy; readonly maintenance: ControlledMaintenance };
+  /** As last told; a copy that is still opening is told when it is open. */
+  copies?: KnownCopies;
+}
+
+function ordersOf(end: CopyEnd, clock: Clock, tell: Notices['progress']) {
+  /** An order must not be lost on a copy that is still opening: it says so, and whoever gave it tries again. */
+  const open = () => {
+    if (end.open !== undefined) return end.open;
+    const message = 'Cannot do that to this copy: it is still being opened. Try again in a moment.';
+    throw temporaryProblem('CopyStarting', message);
+  };
+  return {
+    // These five a copy that is still opening need not do: it has promised nothing, serves nobody and follows nobody.
+    probe: () => end.open?.copy.probe(),
+    fence: (epoch: number) => end.open?.copy.fence(epoch) ?? false,
+    unfence: (epoch: number) => end.open?.copy.unfence(epoch),
+    stepDown: (epoch: number, reason: string) => end.open?.copy.stepDown(epoch, reason),
+    drain: (target: string, timeoutMs: number) => end.open?.copy.drain(target, timeoutMs) ?? false,
+    setSuspended: async (comment: string | null) => (await end.opened.promise).setSuspended(comment),
+    activate: (grant: ActivationGrant) => open().copy.activate(grant),
+    seed: (order: SeedOrder) => open().copy.seed(order, (line) => tell('seed', line)),
+    /** Resolves with its last record. */
+    setBack: (point: RestorePoint) => open().copy.parts.setBack(point),
+    logFiles: () => open().copy.logFileNeeds(),
+    quarantinedChanges: () => open().copy.quarantine.changes(),
+    /** Resolves with the number of tails whose mail is brought back from now on. */
+    returnQuarantined: () => open().copy.quarantine.order(),
+    compare: () => open().maintenance.compare(),
+    defragment: () => open().maintenance.defragment((line) => tell('defragment', line)),
+    noteBackup: (taken: BackupTaken) => open().copy.upkeep.noteBackup(taken),
+    rebuildContentIndex: () => open().copy.upkeep.rebuildContentIndex(),
+    backUp: async (path: string, type: BackupType) => {
+      const { upkeep } = open().copy;
+      const manifest = await upkeep.backUp(openBackupFolder(path, clock), type, (line) => tell('backUp', line));
+      const { id, host, takenMs, startLsn, endLsn, files } = manifest;
+      const sizeBytes = files.reduce((sum, file) => sum + file.sizeBytes, 0);
+      return { id, host, takenMs, startLsn, endLsn, files: files.length, sizeBytes };
+    },
+  };
+}
+
+function noticesOf(end: CopyEnd, options: ServiceLinkOptions) {
+  return {
+    leaseHeldUntil: (...lease: Parameters<CopyControl['leaseHeldUntil']>) => end.open?.copy.leaseHeldUntil(...lease),
+    inSyncChanged: (epoch: number, inSync: readonly string[]) => end.open?.copy.inSyncChanged(epoch, inSync),
+    copiesChanged: (known: KnownCopies) => {
+      end.copies = known;
+      end.open?.copy.copiesChanged(known);
+    },
+    resume: (epoch: number) => end.open?.copy.resume(epoch),
+    configure: (settings: CopySettings) => end.open?.copy.configure(settings),
+    hostsChanged: options.onHostsChanged,
+    networkLost: options.onNetworkLost,
+    networkBack: options.onNetworkBack,
+  };
+}
+
+interface ServiceLinkOptions extends Pick<RpcOptions, 'clock' | 'onClose' | 'onInternalError'> {
+  readonly channel: Channel;
+  readonly onHostsChanged: (latest: KnownHosts) => void;
+  readonly onNetworkLost: (peer: string, network: string) => void;
+  readonly onNetworkBack: (peer: string, network: string) => void;
+}
 
 /** The copy's end: carries out what the service asks, and carries the copy's requests to it. */
 export class ServiceLink implements CopyRequests {
@@ -309,130 +279,31 @@ export class ServiceLink implements CopyRequests {
   lessons: () => LessonCounts | null = () => null;
   readonly #rpc: Rpc;
   readonly #clock: Clock;
-  #copy: ControlledCopy | undefined;
-  readonly #opened = deferred<ControlledCopy>();
-  #maintenance: ControlledMaintenance | undefined;
-  #lastView = '';
+  readonly #end: CopyEnd = { opened: deferred() };
+  readonly #service = callsOver<Requests & Notices>(() => this.#rpc);
   readonly #turns = new TurnWatch();
+  #lastView = '';
   #frontEnds: () => readonly string[] = () => [];
-  /** As last told; a copy that is still opening is told when it is open. */
-  #copies: KnownCopies | undefined;
 
-  constructor(options: {
-    channel: Channel;
-    clock: Clock;
-    onClose: (reason: string) => void;
-    onInternalError: (method: string, error: unknown) => void;
-    onHostsChanged: (latest: KnownHosts) => void;
-    onNetworkLost: (peer: string, network: string) => void;
-    onNetworkBack: (peer: string, network: string) => void;
-  }) {
+  readonly requestShrink = this.#service.question('requestShrink', REQUEST_MS);
+  readonly requestGrow = this.#service.question('requestGrow', REQUEST_MS);
+  readonly publishHint = this.#service.question('publishHint', REQUEST_MS);
+  readonly giveUpLease = this.#service.question('giveUpLease', REQUEST_MS);
+  readonly nudge = this.#service.notice('nudge');
+
+  constructor(options: ServiceLinkOptions) {
     this.#clock = options.clock;
-    this.#rpc = new Rpc(options.channel, {
-      clock: options.clock,
-      onClose: options.onClose,
-      onInternalError: options.onInternalError,
-      handlers: this.#handlers(),
-      notices: {
-        lease: (body) => {
-          const args = parsed<{ untilMs: number; epoch: number; wallOffsetMs: number; sentMs?: number }>(body);
-          this.#copy?.leaseHeldUntil(args.untilMs, args.epoch, args.wallOffsetMs, args.sentMs);
-        },
-        'in-sync': (body) => {
-          const args = parsed<{ epoch: number; inSync: string[] }>(body);
-          this.#copy?.inSyncChanged(args.epoch, args.inSync);
-        },
-        copies: (body) => {
-          this.#copies = parsed<KnownCopies>(body);
-          this.#copy?.copiesChanged(this.#copies);
-        },
-        hosts: (body) => options.onHostsChanged(parsed<KnownHosts>(body)),
-        'network-lost': (body) => {
-          const { peer, network } = parsed<{ peer: string; network: string }>(body);
-          options.onNetworkLost(peer, network);
-        },
-        'network-back': (body) => {
-          const { peer, network } = parsed<{ peer: string; network: string }>(body);
-          options.onNetworkBack(peer, network);
-        },
-        resume: (body) => this.#copy?.resume(parsed<{ epoch: number }>(body).epoch),
-        settings: (body) => this.#copy?.configure(parsed<CopySettings>(body)),
-      },
-    });
-  }
-
-  #handlers(): Record<string, RpcHandler> {
-    const carryOutOn = async <A>(copy: ControlledCopy, carryOut: Step<A>, body: Buffer): Promise<Buffer> => {
-      const result = await carryOut(copy, parsed<A>(body));
-      this.sendView();
-      return json(result);
-    };
-    /** What a copy that is still opening need not do: it has promised nothing, serves nobody and follows nobody. */
-    const idle =
-      <A>(carryOut: Step<A>): RpcHandler =>
-      async (body) =>
-        this.#copy === undefined ? json(false) : carryOutOn(this.#copy, carryOut, body);
-    /** An order that must not be lost on a copy that is still opening: it says so, and whoever gave it tries again. */
-    const step =
-      <A>(carryOut: Step<A>): RpcHandler =>
-      async (body) => {
-        if (this.#copy === undefined)
-          throw new Problem(
-            'CopyStarting',
-            'Cannot do that to this copy: it is still being opened. Try again in a moment.',
-            { temporary: true },
-          );
-        return carryOutOn(this.#copy, carryOut, body);
-      };
-    return {
-      probe: idle((copy) => copy.probe()),
-      fence: idle((copy, args: { epoch: number }) => copy.fence(args.epoch)),
-      unfence: idle((copy, args: { epoch: number }) => copy.unfence(args.epoch)),
-      activate: step((copy, args: ActivationGrant) => copy.activate(args)),
-      'step-down': idle((copy, args: { epoch: number; reason: string }) => copy.stepDown(args.epoch, args.reason)),
-      drain: idle((copy, args: { target: string; timeoutMs: number }) => copy.drain(args.target, args.timeoutMs)),
-      seed: step((copy, order: SeedOrder) =>
-        copy.seed(order, (line) => this.#rpc.notify('seed-progress', Buffer.from(line))),
-      ),
-      'set-back': step((copy, point: RestorePoint) => copy.parts.setBack(point)),
-      'log-files': step(async (copy) => copy.logFileNeeds()),
-      'quarantined-changes': step((copy) => copy.quarantine.changes()),
-      'return-quarantined': step((copy) => copy.quarantine.order()),
-      compare: step(async () => (await this.#maintenance?.compare()) ?? []),
-      suspend: async (body) =>
-        carryOutOn(
-          await this.#opened.promise,
-          (copy, args: { comment: string | null }) => copy.setSuspended(args.comment),
-          body,
-        ),
-      'back-up': step((copy, args: { path: string; type: BackupType }) => this.#backUp(copy, args.path, args.type)),
-      defragment: step(async () => this.#defragment()),
-      'note-backup': step((copy, taken: BackupTaken) => copy.upkeep.noteBackup(taken)),
-      'rebuild-content-index': step(async (copy) => copy.upkeep.rebuildContentIndex()),
-    };
-  }
-
-  async #backUp(copy: ControlledCopy, path: string, type: BackupType): Promise<BackupSummary> {
-    const place = openBackupFolder(path, this.#clock);
-    const manifest = await copy.upkeep.backUp(place, type, (line) =>
-      this.#rpc.notify('backup-progress', Buffer.from(line)),
-    );
-    const { id, host, takenMs, startLsn, endLsn, files } = manifest;
-    const sizeBytes = files.reduce((sum, file) => sum + file.sizeBytes, 0);
-    return { id, host, takenMs, startLsn, endLsn, files: files.length, sizeBytes };
-  }
-
-  async #defragment(): Promise<OnlineDefragmentation | undefined> {
-    return await this.#maintenance?.defragment((line) => this.#rpc.notify('defragment-progress', Buffer.from(line)));
+    const orders = ordersOf(this.#end, options.clock, this.#service.notice('progress'));
+    const handlers = handlersFor(orders, () => this.#end.open && this.sendView());
+    this.#rpc = new Rpc(options.channel, { ...options, handlers, notices: noticesFor(noticesOf(this.#end, options)) });
   }
 
   /** From now on `copy` is asked, and its view is told. */
   connect(copy: ControlledCopy, maintenance: ControlledMaintenance, frontEnds: () => readonly string[]): void {
-    this.#copy = copy;
     this.#frontEnds = frontEnds;
-    this.#maintenance = maintenance;
-    this.#opened.resolve(copy);
-    if (this.#copies !== undefined) copy.copiesChanged(this.#copies);
+    this.#end.open = { copy, maintenance };
+    this.#end.opened.resolve(copy);
+    if (this.#end.copies !== undefined) copy.copiesChanged(this.#end.copies);
     this.#tellLater();
   }
 
@@ -444,41 +315,18 @@ export class ServiceLink implements CopyRequests {
   }
 
   sendView(): void {
+    const { copy, maintenance } = this.#end.open ?? {};
     const news: CopyNews = {
-      view: { ...(this.#copy?.view() ?? STOPPED), doors: this.#frontEnds() },
-      logs: this.#copy?.logMarks() ?? null,
-      maintenance: this.#maintenance?.report() ?? null,
-      upkeep: this.#copy?.upkeep.facts() ?? null,
+      view: { ...(copy?.view() ?? STOPPED), doors: this.#frontEnds() },
+      logs: copy?.logMarks() ?? null,
+      maintenance: maintenance?.report() ?? null,
+      upkeep: copy?.upkeep.facts() ?? null,
       turns: this.#turns.report(),
       lessons: this.lessons(),
     };
     const text = JSON.stringify(news);
     if (text === this.#lastView) return;
     this.#lastView = text;
-    this.#rpc.notify('view', Buffer.from(text));
-  }
-
-  requestShrink(_storageGroup: string, epoch: number, inSync: readonly string[]): Promise<RequestAnswer> {
-    return this.#ask('shrink', { epoch, inSync });
-  }
-
-  requestGrow(_storageGroup: string, epoch: number, joiner: string): Promise<RequestAnswer> {
-    return this.#ask('grow', { epoch, joiner });
-  }
-
-  nudge(): void {
-    this.#rpc.notify('nudge', Buffer.alloc(0));
-  }
-
-  publishHint(_storageGroup: string, epoch: number, hint: LogPosition): Promise<RequestAnswer> {
-    return this.#ask('hint', { epoch, hint });
-  }
-
-  giveUpLease(_storageGroup: string, epoch: number, reason: string): Promise<RequestAnswer> {
-    return this.#ask('give-up', { epoch, reason });
-  }
-
-  async #ask(method: string, args: unknown): Promise<RequestAnswer> {
-    return parsed<RequestAnswer>(await this.#rpc.ask(method, json(args), REQUEST_MS));
+    this.#service.notice('news')(news);
   }
 }

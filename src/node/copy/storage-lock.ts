@@ -7,7 +7,7 @@ import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type { storageMethods } from '../../admin/host-methods.ts';
 import type { Cancel, Clock } from '../../base/clock.ts';
-import { isProblem, Problem } from '../../base/problem.ts';
+import { isProblem, temporaryProblem } from '../../base/problem.ts';
 import type { QuestionOf } from '../../base/wire/method.ts';
 import { type FolderLock, lockFolder } from '../../host/disk/folder-lock.ts';
 
@@ -53,9 +53,7 @@ export class StorageLocks {
     const lock = held?.lock ?? lockUnlessTaken(folder);
     if (lock === undefined) {
       const next = `Try again in ${HOLD_LIMIT_MS / 1_000} seconds`;
-      throw new Problem('LockTrialRuns', `Cannot try the locks in ${folder}: another command does. ${next}.`, {
-        temporary: true,
-      });
+      throw temporaryProblem('LockTrialRuns', `Cannot try the locks in ${folder}: another command does. ${next}.`);
     }
     const cancelLimit = this.#clock.after(HOLD_LIMIT_MS, () => this.#release(folder));
     this.#held.set(folder, { lock, cancelLimit });

@@ -42,11 +42,12 @@ import {
   writeIdentity,
 } from '../../host/certificates/identity.ts';
 import { clusterFiles, hostFiles } from '../../host/config/cluster-files.ts';
-import { type ClusterMarker, readMarker, replaceFile, writeMarker } from '../../host/config/cluster-marker.ts';
+import { type ClusterMarker, readMarker, writeMarker } from '../../host/config/cluster-marker.ts';
 import { type HostConfig, parseConfig, placesIn } from '../../host/config/config.ts';
 import { FileAcceptor } from '../../host/disk/file-acceptor.ts';
 import { FOLDER_LOCK_NAME } from '../../host/disk/folder-lock.ts';
 import { ShareAcceptor } from '../../host/disk/share-acceptor.ts';
+import { replaceFile } from '../../host/disk/synced-files.ts';
 import { machineClock, machineRandom } from '../../host/process/machine.ts';
 import { advisedSendingLimits } from '../../settings/transport-settings.ts';
 import { type ClusterSpecification, configurationsOf, copiesOn } from './cluster-specification.ts';

@@ -8,8 +8,8 @@ import { z } from 'zod';
 import { decodeNote, encodeNote } from '../../base/checked-note.ts';
 import { isProblem } from '../../base/problem.ts';
 import { hostFiles } from '../../host/config/cluster-files.ts';
-import { replaceFile } from '../../host/config/cluster-marker.ts';
 import { type HostConfig, loadConfig, loadWrittenConfig, parseConfig } from '../../host/config/config.ts';
+import { replaceFile } from '../../host/disk/synced-files.ts';
 
 export interface Agreed {
   readonly config: HostConfig;

@@ -8,7 +8,7 @@ import type { Learned } from '../../admin/cluster-nodes.ts';
 import type { descriptionMethods } from '../../admin/host-methods.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
-import { Problem } from '../../base/problem.ts';
+import { type Problem, temporaryProblem } from '../../base/problem.ts';
 import type { AnswerOf } from '../../base/wire/method.ts';
 import { describesCluster } from '../../cluster/register/description.ts';
 import { hostsToLearn, withPorts } from '../../cluster/register/known-hosts.ts';
@@ -95,7 +95,7 @@ export function covers({ clusteredMailboxServer, acceptedDomains }: HostConfig, 
 
 function noQuorum({ host }: HostConfig): Problem {
   const message = `Cannot read the cluster register on ${host}: no majority of its acceptors answers. See Get-ClusterQuorum.`;
-  return new Problem('NoQuorum', message, { temporary: true });
+  return temporaryProblem('NoQuorum', message);
 }
 
 /** Problem of HostList, which the next look may not have. */

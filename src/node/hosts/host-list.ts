@@ -15,7 +15,6 @@ import { member, type RegisterDocument } from '../../cluster/register/register-d
 import type { Witness } from '../../cluster/votes/acceptor-places.ts';
 import { adoptHosts } from '../../host/config/adopt-hosts.ts';
 import { hostFiles } from '../../host/config/cluster-files.ts';
-import { replaceFile } from '../../host/config/cluster-marker.ts';
 import { type HostConfig, type HostEntry, hostEntry, parseConfig } from '../../host/config/config.ts';
 import {
   textWithDomains,
@@ -26,6 +25,7 @@ import {
   textWithStorageGroups,
 } from '../../host/config/config-edit.ts';
 import { textOf } from '../../host/config/yaml-text.ts';
+import { replaceFile } from '../../host/disk/synced-files.ts';
 import { mustBeHere } from '../../host/network/own-address.ts';
 import { canonicalDomain } from '../../mail/address.ts';
 import { changeAgreed, readAgreed } from './agreed-config.ts';

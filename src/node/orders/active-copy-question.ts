@@ -1,6 +1,6 @@
 /** One question of a host's service to the copy that the register names as active, on a connection of its own. */
 import type { Clock } from '../../base/clock.ts';
-import { Problem } from '../../base/problem.ts';
+import { Problem, temporaryProblem } from '../../base/problem.ts';
 import { call, type Method } from '../../base/wire/method.ts';
 import type { Network } from '../../base/wire/network.ts';
 import { Rpc } from '../../base/wire/rpc.ts';
@@ -25,9 +25,7 @@ export async function askActiveCopy<Q, A>(
   const { active = null, mounted = true } = member(document.storageGroups, storageGroup) ?? {};
   if (!mounted) throw new Problem('NotActive', `Cannot ask ${storageGroup}: it is dismounted. See Mount-Database.`);
   if (active === null)
-    throw new Problem('NotActive', `Cannot ask ${storageGroup}: no copy of it is active. Try again in a moment.`, {
-      temporary: true,
-    });
+    throw temporaryProblem('NotActive', `Cannot ask ${storageGroup}: no copy of it is active. Try again in a moment.`);
   const channel = await network.connect(copyEndpoint(active, storageGroup), REPORT_TIMEOUT_MS);
   const rpc = new Rpc(channel, { clock, peer: `the copy of ${storageGroup} on ${active}` });
   channel.send(encodeHello({ service: MAIL_SERVICE }));

@@ -3,7 +3,6 @@
  * commands work through (admin/context.ts): facts are gathered from the register and from every host, orders go to the
  * host that can carry them out.
  */
-
 import { gatherFacts } from '../../admin/cluster-facts.ts';
 import type { AdminContext, CopyReport } from '../../admin/context.ts';
 import {
@@ -20,7 +19,7 @@ import { ClusterWatch } from '../../admin/watching/cluster-watch.ts';
 import { present } from '../../base/assert.ts';
 import { HIGHEST_LEVEL } from '../../base/format-levels.ts';
 import { lookUntil } from '../../base/look-until.ts';
-import { isProblem, Problem } from '../../base/problem.ts';
+import { isProblem, Problem, temporaryProblem } from '../../base/problem.ts';
 import { commandHosts, type Gate } from '../../base/wire/callers.ts';
 import type { Method } from '../../base/wire/method.ts';
 import { type Answering, answering, handlersOf, type QuestionOf } from '../../base/wire/method.ts';
@@ -178,6 +177,10 @@ export class AdminService {
       answering(descriptionMethods.changeDomains, (change) => hostList.changeDomains(change)),
       answering(descriptionMethods.learnDescription, () => learnDescription(options)),
       answering(descriptionMethods.learnHosts, () => learnHosts(options)),
+      answering(descriptionMethods.learnSettings, async () => {
+        options.onChanged(await this.#watchingContext().register());
+        await options.frontEnds.rereadSettings();
+      }),
       answering(descriptionMethods.mailScope, () => learnMailScope(options)),
 
       answering(transferMethods.restoreMailbox, (order, { onProgress }: Asked) =>
@@ -313,10 +316,9 @@ export class AdminService {
     if (outcome.kind === 'unchanged' && outcome.document !== undefined) return outcome.document;
     if (this.#options.cluster.status().isEvicted) throw evicted(this.#options.config.host);
     const said = 'reason' in outcome && outcome.reason !== '' ? ` (${outcome.reason})` : '';
-    throw new Problem(
+    throw temporaryProblem(
       'NoQuorum',
       `Cannot read the cluster register: no majority of its acceptors answers. Start the hosts that are down, or bring the witness back.${said}`,
-      { temporary: true },
     );
   }
 
@@ -357,9 +359,7 @@ export class AdminService {
       { timeoutMs: REGISTER_TIMEOUT_MS },
     );
     if (outcome.kind === 'unavailable' || outcome.kind === 'unknown') {
-      throw new Problem('NoQuorum', `Cannot change the copy on ${copy}: ${outcome.reason}. Try again.`, {
-        temporary: true,
-      });
+      throw temporaryProblem('NoQuorum', `Cannot change the copy on ${copy}: ${outcome.reason}. Try again.`);
     }
     try {
       const question = { storageGroup, copy, comment };
@@ -386,10 +386,9 @@ export class AdminService {
     for (const storageGroup of groups) {
       const answer = await cluster.handOff(storageGroup, request.target);
       if (answer.kind !== 'moved') {
-        throw new Problem(
+        throw temporaryProblem(
           'MoveFailed',
           `Cannot move ${storageGroup} to ${request.target}: ${answer.reason}. Get-ClusteredMailboxServerStatus says where it is now.`,
-          { temporary: true },
         );
       }
       if (isOn(request.target, config.host)) cluster.nudge();

@@ -3,13 +3,12 @@ import { join } from 'node:path';
 import { storageMethods } from '../../admin/host-methods.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
-import { isProblem, Problem } from '../../base/problem.ts';
-import type { QuestionOf } from '../../base/wire/method.ts';
+import { isProblem, temporaryProblem } from '../../base/problem.ts';
+import type { AnswerOf, QuestionOf } from '../../base/wire/method.ts';
 import { hostOf, isOn } from '../../cluster/copy-name.ts';
 import type { Register } from '../../cluster/register/register.ts';
 import { member } from '../../cluster/register/register-document.ts';
 import type { HostConfig } from '../../host/config/config.ts';
-import type { BackupSummary } from '../copy/copy-ipc.ts';
 import type { HostCopies } from '../service/host-copies.ts';
 import type { HostLinks } from '../service/host-links.ts';
 
@@ -32,7 +31,7 @@ export async function backUpCopy(
   parts: BackupParts,
   order: BackupOrder,
   onProgress: (line: string) => void,
-): Promise<BackupSummary> {
+): Promise<AnswerOf<typeof storageMethods.backUp>> {
   const { register, copies, logger } = parts;
   const { storageGroup, copy, path, type } = order;
   const group = member(
@@ -40,9 +39,10 @@ export async function backUpCopy(
     storageGroup,
   );
   if (group === undefined) {
-    throw new Problem('NoQuorum', `Cannot back up ${storageGroup}: the cluster register cannot be read. Try again.`, {
-      temporary: true,
-    });
+    throw temporaryProblem(
+      'NoQuorum',
+      `Cannot back up ${storageGroup}: the cluster register cannot be read. Try again.`,
+    );
   }
   const summary = await copies.remote(storageGroup, copy).backUp(join(path, storageGroup), type, onProgress);
   logger.info({ storageGroup, type, ...summary }, 'a backup was taken');

@@ -2,7 +2,6 @@
  * What hosts say of themselves and of their copies, gathered for a command. One that does not answer in time is told as
  * silent: a status must come most of all when something hangs.
  */
-
 import type { CopyReport, HostProbe, HostReport } from '../../admin/context.ts';
 import { hostMethods } from '../../admin/host-methods.ts';
 import type { Clock } from '../../base/clock.ts';

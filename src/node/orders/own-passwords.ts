@@ -3,7 +3,7 @@
  * session must not find it out by trying: one is tried at a time, and the answer to a wrong one takes longer each time.
  */
 import { type Clock, sleep } from '../../base/clock.ts';
-import { Problem } from '../../base/problem.ts';
+import { temporaryProblem } from '../../base/problem.ts';
 import type { Random } from '../../base/random.ts';
 import { FailureDelays } from '../../directory/login/failure-delays.ts';
 import { PasswordCheck } from '../../directory/login/password-check.ts';
@@ -25,7 +25,7 @@ export class OwnPasswords {
   async isRight(password: string, { name, phc }: { readonly name: string; readonly phc: string }): Promise<boolean> {
     const isRight = await this.#check.isRight(password, phc, name);
     if (isRight === undefined)
-      throw new Problem('Busy', 'Cannot set the password: it is being tried already. Try again.', { temporary: true });
+      throw temporaryProblem('Busy', 'Cannot set the password: it is being tried already. Try again.');
     if (!isRight) await sleep(this.#clock, this.#delays.failed(name));
     return isRight;
   }

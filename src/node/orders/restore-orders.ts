@@ -5,7 +5,7 @@
 import { mkdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type { transferMethods } from '../../admin/host-methods.ts';
-import { Problem } from '../../base/problem.ts';
+import { temporaryProblem } from '../../base/problem.ts';
 import type { QuestionOf } from '../../base/wire/method.ts';
 import { folderOfBackups } from '../../host/disk/backup-folder.ts';
 import type { MergeResult } from '../../transfer/merge/merge-mailbox.ts';
@@ -31,9 +31,10 @@ export class MailboxRestores {
   /** Problem('RestoreBusy' | 'BackupMissing' | 'BackupDamaged' | 'MailboxNotFound' | 'MailboxFull' | …) */
   async run(order: MailboxRestoreOrder, onProgress: (line: string) => void): Promise<MergeResult & { lsn: number }> {
     if (this.#isBusy) {
-      throw new Problem('RestoreBusy', 'Cannot restore a mailbox: another one is being restored here. Wait for it.', {
-        temporary: true,
-      });
+      throw temporaryProblem(
+        'RestoreBusy',
+        'Cannot restore a mailbox: another one is being restored here. Wait for it.',
+      );
     }
     this.#isBusy = true;
     const folder = join(this.#parts.dataFolder, FOLDER);

@@ -5,7 +5,7 @@
  */
 import { existsSync, readFileSync } from 'node:fs';
 import type { RegisterDocument } from '../../cluster/register/register-document.ts';
-import { replaceFile } from '../../host/config/cluster-marker.ts';
+import { replaceFile } from '../../host/disk/synced-files.ts';
 import type { Administrators } from '../../web/server/sessions.ts';
 
 export function noteAdministrators(path: string, { administrators = {} }: RegisterDocument): void {

@@ -5,7 +5,7 @@
 import type { AlertText } from '../../admin/watching/alerts.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
-import { Problem } from '../../base/problem.ts';
+import { type Problem, temporaryProblem } from '../../base/problem.ts';
 import type { HostConfig } from '../../host/config/config.ts';
 import { DnsMailExchangers } from '../../host/network/mail-exchangers.ts';
 import { runShellCommand } from '../../host/process/shell-command.ts';
@@ -106,5 +106,5 @@ function runCommand(command: string, { subject, text }: AlertText): Promise<void
 }
 
 function notSent(reason: string): Problem {
-  return new Problem('AlertNotSent', `Cannot send an alert: ${reason}.`, { temporary: true });
+  return temporaryProblem('AlertNotSent', `Cannot send an alert: ${reason}.`);
 }

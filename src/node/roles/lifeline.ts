@@ -5,24 +5,14 @@ import type { FrontEndReport, FrontEndTraffic } from '../../admin/context.ts';
 import type { Logger } from '../../base/logger.ts';
 import { messageOf } from '../../base/problem.ts';
 import type { TurnTimes } from '../../base/turns.ts';
+import { handlersFor, noticesFor } from '../../base/wire/calls.ts';
 import { Rpc } from '../../base/wire/rpc.ts';
 import { IpcChannel } from '../../host/network/ipc-channel.ts';
 import { endProcess } from '../../host/process/end-process.ts';
 import { machineClock } from '../../host/process/machine.ts';
 import { sendLastWords } from '../../host/process/pulse.ts';
 import { TurnWatch } from '../../host/process/turn-watch.ts';
-
-/** The service's word that the hosts in holdfast.yaml are others than before. */
-export const HOSTS_CHANGED = 'hosts-changed';
-
-/** The service's word at which further addresses the front ends are open; the addresses follow, after blanks. */
-export const LISTEN_AT = 'listen-at';
-
-/** The service's word that something in the cluster is otherwise than it was a moment ago. */
-export const CLUSTER_NEWS = 'cluster-news';
-
-/** The service's questions: how the process is doing, whether its disk syncs, whether it can read mail. */
-export const frontEndMethods = { report: 'report', probe: 'probe', read: 'read' } as const;
+import { rereadSettings } from './settings-note.ts';
 
 export interface ReadQuestion {
   readonly storageGroup: string;
@@ -46,30 +36,44 @@ export interface RoleReport {
 /** A service that is gone may be there again: what is still open then is cut off. */
 const ORPHAN_LIMIT_MS = 1_000;
 
-export interface RoleDuties {
-  readonly stop: () => Promise<void>;
-  readonly onHostsChanged: () => void;
+/** What the service tells a front end. */
+export interface RoleNotices {
+  /** The hosts in holdfast.yaml are others than before. */
+  onHostsChanged(): void;
   /** All further addresses where people come in from now on. */
-  readonly onAddresses: (addresses: readonly string[]) => void;
-  /** Who shows the cluster looks at it. Absent: the role shows nothing. */
-  readonly onClusterNews?: () => void;
-  readonly report: () => RoleReport;
+  onAddresses(addresses: readonly string[]): void;
+  /** Something in the cluster has changed: who shows it looks at it. */
+  onClusterNews(): void;
+}
+
+/** What the service asks a front end. */
+export interface RoleQuestions {
+  report(): RoleReport;
   /** Resolves with why it cannot; null: it has read. */
-  readonly read: (question: ReadQuestion) => Promise<string | null>;
-  /** Resolves when its disk has synced. Absent: nobody waits for its disk. */
-  readonly probe?: () => Promise<void>;
+  read(question: ReadQuestion): Promise<string | null>;
+  /** Resolves when its disk has synced. */
+  probe(): Promise<void>;
+  /** What the service has noted (settings-note.ts) holds from the answer on. */
+  rereadSettings(): void;
+}
+
+/** Only a hub has a disk that somebody waits for, and only access shows the cluster. */
+export interface RoleDuties
+  extends Omit<RoleNotices, 'onClusterNews'>,
+    Pick<RoleQuestions, 'report' | 'read'>,
+    Partial<Pick<RoleNotices & RoleQuestions, 'onClusterNews' | 'probe'>> {
+  stop(): Promise<void>;
 }
 
 /** Calls `stop` once, when the service asks (SIGTERM) or is gone; then the process ends. */
 export function endWithService(logger: Logger, duties: RoleDuties): void {
-  const { stop, onHostsChanged, onAddresses, onClusterNews } = duties;
   let isStopping = false;
   answerService(duties);
   const end = (why: string, code: number): void => {
     if (isStopping) return;
     isStopping = true;
     logger.info({ why }, 'the process ends');
-    stop().then(
+    duties.stop().then(
       () => endProcess(code),
       (error: unknown) => {
         logger.error({ reason: String(error) }, 'the process did not end cleanly');
@@ -83,26 +87,19 @@ export function endWithService(logger: Logger, duties: RoleDuties): void {
     setTimeout(() => endProcess(1), ORPHAN_LIMIT_MS);
     end('its service is gone', 1);
   });
-  // Without a listener the pipe would not keep this process informed of its service's end.
-  process.on('message', (message) => {
-    if (message === HOSTS_CHANGED) onHostsChanged();
-    if (message === CLUSTER_NEWS) onClusterNews?.();
-    if (typeof message !== 'string') return;
-    const [word, ...addresses] = message.split(' ');
-    if (word === LISTEN_AT) onAddresses(addresses);
-  });
 }
 
-function answerService({ report, read, probe }: RoleDuties): void {
+function answerService({ report, read, probe, onHostsChanged, onAddresses, onClusterNews }: RoleDuties): void {
   const turns = new TurnWatch();
-  const json = (value: unknown): Buffer => Buffer.from(JSON.stringify(value ?? null));
   new Rpc(new IpcChannel(process, 'service'), {
     clock: machineClock,
-    handlers: {
-      [frontEndMethods.report]: () => json({ ...report(), turns: turns.report() }),
-      [frontEndMethods.probe]: async () => json(await probe?.()),
-      [frontEndMethods.read]: async (body) => json(await read(JSON.parse(body.toString('utf8')) as ReadQuestion)),
-    },
+    handlers: handlersFor<RoleQuestions>({
+      report: () => ({ ...report(), turns: turns.report() }),
+      probe: async () => probe?.(),
+      read,
+      rereadSettings,
+    }),
+    notices: noticesFor<RoleNotices>({ onHostsChanged, onAddresses, onClusterNews: () => onClusterNews?.() }),
   });
 }
 

@@ -5,7 +5,7 @@
  */
 import { existsSync, readFileSync } from 'node:fs';
 import type { RegisterDocument } from '../../cluster/register/register-document.ts';
-import { replaceFile } from '../../host/config/cluster-marker.ts';
+import { replaceFile } from '../../host/disk/synced-files.ts';
 
 /** Undefined: nobody was named. */
 export function readPostmaster(path: string): string | undefined {

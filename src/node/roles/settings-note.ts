@@ -4,9 +4,12 @@
  */
 import { existsSync, readFileSync } from 'node:fs';
 import type { Clock } from '../../base/clock.ts';
-import { replaceFile } from '../../host/config/cluster-marker.ts';
+import { replaceFile } from '../../host/disk/synced-files.ts';
 
 const FRESH_MS = 1_000;
+
+/** By reader, on the monotonic clock: until when this process goes by what it has read. */
+const freshUntilMs = new Map<() => unknown, number>();
 
 /** Undefined: nothing was set. */
 export function noteSettings(path: string, settings: object | undefined): void {
@@ -25,13 +28,18 @@ export function notedSettings<T extends object>(
   clock: Pick<Clock, 'monotonicMs'>,
 ): () => T {
   let settings = byDefault;
-  let readAgainMs = Number.NEGATIVE_INFINITY;
-  return () => {
+  const read = (): T => {
     const nowMs = clock.monotonicMs();
-    if (nowMs >= readAgainMs) {
-      readAgainMs = nowMs + FRESH_MS;
+    if (nowMs >= (freshUntilMs.get(read) ?? nowMs)) {
+      freshUntilMs.set(read, nowMs + FRESH_MS);
       settings = { ...byDefault, ...(JSON.parse(readText(path)) as Partial<T>) };
     }
     return settings;
   };
+  return read;
+}
+
+/** For a command that returns only when its change holds. */
+export function rereadSettings(): void {
+  freshUntilMs.clear();
 }

@@ -4,21 +4,22 @@
  * takes no time and no room; elsewhere packs, which only grow, are copied before the copy's process ends.
  */
 import { constants, existsSync, type Stats } from 'node:fs';
-import { copyFile, link, mkdir, open, readdir, readFile, rename, rm, stat, utimes, writeFile } from 'node:fs/promises';
+import { copyFile, link, mkdir, readdir, readFile, rename, rm, stat, utimes, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import type { storageMethods } from '../../admin/host-methods.ts';
 import { type CopyMove, moveState } from '../../admin/storage/copy-move-state.ts';
 import { ByteProgress } from '../../base/byte-progress.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
-import { errorCode, Problem } from '../../base/problem.ts';
+import { errorCode, Problem, temporaryProblem } from '../../base/problem.ts';
 import type { QuestionOf } from '../../base/wire/method.ts';
 import { hostOf, isOn } from '../../cluster/copy-name.ts';
 import { type RegisterDocument, traitsOf } from '../../cluster/register/register-document.ts';
 import { hostFiles } from '../../host/config/cluster-files.ts';
 import { diskProblem } from '../../host/disk/disk-problem.ts';
 import { FOLDER_LOCK_NAME } from '../../host/disk/folder-lock.ts';
-import { removeFolder, syncFolderOnPool } from '../../host/disk/folders.ts';
+import { removeFolder } from '../../host/disk/folders.ts';
+import { syncPathOnPool } from '../../host/disk/synced-files.ts';
 import { takeFolder } from '../roles/sole-process.ts';
 import type { HostCopies } from './host-copies.ts';
 
@@ -69,7 +70,7 @@ export async function moveCopy(
   if (state === 'at-end') return {};
   if (state !== 'on-the-way') {
     const message = `Cannot move the files of ${storageGroup} on ${copy}: the move was taken back meanwhile. Try again.`;
-    throw new Problem('PathRefused', message, { temporary: true });
+    throw temporaryProblem('PathRefused', message);
   }
   await copies.whenEnded({ storageGroup, copy }, document.version);
   const lock = await takeFolder({ folder: from, dataFolder, clock, logger });
@@ -144,7 +145,7 @@ async function bring({ from, to, part, clock, onProgress }: Bringing): Promise<v
       progress?.add(sizeBytes);
     }
     const folders = wanted.filter(({ isFolder }) => isFolder).map(({ path }) => join(to, path));
-    for (const folder of [...folders, join(to, part), dirname(to)]) await syncFolderOnPool(folder);
+    for (const folder of [...folders, join(to, part), dirname(to)]) await syncPathOnPool(folder);
   } catch (error) {
     throw diskProblem(error, `bring the files of ${from} to ${to}`);
   }
@@ -178,12 +179,7 @@ async function bringFile(from: string, to: string): Promise<void> {
   const partial = `${to}.part`;
   await copyFile(from, partial, constants.COPYFILE_FICLONE);
   await utimes(partial, source.atime, source.mtime);
-  const file = await open(partial, 'r+');
-  try {
-    await file.sync();
-  } finally {
-    await file.close();
-  }
+  await syncPathOnPool(partial, 'r+');
   await rename(partial, to);
 }
 

@@ -22,7 +22,7 @@ import { Turnstile } from '../../base/turnstile.ts';
 import { isOn } from '../../cluster/copy-name.ts';
 import { member, type RegisterDocument, traitsOf } from '../../cluster/register/register-document.ts';
 import { hostFiles } from '../../host/config/cluster-files.ts';
-import { replaceFile } from '../../host/config/cluster-marker.ts';
+import { replaceFile } from '../../host/disk/synced-files.ts';
 import { type CopyMoveOrder, type CopyMoveParts, canGoOn, moveCopy } from './copy-move.ts';
 
 /** Between two steps a command changes the register twice. One that is slower does no harm: it finds the move ended. */

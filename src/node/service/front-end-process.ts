@@ -9,15 +9,17 @@ import { type Clock, sleep } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { isProblem } from '../../base/problem.ts';
 import { describeStall, PROBE_TIMEOUT_MS, type Stall, type Watchdog } from '../../base/watchdog.ts';
+import { callsOver } from '../../base/wire/calls.ts';
 import { Rpc } from '../../base/wire/rpc.ts';
 import { IpcChannel } from '../../host/network/ipc-channel.ts';
 import { roleMemory } from '../../host/process/role-memory.ts';
-import { frontEndMethods, type ReadQuestion, type RoleReport } from '../roles/lifeline.ts';
+import type { ReadQuestion, RoleNotices, RoleQuestions, RoleReport } from '../roles/lifeline.ts';
 import { RoleProcess } from './role-process.ts';
 
 /** Beyond the limit of a read: for the process to say why it has not ended. */
 const ANSWER_MS = 250;
-const NOTHING = Buffer.alloc(0);
+
+type FrontEndCalls = ReturnType<typeof callsOver<RoleQuestions & RoleNotices>>;
 
 export interface FrontEndProcessOptions {
   readonly role: FrontEndReport['role'];
@@ -30,7 +32,7 @@ export class FrontEndProcess {
   readonly role: FrontEndReport['role'];
   readonly process: RoleProcess;
   readonly #options: FrontEndProcessOptions;
-  #running: { readonly rpc: Rpc; readonly watchdog: Watchdog } | undefined;
+  #running: { readonly calls: FrontEndCalls; readonly watchdog: Watchdog } | undefined;
   /** Why the process before ended, until this one answers. */
   #failure: string | undefined;
   /** By storage group, on the monotonic clock: when it was last read here, or first wanted. */
@@ -47,7 +49,8 @@ export class FrontEndProcess {
       clock,
       logger,
       onStarted: (child, watchdog) => {
-        this.#running = { rpc: new Rpc(new IpcChannel(child, role), { clock }), watchdog };
+        const rpc = new Rpc(new IpcChannel(child, role), { clock });
+        this.#running = { calls: callsOver(() => rpc), watchdog };
       },
       onEnded: async () => {
         this.#running = undefined;
@@ -67,19 +70,28 @@ export class FrontEndProcess {
   }
 
   /** What it says of itself; undefined when it does not within `limitMs`. */
-  async report(limitMs: number): Promise<RoleReport | undefined> {
-    return (await this.#ask(frontEndMethods.report, NOTHING, limitMs)) as RoleReport | undefined;
+  report(limitMs: number): Promise<RoleReport | undefined> {
+    return this.#ask((calls) => calls.question('report', limitMs)());
+  }
+
+  /** One that is not running learns it when it starts. */
+  tell<Name extends keyof RoleNotices>(name: Name, ...args: Parameters<(RoleQuestions & RoleNotices)[Name]>): void {
+    this.#running?.calls.notice(name)(...args);
+  }
+
+  /** One that does not answer reads them within a second of going on. */
+  rereadSettings(limitMs: number): Promise<void> {
+    return this.#ask((calls) => calls.question('rereadSettings', limitMs)());
   }
 
   /** Reads in a storage group, now. `needsDisk`: it serves nobody unless its own disk syncs, too. */
   async read(question: ReadQuestion, needsDisk: boolean): Promise<FrontEndProbe> {
     const { storageGroup, limitMs } = question;
     const [answer, diskFault] = await Promise.all([
-      this.#ask(frontEndMethods.read, Buffer.from(JSON.stringify(question)), limitMs + ANSWER_MS),
+      this.#ask(async (calls) => (await calls.question('read', limitMs + ANSWER_MS)(question)) ?? null),
       needsDisk ? this.#diskFault(limitMs) : null,
     ]);
-    const fault =
-      answer === undefined ? (this.fault ?? 'its process does not answer') : ((answer as string | null) ?? diskFault);
+    const fault = answer === undefined ? (this.fault ?? 'its process does not answer') : (answer ?? diskFault);
     if (fault === null) this.#readMs.delete(storageGroup);
     return { ...this.lastRead(storageGroup), fault };
   }
@@ -104,15 +116,15 @@ export class FrontEndProcess {
   }
 
   /** Undefined: no answer. */
-  async #ask(method: string, body: Buffer, limitMs: number): Promise<unknown> {
+  async #ask<T>(ask: (calls: FrontEndCalls) => Promise<T>): Promise<T | undefined> {
     if (this.#running === undefined) return undefined;
-    const { rpc, watchdog } = this.#running;
+    const { calls, watchdog } = this.#running;
     try {
-      const answer = await rpc.ask(method, body, limitMs);
+      const answer = await ask(calls);
       // Not before it is open: the time that it takes to begin is no fault of its disk.
-      watchdog.probeWith(() => rpc.ask(frontEndMethods.probe, NOTHING, PROBE_TIMEOUT_MS));
+      watchdog.probeWith(calls.question('probe', PROBE_TIMEOUT_MS));
       this.#failure = undefined;
-      return JSON.parse(answer.toString('utf8'));
+      return answer;
     } catch (error) {
       if (!isProblem(error)) throw error;
       return undefined;

@@ -4,14 +4,11 @@
  * (case 18); this process is started again in any case, as a passive copy.
  */
 import type { ChildProcess } from 'node:child_process';
-import type { LessonCounts } from '../../access/spam-teacher.ts';
-import type { CopyMaintenanceReport } from '../../admin/context.ts';
 import { present } from '../../base/assert.ts';
 import { type Clock, sleep } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { lookUntil } from '../../base/look-until.ts';
-import { messageOf, Problem } from '../../base/problem.ts';
-import type { TurnTimes } from '../../base/turns.ts';
+import { messageOf, Problem, temporaryProblem } from '../../base/problem.ts';
 import type { ClusterService } from '../../cluster/cluster-service.ts';
 import type { CopyView } from '../../cluster/copy-control.ts';
 import { STOPPED } from '../../cluster/copy-control.ts';
@@ -31,18 +28,16 @@ import { type HostConfig, hostEntry } from '../../host/config/config.ts';
 import { copiesIn } from '../../host/network/endpoints.ts';
 import { IpcChannel } from '../../host/network/ipc-channel.ts';
 import type { CopySettings } from '../../replication/copy-options.ts';
-import type { UpkeepFacts } from '../../replication/upkeep/copy-upkeep.ts';
-import type { LogMarks } from '../../replication/upkeep/log-marks.ts';
 import { runStorageStep } from '../copy/attach-storage.ts';
 import type { CopyArguments } from '../copy/copy-arguments.ts';
-import { RemoteCopy, type RemoteCopyOptions } from '../copy/copy-ipc.ts';
+import { type CopyNews, NO_NEWS, RemoteCopy, type RemoteCopyOptions } from '../copy/copy-ipc.ts';
 import { takeFolder } from '../roles/sole-process.ts';
 import { RoleProcess } from './role-process.ts';
 import { openSharedCopy } from './shared-copy-process.ts';
 
 const REGISTER_RETRY_MS = 200;
 /** From the start of a copy's process until it has opened its files. */
-const OPEN_LIMIT_MS = 60_000;
+const OPEN_WAIT = { limitMs: 60_000, pauseMs: 200 };
 /** From the register's word until the copy serves. */
 const ACTIVE_LIMIT_MS = 15_000;
 const ACTIVE_POLL_MS = 25;
@@ -293,25 +288,13 @@ export class HostCopies {
   }
 
   /** What the copy's process last told; undefined while there is none. */
-  facts(own: OwnCopy):
-    | {
-        view: CopyView;
-        logs: LogMarks | null;
-        maintenance: CopyMaintenanceReport | null;
-        upkeep: UpkeepFacts | null;
-        turns?: TurnTimes | null;
-        lessons?: LessonCounts | null;
-      }
-    | undefined {
+  facts(own: OwnCopy): CopyNews | undefined {
     const { remote, shared } = this.#entries.get(keyOf(own)) ?? {};
-    const silent = { logs: null, maintenance: null, upkeep: null };
-    if (remote === undefined && shared !== undefined) return { ...silent, view: shared.view() };
+    if (remote === undefined && shared !== undefined) return { ...NO_NEWS, view: shared.view() };
     // One that ends at each start is failed all the time, and not starting now and then.
     const failure = this.failureOf(own);
-    if (failure !== undefined) return { ...silent, view: { ...STOPPED, state: 'failed', failedMessage: failure } };
-    if (remote === undefined) return undefined;
-    const [view, logs, turns] = [remote.view(), remote.logMarks(), remote.turns()];
-    return { view, logs, maintenance: remote.maintenance(), upkeep: remote.upkeep(), turns, lessons: remote.lessons() };
+    if (failure !== undefined) return { ...NO_NEWS, view: { ...STOPPED, state: 'failed', failedMessage: failure } };
+    return remote?.news();
   }
 
   /** Why its last process ended, while none has opened the files since. */
@@ -333,10 +316,9 @@ export class HostCopies {
   remote(storageGroup: string, copy = this.#first): RemoteCopy {
     const entry = this.#entries.get(keyOf({ storageGroup, copy }));
     if (entry?.remote !== undefined && !entry.isEnding) return entry.remote;
-    throw new Problem(
+    throw temporaryProblem(
       'CopyNotRunning',
       `Cannot reach the copy of ${storageGroup} on ${copy}: its process is not running. Try again.`,
-      { temporary: true },
     );
   }
 
@@ -347,30 +329,22 @@ export class HostCopies {
    */
   async whenOpen(storageGroup: string, version: number, copy = this.#first): Promise<RemoteCopy> {
     const { clock, cluster } = this.#options;
-    const deadlineMs = clock.monotonicMs() + OPEN_LIMIT_MS;
     const isOpen = (): boolean =>
       (cluster.status().document?.version ?? 0) >= version &&
       this.#entries.get(keyOf({ storageGroup, copy }))?.isEnding === false &&
       (this.view(storageGroup, copy)?.state ?? 'starting') !== 'starting';
-    while (!isOpen() && clock.monotonicMs() < deadlineMs) await sleep(clock, REGISTER_RETRY_MS);
+    await lookUntil(clock, OPEN_WAIT, isOpen);
     return this.remote(storageGroup, copy);
   }
 
   /** While its files are moved, as the register's document of `version` says. Problem('CopyNotEnded') */
   async whenEnded(own: OwnCopy, version: number): Promise<void> {
     const { clock, cluster } = this.#options;
-    const deadlineMs = clock.monotonicMs() + OPEN_LIMIT_MS;
-    while ((cluster.status().document?.version ?? 0) < version || this.#entries.has(keyOf(own))) {
-      if (clock.monotonicMs() > deadlineMs)
-        throw new Problem(
-          'CopyNotEnded',
-          `Cannot touch the files of ${own.copy}: its process has not ended. Try again.`,
-          {
-            temporary: true,
-          },
-        );
-      await sleep(clock, REGISTER_RETRY_MS);
-    }
+    const hasEnded = (): boolean =>
+      (cluster.status().document?.version ?? 0) >= version && !this.#entries.has(keyOf(own));
+    if (await lookUntil(clock, OPEN_WAIT, hasEnded)) return;
+    const message = `Cannot touch the files of ${own.copy}: its process has not ended. Try again.`;
+    throw temporaryProblem('CopyNotEnded', message);
   }
 
   /** Within a bound: then whoever goes on finds the register as it was before, and says so. */
@@ -382,17 +356,12 @@ export class HostCopies {
 
   /** Problem('MoveUnfinished') */
   async whenActive(storageGroup: string, copy: string): Promise<void> {
-    const { clock } = this.#options;
-    const deadlineMs = clock.monotonicMs() + ACTIVE_LIMIT_MS;
-    while (this.view(storageGroup, copy)?.state !== 'active') {
-      if (clock.monotonicMs() > deadlineMs) {
-        throw new Problem(
-          'MoveUnfinished',
-          `Cannot say that ${copy} serves ${storageGroup} yet: it was given to it, but is not active after ${ACTIVE_LIMIT_MS} ms. See Get-StorageGroupCopyStatus.`,
-        );
-      }
-      await sleep(clock, ACTIVE_POLL_MS);
-    }
+    const wait = { limitMs: ACTIVE_LIMIT_MS, pauseMs: ACTIVE_POLL_MS };
+    if (await lookUntil(this.#options.clock, wait, () => this.view(storageGroup, copy)?.state === 'active')) return;
+    throw new Problem(
+      'MoveUnfinished',
+      `Cannot say that ${copy} serves ${storageGroup} yet: it was given to it, but is not active after ${ACTIVE_LIMIT_MS} ms. See Get-StorageGroupCopyStatus.`,
+    );
   }
 
   /** As if it had crashed: a drill (Test-Failover). */

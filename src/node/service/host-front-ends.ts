@@ -10,7 +10,6 @@ import type { Logger } from '../../base/logger.ts';
 import { isWanted, type RegisterDocument } from '../../cluster/register/register-document.ts';
 import { type Periodical, runPeriodically } from '../../cluster/run-periodically.ts';
 import { type HostConfig, hostEntry } from '../../host/config/config.ts';
-import { CLUSTER_NEWS, HOSTS_CHANGED, LISTEN_AT } from '../roles/lifeline.ts';
 import { FrontEndProcess } from './front-end-process.ts';
 
 /** A copy that takes longer to open keeps nobody out: the other node's may serve. */
@@ -18,6 +17,7 @@ const COPIES_LIMIT_MS = 5_000;
 const COPIES_POLL_MS = 50;
 /** Each front end reads in each storage group this often, and has as long for it. */
 const READ_INTERVAL_MS = 2_000;
+const REREAD_LIMIT_MS = 1_000;
 
 export interface HostFrontEndsOptions {
   readonly config: HostConfig;
@@ -67,17 +67,21 @@ export class HostFrontEnds {
   }
 
   hostsChanged(): void {
-    for (const { process } of this.processes) process.tell(HOSTS_CHANGED);
+    for (const frontEnd of this.processes) frontEnd.tell('onHostsChanged');
   }
 
   /** For whoever watches the cluster at a front end of this host. */
   clusterNews(): void {
-    for (const { process } of this.processes) process.tell(CLUSTER_NEWS);
+    for (const frontEnd of this.processes) frontEnd.tell('onClusterNews');
   }
 
   /** At these addresses, too, and at no further ones. To be said again and again: a process may have just begun. */
   listenAt(addresses: readonly string[]): void {
-    for (const { process } of this.processes) process.tell([LISTEN_AT, ...addresses].join(' '));
+    for (const frontEnd of this.processes) frontEnd.tell('onAddresses', addresses);
+  }
+
+  async rereadSettings(): Promise<void> {
+    await Promise.all(this.processes.map((frontEnd) => frontEnd.rereadSettings(REREAD_LIMIT_MS)));
   }
 
   /** Whether each of them runs and says something within `limitMs`. */

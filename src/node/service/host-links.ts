@@ -5,7 +5,7 @@
 import { PROGRESS_NOTICE } from '../../admin/admin-protocol.ts';
 import { hostMethods } from '../../admin/host-methods.ts';
 import { type Clock, sleep } from '../../base/clock.ts';
-import { isProblem, Problem } from '../../base/problem.ts';
+import { isProblem, temporaryProblem } from '../../base/problem.ts';
 import { call, type Method } from '../../base/wire/method.ts';
 import type { Network } from '../../base/wire/network.ts';
 import { Rpc } from '../../base/wire/rpc.ts';
@@ -115,7 +115,7 @@ export class HostLinks {
     this.#links.set(host, link);
     if (link.rpc !== undefined && !link.rpc.isClosed) return link.rpc;
     if (link.connecting === undefined && this.#clock.monotonicMs() < link.restUntilMs) {
-      throw new Problem('Unreachable', `Cannot reach ${host}: it did not answer a moment ago`, { temporary: true });
+      throw temporaryProblem('Unreachable', `Cannot reach ${host}: it did not answer a moment ago`);
     }
     link.connecting ??= this.#connect(host, link);
     return link.connecting;

@@ -1,5 +1,5 @@
 /** Why a host carries out no command, with what to do. */
-import { Problem } from '../../base/problem.ts';
+import { Problem, temporaryProblem } from '../../base/problem.ts';
 
 export function evicted(host: string): Problem {
   return new Problem(
@@ -10,9 +10,8 @@ export function evicted(host: string): Problem {
 
 /** Other hosts let a witness change nothing. */
 export function onlyVotes(host: string): Problem {
-  return new Problem(
+  return temporaryProblem(
     'HostOnlyVotes',
     `Cannot carry out commands on ${host}: it runs nothing but its vote, and no other host answered. Start one.`,
-    { temporary: true },
   );
 }

@@ -6,7 +6,7 @@
 import { type Clock, sleep } from '../../base/clock.ts';
 import { deferred } from '../../base/deferred.ts';
 import type { Logger } from '../../base/logger.ts';
-import { Problem } from '../../base/problem.ts';
+import { temporaryProblem } from '../../base/problem.ts';
 import type { CopyRequests } from '../../cluster/copy-control.ts';
 import type { OpenFiles } from '../../cluster/ownership/shared-copy.ts';
 import { IpcChannel } from '../../host/network/ipc-channel.ts';
@@ -59,10 +59,9 @@ export async function openSharedCopy(options: SharedCopyProcessOptions): Promise
   process.start();
   while (!life.hasEnded && remote?.view().state === 'starting') await sleep(clock, OPEN_POLL_MS);
   if (remote === undefined || life.hasEnded) {
-    throw new Problem(
+    throw temporaryProblem(
       'CopyNotRunning',
       `Cannot open the files of ${storageGroup}: ${process.lastWords ?? 'the process of the copy ended. The log of this host says why'}.`,
-      { temporary: true },
     );
   }
   // It is certain only when the process is gone: one that waits for the storage cannot even be killed.

@@ -4,7 +4,7 @@
  */
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
-import { Problem } from '../../base/problem.ts';
+import { type Problem, temporaryProblem } from '../../base/problem.ts';
 import { Rpc } from '../../base/wire/rpc.ts';
 import type { AcceptorReply, AcceptorRequest } from '../../cluster/votes/acceptor.ts';
 import { parseAcceptorReply } from '../../cluster/votes/acceptor-message.ts';
@@ -57,11 +57,8 @@ export class ShareVotes {
 }
 
 function notRunning(path: string): Problem {
-  return new Problem(
+  return temporaryProblem(
     'AcceptorUnreachable',
     `Cannot reach the share ${path}: the process that asks it is not running.`,
-    {
-      temporary: true,
-    },
   );
 }

@@ -6,11 +6,11 @@ import { readFileSync } from 'node:fs';
 import { z } from 'zod';
 import { decodeNote, encodeNote } from '../../base/checked-note.ts';
 import type { Logger } from '../../base/logger.ts';
-import { messageOf } from '../../base/problem.ts';
+import { isMissing, messageOf } from '../../base/problem.ts';
 import { isVoteSet, type VoteSet } from '../../cluster/register/vote-set.ts';
 import type { KnownSet } from '../../cluster/votes/acceptor-set.ts';
-import { replaceFile } from '../../host/config/cluster-marker.ts';
 import { type HostConfig, placesIn } from '../../host/config/config.ts';
+import { replaceFile } from '../../host/disk/synced-files.ts';
 
 const schema = z.strictObject({
   format: z.literal(1),
@@ -46,8 +46,8 @@ export class VoteMemory {
       const { clusterId, set } = decodeVotes(readFileSync(path));
       return clusterId === config.cluster.id ? set : undefined;
     } catch (error) {
-      const isMissing = error instanceof Error && 'code' in error && error.code === 'ENOENT';
-      if (!isMissing) logger.warn({ path, reason: messageOf(error) }, 'the remembered set of acceptors cannot be read');
+      if (!isMissing(error))
+        logger.warn({ path, reason: messageOf(error) }, 'the remembered set of acceptors cannot be read');
       return undefined;
     }
   }

@@ -7,47 +7,50 @@
  * The manifest is written last, whole and with a checksum of its own: without it a backup is unfinished and counts for
  * nothing. A chain value in it proves that an incremental backup continues the very history of its base.
  */
+import * as v from 'valibot';
 import { sha256 } from '../../base/checksum.ts';
 import { formatLsn } from '../../base/lsn.ts';
 import { Problem } from '../../base/problem.ts';
+import type { Checked } from '../../base/wire/method.ts';
+import { count, list, matching } from '../../base/wire/schemas.ts';
 
 export const BACKUP_FORMAT = 1;
 export const MANIFEST_NAME = 'manifest.json';
 
 export type BackupType = 'Full' | 'Incremental';
 
-export interface BackupFile {
-  /** `database.sqlite`, `packs/00000001.pack` or `log/E0000000001.log`. */
-  readonly name: string;
-  readonly sizeBytes: number;
-  /** Hex. */
-  readonly sha256: string;
-}
-
-export interface BackupManifest {
-  readonly format: number;
-  /** Name of the backup's folder. */
-  readonly id: string;
-  readonly type: BackupType;
-  readonly storageGroup: string;
-  /** Of the log stream, hex. */
-  readonly signature: string;
-  /** Whose copy was read. */
-  readonly host: string;
-  readonly takenMs: number;
-  /** The backup that this one continues; null for a full one. */
-  readonly baseId: string | null;
-  /** Where the database stands, or the base ended. */
-  readonly startLsn: number;
-  readonly endLsn: number;
-  /** crc of the record `endLsn`. */
-  readonly endChain: number;
-  readonly files: readonly BackupFile[];
-}
-
-const FILE_NAME = /^(database\.sqlite|packs\/\d{8,16}\.pack|log\/E00[0-9a-f]{8}\.log)$/;
-const ID = /^[0-9A-Za-z][0-9A-Za-z-]{0,99}$/;
 const MAX_FILES = 1_000_000;
+
+/** Names become paths, so they are exactly those that a backup has. */
+const fileSchema = v.object({
+  name: matching(/^(database\.sqlite|packs\/\d{8,16}\.pack|log\/E00[0-9a-f]{8}\.log)$/),
+  sizeBytes: count,
+  sha256: matching(/^[0-9a-f]{64}$/),
+});
+
+const manifestSchema = v.object({
+  format: count,
+  /** Name of the backup's folder. */
+  id: matching(/^[0-9A-Za-z][0-9A-Za-z-]{0,99}$/),
+  type: v.picklist(['Full', 'Incremental']),
+  storageGroup: v.string(),
+  /** Of the log stream, hex. */
+  signature: v.string(),
+  /** Whose copy was read. */
+  host: v.string(),
+  takenMs: count,
+  /** The backup that this one continues; null for a full one. */
+  baseId: v.nullable(v.string()),
+  /** Where the database stands, or the base ended. */
+  startLsn: count,
+  endLsn: count,
+  /** crc of the record `endLsn`. */
+  endChain: count,
+  files: list(fileSchema, MAX_FILES),
+});
+
+export type BackupFile = Checked<typeof fileSchema>;
+export type BackupManifest = Checked<typeof manifestSchema>;
 
 export function encodeManifest(manifest: BackupManifest): Buffer {
   const text = JSON.stringify(manifest);
@@ -62,26 +65,8 @@ export function decodeManifest(bytes: Buffer, place: string): BackupManifest {
   if (sha256(Buffer.from(text)).toString('hex') !== checksum) throw damaged('is damaged');
   const value = JSON.parse(text) as Partial<BackupManifest>;
   if (value.format !== BACKUP_FORMAT) throw damaged(`has format ${String(value.format)}, this version reads 1`);
-  if (!isManifest(value)) throw damaged('is not one');
+  if (!v.is(manifestSchema, value) || (value.baseId === null) !== (value.type === 'Full')) throw damaged('is not one');
   return value;
-}
-
-/** Names become paths, so they are exactly those that a backup has. */
-function isManifest(value: Partial<BackupManifest>): value is BackupManifest {
-  const { id, type, files, baseId } = value;
-  const hasNames = typeof id === 'string' && ID.test(id) && (type === 'Full' || type === 'Incremental');
-  const numbers = [value.takenMs, value.startLsn, value.endLsn, value.endChain];
-  if (!hasNames || !numbers.every(isSize) || typeof value.signature !== 'string') return false;
-  if (typeof value.storageGroup !== 'string' || typeof value.host !== 'string') return false;
-  if ((baseId === null) !== (type === 'Full') || !Array.isArray(files) || files.length > MAX_FILES) return false;
-  return files.every(
-    ({ name, sizeBytes, sha256: checksum }) =>
-      typeof name === 'string' && FILE_NAME.test(name) && isSize(sizeBytes) && /^[0-9a-f]{64}$/.test(checksum),
-  );
-}
-
-function isSize(value: unknown): value is number {
-  return typeof value === 'number' && Number.isSafeInteger(value) && value >= 0;
 }
 
 /** The full backup that `last` goes back to, and everything between, oldest first; undefined when a link is missing. */

@@ -9,7 +9,7 @@
 import { ByteProgress } from '../../base/byte-progress.ts';
 import type { Clock } from '../../base/clock.ts';
 import { formatLsn } from '../../base/lsn.ts';
-import { isProblem, Problem } from '../../base/problem.ts';
+import { isProblem, Problem, temporaryProblem } from '../../base/problem.ts';
 import { closedName, decodeHeader } from '../../log/log-file.ts';
 import type { LogReader } from '../../log/log-reader.ts';
 import { readFrame } from '../../log/record.ts';
@@ -169,10 +169,9 @@ async function generationOf(source: BackupSource, lsn: number): Promise<number> 
   if (lsn === source.firstReadableLsn) return source.firstGeneration;
   const place = await source.reader.find(lsn);
   if (place !== undefined) return place.generation;
-  throw new Problem(
+  throw temporaryProblem(
     'LogTruncated',
     `Cannot back up the log from ${formatLsn(lsn)}: it is not here any more. Try again.`,
-    { temporary: true },
   );
 }
 

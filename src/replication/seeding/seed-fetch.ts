@@ -10,7 +10,7 @@
 import { mebibytes } from '../../base/byte-progress.ts';
 import { ByteWriter } from '../../base/bytes.ts';
 import { type Clock, sleep } from '../../base/clock.ts';
-import { isProblem, Problem } from '../../base/problem.ts';
+import { isProblem, Problem, temporaryProblem } from '../../base/problem.ts';
 import type { Network } from '../../base/wire/network.ts';
 import { Rpc } from '../../base/wire/rpc.ts';
 import type { Disk } from '../../log/disk.ts';
@@ -184,12 +184,9 @@ export class SeedFetch {
     await this.#throttle(range.length);
     const bytes = await rpc.ask(READ, question(name, range.position, range.length), ASK_TIMEOUT_MS);
     if (bytes.length === range.length && sumsOf(bytes).equals(sums)) return bytes;
-    throw new Problem(
+    throw temporaryProblem(
       'SeedDamaged',
       `Cannot seed this copy: ${name} arrived damaged at byte ${range.position}. Try again.`,
-      {
-        temporary: true,
-      },
     );
   }
 

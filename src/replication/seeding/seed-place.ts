@@ -10,7 +10,7 @@
  * it is finished by whoever opens the copy next, and every step may be repeated. A file that is not on the list stays.
  */
 import { decodeNote, encodeNote } from '../../base/checked-note.ts';
-import { isProblem, Problem } from '../../base/problem.ts';
+import { isProblem, Problem, temporaryProblem } from '../../base/problem.ts';
 import { type Disk, folderOf, joinName } from '../../log/disk.ts';
 import { noteTail, QUARANTINE } from '../divergent-tails.ts';
 import { replicationLimits } from '../limits.ts';
@@ -249,9 +249,8 @@ export async function freshQuarantine(disk: Disk, wanted: string): Promise<strin
 }
 
 function damagedAt(name: string, position: number): Problem {
-  return new Problem(
+  return temporaryProblem(
     'SeedDamaged',
     `Cannot seed this copy: ${name} reads back damaged from byte ${position}. Look at the disk, then run the command again.`,
-    { temporary: true },
   );
 }

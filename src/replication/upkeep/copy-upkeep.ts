@@ -4,7 +4,7 @@
  */
 import { type Clock, sleep } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
-import { Problem } from '../../base/problem.ts';
+import { temporaryProblem } from '../../base/problem.ts';
 import { probeDisk } from '../../log/disk-probe.ts';
 import type { ContentIndexStatus } from '../../store/index/content-index.ts';
 import type { StorageGroup } from '../../store/storage-group.ts';
@@ -67,9 +67,7 @@ export class CopyUpkeep {
     const { storageGroup, files } = this.#options;
     const obstacle = this.#isBackingUp ? 'a backup of it is running' : this.#options.obstacle();
     if (obstacle !== undefined) {
-      throw new Problem('BackupNotPossible', `Cannot back up this copy of ${storageGroup}: ${obstacle}.`, {
-        temporary: true,
-      });
+      throw temporaryProblem('BackupNotPossible', `Cannot back up this copy of ${storageGroup}: ${obstacle}.`);
     }
     this.#isBackingUp = true;
     const release = files.backups.hold(0);
@@ -123,7 +121,7 @@ export class CopyUpkeep {
     const { files, mounted, obstacle, storageGroup } = this.#options;
     const reason = obstacle();
     if (reason !== undefined) {
-      throw new Problem('CopyNotOpen', `Cannot work on this copy of ${storageGroup}: ${reason}.`, { temporary: true });
+      throw temporaryProblem('CopyNotOpen', `Cannot work on this copy of ${storageGroup}: ${reason}.`);
     }
     const store = mounted();
     return store === undefined ? files.inTurn(work) : store.inTurn(() => work(files.openStore));

@@ -2,7 +2,7 @@
  * The network as a front end uses it, with a filter between the front end and single copies: the hosts reach each other
  * still.
  */
-import { Problem } from '../../base/problem.ts';
+import { temporaryProblem } from '../../base/problem.ts';
 import type { Channel, Network } from '../../base/wire/network.ts';
 import { hostOf } from '../../cluster/copy-name.ts';
 
@@ -34,7 +34,7 @@ export class Filter {
         const host = hostOf(endpoint.slice(0, endpoint.indexOf('/')));
         const refuse = (): void => {
           if (this.#blocked.has(host))
-            throw new Problem('Unreachable', `Cannot reach ${endpoint}: a filter is in the way`, { temporary: true });
+            throw temporaryProblem('Unreachable', `Cannot reach ${endpoint}: a filter is in the way`);
         };
         refuse();
         const channel = await network.connect(endpoint, timeoutMs, options);

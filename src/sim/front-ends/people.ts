@@ -2,7 +2,6 @@
  * People who use the server by its address: again and again one of them looks into a folder. What counts is when
  * somebody was answered last.
  */
-
 import { type Clock, sleep } from '../../base/clock.ts';
 import { isProblem } from '../../base/problem.ts';
 import type { Network } from '../../base/wire/network.ts';

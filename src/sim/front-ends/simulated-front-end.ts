@@ -4,7 +4,6 @@
  * active one. How the front end is, who has the address and when a copy is handed over is decided by the code of
  * production.
  */
-
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import type { AddressPort } from '../../cluster/addresses/address-keeper.ts';

@@ -1,5 +1,5 @@
 /** The ports of log and store on a simulated disk, as one process of the machine uses them, inside one folder. */
-import { Problem } from '../../base/problem.ts';
+import { Problem, temporaryProblem } from '../../base/problem.ts';
 import { type Disk, folderOf, type LogDevice, upToBlockEnd } from '../../log/disk.ts';
 import { EPOCH_FILE } from '../../replication/epoch-file.ts';
 import type { PackDevice } from '../../store/bodies/packs.ts';
@@ -38,7 +38,7 @@ export class PortDisk implements Disk {
     const copy = Buffer.from(bytes);
     await this.#access(() => {
       if (name === EPOCH_FILE && disk.roomForEpochs-- <= 0)
-        throw new Problem('DiskFull', `Cannot write ${name}: the disk is full`, { temporary: true });
+        throw temporaryProblem('DiskFull', `Cannot write ${name}: the disk is full`);
       disk.create(`${path}.new`, copy);
     });
     await this.#sync(() => disk.sync(`${path}.new`));
@@ -112,7 +112,7 @@ export class PortLogDevice implements LogDevice {
     try {
       if (this.#failure !== undefined) throw this.#failure;
       await this.#access(() => {
-        if (disk.isFull) throw new Problem('DiskFull', `Cannot make ${name}: the disk is full`, { temporary: true });
+        if (disk.isFull) throw temporaryProblem('DiskFull', `Cannot make ${name}: the disk is full`);
         disk.create(path, Buffer.alloc(sizeBytes));
       });
       await this.#sync(() => disk.sync(path));

@@ -8,7 +8,7 @@
  * them can be cut alone. A connection stays on the network that it was made over.
  */
 import { assert } from '../../base/assert.ts';
-import { Problem } from '../../base/problem.ts';
+import { temporaryProblem } from '../../base/problem.ts';
 import type { Random } from '../../base/random.ts';
 import type { Channel, EndpointName, Network } from '../../base/wire/network.ts';
 import { hostOf } from '../../cluster/copy-name.ts';
@@ -293,9 +293,7 @@ export class SimulatedNetwork {
     const to = machineOf(endpoint);
     return new Promise((resolve, reject) => {
       const fail = (state: string): void => {
-        process.run(() =>
-          reject(new Problem('Unreachable', `Cannot reach ${endpoint}: ${state}`, { temporary: true })),
-        );
+        process.run(() => reject(temporaryProblem('Unreachable', `Cannot reach ${endpoint}: ${state}`)));
       };
       let isOver = false;
       const cancel = this.#time.after(timeoutMs, () => {

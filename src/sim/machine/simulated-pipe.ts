@@ -2,7 +2,7 @@
  * The pipe between a host's cluster service and a copy's process: calls arrive in order, a moment later, and what the
  * service knows of the copy is as old as the last report. When one side is gone the other's calls fail.
  */
-import { Problem } from '../../base/problem.ts';
+import { temporaryProblem } from '../../base/problem.ts';
 import type { Watchdog } from '../../base/watchdog.ts';
 import type {
   ActivationGrant,
@@ -40,9 +40,7 @@ class Calls {
   call<T>(work: () => Promise<T>): Promise<T> {
     return new Promise((resolve, reject) => {
       const gone = (): void =>
-        this.#caller.run(() =>
-          reject(new Problem('ChannelClosed', 'Cannot ask: the other process is gone', { temporary: true })),
-        );
+        this.#caller.run(() => reject(temporaryProblem('ChannelClosed', 'Cannot ask: the other process is gone')));
       if (!this.#callee.isAlive) return void this.#time.after(0, gone);
       const ended = this.#callee.onDeath(() => void this.#time.after(0, gone));
       this.notify(() => {

@@ -1,5 +1,4 @@
 /** Planted bugs of the register: how votes answer, how a proposer asks them, and what it takes for decided. */
-
 import type { Decide, Register } from '../../cluster/register/register.ts';
 import type { RegisterDocument } from '../../cluster/register/register-document.ts';
 import {

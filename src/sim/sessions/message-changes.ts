@@ -3,7 +3,6 @@
  * leaves, the history knows both ways it may end; the answer leaves one of them. A message whose change was not
  * answered is left alone from then on, so that what is expected of it stays exact.
  */
-
 import type { Random } from '../../base/random.ts';
 import { INBOX } from '../../mail/mailbox-name.ts';
 import type { Fate, History } from '../history.ts';

@@ -5,7 +5,6 @@
  * An address has two rows: of mailbox 0, for whoever looks for it, and of the mailbox itself. Of a removed mailbox only
  * the second one is left, so that others may have the address.
  */
-
 import type { Database } from '../database/database.ts';
 import type { FurtherRecipients } from '../delivery/further-recipients.ts';
 import type { FactOf } from '../facts.ts';

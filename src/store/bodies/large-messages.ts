@@ -10,7 +10,7 @@
 import { crc32 } from '../../base/checksum.ts';
 import { neededLevel } from '../../base/format-levels.ts';
 import { piecesOf } from '../../base/pieces.ts';
-import { Problem } from '../../base/problem.ts';
+import { Problem, temporaryProblem } from '../../base/problem.ts';
 import { type ComingBytes, type Delivery, sizeOf } from '../../mail/transit/delivery.ts';
 import { asComing } from '../../mail/transit/large-delivery.ts';
 import type { ChangePort } from '../database/change-port.ts';
@@ -156,9 +156,7 @@ export class LargeMessages {
 }
 
 function overtaken(): Problem {
-  return new Problem('Busy', 'Cannot store the message: too much has changed while it came. Try again.', {
-    temporary: true,
-  });
+  return temporaryProblem('Busy', 'Cannot store the message: too much has changed while it came. Try again.');
 }
 
 function notAsAnnounced(): Problem {

@@ -10,7 +10,6 @@
  *
  * A step that was released never changes, down to its white space: databases are compared with its text.
  */
-
 import { neededLevel } from '../../base/format-levels.ts';
 import type { FactOf } from '../facts.ts';
 import { checksumColumn, type TableShape, table } from './table.ts';

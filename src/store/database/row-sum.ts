@@ -19,7 +19,7 @@
  */
 import type { DatabaseSync, StatementSync } from 'node:sqlite';
 import { crc32 } from '../../base/checksum.ts';
-import { Problem } from '../../base/problem.ts';
+import { type Problem, temporaryProblem } from '../../base/problem.ts';
 import { MIGRATED_TABLES } from './migrations.ts';
 import { TABLES, type Table } from './schema.ts';
 
@@ -85,7 +85,7 @@ export class CheckedRows {
 
   damaged(what: string): Problem {
     this.#onDamaged(what);
-    return new Problem('DatabaseDamaged', `Cannot read the database: ${what}. ${NEXT_STEP}`, { temporary: true });
+    return temporaryProblem('DatabaseDamaged', `Cannot read the database: ${what}. ${NEXT_STEP}`);
   }
 }
 

@@ -6,7 +6,6 @@
  * Ids of mailboxes and folders that the tail itself made mean nothing in the new history, which gives the same numbers
  * to others. Such a place is known by its address and name only.
  */
-
 import { crc32 } from '../../base/checksum.ts';
 import type { UidRange } from '../../mail/uid-set.ts';
 import type { AppendedMessage, UidPairs } from '../database/fact-fields.ts';

@@ -9,7 +9,8 @@
 import { assert } from '../../base/assert.ts';
 import { sha256 } from '../../base/checksum.ts';
 import { neededLevel } from '../../base/format-levels.ts';
-import { Problem } from '../../base/problem.ts';
+import { temporaryProblem } from '../../base/problem.ts';
+import { INBOX } from '../../mail/mailbox-name.ts';
 import {
   type Delivery,
   type DeliveryResult,
@@ -23,7 +24,7 @@ import { saysSpam } from '../../mail/transit/spam-status.ts';
 import { printTraceHeader, traceFields } from '../../mail/transit/trace-header.ts';
 import type { Fact, FactOf } from '../facts.ts';
 import { EARLIER_DELIVERY_INBOXES, MAX_DELIVERY_INBOXES, MAX_MESSAGE_BYTES } from '../limits.ts';
-import type { Mailbox } from '../mail-store.ts';
+import type { Folder, Mailbox } from '../mail-store.ts';
 import { mailboxesServed } from '../messages/delivery-memory.ts';
 import type { Present } from '../messages/plan-folders.ts';
 import { messageTooLarge } from '../messages/plan-messages.ts';
@@ -31,7 +32,6 @@ import { checkUidsLeft, deliveryProblem, quotaOf } from '../messages/room.ts';
 import { planOutgoing, whyNotOut } from '../outbox/plan-outgoing.ts';
 import { type DeliveryTarget, deliveredWithHeads } from './delivery-facts.ts';
 import { recipientsOf } from './further-recipients.ts';
-import type { FolderEnd } from './inbox-ends.ts';
 
 const WHY = {
   MailboxFull: 'the mailbox is full',
@@ -133,7 +133,7 @@ interface Incoming {
 
 interface Recipient {
   readonly mailbox: Mailbox;
-  readonly inbox: FolderEnd;
+  readonly inbox: Folder;
 }
 
 /**
@@ -176,9 +176,7 @@ function planRecipient(
 /** A mailbox that went to another storage group: what it has from here it has there, and the rest goes after it. */
 function withoutMailbox({ queries }: Present, recipient: string, served: ReadonlySet<number>): DeliveryResult {
   if (queries.people.isExpected(recipient))
-    throw new Problem('Busy', `Cannot deliver to ${recipient}: the mailbox is just being moved here.`, {
-      temporary: true,
-    });
+    throw temporaryProblem('Busy', `Cannot deliver to ${recipient}: the mailbox is just being moved here.`);
   const departure = queries.people.departureOf(recipient);
   if (departure === undefined) return refused(recipient, 'MailboxUnknown', WHY.MailboxUnknown);
   if (served.has(departure.mailboxId)) return { recipient, outcome: 'duplicate' };
@@ -215,9 +213,9 @@ function recipientsWithInbox(present: Present, named: Mailbox | undefined, isJun
   return found && withInboxes(present, found.mailboxes, found.elsewhere);
 }
 
-function withInboxes({ inboxes }: Present, mailboxes: readonly Mailbox[], away: readonly string[]): Found {
+function withInboxes({ queries }: Present, mailboxes: readonly Mailbox[], away: readonly string[]): Found {
   const recipients = mailboxes.flatMap((mailbox) => {
-    const inbox = inboxes.of(mailbox.id);
+    const inbox = queries.folderByName(mailbox.id, INBOX);
     return inbox === undefined ? [] : { mailbox, inbox };
   });
   return { recipients, away };

@@ -20,7 +20,6 @@ import {
   writtenMailboxName,
 } from '../../mail/mailbox-name.ts';
 import type { Tally } from '../database/database.ts';
-import type { InboxEnds } from '../delivery/inbox-ends.ts';
 import type { PlainMailboxes } from '../delivery/plain-mailboxes.ts';
 import type { Fact, FactOf } from '../facts.ts';
 import type { KeepingQueries } from '../keeping/keeping-queries.ts';
@@ -34,7 +33,6 @@ export interface Present {
   readonly queries: Queries;
   readonly keeping: KeepingQueries;
   readonly plain: PlainMailboxes;
-  readonly inboxes: InboxEnds;
   readonly tally: Readonly<Tally>;
   readonly wallMs: number;
   /** Of the cluster (record-formats.ts). */

@@ -4,7 +4,7 @@
  * to have the same (node/organisation/organisation-keeper.ts).
  */
 import { neededLevel } from '../../base/format-levels.ts';
-import { Problem } from '../../base/problem.ts';
+import { Problem, temporaryProblem } from '../../base/problem.ts';
 import type { ChangePort } from '../database/change-port.ts';
 import type { FactOf } from '../facts.ts';
 import { MAX_SENDING_SETTINGS } from '../limits.ts';
@@ -92,5 +92,5 @@ function tooManySettings(): Problem {
 
 function changedMeanwhile(): Problem {
   const message = "Cannot replace the organisation's settings: they were changed meanwhile. Look again.";
-  return new Problem('SettingsChanged', message, { temporary: true });
+  return temporaryProblem('SettingsChanged', message);
 }

@@ -1,5 +1,4 @@
 /** Decides what is recorded of a message that goes into the outbox (outbox.ts). */
-
 import { assert } from '../../base/assert.ts';
 import { type Delivery, type DeliveryResult, deliveryLimits, sizeOf } from '../../mail/transit/delivery.ts';
 import { encodeOutgoing, newOutgoing, type SendingTimes } from '../../mail/transit/outgoing.ts';

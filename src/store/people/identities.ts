@@ -4,7 +4,7 @@
  * mailbox still is whose they took it for.
  */
 import { neededLevel } from '../../base/format-levels.ts';
-import { Problem } from '../../base/problem.ts';
+import { Problem, temporaryProblem } from '../../base/problem.ts';
 import { canonicalAddress } from '../../mail/address.ts';
 import { domainOf } from '../../mail/transit/outgoing.ts';
 import type { ChangePort } from '../database/change-port.ts';
@@ -83,9 +83,7 @@ export class StoredIdentities implements Identities {
         isLocal: isLocal(state, mailbox),
       };
     if (!state.queries.people.isExpected(address)) return undefined;
-    throw new Problem('Busy', `Cannot say whose ${address} is: the mailbox is just being moved here.`, {
-      temporary: true,
-    });
+    throw temporaryProblem('Busy', `Cannot say whose ${address} is: the mailbox is just being moved here.`);
   }
 
   unbound(afterId: number, limit: number): readonly UnboundMailbox[] {

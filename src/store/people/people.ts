@@ -2,7 +2,6 @@
  * Whose the mailboxes of a mounted storage group are: their names and addresses, who gets their mail, groups, and those
  * that were removed.
  */
-
 import { present } from '../../base/assert.ts';
 import { Problem } from '../../base/problem.ts';
 import type { Random } from '../../base/random.ts';

@@ -6,8 +6,8 @@
 import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { z } from 'zod';
 import { clusterFiles, hostFiles } from '../../host/config/cluster-files.ts';
-import { replaceFile } from '../../host/config/cluster-marker.ts';
 import type { ClientPorts } from '../../host/config/config.ts';
+import { replaceFile } from '../../host/disk/synced-files.ts';
 
 export interface DemoDescription {
   readonly ports: Readonly<Record<string, number>>;

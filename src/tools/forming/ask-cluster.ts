@@ -6,7 +6,7 @@ import { X509Certificate } from 'node:crypto';
 import { type TLSSocket, connect as tlsConnect } from 'node:tls';
 import type { z } from 'zod';
 import { authorityMark } from '../../admin/security/sealed-authority.ts';
-import { isProblem, messageOf, Problem } from '../../base/problem.ts';
+import { isProblem, messageOf, Problem, temporaryProblem } from '../../base/problem.ts';
 import { Rpc } from '../../base/wire/rpc.ts';
 import type { JoinPlace, JoinToken } from '../../cluster/joining/join-token.ts';
 import { TlsChannel } from '../../host/network/tls-channel.ts';
@@ -58,10 +58,9 @@ async function ofFirstHost<T>(
       faults.push(`${place.address}:${place.port} (${error.message})`);
     }
   }
-  throw new Problem(
+  throw temporaryProblem(
     'ClusterUnreachable',
     `Cannot reach the cluster from this machine: ${faults.join(', ')}. See that these ports are open to it, then give the command again.`,
-    { temporary: true },
   );
 }
 
@@ -103,7 +102,7 @@ function connected({ address, port }: JoinPlace): Promise<TLSSocket> {
     const fail = (state: string): void => {
       clearTimeout(timer);
       socket.destroy();
-      reject(new Problem('NoConnection', state, { temporary: true }));
+      reject(temporaryProblem('NoConnection', state));
     };
     const timer = setTimeout(() => fail(`no answer within ${joinLimits.connectMs / 1000} s`), joinLimits.connectMs);
     const onError = (error: Error): void => fail(messageOf(error));

@@ -9,7 +9,7 @@ import { z } from 'zod';
 import { outcomeUnknown, PROGRESS_NOTICE } from '../../admin/admin-protocol.ts';
 import type { AdminAnswer, AdminRequest } from '../../admin/registry.ts';
 import { silentLogger } from '../../base/logger.ts';
-import { isProblem, messageOf, Problem } from '../../base/problem.ts';
+import { isProblem, messageOf, Problem, temporaryProblem } from '../../base/problem.ts';
 import { Rpc } from '../../base/wire/rpc.ts';
 import { readIdentity } from '../../host/certificates/identity.ts';
 import { clusterFiles } from '../../host/config/cluster-files.ts';
@@ -147,10 +147,9 @@ export class AdminClient {
         faults.push(`${host.name} (${host.address}:${host.clusterPort})`);
       }
     }
-    throw new Problem(
+    throw temporaryProblem(
       'ClusterUnreachable',
       `Cannot reach the cluster: no host answers; tried ${faults.join(', ')}. Start it with "${START_COMMAND}", or start a host with "${PROGRAM_NAME} demo start-host NAME".`,
-      { temporary: true },
     );
   }
 }

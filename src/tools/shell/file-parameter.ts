@@ -1,7 +1,7 @@
 /** A file whose text is the value of a parameter, as an administrator has it on his own machine. */
 import { isUtf8 } from 'node:buffer';
 import { readFileSync } from 'node:fs';
-import { messageOf, Problem } from '../../base/problem.ts';
+import { isMissing, messageOf, Problem } from '../../base/problem.ts';
 import { textOf } from '../../host/config/yaml-text.ts';
 
 /** As .xlsx and .ods begin, and .xls. */
@@ -15,8 +15,7 @@ export function fileParameter(name: string, path: string): string {
       throw new Error('it is a workbook. Save the sheet as CSV from your spreadsheet program');
     return westernText(bytes) ?? textOf(bytes);
   } catch (error) {
-    const isMissing = error instanceof Error && 'code' in error && error.code === 'ENOENT';
-    const why = isMissing ? 'there is no such file' : messageOf(error);
+    const why = isMissing(error) ? 'there is no such file' : messageOf(error);
     throw new Problem('FileUnreadable', `Cannot read ${path} for -${name}: ${why}.`, { cause: error });
   }
 }

@@ -3,7 +3,7 @@
  * through here.
  */
 import type { Clock } from '../../base/clock.ts';
-import { isProblem, messageOf, Problem } from '../../base/problem.ts';
+import { isProblem, messageOf, Problem, temporaryProblem } from '../../base/problem.ts';
 import type { Peer } from '../../base/wire/method.ts';
 import type { Network } from '../../base/wire/network.ts';
 import { Rpc } from '../../base/wire/rpc.ts';
@@ -78,9 +78,7 @@ export class ActiveCopy implements Peer {
     const document = (await register.peek({ timeoutMs: REGISTER_TIMEOUT_MS }))?.document;
     const active = member(document?.storageGroups ?? {}, this.#storageGroup)?.active ?? null;
     if (active === null) {
-      throw new Problem('NotActive', `Cannot ask ${this.#storageGroup}: no copy of it is known to be active.`, {
-        temporary: true,
-      });
+      throw temporaryProblem('NotActive', `Cannot ask ${this.#storageGroup}: no copy of it is known to be active.`);
     }
     const channel = await network.connect(copyEndpoint(active, this.#storageGroup), CONNECT_TIMEOUT_MS);
     this.#rpc = new Rpc(channel, { clock });

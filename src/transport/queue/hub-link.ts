@@ -5,7 +5,7 @@
 import type { Cancel, Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import type { Pieces } from '../../base/pieces.ts';
-import { isProblem, messageOf, Problem } from '../../base/problem.ts';
+import { isProblem, messageOf, Problem, temporaryProblem } from '../../base/problem.ts';
 import { type Frame, frameLength, type Network } from '../../base/wire/network.ts';
 import { Rpc } from '../../base/wire/rpc.ts';
 import { lineTimeMs } from '../../copy-api/line-time.ts';
@@ -61,7 +61,7 @@ export class HubLink {
   async ask(method: string, body: Frame, moreBytes = 0): Promise<Buffer> {
     const rpc = this.#rpc;
     if (rpc === undefined)
-      throw new Problem('Unreachable', `Cannot ask ${this.host} to ${method}: it is not there`, { temporary: true });
+      throw temporaryProblem('Unreachable', `Cannot ask ${this.host} to ${method}: it is not there`);
     try {
       return await rpc.ask(method, body, shadowLimits.holdTimeoutMs + lineTimeMs(rpc, frameLength(body) + moreBytes));
     } catch (error) {

@@ -4,7 +4,7 @@ import { type Clock, sleep } from '../../base/clock.ts';
 import { neededLevel } from '../../base/format-levels.ts';
 import type { Logger } from '../../base/logger.ts';
 import { type Pieces, piecesInOrder, piecesOf, wholeOf } from '../../base/pieces.ts';
-import { isProblem, Problem } from '../../base/problem.ts';
+import { isProblem, Problem, temporaryProblem } from '../../base/problem.ts';
 import { Turnstile } from '../../base/turnstile.ts';
 import { type LogRecord, readFrame } from '../../log/record.ts';
 import type { TransactionLog } from '../../log/transaction-log.ts';
@@ -158,9 +158,7 @@ export class QueueJournal {
     const { clock, limits } = this.#options;
     const { durableLsn, sinceMs } = this.#awaited;
     if (durableLsn !== this.log.durableLsn || clock.monotonicMs() - sinceMs < limits.hangMs) return;
-    throw new Problem('QueueHung', 'Cannot queue a message: the disk of the queue hangs. Check that disk.', {
-      temporary: true,
-    });
+    throw temporaryProblem('QueueHung', 'Cannot queue a message: the disk of the queue hangs. Check that disk.');
   }
 
   async durable(lsn = this.log.endLsn): Promise<void> {

@@ -4,7 +4,7 @@
  * has arrived lets go of it, and a shadow that nobody speaks of any more is delivered too: the store takes each id
  * once, so one attempt too many costs nothing, and one too few would cost a message.
  */
-import { Problem } from '../../base/problem.ts';
+import { temporaryProblem } from '../../base/problem.ts';
 import type { QueueLimits } from '../limits.ts';
 import { type Entry, idOf, keyOf, type QueueContents } from './queue-contents.ts';
 import type { QueueJournal } from './queue-journal.ts';
@@ -179,8 +179,6 @@ export class QueueShadows {
     const { limits, contents } = this.#options;
     const { messages, bytes } = contents.shadows;
     if (bytes + sizeBytes <= limits.maxQueuedBytes && messages < limits.maxQueuedMessages) return;
-    throw new Problem('QueueFull', `Cannot keep a message for another hub: ${messages} are here already.`, {
-      temporary: true,
-    });
+    throw temporaryProblem('QueueFull', `Cannot keep a message for another hub: ${messages} are here already.`);
   }
 }

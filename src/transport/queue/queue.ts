@@ -15,7 +15,7 @@
  */
 import { assert } from '../../base/assert.ts';
 import { type Deferred, deferred } from '../../base/deferred.ts';
-import { messageOf, Problem } from '../../base/problem.ts';
+import { messageOf, temporaryProblem } from '../../base/problem.ts';
 import { DEFAULT_FILE_SIZE_BYTES } from '../../log/limits.ts';
 import type { Delivery, DeliveryResult } from '../../mail/transit/delivery.ts';
 import { encodedInPieces } from '../../mail/transit/large-delivery.ts';
@@ -351,10 +351,9 @@ export class DeliveryQueue {
     const { maxQueuedBytes, maxQueuedMessages } = this.#options.limits;
     const { queuedMessages, queuedBytes } = this.#contents;
     if (queuedBytes + sizeBytes <= maxQueuedBytes && queuedMessages < maxQueuedMessages) return;
-    throw new Problem(
+    throw temporaryProblem(
       'QueueFull',
       `Cannot queue a message: ${queuedMessages} messages wait already. Bring a copy back.`,
-      { temporary: true },
     );
   }
 

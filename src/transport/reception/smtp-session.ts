@@ -22,7 +22,6 @@ import { standardGreeting, standardPath } from './dialects.ts';
 import { DotDecoder } from './dot-decoder.ts';
 import type { LoginExchange, LoginOutcome } from './login-port.ts';
 import { MessageReader, type ReadMessage, SHORT_MESSAGE_BYTES, type WholeMessage } from './message-reader.ts';
-import { plainAddressIn } from './plain-address.ts';
 import type { ReceivingMemory } from './receiving-memory.ts';
 import type { Login } from './smtp-listener.ts';
 
@@ -153,8 +152,6 @@ export class SmtpSession extends SMTPConnection {
     name: string,
     command: Buffer | string,
   ): ReturnType<SMTPConnection['_parseAddressCommand']> {
-    const plain = plainAddressIn(name, command.toString());
-    if (plain !== undefined) return { address: plain, args: false };
     const line = standardPath(command.toString());
     const [, bare] = SENDER_WITHOUT_DOMAIN.exec(line) ?? [];
     if (bare !== undefined) {

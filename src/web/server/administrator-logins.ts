@@ -6,7 +6,7 @@
  */
 import { type Clock, sleep } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
-import { isProblem, Problem } from '../../base/problem.ts';
+import { isProblem, Problem, temporaryProblem } from '../../base/problem.ts';
 import type { Random } from '../../base/random.ts';
 import { type AdministratorRecord, keyOf, type SecurityKey } from '../../cluster/register/administrators.ts';
 import { FailureDelays } from '../../directory/login/failure-delays.ts';
@@ -114,9 +114,7 @@ export class AdministratorLogins implements LoginService {
     if (Buffer.byteLength(password) > MAX_PASSWORD_BYTES) return false;
     const isRight = await this.#passwords.isRight(password, record?.credential, place.remoteAddress);
     if (isRight !== undefined) return isRight;
-    throw new Problem('Busy', 'Cannot log in: too many others are trying at this moment. Try again in a minute.', {
-      temporary: true,
-    });
+    throw temporaryProblem('Busy', 'Cannot log in: too many others are trying at this moment. Try again in a minute.');
   }
 
   async #refusal({ remoteAddress }: BrowserPlace, reason: string): Promise<Problem> {

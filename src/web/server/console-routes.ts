@@ -10,7 +10,7 @@ import { adminLimits } from '../../admin/limits.ts';
 import type { ClusterPicture } from '../../admin/watching/cluster-picture.ts';
 import { type History, joinedTakeOvers, type Period, periods } from '../../admin/watching/history.ts';
 import type { LivePictures } from '../../admin/watching/live-pictures.ts';
-import { isProblem, messageOf, Problem } from '../../base/problem.ts';
+import { isProblem, messageOf, Problem, temporaryProblem } from '../../base/problem.ts';
 
 /** What a browser loads; made from src/web/console when the program is built. */
 export interface ConsoleFiles {
@@ -105,7 +105,7 @@ export function addConsoleRoutes(
   app.get('/api/v1/events', async (request, reply) => {
     if (watchers >= adminLimits.watchers) {
       const state = `${adminLimits.watchers} others are watching. Close a page, or ask another host`;
-      throw new Problem('Busy', `Cannot show the cluster live: ${state}.`, { temporary: true });
+      throw temporaryProblem('Busy', `Cannot show the cluster live: ${state}.`);
     }
     watchers += 1;
     reply.raw.once('close', () => {

@@ -2,7 +2,6 @@
  * FETCH and UID FETCH (RFC 3501 6.4.5). One message after the other; what is read without PEEK gets \Seen once its
  * bytes have been read, and the same response says so.
  */
-
 import { isProblem, messageOf } from '../../../base/problem.ts';
 import { FLAG_SEEN } from '../../../mail/flags.ts';
 import { formatInternalDate } from '../../../mail/internal-date.ts';

@@ -250,6 +250,7 @@ test('folders: a name that is not in modified UTF-7: answered like any name with
     ];
     for (const command of [...commands, 'GETQUOTAROOT @', 'GETMETADATA @ /private/a', `APPEND @ ${literal('x')}`])
       assert.match(await client.say(`a ${command.replace('@', name)}`), /^a NO \[NONEXISTENT\]/, command);
+    assert.match(await client.say(`a RENAME ${name} b`), /modified UTF-7/);
     assert.match(await client.say(`a RENAME Q&-A ${name}`), /^a NO \[CANNOT\] .*modified UTF-7/);
     for (const command of [`LIST "" ${name}`, `LIST ${name} *`, `LSUB "" ${name}`])
       assert.match(await client.say(`a ${command}`), /^a OK/, command);

@@ -1,5 +1,4 @@
 /** GETACL, LISTRIGHTS and MYRIGHTS (RFC 4314 3.3 to 3.5). */
-
 import { hasAny } from '../../../mailbox/account/rights.ts';
 import { ALL_RIGHTS } from '../../../store/mailbox-keeping.ts';
 import { defineCommand } from '../command.ts';

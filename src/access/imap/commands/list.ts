@@ -2,7 +2,6 @@
  * LIST (RFC 3501 6.3.8), extended (RFC 5258), with SPECIAL-USE (RFC 6154) and STATUS (RFC 5819). The attributes that
  * cost nothing here (children, special use) are always said; RETURN adds subscriptions and STATUS.
  */
-
 import { compileListPattern } from '../../../mail/list-pattern.ts';
 import { parentNames } from '../../../mail/mailbox-name.ts';
 import { type ListedFolder, listFolders } from '../../../mailbox/account/folder-list.ts';

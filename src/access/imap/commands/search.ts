@@ -1,5 +1,4 @@
 /** SEARCH and UID SEARCH (RFC 3501 6.4.4), with RETURN (RFC 4731). */
-
 import { CHARSET_NAMES, charsetNamed } from '../../../mail/search/charset-name.ts';
 import type { SearchKey } from '../../../mail/search/search.ts';
 import { searchFolder } from '../../../mailbox/account/folder-search.ts';

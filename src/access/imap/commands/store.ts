@@ -2,7 +2,6 @@
  * STORE and UID STORE (RFC 3501 6.4.6). A long set is changed in parts, each a record of its own: the flags of one
  * message change at once, those of a whole folder need not.
  */
-
 import { ALL_FLAGS } from '../../../mail/flags.ts';
 import { UidSet } from '../../../mail/uid-set.ts';
 import { accountLimits } from '../../../mailbox/account/limits.ts';

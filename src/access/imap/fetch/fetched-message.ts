@@ -1,5 +1,4 @@
 /** One message while FETCH answers for it: its structure is looked up once, however many parts are asked for. */
-
 import type { MessageStructure } from '../../../mail/message/mime.ts';
 import type { ByteRange } from '../../../mail/message/section.ts';
 import type { MailQueries } from '../../../mailbox/account/account.ts';

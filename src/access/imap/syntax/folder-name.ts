@@ -47,6 +47,12 @@ export function existingFolder({ account }: SessionContext, name: string, wanted
   throw new CommandRefused(code ?? 'NONEXISTENT', withAdvice('No such folder', name));
 }
 
+/** For a name that need not have a folder. */
+export function decodedName(name: string): string {
+  if (name === UNDECODED) throw new CommandRefused('NONEXISTENT', withAdvice('No such folder', name));
+  return name;
+}
+
 /** The folder looked up a moment ago may be gone when its turn to change comes. */
 export async function orTryCreate<Result>(change: Promise<Result>): Promise<Result> {
   try {

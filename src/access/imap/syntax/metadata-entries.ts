@@ -2,7 +2,6 @@
  * Entries of METADATA (RFC 5464 3.2): names in any case that begin with /private or /shared. Private values belong to
  * whoever is logged in, shared ones to the folder or, for the name "", to the mailbox as a whole.
  */
-
 import type { AnnotationScope } from '../../../mailbox/account/account.ts';
 import type { Folder } from '../../../store/mail-store.ts';
 import type { Annotation } from '../../../store/mailbox-keeping.ts';

@@ -16,7 +16,7 @@ import { literalAtEnd, type TokenSink, tokeniseLine } from './tokenise.ts';
 
 export type ReaderEvent =
   | { readonly type: 'command'; readonly command: Command }
-  /** The client waits for `+`: call acceptLiteral() or refuseLiteral() before anything else. */
+  /** The client waits for `+`: call acceptLiteral() before anything else. */
   | { readonly type: 'continuation'; readonly sizeBytes: number }
   /** A message is on its way already, which may take much room: call acceptLiteral() when there is some. */
   | { readonly type: 'upload'; readonly sizeBytes: number }
@@ -106,14 +106,6 @@ export class CommandReader {
     const { sizeBytes, form, spaced } = this.#announced;
     this.#piecesEnd = this.#givenBytes + sizeBytes;
     this.#sink.tokens.push({ kind: 'pieces', form, spaced, start: this.#givenBytes, end: this.#piecesEnd });
-  }
-
-  /** The command is forgotten: a client that is told NO or BAD in place of `+` does not send the literal. */
-  refuseLiteral(): string {
-    assert(this.#state === 'verdict', 'No literal waits for a verdict');
-    const tag = this.#tag();
-    this.#reset();
-    return tag ?? '*';
   }
 
   /** Takes what has not been read, to be given to whoever reads on. Between commands only. */

@@ -5,7 +5,7 @@
  * interrupted command is simply given again.
  */
 import { z } from 'zod';
-import { isProblem, Problem } from '../../../base/problem.ts';
+import { isProblem, Problem, temporaryProblem } from '../../../base/problem.ts';
 import type { QuestionOf } from '../../../base/wire/method.ts';
 import { addMachine, placeNode, readmitNode } from '../../../cluster/register/configuration-changes.ts';
 import type { AcceptorPlace } from '../../../cluster/votes/acceptor-places.ts';
@@ -44,11 +44,8 @@ export const addClusterNode = declareCommand({
       CopyPort: port.describe("The port of its first copy, the others follow; without it the present nodes' ones."),
       ...witnessParameters,
     }),
-  positional: ['Identity'],
   permission: 'Server Administrator',
   change: { asks: false, describe: ({ Identity: identity }) => `Make ${identity} a node of the cluster` },
-  columns: [],
-  table: [],
   examples: [
     {
       line: 'Add-ClusterNode mbx01-node3 -Address 192.0.2.13 -NetworkAddresses Private=10.10.10.3,Public=192.0.2.13',
@@ -76,7 +73,6 @@ export const addClusterNode = declareCommand({
     await noteKey(context, entry);
     if (isNode) await letServe(context, entry.name, places);
     context.reportProgress(isNode ? `${entry.name} is a node` : `${entry.name} belongs to the cluster`);
-    return [];
   },
 });
 
@@ -174,9 +170,8 @@ function addressesOf(context: AdminContext, given: readonly string[]): Record<st
 }
 
 function doesNotAnswer({ name: host, address, clusterPort }: ConfiguredHost): Problem {
-  return new Problem(
+  return temporaryProblem(
     'NodeDoesNotAnswer',
     `Cannot give ${host} a vote: it does not answer at ${address}:${clusterPort}. Start it with its folder, then give the command again.`,
-    { temporary: true },
   );
 }

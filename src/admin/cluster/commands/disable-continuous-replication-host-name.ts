@@ -22,8 +22,6 @@ export const disableContinuousReplicationHostName = declareCommand({
   positional: ['Identity', 'HostName'],
   permission: 'Server Administrator',
   change: { asks: false, describe: ({ HostName: hostName }) => `Use ${hostName} between nodes no longer` },
-  columns: [],
-  table: [],
   examples: [{ line: 'Disable-ContinuousReplicationHostName mbx01 mbx01-node1-repl', what: 'Takes one address back.' }],
   handler: async (context, { Identity: identity, HostName: hostName }) => {
     findServer(await context.register(), identity);
@@ -37,6 +35,5 @@ export const disableContinuousReplicationHostName = declareCommand({
     }
     await applyToNetworks(context, { what: 'disable-name', hostName });
     context.reportProgress(`${hostName} is used no longer`);
-    return [];
   },
 });

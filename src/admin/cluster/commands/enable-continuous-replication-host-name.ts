@@ -44,8 +44,6 @@ export const enableContinuousReplicationHostName = declareCommand({
     describe: ({ TargetMachine: machine, HostName: hostName, IPv4Address: address }) =>
       `Use ${address} of ${machine} as ${hostName} between nodes`,
   },
-  columns: [],
-  table: [],
   examples: [
     {
       line: 'Enable-ContinuousReplicationHostName mbx01 mbx01-node1 -HostName mbx01-node1-repl -IPv4Address 10.10.20.1',
@@ -60,7 +58,6 @@ export const enableContinuousReplicationHostName = declareCommand({
     const network = networkFor(context, host, parameters);
     await applyToNetworks(context, { what: 'enable-name', host, hostName, address, network }, host);
     context.reportProgress(`${hostName} is ${host} on ${network.name}`);
-    return [];
   },
 });
 

@@ -21,7 +21,6 @@ export const getClusterNode = declareCommand({
   description:
     'One row for each host with the role mailbox, and for those that were evicted and not added again. Up: its service runs. Paused: it runs, but all its copies are suspended, so that it takes nothing over. Joining: it answers, and has not joined the register yet. Down: it does not answer. Evicted: Remove-ClusterNode took it out.',
   parameters: () => z.strictObject({ Identity: name('Only this node.').optional() }),
-  positional: ['Identity'],
   permission: 'View-Only Administrator',
   columns: [
     { name: 'Name', type: 'text', description: 'Of the host.' },

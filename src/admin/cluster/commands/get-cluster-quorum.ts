@@ -19,7 +19,6 @@ export const getClusterQuorum = declareCommand({
     { name: 'Votes', type: 'boolean', description: 'Whether it answers, can be written, and its vote counts.' },
     { name: 'Error', type: 'text', description: 'Why it does not.' },
   ],
-  table: ['Name', 'Kind', 'Path', 'Votes', 'Error'],
   examples: [{ line: 'Get-ClusterQuorum', what: 'Shows nodes and witness.' }],
   handler: async (context) =>
     (await context.acceptorReports()).map(({ name, kind, path, failure }) => ({

@@ -23,7 +23,6 @@ export const getClusterVersion = declareCommand({
     { name: 'FormatLevel', type: 'number', description: 'At which the cluster writes; the same in every row.' },
     { name: 'CanRaiseTo', type: 'number', description: 'Empty when there is no higher level that all hosts read.' },
   ],
-  table: ['Name', 'SoftwareVersion', 'LowestLevel', 'HighestLevel', 'FormatLevel', 'CanRaiseTo'],
   examples: [{ line: 'Get-ClusterVersion', what: 'Shows, after an update, whether the last host has it.' }],
   handler: async (context) => {
     const document = await context.register();

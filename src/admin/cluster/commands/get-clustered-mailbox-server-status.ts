@@ -15,7 +15,6 @@ export const getClusteredMailboxServerStatus = declareCommand({
   description:
     'Shows whether a clustered mailbox server is online, which of its machines answer, and which of them is the active one. Online means that a front end has just read in each storage group, and that its disk has just synced. What has been pending for 15 seconds is Failed, with the cause and the next step. Without -Identity all are shown.',
   parameters: () => z.strictObject({ Identity: name('The clustered mailbox server.').optional() }),
-  positional: ['Identity'],
   permission: 'View-Only Administrator',
   columns: serverColumns,
   table: serverTable,

@@ -11,7 +11,6 @@ export const getFailoverHistory = declareCommand({
   description:
     'Shows the last twelve times that another copy has taken a storage group over, the newest first: after a failure, by a move, or by an administrator. An owner that was started again where it was is not among them. Time is by the clock of the host that took over. UnservedSeconds counts from the last sign of the copy before until the new one serves; mail programs need a moment more.',
   parameters: () => z.strictObject({ Identity: storageGroupIdentity.optional() }),
-  positional: ['Identity'],
   permission: 'View-Only Administrator',
   columns: [
     { name: 'Time', type: 'time', description: 'When it was decided.' },

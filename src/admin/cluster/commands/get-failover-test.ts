@@ -13,7 +13,6 @@ export const getFailoverTest = declareCommand({
   description:
     'Shows what people noticed in the last five tests (Test-Failover), the newest first, with a row for each event. The cluster keeps them, so every host shows them, and no copy needs to serve. A test that did not come to its end has a last row that says why.',
   parameters: () => z.strictObject({ Identity: name('The clustered mailbox server.').optional() }),
-  positional: ['Identity'],
   permission: 'View-Only Administrator',
   columns: [
     { name: 'Time', type: 'time', description: 'When the test began.' },

@@ -12,7 +12,6 @@ export const getMailboxServer = declareCommand({
   description:
     'Shows what has been set for each clustered mailbox server: its machines, how many log files may be missing when a copy takes over by itself, and after how many hours one is mounted whatever is missing. Get-ClusteredMailboxServerStatus shows how it is.',
   parameters: () => z.strictObject({ Identity: name('Only this clustered mailbox server.').optional() }),
-  positional: ['Identity'],
   permission: 'View-Only Administrator',
   columns: [
     { name: 'Identity', type: 'text', description: 'The clustered mailbox server.' },

@@ -36,14 +36,6 @@ export const getProcessStatus = declareCommand({
         'The most processor time of one turn. Far below the longest turn: the machine or its disk held it up.',
     },
   ],
-  table: [
-    'Server',
-    'Process',
-    'StorageGroupName',
-    'LongestTurnMilliseconds',
-    'TurnPercentile999Milliseconds',
-    'MostTurnProcessorMilliseconds',
-  ],
   examples: [{ line: 'Get-ProcessStatus', what: 'Shows the processes of all hosts that answer.' }],
   handler: async (context, { Server: server }) => {
     const [facts, conditions] = await Promise.all([gatherFacts(context), context.hostConditions()]);

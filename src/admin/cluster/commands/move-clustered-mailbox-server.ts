@@ -25,7 +25,6 @@ export const moveClusteredMailboxServer = declareCommand({
       ValidateOnly: flag('Checks whether the move would be allowed, and does not move.'),
       Force: force,
     }),
-  positional: ['Identity'],
   permission: 'Server Administrator',
   change: {
     asks: true,

@@ -30,7 +30,6 @@ export const newClusteredMailboxServer = declareCommand({
         .optional(),
       ...sharedStorageParameters(),
     }),
-  positional: ['Identity'],
   aliases: { Name: 'Identity', RedundantMachines: 'Machines' },
   permission: 'Server Administrator',
   change: { asks: false, describe: ({ Identity: identity }) => `Make clustered mailbox server ${identity}` },

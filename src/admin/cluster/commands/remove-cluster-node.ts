@@ -4,7 +4,7 @@
  * it knew of ballots and epochs is worth nothing from then on: to come back it is added again, with an empty folder.
  */
 import { z } from 'zod';
-import { Problem } from '../../../base/problem.ts';
+import { Problem, temporaryProblem } from '../../../base/problem.ts';
 import { isOn } from '../../../cluster/copy-name.ts';
 import { evictNode, removeCopy, removeMachine } from '../../../cluster/register/configuration-changes.ts';
 import type { Witness } from '../../../cluster/votes/acceptor-places.ts';
@@ -36,11 +36,8 @@ export const removeClusterNode = declareCommand({
       ...witnessParameters,
       Force: force,
     }),
-  positional: ['Identity'],
   permission: 'Server Administrator',
   change: { asks: true, describe: ({ Identity: identity }) => `Evict ${identity} from the cluster` },
-  columns: [],
-  table: [],
   examples: [
     { line: 'Remove-ClusterNode mbx01-node2', what: 'Evicts a node, for instance one whose disk is lost.' },
     {
@@ -71,7 +68,6 @@ export const removeClusterNode = declareCommand({
     await context.changeRegister((document) => evictNode(document, host));
     await forget(context, host, next.named);
     context.reportProgress(`${host} is evicted`);
-    return [];
   },
 });
 
@@ -102,10 +98,9 @@ async function mustLeaveFrontEnds(context: AdminContext, host: string): Promise<
   }
   const waiting = (await waitingMail(context)).filter(({ Identity }) => String(Identity).startsWith(`${host}\\`));
   if (waiting.length === 0) return;
-  throw new Problem(
+  throw temporaryProblem(
     'MailWaits',
     `Cannot evict ${host}: mail waits in its queue. Wait until Get-Queue shows none there, or stop the host: another hub delivers what it has, too.`,
-    { temporary: true },
   );
 }
 

@@ -11,11 +11,8 @@ export const removeClusteredMailboxServer = declareCommand({
   description:
     'Takes a clustered mailbox server out of the cluster. It has no storage groups any more, and it is not the last one. Its machines stay.',
   parameters: () => z.strictObject({ Identity: name('The clustered mailbox server.') }),
-  positional: ['Identity'],
   permission: 'Server Administrator',
   change: { asks: true, describe: ({ Identity: identity }) => `Remove clustered mailbox server ${identity}` },
-  columns: [],
-  table: [],
   examples: [{ line: 'Remove-ClusteredMailboxServer mbx02', what: 'Removes one that is not needed any more.' }],
   handler: async (context, { Identity: identity }) => {
     const document = await context.register();
@@ -28,6 +25,5 @@ export const removeClusteredMailboxServer = declareCommand({
     if (Object.keys(document.clusteredMailboxServers).length === 1)
       throw serverRefused(server, 'remove', 'it is the last one');
     await context.changeRegister((current) => removeServer(current, server));
-    return [];
   },
 });

@@ -22,11 +22,8 @@ export const restoreClusterVote = declareCommand({
       ),
       Force: force,
     }),
-  positional: ['Identity'],
   permission: 'Server Administrator',
   change: { asks: true, describe: ({ Identity: identity }) => `Let the acceptor ${identity} vote again` },
-  columns: [],
-  table: [],
   examples: [
     { line: 'Restore-ClusterVote witness', what: 'Lets a new, empty witness share vote.' },
     { line: 'Restore-ClusterVote mbx01-node2', what: 'Lets a node vote whose data folder was lost.' },
@@ -47,6 +44,5 @@ export const restoreClusterVote = declareCommand({
     // Of a node whose folder was recreated. Who does not answer gets no vote, and is told why.
     if (context.configuration.hosts.some(({ name: host }) => host === acceptor)) await learnShownKey(context, acceptor);
     await context.admitAcceptor(acceptor);
-    return [];
   },
 });

@@ -51,14 +51,11 @@ export const setClusterNetwork = declareCommand({
         .optional()
         .describe('So many in a row may be missing before the network counts as lost; 8 by default.'),
     }),
-  positional: ['Identity'],
   permission: 'Server Administrator',
   change: {
     asks: false,
     describe: ({ Identity: identity, ...settings }) => `Make ${identity} ${wordsOf(settings).join(', ')}`,
   },
-  columns: [],
-  table: [],
   examples: [
     {
       line: 'Set-ClusterNetwork Public -Role mixed',
@@ -86,7 +83,6 @@ export const setClusterNetwork = declareCommand({
     const change = { what: 'set', network, role, priority } as const;
     const isKnown = await setNetwork(context, heartbeat === undefined ? change : { ...change, heartbeat });
     if (isKnown) context.reportProgress(`every host knows ${network} so`);
-    return [];
   },
 });
 

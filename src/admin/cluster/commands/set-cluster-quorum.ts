@@ -37,8 +37,6 @@ export const setClusterQuorum = declareCommand({
       return nodes ? 'Leave the votes to the nodes' : `Make ${share ?? host ?? 'nothing'} the witness`;
     },
   },
-  columns: [],
-  table: [],
   examples: [
     {
       line: 'Set-ClusterQuorum -WitnessShare /mnt/witness2',
@@ -51,7 +49,6 @@ export const setClusterQuorum = declareCommand({
     const places = await placesFor(context, parameters);
     context.reportProgress(`From now on these vote: ${describePlaces(places)}`);
     await context.changeAcceptors(places);
-    return [];
   },
 });
 

@@ -1,5 +1,4 @@
 /** Set-ClusterVersion: the end of an update. From then on records are written that the version before does not read. */
-
 import { z } from 'zod';
 import { neededLevel } from '../../../base/format-levels.ts';
 import { Problem } from '../../../base/problem.ts';
@@ -39,8 +38,6 @@ export const setClusterVersion = declareCommand({
     describe: ({ FormatLevel: level }) =>
       `Raise the format level of the cluster${level === undefined ? '' : ` to ${level}`}, for good`,
   },
-  columns: [],
-  table: [],
   examples: [{ line: 'Set-ClusterVersion', what: 'Raises the level as far as the installed versions allow.' }],
   handler: async (context, { FormatLevel: wanted }) => {
     const document = await context.register();
@@ -55,7 +52,6 @@ export const setClusterVersion = declareCommand({
     await takeDomainsOver(context);
     await untilServed(context, Object.keys(document.storageGroups), document);
     if (level >= neededLevel.organisation) await spreadOrganisation(context);
-    return [];
   },
 });
 

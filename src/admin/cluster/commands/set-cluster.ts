@@ -38,8 +38,6 @@ export const setCluster = declareCommand({
     describe: ({ TakeoverTime: time }) =>
       time === undefined ? 'Change the address of the cluster' : `Let hosts take over after ${time}`,
   },
-  columns: [],
-  table: [],
   examples: [
     { line: 'Set-Cluster -TakeoverTime 5s', what: 'Leaves a machine that stands still for four seconds where it is.' },
     { line: 'Set-Cluster -TakeoverTime 1.9s', what: 'As it was in the beginning.' },
@@ -48,7 +46,7 @@ export const setCluster = declareCommand({
   handler: async (context, { TakeoverTime: text, ...given }) => {
     const hasAddress = given.Address !== undefined || given.AddressCommand !== undefined;
     if (hasAddress) await changeMovingAddresses(context, CLUSTER, given);
-    if (text === undefined && hasAddress) return [];
+    if (text === undefined && hasAddress) return;
     if (text === undefined) {
       throw new Problem('NothingToSet', 'Cannot change the cluster: say -TakeoverTime, -Address or -AddressCommand.');
     }
@@ -57,7 +55,6 @@ export const setCluster = declareCommand({
     const takeoverMs = Math.round(timeMs / TIME_STEP_MS) * TIME_STEP_MS;
     await context.changeRegister((current) => setTakeoverTime(current, takeoverMs));
     await watchHosts(context, takeoverMs);
-    return [];
   },
 });
 

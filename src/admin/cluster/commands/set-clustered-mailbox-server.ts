@@ -18,11 +18,8 @@ export const setClusteredMailboxServer = declareCommand({
       Identity: name('The clustered mailbox server.'),
       ...addressParameters,
     }),
-  positional: ['Identity'],
   permission: 'Server Administrator',
   change: { asks: false, describe: ({ Identity: identity }) => `Change the addresses of ${identity}` },
-  columns: [],
-  table: [],
   examples: [
     {
       line: 'Set-ClusteredMailboxServer mbx01 -Address 192.0.2.20',
@@ -41,6 +38,5 @@ export const setClusteredMailboxServer = declareCommand({
       throw new Problem('NothingToSet', `${cannot}: nothing was given. Give -Address or -AddressCommand.`);
     }
     await changeMovingAddresses(context, server.name, given);
-    return [];
   },
 });

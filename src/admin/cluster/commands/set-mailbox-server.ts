@@ -54,11 +54,8 @@ export const setMailboxServer = declareCommand({
         'The mailbox that takes mail for postmaster, in every accepted domain that has no mailbox of that name; none names nobody.',
       ).optional(),
     }),
-  positional: ['Identity'],
   permission: 'Server Administrator',
   change: { asks: false, describe: ({ Identity: identity }) => `Change the settings of ${identity}` },
-  columns: [],
-  table: [],
   examples: [
     {
       line: 'Set-MailboxServer mbx01 -AutoDatabaseMountDial GoodAvailability -ForcedDatabaseMountAfter 12',
@@ -97,7 +94,6 @@ export const setMailboxServer = declareCommand({
         (current) => (wanted === undefined ? undefined : renameServer(current, server.name, wanted)),
       ]),
     );
-    return [];
   },
 });
 

@@ -13,11 +13,8 @@ export const startClusteredMailboxServer = declareCommand({
   description:
     'Lets a clustered mailbox server be served again after Stop-ClusteredMailboxServer. It returns when its storage groups are served, or fails after 30 seconds; the order stands then. It warns of one that was dismounted, which stays so, or that no copy may lead without your help. Refused when it was not stopped.',
   parameters: () => z.strictObject({ Identity: name('The clustered mailbox server.') }),
-  positional: ['Identity'],
   permission: 'Server Administrator',
   change: { asks: false, describe: ({ Identity: identity }) => `Start ${identity}` },
-  columns: [],
-  table: [],
   examples: [{ line: 'Start-ClusteredMailboxServer mbx01', what: 'Serves its mailboxes again.' }],
   handler: async (context, { Identity: identity }) => {
     const server = findServer(await context.register(), identity);
@@ -29,6 +26,5 @@ export const startClusteredMailboxServer = declareCommand({
     }
     await context.changeRegister((document) => startServer(document, server.name));
     await untilMounted(context, server.record.storageGroups);
-    return [];
   },
 });

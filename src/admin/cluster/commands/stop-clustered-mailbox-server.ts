@@ -18,14 +18,11 @@ export const stopClusteredMailboxServer = declareCommand({
       StopReason: comment('The reason; it is written to the log and kept in the register.').min(1, 'it is empty'),
       Force: force,
     }),
-  positional: ['Identity'],
   permission: 'Server Administrator',
   change: {
     asks: true,
     describe: ({ Identity: identity }) => `Stop ${identity}, so that none of its mailboxes can be used`,
   },
-  columns: [],
-  table: [],
   examples: [
     { line: "Stop-ClusteredMailboxServer mbx01 -StopReason 'new switch'", what: 'Stops it until it is started again.' },
   ],
@@ -39,6 +36,5 @@ export const stopClusteredMailboxServer = declareCommand({
     }
     await context.changeRegister((document) => stopServer(document, server.name, reason));
     await untilDismounted(context, server.record.storageGroups);
-    return [];
   },
 });

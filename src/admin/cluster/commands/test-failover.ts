@@ -49,7 +49,6 @@ export const testFailover = declareCommand({
       TargetMachine: name('The machine that takes over; another one of its machines unless it is given.').optional(),
       Crash: flag('Kills the copy that serves in place of the first move.'),
     }),
-  positional: ['Identity'],
   permission: 'Server Administrator',
   change: {
     asks: true,
@@ -57,7 +56,6 @@ export const testFailover = declareCommand({
       `${crash ? `Kill the active copy of ${identity}` : `Move ${identity}`}, and move it back; everybody is interrupted for moments`,
   },
   columns: failoverTestColumns,
-  table: ['Event', 'From', 'To', 'LongestSendMs', 'LongestReadMs', 'Sent', 'Lost', 'Doubled'],
   examples: [
     { line: 'Test-Failover mbx01', what: 'Moves it there and back.' },
     { line: 'Test-Failover mbx01 -Crash', what: 'Lets it fail, as a process that dies would.' },

@@ -15,8 +15,6 @@ export const addAcceptedDomain = declareCommand({
   aliases: { Name: 'DomainName', Identity: 'DomainName' },
   permission: 'Server Administrator',
   change: { asks: false, describe: ({ DomainName: domain }) => `Take mail for ${domain}` },
-  columns: [],
-  table: [],
   examples: [{ line: 'Add-AcceptedDomain example.org', what: 'Takes its mail, too.' }],
   handler: async (context, { DomainName: written, DomainType: type }) => {
     const domain = written.replace(/\.$/, '');
@@ -30,6 +28,5 @@ export const addAcceptedDomain = declareCommand({
     // Also when this host knows it: an earlier command may have been interrupted.
     await changeDomains(context, await describedDomains(context), { what: 'add', domain });
     if (type !== undefined) await setDomainType(context, domain, type);
-    return [];
   },
 });

@@ -9,10 +9,8 @@ export const getAcceptedDomain = declareCommand({
   description:
     'Shows the domains that mailboxes can have addresses in. Mail to any other domain leaves, or is refused.',
   parameters: () => z.strictObject({ Identity: acceptedDomain.optional() }),
-  positional: ['Identity'],
   permission: 'View-Only Administrator',
   columns: domainColumns,
-  table: ['DomainName', 'DomainType', 'Default'],
   examples: [{ line: 'Get-AcceptedDomain', what: 'Lists them, the default one first.' }],
   handler: async (context, { Identity: wanted }) => {
     if (wanted === undefined) return domainRows(context);

@@ -23,12 +23,9 @@ export const removeAcceptedDomain = declareCommand({
   description:
     'From now on mail to the domain leaves as mail to any other domain does, or is refused. No mailbox and no distribution group may have an address in it any more. The default domain stays. A host that is down learns it when it is back; below format level 5 all hosts must answer.',
   parameters: () => z.strictObject({ Identity: acceptedDomain }),
-  positional: ['Identity'],
   aliases: { DomainName: 'Identity' },
   permission: 'Server Administrator',
   change: { asks: true, describe: ({ Identity: domain }) => `Take no more mail for ${domain}` },
-  columns: [],
-  table: [],
   examples: [{ line: 'Remove-AcceptedDomain example.org', what: 'Asks, then takes no more mail for it.' }],
   handler: async (context, { Identity: wanted }) => {
     const described = await describedDomains(context);
@@ -38,7 +35,6 @@ export const removeAcceptedDomain = declareCommand({
     await changeDomains(context, described, { what: 'remove', domain: domain ?? wanted });
     await setDomainType(context, domain ?? wanted, 'Authoritative');
     if (domain === undefined) context.reportProgress(`${wanted} was not an accepted domain here`);
-    return [];
   },
 });
 

@@ -10,12 +10,9 @@ export const setAcceptedDomain = declareCommand({
   description:
     'In an InternalRelay domain, mail to an address that nobody has here goes on by the send connector for the domain, so people can move here one by one. In an Authoritative one it is refused. The hubs follow within seconds. InternalRelay needs format level 7.',
   parameters: () => z.strictObject({ Identity: acceptedDomain, DomainType: domainType }),
-  positional: ['Identity'],
   aliases: { DomainName: 'Identity' },
   permission: 'Server Administrator',
   change: { asks: false, describe: ({ Identity: domain, DomainType: type }) => `Make ${domain} ${type}` },
-  columns: [],
-  table: [],
   examples: [
     { line: 'Set-AcceptedDomain example.org -DomainType InternalRelay', what: 'Shares it with the old server.' },
   ],
@@ -24,6 +21,5 @@ export const setAcceptedDomain = declareCommand({
     if (domain === undefined) throw domainRefused(wanted, 'change', 'it is not accepted. Add-AcceptedDomain adds it');
     await mustAllowType(context, domain, type);
     await setDomainType(context, domain, type);
-    return [];
   },
 });

@@ -1,6 +1,6 @@
 /** Export-Message: a message that waits, as a file that mail programs open. */
 import { z } from 'zod';
-import { Problem } from '../../../base/problem.ts';
+import { temporaryProblem } from '../../../base/problem.ts';
 import { declareCommand } from '../../command.ts';
 import { transferMethods } from '../../host-methods.ts';
 import { hostNamed } from '../../objects.ts';
@@ -44,9 +44,7 @@ export const exportMessage = declareCommand({
     const group = await placeOfMessage(context, messageId);
     const host = server === undefined ? group.record.active : await hostNamed(context, server);
     if (host === null)
-      throw new Problem('NotActive', `Cannot export message ${messageId}: no copy that has it is active.`, {
-        temporary: true,
-      });
+      throw temporaryProblem('NotActive', `Cannot export message ${messageId}: no copy that has it is active.`);
     const order = { storageGroup: group.name, messageId, path };
     const { sizeBytes } = await context.askHost(host, transferMethods.exportMessage, order);
     return [{ Identity: messageId, Server: host, Path: path, SizeBytes: sizeBytes }];

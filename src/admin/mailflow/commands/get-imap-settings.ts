@@ -14,7 +14,6 @@ export const getImapSettings = declareCommand({
   parameters: () => z.strictObject({}),
   permission: 'View-Only Administrator',
   columns,
-  table: columns.map(({ name }) => name),
   examples: [{ line: 'Get-ImapSettings', what: 'Shows all of it.' }],
   handler: async (context) => [shownSettings(imapSettings, (await context.register()).imap)],
 });

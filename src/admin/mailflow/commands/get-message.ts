@@ -27,7 +27,6 @@ export const getMessage = declareCommand({
         .default(adminLimits.defaultResultSize)
         .describe('How many messages are shown at most.'),
     }),
-  positional: ['Identity'],
   permission: 'Server Administrator',
   columns: messageColumns,
   table: ['Identity', 'FromAddress', 'Recipients', 'NextRetryTime', 'LastError'],

@@ -11,10 +11,8 @@ export const getQueue = declareCommand({
   description:
     'Shows a queue for each domain to which mail has still to be sent, and each one that is suspended: how much waits, why, and until when. Mail for people here waits only while no copy takes it, or while a mailbox has no room: then its hub has a queue for the storage group.',
   parameters: () => z.strictObject({ Identity: queueIdentity.optional() }),
-  positional: ['Identity'],
   permission: 'View-Only Administrator',
   columns: queueColumns,
-  table: ['Identity', 'Status', 'MessageCount', 'NextRetryTime', 'LastError'],
   examples: [{ line: 'Get-Queue', what: 'Lists them.' }],
   handler: async (context, { Identity: identity }) => {
     const waiting = await waitingMail(context);

@@ -8,7 +8,6 @@ export const getSendConnector = declareCommand({
   synopsis: 'Shows send connectors.',
   description: 'Shows by which way mail for other domains leaves. Without any, none leaves.',
   parameters: () => z.strictObject({ Identity: connectorName.optional() }),
-  positional: ['Identity'],
   permission: 'View-Only Administrator',
   columns: connectorColumns,
   table: ['Identity', 'AddressSpaces', 'SmartHosts', 'Enabled'],

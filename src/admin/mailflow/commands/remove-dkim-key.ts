@@ -20,11 +20,8 @@ export const removeDkimKey = declareCommand({
     asks: true,
     describe: ({ Domain: domain, Selector: selector = 'the only one' }) => `Remove DKIM key ${selector} of ${domain}`,
   },
-  columns: [],
-  table: [],
   examples: [{ line: 'Remove-DkimKey example.org -Selector s2025', what: 'Removes the key that was replaced.' }],
   handler: async (context, { Domain: domain, Selector: selector }) => {
     await changeKey(context, await findKey(context, domain, selector), null);
-    return [];
   },
 });

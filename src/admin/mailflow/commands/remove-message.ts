@@ -13,11 +13,8 @@ export const removeMessage = declareCommand({
       Identity: messageIdentity,
       WithNDR: z.boolean().default(true).describe('Whether its sender is told.'),
     }),
-  positional: ['Identity'],
   permission: 'Server Administrator',
   change: { asks: true, describe: ({ Identity: identity }) => `Remove message ${identity}` },
-  columns: [],
-  table: [],
   examples: [
     {
       line: 'Remove-Message 0123456789abcdef0123456789abcdef -WithNDR:false',
@@ -26,6 +23,5 @@ export const removeMessage = declareCommand({
   ],
   handler: async (context, { Identity: messageId, WithNDR: isReturned }) => {
     await changeMessages(context, { domain: null, messageId }, isReturned ? 'return' : 'remove');
-    return [];
   },
 });

@@ -9,15 +9,11 @@ export const removeSendConnector = declareCommand({
   description:
     'Mail for its domains is refused from then on, unless another connector takes it. What waits already is kept, and its senders are told when no way has opened for two days.',
   parameters: () => z.strictObject({ Identity: connectorName }),
-  positional: ['Identity'],
   permission: 'Server Administrator',
   change: { asks: true, describe: ({ Identity: identity }) => `Remove send connector ${identity}` },
-  columns: [],
-  table: [],
   examples: [{ line: 'Remove-SendConnector out', what: 'Removes it.' }],
   handler: async (context, { Identity: identity }) => {
     const { name } = await findConnector(context, identity);
     await setConnector(context, name, null);
-    return [];
   },
 });

@@ -8,14 +8,10 @@ export const resumeQueue = declareCommand({
   synopsis: 'Sends to a domain again.',
   description: 'Ends Suspend-Queue. What was kept is sent at once.',
   parameters: () => z.strictObject({ Identity: queueIdentity }),
-  positional: ['Identity'],
   permission: 'Server Administrator',
   change: { asks: false, describe: ({ Identity: identity }) => `Resume mail for ${identity}` },
-  columns: [],
-  table: [],
   examples: [{ line: 'Resume-Queue example.org', what: 'Sends what was kept.' }],
   handler: async (context, { Identity: domain }) => {
     await holdQueue(context, domain, false);
-    return [];
   },
 });

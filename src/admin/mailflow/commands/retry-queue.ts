@@ -8,14 +8,10 @@ export const retryQueue = declareCommand({
   synopsis: 'Tries mail for a domain now.',
   description: 'Tries all mail for a domain within a second, instead of at its next time. Without a domain, all of it.',
   parameters: () => z.strictObject({ Identity: queueIdentity.optional() }),
-  positional: ['Identity'],
   permission: 'Server Administrator',
   change: { asks: false, describe: ({ Identity: identity }) => `Try mail for ${identity ?? 'all domains'} now` },
-  columns: [],
-  table: [],
   examples: [{ line: 'Retry-Queue example.org', what: 'Tries it now, for instance when their server is back.' }],
   handler: async (context, { Identity: domain = null }) => {
     await changeMessages(context, { domain, messageId: null }, 'retry');
-    return [];
   },
 });

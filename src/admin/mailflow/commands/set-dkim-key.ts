@@ -22,12 +22,9 @@ export const setDkimKey = declareCommand({
     asks: false,
     describe: ({ Domain: domain, Signing: signing }) => `Sign with the key of ${domain}: ${signing}`,
   },
-  columns: [],
-  table: [],
   examples: [{ line: 'Set-DkimKey example.org -Signing Always', what: 'Signs without asking DNS.' }],
   handler: async (context, { Domain: domain, Selector: selector, Signing: signing }) => {
     const key = await findKey(context, domain, selector);
     await changeKey(context, key, { ...key, signing });
-    return [];
   },
 });

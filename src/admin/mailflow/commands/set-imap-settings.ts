@@ -8,17 +8,16 @@ import { imapSettings } from '../../../settings/imap-settings.ts';
 import type { ValuesOf } from '../../../settings/setting.ts';
 import { declareCommand } from '../../command.ts';
 import { allowedSettings, givenSettings, settingParameters } from '../../setting-parameters.ts';
+import { untilSettingsHold } from '../../until-obeyed.ts';
 
 export const setImapSettings = declareCommand({
   name: 'Set-ImapSettings',
   synopsis: 'Sets how many mail programs may be connected, and how they may log in.',
   description:
-    'Sets how many connections by IMAP each host with the role access takes at once, in sum and from one address. Whoever comes beyond it hears that there are too many. Every host learns it within a few seconds; connections that are there stay. After a takeover everybody may come to one host, so the sum is that of all people, not of a third of them.',
+    'Sets how many connections by IMAP each host with the role access takes at once, in sum and from one address. Whoever comes beyond it hears that there are too many. It holds when the command returns; connections that are there stay. After a takeover everybody may come to one host, so the sum is that of all people, not of a third of them.',
   parameters: () => z.strictObject(settingParameters(imapSettings)),
   permission: 'Server Administrator',
   change: { asks: false, describe: () => 'Change the settings of all hosts with the role access' },
-  columns: [],
-  table: [],
   examples: [
     {
       line: 'Set-ImapSettings -TrustedAddresses 192.0.2.7,10.0.0.0/8',
@@ -36,6 +35,6 @@ export const setImapSettings = declareCommand({
     mustWriteLevel(before, neededLevel.frontEndSettings, cannot);
     const allowed = allowedSettings(before, imapSettings, settings, cannot) as Partial<ValuesOf<typeof imapSettings>>;
     await context.changeRegister((document) => setImap(document, allowed));
-    return [];
+    await untilSettingsHold(context);
   },
 });

@@ -29,11 +29,8 @@ export const setSendConnector = declareCommand({
       RequireTLS: RequireTLS.optional(),
       Enabled: Enabled.optional(),
     }),
-  positional: ['Identity'],
   permission: 'Server Administrator',
   change: { asks: false, describe: ({ Identity: identity }) => `Change send connector ${identity}` },
-  columns: [],
-  table: [],
   examples: [
     { line: 'Set-SendConnector out -SmartHosts relay2.example.net:587', what: 'Takes another server.' },
     { line: 'Set-SendConnector out -Enabled:false', what: 'Takes no more mail for now.' },
@@ -45,6 +42,5 @@ export const setSendConnector = declareCommand({
       changed.isEnabled && (!connector.isEnabled || changed.addressSpaces.join() !== connector.addressSpaces.join());
     if (isOpened) await mustCarryMail(context, changed.addressSpaces);
     await setConnector(context, connector.name, changed);
-    return [];
   },
 });

@@ -15,6 +15,7 @@ import {
 import { declareCommand } from '../../command.ts';
 import { printSize } from '../../quantities.ts';
 import { allowedSettings, givenSettings, settingParameters } from '../../setting-parameters.ts';
+import { untilSettingsHold } from '../../until-obeyed.ts';
 import { setSendingTimes, timeParameters } from '../sending-times.ts';
 import { sealedSpamPassword, spamPassword } from '../spam-filter.ts';
 
@@ -25,7 +26,7 @@ export const setTransportConfig = declareCommand({
   name: 'Set-TransportConfig',
   synopsis: 'Sets what holds for all hubs.',
   description:
-    'Sets whether the hubs look who mail from outside is really from, how many servers and mail programs may be connected to each of them, and the bounds of the transport dumpster, which matters in mode async: delivered mail that every hub keeps for a while, and delivers once more when a takeover may have lost it. Every hub learns them within a few seconds; one that is away, when it is back. With 0 nothing is kept.',
+    'Sets whether the hubs look who mail from outside is really from, how many servers and mail programs may be connected to each of them, and the bounds of the transport dumpster, which matters in mode async: delivered mail that every hub keeps for a while, and delivers once more when a takeover may have lost it. They hold when the command returns; a hub that is away learns them when it is back. With 0 nothing is kept.',
   parameters: () =>
     z.strictObject({
       ...settingParameters(hubSettings),
@@ -36,8 +37,6 @@ export const setTransportConfig = declareCommand({
     }),
   permission: 'Server Administrator',
   change: { asks: false, describe: () => 'Change the settings of all hubs' },
-  columns: [],
-  table: [],
   examples: [
     {
       line: 'Set-TransportConfig -MaxDumpsterSizePerStorageGroup 75MB -MaxDumpsterTime 7.00:00:00',
@@ -87,7 +86,7 @@ export const setTransportConfig = declareCommand({
         ...(hasAny(limits) && { sendingLimits: { ...noSendingLimits, ...transport.sendingLimits, ...limits } }),
       });
     });
-    return [];
+    await untilSettingsHold(context);
   },
 });
 

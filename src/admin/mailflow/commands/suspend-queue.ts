@@ -9,14 +9,10 @@ export const suspendQueue = declareCommand({
   description:
     'Mail for the domain is taken and kept until Resume-Queue. None is returned meanwhile. A message that is on its way is not stopped.',
   parameters: () => z.strictObject({ Identity: heldQueueIdentity }),
-  positional: ['Identity'],
   permission: 'Server Administrator',
   change: { asks: true, describe: ({ Identity: identity }) => `Suspend mail for ${identity}` },
-  columns: [],
-  table: [],
   examples: [{ line: 'Suspend-Queue example.org', what: 'Sends nothing there until it is resumed.' }],
   handler: async (context, { Identity: domain }) => {
     await holdQueue(context, domain, true);
-    return [];
   },
 });

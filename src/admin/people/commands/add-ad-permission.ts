@@ -16,8 +16,6 @@ export const addAdPermission = declareCommand({
     asks: false,
     describe: ({ Identity: identity, User: user }) => `Let ${user} send as ${identity}`,
   },
-  columns: [],
-  table: [],
   examples: [
     {
       line: "Add-ADPermission sales@example.test -User anna@example.test -ExtendedRights 'Send As'",
@@ -26,6 +24,5 @@ export const addAdPermission = declareCommand({
   ],
   handler: async (context, given) => {
     await changeSenders(context, given, true);
-    return [];
   },
 });

@@ -24,8 +24,6 @@ export const addDistributionGroupMember = declareCommand({
     asks: false,
     describe: ({ Identity: identity, Member: members }) => `Add ${members.join(', ')} to ${identity}`,
   },
-  columns: [],
-  table: [],
   examples: [
     {
       line: 'Add-DistributionGroupMember sales@example.test -Member anna@example.test',
@@ -34,6 +32,5 @@ export const addDistributionGroupMember = declareCommand({
   ],
   handler: async (context, { Identity: identity, Member: added }) => {
     await changeMembers(context, await findGroup(context, identity), { added, removed: [] });
-    return [];
   },
 });

@@ -1,5 +1,4 @@
 /** Connect-Mailbox: brings a removed mailbox back, as it was called or under another address. */
-
 import { z } from 'zod';
 import { Problem } from '../../../base/problem.ts';
 import { peopleMethods } from '../../../copy-api/people-methods.ts';
@@ -19,7 +18,6 @@ export const connectMailbox = declareCommand({
       Identity: name('The former mail address, the display name or the GUID of the removed mailbox.'),
       User: mailAddress.describe('The mail address that it has from now on, and no other.').optional(),
     }),
-  positional: ['Identity'],
   aliases: { PrimarySmtpAddress: 'User' },
   permission: 'Recipient Administrator',
   change: { asks: false, describe: ({ Identity: identity }) => `Bring back mailbox ${identity}` },

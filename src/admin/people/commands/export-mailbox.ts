@@ -1,6 +1,6 @@
 /** Export-Mailbox: a mailbox as files that other servers and programs can read. */
 import { z } from 'zod';
-import { Problem } from '../../../base/problem.ts';
+import { temporaryProblem } from '../../../base/problem.ts';
 import { declareCommand } from '../../command.ts';
 import { transferMethods } from '../../host-methods.ts';
 import { hostNamed } from '../../objects.ts';
@@ -48,8 +48,7 @@ export const exportMailbox = declareCommand({
     const { group, mailbox } = await findMailbox(context, identity);
     const { address } = mailbox;
     const host = server === undefined ? group.record.active : await hostNamed(context, server);
-    if (host === null)
-      throw new Problem('NotActive', `Cannot export ${address}: no copy of it is active.`, { temporary: true });
+    if (host === null) throw temporaryProblem('NotActive', `Cannot export ${address}: no copy of it is active.`);
     const order = { storageGroup: group.name, address, path, ...(format === 'Mbox' && { format }) };
     const { messages, folders, keywordsLost } = await context.askHost(
       host,

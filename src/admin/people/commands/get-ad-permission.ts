@@ -8,10 +8,8 @@ export const getAdPermission = declareCommand({
   synopsis: 'Shows who may send mail as somebody else.',
   description: 'Lists who may write the addresses of this mailbox or group into From, beside its owner.',
   parameters: () => z.strictObject({ Identity: permissionIdentity }),
-  positional: ['Identity'],
   permission: 'View-Only Administrator',
   columns: permissionColumns,
-  table: ['Identity', 'User', 'ExtendedRights'],
   examples: [{ line: 'Get-ADPermission sales@example.test', what: 'Lists who may send as sales.' }],
   handler: (context, { Identity: identity }) => permissionRows(context, identity),
 });

@@ -15,7 +15,6 @@ export const getDistributionGroupMember = declareCommand({
   synopsis: 'Shows the members of a group.',
   description: 'Shows the mailboxes and groups that are members, in the order in which they were added.',
   parameters: () => z.strictObject({ Identity: groupIdentity }),
-  positional: ['Identity'],
   permission: 'View-Only Administrator',
   columns: [
     { name: 'Name', type: 'text', description: 'The display name, or the address where there is none.' },

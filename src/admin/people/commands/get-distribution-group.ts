@@ -23,7 +23,6 @@ export const getDistributionGroup = declareCommand({
         .default(adminLimits.defaultResultSize)
         .describe('How many groups are shown at most.'),
     }),
-  positional: ['Identity'],
   permission: 'View-Only Administrator',
   columns: groupColumns,
   table: ['Name', 'PrimarySmtpAddress', 'MemberCount'],

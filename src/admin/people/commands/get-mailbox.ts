@@ -29,7 +29,6 @@ export const getMailbox = declareCommand({
         .default(adminLimits.defaultResultSize)
         .describe('How many mailboxes are shown at most.'),
     }),
-  positional: ['Identity'],
   permission: 'View-Only Administrator',
   columns: mailboxColumns,
   table: ['Name', 'PrimarySmtpAddress', 'ServerName', 'StorageGroup'],

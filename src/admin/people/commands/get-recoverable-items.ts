@@ -23,7 +23,6 @@ export const getRecoverableItems = declareCommand({
         .default(adminLimits.defaultResultSize)
         .describe('How many items are shown at most.'),
     }),
-  positional: ['Identity'],
   permission: 'Server Administrator',
   columns: [
     { name: 'Identity', type: 'text', description: 'What Restore-RecoverableItems takes as an item.' },

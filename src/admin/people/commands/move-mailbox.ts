@@ -37,7 +37,6 @@ export const moveMailbox = declareCommand({
         error: 'say which mailboxes: by name, or all of one storage group with -SourceDatabase',
         path: ['Identity'],
       }),
-  positional: ['Identity'],
   aliases: { TargetStorageGroup: 'TargetDatabase', SourceStorageGroup: 'SourceDatabase' },
   permission: 'Server Administrator',
   change: {
@@ -51,7 +50,6 @@ export const moveMailbox = declareCommand({
     { name: 'TargetDatabase', type: 'text', description: 'The storage group that has it now.' },
     { name: 'PauseMilliseconds', type: 'number', description: 'For how long nobody served it.' },
   ],
-  table: ['Identity', 'SourceDatabase', 'TargetDatabase', 'PauseMilliseconds'],
   examples: [
     { line: "Move-Mailbox anna@example.test -TargetDatabase 'Second Storage Group'", what: 'Moves one mailbox.' },
     { line: "Move-Mailbox anna,bo -TargetDatabase 'Second Storage Group'", what: 'Moves two, one after the other.' },

@@ -25,7 +25,6 @@ export const newDistributionGroup = declareCommand({
         'The storage group that keeps it, as server\\name or by its name; needed only when there are several. Members may be of any.',
       ).optional(),
     }),
-  positional: ['Identity'],
   aliases: { Name: 'DisplayName', PrimarySmtpAddress: 'Identity' },
   permission: 'Recipient Administrator',
   change: { asks: false, describe: ({ Identity: address }) => `Make group ${address}` },

@@ -27,7 +27,6 @@ export const newMailbox = declareCommand({
         'The storage group, as server\\name or by its name; needed only when there are several.',
       ).optional(),
     }),
-  positional: ['Identity'],
   aliases: { Name: 'DisplayName', PrimarySmtpAddress: 'Identity', UserPrincipalName: 'Identity' },
   permission: 'Recipient Administrator',
   change: {

@@ -15,13 +15,10 @@ export const removeAdPermission = declareCommand({
     asks: true,
     describe: ({ Identity: identity, User: user }) => `Let ${user} no longer send as ${identity}`,
   },
-  columns: [],
-  table: [],
   examples: [
     { line: 'Remove-ADPermission sales@example.test -User anna@example.test', what: 'Anna writes as herself only.' },
   ],
   handler: async (context, given) => {
     await changeSenders(context, given, false);
-    return [];
   },
 });

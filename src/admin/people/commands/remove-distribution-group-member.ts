@@ -21,8 +21,6 @@ export const removeDistributionGroupMember = declareCommand({
     asks: true,
     describe: ({ Identity: identity, Member: members }) => `Take ${members.join(', ')} out of ${identity}`,
   },
-  columns: [],
-  table: [],
   examples: [
     {
       line: 'Remove-DistributionGroupMember sales@example.test -Member anna@example.test',
@@ -31,6 +29,5 @@ export const removeDistributionGroupMember = declareCommand({
   ],
   handler: async (context, { Identity: identity, Member: removed }) => {
     await changeMembers(context, await findGroup(context, identity), { added: [], removed });
-    return [];
   },
 });

@@ -11,15 +11,11 @@ export const removeDistributionGroup = declareCommand({
   description:
     'Removes a group for good, with its list of members. What they have received stays. Its address is free.',
   parameters: () => z.strictObject({ Identity: groupIdentity }),
-  positional: ['Identity'],
   permission: 'Recipient Administrator',
   change: { asks: true, describe: ({ Identity: identity }) => `Remove group ${identity}` },
-  columns: [],
-  table: [],
   examples: [{ line: 'Remove-DistributionGroup sales@example.test', what: 'Asks, then removes the group.' }],
   handler: async (context, { Identity: identity }) => {
     const { group, mailbox } = await findGroup(context, identity);
     await context.askActiveCopy(group.name, peopleMethods.removeGroup, { address: mailbox.address });
-    return [];
   },
 });

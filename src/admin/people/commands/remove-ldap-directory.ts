@@ -18,13 +18,10 @@ export const removeLdapDirectory = declareCommand({
     }),
   permission: 'Server Administrator',
   change: { asks: true, describe: () => 'Look nobody up in the LDAP directory any more' },
-  columns: [],
-  table: [],
   examples: [{ line: 'Remove-LdapDirectory', what: 'Asks first.' }],
   handler: async (context, { ResetBindings: resets }) => {
     await setDirectory(context, null);
     for (const { name } of resets ? storageGroupsOf(await context.register()) : [])
       await unbindMailbox(context, name, null);
-    return [];
   },
 });

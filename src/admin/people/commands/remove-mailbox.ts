@@ -14,11 +14,8 @@ export const removeMailbox = declareCommand({
     z.strictObject({
       Identity: name('The mail address, the name before its @, the display name or the GUID of the mailbox.'),
     }),
-  positional: ['Identity'],
   permission: 'Recipient Administrator',
   change: { asks: true, describe: ({ Identity: identity }) => `Remove mailbox ${identity}` },
-  columns: [],
-  table: [],
   examples: [
     { line: 'Remove-Mailbox anna@example.test', what: 'Asks, then takes the mailbox out of use.' },
     { line: 'Remove-Mailbox anna@example.test -Confirm:false', what: 'Does not ask.' },
@@ -26,6 +23,5 @@ export const removeMailbox = declareCommand({
   handler: async (context, { Identity: identity }) => {
     const { group, mailbox } = await findMailbox(context, identity);
     await context.askActiveCopy(group.name, peopleMethods.removeMailbox, { address: mailbox.address });
-    return [];
   },
 });

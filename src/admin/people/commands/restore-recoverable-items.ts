@@ -22,11 +22,9 @@ export const restoreRecoverableItems = declareCommand({
         .optional(),
       TargetFolder: name('The folder to put them in; it is made when it is not there.').optional(),
     }),
-  positional: ['Identity'],
   permission: 'Recipient Administrator',
   change: { asks: false, describe: ({ Identity: identity }) => `Get deleted items of ${identity} back` },
   columns: [{ name: 'Restored', type: 'number', description: 'How many came back.' }],
-  table: ['Restored'],
   examples: [
     { line: 'Restore-RecoverableItems anna@example.test', what: 'Gets back everything that can be got back.' },
     {

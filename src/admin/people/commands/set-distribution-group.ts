@@ -12,11 +12,8 @@ export const setDistributionGroup = declareCommand({
   synopsis: 'Sets the name and the addresses of a group.',
   description: 'Changes what is given; the rest stays as it is. Mail to every address reaches the members.',
   parameters: () => z.strictObject({ Identity: groupIdentity, ...nameParameters }),
-  positional: ['Identity'],
   permission: 'Recipient Administrator',
   change: { asks: false, describe: ({ Identity: identity }) => `Change the names of group ${identity}` },
-  columns: [],
-  table: [],
   examples: [
     {
       line: 'Set-DistributionGroup sales@example.test -AddEmailAddress shop@example.test',
@@ -28,6 +25,5 @@ export const setDistributionGroup = declareCommand({
     if (names === undefined)
       throw new Problem('NothingToSet', 'Cannot change the group: nothing was given. Give a name or an address.');
     await renameMailbox(context, await findGroup(context, identity), names);
-    return [];
   },
 });

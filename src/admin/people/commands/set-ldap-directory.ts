@@ -27,8 +27,6 @@ export const setLdapDirectory = declareCommand({
     }),
   permission: 'Server Administrator',
   change: { asks: false, describe: () => 'Change how the LDAP directory is reached' },
-  columns: [],
-  table: [],
   examples: [
     {
       line: 'Set-LdapDirectory -Servers ldaps://dc1.example.org,ldaps://dc2.example.org -BaseDN dc=example,dc=org -User holdfast@example.org -Password',
@@ -50,6 +48,5 @@ export const setLdapDirectory = declareCommand({
     if (fault !== null && isInvalid) throw new Problem('ParameterInvalid', fault);
     await setDirectory(context, settings);
     if (fault !== null) context.reportProgress(`It is set, but does not work yet. ${fault}`);
-    return [];
   },
 });

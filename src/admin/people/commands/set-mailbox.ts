@@ -45,11 +45,8 @@ export const setMailbox = declareCommand({
         'Takes the password away. Then the one in the LDAP directory counts (Set-LdapDirectory); without it nobody can log in.',
       ),
     }),
-  positional: ['Identity'],
   permission: 'Recipient Administrator',
   change: { asks: false, describe: ({ Identity: identity }) => `Change the settings of mailbox ${identity}` },
-  columns: [],
-  table: [],
   examples: [
     {
       line: 'Set-Mailbox anna@example.test -AddEmailAddress info@example.test,sales@example.test',
@@ -106,7 +103,6 @@ export const setMailbox = declareCommand({
     if (forwarding !== undefined) await changeForwarding(context, found, forwarding);
     if (given.ResetDirectoryBinding) await unbindMailbox(context, found.group.name, found.mailbox.address);
     if (names !== undefined) await renameMailbox(context, found, names);
-    return [];
   },
 });
 

@@ -27,7 +27,6 @@ export const addExchangeAdministrator = declareCommand({
       // -WhatIf is answered before it is asked for.
       Password: administratorPassword.optional(),
     }),
-  positional: ['Identity'],
   aliases: { Name: 'Identity' },
   permission: 'Server Administrator',
   change: {

@@ -11,7 +11,6 @@ export const getClusterToken = declareCommand({
   parameters: () => z.strictObject({}),
   permission: 'View-Only Administrator',
   columns: tokenColumns,
-  table: tokenColumns.map(({ name }) => name),
   examples: [{ line: 'Get-ClusterToken', what: 'Shows all of them.' }],
   handler: async (context) => {
     const { joining = {} } = await context.register();

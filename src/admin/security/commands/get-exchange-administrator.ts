@@ -9,7 +9,6 @@ export const getExchangeAdministrator = declareCommand({
   description:
     'Shows those who log in to the console and over HTTP by a name and a password of their own. Whoever has the token of the cluster, or its certificate for administrators, needs no name and is not among them.',
   parameters: () => z.strictObject({ Identity: administratorIdentity.optional() }),
-  positional: ['Identity'],
   permission: 'View-Only Administrator',
   columns: administratorColumns,
   table: ['Identity', 'Role', 'SecurityKeys'],

@@ -34,7 +34,6 @@ export const newClusterToken = declareCommand({
         .max(10_000, 'it is too large for a key')
         .optional(),
     }),
-  positional: ['Identity'],
   permission: 'Server Administrator',
   change: {
     asks: false,

@@ -11,15 +11,11 @@ export const removeClusterToken = declareCommand({
   description:
     'For a token that others may have seen. A machine that has joined with it stays; Remove-ClusterNode evicts it.',
   parameters: () => z.strictObject({ Identity: name('The token, as Get-ClusterToken names it.') }),
-  positional: ['Identity'],
   permission: 'Server Administrator',
   change: { asks: false, describe: ({ Identity: identity }) => `Remove the token ${identity}` },
-  columns: [],
-  table: [],
   examples: [{ line: 'Remove-ClusterToken 3f9a01c2', what: 'Nobody joins with it any more.' }],
   handler: async (context, { Identity: identity }) => {
     const id = tokenCalled(await context.register(), identity);
     await context.changeRegister((document) => removeJoinRecord(document, id));
-    return [];
   },
 });

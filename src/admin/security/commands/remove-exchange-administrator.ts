@@ -11,11 +11,8 @@ export const removeExchangeAdministrator = declareCommand({
   description:
     'He can log in no more, and his sessions end within seconds. The last one with the role ServerAdmin is removed only with -Force.',
   parameters: () => z.strictObject({ Identity: administratorIdentity, Force: force }),
-  positional: ['Identity'],
   permission: 'Server Administrator',
   change: { asks: true, describe: ({ Identity: identity }) => `Remove the administrator ${identity}` },
-  columns: [],
-  table: [],
   examples: [{ line: 'Remove-ExchangeAdministrator anna', what: 'Removes Anna.' }],
   handler: async (context, { Identity: wanted, Force: isForced }) => {
     await changeAdministrators(context, (document) => {
@@ -23,6 +20,5 @@ export const removeExchangeAdministrator = declareCommand({
       refuseLast(document, identity, isForced);
       return removeAdministrator(document, identity);
     });
-    return [];
   },
 });

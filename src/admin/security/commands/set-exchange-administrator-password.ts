@@ -26,14 +26,11 @@ export const setExchangeAdministratorPassword = declareCommand({
       OldPassword: password.optional(),
       NewPassword: administratorPassword.optional(),
     }),
-  positional: ['Identity'],
   permission: 'View-Only Administrator',
   change: {
     asks: false,
     describe: ({ Identity: identity }) => `Give ${identity ?? 'you'} another password`,
   },
-  columns: [],
-  table: [],
   examples: [
     {
       line: 'Set-ExchangeAdministratorPassword anna -OldPassword -NewPassword',

@@ -27,7 +27,6 @@ export const setExchangeAdministrator = declareCommand({
       ForgetSecurityKeys: flag('The password is enough again: for somebody who has lost his key.'),
       Force: force,
     }),
-  positional: ['Identity'],
   permission: 'Server Administrator',
   change: {
     asks: false,
@@ -40,8 +39,6 @@ export const setExchangeAdministrator = declareCommand({
       return `Give the administrator ${identity} ${changes.join(' and ') || 'nothing new'}`;
     },
   },
-  columns: [],
-  table: [],
   examples: [
     { line: 'Set-ExchangeAdministrator anna -Password', what: 'Asks for the new password.' },
     { line: 'Set-ExchangeAdministrator anna -ForgetSecurityKeys', what: 'Lets Anna in by her password alone.' },
@@ -64,6 +61,5 @@ export const setExchangeAdministrator = declareCommand({
       if (role !== undefined && role !== 'ServerAdmin') refuseLast(document, identity, isForced);
       return changeAdministrator(document, identity, change);
     });
-    return [];
   },
 });

@@ -25,8 +25,6 @@ export const disableStorageGroupCopy = declareCommand({
     describe: ({ Identity: identity, StandbyMachine: machine }) =>
       `Remove the copy of ${identity}${machine === undefined ? '' : ` on ${machine}`}; its files stay`,
   },
-  columns: [],
-  table: [],
   examples: [
     {
       line: "Disable-StorageGroupCopy 'mbx01\\First Storage Group' -StandbyMachine mbx01-node3",
@@ -47,7 +45,7 @@ export const disableStorageGroupCopy = declareCommand({
     const serving = isServing(facts, group) ? epoch : undefined;
     if (await context.changeRegister((document) => removeCopy(document, group.name, host, serving))) {
       context.reportProgress(`${host} has no copy of ${group.identity} any more; its files there are left alone`);
-      return [];
+      return;
     }
     throw new Problem(
       'LastGoodCopy',

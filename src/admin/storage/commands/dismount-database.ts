@@ -15,19 +15,15 @@ export const dismountDatabase = declareCommand({
   description:
     'Closes the clients of a storage group and keeps it closed, through restarts and failovers, until Mount-Database. Mail for it goes on being accepted into the queue of the hub (not in sync-strict). It returns when nobody serves it any more, or fails after 30 seconds; the order stands then. Dismounting what is dismounted is no error.',
   parameters: () => z.strictObject({ Identity: storageGroupIdentity, Force: force }),
-  positional: ['Identity'],
   permission: 'Server Administrator',
   change: {
     asks: true,
     describe: ({ Identity: identity }) => `Dismount ${identity}, so that none of its mailboxes can be used`,
   },
-  columns: [],
-  table: [],
   examples: [{ line: "Dismount-Database 'mbx01\\First Storage Group'", what: 'Stops serving its mailboxes.' }],
   handler: async (context, { Identity: identity }) => {
     const { name } = findStorageGroup(await context.register(), identity);
     await context.changeRegister((document) => setMounted(document, name, false));
     await untilDismounted(context, [name]);
-    return [];
   },
 });

@@ -18,15 +18,12 @@ export const enableDatabaseCopy = declareCommand({
       ),
       SeedingPostponed: flag('Leaves the seed to a later Update-StorageGroupCopy.'),
     }),
-  positional: ['Identity'],
   permission: 'Server Administrator',
   change: {
     asks: false,
     describe: ({ Identity: identity, CopyEdbFilePath: path }) =>
       `Make a copy of ${identity} in ${folderOfDatabase(path)}`,
   },
-  columns: [],
-  table: [],
   examples: [
     {
       line: "Enable-DatabaseCopy 'First Storage Group' -CopyEdbFilePath /disk2/first/mailbox.edb",
@@ -35,6 +32,5 @@ export const enableDatabaseCopy = declareCommand({
   ],
   handler: async (context, { CopyEdbFilePath: path, ...order }) => {
     await makeCopy(context, { ...order, CopyLogFolderPath: folderOfDatabase(path), AutomaticActivation: false });
-    return [];
   },
 });

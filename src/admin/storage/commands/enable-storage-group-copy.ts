@@ -40,8 +40,6 @@ export const enableStorageGroupCopy = declareCommand({
         .map((place) => `on ${place}`)
         .join(', ')}`.trim(),
   },
-  columns: [],
-  table: [],
   examples: [
     {
       line: "Enable-StorageGroupCopy 'mbx01\\First Storage Group' -StandbyMachine mbx01-node3",
@@ -58,6 +56,5 @@ export const enableStorageGroupCopy = declareCommand({
   ],
   handler: async (context, parameters) => {
     await makeCopy(context, parameters);
-    return [];
   },
 });

@@ -11,7 +11,6 @@ export const getContentIndexStatus = declareCommand({
   description:
     'Shows the content index of every copy, active and passive. Each copy builds its own from its database. While one is Crawling, or Failed, searches read the messages that it does not cover: they are slower, never wrong. After an upgrade that changes what a search finds it is Crawling until the new index is complete; in large folders a search finds until then what it found before.',
   parameters: () => z.strictObject({ Identity: storageGroupIdentity.optional() }),
-  positional: ['Identity'],
   permission: 'View-Only Administrator',
   columns: [
     { name: 'StorageGroupName', type: 'text', description: 'The storage group.' },

@@ -15,7 +15,6 @@ export const getLogTruncation = declareCommand({
       Identity: storageGroupIdentity.optional(),
       Server: name('The host of the copy; the active one unless it is given.').optional(),
     }),
-  positional: ['Identity'],
   permission: 'View-Only Administrator',
   columns: [
     { name: 'StorageGroup', type: 'text', description: 'The storage group, as server\\name.' },

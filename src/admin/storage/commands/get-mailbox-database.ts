@@ -13,10 +13,8 @@ export const getMailboxDatabase = declareCommand({
   description:
     'Shows the limits that hold for the mailboxes of a storage group that have none of their own. The active copies are asked. What is empty was never set: there is no limit then, and deleted items can be got back for 14 days.',
   parameters: () => z.strictObject({ Identity: storageGroupIdentity.optional() }),
-  positional: ['Identity'],
   permission: 'View-Only Administrator',
   columns: [{ name: 'Identity', type: 'text', description: 'The storage group.' }, ...settingColumns(limitSettings)],
-  table: ['Identity', 'IssueWarningQuota', 'ProhibitSendReceiveQuota', 'MessageLimit', 'RetainDeletedItemsFor'],
   examples: [{ line: 'Get-MailboxDatabase', what: 'Shows the limits of every storage group.' }],
   handler: async (context, { Identity: identity }) => {
     const groups = selectStorageGroups(await context.register(), { identity, server: undefined });

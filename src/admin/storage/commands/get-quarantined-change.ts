@@ -21,7 +21,6 @@ export const getQuarantinedChange = declareCommand({
       Identity: storageGroupIdentity.optional(),
       Server: name('Only the copy on this host.').optional(),
     }),
-  positional: ['Identity'],
   permission: 'View-Only Administrator',
   columns: [
     { name: 'StorageGroup', type: 'text', description: 'The storage group, as server\\name.' },

@@ -104,7 +104,6 @@ export const getStorageGroupCopyStatus = declareCommand({
       StandbyMachine: name('Only the copy on this host.').optional(),
       DumpsterStatistics: flag('Asks the hubs what they keep of delivered mail.'),
     }),
-  positional: ['Identity'],
   permission: 'View-Only Administrator',
   columns,
   table: ['Name', 'SummaryCopyStatus', 'CopyQueueLength', 'ReplayQueueLength', 'LastInspectedLogTime'],

@@ -16,7 +16,6 @@ export const getStorageGroup = declareCommand({
       Identity: storageGroupIdentity.optional(),
       Server: name('Only storage groups of this clustered mailbox server.').optional(),
     }),
-  positional: ['Identity'],
   permission: 'View-Only Administrator',
   columns: [
     { name: 'Identity', type: 'text', description: 'server\\name' },

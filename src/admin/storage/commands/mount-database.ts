@@ -15,16 +15,12 @@ export const mountDatabase = declareCommand({
   description:
     'Takes back Dismount-Database: the storage group is served as soon as a copy may lead it. It returns when it is served, or fails after 30 seconds; the order stands then. Where no copy may lead without your help, it warns and says why. Mounting what is mounted is no error.',
   parameters: () => z.strictObject({ Identity: storageGroupIdentity }),
-  positional: ['Identity'],
   permission: 'Server Administrator',
   change: { asks: false, describe: ({ Identity: identity }) => `Mount ${identity}` },
-  columns: [],
-  table: [],
   examples: [{ line: "Mount-Database 'mbx01\\First Storage Group'", what: 'Serves its mailboxes again.' }],
   handler: async (context, { Identity: identity }) => {
     const { name } = findStorageGroup(await context.register(), identity);
     await context.changeRegister((document) => setMounted(document, name, true));
     await untilMounted(context, [name]);
-    return [];
   },
 });

@@ -20,8 +20,6 @@ export const moveDatabasePath = declareCommand({
     describe: ({ Identity: identity, EdbFilePath: path }) =>
       `Move the files of ${identity} to ${folderOfDatabase(path)}`,
   },
-  columns: [],
-  table: [],
   examples: [
     {
       line: "Move-DatabasePath 'First Storage Group' -Server mbx01-node2 -EdbFilePath /disk2/first",
@@ -30,6 +28,5 @@ export const moveDatabasePath = declareCommand({
   ],
   handler: async (context, { Identity: identity, Server: server, EdbFilePath: path, ConfigurationOnly: only }) => {
     await moveCopyPath(context, { identity, server, folder: folderOfDatabase(path), configurationOnly: only });
-    return [];
   },
 });

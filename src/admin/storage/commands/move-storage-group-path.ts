@@ -22,8 +22,6 @@ export const moveStorageGroupPath = declareCommand({
     describe: ({ Identity: identity, LogFolderPath: log, SystemFolderPath: system = log }) =>
       `Move the files of ${identity} to ${system}`,
   },
-  columns: [],
-  table: [],
   examples: [
     {
       line: "Move-StorageGroupPath 'First Storage Group' -Server mbx01-node2 -LogFolderPath /disk2/first",
@@ -39,6 +37,5 @@ export const moveStorageGroupPath = declareCommand({
         'Cannot move the files: all files of a copy lie in one folder. Give -LogFolderPath, and the same for -SystemFolderPath or nothing.',
       );
     await moveCopyPath(context, { identity, server, folder, configurationOnly });
-    return [];
   },
 });

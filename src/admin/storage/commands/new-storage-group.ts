@@ -32,12 +32,9 @@ export const newStorageGroup = declareCommand({
         .describe('When a change counts as done.'),
       ...sharedStorageParameters(),
     }),
-  positional: ['Identity'],
   aliases: { Name: 'Identity' },
   permission: 'Server Administrator',
   change: { asks: false, describe: ({ Identity: identity }) => `Make storage group ${identity}` },
-  columns: [],
-  table: [],
   examples: [
     {
       line: "New-StorageGroup 'Second Storage Group' -Machines mbx01-node2,mbx01-node1",
@@ -56,7 +53,6 @@ export const newStorageGroup = declareCommand({
       (each) => assignStorageGroup(each, server.name, storageGroup),
     ]);
     context.reportProgress(`${copies[0] ?? ''} serves ${server.name}\\${storageGroup}`);
-    return [];
   },
 });
 

@@ -18,7 +18,6 @@ export const optimizeStorageGroupCopy = declareCommand({
       Identity: storageGroupIdentity,
       Server: name('The host of the copy; the active one unless it is given.').optional(),
     }),
-  positional: ['Identity'],
   permission: 'Server Administrator',
   change: { asks: false, describe: ({ Identity: identity }) => `Defragment a copy of ${identity}` },
   columns: [

@@ -2,7 +2,6 @@
  * Remove-StorageGroup: takes an empty storage group out of the cluster: first out of the register, then out of what
  * every host lists. Its files stay.
  */
-
 import { z } from 'zod';
 import type { Method } from '../../../base/wire/method.ts';
 import { compose } from '../../../cluster/register/changes.ts';
@@ -22,11 +21,8 @@ export const removeStorageGroup = declareCommand({
   description:
     'Takes a storage group out of the cluster. It has no mailboxes and no distribution groups any more, and it is not the last one. Mailboxes that were removed from it cannot be brought back afterwards. It is mounted, so that this can be seen. A host that is down learns it when it is back; below format level 5 all hosts must answer. Its files stay in copies/ of each host; delete them by hand.',
   parameters: () => z.strictObject({ Identity: storageGroupIdentity, Force: force }),
-  positional: ['Identity'],
   permission: 'Server Administrator',
   change: { asks: true, describe: ({ Identity: identity }) => `Remove storage group ${identity}; its files stay` },
-  columns: [],
-  table: [],
   examples: [{ line: "Remove-StorageGroup 'Second Storage Group'", what: 'Removes one that is not needed any more.' }],
   handler: async (context, { Identity: identity }) => {
     const document = await context.register();
@@ -45,7 +41,6 @@ export const removeStorageGroup = declareCommand({
     }
     const name = leftOver ?? findStorageGroup(document, identity).name;
     await unlistStorageGroup(context, name);
-    return [];
   },
 });
 

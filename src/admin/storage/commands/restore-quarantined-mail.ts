@@ -23,7 +23,6 @@ export const restoreQuarantinedMail = declareCommand({
       `Bring back the mail of ${identity} in quarantine on ${server}`,
   },
   columns: [{ name: 'Folders', type: 'number', description: 'How many folders in quarantine are gone through.' }],
-  table: ['Folders'],
   examples: [
     {
       line: "Restore-QuarantinedMail 'mbx01\\First Storage Group' mbx01-node1",

@@ -5,7 +5,7 @@
  * host of the copy watches the lease itself, and refuses while it may hold.
  */
 import { z } from 'zod';
-import { isProblem, Problem } from '../../../base/problem.ts';
+import { isProblem, Problem, temporaryProblem } from '../../../base/problem.ts';
 import { hostOf, isOn } from '../../../cluster/copy-name.ts';
 import { estimateLoss } from '../../../cluster/decisions/estimate-loss.ts';
 import { mountObstacle } from '../../../cluster/decisions/mount.ts';
@@ -46,7 +46,6 @@ export const restoreStorageGroupCopy = declareCommand({
         .optional(),
       Force: flag('Accepts the loss, and does not ask.'),
     }),
-  positional: ['Identity'],
   permission: 'Server Administrator',
   change: {
     asks: true,
@@ -62,7 +61,6 @@ export const restoreStorageGroupCopy = declareCommand({
     { name: 'ActiveCopy', type: 'text', description: 'The host that owns it now.' },
     { name: 'Loss', type: 'text', description: 'What may have been lost.' },
   ],
-  table: ['Identity', 'ActiveCopy', 'Loss'],
   defaultFormat: 'List',
   examples: [
     {
@@ -170,9 +168,7 @@ function refuseWhileOwnerStarts(facts: ClusterFacts, group: StorageGroup, cannot
   const view = viewOf(facts, group.name, owner);
   if (mountObstacle({ copy: owner, group: group.record, server, view }) !== undefined) return;
   const next = `Wait until it serves. If you want another one all the same, name it with -StandbyMachine`;
-  throw new Problem('CopyActive', `${cannot}: ${owner} has everything and is about to serve. ${next}.`, {
-    temporary: true,
-  });
+  throw temporaryProblem('CopyActive', `${cannot}: ${owner} has everything and is about to serve. ${next}.`);
 }
 
 interface Wanted {

@@ -15,20 +15,16 @@ export const resumeStorageGroupCopy = declareCommand({
       Identity: storageGroupIdentity,
       StandbyMachine: name('The host of the copy; needed only where there are several passive ones.').optional(),
     }),
-  positional: ['Identity'],
   permission: 'Server Administrator',
   change: {
     asks: false,
     describe: ({ Identity: identity }) => `Resume replication to the passive copy of ${identity}`,
   },
-  columns: [],
-  table: [],
   examples: [
     { line: "Resume-StorageGroupCopy 'mbx01\\First Storage Group'", what: 'Lets the passive copy catch up again.' },
   ],
   handler: async (context, { Identity: identity, StandbyMachine: machine }) => {
     const { group, host } = choosePassiveCopy('resume', await context.register(), identity, machine);
     await askHostOrPeer(context, group, host, storageMethods.resume, { storageGroup: group.name, host });
-    return [];
   },
 });

@@ -27,11 +27,8 @@ export const setMailboxDatabase = declareCommand({
       Identity: storageGroupIdentity,
       ...settingParameters(defaults),
     }),
-  positional: ['Identity'],
   permission: 'Server Administrator',
   change: { asks: false, describe: ({ Identity: identity }) => `Set the limits of the mailboxes of ${identity}` },
-  columns: [],
-  table: [],
   examples: [
     {
       line: "Set-MailboxDatabase 'mbx01\\First Storage Group' -ProhibitSendReceiveQuota 2GB -DeletedItemRetention 30",
@@ -41,6 +38,5 @@ export const setMailboxDatabase = declareCommand({
   handler: async (context, { Identity: identity, ...given }) => {
     const group = findStorageGroup(await context.register(), identity);
     await setLimits(context, group, { address: null, limits: givenSettings(defaults, given) });
-    return [];
   },
 });

@@ -27,8 +27,6 @@ export const setStorageGroupCopy = declareCommand({
   positional: ['Identity', 'StandbyMachine'],
   permission: 'Server Administrator',
   change: { asks: false, describe: ({ Identity: identity }) => `Change what a copy of ${identity} does` },
-  columns: [],
-  table: [],
   examples: [
     {
       line: "Set-StorageGroupCopy 'First Storage Group' -AutomaticActivation:true",
@@ -45,7 +43,6 @@ export const setStorageGroupCopy = declareCommand({
     const copy = chosen(Object.keys(record.traits ?? {}), parameters.StandbyMachine, cannot);
     const traits = nextTraits(traitsOf(record, copy), parameters, cannot);
     await context.changeRegister((document) => setTraits(document, storageGroup, copy, traits));
-    return [];
   },
 });
 

@@ -1,6 +1,6 @@
 /** Set-StorageGroup: its name, when a change of it counts as done, and when its log files go. */
 import { z } from 'zod';
-import { Problem } from '../../../base/problem.ts';
+import { Problem, temporaryProblem } from '../../../base/problem.ts';
 import { compose } from '../../../cluster/register/changes.ts';
 import {
   renameStorageGroup,
@@ -41,7 +41,6 @@ export const setStorageGroup = declareCommand({
       DetachCommand: detachCommand.optional(),
       Force: force,
     }),
-  positional: ['Identity'],
   permission: 'Server Administrator',
   change: {
     asks: true,
@@ -60,8 +59,6 @@ export const setStorageGroup = declareCommand({
       return `Set ${identity}: ${parts.join(', ')}`;
     },
   },
-  columns: [],
-  table: [],
   examples: [
     {
       line: "Set-StorageGroup 'mbx01\\First Storage Group' -ReplicationMode sync-strict",
@@ -114,16 +111,12 @@ export const setStorageGroup = declareCommand({
         `${namesake.identity} has this name, or was made with it. Choose another one`,
       );
     if (isRefused) {
-      throw new Problem(
+      throw temporaryProblem(
         'NotActive',
         `${cannot}: no host owns it now, and async needs one. Try again when it is served.`,
-        {
-          temporary: true,
-        },
       );
     }
     if (mode !== undefined && mode !== group.record.mode) await untilServed(context, [group.name], before);
-    return [];
   },
 });
 

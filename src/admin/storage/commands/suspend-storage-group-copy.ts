@@ -20,14 +20,11 @@ export const suspendStorageGroupCopy = declareCommand({
       StandbyMachine: name('The host of the copy; needed only where there are several passive ones.').optional(),
       Force: force,
     }),
-  positional: ['Identity'],
   permission: 'Server Administrator',
   change: {
     asks: true,
     describe: ({ Identity: identity }) => `Suspend replication to the passive copy of ${identity}`,
   },
-  columns: [],
-  table: [],
   examples: [
     {
       line: "Suspend-StorageGroupCopy 'mbx01\\First Storage Group' -SuspendComment 'new disk'",
@@ -41,6 +38,5 @@ export const suspendStorageGroupCopy = declareCommand({
       host,
       comment: text,
     });
-    return [];
   },
 });

@@ -1,6 +1,6 @@
 /** Test-StorageGroupCopy: proves that the copies of a storage group hold the same, or says where they do not. */
 import { z } from 'zod';
-import { Problem } from '../../../base/problem.ts';
+import { temporaryProblem } from '../../../base/problem.ts';
 import { declareCommand } from '../../command.ts';
 import { storageMethods } from '../../host-methods.ts';
 import { formatPosition, selectStorageGroups } from '../../objects.ts';
@@ -12,7 +12,6 @@ export const testStorageGroupCopy = declareCommand({
   description:
     'Compares what the active copy and each other copy hold at the same position of the log: one digest over everything and one for each folder. While mail comes in, the copies may stand at different positions when they are asked; then nothing is said (NotComparable), and trying again helps. The copies compare themselves within a minute or two when nothing changes any more; Test-ReplicationHealth shows what came of it.',
   parameters: () => z.strictObject({ Identity: storageGroupIdentity.optional() }),
-  positional: ['Identity'],
   permission: 'View-Only Administrator',
   columns: [
     { name: 'Identity', type: 'text', description: 'The storage group, as server\\name.' },
@@ -33,9 +32,7 @@ export const testStorageGroupCopy = declareCommand({
     const groups = selectStorageGroups(await context.register(), { identity, server: undefined });
     const rows = groups.map(async ({ identity: group, name, record }) => {
       if (record.active === null) {
-        throw new Problem('NotActive', `Cannot compare the copies of ${group}: none of them is active.`, {
-          temporary: true,
-        });
+        throw temporaryProblem('NotActive', `Cannot compare the copies of ${group}: none of them is active.`);
       }
       const active = record.active;
       const comparisons = await context.askHost(active, storageMethods.compare, { storageGroup: name });

@@ -15,11 +15,8 @@ export const updateContentIndex = declareCommand({
       Identity: storageGroupIdentity,
       Server: name('The host of the copy; the active one unless it is given.').optional(),
     }),
-  positional: ['Identity'],
   permission: 'Server Administrator',
   change: { asks: false, describe: ({ Identity: identity }) => `Build the content index of ${identity} again` },
-  columns: [],
-  table: [],
   examples: [
     { line: "Update-ContentIndex 'mbx01\\First Storage Group'", what: 'Builds the index of the active copy again.' },
   ],
@@ -27,6 +24,5 @@ export const updateContentIndex = declareCommand({
     const group = findStorageGroup(await context.register(), identity);
     const host = copyHost(group, server, 'update the content index of');
     await context.askHost(host, storageMethods.rebuildIndex, { storageGroup: group.name });
-    return [];
   },
 });

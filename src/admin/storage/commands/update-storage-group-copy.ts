@@ -20,11 +20,8 @@ export const updateStorageGroupCopy = declareCommand({
       DataHostNames: dataHostNames,
       Force: force,
     }),
-  positional: ['Identity'],
   permission: 'Server Administrator',
   change: { asks: true, describe: ({ Identity: identity }) => `Seed the passive copy of ${identity}` },
-  columns: [],
-  table: [],
   examples: [
     {
       line: "Update-StorageGroupCopy 'mbx01\\First Storage Group' -DeleteExistingFiles",
@@ -44,6 +41,5 @@ export const updateStorageGroupCopy = declareCommand({
     const { DeleteExistingFiles: deleteExistingFiles, ManualResume: manualResume } = parameters;
     const copy = choosePassiveCopy('seed', await context.register(), identity, machine);
     await orderSeed(context, copy, { ...parameters, deleteExistingFiles, manualResume });
-    return [];
   },
 });

@@ -23,7 +23,6 @@ export const testReplicationHealth = declareCommand({
     { name: 'Result', type: 'text', description: 'Passed or *FAILED*.' },
     { name: 'Error', type: 'text', description: 'What is wrong.' },
   ],
-  table: ['Server', 'Check', 'Result', 'Error'],
   examples: [
     { line: 'Test-ReplicationHealth', what: 'Shows whether the cluster could stand a failure now.' },
     { line: 'Test-ReplicationHealth -Quiet', what: 'For a script: it says nothing as long as all is well.' },

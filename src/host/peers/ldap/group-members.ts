@@ -4,7 +4,7 @@
  * cannot be read, the whole group fails: nobody could say who is missing.
  */
 import type { Entry, Filter } from 'ldapts';
-import { isProblem, Problem } from '../../../base/problem.ts';
+import { isProblem, type Problem, temporaryProblem } from '../../../base/problem.ts';
 import type { FoundGroup, LeftOut, Person } from '../../../directory/people-directory.ts';
 import { canonicalAddress } from '../../../mail/address.ts';
 import {
@@ -166,15 +166,12 @@ function slices<T>(all: readonly T[], size: number): readonly (readonly T[])[] {
 }
 
 function unreadable(dn: string, why: string): Problem {
-  return new Problem('EntryUnreadable', `Cannot read the members of ${dn}: ${why}. Correct it in the directory.`, {
-    temporary: true,
-  });
+  return temporaryProblem('EntryUnreadable', `Cannot read the members of ${dn}: ${why}. Correct it in the directory.`);
 }
 
 function tooLarge(dn: string): Problem {
-  return new Problem(
+  return temporaryProblem(
     'GroupTooLarge',
     `Cannot give mail to everybody in ${dn}: there are more than ${ldapLimits.maxGroupPeople} people. Divide the group.`,
-    { temporary: true },
   );
 }

@@ -7,7 +7,7 @@
 import net from 'node:net';
 import tls from 'node:tls';
 import { Client, type Entry, type Filter, ResultCodeError, type SearchOptions } from 'ldapts';
-import { isProblem, messageOf, Problem } from '../../../base/problem.ts';
+import { isProblem, messageOf, Problem, temporaryProblem } from '../../../base/problem.ts';
 import type { PeopleSettings } from '../../../copy-api/settings-methods.ts';
 import { GUID_ATTRIBUTE } from './ldap-entries.ts';
 import type { LdapLimits } from './limits.ts';
@@ -77,10 +77,9 @@ export class LdapConnection {
       throw isProblem(error, 'EntryUnreadable') ? this.#away((error as Problem).cause) : error;
     });
     if (!isRight)
-      throw new Problem(
+      throw temporaryProblem(
         'DirectoryAway',
         `Cannot look people up at ${this.#url.host}: it refuses ${user} with this password. Correct them with Set-LdapDirectory.`,
-        { temporary: true },
       );
   }
 

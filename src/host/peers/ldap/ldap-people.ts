@@ -5,7 +5,7 @@
 import { AndFilter, type Entry, type Filter, FilterParser, PresenceFilter } from 'ldapts';
 import { assert } from '../../../base/assert.ts';
 import type { Clock } from '../../../base/clock.ts';
-import { isProblem, messageOf, Problem } from '../../../base/problem.ts';
+import { isProblem, messageOf, Problem, temporaryProblem } from '../../../base/problem.ts';
 import type { PeopleSettings } from '../../../copy-api/settings-methods.ts';
 import type {
   AddressOwner,
@@ -94,10 +94,9 @@ export class LdapPeople implements PeopleDirectory {
     } as const;
     const found = await this.#ask((connection) => connection.search(question));
     if (found.length > 0) return;
-    throw new Problem(
+    throw temporaryProblem(
       'DirectoryAway',
       `Cannot find anybody in the directory: it shows nothing at ${baseDn}. Correct -BaseDN or -User with Set-LdapDirectory.`,
-      { temporary: true },
     );
   }
 
@@ -140,10 +139,9 @@ export class LdapPeople implements PeopleDirectory {
     const entries = await this.#ask((connection) => connection.search({ ...question, maxEntries: TWO }));
     const [found, other] = entries.filter((entry) => has(entry, name));
     if (other === undefined) return found;
-    throw new Problem(
+    throw temporaryProblem(
       'DirectoryAmbiguous',
       `Cannot say who ${name} is: ${found?.dn} and ${other.dn} both have the name. Take it from one of them.`,
-      { temporary: true },
     );
   }
 
@@ -213,9 +211,8 @@ async function openConnection(settings: PeopleSettings, server: string, limits: 
 }
 
 function away(): Problem {
-  return new Problem(
+  return temporaryProblem(
     'DirectoryAway',
     `Cannot ask the directory: none of its servers has answered. They are asked again after ${ldapLimits.pauseMs / 1_000} seconds.`,
-    { temporary: true },
   );
 }

@@ -4,7 +4,7 @@
  */
 import type { Cancel, Clock } from '../../../base/clock.ts';
 import type { Logger } from '../../../base/logger.ts';
-import { isProblem, messageOf, Problem } from '../../../base/problem.ts';
+import { isProblem, messageOf, temporaryProblem } from '../../../base/problem.ts';
 import type { CopyFinder } from '../../../copy-api/copy-finder.ts';
 import { directoryLimits } from '../../../copy-api/limits.ts';
 import type { PeopleSettings } from '../../../copy-api/settings-methods.ts';
@@ -119,7 +119,7 @@ export class OrganisationPeople implements PeopleDirectory {
     this.#bindAtMs = Number.POSITIVE_INFINITY;
     const ownerOf = (address: string): Promise<AddressOwner | undefined> => {
       if (this.#current?.people === remembered) return remembered.ownerOf(address);
-      throw new Problem('DirectoryAway', 'Cannot ask the directory: its settings have changed.', { temporary: true });
+      throw temporaryProblem('DirectoryAway', 'Cannot ask the directory: its settings have changed.');
     };
     const people = {
       ownerOf,

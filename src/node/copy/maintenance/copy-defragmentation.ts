@@ -2,7 +2,7 @@
 import type { Clock } from '../../../base/clock.ts';
 import { sleep } from '../../../base/clock.ts';
 import type { Logger } from '../../../base/logger.ts';
-import { Problem } from '../../../base/problem.ts';
+import { Problem, temporaryProblem } from '../../../base/problem.ts';
 import { FileSystemDisk } from '../../../host/disk/disk.ts';
 import {
   defragmentOnline,
@@ -50,9 +50,10 @@ export class CopyDefragmentation {
   async run(onProgress: (line: string) => void): Promise<OnlineDefragmentation> {
     const { storageGroup, clock, logger } = this.#options;
     if (this.#progress !== null) {
-      throw new Problem('AlreadyRunning', `Cannot defragment ${storageGroup}: that is being done, ${this.#progress}.`, {
-        temporary: true,
-      });
+      throw temporaryProblem(
+        'AlreadyRunning',
+        `Cannot defragment ${storageGroup}: that is being done, ${this.#progress}.`,
+      );
     }
     const tell = (line: string): void => {
       this.#progress = line;

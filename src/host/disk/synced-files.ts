@@ -1,0 +1,40 @@
+/** Small files that must outlive a loss of power. What ends in `OnPool` is for a folder that may be on a slow share. */
+import { closeSync, fsyncSync, openSync, renameSync, writeFileSync } from 'node:fs';
+import { open } from 'node:fs/promises';
+import { dirname } from 'node:path';
+
+const OWNER_ONLY = 0o600;
+
+/** A file's bytes, or the names in a folder. */
+export function syncPath(path: string): void {
+  const descriptor = openSync(path, 'r');
+  try {
+    fsyncSync(descriptor);
+  } finally {
+    closeSync(descriptor);
+  }
+}
+
+export async function syncPathOnPool(path: string, flags = 'r'): Promise<void> {
+  const handle = await open(path, flags);
+  await handle.sync().finally(() => handle.close());
+}
+
+/** Whole or not at all: written beside, synced, renamed, and the folder synced. */
+export function replaceFile(path: string, text: string | Uint8Array, mode = OWNER_ONLY): void {
+  const beside = `${path}.new`;
+  writeFileSync(beside, text, { mode, flush: true });
+  renameSync(beside, path);
+  syncPath(dirname(path));
+}
+
+/** Its name is not durable yet. */
+export async function writeSyncedOnPool(path: string, bytes: Buffer, flags = 'w', mode = OWNER_ONLY): Promise<void> {
+  const file = await open(path, flags, mode);
+  try {
+    await file.writeFile(bytes);
+    await file.sync();
+  } finally {
+    await file.close();
+  }
+}
