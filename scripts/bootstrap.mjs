@@ -143,8 +143,13 @@ function isExecutable(path) {
   }
 }
 
-/** The versions of `binary`, after the one library that slim systems lack has been brought. @param {string} binary */
-function startedVersions(binary) {
+/**
+ * The versions of `binary`. Slim systems lack one library, which is installed for serving only: tests change nothing
+ * outside the checkout.
+ * @param {string} binary
+ * @param {{ production: boolean }} options
+ */
+function startedVersions(binary, { production }) {
   const versions = versionsOf(binary);
   if (!('failure' in versions)) return versions;
   if (!versions.failure.includes('libatomic.so.1')) {
@@ -152,19 +157,22 @@ function startedVersions(binary) {
       `Cannot start ${binary}: ${versions.failure.split('\n')[0]}. Remove node_modules and try again.`,
     );
   }
-  const again = canUseApt() && aptInstall(['libatomic1']) ? versionsOf(binary) : versions;
+  const again = production && canUseApt() && aptInstall(['libatomic1']) ? versionsOf(binary) : versions;
   if (!('failure' in again)) return again;
   throw new Impossible(
     'Cannot start Node: the library libatomic.so.1 is missing. Install the package libatomic1 (Fedora: libatomic), then try again.',
   );
 }
 
-/** The Node to use: the one that the project brings, or, in its absence, the one that runs this if it is new enough. */
-function findRuntime() {
+/**
+ * The Node to use: the one that the project brings, or, in its absence, the one that runs this if it is new enough.
+ * @param {{ production: boolean }} options
+ */
+function findRuntime(options) {
   const own = join(binaries, 'node');
   const usesOwn = isExecutable(own);
   const { node, sqlite } = usesOwn
-    ? startedVersions(own)
+    ? startedVersions(own, options)
     : { node: process.versions.node, sqlite: process.versions['sqlite'] ?? '0' };
   if (atLeast(node, nodeFloor) && atLeast(sqlite, sqliteFloor)) return usesOwn ? own : process.execPath;
   const cause = usesOwn
@@ -181,7 +189,7 @@ function prepare(options) {
   const own = join(binaries, 'node');
   const lock = readFileSync(join(root, 'package-lock.json'), 'utf8');
   if (existsSync(ready) && isExecutable(own) && readFileSync(ready, 'utf8') === lock) return own;
-  const runtime = findRuntime();
+  const runtime = findRuntime(options);
   try {
     mkdirSync(state, { recursive: true });
     writeFileSync(ready, lock);

@@ -45,6 +45,7 @@ const peers: readonly Peer[] = [
   { command: 'dovecot', debianPackages: ['dovecot-imapd', 'dovecot-lmtpd'] },
   { command: 'promtool', debianPackages: ['prometheus'] },
   { command: 'rspamd', debianPackages: ['rspamd'] },
+  { command: 'redis-server', debianPackages: ['redis-server'] },
   { command: 'clamd', debianPackages: ['clamav-daemon'] },
   { command: 'dkimverify', debianPackages: ['python3-dkim', 'python3-nacl'] },
   { command: 'zsh', debianPackages: ['zsh'] },

@@ -176,7 +176,7 @@ export const descriptionMethods = {
     answer: v.object({ acceptedDomains: texts, listsNetworks: truth, faults: texts }),
   }),
   learnHosts: defineMethod('learn-hosts', { ...order, level: 6 }),
-  /** From the register. Its front ends go by them when it answers. */
+  /** From the register. Its processes go by them when it answers. */
   learnSettings: defineMethod('learn-settings', { ...report, timeoutMs: 3_000, level: 7 }),
   /** Before a front end says that there is nobody of some name, or that a domain is not ours. */
   mailScope: defineMethod('mail-scope', {

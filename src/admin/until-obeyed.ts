@@ -49,9 +49,9 @@ export async function untilServed(
   for (const state of await untilSettled(context, names, look)) context.reportProgress(`Warning: ${state}. ${NEXT}`);
 }
 
-/** After a change of settings: the front ends go by them. A host that does not say so learns them by itself. */
+/** After a change of settings: front ends and copies go by them. A host that does not say so learns them by itself. */
 export async function untilSettingsHold(context: AdminContext): Promise<void> {
-  const hosts = context.configuration.hosts.filter(({ roles }) => roles.includes('hub') || roles.includes('access'));
+  const hosts = context.configuration.hosts.filter(({ roles }) => roles.some((role) => role !== 'witness'));
   const tell = async ({ name }: ConfiguredHost): Promise<void> => {
     try {
       await context.askHost(name, descriptionMethods.learnSettings, undefined);

@@ -7,8 +7,8 @@ import { ByteReader, ByteWriter } from './bytes.ts';
 import { Problem } from './problem.ts';
 
 export interface Layout<T> {
-  write(writer: ByteWriter, value: T): unknown;
-  read(reader: ByteReader): T;
+  write(this: void, writer: ByteWriter, value: T): unknown;
+  read(this: void, reader: ByteReader): T;
 }
 
 export type ValueOf<L> = L extends { read(reader: ByteReader): infer T } ? T : never;

@@ -1,7 +1,7 @@
 /**
- * The two ends below every binary layout (binary.ts). Little-endian fixed numbers, LEB128 `varint`s up to 2^53-1, and byte runs
- * and strings with a varint length in front. The reader checks every length before it touches a byte, so a hostile or
- * damaged payload ends in a `Problem('Malformed')`, never in a crash or a huge allocation.
+ * The two ends below every binary layout (binary.ts). Little-endian fixed numbers, LEB128 `varint`s up to 2^53-1, and
+ * byte runs and strings with a varint length in front. The reader checks every length before it touches a byte, so a
+ * hostile or damaged payload ends in a `Problem('Malformed')`, never in a crash or a huge allocation.
  */
 import { assert, assertUnsigned } from './assert.ts';
 import { Problem } from './problem.ts';

@@ -35,8 +35,8 @@ import { CopyMaintenance } from '../node/copy/maintenance/copy-maintenance.ts';
 import { folderMissing, storageMissing } from '../node/copy/missing-folder.ts';
 import { ThreadSearchReader } from '../node/copy/search-reader.ts';
 import { endOnInternalError } from '../node/roles/lifeline.ts';
+import { notedSettings, rereadSettings } from '../node/roles/register-notes.ts';
 import { openSetting } from '../node/roles/sealed-setting.ts';
-import { notedSettings } from '../node/roles/settings-note.ts';
 import { takeFolder } from '../node/roles/sole-process.ts';
 import { belongsTo, gateBy } from '../node/service/host-callers.ts';
 import { defaultTransportSettings } from '../settings/transport-settings.ts';
@@ -62,6 +62,7 @@ async function serveCopy(args: CopyArguments): Promise<void> {
     onClose: (reason) => stop(`the cluster service is gone: ${reason}`),
     onInternalError: (method, error) =>
       logger.error({ method, reason: messageOf(error) }, 'a step asked by the cluster service failed'),
+    rereadSettings,
     onHostsChanged: (latest) => adoptHosts(config, latest, network),
     onNetworkLost: (peer, name) => network.closeOver(peer, name, `${name} is lost`),
     onNetworkBack: (peer, name) => network.returnTo(peer, name),

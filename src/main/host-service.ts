@@ -14,7 +14,7 @@ import { Rpc, type RpcHandler } from '../base/wire/rpc.ts';
 import type { AddressPort } from '../cluster/addresses/address-keeper.ts';
 import { ClusterService } from '../cluster/cluster-service.ts';
 import { forgetOldRecords } from '../cluster/joining/join-records.ts';
-import { formatLevelOf, formatRange } from '../cluster/register/format-level.ts';
+import { formatRange } from '../cluster/register/format-level.ts';
 import type { Register } from '../cluster/register/register.ts';
 import type { RegisterDocument } from '../cluster/register/register-document.ts';
 import { RegisterNews } from '../cluster/register/register-news.ts';
@@ -39,10 +39,8 @@ import { JoinListener } from '../node/joining/join-listener.ts';
 import { AdminService, type AdminServiceOptions } from '../node/orders/admin-service.ts';
 import { MailboxImports } from '../node/orders/import-orders.ts';
 import { MailboxRestores } from '../node/orders/restore-orders.ts';
-import { noteAdministrators } from '../node/roles/administrators-note.ts';
 import { endOnInternalError } from '../node/roles/lifeline.ts';
-import { notePostmaster } from '../node/roles/postmaster-note.ts';
-import { noteSettings } from '../node/roles/settings-note.ts';
+import { RegisterNotes } from '../node/roles/register-notes.ts';
 import { CopyMoves } from '../node/service/copy-moves.ts';
 import { HostAddresses } from '../node/service/host-addresses.ts';
 import { belongsTo, gateBy, takesCommands } from '../node/service/host-callers.ts';
@@ -105,13 +103,8 @@ interface HostParts {
   readonly fail: (reason: string) => never;
 }
 
-/** What the processes of this host need of the register, and do not read there. Old tokens go from it. */
-function noteSeen(dataFolder: string, document: RegisterDocument, register: Register): void {
-  notePostmaster(hostFiles.postmaster(dataFolder), document);
-  noteSettings(hostFiles.transport(dataFolder), document.transport);
-  noteSettings(hostFiles.formatLevel(dataFolder), { level: formatLevelOf(document) });
-  noteSettings(hostFiles.imap(dataFolder), document.imap);
-  noteAdministrators(hostFiles.administrators(dataFolder), document);
+/** Old tokens go from the register. */
+function forgetOldTokens(document: RegisterDocument, register: Register): void {
   const nowMs = machineClock.wallMs();
   if (forgetOldRecords(document, nowMs) === undefined) return;
   void register.change((current) => current && forgetOldRecords(current, nowMs), { timeoutMs: FORGET_TIMEOUT_MS });
@@ -134,8 +127,7 @@ function openHost(parts: HostParts): { start(): Promise<void>; stop(): Promise<v
     tellNews(document);
     if (document !== undefined) void admin.organisation.seen(document);
   };
-  const onNowEvicted = (): void => hostList.evictedByRegister();
-  const ways = { onEvicted: onNowEvicted, onPeeked, addresses: () => addresses };
+  const ways = { onEvicted: () => hostList.evictedByRegister(), onPeeked, addresses: () => addresses };
   const cluster = openClusterService(parts, register, ways);
   const copies = new HostCopies({ config, dataFolder, cluster, clock: machineClock, logger });
   onLost.push((peer, name) => copies.networkLost(peer, name));
@@ -155,14 +147,15 @@ function openHost(parts: HostParts): { start(): Promise<void>; stop(): Promise<v
   const asked = { roles: frontEnds.processes, addressFault: () => addresses.fault, configFaults };
   const conditions = new HostConditions({ config, dataFolder, links, ...asked, clock: machineClock });
   const common = { config, dataFolder, register, cluster, copies, links, network, networks, hostList, conditions };
+  const notes = new RegisterNotes(dataFolder, machineClock, logger);
   const onSeen = (document: RegisterDocument): void => {
     onPeeked(document);
     frontEnds.seen(document);
     void orders.copyMoves.look(document);
-    noteSeen(dataFolder, document, register);
+    notes.seen(document);
+    forgetOldTokens(document, register);
   };
-  const keys = new HostKeys({ ...common, identity: parts.identity, logger });
-  const orders = { ...mailboxOrders(common), copyMoves: openCopyMoves(parts, copies, () => admin) };
+  const orders = { ...mailboxOrders(common), notes, copyMoves: openCopyMoves(parts, copies, () => admin) };
   const admin = new AdminService({ ...common, ...orders, frontEnds, onChanged: onSeen, clock: machineClock, logger });
   const edited = openEdited(parts, hostList, admin);
   const stopListening = listenForQuestions(parts, admin, { network, local });
@@ -178,7 +171,8 @@ function openHost(parts: HostParts): { start(): Promise<void>; stop(): Promise<v
         watches.push(watchHostReach({ config, cluster, copies, links, clock: machineClock, logger }));
       }
       frontEnds.start();
-      watches.push(watchHostList({ ...common, keys, clock: machineClock, logger, onSeen }, () => frontEnds.onLooked()));
+      const watched = { ...common, keys: new HostKeys({ ...common, ...parts }), clock: machineClock, logger, onSeen };
+      watches.push(watchHostList(watched, () => void notes.written.then(() => frontEnds.onLooked())));
       if (takesCommands(config)) watches.push(edited.watch());
     },
     stop: async () => {

@@ -28,9 +28,8 @@ import { machineClock, machineRandom } from '../host/process/machine.ts';
 import { readDerivedKey } from '../node/roles/heartbeat-key.ts';
 import { HubQueues, type QueueLog } from '../node/roles/hub-queues.ts';
 import { endWithService } from '../node/roles/lifeline.ts';
-import { readPostmaster } from '../node/roles/postmaster-note.ts';
 import { QueueScrub } from '../node/roles/queue-scrub.ts';
-import { notedSettings } from '../node/roles/settings-note.ts';
+import { notedSettings, readPostmaster } from '../node/roles/register-notes.ts';
 import { takeFolder } from '../node/roles/sole-process.ts';
 import { gateBy } from '../node/service/host-callers.ts';
 import {

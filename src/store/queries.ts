@@ -2,7 +2,6 @@
  * What is asked of the database, as kept statements: the read side of MailStore, and what planning and applying need
  * to know. Rows come as arrays, are checked against their checksums, and are named here once.
  */
-import type { StatementSync } from 'node:sqlite';
 import { present } from '../base/assert.ts';
 import type { Problem } from '../base/problem.ts';
 import { addressKeys } from '../mail/address.ts';
@@ -10,7 +9,7 @@ import { FLAG_DELETED } from '../mail/flags.ts';
 import { isAscii } from '../mail/mailbox-name.ts';
 import { BodyBlock } from './bodies/body-block.ts';
 import { Contents, nextBodyId, type StoredBody } from './bodies/contents.ts';
-import type { Database, Tally } from './database/database.ts';
+import type { Database, Prepared, Tally } from './database/database.ts';
 import { type CheckedRows, type Column, isWhole, nameOfRow, type Row, wholeRow } from './database/row-sum.ts';
 import { SettingRows } from './keeping/setting-rows.ts';
 import type { Folder, Mailbox, MessageRow, SpecialUse } from './mail-store.ts';
@@ -42,6 +41,39 @@ export interface KnownDeliveryId {
   readonly acceptedMs: number;
 }
 
+const BODY_WITH_LENGTH = wholeRow('body').replace('body.structure', 'length(body.structure)');
+
+const SQL = {
+  mailboxes: `SELECT ${MAILBOX} FROM mailbox ORDER BY address_key`,
+  mailboxById: `SELECT ${MAILBOX} FROM mailbox WHERE id = ?`,
+  mailboxByKey: `SELECT ${MAILBOX} FROM mailbox WHERE address_key = ?`,
+  mailboxByGuid: `SELECT ${MAILBOX} FROM mailbox WHERE guid = ?`,
+  folders: `SELECT ${FOLDER} FROM folder f WHERE f.mailbox = ? ORDER BY f.name`,
+  folderById: `SELECT ${FOLDER} FROM folder f WHERE f.id = ?`,
+  folderByName: `SELECT ${FOLDER} FROM folder f WHERE f.mailbox = ? AND f.name = ?`,
+  folderNames: 'SELECT json_group_array(name) FROM folder WHERE mailbox = ?',
+  subscriptions: `SELECT ${wholeRow('subscription')} FROM subscription WHERE mailbox = ? ORDER BY name`,
+  uids: uidList('folder = ?'),
+  uidsBetween: uidList('folder = ? AND uid BETWEEN ? AND ?'),
+  deletedUids: uidList('folder = ? AND flags & 8 AND uid > ?', 'LIMIT +?'),
+  deletedSum: 'SELECT count(*), cast(total(size_bytes) AS INTEGER) FROM message WHERE folder = ? AND flags & 8',
+  firstUids: uidList('folder = ?', 'LIMIT +?'),
+  sizeBetween: 'SELECT cast(total(size_bytes) AS INTEGER) FROM message WHERE folder = ? AND uid BETWEEN ? AND ?',
+  keywords: 'SELECT DISTINCT keywords FROM message WHERE folder = ? AND keywords IS NOT NULL',
+  message: `SELECT ${MESSAGE} FROM message WHERE folder = ? AND uid = ?`,
+  messages: `SELECT ${MESSAGE} FROM message WHERE folder = ? AND uid BETWEEN ? AND ? ORDER BY uid LIMIT +?`,
+  changedMessages: `SELECT ${MESSAGE} FROM message WHERE folder = ? AND uid > ? AND (modseq > ? OR uid >= ?) ORDER BY uid LIMIT +?`,
+  body: `SELECT ${wholeRow('body')} FROM body WHERE id = ?`,
+  bodiesBetween: `SELECT json_group_array(json_array(${BODY_WITH_LENGTH})), CAST(group_concat(structure, '') AS BLOB) FROM body
+        WHERE id BETWEEN ? AND ? AND length(structure) <= ?`,
+  delivery: `SELECT ${wholeRow('delivery')} FROM delivery WHERE id = ?`,
+  deliveriesTo: `SELECT ${wholeRow('delivery')} FROM delivery
+        WHERE accepted_ms > ? AND accepted_ms <= ? AND instr(mailboxes, ?) > 0 ORDER BY accepted_ms`,
+  newestAcceptedMs: 'SELECT max(accepted_ms) FROM delivery',
+  bodiesOfSize: 'SELECT body FROM message WHERE folder = ? AND size_bytes = ?',
+  emptyPacks: 'SELECT id FROM pack WHERE live_bodies = 0 AND id < ? AND id NOT IN (?, ?) ORDER BY id',
+};
+
 export class Queries {
   readonly accounts: AccountRows;
   readonly settings: SettingRows;
@@ -52,35 +84,9 @@ export class Queries {
   readonly #presentRows: () => PresentRows;
   readonly identities: IdentityRows;
   readonly #rows: CheckedRows;
-  readonly #mailboxes: StatementSync;
-  readonly #mailboxById: StatementSync;
-  readonly #mailboxByKey: StatementSync;
-  readonly #mailboxByGuid: StatementSync;
-  readonly #folders: StatementSync;
-  readonly #folderById: StatementSync;
-  readonly #folderByName: StatementSync;
-  readonly #folderNames: StatementSync;
-  readonly #subscriptions: StatementSync;
-  readonly #uids: StatementSync;
-  readonly #uidsBetween: StatementSync;
-  readonly #deletedUids: StatementSync;
-  readonly #firstUids: StatementSync;
-  readonly #deletedSum: StatementSync;
-  readonly #sizeBetween: StatementSync;
-  readonly #keywords: StatementSync;
-  readonly #message: StatementSync;
-  readonly #messages: StatementSync;
-  readonly #changedMessages: StatementSync;
-  readonly #body: StatementSync;
-  readonly #bodiesBetween: StatementSync;
-  readonly #delivery: StatementSync;
-  readonly #newestAcceptedMs: StatementSync;
-  readonly #deliveriesTo: StatementSync;
-  readonly #bodiesOfSize: StatementSync;
-  readonly #emptyPacks: StatementSync;
+  readonly #sql: Prepared<typeof SQL>;
 
   constructor(database: Database) {
-    const prepare = (sql: string) => database.prepare(sql);
     this.#database = database;
     this.accounts = new AccountRows(database);
     this.settings = new SettingRows(database);
@@ -89,49 +95,7 @@ export class Queries {
     this.#rows = database.rows;
     this.#presentRows = presentRows(database);
     this.identities = new IdentityRows(database);
-    this.#mailboxes = prepare(`SELECT ${MAILBOX} FROM mailbox ORDER BY address_key`);
-    this.#mailboxById = prepare(`SELECT ${MAILBOX} FROM mailbox WHERE id = ?`);
-    this.#mailboxByKey = prepare(`SELECT ${MAILBOX} FROM mailbox WHERE address_key = ?`);
-    this.#mailboxByGuid = prepare(`SELECT ${MAILBOX} FROM mailbox WHERE guid = ?`);
-    this.#folders = prepare(`SELECT ${FOLDER} FROM folder f WHERE f.mailbox = ? ORDER BY f.name`);
-    this.#folderById = prepare(`SELECT ${FOLDER} FROM folder f WHERE f.id = ?`);
-    this.#folderByName = prepare(`SELECT ${FOLDER} FROM folder f WHERE f.mailbox = ? AND f.name = ?`);
-    this.#folderNames = prepare('SELECT json_group_array(name) FROM folder WHERE mailbox = ?');
-    this.#subscriptions = prepare(
-      `SELECT ${wholeRow('subscription')} FROM subscription WHERE mailbox = ? ORDER BY name`,
-    );
-    this.#uids = prepare(uidList('folder = ?'));
-    this.#uidsBetween = prepare(uidList('folder = ? AND uid BETWEEN ? AND ?'));
-    this.#deletedUids = prepare(uidList('folder = ? AND flags & 8 AND uid > ?', 'LIMIT +?'));
-    this.#deletedSum = prepare(
-      'SELECT count(*), cast(total(size_bytes) AS INTEGER) FROM message WHERE folder = ? AND flags & 8',
-    );
-    this.#firstUids = prepare(uidList('folder = ?', 'LIMIT +?'));
-    this.#sizeBetween = prepare(
-      'SELECT cast(total(size_bytes) AS INTEGER) FROM message WHERE folder = ? AND uid BETWEEN ? AND ?',
-    );
-    this.#keywords = prepare('SELECT DISTINCT keywords FROM message WHERE folder = ? AND keywords IS NOT NULL');
-    this.#message = prepare(`SELECT ${MESSAGE} FROM message WHERE folder = ? AND uid = ?`);
-    this.#messages = prepare(
-      `SELECT ${MESSAGE} FROM message WHERE folder = ? AND uid BETWEEN ? AND ? ORDER BY uid LIMIT +?`,
-    );
-    this.#changedMessages = prepare(
-      `SELECT ${MESSAGE} FROM message WHERE folder = ? AND uid > ? AND (modseq > ? OR uid >= ?) ORDER BY uid LIMIT +?`,
-    );
-    this.#body = prepare(`SELECT ${wholeRow('body')} FROM body WHERE id = ?`);
-    const columns = wholeRow('body').replace('body.structure', 'length(body.structure)');
-    this.#bodiesBetween = prepare(
-      `SELECT json_group_array(json_array(${columns})), CAST(group_concat(structure, '') AS BLOB) FROM body
-        WHERE id BETWEEN ? AND ? AND length(structure) <= ?`,
-    );
-    this.#delivery = prepare(`SELECT ${wholeRow('delivery')} FROM delivery WHERE id = ?`);
-    this.#deliveriesTo = prepare(
-      `SELECT ${wholeRow('delivery')} FROM delivery
-        WHERE accepted_ms > ? AND accepted_ms <= ? AND instr(mailboxes, ?) > 0 ORDER BY accepted_ms`,
-    );
-    this.#newestAcceptedMs = prepare('SELECT max(accepted_ms) FROM delivery');
-    this.#bodiesOfSize = prepare('SELECT body FROM message WHERE folder = ? AND size_bytes = ?');
-    this.#emptyPacks = prepare('SELECT id FROM pack WHERE live_bodies = 0 AND id < ? AND id NOT IN (?, ?) ORDER BY id');
+    this.#sql = database.prepareAll(SQL);
   }
 
   get tally(): Readonly<Tally> {
@@ -151,25 +115,25 @@ export class Queries {
   }
 
   mailboxes(): Mailbox[] {
-    const rows = this.#rows.all('mailbox', this.#mailboxes);
+    const rows = this.#rows.all('mailbox', this.#sql.mailboxes);
     return rows.filter((row) => !isRemoved(row)).map(mailboxOf);
   }
 
   /** Not of one that was removed. */
   mailboxById(id: number): Mailbox | undefined {
-    const row = this.#rows.get('mailbox', this.#mailboxById, id);
+    const row = this.#rows.get('mailbox', this.#sql.mailboxById, id);
     return row === undefined || isRemoved(row) ? undefined : mailboxOf(row);
   }
 
   /** Also one that was removed. */
   mailboxByGuid(guid: string): { readonly mailbox: Mailbox; readonly isRemoved: boolean } | undefined {
-    const row = this.#rows.get('mailbox', this.#mailboxByGuid, guid);
+    const row = this.#rows.get('mailbox', this.#sql.mailboxByGuid, guid);
     return row === undefined ? undefined : { mailbox: mailboxOf(row), isRemoved: isRemoved(row) };
   }
 
   removedMailboxes(): RemovedMailbox[] {
     return this.people.removals().flatMap(({ mailboxId, removedMs }) => {
-      const row = this.#rows.get('mailbox', this.#mailboxById, mailboxId);
+      const row = this.#rows.get('mailbox', this.#sql.mailboxById, mailboxId);
       return row === undefined ? [] : { ...mailboxOf(row), removedMs };
     });
   }
@@ -181,7 +145,7 @@ export class Queries {
   mailboxByAddress(address: string): Mailbox | undefined {
     const keys = addressKeys(address);
     for (const addressKey of keys) {
-      const row = this.#rows.get('mailbox', this.#mailboxByKey, addressKey);
+      const row = this.#rows.get('mailbox', this.#sql.mailboxByKey, addressKey);
       if (row !== undefined && row[3] !== addressKey) throw this.#misled('mailbox', row);
       if (row !== undefined) return mailboxOf(row);
     }
@@ -193,13 +157,13 @@ export class Queries {
   }
 
   folders(mailboxId: number): Folder[] {
-    const rows = this.#rows.all('folder', this.#folders, mailboxId);
+    const rows = this.#rows.all('folder', this.#sql.folders, mailboxId);
     for (const row of rows) if (row[1] !== mailboxId) throw this.#misled('folder', row);
     return rows.map(folderOf);
   }
 
   folderById(id: number): Folder | undefined {
-    return optional(this.#rows.get('folder', this.#folderById, id), folderOf);
+    return optional(this.#rows.get('folder', this.#sql.folderById, id), folderOf);
   }
 
   /** In any spelling of the name; most are kept in the composed one, which is looked for first. */
@@ -212,41 +176,41 @@ export class Queries {
   }
 
   folderNames(mailboxId: number): string[] {
-    const [names] = this.#folderNames.get(mailboxId) as unknown as readonly [string];
+    const [names] = this.#sql.folderNames.get(mailboxId) as unknown as readonly [string];
     return JSON.parse(names) as string[];
   }
 
   #folderSpelled(mailboxId: number, name: string): Folder | undefined {
-    const row = this.#rows.get('folder', this.#folderByName, mailboxId, name);
+    const row = this.#rows.get('folder', this.#sql.folderByName, mailboxId, name);
     if (row !== undefined && (row[1] !== mailboxId || row[2] !== name)) throw this.#misled('folder', row);
     return optional(row, folderOf);
   }
 
   subscriptions(mailboxId: number): string[] {
-    return this.#rows.all('subscription', this.#subscriptions, mailboxId).map((row) => String(row[1]));
+    return this.#rows.all('subscription', this.#sql.subscriptions, mailboxId).map((row) => String(row[1]));
   }
 
   /** Problem('DatabaseDamaged') when they are not those that the folder counts. */
   uids(folderId: number): number[] {
-    const uids = uidsOf(this.#uids.get(folderId));
+    const uids = uidsOf(this.#sql.uids.get(folderId));
     if (this.hasUids(folderId, uids)) return uids;
     throw this.#rows.damaged(`folder ${folderId} has other messages than it counts`);
   }
 
   /** Whether they are as many as the folder counts, and together what it says. */
   hasUids(folderId: number, uids: ArrayLike<number>): boolean {
-    const folder = this.#rows.get('folder', this.#folderById, folderId);
+    const folder = this.#rows.get('folder', this.#sql.folderById, folderId);
     const [count, total] = folder === undefined ? [0, 0] : [folder[FOLDER_COUNT], folder[FOLDER_UID_TOTAL]];
     return uids.length === count && totalOf(uids) === total;
   }
 
   uidsBetween(folderId: number, first: number, last: number): number[] {
-    return uidsOf(this.#uidsBetween.get(folderId, first, last));
+    return uidsOf(this.#sql.uidsBetween.get(folderId, first, last));
   }
 
   /** The first ones with \Deleted behind `after`. The index says which, and each message itself whether it is so. */
   deletedUids(folderId: number, after: number, limit: number): number[] {
-    const uids = uidsOf(this.#deletedUids.get(folderId, after, limit));
+    const uids = uidsOf(this.#sql.deletedUids.get(folderId, after, limit));
     for (const uid of uids) {
       const flags = this.message(folderId, uid)?.flags ?? 0;
       if ((flags & FLAG_DELETED) === 0) throw this.#rows.damaged(`message ${folderId}/${uid} is not marked as deleted`);
@@ -256,31 +220,31 @@ export class Queries {
 
   /** How many have \Deleted, and their bytes. */
   deletedSum(folderId: number): { messages: number; sizeBytes: number } {
-    const [messages, sizeBytes] = this.#deletedSum.get(folderId) as unknown as readonly [number, number];
+    const [messages, sizeBytes] = this.#sql.deletedSum.get(folderId) as unknown as readonly [number, number];
     return { messages, sizeBytes };
   }
 
   firstUids(folderId: number, limit: number): number[] {
-    return uidsOf(this.#firstUids.get(folderId, limit));
+    return uidsOf(this.#sql.firstUids.get(folderId, limit));
   }
 
   sizeBetween(folderId: number, first: number, last: number): number {
-    const row = this.#sizeBetween.get(folderId, first, last) as unknown as readonly [number];
+    const row = this.#sql.sizeBetween.get(folderId, first, last) as unknown as readonly [number];
     return row[0];
   }
 
   /** Of all messages of the folder, each once or more often. */
   keywords(folderId: number): string[] {
-    const rows = this.#keywords.all(folderId) as unknown as readonly Row[];
+    const rows = this.#sql.keywords.all(folderId) as unknown as readonly Row[];
     return rows.flatMap((row) => String(row[0]).split(' '));
   }
 
   message(folderId: number, uid: number): MessageRow | undefined {
-    return optional(this.#rows.get('message', this.#message, folderId, uid), messageOf);
+    return optional(this.#rows.get('message', this.#sql.message, folderId, uid), messageOf);
   }
 
   messages(folderId: number, first: number, last: number, limit: number): MessageRow[] {
-    return this.#rows.all('message', this.#messages, folderId, first, last, limit).map(messageOf);
+    return this.#rows.all('message', this.#sql.messages, folderId, first, last, limit).map(messageOf);
   }
 
   /** Behind `afterUid`: those that changed behind `sinceModseq`, and all from `newFrom` on. */
@@ -289,7 +253,7 @@ export class Queries {
     { afterUid, sinceModseq, newFrom }: { afterUid: number; sinceModseq: number; newFrom: number },
     limit: number,
   ): MessageRow[] {
-    const rows = this.#rows.all('message', this.#changedMessages, folderId, afterUid, sinceModseq, newFrom, limit);
+    const rows = this.#rows.all('message', this.#sql.changedMessages, folderId, afterUid, sinceModseq, newFrom, limit);
     return rows.map(messageOf);
   }
 
@@ -304,7 +268,7 @@ export class Queries {
   }
 
   storedBody(bodyId: number): StoredBody | undefined {
-    return optional(this.#rows.get('body', this.#body, bodyId), bodyOf);
+    return optional(this.#rows.get('body', this.#sql.body, bodyId), bodyOf);
   }
 
   /**
@@ -312,7 +276,7 @@ export class Queries {
    * would cost five times as much. A damaged one is left out: it harms only whoever asks for it.
    */
   storedBodies(firstId: number, count: number, maxBytes: number): BodyBlock {
-    const found = this.#bodiesBetween.get(firstId, firstId + count - 1, maxBytes);
+    const found = this.#sql.bodiesBetween.get(firstId, firstId + count - 1, maxBytes);
     const [rows, structures] = found as unknown as readonly [string, Uint8Array | null];
     const block = new BodyBlock(firstId, count, structures ?? new Uint8Array());
     let end = 0;
@@ -326,7 +290,7 @@ export class Queries {
   }
 
   delivery(deliveryId: Uint8Array): KnownDelivery | undefined {
-    return optional(this.#rows.get('delivery', this.#delivery, deliveryId), (row) => ({
+    return optional(this.#rows.get('delivery', this.#sql.delivery, deliveryId), (row) => ({
       acceptedMs: Number(row[1]),
       mailboxes: row[3] as Uint8Array,
     }));
@@ -335,7 +299,7 @@ export class Queries {
   /** Accepted behind `afterMs` and up to `throughMs`. */
   deliveriesTo(mailboxId: number, afterMs: number, throughMs: number): KnownDeliveryId[] {
     // The bytes of one id may also be in the middle of others: what is found is looked at.
-    const rows = this.#rows.all('delivery', this.#deliveriesTo, afterMs, throughMs, encodeMailboxes([mailboxId]));
+    const rows = this.#rows.all('delivery', this.#sql.deliveriesTo, afterMs, throughMs, encodeMailboxes([mailboxId]));
     return rows.flatMap((row) => {
       const [deliveryId, acceptedMs] = [Buffer.from(row[0] as Uint8Array), Number(row[1])];
       const served = mailboxesServed({ acceptedMs, mailboxes: row[3] as Uint8Array }, acceptedMs);
@@ -345,19 +309,19 @@ export class Queries {
 
   /** Of the deliveries that are remembered; 0 without one. */
   newestAcceptedMs(): number {
-    const [newest] = this.#newestAcceptedMs.get() as unknown as readonly [number | null];
+    const [newest] = this.#sql.newestAcceptedMs.get() as unknown as readonly [number | null];
     return newest ?? 0;
   }
 
   /** Whether a message of the folder has this length and checksum. Looks at every message of the folder. */
   hasBody(folderId: number, sizeBytes: number, crc32: number): boolean {
-    const rows = this.#bodiesOfSize.all(folderId, sizeBytes) as unknown as readonly Row[];
+    const rows = this.#sql.bodiesOfSize.all(folderId, sizeBytes) as unknown as readonly Row[];
     return rows.some((row) => this.contents(Number(row[0]))?.checksum === crc32);
   }
 
   /** Packs that do not grow any more and in which nothing is referred to. */
   emptyPacks({ pack, movePack, longPack }: Tally): number[] {
-    const rows = this.#emptyPacks.all(pack, movePack, longPack) as unknown as readonly Row[];
+    const rows = this.#sql.emptyPacks.all(pack, movePack, longPack) as unknown as readonly Row[];
     return rows.map((row) => Number(row[0]));
   }
 

@@ -2,11 +2,12 @@
  * What an administrator changes while everything runs, on real processes: the networks between the nodes, and a node
  * that is evicted while it is dead.
  */
-
 import assert from 'node:assert/strict';
+import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { loadConfig } from '../../src/host/config/config.ts';
+import { compileHangs } from '../support/compile-hangs.ts';
 import { Demo, HUB, NODES, otherNode, STORAGE_GROUP } from '../support/demo.ts';
 import { fullCheck } from '../support/full-check.ts';
 import { faultsOf } from '../support/history-check.ts';
@@ -86,6 +87,24 @@ test('administration: a network between the nodes is enabled, preferred and take
   assert.deepEqual(faultsOf(verdict).slice(0, 20), []);
   assert.deepEqual(load.violations, []);
   console.log(`# ${verdict.acknowledged} acknowledged messages are all there`);
+});
+
+test('administration: the configuration changes while each sync of the active node takes 600 ms: nobody takes over', async (t) => {
+  const { folder, slow } = compileHangs(t);
+  const flag = join(folder, 'slow-disk');
+  const demo = await Demo.start({ users: 1, env: { LD_PRELOAD: slow, SLOW_DISK: flag, SLOW_DISK_MS: '600' } });
+  t.after(() => demo.stop());
+  const active = await demo.waitUntilHealthy();
+  const [before] = await demo.cmdlet('Get-StorageGroup');
+  writeFileSync(flag, demo.hostFolder(active));
+  for (const role of ['mixed', 'private']) {
+    await demo.cmdlet('Set-ClusterNetwork', { Identity: 'Private', Role: role });
+    await demo.cmdlet('Add-AcceptedDomain', { DomainName: `${role}.test` });
+    await demo.cmdlet('Set-TransportConfig', { CheckSenders: role === 'private' });
+  }
+  rmSync(flag);
+  assert.equal(await demo.waitUntilHealthy(), active, `nobody has taken over\n${lastWords(demo.folder)}`);
+  assert.equal((await demo.cmdlet('Get-StorageGroup'))[0]?.['Epoch'], before?.['Epoch'], lastWords(demo.folder));
 });
 
 test('administration: a node is evicted while it is dead: started again it learns so from the register, says so and ends; its folder is not used again', async (t) => {

@@ -1,12 +1,11 @@
 /** What of a machine can hang while the rest of it goes on: how that begins, and what ends it. */
 import assert from 'node:assert/strict';
-import { execFileSync, spawn } from 'node:child_process';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { spawn } from 'node:child_process';
+import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
-import { fileURLToPath } from 'node:url';
 import { threadsOf } from '../../src/host/process/thread-effort.ts';
+import { compileHangs } from '../support/compile-hangs.ts';
 import { freezeDisk } from '../support/own-disk.ts';
 import { processOf, type Role, stopProcess } from '../support/role-processes.ts';
 import type { Where } from './faults.ts';
@@ -19,21 +18,17 @@ export interface Hang {
   readonly leadsTo: 'a takeover' | Role | 'nothing';
 }
 
-const SOURCE = fileURLToPath(new URL('../support/hangs.c', import.meta.url));
 const SLOW = 'slow-disk';
 const DISKS = ['copies', 'queues', 'log'];
-let tools = '';
+let holdProgram = '';
 
 /** Of machines on which all of these can be brought about. */
 export function hangingShape(t: TestContext): Partial<Shape> {
-  tools = mkdtempSync(join(tmpdir(), 'holdfast-hangs-'));
-  t.after(() => rmSync(tools, { recursive: true }));
-  const compile = (...words: string[]) => execFileSync('gcc', ['-O2', '-Wall', '-Werror', ...words, SOURCE]);
-  compile('-o', join(tools, 'hold'));
-  compile('-shared', '-fPIC', '-o', join(tools, 'slow.so'));
+  const { hold, slow } = compileHangs(t);
+  holdProgram = hold;
   return {
     furtherDisks: DISKS,
-    environment: (folder) => ({ LD_PRELOAD: join(tools, 'slow.so'), SLOW_DISK: join(folder, SLOW) }),
+    environment: (folder) => ({ LD_PRELOAD: slow, SLOW_DISK: join(folder, SLOW) }),
     alsoReadAt: ['192.0.2.11', '192.0.2.12'],
   };
 }
@@ -57,7 +52,7 @@ const held = (role: Role, name: string, leadsTo: Hang['leadsTo']): Hang => ({
   begin: (machines, host) => {
     const id = processOf(machines.processGroup(host), role) ?? assert.fail(`${host} has no ${role}`);
     const thread = threadsOf(id).find((each) => each.name.startsWith(`${name} `)) ?? assert.fail(`no thread ${name}`);
-    const holder = spawn(join(tools, 'hold'), [String(thread.id)], { stdio: 'inherit' });
+    const holder = spawn(holdProgram, [String(thread.id)], { stdio: 'inherit' });
     return () => void holder.kill('SIGKILL');
   },
   leadsTo,

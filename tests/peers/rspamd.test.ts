@@ -19,7 +19,7 @@ import { CONTROLLER_PASSWORD, Rspamd, SCANNED_BYTES, VIRUS } from '../support/rs
 import { skipWithout } from '../support/skip-without.ts';
 import { waitFor } from '../support/wait.ts';
 
-const skip = skipWithout(['rspamd', 'clamd']);
+const skip = skipWithout(['rspamd', 'clamd', 'redis-server']);
 const CLEAN = 'No, score=0.0 required=15.0';
 let rspamd: Rspamd;
 
@@ -193,25 +193,20 @@ test('rspamd: beside a cluster', { skip }, async (t) => {
     const words = Array.from({ length: 30 }, (_, index) => `word${'abc'.repeat(index % 5)}${index}`).join(' ');
     await send(letter('Message-ID: <1@outside.test>', words));
     await imap.ok('SELECT INBOX');
-    // A setting takes a moment to reach the node, and rspamd's SQLite files refuse a lesson while it scans. The same
-    // lesson a second time is declined, so repeating it does not change what was taught.
-    const repeat = (command: string, result: string, lessons: number) =>
-      until(`${command}: ${lessons} ${result}`, async () => {
-        await imap.ok(command);
-        return (await metric('spam_lessons_total', result)) >= lessons;
-      });
-    await repeat('COPY 1 Junk', 'failed', 1);
+    const teach = async (command: string, result: string, lessons: number) => {
+      await imap.ok(command);
+      await metricIs('spam_lessons_total', result, lessons);
+    };
+    await teach('COPY 1 Junk', 'failed', 1);
     const node = await demo.waitForActive();
     await until('the log tells', () => demo.hostLog(node).includes('does not take the password'));
-    assert.deepEqual(await rspamd.learned(), { spam: 0, ham: 0 });
+    assert.deepEqual(rspamd.learned(), { spam: 0, ham: 0 });
     await set({ SpamFilterPassword: CONTROLLER_PASSWORD });
-    await repeat('COPY 1 Junk', 'taught', 1);
-    assert.ok((await rspamd.learned()).spam > 0, 'it has learned spam');
-    await imap.ok('MOVE 1 Junk');
+    await teach('MOVE 1 Junk', 'taught', 1);
+    assert.deepEqual(rspamd.learned(), { spam: 1, ham: 0 });
     await imap.ok('SELECT Junk');
-    await repeat('COPY * INBOX', 'taught', 2);
-    assert.ok((await rspamd.learned()).ham > 0, 'it has learned better');
-    assert.equal(await metric('spam_lessons_total', 'taught'), 2);
+    await teach('COPY * INBOX', 'taught', 2);
+    assert.equal(rspamd.learned().ham, 1, 'it has learned better');
   });
 
   await t.test('clamd or rspamd is down: a check and a metric say so; mail passes, or waits', async () => {
@@ -224,9 +219,9 @@ test('rspamd: beside a cluster', { skip }, async (t) => {
       await metricIs('spam_filter_failed', part, 1);
       assert.match(await send(attached(program)), /^250 /);
       await set({ SpamFilterFailureAction: 'Defer' });
-      await until('mail waits', async () => (await send(attached(program))).startsWith('451 4.7.0 '));
+      assert.match(await send(attached(program)), /^451 4\.7\.0 /, 'a setting holds when its command returns');
       await set({ SpamFilterFailureAction: 'Pass' });
-      await until('mail passes', async () => (await send(attached(program))).startsWith('250 '));
+      assert.match(await send(attached(program)), /^250 /);
       await rspamd.begin(program);
       await metricIs('spam_filter_failed', part, 0);
     }

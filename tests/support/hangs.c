@@ -1,20 +1,34 @@
 /*
- * Two ways to make a part of a process slow or still, for tests/machines.
+ * Two ways to make a part of a process slow or still.
  *
- * As a library (LD_PRELOAD): while the file that SLOW_DISK names is there, every sync takes 200 ms longer.
+ * As a library (LD_PRELOAD): while the file that SLOW_DISK names is there, every sync takes SLOW_DISK_MS
+ * longer, or 200. If that file holds the name of a folder, only those below it do.
  * As a program, `hangs THREAD`: that one thread stands still, as under a debugger, until its process has ended.
  */
 #define _GNU_SOURCE
+#include <fcntl.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 #include <sys/ptrace.h>
 #include <sys/syscall.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
+static int is_slow(int descriptor) {
+  const char *name = getenv("SLOW_DISK");
+  int flag = name == NULL ? -1 : open(name, O_RDONLY | O_CLOEXEC);
+  if (flag < 0) return 0;
+  char folder[4096], link[64], path[4096];
+  ssize_t length = read(flag, folder, sizeof folder);
+  close(flag);
+  snprintf(link, sizeof link, "/proc/self/fd/%d", descriptor);
+  return length <= 0 || (readlink(link, path, sizeof path) >= length && memcmp(path, folder, length) == 0);
+}
+
 static int slowly(long call, int descriptor) {
-  const char *flag = getenv("SLOW_DISK");
-  if (flag != NULL && access(flag, F_OK) == 0) usleep(200 * 1000);
+  const char *delay_ms = getenv("SLOW_DISK_MS");
+  if (is_slow(descriptor)) usleep((delay_ms == NULL ? 200 : atoi(delay_ms)) * 1000);
   return (int)syscall(call, descriptor);
 }
 

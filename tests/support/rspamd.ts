@@ -1,8 +1,8 @@
 /**
- * Debian's rspamd with clamd behind it, both on loopback with configurations of their own. rspamd has only the modules
- * that tests need, and its DNS is a server of the test. clamd knows one virus, which is a harmless text.
+ * Debian's rspamd with clamd and Redis behind it, all on loopback with configurations of their own. rspamd has only the
+ * modules that tests need, and its DNS is a server of the test. clamd knows one virus, which is a harmless text.
  */
-import { type ChildProcess, spawn } from 'node:child_process';
+import { type ChildProcess, execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
@@ -17,16 +17,19 @@ export const CONTROLLER_PASSWORD = 'teach me';
 /** Of one attachment. */
 export const SCANNED_BYTES = 1024 * 1024;
 
+type Program = 'rspamd' | 'clamd' | 'redis';
+
 export class Rspamd {
   readonly #folder = mkdtempSync(join(tmpdir(), 'holdfast-rspamd-'));
   readonly dns = new DnsServer();
-  readonly #running = new Map<'rspamd' | 'clamd', ChildProcess>();
-  #ports = { scanner: 0, controller: 0, clamd: 0 };
+  readonly #running = new Map<Program, ChildProcess>();
+  #ports = { scanner: 0, controller: 0, clamd: 0, redis: 0 };
   #dnsAddress = '';
 
   static async start(): Promise<Rspamd> {
     const peer = new Rspamd();
     await peer.#configure();
+    await peer.begin('redis');
     await Promise.all([peer.begin('clamd'), peer.begin('rspamd')]);
     return peer;
   }
@@ -48,39 +51,41 @@ export class Rspamd {
     return readFileSync(join(this.#folder, 'rspamd.log'), 'utf8');
   }
 
-  /** How many messages its classifier has learned. */
-  async learned(): Promise<{ spam: number; ham: number }> {
-    const answer = await fetch(`${this.controllerUrl}/stat`, { headers: { Password: CONTROLLER_PASSWORD } });
-    const { statfiles } = (await answer.json()) as { statfiles: { symbol: string; revision: number }[] };
-    const of = (name: string) => statfiles.find(({ symbol }) => symbol === name)?.revision ?? 0;
-    return { spam: of('BAYES_SPAM'), ham: of('BAYES_HAM') };
+  /** How many messages its classifier has learned. Its controller tells that only a minute later. */
+  learned(): { spam: number; ham: number } {
+    const question = ['-p', String(this.#ports.redis), 'HMGET', 'RS', 'learns_spam', 'learns_ham'];
+    const [spam = 0, ham = 0] = execFileSync('redis-cli', question, { encoding: 'utf8' }).split('\n').map(Number);
+    return { spam, ham };
   }
 
-  async begin(program: 'rspamd' | 'clamd'): Promise<void> {
+  async begin(program: Program): Promise<void> {
     const file = join(this.#folder, `${program}.conf`);
     const folders = ['DBDIR', 'RUNDIR', 'LOGDIR', 'LOCAL_CONFDIR'].map((name) => `--var=${name}=${this.#folder}`);
     // Its workers are reached as a group.
     const options = { stdio: 'ignore', detached: true } as const;
-    const child =
-      program === 'clamd'
-        ? spawn('/usr/sbin/clamd', ['-c', file], options)
-        : spawn('/usr/bin/rspamd', ['--no-fork', '--insecure', '-c', file, ...folders], options);
+    const [command = '', ...words] = {
+      clamd: ['/usr/sbin/clamd', '-c', file],
+      redis: ['/usr/bin/redis-server', file],
+      rspamd: ['/usr/bin/rspamd', '--no-fork', '--insecure', '-c', file, ...folders],
+    }[program];
+    const child = spawn(command, words, options);
     this.#running.set(program, child);
     await waitFor(`${program} answers`, async () => {
       if (child.exitCode !== null) throw new Error(`${program} ended with ${child.exitCode}`);
       if (program === 'clamd') return answers(this.#ports.clamd, 'nPING\n');
+      if (program === 'redis') return answers(this.#ports.redis, 'PING\r\n');
       const ping = 'GET /ping HTTP/1.0\r\n\r\n';
       return (await answers(this.#ports.scanner, ping)) && answers(this.#ports.controller, ping);
     });
   }
 
   /** After SIGSTOP it takes connections and says nothing. */
-  signal(program: 'rspamd' | 'clamd', signal: NodeJS.Signals): void {
+  signal(program: Program, signal: NodeJS.Signals): void {
     const pid = this.#running.get(program)?.pid;
     if (pid !== undefined) process.kill(-pid, signal);
   }
 
-  async end(program: 'rspamd' | 'clamd'): Promise<void> {
+  async end(program: Program): Promise<void> {
     const child = this.#running.get(program);
     if (child === undefined || child.exitCode !== null) return;
     this.signal(program, 'SIGKILL');
@@ -89,21 +94,27 @@ export class Rspamd {
   }
 
   async stop(): Promise<void> {
-    await Promise.all([this.end('rspamd'), this.end('clamd')]);
+    await Promise.all([this.end('rspamd'), this.end('clamd'), this.end('redis')]);
     this.dns.stop();
     rmSync(this.#folder, { recursive: true, force: true });
   }
 
   async #configure(): Promise<void> {
     this.#dnsAddress = await this.dns.start();
-    const [scanner, controller, clamd] = [await freePort(), await freePort(), await freePort()];
-    this.#ports = { scanner, controller, clamd };
+    const [scanner, controller, clamd, redis] = [
+      await freePort(),
+      await freePort(),
+      await freePort(),
+      await freePort(),
+    ];
+    this.#ports = { scanner, controller, clamd, redis };
     const folder = this.#folder;
     mkdirSync(join(folder, 'viruses'));
     const files = {
       'viruses/test.ndb': `${VIRUS.name}:0:*:${Buffer.from(VIRUS.text).toString('hex')}\n`,
       'clamd.conf': clamdConfiguration(folder, clamd),
       'rspamd.conf': rspamdConfiguration(folder, this.#dnsAddress, this.#ports),
+      'redis.conf': `bind 127.0.0.1\nport ${redis}\ndir ${folder}\nsave ""\n`,
       'rules.lua': RULES,
       // With the whole list it compiles for minutes.
       'tld.dat': 'com\norg\ntest\n',
@@ -148,12 +159,10 @@ rspamd_config:register_symbol({ name = 'TOLD', score = 0, callback = function(ta
 end })
 `;
 
-function rspamdConfiguration(folder: string, dns: string, ports: Record<'scanner' | 'controller' | 'clamd', number>) {
+function rspamdConfiguration(folder: string, dns: string, ports: Record<string, number>) {
   const modules = ['antivirus', 'hfilter', 'once_received', 'settings'].map(
     (name) => `path = "$PLUGINSDIR/${name}.lua";`,
   );
-  const statfile = (symbol: string, isSpam: boolean) =>
-    `statfile { symbol = "${symbol}"; spam = ${isSpam}; path = "${folder}/${symbol}.sqlite"; }`;
   return `
 options {
   pidfile = "${folder}/rspamd.pid"; tempdir = "${folder}"; url_tld = "${folder}/tld.dat"; hs_cache_dir = "${folder}";
@@ -182,10 +191,11 @@ antivirus {
 }
 classifier "bayes" {
   tokenizer { name = "osb"; }
-  backend = "sqlite3"; min_tokens = 11; min_learns = 200;
-  cache { path = "${folder}/learned.sqlite"; }
-  ${statfile('BAYES_HAM', false)}
-  ${statfile('BAYES_SPAM', true)}
+  backend = "redis"; new_schema = true; servers = "127.0.0.1:${ports.redis}"; timeout = 60s;
+  min_tokens = 11; min_learns = 200;
+  cache { backend = "redis"; }
+  statfile { symbol = "BAYES_HAM"; spam = false; }
+  statfile { symbol = "BAYES_SPAM"; spam = true; }
 }
 worker "normal" { bind_socket = "127.0.0.1:${ports.scanner}"; count = 1; }
 worker "controller" { bind_socket = "127.0.0.1:${ports.controller}"; count = 1; password = "${CONTROLLER_PASSWORD}"; }

@@ -2,11 +2,10 @@
  * The list of recipients in a file of the hub's data folder. Written beside and renamed, so that a crash leaves the old
  * list or the new one; both are good.
  */
-import { readFile, rename, stat } from 'node:fs/promises';
-import { dirname } from 'node:path';
+import { readFile, stat } from 'node:fs/promises';
 import { isMissing } from '../../base/problem.ts';
 import type { DirectoryCache } from '../../directory/recipients.ts';
-import { syncPathOnPool, writeSyncedOnPool } from './synced-files.ts';
+import { replaceFileOnPool } from './synced-files.ts';
 
 const MAX_FILE_BYTES = 256 * 1024 * 1024;
 
@@ -27,10 +26,7 @@ export class FileDirectoryCache implements DirectoryCache {
     }
   }
 
-  async save(bytes: Buffer): Promise<void> {
-    const temporary = `${this.#path}.new`;
-    await writeSyncedOnPool(temporary, bytes);
-    await rename(temporary, this.#path);
-    await syncPathOnPool(dirname(this.#path));
+  save(bytes: Buffer): Promise<void> {
+    return replaceFileOnPool(this.#path, bytes);
   }
 }

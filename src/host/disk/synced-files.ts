@@ -1,6 +1,6 @@
-/** Small files that must outlive a loss of power. What ends in `OnPool` is for a folder that may be on a slow share. */
+/** Small files that must outlive a loss of power. What ends in `OnPool` lets the calling thread go on. */
 import { closeSync, fsyncSync, openSync, renameSync, writeFileSync } from 'node:fs';
-import { open } from 'node:fs/promises';
+import { open, rename } from 'node:fs/promises';
 import { dirname } from 'node:path';
 
 const OWNER_ONLY = 0o600;
@@ -17,7 +17,11 @@ export function syncPath(path: string): void {
 
 export async function syncPathOnPool(path: string, flags = 'r'): Promise<void> {
   const handle = await open(path, flags);
-  await handle.sync().finally(() => handle.close());
+  try {
+    await handle.sync();
+  } finally {
+    await handle.close();
+  }
 }
 
 /** Whole or not at all: written beside, synced, renamed, and the folder synced. */
@@ -28,8 +32,19 @@ export function replaceFile(path: string, text: string | Uint8Array, mode = OWNE
   syncPath(dirname(path));
 }
 
+export async function replaceFileOnPool(path: string, text: string | Buffer): Promise<void> {
+  await writeSyncedOnPool(`${path}.new`, text);
+  await rename(`${path}.new`, path);
+  await syncPathOnPool(dirname(path));
+}
+
 /** Its name is not durable yet. */
-export async function writeSyncedOnPool(path: string, bytes: Buffer, flags = 'w', mode = OWNER_ONLY): Promise<void> {
+export async function writeSyncedOnPool(
+  path: string,
+  bytes: string | Buffer,
+  flags = 'w',
+  mode = OWNER_ONLY,
+): Promise<void> {
   const file = await open(path, flags, mode);
   try {
     await file.writeFile(bytes);

@@ -48,6 +48,7 @@ async function pipe(lost: string[] = [], back: string[] = []): Promise<{ remote:
     onInternalError: (_method, error) => {
       throw error;
     },
+    rereadSettings: () => undefined,
     onHostsChanged: () => undefined,
     onNetworkLost: (peer, network) => lost.push(`${network} to ${peer}`),
     onNetworkBack: (peer, network) => back.push(`${network} to ${peer}`),

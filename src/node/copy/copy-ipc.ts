@@ -39,6 +39,7 @@ import type { OnlineDefragmentation } from '../../store/maintenance/defragment-o
 /** Fencing and suspending end within a few disk syncs; replaying the rest of a log may take long. */
 const SHORT_STEP_MS = 10_000;
 const LONG_STEP_MS = 10 * 60_000;
+const REREAD_MS = 1_000;
 const REQUEST_MS = 10_000;
 /** A seed, a backup, a defragmentation. */
 const LONG_JOB_MS = 24 * 60 * 60_000;
@@ -128,6 +129,7 @@ export class RemoteCopy implements CopyControl {
   readonly compare = this.#copy.question('compare', LONG_STEP_MS);
   readonly noteBackup = this.#copy.question('noteBackup', SHORT_STEP_MS);
   readonly rebuildContentIndex = this.#copy.question('rebuildContentIndex', SHORT_STEP_MS);
+  readonly rereadSettings = this.#copy.question('rereadSettings', REREAD_MS);
   readonly leaseHeldUntil = this.#copy.notice('leaseHeldUntil');
   readonly inSyncChanged = this.#copy.notice('inSyncChanged');
   readonly copiesChanged = this.#copy.notice('copiesChanged');
@@ -213,7 +215,7 @@ interface CopyEnd {
   copies?: KnownCopies;
 }
 
-function ordersOf(end: CopyEnd, clock: Clock, tell: Notices['progress']) {
+function ordersOf(end: CopyEnd, { clock, rereadSettings }: ServiceLinkOptions, tell: Notices['progress']) {
   /** An order must not be lost on a copy that is still opening: it says so, and whoever gave it tries again. */
   const open = () => {
     if (end.open !== undefined) return end.open;
@@ -240,6 +242,7 @@ function ordersOf(end: CopyEnd, clock: Clock, tell: Notices['progress']) {
     defragment: () => open().maintenance.defragment((line) => tell('defragment', line)),
     noteBackup: (taken: BackupTaken) => open().copy.upkeep.noteBackup(taken),
     rebuildContentIndex: () => open().copy.upkeep.rebuildContentIndex(),
+    rereadSettings,
     backUp: async (path: string, type: BackupType) => {
       const { upkeep } = open().copy;
       const manifest = await upkeep.backUp(openBackupFolder(path, clock), type, (line) => tell('backUp', line));
@@ -268,6 +271,7 @@ function noticesOf(end: CopyEnd, options: ServiceLinkOptions) {
 
 interface ServiceLinkOptions extends Pick<RpcOptions, 'clock' | 'onClose' | 'onInternalError'> {
   readonly channel: Channel;
+  readonly rereadSettings: () => void;
   readonly onHostsChanged: (latest: KnownHosts) => void;
   readonly onNetworkLost: (peer: string, network: string) => void;
   readonly onNetworkBack: (peer: string, network: string) => void;
@@ -293,7 +297,7 @@ export class ServiceLink implements CopyRequests {
 
   constructor(options: ServiceLinkOptions) {
     this.#clock = options.clock;
-    const orders = ordersOf(this.#end, options.clock, this.#service.notice('progress'));
+    const orders = ordersOf(this.#end, options, this.#service.notice('progress'));
     const handlers = handlersFor(orders, () => this.#end.open && this.sendView());
     this.#rpc = new Rpc(options.channel, { ...options, handlers, notices: noticesFor(noticesOf(this.#end, options)) });
   }

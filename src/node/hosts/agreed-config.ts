@@ -9,7 +9,7 @@ import { decodeNote, encodeNote } from '../../base/checked-note.ts';
 import { isProblem } from '../../base/problem.ts';
 import { hostFiles } from '../../host/config/cluster-files.ts';
 import { type HostConfig, loadConfig, loadWrittenConfig, parseConfig } from '../../host/config/config.ts';
-import { replaceFile } from '../../host/disk/synced-files.ts';
+import { replaceFileOnPool } from '../../host/disk/synced-files.ts';
 
 export interface Agreed {
   readonly config: HostConfig;
@@ -46,14 +46,14 @@ export function readAgreed(dataFolder: string, written: HostConfig): Agreed | un
   }
 }
 
-export function writeAgreed(dataFolder: string, { config, refused, hasMoved }: Agreed): void {
-  replaceFile(hostFiles.agreed(dataFolder), encodeNote({ format: 1, config, refused, hasMoved }));
+export function writeAgreed(dataFolder: string, { config, refused, hasMoved }: Agreed): Promise<void> {
+  return replaceFileOnPool(hostFiles.agreed(dataFolder), encodeNote({ format: 1, config, refused, hasMoved }));
 }
 
 /** What is not given stays. */
-export function changeAgreed(dataFolder: string, change: Partial<Agreed> & Pick<Agreed, 'config'>): void {
+export function changeAgreed(dataFolder: string, change: Partial<Agreed> & Pick<Agreed, 'config'>): Promise<void> {
   const { refused, hasMoved } = readAgreed(dataFolder, change.config) ?? { refused: {}, hasMoved: false };
-  writeAgreed(dataFolder, { refused, hasMoved, ...change });
+  return writeAgreed(dataFolder, { refused, hasMoved, ...change });
 }
 
 /** For the processes of a host's roles: what is the host's own is read from the file. Problem as of loadConfig */

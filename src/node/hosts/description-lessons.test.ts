@@ -65,7 +65,7 @@ test('description: looks that are stale, undecided or of a lower level: they cha
   assert.doesNotMatch(JSON.stringify(loadConfig(host.dataFolder)), /Second|example\.org/);
 });
 
-test('description: the file has edits: they stay, and what is learned is none', () => {
+test('description: the file has edits: they stay, and what is learned is none', async () => {
   const { config, dataFolder, hostList } = open(NODE);
   const path = hostFiles.config(dataFolder);
   const text = readFileSync(path, 'utf8');
@@ -74,7 +74,7 @@ test('description: the file has edits: they stay, and what is learned is none', 
     text.replace(/ +- (example\.test|First Storage Group)\n/g, (line) => line + line.replace('- ', '- my')),
   );
   const networks = (config.networks ?? []).map((network) => ({ ...network, priority: 3 - network.priority }));
-  hostList.learn({ ...newer, networks });
+  await hostList.learn({ ...newer, networks });
   assert.deepEqual(config.networks, networks);
   assert.deepEqual(
     editsOf(config, loadConfig(dataFolder)).map(({ line }) => line),
@@ -82,12 +82,12 @@ test('description: the file has edits: they stay, and what is learned is none', 
   );
 });
 
-test('description: settings that do not fit the networks here: that is shown, and the rest is learned', () => {
+test('description: settings that do not fit the networks here: that is shown, and the rest is learned', async () => {
   const { config, hostList } = open('mbx01-node2');
   const networks = (config.networks ?? []).map((network) => ({ ...network, role: 'public' as const }));
-  hostList.learn({ ...newer, networks });
+  await hostList.learn({ ...newer, networks });
   assert.match(hostList.unlearned.join(), /^the register has other settings of networks/);
   assert.deepEqual(config.acceptedDomains, newer.acceptedDomains);
-  hostList.learn(newer);
+  await hostList.learn(newer);
   assert.deepEqual(hostList.unlearned, []);
 });

@@ -46,7 +46,7 @@ async function started(answers: Readonly<Record<string, Problem>> = {}) {
       commands.push(`${command} ${domain}`);
       const problem = answers[domain];
       if (problem !== undefined) throw problem;
-      hostList.changeDomains({ what: command.startsWith('Add') ? 'add' : 'remove', domain });
+      await hostList.changeDomains({ what: command.startsWith('Add') ? 'add' : 'remove', domain });
     },
     readRegister: async () => document,
     changeRegister: async (change) => {
@@ -83,7 +83,7 @@ test('edited configuration: a new domain: waits for the others, is taken over on
 
 test('edited configuration: a command is given afterwards: it wins, also at the next start', async () => {
   const running = await started();
-  running.hostList.changeDomains({ what: 'remove', domain: 'example.org' });
+  await running.hostList.changeDomains({ what: 'remove', domain: 'example.org' });
   const { edited, commands } = await started();
   await edited.takeOver();
   assert.deepEqual(commands, []);
@@ -136,7 +136,7 @@ test('edited configuration: this host has another address: it tells the cluster;
 test('edited configuration: its networks are unfit: the keys of hosts are learned all the same', async () => {
   edit('prefixLength: 24', 'prefixLength: 32');
   const { config, hostList } = await started();
-  hostList.noteKeys(new Map([['hub1', 'a1']]));
+  await hostList.noteKeys(new Map([['hub1', 'a1']]));
   assert.equal(hostEntry(config, 'hub1').key, 'a1');
 });
 

@@ -12,7 +12,7 @@ import type { RegisterDocument } from '../../cluster/register/register-document.
 import { type Periodical, runPeriodically } from '../../cluster/run-periodically.ts';
 import { type HostConfig, hostEntry, loadConfig, loadWrittenConfig } from '../../host/config/config.ts';
 import { mustBeHere } from '../../host/network/own-address.ts';
-import { type Agreed, changeAgreed, readAgreed, writeAgreed } from './agreed-config.ts';
+import { type Agreed, readAgreed, writeAgreed } from './agreed-config.ts';
 import { addressesOf, type ConfigEdit, editsOf, movedHosts, ownPlace, type Start, startOf } from './config-edits.ts';
 import type { HostList } from './host-list.ts';
 
@@ -28,7 +28,7 @@ export async function startConfig(
   const start = agreed === undefined ? { config: loadConfig(dataFolder), refused: [] } : await started(agreed, written);
   const open = editsOf(start.config, written).map(({ line }) => line);
   try {
-    writeAgreed(dataFolder, {
+    await writeAgreed(dataFolder, {
       config: start.config,
       // Who has corrected the file may ask for the same again.
       refused: Object.fromEntries(Object.entries(agreed?.refused ?? {}).filter(([line]) => open.includes(line))),
@@ -69,7 +69,7 @@ export interface EditedConfigOptions {
   readonly config: HostConfig;
   readonly dataFolder: string;
   readonly refused: Start['refused'];
-  readonly hostList: Pick<HostList, 'agree' | 'hasMoved'>;
+  readonly hostList: Pick<HostList, 'agree' | 'note' | 'hasMoved'>;
   /** As by an administrator. */
   readonly run: (request: AdminRequest) => Promise<unknown>;
   /** Problem('NoQuorum') */
@@ -117,16 +117,16 @@ export class EditedConfig {
   }
 
   async #tellPlace(): Promise<void> {
-    const { config, dataFolder, changeRegister, hostList, logger } = this.#options;
+    const { config, changeRegister, hostList, logger } = this.#options;
     if (!hostList.hasMoved) return;
     const place = ownPlace(config);
     await changeRegister((document) => placeNode(document, config.host, place));
-    changeAgreed(dataFolder, { config, hasMoved: false });
+    await hostList.note({ hasMoved: false });
     logger.warn({ address: place.address }, 'the cluster knows where this host is now');
   }
 
   async #take(edit: ConfigEdit): Promise<void> {
-    const { config, readRegister, run, hostList, logger } = this.#options;
+    const { readRegister, run, hostList, logger } = this.#options;
     const { line, request, isDone, agree } = edit;
     try {
       if (isDone === undefined || !isDone(await readRegister())) await run(request);
@@ -134,18 +134,18 @@ export class EditedConfig {
       if (!isProblem(error)) throw error;
       if (error.code !== 'VotesSame') return this.#refused(line, error.message, error.temporary);
     }
-    if (agree !== undefined) hostList.agree(line, agree(config));
+    if (agree !== undefined) await hostList.agree(line, agree);
     this.#wanted.delete(line);
     logger.warn({ command: line }, 'an edit of holdfast.yaml is taken over');
   }
 
-  #refused(line: string, reason: string, isTemporary: boolean): void {
-    const { config, dataFolder, logger } = this.#options;
+  async #refused(line: string, reason: string, isTemporary: boolean): Promise<void> {
+    const { hostList, logger } = this.#options;
     const isNew = this.#waiting.get(line) !== reason;
     this.#waiting.set(line, reason);
     if (isNew) logger.warn({ command: line, reason, isTemporary }, 'an edit of holdfast.yaml is not taken over');
     if (isTemporary) return;
-    changeAgreed(dataFolder, { config, refused: { ...this.#agreed()?.refused, [line]: reason } });
+    await hostList.note({ refused: { ...this.#agreed()?.refused, [line]: reason } });
   }
 
   #agreed(): Agreed | undefined {

@@ -67,7 +67,7 @@ export async function learnDescription({ config, register, hostList }: Learner):
   // A mere witness may only look. It has no mail, and its next look mends what was never decided.
   const read = await (takesCommands(config) ? register.change(() => undefined, within) : register.peek(within));
   if (read === undefined || !('document' in read) || read.document === undefined) throw noQuorum(config);
-  hostList.learn(read.document);
+  await hostList.learn(read.document);
   const { acceptedDomains, networks } = config;
   return { acceptedDomains, listsNetworks: networks !== undefined, faults: hostList.unlearned };
 }
@@ -108,7 +108,8 @@ export async function learnHosts(options: HostListWatchOptions): Promise<void> {
   if (isEvicted(peeked.document, config.host)) return hostList.evictedByRegister();
   const known = config.hosts.map((host) => ({ ...host, addresses: addressesOf(config, host.name) }));
   const { add, remove, keys } = hostsToLearn(peeked.document, known, config.host, hostList.addedOver);
-  for (const host of remove) hostList.remove({ host });
+  // All are in line before an order can come between them.
+  const changes = remove.map((host) => hostList.remove({ host }));
   const past = hostList.pastIn(peeked.document);
   for (const { name, place } of add) {
     // It says itself where it is (edited-config.ts), and the register may not know it yet.
@@ -120,8 +121,9 @@ export async function learnHosts(options: HostListWatchOptions): Promise<void> {
     const addresses = { ...before?.addresses, ...place.addresses };
     const where = { name, address, clusterPort, copyPorts, roles: rolesSchema.parse(place.roles) };
     const entry = key === undefined ? where : { ...where, key };
-    hostList.add({ entry, addresses, version: peeked.document.version });
+    changes.push(hostList.add({ entry, addresses, version: peeked.document.version }));
   }
-  if (keys.length > 0) hostList.noteKeys(new Map(keys.map(({ name, key }) => [name, key])));
+  if (keys.length > 0) changes.push(hostList.noteKeys(new Map(keys.map(({ name, key }) => [name, key]))));
+  await Promise.all(changes);
   await ownKeys?.look(peeked.document);
 }

@@ -14,7 +14,7 @@ const root = mkdtempSync(join(tmpdir(), 'holdfast-host-list-'));
 after(() => rmSync(root, { recursive: true }));
 await formClusterIn(root, demoSpecification(2_000, { mode: 'sync' }));
 
-test('host list: a node comes and goes: in the file and in what this process reads, and others are told each time', () => {
+test('host list: a node comes and goes: in the file and in what this process reads, and others are told each time', async () => {
   const dataFolder = clusterFiles.host(root, 'hub1');
   const config = loadConfig(dataFolder);
   const told: number[] = [];
@@ -27,15 +27,19 @@ test('host list: a node comes and goes: in the file and in what this process rea
   });
   const { name, address, privateAddress } = demoNode(3);
   const like = config.hosts[0] ?? assert.fail();
-  list.add({ entry: { ...like, name, address }, addresses: { Private: privateAddress, Public: address }, version: 1 });
+  await list.add({
+    entry: { ...like, name, address },
+    addresses: { Private: privateAddress, Public: address },
+    version: 1,
+  });
   assert.equal(loadConfig(dataFolder).hosts.at(-1)?.address, address);
-  list.remove({ host: name });
-  list.remove({ host: name });
+  await list.remove({ host: name });
+  await list.remove({ host: name });
   assert.deepEqual(told, [4, 3, 3]);
   assert.deepEqual(loadConfig(dataFolder).hosts, config.hosts);
 });
 
-test('host list: a domain is known in either form', () => {
+test('host list: a domain is known in either form', async () => {
   const dataFolder = clusterFiles.host(root, 'hub1');
   const config = loadConfig(dataFolder);
   const list = new HostList({
@@ -46,13 +50,13 @@ test('host list: a domain is known in either form', () => {
     onEvicted: () => assert.fail('it is none of hosts'),
   });
   const before = [...config.acceptedDomains];
-  for (const domain of ['bücher.test', 'xn--bcher-kva.test']) list.changeDomains({ what: 'add', domain });
+  for (const domain of ['bücher.test', 'xn--bcher-kva.test']) await list.changeDomains({ what: 'add', domain });
   assert.deepEqual(config.acceptedDomains, [...before, 'bücher.test']);
-  list.changeDomains({ what: 'remove', domain: 'BÜCHER.test' });
+  await list.changeDomains({ what: 'remove', domain: 'BÜCHER.test' });
   assert.deepEqual(loadConfig(dataFolder).acceptedDomains, before);
 });
 
-test('host list: this host is evicted: it ends, and its folder is not started again', () => {
+test('host list: this host is evicted: it ends, and its folder is not started again', async () => {
   const dataFolder = clusterFiles.host(root, 'mbx01-node2');
   let ends = 0;
   const list = new HostList({
@@ -65,7 +69,7 @@ test('host list: this host is evicted: it ends, and its folder is not started ag
     },
   });
   refuseEvicted(dataFolder, 'mbx01-node2');
-  list.remove({ host: 'mbx01-node2' });
+  await list.remove({ host: 'mbx01-node2' });
   assert.equal(ends, 1);
   assert.throws(() => refuseEvicted(dataFolder, 'mbx01-node2'), { code: 'HostEvicted' });
 });

@@ -8,6 +8,7 @@ import type { DomainChange } from '../../admin/domains/accepted-domains.ts';
 import type { descriptionMethods } from '../../admin/host-methods.ts';
 import type { StorageGroupList } from '../../admin/storage/storage-group-list.ts';
 import type { Logger } from '../../base/logger.ts';
+import { OneAtATime } from '../../base/one-at-a-time.ts';
 import { isProblem, messageOf, Problem } from '../../base/problem.ts';
 import type { QuestionOf } from '../../base/wire/method.ts';
 import type { NetworkChange } from '../../cluster/networks/network-changes.ts';
@@ -25,10 +26,10 @@ import {
   textWithStorageGroups,
 } from '../../host/config/config-edit.ts';
 import { textOf } from '../../host/config/yaml-text.ts';
-import { replaceFile } from '../../host/disk/synced-files.ts';
+import { replaceFile, replaceFileOnPool } from '../../host/disk/synced-files.ts';
 import { mustBeHere } from '../../host/network/own-address.ts';
 import { canonicalDomain } from '../../mail/address.ts';
-import { changeAgreed, readAgreed } from './agreed-config.ts';
+import { type Agreed, changeAgreed, readAgreed } from './agreed-config.ts';
 import { lessonsOf } from './description-lessons.ts';
 
 export interface AddHostOrder {
@@ -53,6 +54,8 @@ function entriesOf(folder: string): readonly string[] {
   return existsSync(folder) ? readdirSync(folder) : [];
 }
 
+const MAX_WAITING_CHANGES = 256;
+
 export interface HostListOptions {
   readonly config: HostConfig;
   readonly dataFolder: string;
@@ -76,6 +79,8 @@ export function refuseEvicted(dataFolder: string, host: string): void {
 
 export class HostList {
   readonly #options: HostListOptions;
+  /** The files are synced on libuv's pool: a slow disk must not cost a lease. */
+  readonly #turns = new OneAtATime('holdfast.yaml', MAX_WAITING_CHANGES);
   readonly #addedOver = new Map<string, number>();
   readonly #pastPlaces = new Map<string, string>();
   /** Perhaps: the note knows it, and is looked at until it says no. */
@@ -88,14 +93,14 @@ export class HostList {
   }
 
   /** Problem('ConfigInvalid' | 'NetworksUnfit' | 'ConfigNotWritten') */
-  add(order: AddHostOrder): void {
-    this.#change(order.entry.name, (text, path) => textWithHost(text, path, order, order.witness));
+  add(order: AddHostOrder): Promise<void> {
     this.#addedOver.set(order.entry.name, order.version);
+    return this.#change(order.entry.name, (text, path) => textWithHost(text, path, order, order.witness));
   }
 
   /** By host: of its certificate. Problem('ConfigInvalid' | 'ConfigNotWritten') */
-  noteKeys(keys: ReadonlyMap<string, string>): void {
-    this.#change(`keys of ${[...keys.keys()].join(', ')}`, (text, path) => textWithKeys(text, path, keys));
+  noteKeys(keys: ReadonlyMap<string, string>): Promise<void> {
+    return this.#change(`keys of ${[...keys.keys()].join(', ')}`, (text, path) => textWithKeys(text, path, keys));
   }
 
   /** By host: the version of the register over which it was added here. */
@@ -126,17 +131,19 @@ export class HostList {
   /** Problem('ConfigInvalid' | 'NetworksUnfit' | 'NetworksNotListed' | 'ConfigNotWritten' | 'AddressNotHere') */
   async changeNetworks(change: NetworkChange): Promise<void> {
     if (change.what === 'enable-name' && change.host === this.#options.config.host) await mustBeHere(change.address);
-    this.#change(change.what, (text, path) => textWithNetworks(text, path, change));
+    await this.#change(change.what, (text, path) => textWithNetworks(text, path, change));
   }
 
   /** Problem('ConfigInvalid' | 'ConfigNotWritten') */
-  changeStorageGroups(list: StorageGroupList): void {
-    this.#change('storage groups', (text, path) => textWithStorageGroups(text, path, list));
+  changeStorageGroups(list: StorageGroupList): Promise<void> {
+    return this.#change('storage groups', (text, path) => textWithStorageGroups(text, path, list));
   }
 
   /** Problem('ConfigInvalid' | 'ConfigNotWritten') */
-  changeDomains({ what, domain }: DomainChange): void {
-    this.#change(domain, (text, path) => textWithDomains(text, path, { [what]: [domain], canonical: canonicalDomain }));
+  changeDomains({ what, domain }: DomainChange): Promise<void> {
+    return this.#change(domain, (text, path) =>
+      textWithDomains(text, path, { [what]: [domain], canonical: canonicalDomain }),
+    );
   }
 
   /** Whether `document` may describe the cluster otherwise than this host knows it. */
@@ -146,18 +153,19 @@ export class HostList {
   }
 
   /** An older document than the last one is past. A part that cannot be taken over keeps no other from it. */
-  learn(document: RegisterDocument): void {
-    if (document.version < this.#learnedVersion) return;
+  learn(document: RegisterDocument): Promise<void> {
     const { config, moved = [] } = this.#options;
-    this.#learnedVersion = document.version;
-    this.#unlearned = lessonsOf(document, config, moved).flatMap(({ what, change }) => {
-      try {
-        this.#change(what, change);
-        return [];
-      } catch (error) {
-        if (!isProblem(error)) throw error;
-        return [`the register has other ${what}. ${error.message}`];
+    return this.#turns.run(async () => {
+      if (document.version < this.#learnedVersion) return;
+      this.#learnedVersion = document.version;
+      const unlearned: string[] = [];
+      for (const { what, change } of lessonsOf(document, config, moved)) {
+        await this.#write(what, change).catch((error: unknown) => {
+          if (!isProblem(error)) throw error;
+          unlearned.push(`the register has other ${what}. ${error.message}`);
+        });
       }
+      this.#unlearned = unlearned;
     });
   }
 
@@ -167,9 +175,9 @@ export class HostList {
   }
 
   /** A host that is not there is no error. Problem('ConfigInvalid' | 'NetworksUnfit' | 'ConfigNotWritten') */
-  remove({ host, witness }: RemoveHostOrder): void {
+  async remove({ host, witness }: RemoveHostOrder): Promise<void> {
     if (host === this.#options.config.host) return this.#endForGood();
-    this.#change(host, (text, path) => textWithoutHost(text, path, host, witness));
+    await this.#change(host, (text, path) => textWithoutHost(text, path, host, witness));
   }
 
   /**
@@ -190,28 +198,35 @@ export class HostList {
     onEvicted();
   }
 
-  #change(what: string, change: (text: string, path: string) => string): void {
+  #change(what: string, change: (text: string, path: string) => string): Promise<void> {
+    return this.#turns.run(() => this.#write(what, change));
+  }
+
+  async #write(what: string, change: (text: string, path: string) => string): Promise<void> {
     const { config, dataFolder } = this.#options;
     const path = hostFiles.config(dataFolder);
     const next = parseConfig(change(JSON.stringify(config), path), path);
     const text = change(this.#read(path), path);
-    try {
-      // In this order: by the other one a kill between them would make an edit against the order.
-      replaceFile(path, text);
-    } catch (error) {
-      throw notWritten(path, error);
-    }
-    this.agree(what, next);
+    // In this order: by the other one a kill between them would make an edit against the order.
+    await replaceFileOnPool(path, text).catch((error: unknown) => Promise.reject(notWritten(path, error)));
+    await this.#agree(what, next);
   }
 
-  /** Holds from now on. The file says it already. Problem('ConfigNotWritten') */
-  agree(what: string, next: HostConfig): void {
+  /** What `next` makes of the configuration holds from now on. The file says it already. Problem('ConfigNotWritten') */
+  agree(what: string, next: (config: HostConfig) => HostConfig): Promise<void> {
+    return this.#turns.run(() => this.#agree(what, next(this.#options.config)));
+  }
+
+  /** Beside the configuration that holds. */
+  note(change: Partial<Omit<Agreed, 'config'>>): Promise<void> {
+    const { config, dataFolder } = this.#options;
+    return this.#turns.run(() => changeAgreed(dataFolder, { ...change, config }));
+  }
+
+  async #agree(what: string, next: HostConfig): Promise<void> {
     const { config, dataFolder, logger, onChanged } = this.#options;
-    try {
-      changeAgreed(dataFolder, { config: next });
-    } catch (error) {
-      throw notWritten(hostFiles.agreed(dataFolder), error);
-    }
+    const path = hostFiles.agreed(dataFolder);
+    await changeAgreed(dataFolder, { config: next }).catch((error: unknown) => Promise.reject(notWritten(path, error)));
     adoptHosts(config, next);
     config.witness = next.witness;
     config.quorumDisk = next.quorumDisk;

@@ -33,6 +33,7 @@ test('commands: a list lacks a storage group, a setting is unwise: the answer sa
   const options = { config: { host: 'hub1', hosts: [{ name: 'hub1', roles: ['access'] }] }, logger: silentLogger };
   const service = new AdminService({ ...options, clock: machineClock } as unknown as AdminServiceOptions);
   const context: Partial<AdminContext> = {
+    configuration: { hosts: [], storageGroups: [], witness: undefined },
     register: () => cluster.register(),
     changeRegister: (change) => cluster.changeRegister(change),
     askActiveCopy: async (group) => {

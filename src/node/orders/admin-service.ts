@@ -17,6 +17,7 @@ import { execute } from '../../admin/registry.ts';
 import { withWarnings } from '../../admin/warnings.ts';
 import { ClusterWatch } from '../../admin/watching/cluster-watch.ts';
 import { present } from '../../base/assert.ts';
+import { sleep } from '../../base/clock.ts';
 import { HIGHEST_LEVEL } from '../../base/format-levels.ts';
 import { lookUntil } from '../../base/look-until.ts';
 import { isProblem, Problem, temporaryProblem } from '../../base/problem.ts';
@@ -48,6 +49,7 @@ import type { AddHostOrder, HostList } from '../hosts/host-list.ts';
 import { learnDescription, learnHosts, learnMailScope } from '../hosts/host-list-watch.ts';
 import { clusterAuthority } from '../joining/cluster-authority.ts';
 import { OrganisationKeeper } from '../organisation/organisation-keeper.ts';
+import type { RegisterNotes } from '../roles/register-notes.ts';
 import { sealSetting } from '../roles/sealed-setting.ts';
 import type { CopyMoves } from '../service/copy-moves.ts';
 import type { HostConditions } from '../service/host-conditions.ts';
@@ -90,6 +92,7 @@ export interface AdminServiceOptions extends ClusterReportsOptions {
   readonly copyMoves: CopyMoves;
   readonly conditions: HostConditions;
   readonly hostList: HostList;
+  readonly notes: RegisterNotes;
   /** The register, after a command has changed it: what this host notes of it need not wait for its next look. */
   readonly onChanged: (document: RegisterDocument) => void;
 }
@@ -179,7 +182,8 @@ export class AdminService {
       answering(descriptionMethods.learnHosts, () => learnHosts(options)),
       answering(descriptionMethods.learnSettings, async () => {
         options.onChanged(await this.#watchingContext().register());
-        await options.frontEnds.rereadSettings();
+        await options.notes.written;
+        await Promise.all([options.frontEnds.rereadSettings(), options.copies.rereadSettings()]);
       }),
       answering(descriptionMethods.mailScope, () => learnMailScope(options)),
 
@@ -295,8 +299,12 @@ export class AdminService {
     };
   }
 
-  #changeRegister(change: (document: RegisterDocument) => RegisterDocument | undefined): Promise<boolean> {
-    return changeRegister(this.#options.register, change, this.#options.onChanged);
+  /** What it changes is noted on this host afterwards, unless its disk hangs. */
+  async #changeRegister(change: (document: RegisterDocument) => RegisterDocument | undefined): Promise<boolean> {
+    const { register, onChanged, notes, clock } = this.#options;
+    const isChanged = await changeRegister(register, change, onChanged);
+    await Promise.race([notes.written, sleep(clock, REGISTER_TIMEOUT_MS)]);
+    return isChanged;
   }
 
   /** Whoever only watches must not duel with the renewals of a lease. */

@@ -12,7 +12,7 @@ import { endProcess } from '../../host/process/end-process.ts';
 import { machineClock } from '../../host/process/machine.ts';
 import { sendLastWords } from '../../host/process/pulse.ts';
 import { TurnWatch } from '../../host/process/turn-watch.ts';
-import { rereadSettings } from './settings-note.ts';
+import { rereadSettings } from './register-notes.ts';
 
 export interface ReadQuestion {
   readonly storageGroup: string;
@@ -39,22 +39,22 @@ const ORPHAN_LIMIT_MS = 1_000;
 /** What the service tells a front end. */
 export interface RoleNotices {
   /** The hosts in holdfast.yaml are others than before. */
-  onHostsChanged(): void;
+  readonly onHostsChanged: () => void;
   /** All further addresses where people come in from now on. */
-  onAddresses(addresses: readonly string[]): void;
+  readonly onAddresses: (addresses: readonly string[]) => void;
   /** Something in the cluster has changed: who shows it looks at it. */
-  onClusterNews(): void;
+  readonly onClusterNews: () => void;
 }
 
 /** What the service asks a front end. */
 export interface RoleQuestions {
-  report(): RoleReport;
+  readonly report: () => RoleReport;
   /** Resolves with why it cannot; null: it has read. */
-  read(question: ReadQuestion): Promise<string | null>;
+  readonly read: (question: ReadQuestion) => Promise<string | null>;
   /** Resolves when its disk has synced. */
-  probe(): Promise<void>;
-  /** What the service has noted (settings-note.ts) holds from the answer on. */
-  rereadSettings(): void;
+  readonly probe: () => Promise<void>;
+  /** What the service has noted (register-notes.ts) holds from the answer on. */
+  readonly rereadSettings: () => void;
 }
 
 /** Only a hub has a disk that somebody waits for, and only access shows the cluster. */
@@ -62,7 +62,7 @@ export interface RoleDuties
   extends Omit<RoleNotices, 'onClusterNews'>,
     Pick<RoleQuestions, 'report' | 'read'>,
     Partial<Pick<RoleNotices & RoleQuestions, 'onClusterNews' | 'probe'>> {
-  stop(): Promise<void>;
+  readonly stop: () => Promise<void>;
 }
 
 /** Calls `stop` once, when the service asks (SIGTERM) or is gone; then the process ends. */

@@ -268,6 +268,11 @@ export class HostCopies {
     for (const { remote } of this.#entries.values()) remote?.networkLost(peer, network);
   }
 
+  /** One that does not answer reads them within a second of going on. */
+  async rereadSettings(): Promise<void> {
+    await Promise.allSettled([...this.#entries.values()].flatMap(({ remote }) => remote?.rereadSettings() ?? []));
+  }
+
   /** Each process locates the others by itself. */
   hostsChanged(): void {
     const { hosts, networks } = this.#options.config;

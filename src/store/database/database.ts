@@ -122,6 +122,8 @@ export interface DatabaseOptions {
   readonly image?: Uint8Array;
 }
 
+export type Prepared<Sql> = { readonly [Name in keyof Sql]: StatementSync };
+
 export class Database {
   readonly path: string;
   readonly connection: DatabaseSync;
@@ -181,6 +183,10 @@ export class Database {
     const statement = this.#compile(sql);
     statement.setReturnArrays(true);
     return explained(statement, (error) => this.#explain(error));
+  }
+
+  prepareAll<Sql extends Readonly<Record<string, string>>>(sql: Sql): Prepared<Sql> {
+    return Object.fromEntries(Object.entries(sql).map(([name, text]) => [name, this.prepare(text)])) as Prepared<Sql>;
   }
 
   /** As `prepare`, for a table that a migration makes: it is compiled at its first use. */

@@ -2,10 +2,9 @@
  * What is asked of deleted items, limits, rights and annotations, as kept, checked
  * statements: as queries.ts for the rest.
  */
-import type { StatementSync } from 'node:sqlite';
 import { MAX_UID } from '../../mail/limits.ts';
 import { UNLIMITED } from '../../settings/setting.ts';
-import type { Database } from '../database/database.ts';
+import type { Database, Prepared } from '../database/database.ts';
 import { type Dates, type Period, parsePeriods } from '../database/passed-time.ts';
 import { type CheckedRows, type Row, wholeRow } from '../database/row-sum.ts';
 import { PERIODS_ROW } from '../database/schema.ts';
@@ -26,59 +25,38 @@ export interface StoredItem extends DeletedItem {
   readonly keywords: readonly string[];
 }
 
+const DATED = `SELECT ${DELETED_ITEM} FROM retained WHERE mailbox = ?1 AND removed_ms`;
+
+const SQL = {
+  usage: `SELECT ${wholeRow('mailbox_usage')} FROM mailbox_usage WHERE mailbox = ?`,
+  limits: `SELECT ${wholeRow('mailbox_limit')} FROM mailbox_limit WHERE mailbox = ?`,
+  deletedItems: `SELECT ${DELETED_ITEM} FROM retained WHERE mailbox = ? ORDER BY removed_ms DESC, folder DESC, uid DESC LIMIT +?`,
+  deletedItem: `SELECT ${DELETED_ITEM} FROM retained WHERE folder = ? AND uid = ? AND mailbox = ?`,
+  rights: `SELECT ${wholeRow('folder_right')} FROM folder_right WHERE folder = ? ORDER BY grantee`,
+  shared: `SELECT DISTINCT r.folder FROM folder_right r JOIN folder f ON f.id = r.folder
+        WHERE r.grantee IN (0, ?1) AND f.mailbox <> ?1 AND instr(r.rights, 'l') > 0 ORDER BY f.mailbox, f.name`,
+  sharedBetween: `SELECT count(DISTINCT r.folder) FROM folder_right r JOIN folder f ON f.id = r.folder
+        WHERE r.grantee <> 0 AND (r.grantee = ?1 OR f.mailbox = ?1)`,
+  itemsOf: `SELECT ${DELETED_ITEM} FROM retained WHERE folder = ? AND uid BETWEEN ? AND ? ORDER BY uid`,
+  itemCounts:
+    'SELECT folder, max(folder_name), count(*) FROM retained WHERE mailbox = ? GROUP BY folder ORDER BY folder',
+  annotationOwners: 'SELECT DISTINCT owner FROM annotation WHERE mailbox = ? AND folder = ? ORDER BY owner',
+  annotations: `SELECT ${wholeRow('annotation')} FROM annotation WHERE mailbox = ? AND folder = ? AND owner = ? ORDER BY name`,
+  expired: `${DATED} < ?2 UNION ALL ${DATED} > ?3 LIMIT +?4`,
+  periods: `SELECT ${wholeRow('meta')} FROM meta WHERE name = '${PERIODS_ROW}'`,
+};
+
 export class KeepingQueries {
   readonly #rows: CheckedRows;
-  readonly #usage: StatementSync;
-  readonly #limits: StatementSync;
-  readonly #deletedItems: StatementSync;
-  readonly #deletedItem: StatementSync;
-  readonly #expired: StatementSync;
-  readonly #itemsOf: StatementSync;
-  readonly #itemCounts: StatementSync;
-  readonly #periods: StatementSync;
-  readonly #annotations: StatementSync;
-  readonly #annotationOwners: StatementSync;
-  readonly #rights: StatementSync;
-  readonly #shared: StatementSync;
-  readonly #sharedBetween: StatementSync;
+  readonly #sql: Prepared<typeof SQL>;
 
   constructor(database: Database) {
-    const prepare = (sql: string) => database.prepare(sql);
     this.#rows = database.rows;
-    this.#usage = prepare(`SELECT ${wholeRow('mailbox_usage')} FROM mailbox_usage WHERE mailbox = ?`);
-    this.#limits = prepare(`SELECT ${wholeRow('mailbox_limit')} FROM mailbox_limit WHERE mailbox = ?`);
-    this.#deletedItems = prepare(
-      `SELECT ${DELETED_ITEM} FROM retained WHERE mailbox = ? ORDER BY removed_ms DESC, folder DESC, uid DESC LIMIT +?`,
-    );
-    this.#deletedItem = prepare(`SELECT ${DELETED_ITEM} FROM retained WHERE folder = ? AND uid = ? AND mailbox = ?`);
-    this.#rights = prepare(`SELECT ${wholeRow('folder_right')} FROM folder_right WHERE folder = ? ORDER BY grantee`);
-    this.#shared = prepare(
-      `SELECT DISTINCT r.folder FROM folder_right r JOIN folder f ON f.id = r.folder
-        WHERE r.grantee IN (0, ?1) AND f.mailbox <> ?1 AND instr(r.rights, 'l') > 0 ORDER BY f.mailbox, f.name`,
-    );
-    this.#sharedBetween = prepare(
-      `SELECT count(DISTINCT r.folder) FROM folder_right r JOIN folder f ON f.id = r.folder
-        WHERE r.grantee <> 0 AND (r.grantee = ?1 OR f.mailbox = ?1)`,
-    );
-    this.#itemsOf = prepare(
-      `SELECT ${DELETED_ITEM} FROM retained WHERE folder = ? AND uid BETWEEN ? AND ? ORDER BY uid`,
-    );
-    this.#itemCounts = prepare(
-      'SELECT folder, max(folder_name), count(*) FROM retained WHERE mailbox = ? GROUP BY folder ORDER BY folder',
-    );
-    this.#annotationOwners = prepare(
-      'SELECT DISTINCT owner FROM annotation WHERE mailbox = ? AND folder = ? ORDER BY owner',
-    );
-    this.#annotations = prepare(
-      `SELECT ${wholeRow('annotation')} FROM annotation WHERE mailbox = ? AND folder = ? AND owner = ? ORDER BY name`,
-    );
-    const dated = `SELECT ${DELETED_ITEM} FROM retained WHERE mailbox = ?1 AND removed_ms`;
-    this.#expired = prepare(`${dated} < ?2 UNION ALL ${dated} > ?3 LIMIT +?4`);
-    this.#periods = prepare(`SELECT ${wholeRow('meta')} FROM meta WHERE name = '${PERIODS_ROW}'`);
+    this.#sql = database.prepareAll(SQL);
   }
 
   quota(mailboxId: number): MailboxQuota | undefined {
-    const row = this.#rows.get('mailbox_usage', this.#usage, mailboxId);
+    const row = this.#rows.get('mailbox_usage', this.#sql.usage, mailboxId);
     if (row === undefined) return undefined;
     const own = this.limits(mailboxId);
     const general = this.limits(0);
@@ -94,33 +72,33 @@ export class KeepingQueries {
 
   /** As set; nothing set is null everywhere. */
   limits(mailboxId: number): MailboxLimits {
-    const row = (this.#rows.get('mailbox_limit', this.#limits, mailboxId) ?? []) as readonly (number | null)[];
+    const row = (this.#rows.get('mailbox_limit', this.#sql.limits, mailboxId) ?? []) as readonly (number | null)[];
     const [, retentionMs = null, warningBytes = null, storageBytes = null, messages = null] = row;
     return { retentionMs, warningBytes, storageBytes, messages };
   }
 
   deletedItems(mailboxId: number, limit: number): DeletedItem[] {
-    return this.#rows.all('retained', this.#deletedItems, mailboxId, limit).map(deletedItemOf);
+    return this.#rows.all('retained', this.#sql.deletedItems, mailboxId, limit).map(deletedItemOf);
   }
 
   deletedItem(mailboxId: number, folderId: number, uid: number): DeletedItem | undefined {
-    const row = this.#rows.get('retained', this.#deletedItem, folderId, uid, mailboxId);
+    const row = this.#rows.get('retained', this.#sql.deletedItem, folderId, uid, mailboxId);
     return row === undefined ? undefined : deletedItemOf(row);
   }
 
   rights(folderId: number): FolderRights[] {
-    const rows = this.#rows.all('folder_right', this.#rights, folderId);
+    const rows = this.#rows.all('folder_right', this.#sql.rights, folderId);
     return rows.map(([, granteeId, rights]) => ({ granteeId: Number(granteeId), rights: String(rights) }));
   }
 
   /** In which this mailbox has rights of another one's, or another one has some of this one's. */
   foldersSharedBetween(mailboxId: number): number {
-    return (this.#sharedBetween.get(mailboxId) as unknown as readonly [number])[0];
+    return (this.#sql.sharedBetween.get(mailboxId) as unknown as readonly [number])[0];
   }
 
   /** Deleted items that were in this folder, by UID. */
   itemsOf(folderId: number, first = 1, last = MAX_UID): StoredItem[] {
-    return this.#rows.all('retained', this.#itemsOf, folderId, first, last).map((row) => {
+    return this.#rows.all('retained', this.#sql.itemsOf, folderId, first, last).map((row) => {
       const keywords = row[6] === null ? [] : String(row[6]).split(' ');
       return { ...deletedItemOf(row), flags: Number(row[5]), keywords };
     });
@@ -128,34 +106,34 @@ export class KeepingQueries {
 
   /** By folder, also of those that are gone. */
   itemCounts(mailboxId: number): ReadonlyMap<number, { readonly folderName: string; readonly count: number }> {
-    const rows = this.#itemCounts.all(mailboxId) as unknown as readonly (readonly [number, string, number])[];
+    const rows = this.#sql.itemCounts.all(mailboxId) as unknown as readonly (readonly [number, string, number])[];
     return new Map(rows.map(([folderId, folderName, count]) => [folderId, { folderName, count }]));
   }
 
   /** Ids of folders of others that it, or anyone, may list. */
   foldersSharedWith(mailboxId: number): number[] {
-    return (this.#shared.all(mailboxId) as unknown as readonly (readonly [number])[]).map(([id]) => id);
+    return (this.#sql.shared.all(mailboxId) as unknown as readonly (readonly [number])[]).map(([id]) => id);
   }
 
   annotationOwners(mailboxId: number, folderId: number): number[] {
-    const rows = this.#annotationOwners.all(mailboxId, folderId) as unknown as readonly (readonly [number])[];
+    const rows = this.#sql.annotationOwners.all(mailboxId, folderId) as unknown as readonly (readonly [number])[];
     return rows.map(([owner]) => owner);
   }
 
   annotations({ mailboxId, folderId, owner }: AnnotationPlace): Annotation[] {
-    const rows = this.#rows.all('annotation', this.#annotations, mailboxId, folderId, owner);
+    const rows = this.#rows.all('annotation', this.#sql.annotations, mailboxId, folderId, owner);
     return rows.map((row) => ({ name: String(row[3]), value: Buffer.from(row[4] as Uint8Array) }));
   }
 
   /** Those whose date is none of `recent`. */
   expiredItems(mailboxId: number, recent: Dates | null, limit: number): DeletedItem[] {
     const { fromMs, toMs } = recent ?? { fromMs: Number.MAX_SAFE_INTEGER, toMs: Number.MAX_SAFE_INTEGER };
-    return this.#rows.all('retained', this.#expired, mailboxId, fromMs, toMs, limit).map(deletedItemOf);
+    return this.#rows.all('retained', this.#sql.expired, mailboxId, fromMs, toMs, limit).map(deletedItemOf);
   }
 
   /** Of the time that was counted; none when it never was. */
   periods(): readonly Period[] {
-    const row = this.#rows.get('meta', this.#periods);
+    const row = this.#rows.get('meta', this.#sql.periods);
     return row === undefined ? [] : parsePeriods(String(row[1]));
   }
 }

@@ -1,6 +1,6 @@
 /**
- * The settings of mailboxes (settings/mailbox-settings.ts) in the table `mailbox_setting`. It holds names with values in
- * JSON, as their record does, so a new setting changes neither.
+ * The settings of mailboxes (settings/mailbox-settings.ts) in the table `mailbox_setting`. It holds names with values
+ * in JSON, as their record does, so a new setting changes neither.
  */
 import type { StatementSync } from 'node:sqlite';
 import type { Database } from '../database/database.ts';

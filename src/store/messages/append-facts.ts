@@ -12,7 +12,7 @@ import { deliveryLimits } from '../../mail/transit/delivery.ts';
 import { appendedFields, id } from '../database/fact-fields.ts';
 import { COMMAND_ID_BYTES } from './command-facts.ts';
 
-/** `repeatedMs`: it was said to another copy before, and its messages count as deliveries of that time. 0: it was not. */
+/** `repeatedMs`: another copy heard it first, and its messages count as deliveries of that time. 0: none did. */
 const command = b.struct({ id: b.raw(COMMAND_ID_BYTES), repeatedMs: b.varint });
 const fields = { folderId: id, messages: b.list(b.struct(appendedFields)) };
 

@@ -1,60 +1,53 @@
 /** The records about mailboxes, folders, subscriptions and epochs, as rows. Part of apply.ts, the only writer. */
-import type { StatementSync } from 'node:sqlite';
 import { epochOf } from '../../base/lsn.ts';
 import { MAX_UID } from '../../mail/limits.ts';
-import type { Database } from '../database/database.ts';
+import type { Database, Prepared } from '../database/database.ts';
 import { expectRows, impossible } from '../database/record-problem.ts';
 import type { FactOf } from '../facts.ts';
 import type { FolderEvent } from '../mail-store.ts';
 import type { NewFolder } from './message-facts.ts';
 
+const SQL = {
+  insertMailbox: 'INSERT INTO mailbox VALUES (?, ?, ?, ?, ?, ?, ?)',
+  insertUsage: 'INSERT INTO mailbox_usage VALUES (?, 0, 0)',
+  setCredential: 'UPDATE mailbox SET credential = ? WHERE id = ?',
+  insertFolder: 'INSERT INTO folder VALUES (?, ?, ?, ?, 1, ?, 0, 0, 0, 0, ?, 0, ?)',
+  folderName: 'SELECT name FROM folder WHERE id = ? AND mailbox = ?',
+  renameFolder: 'UPDATE folder SET name = ? WHERE id = ?',
+  subscribe: 'INSERT OR IGNORE INTO subscription VALUES (?, ?)',
+  unsubscribe: 'DELETE FROM subscription WHERE mailbox = ? AND name = ?',
+  moveSubscription: 'UPDATE OR REPLACE subscription SET name = ? WHERE mailbox = ? AND name = ?',
+  jumpUids: 'UPDATE folder SET uid_next = min(uid_next + ?, ?)',
+};
+
 export class FolderWriter {
   readonly #database: Database;
-  readonly #insertMailbox: StatementSync;
-  readonly #insertUsage: StatementSync;
-  readonly #setCredential: StatementSync;
-  readonly #insertFolder: StatementSync;
-  readonly #folderName: StatementSync;
-  readonly #renameFolder: StatementSync;
-  readonly #subscribe: StatementSync;
-  readonly #unsubscribe: StatementSync;
-  readonly #moveSubscription: StatementSync;
-  readonly #jumpUids: StatementSync;
+  readonly #sql: Prepared<typeof SQL>;
 
   constructor(database: Database) {
     this.#database = database;
-    const prepare = (sql: string) => database.prepare(sql);
-    this.#insertMailbox = prepare('INSERT INTO mailbox VALUES (?, ?, ?, ?, ?, ?, ?)');
-    this.#insertUsage = prepare('INSERT INTO mailbox_usage VALUES (?, 0, 0)');
-    this.#setCredential = prepare('UPDATE mailbox SET credential = ? WHERE id = ?');
-    this.#insertFolder = prepare('INSERT INTO folder VALUES (?, ?, ?, ?, 1, ?, 0, 0, 0, 0, ?, 0, ?)');
-    this.#folderName = prepare('SELECT name FROM folder WHERE id = ? AND mailbox = ?');
-    this.#renameFolder = prepare('UPDATE folder SET name = ? WHERE id = ?');
-    this.#subscribe = prepare('INSERT OR IGNORE INTO subscription VALUES (?, ?)');
-    this.#unsubscribe = prepare('DELETE FROM subscription WHERE mailbox = ? AND name = ?');
-    this.#moveSubscription = prepare('UPDATE OR REPLACE subscription SET name = ? WHERE mailbox = ? AND name = ?');
-    this.#jumpUids = prepare('UPDATE folder SET uid_next = min(uid_next + ?, ?)');
+    this.#sql = database.prepareAll(SQL);
   }
 
   epochStarted(fact: FactOf<'EpochStarted'>, lsn: number): FolderEvent[] {
     if (epochOf(lsn) !== fact.epoch) throw impossible(`it starts epoch ${fact.epoch} at LSN ${lsn}`);
-    if (fact.uidJump > 0) this.#jumpUids.run(fact.uidJump, MAX_UID);
+    if (fact.uidJump > 0) this.#sql.jumpUids.run(fact.uidJump, MAX_UID);
     return [];
   }
 
   mailboxCreated(fact: FactOf<'MailboxCreated'>, lsn: number): FolderEvent[] {
     const { id, guid, address, addressKey, displayName, credential, createdMs } = fact;
-    this.#insertMailbox.run(id, guid, address, addressKey, displayName, credential, createdMs);
-    this.#insertUsage.run(id);
+    this.#sql.insertMailbox.run(id, guid, address, addressKey, displayName, credential, createdMs);
+    this.#sql.insertUsage.run(id);
     const tally = this.#database.tally;
     tally.nextMailboxId = Math.max(tally.nextMailboxId, id + 1);
     this.#insertFolders(id, fact.folders, lsn);
-    for (const folder of fact.folders) this.#subscribe.run(id, folder.name);
+    for (const folder of fact.folders) this.#sql.subscribe.run(id, folder.name);
     return [];
   }
 
   credentialSet(fact: FactOf<'CredentialSet'>): FolderEvent[] {
-    expectRows(1, this.#setCredential.run(fact.credential, fact.mailboxId), 'the mailbox');
+    expectRows(1, this.#sql.setCredential.run(fact.credential, fact.mailboxId), 'the mailbox');
     return [];
   }
 
@@ -69,23 +62,23 @@ export class FolderWriter {
   }
 
   subscriptionSet(fact: FactOf<'SubscriptionSet'>): FolderEvent[] {
-    (fact.subscribed ? this.#subscribe : this.#unsubscribe).run(fact.mailboxId, fact.name);
+    (fact.subscribed ? this.#sql.subscribe : this.#sql.unsubscribe).run(fact.mailboxId, fact.name);
     return [];
   }
 
   #insertFolders(mailboxId: number, folders: readonly NewFolder[], lsn: number): void {
     const tally = this.#database.tally;
     for (const { id, name, uidValidity, specialUse } of folders) {
-      this.#insertFolder.run(id, mailboxId, name, uidValidity, lsn, specialUse, lsn);
+      this.#sql.insertFolder.run(id, mailboxId, name, uidValidity, lsn, specialUse, lsn);
       tally.nextFolderId = Math.max(tally.nextFolderId, id + 1);
       tally.lastUidValidity = Math.max(tally.lastUidValidity, uidValidity);
     }
   }
 
   #rename(mailboxId: number, folderId: number, name: string): void {
-    const row = this.#folderName.get(folderId, mailboxId) as unknown as [string] | undefined;
+    const row = this.#sql.folderName.get(folderId, mailboxId) as unknown as [string] | undefined;
     if (row === undefined) throw impossible(`folder ${folderId} is not there`);
-    this.#renameFolder.run(name, folderId);
-    this.#moveSubscription.run(name, mailboxId, row[0]);
+    this.#sql.renameFolder.run(name, folderId);
+    this.#sql.moveSubscription.run(name, mailboxId, row[0]);
   }
 }

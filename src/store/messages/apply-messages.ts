@@ -5,7 +5,6 @@
  * counters move by what the touched rows say, body reference counts too; a body that nobody refers to is forgotten at
  * once (its bytes stay in the pack until the whole pack is empty).
  */
-import type { StatementSync } from 'node:sqlite';
 import { present } from '../../base/assert.ts';
 import { FLAG_SEEN } from '../../mail/flags.ts';
 import { MAX_UID } from '../../mail/limits.ts';
@@ -15,7 +14,7 @@ import type { ComingMessages } from '../bodies/coming-messages.ts';
 import { headEntry, headStructure } from '../bodies/contents.ts';
 import type { Packs } from '../bodies/packs.ts';
 import { cameInPieces } from '../bodies/piece-facts.ts';
-import type { Database } from '../database/database.ts';
+import type { Database, Prepared } from '../database/database.ts';
 import type { UidPairs } from '../database/fact-fields.ts';
 import { noteRemoval } from '../database/passed-time.ts';
 import { expectRows, impossible } from '../database/record-problem.ts';
@@ -52,37 +51,51 @@ interface Growth {
 
 const APPENDED: MessageSource = { sender: null, trace: null };
 
+const DELIVERIES = 'SELECT id, lsn FROM delivery WHERE accepted_ms';
+
+const SQL = {
+  insertBody: 'INSERT INTO body VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?)',
+  insertMessage: 'INSERT INTO message VALUES (?, ?, ?, ?, ?, ?, ?, ?)',
+  growFolder: `UPDATE folder SET uid_next = ?, modseq = ?, message_count = message_count + ?, unseen_count = unseen_count + ?,
+        size_bytes = size_bytes + ?, uid_total = (uid_total + ?) & ${UID_TOTAL_MASK} WHERE id = ? AND uid_next <= ?`,
+  shrinkFolder: `UPDATE folder SET modseq = ?, message_count = message_count - ?, unseen_count = unseen_count - ?,
+        size_bytes = size_bytes - ?, uid_total = (uid_total - ?) & ${UID_TOTAL_MASK},
+        tombstone_runs = tombstone_runs + ? WHERE id = ?`,
+  touchFolder: 'UPDATE folder SET modseq = ?, unseen_count = unseen_count + ? WHERE id = ?',
+  run: `SELECT json_group_array(uid), total(flags & ${FLAG_SEEN} = 0), total(size_bytes)
+        FROM (SELECT uid, flags, size_bytes FROM ${RUN} ORDER BY uid)`,
+  setFlags: 'UPDATE message SET flags = ?, keywords = ?, modseq = ? WHERE folder = ? AND uid BETWEEN ? AND ?',
+  copyRun: `INSERT INTO message SELECT ?, uid + ?, body, flags, keywords, ?, internal_date_ms, size_bytes FROM ${RUN}`,
+  growUsage: countUsage('+'),
+  shrinkUsage: countUsage('-'),
+  forgetUsage: `UPDATE mailbox_usage SET size_bytes = mailbox_usage.size_bytes - f.size_bytes,
+        message_count = mailbox_usage.message_count - f.message_count
+        FROM folder f WHERE f.id = ? AND mailbox_usage.mailbox = f.mailbox`,
+  retainRun: `INSERT INTO retained SELECT m.folder, m.uid, f.mailbox, f.name, m.body, m.flags, m.keywords, m.internal_date_ms,
+        m.size_bytes, ? FROM folder f JOIN message m ON m.folder = f.id WHERE f.id = ? AND m.uid BETWEEN ? AND ?`,
+  deleteRun: `DELETE FROM ${RUN}`,
+  insertTombstone: 'INSERT INTO tombstone VALUES (?, ?, ?, ?)',
+  tombstoneRuns: 'SELECT tombstone_runs FROM folder WHERE id = ?',
+  oldestKeptTombstone:
+    'SELECT modseq FROM tombstone WHERE folder = ? ORDER BY modseq DESC, first_uid DESC LIMIT 1 OFFSET ?',
+  deleteTombstones: 'DELETE FROM tombstone WHERE folder = ? AND modseq < ?',
+  setTombstones: 'UPDATE folder SET tombstone_runs = tombstone_runs - ?, tombstone_floor = ? WHERE id = ?',
+  deleteFolder: 'DELETE FROM folder WHERE id = ?',
+  rememberNew: 'INSERT INTO delivery VALUES (?, ?, ?, ?) ON CONFLICT DO NOTHING',
+  rememberDelivery: 'INSERT OR REPLACE INTO delivery VALUES (?, ?, ?, ?)',
+  oldestDeliveries: `${DELIVERIES} < ? ORDER BY accepted_ms, id LIMIT +?`,
+  latestDeliveries: `${DELIVERIES} > ? ORDER BY accepted_ms DESC, id LIMIT +?`,
+  forgetDelivery: 'DELETE FROM delivery WHERE id = ?',
+};
+
 export class MessageWriter {
   readonly #database: Database;
   readonly #packs: Packs;
   readonly #coming: ComingMessages;
   readonly #queries: Queries;
   readonly #retained: RetainedWriter;
-  readonly #insertBody: StatementSync;
-  readonly #insertMessage: StatementSync;
-  readonly #growFolder: StatementSync;
-  readonly #shrinkFolder: StatementSync;
-  readonly #touchFolder: StatementSync;
-  readonly #run: StatementSync;
-  readonly #setFlags: StatementSync;
-  readonly #copyRun: StatementSync;
+  readonly #sql: Prepared<typeof SQL>;
   readonly #bodies: BodyReferences;
-  readonly #growUsage: StatementSync;
-  readonly #shrinkUsage: StatementSync;
-  readonly #forgetUsage: StatementSync;
-  readonly #retainRun: StatementSync;
-  readonly #deleteRun: StatementSync;
-  readonly #insertTombstone: StatementSync;
-  readonly #tombstoneRuns: StatementSync;
-  readonly #oldestKeptTombstone: StatementSync;
-  readonly #deleteTombstones: StatementSync;
-  readonly #setTombstones: StatementSync;
-  readonly #deleteFolder: StatementSync;
-  readonly #rememberNew: StatementSync;
-  readonly #rememberDelivery: StatementSync;
-  readonly #oldestDeliveries: StatementSync;
-  readonly #latestDeliveries: StatementSync;
-  readonly #forgetDelivery: StatementSync;
 
   constructor(
     database: Database,
@@ -95,58 +108,8 @@ export class MessageWriter {
     this.#coming = coming;
     this.#queries = queries;
     this.#retained = retained;
-    const prepare = (sql: string) => database.prepare(sql);
-    this.#insertBody = prepare('INSERT INTO body VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?)');
-    this.#insertMessage = prepare('INSERT INTO message VALUES (?, ?, ?, ?, ?, ?, ?, ?)');
-    this.#growFolder = prepare(
-      `UPDATE folder SET uid_next = ?, modseq = ?, message_count = message_count + ?, unseen_count = unseen_count + ?,
-        size_bytes = size_bytes + ?, uid_total = (uid_total + ?) & ${UID_TOTAL_MASK} WHERE id = ? AND uid_next <= ?`,
-    );
-    this.#shrinkFolder = prepare(
-      `UPDATE folder SET modseq = ?, message_count = message_count - ?, unseen_count = unseen_count - ?,
-        size_bytes = size_bytes - ?, uid_total = (uid_total - ?) & ${UID_TOTAL_MASK},
-        tombstone_runs = tombstone_runs + ? WHERE id = ?`,
-    );
-    this.#touchFolder = prepare('UPDATE folder SET modseq = ?, unseen_count = unseen_count + ? WHERE id = ?');
-    this.#run = prepare(
-      `SELECT json_group_array(uid), total(flags & ${FLAG_SEEN} = 0), total(size_bytes)
-        FROM (SELECT uid, flags, size_bytes FROM ${RUN} ORDER BY uid)`,
-    );
-    this.#setFlags = prepare(
-      'UPDATE message SET flags = ?, keywords = ?, modseq = ? WHERE folder = ? AND uid BETWEEN ? AND ?',
-    );
-    this.#copyRun = prepare(
-      `INSERT INTO message SELECT ?, uid + ?, body, flags, keywords, ?, internal_date_ms, size_bytes FROM ${RUN}`,
-    );
+    this.#sql = database.prepareAll(SQL);
     this.#bodies = new BodyReferences(database, 'message');
-    this.#growUsage = prepare(countUsage('+'));
-    this.#shrinkUsage = prepare(countUsage('-'));
-    this.#forgetUsage = prepare(
-      `UPDATE mailbox_usage SET size_bytes = mailbox_usage.size_bytes - f.size_bytes,
-        message_count = mailbox_usage.message_count - f.message_count
-        FROM folder f WHERE f.id = ? AND mailbox_usage.mailbox = f.mailbox`,
-    );
-    this.#retainRun = prepare(
-      `INSERT INTO retained SELECT m.folder, m.uid, f.mailbox, f.name, m.body, m.flags, m.keywords, m.internal_date_ms,
-        m.size_bytes, ? FROM folder f JOIN message m ON m.folder = f.id WHERE f.id = ? AND m.uid BETWEEN ? AND ?`,
-    );
-    this.#deleteRun = prepare(`DELETE FROM ${RUN}`);
-    this.#insertTombstone = prepare('INSERT INTO tombstone VALUES (?, ?, ?, ?)');
-    this.#tombstoneRuns = prepare('SELECT tombstone_runs FROM folder WHERE id = ?');
-    this.#oldestKeptTombstone = prepare(
-      'SELECT modseq FROM tombstone WHERE folder = ? ORDER BY modseq DESC, first_uid DESC LIMIT 1 OFFSET ?',
-    );
-    this.#deleteTombstones = prepare('DELETE FROM tombstone WHERE folder = ? AND modseq < ?');
-    this.#setTombstones = prepare(
-      'UPDATE folder SET tombstone_runs = tombstone_runs - ?, tombstone_floor = ? WHERE id = ?',
-    );
-    this.#deleteFolder = prepare('DELETE FROM folder WHERE id = ?');
-    this.#rememberNew = prepare('INSERT INTO delivery VALUES (?, ?, ?, ?) ON CONFLICT DO NOTHING');
-    this.#rememberDelivery = prepare('INSERT OR REPLACE INTO delivery VALUES (?, ?, ?, ?)');
-    const deliveries = 'SELECT id, lsn FROM delivery WHERE accepted_ms';
-    this.#oldestDeliveries = prepare(`${deliveries} < ? ORDER BY accepted_ms, id LIMIT +?`);
-    this.#latestDeliveries = prepare(`${deliveries} > ? ORDER BY accepted_ms DESC, id LIMIT +?`);
-    this.#forgetDelivery = prepare('DELETE FROM delivery WHERE id = ?');
   }
 
   delivered(fact: FactOf<'MessageDelivered'>, lsn: number): FolderEvent[] {
@@ -155,7 +118,7 @@ export class MessageWriter {
     const events = targets.map(({ folderId, uid, head }): FolderEvent => {
       if (head !== undefined) this.#addHead(head, bodyId);
       const sizeBytes = bodyBytes + (head?.fields.length ?? 0);
-      this.#insertMessage.run(folderId, uid, head?.bodyId ?? bodyId, 0, null, lsn, internalDateMs, sizeBytes);
+      this.#sql.insertMessage.run(folderId, uid, head?.bodyId ?? bodyId, 0, null, lsn, internalDateMs, sizeBytes);
       this.#grow(folderId, uid, uid, lsn, { count: 1, unseen: 1, sizeBytes });
       return { type: 'added', folderId, uids: [uid], lsn };
     });
@@ -170,7 +133,7 @@ export class MessageWriter {
       const sizeBytes = this.addBody(bodyId, bytes, structure, 1, 'trace' in message ? message : APPENDED);
       const unseen = (flags & FLAG_SEEN) === 0 ? 1 : 0;
       const kept = keywordColumn(keywords);
-      this.#insertMessage.run(folderId, uid, bodyId, flags, kept, lsn, internalDateMs, sizeBytes);
+      this.#sql.insertMessage.run(folderId, uid, bodyId, flags, kept, lsn, internalDateMs, sizeBytes);
       this.#grow(folderId, uid, uid, lsn, { count: 1, unseen, sizeBytes });
     }
     if (fact.type === 'MessagesAppended') this.#rememberRepeated(fact, lsn);
@@ -182,7 +145,7 @@ export class MessageWriter {
     if (command === undefined || command.repeatedMs === 0) return;
     const served = encodeMailboxes([present(this.#queries.folderById(folderId), 'It has just grown').mailboxId]);
     for (const index of messages.keys())
-      this.#rememberDelivery.run(returnIdOfCommand(command, index), command.repeatedMs, lsn, served);
+      this.#sql.rememberDelivery.run(returnIdOfCommand(command, index), command.repeatedMs, lsn, served);
   }
 
   flagsChanged(fact: FactOf<'FlagsChanged'>, lsn: number): FolderEvent[] {
@@ -233,7 +196,7 @@ export class MessageWriter {
     const { folderId, removedMs } = fact;
     noteRemoval(this.#database.tally, removedMs);
     const uids = fact.ranges.flatMap((range) => {
-      this.#retainRun.run(removedMs, folderId, range.first, range.last);
+      this.#sql.retainRun.run(removedMs, folderId, range.first, range.last);
       return this.#remove(folderId, range, lsn);
     });
     this.#boundTombstones(folderId);
@@ -254,10 +217,10 @@ export class MessageWriter {
   foldersDeleted(fact: FactOf<'FoldersDeleted'>, lsn: number): FolderEvent[] {
     return fact.folderIds.map((folderId): FolderEvent => {
       this.#bodies.release(folderId, { first: 1, last: MAX_UID });
-      this.#deleteRun.run(folderId, 1, MAX_UID);
-      this.#deleteTombstones.run(folderId, Number.MAX_SAFE_INTEGER);
-      this.#forgetUsage.run(folderId);
-      expectRows(1, this.#deleteFolder.run(folderId), 'the folder');
+      this.#sql.deleteRun.run(folderId, 1, MAX_UID);
+      this.#sql.deleteTombstones.run(folderId, Number.MAX_SAFE_INTEGER);
+      this.#sql.forgetUsage.run(folderId);
+      expectRows(1, this.#sql.deleteFolder.run(folderId), 'the folder');
       return { type: 'deleted', folderId, lsn };
     });
   }
@@ -270,7 +233,7 @@ export class MessageWriter {
     tally.nextBodyId = Math.max(tally.nextBodyId, bodyId + 1);
     const { pack, position, sizeBytes, crc32 } = place;
     const { sender, trace } = source;
-    this.#insertBody.run(bodyId, pack, position, sizeBytes, crc32, references, structure, sender, trace);
+    this.#sql.insertBody.run(bodyId, pack, position, sizeBytes, crc32, references, structure, sender, trace);
     this.#database.countBodies(pack, 1);
     return sizeBytes;
   }
@@ -284,13 +247,13 @@ export class MessageWriter {
   #grow(folderId: number, firstUid: number, lastUid: number, lsn: number, by: Growth): void {
     const { count, unseen, sizeBytes } = by;
     const uidTotal = ((firstUid + lastUid) * count) / 2;
-    const result = this.#growFolder.run(lastUid + 1, lsn, count, unseen, sizeBytes, uidTotal, folderId, firstUid);
+    const result = this.#sql.growFolder.run(lastUid + 1, lsn, count, unseen, sizeBytes, uidTotal, folderId, firstUid);
     expectRows(1, result, `the end of folder ${folderId}`);
-    expectRows(1, this.#growUsage.run(sizeBytes, count, folderId), `the mailbox of folder ${folderId}`);
+    expectRows(1, this.#sql.growUsage.run(sizeBytes, count, folderId), `the mailbox of folder ${folderId}`);
   }
 
   #lookAt(folderId: number, range: UidRange): Run {
-    const result: unknown = this.#run.get(folderId, range.first, range.last);
+    const result: unknown = this.#sql.run.get(folderId, range.first, range.last);
     const [uids, unseen, sizeBytes] = result as [string, number, number];
     return { uids: JSON.parse(uids) as number[], unseen, sizeBytes };
   }
@@ -299,8 +262,8 @@ export class MessageWriter {
     const run = this.#lookAt(folderId, range);
     if (run.uids.length === 0) throw impossible(`folder ${folderId} has no message ${range.first}..${range.last}`);
     const unseen = (group.flags & FLAG_SEEN) === 0 ? run.uids.length : 0;
-    this.#setFlags.run(group.flags, keywordColumn(group.keywords), lsn, folderId, range.first, range.last);
-    this.#touchFolder.run(lsn, unseen - run.unseen, folderId);
+    this.#sql.setFlags.run(group.flags, keywordColumn(group.keywords), lsn, folderId, range.first, range.last);
+    this.#sql.touchFolder.run(lsn, unseen - run.unseen, folderId);
     return run.uids;
   }
 
@@ -308,7 +271,7 @@ export class MessageWriter {
     const { first, last } = sourceOf(pair);
     const run = this.#lookAt(fact.sourceFolderId, { first, last });
     if (run.uids.length !== pair.count) throw impossible(`folder ${fact.sourceFolderId} lacks ${first}..${last}`);
-    this.#copyRun.run(fact.targetFolderId, pair.target - first, lsn, fact.sourceFolderId, first, last);
+    this.#sql.copyRun.run(fact.targetFolderId, pair.target - first, lsn, fact.sourceFolderId, first, last);
     const by = { count: pair.count, unseen: run.unseen, sizeBytes: run.sizeBytes };
     this.#grow(fact.targetFolderId, pair.target, pair.target + pair.count - 1, lsn, by);
   }
@@ -316,45 +279,45 @@ export class MessageWriter {
   #remove(folderId: number, range: UidRange, lsn: number): readonly number[] {
     const run = this.#lookAt(folderId, range);
     if (run.uids.length === 0) throw impossible(`folder ${folderId} has no message ${range.first}..${range.last}`);
-    this.#deleteRun.run(folderId, range.first, range.last);
-    this.#insertTombstone.run(folderId, lsn, range.first, range.last);
+    this.#sql.deleteRun.run(folderId, range.first, range.last);
+    this.#sql.insertTombstone.run(folderId, lsn, range.first, range.last);
     const uidTotal = run.uids.reduce((total, uid) => total + uid, 0);
-    this.#shrinkFolder.run(lsn, run.uids.length, run.unseen, run.sizeBytes, uidTotal, 1, folderId);
-    this.#shrinkUsage.run(run.sizeBytes, run.uids.length, folderId);
+    this.#sql.shrinkFolder.run(lsn, run.uids.length, run.unseen, run.sizeBytes, uidTotal, 1, folderId);
+    this.#sql.shrinkUsage.run(run.sizeBytes, run.uids.length, folderId);
     return run.uids;
   }
 
   /** Forgets whole records' worth of removals, oldest first. */
   #boundTombstones(folderId: number): void {
-    const row: unknown = this.#tombstoneRuns.get(folderId);
+    const row: unknown = this.#sql.tombstoneRuns.get(folderId);
     const [count] = present(row, 'The folder is there') as [number];
     if (count <= TOMBSTONE_RUNS.max) return;
-    const oldest: unknown = this.#oldestKeptTombstone.get(folderId, TOMBSTONE_RUNS.kept - 1);
+    const oldest: unknown = this.#sql.oldestKeptTombstone.get(folderId, TOMBSTONE_RUNS.kept - 1);
     const [oldestModseq] = present(oldest, 'There are more than that') as [number];
-    const { changes } = this.#deleteTombstones.run(folderId, oldestModseq);
-    if (Number(changes) > 0) this.#setTombstones.run(changes, oldestModseq - 1, folderId);
+    const { changes } = this.#sql.deleteTombstones.run(folderId, oldestModseq);
+    if (Number(changes) > 0) this.#sql.setTombstones.run(changes, oldestModseq - 1, folderId);
   }
 
   #remember(fact: FactOf<'MessageDelivered'>, lsn: number): void {
     const { deliveryId, acceptedMs, targets } = fact;
     const served = new Set(targets.map(({ mailboxId }) => mailboxId));
     // Nearly every id is new, so nobody asks first.
-    if (Number(this.#rememberNew.run(deliveryId, acceptedMs, lsn, encodeMailboxes(served)).changes) === 0) {
+    if (Number(this.#sql.rememberNew.run(deliveryId, acceptedMs, lsn, encodeMailboxes(served)).changes) === 0) {
       const before = mailboxesServed(this.#queries.delivery(deliveryId), acceptedMs);
-      this.#rememberDelivery.run(deliveryId, acceptedMs, lsn, encodeMailboxes(served.union(before)));
+      this.#sql.rememberDelivery.run(deliveryId, acceptedMs, lsn, encodeMailboxes(served.union(before)));
     }
     const { tally } = this.#database;
     // The format level at which deliveries have heads is that at which time is counted.
     const canCount = targets.some(({ head }) => head !== undefined);
     const distant = [
-      ...this.#oldestDeliveries.all(acceptedMs - DELIVERY_MEMORY_MS, DELIVERIES_PURGED_AT_ONCE),
+      ...this.#sql.oldestDeliveries.all(acceptedMs - DELIVERY_MEMORY_MS, DELIVERIES_PURGED_AT_ONCE),
       // Accepted by a hub whose clock was ahead.
       ...(tally.agedLsn === 0
         ? []
-        : this.#latestDeliveries.all(acceptedMs + DELIVERY_MEMORY_MS, DELIVERIES_PURGED_AT_ONCE)),
+        : this.#sql.latestDeliveries.all(acceptedMs + DELIVERY_MEMORY_MS, DELIVERIES_PURGED_AT_ONCE)),
     ];
     for (const [id, recordedLsn] of distant as unknown as readonly [Uint8Array, number][])
-      if (mayForget(tally, recordedLsn, { canCount })) this.#forgetDelivery.run(id);
+      if (mayForget(tally, recordedLsn, { canCount })) this.#sql.forgetDelivery.run(id);
   }
 }
 

@@ -1,6 +1,6 @@
 /** The records about whose a mailbox is, as rows (people-rows.ts). Part of apply.ts, the only writer. */
 import type { StatementSync } from 'node:sqlite';
-import type { Database } from '../database/database.ts';
+import type { Database, Prepared } from '../database/database.ts';
 import { migratedTables, ownerOf } from '../database/migrations.ts';
 import { noteRemoval } from '../database/passed-time.ts';
 import { expectRows, impossible } from '../database/record-problem.ts';
@@ -19,31 +19,31 @@ const LEFT_OF_MAILBOX = [
   'folder_right WHERE grantee = ?',
 ];
 
+const SQL = {
+  name: 'UPDATE mailbox SET address = ?, address_key = ?, display_name = ? WHERE id = ?',
+  remove: `UPDATE mailbox SET address_key = '${REMOVED_KEY}' || guid WHERE id = ?`,
+  insertGroup: 'INSERT INTO mailbox VALUES (?, ?, ?, ?, ?, NULL, ?)',
+  insertUsage: 'INSERT INTO mailbox_usage VALUES (?, 0, 0)',
+  folders: 'SELECT id FROM folder WHERE mailbox = ?',
+};
+
 export class PeopleWriter {
   readonly #database: Database;
-  readonly #name: StatementSync;
-  readonly #remove: StatementSync;
+  readonly #sql: Prepared<typeof SQL>;
   readonly #queries: Queries;
-  readonly #insertGroup: StatementSync;
-  readonly #insertUsage: StatementSync;
-  readonly #folders: StatementSync;
   readonly #purge: readonly StatementSync[];
 
   constructor(database: Database, queries: Queries) {
     const prepare = (sql: string) => database.prepare(sql);
     this.#database = database;
     this.#queries = queries;
-    this.#name = prepare('UPDATE mailbox SET address = ?, address_key = ?, display_name = ? WHERE id = ?');
-    this.#remove = prepare(`UPDATE mailbox SET address_key = '${REMOVED_KEY}' || guid WHERE id = ?`);
-    this.#insertGroup = prepare('INSERT INTO mailbox VALUES (?, ?, ?, ?, ?, NULL, ?)');
-    this.#insertUsage = prepare('INSERT INTO mailbox_usage VALUES (?, 0, 0)');
-    this.#folders = prepare('SELECT id FROM folder WHERE mailbox = ?');
+    this.#sql = database.prepareAll(SQL);
     this.#purge = LEFT_OF_MAILBOX.map((rows) => prepare(`DELETE FROM ${rows}`));
   }
 
   named({ mailboxId, displayName, address, others }: FactOf<'MailboxNamed'>): FolderEvent[] {
     this.#database.takeSchemaStep(SCHEMA_VERSION_WITH_PEOPLE);
-    expectRows(1, this.#name.run(address.address, address.key, displayName, mailboxId), 'the mailbox');
+    expectRows(1, this.#sql.name.run(address.address, address.key, displayName, mailboxId), 'the mailbox');
     this.#queries.people.setAddresses(mailboxId, others);
     return [];
   }
@@ -51,7 +51,7 @@ export class PeopleWriter {
   /** To whoever looks into its folders they are gone. */
   removed({ mailboxId, removedMs }: FactOf<'MailboxRemoved'>, lsn: number): FolderEvent[] {
     this.#database.takeSchemaStep(SCHEMA_VERSION_WITH_PEOPLE);
-    expectRows(1, this.#remove.run(mailboxId), 'the mailbox');
+    expectRows(1, this.#sql.remove.run(mailboxId), 'the mailbox');
     this.#queries.people.setRemoved({ mailboxId, removedMs });
     noteRemoval(this.#database.tally, removedMs);
     return this.#folderIds(mailboxId).map((folderId) => ({ type: 'deleted', folderId, lsn }));
@@ -74,8 +74,8 @@ export class PeopleWriter {
 
   groupCreated({ id, guid, address, displayName, createdMs }: FactOf<'GroupCreated'>): FolderEvent[] {
     this.#database.takeSchemaStep(SCHEMA_VERSION_WITH_PEOPLE);
-    this.#insertGroup.run(id, guid, address.address, address.key, displayName, createdMs);
-    this.#insertUsage.run(id);
+    this.#sql.insertGroup.run(id, guid, address.address, address.key, displayName, createdMs);
+    this.#sql.insertUsage.run(id);
     this.#queries.people.addGroup(id);
     const { tally } = this.#database;
     tally.nextMailboxId = Math.max(tally.nextMailboxId, id + 1);
@@ -83,6 +83,6 @@ export class PeopleWriter {
   }
 
   #folderIds(mailboxId: number): number[] {
-    return (this.#folders.all(mailboxId) as unknown as readonly (readonly [number])[]).map(([id]) => id);
+    return (this.#sql.folders.all(mailboxId) as unknown as readonly (readonly [number])[]).map(([id]) => id);
   }
 }
