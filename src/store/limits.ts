@@ -73,9 +73,9 @@ export const COMMANDS_PURGED_AT_ONCE = 8;
 
 /**
  * One record of message-identities.ts is about so many bodies. Others have their turn after each few that are read.
- * More than `calmBodies` new ones in a second are a flood.
+ * More than `calmBodies` new ones in a second are a flood, and so are more than `calmBytes`.
  */
-export const IDENTITY_TURN = { bodies: 512, readAtOnce: 16, calmBodies: 100 };
+export const IDENTITY_TURN = { bodies: 512, readAtOnce: 16, calmBodies: 100, calmBytes: 8 * MIB };
 
 /** Mail to other domains that waits in one storage group. */
 export const MAX_OUTGOING_MESSAGES = 100_000;

@@ -53,6 +53,25 @@ test('message identities: mail pours in: its turns wait until that is over', asy
   assert.equal(noted(world), 2 * before);
 });
 
+test('message identities: few messages of many bytes pour in: their turn waits too', async () => {
+  const world = makeWorld({ journal: new MemoryJournal({ formatLevel: neededLevel.messageIdentities }) });
+  const { store } = world;
+  await store.migrate();
+  const { inbox } = await makeMailbox(store, ANNA);
+  const append = (count: number, text: string) =>
+    store.append(
+      inbox.id,
+      Array.from({ length: count }, () => newMessage(text)),
+    );
+  await append(IDENTITY_TURN.bodies - 1, 'a');
+  await store.messageIdentities.catchUp();
+  await append(20, 'a'.repeat(IDENTITY_TURN.calmBytes / 16));
+  await store.messageIdentities.catchUp();
+  assert.equal(noted(world), 0);
+  await store.messageIdentities.catchUp();
+  assert.equal(noted(world), IDENTITY_TURN.bodies);
+});
+
 test('message identities: below their format level: nothing is logged, and they are the same', async () => {
   const [earlier, later] = [await filled(neededLevel.messageIdentities - 1), await filled()];
   const records = earlier.journal.records.length;

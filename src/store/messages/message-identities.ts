@@ -11,6 +11,7 @@ import { IDENTIFYING_BYTES, identityOf, type MessageIdentity } from '../../mail/
 import { bodyNotFound } from '../bodies/contents.ts';
 import type { Packs } from '../bodies/packs.ts';
 import type { ChangePort } from '../database/change-port.ts';
+import type { Tally } from '../database/database.ts';
 import { IDENTITY_TURN } from '../limits.ts';
 import type { IdentifiedBody } from './message-facts.ts';
 
@@ -21,8 +22,9 @@ export class MessageIdentities {
   readonly #port: ChangePort;
   readonly #packs: Pick<Packs, 'glance'>;
   #isCatchingUp = false;
-  /** The next body id at the last call, and at the last one before which little mail had come. */
-  #seenBodyId: number | undefined;
+  /** At the last call. */
+  #seen: Pick<Tally, 'nextBodyId' | 'pack' | 'packEnd'> | undefined;
+  /** The next body id at the last call before which little mail had come. */
   #dueBodyId = 0;
 
   constructor(port: ChangePort, packs: Pick<Packs, 'glance'>) {
@@ -45,9 +47,12 @@ export class MessageIdentities {
    * Mail that pours in waits until that is over: it is not in the system's cache. Problems of the journal.
    */
   async catchUp(): Promise<void> {
-    const { nextBodyId } = this.#port.present().tally;
-    if (nextBodyId - (this.#seenBodyId ?? nextBodyId) <= IDENTITY_TURN.calmBodies) this.#dueBodyId = nextBodyId;
-    this.#seenBodyId = nextBodyId;
+    const { nextBodyId, pack, packEnd } = this.#port.present().tally;
+    const seen = this.#seen ?? { nextBodyId, pack, packEnd };
+    const newBytes = pack === seen.pack ? packEnd - seen.packEnd : Number.POSITIVE_INFINITY;
+    const isCalm = nextBodyId - seen.nextBodyId <= IDENTITY_TURN.calmBodies && newBytes <= IDENTITY_TURN.calmBytes;
+    if (isCalm) this.#dueBodyId = nextBodyId;
+    this.#seen = { nextBodyId, pack, packEnd };
     if (this.#isCatchingUp || !this.isOffered) return;
     this.#isCatchingUp = true;
     try {
