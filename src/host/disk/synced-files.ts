@@ -27,7 +27,14 @@ export async function syncPathOnPool(path: string, flags = 'r'): Promise<void> {
 /** Whole or not at all: written beside, synced, renamed, and the folder synced. */
 export function replaceFile(path: string, text: string | Uint8Array, mode = OWNER_ONLY): void {
   const beside = `${path}.new`;
-  writeFileSync(beside, text, { mode, flush: true });
+  const file = openSync(beside, 'w', mode);
+  try {
+    // Its option `flush` does nothing for a string.
+    writeFileSync(file, text);
+    fsyncSync(file);
+  } finally {
+    closeSync(file);
+  }
   renameSync(beside, path);
   syncPath(dirname(path));
 }
