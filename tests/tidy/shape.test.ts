@@ -59,6 +59,16 @@ test('tidy: files: open with their idea', () => {
   assert.equal(shape.missingIdea(planted('/** Why. */')).length, 0);
 });
 
+test('tidy: writeFileSync: is given bytes where it is to flush, because it does not for a string', () => {
+  const flushesText = ({ text }: SourceFile) => /writeFileSync\((?!\w+, Buffer\.)[^;]*flush: true/.test(text);
+  const found = sources.filter((file) => file.path.startsWith('src/') && flushesText(file));
+  assert.deepEqual(
+    found.map(({ path }) => path),
+    [],
+  );
+  assert.ok(flushesText(planted("writeFileSync(path, 'text', { flush: true });")));
+});
+
 test('tidy: comments: stay within the width of the formatter', () => {
   const { formatter } = JSON.parse(readTexts('biome.json')[0]?.text ?? '') as { formatter: { lineWidth: number } };
   const { lineWidth } = formatter;

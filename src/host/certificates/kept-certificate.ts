@@ -28,7 +28,7 @@ export function keepCertificate(folder: string, shown: Identity, logger: Logger)
   const path = join(folder, FILE);
   const beside = `${path}.${process.pid}`;
   try {
-    writeFileSync(beside, JSON.stringify(shown), { mode: 0o600, flush: true });
+    writeFileSync(beside, Buffer.from(JSON.stringify(shown)), { mode: 0o600, flush: true });
     renameSync(beside, path);
   } catch (error) {
     rmSync(beside, { force: true });

@@ -1,5 +1,5 @@
 /** eseutil's work on a copy that nobody uses: /r (soft recovery), /p (repair), /d (defragmentation). */
-import { statSync, writeFileSync } from 'node:fs';
+import { statSync } from 'node:fs';
 import { join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 import { silentLogger } from '../../base/logger.ts';
@@ -8,6 +8,7 @@ import { CopyFolder } from '../../host/disk/copy-folder.ts';
 import { FilePackDevice } from '../../host/disk/pack-device.ts';
 import { RebuiltFolder } from '../../host/disk/rebuilt-files.ts';
 import { DATABASE_NAME } from '../../host/disk/seed-files.ts';
+import { replaceFile } from '../../host/disk/synced-files.ts';
 import { machineClock, machineRandom } from '../../host/process/machine.ts';
 import { TransactionLog } from '../../log/transaction-log.ts';
 import { finishSeed } from '../../replication/seeding/seed-place.ts';
@@ -220,7 +221,7 @@ function tellRescue(rescue: Rescue, root: string, print: Print): void {
 
 function writeList(root: string, name: string, list: unknown, print: Print): void {
   const path = join(root, `${name}-${machineClock.wallMs()}.json`);
-  writeFileSync(path, `${JSON.stringify(list, null, 2)}\n`, { mode: 0o600, flush: true });
+  replaceFile(path, `${JSON.stringify(list, null, 2)}\n`);
   print(`What could not be kept is listed in ${path}.`);
 }
 
