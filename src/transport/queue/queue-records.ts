@@ -64,5 +64,5 @@ const storedStanding = b.struct({
 export const messageStands = b.mapped(
   storedStanding,
   ({ standing, ...message }: MessageStands) => ({ format: 1, ...message, ...standing }),
-  ({ format: _, deliveryId, hosts, ...standing }) => ({ deliveryId, standing, hosts }),
+  ({ format: _format, deliveryId, hosts, ...standing }) => ({ deliveryId, standing, hosts }),
 );
