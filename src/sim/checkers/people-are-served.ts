@@ -2,7 +2,8 @@
  * L7: where people reach a front end, and the front end a copy that may serve, and this has been so for the grace,
  * somebody is served by the address of the server. Which front end and which copy that is, is the cluster's matter.
  */
-import { isWanted } from '../../cluster/register/register-document.ts';
+import { DIAL_LOG_FILES } from '../../cluster/decisions/estimate-loss.ts';
+import { isWanted, serverOf } from '../../cluster/register/register-document.ts';
 import type { SimulatedFrontEnd } from '../front-ends/simulated-front-end.ts';
 import { type Checker, CLIENTS, type SimulatedCluster, STORAGE_GROUP, Violation } from '../simulated-cluster.ts';
 import type { SimulatedHost } from '../simulated-host.ts';
@@ -71,9 +72,10 @@ export class PeopleAreServed implements Checker {
     const document = register.chosen();
     if (document === undefined || group === undefined) return false;
     const { liveView } = host;
-    const isFit = liveView?.mayTakeOver === true && !liveView.seeding && !hangs(host);
-    // In async any copy may, within the dial; a world with front ends has too little mail to be beyond it.
-    return isWanted(document, STORAGE_GROUP) && isFit && (group.inSync.includes(host.name) || group.mode === 'async');
+    if (liveView?.mayTakeOver !== true || liveView.seeding || hangs(host)) return false;
+    const dial = serverOf(document, STORAGE_GROUP)?.record.autoDatabaseMountDial ?? 'Lossless';
+    const isWithinDial = group.mode === 'async' && group.hint.generation - liveView.generation <= DIAL_LOG_FILES[dial];
+    return isWanted(document, STORAGE_GROUP) && (group.inSync.includes(host.name) || isWithinDial);
   }
 
   /** Together with a majority of the votes. */
