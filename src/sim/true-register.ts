@@ -26,8 +26,9 @@ export class TrueRegister {
   #parsed: { readonly text: string; readonly document: RegisterDocument } | undefined;
   /** Of each host: its newest renewal, and when a majority had it. */
   readonly #renewals = new Map<string, { readonly mark: string; readonly atMs: number }>();
-  /** What each vote accepted last, whatever became of it. */
-  readonly #lastWords = new Map<SimulatedDisk, Accepted>();
+  /** Ballots above `#told`, with the votes that have accepted each, whatever became of them since. */
+  #acceptances: { readonly accepted: Accepted; readonly disks: Set<SimulatedDisk> }[] = [];
+  #told: Accepted | undefined;
   readonly #onChosen: OnChosen;
   readonly #moving: MovingVotes | undefined;
 
@@ -79,21 +80,26 @@ export class TrueRegister {
   }
 
   /**
-   * What a host may have been told is chosen: of a vote that is lost, its last word may still be on its way, and counts
-   * together with one that is stored only now. No majority had both at one moment, so it is not what `chosen` means.
+   * What a host may have been told is chosen. A vote's word may still be on its way when the vote is lost, or has
+   * accepted a higher ballot, and counts together with one that is stored only now. No majority had both at one moment,
+   * so it is not what `chosen` means.
    */
   #toldChosen(): RegisterDocument | undefined {
     const chosen = this.chosen();
     if (this.#moving !== undefined) return chosen;
-    const words = this.disks.flatMap((disk) => {
-      const now = this.#acceptedOn(disk);
-      if (now !== undefined) this.#lastWords.set(disk, now);
-      return this.#lastWords.get(disk) ?? [];
-    });
-    if (words.length === 0 || this.disks.every((disk) => disk.size(this.#voteFile) !== undefined)) return chosen;
-    const newest = words.reduce((one, other) => (compareBallots(other.ballot, one.ballot) > 0 ? other : one));
-    const same = words.filter(({ ballot }) => compareBallots(ballot, newest.ballot) === 0).length;
-    return same >= majorityOf(this.disks.length) ? this.#documentOf(newest.value) : chosen;
+    for (const disk of this.disks) this.#noteAcceptance(disk, this.#acceptedOn(disk));
+    const told = this.#told;
+    return told !== undefined && isAbove(told, this.#last?.accepted) ? this.#documentOf(told.value) : chosen;
+  }
+
+  #noteAcceptance(disk: SimulatedDisk, accepted: Accepted | undefined): void {
+    if (accepted === undefined || !isAbove(accepted, this.#told)) return;
+    const known = this.#acceptances.find((each) => compareBallots(each.accepted.ballot, accepted.ballot) === 0);
+    const disks = (known?.disks ?? new Set<SimulatedDisk>()).add(disk);
+    if (known === undefined) this.#acceptances.push({ accepted, disks });
+    if (disks.size < majorityOf(this.disks.length)) return;
+    this.#told = accepted;
+    this.#acceptances = this.#acceptances.filter((each) => isAbove(each.accepted, accepted));
   }
 
   #documentOf(text: string): RegisterDocument {
@@ -127,4 +133,8 @@ export class TrueRegister {
       throw error;
     }
   }
+}
+
+function isAbove(one: Accepted, other: Accepted | undefined): boolean {
+  return other === undefined || compareBallots(one.ballot, other.ballot) > 0;
 }
