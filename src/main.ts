@@ -29,6 +29,8 @@ async function run(words: readonly string[]): Promise<void> {
       return void process.stdout.write(`holdfast ${programVersion()}\n`);
     case 'demo':
       return await (await import('./tools/demo/demo.ts')).runDemo(rest);
+    case 'setup':
+      return await (await import('./tools/forming/setup.ts')).runSetup(rest, printLine);
     case 'form-cluster':
       return await (await import('./tools/forming/form.ts')).runFormCluster(rest, printLine);
     case 'init-host':

@@ -11,3 +11,6 @@ export function outcomeUnknown(command: string, host: string, cause?: Problem): 
 
 /** The notice by which a host tells how far a command is; its body is one line of UTF-8. */
 export const PROGRESS_NOTICE = 'admin-progress';
+
+/** The notice by which a shell tells its login name before a command. An earlier version passes over it. */
+export const USER_NOTICE = 'admin-user';

@@ -77,6 +77,8 @@ export interface Command {
   readonly isFailure: ((parameters: Readonly<Record<string, unknown>>, rows: readonly Row[]) => boolean) | undefined;
   /** Whether a shell leaves standard output empty, and prints objects, if there are any, on standard error. */
   readonly isQuiet: ((parameters: Readonly<Record<string, unknown>>) => boolean) | undefined;
+  /** The column that a shell prints alone and without a heading, as the lines of a file, unless -Format is given. */
+  readonly textColumn?: (parameters: Readonly<Record<string, unknown>>) => string | undefined;
   readonly handler: (
     context: AdminContext,
     parameters: Readonly<Record<string, unknown>>,
@@ -110,6 +112,7 @@ export interface CommandDeclaration<Shape extends z.ZodRawShape> {
   readonly defaultFormat?: Format;
   readonly examples: readonly Example[];
   readonly needsCluster?: boolean;
+  readonly textColumn?: NonNullable<Command['textColumn']>;
   readonly isQuiet?: (parameters: Readonly<Record<string, unknown>>) => boolean;
   readonly isFailure?: (parameters: Readonly<Record<string, unknown>>, rows: readonly Row[]) => boolean;
   readonly handler: (

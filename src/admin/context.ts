@@ -16,6 +16,7 @@ import type { SeedReport } from '../replication/seeding/seed-progress.ts';
 import type { LogMarks } from '../replication/upkeep/log-marks.ts';
 import type { RoomFacts } from '../replication/upkeep/room-watch.ts';
 import type { SpamFilterReport } from '../transport/reception/spam-filter.ts';
+import type { InternetProbes } from './internet/internet-probes.ts';
 
 /** What a copy's own maintenance knows: damage that is not mended yet, and how it compares with the other copies. */
 export interface CopyMaintenanceReport {
@@ -211,6 +212,14 @@ export interface HostCondition {
   readonly addressFault?: string;
   /** A line for its log has been waiting for the disk for seconds. */
   readonly isLogHung?: boolean;
+  readonly internet?: InternetReport;
+}
+
+/** Each is there on the host whose duty it is. */
+export interface InternetReport {
+  /** Of its last Test-Domain. */
+  readonly domainFaults?: readonly string[];
+  readonly acmeFaults?: readonly string[];
 }
 
 /** The networks of the cluster and the hosts that they join, as configured. */
@@ -322,8 +331,7 @@ export interface AdminContext {
   readonly storageTrials: Map<string, StorageTrial>;
   /** One line for whoever runs the command, while it runs. One that begins with "Warning" is in the answer, too. */
   reportProgress(line: string): void;
-  /** What DNS has at this name; undefined when it does not answer. */
-  textRecords(name: string): Promise<readonly string[] | undefined>;
+  readonly internet: InternetProbes;
   /** Of a mailbox: what it keeps of the password that somebody gets. */
   loginCredential(password: string): Promise<string>;
   /** For the register: only hosts of the cluster can read it. Problem('KeyMissing') */

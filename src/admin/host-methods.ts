@@ -55,7 +55,7 @@ export const hostMethods = {
     ...order,
     callers: ['access'],
     level: 6,
-    question: v.object({ name: text, credential: text, key: unchecked<SecurityKey>() }),
+    question: v.object({ name: text, credential: text, key: unchecked<SecurityKey>(), address: v.optional(text) }),
   }),
   /** An earlier version says less. */
   ping: defineMethod('ping', {

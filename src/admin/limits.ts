@@ -34,6 +34,10 @@ export const adminLimits = {
   /** Mailboxes that Get-Mailbox returns unless told otherwise. */
   defaultResultSize: 1_000,
   maxResultSize: 1_000_000,
+  /** Of the tracking log or the audit log, in one search. */
+  maxLogEntries: 10_000,
+  /** Recipients, commands or administrators that one search names. */
+  searchedNames: 100,
   /** Deleted items that are shown or brought back at once. */
   maxRecoverableItems: 10_000,
   /** Records of a quarantine that a host tells at most (replication/limits.ts). */

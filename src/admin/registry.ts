@@ -11,6 +11,7 @@ import { getCommand } from './commands/get-command.ts';
 import { getHelp } from './commands/get-help.ts';
 import type { AdminContext } from './context.ts';
 import * as domainCommands from './domains/commands.ts';
+import * as internetCommands from './internet/commands.ts';
 import * as mailflowCommands from './mailflow/commands.ts';
 import { nearestNames } from './nearest-names.ts';
 import { parametersOf, withoutBlanks } from './parameters.ts';
@@ -65,6 +66,7 @@ class Registry implements Catalog {
 export const registry: Catalog = new Registry([
   ...Object.values(peopleCommands),
   ...Object.values(domainCommands),
+  ...Object.values(internetCommands),
   ...Object.values(mailflowCommands),
   ...Object.values(storageCommands),
   ...Object.values(clusterCommands),
@@ -75,7 +77,7 @@ export const registry: Catalog = new Registry([
 ]);
 
 /** Every role that a caller with `permission` has: whoever may change may also look. */
-function isAllowed(needed: Permission, held: Permission): boolean {
+export function isAllowed(needed: Permission, held: Permission): boolean {
   return held === 'Server Administrator' || needed === 'View-Only Administrator' || needed === held;
 }
 

@@ -1,7 +1,9 @@
 /** Parameters that several commands have, so that they mean and accept the same everywhere. */
 import { isIP } from 'node:net';
+import { domainToASCII } from 'node:url';
 import { z } from 'zod';
 import { parseAddress } from '../mail/address.ts';
+import { isFullName } from '../mail/transit/send-connector.ts';
 import { adminLimits } from './limits.ts';
 
 const CONTROL_CHARACTER = /\p{Cc}|\p{Zl}|\p{Zp}/u;
@@ -117,4 +119,10 @@ export const mailAddress = lineOfText(adminLimits.addressCharacters)
 /** A name in DNS; a dot at its end means nothing. */
 export function isDomain(text: string): boolean {
   return !text.startsWith('[') && parseAddress(`x@${text.replace(/\.$/, '')}`) !== undefined;
+}
+
+/** As DNS and certificates have it: in lower case and ASCII, without a final dot. Undefined: it is no such name. */
+export function hostNameOf(text: string): string | undefined {
+  const name = /[/?#\\]/.test(text) ? '' : domainToASCII(text).replace(/\.$/, '');
+  return isFullName(name) && isIP(name) === 0 ? name : undefined;
 }

@@ -2,12 +2,14 @@
  * Settings (settings/setting.ts) as administrators write and read them. The console's forms and the reference come from
  * the parameters and columns that are made here.
  */
+import { isIP } from 'node:net';
 import { isDeepStrictEqual } from 'node:util';
 import { z } from 'zod';
 import { present } from '../base/assert.ts';
 import { isAddressOrNetwork } from '../base/wire/address-set.ts';
 import { formatLevelOf, mustWriteLevel } from '../cluster/register/format-level.ts';
 import type { RegisterDocument } from '../cluster/register/register-document.ts';
+import { parseSmartHost } from '../mail/transit/send-connector.ts';
 import {
   type ChangeOf,
   MAX_LISTED_ADDRESSES,
@@ -18,7 +20,7 @@ import {
 } from '../settings/setting.ts';
 import type { Column, Row } from './command.ts';
 import { DAY_MS, parseDuration, parseSize, printDuration, printSize } from './quantities.ts';
-import { lineOfText } from './schemas.ts';
+import { hostNameOf, lineOfText } from './schemas.ts';
 
 /** `G`: what is given; `V`: what is stored. */
 interface Form<G, V> {
@@ -61,6 +63,26 @@ function limit(parse: (text: string) => number | undefined, print: (value: numbe
   });
 }
 
+function listOf(isItem: (text: string) => boolean, wanted: string) {
+  return form<readonly string[], readonly string[]>({
+    column: 'list',
+    parameter: () =>
+      z
+        .array(lineOfText(64).refine((text) => NONE.test(text) || isItem(text), `${wanted}; or none`))
+        .max(MAX_LISTED_ADDRESSES, `at most ${MAX_LISTED_ADDRESSES}`),
+    read: (list) => list.filter((each) => !NONE.test(each)),
+    show: same,
+  });
+}
+
+function isAddress(text: string): boolean {
+  return isIP(text) !== 0 && !text.includes('%');
+}
+
+function isServer(text: string): boolean {
+  return isAddress(text) || isAddress(parseSmartHost(text)?.host ?? '');
+}
+
 const forms: Readonly<Record<SettingKind, Form<unknown, unknown>>> = {
   truth: form<boolean, boolean>({ column: 'boolean', parameter: () => z.boolean(), read: same, show: same }),
   choice: form<string, boolean>({
@@ -99,20 +121,25 @@ const forms: Readonly<Record<SettingKind, Form<unknown, unknown>>> = {
     read: (text) => text.replace(NONE, ''),
     show: (url) => url || null,
   }),
-  addresses: form<readonly string[], readonly string[]>({
-    column: 'list',
-    parameter: () =>
-      z
-        .array(
-          lineOfText(64).refine(
-            (text) => NONE.test(text) || isAddressOrNetwork(text),
-            'an address or a network is wanted, such as 192.0.2.7 or 10.0.0.0/8; or none',
-          ),
-        )
-        .max(MAX_LISTED_ADDRESSES, `at most ${MAX_LISTED_ADDRESSES}`),
-    read: (list) => list.filter((each) => !NONE.test(each)),
+  word: form<string, string>({
+    column: 'text',
+    parameter: ({ words }) => z.enum(present(words, 'A word has its choices')),
+    read: same,
     show: same,
   }),
+  hostName: form<string, string>({
+    column: 'text',
+    parameter: () =>
+      lineOfText(254).refine(
+        (text) => NONE.test(text) || hostNameOf(text) !== undefined,
+        'a host name such as mail.example.org is wanted, or none',
+      ),
+    read: (text) => hostNameOf(text) ?? '',
+    show: (name) => name || null,
+  }),
+  addresses: listOf(isAddressOrNetwork, 'an address or a network is wanted, such as 192.0.2.7 or 10.0.0.0/8'),
+  hosts: listOf(isAddress, 'an IP address is wanted, such as 192.0.2.7'),
+  servers: listOf(isServer, 'an IP address is wanted, such as 192.0.2.53 or 192.0.2.53:5353'),
 };
 
 const LIST_HINT = ' The list takes the place of the one before; none: no address.';
@@ -122,7 +149,7 @@ export function settingParameters(settings: Settings): Record<never, z.ZodType> 
     const { kind, description } = setting;
     return forms[kind]
       .parameter(setting)
-      .describe(kind === 'addresses' ? description + LIST_HINT : description)
+      .describe(forms[kind].column === 'list' ? description + LIST_HINT : description)
       .optional();
   };
   return Object.fromEntries(Object.values(settings).map((setting) => [setting.name, parameterOf(setting)]));

@@ -6,7 +6,7 @@ import type { Gate } from '../base/wire/callers.ts';
 import type { Channel, Network } from '../base/wire/network.ts';
 import type { KnownCopies } from '../cluster/register/register-document.ts';
 import { copyEndpoint } from '../copy-api/copy-protocol.ts';
-import { CopyService } from '../mailbox/copy-service.ts';
+import { CopyService, type CopyServiceOptions } from '../mailbox/copy-service.ts';
 import { returnMailTo } from '../mailbox/returned-mail.ts';
 import { Copy } from '../replication/copy.ts';
 import { CopyHosts } from '../replication/copy-hosts.ts';
@@ -26,6 +26,7 @@ export interface AssemblyOptions extends Omit<CopyOptions, 'copies' | 'returnMai
   readonly gate: Gate;
   /** From which reports come. */
   readonly mainDomain?: () => string | undefined;
+  readonly track?: CopyServiceOptions['track'];
   readonly sessions: Sessions;
   /** Takes the channel of another copy that asks for a body which is damaged there. */
   readonly acceptRepair: (channel: Channel) => void;

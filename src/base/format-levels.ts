@@ -67,6 +67,11 @@ export const neededLevel = {
   relayDomains: 7,
   /** Its failure action, controller and password. */
   spamFilterSettings: 7,
+  trackingSettings: 7,
+  /** The public name, load balancers, and certificates by ACME. */
+  internet: 7,
+  /** Tokens for a witness, and for a node that gets copies. */
+  joinKinds: 7,
 };
 
 /** This version of the software writes at any level up to it. */

@@ -1,4 +1,4 @@
-/** What is set for the whole organisation, with its secrets: send connectors, DKIM keys, and the LDAP directory. */
+/** What is set for the whole organisation, with its secrets: connectors, DKIM keys, certificates and the directory. */
 import * as v from 'valibot';
 import { type Checked, defineMethod } from '../base/wire/method.ts';
 import { count, list, text } from '../base/wire/schemas.ts';
@@ -58,7 +58,21 @@ const directory = v.strictObject({ settings: v.nullable(peopleSettingsSchema) })
 const stored = v.strictObject({ settings: v.array(v.strictObject({ name: v.string(), value: v.string() })) });
 const version = v.strictObject({ version: count, stamp: text(200) });
 const versioned = v.strictObject({ ...stored.entries, ...version.entries });
+/** `certificate` and `key`: PEM. `directory`: of the authority. */
+const certificateSchema = v.strictObject({
+  names: list(domain, 100),
+  certificate: text(limits.maxAuthorityCharacters),
+  key: keyText,
+  directory: word,
+  validToMs: count,
+  renewMs: count,
+});
+export type StoredCertificate = Checked<typeof certificateSchema>;
+/** It names a file. */
+const certificateId = v.pipe(domain, v.regex(/^[\w-][\w.-]*$/));
+
 const since6 = { ...byCommands, level: 6 };
+const since7 = { ...byNodes, level: 7, timeoutMs: 10_000 };
 
 export const settingsMethods = {
   sendConnectors: defineMethod('send-connectors', { ...since6, answer: v.array(v.object(shownConnector)) }),
@@ -88,6 +102,19 @@ export const settingsMethods = {
     answer: v.strictObject({ ...directory.entries, version: v.optional(count) }),
   }),
   setPeopleSettings: defineMethod('set-people-settings', { ...since6, question: directory }),
+  acmeAccount: defineMethod('acme-account', { ...since7, answer: v.object({ key: v.nullable(keyText) }) }),
+  setAcmeAccount: defineMethod('set-acme-account', { ...since7, question: v.strictObject({ key: keyText }) }),
+  /** With their keys, for the hosts that show them. */
+  certificates: defineMethod('certificates', {
+    ...byCommands,
+    level: 7,
+    answer: v.object({ ...version.entries, certificates: v.record(certificateId, certificateSchema) }),
+  }),
+  setCertificate: defineMethod('set-certificate', {
+    ...since7,
+    question: v.strictObject({ id: certificateId, certificate: v.nullable(certificateSchema) }),
+  }),
+
   version: defineMethod('settings-version', { ...byCommands, level: 7, answer: version }),
   /** All of them as they are stored. */
   versioned: defineMethod('versioned-settings', { ...byNodes, level: 7, timeoutMs: 10_000, answer: versioned }),

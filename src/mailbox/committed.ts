@@ -1,6 +1,7 @@
 /** The rule of the mail service: no answer leaves before what it rests on is committed, and the lease still held. */
 import { Problem } from '../base/problem.ts';
 import { type Answering, answering, type Method } from '../base/wire/method.ts';
+import type { Track } from '../mail/transit/tracking.ts';
 import type { Mailbox, MailStore } from '../store/mail-store.ts';
 import type { OutgoingWork } from './outgoing-work.ts';
 
@@ -40,6 +41,7 @@ export interface Served {
   readonly outgoing: () => OutgoingWork;
   /** The host that asks. */
   readonly caller: string;
+  readonly track: Track;
 }
 
 export type CopyAnswer = Answering<Served>;

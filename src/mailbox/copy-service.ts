@@ -16,6 +16,8 @@ import { mailMethods } from '../copy-api/mail-methods.ts';
 import { piecesFrom } from '../copy-api/message-pieces.ts';
 import { type Delivery, decodeDelivery, encodeDeliveryResults } from '../mail/transit/delivery.ts';
 import { readAnnouncement } from '../mail/transit/large-delivery.ts';
+import { noTracking, type Track } from '../mail/transit/tracking.ts';
+import type { Destination } from '../store/delivery/plan-delivery.ts';
 import { type CopyAnswer, type CopyStore, committed, type Served } from './committed.ts';
 import { deletedItemAnswers } from './deleted-item-answers.ts';
 import { groupAnswers } from './group-answers.ts';
@@ -29,6 +31,7 @@ import { peopleAnswers } from './people-answers.ts';
 import { returnAnswer } from './returned-mail.ts';
 import { sendAsAnswers } from './send-as-answers.ts';
 import { settingsAnswers } from './sending-settings.ts';
+import { trackDelivery } from './tracked-mail.ts';
 
 export interface CopyServiceOptions {
   readonly storageGroup: string;
@@ -36,11 +39,12 @@ export interface CopyServiceOptions {
   readonly clock: Clock;
   readonly logger: Logger;
   readonly gate: Gate;
+  readonly track?: Track | undefined;
   readonly mainDomain?: (() => string | undefined) | undefined;
 }
 
 export const copyAnswers: readonly CopyAnswer[] = [
-  answering(mailMethods.deliver, (body, { store }: Served) => take(store, decodeDelivery(body))),
+  answering(mailMethods.deliver, (body, served: Served) => take(served, decodeDelivery(body))),
   ...mailAnswers,
   ...peopleAnswers,
   ...groupAnswers,
@@ -89,9 +93,9 @@ export class CopyService {
   /** Takes over a channel whose hello named the mail service; the client hears the state at once. */
   serve(channel: Channel): void {
     const { clock, gate } = this.#options;
-    const announce = answering(mailMethods.announce, (body, { store }: Served) =>
+    const announce = answering(mailMethods.announce, (body, served: Served) =>
       take(
-        store,
+        served,
         readAnnouncement(body, (sizeBytes) => piecesFrom(rpc, sizeBytes)),
       ),
     );
@@ -168,7 +172,8 @@ export class CopyService {
       const message = `Cannot serve ${storageGroup}: the copy on ${host} is not active. Ask the active copy.`;
       throw temporaryProblem('NotActive', message);
     }
-    return { store, caller, outgoing: () => (this.#outgoing ??= new OutgoingWork({ store, ...this.#options })) };
+    const outgoing = (): OutgoingWork => (this.#outgoing ??= new OutgoingWork({ store, ...this.#options }));
+    return { store, caller, outgoing, track: this.#options.track ?? noTracking };
   }
 
   /** That there is room promises nothing, so it waits for nothing; a refusal is an answer like others. */
@@ -184,10 +189,16 @@ export class CopyService {
   }
 }
 
-async function take(store: CopyStore, delivery: Delivery): Promise<Buffer> {
+async function take({ store, track }: Served, delivery: Delivery): Promise<Buffer> {
+  let destinations: readonly Destination[] = [];
+  const deliver = () =>
+    store.deliver(delivery, (planned) => {
+      destinations = planned;
+    });
   try {
-    const results = await (delivery.isOutgoing === true ? store.outbox.accept(delivery) : store.deliver(delivery));
+    const results = await (delivery.isOutgoing === true ? store.outbox.accept(delivery) : deliver());
     await store.settled();
+    trackDelivery(track, delivery, results, destinations);
     return encodeDeliveryResults(results);
   } catch (cause) {
     if (!isProblem(cause, 'NotActive')) throw cause;

@@ -39,10 +39,12 @@ export class OutgoingQueues {
   readonly #outbox: Outbox;
   readonly #index: OutgoingIndex;
   readonly #clock: Clock;
+  readonly #beforeRemoval: (id: number) => void;
   /** How often something was to be tried at once. */
   retries = 0;
 
-  constructor(outbox: Outbox, index: OutgoingIndex, clock: Clock) {
+  constructor(outbox: Outbox, index: OutgoingIndex, clock: Clock, beforeRemoval: (id: number) => void) {
+    this.#beforeRemoval = beforeRemoval;
     this.#outbox = outbox;
     this.#index = index;
     this.#clock = clock;
@@ -87,7 +89,8 @@ export class OutgoingQueues {
 
   /** Takes them away; `isReturned`: their senders are told. */
   remove(selection: Selection, isReturned: boolean): Promise<number> {
-    return this.#changeAll(selection, (message) => {
+    return this.#changeAll(selection, (message, id) => {
+      this.#beforeRemoval(id);
       if (!isReturned) return undefined;
       const reply = '5.7.0 Removed by an administrator';
       const results = message.recipients.map(({ address }) => ({ address, outcome: 'refused', reply }) as const);
@@ -97,12 +100,12 @@ export class OutgoingQueues {
 
   async #changeAll(
     selection: Selection,
-    next: (message: OutgoingMessage) => OutgoingMessage | undefined,
+    next: (message: OutgoingMessage, id: number) => OutgoingMessage | undefined,
   ): Promise<number> {
     const ids = await this.#select(selection);
     for (const id of ids) {
       await this.#outbox.change(id, (message) => {
-        const changed = next(message);
+        const changed = next(message, id);
         return changed === undefined || nextStepMs(changed) === undefined ? undefined : changed;
       });
       this.#index.note(id);

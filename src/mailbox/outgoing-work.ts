@@ -33,6 +33,7 @@ import {
   reportDue,
 } from '../mail/transit/outgoing.ts';
 import { printTraceHeader } from '../mail/transit/trace-header.ts';
+import { type RecipientOutcome, reportOutcomes, type Track, trackOutcomes } from '../mail/transit/tracking.ts';
 import type { MailStore } from '../store/mail-store.ts';
 import { isOfLockedAccount } from './held-mail.ts';
 import { OutgoingIndex } from './outgoing-index.ts';
@@ -40,6 +41,7 @@ import { OutgoingLeases } from './outgoing-leases.ts';
 import { isBacklog, OutgoingPace } from './outgoing-pace.ts';
 import { OutgoingPlaces, type PlaceLimits } from './outgoing-places.ts';
 import { heldDomains, OutgoingQueues } from './outgoing-queues.ts';
+import { attemptOutcomes, removalOutcomes } from './tracked-mail.ts';
 
 /** What a store says of a mailbox that it does not have. */
 const NOT_HERE = new Set(['MailboxUnknown', MAILBOX_MOVED]);
@@ -51,6 +53,7 @@ export interface OutgoingWorkOptions {
   readonly clock: Clock;
   readonly logger: Logger;
   readonly host: string;
+  readonly track?: Track | undefined;
   /** Of the accepted domains. Absent: only the name of the host is known. */
   readonly mainDomain?: (() => string | undefined) | undefined;
 }
@@ -79,7 +82,7 @@ export class OutgoingWork {
       clock,
       freeFromMs: (id) => this.#leases.formerlyUntilMs(id),
     });
-    this.queues = new OutgoingQueues(store.outbox, this.#index, clock);
+    this.queues = new OutgoingQueues(store.outbox, this.#index, clock, (id) => this.#trackRemoval(id));
   }
 
   async take(hub: string, request: TakeRequest): Promise<{ kept: readonly number[]; work: OutgoingWorkItem[] }> {
@@ -167,9 +170,24 @@ export class OutgoingWork {
   /** Whoever sent it: an answer of the other side counts, also when another hub is at it by now. */
   async results(id: number, results: readonly AttemptResult[]): Promise<void> {
     const nowMs = this.#options.clock.wallMs();
-    const messageId = this.#options.store.outbox.message(id)?.id;
+    const before = this.#options.store.outbox.message(id);
+    if (before !== undefined) this.#track(id, before, attemptOutcomes(afterAttempt(before, results, nowMs), results));
     await this.#change(id, (message) => afterAttempt(message, results, nowMs));
-    for (const result of results) this.#options.logger.info({ messageId, ...result }, 'outgoing: an attempt');
+    for (const result of results)
+      this.#options.logger.info({ messageId: before?.id, ...result }, 'outgoing: an attempt');
+  }
+
+  /** While the message is in the outbox: its trace is read from there. */
+  #track(id: number, { acceptedMs, sender }: OutgoingMessage, outcomes: readonly RecipientOutcome[]): void {
+    const { track, store } = this.#options;
+    if (track === undefined) return;
+    const trace = unlessDamaged(() => store.outbox.contents(id)?.trace) ?? '';
+    trackOutcomes(track, { acceptedMs, sender, trace }, outcomes);
+  }
+
+  #trackRemoval(id: number): void {
+    const message = this.#options.store.outbox.message(id);
+    if (message !== undefined) this.#track(id, message, removalOutcomes(message));
   }
 
   /** Of a message that is due: at least that for which it waited, whatever the wall clock says. */
@@ -203,13 +221,8 @@ export class OutgoingWork {
 
   /** A message that cannot be read any more is told of all the same. */
   #headerOf(id: number): Buffer {
-    try {
-      const contents = this.#options.store.outbox.contents(id);
-      return contents?.read(0, directoryLimits.maxReportedHeaderBytes) ?? Buffer.alloc(0);
-    } catch (error) {
-      if (isProblem(error, 'BodyDamaged')) return Buffer.alloc(0);
-      throw error;
-    }
+    const read = () => this.#options.store.outbox.contents(id)?.read(0, directoryLimits.maxReportedHeaderBytes);
+    return unlessDamaged(read) ?? Buffer.alloc(0);
   }
 
   /** What is wrong with one mailbox keeps nobody else's mail. */
@@ -258,7 +271,10 @@ export class OutgoingWork {
     const [here] = await store.deliver(delivery);
     const isElsewhere = here?.outcome === 'refused' && NOT_HERE.has(here.code);
     const [result] = isElsewhere ? await store.outbox.accept(delivery, deliveryId) : [here];
-    if (result?.outcome !== 'refused') return true;
+    if (result?.outcome !== 'refused') {
+      this.#track(id, message, reportOutcomes(report.kind, addresses));
+      return true;
+    }
     logger.warn({ messageId: message.id, problem: result.code }, 'outgoing: its sender could not be told');
     return false;
   }
@@ -267,5 +283,14 @@ export class OutgoingWork {
   #reportingDomain(trace: DeliveryTrace, { sender }: OutgoingMessage, { recipients }: ReportDue): string {
     if (['login', 'redirect'].includes(originOf(trace))) return domainOf(sender);
     return namedDomain(trace, recipients[0]?.address ?? '') ?? this.#options.mainDomain?.() ?? this.#options.host;
+  }
+}
+
+function unlessDamaged<T>(read: () => T): T | undefined {
+  try {
+    return read();
+  } catch (error) {
+    if (isProblem(error, 'BodyDamaged')) return undefined;
+    throw error;
   }
 }

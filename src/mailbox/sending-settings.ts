@@ -1,6 +1,6 @@
 /**
- * The organisation's settings (store/outbox/organisation-settings.ts): send connectors, DKIM keys, times and the
- * directory. Their secrets go to the hosts that need them and to nobody else.
+ * The organisation's settings (store/outbox/organisation-settings.ts): send connectors, DKIM keys, certificates,
+ * times and the directory. Their secrets go to the hosts that need them and to nobody else.
  */
 import { Problem } from '../base/problem.ts';
 import { type PeopleSettings, settingsMethods } from '../copy-api/settings-methods.ts';
@@ -17,6 +17,9 @@ const CONNECTOR = 'connector/';
 /** Of those that are DKIM keys; domain and selector follow, in lower case. */
 const KEY = 'dkim/';
 
+/** The id of the certificate follows. */
+const CERTIFICATE = 'certificate/';
+const ACME_ACCOUNT = 'acme-account';
 /** How the directory of people is reached. */
 const PEOPLE_SETTING = 'people';
 
@@ -73,6 +76,15 @@ export const settingsAnswers: readonly CopyAnswer[] = [
     return version === 0 ? { settings } : { settings, version };
   }),
   committed(settingsMethods.setPeopleSettings, (store, { settings }) => set(store, PEOPLE_SETTING, settings)),
+  committed(settingsMethods.acmeAccount, (store) => ({ key: null, ...(settingsOf(store, ACME_ACCOUNT)[0] as object) })),
+  committed(settingsMethods.setAcmeAccount, (store, account) => set(store, ACME_ACCOUNT, account)),
+  committed(settingsMethods.certificates, ({ outbox }) => {
+    const stored = outbox.settings.all().filter(({ name }) => name.startsWith(CERTIFICATE));
+    const entries = stored.map(({ name, value }) => [name.slice(CERTIFICATE.length), JSON.parse(value.toString())]);
+    return { ...outbox.settings.version(), certificates: Object.fromEntries(entries) };
+  }),
+  committed(settingsMethods.setCertificate, (store, { id, certificate }) => set(store, CERTIFICATE + id, certificate)),
+
   committed(settingsMethods.version, ({ outbox }) => outbox.settings.version()),
   committed(settingsMethods.versioned, ({ outbox }) => ({
     ...outbox.settings.version(),

@@ -3,11 +3,14 @@ import { readFileSync } from 'node:fs';
 import { domainToASCII } from 'node:url';
 import { startFront } from '../access/front/front.ts';
 import { imapProtocol } from '../access/imap/imap-protocol.ts';
+import { unlessSilent } from '../admin/each-storage-group.ts';
 import { hostMethods } from '../admin/host-methods.ts';
 import type { AdminAnswer } from '../admin/registry.ts';
 import type { ClusterPicture } from '../admin/watching/cluster-picture.ts';
+import { isServingMail } from '../admin/watching/host-checks.ts';
 import { LivePictures } from '../admin/watching/live-pictures.ts';
 import { encodeBody } from '../base/wire/method.ts';
+import { domainCertificates } from '../host/certificates/domain-certificates.ts';
 import { hostFiles } from '../host/config/cluster-files.ts';
 import { FurtherListeners } from '../host/network/further-listeners.ts';
 import { machineClock, machineRandom } from '../host/process/machine.ts';
@@ -17,10 +20,11 @@ import { notedAdministrators, notedSettings } from '../node/roles/register-notes
 import { HostLinks } from '../node/service/host-links.ts';
 import { defaultImapSettings } from '../settings/imap-settings.ts';
 import { answerTimeoutMs } from '../tools/shell/admin-client.ts';
-import { startAdminApi } from '../web/server/admin-api.ts';
+import { type AdminApi, startAdminApi } from '../web/server/admin-api.ts';
 import { AdministratorLogins, type AdministratorLoginsOptions } from '../web/server/administrator-logins.ts';
 import { readConsole } from '../web/server/console-files.ts';
 import type { AdminApiOptions } from '../web/server/http.ts';
+import { acceptedDomainOf, type PublicSite } from '../web/server/public/public-routes.ts';
 import { SecurityKeys } from '../web/server/security-keys.ts';
 import { openRole, type RoleParts } from './role-parts.ts';
 
@@ -44,13 +48,55 @@ export async function runAccess(dataFolder: string): Promise<void> {
     clock: machineClock,
     logger,
     limits: notedSettings(hostFiles.imap(dataFolder), defaultImapSettings, machineClock),
+    prepare: (server) => parts.proxied.before(server),
   });
   parts.traffic.sessions = () => front.connectionCount();
-  const { keepKey, ...service } = askService(parts);
+  const service = askService(parts);
   const alerts = await startAlerts(parts, dataFolder, service.picture);
-  const { history, picture, live } = openPictures(parts, hostFiles.history(dataFolder), service.picture);
-  const api = await startAdminApi({
-    ...service,
+  const pictures = openPictures(parts, hostFiles.history(dataFolder), service.picture);
+  const { history, live } = pictures;
+  const api = await startHttp(parts, dataFolder, service, pictures);
+  const watch = parts.watchCertificate((renewed) => {
+    front.showCertificate(renewed);
+    api.showCertificate(renewed);
+  });
+  const mail = front.servers.map((server, index) => ({ port: front.ports[index] ?? 0, server: () => server }));
+  const further = new FurtherListeners({ ports: [...mail, ...api.ports], logger });
+  logger.info({ ports: front.ports, api: clients.api }, 'clients may connect');
+  endWithService(logger, {
+    stop: async () => {
+      watch.stop();
+      further.close();
+      await Promise.all([alerts?.stop(), history.stop(), front.close(), api.close(), parts.lastLogins.save()]);
+      parts.people.close();
+      groups.close();
+    },
+    onHostsChanged: () => groups.reread(),
+    onClusterNews: () => live.noticed(),
+    onAddresses: (addresses) => {
+      api.isAlsoAt(addresses);
+      further.listenAt(addresses);
+    },
+    report: parts.report,
+    read: parts.read,
+    lastLogins: (addresses) => parts.lastLogins.of(addresses),
+    onSettings: async () => {
+      watch.lookNow();
+      await api.followSettings();
+    },
+  });
+}
+
+function startHttp(
+  { config, clients, certificate, internet, proxied, logger }: RoleParts,
+  dataFolder: string,
+  { keepKey, execute, isServing }: ReturnType<typeof askService>,
+  { history, picture, live }: ReturnType<typeof openPictures>,
+): Promise<AdminApi> {
+  const site = { settings: internet, acceptedDomains: () => config.acceptedDomains, ports: clients, isServing };
+  const ofDomain = domainCertificates(dataFolder, logger);
+  return startAdminApi({
+    execute,
     picture,
     live,
     history: () => history.history,
@@ -63,35 +109,17 @@ export async function runAccess(dataFolder: string): Promise<void> {
       logger,
     }),
     tokenSha256: readFileSync(hostFiles.apiTokenSha256(dataFolder), 'utf8').trim(),
+    site,
+    certificateFor: async (name) => {
+      const domain = name === internet().fqdn ? undefined : acceptedDomainOf(site, name);
+      return domain === undefined ? undefined : await ofDomain(domain);
+    },
+    prepare: (server) => proxied.before(server),
     config,
     clients,
     certificate,
     clock: machineClock,
     logger,
-  });
-  const watch = parts.watchCertificate((renewed) => {
-    front.showCertificate(renewed);
-    api.showCertificate(renewed);
-  });
-  const mail = front.servers.map((server, index) => ({ port: front.ports[index] ?? 0, server: () => server }));
-  const further = new FurtherListeners({ ports: [...mail, ...api.ports], logger });
-  logger.info({ ports: front.ports, api: clients.api }, 'clients may connect');
-  endWithService(logger, {
-    stop: async () => {
-      watch.stop();
-      further.close();
-      await Promise.all([alerts?.stop(), history.stop(), front.close(), api.close()]);
-      parts.people.close();
-      groups.close();
-    },
-    onHostsChanged: () => groups.reread(),
-    onClusterNews: () => live.noticed(),
-    onAddresses: (addresses) => {
-      api.isAlsoAt(addresses);
-      further.listenAt(addresses);
-    },
-    report: parts.report,
-    read: parts.read,
   });
 }
 
@@ -114,7 +142,9 @@ function openPictures({ groups, logger }: RoleParts, path: string, look: AdminAp
 function askService({
   network,
   config,
-}: RoleParts): Pick<AdminApiOptions, 'execute' | 'picture'> & Pick<AdministratorLoginsOptions, 'keepKey'> {
+}: RoleParts): Pick<AdminApiOptions, 'execute' | 'picture'> &
+  Pick<AdministratorLoginsOptions, 'keepKey'> &
+  Pick<PublicSite, 'isServing'> {
   const links = new HostLinks({ network, clock: machineClock });
   return {
     execute: async (command, parameters, caller, onProgress) => {
@@ -128,6 +158,10 @@ function askService({
     },
     keepKey: (given) => links.ask(config.host, hostMethods.keepSecurityKey, given),
     picture: () => links.ask(config.host, hostMethods.picture, undefined),
+    isServing: async () => {
+      const condition = await unlessSilent(links.ask(config.host, hostMethods.condition, undefined));
+      return condition !== undefined && isServingMail(condition, config.clusteredMailboxServer.storageGroups);
+    },
   };
 }
 

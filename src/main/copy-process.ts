@@ -39,7 +39,8 @@ import { notedSettings, rereadSettings } from '../node/roles/register-notes.ts';
 import { openSetting } from '../node/roles/sealed-setting.ts';
 import { takeFolder } from '../node/roles/sole-process.ts';
 import { belongsTo, gateBy } from '../node/service/host-callers.ts';
-import { defaultTransportSettings } from '../settings/transport-settings.ts';
+import { TrackingWriter } from '../node/tracking/tracking-writer.ts';
+import { defaultTransportSettings, type TransportSettings } from '../settings/transport-settings.ts';
 import { recordFormats } from '../store/record-formats.ts';
 import { takeSnapshot } from '../store/snapshot.ts';
 
@@ -56,20 +57,12 @@ async function serveCopy(args: CopyArguments): Promise<void> {
     sendLastWords(reason);
     endProcess(1);
   };
-  const link = new ServiceLink({
-    channel: new IpcChannel(process, 'service'),
-    clock: machineClock,
-    onClose: (reason) => stop(`the cluster service is gone: ${reason}`),
-    onInternalError: (method, error) =>
-      logger.error({ method, reason: messageOf(error) }, 'a step asked by the cluster service failed'),
-    rereadSettings,
-    onHostsChanged: (latest) => adoptHosts(config, latest, network),
-    onNetworkLost: (peer, name) => network.closeOver(peer, name, `${name} is lost`),
-    onNetworkBack: (peer, name) => network.returnTo(peer, name),
-  });
+  const link = openLink(config, () => network, logger, stop);
   const network = openNetwork(args, logger, stop);
   const folder = await openFolder(args, root, logger);
   const common = { host: args.copy, storageGroup, network, clock: machineClock, logger };
+  const settings = notedSettings(hostFiles.transport(args.dataFolder), defaultTransportSettings, machineClock);
+  const tracking = new TrackingWriter({ ...common, folder: hostFiles.tracking(args.dataFolder), settings });
   const assembled = new AssembledCopy({
     ...common,
     known: args.known,
@@ -85,7 +78,8 @@ async function serveCopy(args: CopyArguments): Promise<void> {
     yieldTurn,
     gate: gateBy(config),
     mainDomain: () => config.acceptedDomains[0],
-    sessions: openSessions(args, link, logger),
+    track: tracking.track,
+    sessions: openSessions(args, link, settings, logger),
     acceptRepair: (channel) => maintenance.accept(channel),
     onServing: () => link.sendView(),
     onFatal: (error) => stop(messageOf(error)),
@@ -114,7 +108,27 @@ async function serveCopy(args: CopyArguments): Promise<void> {
     () => maintenance.stop(),
     () => copy.close('the host stops'),
     () => folder.close(),
+    () => tracking.flush(),
   ]);
+}
+
+function openLink(
+  config: CopyArguments['config'],
+  network: () => TlsNetwork,
+  logger: Logger,
+  stop: (reason: string) => void,
+): ServiceLink {
+  return new ServiceLink({
+    channel: new IpcChannel(process, 'service'),
+    clock: machineClock,
+    onClose: (reason) => stop(`the cluster service is gone: ${reason}`),
+    onInternalError: (method, error) =>
+      logger.error({ method, reason: messageOf(error) }, 'a step asked by the cluster service failed'),
+    rereadSettings,
+    onHostsChanged: (latest) => adoptHosts(config, latest, network()),
+    onNetworkLost: (peer, name) => network().closeOver(peer, name, `${name} is lost`),
+    onNetworkBack: (peer, name) => network().returnTo(peer, name),
+  });
 }
 
 /** Nobody else has it from now on. */
@@ -134,16 +148,20 @@ async function openFolder(args: CopyArguments, root: string, logger: Logger): Pr
   return new CopyFolder(root, takeSnapshot, new ThreadContentIndex({ root, thread, ...common }));
 }
 
-function openSessions({ dataFolder, storageGroup }: CopyArguments, link: ServiceLink, logger: Logger): ImapSessions {
+function openSessions(
+  { dataFolder, storageGroup }: CopyArguments,
+  link: ServiceLink,
+  settings: () => TransportSettings,
+  logger: Logger,
+): ImapSessions {
   const openFile = namelessFiles(hostFiles.uploads(dataFolder, storageGroup));
   const searchReader = new ThreadSearchReader(machineClock, logger).search;
-  const teacher = new SpamTeacher({ controller: spamControllerOf(dataFolder), post: httpPost, logger });
+  const teacher = new SpamTeacher({ controller: spamControllerOf(dataFolder, settings), post: httpPost, logger });
   link.lessons = () => teacher.counts();
   return new ImapSessions({ clock: machineClock, logger, yieldTurn, openFile, searchReader, teacher });
 }
 
-function spamControllerOf(dataFolder: string): () => SpamController | undefined {
-  const settings = notedSettings(hostFiles.transport(dataFolder), defaultTransportSettings, machineClock);
+function spamControllerOf(dataFolder: string, settings: () => TransportSettings): () => SpamController | undefined {
   return () => {
     const { spamController: url, sealedSpamPassword: sealed } = settings();
     return url === '' ? undefined : { url, password: sealed === '' ? undefined : openSetting(dataFolder, sealed) };

@@ -4,8 +4,9 @@
  * client sends can delay a renewal of the lease.
  */
 import { existsSync, readFileSync } from 'node:fs';
+import { USER_NOTICE } from '../admin/admin-protocol.ts';
+import type { InternetReport } from '../admin/context.ts';
 import { storageMethods } from '../admin/host-methods.ts';
-import { execute } from '../admin/registry.ts';
 import type { Logger } from '../base/logger.ts';
 import { isProblem, messageOf } from '../base/problem.ts';
 import type { Gate } from '../base/wire/callers.ts';
@@ -36,7 +37,7 @@ import { EditedConfig, startConfig } from '../node/hosts/edited-config.ts';
 import { HostList, refuseEvicted } from '../node/hosts/host-list.ts';
 import { watchHostList } from '../node/hosts/host-list-watch.ts';
 import { JoinListener } from '../node/joining/join-listener.ts';
-import { AdminService, type AdminServiceOptions } from '../node/orders/admin-service.ts';
+import { AdminService, type AdminServiceOptions, type ShellFacts } from '../node/orders/admin-service.ts';
 import { MailboxImports } from '../node/orders/import-orders.ts';
 import { MailboxRestores } from '../node/orders/restore-orders.ts';
 import { endOnInternalError } from '../node/roles/lifeline.ts';
@@ -52,6 +53,7 @@ import { HostKeys } from '../node/service/host-keys.ts';
 import { HostLinks } from '../node/service/host-links.ts';
 import { openHostNetworks } from '../node/service/host-networks.ts';
 import { watchHostReach } from '../node/service/host-reach.ts';
+import { pruneTrackingLog } from '../node/tracking/host-tracking.ts';
 import { localVote, noticing, openVote, voteHandler } from '../node/votes/open-votes.ts';
 import { ShareVotes } from '../node/votes/share-votes.ts';
 import { VoteMemory } from '../node/votes/vote-memory.ts';
@@ -144,7 +146,8 @@ function openHost(parts: HostParts): { start(): Promise<void>; stop(): Promise<v
   const onEvicted = (): void => void machineClock.after(EVICTED_ANSWER_MS, () => process.kill(process.pid, 'SIGTERM'));
   const hostList = new HostList({ ...parts, onChanged, onEvicted });
   const configFaults = (): readonly string[] => [...edited.faults(), ...hostList.unlearned];
-  const asked = { roles: frontEnds.processes, addressFault: () => addresses.fault, configFaults };
+  const internet = (): InternetReport => admin.internet.report;
+  const asked = { roles: frontEnds.processes, addressFault: () => addresses.fault, configFaults, internet };
   const conditions = new HostConditions({ config, dataFolder, links, ...asked, clock: machineClock });
   const common = { config, dataFolder, register, cluster, copies, links, network, networks, hostList, conditions };
   const notes = new RegisterNotes(dataFolder, machineClock, logger);
@@ -153,6 +156,7 @@ function openHost(parts: HostParts): { start(): Promise<void>; stop(): Promise<v
     frontEnds.seen(document);
     void orders.copyMoves.look(document);
     notes.seen(document);
+    admin.internet.seen(document);
     forgetOldTokens(document, register);
   };
   const orders = { ...mailboxOrders(common), notes, copyMoves: openCopyMoves(parts, copies, () => admin) };
@@ -173,7 +177,7 @@ function openHost(parts: HostParts): { start(): Promise<void>; stop(): Promise<v
       frontEnds.start();
       const watched = { ...common, keys: new HostKeys({ ...common, ...parts }), clock: machineClock, logger, onSeen };
       watches.push(watchHostList(watched, () => void notes.written.then(() => frontEnds.onLooked())));
-      if (takesCommands(config)) watches.push(edited.watch());
+      if (takesCommands(config)) watches.push(edited.watch(), admin.audit.start(), pruneTrackingLog(watched));
     },
     stop: async () => {
       for (const watch of watches) watch.stop();
@@ -208,11 +212,13 @@ function openCopyMoves(
 }
 
 function openEdited(parts: HostParts, hostList: HostList, admin: AdminService): EditedConfig {
-  const context = () => admin.context((line) => parts.logger.info({ line }, 'an edit of holdfast.yaml'));
+  const report = (line: string): void => parts.logger.info({ line }, 'an edit of holdfast.yaml');
+  const context = () => admin.context(report);
+  const origin = { caller: '(file)', source: 'holdfast.yaml', address: null };
   return new EditedConfig({
     ...parts,
     hostList,
-    run: (request) => execute(context(), request, 'Server Administrator'),
+    run: (request) => admin.run(request, { name: null, permission: 'Server Administrator' }, origin, report),
     readRegister: () => context().register(),
     changeRegister: (change) => context().changeRegister(change),
     clock: machineClock,
@@ -248,7 +254,8 @@ function listenerForCommands(
     path,
     build: ownBuild,
     tokenSha256: () => readFileSync(token, 'utf8').trim(),
-    command: (body, reportProgress) => admin.command(body, `administrator of ${config.cluster.name}`, reportProgress),
+    command: (body, reportProgress, user) =>
+      admin.command(body, { from: `administrator of ${config.cluster.name}`, source: 'Shell', user }, reportProgress),
     logger,
   });
 }
@@ -259,7 +266,7 @@ function listenerForMachines({ config, dataFolder, logger }: HostParts, admin: A
     config,
     dataFolder,
     context: (reportProgress) => admin.context(reportProgress),
-    command: (body, from, reportProgress) => admin.command(body, from, reportProgress),
+    command: (body, way, reportProgress) => admin.command(body, way, reportProgress),
     clock: machineClock,
     logger,
   });
@@ -350,9 +357,11 @@ function openClusterService(
 }
 
 function serve(channel: Channel, admin: AdminService, gate: Gate, vote: Readonly<Record<string, RpcHandler>>): void {
+  const shell: ShellFacts = { address: channel.remoteAddress };
   const rpc: Rpc = new Rpc(channel, {
     clock: machineClock,
-    handlers: { ...vote, ...admin.handlers(gate, (notice, line) => rpc.notify(notice, Buffer.from(line))) },
+    handlers: { ...vote, ...admin.handlers(gate, (notice, line) => rpc.notify(notice, Buffer.from(line)), shell) },
+    notices: { [USER_NOTICE]: (name) => Object.assign(shell, { user: name.toString() }) },
     onInternalError: (method, error) => admin.reportInternalError(method, error),
   });
 }

@@ -27,17 +27,18 @@ import { endProcess } from '../host/process/end-process.ts';
 import { machineClock, machineRandom } from '../host/process/machine.ts';
 import { readDerivedKey } from '../node/roles/heartbeat-key.ts';
 import { HubQueues, type QueueLog } from '../node/roles/hub-queues.ts';
-import { endWithService } from '../node/roles/lifeline.ts';
+import { endWithService, type RoleDuties } from '../node/roles/lifeline.ts';
 import { QueueScrub } from '../node/roles/queue-scrub.ts';
 import { notedSettings, readPostmaster } from '../node/roles/register-notes.ts';
 import { takeFolder } from '../node/roles/sole-process.ts';
 import { gateBy } from '../node/service/host-callers.ts';
+import { TrackingWriter } from '../node/tracking/tracking-writer.ts';
 import {
   defaultSmtpConnections,
   defaultTransportSettings,
   type TransportSettings,
 } from '../settings/transport-settings.ts';
-import { type HubListener, type HubOptions, startHub } from '../transport/hub.ts';
+import { type Hub, type HubListener, type HubOptions, startHub } from '../transport/hub.ts';
 import { spamFilterLimits } from '../transport/limits.ts';
 import { type ModeFile, ModeMemory } from '../transport/mode-memory.ts';
 import { openQueueLog } from '../transport/queue/queue-log.ts';
@@ -48,15 +49,19 @@ import { openRole, type RoleParts } from './role-parts.ts';
 /** Problem('PortInUse' | 'LogDamaged' | ...) */
 export async function runHub(dataFolder: string): Promise<void> {
   const parts = openRole(dataFolder, 'hub');
-  const { config, clients, logger, groups, traffic, certificate } = parts;
+  const { config, clients, logger, traffic, certificate } = parts;
   await takeFolder({ folder: hostFiles.queues(dataFolder), dataFolder, clock: machineClock, logger });
   const queues = queuesOf(dataFolder, parts);
-  const exchangers = new DnsMailExchangers();
   const worker = new AuthenticationWorker({}, logger);
-  const policies = new PublishedPolicies(worker, machineClock);
-  const outgoing = new SmtpSender({ hostName: fullNameOf(config), exchangers, policies, clock: machineClock, logger });
+  const outgoing = senderOf(parts, worker);
   const settings = notedSettings(hostFiles.transport(dataFolder), defaultTransportSettings, machineClock);
   const written = notedSettings(hostFiles.formatLevel(dataFolder), { level: FIRST_LEVEL }, machineClock);
+  const tracking = new TrackingWriter({
+    folder: hostFiles.tracking(dataFolder),
+    settings,
+    clock: machineClock,
+    logger,
+  });
   const judges = judgesOf(config, settings, worker, logger);
   const hub = await startHub({
     storageGroups: await queues.openFirst(),
@@ -71,6 +76,9 @@ export async function runHub(dataFolder: string): Promise<void> {
     directoryCache: new FileDirectoryCache(hostFiles.recipients(dataFolder)),
     listeners: listenersOf(clients),
     hostName: config.host,
+    greetsAs: () => (parts.internet().fqdn === '' ? config.host : publicNameOf(parts)),
+    prepare: (server) => parts.proxied.before(server),
+    track: tracking.track,
     certificate,
     allowPlaintextLogin: config.allowPlaintextLogin,
     openFile: namelessFiles(hostFiles.coming(dataFolder)),
@@ -85,6 +93,18 @@ export async function runHub(dataFolder: string): Promise<void> {
     onAnswered: (verdict, elapsedMs) => traffic.answered(verdict, elapsedMs),
     onFatal: (error) => endWithFailedLog(error, logger),
   });
+  serve(parts, hub, queues, {
+    report: () => ({ ...parts.report(), spamFilter: judges.spamFilter.report() }),
+    stop: async () => {
+      outgoing.close();
+      await Promise.all([worker.close(), tracking.flush()]);
+    },
+  });
+}
+
+/** `own.stop`: after the hub has closed. */
+function serve(parts: RoleParts, hub: Hub, queues: HubQueues, own: Pick<RoleDuties, 'report' | 'stop'>): void {
+  const { config, logger, groups, traffic, lastLogins } = parts;
   queues.follow(hub);
   const ports = hub.servers.map((server, index) => ({ port: hub.ports[index] ?? 0, server: () => server }));
   const further = new FurtherListeners({ ports, logger });
@@ -99,8 +119,7 @@ export async function runHub(dataFolder: string): Promise<void> {
       further.close();
       await queues.stop();
       await hub.close();
-      outgoing.close();
-      await worker.close();
+      await Promise.all([own.stop(), lastLogins.save()]);
       parts.people.close();
       groups.close();
       await queues.close();
@@ -110,10 +129,30 @@ export async function runHub(dataFolder: string): Promise<void> {
       hub.lookOnHubs(otherHubs(config));
     },
     onAddresses: (addresses) => further.listenAt(addresses),
-    report: () => ({ ...parts.report(), spamFilter: judges.spamFilter.report() }),
+    onSettings: () => watch.lookNow(),
+    report: own.report,
     read: parts.read,
+    lastLogins: (addresses) => lastLogins.of(addresses),
     probe: () => queues.probe(),
   });
+}
+
+function senderOf(parts: RoleParts, worker: AuthenticationWorker): SmtpSender {
+  return new SmtpSender({
+    get hostName() {
+      return publicNameOf(parts);
+    },
+    exchangers: new DnsMailExchangers(),
+    policies: new PublishedPolicies(worker, machineClock),
+    clock: machineClock,
+    logger: parts.logger,
+  });
+}
+
+/** Behind NAT the hubs share addresses, and an address has one name. Get-DnsRecord goes by the same rule. */
+function publicNameOf({ config, internet }: RoleParts): string {
+  const { fqdn, sendingAddresses } = internet();
+  return fqdn !== '' && sendingAddresses.length > 0 ? fqdn : fullNameOf(config);
 }
 
 function scrubOf(queues: HubQueues, logger: Logger): QueueScrub {

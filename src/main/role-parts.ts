@@ -5,7 +5,6 @@ import { assert } from '../base/assert.ts';
 import type { Logger } from '../base/logger.ts';
 import { temporaryProblem } from '../base/problem.ts';
 import type { Network } from '../base/wire/network.ts';
-import type { Periodical } from '../cluster/run-periodically.ts';
 import { CopyFinder } from '../copy-api/copy-finder.ts';
 import { GroupFinders } from '../directory/known-groups.ts';
 import { Authenticator, type LoginRequest, type LoginResult, type Logins } from '../directory/login/authentication.ts';
@@ -18,6 +17,7 @@ import { hostFiles } from '../host/config/cluster-files.ts';
 import type { ClientPorts, HostConfig } from '../host/config/config.ts';
 import { copiesIn, locateEndpoint } from '../host/network/endpoints.ts';
 import { LocalSockets } from '../host/network/local-sockets.ts';
+import { ProxiedConnections } from '../host/network/proxied-connections.ts';
 import { TlsNetwork } from '../host/network/tls-network.ts';
 import { OrganisationPeople } from '../host/peers/ldap/organisation-people.ts';
 import { tuneGarbageCollection } from '../host/process/garbage.ts';
@@ -26,12 +26,14 @@ import { pinoLogger } from '../host/process/pino-logger.ts';
 import { loadAgreedConfig } from '../node/hosts/agreed-config.ts';
 import { covers } from '../node/hosts/host-list-watch.ts';
 import { readDerivedKey } from '../node/roles/heartbeat-key.ts';
+import { LastLogins } from '../node/roles/last-logins.ts';
 import { endOnInternalError, type RoleDuties, type RoleReport } from '../node/roles/lifeline.ts';
 import { notedSettings } from '../node/roles/register-notes.ts';
 import { RoleTraffic } from '../node/roles/role-traffic.ts';
 import { belongsTo } from '../node/service/host-callers.ts';
 import { HostLinks } from '../node/service/host-links.ts';
 import { defaultImapSettings } from '../settings/imap-settings.ts';
+import { defaultInternetSettings, type InternetSettings } from '../settings/internet-settings.ts';
 
 export interface RoleParts {
   readonly config: HostConfig;
@@ -52,7 +54,11 @@ export interface RoleParts {
   /** What clients are shown to begin with. */
   readonly certificate: Identity;
   /** Tells of each later one, from now on. */
-  readonly watchCertificate: (onRenewed: (identity: Identity) => void) => Periodical;
+  readonly watchCertificate: (onRenewed: (identity: Identity) => void) => ReturnType<typeof watchClientCertificate>;
+  readonly lastLogins: LastLogins;
+  readonly internet: () => InternetSettings;
+  /** For every port that clients come to. */
+  readonly proxied: ProxiedConnections;
 }
 
 export function openRole(dataFolder: string, role: 'hub' | 'access'): RoleParts {
@@ -96,15 +102,29 @@ export function openRole(dataFolder: string, role: 'hub' | 'access'): RoleParts 
   const watchCertificate: RoleParts['watchCertificate'] = (onRenewed) =>
     watchClientCertificate({ ...place, shown: certificate, onRenewed });
   const traffic = new RoleTraffic();
-  const login = countedLogins(authenticator, traffic);
+  const lastLogins = new LastLogins({ path: hostFiles.lastLogins(dataFolder, role), clock: machineClock, logger });
+  const login = countedLogins(authenticator, traffic, lastLogins);
   const report = (): RoleReport => ({
     traffic: traffic.report(),
     sendsAlerts: role === 'access' && config.alerts !== undefined,
     ...(people.fault !== undefined && { directoryFault: people.fault, entryFault: people.entryFault ?? null }),
     lost: finders.filter((finder) => finder.active() === undefined).map((finder) => finder.storageGroup),
   });
-  const common = { config, clients, logger, network, copies, groups, people, login, traffic };
-  return { ...common, report, read: readerOf(groups), certificate, watchCertificate };
+  const common = { config, clients, logger, network, copies, groups, people, login, traffic, lastLogins };
+  return {
+    ...common,
+    ...internetParts(dataFolder, logger),
+    report,
+    read: readerOf(groups),
+    certificate,
+    watchCertificate,
+  };
+}
+
+function internetParts(dataFolder: string, logger: Logger): Pick<RoleParts, 'internet' | 'proxied'> {
+  const internet = notedSettings(hostFiles.internet(dataFolder), defaultInternetSettings, machineClock);
+  const proxied = new ProxiedConnections({ proxies: () => internet().proxyAddresses, clock: machineClock, logger });
+  return { internet, proxied };
 }
 
 function readerOf({ finders }: GroupFinders): RoleDuties['read'] {
@@ -145,17 +165,19 @@ export function wantsScram(settings: { readonly offersScram: boolean }, people: 
   return settings.offersScram && people.isNone;
 }
 
-function countedLogins(authenticator: Authenticator, traffic: RoleTraffic): Logins {
-  const counted = <T extends LoginStep>(step: T): T => {
+function countedLogins(authenticator: Authenticator, traffic: RoleTraffic, last: LastLogins): Logins {
+  const counted = <T extends LoginStep>(step: T, from: string): T => {
+    if (step.outcome === 'ok') last.note(step.address, from);
     if (step.outcome !== 'challenge') traffic.loggedIn(step.outcome);
     return step;
   };
   const { scram } = authenticator;
   const begin = (remoteAddress: string): LoginExchange => {
     const exchange = scram.begin(remoteAddress);
-    return { next: async (message) => counted(await exchange.next(message)) };
+    return { next: async (message) => counted(await exchange.next(message), remoteAddress) };
   };
-  const verify = async (request: LoginRequest): Promise<LoginResult> => counted(await authenticator.verify(request));
+  const verify = async (request: LoginRequest): Promise<LoginResult> =>
+    counted(await authenticator.verify(request), request.remoteAddress);
   return Object.assign(verify, {
     scram: { isOffered: () => scram.isOffered(), begin },
     watch: authenticator.watch.bind(authenticator),

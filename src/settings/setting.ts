@@ -27,6 +27,14 @@ interface Stored {
   url: string;
   /** And networks. */
   addresses: readonly string[];
+  /** Single addresses. */
+  hosts: readonly string[];
+  /** Addresses, perhaps with a port. */
+  servers: readonly string[];
+  /** In lower case and ASCII; '' is written `none`. */
+  hostName: string;
+  /** One of its `words`. */
+  word: string;
 }
 export type SettingKind = keyof Stored;
 
@@ -42,8 +50,8 @@ export interface Setting {
   /** Of a count, a size or a duration. */
   readonly least?: number;
   readonly most?: number;
-  /** Of a choice: for false, and for true. */
-  readonly words?: readonly [string, string];
+  /** Of a word; of a choice those for false and for true. */
+  readonly words?: readonly [string, ...string[]];
 }
 
 /** By the names under which they are stored. These never change. */
@@ -59,11 +67,16 @@ export function defaultsOf<S extends Readonly<Record<string, Setting & Required<
 }
 
 const words = text(512);
+const addressList = list(words, MAX_LISTED_ADDRESSES);
 const schemas: Partial<Record<SettingKind, v.GenericSchema>> = {
   truth: v.boolean(),
   choice: v.boolean(),
   url: words,
-  addresses: list(words, MAX_LISTED_ADDRESSES),
+  hostName: words,
+  word: words,
+  addresses: addressList,
+  hosts: addressList,
+  servers: addressList,
 };
 
 /** Entries for the schema of an object that holds some of them. */

@@ -5,8 +5,9 @@ import { connectionSettings } from './connection-settings.ts';
 import { defaultsOf, type Settings, type ValuesOf } from './setting.ts';
 
 const MIB = 1024 * 1024;
+const DAY_MS = 24 * 3_600_000;
 /** The copies recognise a message that comes again for a day longer. */
-export const MAX_DUMPSTER_MS = 7 * 24 * 3_600_000;
+export const MAX_DUMPSTER_MS = 7 * DAY_MS;
 /** Of one message that a hub takes. */
 export const LARGEST_MESSAGE_BYTES = 50 * MIB;
 
@@ -74,6 +75,29 @@ export const hubSettings = {
     byDefault: '',
     description:
       "The address of rspamd's controller, as each node reaches it. It learns what people move into Junk and out of it; none: it does not.",
+  },
+  maxTrackingMs: {
+    name: 'MessageTrackingLogMaxAge',
+    kind: 'duration',
+    most: 3_650 * DAY_MS,
+    level: neededLevel.trackingSettings,
+    byDefault: 30 * DAY_MS,
+    description: 'How long each host keeps its message tracking log, such as 30d; 0 turns tracking off.',
+  },
+  maxTrackingBytes: {
+    name: 'MessageTrackingLogMaxDirectorySize',
+    kind: 'size',
+    most: 16 * 1024 * MIB,
+    level: neededLevel.trackingSettings,
+    byDefault: 1024 * MIB,
+    description: 'The maximum size of the message tracking log on each host. The oldest files are deleted first.',
+  },
+  tracksSubjects: {
+    name: 'MessageTrackingLogSubjectLoggingEnabled',
+    kind: 'truth',
+    level: neededLevel.trackingSettings,
+    byDefault: true,
+    description: 'Whether subjects are recorded in the message tracking log, which every administrator may read.',
   },
 } as const satisfies Settings;
 

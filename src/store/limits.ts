@@ -80,8 +80,8 @@ export const IDENTITY_TURN = { bodies: 512, readAtOnce: 16, calmBodies: 100, cal
 /** Mail to other domains that waits in one storage group. */
 export const MAX_OUTGOING_MESSAGES = 100_000;
 export const MAX_OUTGOING_BYTES = 4 * 1024 * MIB;
-/** Send connectors and held queues. */
-export const MAX_SENDING_SETTINGS = 1_000;
+/** Send connectors, held queues, and two keys and a certificate for each of 500 domains. */
+export const MAX_SENDING_SETTINGS = 2_000;
 
 /** Runs of removed UIDs that a folder remembers: beyond `max`, the oldest go until `kept` are left. */
 export const TOMBSTONE_RUNS = { max: 2_000, kept: 1_000 };

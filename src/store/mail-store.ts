@@ -12,6 +12,7 @@
 import type { MessageStructure } from '../mail/message/mime.ts';
 import type { Delivery, DeliveryResult } from '../mail/transit/delivery.ts';
 import type { UidSet } from '../mail/uid-set.ts';
+import type { Destination } from './delivery/plan-delivery.ts';
 import type { FolderAnswer, TextQuestion } from './index/content-index.ts';
 import type { DeletedItems, MailboxSettings } from './mailbox-keeping.ts';
 import type { CommandAnswer } from './messages/command-facts.ts';
@@ -201,8 +202,14 @@ export interface MailStore {
   move(folderId: number, uids: UidSet, targetFolderId: number, how?: CopyHow): Promise<CopyResult>;
   /** Makes deleted items of the messages with \Deleted, of `uids` only when given; returns what was removed. */
   expunge(folderId: number, uids?: UidSet): Promise<readonly number[]>;
-  /** One record for all recipients (250 for one message = all accepted recipients are in the log). */
-  deliver(delivery: Delivery): Promise<readonly DeliveryResult[]>;
+  /**
+   * One record for all recipients (250 for one message = all accepted recipients are in the log). `onPlanned` hears
+   * where the message goes, before that is committed.
+   */
+  deliver(
+    delivery: Delivery,
+    onPlanned?: (destinations: readonly Destination[]) => void,
+  ): Promise<readonly DeliveryResult[]>;
 
   /** False when it came back already. Problem('FolderNotFound' | 'MailboxFull' | …) */
   returnMessage(folderId: number, message: ReturnedMessage): Promise<boolean>;

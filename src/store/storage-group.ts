@@ -376,9 +376,10 @@ export class StorageGroup implements MailStore {
     return removed;
   }
 
-  deliver(delivery: Delivery): Promise<readonly DeliveryResult[]> {
+  deliver(delivery: Delivery, onPlanned?: Parameters<MailStore['deliver']>[1]): Promise<readonly DeliveryResult[]> {
     return this.#large.bringIn([delivery], (present) => {
-      const { facts, results } = planDelivery(present, delivery);
+      const { facts, results, destinations } = planDelivery(present, delivery);
+      onPlanned?.(destinations);
       return { facts, result: results };
     });
   }

@@ -21,6 +21,7 @@ import type { TransactionLog } from '../log/transaction-log.ts';
 import { canonicalAddress } from '../mail/address.ts';
 import { domainOf } from '../mail/transit/outgoing.ts';
 import { postmasterOf } from '../mail/transit/recipient-names.ts';
+import type { Track } from '../mail/transit/tracking.ts';
 import type { TransportSettings } from '../settings/transport-settings.ts';
 import { noSendingLimits } from '../settings/transport-settings.ts';
 import { DeliveryClient } from './delivery/delivery-client.ts';
@@ -58,6 +59,7 @@ export interface HubCoreOptions
   /** Takes mail to other domains; absent: none leaves from here. */
   readonly outgoing?: OutgoingTransport;
   readonly signer?: MailSigner;
+  readonly track?: Track | undefined;
   /** Seals the return addresses of forwarded mail, the same on all hubs. Absent: it keeps its sender. */
   readonly returnKey?: Uint8Array | undefined;
   /** For long messages that come or leave. */
@@ -122,10 +124,11 @@ export class HubCore {
   }
 
   private constructor(options: HubCoreOptions) {
-    const { hubs, acceptedDomains, clock, logger, random } = options;
+    const { hubs, acceptedDomains, track, clock, logger, random } = options;
     const directory = directoryOf(options);
     const relay = new InternalRelay({ directory, domains: () => options.settings?.().relayDomains ?? [] });
-    const reports = new OwedReports({ directory, relay, acceptedDomains, host: hubs?.host ?? '', clock, logger });
+    const host = hubs?.host ?? '';
+    const reports = new OwedReports({ directory, relay, acceptedDomains, host, track, clock, logger });
     const { routes } = reports;
     const isServed = async (storageGroup: string): Promise<boolean> =>
       (await this.#ways.get(storageGroup)?.finder.whenActive(deliveryClientLimits.waitForActiveMs)) !== undefined;
@@ -320,7 +323,7 @@ async function openWay(
   const queueOf = (name: string): DeliveryQueue | undefined => queues.get(name);
   const client = new DeliveryClient({ finder, clock, limits: { ...deliveryClientLimits, ...options.limits } });
   const secondDisk = shadows?.add({ storageGroup, queue, finder });
-  const route = new Route({ storageGroup, client, queue, mode, clock, logger, secondDisk });
+  const route = new Route({ storageGroup, client, queue, mode, clock, logger, secondDisk, track: options.track });
   reports.routes.set(storageGroup, route);
   return {
     storageGroup,

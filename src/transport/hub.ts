@@ -24,8 +24,12 @@ export interface HubListener {
 
 export interface HubOptions extends HubCoreOptions {
   readonly listeners: readonly HubListener[];
-  /** As it greets, and as it calls itself in traces. */
+  /** As it calls itself in traces. */
   readonly hostName: string;
+  /** Asked at each connection; absent: as `hostName`. */
+  readonly greetsAs?: () => string;
+  /** Is given each server before it listens. */
+  readonly prepare?: (server: Server) => void;
   readonly certificate: ServerCertificate;
   readonly allowPlaintextLogin: boolean;
   readonly login: ReceptionPorts['login'];
@@ -57,6 +61,7 @@ export interface Hub extends Pick<HubCore, 'addStorageGroup' | 'removeStorageGro
 export async function startHub(options: HubOptions): Promise<Hub> {
   const core = await HubCore.open(options);
   const listeners = makeListeners(options, core);
+  for (const { server } of listeners) options.prepare?.(server);
   const close = async () => {
     await Promise.all(listeners.map((listener) => listener.stop()));
     await core.close();
@@ -115,6 +120,8 @@ function makeListeners(options: HubOptions, core: HubCore): SmtpListener[] {
         checks,
         spamFilter,
         formatLevel: options.formatLevel,
+        track: options.track,
+        greetsAs: options.greetsAs,
         resolve: (recipient, sizeBytes, mayRelay) => core.resolve(recipient, sizeBytes, mayRelay),
         wayOut: (recipient, storageGroup) => core.wayOut(recipient, storageGroup),
         maySendAs: (sender, login) => core.maySendAs(sender, login),

@@ -92,6 +92,7 @@ export const replies = {
   tooManyErrors: reply(421, '4.7.0 Too many errors'),
   tooSlow: reply(421, '4.4.2 The message took too long'),
   notHere: reply(502, '5.5.1 Not implemented, goodbye'),
+  noProxy: reply(421, '4.7.0 The PROXY protocol is not accepted from your address, goodbye'),
   badLine: reply(500, '5.5.2 CR or NUL in a command, goodbye'),
   sendingLimit: {
     later: reply(451, '4.7.1 This account has reached its limit of recipients in other domains, try again later'),

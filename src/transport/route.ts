@@ -12,6 +12,7 @@ import { wholeOf } from '../base/pieces.ts';
 import { isProblem, type Problem } from '../base/problem.ts';
 import { type Delivery, type DeliveryResult, deliveryLimits } from '../mail/transit/delivery.ts';
 import { encodedInPieces, parcelOf } from '../mail/transit/large-delivery.ts';
+import { noTracking, type Track, trackOutcomes } from '../mail/transit/tracking.ts';
 import type { DeliveryClient, DeliveryOutcome } from './delivery/delivery-client.ts';
 import type { CommitMode, DeliveryQueue } from './queue/queue.ts';
 import { encodedOf } from './queue/queued-message.ts';
@@ -40,6 +41,7 @@ export interface RouteOptions {
   readonly mode: () => CommitMode;
   readonly clock: Clock;
   readonly logger: Logger;
+  readonly track?: Track | undefined;
   /** Absent: one disk counts. */
   readonly secondDisk?: SecondDisk | undefined;
 }
@@ -115,6 +117,7 @@ export class Route {
     const deliveryId = sha256(delivery.deliveryId).subarray(0, deliveryLimits.idBytes);
     try {
       await this.#options.queue.owe({ ...delivery, deliveryId }, outcomes);
+      this.#queued(delivery, 'the mailbox has refused it for now');
       return true;
     } catch (error) {
       if (!isProblem(error)) throw error;
@@ -139,7 +142,7 @@ export class Route {
       const message = { deliveryId: delivery.deliveryId, encoded };
       await queue.add(message, 'waiting');
       await secondDisk?.whenSafe(message);
-      return { kind: 'queued' };
+      return this.#queued(delivery);
     } catch (error) {
       if (!isProblem(error)) throw error;
       this.#options.logger.warn({ problem: error.code }, 'queue: cannot take a message');
@@ -182,7 +185,7 @@ export class Route {
     const { queue } = this.#options;
     if (outcome.kind === 'unavailable') {
       queue.release(delivery.deliveryId);
-      return { kind: 'queued' };
+      return this.#queued(delivery);
     }
     if (outcome.kind === 'refused') {
       await queue.withdraw(delivery.deliveryId);
@@ -195,6 +198,13 @@ export class Route {
       queue.confirm(delivery.deliveryId, outcome.epoch);
     }
     return outcome;
+  }
+
+  #queued(delivery: Delivery, reason = `no copy of ${this.storageGroup} is active`): Taken {
+    const detail = `queued on the hub: ${reason}`;
+    const outcomes = delivery.recipients.map((recipient) => ({ recipient, kind: 'QUEUE', detail }) as const);
+    trackOutcomes(this.#options.track ?? noTracking, delivery, outcomes);
+    return { kind: 'queued' };
   }
 
   #refused(delivery: Delivery, problem: string): Taken {

@@ -38,6 +38,8 @@ export interface FrontOptions {
   readonly logger: Logger;
   /** Asked at each connection. */
   readonly limits: () => ConnectionLimits;
+  /** Is given each server before it listens. */
+  readonly prepare?: (server: net.Server) => void;
 }
 
 export interface Front {
@@ -76,6 +78,7 @@ export async function startFront(options: FrontOptions): Promise<Front> {
         else clients.refuse(socket, implicitTls ? secureContext : undefined);
       });
       servers.push(server);
+      options.prepare?.(server);
       ports.push(await listen(server, address, port, options));
     }
     const showCertificate: Front['showCertificate'] = (certificate) => {

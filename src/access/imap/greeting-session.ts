@@ -135,6 +135,8 @@ export class GreetingSession implements Greeting {
   #onCommand(command: Command): void {
     try {
       if (HTTP_VERBS.has(command.tag.toUpperCase())) this.#close();
+      else if (command.tag === 'PROXY' && /^(TCP[46]|UNKNOWN)$/.test(command.name))
+        this.#bye('The PROXY protocol is not accepted from your address');
       else this.#dispatch(command, new ArgumentReader(command.arguments));
     } catch (error) {
       if (!(error instanceof SyntaxFault)) throw error;

@@ -3,6 +3,7 @@ export { exportMessage } from './commands/export-message.ts';
 export { getDkimKey } from './commands/get-dkim-key.ts';
 export { getImapSettings } from './commands/get-imap-settings.ts';
 export { getMessage } from './commands/get-message.ts';
+export { getMessageTrackingLog } from './commands/get-message-tracking-log.ts';
 export { getQueue } from './commands/get-queue.ts';
 export { getSendConnector } from './commands/get-send-connector.ts';
 export { getTransportConfig } from './commands/get-transport-config.ts';

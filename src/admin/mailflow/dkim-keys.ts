@@ -111,10 +111,11 @@ export const keyColumns: readonly Column[] = [
 type Published = ReadonlyMap<DkimKey, boolean | null>;
 
 export async function publishedKeys(context: AdminContext, keys: readonly DkimKey[]): Promise<Published> {
+  const lookUp = context.internet.dnsAt(undefined);
   return new Map(
     await Promise.all(
       keys.map(async (key) => {
-        const texts = await context.textRecords(dkimName(key));
+        const texts = await lookUp(dkimName(key), 'TXT');
         return [key, texts === undefined ? null : isPublished(key, texts)] as const;
       }),
     ),

@@ -8,6 +8,7 @@ export { getDistributionGroup } from './commands/get-distribution-group.ts';
 export { getDistributionGroupMember } from './commands/get-distribution-group-member.ts';
 export { getLdapDirectory } from './commands/get-ldap-directory.ts';
 export { getMailbox } from './commands/get-mailbox.ts';
+export { getMailboxStatistics } from './commands/get-mailbox-statistics.ts';
 export { getRecoverableItems } from './commands/get-recoverable-items.ts';
 export { importMailbox } from './commands/import-mailbox.ts';
 export { moveMailbox } from './commands/move-mailbox.ts';

@@ -6,5 +6,6 @@ export { getExchangeCertificate } from './commands/get-exchange-certificate.ts';
 export { newClusterToken } from './commands/new-cluster-token.ts';
 export { removeClusterToken } from './commands/remove-cluster-token.ts';
 export { removeExchangeAdministrator } from './commands/remove-exchange-administrator.ts';
+export { searchAdminAuditLog } from './commands/search-admin-audit-log.ts';
 export { setExchangeAdministrator } from './commands/set-exchange-administrator.ts';
 export { setExchangeAdministratorPassword } from './commands/set-exchange-administrator-password.ts';

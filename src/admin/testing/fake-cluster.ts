@@ -1,5 +1,4 @@
 /** A cluster of facts for the commands' tests: a story sets what is so, and what was asked is kept. */
-
 import assert from 'node:assert/strict';
 import { present } from '../../base/assert.ts';
 import { HIGHEST_LEVEL } from '../../base/format-levels.ts';
@@ -28,6 +27,7 @@ import type {
   HostCondition,
   HostProbe,
 } from '../context.ts';
+import { FakeInternet } from './fake-internet.ts';
 
 export const GROUP = 'First Storage Group';
 export const IDENTITY = `mbx01\\${GROUP}`;
@@ -213,7 +213,7 @@ export class FakeCluster implements AdminContext {
   failoverTests: RegisterDocument['failoverTests'];
   takeoverMs: number | undefined;
   joining: RegisterDocument['joining'];
-  described: Pick<RegisterDocument, 'acceptedDomains' | 'networks'> = {};
+  described: Pick<RegisterDocument, 'acceptedDomains' | 'networks' | 'internet'> = {};
   readonly admitted: string[] = [];
   witness: Witness | undefined = { share: '/mnt/witness' };
   views: Record<string, CopyView> = { [ACTIVE]: { ...passiveView, state: 'active' }, [PASSIVE]: passiveView };
@@ -283,8 +283,12 @@ export class FakeCluster implements AdminContext {
     this.takeoverMs = takeoverMs;
     this.failoverTests = failoverTests;
     this.joining = joining;
-    const { acceptedDomains, networks } = changed;
-    this.described = { ...(acceptedDomains && { acceptedDomains }), ...(networks && { networks }) };
+    const { acceptedDomains, networks, internet } = changed;
+    this.described = {
+      ...(acceptedDomains && { acceptedDomains }),
+      ...(networks && { networks }),
+      ...(internet && { internet }),
+    };
     const { [GROUP]: group, ...others } = storageGroups;
     this.group = present(group, 'The storage group stays');
     this.others = others;
@@ -452,12 +456,7 @@ export class FakeCluster implements AdminContext {
     return this.answers[method] ?? filesAnswers[method] ?? {};
   }
 
-  /** By name; null: DNS does not answer. */
-  readonly texts: Record<string, readonly string[] | null> = {};
-
-  async textRecords(name: string): Promise<readonly string[] | undefined> {
-    return this.texts[name] === null ? undefined : (this.texts[name] ?? []);
-  }
+  readonly internet = new FakeInternet();
 
   authorityFiles: { readonly certificate: string; readonly key: string | undefined } = {
     certificate: '',

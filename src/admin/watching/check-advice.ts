@@ -130,6 +130,16 @@ const advice: Readonly<Record<string, Advice>> = {
     'certificates',
     'Renew it. Get-ExchangeCertificate has the dates.',
   ),
+  AcmeRenewal: {
+    title: 'A certificate cannot be obtained or renewed',
+    next: 'Correct the cause, then run Enable-AcmeCertificate to retry at once.',
+    page: 'docs/certificates.md',
+  },
+  DomainSetup: {
+    title: 'DNS or a port is wrong for a domain',
+    next: 'Test-Domain says what differs and what to publish.',
+    page: 'docs/dns.md',
+  },
   HostConfiguration: {
     title: 'An edit of holdfast.yaml does not hold',
     next: 'Do what the reason says, or write into the file what Get-AcceptedDomain, Get-ClusterNetwork and the others show.',

@@ -9,6 +9,7 @@ import { spamChecks } from '../mailflow/spam-filter.ts';
 import { type CheckResult, joined, lowRoom } from './replication-checks.ts';
 
 const DAY_MS = 24 * 60 * 60_000;
+const MOST_NAMED = 5;
 const LOG_HUNG = 'the disk with the log of this host hangs: lines wait, and beyond 1 MiB they are dropped';
 
 /** `served`: storage groups that have a serving copy, so that a front end must find it. */
@@ -32,6 +33,7 @@ export function hostChecks(
       { server, check: 'Certificates', error: joined(condition.certificates.flatMap(certificateError(condition))) },
       ...(roles.includes('hub') ? queueChecks(condition) : []),
       ...configurationChecks(condition),
+      ...internetChecks(condition),
       ...(condition.isLogHung === true ? [{ server, check: 'HostLog', error: LOG_HUNG }] : []),
     ];
   });
@@ -53,6 +55,15 @@ function configurationChecks({ host: server, configFaults = [] }: HostCondition)
   if (configFaults.length === 0) return [];
   const error = joined(['holdfast.yaml says otherwise than the cluster', ...configFaults]);
   return [{ server, check: 'HostConfiguration', error }];
+}
+
+function internetChecks({ host: server, internet = {} }: HostCondition): readonly CheckResult[] {
+  const checks = { DomainSetup: internet.domainFaults, AcmeRenewal: internet.acmeFaults };
+  return Object.entries(checks).flatMap(([check, faults]) => {
+    if (faults === undefined) return [];
+    const more = faults.length > MOST_NAMED ? [`and ${faults.length - MOST_NAMED} more`] : [];
+    return { server, check, error: joined([...faults.slice(0, MOST_NAMED), ...more]) };
+  });
 }
 
 function queueChecks({ host: server, freeBytes, doors: frontEnds }: HostCondition): readonly CheckResult[] {
@@ -80,11 +91,24 @@ function frontEndFaults({ role, faults, lost }: FrontEndReport, served: Readonly
   return [...faults, `the role ${role} does not find the active copy of ${missed.join(', ')}: check the network`];
 }
 
+/**
+ * For a load balancer: every front end greets, and finds an active copy. One is enough: a storage group that is down
+ * everywhere must not take every host out of service.
+ */
+export function isServingMail({ doors }: HostCondition, storageGroups: readonly string[]): boolean {
+  return doors.every(
+    ({ faults, lost }) => faults.length === 0 && lost !== null && storageGroups.some((name) => !lost.includes(name)),
+  );
+}
+
 /** What is wrong with it at `nowMs`, by the clock of its host. */
-export function certificateFault({ fault, validToMs }: CertificateReport, nowMs: number): string | undefined {
+export function certificateFault(report: CertificateReport, nowMs: number): string | undefined {
+  const { fault, validFromMs, validToMs } = report;
   if (fault !== null) return fault;
-  const leftMs = (validToMs ?? Number.POSITIVE_INFINITY) - nowMs;
-  if (leftMs >= adminLimits.certificateNoticeMs) return undefined;
+  const endMs = validToMs ?? Number.POSITIVE_INFINITY;
+  const leftMs = endMs - nowMs;
+  // A short-lived one is renewed when a third of its lifetime is left.
+  if (leftMs >= Math.min(adminLimits.certificateNoticeMs, (endMs - (validFromMs ?? 0)) / 4)) return undefined;
   return `it ends in ${Math.max(0, Math.floor(leftMs / DAY_MS))} days. Renew it`;
 }
 

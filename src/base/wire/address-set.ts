@@ -41,3 +41,12 @@ function read(text: string) {
 function familyOf(address: string): 'ipv4' | 'ipv6' {
   return isIP(address) === 4 ? 'ipv4' : 'ipv6';
 }
+
+/** Where its PTR record stands: RFC 1035 3.5, RFC 3596 2.5. */
+export function reverseName(address: string): string {
+  if (isIP(address) === 4) return `${address.split('.').reverse().join('.')}.in-addr.arpa`;
+  // A URL has it in hexadecimal groups alone.
+  const halves = new URL(`http://[${address}]`).hostname.slice(1, -1).split('::');
+  const [head = '', tail = ''] = halves.map((half) => half.replace(/:?(\w+)/g, (_, group) => group.padStart(4, '0')));
+  return `${(head.padEnd(32 - tail.length, '0') + tail).split('').reverse().join('.')}.ip6.arpa`;
+}

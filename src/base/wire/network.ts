@@ -16,6 +16,7 @@ export interface Channel {
   readonly remoteHost: string;
   /** Of that certificate: SHA-256 of the public key, in hex. */
   readonly remoteKey?: string;
+  readonly remoteAddress?: string | undefined;
   /**
    * Queues one frame, at most `maxFrameBytes` long, whose bytes do not change any more. After the close it does
    * nothing. `taken`: they may change again. It is not called by every kind of channel, nor always after the close.

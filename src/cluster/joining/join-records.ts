@@ -14,6 +14,11 @@ export interface JoinRecord {
   readonly authority: string;
   /** The host that the machine is to be. Absent: as it says. */
   readonly host?: string;
+  /**
+   * Absent: a node without copies. `with-copies`: it also gets what administrators need, and takes copies with that.
+   * From format level 7 on.
+   */
+  readonly kind?: 'witness' | 'with-copies';
   /** Who has shown it first. */
   readonly claimedBy?: Claim;
 }

@@ -15,6 +15,8 @@ export interface Newcomer {
   readonly networks: Readonly<Record<string, string>>;
   /** Its addresses, first the one by which it has come. */
   readonly cards: readonly string[];
+  /** Absent: it is. */
+  readonly isNode?: boolean;
 }
 
 export interface KnownPlaces {
@@ -105,7 +107,7 @@ function refuseUnfit(
     const own = addresses[network.name];
     return { ...network, addresses: own === undefined ? rest : { ...rest, [name]: own } };
   });
-  const [fault] = checkNetworks(extended, [...others, { name, isNode: true }]).refused;
+  const [fault] = checkNetworks(extended, [...others, { name, isNode: newcomer.isNode ?? true }]).refused;
   if (fault !== undefined)
     throw refused(newcomer, 'NetworksUnfit', fault, 'its address with --network NETWORK=ADDRESS');
 }

@@ -335,6 +335,11 @@ export function setImap(document: RegisterDocument, settings: NonNullable<Regist
   return { ...next(document), imap: { ...document.imap, ...settings } };
 }
 
+/** What is not given stays. */
+export function setInternet(document: RegisterDocument, settings: NonNullable<RegisterDocument['internet']>): Changed {
+  return { ...next(document), internet: { ...document.internet, ...settings } };
+}
+
 /** It may join again, in a new folder. */
 export function readmitNode(document: RegisterDocument, host: string): Changed {
   const { evicted = [], ...others } = document;

@@ -6,6 +6,7 @@
 import * as v from 'valibot';
 import { count, text } from '../../base/wire/schemas.ts';
 import { imapSettings } from '../../settings/imap-settings.ts';
+import { internetSettings } from '../../settings/internet-settings.ts';
 import { storedEntries } from '../../settings/setting.ts';
 import { hubSettings, sendingLimitSettings, smtpConnectionSettings } from '../../settings/transport-settings.ts';
 import {
@@ -181,6 +182,11 @@ const transport = fields({
   relayDomains: optional(domains),
 });
 
+const internet = fields({
+  ...storedEntries(internetSettings),
+  acme: v.nullish(fields(each(['directory', 'contact', 'thumbprint'], comment))),
+});
+
 const securityKey = fields({ ...each(['id', 'publicKey', 'site', 'title'], comment), addedMs: count });
 const administrator = fields({
   role: v.picklist(['all', 'people', 'view']),
@@ -218,6 +224,7 @@ const joinRecord = fields({
   expiresMs: count,
   authority: comment,
   host: optional(name),
+  kind: optional(v.picklist(['witness', 'with-copies'])),
   claimedBy: optional(fields({ host: name, key: name })),
 });
 
@@ -233,6 +240,7 @@ const documentSchema = v.pipe(
     places: optional(named(place, MAX_NODES)),
     keys: optional(named(comment, MAX_NODES)),
     transport: optional(transport),
+    internet: optional(internet),
     organisation: optional(fields({ home: name, version: count, stamp: comment })),
     clusterAddresses: optional(fields(movingAddresses)),
     imap: optional(fields(storedEntries(imapSettings))),

@@ -83,9 +83,13 @@ export interface RequestedKey {
   readonly proof: string;
 }
 
-export async function requestKey(): Promise<RequestedKey> {
+/** `names`: for a public authority, which wants to be told them. */
+export async function requestKey(names: readonly string[] = []): Promise<RequestedKey> {
   const keys = await generateKeys();
-  const proof = await x509.Pkcs10CertificateRequestGenerator.create({ keys, signingAlgorithm: KEY_ALGORITHM });
+  const named = names.map((value) => ({ type: 'dns', value }) as const);
+  const extensions = names.length === 0 ? [] : [new x509.SubjectAlternativeNameExtension(named)];
+  const request = { keys, signingAlgorithm: KEY_ALGORITHM, extensions };
+  const proof = await x509.Pkcs10CertificateRequestGenerator.create(request);
   return { key: await privateKeyPem(keys), proof: proof.toString('pem') };
 }
 

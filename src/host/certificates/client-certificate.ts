@@ -101,16 +101,16 @@ function readUsable(folder: string): Identity {
   throw new Problem('CertificateUnusable', `Cannot use the certificate for clients in ${folder}: ${fault}.`);
 }
 
-/** `onRenewed` is told of each one that is better than `shown`, the one before. */
+/** `onRenewed` is told of each one that is better than `shown`. `lookNow`: for who knows that the files are whole. */
 export function watchClientCertificate(
   options: ClientCertificateOptions & { readonly shown: Identity; readonly onRenewed: (identity: Identity) => void },
-): Periodical {
+): Periodical & { lookNow(): void } {
   const { folder, clock, logger, onRenewed } = options;
   let { shown } = options;
   let seen = shown;
-  return runPeriodically({ clock, logger, name: 'certificate for clients', intervalMs: LOOK_INTERVAL_MS }, async () => {
+  const look = (isWhole: boolean): void => {
     const found = readIdentity(folder);
-    const isSettled = isSame(found, seen);
+    const isSettled = isWhole || isSame(found, seen);
     seen = found;
     // Written a moment ago, it may be half of what is coming.
     if (!isSettled || isSame(found, shown)) return;
@@ -124,7 +124,18 @@ export function watchClientCertificate(
     onRenewed(found);
     keepCertificate(folder, found, logger);
     logger.info({ until: new X509Certificate(found.certificate).validTo }, 'clients are shown a new certificate');
-  });
+  };
+  const period = { clock, logger, name: 'certificate for clients', intervalMs: LOOK_INTERVAL_MS };
+  const loop = runPeriodically(period, async () => look(false));
+  const lookNow = (): void => {
+    try {
+      look(true);
+    } catch (error) {
+      // The next look tells of it, if it lasts.
+      if (!isProblem(error)) throw error;
+    }
+  };
+  return { ...loop, lookNow };
 }
 
 function isSame(left: Identity, right: Identity): boolean {

@@ -15,7 +15,7 @@ export interface Identity {
 }
 
 /** Where the three PEM files of an identity lie in its folder. */
-function identityPaths(folder: string): { certificate: string; key: string; ca: string } {
+export function identityPaths(folder: string): { certificate: string; key: string; ca: string } {
   return { certificate: join(folder, 'cert.pem'), key: join(folder, 'key.pem'), ca: join(folder, 'ca.pem') };
 }
 

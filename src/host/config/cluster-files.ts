@@ -63,6 +63,14 @@ export const hostFiles = {
   /** What administrators set for all hubs. */
   transport: (dataFolder: string) => join(dataFolder, 'transport.json'),
   imap: (dataFolder: string) => join(dataFolder, 'imap.json'),
+  internet: (dataFolder: string) => join(dataFolder, 'internet.json'),
+  /** What this host's processes have seen of messages. */
+  tracking: (dataFolder: string) => join(dataFolder, 'tracking'),
+  /** The changes that administrators have made, at any host. */
+  audit: (dataFolder: string) => join(dataFolder, 'audit'),
+  lastLogins: (dataFolder: string, role: string) => join(dataFolder, `last-logins-${role}.json`),
+  /** The answers that `holdfast setup` was given. */
+  setup: (dataFolder: string) => join(dataFolder, 'setup.json'),
   /** At which the cluster writes, for the queues. */
   formatLevel: (dataFolder: string) => join(dataFolder, 'format-level.json'),
   /** Who logs in to the HTTP interface by name. */

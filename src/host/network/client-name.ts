@@ -4,7 +4,7 @@
  */
 import { Resolver } from 'node:dns/promises';
 import { isIP } from 'node:net';
-import { AddressSet, plainAddress } from '../../base/wire/address-set.ts';
+import { AddressSet, plainAddress, reverseName } from '../../base/wire/address-set.ts';
 import type { ClientName, ClientNames } from '../../transport/reception/spam-filter.ts';
 
 /** For both steps. A sender waits for his answer meanwhile. */
@@ -53,13 +53,4 @@ async function recordsOf(question: Promise<string[]>): Promise<readonly string[]
   } catch (error) {
     return error instanceof Error && 'code' in error && NOTHING.has(String(error.code)) ? [] : undefined;
   }
-}
-
-/** RFC 1035 3.5, RFC 3596 2.5. */
-function reverseName(address: string): string {
-  if (isIP(address) === 4) return `${address.split('.').reverse().join('.')}.in-addr.arpa`;
-  // A URL has it in hexadecimal groups alone.
-  const halves = new URL(`http://[${address}]`).hostname.slice(1, -1).split('::');
-  const [head = '', tail = ''] = halves.map((half) => half.replace(/:?(\w+)/g, (_, group) => group.padStart(4, '0')));
-  return `${(head.padEnd(32 - tail.length, '0') + tail).split('').reverse().join('.')}.ip6.arpa`;
 }

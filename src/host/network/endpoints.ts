@@ -88,3 +88,11 @@ function ownPlaces(config: HostConfig, host: HostEntry, port: number): readonly 
   const isListed = places.some(({ address }) => address === host.address);
   return isListed ? places : [...places, { address: host.address, port, network: '' }];
 }
+
+/** On which the processes of this host listen, beside its service. */
+export function portsOf(config: HostConfig): readonly number[] {
+  const own = config.hosts.filter(({ name }) => name === config.host);
+  const queue = own.flatMap(({ roles, clusterPort }) => (roles.includes('hub') ? clusterPort + QUEUE_PORT_OFFSET : []));
+  const clients = Object.values(config.clients ?? {}).filter((port) => typeof port === 'number');
+  return [...clients, ...queue, ...own.flatMap(({ copyPorts }) => Object.values(copyPorts))];
+}

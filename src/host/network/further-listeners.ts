@@ -33,7 +33,8 @@ export class FurtherListeners {
   listenAt(addresses: readonly string[]): void {
     const wanted = new Map<string, { readonly address: string; readonly port: ListeningPort }>();
     for (const address of addresses) {
-      for (const port of this.#ports) wanted.set(`${address} ${port.port}`, { address, port });
+      for (const port of this.#ports.filter(({ server }) => server() !== undefined))
+        wanted.set(`${address} ${port.port}`, { address, port });
     }
     for (const [place, listener] of this.#listeners) {
       if (wanted.has(place)) continue;

@@ -9,33 +9,44 @@ import { messageOf } from '../../base/problem.ts';
 export interface MailPort {
   /** As people call it: `IMAP inside TLS`. */
   readonly name: string;
-  readonly protocol: 'smtp' | 'imap';
+  readonly protocol: 'smtp' | 'imap' | 'http';
   readonly address: string;
   readonly port: number;
   readonly isTls: boolean;
+  /** Absent: whether the certificate is good is another question (Get-ExchangeCertificate). */
+  readonly trust?: Pick<tls.ConnectionOptions, 'servername' | 'secureContext'> | undefined;
 }
 
 const protocols = {
   smtp: { greeting: /^220[ -]/, goodbye: 'QUIT\r\n' },
   imap: { greeting: /^\* (OK|PREAUTH)\b/, goodbye: 'a LOGOUT\r\n' },
+  http: { greeting: /^HTTP\/1\.1 (200|503) /, goodbye: '' },
 } as const;
+const HTTP_QUESTION = 'GET /health/serving HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n';
 
 const MAX_GREETING_BYTES = 1_024;
 
 /** What is wrong, or undefined. */
-export function probePort(port: MailPort, timeoutMs: number): Promise<string | undefined> {
+export async function probePort(port: MailPort, timeoutMs: number): Promise<string | undefined> {
+  const fault = await portFault(port, timeoutMs);
+  return fault && `${port.name} at ${port.address}:${port.port}: ${fault}`;
+}
+
+/** The same without saying where. */
+export function portFault(port: Omit<MailPort, 'name'>, timeoutMs: number): Promise<string | undefined> {
   const { greeting, goodbye } = protocols[port.protocol];
   const place = { host: reachable(port.address), port: port.port };
   return new Promise((resolve) => {
-    // Whether the certificate is good is another question (Get-ExchangeCertificate).
-    const socket = port.isTls ? tls.connect({ ...place, rejectUnauthorized: false }) : net.connect(place);
+    const security = port.trust ?? { rejectUnauthorized: false };
+    const socket = port.isTls ? tls.connect({ ...place, ...security }) : net.connect(place);
+    if (port.protocol === 'http') socket.write(HTTP_QUESTION);
     let heard = '';
     const finish = (fault?: string): void => {
       clearTimeout(timeout);
       // Whoever does not end its side is not waited for.
       if (fault === undefined) socket.end(goodbye).setTimeout(timeoutMs, () => socket.destroy());
       else socket.destroy();
-      resolve(fault && `${port.name} at ${port.address}:${port.port}: ${fault}`);
+      resolve(fault);
     };
     const timeout = setTimeout(() => finish(`no greeting within ${timeoutMs} ms`), timeoutMs);
     socket.on('error', (error) => finish(messageOf(error)));

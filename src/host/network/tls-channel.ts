@@ -54,6 +54,7 @@ export function keyOf(socket: Socket): string {
 export class TlsChannel implements Channel {
   readonly remoteHost: string;
   readonly remoteKey: string;
+  readonly remoteAddress: string | undefined;
   readonly isAdministrator: boolean;
   readonly network: string;
   readonly #socket: Socket;
@@ -94,6 +95,7 @@ export class TlsChannel implements Channel {
     this.#decoder = decoder;
     this.remoteHost = holder?.host ?? holder?.administrator ?? '';
     this.remoteKey = keyOf(socket);
+    this.remoteAddress = socket.remoteAddress;
     this.isAdministrator = holder?.administrator !== undefined;
     this.network = network;
     this.#socket = socket;

@@ -47,8 +47,12 @@ export function dkimText({ algorithm, publicKey }: DkimKey): string {
 
 /** As a zone file has it. */
 export function dkimLine(key: DkimKey): string {
-  const pieces = dkimText(key).match(new RegExp(`.{1,${TEXT_PIECE}}`, 'g')) ?? [];
-  return `${dkimName(key)}. IN TXT ${pieces.map((piece) => `"${piece}"`).join(' ')}`;
+  return `${dkimName(key)}. IN TXT ${textPieces(dkimText(key))}`;
+}
+
+/** Of a text without quotes and backslashes. */
+export function textPieces(text: string): string {
+  return (text.match(new RegExp(`.{1,${TEXT_PIECE}}`, 'g')) ?? []).map((piece) => `"${piece}"`).join(' ');
 }
 
 /** Whether one of the texts at its name is that of this key, however it was typed there. */

@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { handlersOf } from '../../base/wire/method.ts';
 import type { RpcHandler } from '../../base/wire/rpc.ts';
+import { noTracking } from '../../mail/transit/tracking.ts';
 import type { CopyStore } from '../committed.ts';
 import { copyAnswers } from '../copy-service.ts';
 
@@ -10,6 +11,6 @@ export function handlersOver(store: CopyStore): Readonly<Record<string, RpcHandl
   return handlersOf(
     copyAnswers,
     () => undefined,
-    (caller) => ({ store, caller, outgoing }),
+    (caller) => ({ store, caller, track: noTracking, outgoing }),
   );
 }

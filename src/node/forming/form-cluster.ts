@@ -199,13 +199,13 @@ async function makeAuthorityAndAdministrator(
   token: string,
 ): Promise<void> {
   writeIdentity(clusterFiles.authority(folder), { ...authority, ca: authority.certificate });
-  const request = {
-    name: `administrator of ${specification.clusterName}`,
-    role: 'administrator',
-    alternativeNames: [],
-  } as const;
+  const request = administratorRequest(specification.clusterName);
   writeIdentity(clusterFiles.administrator(folder), await issueCertificate(authority, request, machineClock.wallMs()));
   replaceFile(clusterFiles.token(folder), `${token}\n`);
+}
+
+export function administratorRequest(clusterName: string): CertificateRequest {
+  return { name: `administrator of ${clusterName}`, role: 'administrator', alternativeNames: [] };
 }
 
 interface HostSecrets {

@@ -19,6 +19,8 @@ export interface NewNode {
   readonly addresses: Readonly<Record<string, string>>;
   /** Absent: those of the present nodes. */
   readonly roles?: HostEntry['roles'];
+  /** It is the witness from now on. Its own file must say so before a second node is added to it. */
+  readonly isWitness?: boolean;
 }
 
 export interface NodeOrigin {
@@ -39,7 +41,8 @@ export async function makeNodeFolder(dataFolder: string, node: NewNode, origin: 
 
 /** Like that of a host which knows the cluster as it is now. Problem('NoNodeToBeLike') */
 export function nodeConfiguration(known: HostConfig, node: NewNode): HostConfig {
-  return withFrontEnd(withNode(known, node), known);
+  const config = withFrontEnd(withNode(known, node), known);
+  return node.isWitness && known.quorumDisk === undefined ? { ...config, witness: { host: node.name } } : config;
 }
 
 /** People come in by the same ports as at the host that it is made from. */

@@ -6,12 +6,13 @@ import { existsSync, readFileSync } from 'node:fs';
 import {
   type CertificateAuthority,
   type CertificateRequest,
+  issueCertificate,
   provenKey,
   signCertificate,
 } from '../../host/certificates/certificates.ts';
 import { hostFiles } from '../../host/config/cluster-files.ts';
 import type { HostConfig } from '../../host/config/config.ts';
-import { clientsRequest } from '../forming/form-cluster.ts';
+import { administratorRequest, clientsRequest } from '../forming/form-cluster.ts';
 import { type NewNode, nodeConfiguration } from '../forming/make-node.ts';
 import type { CertifiedHost, JoinRequest } from './join-protocol.ts';
 
@@ -22,6 +23,7 @@ export interface HostToCertify {
   readonly proofs: JoinRequest['proofs'];
   /** Further ones by which clients find it. */
   readonly addresses: readonly string[];
+  readonly administers: boolean;
   readonly nowMs: number;
 }
 
@@ -42,5 +44,12 @@ export async function certifyHost(order: HostToCertify): Promise<CertifiedHost> 
     heartbeatKey: readFileSync(hostFiles.heartbeatKey(known.dataFolder)).toString('hex'),
     votes: readFileSync(hostFiles.votes(known.dataFolder), 'utf8'),
     ...(existsSync(token) ? { tokenSha256: readFileSync(token, 'utf8').trim() } : {}),
+    ...(order.administers && { administration: await administrationFor(order) }),
   };
+}
+
+async function administrationFor({ known, authority, nowMs }: HostToCertify) {
+  const request = administratorRequest(known.config.cluster.name);
+  const { certificate, key } = await issueCertificate(authority, request, nowMs);
+  return { certificate, key, authorityKey: authority.key };
 }

@@ -5,13 +5,14 @@
  *
  * Strangers can knock here, so they are few, their time is short, and one is served after the other.
  */
+import { nodesOf } from '../../admin/cluster/quorum.ts';
 import { nextPlaces, nextWitness } from '../../admin/cluster-nodes.ts';
 import type { AdminContext } from '../../admin/context.ts';
 import { joinTokenId, openAuthority } from '../../admin/security/sealed-authority.ts';
 import { type Clock, sleep } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { OneAtATime } from '../../base/one-at-a-time.ts';
-import { isProblem, Problem } from '../../base/problem.ts';
+import { isProblem, Problem, temporaryProblem } from '../../base/problem.ts';
 import type { Channel } from '../../base/wire/network.ts';
 import { Rpc, type RpcHandler } from '../../base/wire/rpc.ts';
 import { addressOwners } from '../../cluster/addresses/address-owners.ts';
@@ -23,7 +24,10 @@ import {
 } from '../../cluster/joining/join-records.ts';
 import { type NewcomerPlace, placeOfNewcomer } from '../../cluster/joining/newcomer.ts';
 import { provenKey } from '../../host/certificates/certificates.ts';
-import { type HostConfig, hostNameSchema } from '../../host/config/config.ts';
+import { type HostConfig, hostEntry, hostNameSchema } from '../../host/config/config.ts';
+import { portsOf } from '../../host/network/endpoints.ts';
+import { type NewNode, nodeConfiguration } from '../forming/make-node.ts';
+import type { CommandWay } from '../orders/command-caller.ts';
 import { certifyHost } from './certify-host.ts';
 import { clusterAuthority } from './cluster-authority.ts';
 import {
@@ -40,7 +44,7 @@ export interface JoinListenerOptions {
   readonly dataFolder: string;
   readonly context: (reportProgress: (line: string) => void) => AdminContext;
   /** Runs an administrator's command. */
-  readonly command: (body: Buffer, from: string, reportProgress: (line: string) => void) => Promise<unknown>;
+  readonly command: (body: Buffer, way: CommandWay, reportProgress: (line: string) => void) => Promise<unknown>;
   readonly clock: Clock;
   readonly logger: Logger;
 }
@@ -149,9 +153,18 @@ export class JoinListener {
   async #plan(guest: Guest, context: AdminContext): Promise<JoinPlan> {
     this.#refuseKnown(guest);
     const place = this.#placeOf(guest);
-    await mustHaveMajority(context, place.name);
-    const like = this.#options.config.hosts.find(({ roles }) => roles.includes('mailbox'));
-    return { ...place, clusterPort: like?.clusterPort ?? 0 };
+    const { kind } = guest.record;
+    if (kind !== 'witness') await mustHaveMajority(context, place.name, kind === 'with-copies');
+    const config = nodeConfiguration(this.#options.config, { ...place, ...rolesOf(guest) });
+    const owners = addressOwners(await context.register()).map(([, owner]) => owner);
+    const movesAddress = kind !== 'witness' && owners.some((each) => each.addresses?.length && !each.addressCommand);
+    return {
+      ...place,
+      clusterPort: hostEntry(config, place.name).clusterPort,
+      kind,
+      ports: portsOf(config),
+      movesAddress,
+    };
   }
 
   /** Nobody gets a certificate in the name of a host that is there. Problem('NodeExists' | 'NameMissing') */
@@ -166,24 +179,27 @@ export class JoinListener {
   #placeOf({ request, record }: Guest): NewcomerPlace {
     const { config } = this.#options;
     const hosts = config.hosts.map((host) => ({ ...host, isNode: host.roles.includes('mailbox') }));
-    return placeOfNewcomer({ ...request, name: nameOf(request, record) }, { networks: config.networks, hosts });
+    const newcomer = { ...request, name: nameOf(request, record), isNode: record.kind !== 'witness' };
+    return placeOfNewcomer(newcomer, { networks: config.networks, hosts });
   }
 
   async #certify(guest: Guest, context: AdminContext): Promise<object> {
     const { config, dataFolder, clock, logger } = this.#options;
-    const { host, address, clusterPort, ...place } = { ...(await this.#plan(guest, context)), host: config.host };
+    const { name, address, addresses, clusterPort } = await this.#plan(guest, context);
+    const node = { name, address, addresses, ...rolesOf(guest) };
     const key = openAuthority(guest.secret, guest.record.authority);
-    if (key === undefined) throw joined(place.name);
-    await mustReach({ ...place, address }, clusterPort, guest.request.greeting, config);
-    await this.#claim(guest, place.name, context);
-    logger.warn({ host: place.name, address, by: host }, 'a machine gets a certificate of this cluster');
+    if (key === undefined) throw joined(name);
+    await mustReach(node, clusterPort, guest.request.greeting, config);
+    await this.#claim(guest, name, context);
+    logger.warn({ host: name, address, by: config.host }, 'a machine gets a certificate of this cluster');
     const { certificate } = clusterAuthority(dataFolder);
     const owners = addressOwners(await context.register());
     const moving = owners.flatMap(([, { addresses = [] }]) => addresses).map((each) => each.replace(/\/.*$/, ''));
     return await certifyHost({
       known: { config, dataFolder },
       authority: { certificate, key },
-      node: { ...place, address },
+      node,
+      administers: guest.record.kind === 'with-copies',
       proofs: guest.request.proofs,
       addresses: moving,
       nowMs: clock.wallMs(),
@@ -201,15 +217,35 @@ export class JoinListener {
     await this.#claim(guest, place.name, context);
     const NetworkAddresses = Object.entries(place.addresses).map(([network, there]) => `${network}=${there}`);
     const parameters = { Identity: place.name, Address: place.address, NetworkAddresses };
-    const body = Buffer.from(JSON.stringify({ command: 'Add-ClusterNode', parameters }));
-    await this.#options.command(body, `${place.name}, which joins`, reportProgress);
+    const way = { from: `${place.name}, which joins`, source: 'Join', address: place.address } as const;
+    const run: Run = (command, given, onProgress = reportProgress) =>
+      this.#options.command(Buffer.from(JSON.stringify({ command, parameters: given })), way, onProgress);
+    const { kind } = guest.record;
+    await (kind === 'witness' ? addWitness(context, run, parameters) : run('Add-ClusterNode', parameters));
     await context.changeRegister((document) => finishJoinRecord(document, guest.id));
     const { clusteredMailboxServers } = await context.register();
     const storageGroups = Object.entries(clusteredMailboxServers).flatMap(([server, record]) =>
       record.storageGroups.map((group) => `${server}\\${group}`),
     );
-    return { storageGroups };
+    return { storageGroups, kind };
   }
+}
+
+type Run = (command: string, parameters: object, onProgress?: (line: string) => void) => Promise<unknown>;
+
+function rolesOf({ record }: Guest): Pick<NewNode, 'roles' | 'isWitness'> {
+  return record.kind === 'witness' ? { roles: ['witness'], isWitness: true } : {};
+}
+
+/** A host must be known before it can be named the witness. Beside an odd number of nodes it does not vote yet. */
+async function addWitness(context: AdminContext, run: Run, place: { readonly Identity: string }): Promise<void> {
+  const host = { ...place, Roles: ['witness'] };
+  await run('Add-ClusterNode', host);
+  await run('Add-ClusterNode', { ...host, WitnessHost: place.Identity }, () => undefined);
+  const votes = await context.acceptorReports();
+  const voting = nodesOf(votes).length;
+  if (voting > 0 && voting % 2 === 0 && !votes.some(({ name }) => name === place.Identity))
+    await run('Set-ClusterQuorum', { WitnessHost: place.Identity });
 }
 
 function parseRequest(body: Buffer): JoinRequest {
@@ -244,14 +280,18 @@ function nameOf({ name, machineName }: JoinRequest, { host }: JoinRecord): strin
   );
 }
 
-/** Before anything is changed. Problem('QuorumInvalid') */
-async function mustHaveMajority(context: AdminContext, name: string): Promise<void> {
+/** Before anything is changed. Problem('QuorumInvalid'), or Problem('WitnessMissing') for a machine that may wait. */
+async function mustHaveMajority(context: AdminContext, name: string, mayWait: boolean): Promise<void> {
   const acceptors = await context.acceptorReports();
   const next = await nextWitness(context, {}, acceptors);
   try {
     nextPlaces(acceptors, (nodes) => [...new Set([...nodes, name])], next);
   } catch (error) {
     if (!isProblem(error, 'QuorumInvalid')) throw error;
+    if (mayWait && next.witness === undefined) {
+      const state = 'two nodes need a witness. Type its line on a third machine; New-ClusterToken -Witness prints one';
+      throw temporaryProblem('WitnessMissing', `Cannot join as ${name} yet: ${state}.`);
+    }
     const then = 'Name a witness with Set-ClusterQuorum, then give the command again.';
     throw new Problem(error.code, `Cannot join as ${name}: ${error.message} ${then}`, { cause: error });
   }

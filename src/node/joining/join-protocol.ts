@@ -57,11 +57,17 @@ export type JoinRequest = z.infer<typeof joinRequestSchema>;
 
 export const welcomeSchema = z.object({ cluster: z.string(), host: z.string(), authority: z.string() });
 
+const kind = z.enum(['witness', 'with-copies']).optional();
+
 export const planSchema = z.object({
   name: z.string(),
   address: z.string(),
   addresses: z.record(z.string(), z.string()),
   clusterPort: z.number(),
+  /** An earlier version says none of these. */
+  kind,
+  ports: z.array(z.number()).readonly().optional(),
+  movesAddress: z.boolean().optional(),
 });
 
 export type JoinPlan = z.infer<typeof planSchema>;
@@ -77,8 +83,10 @@ export const certifiedSchema = z.object({
   votes: z.string(),
   /** Of the HTTP interface's token; absent: the host that was asked has none. */
   tokenSha256: z.string().optional(),
+  /** For a node that is to stand in for the first machine in everything. All PEM. */
+  administration: z.object({ certificate: z.string(), key: z.string(), authorityKey: z.string() }).optional(),
 });
 
 export type CertifiedHost = z.infer<typeof certifiedSchema>;
 
-export const addedSchema = z.object({ storageGroups: z.array(z.string()) });
+export const addedSchema = z.object({ storageGroups: z.array(z.string()), kind });

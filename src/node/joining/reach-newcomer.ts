@@ -34,7 +34,7 @@ function waysTo(node: NewNode, config: HostConfig): readonly { network?: string;
   });
   const self = networkHosts(config).find(({ name }) => name === config.host);
   if (self === undefined) return [];
-  const between = networksBetween(networks, self, { name: node.name, isNode: true }, () => false);
+  const between = networksBetween(networks, self, { name: node.name, isNode: !node.isWitness }, () => false);
   return between.map(({ name, addresses }) => ({ network: name, address: addresses[node.name] ?? '' }));
 }
 

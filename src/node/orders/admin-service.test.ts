@@ -1,5 +1,8 @@
 import assert from 'node:assert/strict';
-import { test } from 'node:test';
+import { mkdtempDisposableSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { after, test } from 'node:test';
 import type { AdminContext } from '../../admin/context.ts';
 import { FakeCluster, GROUP } from '../../admin/testing/fake-cluster.ts';
 import { silentLogger } from '../../base/logger.ts';
@@ -30,7 +33,10 @@ test('commands: a list lacks a storage group, a setting is unwise: the answer sa
   cluster.formatLevel = 3;
   cluster.others = { Second: cluster.group };
   cluster.server = { ...cluster.server, storageGroups: [GROUP, 'Second'] };
-  const options = { config: { host: 'hub1', hosts: [{ name: 'hub1', roles: ['access'] }] }, logger: silentLogger };
+  const dataFolder = mkdtempDisposableSync(join(tmpdir(), 'holdfast-service-'));
+  after(() => dataFolder.remove());
+  const config = { host: 'hub1', hosts: [{ name: 'hub1', roles: ['access'] }] };
+  const options = { config, dataFolder: dataFolder.path, logger: silentLogger };
   const service = new AdminService({ ...options, clock: machineClock } as unknown as AdminServiceOptions);
   const context: Partial<AdminContext> = {
     configuration: { hosts: [], storageGroups: [], witness: undefined },
@@ -43,7 +49,11 @@ test('commands: a list lacks a storage group, a setting is unwise: the answer sa
   };
   service.context = (reportProgress) => ({ ...context, reportProgress }) as AdminContext;
   const run = async (command: string, parameters: object) =>
-    JSON.parse(String(await service.command(encodeBody({ command, parameters }), 'hub1', () => undefined)));
+    JSON.parse(
+      String(
+        await service.command(encodeBody({ command, parameters }), { from: 'hub1', source: 'Shell' }, () => undefined),
+      ),
+    );
   assert.deepEqual(await run('Get-Mailbox', {}), {
     rows: [],
     warnings: ['Not shown: mbx01\\Second. It is dismounted'],

@@ -4,6 +4,7 @@
  * host that can carry them out.
  */
 import { gatherFacts } from '../../admin/cluster-facts.ts';
+import type { Command } from '../../admin/command.ts';
 import type { AdminContext, CopyReport } from '../../admin/context.ts';
 import {
   descriptionMethods,
@@ -13,7 +14,8 @@ import {
   transferMethods,
 } from '../../admin/host-methods.ts';
 import { adminLimits } from '../../admin/limits.ts';
-import { execute } from '../../admin/registry.ts';
+import { lastLoginsMethod } from '../../admin/people/login-methods.ts';
+import { type AdminAnswer, execute, isAllowed } from '../../admin/registry.ts';
 import { withWarnings } from '../../admin/warnings.ts';
 import { ClusterWatch } from '../../admin/watching/cluster-watch.ts';
 import { present } from '../../base/assert.ts';
@@ -21,7 +23,7 @@ import { sleep } from '../../base/clock.ts';
 import { HIGHEST_LEVEL } from '../../base/format-levels.ts';
 import { lookUntil } from '../../base/look-until.ts';
 import { isProblem, Problem, temporaryProblem } from '../../base/problem.ts';
-import { commandHosts, type Gate } from '../../base/wire/callers.ts';
+import type { Gate } from '../../base/wire/callers.ts';
 import type { Method } from '../../base/wire/method.ts';
 import { type Answering, answering, handlersOf, type QuestionOf } from '../../base/wire/method.ts';
 import type { Network } from '../../base/wire/network.ts';
@@ -35,34 +37,40 @@ import { cachedAmong } from '../../directory/cached-directory.ts';
 import { loginCredential } from '../../directory/login/login-credential.ts';
 import { hashPassword } from '../../directory/login/password-hash.ts';
 import { hostFiles } from '../../host/config/cluster-files.ts';
-import { hostEntry, networkHosts, networksOf } from '../../host/config/config.ts';
+import { networkHosts, networksOf } from '../../host/config/config.ts';
 import { FileDirectoryCache } from '../../host/disk/directory-cache.ts';
 import { addressFault } from '../../host/network/address-fitness.ts';
-import { textLookup } from '../../host/network/text-records.ts';
 import { askDirectory } from '../../host/peers/ldap/directory-question.ts';
 import { machineRandom } from '../../host/process/machine.ts';
 import type { MailboxMoves } from '../../transfer/mailbox-moves.ts';
+import type { ApiCaller } from '../../web/server/sessions.ts';
+import { AuditLog } from '../audit/audit-log.ts';
+import { type Auditing, audited, auditedCommand, type CommandOrigin, loggedParts } from '../audit/audited-command.ts';
 import { prepareCopyPlace } from '../copy/copy-place.ts';
 import { StorageLocks } from '../copy/storage-lock.ts';
 import { runDrill } from '../drill/run-drill.ts';
 import type { AddHostOrder, HostList } from '../hosts/host-list.ts';
 import { learnDescription, learnHosts, learnMailScope } from '../hosts/host-list-watch.ts';
+import { InternetKeeper } from '../internet/internet-keeper.ts';
+import { machineProbes } from '../internet/machine-probes.ts';
 import { clusterAuthority } from '../joining/cluster-authority.ts';
 import { OrganisationKeeper } from '../organisation/organisation-keeper.ts';
 import type { RegisterNotes } from '../roles/register-notes.ts';
 import { sealSetting } from '../roles/sealed-setting.ts';
 import type { CopyMoves } from '../service/copy-moves.ts';
+import { otherCommandHosts, takesCommands } from '../service/host-callers.ts';
 import type { HostConditions } from '../service/host-conditions.ts';
 import { progressNoticeOf } from '../service/host-links.ts';
 import { evicted, onlyVotes } from '../service/host-problems.ts';
+import { trackingAnswers } from '../tracking/host-tracking.ts';
 import { reportVotes } from '../votes/vote-reports.ts';
 import { askActiveCopy } from './active-copy-question.ts';
 import { keepSecurityKey, restoreCopy } from './admin-orders.ts';
 import { backUpCopy } from './backup-orders.ts';
 import { ClusterReports, type ClusterReportsOptions, REPORT_TIMEOUT_MS } from './cluster-reports.ts';
+import { type CommandWay, callerIn } from './command-caller.ts';
 import { exportMessage } from './export-message-order.ts';
 import type { MailboxImports } from './import-orders.ts';
-import { callerIn, loggedParts } from './logged-command.ts';
 import { OwnPasswords } from './own-passwords.ts';
 import type { MailboxRestores } from './restore-orders.ts';
 import { updateCopy } from './seed-order.ts';
@@ -75,9 +83,13 @@ const REGISTER_WAIT = { limitMs: 90_000, pauseMs: 200 };
 const MOVED_WAIT = { limitMs: 15_000, pauseMs: 25 };
 const OBEYED_WAIT = { limitMs: adminLimits.obeyedWithinMs, pauseMs: 100 };
 
+/** Of the other end of a channel, as far as it is known. */
+export type ShellFacts = Pick<CommandWay, 'address' | 'user'>;
+
 interface Asked {
   /** The host that asks. */
   readonly caller: string;
+  readonly shell?: ShellFacts;
   readonly onProgress: (line: string) => void;
 }
 type HostAnswer = Answering<Asked>;
@@ -99,7 +111,10 @@ export interface AdminServiceOptions extends ClusterReportsOptions {
 
 export class AdminService {
   readonly organisation: OrganisationKeeper;
+  readonly internet: InternetKeeper;
+  readonly audit: AuditLog;
   readonly #options: AdminServiceOptions;
+  readonly #probes: AdminContext['internet'];
   readonly #watch: ClusterWatch;
   readonly #answers: readonly HostAnswer[];
   readonly #passwords: OwnPasswords;
@@ -118,7 +133,17 @@ export class AdminService {
         askActiveCopy(options, await this.#watchingContext().register(), { storageGroup, method, question }),
       changeRegister: (change) => this.#changeRegister(change),
     });
-    this.#answers = [...this.#hostAnswers(), ...this.#storageAnswers()];
+    const { config, dataFolder, links } = options;
+    this.#probes = machineProbes(config, options.logger);
+    this.internet = new InternetKeeper({ ...options, context: (onProgress) => this.#watchingContext(onProgress) });
+    this.audit = new AuditLog({
+      ...options,
+      folder: hostFiles.audit(dataFolder),
+      others: () => otherCommandHosts(config),
+      ask: (host, method, question) => links.ask(host, method, question),
+    });
+    const further = [...this.internet.answers, ...this.audit.answers, ...trackingAnswers(dataFolder)];
+    this.#answers = [...this.#hostAnswers(), ...this.#storageAnswers(), ...further];
   }
 
   reportInternalError(method: string, error: unknown): void {
@@ -129,11 +154,12 @@ export class AdminService {
   }
 
   /** For one channel. `notify`: a notice on it. */
-  handlers(gate: Gate, notify: (notice: string, line: string) => void): Record<string, RpcHandler> {
+  handlers(gate: Gate, notify: (notice: string, line: string) => void, shell: ShellFacts): Record<string, RpcHandler> {
     const partsOf =
       ({ method }: HostAnswer) =>
       (caller: string): Asked => ({
         caller,
+        shell,
         onProgress: (line) => notify(progressNoticeOf(method), line),
       });
     return Object.assign({}, ...this.#answers.map((each) => handlersOf([each], gate, partsOf(each))));
@@ -143,11 +169,16 @@ export class AdminService {
     const options = this.#options;
     const { cluster, hostList, config, clock } = options;
     return [
-      answering(hostMethods.command, (body, { caller, onProgress }: Asked) => this.command(body, caller, onProgress)),
-      answering(hostMethods.picture, () => this.#watch.picture()),
-      answering(hostMethods.keepSecurityKey, (given) =>
-        keepSecurityKey(given, (change) => this.#changeRegister(change)),
+      answering(hostMethods.command, (body, { caller: from, shell, onProgress }: Asked) =>
+        this.command(body, { from, source: 'Shell', ...shell }, onProgress),
       ),
+      answering(hostMethods.picture, () => this.#watch.picture()),
+      answering(hostMethods.keepSecurityKey, ({ address = null, ...given }) => {
+        const change = { command: 'Add security key', parameters: { Identity: given.name, Title: given.key.title } };
+        const auditing = this.#auditing({ caller: given.name, source: 'Console', address });
+        return audited(auditing, change, () => keepSecurityKey(given, (decide) => this.#changeRegister(decide)));
+      }),
+      answering(lastLoginsMethod, (addresses) => options.frontEnds.lastLogins(addresses)),
       answering(hostMethods.ping, () => ({
         links: options.networks.status(),
         wallMs: clock.wallMs(),
@@ -182,7 +213,7 @@ export class AdminService {
       answering(descriptionMethods.learnHosts, () => learnHosts(options)),
       answering(descriptionMethods.learnSettings, async () => {
         options.onChanged(await this.#watchingContext().register());
-        await options.notes.written;
+        await Promise.all([options.notes.written, this.internet.filesWritten()]);
         await Promise.all([options.frontEnds.rereadSettings(), options.copies.rereadSettings()]);
       }),
       answering(descriptionMethods.mailScope, () => learnMailScope(options)),
@@ -240,16 +271,32 @@ export class AdminService {
   }
 
   /** Of somebody who may give it, or who says as whom. */
-  async command(body: Buffer, remoteHost: string, onProgress: (line: string) => void): Promise<Buffer> {
+  async command(body: Buffer, way: CommandWay, onProgress: (line: string) => void): Promise<Buffer> {
     const { config } = this.#options;
-    if (!hostEntry(config, config.host).roles.some((role) => commandHosts.includes(role))) throw onlyVotes(config.host);
-    const { request, caller } = callerIn(JSON.parse(body.toString('utf8')));
+    if (!takesCommands(config)) throw onlyVotes(config.host);
+    const { request, caller, origin } = callerIn(JSON.parse(body.toString('utf8')), way);
     const by = caller.name === null ? {} : { administrator: caller.name };
-    this.#options.logger.info({ from: remoteHost, ...by, ...loggedParts(request) }, 'command');
-    const answer = await withWarnings(onProgress, (report) =>
+    this.#options.logger.info({ from: way.from, ...by, ...loggedParts(request) }, 'command');
+    const answer = await withWarnings(onProgress, (report) => this.run(request, caller, origin, report));
+    return Buffer.from(JSON.stringify(answer));
+  }
+
+  /** Every command of every way in passes here, and so into the audit log. */
+  run(
+    request: unknown,
+    caller: ApiCaller,
+    origin: CommandOrigin,
+    report: (line: string) => void,
+  ): Promise<AdminAnswer> {
+    const isDenied = ({ permission }: Command): boolean => !isAllowed(permission, caller.permission);
+    return auditedCommand({ ...this.#auditing(origin), isDenied, warn: report }, request, () =>
       execute({ ...this.context(report), caller }, request, caller.permission),
     );
-    return Buffer.from(JSON.stringify(answer));
+  }
+
+  #auditing(origin: CommandOrigin): Auditing {
+    const { config, clock, logger } = this.#options;
+    return { log: this.audit, host: config.host, clock, origin, warn: (line) => logger.warn({ line }, 'audit log') };
   }
 
   context(reportProgress: (line: string) => void): AdminContext {
@@ -288,7 +335,7 @@ export class AdminService {
       authority: () => clusterAuthority(this.#options.dataFolder),
       storageTrials: this.#storageTrials,
       reportProgress,
-      textRecords: textLookup(),
+      internet: this.#probes,
       loginCredential: async (password) => {
         const { imap } = await this.#watchingContext().register();
         return loginCredential(password, imap?.offersScram === true, machineRandom);
@@ -308,13 +355,13 @@ export class AdminService {
   }
 
   /** Whoever only watches must not duel with the renewals of a lease. */
-  #watchingContext(): AdminContext {
+  #watchingContext(reportProgress: (line: string) => void = () => undefined): AdminContext {
     const register = async (): Promise<RegisterDocument> => {
       const peeked = await this.#options.register.peek({ timeoutMs: REPORT_TIMEOUT_MS });
       return peeked?.document ?? this.#readRegister();
     };
     const copyReports = async (): Promise<readonly CopyReport[]> => this.#reports.ofCopies(await register());
-    return { ...this.context(() => undefined), register, copyReports };
+    return { ...this.context(reportProgress), register, copyReports };
   }
 
   // ── facts ────────────────────────────────────────────────────────────────────────────────────────────────────────

@@ -12,6 +12,7 @@ import { ManualClock } from '../../base/testing/manual-clock.ts';
 import type { Method } from '../../base/wire/method.ts';
 import type { RegisterDocument, StorageGroupRecord } from '../../cluster/register/register-document.ts';
 import { settingsMethods } from '../../copy-api/settings-methods.ts';
+import { noTracking } from '../../mail/transit/tracking.ts';
 import { settingsAnswers } from '../../mailbox/sending-settings.ts';
 import { MemoryJournal } from '../../store/testing/memory-journal.ts';
 import { makeWorld, rebuild, type World } from '../../store/testing/store-world.ts';
@@ -64,7 +65,12 @@ class Organisation {
   async ask<Q, A>(name: string, method: Method<Q, A>, question: Q): Promise<A> {
     const away = new Problem('NotActive', `Cannot ask ${name}`, { temporary: true });
     if (this.document.storageGroups[name]?.mounted !== true || this.fails()) throw away;
-    const served = { store: this.#world(name).store, caller: '', outgoing: assert.fail as () => never };
+    const served = {
+      store: this.#world(name).store,
+      caller: '',
+      track: noTracking,
+      outgoing: assert.fail as () => never,
+    };
     const answer = await settingsAnswers.find((each) => each.method === method)?.carryOut(question, served);
     if (this.fails()) throw away;
     return answer as A;

@@ -2,6 +2,7 @@
  * What every role process shares: it ends with the service that started it, and never goes on with an error of ours.
  */
 import type { FrontEndReport, FrontEndTraffic } from '../../admin/context.ts';
+import type { LastLogin } from '../../admin/people/login-methods.ts';
 import type { Logger } from '../../base/logger.ts';
 import { messageOf } from '../../base/problem.ts';
 import type { TurnTimes } from '../../base/turns.ts';
@@ -53,15 +54,18 @@ export interface RoleQuestions {
   readonly read: (question: ReadQuestion) => Promise<string | null>;
   /** Resolves when its disk has synced. */
   readonly probe: () => Promise<void>;
+  readonly lastLogins: (addresses: readonly string[]) => readonly (LastLogin | null)[];
   /** What the service has noted (register-notes.ts) holds from the answer on. */
-  readonly rereadSettings: () => void;
+  readonly rereadSettings: () => Promise<void>;
 }
 
 /** Only a hub has a disk that somebody waits for, and only access shows the cluster. */
 export interface RoleDuties
   extends Omit<RoleNotices, 'onClusterNews'>,
-    Pick<RoleQuestions, 'report' | 'read'>,
+    Pick<RoleQuestions, 'report' | 'read' | 'lastLogins'>,
     Partial<Pick<RoleNotices & RoleQuestions, 'onClusterNews' | 'probe'>> {
+  /** After the settings were read again. */
+  readonly onSettings: () => Promise<void> | void;
   readonly stop: () => Promise<void>;
 }
 
@@ -89,7 +93,8 @@ export function endWithService(logger: Logger, duties: RoleDuties): void {
   });
 }
 
-function answerService({ report, read, probe, onHostsChanged, onAddresses, onClusterNews }: RoleDuties): void {
+function answerService(duties: RoleDuties): void {
+  const { report, read, lastLogins, probe, onHostsChanged, onAddresses, onClusterNews } = duties;
   const turns = new TurnWatch();
   new Rpc(new IpcChannel(process, 'service'), {
     clock: machineClock,
@@ -97,7 +102,11 @@ function answerService({ report, read, probe, onHostsChanged, onAddresses, onClu
       report: () => ({ ...report(), turns: turns.report() }),
       probe: async () => probe?.(),
       read,
-      rereadSettings,
+      lastLogins,
+      rereadSettings: async () => {
+        rereadSettings();
+        await duties.onSettings();
+      },
     }),
     notices: noticesFor<RoleNotices>({ onHostsChanged, onAddresses, onClusterNews: () => onClusterNews?.() }),
   });

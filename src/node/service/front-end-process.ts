@@ -84,6 +84,10 @@ export class FrontEndProcess {
     return this.#ask((calls) => calls.question('rereadSettings', limitMs)());
   }
 
+  lastLogins(addresses: readonly string[], limitMs: number) {
+    return this.#ask((calls) => calls.question('lastLogins', limitMs)(addresses));
+  }
+
   /** Reads in a storage group, now. `needsDisk`: it serves nobody unless its own disk syncs, too. */
   async read(question: ReadQuestion, needsDisk: boolean): Promise<FrontEndProbe> {
     const { storageGroup, limitMs } = question;

@@ -22,3 +22,8 @@ export function belongsTo(config: HostConfig): (host: string, key?: string) => b
 export function takesCommands(config: HostConfig): boolean {
   return hostEntry(config, config.host).roles.some((role) => commandHosts.includes(role));
 }
+
+export function otherCommandHosts({ host, hosts }: HostConfig): readonly string[] {
+  const others = hosts.filter(({ name, roles }) => name !== host && roles.some((role) => commandHosts.includes(role)));
+  return others.map(({ name }) => name);
+}

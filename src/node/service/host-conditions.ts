@@ -5,7 +5,7 @@
 import { statfs } from 'node:fs/promises';
 import { freemem } from 'node:os';
 import { join } from 'node:path';
-import type { CertificateReport, FrontEndReport, HostCondition } from '../../admin/context.ts';
+import type { CertificateReport, FrontEndReport, HostCondition, InternetReport } from '../../admin/context.ts';
 import { hostMethods } from '../../admin/host-methods.ts';
 import type { Clock } from '../../base/clock.ts';
 import { isProblem } from '../../base/problem.ts';
@@ -34,6 +34,7 @@ export interface HostConditionsOptions {
   readonly addressFault: () => string | undefined;
   /** What of holdfast.yaml the cluster has refused, or not taken over yet. */
   readonly configFaults: () => readonly string[];
+  readonly internet: () => InternetReport;
   readonly clock: Clock;
 }
 
@@ -85,6 +86,7 @@ export class HostConditions {
       certificates,
       doors: frontEnds,
       configFaults: this.#options.configFaults(),
+      internet: this.#options.internet(),
       turns: this.#turns.report(),
       isLogHung: logWaitedMs() > defaultTiming.hangMs,
     };

@@ -5,8 +5,10 @@
  * domain or storage group for good.
  */
 import type { FrontEndProbe } from '../../admin/context.ts';
+import { LAST_LOGINS_MS, type LastLogin, latestLogin } from '../../admin/people/login-methods.ts';
 import type { Cancel, Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
+import { temporaryProblem } from '../../base/problem.ts';
 import { isWanted, type RegisterDocument } from '../../cluster/register/register-document.ts';
 import { type Periodical, runPeriodically } from '../../cluster/run-periodically.ts';
 import { type HostConfig, hostEntry } from '../../host/config/config.ts';
@@ -82,6 +84,13 @@ export class HostFrontEnds {
 
   async rereadSettings(): Promise<void> {
     await Promise.all(this.processes.map((frontEnd) => frontEnd.rereadSettings(REREAD_LIMIT_MS)));
+  }
+
+  /** In the order of `addresses`. Problem('TimedOut') */
+  async lastLogins(addresses: readonly string[]): Promise<readonly (LastLogin | null)[]> {
+    const answers = await Promise.all(this.processes.map((frontEnd) => frontEnd.lastLogins(addresses, LAST_LOGINS_MS)));
+    if (answers.includes(undefined)) throw temporaryProblem('TimedOut', 'A front end there does not answer.');
+    return addresses.map((_, index) => latestLogin(answers.map((logins) => logins?.[index])));
   }
 
   /** Whether each of them runs and says something within `limitMs`. */

@@ -46,6 +46,16 @@ export interface DeliveryPlan {
   readonly facts: readonly Fact[];
   /** One for each recipient, in their order. */
   readonly results: readonly DeliveryResult[];
+  /** After groups and forwardings. */
+  readonly destinations: readonly Destination[];
+}
+
+export interface Destination {
+  readonly address: string;
+  /** The recipient as the envelope has it. */
+  readonly via: string;
+  /** Absent: the message goes on to another storage group or domain. */
+  readonly folder?: string;
 }
 
 export function planDelivery(present: Present, delivery: Delivery): DeliveryPlan {
@@ -57,11 +67,13 @@ export function planDelivery(present: Present, delivery: Delivery): DeliveryPlan
     const { code, message } = messageTooLarge(messageBytes);
     return {
       facts: [],
+      destinations: [],
       results: recipients.map((recipient) => ({ recipient, outcome: 'refused', code, message })),
     };
   }
   const served = mailboxesServed(present.queries.delivery(deliveryId), acceptedMs);
   const targets: DeliveryTarget[] = [];
+  const destinations: Destination[] = [];
   const known = new Set<number>();
   const elsewhere = new Map<string, string>();
   const bodyId = present.tally.nextBodyId;
@@ -74,11 +86,12 @@ export function planDelivery(present: Present, delivery: Delivery): DeliveryPlan
     const fields = withHeads ? printTraceHeader(traceFields(traced), bytes) : undefined;
     const sizeBytes = messageBytes + (fields?.length ?? 0);
     const incoming = { recipient, fields, firstHeadId: bodyId + 1, sizeBytes, isJunk, name: traced.recipient };
-    return planRecipient(present, incoming, served, { targets, known, elsewhere });
+    return planRecipient(present, incoming, served, { targets, destinations, known, elsewhere });
   });
   const nextBodyId = targets.length === 0 ? bodyId : bodyId + 1 + targets.length;
   const sentOn = elsewhere.size === 0 ? [] : planSendingOn(present, delivery, elsewhere, nextBodyId);
-  if (targets.length === 0) return { facts: sentOn, results };
+  for (const [address, via] of elsewhere) destinations.push({ address, via });
+  if (targets.length === 0) return { facts: sentOn, results, destinations };
   const fact: FactOf<'MessageDelivered'> = {
     type: 'MessageDelivered',
     deliveryId,
@@ -91,7 +104,7 @@ export function planDelivery(present: Present, delivery: Delivery): DeliveryPlan
     structure,
     bytes,
   };
-  return { facts: [fact, ...sentOn], results };
+  return { facts: [fact, ...sentOn], results, destinations };
 }
 
 /** An id that follows from who is to have it: an attempt that comes again finds what the first one has left. */
@@ -112,6 +125,7 @@ function planSendingOn(
 /** Whoever gets the message, as far as its recipients were looked at. */
 interface Audience {
   readonly targets: DeliveryTarget[];
+  readonly destinations: Destination[];
   /** Their mailboxes. */
   readonly known: Set<number>;
   /** Addresses of other storage groups, with what the envelope names instead. */
@@ -144,7 +158,7 @@ function planRecipient(
   present: Present,
   incoming: Incoming,
   served: ReadonlySet<number>,
-  { targets, known, elsewhere }: Audience,
+  { targets, destinations, known, elsewhere }: Audience,
 ): DeliveryResult {
   const { recipient, sizeBytes, isJunk } = incoming;
   const plain = present.plain.byAddress(recipient);
@@ -168,8 +182,10 @@ function planRecipient(
   if (whyNot !== undefined) return { recipient, outcome: 'refused', ...whyNot };
   for (const address of away) if (!elsewhere.has(address)) elsewhere.set(address, incoming.name);
   for (const { mailbox } of added) known.add(mailbox.id);
-  for (const recipient of isJunk ? added.map((each) => withJunkFolder(present, each)) : added)
+  for (const recipient of isJunk ? added.map((each) => withJunkFolder(present, each)) : added) {
     targets.push(targetOf(recipient, incoming, targets.length, recipient.mailbox.id === named?.id));
+    destinations.push({ address: recipient.mailbox.address, via: incoming.name, folder: recipient.inbox.name });
+  }
   return { recipient, outcome: 'delivered' };
 }
 

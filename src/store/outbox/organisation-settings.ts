@@ -86,7 +86,7 @@ function versionSet({ version, stamp }: SettingsVersion): FactOf<'SendingSet'> {
 function tooManySettings(): Problem {
   return new Problem(
     'TooManySettings',
-    `Cannot keep this: ${MAX_SENDING_SETTINGS} connectors and held queues are there. Remove some first.`,
+    `Cannot keep this: ${MAX_SENDING_SETTINGS} connectors, keys, certificates and held queues are there. Remove some first.`,
   );
 }
 

@@ -8,8 +8,8 @@ import { z } from 'zod';
 import { assert } from '../../base/assert.ts';
 import { messageOf, Problem } from '../../base/problem.ts';
 import { type RequestedKey, requestKey } from '../../host/certificates/certificates.ts';
-import type { Identity } from '../../host/certificates/identity.ts';
-import { hostFiles } from '../../host/config/cluster-files.ts';
+import { type Identity, writeIdentity } from '../../host/certificates/identity.ts';
+import { clusterFiles, hostFiles } from '../../host/config/cluster-files.ts';
 import { type HostConfig, loadConfig, parseConfig } from '../../host/config/config.ts';
 import { FOLDER_LOCK_NAME } from '../../host/disk/folder-lock.ts';
 import { removeFile } from '../../host/disk/folders.ts';
@@ -89,6 +89,11 @@ export async function fillJoinFolder(dataFolder: string, keys: JoinKeys, certifi
     assert(role === 'host' || role === 'clients', 'A host has two identities');
     return { certificate: certificates[role], key: keys[role].key, ca: authority };
   };
+  if (certified.administration !== undefined) {
+    const { certificate, key, authorityKey } = certified.administration;
+    writeIdentity(clusterFiles.administrator(dataFolder), { certificate, key, ca: authority });
+    writeIdentity(clusterFiles.authority(dataFolder), { certificate: authority, key: authorityKey, ca: authority });
+  }
   await makeHostFolder(dataFolder, config, issue, tokenSha256);
 }
 

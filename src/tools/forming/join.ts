@@ -6,14 +6,11 @@
 import { randomBytes } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { hostname } from 'node:os';
-import { resolve } from 'node:path';
+import type { z } from 'zod';
+import { sleep } from '../../base/clock.ts';
 import { isProblem } from '../../base/problem.ts';
-import { isLoopback } from '../../cluster/addresses/moving-address.ts';
 import { type JoinToken, parseJoinToken } from '../../cluster/joining/join-token.ts';
-import { isLinkLocal, parseIpAddress } from '../../cluster/networks/ip-address.ts';
 import { type HostConfig, hostEntry, loadConfig } from '../../host/config/config.ts';
-import { SERVICE_DATA_FOLDER } from '../../host/config/default-data-folder.ts';
-import { PROGRAM_NAME } from '../../host/config/own-name.ts';
 import { lockFolder } from '../../host/disk/folder-lock.ts';
 import { removeFolder } from '../../host/disk/folders.ts';
 import { cardAddresses } from '../../host/network/network-cards.ts';
@@ -30,7 +27,11 @@ import {
 import { greetAt } from '../../node/joining/reach-newcomer.ts';
 import { askCluster, ownAddress } from './ask-cluster.ts';
 import { fillJoinFolder, forgetKeys, isBegun, type JoinKeys, joinedHost, keysFor, noteKeys } from './join-folder.ts';
-import { startService } from './start-service.ts';
+import { obstaclesTo, refuseObstacles } from './obstacles.ts';
+import { OwnCluster, type Print } from './own-cluster.ts';
+import { isOwnOnly } from './setup-answers.ts';
+import { dataFolderFrom, isSystemService, keepRunning, startService } from './start-service.ts';
+import { takeCopies } from './take-copies.ts';
 import { invalid, parseWords, type Values } from './words.ts';
 
 const usage = 'holdfast join TOKEN [--data DIR] [--name NAME] [--address ADDRESS] [--network NETWORK=ADDRESS …]';
@@ -44,7 +45,6 @@ const optionsOf = {
   network: { type: 'string', multiple: true },
 } as const;
 
-type Print = (line: string) => void;
 /** What the machine says of itself. */
 type Self = Pick<JoinRequest, 'name' | 'machineName' | 'address' | 'networks' | 'cards'>;
 
@@ -53,29 +53,23 @@ export async function runJoin(words: readonly string[], print: Print): Promise<v
   const { values, positionals } = parseWords(words, usage, optionsOf, []);
   // A line that was wrapped when it was copied comes as several words.
   const token = parseJoinToken(positionals.join(''));
-  const dataFolder = resolve(folderFrom(values['data']));
+  const dataFolder = dataFolderFrom(values['data'], usage);
   const keys = await keysFor(dataFolder);
   const begun = joinedHost(dataFolder);
   const self = begun === undefined ? await describeSelf(values, token) : selfIn(begun);
   const joining = { token, dataFolder, keys, self, print };
-  if (begun === undefined) await makeFolderOfHost(joining);
-  const service = await startService(dataFolder);
-  try {
-    await Promise.race([becomeNode(joining), service.failed]);
-  } catch (error) {
-    // Its vote may count already. So the system's service runs on, where the same command can go on later.
-    if (service.isBelow || !isProblem(error) || !error.temporary) await service.stop();
-    throw error;
-  }
-  if (service.isBelow)
-    print(`It runs until this command is stopped. Later start it with: ${PROGRAM_NAME} host --data ${dataFolder}`);
-  await service.ended;
-}
-
-function folderFrom(given: unknown): string {
-  const folder = given ?? (existsSync(SERVICE_DATA_FOLDER) ? SERVICE_DATA_FOLDER : undefined);
-  if (typeof folder === 'string' && folder !== '') return folder;
-  throw invalid('--data is missing; it names a new folder for the data of this machine', usage);
+  const movesAddress = begun === undefined ? await makeFolderOfHost(joining) : await movesAddressOf(joining);
+  const service = await startService(dataFolder, movesAddress);
+  const cluster = new OwnCluster(dataFolder);
+  const becomeHost = async (): Promise<void> => {
+    const added = await beAdded(joining).catch(async (error: unknown) => {
+      // Its vote may count already. So the system's service runs on, where the same command can go on later.
+      if (!isProblem(error) || !error.temporary) await service.stop();
+      throw error;
+    });
+    await finish(joining, added, cluster);
+  };
+  await keepRunning(service, becomeHost, print).finally(() => cluster.close());
 }
 
 async function describeSelf(values: Values, token: JoinToken): Promise<Self> {
@@ -105,12 +99,6 @@ function selfIn(config: HostConfig): Self {
   return { name, machineName: name, address, networks: Object.fromEntries(networks), cards: [] };
 }
 
-/** Nobody else reaches it, or it is another one tomorrow. */
-function isOwnOnly(address: string): boolean {
-  const ip = parseIpAddress(address);
-  return ip === undefined || isLoopback(ip) || isLinkLocal(ip);
-}
-
 interface Joining {
   readonly token: JoinToken;
   readonly dataFolder: string;
@@ -119,11 +107,45 @@ interface Joining {
   readonly print: Print;
 }
 
-/** A refusal leaves nothing behind; after a silence the same keys are used again. */
-async function makeFolderOfHost(joining: Joining): Promise<void> {
-  const { token, dataFolder, print } = joining;
-  const request = requestOf(joining);
-  const plan = await askCluster(token, { method: 'plan', request, answer: planSchema, timeoutMs: joinLimits.answerMs });
+function askForPlan(joining: Joining): Promise<JoinPlan> {
+  const question = { method: 'plan', answer: planSchema, timeoutMs: joinLimits.answerMs } as const;
+  return askCluster(joining.token, { ...question, request: requestOf(joining) });
+}
+
+/** The lines for the witness and the second node may be typed in any order. The token's hour bounds the wait. */
+async function planWithWitness(joining: Joining): Promise<JoinPlan> {
+  for (let isFirst = true; ; isFirst = false) {
+    try {
+      return await askForPlan(joining);
+    } catch (error) {
+      if (!isProblem(error, 'WitnessMissing')) throw error;
+      if (isFirst) joining.print('Waiting for the witness: type its line on the third machine');
+      await sleep(machineClock, joinLimits.pauseMs);
+    }
+  }
+}
+
+/** Only systemd's service must be given the right before it starts. */
+async function movesAddressOf(joining: Joining): Promise<boolean> {
+  return isSystemService(joining.dataFolder) && (await askForPlan(joining)).movesAddress === true;
+}
+
+/** A plain node may join with a port in use: its front ends try again until it is free. Problem('MachineUnfit') */
+async function checkMachine({ dataFolder, print }: Joining, plan: JoinPlan): Promise<void> {
+  const { name, address, kind, ports = [], movesAddress = false } = plan;
+  const obstacles = await obstaclesTo({ dataFolder, address, ports, movesAddress });
+  if (kind !== undefined) refuseObstacles(`Cannot join as ${name}`, obstacles);
+  for (const obstacle of obstacles) print(`Warning: ${obstacle}`);
+}
+
+/**
+ * A refusal leaves nothing behind; after a silence the same keys are used again. Returns whether the host is to move a
+ * floating address.
+ */
+async function makeFolderOfHost(joining: Joining): Promise<boolean> {
+  const { dataFolder, print } = joining;
+  const plan = await planWithWitness(joining);
+  await checkMachine(joining, plan);
   print(`This machine becomes ${plan.name}, at ${placesIn(plan).join(' and ')}`);
   const isNew = !existsSync(dataFolder);
   const lock = lockFolder(dataFolder);
@@ -137,6 +159,7 @@ async function makeFolderOfHost(joining: Joining): Promise<void> {
     lock.release();
   }
   print(`Its data is in ${dataFolder}`);
+  return plan.movesAddress === true;
 }
 
 async function certified({ token, dataFolder, ...joining }: Joining, plan: JoinPlan): Promise<CertifiedHost> {
@@ -165,17 +188,19 @@ function placesIn({ address, addresses }: JoinPlan): readonly string[] {
   return [...new Set([address, ...Object.values(addresses)])];
 }
 
-async function becomeNode(joining: Joining): Promise<void> {
-  const { token, dataFolder, print } = joining;
-  const question = {
-    method: 'add',
-    request: requestOf(joining),
-    answer: addedSchema,
-    timeoutMs: joinLimits.guestMs,
-  } as const;
-  const { storageGroups } = await askCluster(token, question, print);
+type Added = z.infer<typeof addedSchema>;
+
+function beAdded(joining: Joining): Promise<Added> {
+  const question = { method: 'add', answer: addedSchema, timeoutMs: joinLimits.guestMs } as const;
+  return askCluster(joining.token, { ...question, request: requestOf(joining) }, joining.print);
+}
+
+async function finish({ dataFolder, print }: Joining, { storageGroups, kind }: Added, cluster: OwnCluster) {
   const { host } = loadConfig(dataFolder);
+  if (kind === 'with-copies') await takeCopies(cluster, host, storageGroups, print);
   forgetKeys(dataFolder);
+  if (kind === 'witness') print(`${host} is the witness`);
+  if (kind !== undefined) return;
   print('It has no copy of the mail yet. This gives it one, where you give commands to the cluster:');
   for (const group of storageGroups) print(`  holdfast Enable-StorageGroupCopy '${group}' -StandbyMachine ${host}`);
 }

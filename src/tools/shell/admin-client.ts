@@ -6,7 +6,7 @@
 import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { z } from 'zod';
-import { outcomeUnknown, PROGRESS_NOTICE } from '../../admin/admin-protocol.ts';
+import { outcomeUnknown, PROGRESS_NOTICE, USER_NOTICE } from '../../admin/admin-protocol.ts';
 import type { AdminAnswer, AdminRequest } from '../../admin/registry.ts';
 import { silentLogger } from '../../base/logger.ts';
 import { isProblem, messageOf, Problem, temporaryProblem } from '../../base/problem.ts';
@@ -20,6 +20,7 @@ import { PROGRAM_NAME, START_COMMAND } from '../../host/config/own-name.ts';
 import { type TlsIdentity, TlsNetwork } from '../../host/network/tls-network.ts';
 import { machineClock } from '../../host/process/machine.ts';
 import { refuseEvicted } from '../../node/hosts/host-list.ts';
+import { loginName } from './login-name.ts';
 
 const CONNECT_TIMEOUT_MS = 1_500;
 const ANSWER_TIMEOUT_MS = 120_000;
@@ -111,6 +112,7 @@ export class AdminClient {
     const timeoutMs = answerTimeoutMs(request);
     const lateMs = machineClock.monotonicMs() + timeoutMs - TIMERS_ARE_EARLY_MS;
     try {
+      connection.notify(USER_NOTICE, Buffer.from(loginName()));
       const answer = await connection.ask('admin', Buffer.from(JSON.stringify(request)), timeoutMs);
       return understand(answer);
     } catch (error) {

@@ -12,6 +12,7 @@ import { unreachable } from '../../base/assert.ts';
 import { clusterFiles, hostFiles } from '../../host/config/cluster-files.ts';
 import { nearestDataFolder } from '../../host/config/default-data-folder.ts';
 import { formatAnswer } from './format.ts';
+import { loginName } from './login-name.ts';
 import {
   type Greeting,
   nearbyLimits,
@@ -43,7 +44,7 @@ export async function askNearby(
   const data = dataIn(words);
   const { token, hosts } = placesIn(data ?? nearestDataFolder()) ?? { hosts: [] };
   if (token === undefined) return undefined;
-  const typed = { words, data: data ?? null, token, isAtTerminal };
+  const typed = { words, data: data ?? null, token, isAtTerminal, user: loginName() };
   for (const path of hosts.flatMap((host) => nearbySocket(host) ?? [])) {
     const ending = await new Conversation(typed, build, streams).hold(path);
     if (ending !== 'nobody') return ending;

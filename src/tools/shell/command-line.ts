@@ -11,6 +11,7 @@ export const serviceCommands: readonly string[] = ['demo', 'host', 'copy', 'shar
 export const subCommands: readonly string[] = [
   ...serviceCommands,
   'restore',
+  'setup',
   'form-cluster',
   'init-host',
   'join',
@@ -21,6 +22,7 @@ export const subCommands: readonly string[] = [
 export const usage: readonly string[] = [
   'holdfast demo [--data DIR] [--port BASE] [--users N] [--mode sync|sync-strict|async] [--fresh] [--mail]',
   'holdfast demo start-host NAME [--data DIR]',
+  'holdfast setup [--domain DOMAIN] [--name NAME] [--admin USER] [--floating-address ADDRESS] …   sets up the first machine',
   'holdfast form-cluster --plan FILE --to DIR    makes a cluster for several machines',
   'holdfast init-host NAME --from DIR --authority DIR --to DIR [--address ADDRESS] [--network NETWORK=ADDRESS …]',
   'holdfast join TOKEN [--data DIR] [--name NAME] [--address ADDRESS] [--network NETWORK=ADDRESS …]',

@@ -23,7 +23,7 @@ export interface NearbyListenerOptions {
   /** SHA-256 as hex; an administrator may change it. */
   readonly tokenSha256: () => string;
   /** Runs a command as AdminService does; the answer is an AdminAnswer in JSON. */
-  readonly command: (body: Buffer, reportProgress: (line: string) => void) => Promise<Uint8Array>;
+  readonly command: (body: Buffer, reportProgress: (line: string) => void, user: string) => Promise<Uint8Array>;
   readonly logger: Logger;
 }
 
@@ -101,7 +101,7 @@ export class NearbyListener {
   }
 
   async #run(
-    { words, data, isAtTerminal }: Typed,
+    { words, data, isAtTerminal, user }: Typed,
     say: (said: Said) => void,
     sayLine: (line: string) => void,
   ): Promise<Said> {
@@ -112,12 +112,14 @@ export class NearbyListener {
       const secrets = (names: readonly string[]): never => unreachable(names as never);
       return { type: 'ends', code: await runShell(words, { out, error, ask: undefined, secrets }) };
     }
-    if ((given.data ?? null) !== data || wantsTerminal(command, given, isAtTerminal)) return { type: 'declines' };
+    const isText = command.textColumn?.(given.parameters) !== undefined;
+    if ((given.data ?? null) !== data || isText || wantsTerminal(command, given, isAtTerminal))
+      return { type: 'declines' };
     const request: AdminRequest = { command: command.name, parameters: { ...given.parameters } };
     say({ type: 'begins', command: command.name, withinMs: answerTimeoutMs(request) });
     for (const warning of given.warnings) error(`Warning: ${warning}\n`);
     const body = Buffer.from(JSON.stringify(request));
-    const answer = Buffer.from(await this.#options.command(body, (line) => error(`${line}\n`))).toString('utf8');
+    const answer = Buffer.from(await this.#options.command(body, (line) => error(`${line}\n`), user)).toString('utf8');
     const { columns, table, defaultFormat, isFailure, isQuiet } = command;
     if (isQuiet?.(given.parameters) === true) error(printQuietly(command, given, JSON.parse(answer) as AdminAnswer));
     else {

@@ -27,6 +27,8 @@ export interface Typed {
   readonly token: string;
   /** Whether somebody could be asked. */
   readonly isAtTerminal: boolean;
+  /** The login name. */
+  readonly user: string;
 }
 
 export type Said =

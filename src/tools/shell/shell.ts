@@ -86,6 +86,8 @@ function print(command: Command, given: ParsedArguments, answered: AdminAnswer):
   if (command.name === 'Get-Help' && given.format === undefined) {
     return answered.rows.map((row) => helpText(registry.find(String(row['Name'])))).join('\n');
   }
+  const column = given.format === undefined ? command.textColumn?.(given.parameters) : undefined;
+  if (column !== undefined) return answered.rows.map((row) => `${escapeControl(String(row[column]))}\n`).join('');
   return formatAnswer(command, answered, given.format ?? command.defaultFormat);
 }
 

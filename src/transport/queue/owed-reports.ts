@@ -21,6 +21,13 @@ import { printReport } from '../../mail/transit/delivery-report.ts';
 import { decodeTrace } from '../../mail/transit/delivery-trace.ts';
 import { departureOf } from '../../mail/transit/departure.ts';
 import { defaultSendingTimes, type OutgoingRecipient, type SendingTimes } from '../../mail/transit/outgoing.ts';
+import {
+  noTracking,
+  type RecipientOutcome,
+  reportOutcomes,
+  type Track,
+  trackOutcomes,
+} from '../../mail/transit/tracking.ts';
 import type { InternalRelay } from '../reception/internal-relay.ts';
 import type { Route } from '../route.ts';
 import type { DeliveryQueue } from './queue.ts';
@@ -33,6 +40,7 @@ export interface OwedReportsOptions {
   /** The first is the main one. */
   readonly acceptedDomains: readonly string[];
   readonly host: string;
+  readonly track?: Track | undefined;
   readonly clock: Clock;
   readonly logger: Logger;
 }
@@ -65,7 +73,9 @@ export class OwedReports {
       facts,
       isReported ? outcome : 'queue: no report goes to a sender that is none, or made up',
     );
-    if (isTold) await queue.onTold(deliveryId, report);
+    if (!isTold) return;
+    trackOutcomes(this.#options.track ?? noTracking, delivery, outcomesOf(report, isReported));
+    await queue.onTold(deliveryId, report);
   }
 
   /** False: not now. */
@@ -91,6 +101,15 @@ export class OwedReports {
     if (taken?.kind !== 'answered') return taken?.kind === 'queued';
     return taken.results.every((result) => result.outcome !== 'refused' || result.code === 'MailboxUnknown');
   }
+}
+
+function outcomesOf({ kind, recipients }: OwedReport, isReported: boolean): readonly RecipientOutcome[] {
+  const addresses = recipients.map(({ address }) => address);
+  const detail = 'expired in the queue of the hub';
+  return [
+    ...(kind === 'failed' ? addresses.map((recipient) => ({ recipient, kind: 'FAIL', detail }) as const) : []),
+    ...(isReported ? reportOutcomes(kind, addresses) : []),
+  ];
 }
 
 /** As they are set now. A copy of an earlier version knows of none. */

@@ -33,6 +33,8 @@ export interface IncomingMessage extends HeldMessage {
   readonly sender: string;
   readonly recipients: readonly AcceptedRecipient[];
   readonly trace: string;
+  /** Absent: now. */
+  readonly acceptedMs?: number;
   /** So many at its beginning were added here: they do not tell it from the same message sent again. */
   readonly addedBytes?: number | undefined;
   /** Of SMTP: it speaks for all recipients. LMTP has one for each. */
@@ -79,7 +81,7 @@ export class Acceptance {
     const recipients = [...new Set(message.recipients.map((recipient) => recipient.address))];
     const sending = { sender, recipients, bytes: content };
     const { deliveryId, isRetry } = ids.idOf(sending);
-    const acceptedMs = clock.wallMs();
+    const { acceptedMs = clock.wallMs() } = message;
     const whole: Delivery = { deliveryId, acceptedMs, trace, sender, recipients, bytes, coming, structure };
     let answers: Answers | undefined;
     try {

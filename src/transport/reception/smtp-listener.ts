@@ -21,6 +21,7 @@ import { present } from '../../base/assert.ts';
 import { type Clock, sleep } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import type { OpenNamelessFile } from '../../base/nameless-file.ts';
+import { piecesOf } from '../../base/pieces.ts';
 import { messageOf } from '../../base/problem.ts';
 import { inTurns } from '../../base/turns.ts';
 import type { ConnectionRoom } from '../../base/wire/connection-room.ts';
@@ -33,6 +34,7 @@ import { domainOf } from '../../mail/transit/outgoing.ts';
 import { isCatchAll } from '../../mail/transit/recipient-names.ts';
 import { withSubject } from '../../mail/transit/rewritten-subject.ts';
 import { asSubmitted, type SubmittedMessage } from '../../mail/transit/submitted-message.ts';
+import { noTracking, type Track } from '../../mail/transit/tracking.ts';
 import type { ReceptionLimits } from '../limits.ts';
 import { type Reply, replies } from '../replies.ts';
 import type { AcceptedRecipient, IncomingMessage, Verdict } from './acceptance.ts';
@@ -40,8 +42,10 @@ import type { KnownClient } from './known-clients.ts';
 import type { LoginExchange, LoginOutcome, LoginPort } from './login-port.ts';
 import type { WholeMessage } from './message-reader.ts';
 import type { ReceivingMemory } from './receiving-memory.ts';
+import { type Reception, trackReception } from './reception-events.ts';
 import type { CheckedMessage, ReceivedMessage, SenderChecks } from './sender-checks.ts';
-import { combine, type SessionHost, SmtpSession } from './smtp-session.ts';
+import { declaredBytes, type Login, loginOf, senderOf } from './session-facts.ts';
+import { combine, type RefusedCommand, type SessionHost, SmtpSession } from './smtp-session.ts';
 import type { SpamFilter, SpamVerdict } from './spam-filter.ts';
 import { originOfSubmitted } from './submitted-authors.ts';
 import { traceOf } from './trace.ts';
@@ -84,10 +88,12 @@ export interface SmtpListenerOptions extends ReceptionPorts {
   readonly kind: ReceptionKind;
   /** TLS from the first byte on, without STARTTLS. */
   readonly implicitTls: boolean;
-  /** As it greets. */
   readonly hostName: string;
+  /** Absent: as `hostName`. */
+  readonly greetsAs?: (() => string) | undefined;
   /** Of the cluster. Absent: the first one. */
   readonly formatLevel?: (() => number) | undefined;
+  readonly track?: Track | undefined;
   readonly certificate: ServerCertificate;
   /** Passwords may come without TLS: only sensible over loopback. */
   readonly allowPlaintextLogin: boolean;
@@ -142,6 +148,7 @@ export class SmtpListener extends SMTPServer implements SessionHost {
     const authMethods = (): string[] =>
       options.login.scram?.isOffered() === true ? [...LOGIN_METHODS, SCRAM] : LOGIN_METHODS;
     Object.defineProperty(this.options, 'authMethods', { get: authMethods });
+    if (options.greetsAs !== undefined) Object.defineProperty(this.options, 'name', { get: options.greetsAs });
     this.limits = options.limits;
     this.memory = options.memory;
     this.openFile = options.openFile;
@@ -325,39 +332,60 @@ export class SmtpListener extends SMTPServer implements SessionHost {
     return this.#stateOf(session).rcpts.length;
   }
 
+  onRefused(session: SMTPServerSession, reply: Reply, { sender, recipient }: RefusedCommand = {}): void {
+    const recipients = recipient === undefined ? this.#namesOf(session) : [recipient];
+    const reception = { ...this.#receptionOf(session), ...(sender !== undefined && { sender }) };
+    const replied = recipients.map(() => reply);
+    trackReception(this.#ports.track ?? noTracking, reception, recipients, replied);
+  }
+
   async accept(message: WholeMessage, session: SMTPServerSession): Promise<Verdict> {
+    const { rcpts } = this.#stateOf(session);
+    const { verdict, ...found } = await this.#offer(message, session);
+    const { bytes, rest } = message;
+    const reception = { ...this.#receptionOf(session), bytes, sizeBytes: piecesOf(bytes, rest).sizeBytes, ...found };
+    const all = verdict.kind === 'answer' ? verdict.replies : undefined;
+    const told = all && rcpts.map((first, index) => combine(all.slice(first, rcpts[index + 1])));
+    trackReception(this.#ports.track ?? noTracking, reception, this.#namesOf(session), told);
+    return told === undefined || !this.isLmtp ? verdict : { kind: 'answer', replies: told };
+  }
+
+  /** The verdict has a reply for each recipient behind the groups. */
+  async #offer(message: WholeMessage, session: SMTPServerSession): Promise<{ verdict: Verdict } & Partial<Reception>> {
     const { recipients, rcpts, hasLostAccount } = this.#stateOf(session);
-    if (hasLostAccount) return { kind: 'answer', replies: rcpts.map(() => replies.accountChanged) };
+    const toAll = (reply: Reply): Verdict => ({ kind: 'answer', replies: recipients.map(() => reply) });
+    if (hasLostAccount) return { verdict: toAll(replies.accountChanged) };
     const login = loginOf(session);
     const origin = this.#refusal(message, session) ?? (await this.#originOf(message.bytes, session));
-    if (typeof origin === 'object') return { kind: 'answer', replies: rcpts.map(() => origin) };
-    const mailboxes = recipients.map(({ name, address }) => [name, address] as const);
+    if (typeof origin === 'object') return { verdict: toAll(origin) };
     const sender = senderOf(session);
-    const [{ bytes, results }, verdict] = this.#isOwnLmtp(session)
+    const [{ bytes, results }, judged] = this.#isOwnLmtp(session)
       ? [{ bytes: message.bytes, results: undefined }, NOT_JUDGED]
       : await this.#examined(this.#receivedFrom(session, message, sender), session);
-    if (verdict.kind === 'stopped') return { kind: 'answer', replies: rcpts.map(() => verdict.reply) };
-    const answered = await this.#ports.accept({
-      login,
-      sender,
-      recipients,
-      ...(login === undefined ? { bytes } : await this.#submitted(bytes, login, session)),
-      rest: message.rest,
-      // Of a group too: one reply speaks for its members.
-      hasOneReply: !this.isLmtp || recipients.length > rcpts.length,
-      trace: traceOf(session, {
-        login: login?.address,
-        origin,
-        hostName: this.#ports.hostName,
-        wallMs: this.clock.wallMs(),
-        mailboxes,
-        results,
-        spam: verdict.kind === 'judged' ? verdict.status : undefined,
-      }),
-    });
-    if (answered.kind !== 'answer' || !this.isLmtp) return answered;
-    const told = rcpts.map((first, index) => combine(answered.replies.slice(first, rcpts[index + 1])));
-    return { ...answered, replies: told };
+    if (judged.kind === 'stopped')
+      return { verdict: toAll(judged.reply), results, spam: 'stopped by the filter', isDiscarded: true };
+    const spam = judged.kind === 'judged' ? judged.status : undefined;
+    const content = login === undefined ? { bytes } : await this.#submitted(bytes, login, session);
+    const acceptedMs = this.clock.wallMs();
+    const mailboxes = recipients.map(({ name, address }) => [name, address] as const);
+    const facts = { login: login?.address, origin, hostName: this.#ports.hostName, mailboxes, results, spam };
+    const trace = traceOf(session, { ...facts, wallMs: acceptedMs });
+    // Of a group too: one reply speaks for its members.
+    const hasOneReply = !this.isLmtp || recipients.length > rcpts.length;
+    const incoming = { login, sender, recipients, ...content, rest: message.rest, hasOneReply, trace, acceptedMs };
+    return { verdict: await this.#ports.accept(incoming), bytes: content.bytes, trace, acceptedMs, results, spam };
+  }
+
+  /** Of a message that has no Received field yet. */
+  #receptionOf(session: SMTPServerSession): Reception {
+    const who = { client: session.remoteAddress, login: loginOf(session)?.address, sender: senderOf(session) };
+    return { ...who, acceptedMs: this.clock.wallMs(), trace: `${session.id} ${session.transaction}` };
+  }
+
+  /** Of each accepted RCPT. */
+  #namesOf(session: SMTPServerSession): readonly string[] {
+    const { recipients, rcpts } = this.#stateOf(session);
+    return rcpts.map((first) => recipients[first]?.name ?? '');
   }
 
   #receivedFrom(session: SMTPServerSession, { bytes, rest }: WholeMessage, sender: string): ReceivedMessage {
@@ -419,29 +447,6 @@ export class SmtpListener extends SMTPServer implements SessionHost {
 
 type Callback = (error?: Error | null) => void;
 type AuthCallback = (error: Error | null | undefined, response?: SMTPServerAuthenticationResponse) => void;
-
-function senderOf({ envelope: { mailFrom } }: SMTPServerSession): string {
-  return mailFrom === false ? '' : mailFrom.address;
-}
-
-/** RFC 1870; the library has checked that it is a number within the limit. */
-function declaredBytes({ envelope: { mailFrom } }: SMTPServerSession): number {
-  const parameters = mailFrom !== false && mailFrom.args;
-  return parameters ? Number(parameters['SIZE'] ?? 0) : 0;
-}
-
-export interface Login {
-  readonly address: string;
-  readonly storageGroup: string;
-  /** Further addresses of the same mailbox. */
-  readonly others: readonly string[];
-}
-
-/** As onAuth has left it there; undefined before a login. */
-function loginOf(session: SMTPServerSession): Login | undefined {
-  const user: unknown = session.user;
-  return typeof user === 'object' && user !== null && 'address' in user ? (user as Login) : undefined;
-}
 
 function errorOf(reply: Reply): Error {
   return Object.assign(new Error(reply.text), { responseCode: reply.code });

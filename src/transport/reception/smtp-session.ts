@@ -23,7 +23,7 @@ import { DotDecoder } from './dot-decoder.ts';
 import type { LoginExchange, LoginOutcome } from './login-port.ts';
 import { MessageReader, type ReadMessage, SHORT_MESSAGE_BYTES, type WholeMessage } from './message-reader.ts';
 import type { ReceivingMemory } from './receiving-memory.ts';
-import type { Login } from './smtp-listener.ts';
+import type { Login } from './session-facts.ts';
 
 /** `5.7.1 text`: then the library adds no code of its own. */
 const ENHANCED = /^[245]\.\d{1,3}\.\d{1,3} /;
@@ -36,6 +36,20 @@ const ENDING_COMMAND = /^(?:BDAT|GET|HEAD|POST|PUT|DELETE|OPTIONS|PATCH|CONNECT|
 
 /** As scanners call themselves. The library takes none. */
 const SENDER_WITHOUT_DOMAIN = /^MAIL FROM:<([^<>@]+)>/i;
+
+const refusalsOfUnread = {
+  endless: replies.tooLarge,
+  'too-slow': replies.tooSlow,
+  unclean: replies.unclean,
+  'too-large': replies.tooLarge,
+  'no-memory': replies.memory,
+};
+
+/** As far as a refused MAIL or RCPT names them. */
+export interface RefusedCommand {
+  readonly sender?: string;
+  readonly recipient?: string;
+}
 
 /** What a session wants from the port it came in by. */
 export interface SessionHost {
@@ -51,6 +65,8 @@ export interface SessionHost {
    * RCPTs of the transaction that were answered 250, repeated ones too: the library's envelope has each address once.
    */
   acceptedRecipients(session: SMTPServerSession): number;
+  /** Of MAIL, of RCPT, or of a message that was not read whole. */
+  onRefused(session: SMTPServerSession, reply: Reply, command?: RefusedCommand): void;
   /** The message is gone when this has resolved. */
   accept(message: WholeMessage, session: SMTPServerSession): Promise<Verdict>;
   /** undefined: the library knows this method, or nobody does. */
@@ -59,6 +75,7 @@ export interface SessionHost {
   afterLogin(outcome: LoginOutcome, session: SMTPServerSession): Login | Reply;
 }
 
+type ParsedAddress = ReturnType<SMTPConnection['_parseAddressCommand']>;
 type Parser = Exclude<SMTPConnection['_parser'], false>;
 
 /** After a chunk with more lines that begin with a dot, others have their turn. */
@@ -81,6 +98,8 @@ export class SmtpSession extends SMTPConnection {
   /** Corked: what it was told waits for the end of this turn. */
   #corked: SMTPConnection['_socket'] | undefined;
 
+  /** From MAIL or RCPT to its reply, which may be the library's own. */
+  #unanswered: RefusedCommand | undefined;
   /** From DATA to its answer. */
   #reader: MessageReader | undefined;
   /** Once the message is whole: goes on with what the client has sent behind it. */
@@ -109,6 +128,9 @@ export class SmtpSession extends SMTPConnection {
 
   override send(code: number, data?: string | string[] | null, context?: string | false): void {
     const isOurs = typeof data === 'string' && ENHANCED.test(data);
+    const command = this.#unanswered;
+    this.#unanswered = undefined;
+    if (code >= 400 && command !== undefined) this.#host.onRefused(this.session, { code, text: String(data) }, command);
     if (code === 250) this.#cork();
     super.send(code, data, isOurs ? false : context);
     if (code !== 250) this.#uncork();
@@ -136,6 +158,7 @@ export class SmtpSession extends SMTPConnection {
     if (command.includes(0x0d) || command.includes(0)) return this.#end(replies.badLine);
     const isCommand = !this._upgrading && this._nextHandler === false;
     if (isCommand && ENDING_COMMAND.test(command.toString('latin1', 0, 8))) return this.#end(replies.notHere);
+    if (isCommand && command.toString('latin1', 0, 6) === 'PROXY ') return this.#end(replies.noProxy);
     this.#commands += 1;
     // What was sent behind STARTTLS is thrown away while the handshake lasts: it must not wait until that is over.
     if (this._upgrading || this.#commands <= FREE_COMMANDS) return super._onCommand(command, callback);
@@ -144,15 +167,18 @@ export class SmtpSession extends SMTPConnection {
     );
   }
 
+  override _parseAddressCommand(name: string, command: Buffer | string): ParsedAddress {
+    const parsed = this.#parseAddress(name, standardPath(command.toString()));
+    if (parsed !== false)
+      this.#unanswered = name === 'rcpt to' ? { recipient: parsed.address } : { sender: parsed.address, recipient: '' };
+    return parsed;
+  }
+
   /**
    * The library writes xn-- domains in Unicode. Of recipients we keep what was sent:
    * two mailboxes may differ in nothing else.
    */
-  override _parseAddressCommand(
-    name: string,
-    command: Buffer | string,
-  ): ReturnType<SMTPConnection['_parseAddressCommand']> {
-    const line = standardPath(command.toString());
+  #parseAddress(name: string, line: string): ParsedAddress {
     const [, bare] = SENDER_WITHOUT_DOMAIN.exec(line) ?? [];
     if (bare !== undefined) {
       const parsed = super._parseAddressCommand(name, line.replace('>', '@invalid>'));
@@ -260,23 +286,16 @@ export class SmtpSession extends SMTPConnection {
   }
 
   async #onMessage(message: ReadMessage): Promise<void> {
-    switch (message.kind) {
-      case 'gone':
-        return;
-      case 'endless':
-        return this.#end(replies.tooLarge);
-      case 'too-slow':
-        return this.#end(replies.tooSlow);
-      case 'unclean':
-        return this.#endForAll(replies.unclean);
-      case 'too-large':
-        return this.#answer({ kind: 'answer', replies: this.#forAll(replies.tooLarge) });
-      case 'no-memory':
-        return this.#answer({ kind: 'answer', replies: this.#forAll(replies.memory) });
-      case 'message':
-        this.#answer(await this.#host.accept(message, this.session));
-        return discard(message.bytes);
+    if (message.kind === 'gone') return;
+    if (message.kind === 'message') {
+      this.#answer(await this.#host.accept(message, this.session));
+      return discard(message.bytes);
     }
+    const reply = refusalsOfUnread[message.kind];
+    this.#host.onRefused(this.session, reply);
+    if (message.kind === 'endless' || message.kind === 'too-slow') this.#end(reply);
+    else if (message.kind === 'unclean') this.#endForAll(reply);
+    else this.#answer({ kind: 'answer', replies: this.#forAll(reply) });
   }
 
   #forAll(reply: Reply): readonly Reply[] {

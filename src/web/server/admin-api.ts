@@ -1,17 +1,18 @@
 /**
  * Where the HTTP interface listens. Inside TLS at the clients' address, with the certificate that mail clients see;
- * plain on loopback, where nobody listens in, and beyond it only while the configuration allows that.
+ * plain on loopback, where nobody listens in, and beyond it only while the configuration allows that. With a
+ * public name, the plain port is open at the clients' address for the public routes alone.
  */
 import { X509Certificate } from 'node:crypto';
 import { Server as TlsServer } from 'node:https';
-import { isIP } from 'node:net';
+import { isIP, type Server } from 'node:net';
 import type { Cancel, Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { messageOf } from '../../base/problem.ts';
 import type { Identity } from '../../host/certificates/identity.ts';
 import type { ClientPorts, HostConfig } from '../../host/config/config.ts';
 import type { ListeningPort } from '../../host/network/further-listeners.ts';
-import { type AdminApiOptions, createAdminApi, secureOptions } from './http.ts';
+import { type AdminApiOptions, createAdminApi, createPublicApi, secureOptions } from './http.ts';
 
 const LOOPBACK = '127.0.0.1';
 const RETRY_MS = 5_000;
@@ -44,6 +45,8 @@ export interface AdminApi {
   readonly ports: readonly ListeningPort[];
   /** All further addresses by which people call it. */
   isAlsoAt(addresses: readonly string[]): void;
+  /** The public name may have come or gone. */
+  followSettings(): Promise<void>;
   close(): Promise<void>;
 }
 
@@ -51,16 +54,27 @@ export interface AdminApi {
 export async function startAdminApi(
   options: Pick<
     AdminApiOptions,
-    'execute' | 'administrators' | 'picture' | 'live' | 'history' | 'console' | 'tokenSha256' | 'logger'
+    | 'execute'
+    | 'administrators'
+    | 'picture'
+    | 'live'
+    | 'history'
+    | 'console'
+    | 'tokenSha256'
+    | 'logger'
+    | 'site'
+    | 'certificateFor'
   > & {
     readonly config: HostConfig;
     readonly clients: ClientPorts;
     readonly certificate: Identity;
     readonly clock: Clock;
+    /** Is given each server before it listens. */
+    readonly prepare?: ApiPortOptions['prepare'];
   },
 ): Promise<AdminApi> {
-  const { config, clients, clock, certificate: first, ...common } = options;
-  const { logger } = common;
+  const { config, clients, clock, certificate: first, prepare, ...common } = options;
+  const { logger, site } = common;
   let certificate = first;
   let isCertified = namesIn(first.certificate);
   let further: readonly string[] = [];
@@ -73,12 +87,20 @@ export async function startAdminApi(
       );
     }
     const own = new Set(['localhost', address, config.host.toLowerCase()]);
-    const isOurs = (name: string): boolean => own.has(name) || further.includes(name) || isCertified(name);
+    const isOurs = (name: string): boolean =>
+      own.has(name) || further.includes(name) || isCertified(name) || name === site?.settings().fqdn;
     const open = () => createAdminApi({ ...common, port, isOurs, ...(isTls ? { certificate } : {}) });
-    return new ApiPort({ place, open, clock, logger });
+    return new ApiPort({ place, open, prepare, clock, logger });
   });
-  await Promise.all(ports.map((each) => each.listen()));
+  if (site !== undefined && ports[0]?.place.address !== clients.address) {
+    const place = { address: clients.address, port: clients.api, isTls: false };
+    const isWanted = (): boolean => site.settings().fqdn !== '';
+    ports.push(new ApiPort({ place, open: () => createPublicApi({ site, logger }), isWanted, prepare, clock, logger }));
+  }
+  const followSettings = async (): Promise<void> => void (await Promise.all(ports.map((each) => each.follow())));
+  await followSettings();
   return {
+    followSettings,
     showCertificate: (renewed) => {
       certificate = renewed;
       isCertified = namesIn(renewed.certificate);
@@ -95,6 +117,9 @@ export async function startAdminApi(
 interface ApiPortOptions {
   readonly place: ApiPlace;
   readonly open: () => ReturnType<typeof createAdminApi>;
+  /** Absent: always. */
+  readonly isWanted?: () => boolean;
+  readonly prepare: ((server: Server) => void) | undefined;
   readonly clock: Clock;
   readonly logger: Logger;
 }
@@ -103,6 +128,7 @@ class ApiPort {
   readonly #options: ApiPortOptions;
   #app: ReturnType<typeof createAdminApi> | undefined;
   #cancel: Cancel | undefined;
+  #isClosed = false;
 
   constructor(options: ApiPortOptions) {
     this.#options = options;
@@ -116,12 +142,23 @@ class ApiPort {
     return { port: this.place.port, server: () => this.#app?.server };
   }
 
-  /** Resolves after the first attempt. */
-  async listen(): Promise<void> {
-    const { place, open, clock, logger } = this.#options;
+  /** Opens or closes it as it is wanted, and looks again later where that may help. Resolves after one attempt. */
+  async follow(): Promise<void> {
+    const { isWanted, clock } = this.#options;
+    if (this.#isClosed) return;
+    if (isWanted?.() === false) await this.#shut();
+    else if (this.#app === undefined) await this.#listen();
+    this.#cancel?.();
+    if (!this.#isClosed && (isWanted !== undefined || this.#app === undefined))
+      this.#cancel = clock.after(RETRY_MS, () => void this.follow());
+  }
+
+  async #listen(): Promise<void> {
+    const { place, open, prepare, logger } = this.#options;
     const { address, port } = place;
     const app = open();
     this.#app = app;
+    prepare?.(app.server);
     try {
       await app.listen({ host: address, port });
     } catch (error) {
@@ -130,7 +167,7 @@ class ApiPort {
         { address, port, reason: messageOf(error) },
         'cannot listen for the HTTP interface: stop what uses the port, or change it. It is tried again',
       );
-      if (this.#app === app) this.#cancel = clock.after(RETRY_MS, () => void this.listen());
+      if (this.#app === app) this.#app = undefined;
     }
   }
 
@@ -139,10 +176,15 @@ class ApiPort {
     if (server instanceof TlsServer) server.setSecureContext(secureOptions(certificate));
   }
 
-  async close(): Promise<void> {
+  close(): Promise<void> {
+    this.#isClosed = true;
+    this.#cancel?.();
+    return this.#shut();
+  }
+
+  async #shut(): Promise<void> {
     const app = this.#app;
     this.#app = undefined;
-    this.#cancel?.();
     await app?.close();
   }
 }

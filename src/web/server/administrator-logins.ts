@@ -28,7 +28,7 @@ export interface AdministratorLoginsOptions {
   readonly administrators: () => Administrators;
   readonly keys: SecurityKeys;
   /** Makes the key part of the register. */
-  readonly keepKey: (given: { name: string; credential: string; key: SecurityKey }) => Promise<void>;
+  readonly keepKey: (given: { name: string; credential: string; key: SecurityKey; address: string }) => Promise<void>;
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
@@ -95,7 +95,7 @@ export class AdministratorLogins implements LoginService {
     const asked = keys.take(given.ticket, 'offer');
     const made = await keys.register(asked, given.response, place);
     const key = { ...made, title: given.title, addedMs: Math.floor(clock.wallMs()) };
-    await keepKey({ name: asked.name, credential: asked.credential, key });
+    await keepKey({ name: asked.name, credential: asked.credential, key, address: place.remoteAddress });
     logger.info({ administrator: asked.name, title: given.title }, 'an administrator has registered a key');
   }
 

@@ -14,9 +14,11 @@
 import { createServer, type RequestListener, type Server } from 'node:http';
 import { createServer as createTlsServer } from 'node:https';
 import type { Socket } from 'node:net';
-import type { SecureContextOptions } from 'node:tls';
+import type { SecureContext, SecureContextOptions } from 'node:tls';
+import { callbackify } from 'node:util';
 import fastify, { type FastifyInstance, type FastifyReply, type FastifyRequest } from 'fastify';
 import type { Command } from '../../admin/command.ts';
+import { publicPorts } from '../../admin/internet/public-services.ts';
 import { adminLimits } from '../../admin/limits.ts';
 import { parametersSchema } from '../../admin/parameters.ts';
 import { type AdminAnswer, registry } from '../../admin/registry.ts';
@@ -39,6 +41,7 @@ import {
 } from './console-routes.ts';
 import { openApiDocument } from './open-api.ts';
 import { foreignRequest, type OwnHost } from './own-host.ts';
+import { addPublicRoutes, isPublic, type PublicSite } from './public/public-routes.ts';
 import { addSessionRoutes, type LoginService, loginPaths } from './session-routes.ts';
 import type { ApiCaller } from './sessions.ts';
 
@@ -66,6 +69,9 @@ export interface AdminApiOptions {
   readonly isOurs: OwnHost['isOurs'];
   /** PEM; without it the port is plain. */
   readonly certificate?: ServerCertificate;
+  /** For the name that a client asks for; undefined: `certificate`. */
+  readonly certificateFor?: (name: string) => Promise<SecureContext | undefined>;
+  readonly site?: PublicSite;
   readonly logger: Logger;
 }
 
@@ -101,6 +107,40 @@ const statusOfProblem: Readonly<Record<string, number>> = {
 export function createAdminApi(options: AdminApiOptions): FastifyInstance {
   const { certificate, port, isOurs } = options;
   const own = { scheme: certificate === undefined ? 'http' : 'https', port, isOurs } as const;
+  const { app, bounds } = openApp(options);
+  const callers = new WeakMap<FastifyRequest, ApiCaller>();
+  const callerOf = (request: FastifyRequest): ApiCaller =>
+    present(callers.get(request), 'The caller was asked who he is');
+  app.addHook('onRequest', (request, _reply, done) => {
+    if (isPublic(request)) return done();
+    const caller = isOpen(request) ? undefined : callerBy(secretIn(request), options);
+    if (caller !== undefined) callers.set(request, caller);
+    const problem = foreignRequest(request.headers, own) ?? (isOpen(request) || caller ? undefined : unauthorized());
+    if (problem === undefined && caller !== undefined) bounds.trusted(keyOf(request.raw.socket));
+    done(problem);
+  });
+  app.setNotFoundHandler(() => {
+    throw new Problem('NotFound', 'Cannot find this page: there is none. GET / says what is here.');
+  });
+  addRoutes(app, options, callerOf);
+  return app;
+}
+
+/** Port 80 beyond loopback: the public routes, and for everything else the way to HTTPS. */
+export function createPublicApi(options: Pick<AdminApiOptions, 'logger'> & { site: PublicSite }): FastifyInstance {
+  const { app } = openApp(options);
+  app.setNotFoundHandler((_request, reply) => {
+    const settings = options.site.settings();
+    return reply.redirect(
+      new URL(`https://${settings.fqdn}:${publicPorts(settings, options.site.ports).apiTls ?? ''}`).href,
+    );
+  });
+  return app;
+}
+
+type ServerOptions = Pick<AdminApiOptions, 'certificate' | 'certificateFor' | 'site' | 'logger'>;
+
+function openApp(options: ServerOptions): { app: FastifyInstance; bounds: ConnectionBounds } {
   const bounds = new ConnectionBounds({
     strangers: adminLimits.httpStrangers,
     strangersPerAddress: adminLimits.httpStrangersPerAddress,
@@ -109,34 +149,21 @@ export function createAdminApi(options: AdminApiOptions): FastifyInstance {
     bodyLimit: adminLimits.requestBytes,
     forceCloseConnections: true,
     logger: false,
-    serverFactory: (answer) => openServer(answer, certificate, bounds),
+    serverFactory: (answer) => openServer(answer, options, bounds),
   });
   app.removeContentTypeParser('text/plain');
-  const callers = new WeakMap<FastifyRequest, ApiCaller>();
-  const callerOf = (request: FastifyRequest): ApiCaller =>
-    present(callers.get(request), 'The caller was asked who he is');
-  app.addHook('onRequest', (request, _reply, done) => {
-    const caller = isOpen(request) ? undefined : callerBy(secretIn(request), options);
-    if (caller !== undefined) callers.set(request, caller);
-    const problem = foreignRequest(request.headers, own) ?? (isOpen(request) || caller ? undefined : unauthorized());
-    if (problem === undefined && caller !== undefined) bounds.trusted(keyOf(request.raw.socket));
-    done(problem);
-  });
   app.addHook('onSend', async (_request, reply) => {
     reply.header('x-content-type-options', 'nosniff').header('cache-control', 'no-store');
   });
   app.setErrorHandler((error, request, reply) => sendError(error, request, reply, options.logger));
-  app.setNotFoundHandler(() => {
-    throw new Problem('NotFound', 'Cannot find this page: there is none. GET / says what is here.');
-  });
-  addRoutes(app, options, callerOf);
-  return app;
+  if (options.site !== undefined) addPublicRoutes(app, options.site);
+  return { app, bounds };
 }
 
 /** Not by Fastify's options: its own server would wait a minute for somebody who says nothing. */
 function openServer(
   answer: RequestListener,
-  certificate: ServerCertificate | undefined,
+  { certificate, certificateFor }: ServerOptions,
   bounds: ConnectionBounds,
 ): Server {
   const { httpSilenceMs, httpRequestTimeoutMs, httpConnections } = adminLimits;
@@ -154,6 +181,7 @@ function openServer(
             ...patience,
             handshakeTimeout: httpSilenceMs,
             ...secureOptions(certificate),
+            ...(certificateFor && { SNICallback: callbackify(certificateFor) }),
           },
           answer,
         );
@@ -197,7 +225,8 @@ function addRoutes(
   app.get('/api/v1/commands', async () => registry.commands.map(describeCommand));
   app.post('/api/v1/commands/:name', { bodyLimit: adminLimits.commandBytes }, async (request, reply) => {
     const { name } = registry.find((request.params as { name: string }).name);
-    const [parameters, caller] = [bodyOf(request.body), callerOf(request)];
+    const parameters = bodyOf(request.body);
+    const caller = { ...callerOf(request), address: request.ip, isBrowser: request.headers.origin !== undefined };
     const run = (onProgress?: (line: string) => void): Promise<AdminAnswer> =>
       options.execute(name, parameters, caller, onProgress);
     if (!wantsProgress(request)) return await run();
@@ -211,6 +240,7 @@ function addRoutes(
 const WELCOME = `Holdfast: administration over HTTP.
 
 GET  /health                   whether this process answers
+GET  /health/serving           whether this host serves mail, for load balancers
 GET  /api/v1/commands          the commands, with their parameters
 POST /api/v1/commands/<name>   runs one; the body is a JSON object of its parameters. With "Accept: text/event-stream"
                                it tells how far it is
@@ -221,8 +251,8 @@ GET  /api/v1/history/hour      how it was, by the minute; also day and month
 GET  /api/v1/takeovers         the last takeovers, with what was noticed, decided and lost
 POST /api/v1/session           logs an administrator in; the body has name and password
 
-All but / and /health want the header "Authorization: Bearer <token>"; the token lies in the file admin/token of the
-folder in which the cluster was formed. The session of an administrator does as well.
+All but / and the two of /health want the header "Authorization: Bearer <token>"; the token lies in the file
+admin/token of the folder in which the cluster was formed. The session of an administrator does as well.
 `;
 
 /** Need no token: what they say a port scan says, and whoever logs in has none yet. */

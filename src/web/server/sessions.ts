@@ -26,6 +26,9 @@ export type Administrators = Readonly<Record<string, AdministratorRecord>>;
 /** Who asks for something over HTTP. */
 export interface ApiCaller extends CommandCaller {
   readonly permission: Permission;
+  /** For the audit log. */
+  readonly address?: string;
+  readonly isBrowser?: boolean;
 }
 
 export interface NewSession {

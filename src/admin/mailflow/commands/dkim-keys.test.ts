@@ -51,13 +51,13 @@ test('dkim keys: rotation: which one signs follows DNS, and can be told', async 
   ];
   const signing = async () =>
     (await run(cluster, 'Get-DkimKey')).map((row) => [row['Selector'], row['Published'], row['Signs']]);
-  cluster.texts['old._domainkey.example.test'] = ['v=DKIM1; p=AAAA'];
+  cluster.internet.records['TXT old._domainkey.example.test'] = ['v=DKIM1; p=AAAA'];
   assert.deepEqual(await signing(), [
     ['new', false, false],
     ['old', true, true],
   ]);
-  cluster.texts['new._domainkey.example.test'] = ['v=DKIM1; p=BBBB'];
-  cluster.texts['old._domainkey.example.test'] = null;
+  cluster.internet.records['TXT new._domainkey.example.test'] = ['v=DKIM1; p=BBBB'];
+  cluster.internet.records['TXT old._domainkey.example.test'] = null;
   assert.deepEqual(await signing(), [
     ['new', true, true],
     ['old', null, false],

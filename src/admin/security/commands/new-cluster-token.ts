@@ -4,14 +4,16 @@
  */
 import { createPrivateKey, randomBytes, X509Certificate } from 'node:crypto';
 import { z } from 'zod';
+import { neededLevel } from '../../../base/format-levels.ts';
 import { messageOf, Problem } from '../../../base/problem.ts';
 import { addJoinRecord, MAX_JOIN_RECORDS } from '../../../cluster/joining/join-records.ts';
 import { JOIN_SECRET_BYTES, printJoinToken } from '../../../cluster/joining/join-token.ts';
+import { mustWriteLevel } from '../../../cluster/register/format-level.ts';
 import { declareCommand } from '../../command.ts';
 import type { AdminContext, ConfiguredHost } from '../../context.ts';
 import { sameName } from '../../objects.ts';
 import { parseDuration } from '../../quantities.ts';
-import { fileText, lineOfText, nameOfHost } from '../../schemas.ts';
+import { fileText, flag, lineOfText, nameOfHost } from '../../schemas.ts';
 import { tokenColumns, tokenRow } from '../cluster-tokens.ts';
 import { authorityMark, joinTokenId, sealAuthority } from '../sealed-authority.ts';
 
@@ -20,12 +22,16 @@ const MOST_MS = 60 * MINUTE_MS;
 
 export const newClusterToken = declareCommand({
   name: 'New-ClusterToken',
-  synopsis: 'Prints one line that makes another machine a node of the cluster.',
+  synopsis: 'Prints one line that makes another machine a node or the witness of the cluster.',
   description:
     "Type the line on the new machine, where Holdfast is installed. It is for one machine and one hour. The key of the cluster's authority signs for the newcomer: give it with -AuthorityKey, unless the folder ca lies in the folder of the host that is asked, or beside it. Only a hash of the token is kept, and the key locked with it.",
   parameters: () =>
     z.strictObject({
       Identity: nameOfHost('What the new machine is to be called; without it, as it calls itself.').optional(),
+      Witness: flag('The machine becomes the witness, in place of any other, and not a node.'),
+      WithCopies: flag(
+        "The node also gets a copy of every storage group, a certificate for administrators and the authority's key, and runs Test-Failover.",
+      ),
       ExpiresAfter: lineOfText(40)
         .refine((text) => isLifetime(parseDuration(text, MINUTE_MS)), 'a time of up to one hour, such as 10m')
         .default('1h')
@@ -48,7 +54,8 @@ export const newClusterToken = declareCommand({
       what: 'For one that is to be called so, signed with the key that was kept elsewhere.',
     },
   ],
-  handler: async (context, { Identity: identity, ExpiresAfter: lifetime, AuthorityKey: given }) => {
+  handler: async (context, { Identity: identity, ExpiresAfter: lifetime, AuthorityKey: given, ...wish }) => {
+    const kind = await kindOf(context, wish);
     if (identity !== undefined) refuseKnown(context, identity);
     const { certificate, key } = authorityFor(context, given);
     const secret = randomBytes(JOIN_SECRET_BYTES);
@@ -58,6 +65,7 @@ export const newClusterToken = declareCommand({
       expiresMs: madeMs + (parseDuration(lifetime, MINUTE_MS) ?? MOST_MS),
       authority: sealAuthority(secret, key),
       ...(identity === undefined ? {} : { host: identity }),
+      ...(kind && { kind }),
     };
     const id = joinTokenId(secret);
     const isNoted = await context.changeRegister((document) => addJoinRecord(document, id, record));
@@ -66,6 +74,15 @@ export const newClusterToken = declareCommand({
     return [{ Command: `holdfast join ${token}`, ...tokenRow(id, record) }];
   },
 });
+
+/** Problem('ParameterInvalid' | 'FormatLevelTooLow') */
+async function kindOf(context: AdminContext, wish: { Witness: boolean; WithCopies: boolean }) {
+  if (!wish.Witness && !wish.WithCopies) return undefined;
+  if (wish.Witness && wish.WithCopies)
+    throw new Problem('ParameterInvalid', 'Cannot make a token: a witness has no copies. Give only one of the two.');
+  mustWriteLevel(await context.register(), neededLevel.joinKinds, 'Cannot make a token with -Witness or -WithCopies');
+  return wish.Witness ? ('witness' as const) : ('with-copies' as const);
+}
 
 function isLifetime(durationMs: number | undefined): boolean {
   return durationMs !== undefined && durationMs > 0 && durationMs <= MOST_MS;

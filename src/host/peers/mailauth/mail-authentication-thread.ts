@@ -2,7 +2,7 @@
 import { Resolver } from 'node:dns/promises';
 import { Readable } from 'node:stream';
 import { parentPort, workerData } from 'node:worker_threads';
-import { authenticate, dkimSign } from 'mailauth';
+import { authenticate, dkimSign, spf as evaluateSpf } from 'mailauth';
 import { getPolicy } from 'mailauth/lib/mta-sts.js';
 import { present } from '../../../base/assert.ts';
 import { messageOf } from '../../../base/problem.ts';
@@ -33,7 +33,15 @@ export interface PolicyJob {
   readonly known: object | undefined;
 }
 
-export type AuthenticationJob = SigningJob | CheckingJob | PolicyJob;
+/** What other servers find for mail of this domain from each address. */
+export interface SpfJob {
+  readonly kind: 'spf';
+  readonly domain: string;
+  readonly addresses: readonly string[];
+  readonly dnsMs: number;
+}
+
+export type AuthenticationJob = SigningJob | CheckingJob | PolicyJob | SpfJob;
 
 /** Cut anywhere. */
 type Message = AsyncIterable<Uint8Array> | readonly Uint8Array[] | undefined;
@@ -100,6 +108,15 @@ async function check(
   return { texts: findings.flatMap((finding) => (finding === false ? [] : (finding.info ?? []))), problems: [] };
 }
 
+async function spfOf({ domain, addresses, dnsMs }: SpfJob): Promise<Answer> {
+  const resolver = resolverUntil(performance.now() + dnsMs);
+  const textOf = async (ip: string): Promise<string> => {
+    const { status } = await evaluateSpf({ sender: `postmaster@${domain}`, ip, helo: domain, mta: domain, resolver });
+    return status.result.endsWith('error') ? `${status.result} (${status.comment})` : status.result;
+  };
+  return { texts: await Promise.all(addresses.map(textOf)), problems: [] };
+}
+
 /** A question that is open at that moment, and every later one, ends as if the server had been silent. */
 function resolverUntil(deadlineMs: number): (name: string, type: string) => Promise<string[]> {
   return async (name, type) => {
@@ -135,6 +152,8 @@ function carryOut(job: AuthenticationJob, message: Message): Promise<Answer> {
       return check(job, message);
     case 'policy':
       return policyOf(job);
+    case 'spf':
+      return spfOf(job);
   }
 }
 

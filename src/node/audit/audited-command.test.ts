@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { parametersOf } from '../../admin/parameters.ts';
 import { registry } from '../../admin/registry.ts';
-import { loggedParts } from './logged-command.ts';
+import { loggedParts } from './audited-command.ts';
 
 test('logged command: no secret of any command: whatever other users may see on the command line stands in no log', () => {
   const secrets = registry.commands.flatMap((command) =>
@@ -14,6 +14,5 @@ test('logged command: no secret of any command: whatever other users may see on 
   for (const { command, name } of secrets) {
     const logged = loggedParts({ command, parameters: { [name]: 'us:secret1', Identity: 'out' } });
     assert.doesNotMatch(JSON.stringify(logged), /secret1/, `${command} -${name}`);
-    assert.equal(logged.parameters['Identity'], 'out');
   }
 });

@@ -1,0 +1,38 @@
+/** Questions about what each host keeps for itself. A host that does not answer is named, and stops nobody. */
+import { isProblem } from '../base/problem.ts';
+import type { Method } from '../base/wire/method.ts';
+import type { AdminContext } from './context.ts';
+
+/** By host. `what`: what is missing without its answer, such as `the tracking log`. */
+export async function askEachHost<Q, A>(
+  context: AdminContext,
+  { hosts, what }: { readonly hosts: readonly string[]; readonly what: string },
+  method: Method<Q, A>,
+  question: NoInfer<Q>,
+): Promise<ReadonlyMap<string, A>> {
+  const ask = async (host: string): Promise<[string, A][]> => {
+    try {
+      return [[host, await context.askHost(host, method, question)]];
+    } catch (error) {
+      if (!isProblem(error)) throw error;
+      context.reportProgress(`Not shown: ${what} of ${host}. ${error.message}`);
+      return [];
+    }
+  };
+  return new Map((await Promise.all(hosts.map(ask))).flat());
+}
+
+/**
+ * Those with one of the roles that answer now. The others are named here: a host that hangs would be waited for as long
+ * as a search may take.
+ */
+export async function reachableWith(
+  context: AdminContext,
+  roles: readonly string[],
+  what: string,
+): Promise<{ readonly hosts: readonly string[]; readonly what: string }> {
+  const reports = (await context.hostReports()).filter((report) => report.roles.some((role) => roles.includes(role)));
+  for (const { host, reachable } of reports)
+    if (!reachable) context.reportProgress(`Not shown: ${what} of ${host}, because that host does not answer.`);
+  return { hosts: reports.filter(({ reachable }) => reachable).map(({ host }) => host), what };
+}

@@ -1,0 +1,43 @@
+/** Get-DnsRecord: all that DNS must have for a domain. */
+import { z } from 'zod';
+import { keysFor } from '../../../mail/transit/dkim-key.ts';
+import { declareCommand } from '../../command.ts';
+import { acceptedDomain } from '../../domains/accepted-domains.ts';
+import { flag } from '../../schemas.ts';
+import { recordColumns, recordRow, recordsOf, zoneFile, zoneLine } from '../dns-records.ts';
+import { chosenDomains, doubtsAbout, gatherInternetFacts } from '../internet-facts.ts';
+
+export const getDnsRecord = declareCommand({
+  name: 'Get-DnsRecord',
+  synopsis: 'Shows the DNS records that a domain needs: MX, SPF, DKIM, DMARC, MTA-STS, autoconfig, PTR.',
+  description:
+    'Derives the records from the public name, the addresses, the send connectors and the DKIM keys. It does not ask DNS; Test-Domain does.',
+  parameters: () =>
+    z.strictObject({
+      Domain: acceptedDomain.describe('An accepted domain. Default: all of them.').optional(),
+      ZoneFile: flag('Prints the lines of a zone file. Records of other zones are comments.'),
+    }),
+  positional: ['Domain'],
+  aliases: { DomainName: 'Domain', Identity: 'Domain' },
+  permission: 'View-Only Administrator',
+  columns: [...recordColumns, { name: 'Line', type: 'text', description: 'The record as a line of a zone file.' }],
+  table: ['Purpose', 'Name', 'Type', 'Value'],
+  textColumn: ({ ZoneFile: isZoneFile }) => (isZoneFile === true ? 'Line' : undefined),
+  examples: [
+    { line: 'Get-DnsRecord example.test', what: 'Shows the records as a table.' },
+    { line: 'Get-DnsRecord example.test -ZoneFile', what: 'Prints them for a zone file.' },
+  ],
+  handler: async (context, { Domain: given, ZoneFile: isZoneFile }) => {
+    const domains = chosenDomains(context, given, 'show the DNS records of');
+    const facts = await gatherInternetFacts(context, 'Cannot show the DNS records');
+    for (const doubt of doubtsAbout(facts)) context.reportProgress(`Warning: ${doubt}`);
+    return domains.flatMap((domain) => {
+      if (keysFor(facts.keys, domain).length === 0)
+        context.reportProgress(`Warning: ${domain} has no DKIM key. Run New-DkimKey ${domain}`);
+      const records = recordsOf(facts, domain);
+      if (!isZoneFile) return records.map((record) => ({ ...recordRow(domain, record), Line: zoneLine(record) }));
+      const empty = Object.fromEntries(recordColumns.map(({ name }) => [name, null]));
+      return zoneFile(domain, records).map((line) => ({ ...empty, Domain: domain, Line: line }));
+    });
+  },
+});

@@ -1,0 +1,63 @@
+/** Set-InternetConfig: the public name, and what stands between the cluster and the internet. */
+import { z } from 'zod';
+import { Problem } from '../../../base/problem.ts';
+import { AddressSet } from '../../../base/wire/address-set.ts';
+import { setInternet } from '../../../cluster/register/configuration-changes.ts';
+import { type InternetSettings, internetSettings } from '../../../settings/internet-settings.ts';
+import { addressesOfHosts } from '../../cluster/address-checks.ts';
+import { declareCommand } from '../../command.ts';
+import type { AdminContext } from '../../context.ts';
+import { allowedSettings, givenSettings, settingParameters } from '../../setting-parameters.ts';
+import { untilSettingsHold } from '../../until-obeyed.ts';
+import { internetOf } from '../internet-facts.ts';
+import { mtaStsId } from '../public-services.ts';
+
+const CANNOT = 'Cannot change the internet settings';
+
+export const setInternetConfig = declareCommand({
+  name: 'Set-InternetConfig',
+  synopsis: 'Sets the public name of the mail server, and its settings for NAT, load balancers and DNS.',
+  description:
+    'With a public name, the front ends serve the MTA-STS policy and the settings for mail clients, open port 80, and the domains are checked every hour. The settings are in effect when the command returns.',
+  parameters: () => z.strictObject(settingParameters(internetSettings)),
+  permission: 'Server Administrator',
+  change: { asks: false, describe: () => 'Change the internet settings' },
+  examples: [
+    { line: 'Set-InternetConfig -Fqdn mail.example.test', what: 'Gives the mail server its public name.' },
+    {
+      line: 'Set-InternetConfig -ProxyAddresses 192.0.2.5 -PublicAddresses 198.51.100.7',
+      what: 'For a load balancer that is reached at the second address, and connects from the first.',
+    },
+  ],
+  handler: async (context, parameters) => {
+    const given = givenSettings(internetSettings, parameters);
+    if (Object.keys(given).length === 0)
+      throw new Problem(
+        'NothingToSet',
+        `${CANNOT}: nothing was given. Get-Help Set-InternetConfig lists the settings.`,
+      );
+    const document = await context.register();
+    const change = allowedSettings(document, internetSettings, given, CANNOT) as Partial<InternetSettings>;
+    const before = internetOf(document);
+    const after = { ...before, ...change };
+    refuseOwnProxies(context, change.proxyAddresses ?? []);
+    if (after.fqdn === '' && after.acme)
+      throw new Problem('AcmeEnabled', `${CANNOT}: ACME needs the public name. Run Disable-AcmeCertificate first.`);
+    if (Object.keys(change).length > 0) await context.changeRegister((current) => setInternet(current, change));
+    await untilSettingsHold(context);
+    if (before.fqdn !== '' && after.fqdn !== '' && mtaStsId(before) !== mtaStsId(after))
+      context.reportProgress('Warning: the MTA-STS policy has changed. Publish the records of Get-DnsRecord again');
+  },
+});
+
+/** Hosts probe their own ports and each other's, without a header. */
+function refuseOwnProxies(context: AdminContext, entries: readonly string[]): void {
+  const proxies = new AddressSet(entries);
+  for (const [host, addresses] of addressesOfHosts(context)) {
+    const own = addresses.find((address) => proxies.has(address));
+    if (own === undefined) continue;
+    const next =
+      "Name only the load balancer's addresses; on a host of the cluster, give it a source address of its own";
+    throw new Problem('AddressOfHost', `${CANNOT}: -ProxyAddresses includes ${own}, the address of ${host}. ${next}.`);
+  }
+}

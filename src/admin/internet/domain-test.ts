@@ -1,0 +1,160 @@
+/** The test of domains against DNS and the ports: what Test-Domain shows, and what the standing check goes by. */
+import { keysFor } from '../../mail/transit/dkim-key.ts';
+import type { AdminContext } from '../context.ts';
+import { type DnsRecord, recordsOf, zoneLine } from './dns-records.ts';
+import type { InternetFacts } from './internet-facts.ts';
+import type { DnsLookup, PortQuestion } from './internet-probes.ts';
+import { checkRecord, type DnsView, type Finding } from './record-checks.ts';
+
+export interface DomainResult extends Omit<DnsRecord, 'type'> {
+  readonly domain: string;
+  readonly type: DnsRecord['type'] | 'Port';
+  readonly result: 'Passed' | 'Warning' | 'Unknown' | '*FAILED*';
+  readonly error?: string;
+}
+
+/** Each has some twenty questions under way. */
+const DOMAINS_AT_ONCE = 10;
+/** No further domain is begun after it: a caller waits for two minutes. */
+const LIMIT_MS = 80_000;
+
+export async function testDomains(
+  context: AdminContext,
+  facts: InternetFacts,
+  domains: readonly string[],
+  limitMs = LIMIT_MS,
+): Promise<readonly DomainResult[]> {
+  const test = new DomainTest(context, facts);
+  const results: DomainResult[] = [];
+  const endMs = performance.now() + limitMs;
+  for (let first = 0; first < domains.length; first += DOMAINS_AT_ONCE) {
+    if (performance.now() > endMs) {
+      context.reportProgress(`Not shown: ${domains.length - first} domains, because DNS is slow. Test them singly.`);
+      break;
+    }
+    const tested = await Promise.all(domains.slice(first, first + DOMAINS_AT_ONCE).map((domain) => test.of(domain)));
+    results.push(...tested.flat());
+  }
+  return results;
+}
+
+/** By domain: what fails there, in one line; '' where nothing does. */
+export function domainFaults(results: readonly DomainResult[]): Readonly<Record<string, string>> {
+  const faultOf = ({ result, isRequired, type, name, error }: DomainResult): string[] =>
+    result === '*FAILED*' || (result === 'Unknown' && isRequired) ? [`${type} ${name}: ${error}`] : [];
+  const entries = [...Map.groupBy(results, ({ domain }) => domain)].map(([domain, own]) => {
+    const [first = '', ...more] = own.flatMap(faultOf);
+    return [domain, more.length === 0 ? first : `${first} (and ${more.length} more)`];
+  });
+  return Object.fromEntries(entries);
+}
+
+/** Domains share the records and ports of the server, so each question is asked once. */
+class DomainTest {
+  readonly #context: AdminContext;
+  readonly #facts: InternetFacts;
+  readonly #servers: readonly { readonly server: string | undefined; readonly lookUp: DnsLookup }[];
+  readonly #portFault: (question: PortQuestion) => Promise<string | undefined>;
+
+  constructor(context: AdminContext, facts: InternetFacts) {
+    const { dnsServers } = facts.settings;
+    this.#context = context;
+    this.#facts = facts;
+    this.#servers = (dnsServers.length === 0 ? [undefined] : dnsServers).map((server) => {
+      return { server, lookUp: askedOnce(context.internet.dnsAt(server)) };
+    });
+    this.#portFault = askedOnce((question: PortQuestion) => context.internet.portFault(question));
+  }
+
+  async of(domain: string): Promise<readonly DomainResult[]> {
+    const records = recordsOf(this.#facts, domain).map(async (wanted) => ({
+      ...wanted,
+      ...verdictOf(wanted, await this.#finding(wanted, domain)),
+    }));
+    const ports = portsOf(this.#facts, domain).map((wanted) => this.#port(wanted));
+    const results = await Promise.all([...records, ...missingKey(this.#facts, domain), ...ports]);
+    return results.map((result) => ({ ...result, domain }));
+  }
+
+  /** The worst of what the servers say. One that does not answer counts only when none does. */
+  async #finding(wanted: DnsRecord, domain: string): Promise<Finding | undefined> {
+    const ask = async ({ server, lookUp }: { server: string | undefined; lookUp: DnsLookup }) => {
+      const spfResults: DnsView['spfResults'] = (all) => this.#context.internet.spfResults(domain, all, server);
+      return { server, finding: await checkRecord(wanted, { facts: this.#facts, domain, lookUp, spfResults }) };
+    };
+    const answers = await Promise.all(this.#servers.map(ask));
+    const content = answers.find(({ finding }) => finding === undefined);
+    const { server, finding } = answers.find((each) => each.finding && each.finding.kind !== 'unknown') ?? {};
+    if (finding === undefined) return content === undefined ? answers[0]?.finding : undefined;
+    if (content === undefined) return finding;
+    return { ...finding, state: `DNS servers disagree. ${content.server} is right; at ${server}, ${finding.state}` };
+  }
+
+  async #port({ label, isRequired, name, ...question }: WantedPort): Promise<Omit<DomainResult, 'domain'>> {
+    const { address, port } = question;
+    const wanted = {
+      purpose: 'Server',
+      name,
+      type: 'Port',
+      value: `${label} at ${address}:${port}`,
+      isRequired,
+    } as const;
+    const fault = await this.#portFault(question);
+    if (fault === undefined) return { ...wanted, result: 'Passed' };
+    const isCertificate = fault.includes('certificate');
+    // Many routers do not lead a connection to their public address back inside.
+    const isBehindNat = !isCertificate && !this.#facts.ownAddresses.includes(address);
+    const ofPort = isBehindNat ? 'NAT may hide the port from inside: test it from outside' : 'Open the port';
+    const next = isCertificate ? 'Run Enable-AcmeCertificate, or install a certificate for this name' : ofPort;
+    return { ...wanted, result: isRequired && !isBehindNat ? '*FAILED*' : 'Warning', error: `${fault}. ${next}` };
+  }
+}
+
+function askedOnce<Q extends unknown[], A>(ask: (...question: Q) => A): (...question: Q) => A {
+  const answers = new Map<string, A>();
+  return (...question) => {
+    const key = JSON.stringify(question);
+    if (!answers.has(key)) answers.set(key, ask(...question));
+    return answers.get(key) as A;
+  };
+}
+
+function verdictOf(wanted: DnsRecord, finding: Finding | undefined): Pick<DomainResult, 'result' | 'error'> {
+  if (finding === undefined) return { result: 'Passed' };
+  const publish = wanted.type === 'PTR' ? 'Ask the provider of the address for' : 'Publish';
+  const { kind, state, next = `${publish}: ${zoneLine(wanted)}` } = finding;
+  const isFailure = kind === 'harmful' || (wanted.isRequired && kind !== 'harmless');
+  return { result: kind === 'unknown' ? 'Unknown' : isFailure ? '*FAILED*' : 'Warning', error: `${state}. ${next}` };
+}
+
+function missingKey({ keys }: InternetFacts, domain: string): readonly Omit<DomainResult, 'domain'>[] {
+  if (keysFor(keys, domain).length > 0) return [];
+  const wanted = { purpose: 'DKIM', name: `_domainkey.${domain}`, type: 'TXT', value: '', isRequired: true } as const;
+  return [{ ...wanted, result: '*FAILED*', error: `the domain has no DKIM key. Run New-DkimKey ${domain}` }];
+}
+
+interface WantedPort extends PortQuestion {
+  readonly label: string;
+  readonly name: string;
+  readonly isRequired: boolean;
+}
+
+/** At the addresses that the public name should have: whatever else DNS says there is not ours to connect to. */
+function portsOf({ settings, addresses, ports, relayDomains }: InternetFacts, domain: string): readonly WantedPort[] {
+  const { fqdn: name } = settings;
+  const policyHost = `mta-sts.${domain}`;
+  const policy = { name: policyHost, tlsName: policyHost, isRequired: false };
+  const services = [
+    { label: 'SMTP', protocol: 'smtp', port: ports.smtp },
+    { label: 'Submission', protocol: 'smtp', port: ports.submission },
+    { label: 'Submission over TLS', protocol: 'smtp', port: ports.submissions, tlsName: name },
+    { label: 'IMAP over TLS', protocol: 'imap', port: ports.imaps, tlsName: name },
+    { label: 'HTTP', protocol: 'http', port: ports.api, isRequired: Boolean(settings.acme) },
+    { label: 'HTTPS', protocol: 'http', port: relayDomains.includes(domain) ? undefined : ports.apiTls, ...policy },
+  ] as const;
+  return addresses.flatMap((address) =>
+    services.flatMap(({ port, ...rest }) =>
+      port === undefined ? [] : { name, isRequired: true, ...rest, address, port },
+    ),
+  );
+}

@@ -1,0 +1,43 @@
+/** What hosts ask each other about DNS and certificates. node/internet answers. */
+import * as v from 'valibot';
+import { commandHosts } from '../../base/wire/callers.ts';
+import { type Checked, defineMethod } from '../../base/wire/method.ts';
+import { hostOf } from '../../cluster/copy-name.ts';
+import { servedFromHome } from '../../cluster/register/organisation.ts';
+import type { RegisterDocument } from '../../cluster/register/register-document.ts';
+import { LONG_ORDER_MS } from '../host-methods.ts';
+
+const text = v.string();
+const common = { callers: commandHosts, level: 7, timeoutMs: 10_000 };
+
+const certificateState = v.object({
+  name: text,
+  names: v.array(text),
+  /** Null: there is none yet. */
+  validToMs: v.nullable(v.number()),
+  renewMs: v.nullable(v.number()),
+  /** Why the last attempt has failed. */
+  fault: v.nullable(text),
+});
+export type CertificateState = Checked<typeof certificateState>;
+
+export const internetMethods = {
+  /** Those that it would send mail from: IPv4, and IPv6 if it has a route. */
+  sourceAddresses: defineMethod('source-addresses', { ...common, timeoutMs: 1_500, answer: v.array(text) }),
+  /** The rest is for the host of `internetHost`. By domain: what Test-Domain has just found; '': nothing. */
+  noteDomains: defineMethod('note-domains', { ...common, timeoutMs: 1_500, question: v.record(text, text) }),
+  certificates: defineMethod('acme-certificates', { ...common, answer: v.array(certificateState) }),
+  /** `renews`: also those that are not due. */
+  enableAcme: defineMethod('enable-acme', {
+    ...common,
+    timeoutMs: LONG_ORDER_MS,
+    question: v.object({ directory: text, contact: text, acceptsTerms: v.boolean(), renews: v.boolean() }),
+    answer: v.array(certificateState),
+  }),
+};
+
+/** It renews certificates and checks the domains: the node that serves the organisation's home, or its stand-in. */
+export function internetHost(document: RegisterDocument): string | undefined {
+  const active = document.storageGroups[servedFromHome(document)[0] ?? '']?.active;
+  return active === undefined || active === null ? undefined : hostOf(active);
+}

@@ -1,0 +1,26 @@
+/** How commands look at the cluster from outside: the port that node/internet implements with DNS and sockets. */
+import type { PublicPorts } from './public-services.ts';
+
+export type RecordType = 'A' | 'AAAA' | 'CNAME' | 'MX' | 'TXT' | 'SRV' | 'PTR';
+
+/** The values as a zone file has them, but texts whole and without quotes. Undefined: DNS does not answer. */
+export type DnsLookup = (name: string, type: RecordType) => Promise<readonly string[] | undefined>;
+
+export interface PortQuestion {
+  readonly protocol: 'smtp' | 'imap' | 'http';
+  readonly address: string;
+  readonly port: number;
+  /** TLS from the first byte, with a certificate for this name that the machine trusts. */
+  readonly tlsName?: string | undefined;
+}
+
+export interface InternetProbes {
+  /** As this host knows them. */
+  readonly ports: PublicPorts;
+  /** Undefined: the resolvers of the machine. */
+  dnsAt(server: string | undefined): DnsLookup;
+  /** For each address the result of RFC 7208, such as `pass`, and behind it the reason. */
+  spfResults(domain: string, addresses: readonly string[], server: string | undefined): Promise<readonly string[]>;
+  /** What is wrong; undefined: it answers as it should. */
+  portFault(question: PortQuestion): Promise<string | undefined>;
+}

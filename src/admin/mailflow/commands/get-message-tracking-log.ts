@@ -1,0 +1,135 @@
+/**
+ * Get-MessageTrackingLog: what became of a message. Only the hub that received it knows its subject, and other hosts
+ * know where it went. So all hosts are asked twice: which messages match, then for all events of these.
+ */
+import { z } from 'zod';
+import { commandHosts } from '../../../base/wire/callers.ts';
+import { acceptedMsOf, trackingKinds } from '../../../mail/transit/tracking.ts';
+import { declareCommand, type Row } from '../../command.ts';
+import type { AdminContext } from '../../context.ts';
+import { askEachHost, reachableWith } from '../../each-host.ts';
+import { adminLimits } from '../../limits.ts';
+import { isoTime } from '../../objects.ts';
+import { lineOfText, name, plainAddress } from '../../schemas.ts';
+import { logResultSize, olderNotShown, periodBound, periodOf } from '../../search-parameters.ts';
+import { type LoggedEvent, type TrackingQuery, trackingMethods } from '../tracking-methods.ts';
+
+/** By which the clock of a copy's host may be behind that of the hub. */
+const CLOCK_MARGIN_MS = 60 * 60_000;
+
+const address = lineOfText(adminLimits.addressCharacters).regex(
+  /^(<>|[^@]*@[^@*]+)$/,
+  'an address is wanted, or @domain for all addresses of a domain',
+);
+
+type HostEvent = LoggedEvent & { readonly host: string };
+
+export const getMessageTrackingLog = declareCommand({
+  name: 'Get-MessageTrackingLog',
+  synopsis: 'Shows what happened to messages: received, rejected, spam, delivered, sent or bounced.',
+  description:
+    'Finds the messages that match all parameters and shows every event of these, from all hosts, oldest first. A host that does not answer is named in a warning. Set-TransportConfig sets how long events are kept.',
+  parameters: () =>
+    z.strictObject({
+      Sender: address.describe('The envelope sender, @domain, or <> for bounces.').optional(),
+      Recipients: z
+        .array(address)
+        .min(1)
+        .max(adminLimits.searchedNames)
+        .describe('Recipient addresses or @domain. One of them must match.')
+        .optional(),
+      MessageId: name("The Message-ID header field, or the id in the hub's 250 reply.").optional(),
+      MessageSubject: name('A part of the subject, in any letter case.').optional(),
+      Start: periodBound('The start of the period'),
+      End: periodBound('The end of the period'),
+      EventId: z.enum(trackingKinds).describe('Shows only events of this kind.').optional(),
+      ResultSize: logResultSize,
+    }),
+  permission: 'View-Only Administrator',
+  columns: [
+    { name: 'Timestamp', type: 'time', description: 'When it happened, by the clock of that host.' },
+    { name: 'Server', type: 'text', description: 'The host that recorded it.' },
+    { name: 'EventId', type: 'text', description: `${trackingKinds.join(', ')}.` },
+    { name: 'InternalMessageId', type: 'text', description: 'The same for all events of one message.' },
+    { name: 'Sender', type: 'text', description: 'The envelope sender; <> for a bounce.' },
+    { name: 'Recipients', type: 'list', description: 'The recipients that the event concerns.' },
+    { name: 'MessageSubject', type: 'text', description: 'The subject.' },
+    { name: 'MessageId', type: 'text', description: 'The Message-ID header field.' },
+    { name: 'ClientIp', type: 'text', description: 'The address of the SMTP client.' },
+    { name: 'Login', type: 'text', description: 'The account that submitted the message.' },
+    { name: 'Folder', type: 'text', description: 'The folder that it was delivered to.' },
+    { name: 'Verdict', type: 'text', description: 'The results of the spam filter, SPF, DKIM and DMARC.' },
+    { name: 'Detail', type: 'text', description: 'The SMTP reply of the hub or of the remote server, or a reason.' },
+    { name: 'TotalBytes', type: 'number', description: 'The size of the message.' },
+  ],
+  table: ['Timestamp', 'EventId', 'Sender', 'Recipients', 'MessageSubject', 'Folder', 'Detail'],
+  examples: [
+    {
+      line: 'Get-MessageTrackingLog -Recipients anna@example.test -Start 2d',
+      what: "Shows what happened to Anna's mail in the last two days.",
+    },
+    {
+      line: 'Get-MessageTrackingLog -Sender @example.net -EventId REJECT -Format List',
+      what: 'Shows which mail from that domain was rejected, and why.',
+    },
+  ],
+  handler: async (context, given) => {
+    const { MessageId: messageId, MessageSubject: subject, EventId: kind, ResultSize: limit } = given;
+    const sender = given.Sender === undefined ? undefined : searchedAddress(given.Sender);
+    const wanted = { sender, recipients: given.Recipients?.map(searchedAddress), messageId, subject, kind };
+    const asked = await reachableWith(context, commandHosts, 'the tracking log');
+    const matching = await search(context, asked, { ...wanted, ...periodOf(given.Start, given.End), limit });
+    const ids = [...new Set(matching.events.map(({ id }) => id))];
+    if (ids.length === 0) return [];
+    const startMs = Math.min(...ids.map(acceptedMsOf)) - CLOCK_MARGIN_MS;
+    const all = await search(context, matching.asked, { ids, startMs, limit: adminLimits.maxLogEntries });
+    const rows = rowsOf(all.events.toReversed()).filter((row) => kind === undefined || row['EventId'] === kind);
+    if (matching.isCut || all.isCut || rows.length > limit) context.reportProgress(olderNotShown(limit));
+    return rows.slice(-limit);
+  },
+});
+
+function searchedAddress(given: string): string {
+  return plainAddress(given)
+    .replace(/^<(.*)>$/, '$1')
+    .replace(/^\*@/, '@');
+}
+
+/** Newest first. `asked` in the result: the hosts that have answered. */
+async function search(context: AdminContext, asked: Awaited<ReturnType<typeof reachableWith>>, query: TrackingQuery) {
+  const answers = await askEachHost(context, asked, trackingMethods.search, query);
+  const events = [...answers]
+    .flatMap(([host, answer]) => answer.events.map((event): HostEvent => ({ ...event, host })))
+    .sort((one, other) => other.atMs - one.atMs);
+  const isCut = events.length > query.limit || answers.values().some((answer) => answer.isCut);
+  return { events: events.slice(0, query.limit), isCut, asked: { ...asked, hosts: [...answers.keys()] } };
+}
+
+/** A hub replies when the message is delivered, so its event is younger than the copy's. People expect it first. */
+function rowsOf(events: readonly HostEvent[]): readonly Row[] {
+  const receptions = new Map(events.filter(({ client }) => client !== undefined).map((event) => [event.id, event]));
+  const timeOf = ({ kind, id, atMs }: HostEvent): number => (kind === 'RECEIVE' ? acceptedMsOf(id) : atMs);
+  const rankOf = ({ kind }: HostEvent): number => trackingKinds.indexOf(kind);
+  return events
+    .toSorted((one, other) => timeOf(one) - timeOf(other) || rankOf(one) - rankOf(other))
+    .map((event) => rowOf({ ...event, atMs: timeOf(event) }, receptions.get(event.id)));
+}
+
+function rowOf(event: HostEvent, reception: HostEvent | undefined): Row {
+  return {
+    Timestamp: isoTime(event.atMs),
+    Server: event.host,
+    EventId: event.kind,
+    InternalMessageId: event.id,
+    Sender: event.sender || '<>',
+    Recipients: event.recipients.filter((recipient) => recipient !== ''),
+    MessageSubject: reception?.subject ?? null,
+    MessageId: reception?.messageId ?? null,
+    ClientIp: event.client ?? null,
+    Login: event.login ?? null,
+    Folder: event.folder ?? null,
+    Verdict: event.verdict ?? null,
+    Detail: event.detail ?? null,
+    TotalBytes: reception?.sizeBytes ?? null,
+  };
+}

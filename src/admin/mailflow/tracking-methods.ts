@@ -1,0 +1,44 @@
+/** How a host is asked for events of its tracking log. node/tracking answers. */
+import * as v from 'valibot';
+import { commandHosts } from '../../base/wire/callers.ts';
+import { type Checked, defineMethod } from '../../base/wire/method.ts';
+import { count, list, text, unchecked } from '../../base/wire/schemas.ts';
+import { type TrackingEvent, trackingKinds } from '../../mail/transit/tracking.ts';
+import { adminLimits } from '../limits.ts';
+
+export interface LoggedEvent extends TrackingEvent {
+  readonly atMs: number;
+}
+
+export interface FoundEvents {
+  /** Newest first. */
+  readonly events: readonly LoggedEvent[];
+  /** Older ones match, too. */
+  readonly isCut: boolean;
+}
+
+const word = text(1_000);
+
+/** An event matches when all that is given does. Addresses may be `@domain`. */
+const querySchema = v.object({
+  ids: v.optional(list(word, adminLimits.maxLogEntries)),
+  sender: v.optional(word),
+  recipients: v.optional(list(word, adminLimits.searchedNames)),
+  messageId: v.optional(word),
+  subject: v.optional(word),
+  kind: v.optional(v.picklist(trackingKinds)),
+  startMs: v.optional(v.number()),
+  endMs: v.optional(v.number()),
+  limit: v.pipe(count, v.maxValue(adminLimits.maxLogEntries)),
+});
+export type TrackingQuery = Checked<typeof querySchema>;
+
+export const trackingMethods = {
+  search: defineMethod('search-tracking-log', {
+    callers: commandHosts,
+    timeoutMs: 30_000,
+    level: 7,
+    question: querySchema,
+    answer: unchecked<FoundEvents>(),
+  }),
+};

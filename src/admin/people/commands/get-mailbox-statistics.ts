@@ -1,0 +1,100 @@
+/** Get-MailboxStatistics: size, quota and last login of mailboxes, searched and paged. */
+import { z } from 'zod';
+import { UNLIMITED } from '../../../settings/setting.ts';
+import { declareCommand, type Row } from '../../command.ts';
+import type { AdminContext } from '../../context.ts';
+import { askEachHost, reachableWith } from '../../each-host.ts';
+import { listAll } from '../../each-storage-group.ts';
+import { adminLimits } from '../../limits.ts';
+import { isoTime } from '../../objects.ts';
+import { name } from '../../schemas.ts';
+import { type LastLogin, lastLoginsMethod, latestLogin } from '../login-methods.ts';
+import { addressesOf, type FoundMailbox, findMailbox, mailboxColumns, mailboxesIn, mailboxRow } from '../mailboxes.ts';
+
+const shared = mailboxColumns.filter((column) =>
+  /^(Identity|Name|PrimarySmtpAddress|StorageGroup|AccountDisabled|TotalItemSize|ItemCount|Prohibit.*|Storage.*)$/.test(
+    column.name,
+  ),
+);
+
+export const getMailboxStatistics = declareCommand({
+  name: 'Get-MailboxStatistics',
+  synopsis: 'Shows the size, quota and last login of users.',
+  description:
+    'Lists mailboxes by name. The last login is that by IMAP or SMTP submission at any host that answers; each host records its own.',
+  parameters: () =>
+    z.strictObject({
+      Identity: name('The address, alias, display name or GUID of one mailbox.').optional(),
+      Anr: name('Only mailboxes that have all these words in their display name or addresses.').optional(),
+      Skip: z.int().min(0).max(adminLimits.maxResultSize).default(0).describe('How many mailboxes are skipped.'),
+      ResultSize: z
+        .int()
+        .min(1)
+        .max(adminLimits.maxResultSize)
+        .default(adminLimits.defaultResultSize)
+        .describe('The maximum number of mailboxes.'),
+    }),
+  permission: 'View-Only Administrator',
+  columns: [
+    ...shared,
+    { name: 'TotalItemBytes', type: 'number', description: 'TotalItemSize as a number.' },
+    { name: 'QuotaBytes', type: 'number', description: 'ProhibitSendReceiveQuota as a number; null: unlimited.' },
+    { name: 'LastLogonTime', type: 'time', description: 'The last successful login; null if none is known.' },
+    { name: 'LastLogonAddress', type: 'text', description: 'The IP address of that client.' },
+    { name: 'ResultCount', type: 'number', description: 'How many mailboxes match, regardless of paging.' },
+  ],
+  table: ['Name', 'PrimarySmtpAddress', 'ItemCount', 'TotalItemSize', 'ProhibitSendReceiveQuota', 'LastLogonTime'],
+  examples: [
+    { line: 'Get-MailboxStatistics', what: 'Lists the mailboxes with size and last login.' },
+    { line: 'Get-MailboxStatistics -Anr berg -Skip 50 -ResultSize 50', what: 'Shows the second page of a search.' },
+  ],
+  handler: async (context, { Identity: identity, Anr: words = '', Skip: skip, ResultSize: limit }) => {
+    const all = identity === undefined ? await listAll(context, mailboxesIn) : [await findMailbox(context, identity)];
+    const found = sortedByName(all, folded(words).split(/\s+/));
+    const page = found.slice(skip, skip + limit);
+    const left = found.length - skip - limit;
+    if (left > 0) context.reportProgress(`Not shown: ${left} more mailboxes. Give -Skip ${skip + limit} for the next.`);
+    const logins = await lastLogins(context, page);
+    return page.map((each, index) => ({ ...rowOf(each, logins[index] ?? null), ResultCount: found.length }));
+  },
+});
+
+/** Müller is found by muller. */
+function folded(text: string): string {
+  return text.normalize('NFD').replace(/\p{M}/gu, '').toLowerCase();
+}
+
+function sortedByName(all: readonly FoundMailbox[], words: readonly string[]): readonly FoundMailbox[] {
+  return all
+    .map((found) => ({
+      found,
+      text: folded([found.mailbox.displayName, ...addressesOf(found.mailbox)].join(' ').trim()),
+    }))
+    .filter(({ text }) => words.every((word) => text.includes(word)))
+    .sort((one, other) => (one.text < other.text ? -1 : 1))
+    .map(({ found }) => found);
+}
+
+/** A login stands under the primary address of its time. One from before the mailbox was made is somebody else's. */
+async function lastLogins(context: AdminContext, page: readonly FoundMailbox[]): Promise<(LastLogin | null)[]> {
+  const addresses = page.flatMap(({ mailbox }) => addressesOf(mailbox));
+  const asked = await reachableWith(context, ['hub', 'access'], 'the logins');
+  const answers = [...(await askEachHost(context, asked, lastLoginsMethod, addresses)).values()];
+  const byAddress = new Map(addresses.map((each, index) => [each, latestLogin(answers.map((all) => all[index]))]));
+  return page.map(({ mailbox }) => {
+    const last = latestLogin(addressesOf(mailbox).map((address) => byAddress.get(address)));
+    return last !== null && last.atMs >= mailbox.createdMs ? last : null;
+  });
+}
+
+function rowOf({ group, mailbox }: FoundMailbox, login: LastLogin | null): Row {
+  const row = mailboxRow(group, mailbox);
+  const { usedBytes = null, storageBytes = UNLIMITED } = mailbox.quota ?? {};
+  return {
+    ...Object.fromEntries(shared.map((column) => [column.name, row[column.name] ?? null])),
+    TotalItemBytes: usedBytes,
+    QuotaBytes: storageBytes === UNLIMITED ? null : storageBytes,
+    LastLogonTime: isoTime(login?.atMs ?? null),
+    LastLogonAddress: login?.from ?? null,
+  };
+}

@@ -1,0 +1,46 @@
+/** What the searches of the tracking log and of the audit log share: a period, and a bound. */
+import { z } from 'zod';
+import { present } from '../base/assert.ts';
+import { Problem } from '../base/problem.ts';
+import { adminLimits } from './limits.ts';
+import { DAY_MS, parseDuration, parseTime } from './quantities.ts';
+import { lineOfText } from './schemas.ts';
+
+const DAY = /^\d{4}-\d\d-\d\d$/;
+
+/** A day alone is its beginning or its end in UTC; a duration counts back from now. */
+function timeOf(text: string, side: 'start' | 'end', nowMs: number): number | undefined {
+  if (DAY.test(text)) return parseTime(`${text}T${side === 'start' ? '00:00:00' : '23:59:59.999'}Z`);
+  const agoMs = /[a-z]$/i.test(text) ? parseDuration(text, DAY_MS) : undefined;
+  return agoMs === undefined ? parseTime(text) : nowMs - agoMs;
+}
+
+export function periodBound(description: string) {
+  const forms = "a time with its zone such as '2026-12-24 18:00+01:00', a day in UTC, or a time ago such as 2h or 7d";
+  return lineOfText(40)
+    .refine((text) => timeOf(text, 'start', 0) !== undefined, `${forms} is wanted`)
+    .describe(`${description}: ${forms}.`)
+    .optional();
+}
+
+/** Problem('ParameterInvalid') */
+export function periodOf(start: string | undefined, end: string | undefined): { startMs?: number; endMs?: number } {
+  const read = (text: string, side: 'start' | 'end') => present(timeOf(text, side, Date.now()), 'It was validated');
+  const period = {
+    ...(start !== undefined && { startMs: read(start, 'start') }),
+    ...(end !== undefined && { endMs: read(end, 'end') }),
+  };
+  if ((period.startMs ?? -Infinity) <= (period.endMs ?? Infinity)) return period;
+  throw new Problem('ParameterInvalid', 'Cannot search: the period ends before it starts. Swap the two times.');
+}
+
+export const logResultSize = z
+  .int()
+  .min(1)
+  .max(adminLimits.maxLogEntries)
+  .default(adminLimits.defaultResultSize)
+  .describe('The maximum number of entries. The newest are shown.');
+
+export function olderNotShown(limit: number): string {
+  return `Not shown: older entries, because the list is cut at ${limit}. Narrow the search, or raise -ResultSize.`;
+}

@@ -1,0 +1,57 @@
+/** What hosts ask each other about the audit log. node/audit answers. */
+import * as v from 'valibot';
+import { commandHosts } from '../../base/wire/callers.ts';
+import { type Checked, defineMethod } from '../../base/wire/method.ts';
+import { count, list, text } from '../../base/wire/schemas.ts';
+import { adminLimits } from '../limits.ts';
+
+/** Of a name, of the value of a parameter, of an error. Longer ones are cut. */
+export const AUDIT_TEXT_CHARACTERS = 1_000;
+export const AUDIT_RECORDS_AT_ONCE = 500;
+
+const word = text(AUDIT_TEXT_CHARACTERS);
+/** Up to the year 9999: a file is named by the day. */
+const time = v.pipe(count, v.maxValue(Date.UTC(9999, 0)));
+
+/** A command has one without `result` from before it runs, and one with it. */
+export const auditRecordSchema = v.object({
+  id: word,
+  atMs: time,
+  host: word,
+  caller: word,
+  source: word,
+  address: v.nullable(word),
+  command: word,
+  parameters: v.record(word, word),
+  object: v.nullable(word),
+  result: v.optional(v.picklist(['Succeeded', 'Failed'])),
+  error: v.optional(word),
+});
+export type AuditRecord = Checked<typeof auditRecordSchema>;
+
+const names = v.optional(list(word, adminLimits.searchedNames));
+const querySchema = v.object({
+  commands: names,
+  callers: names,
+  objects: names,
+  startMs: v.optional(v.number()),
+  endMs: v.optional(v.number()),
+  limit: v.pipe(count, v.maxValue(adminLimits.maxLogEntries + 1)),
+});
+export type AuditQuery = Checked<typeof querySchema>;
+
+/** By day. */
+const digests = v.record(v.string(), v.string());
+const common = { callers: commandHosts, level: 7, timeoutMs: 30_000 };
+
+export const auditMethods = {
+  /** Synced when it answers. Those that it has already are passed over. */
+  keep: defineMethod('keep-audit-records', {
+    ...common,
+    timeoutMs: 5_000,
+    question: list(auditRecordSchema, AUDIT_RECORDS_AT_ONCE),
+  }),
+  compare: defineMethod('compare-audit-logs', { ...common, question: digests, answer: digests }),
+  /** The last record of each command, newest first. */
+  search: defineMethod('search-audit-log', { ...common, question: querySchema, answer: v.array(auditRecordSchema) }),
+};

@@ -1,0 +1,26 @@
+/** DNS and ports as facts that a story sets, for the commands' tests. */
+import type { DnsLookup, InternetProbes, PortQuestion } from '../internet/internet-probes.ts';
+
+export class FakeInternet implements InternetProbes {
+  readonly ports = { smtp: 25, submission: 587, submissions: 465, imap: 143, imaps: 993, api: 80, apiTls: 443 };
+  /** By `TYPE name`, or `TYPE name at SERVER`; null: DNS does not answer. */
+  readonly records: Record<string, readonly string[] | null> = {};
+  /** By port. */
+  readonly portFaults: Record<number, string> = {};
+  spfResult = 'pass';
+
+  dnsAt(server: string | undefined): DnsLookup {
+    return async (name, type) => {
+      const found = [`${type} ${name} at ${server}`, `${type} ${name}`].find((key) => key in this.records);
+      return found === undefined ? [] : (this.records[found] ?? undefined);
+    };
+  }
+
+  async spfResults(_domain: string, addresses: readonly string[]): Promise<readonly string[]> {
+    return addresses.map(() => this.spfResult);
+  }
+
+  async portFault({ port }: PortQuestion): Promise<string | undefined> {
+    return this.portFaults[port];
+  }
+}

@@ -1,0 +1,9 @@
+/** The authorities that Node knows, and those that were installed on the machine. They are read once. */
+import { createSecureContext, getCACertificates, type SecureContext } from 'node:tls';
+
+let context: SecureContext | undefined;
+
+export function trustedAuthorities(): SecureContext {
+  context ??= createSecureContext({ ca: [...new Set([...getCACertificates(), ...getCACertificates('system')])] });
+  return context;
+}

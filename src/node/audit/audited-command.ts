@@ -1,0 +1,116 @@
+/**
+ * What the logs say of a command: who gave it and with which parameters, and never a secret. A change is recorded
+ * before it runs, because it may end its own host, and again with its result.
+ */
+import { randomUUID } from 'node:crypto';
+import type { Command } from '../../admin/command.ts';
+import { parametersOf } from '../../admin/parameters.ts';
+import { adminRequestSchema, registry } from '../../admin/registry.ts';
+import { AUDIT_TEXT_CHARACTERS, type AuditRecord } from '../../admin/security/audit-methods.ts';
+import type { Clock } from '../../base/clock.ts';
+import { isProblem, messageOf } from '../../base/problem.ts';
+import type { AuditLog } from './audit-log.ts';
+
+export type CommandOrigin = Pick<AuditRecord, 'caller' | 'source' | 'address'>;
+
+/** Beside those that are declared so. Shell commands often have a password among their words. */
+const SECRET = /credential|command$/i;
+const URL_LOGIN = /\/\/[^/\s]*@/g;
+const HIDDEN = '…';
+const MAX_PARAMETERS = 40;
+
+/** Undefined: it is no request, or names no command. */
+function readRequest(request: unknown): { command: Command; given: Record<string, unknown> } | undefined {
+  const { command: name, parameters: given = {} } = adminRequestSchema.safeParse(request).data ?? {};
+  const command = registry.commands.find((each) => each.name.toLowerCase() === name?.toLowerCase());
+  return command && { command, given };
+}
+
+/** For the log of the host. A misspelt parameter may be a password, so only known ones keep their values. */
+export function loggedParts(request: unknown): { command: string; parameters: Readonly<Record<string, unknown>> } {
+  const { command, given = {} } = readRequest(request) ?? {};
+  if (command === undefined) return { command: '', parameters: {} };
+  const entries = Object.entries(given).slice(0, MAX_PARAMETERS);
+  const open = entries.length === 0 ? [] : parametersOf(command).filter((each) => !each.isSecret && !each.isFile);
+  const shown = entries.map(([name, value]) => {
+    const isOpen = typeof value === 'boolean' || (open.some((each) => each.name === name) && !SECRET.test(name));
+    const plain = typeof value === 'string' ? value.replace(URL_LOGIN, `//${HIDDEN}@`) : value;
+    return [name.slice(0, 50), isOpen ? plain : HIDDEN];
+  });
+  return { command: command.name, parameters: Object.fromEntries(shown) };
+}
+
+export interface Auditing {
+  readonly log: Pick<AuditLog, 'record' | 'hasRoom'>;
+  readonly host: string;
+  readonly clock: Pick<Clock, 'wallMs'>;
+  readonly origin: CommandOrigin;
+  /** Its role does not allow it. Such attempts get half of a day's room, so that they cannot push changes out. */
+  readonly isDenied?: (command: Command) => boolean;
+  readonly warn: (line: string) => void;
+}
+
+/** Commands that only read, and -WhatIf, are run without a record. */
+export function auditedCommand<T>(auditing: Auditing, request: unknown, run: () => Promise<T>): Promise<T> {
+  const { command, given } = readRequest(request) ?? {};
+  if (command?.change === undefined || given?.['WhatIf'] === true) return run();
+  const { parameters } = loggedParts(request);
+  const share = auditing.isDenied?.(command) === true ? 0.5 : 1;
+  return audited(auditing, { command: command.name, parameters, objectName: command.positional[0], share }, run);
+}
+
+interface Change {
+  readonly command: string;
+  readonly parameters: Readonly<Record<string, unknown>>;
+  /** The parameter that names what is changed. */
+  readonly objectName?: string | undefined;
+  readonly share?: number;
+}
+
+export async function audited<T>(auditing: Auditing, change: Change, run: () => Promise<T>): Promise<T> {
+  const { log, warn } = auditing;
+  if (!log.hasRoom(change.share ?? 1)) {
+    warn("Warning: today's audit log is full, so this command is recorded in the log of the host only");
+    return await run();
+  }
+  const begun = recordOf(auditing, change);
+  await log.record(begun);
+  const end = async (outcome: Pick<AuditRecord, 'result' | 'error'>): Promise<void> => {
+    if (!(await log.record({ ...begun, ...outcome })))
+      warn('Warning: no host has written this command to its audit log yet. Check their disks');
+  };
+  try {
+    const answer = await run();
+    await end({ result: 'Succeeded' });
+    return answer;
+  } catch (error) {
+    // A message may quote what was given.
+    const hasSecret = Object.values(begun.parameters).some((value) => value.includes(HIDDEN));
+    await end({ result: 'Failed', error: cut(hasSecret ? codeOf(error) : messageOf(error)) });
+    throw error;
+  }
+}
+
+function codeOf(error: unknown): string {
+  return isProblem(error) ? error.code : 'Internal';
+}
+
+function recordOf({ host, clock, origin }: Auditing, { command, objectName = '', ...change }: Change): AuditRecord {
+  const texts = Object.entries(change.parameters).map(([name, value]) => [name, cut([value].flat().join(','))]);
+  const parameters: Record<string, string> = Object.fromEntries(texts);
+  return {
+    id: randomUUID(),
+    atMs: Math.floor(clock.wallMs()),
+    host,
+    caller: cut(origin.caller),
+    source: cut(origin.source),
+    address: origin.address && cut(origin.address),
+    command,
+    parameters,
+    object: parameters[objectName] ?? null,
+  };
+}
+
+function cut(text: string): string {
+  return text.length <= AUDIT_TEXT_CHARACTERS ? text : `${text.slice(0, AUDIT_TEXT_CHARACTERS - 3)}...`;
+}

@@ -1,0 +1,44 @@
+/** Who gives a command, with which role, and from where. */
+import { type Permission, permissions } from '../../admin/command.ts';
+import type { ApiCaller } from '../../web/server/sessions.ts';
+import type { CommandOrigin } from '../audit/audited-command.ts';
+
+/** The way by which a command has reached the service. */
+export interface CommandWay {
+  /** As its certificate says: an administrator, or the host whose HTTP interface has taken it. */
+  readonly from: string;
+  readonly source: 'Shell' | 'Join';
+  readonly address?: string | undefined;
+  /** The login name on the machine of a shell. Its word is taken for it: all shells share one certificate. */
+  readonly user?: string | undefined;
+}
+
+interface CalledCommand {
+  readonly request: unknown;
+  readonly caller: ApiCaller;
+  readonly origin: CommandOrigin;
+}
+
+/**
+ * The HTTP interface says beside the command who gives it; it has checked his token or his session. Whoever shows the
+ * certificate for administrators may give every command.
+ */
+export function callerIn(body: unknown, way: CommandWay): CalledCommand {
+  if (typeof body !== 'object' || body === null || !('caller' in body)) {
+    const origin = { caller: way.user ?? way.from, source: way.source, address: way.address ?? null };
+    return { request: body, caller: { name: null, permission: 'Server Administrator' }, origin };
+  }
+  const { caller, ...request } = body;
+  const { name, permission, session, address, isBrowser } = (caller ?? {}) as Record<keyof ApiCaller, unknown>;
+  const held: Permission = permissions.find((each) => each === permission) ?? 'View-Only Administrator';
+  const named = typeof name === 'string' ? name : null;
+  return {
+    request,
+    caller: { name: named, permission: held, ...(typeof session === 'string' && { session }) },
+    origin: {
+      caller: named ?? '(token)',
+      source: isBrowser === true ? 'Console' : 'HTTP',
+      address: typeof address === 'string' ? address : null,
+    },
+  };
+}

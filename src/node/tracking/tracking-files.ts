@@ -1,0 +1,74 @@
+/**
+ * The tracking log of a host: files of JSON lines in one folder, an event a line. Each process writes files of its
+ * own, so nothing is locked, and an administrator can use grep. A file is named by the time of its first event and by
+ * its writer, and has the events of one day (UTC) at most.
+ */
+import { readdir, rm, stat } from 'node:fs/promises';
+import { join } from 'node:path';
+import type { LoggedEvent } from '../../admin/mailflow/tracking-methods.ts';
+import { isMissing } from '../../base/problem.ts';
+
+export const DAY_MS = 24 * 60 * 60_000;
+
+export const trackingLimits = {
+  /** A file is searched in one piece, and deleted in one. */
+  fileBytes: 8 * 1024 * 1024,
+  /** Events wait so long for others to be written with; a process that is killed loses them. */
+  flushMs: 100,
+  /** Beyond this much that waits for the disk, events are dropped and counted. */
+  waitingBytes: 4 * 1024 * 1024,
+  /** More are split over several events. */
+  recipientsOfEvent: 100,
+  /** Of one host's answer to a search. */
+  answerBytes: 16 * 1024 * 1024,
+  pruneIntervalMs: 60_000,
+};
+
+const NAME = /^(\d{4}-\d\d-\d\d)T(\d\d)(\d\d)(\d\d\.\d{3})Z-([\d-]+)\.jsonl$/;
+
+export interface TrackingFile {
+  readonly name: string;
+  /** Its events lie between these times. */
+  readonly firstMs: number;
+  readonly lastMs: number;
+}
+
+export function fileName(firstMs: number, writer: string): string {
+  return `${new Date(firstMs).toISOString().replaceAll(':', '')}-${writer}.jsonl`;
+}
+
+export function endOfDay(timeMs: number): number {
+  return (Math.floor(timeMs / DAY_MS) + 1) * DAY_MS;
+}
+
+/** The search relies on this order: the time first, the id second, the recipients last. */
+export function printEvent({ atMs, id, kind, recipients, ...others }: LoggedEvent): string {
+  return `${JSON.stringify({ atMs, id, kind, ...others, recipients })}\n`;
+}
+
+/** Newest first. */
+export async function trackingFiles(folder: string): Promise<readonly TrackingFile[]> {
+  const names = await readdir(folder).catch((error: unknown) => (isMissing(error) ? [] : Promise.reject(error)));
+  const successors = new Map<string, number>();
+  return names
+    .sort()
+    .reverse()
+    .flatMap((name) => {
+      const [, day, hours, minutes, seconds, writer] = NAME.exec(name) ?? [];
+      if (writer === undefined) return [];
+      const firstMs = Date.parse(`${day}T${hours}:${minutes}:${seconds}Z`);
+      const lastMs = Math.min(endOfDay(firstMs), successors.get(writer) ?? Number.POSITIVE_INFINITY);
+      successors.set(writer, firstMs);
+      return [{ name, firstMs, lastMs }];
+    });
+}
+
+/** Deletes files that end before `oldestMs`, and the oldest ones beyond `maxBytes`. */
+export async function pruneTracking(folder: string, oldestMs: number, maxBytes: number): Promise<void> {
+  let keptBytes = 0;
+  for (const { name, lastMs } of (await trackingFiles(folder)).toSorted((one, other) => other.lastMs - one.lastMs)) {
+    const path = join(folder, name);
+    keptBytes += (await stat(path)).size;
+    if (lastMs < oldestMs || keptBytes > maxBytes) await rm(path, { force: true });
+  }
+}

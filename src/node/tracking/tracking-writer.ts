@@ -1,0 +1,132 @@
+/**
+ * Appends the events of one process to the tracking log of its host, in batches, on libuv's pool and without a sync.
+ * A disk that is full or hangs costs events and never mail; the host's log says how many.
+ */
+import { appendFile, mkdir } from 'node:fs/promises';
+import { join } from 'node:path';
+import type { Cancel, Clock } from '../../base/clock.ts';
+import type { Logger } from '../../base/logger.ts';
+import { messageOf } from '../../base/problem.ts';
+import type { Track, TrackingEvent } from '../../mail/transit/tracking.ts';
+import type { TransportSettings } from '../../settings/transport-settings.ts';
+import { endOfDay, fileName, printEvent, trackingLimits } from './tracking-files.ts';
+
+export interface TrackingWriterOptions {
+  readonly folder: string;
+  readonly settings: () => Pick<TransportSettings, 'maxTrackingMs' | 'tracksSubjects'>;
+  readonly clock: Clock;
+  readonly logger: Logger;
+}
+
+interface OpenFile {
+  readonly name: string;
+  readonly firstMs: number;
+  sizeBytes: number;
+  waiting: string[];
+}
+
+export class TrackingWriter {
+  readonly #options: TrackingWriterOptions;
+  readonly #unwritten = new Set<OpenFile>();
+  #file: OpenFile | undefined;
+  #lastMs = 0;
+  #setBacks = 0;
+  #waitingBytes = 0;
+  #lostEvents = 0;
+  #cancel: Cancel | undefined;
+  #writing: Promise<void> | undefined;
+
+  constructor(options: TrackingWriterOptions) {
+    this.#options = options;
+  }
+
+  readonly track: Track = (event) => {
+    try {
+      this.#track(event);
+    } catch (error) {
+      this.#lose(1, messageOf(error));
+    }
+  };
+
+  #track(event: TrackingEvent): void {
+    const { settings, clock } = this.#options;
+    const { maxTrackingMs, tracksSubjects } = settings();
+    if (maxTrackingMs === 0) return;
+    const atMs = Math.floor(clock.wallMs());
+    const subject = tracksSubjects ? event.subject : undefined;
+    const { recipientsOfEvent: most } = trackingLimits;
+    for (let first = 0; first < event.recipients.length; first += most)
+      this.#add(atMs, printEvent({ ...event, atMs, subject, recipients: event.recipients.slice(first, first + most) }));
+  }
+
+  /** Resolves when all that was tracked so far is written, or lost. */
+  async flush(): Promise<void> {
+    this.#cancel?.();
+    this.#cancel = undefined;
+    while (this.#writing !== undefined) await this.#writing;
+    this.#writing = this.#write().finally(() => {
+      this.#writing = undefined;
+      if (this.#unwritten.size > 0) this.#flushLater();
+    });
+    await this.#writing;
+  }
+
+  #add(atMs: number, line: string): void {
+    if (this.#waitingBytes > trackingLimits.waitingBytes) return this.#lose(1, 'the disk does not keep up');
+    const file = this.#fileFor(atMs);
+    file.waiting.push(line);
+    file.sizeBytes += line.length;
+    this.#waitingBytes += line.length;
+    this.#unwritten.add(file);
+    if (this.#writing === undefined) this.#flushLater();
+  }
+
+  #flushLater(): void {
+    this.#cancel ??= this.#options.clock.after(trackingLimits.flushMs, () => void this.flush());
+  }
+
+  /** Within a file the time never falls: after a clock was set back, it goes on as another writer. */
+  #fileFor(atMs: number): OpenFile {
+    const file = this.#file;
+    const isInOrder = atMs >= this.#lastMs;
+    this.#lastMs = atMs;
+    if (!isInOrder) this.#setBacks += 1;
+    if (file && isInOrder && file.sizeBytes < trackingLimits.fileBytes && atMs < endOfDay(file.firstMs)) return file;
+    this.#file = { name: fileName(atMs, `${process.pid}-${this.#setBacks}`), firstMs: atMs, sizeBytes: 0, waiting: [] };
+    return this.#file;
+  }
+
+  async #write(): Promise<void> {
+    for (const file of [...this.#unwritten]) {
+      this.#unwritten.delete(file);
+      const lines = file.waiting.splice(0);
+      const text = lines.join('');
+      try {
+        await this.#append(file.name, text, file.sizeBytes === text.length);
+        this.#tellLoss();
+      } catch (error) {
+        // A part of a line may have been written, and would spoil the next one.
+        this.#file = undefined;
+        this.#lose(lines.length, messageOf(error));
+      }
+      this.#waitingBytes -= text.length;
+    }
+  }
+
+  async #append(name: string, text: string, isNew: boolean): Promise<void> {
+    const { folder } = this.#options;
+    if (isNew) await mkdir(folder, { recursive: true, mode: 0o700 });
+    await appendFile(join(folder, name), text, { mode: 0o600 });
+  }
+
+  #lose(events: number, reason: string): void {
+    if (this.#lostEvents === 0) this.#options.logger.warn({ reason }, 'the tracking log cannot be written');
+    this.#lostEvents += events;
+  }
+
+  #tellLoss(): void {
+    if (this.#lostEvents === 0) return;
+    this.#options.logger.warn({ lostEvents: this.#lostEvents }, 'events are missing in the tracking log');
+    this.#lostEvents = 0;
+  }
+}

@@ -1,0 +1,75 @@
+/** How the internet sees the cluster (Set-InternetConfig). It stands in the register. */
+import { neededLevel } from '../base/format-levels.ts';
+import { defaultsOf, type Settings, type ValuesOf } from './setting.ts';
+
+const level = neededLevel.internet;
+
+export const internetSettings = {
+  fqdn: {
+    name: 'Fqdn',
+    kind: 'hostName',
+    level,
+    byDefault: '',
+    description: 'The public name of the mail server, such as mail.example.org, for MX records and mail clients.',
+  },
+  publicAddresses: {
+    name: 'PublicAddresses',
+    kind: 'hosts',
+    level,
+    byDefault: [],
+    description:
+      'Behind NAT or a load balancer: the addresses of the public name. Default: the floating addresses, or else those of the front ends.',
+  },
+  sendingAddresses: {
+    name: 'SendingAddresses',
+    kind: 'hosts',
+    level,
+    byDefault: [],
+    description: "Behind NAT: the addresses from which other servers get your mail. Default: the hubs' own.",
+  },
+  proxyAddresses: {
+    name: 'ProxyAddresses',
+    kind: 'addresses',
+    level,
+    byDefault: [],
+    description: 'Addresses and networks of load balancers. Each connection from these must begin with a PROXY header.',
+  },
+  mtaStsMode: {
+    name: 'MtaStsMode',
+    kind: 'word',
+    words: ['Enforce', 'Testing', 'None'],
+    level,
+    byDefault: 'Enforce',
+    description: 'The mode of the MTA-STS policy. Enforce: senders deliver only to the public name, over verified TLS.',
+  },
+  dnsServers: {
+    name: 'DnsServers',
+    kind: 'servers',
+    level,
+    byDefault: [],
+    description: "For split DNS: resolvers with the internet's view, which Test-Domain asks. Default: the machine's.",
+  },
+  checksDomains: {
+    name: 'CheckDomains',
+    kind: 'truth',
+    level,
+    byDefault: true,
+    description: 'Whether Test-Domain runs by itself every hour, and its failures raise an alert.',
+  },
+} as const satisfies Settings;
+
+/** While certificates are obtained by ACME. The key of the account is among the organisation's settings. */
+export interface AcmeSettings {
+  /** The URL of the authority's directory. */
+  readonly directory: string;
+  /** A mail address; '': none. */
+  readonly contact: string;
+  /** Of the account's key (RFC 7638). It is public, and all that a host needs to answer a challenge. */
+  readonly thumbprint: string;
+}
+
+export interface InternetSettings extends ValuesOf<typeof internetSettings> {
+  readonly acme?: AcmeSettings | null;
+}
+
+export const defaultInternetSettings: InternetSettings = defaultsOf(internetSettings);

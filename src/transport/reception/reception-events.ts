@@ -1,0 +1,60 @@
+/** The hub's events for message tracking: what a client was answered, with all that only the hub knows. */
+import { decodedWords } from '../../mail/message/encoded-word.ts';
+import { FieldNames } from '../../mail/message/field-names.ts';
+import { findField, findFields, headerText } from '../../mail/message/header.ts';
+import { type RecipientOutcome, type Track, type TrackedMessage, trackOutcomes } from '../../mail/transit/tracking.ts';
+import type { Reply } from '../replies.ts';
+
+const TRACKED_FIELDS = new FieldNames(['subject', 'message-id']);
+/** A longer header is searched no further. */
+const HEADER_BYTES = 64 * 1024;
+const FIELD_BYTES = 1_000;
+const AUTHENTICATION_RESULT = /(?:^|; ?)((?:spf|dkim|dmarc)=[a-z]+)/g;
+
+export interface Reception extends TrackedMessage {
+  readonly client: string;
+  readonly login: string | undefined;
+  /** Absent: it was refused before its content was complete. */
+  readonly bytes?: Buffer | undefined;
+  readonly sizeBytes?: number | undefined;
+  /** The value of Authentication-Results. */
+  readonly results?: string | undefined;
+  /** What the spam filter said or did. */
+  readonly spam?: string | undefined;
+  /** The client hears a success, and nobody gets the message. */
+  readonly isDiscarded?: boolean;
+}
+
+/** `replies`: one for each of `recipients`. Undefined: the connection was closed without a reply. */
+export function trackReception(
+  track: Track,
+  reception: Reception,
+  recipients: readonly string[],
+  replies: readonly Reply[] | undefined,
+): void {
+  const { client, login, bytes, sizeBytes, isDiscarded = false } = reception;
+  const outcomes = recipients.map((recipient, index) => ({ recipient, ...outcomeOf(replies?.[index], isDiscarded) }));
+  const header = bytes === undefined ? {} : headerOf(bytes.subarray(0, HEADER_BYTES));
+  trackOutcomes(track, reception, outcomes, { ...header, client, login, sizeBytes, verdict: verdictOf(reception) });
+}
+
+function outcomeOf(reply: Reply | undefined, isDiscarded: boolean): Omit<RecipientOutcome, 'recipient'> {
+  if (reply === undefined) return { kind: 'DEFER', detail: 'closed without a reply: the client sends it again' };
+  const detail = `${reply.code} ${reply.text}`;
+  if (reply.code !== 250) return { kind: reply.code < 500 ? 'DEFER' : 'REJECT', detail };
+  return isDiscarded ? { kind: 'REJECT', detail: `discarded after ${detail}` } : { kind: 'RECEIVE', detail };
+}
+
+function headerOf(bytes: Buffer): { subject: string | undefined; messageId: string | undefined } {
+  const fields = findFields(bytes, TRACKED_FIELDS);
+  const textOf = (name: string): string | undefined => {
+    const field = findField(fields, name);
+    return field && decodedWords(headerText(bytes, field, FIELD_BYTES), () => undefined);
+  };
+  return { subject: textOf('subject')?.normalize(), messageId: textOf('message-id') };
+}
+
+function verdictOf({ spam, results = '' }: Reception): string | undefined {
+  const found = new Set(Array.from(results.matchAll(AUTHENTICATION_RESULT), ([, result]) => result));
+  return [...(spam === undefined ? [] : [`spam: ${spam}`]), ...found].join('; ') || undefined;
+}

@@ -1,0 +1,106 @@
+/**
+ * What everybody may ask without a login, by any name that leads here: certificate authorities, other mail servers,
+ * mail clients and load balancers. Every front end answers from its own files, also while no copy serves.
+ */
+import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
+import { asciiDomain } from '../../../admin/internet/internet-facts.ts';
+import {
+  domainOfWebName,
+  mtaStsPolicy,
+  type PublicPorts,
+  publicPorts,
+} from '../../../admin/internet/public-services.ts';
+import { mailAddress } from '../../../admin/schemas.ts';
+import type { InternetSettings } from '../../../settings/internet-settings.ts';
+import { appleProfile, autoconfig, autodiscover, autodiscoverError, type ClientSettings } from './client-settings.ts';
+
+export interface PublicSite {
+  readonly settings: () => InternetSettings;
+  readonly acceptedDomains: () => readonly string[];
+  readonly ports: PublicPorts;
+  /** Whether mail and logins that come to this host are served. Never rejects. */
+  readonly isServing: () => Promise<boolean>;
+}
+
+const XML = 'application/xml; charset=utf-8';
+const TEXT = 'text/plain; charset=utf-8';
+/** RFC 8555 8.3. Nothing else is echoed. */
+const TOKEN = /^[\w-]{20,100}$/;
+const REQUEST_BYTES = 8 * 1024;
+
+export function isPublic(request: FastifyRequest): boolean {
+  return 'isPublic' in request.routeOptions.config;
+}
+
+export function addPublicRoutes(parent: FastifyInstance, site: PublicSite): void {
+  const options = { config: { isPublic: true }, bodyLimit: REQUEST_BYTES };
+  // In a scope of its own: the other routes must read nothing but JSON.
+  void parent.register(async (app) => {
+    app.removeAllContentTypeParsers();
+    app.addContentTypeParser('*', { parseAs: 'string' }, (_request, body, done) => done(null, body));
+    app.get('/health/serving', options, async (_request, reply) =>
+      (await site.isServing()) ? { status: 'ok' } : reply.status(503).send({ status: 'unavailable' }),
+    );
+    app.get<{ Params: { token: string } }>('/.well-known/acme-challenge/:token', options, ({ params }, reply) => {
+      const { acme } = site.settings();
+      send(reply, TEXT, acme && TOKEN.test(params.token) ? `${params.token}.${acme.thumbprint}` : undefined);
+    });
+    app.get('/.well-known/mta-sts.txt', options, ({ hostname }, reply) => {
+      const isOurs = site.settings().fqdn !== '' && acceptedDomainOf(site, hostname) !== undefined;
+      send(reply, TEXT, isOurs ? mtaStsPolicy(site.settings()) : undefined);
+    });
+    const offer = (path: string, type: string, print: (settings: ClientSettings) => string): void =>
+      void app.get<{ Querystring: { emailaddress?: unknown } }>(path, options, ({ query, hostname }, reply) => {
+        const settings = clientSettingsFor(site, query.emailaddress, hostname);
+        send(reply, type, settings && print(settings));
+      });
+    offer('/.well-known/autoconfig/mail/config-v1.1.xml', XML, autoconfig);
+    offer('/mail/config-v1.1.xml', XML, autoconfig);
+    offer('/mail.mobileconfig', 'application/x-apple-aspen-config', appleProfile);
+    // Outlook spells the path in several ways. It takes a 401 for its other questions as a wish for a password.
+    for (const folder of ['autodiscover', 'Autodiscover', 'AutoDiscover'])
+      app.all(`/${folder}/*`, options, (request, reply) => send(reply, XML, discovered(site, request)));
+  });
+}
+
+function send(reply: FastifyReply, type: string, text: string | undefined): void {
+  if (text !== undefined) void reply.type(type).send(text);
+  else void reply.status(404).type(TEXT).send('Not found: this server has no such domain, or the service is off.\n');
+}
+
+/** In ASCII; undefined unless `name` is one of the web names of an accepted domain. */
+export function acceptedDomainOf(site: PublicSite, name: string): string | undefined {
+  const domain = domainOfWebName(name);
+  return domain === undefined ? undefined : accepted(site, domain);
+}
+
+function accepted(site: PublicSite, domain: string): string | undefined {
+  const wanted = asciiDomain(domain);
+  return site.acceptedDomains().some((each) => asciiDomain(each) === wanted) ? wanted : undefined;
+}
+
+/** Without an address: for the domain that was asked, or else for the first one. */
+function clientSettingsFor(site: PublicSite, given: unknown, hostname: string): ClientSettings | undefined {
+  const settings = site.settings();
+  // A plus in a query is a blank, and few clients escape it.
+  const address = mailAddress.safeParse(typeof given === 'string' ? given.replaceAll(' ', '+') : given).data;
+  if (settings.fqdn === '' || (given !== undefined && address === undefined)) return undefined;
+  const asked = acceptedDomainOf(site, hostname) ?? accepted(site, hostname) ?? site.acceptedDomains()[0] ?? '';
+  const domain = accepted(site, address?.split('@')[1] ?? asked);
+  if (domain === undefined) return undefined;
+  return { fqdn: settings.fqdn, ports: publicPorts(settings, site.ports), domain, address };
+}
+
+const entities: Readonly<Record<string, string>> = { amp: '&', apos: "'" };
+
+/** Two elements of the request count, so it is not parsed as XML: no entity of its own is expanded. */
+function discovered(site: PublicSite, { url, body, hostname }: FastifyRequest): string | undefined {
+  if (!/\/autodiscover\.xml(\?|$)/i.test(url) || site.settings().fqdn === '') return undefined;
+  const text = typeof body === 'string' ? body : '';
+  const [, address] = /EMailAddress>([^<]+)</i.exec(text) ?? [];
+  if (address === undefined) return autodiscoverError(600);
+  if (/mobilesync/i.test(/AcceptableResponseSchema>([^<]*)/i.exec(text)?.[1] ?? '')) return autodiscoverError(601);
+  const plain = address.trim().replace(/&(amp|apos);/g, (_, name: string) => entities[name] ?? '');
+  const settings = clientSettingsFor(site, plain, hostname);
+  return settings === undefined ? autodiscoverError(500) : autodiscover(settings);
+}
