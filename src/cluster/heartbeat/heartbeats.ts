@@ -51,6 +51,7 @@ export class Heartbeats {
   readonly #settings = new Map<string, HeartbeatSettings>();
   readonly #changing = new Map<string, { readonly wanted: HeartbeatSettings; readonly cancel: Cancel }>();
   #refused = 0;
+  #isStarted = false;
   #isStopped = false;
 
   constructor(options: HeartbeatsOptions) {
@@ -61,6 +62,7 @@ export class Heartbeats {
   }
 
   start(): void {
+    this.#isStarted = true;
     this.#startTicking();
   }
 
@@ -71,7 +73,7 @@ export class Heartbeats {
       const known = before.find(({ network, peer }) => network.name === way.network.name && peer === way.peer);
       return known === undefined ? way : { ...way, link: known.link };
     });
-    if (this.#settings.size === 0) return;
+    if (!this.#isStarted) return;
     for (const network of new Set(this.#ways.map((way) => way.network))) this.#changeSettings(network);
     this.#startTicking();
   }
