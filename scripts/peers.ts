@@ -51,7 +51,6 @@ const peers: readonly Peer[] = [
   { command: 'pebble', debianPackages: ['pebble'] },
   { command: 'nsd', debianPackages: ['nsd'] },
   { command: 'haproxy', debianPackages: ['haproxy'] },
-  { command: 'spfquery.pyspf', debianPackages: ['spf-tools-python'] },
   { command: 'zsh', debianPackages: ['zsh'] },
   { command: 'fish', debianPackages: ['fish'] },
   { command: 'gcc', debianPackages: ['gcc', 'libc6-dev'] },

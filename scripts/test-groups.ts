@@ -82,7 +82,7 @@ export const testGroups: readonly TestGroup[] = [
     nodeOptions: ['--test-concurrency=1'],
     testLimitMs: 10 * minuteMs,
     limitMs: 40 * minuteMs,
-    needsPrograms: false,
+    needsPrograms: true,
     isOnRequest: true,
   },
   {

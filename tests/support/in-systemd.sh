@@ -1,17 +1,19 @@
 #!/bin/sh
 # A machine with systemd as its first process, without touching this one: namespaces of its own, whose root is a copy of this one in
-# memory, with loopback as its only network. It is gone when the process that was started is killed.
-#   in-systemd.sh FOLDER       FOLDER is seen inside as /shared; nsenter leads in
-#   in-systemd.sh --clean      afterwards: takes its empty control groups away
+# memory. It is gone when the process that was started is killed.
+#   in-systemd.sh NAME FOLDER [NETWORK]   FOLDER is seen inside as /shared; nsenter leads in. NETWORK is a namespace of
+#                                         `ip netns`; without one, loopback is its only network
+#   in-systemd.sh NAME --clean            afterwards: takes its empty control groups away
 set -eu
 if [ "${IN_SYSTEMD:-}" != yes ]; then
   # systemd wants a tree of control groups that is its own.
-  groups=$(findmnt --types cgroup2 --noheadings --output TARGET --first-only)/holdfast-test
-  if [ "$1" = --clean ]; then exec find "$groups" -depth -type d -exec rmdir {} ';'; fi
+  groups=$(findmnt --types cgroup2 --noheadings --output TARGET --first-only)/holdfast-test-$1
+  if [ "$2" = --clean ]; then exec find "$groups" -depth -type d -exec rmdir {} ';'; fi
   mkdir -p "$groups"
   echo $$ >"$groups/cgroup.procs"
   export IN_SYSTEMD=yes
-  exec unshare --mount --propagation private --uts --ipc --net --cgroup --pid --fork --kill-child "$0" "$@"
+  if [ -n "${3:-}" ]; then network="nsenter --net=/run/netns/$3"; else network='unshare --net'; fi
+  exec $network unshare --mount --propagation private --uts --ipc --cgroup --pid --fork --kill-child "$0" "$@"
 fi
 top=/mnt
 mount -t tmpfs tmpfs "$top"
@@ -19,7 +21,10 @@ mkdir "$top/upper" "$top/work" "$top/root"
 mount -t overlay overlay -o "lowerdir=/,upperdir=$top/upper,workdir=$top/work" "$top/root"
 cd "$top/root"
 mkdir shared old
-mount --bind "$1" shared
+mount --bind "$2" shared
+rm -f etc/hostname etc/resolv.conf
+echo "$1" >etc/hostname
+echo 127.0.0.1 localhost >etc/hosts
 mount -t proc proc proc
 mount -t sysfs -o ro sysfs sys
 mount -t cgroup2 cgroup2 sys/fs/cgroup

@@ -126,14 +126,14 @@ export function zoneFile(domain: string, records: readonly DnsRecord[]): readonl
 
 export const recordColumns: readonly Column[] = [
   { name: 'Domain', type: 'text', description: 'The accepted domain, as DNS spells it.' },
-  { name: 'Purpose', type: 'text', description: 'What the record is for.' },
+  { name: 'Purpose', type: 'text', description: 'What the record or port is for.' },
   { name: 'Name', type: 'text', description: 'The name of the record.' },
   { name: 'Type', type: 'text', description: 'A, AAAA, CNAME, MX, TXT, SRV or PTR.' },
   { name: 'Value', type: 'text', description: 'What it should say.' },
   { name: 'Required', type: 'boolean', description: 'Whether mail depends on it.' },
 ];
 
-export function recordRow(domain: string, each: Omit<DnsRecord, 'type'> & { readonly type: string }): Row {
+export function recordRow(domain: string, each: { readonly [K in keyof DnsRecord]: string | boolean }): Row {
   const { purpose, name, type, value, isRequired } = each;
   return { Domain: domain, Purpose: purpose, Name: name, Type: type, Value: value, Required: isRequired };
 }

@@ -6,8 +6,10 @@ import type { InternetFacts } from './internet-facts.ts';
 import type { DnsLookup, PortQuestion } from './internet-probes.ts';
 import { checkRecord, type DnsView, type Finding } from './record-checks.ts';
 
-export interface DomainResult extends Omit<DnsRecord, 'type'> {
+export interface DomainResult extends Omit<DnsRecord, 'type' | 'purpose'> {
   readonly domain: string;
+  /** Of a port: its service. */
+  readonly purpose: string;
   readonly type: DnsRecord['type'] | 'Port';
   readonly result: 'Passed' | 'Warning' | 'Unknown' | '*FAILED*';
   readonly error?: string;
@@ -92,13 +94,7 @@ class DomainTest {
 
   async #port({ label, isRequired, name, ...question }: WantedPort): Promise<Omit<DomainResult, 'domain'>> {
     const { address, port } = question;
-    const wanted = {
-      purpose: 'Server',
-      name,
-      type: 'Port',
-      value: `${label} at ${address}:${port}`,
-      isRequired,
-    } as const;
+    const wanted = { purpose: label, name, type: 'Port', value: `${address} port ${port}`, isRequired } as const;
     const fault = await this.#portFault(question);
     if (fault === undefined) return { ...wanted, result: 'Passed' };
     const isCertificate = fault.includes('certificate');
@@ -106,7 +102,8 @@ class DomainTest {
     const isBehindNat = !isCertificate && !this.#facts.ownAddresses.includes(address);
     const ofPort = isBehindNat ? 'NAT may hide the port from inside: test it from outside' : 'Open the port';
     const next = isCertificate ? 'Run Enable-AcmeCertificate, or install a certificate for this name' : ofPort;
-    return { ...wanted, result: isRequired && !isBehindNat ? '*FAILED*' : 'Warning', error: `${fault}. ${next}` };
+    const error = `${wanted.value}: ${fault}. ${next}`;
+    return { ...wanted, result: isRequired && !isBehindNat ? '*FAILED*' : 'Warning', error };
   }
 }
 

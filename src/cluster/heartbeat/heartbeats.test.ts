@@ -206,6 +206,18 @@ test('heartbeats: this process stood still for longer than the tolerance: no net
   );
 });
 
+test('heartbeats: a host that began alone gets a second one: both hear each other', async () => {
+  const world = new World();
+  world.networks = networks.map((each) => ({ ...each, addresses: { a: addresses.a } }));
+  const a = world.host('a');
+  await world.clock.advance(2_000);
+  world.networks = networks;
+  const b = world.host('b');
+  a.hostsChanged();
+  await world.clock.advance(2_000);
+  for (const host of [a, b]) assert.deepEqual(states(host), { Private: 'up', Mixed: 'up' });
+});
+
 test('heartbeats: a third host comes, and goes: heard on every network, then no longer spoken to; the others stay up', async () => {
   const world = new World();
   const [a, b] = [world.host('a'), world.host('b')];

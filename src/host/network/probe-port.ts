@@ -49,7 +49,8 @@ export function portFault(port: Omit<MailPort, 'name'>, timeoutMs: number): Prom
       resolve(fault);
     };
     const timeout = setTimeout(() => finish(`no greeting within ${timeoutMs} ms`), timeoutMs);
-    socket.on('error', (error) => finish(messageOf(error)));
+    // Node's advice about its own flags is of no use to an administrator.
+    socket.on('error', (error) => finish(messageOf(error).replace(/; if the root CA.*/, '')));
     socket.once('close', () => finish('it closes the connection without a greeting'));
     socket.on('data', (bytes) => {
       heard += bytes.toString('latin1');

@@ -23,7 +23,9 @@ export async function acmeRequest(url: string, body?: string): Promise<AcmeAnswe
     return await exchange(url, body, signal);
   } catch (cause) {
     const first = cause instanceof AggregateError ? cause.errors[0] : cause;
-    const state = signal.aborted ? `no answer within ${TIMEOUT_MS / 1_000} s` : messageOf(first);
+    const state = signal.aborted
+      ? `no answer within ${TIMEOUT_MS / 1_000} s`
+      : messageOf(first).replace(/; if the root CA.*/, '');
     throw new Problem('AcmeUnreachable', `${url} cannot be reached (${state})`, { temporary: true, cause });
   }
 }
