@@ -38,14 +38,14 @@ const TRUTH = /^\$?(true|false)$/i;
 const formats: readonly Format[] = ['Table', 'List', 'Json'];
 
 const shellParameters: readonly ParameterInfo[] = [
-  shellParameter('Format', 'choice', 'How the result is printed.', formats),
-  shellParameter('Data', 'text', "The demo's folder or a host's data folder; it leads to the cluster."),
+  shellParameter('Format', 'choice', 'The output format.', formats),
+  shellParameter('Data', 'text', "Locates the cluster: the demo's folder or a host's data folder."),
   shellParameter('Help', 'switch', 'Prints the help text.'),
 ];
 
 const changeParameters: readonly ParameterInfo[] = [
-  shellParameter('Confirm', 'switch', 'Asks before anything is changed; -Confirm:false does not ask.'),
-  shellParameter('WhatIf', 'switch', 'Says what would be done and does nothing.'),
+  shellParameter('Confirm', 'switch', 'Prompts for confirmation before any change; -Confirm:false skips it.'),
+  shellParameter('WhatIf', 'switch', 'Dry run: shows what would be done.'),
 ];
 
 function shellParameter(

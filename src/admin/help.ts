@@ -35,9 +35,7 @@ export function describeParameters(command: Command): readonly string[] {
 export function helpText(command: Command): string {
   const examples = command.examples.flatMap((example) => [`  ${example.line}`, ...wrap(example.what, '      ')]);
   const columns = command.columns.map((column) => `${column.name} (${column.type}): ${column.description}`);
-  const alias = Object.entries(command.aliases).map(
-    ([name, parameter]) => `-${name} is another name of -${parameter}.`,
-  );
+  const alias = Object.entries(command.aliases).map(([name, parameter]) => `-${name} is an alias of -${parameter}.`);
   return [
     command.name,
     ...wrap(command.synopsis, '  '),
@@ -68,7 +66,7 @@ export function overview(commands: readonly Command[], programUsage: readonly st
       commands.map((command) => `  ${command.name.padEnd(longest)}  ${command.synopsis}`),
     ),
     '',
-    'Get-Help NAME explains a command. Names and parameters may be written in any case.',
+    'Get-Help NAME explains a command. Names and parameters are case-insensitive.',
     '',
   ].join('\n');
 }

@@ -44,7 +44,7 @@ export interface ParametersSchema {
 /** What a shell does with the formats of a value, and a form does otherwise. */
 const shellNotes: Readonly<Record<string, string>> = {
   [SECRET_FORMAT]:
-    'Without a value behind it, it is asked for, or read from standard input; one that is typed here may be seen by other users of this machine.',
+    'Without a value, it is prompted for or read from standard input; a value typed here may be seen by other users of this machine.',
   [FILE_FORMAT]: 'In the shell: the path of the file. Over HTTP: its text.',
 };
 

@@ -108,7 +108,7 @@ test('registry: every row that a command returns has exactly its columns', async
   ];
   const noticed = { longestSendMs: 0, longestReadMs: 0, sent: 1, lost: 0, doubled: 0 };
   const event = { event: 'Move', from: 'mbx01-node1', to: 'mbx01-node2', ...noticed } as const;
-  cluster.failoverTests = [{ server: 'mbx01', atMs: 0, events: [event], failure: 'no way back' }];
+  cluster.failoverTests = [{ server: 'mbx01', atMs: 0, events: [event], failure: 'irreversible' }];
   cluster.joining = { '0123456789': { madeMs: 0, expiresMs: Date.UTC(2999), authority: '' } };
   for (const command of registry.commands.filter((each) => each.change === undefined)) {
     const parameters = command.parameters.safeParse({}).success ? {} : { Identity: 'a@example.test' };

@@ -48,23 +48,23 @@ export function flag(description: string): z.ZodDefault<z.ZodBoolean> {
 }
 
 export const storageGroupIdentity = name('The storage group, as server\\name or by its name.');
-export const force = flag('Does not ask.');
+export const force = flag('Skips the confirmation.');
 
 const NO_COMMAND = 'none';
 
 export const fenceCommand = comment(
-  'Of shared storage: a shell command that a host runs before it takes over from another one, whose name is in HOLDFAST_FENCE_HOST. It ends with 0 when that machine surely writes no more: it is switched off, or cut off from the storage. none: people do that.',
+  'For shared storage: a shell command that a host runs before taking over from the host named in HOLDFAST_FENCE_HOST. It must exit with 0 only when that machine can no longer write: powered off, or cut off from the storage. none: manual fencing.',
 );
 
 export const attachCommand = storageCommand(
   'mounts it. The owner runs it, after fencing and before it opens the files.',
 );
 export const detachCommand = storageCommand(
-  'unmounts it. It ends with 0 when the file system is not mounted on this machine, also if it was not before.',
+  'unmounts it. It must exit with 0 if the file system is not mounted on this machine, even if it was not before.',
 );
 
 function storageCommand(does: string) {
-  return comment(`Of a file system that one machine mounts at a time: a shell command that ${does}`).refine(
+  return comment(`For a file system mounted by one machine at a time: a shell command that ${does}`).refine(
     (command) => fenceOf(command) !== null,
     'a shell command is wanted',
   );
@@ -95,11 +95,9 @@ export const password = z
   .min(1, 'it is empty')
   .max(adminLimits.passwordCharacters, `at most ${adminLimits.passwordCharacters} characters`)
   .meta({ format: SECRET_FORMAT })
-  .describe('The password to log in with.');
+  .describe('The login password.');
 
-export const groupIdentity = name(
-  'The mail address, the name before its @, the display name or the GUID of the group.',
-);
+export const groupIdentity = name('The group: its mail address, local part, display name or GUID.');
 
 /** Of a group, by any of their names. */
 export const memberList = z

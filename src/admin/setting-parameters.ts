@@ -142,7 +142,7 @@ const forms: Readonly<Record<SettingKind, Form<unknown, unknown>>> = {
   servers: listOf(isServer, 'an IP address is wanted, such as 192.0.2.53 or 192.0.2.53:5353'),
 };
 
-const LIST_HINT = ' The list takes the place of the one before; none: no address.';
+const LIST_HINT = ' The list replaces the previous one; none clears it.';
 
 export function settingParameters(settings: Settings): Record<never, z.ZodType> {
   const parameterOf = (setting: Setting) => {

@@ -11,13 +11,13 @@ export function connectionSettings(inSum: number, ofAddress: number) {
       ...connections,
       name: 'MaxConnections',
       byDefault: inSum,
-      description: 'How many connections a front end has at once.',
+      description: 'The maximum number of concurrent connections per front end.',
     },
     maxConnectionsPerAddress: {
       ...connections,
       name: 'MaxConnectionFromSingleIP',
       byDefault: ofAddress,
-      description: 'How many of them may come from one address.',
+      description: 'The maximum number of connections from one address.',
     },
     trustedAddresses: {
       name: 'TrustedAddresses',
@@ -25,7 +25,7 @@ export function connectionSettings(inSum: number, ofAddress: number) {
       level: neededLevel.frontEndSettings,
       byDefault: [],
       description:
-        'Addresses and networks behind which many people are, such as a webmail server or an office: MaxConnectionFromSingleIP does not count for them.',
+        'Addresses and networks shared by many users, such as a webmail server or an office; they are exempt from MaxConnectionFromSingleIP.',
     },
   } as const satisfies Settings;
 }

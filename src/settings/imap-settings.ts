@@ -12,7 +12,7 @@ export const imapSettings = {
     level: neededLevel.frontEndSettings,
     byDefault: false,
     description:
-      'true: offers SCRAM-SHA-256 for IMAP and submission, by which no password is sent, as soon as everybody has logged in once or has got a new password, and never beside an LDAP directory. It has a price: from a stolen disk a password is guessed faster than without it. false: off, as by default.',
+      'true: offers SCRAM-SHA-256, which sends no password, for IMAP and submission, once every user has logged in or got a new password; never with an LDAP directory. The drawback: passwords are faster to crack from a stolen disk. false (default): off.',
   },
 } as const satisfies Settings;
 

@@ -54,7 +54,7 @@ export const internetSettings = {
     kind: 'truth',
     level,
     byDefault: true,
-    description: 'Whether Test-Domain runs by itself every hour, and its failures raise an alert.',
+    description: 'Whether Test-Domain runs every hour, and its failures raise an alert.',
   },
 } as const satisfies Settings;
 

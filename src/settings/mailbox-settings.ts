@@ -8,13 +8,13 @@ export const mailboxSettings = {
     name: 'ExternalRecipientsPerHour',
     kind: 'countLimit',
     level: neededLevel.mailboxSettings,
-    description: 'To how many recipients in other domains it may send in an hour; default: as in Set-TransportConfig.',
+    description: 'The maximum number of external recipients per hour; default: as in Set-TransportConfig.',
   },
   recipientsPerDay: {
     name: 'ExternalRecipientsPerDay',
     kind: 'countLimit',
     level: neededLevel.mailboxSettings,
-    description: 'To how many recipients in other domains it may send in a day; default: as in Set-TransportConfig.',
+    description: 'The maximum number of external recipients per day; default: as in Set-TransportConfig.',
   },
 } as const satisfies Settings;
 
@@ -27,13 +27,13 @@ export const limitSettings = {
     name: 'IssueWarningQuota',
     kind: 'sizeLimit',
     level: FIRST_LEVEL,
-    description: 'The size above which clients and administrators are warned: such as 900MB, unlimited, default.',
+    description: 'The quota above which clients and administrators are warned, such as 900MB, unlimited or default.',
   },
   storageBytes: {
     name: 'ProhibitSendReceiveQuota',
     kind: 'sizeLimit',
     level: FIRST_LEVEL,
-    description: 'The size above which nothing more is taken: such as 1GB, unlimited, default.',
+    description: 'The quota above which mail is refused, such as 1GB, unlimited or default.',
   },
   messages: {
     name: 'MessageLimit',
@@ -45,6 +45,7 @@ export const limitSettings = {
     name: 'RetainDeletedItemsFor',
     kind: 'days',
     level: FIRST_LEVEL,
-    description: 'Days for which deleted items can be got back; 0 keeps none, default asks the storage group.',
+    description:
+      "Days for which deleted items are recoverable; 0 keeps none, default uses the storage group's setting.",
   },
 } as const satisfies Settings;

@@ -19,7 +19,7 @@ export const hubSettings = {
     level: neededLevel.frontEndSettings,
     // 1.5 times Exchange's largest message of 12 MB.
     byDefault: 18 * MIB,
-    description: 'The most that a hub keeps, such as 75MB.',
+    description: "The maximum size of a hub's transport dumpster, such as 75MB.",
   },
   maxDumpsterMs: {
     name: 'MaxDumpsterTime',
@@ -27,15 +27,14 @@ export const hubSettings = {
     most: MAX_DUMPSTER_MS,
     level: neededLevel.frontEndSettings,
     byDefault: MAX_DUMPSTER_MS,
-    description: 'How long a hub keeps a message at most, such as 7.00:00:00.',
+    description: 'How long a message stays in the transport dumpster, such as 7.00:00:00.',
   },
   checksSenders: {
     name: 'CheckSenders',
     kind: 'truth',
     level: neededLevel.frontEndSettings,
     byDefault: true,
-    description:
-      'Whether mail from outside is checked (SPF, DKIM, DMARC, ARC), and Authentication-Results says the result.',
+    description: 'Whether incoming mail is checked (SPF, DKIM, DMARC, ARC), with the result in Authentication-Results.',
   },
   signedAddresses: {
     name: 'SignedAddresses',
@@ -43,7 +42,7 @@ export const hubSettings = {
     level: neededLevel.namedClients,
     byDefault: [],
     description:
-      "Addresses and networks of machines that write in your name without a login, such as an application or a scanner: their mail is signed when it is forwarded. Never a server that brings strangers' mail.",
+      'Addresses and networks of machines that send as your domains without a login, such as an application or a scanner: their mail is signed when forwarded. Never list a server that relays third-party mail.',
   },
   internalServers: {
     name: 'InternalSMTPServers',
@@ -58,7 +57,7 @@ export const hubSettings = {
     kind: 'url',
     level: neededLevel.frontEndSettings,
     byDefault: '',
-    description: 'The address of an rspamd that judges mail from outside, as each hub reaches it; none: no filter.',
+    description: 'The address of the rspamd that scans incoming mail for spam, as seen from each hub; none: no filter.',
   },
   defersUnfiltered: {
     name: 'SpamFilterFailureAction',
@@ -66,7 +65,8 @@ export const hubSettings = {
     words: ['Pass', 'Defer'],
     level: neededLevel.spamFilterSettings,
     byDefault: false,
-    description: 'While the filter or its virus scan fails. Pass: mail comes in. Defer: senders are to come again.',
+    description:
+      'What to do while the spam filter or its virus scan fails. Pass: accept mail. Defer: senders must retry.',
   },
   spamController: {
     name: 'SpamFilterController',
@@ -74,7 +74,7 @@ export const hubSettings = {
     level: neededLevel.spamFilterSettings,
     byDefault: '',
     description:
-      "The address of rspamd's controller, as each node reaches it. It learns what people move into Junk and out of it; none: it does not.",
+      "The address of rspamd's controller, as seen from each node. It is trained on what users move into and out of Junk; none: no training.",
   },
   maxTrackingMs: {
     name: 'MessageTrackingLogMaxAge',
@@ -109,7 +109,7 @@ const recipientsIn = (span: string) =>
     kind: 'count',
     most: 1_000_000_000,
     level: neededLevel.accounts,
-    description: `To how many recipients in other domains one account may send in ${span}, over all hubs; 0: any number.`,
+    description: `The maximum number of external recipients per account in ${span}, across all hubs; 0: unlimited.`,
   }) as const;
 
 export const sendingLimitSettings = {

@@ -4,20 +4,20 @@ import type { Column, Row } from '../command.ts';
 
 export const failoverTestColumns: readonly Column[] = [
   { name: 'Event', type: 'text', description: 'Move or Crash.' },
-  { name: 'From', type: 'text', description: 'The machine that served before.' },
-  { name: 'To', type: 'text', description: 'The machine that served afterwards.' },
+  { name: 'From', type: 'text', description: 'The machine that was active before.' },
+  { name: 'To', type: 'text', description: 'The machine that was active afterwards.' },
   {
     name: 'LongestSendMs',
     type: 'number',
-    description: 'How long a sender waited at most until a message was taken.',
+    description: 'The longest wait of a sender until a message was accepted.',
   },
-  { name: 'LongestReadMs', type: 'number', description: 'How long a reader waited at most for an answer.' },
+  { name: 'LongestReadMs', type: 'number', description: 'The longest wait of a reader for a response.' },
   { name: 'Sent', type: 'number', description: 'Messages that were accepted.' },
   { name: 'Lost', type: 'number', description: 'Of these, those that never arrived.' },
   {
     name: 'Doubled',
     type: 'number',
-    description: 'Of these, those that came twice although their sender had the answer.',
+    description: 'Of these, those delivered twice although the sender got the reply.',
   },
 ];
 

@@ -18,12 +18,12 @@ export const addressParameters = {
     .min(1)
     .max(adminLimits.movingAddresses, `at most ${adminLimits.movingAddresses}`)
     .optional()
-    .describe('IPv4 and IPv6 addresses, such as 192.0.2.20 or 192.0.2.20/24; none takes them back.'),
+    .describe('Floating IPv4 and IPv6 addresses, such as 192.0.2.20 or 192.0.2.20/24; none removes them.'),
   AddressCommand: name('A program.')
     .regex(/^(\/[^\s]+|none)$/i, 'the whole path of a program, such as /usr/local/bin/move-address, or none')
     .optional()
     .describe(
-      'A program that is on each machine and moves the addresses, for clouds: it is run there as PROGRAM add ADDRESS and PROGRAM remove ADDRESS. none: the machines do it themselves.',
+      'For clouds: a program on each machine that moves the addresses, run as PROGRAM add ADDRESS and PROGRAM remove ADDRESS. none: the machines do it themselves.',
     ),
 };
 

@@ -18,21 +18,21 @@ export const serverColumns: readonly Column[] = [
   {
     name: 'OperationalMachines',
     type: 'list',
-    description: 'Its machines that answer, with <Active> and <Quorum Owner> where they apply.',
+    description: 'Its reachable machines, marked <Active> and <Quorum Owner> where applicable.',
   },
   {
     name: 'Addresses',
     type: 'list',
-    description: 'Its addresses that move, each with the machine that has it now; see Set-ClusteredMailboxServer.',
+    description: 'Its floating IP addresses, each with the machine that holds it; see Set-ClusteredMailboxServer.',
   },
   {
     name: 'FailedResources',
     type: 'list',
-    description: 'Storage groups that people do not get at: why, and what to do.',
+    description: 'Storage groups that users cannot reach, with the cause and the next step.',
   },
-  { name: 'OperationalReplicationHostNames', type: 'list', description: 'Names of replication that answer.' },
-  { name: 'FailedReplicationHostNames', type: 'list', description: 'Names of replication that do not answer.' },
-  { name: 'InUseReplicationHostNames', type: 'list', description: 'Names over which replication runs now.' },
+  { name: 'OperationalReplicationHostNames', type: 'list', description: 'Replication host names that respond.' },
+  { name: 'FailedReplicationHostNames', type: 'list', description: 'Replication host names that do not respond.' },
+  { name: 'InUseReplicationHostNames', type: 'list', description: 'Replication host names currently in use.' },
 ];
 
 export const serverTable: readonly string[] = ['Identity', 'State', 'OperationalMachines'];

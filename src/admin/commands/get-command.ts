@@ -6,7 +6,7 @@ import { lineOfText } from '../schemas.ts';
 export const getCommand = declareCommand({
   name: 'Get-Command',
   synopsis: 'Lists the commands.',
-  description: 'Lists the commands of the shell; a * in the name stands for anything.',
+  description: "Lists the shell's commands; * in the name is a wildcard.",
   parameters: () =>
     z.strictObject({
       Name: lineOfText(100).optional().describe('A name or a pattern such as *StorageGroupCopy*.'),
@@ -16,10 +16,10 @@ export const getCommand = declareCommand({
   columns: [
     { name: 'Name', type: 'text', description: 'Verb-Noun.' },
     { name: 'Synopsis', type: 'text', description: 'What it does, in a sentence.' },
-    { name: 'Permission', type: 'text', description: 'The role that it needs.' },
+    { name: 'Permission', type: 'text', description: 'The required role.' },
   ],
   table: ['Name', 'Synopsis'],
-  examples: [{ line: "Get-Command '*Copy*'", what: 'Lists what can be done with copies.' }],
+  examples: [{ line: "Get-Command '*Copy*'", what: 'Lists the commands for copies.' }],
   needsCluster: false,
   handler: async (_context, { Name: pattern }, catalog) =>
     catalog.commands

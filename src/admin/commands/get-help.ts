@@ -7,7 +7,7 @@ import { lineOfText } from '../schemas.ts';
 export const getHelp = declareCommand({
   name: 'Get-Help',
   synopsis: 'Explains a command.',
-  description: 'Explains a command: its syntax, its parameters, the properties of its results, examples.',
+  description: 'Explains a command: syntax, parameters, result properties and examples.',
   parameters: () =>
     z.strictObject({
       Name: lineOfText(100).default('Get-Help').describe('The command to explain.'),
@@ -17,15 +17,15 @@ export const getHelp = declareCommand({
   columns: [
     { name: 'Name', type: 'text', description: 'The command.' },
     { name: 'Synopsis', type: 'text', description: 'What it does, in a sentence.' },
-    { name: 'Syntax', type: 'text', description: 'How it is written.' },
+    { name: 'Syntax', type: 'text', description: 'Its syntax.' },
     { name: 'Description', type: 'text', description: 'What it does, and what to know about it.' },
     { name: 'Parameters', type: 'list', description: 'Each parameter and what it means.' },
-    { name: 'Examples', type: 'list', description: 'Lines to try.' },
-    { name: 'Permission', type: 'text', description: 'The role that it needs.' },
+    { name: 'Examples', type: 'list', description: 'Example command lines.' },
+    { name: 'Permission', type: 'text', description: 'The required role.' },
   ],
   table: ['Name', 'Synopsis'],
   defaultFormat: 'List',
-  examples: [{ line: 'Get-Help Move-ClusteredMailboxServer', what: 'Explains how service is moved to another node.' }],
+  examples: [{ line: 'Get-Help Move-ClusteredMailboxServer', what: 'Explains how to move a server to another node.' }],
   needsCluster: false,
   handler: async (_context, { Name: name }, catalog) => {
     const command = catalog.find(name);

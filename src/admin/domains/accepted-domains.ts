@@ -75,7 +75,7 @@ function faultOf(domains: readonly string[]): string | undefined {
 
 export const acceptedDomain = lineOfText(253)
   .refine(isDomain, 'a domain is wanted, such as example.org')
-  .describe('The domain, as people write it or as DNS has it.');
+  .describe('The domain, in Unicode or in its DNS form.');
 
 /** As the list has it, whichever form is given. */
 export function knownDomain(
@@ -98,9 +98,13 @@ export const domainColumns: readonly Column[] = [
   {
     name: 'DomainType',
     type: 'text',
-    description: 'Authoritative: mail to addresses that nobody has is refused. InternalRelay: it is sent on.',
+    description: 'Authoritative: mail to unknown addresses is rejected. InternalRelay: it is relayed.',
   },
-  { name: 'Default', type: 'boolean', description: 'Whether logins and addresses without a domain mean it.' },
+  {
+    name: 'Default',
+    type: 'boolean',
+    description: 'Whether it is the default for logins and addresses without a domain.',
+  },
 ];
 
 export async function domainRows(context: AdminContext): Promise<readonly Row[]> {

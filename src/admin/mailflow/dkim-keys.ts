@@ -95,16 +95,20 @@ export async function makeKeyPair(
 }
 
 export const keyColumns: readonly Column[] = [
-  { name: 'Domain', type: 'text', description: 'Whose mail it signs.' },
+  { name: 'Domain', type: 'text', description: 'The domain that it signs for.' },
   { name: 'Selector', type: 'text', description: 'Its name in DNS.' },
   { name: 'Algorithm', type: 'text', description: 'rsa or ed25519.' },
-  { name: 'Signing', type: 'text', description: 'Auto: as soon as its line is in DNS. Always. Never.' },
-  { name: 'Published', type: 'boolean', description: 'Whether DNS has its line; null when DNS does not answer.' },
+  { name: 'Signing', type: 'text', description: 'Auto: once its DNS record is published. Always. Never.' },
+  {
+    name: 'Published',
+    type: 'boolean',
+    description: 'Whether its DNS record is published; null if DNS does not respond.',
+  },
   { name: 'Signs', type: 'boolean', description: 'Whether mail is signed with it now.' },
-  { name: 'WhenCreated', type: 'time', description: 'When it was made.' },
-  { name: 'DnsName', type: 'text', description: 'Where a text record (TXT) must stand in DNS.' },
-  { name: 'DnsText', type: 'text', description: 'What that record must say.' },
-  { name: 'DnsLine', type: 'text', description: 'Both as a zone file has them.' },
+  { name: 'WhenCreated', type: 'time', description: 'When it was created.' },
+  { name: 'DnsName', type: 'text', description: 'The DNS name of the TXT record.' },
+  { name: 'DnsText', type: 'text', description: 'The value of that record.' },
+  { name: 'DnsLine', type: 'text', description: 'Both, in zone file format.' },
 ];
 
 /** Of each key whether DNS has its line; null when DNS does not answer. */

@@ -13,10 +13,10 @@ import { isDomain, name } from '../schemas.ts';
 type Queue = AnswerOf<typeof outgoingMethods.queues>[number];
 type Message = AnswerOf<typeof outgoingMethods.messages>[number];
 
-export const queueIdentity = name('The domain to which the mail goes.');
+export const queueIdentity = name('The destination domain.');
 /** Of a queue that may be empty yet: mail for people here has queues too, and nobody holds those. */
 export const heldQueueIdentity = queueIdentity.refine(isDomain, 'a domain is wanted, such as example.org');
-export const messageIdentity = name('The id of the message, as Get-Message and the logs have it.');
+export const messageIdentity = name('The id of the message, as in Get-Message and the logs.');
 
 /** As one storage group is asked. */
 function asking<Q, A>(context: AdminContext, method: Method<Q, A>, question: NoInfer<Q>) {
@@ -108,12 +108,12 @@ export const queueColumns: readonly Column[] = [
   {
     name: 'Identity',
     type: 'text',
-    description: 'The domain to which the mail goes, or the hub and the storage group.',
+    description: 'The destination domain, or the hub and the storage group.',
   },
-  { name: 'Status', type: 'text', description: 'Ready: it is sent now. Retry: it is tried again later. Suspended.' },
-  { name: 'MessageCount', type: 'number', description: 'Messages with recipients there who wait.' },
-  { name: 'NextRetryTime', type: 'time', description: 'When the next of them is tried.' },
-  { name: 'LastError', type: 'text', description: 'What the other side said last, or why it could not be asked.' },
+  { name: 'Status', type: 'text', description: 'Ready: being sent. Retry: deferred until later. Suspended.' },
+  { name: 'MessageCount', type: 'number', description: 'Messages queued for recipients there.' },
+  { name: 'NextRetryTime', type: 'time', description: 'The time of the next retry.' },
+  { name: 'LastError', type: 'text', description: 'The last reply of the remote server, or why it was unreachable.' },
 ];
 
 export function queueRow({ domain, messages, isHeld, nextAttemptMs, lastReply }: Queue): Row {
@@ -128,13 +128,13 @@ export function queueRow({ domain, messages, isHeld, nextAttemptMs, lastReply }:
 }
 
 export const messageColumns: readonly Column[] = [
-  { name: 'Identity', type: 'text', description: 'Its id, as it stands in the logs.' },
-  { name: 'FromAddress', type: 'text', description: 'Who sent it.' },
-  { name: 'Recipients', type: 'list', description: 'Each recipient, and how it stands with him.' },
+  { name: 'Identity', type: 'text', description: 'Its id, as in the logs.' },
+  { name: 'FromAddress', type: 'text', description: 'The sender.' },
+  { name: 'Recipients', type: 'list', description: 'Each recipient and its status.' },
   { name: 'Size', type: 'text', description: 'The size of the message.' },
-  { name: 'DateReceived', type: 'time', description: 'When it was taken.' },
-  { name: 'NextRetryTime', type: 'time', description: 'When it is tried again.' },
-  { name: 'LastError', type: 'text', description: 'What was answered last to one who waits.' },
+  { name: 'DateReceived', type: 'time', description: 'When it was accepted.' },
+  { name: 'NextRetryTime', type: 'time', description: 'The time of its next retry.' },
+  { name: 'LastError', type: 'text', description: 'The last reply for a pending recipient.' },
 ];
 
 export function messageRow({ id, sender, recipients, sizeBytes, acceptedMs }: Message): Row {

@@ -11,7 +11,7 @@ import type { AdminContext } from '../context.ts';
 
 export const domainType = z
   .enum(['Authoritative', 'InternalRelay'])
-  .describe('What becomes of mail to an address that nobody has here: refused, or sent on by a send connector.');
+  .describe('Whether mail to an unknown address is rejected, or relayed through a send connector.');
 type DomainType = z.infer<typeof domainType>;
 
 /** Each in its canonical form. */

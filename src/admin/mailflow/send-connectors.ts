@@ -35,26 +35,22 @@ export const connectorParameters = {
     .array(lineOfText(270))
     .min(1)
     .max(1_000)
-    .describe(
-      'Domains for which it takes mail, separated by commas: * for all, *.example.org for those below one, example.org.',
-    ),
+    .describe('The domains that it routes, comma-separated: * for all, *.example.org for subdomains, example.org.'),
   SmartHosts: z
     .array(host)
     .max(MAX_LIST)
     .describe(
-      'Servers that take the mail on, as name:port, separated by commas; the next one is asked when one cannot be reached or answers 4xx. none, and nothing at all: the servers that each domain names in DNS.',
+      "Relay servers as name:port, comma-separated; the next is tried if one is unreachable or replies 4xx. none or omitted: each domain's MX servers.",
     ),
   AuthenticationCredential: lineOfText(1_300).describe(
-    'Who logs in at the smarthosts; none takes the login away. With user:password it needs no -Password, but then the password may be seen by other users of this machine.',
+    'The user name for the smarthosts; none removes the login. With user:password, -Password is not needed, but other users of this machine may see the password.',
   ),
   Password: password,
   Fqdn: host.describe(
-    'How the sending host calls itself to other servers, which may compare it with DNS; none: its own name in the main domain.',
+    'The EHLO name of the sending host, which other servers may check against DNS; none: its own name in the default domain.',
   ),
-  RequireTLS: z
-    .boolean()
-    .describe('Whether nothing is sent in the clear: a server without TLS counts as one that cannot be reached.'),
-  Enabled: z.boolean().describe('Whether it takes mail.'),
+  RequireTLS: z.boolean().describe('Whether TLS is required: a server without TLS is treated as unreachable.'),
+  Enabled: z.boolean().describe('Whether the connector is enabled.'),
 };
 
 /** In their order of names. */
@@ -159,12 +155,12 @@ function invalid(parameter: string, text: string, example: string): Problem {
 
 export const connectorColumns: readonly Column[] = [
   { name: 'Identity', type: 'text', description: 'Its name.' },
-  { name: 'AddressSpaces', type: 'list', description: 'Domains for which it takes mail.' },
-  { name: 'SmartHosts', type: 'list', description: 'Servers that take the mail on; none: those that DNS names.' },
-  { name: 'AuthenticationUser', type: 'text', description: 'Who logs in there. The password is never shown.' },
-  { name: 'Fqdn', type: 'text', description: 'How the sending host calls itself; null: its own name.' },
-  { name: 'RequireTLS', type: 'boolean', description: 'Whether nothing is sent in the clear.' },
-  { name: 'Enabled', type: 'boolean', description: 'Whether it takes mail.' },
+  { name: 'AddressSpaces', type: 'list', description: 'The domains that it routes.' },
+  { name: 'SmartHosts', type: 'list', description: 'Relay servers; none: the MX servers from DNS.' },
+  { name: 'AuthenticationUser', type: 'text', description: 'The user name there. The password is never shown.' },
+  { name: 'Fqdn', type: 'text', description: 'The EHLO name of the sending host; null: its own name.' },
+  { name: 'RequireTLS', type: 'boolean', description: 'Whether TLS is required.' },
+  { name: 'Enabled', type: 'boolean', description: 'Whether the connector is enabled.' },
 ];
 
 export function connectorRow(connector: ShownConnector): Row {

@@ -26,11 +26,8 @@ function duration(leastMs: number, description: string) {
 }
 
 export const timeParameters = {
-  DelayNotificationTimeout: duration(LEAST.delayedAfterMs, 'When a sender hears that his mail takes long, such as 4h.'),
-  MessageExpirationTimeout: duration(
-    LEAST.expiresAfterMs,
-    'When mail is given up that nobody takes, and its sender hears that, such as 2d.',
-  ),
+  DelayNotificationTimeout: duration(LEAST.delayedAfterMs, 'When the sender gets a delay notification, such as 4h.'),
+  MessageExpirationTimeout: duration(LEAST.expiresAfterMs, 'When undeliverable mail expires and bounces, such as 2d.'),
 };
 
 /** Undefined: no storage group says it now. */

@@ -28,24 +28,22 @@ export const directoryParameters = {
     .min(1)
     .max(MAX_SERVERS)
     .describe(
-      'Servers of the directory, separated by commas: ldaps://name, or ldap://name, which goes over to TLS at once. The next one is asked when one does not answer.',
+      'Directory servers, comma-separated: ldaps://name, or ldap://name, which uses StartTLS. The next is tried if one does not respond.',
     ),
   BaseDN: lineOfText(MAX_WORD_CHARACTERS)
     .min(1)
-    .describe('Where people and groups are looked for, and below, such as dc=example,dc=org.'),
+    .describe('The search base for users and groups, such as dc=example,dc=org.'),
   User: lineOfText(MAX_WORD_CHARACTERS).describe(
-    'Who looks people up: the name of an entry, or user@domain in Active Directory. none: nobody in particular.',
+    'The bind account: a DN, or user@domain in Active Directory. none: anonymous.',
   ),
   Password: password.describe('The password of -User.'),
   RecipientFilter: lineOfText(MAX_WORD_CHARACTERS).describe(
-    'What people and groups must match besides, as an LDAP filter such as (department=Sales). none: nothing.',
+    'An additional LDAP filter for users and groups, such as (department=Sales). none: no filter.',
   ),
   RequireTLS: z
     .boolean()
-    .describe('false lets passwords go to ldap:// servers in the clear: only for one on the same machine.'),
-  CertificateAuthority: fileText(
-    'The certificates of the authority that has signed those of the servers, as PEM (Base-64). Without it: one that browsers know.',
-  ),
+    .describe('false sends passwords to ldap:// servers unencrypted: only for a server on the same machine.'),
+  CertificateAuthority: fileText('The CA certificates for the servers, as PEM (Base-64). Default: the public CAs.'),
 };
 
 export interface DirectoryWords {
@@ -139,15 +137,15 @@ function notPem(why: string): Problem {
 }
 
 export const directoryColumns: readonly Column[] = [
-  { name: 'Servers', type: 'list', description: 'Its servers, in the order in which they are asked.' },
-  { name: 'BaseDN', type: 'text', description: 'Where people and groups are looked for.' },
-  { name: 'User', type: 'text', description: 'Who looks people up. The password is never shown.' },
-  { name: 'RecipientFilter', type: 'text', description: 'What people and groups must match besides.' },
-  { name: 'RequireTLS', type: 'boolean', description: 'Whether no password goes to it in the clear.' },
+  { name: 'Servers', type: 'list', description: 'Its servers, in the order in which they are tried.' },
+  { name: 'BaseDN', type: 'text', description: 'The search base for users and groups.' },
+  { name: 'User', type: 'text', description: 'The bind account. The password is never shown.' },
+  { name: 'RecipientFilter', type: 'text', description: 'The additional filter for users and groups.' },
+  { name: 'RequireTLS', type: 'boolean', description: 'Whether TLS is required.' },
   {
     name: 'CertificateAuthority',
     type: 'text',
-    description: 'Who has signed the certificates of the servers; null: an authority that browsers know.',
+    description: "The CA of the servers' certificates; null: a public CA.",
   },
 ];
 

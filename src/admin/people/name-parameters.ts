@@ -6,17 +6,15 @@ import { addressList, emailAddresses, parseEmailAddresses } from './email-addres
 import type { MailboxChange } from './people.ts';
 
 export const nameParameters = {
-  DisplayName: lineOfText(adminLimits.nameCharacters).describe('The name that people see.').optional(),
-  PrimarySmtpAddress: mailAddress
-    .describe('The first mail address from now on; the one before stays as a further one.')
-    .optional(),
+  DisplayName: lineOfText(adminLimits.nameCharacters).describe('The name that users see.').optional(),
+  PrimarySmtpAddress: mailAddress.describe('The new primary address; the old one becomes an alias.').optional(),
   EmailAddresses: emailAddresses
     .describe(
-      'All further mail addresses, with commas between. The primary one stays, unless SMTP: stands before another.',
+      'Replaces all aliases, comma-separated. The primary address is kept, unless another is prefixed with SMTP:.',
     )
     .optional(),
-  AddEmailAddress: addressList.describe('Further mail addresses to add, with commas between.').optional(),
-  RemoveEmailAddress: addressList.describe('Further mail addresses to take away, with commas between.').optional(),
+  AddEmailAddress: addressList.describe('Aliases to add, comma-separated.').optional(),
+  RemoveEmailAddress: addressList.describe('Aliases to remove, comma-separated.').optional(),
 };
 
 /** Undefined when nothing of it is given. Problem('ParameterInvalid') */

@@ -11,7 +11,7 @@ import { type FoundMailbox, findMailbox, mailboxesIn, selectNamed } from './mail
 const SEND_AS = 'Send As';
 
 export const permissionIdentity = name(
-  'Whose address it is: the mail address, the name before its @, the display name or the GUID of a mailbox or a group.',
+  'The mailbox or group to send as: its mail address, local part, display name or GUID.',
 );
 export const permissionUser = name('Who may send as it: a mailbox, by any of its names.');
 export const extendedRights = lineOfText(40)
@@ -53,8 +53,8 @@ export async function changeSenders(
 }
 
 export const permissionColumns: readonly Column[] = [
-  { name: 'Identity', type: 'text', description: 'Whose address it is.' },
-  { name: 'User', type: 'text', description: 'Who may send as it; a GUID where the mailbox was removed.' },
+  { name: 'Identity', type: 'text', description: 'The owner of the address.' },
+  { name: 'User', type: 'text', description: 'Who may send as it; a GUID if that mailbox was removed.' },
   { name: 'ExtendedRights', type: 'text', description: `The right: ${SEND_AS}.` },
 ];
 

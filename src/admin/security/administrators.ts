@@ -32,12 +32,12 @@ export const permissionOf: Readonly<Record<AdministratorRole, Permission>> = {
   view: 'View-Only Administrator',
 };
 
-export const administratorIdentity = name('The name to log in with.').refine(isPossibleName, 'it cannot be a name');
+export const administratorIdentity = name('The login name.').refine(isPossibleName, 'it cannot be a name');
 
 export const administratorRole = z
   .enum(exchangeRoles)
   .describe(
-    'ServerAdmin: every command. RecipientAdmin: those for mailboxes and groups, and those that only show something. ViewOnlyAdmin: only these.',
+    'ServerAdmin: all commands. RecipientAdmin: mailbox, group and read-only commands. ViewOnlyAdmin: read-only commands.',
   );
 
 export const administratorPassword = password
@@ -48,9 +48,9 @@ export const administratorPassword = password
   .describe(`At least ${adminLimits.administratorPasswordCharacters} characters.`);
 
 export const administratorColumns: readonly Column[] = [
-  { name: 'Identity', type: 'text', description: 'The name to log in with.' },
+  { name: 'Identity', type: 'text', description: 'The login name.' },
   { name: 'Role', type: 'text', description: 'ServerAdmin, RecipientAdmin or ViewOnlyAdmin.' },
-  { name: 'SecurityKeys', type: 'list', description: 'What is asked for after the password, by the names given.' },
+  { name: 'SecurityKeys', type: 'list', description: 'The names of the keys used as a second factor.' },
   { name: 'LastKeyAdded', type: 'time', description: 'Empty without a key.' },
 ];
 

@@ -8,10 +8,10 @@ import type { Column, Row } from '../command.ts';
 const SHOWN_CHARACTERS = 8;
 
 export const tokenColumns: readonly Column[] = [
-  { name: 'Identity', type: 'text', description: 'By which Remove-ClusterToken knows it. It opens nothing.' },
-  { name: 'HostName', type: 'text', description: 'What the machine is to be called; null: as it says itself.' },
+  { name: 'Identity', type: 'text', description: 'The id for Remove-ClusterToken. It is not a secret.' },
+  { name: 'HostName', type: 'text', description: "The name for the new machine; null: the machine's own choice." },
   { name: 'State', type: 'text', description: 'Unused, Joining or Joined.' },
-  { name: 'Expires', type: 'time', description: 'From then on nobody can use it.' },
+  { name: 'Expires', type: 'time', description: 'When it expires.' },
 ];
 
 export function tokenRow(id: string, { host, claimedBy, authority, expiresMs }: JoinRecord): Row {

@@ -26,14 +26,14 @@ import { localFolders } from './local-copy.ts';
 
 export const copyPathParameters = {
   Identity: storageGroupIdentity,
-  Server: name('The copy, by its host; needed when there are several.').optional(),
+  Server: name('The host of the copy; required if there are several.').optional(),
   ConfigurationOnly: flag(
-    'Moves no files: you have done that while the host was stopped. It looks there when it starts.',
+    'Only changes the path, after you have moved the files with the host stopped. It uses the new path when it starts.',
   ),
 };
 
 export const folderPath = (description: string) =>
-  name(`${description} A whole path on that host, new or empty; ${USUAL_FOLDER}: in the data folder of the host.`);
+  name(`${description} An absolute path on that host, new or empty; ${USUAL_FOLDER}: in the host's data folder.`);
 
 interface PathOrder {
   readonly identity: string;

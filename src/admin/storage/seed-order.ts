@@ -13,16 +13,14 @@ export const maxBytesPerSecond = z
   .int()
   .min(adminLimits.leastBytesPerSecond, `at least ${adminLimits.leastBytesPerSecond}`)
   .optional()
-  .describe(
-    'Takes no more than this over the network, so that the mail is not slowed down; without it as fast as it goes.',
-  );
+  .describe('Limits the network bandwidth, so that mail is not slowed down. Default: unlimited.');
 
 export const dataHostNames = z
-  .array(name('A name of replication.'))
+  .array(name('A replication host name.'))
   .max(2, 'at most two names')
   .optional()
   .describe(
-    'The network that the seed takes: names of replication as Get-ClusteredMailboxServerStatus shows them, such as mbx01-node2/Private, or addresses; one of them, or one for each end. Without it the best network that is up.',
+    'The network to seed over: replication host names from Get-ClusteredMailboxServerStatus, such as mbx01-node2/Private, or addresses; one, or one for each end. Default: the best network that is up.',
   );
 
 export interface SeedParameters {

@@ -8,7 +8,7 @@ import { refused, type SharedStorage } from './storage-group-list.ts';
 export function sharedStorageParameters() {
   return {
     SharedStoragePath: name(
-      'A new folder on storage that all these machines reach by this path: they have one set of files there, and no copies.',
+      'A new folder on storage that all these machines reach at this path: they share one set of files, and have no copies.',
     ).optional(),
     FenceCommand: fenceCommand.optional(),
     AttachCommand: attachCommand.optional(),

@@ -83,7 +83,7 @@ const metrics: readonly Metric[] = [
   {
     name: 'holdfast_storage_group_in_sync_copies',
     type: 'gauge',
-    help: 'Copies that hold everything acknowledged.',
+    help: 'Copies that have every acknowledged change.',
     samples: ofGroups(({ copies }) => copies.filter(({ isInSync }) => isInSync).length),
   },
   {

@@ -30,30 +30,7 @@ export interface DemoOptions {
   readonly mail: boolean;
 }
 
-export const demoUsage = `Usage
-  holdfast demo [options]               forms a cluster on this machine and starts it
-  holdfast demo start-host NAME [--data DIR]
-                                        starts a host again that was killed
-  holdfast demo kill-host NAME [--data DIR]
-                                        pulls the plug of a host
-  holdfast demo add-host NAME [--data DIR]
-                                        makes the folder of one more node, and says what makes it one
-
-Options
-  --data DIR      where its data lies (default: ${DEFAULT_DATA_FOLDER})
-  --port BASE     every port is BASE plus the well-known one (default: 2000, so IMAP is 2143)
-  --users N       user1@example.test and so on, password demo (default: 10)
-  --mode MODE     sync, sync-strict or async (default: sync)
-  --topology KIND ccr (copies on nodes of their own), lcr (one node with a copy on each of two disks),
-                  scc (one set of files, which all nodes reach) or scr (one node serves, another has a
-                  standby copy that is two minutes late) (default: ccr)
-  --nodes N       mailbox nodes, each with a copy (default: 2, with lcr 1); an odd number needs no witness
-  --doors WHERE   all (people come in at every node and at hub1) or hub (only at hub1; starts sooner) (default: all)
-  --witness KIND  share (a directory) or process (a host that only votes); disk is a directory that is the only vote
-                  (default: share)
-  --fresh         forgets the old data
-  --mail          sends it 6,046 real messages over SMTP
-`;
+export const demoUsage = `Usage\n  holdfast demo [options]               forms a cluster on this machine and starts it\n  holdfast demo start-host NAME [--data DIR]\n                                        restarts a killed host\n  holdfast demo kill-host NAME [--data DIR]\n                                        kills a host, as in a power failure\n  holdfast demo add-host NAME [--data DIR]\n                                        creates the folder of another node, and prints how to add it\n\nOptions\n  --data DIR      the data folder (default: ${DEFAULT_DATA_FOLDER})\n  --port BASE     every port is BASE plus the well-known one (default: 2000, so IMAP is 2143)\n  --users N       user1@example.test and so on, password demo (default: 10)\n  --mode MODE     sync, sync-strict or async (default: sync)\n  --topology KIND ccr (copies on nodes of their own), lcr (one node with a copy on each of two disks),\n                  scc (one set of files, shared by all nodes) or scr (one node serves, another has a\n                  standby copy that is two minutes behind) (default: ccr)\n  --nodes N       mailbox nodes, each with a copy (default: 2, with lcr 1); an odd number needs no witness\n  --doors WHERE   all (front ends on every node and on hub1) or hub (only on hub1; starts sooner) (default: all)\n  --witness KIND  share (a directory) or process (a host that only votes); disk is a directory that is the only vote\n                  (default: share)\n  --fresh         deletes the old data\n  --mail          sends it 6,046 real messages over SMTP\n`;
 
 const DEFAULT_USERS = 10;
 export const DEFAULT_BASE_PORT = 2_000;

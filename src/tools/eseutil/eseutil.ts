@@ -15,11 +15,11 @@ import { Progress } from './progress.ts';
 const usage = `holdfast eseutil MODE PATH
 
   /mh PATH   header of the database: state, position, which log files it needs
-  /ml PATH   a log folder (every file, and whether the sequence is whole), or one log file
+  /ml PATH   a log folder (every file, and whether the sequence is complete), or one log file
   /ms PATH   space: tables, packs, log
   /k PATH    checksums of a copy's log, packs and database, or of one part; also while the copy is in use
   /g PATH    integrity of the database: pages, trees, indexes, and whether the rows agree; also while it is in use
-  /r PATH    soft recovery: replays the log into the database ( /a: also records that may have been answered to nobody)
+  /r PATH    soft recovery: replays the log into the database ( /a: also records that may never have been acknowledged)
   /p PATH    repair: keeps every readable message and lists what it could not keep
   /d PATH    defragmentation of packs and database into new files
 

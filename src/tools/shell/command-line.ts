@@ -23,14 +23,14 @@ export const usage: readonly string[] = [
   'holdfast demo [--data DIR] [--port BASE] [--users N] [--mode sync|sync-strict|async] [--fresh] [--mail]',
   'holdfast demo start-host NAME [--data DIR]',
   'holdfast setup [--domain DOMAIN] [--name NAME] [--admin USER] [--floating-address ADDRESS] …   sets up the first machine',
-  'holdfast form-cluster --plan FILE --to DIR    makes a cluster for several machines',
+  'holdfast form-cluster --plan FILE --to DIR    creates a cluster for several machines',
   'holdfast init-host NAME --from DIR --authority DIR --to DIR [--address ADDRESS] [--network NETWORK=ADDRESS …]',
   'holdfast join TOKEN [--data DIR] [--name NAME] [--address ADDRESS] [--network NETWORK=ADDRESS …]',
-  'holdfast host --data DIR                  the service of one host',
+  'holdfast host --data DIR                  runs the service of one host',
   'holdfast eseutil /mh|/ml|/ms|/k|/g|/r|/p|/d PATH   dumps, checks and repairs the files of a copy',
   'holdfast restore --from DIR --to DIR [--until TIME|LSN] [--mailbox ADDRESS]',
   'holdfast <Cmdlet> [-Parameter value …] [-Format Table|List|Json] [--data DIR]',
-  'holdfast completion bash|zsh|fish         a script by which that shell completes these words',
+  'holdfast completion bash|zsh|fish         prints a tab completion script',
   'holdfast --help | --version',
 ];
 

@@ -23,13 +23,13 @@ const port = z.int().min(1).max(65_535).optional();
 const hostRoles = z
   .array(z.enum(['mailbox', 'hub', 'access', 'witness']))
   .min(1, 'at least one')
-  .describe("What it does: mailbox, hub, access, witness; without it the present nodes' roles.");
+  .describe('Its roles: mailbox, hub, access, witness. Default: those of the existing nodes.');
 
 export const addClusterNode = declareCommand({
   name: 'Add-ClusterNode',
-  synopsis: 'Makes a machine a node of the cluster.',
+  synopsis: 'Adds a node to the cluster.',
   description:
-    "The machine's service runs already, on a folder with a certificate of this cluster's authority. Every host writes it into its holdfast.yaml and knows it from then on, without a restart; then it gets a vote, and becomes one of the redundant machines. A host that does not answer learns of it from the register when it is back. It has no copy yet: Enable-StorageGroupCopy gives it one. If the command is interrupted, give it again. With -Roles it is a hub, a front end or a witness, without a copy and a vote. Given for a host that the cluster has, it makes that one known by the certificate that it shows now, after `init-host` has recreated its folder.",
+    "The machine's service must already be running, with a certificate from this cluster's CA in its data folder. Every host adds the node to its holdfast.yaml without a restart; the node then gets a vote and becomes one of the redundant machines. An unreachable host reads the change from the register when it returns. The node has no copy yet: add one with Enable-StorageGroupCopy. If the command is interrupted, run it again. With -Roles it adds a hub, a front end or a witness, without a copy or a vote. For an existing host, it registers the current certificate, after `init-host` has recreated the host's folder.",
   parameters: () =>
     z.strictObject({
       Identity: nameOfHost('The name of the host, as in its certificate.'),
@@ -38,10 +38,10 @@ export const addClusterNode = declareCommand({
         .array(name('NETWORK=ADDRESS').regex(/^[^=]+=[^=]+$/, 'NETWORK=ADDRESS, such as Private=10.10.10.3'))
         .max(8, 'at most eight')
         .optional()
-        .describe('Its address on each network, as NETWORK=ADDRESS; needed where holdfast.yaml lists networks.'),
+        .describe('Its address on each network, as NETWORK=ADDRESS; required if holdfast.yaml lists networks.'),
       Roles: hostRoles.optional(),
-      ClusterPort: port.describe("The port of its service; without it the present nodes' one."),
-      CopyPort: port.describe("The port of its first copy, the others follow; without it the present nodes' ones."),
+      ClusterPort: port.describe('The port of its service. Default: that of the existing nodes.'),
+      CopyPort: port.describe('The port of its first copy; the others follow. Default: that of the existing nodes.'),
       ...witnessParameters,
     }),
   permission: 'Server Administrator',
@@ -49,9 +49,9 @@ export const addClusterNode = declareCommand({
   examples: [
     {
       line: 'Add-ClusterNode mbx01-node3 -Address 192.0.2.13 -NetworkAddresses Private=10.10.10.3,Public=192.0.2.13',
-      what: 'Adds a third node; its vote takes the place of the witness.',
+      what: 'Adds a third node; its vote replaces the witness.',
     },
-    { line: 'Add-ClusterNode hub2 -Address 192.0.2.21 -Roles hub,access', what: 'Adds a further way in for people.' },
+    { line: 'Add-ClusterNode hub2 -Address 192.0.2.21 -Roles hub,access', what: 'Adds another front end.' },
   ],
   handler: async (context, parameters) => {
     const entry = entryOf(context, parameters);

@@ -11,9 +11,9 @@ import { applyToNetworks } from '../cluster-networks.ts';
 
 export const disableContinuousReplicationHostName = declareCommand({
   name: 'Disable-ContinuousReplicationHostName',
-  synopsis: 'Takes back an address of a node for log shipping and seeding.',
+  synopsis: "Removes a node's address for log shipping and seeding.",
   description:
-    'Only addresses that Enable-ContinuousReplicationHostName gave. What runs over it is formed again over the next network; a network that has no address left is gone. What leaves two nodes without a network in common is refused; what leaves one network on which everything depends is done with a warning. Every host must answer.',
+    'Applies only to addresses added with Enable-ContinuousReplicationHostName. Its connections move to the next network; a network with no addresses left is removed. The change is refused if two nodes would share no network, and prints a warning if everything would depend on one network. All hosts must be reachable.',
   parameters: () =>
     z.strictObject({
       Identity: name('The clustered mailbox server.'),
@@ -22,7 +22,7 @@ export const disableContinuousReplicationHostName = declareCommand({
   positional: ['Identity', 'HostName'],
   permission: 'Server Administrator',
   change: { asks: false, describe: ({ HostName: hostName }) => `Use ${hostName} between nodes no longer` },
-  examples: [{ line: 'Disable-ContinuousReplicationHostName mbx01 mbx01-node1-repl', what: 'Takes one address back.' }],
+  examples: [{ line: 'Disable-ContinuousReplicationHostName mbx01 mbx01-node1-repl', what: 'Removes one address.' }],
   handler: async (context, { Identity: identity, HostName: hostName }) => {
     findServer(await context.register(), identity);
     const { networks } = context.networks;

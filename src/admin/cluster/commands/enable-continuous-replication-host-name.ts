@@ -19,23 +19,23 @@ const USUAL_PREFIX = { v4: 24, v6: 64 } as const;
 
 export const enableContinuousReplicationHostName = declareCommand({
   name: 'Enable-ContinuousReplicationHostName',
-  synopsis: 'Gives a node one more address for log shipping and seeding.',
+  synopsis: 'Adds an address to a node for log shipping and seeding.',
   description:
-    'The address belongs to a network card of the node already. If it is in the subnet of a network that carries traffic between nodes, the node joins that one; otherwise a private network is made, with -Network, -PrefixLength and -Priority. Log shipping takes it as soon as another node has an address there too and no network of a lower priority number is up; Update-StorageGroupCopy takes the name for -DataHostNames. Every host must answer; none is restarted.',
+    "The address must already be on one of the node's interfaces. If it is in the subnet of a network that carries traffic between nodes, the node joins that network; otherwise a private network is created from -Network, -PrefixLength and -Priority. Log shipping uses it once another node has an address there and no network with a lower priority number is up. Update-StorageGroupCopy accepts the name in -DataHostNames. All hosts must be reachable; none is restarted.",
   parameters: () =>
     z.strictObject({
       Identity: name('The clustered mailbox server.'),
       TargetMachine: name('The node.'),
       HostName: nameOfHost('The name of this address.'),
-      IPv4Address: name('A fixed address that the node has (an IPv6 address does as well).'),
+      IPv4Address: name('A static address of the node (IPv6 is also accepted).'),
       Network: name('The name of a new network.').optional(),
-      PrefixLength: z.int().min(1).max(128).optional().describe('Of a new network; without it 24, or 64 for IPv6.'),
+      PrefixLength: z.int().min(1).max(128).optional().describe('For a new network. Default: 24, or 64 for IPv6.'),
       Priority: z
         .int()
         .min(1)
         .max(MAX_NETWORK_PRIORITY)
         .optional()
-        .describe('Of a new network; without it the lowest number that is free.'),
+        .describe('For a new network. Default: the lowest free number.'),
     }),
   positional: ['Identity', 'TargetMachine'],
   permission: 'Server Administrator',
@@ -47,7 +47,7 @@ export const enableContinuousReplicationHostName = declareCommand({
   examples: [
     {
       line: 'Enable-ContinuousReplicationHostName mbx01 mbx01-node1 -HostName mbx01-node1-repl -IPv4Address 10.10.20.1',
-      what: 'The first half of a second network between the nodes; the other node gets the second.',
+      what: 'Starts a second network between the nodes; repeat it for the other node.',
     },
   ],
   handler: async (context, parameters) => {

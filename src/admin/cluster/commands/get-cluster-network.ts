@@ -6,19 +6,19 @@ import { heardBy } from '../../network-facts.ts';
 
 export const getClusterNetwork = declareCommand({
   name: 'Get-ClusterNetwork',
-  synopsis: 'Shows the networks of the cluster and whether they work.',
+  synopsis: 'Shows the cluster networks and their state.',
   description:
-    'Shows each network with its role, its priority and its hosts, and what their heartbeats say: Up, Down, Partitioned where only some hosts hear each other, Unknown where no heartbeats are sent. A network that is lost is no failover: connections take the next one.',
+    "Shows each network's role, priority, hosts and heartbeat state: Up, Down, Partitioned (only some hosts reach each other) or Unknown (no heartbeats are sent). Losing a network causes no failover: connections use the next one.",
   parameters: () => z.strictObject({}),
   permission: 'View-Only Administrator',
   columns: [
     { name: 'Name', type: 'text', description: 'The network.' },
     { name: 'Role', type: 'text', description: 'private (between nodes), public (clients) or mixed (both).' },
-    { name: 'Priority', type: 'number', description: 'Connections take the lowest number that is up.' },
+    { name: 'Priority', type: 'number', description: 'Connections use the lowest number that is up.' },
     { name: 'State', type: 'text', description: 'Up, Partitioned, Down or Unknown.' },
     { name: 'Addresses', type: 'list', description: 'Its hosts and their addresses.' },
-    { name: 'Heartbeat', type: 'text', description: 'The interval, and how many may be missing in a row.' },
-    { name: 'Faults', type: 'list', description: 'Who does not hear whom.' },
+    { name: 'Heartbeat', type: 'text', description: 'The interval, and how many may be missed in a row.' },
+    { name: 'Faults', type: 'list', description: 'Which hosts cannot reach which.' },
   ],
   table: ['Name', 'Role', 'Priority', 'State', 'Faults'],
   examples: [{ line: 'Get-ClusterNetwork', what: 'Shows whether every network between the hosts works.' }],

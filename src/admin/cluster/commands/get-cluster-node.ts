@@ -17,27 +17,27 @@ type NodeState = 'Up' | 'Paused' | 'Joining' | 'Down' | 'Evicted';
 
 export const getClusterNode = declareCommand({
   name: 'Get-ClusterNode',
-  synopsis: 'Shows the nodes of the cluster: state, vote, addresses and software.',
+  synopsis: 'Shows the cluster nodes: state, vote, addresses and version.',
   description:
-    'One row for each host with the role mailbox, and for those that were evicted and not added again. Up: its service runs. Paused: it runs, but all its copies are suspended, so that it takes nothing over. Joining: it answers, and has not joined the register yet. Down: it does not answer. Evicted: Remove-ClusterNode took it out.',
+    'One row for each host with the mailbox role, including evicted ones that were not added again. Up: its service is running. Paused: it is running, but all its copies are suspended, so it cannot take over. Joining: it responds, but has not joined the register yet. Down: it does not respond. Evicted: removed with Remove-ClusterNode.',
   parameters: () => z.strictObject({ Identity: name('Only this node.').optional() }),
   permission: 'View-Only Administrator',
   columns: [
-    { name: 'Name', type: 'text', description: 'Of the host.' },
+    { name: 'Name', type: 'text', description: 'The host name.' },
     { name: 'State', type: 'text', description: 'Up, Paused, Joining, Down or Evicted.' },
     { name: 'Vote', type: 'text', description: 'Counts, None, or why it does not count now.' },
-    { name: 'Incarnation', type: 'number', description: 'How often its service has joined; 0 before the first time.' },
-    { name: 'Addresses', type: 'list', description: 'Where it is on each network.' },
+    { name: 'Incarnation', type: 'number', description: 'How many times its service has joined; 0 if never.' },
+    { name: 'Addresses', type: 'list', description: 'Its address on each network.' },
     { name: 'ClusterPort', type: 'number', description: 'The port of its service.' },
-    { name: 'ActiveCopies', type: 'list', description: 'Storage groups that it serves.' },
+    { name: 'ActiveCopies', type: 'list', description: 'Storage groups that are active on it.' },
     { name: 'PassiveCopies', type: 'list', description: 'Storage groups of which it has another copy.' },
-    { name: 'SoftwareVersion', type: 'text', description: 'As it joined last.' },
-    { name: 'FormatLevels', type: 'text', description: 'The lowest and the highest format level that it reads.' },
+    { name: 'SoftwareVersion', type: 'text', description: 'The version when it last joined.' },
+    { name: 'FormatLevels', type: 'text', description: 'The lowest and highest format level that it supports.' },
   ],
   table: ['Name', 'State', 'Vote', 'Incarnation', 'Addresses'],
   examples: [
     { line: 'Get-ClusterNode', what: 'Shows which nodes are up, and whose votes count.' },
-    { line: 'Get-ClusterNode mbx01-node2 -Format List', what: 'Shows one with its copies and its software.' },
+    { line: 'Get-ClusterNode mbx01-node2 -Format List', what: 'Shows one node with its copies and version.' },
   ],
   handler: async (context, { Identity: identity }) => {
     const [facts, acceptors] = await Promise.all([gatherFacts(context), context.acceptorReports()]);

@@ -6,18 +6,18 @@ const kinds = { host: 'Node', process: 'Witness', share: 'FileShareWitness', dis
 
 export const getClusterQuorum = declareCommand({
   name: 'Get-ClusterQuorum',
-  synopsis: 'Shows who votes on the register.',
+  synopsis: 'Shows the quorum: who votes on the register.',
   description:
-    'One row for each vote, as the host that was asked sees it. A majority of them must answer for anything to be decided. A witness beside an odd number of nodes does not vote and is not shown.',
+    'One row for each vote, as seen by the queried host. Every decision needs a majority of them. With an odd number of nodes, the witness does not vote and is not shown.',
   parameters: () => z.strictObject({}),
   positional: [],
   permission: 'View-Only Administrator',
   columns: [
-    { name: 'Name', type: 'text', description: 'Of the host, or witness for a share and quorum for a quorum disk.' },
+    { name: 'Name', type: 'text', description: 'The host name; witness for a share, quorum for a quorum disk.' },
     { name: 'Kind', type: 'text', description: 'Node, Witness (a process), FileShareWitness or QuorumDisk.' },
     { name: 'Path', type: 'text', description: 'The directory of a share or a quorum disk.' },
-    { name: 'Votes', type: 'boolean', description: 'Whether it answers, can be written, and its vote counts.' },
-    { name: 'Error', type: 'text', description: 'Why it does not.' },
+    { name: 'Votes', type: 'boolean', description: 'Whether it responds, is writable, and its vote counts.' },
+    { name: 'Error', type: 'text', description: 'Why not.' },
   ],
   examples: [{ line: 'Get-ClusterQuorum', what: 'Shows nodes and witness.' }],
   handler: async (context) =>

@@ -11,19 +11,19 @@ export const getClusterVersion = declareCommand({
   name: 'Get-ClusterVersion',
   synopsis: 'Shows the versions of the hosts and the format level of the cluster.',
   description:
-    'One row for each host that has copies, as it announced itself when it joined last. The cluster writes at FormatLevel, whatever is installed, until Set-ClusterVersion raises it; CanRaiseTo is the highest level that all of them read. A warning names each hub or access host that is in the way.',
+    'One row for each host with copies, as reported when it last joined. The cluster writes at FormatLevel, whatever is installed, until Set-ClusterVersion raises it; CanRaiseTo is the highest level that all hosts support. A warning names each hub or access host that blocks this.',
   parameters: () => z.strictObject({}),
   positional: [],
   permission: 'View-Only Administrator',
   columns: [
-    { name: 'Name', type: 'text', description: 'Of the host.' },
-    { name: 'SoftwareVersion', type: 'text', description: 'As it joined last; empty before it ever did.' },
-    { name: 'LowestLevel', type: 'number', description: 'The lowest format level that its software reads.' },
+    { name: 'Name', type: 'text', description: 'The host name.' },
+    { name: 'SoftwareVersion', type: 'text', description: 'The version when it last joined; empty if it never has.' },
+    { name: 'LowestLevel', type: 'number', description: 'The lowest format level that its software supports.' },
     { name: 'HighestLevel', type: 'number', description: 'The highest one.' },
-    { name: 'FormatLevel', type: 'number', description: 'At which the cluster writes; the same in every row.' },
-    { name: 'CanRaiseTo', type: 'number', description: 'Empty when there is no higher level that all hosts read.' },
+    { name: 'FormatLevel', type: 'number', description: 'The level that the cluster writes; the same in every row.' },
+    { name: 'CanRaiseTo', type: 'number', description: 'Empty if no higher level is supported by all hosts.' },
   ],
-  examples: [{ line: 'Get-ClusterVersion', what: 'Shows, after an update, whether the last host has it.' }],
+  examples: [{ line: 'Get-ClusterVersion', what: 'Shows whether an upgrade has reached every host.' }],
   handler: async (context) => {
     const document = await context.register();
     const level = formatLevelOf(document);

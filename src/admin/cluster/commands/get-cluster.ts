@@ -9,26 +9,26 @@ import { shownAddresses } from '../moving-addresses.ts';
 
 export const getCluster = declareCommand({
   name: 'Get-Cluster',
-  synopsis: 'Shows the settings of the whole cluster.',
+  synopsis: 'Shows the cluster-wide settings.',
   description:
-    'TakeoverTime is for how long hosts watch a silent one before they take over from it. Each host says what it obeys; while that is not the same everywhere, the longer time holds.',
+    'TakeoverTime is the failover timeout: how long hosts wait before taking over from an unresponsive one. Each host reports the value it uses; while they differ, the longer one applies.',
   parameters: () => z.strictObject({}),
   permission: 'View-Only Administrator',
   columns: [
-    { name: 'Identity', type: 'text', description: 'Of the cluster, as in holdfast.yaml.' },
-    { name: 'Nodes', type: 'list', description: 'Hosts that have copies or may get them.' },
-    { name: 'TakeoverTime', type: 'text', description: 'As Set-Cluster set it, or as by default.' },
+    { name: 'Identity', type: 'text', description: 'The cluster name, as in holdfast.yaml.' },
+    { name: 'Nodes', type: 'list', description: 'Hosts that have or can have copies.' },
+    { name: 'TakeoverTime', type: 'text', description: 'The failover timeout from Set-Cluster, or the default.' },
     {
       name: 'ObeyedTimes',
       type: 'list',
-      description: 'Of each node: its takeover time, and how long its lease lasts.',
+      description: "Each node's takeover time and lease duration.",
     },
-    { name: 'NotYetObeyedBy', type: 'list', description: 'Nodes that are still on their way to TakeoverTime.' },
-    { name: 'FormatLevel', type: 'number', description: 'At which the cluster writes.' },
-    { name: 'Addresses', type: 'list', description: 'Its own, and the host that has them.' },
+    { name: 'NotYetObeyedBy', type: 'list', description: 'Nodes that have not applied TakeoverTime yet.' },
+    { name: 'FormatLevel', type: 'number', description: 'The level that the cluster writes.' },
+    { name: 'Addresses', type: 'list', description: 'Its floating IP addresses, and the host that holds them.' },
   ],
   table: ['Nodes', 'TakeoverTime', 'NotYetObeyedBy', 'FormatLevel'],
-  examples: [{ line: 'Get-Cluster -Format List', what: 'Shows, after a change, which hosts obey it.' }],
+  examples: [{ line: 'Get-Cluster -Format List', what: 'Shows which hosts have applied a change.' }],
   handler: async (context) => {
     const document = await context.register();
     const obeyed = Object.entries(obeyedTimes(document)).map(

@@ -13,13 +13,13 @@ export const getClusteredMailboxServerStatus = declareCommand({
   name: 'Get-ClusteredMailboxServerStatus',
   synopsis: 'Shows the state of clustered mailbox servers.',
   description:
-    'Shows whether a clustered mailbox server is online, which of its machines answer, and which of them is the active one. Online means that a front end has just read in each storage group, and that its disk has just synced. What has been pending for 15 seconds is Failed, with the cause and the next step. Without -Identity all are shown.',
+    'Shows whether a clustered mailbox server is online, which of its machines respond, and which one is active. Online means that a front end has just read from each storage group, and that its disk has just synced. After 15 seconds a pending state becomes Failed, with the cause and the next step. Without -Identity, shows all servers.',
   parameters: () => z.strictObject({ Identity: name('The clustered mailbox server.').optional() }),
   permission: 'View-Only Administrator',
   columns: serverColumns,
   table: serverTable,
   defaultFormat: 'List',
-  examples: [{ line: 'Get-ClusteredMailboxServerStatus -Identity mbx01', what: 'Shows where mbx01 runs now.' }],
+  examples: [{ line: 'Get-ClusteredMailboxServerStatus -Identity mbx01', what: 'Shows where mbx01 is running.' }],
   handler: async (context, { Identity: identity }) => {
     const facts = await gatherServiceFacts(context);
     const { document } = facts;

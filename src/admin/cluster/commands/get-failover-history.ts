@@ -7,26 +7,26 @@ import { takeOverStories } from '../past-takeovers.ts';
 
 export const getFailoverHistory = declareCommand({
   name: 'Get-FailoverHistory',
-  synopsis: 'Shows the last takeovers: what was noticed, decided and lost, and how long nobody was served.',
+  synopsis: 'Shows recent failovers: cause, decision, data loss and downtime.',
   description:
-    'Shows the last twelve times that another copy has taken a storage group over, the newest first: after a failure, by a move, or by an administrator. An owner that was started again where it was is not among them. Time is by the clock of the host that took over. UnservedSeconds counts from the last sign of the copy before until the new one serves; mail programs need a moment more.',
+    'Shows the last twelve times that another copy took over a storage group, newest first: after a failure, by a move, or manually. A restart on the same host is not listed. Time is from the clock of the host that took over. UnservedSeconds runs from the last sign of life of the old copy until the new one serves; mail clients need slightly longer.',
   parameters: () => z.strictObject({ Identity: storageGroupIdentity.optional() }),
   permission: 'View-Only Administrator',
   columns: [
     { name: 'Time', type: 'time', description: 'When it was decided.' },
     { name: 'Identity', type: 'text', description: 'server\\name' },
-    { name: 'From', type: 'text', description: 'The copy that had it; empty when nobody knows.' },
-    { name: 'To', type: 'text', description: 'The copy that took it over.' },
-    { name: 'UnservedSeconds', type: 'number', description: 'Empty when the new copy has not said that it serves.' },
-    { name: 'Noticed', type: 'text', description: 'Why it was taken over.' },
-    { name: 'Decided', type: 'text', description: 'Why this copy was allowed to.' },
+    { name: 'From', type: 'text', description: 'The previously active copy; empty if unknown.' },
+    { name: 'To', type: 'text', description: 'The copy that took over.' },
+    { name: 'UnservedSeconds', type: 'number', description: 'Empty if the new copy has not reported that it serves.' },
+    { name: 'Noticed', type: 'text', description: 'The cause of the failover.' },
+    { name: 'Decided', type: 'text', description: 'Why this copy was eligible.' },
     { name: 'Lost', type: 'text', description: 'Get-LossReport has the figures.' },
     { name: 'Epoch', type: 'number', description: 'The epoch that began with it.' },
   ],
   table: ['Time', 'Identity', 'From', 'To', 'UnservedSeconds', 'Noticed'],
   examples: [
-    { line: 'Get-FailoverHistory', what: 'Shows the last takeovers.' },
-    { line: 'Get-FailoverHistory -Format List', what: 'Shows the whole story of each.' },
+    { line: 'Get-FailoverHistory', what: 'Shows recent failovers.' },
+    { line: 'Get-FailoverHistory -Format List', what: 'Shows the details of each.' },
   ],
   handler: async (context, { Identity: identity }) => {
     const document = await context.register();

@@ -9,21 +9,21 @@ const nothingNoticed: Row = Object.fromEntries(failoverTestColumns.map((column) 
 
 export const getFailoverTest = declareCommand({
   name: 'Get-FailoverTest',
-  synopsis: 'Shows the reports of the last tests of a failover.',
+  synopsis: 'Shows the reports of recent failover tests.',
   description:
-    'Shows what people noticed in the last five tests (Test-Failover), the newest first, with a row for each event. The cluster keeps them, so every host shows them, and no copy needs to serve. A test that did not come to its end has a last row that says why.',
+    'Shows the effect on users of the last five tests (Test-Failover), newest first, one row per event. The reports are stored in the cluster, so any host can show them, even with no active copy. The last row of an aborted test gives the reason.',
   parameters: () => z.strictObject({ Identity: name('The clustered mailbox server.').optional() }),
   permission: 'View-Only Administrator',
   columns: [
     { name: 'Time', type: 'time', description: 'When the test began.' },
     { name: 'Identity', type: 'text', description: 'The clustered mailbox server.' },
     ...failoverTestColumns,
-    { name: 'Error', type: 'text', description: 'Why the test ended early; empty otherwise.' },
+    { name: 'Error', type: 'text', description: 'Why the test was aborted; otherwise empty.' },
   ],
   table: ['Time', 'Event', 'From', 'To', 'LongestSendMs', 'LongestReadMs', 'Lost', 'Doubled', 'Error'],
   examples: [
     { line: 'Get-FailoverTest', what: 'Shows the last tests.' },
-    { line: 'Get-FailoverTest -Format Json', what: 'Writes them for a program, or for your own files.' },
+    { line: 'Get-FailoverTest -Format Json', what: 'Prints them for a script or for your records.' },
   ],
   handler: async (context, { Identity: identity }) => {
     const { failoverTests = [] } = await context.register();

@@ -10,26 +10,26 @@ export const getMailboxServer = declareCommand({
   name: 'Get-MailboxServer',
   synopsis: 'Shows the settings of clustered mailbox servers.',
   description:
-    'Shows what has been set for each clustered mailbox server: its machines, how many log files may be missing when a copy takes over by itself, and after how many hours one is mounted whatever is missing. Get-ClusteredMailboxServerStatus shows how it is.',
+    'Shows the settings of each clustered mailbox server: its machines, how many log files may be missing in an automatic failover, and after how many hours a copy is mounted regardless of loss. Get-ClusteredMailboxServerStatus shows its state.',
   parameters: () => z.strictObject({ Identity: name('Only this clustered mailbox server.').optional() }),
   permission: 'View-Only Administrator',
   columns: [
     { name: 'Identity', type: 'text', description: 'The clustered mailbox server.' },
     { name: 'RedundantMachines', type: 'list', description: 'Machines that may run it.' },
-    { name: 'StorageGroups', type: 'list', description: 'What it serves.' },
+    { name: 'StorageGroups', type: 'list', description: 'Its storage groups.' },
     {
       name: 'AutoDatabaseMountDial',
       type: 'text',
-      description: 'Lossless, GoodAvailability or BestAvailability; matters in async only.',
+      description: 'Lossless, GoodAvailability or BestAvailability; async mode only.',
     },
-    { name: 'ToleratedLogFiles', type: 'number', description: 'What the dial means, in missing log files.' },
-    { name: 'ForcedDatabaseMountAfter', type: 'text', description: 'Hours, or Unlimited; matters in async only.' },
+    { name: 'ToleratedLogFiles', type: 'number', description: 'The dial as a number of missing log files.' },
+    { name: 'ForcedDatabaseMountAfter', type: 'text', description: 'Hours, or Unlimited; async mode only.' },
     { name: 'Failback', type: 'text', description: 'Prevent, Immediate, or hours of the day (UTC).' },
-    { name: 'Postmaster', type: 'text', description: 'Who takes mail for postmaster; empty when nobody was named.' },
+    { name: 'Postmaster', type: 'text', description: 'The mailbox for postmaster mail; empty if none is set.' },
     { name: 'StopReason', type: 'text', description: 'Why it was stopped; empty when it was not.' },
   ],
   table: ['Identity', 'RedundantMachines', 'AutoDatabaseMountDial', 'ForcedDatabaseMountAfter'],
-  examples: [{ line: 'Get-MailboxServer mbx01', what: 'Shows the settings of one.' }],
+  examples: [{ line: 'Get-MailboxServer mbx01', what: 'Shows the settings of one server.' }],
   handler: async (context, { Identity: identity }) => {
     const document = await context.register();
     const names = identity === undefined ? Object.keys(document.clusteredMailboxServers) : [identity];

@@ -13,9 +13,9 @@ import { name } from '../../schemas.ts';
 
 export const getProcessStatus = declareCommand({
   name: 'Get-ProcessStatus',
-  synopsis: 'Shows how quickly the processes of each host answer.',
+  synopsis: "Shows the event loop latency of each host's processes.",
   description:
-    'One thread of each process serves everybody, in short turns: who asks something waits until the present turn is over. Shows the longest turn of the last minutes, and how long all but one in a thousand took at most. Turns above 20 milliseconds are felt, and mostly mean that the machine has more to do than it can.',
+    'Each process serves all clients from one thread, in short event loop turns: a request waits until the current turn ends. Shows the longest turn of the last few minutes and the 99.9th percentile. Turns above 20 milliseconds are noticeable, and usually mean that the machine is overloaded.',
   parameters: () => z.strictObject({ Server: name('Only the processes of this host.').optional() }),
   positional: ['Server'],
   permission: 'View-Only Administrator',
@@ -27,16 +27,16 @@ export const getProcessStatus = declareCommand({
     {
       name: 'TurnPercentile999Milliseconds',
       type: 'number',
-      description: 'What 999 of 1,000 turns of these minutes took at most.',
+      description: 'The 99.9th percentile of the turns in that period.',
     },
     {
       name: 'MostTurnProcessorMilliseconds',
       type: 'number',
       description:
-        'The most processor time of one turn. Far below the longest turn: the machine or its disk held it up.',
+        'The most CPU time used by one turn. If far below the longest turn, the machine or its disk caused the delay.',
     },
   ],
-  examples: [{ line: 'Get-ProcessStatus', what: 'Shows the processes of all hosts that answer.' }],
+  examples: [{ line: 'Get-ProcessStatus', what: 'Shows the processes of all reachable hosts.' }],
   handler: async (context, { Server: server }) => {
     const [facts, conditions] = await Promise.all([gatherFacts(context), context.hostConditions()]);
     const copies = Object.entries(facts.document.storageGroups).flatMap(([group, { copies: names }]) =>

@@ -13,16 +13,16 @@ import { gatherServiceFacts } from '../service-state.ts';
 
 export const moveClusteredMailboxServer = declareCommand({
   name: 'Move-ClusteredMailboxServer',
-  synopsis: 'Moves a clustered mailbox server to another machine.',
+  synopsis: 'Moves a clustered mailbox server to another machine (switchover).',
   description:
-    "Moves a clustered mailbox server, with all its storage groups, to another of its machines. Refused while a copy there is not Healthy; the message names the storage group. Every acknowledged change is on the target before it takes over; clients see an interruption of less than a second. Afterwards the server's state is shown.",
+    "Moves a clustered mailbox server, with all its storage groups, to another of its machines. Refused while a copy there is not Healthy; the message names the storage group. The target has every acknowledged change before it takes over; clients are interrupted for less than a second. The server's state is then shown.",
   parameters: () =>
     z.strictObject({
       Identity: name('The clustered mailbox server.'),
-      TargetMachine: name('The machine that shall run it.'),
+      TargetMachine: name('The machine to move it to.'),
       MoveComment: comment('The reason; it is written to the log and kept in the register.'),
-      IgnoreDismounted: flag('Leaves dismounted storage groups out of the checks.'),
-      ValidateOnly: flag('Checks whether the move would be allowed, and does not move.'),
+      IgnoreDismounted: flag('Skips the checks for dismounted storage groups.'),
+      ValidateOnly: flag('Only checks whether the move would be allowed.'),
       Force: force,
     }),
   permission: 'Server Administrator',

@@ -15,18 +15,18 @@ import { gatherServiceFacts } from '../service-state.ts';
 
 export const newClusteredMailboxServer = declareCommand({
   name: 'New-ClusteredMailboxServer',
-  synopsis: 'Makes a further clustered mailbox server.',
+  synopsis: 'Creates an additional clustered mailbox server.',
   description:
-    'Makes a clustered mailbox server with its first storage group, on machines of this cluster, while everything runs. Several servers can be active on different machines, and each is moved, stopped and started by itself. People go on connecting to the same hosts and addresses. Its machines must answer; below format level 5 all hosts must. An interrupted command is simply given again.',
+    'Creates a clustered mailbox server and its first storage group on machines of this cluster, without downtime. Servers can be active on different machines, and each is moved, stopped and started separately. Users keep connecting to the same hosts and addresses. Its machines must be reachable; below format level 5, all hosts must be. If the command is interrupted, run it again.',
   parameters: () =>
     z.strictObject({
-      Identity: nameOfHost('Its name; no other server and no host has it.'),
-      StorageGroup: newStorageGroupName('The name of its first storage group, which is made too.'),
+      Identity: nameOfHost('Its name, unique among servers and hosts.'),
+      StorageGroup: newStorageGroupName('The name of its first storage group, which is also created.'),
       Machines: z
-        .array(name('A host with the role mailbox.'))
+        .array(name('A host with the mailbox role.'))
         .min(1)
         .max(16)
-        .describe('The machines that may serve it; the first one begins. Without it all that have the role mailbox.')
+        .describe('The machines that may run it; it starts on the first. Default: all with the mailbox role.')
         .optional(),
       ...sharedStorageParameters(),
     }),
@@ -38,7 +38,7 @@ export const newClusteredMailboxServer = declareCommand({
   examples: [
     {
       line: "New-ClusteredMailboxServer mbx02 -StorageGroup 'Sales' -Machines mbx01-node2,mbx01-node1",
-      what: 'Makes a server that the second node serves, and the first one when that fails.',
+      what: 'Creates a server that runs on the second node and fails over to the first.',
     },
     {
       line: "New-ClusteredMailboxServer mbx02 -StorageGroup 'Sales' -Machines mbx01-node2,mbx01-node1 -SharedStoragePath /mnt/mail/sales -FenceCommand /etc/holdfast/switch-off",

@@ -29,7 +29,7 @@ export const removeClusterNode = declareCommand({
   name: 'Remove-ClusterNode',
   synopsis: 'Evicts a host from the cluster.',
   description:
-    'Takes the copies of the node out of the cluster, then its vote, then its line out of every holdfast.yaml, while everything runs; the node itself may be dead. With an even number of nodes left a witness votes again: the one that the configuration names, or -WitnessShare, or -WitnessHost. A node that serves is not evicted, nor one whose copy is the last that holds everything acknowledged, nor the last host by which people or mail come in. No file is deleted on it; its service ends and does not start again on that folder; one that is dead learns it when it comes back. If the command is interrupted, give it again.',
+    "Removes the node's copies, then its vote, then its entry in every holdfast.yaml, without downtime; the node itself may be down. If an even number of nodes remains, a witness votes again: the configured one, -WitnessShare or -WitnessHost. You cannot evict an active node, one with the last in-sync copy, or the last front end for users or mail. No files are deleted on it; its service stops and will not start on that folder again. A node that is down finds out when it returns. If the command is interrupted, run it again.",
   parameters: () =>
     z.strictObject({
       Identity: name('The name of the host.'),
@@ -39,7 +39,7 @@ export const removeClusterNode = declareCommand({
   permission: 'Server Administrator',
   change: { asks: true, describe: ({ Identity: identity }) => `Evict ${identity} from the cluster` },
   examples: [
-    { line: 'Remove-ClusterNode mbx01-node2', what: 'Evicts a node, for instance one whose disk is lost.' },
+    { line: 'Remove-ClusterNode mbx01-node2', what: 'Evicts a node, for example after losing its disk.' },
     {
       line: 'Remove-ClusterNode mbx01-node3 -WitnessShare /mnt/witness',
       what: 'Goes back from three nodes to two and a share.',

@@ -7,13 +7,13 @@ import { name } from '../../schemas.ts';
 
 export const removeClusteredMailboxServer = declareCommand({
   name: 'Remove-ClusteredMailboxServer',
-  synopsis: 'Removes a clustered mailbox server without storage groups.',
+  synopsis: 'Removes a clustered mailbox server that has no storage groups.',
   description:
-    'Takes a clustered mailbox server out of the cluster. It has no storage groups any more, and it is not the last one. Its machines stay.',
+    'Removes a clustered mailbox server from the cluster. It must have no storage groups, and must not be the last server. Its machines remain.',
   parameters: () => z.strictObject({ Identity: name('The clustered mailbox server.') }),
   permission: 'Server Administrator',
   change: { asks: true, describe: ({ Identity: identity }) => `Remove clustered mailbox server ${identity}` },
-  examples: [{ line: 'Remove-ClusteredMailboxServer mbx02', what: 'Removes one that is not needed any more.' }],
+  examples: [{ line: 'Remove-ClusteredMailboxServer mbx02', what: 'Removes a server that is no longer needed.' }],
   handler: async (context, { Identity: identity }) => {
     const document = await context.register();
     const { name: server, record } = findServer(document, identity);

@@ -12,9 +12,9 @@ import { learnShownKey } from '../shown-key.ts';
 
 export const restoreClusterVote = declareCommand({
   name: 'Restore-ClusterVote',
-  synopsis: 'Lets an acceptor that lost its state vote again.',
+  synopsis: 'Restores the quorum vote of a node or witness that lost its state.',
   description:
-    'For an acceptor that answers and holds no state: a host whose disk was replaced (a node or a witness), or a witness share that was emptied. A majority must answer, and the host of this one (or the directory of the share) must be there and empty of any old vote. Refused when the acceptor holds a state already. If it is interrupted after it was decided, the hosts complete it by themselves. Service goes on meanwhile. For another place give Set-ClusterQuorum.',
+    "For an acceptor that responds but has no state: a node or witness whose disk was replaced, or a witness share that was emptied. A majority must be reachable, and this host (or the share's directory) must be available and contain no old vote. Refused if the acceptor already has state. If the command is interrupted after the decision, the hosts complete it automatically. There is no downtime. To move the vote elsewhere, use Set-ClusterQuorum.",
   parameters: () =>
     z.strictObject({
       Identity: name(
@@ -25,8 +25,8 @@ export const restoreClusterVote = declareCommand({
   permission: 'Server Administrator',
   change: { asks: true, describe: ({ Identity: identity }) => `Let the acceptor ${identity} vote again` },
   examples: [
-    { line: 'Restore-ClusterVote witness', what: 'Lets a new, empty witness share vote.' },
-    { line: 'Restore-ClusterVote mbx01-node2', what: 'Lets a node vote whose data folder was lost.' },
+    { line: 'Restore-ClusterVote witness', what: 'Restores the vote of a new, empty witness share.' },
+    { line: 'Restore-ClusterVote mbx01-node2', what: 'Restores the vote of a node whose data folder was lost.' },
   ],
   handler: async (context, { Identity: identity }) => {
     const reports = await context.acceptorReports();

@@ -24,7 +24,7 @@ export const setClusterNetwork = declareCommand({
   name: 'Set-ClusterNetwork',
   synopsis: 'Changes the role, the priority or the heartbeats of a network.',
   description:
-    'Every host writes it into its holdfast.yaml (comments stay) and obeys it at once: connections that would take another network from now on are formed again there. A priority that another network has is exchanged with it. What leaves nodes or clients without a way is refused; what leaves one network on which everything depends is done with a warning. A host that is down learns it when it is back; below format level 5 all hosts must answer. Heartbeats say which network works, and never who serves: for that there is Set-Cluster.',
+    'Every host writes the change to its holdfast.yaml (keeping comments) and applies it immediately: affected connections reconnect over their new network. If another network has that priority, the two are swapped. The change is refused if it would cut off nodes or clients, and prints a warning if everything would depend on one network. A host that is down applies it when it returns; below format level 5, all hosts must be reachable. Heartbeats only detect network failures and never trigger a failover: for that, see Set-Cluster.',
   parameters: () =>
     z.strictObject({
       Identity: name('The network.'),
@@ -37,19 +37,19 @@ export const setClusterNetwork = declareCommand({
         .min(1)
         .max(MAX_NETWORK_PRIORITY)
         .optional()
-        .describe('Connections take the lowest number that is up.'),
+        .describe('Connections use the lowest number that is up.'),
       HeartbeatIntervalMs: z
         .int()
         .min(MIN_HEARTBEAT_INTERVAL_MS)
         .max(MAX_HEARTBEAT_INTERVAL_MS)
         .optional()
-        .describe('Milliseconds from one heartbeat to the next; 250 by default.'),
+        .describe('Milliseconds between heartbeats. Default: 250.'),
       ToleratedHeartbeats: z
         .int()
         .min(MIN_TOLERATED_HEARTBEATS)
         .max(MAX_TOLERATED_HEARTBEATS)
         .optional()
-        .describe('So many in a row may be missing before the network counts as lost; 8 by default.'),
+        .describe('How many may be missed in a row before the network is considered down. Default: 8.'),
     }),
   permission: 'Server Administrator',
   change: {
@@ -59,12 +59,12 @@ export const setClusterNetwork = declareCommand({
   examples: [
     {
       line: 'Set-ClusterNetwork Public -Role mixed',
-      what: 'Lets traffic between nodes take it when the private one fails.',
+      what: 'Lets traffic between nodes use it if the private network fails.',
     },
-    { line: 'Set-ClusterNetwork Replication -Priority 1', what: 'Prefers it from now on.' },
+    { line: 'Set-ClusterNetwork Replication -Priority 1', what: 'Makes it the preferred network.' },
     {
       line: 'Set-ClusterNetwork Public -HeartbeatIntervalMs 1000 -ToleratedHeartbeats 10',
-      what: 'Takes another network after ten seconds of silence only.',
+      what: 'Switches networks only after ten seconds without heartbeats.',
     },
   ],
   handler: async (context, { Identity: identity, ...settings }) => {

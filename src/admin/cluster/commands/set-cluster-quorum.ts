@@ -14,18 +14,18 @@ import { witnessParameters } from '../witness-parameters.ts';
 
 export const setClusterQuorum = declareCommand({
   name: 'Set-ClusterQuorum',
-  synopsis: 'Says who votes: another witness, a quorum disk, or the nodes alone.',
+  synopsis: 'Sets the quorum: another witness, a quorum disk, or node majority.',
   description:
-    'Another witness, an empty directory that every host reaches or a host with the role witness, takes the place of the present one, which may be gone for good. A quorum disk, a directory on storage that every node reaches, becomes the only vote. -NodeMajority leaves the votes to an odd number of nodes. A majority of the present votes must answer, and every new one. Hosts need no restart. If the command is interrupted after it was decided, the hosts complete it by themselves. Get-ClusterQuorum shows who votes.',
+    'A new witness (an empty directory that every host can reach, or a host with the witness role) replaces the current one, which may be permanently lost. A quorum disk (a directory on storage that every node can reach) becomes the only vote. With -NodeMajority, only an odd number of nodes vote. A majority of the current votes and all new ones must be reachable. No restart is needed. If the command is interrupted after the decision, the hosts complete it automatically. Get-ClusterQuorum shows the votes.',
   parameters: () =>
     z.strictObject({
       ...witnessParameters,
       QuorumDisk: z
         .string()
         .regex(/^\/.{0,4000}$/, 'a path from the root, such as /mnt/quorum')
-        .describe('A directory that is the only vote from now on.')
+        .describe('A directory that becomes the only vote.')
         .optional(),
-      NodeMajority: flag('The nodes vote, and nobody else; their number is odd.'),
+      NodeMajority: flag('Only the nodes vote; their number must be odd.'),
       Force: force,
     }),
   positional: [],
@@ -40,10 +40,10 @@ export const setClusterQuorum = declareCommand({
   examples: [
     {
       line: 'Set-ClusterQuorum -WitnessShare /mnt/witness2',
-      what: 'Takes another share, for instance when the old one is lost.',
+      what: 'Switches to another share, for example after losing the old one.',
     },
-    { line: 'Set-ClusterQuorum -WitnessHost witness1', what: 'Takes a process instead of a share.' },
-    { line: 'Set-ClusterQuorum -QuorumDisk /mnt/quorum', what: 'Leaves every decision to one disk.' },
+    { line: 'Set-ClusterQuorum -WitnessHost witness1', what: 'Uses a witness process instead of a share.' },
+    { line: 'Set-ClusterQuorum -QuorumDisk /mnt/quorum', what: 'Makes one disk the only vote.' },
   ],
   handler: async (context, parameters) => {
     const places = await placesFor(context, parameters);

@@ -18,16 +18,16 @@ import { frontEndsBehind } from '../front-end-levels.ts';
 
 export const setClusterVersion = declareCommand({
   name: 'Set-ClusterVersion',
-  synopsis: 'Raises the format level of the cluster after an update.',
+  synopsis: 'Raises the format level of the cluster after an upgrade.',
   description:
-    'Ends an update: from now on the cluster writes what the installed version can write. There is no way back: a host with a version that does not read the new level does not join any more. Refused while a host with copies has announced that it does not read it, and while a hub or an access host runs an earlier version or does not answer. Each storage group begins a new epoch where it is, which clients see as a short pause.',
+    'Completes an upgrade: the cluster starts writing the formats of the installed version. This is irreversible: a host whose version does not support the new level can no longer join. Refused while a host with copies reports that it does not support the level, or a hub or access host runs an earlier version or is unreachable. Each storage group starts a new epoch in place, which clients see as a short pause.',
   parameters: () =>
     z.strictObject({
       FormatLevel: z
         .number()
         .int()
         .min(1)
-        .describe('The level; without it the highest one that every host reads.')
+        .describe('The level. Default: the highest that every host supports.')
         .optional(),
       Force: force,
     }),

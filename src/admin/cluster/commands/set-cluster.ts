@@ -21,15 +21,15 @@ const RANGE = `${printSeconds(MIN_GRACE_MS)} to ${printSeconds(MAX_GRACE_MS)}`;
 
 export const setCluster = declareCommand({
   name: 'Set-Cluster',
-  synopsis: 'Changes how long a silent host is watched before another one takes over, and the address of the cluster.',
+  synopsis: 'Sets the failover timeout and the floating IP address of the cluster.',
   description:
-    "A longer time spares takeovers where machines or lines stand still for moments; people wait that much longer when a machine has really died. It changes while everything runs, and no two hosts ever serve at once: with a longer time every host is patient first, with a shorter one the leases of before run out first. A host that is down obeys it when it is back, and until then the longer time holds. The cluster's own address leads to one of its nodes, for the console and for commands over HTTP; people's programs may use it, too. It moves like that of a clustered mailbox server (Set-ClusteredMailboxServer).",
+    "A longer timeout avoids failovers when machines or links stall briefly, but users wait that much longer after a real failure. The change needs no downtime, and two hosts never serve at once: a longer timeout is first applied on every host, and a shorter one waits for the old leases to expire. A host that is down applies it when it returns; until then the longer timeout is used. The cluster's own address points to one of its nodes, for the console and the HTTP API; mail clients may use it too. It floats like that of a clustered mailbox server (Set-ClusteredMailboxServer).",
   parameters: () =>
     z.strictObject({
       TakeoverTime: lineOfText(40)
         .refine((text) => isInRange(parseDuration(text, SECOND_MS)), `a time of ${RANGE}, such as 5s`)
         .optional()
-        .describe(`${RANGE}; 1.9 s by default. A number alone is in seconds.`),
+        .describe(`${RANGE}; 1.9 s by default. A plain number means seconds.`),
       ...addressParameters,
     }),
   permission: 'Server Administrator',
@@ -39,8 +39,8 @@ export const setCluster = declareCommand({
       time === undefined ? 'Change the address of the cluster' : `Let hosts take over after ${time}`,
   },
   examples: [
-    { line: 'Set-Cluster -TakeoverTime 5s', what: 'Leaves a machine that stands still for four seconds where it is.' },
-    { line: 'Set-Cluster -TakeoverTime 1.9s', what: 'As it was in the beginning.' },
+    { line: 'Set-Cluster -TakeoverTime 5s', what: 'Tolerates a machine that stalls for four seconds.' },
+    { line: 'Set-Cluster -TakeoverTime 1.9s', what: 'Restores the default.' },
     { line: 'Set-Cluster -Address 192.0.2.30', what: 'The console is at this address, whichever nodes are up.' },
   ],
   handler: async (context, { TakeoverTime: text, ...given }) => {

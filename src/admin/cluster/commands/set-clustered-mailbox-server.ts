@@ -10,9 +10,9 @@ import { addressParameters, changeMovingAddresses } from '../moving-addresses.ts
 
 export const setClusteredMailboxServer = declareCommand({
   name: 'Set-ClusteredMailboxServer',
-  synopsis: 'Gives a clustered mailbox server addresses that move to the host where people reach it.',
+  synopsis: 'Sets the floating IP addresses of a clustered mailbox server.',
   description:
-    'The addresses belong to one of its machines at a time: one whose front ends are open, and the one that serves if it is among these. When that machine fails, another one has them within the time of a failover. Each is free, and in a subnet where all these machines have an address; with the length of the subnet behind it, as in 192.0.2.20/24, it goes to the network card of that subnet. The machines add it to the card themselves, which takes the right CAP_NET_ADMIN, or run a program of yours. Addresses that are given replace those from before.',
+    'One of its machines holds the addresses at a time: one with working front ends, preferably the active one. If that machine fails, another takes them over within the failover time. Each address must be unused and in a subnet where all these machines have an address; with a prefix length, as in 192.0.2.20/24, it is added to the interface of that subnet. The machines add it themselves, which needs the CAP_NET_ADMIN capability, or run a program of yours. The given addresses replace the previous ones.',
   parameters: () =>
     z.strictObject({
       Identity: name('The clustered mailbox server.'),
@@ -23,13 +23,13 @@ export const setClusteredMailboxServer = declareCommand({
   examples: [
     {
       line: 'Set-ClusteredMailboxServer mbx01 -Address 192.0.2.20',
-      what: 'People reach mbx01 at this address from now on, whichever machine serves it.',
+      what: 'Users reach mbx01 at this address, whichever machine is active.',
     },
     {
       line: 'Set-ClusteredMailboxServer mbx01 -Address 192.0.2.20/24,2001:db8::20/64',
       what: 'The same with IPv6.',
     },
-    { line: 'Set-ClusteredMailboxServer mbx01 -Address none', what: "People use the machines' own addresses." },
+    { line: 'Set-ClusteredMailboxServer mbx01 -Address none', what: "Users connect to the machines' own addresses." },
   ],
   handler: async (context, { Identity: identity, ...given }) => {
     const server = findServer(await context.register(), identity);

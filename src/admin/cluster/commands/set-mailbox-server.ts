@@ -27,9 +27,9 @@ const MAX_HOURS = 99_999;
 
 export const setMailboxServer = declareCommand({
   name: 'Set-MailboxServer',
-  synopsis: 'Sets how far a clustered mailbox server may go by itself, and who is its postmaster.',
+  synopsis: 'Sets automatic mounting, failback and the postmaster of a clustered mailbox server.',
   description:
-    'Sets what may be mounted without an administrator although records may be missing. The first two settings matter in async only: in sync and sync-strict only a copy that holds everything acknowledged is ever mounted by itself. The hours are counted while one service of the host runs; its restart begins them again. With -Failback a storage group that a failover took away moves back, without loss, to the first of its copies once that has been in sync for ten minutes; what an administrator moved stays. Holds from the next look of the hosts on, within a second; of -Postmaster, within a few.',
+    "Sets when a copy that may be missing records is mounted automatically. The first two settings apply to async mode only: in sync and sync-strict, only an in-sync copy is mounted automatically. The hours are counted while the host's service runs; a restart resets them. With -Failback, a storage group that failed over moves back to its first copy, without loss, once that copy has been in sync for ten minutes; manual moves are not undone. Takes effect within a second, -Postmaster within a few.",
   parameters: () =>
     z.strictObject({
       Identity: name('The clustered mailbox server.'),
@@ -40,18 +40,18 @@ export const setMailboxServer = declareCommand({
       ForcedDatabaseMountAfter: z
         .string()
         .refine((text) => hoursOf(text) !== undefined, 'whole hours, such as 12 or 2d, or Unlimited')
-        .describe('Hours after which a copy is mounted whatever is missing, or Unlimited.')
+        .describe('Hours after which a copy is mounted regardless of loss, or Unlimited.')
         .optional(),
       Failback: z
         .string()
         .regex(/^(prevent|immediate|\d{1,2}-\d{1,2})$/i, 'Prevent, Immediate or hours (UTC) such as 22-4')
         .describe(
-          'Whether storage groups move back to the preferred node by themselves: Prevent, Immediate, or between hours of the day (UTC), such as 22-4.',
+          'Whether storage groups move back to the preferred node automatically: Prevent, Immediate, or between hours of the day (UTC), such as 22-4.',
         )
         .optional(),
-      Name: nameOfHost('A new name for it; no other server and no host has it.').optional(),
+      Name: nameOfHost('A new name, unique among servers and hosts.').optional(),
       Postmaster: name(
-        'The mailbox that takes mail for postmaster, in every accepted domain that has no mailbox of that name; none names nobody.',
+        'The mailbox that receives postmaster mail in every accepted domain without a mailbox of that name; none clears it.',
       ).optional(),
     }),
   permission: 'Server Administrator',
@@ -59,13 +59,13 @@ export const setMailboxServer = declareCommand({
   examples: [
     {
       line: 'Set-MailboxServer mbx01 -AutoDatabaseMountDial GoodAvailability -ForcedDatabaseMountAfter 12',
-      what: 'Mounts by itself with up to 3 log files missing, and after 12 hours with any number.',
+      what: 'Mounts automatically with up to 3 log files missing, and after 12 hours with any number.',
     },
     {
       line: 'Set-MailboxServer mbx01 -Postmaster anna@example.test',
-      what: 'Mail for postmaster reaches Anna from now on.',
+      what: 'Delivers postmaster mail to Anna.',
     },
-    { line: 'Set-MailboxServer mbx02 -Name sales', what: 'Calls it sales from now on.' },
+    { line: 'Set-MailboxServer mbx02 -Name sales', what: 'Renames it to sales.' },
   ],
   handler: async (context, parameters) => {
     const { AutoDatabaseMountDial: dial, ForcedDatabaseMountAfter: after, Failback: failback } = parameters;

@@ -9,13 +9,13 @@ import { untilMounted } from '../../until-obeyed.ts';
 
 export const startClusteredMailboxServer = declareCommand({
   name: 'Start-ClusteredMailboxServer',
-  synopsis: 'Starts a clustered mailbox server that was stopped.',
+  synopsis: 'Starts a stopped clustered mailbox server.',
   description:
-    'Lets a clustered mailbox server be served again after Stop-ClusteredMailboxServer. It returns when its storage groups are served, or fails after 30 seconds; the order stands then. It warns of one that was dismounted, which stays so, or that no copy may lead without your help. Refused when it was not stopped.',
+    'Brings a clustered mailbox server back online after Stop-ClusteredMailboxServer. Returns when its storage groups are online, or fails after 30 seconds; the request then stays in effect. Warns about a storage group that is dismounted (it stays so) or needs manual activation. Refused if the server is not stopped.',
   parameters: () => z.strictObject({ Identity: name('The clustered mailbox server.') }),
   permission: 'Server Administrator',
   change: { asks: false, describe: ({ Identity: identity }) => `Start ${identity}` },
-  examples: [{ line: 'Start-ClusteredMailboxServer mbx01', what: 'Serves its mailboxes again.' }],
+  examples: [{ line: 'Start-ClusteredMailboxServer mbx01', what: 'Brings its mailboxes back online.' }],
   handler: async (context, { Identity: identity }) => {
     const server = findServer(await context.register(), identity);
     if (server.record.stopped === undefined) {

@@ -11,7 +11,7 @@ export const stopClusteredMailboxServer = declareCommand({
   name: 'Stop-ClusteredMailboxServer',
   synopsis: 'Stops a clustered mailbox server until it is started again.',
   description:
-    'Takes a clustered mailbox server down cleanly, with all its storage groups, and keeps it down through restarts and failovers until Start-ClusteredMailboxServer. The reason is kept in the register and shown wherever the server is found not to be served. It returns when nothing of it is served any more, or fails after 30 seconds; the order stands then. Refused when it is stopped already.',
+    'Shuts down a clustered mailbox server and all its storage groups cleanly. It stays offline through restarts and failovers until Start-ClusteredMailboxServer. The reason is stored in the register and shown wherever the server is reported offline. Returns when it is fully offline, or fails after 30 seconds; the request then stays in effect. Refused if it is already stopped.',
   parameters: () =>
     z.strictObject({
       Identity: name('The clustered mailbox server.'),

@@ -40,14 +40,14 @@ interface Drill {
 
 export const testFailover = declareCommand({
   name: 'Test-Failover',
-  synopsis: 'Moves a server to another machine and back, and measures what people notice.',
+  synopsis: 'Tests a failover and back, and measures the effect on users.',
   description:
-    'Clients of its own send mail and read it all the time, through a host with the roles hub and access, while the clustered mailbox server moves to another of its machines and back. Each row says how long somebody had to wait at most, and whether a message was lost or came twice. With -Crash the copy that serves is killed until another machine goes on, and then the server moves back. Everybody else is interrupted just as long. The messages go to the mailbox failover-test, which is removed afterwards. Get-FailoverTest shows the result again.',
+    'Test clients continuously send and read mail through a host with the hub and access roles, while the clustered mailbox server moves to another of its machines and back. Each row shows the longest wait, and whether messages were lost or duplicated. With -Crash, the active copy is killed until another machine takes over, and the server then moves back. Real users are interrupted just as long. The messages go to the mailbox failover-test, which is removed afterwards. Get-FailoverTest shows the result again.',
   parameters: () =>
     z.strictObject({
       Identity: name('The clustered mailbox server.'),
-      TargetMachine: name('The machine that takes over; another one of its machines unless it is given.').optional(),
-      Crash: flag('Kills the copy that serves in place of the first move.'),
+      TargetMachine: name('The machine that takes over. Default: another of its machines.').optional(),
+      Crash: flag('Kills the active copy instead of the first move.'),
     }),
   permission: 'Server Administrator',
   change: {
@@ -58,7 +58,7 @@ export const testFailover = declareCommand({
   columns: failoverTestColumns,
   examples: [
     { line: 'Test-Failover mbx01', what: 'Moves it there and back.' },
-    { line: 'Test-Failover mbx01 -Crash', what: 'Lets it fail, as a process that dies would.' },
+    { line: 'Test-Failover mbx01 -Crash', what: 'Simulates a process crash.' },
   ],
   handler: async (context, { Identity: identity, TargetMachine: wanted, Crash: isCrash }) => {
     const { document } = await gatherFacts(context);

@@ -7,15 +7,15 @@ import { acceptedDomain, changeDomains, describedDomains, domainRefused } from '
 
 export const addAcceptedDomain = declareCommand({
   name: 'Add-AcceptedDomain',
-  synopsis: 'Takes mail for a further domain.',
+  synopsis: 'Accepts mail for an additional domain.',
   description:
-    'From now on mailboxes and groups can have addresses in the domain, and mail to it is taken, without a restart. A host that is down learns it when it is back; below format level 5 all hosts must answer. Exchange calls this New-AcceptedDomain. Point the MX records of the domain to your hubs afterwards.',
+    "Mailboxes and groups can then have addresses in the domain, and its mail is accepted, without a restart. A host that is down applies the change when it returns; below format level 5, all hosts must be reachable. Exchange calls this New-AcceptedDomain. Afterwards, point the domain's MX records to your hubs.",
   parameters: () => z.strictObject({ DomainName: acceptedDomain, DomainType: domainType.optional() }),
   positional: ['DomainName'],
   aliases: { Name: 'DomainName', Identity: 'DomainName' },
   permission: 'Server Administrator',
   change: { asks: false, describe: ({ DomainName: domain }) => `Take mail for ${domain}` },
-  examples: [{ line: 'Add-AcceptedDomain example.org', what: 'Takes its mail, too.' }],
+  examples: [{ line: 'Add-AcceptedDomain example.org', what: 'Accepts mail for this domain too.' }],
   handler: async (context, { DomainName: written, DomainType: type }) => {
     const domain = written.replace(/\.$/, '');
     if (context.acceptedDomains.length >= adminLimits.acceptedDomains)

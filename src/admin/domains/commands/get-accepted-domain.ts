@@ -5,9 +5,9 @@ import { acceptedDomain, domainColumns, domainRefused, domainRows, knownDomain }
 
 export const getAcceptedDomain = declareCommand({
   name: 'Get-AcceptedDomain',
-  synopsis: 'Shows the domains whose mail is taken.',
+  synopsis: 'Shows the accepted domains.',
   description:
-    'Shows the domains that mailboxes can have addresses in. Mail to any other domain leaves, or is refused.',
+    'Shows the domains in which mailboxes can have addresses. Mail to any other domain is sent out or rejected.',
   parameters: () => z.strictObject({ Identity: acceptedDomain.optional() }),
   permission: 'View-Only Administrator',
   columns: domainColumns,

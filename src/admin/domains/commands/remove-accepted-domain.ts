@@ -19,14 +19,14 @@ const NAMED_ADDRESSES = 3;
 
 export const removeAcceptedDomain = declareCommand({
   name: 'Remove-AcceptedDomain',
-  synopsis: 'Takes no more mail for a domain.',
+  synopsis: 'Stops accepting mail for a domain.',
   description:
-    'From now on mail to the domain leaves as mail to any other domain does, or is refused. No mailbox and no distribution group may have an address in it any more. The default domain stays. A host that is down learns it when it is back; below format level 5 all hosts must answer.',
+    'Mail to the domain is then sent out or rejected, as for any external domain. No mailbox or distribution group may still have an address in it. The default domain cannot be removed. A host that is down applies the change when it returns; below format level 5, all hosts must be reachable.',
   parameters: () => z.strictObject({ Identity: acceptedDomain }),
   aliases: { DomainName: 'Identity' },
   permission: 'Server Administrator',
   change: { asks: true, describe: ({ Identity: domain }) => `Take no more mail for ${domain}` },
-  examples: [{ line: 'Remove-AcceptedDomain example.org', what: 'Asks, then takes no more mail for it.' }],
+  examples: [{ line: 'Remove-AcceptedDomain example.org', what: 'Removes the domain after confirmation.' }],
   handler: async (context, { Identity: wanted }) => {
     const described = await describedDomains(context);
     const domain = knownDomain(context, wanted) ?? knownDomain({ acceptedDomains: described ?? [] }, wanted);

@@ -6,15 +6,18 @@ import { acceptedDomain, domainRefused, knownDomain } from '../accepted-domains.
 
 export const setAcceptedDomain = declareCommand({
   name: 'Set-AcceptedDomain',
-  synopsis: 'Says what becomes of mail to unknown addresses in a domain.',
+  synopsis: 'Sets whether mail to unknown addresses in a domain is rejected or relayed.',
   description:
-    'In an InternalRelay domain, mail to an address that nobody has here goes on by the send connector for the domain, so people can move here one by one. In an Authoritative one it is refused. The hubs follow within seconds. InternalRelay needs format level 7.',
+    "In an InternalRelay domain, mail to an unknown address is relayed through the domain's send connector, so users can be migrated one by one. In an Authoritative domain it is rejected. The hubs apply the change within seconds. InternalRelay needs format level 7.",
   parameters: () => z.strictObject({ Identity: acceptedDomain, DomainType: domainType }),
   aliases: { DomainName: 'Identity' },
   permission: 'Server Administrator',
   change: { asks: false, describe: ({ Identity: domain, DomainType: type }) => `Make ${domain} ${type}` },
   examples: [
-    { line: 'Set-AcceptedDomain example.org -DomainType InternalRelay', what: 'Shares it with the old server.' },
+    {
+      line: 'Set-AcceptedDomain example.org -DomainType InternalRelay',
+      what: 'Shares the domain with the old server.',
+    },
   ],
   handler: async (context, { Identity: wanted, DomainType: type }) => {
     const domain = knownDomain(context, wanted);

@@ -11,18 +11,16 @@ const PATH_CHARACTERS = 1_000;
 
 export const exportMessage = declareCommand({
   name: 'Export-Message',
-  synopsis: 'Writes a message for other domains that waits to a file.',
+  synopsis: 'Exports a queued outgoing message to a file.',
   description:
-    'Writes it as it would leave, as .eml, which mail programs open. The message goes on waiting. A file that is there is never written over.',
+    'Writes the message as it would be sent, as an .eml file that mail clients can open. The message stays queued. An existing file is never overwritten.',
   parameters: () =>
     z.strictObject({
       Identity: messageIdentity,
       Path: lineOfText(PATH_CHARACTERS)
         .startsWith('/', 'a whole path is wanted')
-        .describe('The file to be made, such as /tmp/message.eml.'),
-      Server: name(
-        'The host that gets the file: one that has copies. The one that serves unless it is given.',
-      ).optional(),
+        .describe('The file to create, such as /tmp/message.eml.'),
+      Server: name('The host to write the file on; it must have copies. Default: the active one.').optional(),
     }),
   positional: ['Identity', 'Path'],
   permission: 'Server Administrator',
@@ -37,7 +35,7 @@ export const exportMessage = declareCommand({
   examples: [
     {
       line: 'Export-Message 0123456789abcdef0123456789abcdef -Path /tmp/message.eml',
-      what: 'Writes it on the host that serves.',
+      what: 'Writes it on the active host.',
     },
   ],
   handler: async (context, { Identity: messageId, Path: path, Server: server }) => {

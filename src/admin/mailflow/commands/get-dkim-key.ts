@@ -6,9 +6,9 @@ import { keyColumns, keyDomain, keyRows, listKeys, publishedKeys } from '../dkim
 
 export const getDkimKey = declareCommand({
   name: 'Get-DkimKey',
-  synopsis: 'Shows the keys by which mail is signed, and their lines for DNS.',
+  synopsis: 'Shows the DKIM signing keys and their DNS records.',
   description:
-    'Shows which keys there are, whether DNS has their lines, and which of them sign. The secret half of a key is never shown.',
+    'Shows the keys, whether their DNS records are published, and which keys are used for signing. The private key is never shown.',
   parameters: () => z.strictObject({ Domain: keyDomain.optional() }),
   positional: ['Domain'],
   aliases: { DomainName: 'Domain', Identity: 'Domain' },
@@ -17,7 +17,7 @@ export const getDkimKey = declareCommand({
   table: ['Domain', 'Selector', 'Algorithm', 'Signing', 'Published', 'Signs'],
   examples: [
     { line: 'Get-DkimKey', what: 'Lists them.' },
-    { line: 'Get-DkimKey example.org -Format List', what: 'Prints the lines for DNS.' },
+    { line: 'Get-DkimKey example.org -Format List', what: 'Prints the DNS records.' },
   ],
   handler: async (context, { Domain: domain }) => {
     const keys = await listKeys(context);

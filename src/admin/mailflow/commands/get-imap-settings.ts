@@ -8,12 +8,11 @@ const columns = settingColumns(imapSettings);
 
 export const getImapSettings = declareCommand({
   name: 'Get-ImapSettings',
-  synopsis: 'Shows how many mail programs may be connected, and how they may log in.',
-  description:
-    'Shows how many connections by IMAP each host with the role access takes at once, in sum and from one address.',
+  synopsis: 'Shows the IMAP connection limits and login methods.',
+  description: 'Shows how many concurrent IMAP connections each access host accepts, in total and per address.',
   parameters: () => z.strictObject({}),
   permission: 'View-Only Administrator',
   columns,
-  examples: [{ line: 'Get-ImapSettings', what: 'Shows all of it.' }],
+  examples: [{ line: 'Get-ImapSettings', what: 'Shows all settings.' }],
   handler: async (context) => [shownSettings(imapSettings, (await context.register()).imap)],
 });

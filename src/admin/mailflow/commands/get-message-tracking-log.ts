@@ -28,7 +28,7 @@ export const getMessageTrackingLog = declareCommand({
   name: 'Get-MessageTrackingLog',
   synopsis: 'Shows what happened to messages: received, rejected, spam, delivered, sent or bounced.',
   description:
-    'Finds the messages that match all parameters and shows every event of these, from all hosts, oldest first. A host that does not answer is named in a warning. Set-TransportConfig sets how long events are kept.',
+    'Finds the messages that match all parameters and shows every event of these, from all hosts, oldest first. A host that is unreachable is named in a warning. Set-TransportConfig sets how long events are kept.',
   parameters: () =>
     z.strictObject({
       Sender: address.describe('The envelope sender, @domain, or <> for bounces.').optional(),

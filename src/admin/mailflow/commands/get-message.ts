@@ -14,8 +14,8 @@ import {
 
 export const getMessage = declareCommand({
   name: 'Get-Message',
-  synopsis: 'Shows messages for other domains that wait.',
-  description: 'Shows who sent them, to whom, and how it stands with each recipient. The oldest come first.',
+  synopsis: 'Shows queued outgoing messages.',
+  description: 'Shows the sender, the recipients and the status of each recipient, oldest message first.',
   parameters: () =>
     z.strictObject({
       Identity: messageIdentity.optional(),
@@ -25,12 +25,14 @@ export const getMessage = declareCommand({
         .min(1)
         .max(adminLimits.maxRecoverableItems)
         .default(adminLimits.defaultResultSize)
-        .describe('How many messages are shown at most.'),
+        .describe('The maximum number of messages.'),
     }),
   permission: 'Server Administrator',
   columns: messageColumns,
   table: ['Identity', 'FromAddress', 'Recipients', 'NextRetryTime', 'LastError'],
-  examples: [{ line: 'Get-Message -Queue example.org -Format List', what: 'Shows all about the mail for one domain.' }],
+  examples: [
+    { line: 'Get-Message -Queue example.org -Format List', what: 'Shows the details of the mail for one domain.' },
+  ],
   handler: async (context, { Identity: messageId = null, Queue: domain = null, ResultSize: limit }) => {
     const ask = (count: number) => listMessages(context, { messageId, domain }, count);
     const messages = await askFirst(context, ask, { what: 'messages', limit });

@@ -7,9 +7,9 @@ import { unlessNoneServes, waitingMail } from '../waiting-mail.ts';
 
 export const getQueue = declareCommand({
   name: 'Get-Queue',
-  synopsis: 'Shows where mail waits.',
+  synopsis: 'Shows the mail queues.',
   description:
-    'Shows a queue for each domain to which mail has still to be sent, and each one that is suspended: how much waits, why, and until when. Mail for people here waits only while no copy takes it, or while a mailbox has no room: then its hub has a queue for the storage group.',
+    'Shows a queue for each domain that has unsent mail or is suspended: how much is queued, why, and until when. Mail for local users is queued only while no copy accepts it or a mailbox is full; its hub then has a queue for the storage group.',
   parameters: () => z.strictObject({ Identity: queueIdentity.optional() }),
   permission: 'View-Only Administrator',
   columns: queueColumns,

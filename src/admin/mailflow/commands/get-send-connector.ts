@@ -6,7 +6,7 @@ import { connectorColumns, connectorName, connectorRow, findConnector, listConne
 export const getSendConnector = declareCommand({
   name: 'Get-SendConnector',
   synopsis: 'Shows send connectors.',
-  description: 'Shows by which way mail for other domains leaves. Without any, none leaves.',
+  description: 'Shows how outgoing mail is routed. Without a send connector, none is sent.',
   parameters: () => z.strictObject({ Identity: connectorName.optional() }),
   permission: 'View-Only Administrator',
   columns: connectorColumns,

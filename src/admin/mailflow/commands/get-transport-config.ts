@@ -8,20 +8,20 @@ import { sendingTimes } from '../sending-times.ts';
 
 export const getTransportConfig = declareCommand({
   name: 'Get-TransportConfig',
-  synopsis: 'Shows what is set for all hubs.',
+  synopsis: 'Shows the hub settings: spam filter, sender authentication and limits.',
   description:
-    'Shows whether the hubs look who mail from outside is really from, how many may be connected to each of them, and the bounds of the transport dumpster: delivered mail that every hub keeps for a while in mode async, and delivers once more when a takeover may have lost it. Get-StorageGroupCopyStatus -DumpsterStatistics shows what is in it.',
+    'Shows whether the hubs authenticate the senders of incoming mail, their connection limits, and the limits of the transport dumpster: delivered mail that every hub keeps for a while in async mode, and redelivers after a lossy failover. Get-StorageGroupCopyStatus -DumpsterStatistics shows its contents.',
   parameters: () => z.strictObject({}),
   permission: 'View-Only Administrator',
   columns: [
     ...settingColumns(hubSettings),
-    { name: 'DelayNotificationTimeout', type: 'text', description: 'When a sender hears that his mail takes long.' },
-    { name: 'MessageExpirationTimeout', type: 'text', description: 'When mail to another domain is given up.' },
+    { name: 'DelayNotificationTimeout', type: 'text', description: 'When the sender gets a delay notification.' },
+    { name: 'MessageExpirationTimeout', type: 'text', description: 'When outgoing mail expires and bounces.' },
     ...settingColumns(smtpConnectionSettings),
     ...settingColumns(sendingLimitSettings),
   ],
   table: ['MaxDumpsterSizePerStorageGroup', 'MaxDumpsterTime', 'CheckSenders', 'SpamFilter'],
-  examples: [{ line: 'Get-TransportConfig', what: 'Shows all of it.' }],
+  examples: [{ line: 'Get-TransportConfig', what: 'Shows all settings.' }],
   handler: async (context) => {
     const { transport } = await context.register();
     const times = await sendingTimes(context);

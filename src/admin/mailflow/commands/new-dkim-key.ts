@@ -9,17 +9,17 @@ import { addKey, keyColumns, keyDomain, keyRows, keySelector, listKeys, makeKeyP
 
 export const newDkimKey = declareCommand({
   name: 'New-DkimKey',
-  synopsis: 'Makes a key by which mail of a domain is signed.',
+  synopsis: "Creates a DKIM key to sign a domain's mail.",
   description:
-    'Prints the line that belongs into DNS. The key signs by itself as soon as the line can be seen there; until then an earlier key goes on, or mail leaves without a signature. To replace a key, make a new one, and remove the old one a week after the new one has begun to sign.',
+    'Prints the DNS record to publish. Signing starts automatically once the record is visible; until then the previous key is used, or mail is sent unsigned. To rotate a key, create a new one, and remove the old one a week after the new one starts signing.',
   parameters: () =>
     z.strictObject({
       Domain: keyDomain,
-      Selector: keySelector.optional().describe('The name of the key in DNS; without it one is made from the date.'),
+      Selector: keySelector.optional().describe('The name of the key in DNS. Default: derived from the date.'),
       Algorithm: z
         .enum(dkimAlgorithms)
         .default('rsa')
-        .describe('rsa is understood by everybody; ed25519 is shorter, and good as a second key.'),
+        .describe('rsa is supported everywhere; ed25519 is shorter, and suits a second key.'),
     }),
   positional: ['Domain'],
   aliases: { DomainName: 'Domain', Identity: 'Domain' },
@@ -28,7 +28,7 @@ export const newDkimKey = declareCommand({
   columns: keyColumns,
   table: ['Domain', 'Selector', 'Algorithm', 'Signs'],
   defaultFormat: 'List',
-  examples: [{ line: 'New-DkimKey example.org', what: 'Makes a key and prints its line for DNS.' }],
+  examples: [{ line: 'New-DkimKey example.org', what: 'Creates a key and prints its DNS record.' }],
   handler: async (context, { Domain: given, Selector: selector, Algorithm: algorithm }) => {
     const domain = canonicalDomain(given);
     refuseForeign(context, domain);

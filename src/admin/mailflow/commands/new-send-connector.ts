@@ -19,9 +19,9 @@ const { AddressSpaces, SmartHosts, AuthenticationCredential, Password, Fqdn, Req
 
 export const newSendConnector = declareCommand({
   name: 'New-SendConnector',
-  synopsis: 'Opens the way for mail to other domains.',
+  synopsis: 'Creates a send connector for outgoing mail, direct or through a smarthost.',
   description:
-    'From then on people who have logged in may send to these domains. Their mail is kept on every copy until it is delivered, and any host with the role hub sends it. Without a send connector no mail leaves.',
+    'Authenticated users can then send to these domains. Their mail is stored on every copy until it is delivered, and any hub can send it. Without a send connector, no mail is sent out.',
   parameters: () =>
     z.strictObject({
       Name: connectorName,
@@ -41,9 +41,9 @@ export const newSendConnector = declareCommand({
   examples: [
     {
       line: "New-SendConnector out -AddressSpaces '*' -SmartHosts relay.example.net:587 -AuthenticationCredential us -Password",
-      what: 'Sends all mail for other domains through the server of a provider, and asks for the password there.',
+      what: "Relays all outgoing mail through a provider's server, and prompts for its password.",
     },
-    { line: "New-SendConnector out -AddressSpaces '*'", what: 'Sends it straight to the servers of each domain.' },
+    { line: "New-SendConnector out -AddressSpaces '*'", what: "Delivers directly to each domain's servers." },
   ],
   handler: async (context, { Name: name, ...given }) => {
     const isThere = (await listConnectors(context)).some((each) => each.name.toLowerCase() === name.toLowerCase());

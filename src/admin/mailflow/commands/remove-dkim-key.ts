@@ -5,13 +5,13 @@ import { changeKey, findKey, keyDomain, keySelector } from '../dkim-keys.ts';
 
 export const removeDkimKey = declareCommand({
   name: 'Remove-DkimKey',
-  synopsis: 'Removes a key by which mail was signed.',
+  synopsis: 'Removes a DKIM key.',
   description:
-    'Mail is signed with the newest key that is left. Leave the line of the removed one in DNS for a week: mail that is under way is checked against it.',
+    "Mail is then signed with the newest remaining key. Keep the removed key's DNS record for a week: mail in transit is verified against it.",
   parameters: () =>
     z.strictObject({
       Domain: keyDomain,
-      Selector: keySelector.optional().describe('Which key; needed only when the domain has several.'),
+      Selector: keySelector.optional().describe('The key; required only if the domain has several.'),
     }),
   positional: ['Domain', 'Selector'],
   aliases: { DomainName: 'Domain', Identity: 'Domain' },

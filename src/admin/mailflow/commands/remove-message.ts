@@ -5,20 +5,20 @@ import { changeMessages, messageIdentity } from '../outgoing-mail.ts';
 
 export const removeMessage = declareCommand({
   name: 'Remove-Message',
-  synopsis: 'Removes a message for other domains that waits.',
+  synopsis: 'Deletes an outgoing message from the queue.',
   description:
-    'Takes it away from all recipients who do not have it yet, and tells its sender. One that is on its way just now may still arrive.',
+    'Cancels delivery to all remaining recipients, and sends the sender a bounce (NDR). A message that is being sent right now may still arrive.',
   parameters: () =>
     z.strictObject({
       Identity: messageIdentity,
-      WithNDR: z.boolean().default(true).describe('Whether its sender is told.'),
+      WithNDR: z.boolean().default(true).describe('Whether the sender gets a bounce (NDR).'),
     }),
   permission: 'Server Administrator',
   change: { asks: true, describe: ({ Identity: identity }) => `Remove message ${identity}` },
   examples: [
     {
       line: 'Remove-Message 0123456789abcdef0123456789abcdef -WithNDR:false',
-      what: 'Removes it without a word to its sender.',
+      what: 'Deletes it without a bounce.',
     },
   ],
   handler: async (context, { Identity: messageId, WithNDR: isReturned }) => {

@@ -7,7 +7,7 @@ export const removeSendConnector = declareCommand({
   name: 'Remove-SendConnector',
   synopsis: 'Removes a send connector.',
   description:
-    'Mail for its domains is refused from then on, unless another connector takes it. What waits already is kept, and its senders are told when no way has opened for two days.',
+    'Mail for its domains is then rejected, unless another connector covers them. Queued mail is kept, and bounces if there is still no route after two days.',
   parameters: () => z.strictObject({ Identity: connectorName }),
   permission: 'Server Administrator',
   change: { asks: true, describe: ({ Identity: identity }) => `Remove send connector ${identity}` },

@@ -5,12 +5,12 @@ import { holdQueue, queueIdentity } from '../outgoing-mail.ts';
 
 export const resumeQueue = declareCommand({
   name: 'Resume-Queue',
-  synopsis: 'Sends to a domain again.',
-  description: 'Ends Suspend-Queue. What was kept is sent at once.',
+  synopsis: 'Resumes delivery to a domain.',
+  description: 'Undoes Suspend-Queue. Held mail is sent immediately.',
   parameters: () => z.strictObject({ Identity: queueIdentity }),
   permission: 'Server Administrator',
   change: { asks: false, describe: ({ Identity: identity }) => `Resume mail for ${identity}` },
-  examples: [{ line: 'Resume-Queue example.org', what: 'Sends what was kept.' }],
+  examples: [{ line: 'Resume-Queue example.org', what: 'Sends the held mail.' }],
   handler: async (context, { Identity: domain }) => {
     await holdQueue(context, domain, false);
   },

@@ -5,12 +5,13 @@ import { changeMessages, queueIdentity } from '../outgoing-mail.ts';
 
 export const retryQueue = declareCommand({
   name: 'Retry-Queue',
-  synopsis: 'Tries mail for a domain now.',
-  description: 'Tries all mail for a domain within a second, instead of at its next time. Without a domain, all of it.',
+  synopsis: 'Retries queued mail for a domain now.',
+  description:
+    'Retries all mail for a domain within a second, instead of at the scheduled time. Without a domain, retries all queues.',
   parameters: () => z.strictObject({ Identity: queueIdentity.optional() }),
   permission: 'Server Administrator',
   change: { asks: false, describe: ({ Identity: identity }) => `Try mail for ${identity ?? 'all domains'} now` },
-  examples: [{ line: 'Retry-Queue example.org', what: 'Tries it now, for instance when their server is back.' }],
+  examples: [{ line: 'Retry-Queue example.org', what: 'Retries now, for example when their server is back.' }],
   handler: async (context, { Identity: domain = null }) => {
     await changeMessages(context, { domain, messageId: null }, 'retry');
   },

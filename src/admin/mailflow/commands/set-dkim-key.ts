@@ -6,14 +6,14 @@ import { changeKey, findKey, keyDomain, keySelector } from '../dkim-keys.ts';
 
 export const setDkimKey = declareCommand({
   name: 'Set-DkimKey',
-  synopsis: 'Sets whether mail is signed with a key.',
+  synopsis: 'Sets whether a DKIM key is used for signing.',
   description:
-    'A key signs by itself as soon as its line is in DNS. Where the hubs cannot ask the DNS of the world, say Always once the line is there. Never goes back to the key before.',
+    'A key is used automatically once its DNS record is published. If the hubs cannot query public DNS, set Always after publishing the record. Never reverts to the previous key.',
   parameters: () =>
     z.strictObject({
       Domain: keyDomain,
-      Selector: keySelector.optional().describe('Which key; needed only when the domain has several.'),
-      Signing: z.enum(dkimSignings).describe('Auto: as soon as its line is in DNS. Always. Never.'),
+      Selector: keySelector.optional().describe('The key; required only if the domain has several.'),
+      Signing: z.enum(dkimSignings).describe('Auto: once its DNS record is published. Always. Never.'),
     }),
   positional: ['Domain'],
   aliases: { DomainName: 'Domain', Identity: 'Domain' },
@@ -22,7 +22,7 @@ export const setDkimKey = declareCommand({
     asks: false,
     describe: ({ Domain: domain, Signing: signing }) => `Sign with the key of ${domain}: ${signing}`,
   },
-  examples: [{ line: 'Set-DkimKey example.org -Signing Always', what: 'Signs without asking DNS.' }],
+  examples: [{ line: 'Set-DkimKey example.org -Signing Always', what: 'Signs without checking DNS.' }],
   handler: async (context, { Domain: domain, Selector: selector, Signing: signing }) => {
     const key = await findKey(context, domain, selector);
     await changeKey(context, key, { ...key, signing });

@@ -12,18 +12,18 @@ import { untilSettingsHold } from '../../until-obeyed.ts';
 
 export const setImapSettings = declareCommand({
   name: 'Set-ImapSettings',
-  synopsis: 'Sets how many mail programs may be connected, and how they may log in.',
+  synopsis: 'Sets the IMAP connection limits and login methods.',
   description:
-    'Sets how many connections by IMAP each host with the role access takes at once, in sum and from one address. Whoever comes beyond it hears that there are too many. It holds when the command returns; connections that are there stay. After a takeover everybody may come to one host, so the sum is that of all people, not of a third of them.',
+    'Sets how many concurrent IMAP connections each access host accepts, in total and per address. Further clients are told that there are too many. The change is in effect when the command returns; open connections are kept. After a failover all users may connect to one host, so size the total for all of them, not for a third.',
   parameters: () => z.strictObject(settingParameters(imapSettings)),
   permission: 'Server Administrator',
   change: { asks: false, describe: () => 'Change the settings of all hosts with the role access' },
   examples: [
     {
       line: 'Set-ImapSettings -TrustedAddresses 192.0.2.7,10.0.0.0/8',
-      what: 'A webmail server and an office have as many connections as they need.',
+      what: 'Exempts a webmail server and an office from the per-address limit.',
     },
-    { line: 'Set-ImapSettings -MaxConnectionFromSingleIP 50', what: 'Everybody else has 50.' },
+    { line: 'Set-ImapSettings -MaxConnectionFromSingleIP 50', what: 'Limits every other address to 50.' },
     { line: 'Set-ImapSettings -ScramLogin:true', what: 'Offers logins in which no password is sent.' },
   ],
   handler: async (context, parameters) => {

@@ -17,7 +17,7 @@ export const setSendConnector = declareCommand({
   name: 'Set-SendConnector',
   synopsis: 'Changes a send connector.',
   description:
-    'What is not given stays as it is. Mail that waits takes the new way at its next attempt; Retry-Queue makes that now.',
+    'Omitted settings are unchanged. Queued mail uses the new route at its next retry; Retry-Queue retries it now.',
   parameters: () =>
     z.strictObject({
       Identity: connectorName,
@@ -32,8 +32,8 @@ export const setSendConnector = declareCommand({
   permission: 'Server Administrator',
   change: { asks: false, describe: ({ Identity: identity }) => `Change send connector ${identity}` },
   examples: [
-    { line: 'Set-SendConnector out -SmartHosts relay2.example.net:587', what: 'Takes another server.' },
-    { line: 'Set-SendConnector out -Enabled:false', what: 'Takes no more mail for now.' },
+    { line: 'Set-SendConnector out -SmartHosts relay2.example.net:587', what: 'Switches to another server.' },
+    { line: 'Set-SendConnector out -Enabled:false', what: 'Disables the connector.' },
   ],
   handler: async (context, { Identity: identity, ...given }) => {
     const connector = await findConnector(context, identity);

@@ -24,9 +24,9 @@ const ADVISED_BYTES = 1.5 * LARGEST_MESSAGE_BYTES;
 
 export const setTransportConfig = declareCommand({
   name: 'Set-TransportConfig',
-  synopsis: 'Sets what holds for all hubs.',
+  synopsis: 'Sets the hub settings: spam filter, sender authentication and limits.',
   description:
-    'Sets whether the hubs look who mail from outside is really from, how many servers and mail programs may be connected to each of them, and the bounds of the transport dumpster, which matters in mode async: delivered mail that every hub keeps for a while, and delivers once more when a takeover may have lost it. They hold when the command returns; a hub that is away learns them when it is back. With 0 nothing is kept.',
+    'Sets whether the hubs authenticate the senders of incoming mail, how many servers and mail clients may connect to each hub, and the limits of the transport dumpster: delivered mail that every hub keeps for a while in async mode, and redelivers after a lossy failover. With 0, nothing is kept. Changes are in effect when the command returns; a hub that is down applies them when it returns.',
   parameters: () =>
     z.strictObject({
       ...settingParameters(hubSettings),
@@ -40,16 +40,16 @@ export const setTransportConfig = declareCommand({
   examples: [
     {
       line: 'Set-TransportConfig -MaxDumpsterSizePerStorageGroup 75MB -MaxDumpsterTime 7.00:00:00',
-      what: 'Has room for one and a half of the largest messages.',
+      what: 'Allows 1.5 times the maximum message size.',
     },
-    { line: 'Set-TransportConfig -CheckSenders:false', what: 'Another server in front does that already.' },
+    { line: 'Set-TransportConfig -CheckSenders:false', what: 'For when an upstream server already does that.' },
     {
       line: 'Set-TransportConfig -SpamFilter http://127.0.0.1:11333',
-      what: 'Asks the rspamd that runs on each host with the role hub.',
+      what: 'Uses the rspamd that runs on each hub.',
     },
     {
       line: 'Set-TransportConfig -SpamFilterController http://filter.example.org:11334 -SpamFilterPassword',
-      what: 'Lets the folder Junk teach rspamd, and asks for the password of its controller.',
+      what: "Trains rspamd from the Junk folder, and prompts for its controller's password.",
     },
   ],
   handler: async (context, parameters) => {

@@ -5,9 +5,9 @@ import { changeSenders, extendedRights, permissionIdentity, permissionUser } fro
 
 export const addAdPermission = declareCommand({
   name: 'Add-ADPermission',
-  synopsis: 'Lets somebody send mail as somebody else.',
+  synopsis: 'Grants a user Send As permission.',
   description:
-    'From then on the user may write the addresses of that mailbox or group into From. He logs in as himself, and the messages say so in their Received field. Without this everybody sends from his own addresses only.',
+    'The user may then put the addresses of that mailbox or group in From. Users still log in as themselves, which the Received field records. Without this permission, users can send only from their own addresses.',
   parameters: () =>
     z.strictObject({ Identity: permissionIdentity, User: permissionUser, ExtendedRights: extendedRights }),
   positional: ['Identity', 'User'],
@@ -19,7 +19,7 @@ export const addAdPermission = declareCommand({
   examples: [
     {
       line: "Add-ADPermission sales@example.test -User anna@example.test -ExtendedRights 'Send As'",
-      what: 'Anna may answer as sales.',
+      what: 'Anna may send as sales.',
     },
   ],
   handler: async (context, given) => {

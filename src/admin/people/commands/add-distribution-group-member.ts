@@ -9,13 +9,11 @@ export const addDistributionGroupMember = declareCommand({
   name: 'Add-DistributionGroupMember',
   synopsis: 'Adds members to a group.',
   description:
-    'Adds mailboxes, groups and addresses in other domains: all of them, or none. A group may have 10,000 people, those of groups in it included, and may not be a member of itself, directly or through others.',
+    'Adds mailboxes, groups and external addresses, all or none. A group can have 10,000 recipients, including those of nested groups, and cannot contain itself, directly or indirectly.',
   parameters: () =>
     z.strictObject({
       Identity: groupIdentity,
-      Member: memberList
-        .min(1, 'it is empty')
-        .describe('Mailboxes, groups, and addresses in other domains, with commas between.'),
+      Member: memberList.min(1, 'it is empty').describe('Mailboxes, groups and external addresses, comma-separated.'),
     }),
   positional: ['Identity', 'Member'],
   aliases: { Members: 'Member' },
@@ -27,7 +25,7 @@ export const addDistributionGroupMember = declareCommand({
   examples: [
     {
       line: 'Add-DistributionGroupMember sales@example.test -Member anna@example.test',
-      what: 'Anna gets the mail to the group from now on.',
+      what: "Anna now receives the group's mail.",
     },
   ],
   handler: async (context, { Identity: identity, Member: added }) => {

@@ -10,13 +10,13 @@ import { checkAddresses, type FoundRemoved, removedMailboxesIn } from '../people
 
 export const connectMailbox = declareCommand({
   name: 'Connect-Mailbox',
-  synopsis: 'Brings a removed mailbox back.',
+  synopsis: "Restores (undeletes) a user's removed mailbox.",
   description:
-    'Brings back a mailbox that Remove-Mailbox took out of use, with its folders, its messages, its limits and its password. Without -User it has its former address, and those of its further addresses that nobody has taken since.',
+    'Restores a mailbox removed with Remove-Mailbox, with its folders, messages, quotas and password. Without -User it regains its primary address and any aliases that are still free.',
   parameters: () =>
     z.strictObject({
       Identity: name('The former mail address, the display name or the GUID of the removed mailbox.'),
-      User: mailAddress.describe('The mail address that it has from now on, and no other.').optional(),
+      User: mailAddress.describe('Its new and only mail address.').optional(),
     }),
   aliases: { PrimarySmtpAddress: 'User' },
   permission: 'Recipient Administrator',
@@ -24,10 +24,10 @@ export const connectMailbox = declareCommand({
   columns: mailboxColumns,
   table: ['Name', 'PrimarySmtpAddress', 'ServerName', 'StorageGroup'],
   examples: [
-    { line: 'Connect-Mailbox anna@example.test', what: 'The mailbox is there again, as it was.' },
+    { line: 'Connect-Mailbox anna@example.test', what: 'Restores the mailbox as it was.' },
     {
       line: 'Connect-Mailbox anna@example.test -User anna.former@example.test',
-      what: 'Somebody else has the address by now: the mailbox comes back under another one.',
+      what: 'Restores it under another address, because the old one has been reused.',
     },
   ],
   handler: async (context, { Identity: identity, User: address = null }) => {

@@ -11,22 +11,20 @@ const PATH_CHARACTERS = 1_000;
 
 export const exportMailbox = declareCommand({
   name: 'Export-Mailbox',
-  synopsis: 'Writes a mailbox to files, as a Maildir or as mbox files.',
+  synopsis: 'Exports a mailbox as a Maildir or as mbox files.',
   description:
-    'Writes all messages of a mailbox into a new folder, with their folders, flags, keywords and dates, as a Maildir that other mail servers and Import-Mailbox read, or as mbox files for mail programs. The mailbox stays as it is and in use. The folder has its name only when it is finished.',
+    'Writes all messages of a mailbox to a new folder, with their folders, flags, keywords and dates: as a Maildir for other mail servers and Import-Mailbox, or as mbox files for mail clients. The mailbox is unchanged and stays online. The folder gets its final name only when the export is complete.',
   parameters: () =>
     z.strictObject({
-      Identity: name('The mail address, the name before its @, the display name or the GUID of the mailbox.'),
+      Identity: name('The mailbox: its mail address, local part, display name or GUID.'),
       To: lineOfText(PATH_CHARACTERS)
         .startsWith('/', 'a whole path is wanted')
-        .describe('The folder to be made: not there yet, or empty.'),
+        .describe('The folder to create; it must be new or empty.'),
       FileFormat: z
         .enum(['Maildir', 'Mbox'])
         .default('Maildir')
-        .describe('Mbox: a file for each folder, as Thunderbird has them.'),
-      Server: name(
-        'The host that gets the folder: one that has copies. The one that serves unless it is given.',
-      ).optional(),
+        .describe('Mbox: one file per folder, as in Thunderbird.'),
+      Server: name('The host to write the folder on; it must have copies. Default: the active one.').optional(),
     }),
   positional: ['Identity', 'To'],
   aliases: { FilePath: 'To' },
@@ -37,12 +35,12 @@ export const exportMailbox = declareCommand({
     { name: 'Server', type: 'text', description: 'The host that has the folder.' },
     { name: 'Exported', type: 'number', description: 'Its messages.' },
     { name: 'Folders', type: 'number', description: 'Folders that have messages.' },
-    { name: 'KeywordsLost', type: 'number', description: 'Messages with a keyword for which Maildir has no letter.' },
+    { name: 'KeywordsLost', type: 'number', description: 'Messages with a keyword that Maildir cannot represent.' },
   ],
   table: ['Identity', 'Server', 'Exported', 'Folders'],
   examples: [
-    { line: 'Export-Mailbox anna@example.test -To /srv/anna', what: "Writes Anna's mail into that folder." },
-    { line: 'Export-Mailbox anna@example.test -To /srv/anna -FileFormat Mbox', what: 'For a mail program.' },
+    { line: 'Export-Mailbox anna@example.test -To /srv/anna', what: "Exports Anna's mail to that folder." },
+    { line: 'Export-Mailbox anna@example.test -To /srv/anna -FileFormat Mbox', what: 'For a mail client.' },
   ],
   handler: async (context, { Identity: identity, To: path, FileFormat: format, Server: server }) => {
     const { group, mailbox } = await findMailbox(context, identity);

@@ -5,8 +5,8 @@ import { permissionColumns, permissionIdentity, permissionRows } from '../send-a
 
 export const getAdPermission = declareCommand({
   name: 'Get-ADPermission',
-  synopsis: 'Shows who may send mail as somebody else.',
-  description: 'Lists who may write the addresses of this mailbox or group into From, beside its owner.',
+  synopsis: 'Shows Send As permissions.',
+  description: 'Lists who, besides the owner, may put the addresses of this mailbox or group in From.',
   parameters: () => z.strictObject({ Identity: permissionIdentity }),
   permission: 'View-Only Administrator',
   columns: permissionColumns,

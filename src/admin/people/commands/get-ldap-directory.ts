@@ -5,8 +5,8 @@ import { directoryColumns, directoryRow, directorySettings } from '../ldap-direc
 
 export const getLdapDirectory = declareCommand({
   name: 'Get-LdapDirectory',
-  synopsis: 'Shows the LDAP directory in which people, aliases and groups are looked up.',
-  description: 'Shows how the directory is reached. Nothing is shown where there is none.',
+  synopsis: 'Shows the LDAP directory used to look up users, aliases and groups.',
+  description: "Shows the directory's connection settings, or nothing if none is configured.",
   parameters: () => z.strictObject({}),
   permission: 'View-Only Administrator',
   columns: directoryColumns,

@@ -21,7 +21,7 @@ export const getMailboxStatistics = declareCommand({
   name: 'Get-MailboxStatistics',
   synopsis: 'Shows the size, quota and last login of users.',
   description:
-    'Lists mailboxes by name. The last login is that by IMAP or SMTP submission at any host that answers; each host records its own.',
+    'Lists mailboxes by name. The last login is by IMAP or SMTP submission on any reachable host; each host records its own.',
   parameters: () =>
     z.strictObject({
       Identity: name('The address, alias, display name or GUID of one mailbox.').optional(),

@@ -11,23 +11,21 @@ import { removedMailboxesIn } from '../people.ts';
 
 export const getMailbox = declareCommand({
   name: 'Get-Mailbox',
-  synopsis: 'Shows mailboxes.',
+  synopsis: "Shows users' mailboxes with their aliases, forwarding and quotas.",
   description:
-    'Shows one mailbox, or all mailboxes of a server or of a storage group. The active copies are asked. With -SoftDeletedMailbox it shows those that were removed and can still be brought back.',
+    'Shows one mailbox, or all mailboxes of a server or storage group, as reported by the active copies. With -SoftDeletedMailbox, shows removed mailboxes that can still be restored.',
   parameters: () =>
     z.strictObject({
-      Identity: name(
-        'The mail address, the name before its @, the display name or the GUID of one mailbox.',
-      ).optional(),
+      Identity: name('One mailbox: its mail address, local part, display name or GUID.').optional(),
       Server: name('Only mailboxes of this clustered mailbox server.').optional(),
       StorageGroup: storageGroupIdentity.optional(),
-      SoftDeletedMailbox: flag('Those that were removed, instead of those in use.'),
+      SoftDeletedMailbox: flag('Shows removed mailboxes instead.'),
       ResultSize: z
         .int()
         .min(1)
         .max(adminLimits.maxResultSize)
         .default(adminLimits.defaultResultSize)
-        .describe('How many mailboxes are shown at most.'),
+        .describe('The maximum number of mailboxes.'),
     }),
   permission: 'View-Only Administrator',
   columns: mailboxColumns,
@@ -35,7 +33,7 @@ export const getMailbox = declareCommand({
   examples: [
     { line: 'Get-Mailbox', what: 'Lists the mailboxes.' },
     { line: 'Get-Mailbox user1@example.test -Format List', what: 'Shows everything about one mailbox.' },
-    { line: 'Get-Mailbox -SoftDeletedMailbox', what: 'Lists what Connect-Mailbox can bring back.' },
+    { line: 'Get-Mailbox -SoftDeletedMailbox', what: 'Lists what Connect-Mailbox can restore.' },
   ],
   handler: async (context, parameters) => {
     const { Identity: identity, Server: server, StorageGroup: storageGroup, ResultSize: limit } = parameters;

@@ -10,30 +10,30 @@ import { findMailbox, type ListedItem, listDeletedItems } from '../mailboxes.ts'
 
 export const getRecoverableItems = declareCommand({
   name: 'Get-RecoverableItems',
-  synopsis: 'Shows deleted messages that can be got back.',
+  synopsis: 'Shows deleted messages that can be recovered.',
   description:
-    'Shows the messages of a mailbox that were deleted for good in a client, and that can still be got back with Restore-RecoverableItems: for 14 days, unless something else is set. What went last comes first.',
+    'Shows the expunged messages of a mailbox that Restore-RecoverableItems can still recover, most recently deleted first. The default retention is 14 days.',
   parameters: () =>
     z.strictObject({
-      Identity: name('The mail address, the name before its @, the display name or the GUID of the mailbox.'),
+      Identity: name('The mailbox: its mail address, local part, display name or GUID.'),
       ResultSize: z
         .int()
         .min(1)
         .max(adminLimits.maxRecoverableItems)
         .default(adminLimits.defaultResultSize)
-        .describe('How many items are shown at most.'),
+        .describe('The maximum number of items.'),
     }),
   permission: 'Server Administrator',
   columns: [
-    { name: 'Identity', type: 'text', description: 'What Restore-RecoverableItems takes as an item.' },
-    { name: 'Folder', type: 'text', description: 'Where the message was.' },
+    { name: 'Identity', type: 'text', description: 'The value for Restore-RecoverableItems -Item.' },
+    { name: 'Folder', type: 'text', description: 'The original folder.' },
     { name: 'Subject', type: 'text', description: 'Its subject, as it was written.' },
-    { name: 'Received', type: 'time', description: 'The date that the message has in its folder.' },
+    { name: 'Received', type: 'time', description: "The message's date in its folder." },
     { name: 'Deleted', type: 'time', description: 'When it was deleted.' },
     { name: 'Size', type: 'text', description: 'The size of the message.' },
   ],
   table: ['Identity', 'Folder', 'Deleted', 'Size', 'Subject'],
-  examples: [{ line: 'Get-RecoverableItems anna@example.test', what: 'Lists what Anna can get back.' }],
+  examples: [{ line: 'Get-RecoverableItems anna@example.test', what: 'Lists what Anna can recover.' }],
   handler: async (context, { Identity: identity, ResultSize: limit }) => {
     const mailbox = await findMailbox(context, identity);
     const items = await askFirst(context, (count) => listDeletedItems(context, mailbox, count), {

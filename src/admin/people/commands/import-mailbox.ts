@@ -15,9 +15,9 @@ const PATH_CHARACTERS = 1_000;
 
 export const importMailbox = declareCommand({
   name: 'Import-Mailbox',
-  synopsis: 'Brings old mail from files or another server into a mailbox.',
+  synopsis: 'Imports (migrates) mail from files or another server into a mailbox.',
   description:
-    'Takes the messages of mbox files, Maildirs, Google Takeout, Apple Mail and .eml files with their folders, flags and dates, from one file, from everything below a folder, or from another IMAP server, where nothing is changed. The same message is the same bytes with the same date: given again, the command brings only what is new. Nothing is deleted or overwritten, and the files stay as they are. Every message of the source is stored, or listed with the reason in Report.',
+    'Imports mbox files, Maildirs, Google Takeout, Apple Mail and .eml files with their folders, flags and dates: from one file, a folder tree, or another IMAP server. Messages with the same bytes and date are duplicates, so a rerun imports only what is new. Nothing is deleted or overwritten, and the source is unchanged. Every source message is either stored or listed in Report with the reason.',
   parameters: () =>
     z.strictObject({
       Identity: name('The mailbox to import into: its mail address, alias, display name or GUID.').optional(),
@@ -26,20 +26,20 @@ export const importMailbox = declareCommand({
         .describe('The file or the folder, on the host that reads it; or a server, as imaps://old.example.org.')
         .optional(),
       FromCsv: fileText(
-        'In place of -Identity: many people, as a spreadsheet saves them, with a line that names the columns: EmailAddress, OldUser, OldPassword or OAuthToken, From.',
+        'Instead of -Identity: a CSV file of users, with a header row: EmailAddress, OldUser, OldPassword or OAuthToken, From.',
       ).optional(),
-      User: name('Who logs in to the old server; the mail address of the mailbox unless it is given.').optional(),
-      Password: password.describe('Of that user.').optional(),
+      User: name('The user name on the old server. Default: the mail address of the mailbox.').optional(),
+      Password: password.describe("That user's password.").optional(),
       OAuthToken: z
         .string()
         .min(1, 'it is empty')
         .max(adminLimits.tokenCharacters, `at most ${adminLimits.tokenCharacters} characters`)
         .meta({ format: SECRET_FORMAT })
-        .describe('In place of -Password: an OAuth access token, as Google and Microsoft 365 want it.')
+        .describe('Instead of -Password: an OAuth access token, as Google and Microsoft 365 require.')
         .optional(),
-      AcceptUntrustedCertificates: flag('The old server may show a certificate that nobody vouches for.'),
-      TargetFolder: name('The folder below which everything is put; it is made when it is not there.').optional(),
-      Server: name('The host that has the files; the one that is asked unless it is given.').optional(),
+      AcceptUntrustedCertificates: flag('Accepts an untrusted certificate from the old server.'),
+      TargetFolder: name('The folder to import under; it is created if necessary.').optional(),
+      Server: name('The host that has the files. Default: the host that runs the command.').optional(),
     }),
   positional: ['Identity', 'From'],
   aliases: { FilePath: 'From', TargetRootFolder: 'TargetFolder', Credential: 'User' },
@@ -51,36 +51,36 @@ export const importMailbox = declareCommand({
   },
   columns: [
     { name: 'Identity', type: 'text', description: 'The mail address of the mailbox.' },
-    { name: 'InSource', type: 'number', description: 'What the source holds: the sum of the next three.' },
-    { name: 'Imported', type: 'number', description: 'Messages that were missing and came.' },
-    { name: 'AlreadyThere', type: 'number', description: 'Messages that the mailbox had.' },
-    { name: 'NotTaken', type: 'number', description: 'Files and messages that were not taken.' },
+    { name: 'InSource', type: 'number', description: 'Items in the source: the sum of the next three.' },
+    { name: 'Imported', type: 'number', description: 'Messages that were imported.' },
+    { name: 'AlreadyThere', type: 'number', description: 'Messages that the mailbox already had.' },
+    { name: 'NotTaken', type: 'number', description: 'Files and messages that were skipped.' },
     {
       name: 'Report',
       type: 'list',
       description:
-        'Each of those with the reason, and what came with a part missing. Beyond 10,000 lines the last one names a file with all.',
+        'Each skipped item with the reason, and incomplete imports. Beyond 10,000 lines, the last line names a file with the full report.',
     },
-    { name: 'Error', type: 'text', description: 'Why the mail of this person of a list did not come.' },
+    { name: 'Error', type: 'text', description: 'Why the import failed for this user of a list.' },
   ],
   table: ['Identity', 'InSource', 'Imported', 'AlreadyThere', 'NotTaken', 'Error'],
   examples: [
-    { line: 'Import-Mailbox anna@example.test -From /srv/old/anna.mbox', what: 'Brings the mail of an mbox file.' },
+    { line: 'Import-Mailbox anna@example.test -From /srv/old/anna.mbox', what: 'Imports an mbox file.' },
     {
       line: 'Import-Mailbox anna@example.test -From imaps://old.example.org -Password',
-      what: 'Asks for her password on the old server, and brings what lies there.',
+      what: 'Prompts for her password on the old server, and imports her mail.',
     },
     {
       line: 'Import-Mailbox anna@example.test -From imaps://imap.gmail.com -OAuthToken',
-      what: 'Asks for an access token, and brings her mail from Google.',
+      what: 'Prompts for an access token, and imports her mail from Google.',
     },
     {
       line: 'Import-Mailbox anna@example.test -From /srv/old/anna/Maildir -Format List',
-      what: 'Brings a Maildir with all its folders, and says what was not taken.',
+      what: 'Imports a Maildir with all its folders, and reports what was skipped.',
     },
     {
       line: 'Import-Mailbox -FromCsv people.csv -From imaps://old.example.org',
-      what: 'Brings the mail of everybody in the list.',
+      what: 'Imports the mail of every user in the list.',
     },
   ],
   isFailure: (_parameters, rows) => rows.some((row) => row['Error'] !== null),

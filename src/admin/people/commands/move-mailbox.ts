@@ -17,7 +17,7 @@ export const moveMailbox = declareCommand({
   name: 'Move-Mailbox',
   synopsis: 'Moves mailboxes to another storage group.',
   description:
-    'Moves mailboxes with everything in them to another storage group, while they are in use. Mail programs lose their connection once, and go on with what they have: messages keep their UIDs. Mail that comes meanwhile is delivered once. Groups and forwarding stay as they are. Shared folders reach within one storage group only; a mailbox that has some is refused unless you give -Force, which ends that. An interrupted command is simply given again. What was left behind is kept for 30 days, as of a removed mailbox.',
+    'Moves mailboxes with all their contents to another storage group while they are in use. Mail clients are disconnected once and keep their caches: UIDs do not change. Mail that arrives meanwhile is delivered once. Groups and forwarding are unchanged. Shared folders work only within one storage group; a mailbox that has any is refused unless you use -Force, which ends the sharing. If the command is interrupted, run it again. The source data is kept for 30 days, as for a removed mailbox.',
   parameters: () =>
     z
       .strictObject({
@@ -25,13 +25,11 @@ export const moveMailbox = declareCommand({
           .array(lineOfText(adminLimits.nameCharacters).min(1, 'a name is empty'))
           .min(1)
           .max(adminLimits.membersAtOnce, `at most ${adminLimits.membersAtOnce} at once`)
-          .describe('The mail addresses, the names before the @, the display names or the GUIDs of the mailboxes.')
+          .describe('The mailboxes: their mail addresses, local parts, display names or GUIDs.')
           .optional(),
-        TargetDatabase: storageGroupIdentity.describe(
-          'The storage group to which they go, as server\\name or by name.',
-        ),
+        TargetDatabase: storageGroupIdentity.describe('The target storage group, as server\\name or by name.'),
         SourceDatabase: storageGroupIdentity.describe('Moves every mailbox of this storage group.').optional(),
-        Force: flag('Ends the rights in folders that would not reach any more.'),
+        Force: flag('Revokes folder rights that would no longer work.'),
       })
       .refine(({ Identity: names, SourceDatabase: from }) => (names === undefined) !== (from === undefined), {
         error: 'say which mailboxes: by name, or all of one storage group with -SourceDatabase',
@@ -46,9 +44,9 @@ export const moveMailbox = declareCommand({
   },
   columns: [
     { name: 'Identity', type: 'text', description: 'The mail address of the mailbox.' },
-    { name: 'SourceDatabase', type: 'text', description: 'The storage group from which it came.' },
-    { name: 'TargetDatabase', type: 'text', description: 'The storage group that has it now.' },
-    { name: 'PauseMilliseconds', type: 'number', description: 'For how long nobody served it.' },
+    { name: 'SourceDatabase', type: 'text', description: 'The source storage group.' },
+    { name: 'TargetDatabase', type: 'text', description: 'The target storage group.' },
+    { name: 'PauseMilliseconds', type: 'number', description: 'How long it was unavailable.' },
   ],
   examples: [
     { line: "Move-Mailbox anna@example.test -TargetDatabase 'Second Storage Group'", what: 'Moves one mailbox.' },

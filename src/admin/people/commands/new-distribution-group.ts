@@ -11,18 +11,16 @@ import { checkAddresses } from '../people.ts';
 
 export const newDistributionGroup = declareCommand({
   name: 'New-DistributionGroup',
-  synopsis: 'Makes a group: mail to it goes to all of its members.',
+  synopsis: 'Creates a distribution group (mailing list).',
   description:
-    'Makes a group of mailboxes, other groups and people of other domains. Each person gets a message once, in however many of its recipients he is. While a group has no members, mail to it is refused.',
+    'Creates a group of mailboxes, other groups and external addresses. Each member gets a message once, even if several of its recipients include that member. Mail to an empty group is rejected.',
   parameters: () =>
     z.strictObject({
-      Identity: mailAddress.describe('The mail address; its domain must be an accepted one.'),
-      DisplayName: lineOfText(adminLimits.nameCharacters).default('').describe('The name that people see.'),
-      Members: memberList
-        .default([])
-        .describe('Mailboxes, groups, and addresses in other domains, with commas between.'),
+      Identity: mailAddress.describe('The mail address, in an accepted domain.'),
+      DisplayName: lineOfText(adminLimits.nameCharacters).default('').describe('The name that users see.'),
+      Members: memberList.default([]).describe('Mailboxes, groups and external addresses, comma-separated.'),
       StorageGroup: name(
-        'The storage group that keeps it, as server\\name or by its name; needed only when there are several. Members may be of any.',
+        'The storage group that stores it, as server\\name or by name; required only if there are several. Members can be in any.',
       ).optional(),
     }),
   aliases: { Name: 'DisplayName', PrimarySmtpAddress: 'Identity' },

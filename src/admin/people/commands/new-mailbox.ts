@@ -12,19 +12,19 @@ import { readPeopleList } from '../people-list.ts';
 
 export const newMailbox = declareCommand({
   name: 'New-Mailbox',
-  synopsis: 'Makes a mailbox, or many from a list.',
+  synopsis: "Creates a user's mailbox, or many from a CSV file.",
   description:
-    'Makes a mailbox with its folders INBOX, Drafts, Sent, Trash, Junk and Archive. When the command succeeds, the mailbox is on every copy that the mode of the storage group names. Without a password nobody can log in. With -FromCsv it makes one for each line of a list, and the whole list is checked before. Who is there already stays as he is, so the same list can be given again.',
+    'Creates a mailbox with the folders INBOX, Drafts, Sent, Trash, Junk and Archive. On success, the mailbox is on every copy that the replication mode requires. Without a password the user cannot log in. With -FromCsv, validates the whole file and then creates one mailbox per row. Existing users are left unchanged, so the same file can be run again.',
   parameters: () =>
     z.strictObject({
-      Identity: mailAddress.describe('The mail address; its domain must be an accepted one.').optional(),
-      DisplayName: lineOfText(adminLimits.nameCharacters).default('').describe('The name that people see.'),
+      Identity: mailAddress.describe('The mail address, in an accepted domain.').optional(),
+      DisplayName: lineOfText(adminLimits.nameCharacters).default('').describe('The name that users see.'),
       Password: password.optional(),
       FromCsv: fileText(
-        'A list of people as a spreadsheet saves it, or as Active Directory, Exchange, Microsoft 365 or Google Workspace export it, with a line that names the columns: EmailAddress, DisplayName (or FirstName and LastName), Password, OtherAddresses, Quota, StorageGroup.',
+        'A CSV file of users from a spreadsheet, Active Directory, Exchange, Microsoft 365 or Google Workspace, with a header row: EmailAddress, DisplayName (or FirstName and LastName), Password, OtherAddresses, Quota, StorageGroup.',
       ).optional(),
       StorageGroup: name(
-        'The storage group, as server\\name or by its name; needed only when there are several.',
+        'The storage group, as server\\name or by name; required only if there are several.',
       ).optional(),
     }),
   aliases: { Name: 'DisplayName', PrimarySmtpAddress: 'Identity', UserPrincipalName: 'Identity' },
@@ -41,9 +41,9 @@ export const newMailbox = declareCommand({
   examples: [
     {
       line: "New-Mailbox anna@example.test -DisplayName 'Anna Berg' -Password secret",
-      what: 'Makes a mailbox that Anna can log in to at once.',
+      what: 'Creates a mailbox that Anna can log in to immediately.',
     },
-    { line: 'New-Mailbox -FromCsv people.csv', what: 'Makes the mailboxes of a whole organisation.' },
+    { line: 'New-Mailbox -FromCsv people.csv', what: 'Creates the mailboxes of a whole organisation.' },
   ],
   handler: async (context, parameters) => {
     const { Identity: address, DisplayName: displayName, Password: secret, FromCsv: list } = parameters;

@@ -5,8 +5,8 @@ import { changeSenders, extendedRights, permissionIdentity, permissionUser } fro
 
 export const removeAdPermission = declareCommand({
   name: 'Remove-ADPermission',
-  synopsis: 'Takes back that somebody may send mail as somebody else.',
-  description: 'Holds from the next message on.',
+  synopsis: "Revokes a user's Send As permission.",
+  description: 'Takes effect with the next message.',
   parameters: () =>
     z.strictObject({ Identity: permissionIdentity, User: permissionUser, ExtendedRights: extendedRights }),
   positional: ['Identity', 'User'],
@@ -16,7 +16,7 @@ export const removeAdPermission = declareCommand({
     describe: ({ Identity: identity, User: user }) => `Let ${user} no longer send as ${identity}`,
   },
   examples: [
-    { line: 'Remove-ADPermission sales@example.test -User anna@example.test', what: 'Anna writes as herself only.' },
+    { line: 'Remove-ADPermission sales@example.test -User anna@example.test', what: 'Anna can send only as herself.' },
   ],
   handler: async (context, given) => {
     await changeSenders(context, given, false);

@@ -7,12 +7,12 @@ import { findGroup } from '../groups.ts';
 
 export const removeDistributionGroupMember = declareCommand({
   name: 'Remove-DistributionGroupMember',
-  synopsis: 'Takes members out of a group.',
-  description: 'Takes mailboxes and groups out of a group: all of them, or none. What they have received stays.',
+  synopsis: 'Removes members from a group.',
+  description: 'Removes mailboxes and groups from a group, all or none. They keep the mail that they have received.',
   parameters: () =>
     z.strictObject({
       Identity: groupIdentity,
-      Member: memberList.min(1, 'it is empty').describe('Members, with commas between.'),
+      Member: memberList.min(1, 'it is empty').describe('Members, comma-separated.'),
     }),
   positional: ['Identity', 'Member'],
   aliases: { Members: 'Member' },
@@ -24,7 +24,7 @@ export const removeDistributionGroupMember = declareCommand({
   examples: [
     {
       line: 'Remove-DistributionGroupMember sales@example.test -Member anna@example.test',
-      what: 'Asks; then Anna gets no more mail to the group.',
+      what: 'Removes Anna from the group after confirmation.',
     },
   ],
   handler: async (context, { Identity: identity, Member: removed }) => {

@@ -9,11 +9,11 @@ export const removeDistributionGroup = declareCommand({
   name: 'Remove-DistributionGroup',
   synopsis: 'Removes a group.',
   description:
-    'Removes a group for good, with its list of members. What they have received stays. Its address is free.',
+    'Permanently removes a group and its member list. Members keep the mail that they have received. Its address can be reused.',
   parameters: () => z.strictObject({ Identity: groupIdentity }),
   permission: 'Recipient Administrator',
   change: { asks: true, describe: ({ Identity: identity }) => `Remove group ${identity}` },
-  examples: [{ line: 'Remove-DistributionGroup sales@example.test', what: 'Asks, then removes the group.' }],
+  examples: [{ line: 'Remove-DistributionGroup sales@example.test', what: 'Removes the group after confirmation.' }],
   handler: async (context, { Identity: identity }) => {
     const { group, mailbox } = await findGroup(context, identity);
     await context.askActiveCopy(group.name, peopleMethods.removeGroup, { address: mailbox.address });

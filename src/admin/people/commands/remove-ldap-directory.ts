@@ -7,13 +7,13 @@ import { setDirectory, unbindMailbox } from '../ldap-directory.ts';
 
 export const removeLdapDirectory = declareCommand({
   name: 'Remove-LdapDirectory',
-  synopsis: 'Looks nobody up in the LDAP directory any more.',
+  synopsis: 'Stops using the LDAP directory.',
   description:
-    'Mailboxes and their mail stay, and take mail as before. Whoever had his password in the directory cannot log in until Set-Mailbox gives him one. The directory itself is not touched.',
+    'Mailboxes keep their mail and still receive new mail. Users with a directory password cannot log in until you set one with Set-Mailbox. The directory itself is not changed.',
   parameters: () =>
     z.strictObject({
       ResetBindings: flag(
-        'Forgets whose each mailbox is there, too: before a directory whose entries have other GUIDs.',
+        'Also clears the links from mailboxes to directory entries; use it before switching to a directory with other GUIDs.',
       ),
     }),
   permission: 'Server Administrator',

@@ -7,18 +7,18 @@ import { findMailbox } from '../mailboxes.ts';
 
 export const removeMailbox = declareCommand({
   name: 'Remove-Mailbox',
-  synopsis: 'Removes a mailbox; it can be brought back for 30 days.',
+  synopsis: "Removes a user's mailbox; it can be restored for 30 days.",
   description:
-    'Takes a mailbox out of use. Its sessions end, nobody can log in to it, mail to it is refused, and its addresses are free for others. Get-Mailbox -SoftDeletedMailbox lists it, and Connect-Mailbox brings it back with everything in it. After 30 days in which its storage group was served it is deleted for good.',
+    'Soft-deletes a mailbox. Its sessions are closed, its logins and mail are rejected, and its addresses can be reused. Get-Mailbox -SoftDeletedMailbox lists it, and Connect-Mailbox restores it with all its contents. It is deleted permanently after its storage group has been online for 30 days.',
   parameters: () =>
     z.strictObject({
-      Identity: name('The mail address, the name before its @, the display name or the GUID of the mailbox.'),
+      Identity: name('The mailbox: its mail address, local part, display name or GUID.'),
     }),
   permission: 'Recipient Administrator',
   change: { asks: true, describe: ({ Identity: identity }) => `Remove mailbox ${identity}` },
   examples: [
-    { line: 'Remove-Mailbox anna@example.test', what: 'Asks, then takes the mailbox out of use.' },
-    { line: 'Remove-Mailbox anna@example.test -Confirm:false', what: 'Does not ask.' },
+    { line: 'Remove-Mailbox anna@example.test', what: 'Removes the mailbox after confirmation.' },
+    { line: 'Remove-Mailbox anna@example.test -Confirm:false', what: 'Skips the confirmation.' },
   ],
   handler: async (context, { Identity: identity }) => {
     const { group, mailbox } = await findMailbox(context, identity);

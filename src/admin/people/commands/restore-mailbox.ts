@@ -14,22 +14,22 @@ const PATH_CHARACTERS = 1_000;
 
 export const restoreMailbox = declareCommand({
   name: 'Restore-Mailbox',
-  synopsis: 'Brings what a backup has of a mailbox back into it.',
+  synopsis: "Restores a mailbox's messages from a backup.",
   description:
-    'Makes a copy of the storage group from its backups, as of their end or of -RestorePoint, beside everything else, and merges one mailbox of it into the mailbox that is given: messages that the mailbox does not have, with their folders, flags and dates. The same message is the same bytes with the same date; one that was moved since, or whose flags changed, is left as it is. With -TargetFolder everything comes into folders below that one, whatever the mailbox has elsewhere. Nothing is deleted or overwritten; clients see new messages, every copy gets them, and they count for the limits of the mailbox. A restore that was interrupted goes on when the command is given again.',
+    'Builds a separate copy of the storage group from its backups, up to their end or -RestorePoint, and merges one of its mailboxes into the given mailbox: missing messages are added with their folders, flags and dates. Messages with the same bytes and date are duplicates; one that has since been moved or has other flags is left unchanged. With -TargetFolder, everything is restored under that folder, regardless of duplicates elsewhere. Nothing is deleted or overwritten; restored messages appear as new, are replicated, and count toward the quota. Running the command again resumes an interrupted restore.',
   parameters: () =>
     z.strictObject({
       Identity: name('The mailbox to restore into: its mail address, alias, display name or GUID.'),
       Path: lineOfText(PATH_CHARACTERS)
         .startsWith('/', 'a whole path is wanted')
-        .describe('The folder with the backups, as Backup-StorageGroup was given it.'),
+        .describe('The backup folder, as passed to Backup-StorageGroup.'),
       RestorePoint: lineOfText(100)
         .min(1, 'it is empty')
-        .describe('Up to when: a time such as 2026-11-22T14:30:00Z, or a position such as 2:117.')
+        .describe('The point to restore to: a time such as 2026-11-22T14:30:00Z, or a position such as 2:117.')
         .optional(),
-      SourceMailbox: name('The mail address of the mailbox in the backup, when it is another one.').optional(),
-      TargetFolder: name('The folder below which everything is put; it is made when it is not there.').optional(),
-      Server: name('The host that has the folder; the one that is asked unless it is given.').optional(),
+      SourceMailbox: name('The mail address of the mailbox in the backup, if different.').optional(),
+      TargetFolder: name('The folder to import under; it is created if necessary.').optional(),
+      Server: name('The host that has the folder. Default: the host that runs the command.').optional(),
     }),
   positional: ['Identity', 'Path'],
   permission: 'Server Administrator',
@@ -39,17 +39,17 @@ export const restoreMailbox = declareCommand({
   },
   columns: [
     { name: 'Identity', type: 'text', description: 'The mail address of the mailbox.' },
-    { name: 'Restored', type: 'number', description: 'Messages that were missing and came back.' },
-    { name: 'AlreadyThere', type: 'number', description: 'Messages of the backup that the mailbox had.' },
-    { name: 'InBackup', type: 'number', description: 'Messages that the backup has of it.' },
+    { name: 'Restored', type: 'number', description: 'Messages that were restored.' },
+    { name: 'AlreadyThere', type: 'number', description: 'Messages that the mailbox already had.' },
+    { name: 'InBackup', type: 'number', description: "The mailbox's messages in the backup." },
     { name: 'Position', type: 'text', description: 'The last record of the backup that was used.' },
   ],
   table: ['Identity', 'Restored', 'AlreadyThere', 'Position'],
   examples: [
-    { line: 'Restore-Mailbox anna@example.test /backup', what: 'Brings back what is missing.' },
+    { line: 'Restore-Mailbox anna@example.test /backup', what: 'Restores the missing messages.' },
     {
       line: 'Restore-Mailbox anna@example.test /backup -RestorePoint 2026-11-22T14:30:00Z -TargetFolder Restored',
-      what: 'Puts the mailbox as it was then into the folder Restored.',
+      what: 'Restores the mailbox as of that time into the folder Restored.',
     },
   ],
   handler: async (context, parameters) => {

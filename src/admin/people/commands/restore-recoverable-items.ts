@@ -9,27 +9,27 @@ const IDENTITY = /^(\d{1,15}):(\d{1,10})$/;
 
 export const restoreRecoverableItems = declareCommand({
   name: 'Restore-RecoverableItems',
-  synopsis: 'Gets deleted messages back.',
+  synopsis: 'Recovers deleted messages.',
   description:
-    'Makes deleted messages of a mailbox messages again, with their flags and dates, where they were or in the folder that is named; a folder that is gone is recreated. Clients see them as new messages. Without -Item all of them come back, the ones that went last first, 10,000 at once. They count for the limits of the mailbox again.',
+    "Restores a mailbox's deleted messages, with their flags and dates, to their original folder or the given one; a missing folder is recreated. Clients see them as new messages. Without -Item, restores all of them, most recently deleted first, 10,000 per run. They count toward the quota again.",
   parameters: () =>
     z.strictObject({
-      Identity: name('The mail address, the name before its @, the display name or the GUID of the mailbox.'),
+      Identity: name('The mailbox: its mail address, local part, display name or GUID.'),
       Item: z
         .array(z.string().regex(IDENTITY, 'an Identity of Get-RecoverableItems is wanted'))
         .max(adminLimits.maxRecoverableItems)
-        .describe('Identities that Get-RecoverableItems shows, separated by commas.')
+        .describe('Identities from Get-RecoverableItems, comma-separated.')
         .optional(),
-      TargetFolder: name('The folder to put them in; it is made when it is not there.').optional(),
+      TargetFolder: name('The folder to restore to; it is created if necessary.').optional(),
     }),
   permission: 'Recipient Administrator',
   change: { asks: false, describe: ({ Identity: identity }) => `Get deleted items of ${identity} back` },
-  columns: [{ name: 'Restored', type: 'number', description: 'How many came back.' }],
+  columns: [{ name: 'Restored', type: 'number', description: 'How many were restored.' }],
   examples: [
-    { line: 'Restore-RecoverableItems anna@example.test', what: 'Gets back everything that can be got back.' },
+    { line: 'Restore-RecoverableItems anna@example.test', what: 'Restores all recoverable messages.' },
     {
       line: 'Restore-RecoverableItems anna@example.test -Item 12:7,12:9 -TargetFolder Recovered',
-      what: 'Puts two messages into the folder Recovered.',
+      what: 'Restores two messages to the folder Recovered.',
     },
   ],
   handler: async (context, { Identity: identity, Item: items, TargetFolder: folderName = null }) => {

@@ -9,8 +9,8 @@ import { renameMailbox } from '../people.ts';
 
 export const setDistributionGroup = declareCommand({
   name: 'Set-DistributionGroup',
-  synopsis: 'Sets the name and the addresses of a group.',
-  description: 'Changes what is given; the rest stays as it is. Mail to every address reaches the members.',
+  synopsis: 'Sets the name, address and aliases of a group.',
+  description: 'Omitted settings are unchanged. Mail to any of its addresses reaches the members.',
   parameters: () => z.strictObject({ Identity: groupIdentity, ...nameParameters }),
   permission: 'Recipient Administrator',
   change: { asks: false, describe: ({ Identity: identity }) => `Change the names of group ${identity}` },

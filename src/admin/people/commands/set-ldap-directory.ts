@@ -12,9 +12,9 @@ import {
 
 export const setLdapDirectory = declareCommand({
   name: 'Set-LdapDirectory',
-  synopsis: 'Sets the LDAP directory in which people, aliases and groups are looked up.',
+  synopsis: 'Sets the LDAP directory used to look up users, aliases and groups.',
   description:
-    'Works with Active Directory and OpenLDAP. People who are there log in with the password that they have there, and get a mailbox with their first mail or login. Mail to the aliases and groups there reaches their mailboxes. Mailboxes that have a password of their own keep it. What is not given stays as it is. All hosts follow within a few seconds.',
+    "Works with Active Directory and OpenLDAP. Directory users log in with their directory password, and get a mailbox with their first mail or login. Mail to the directory's aliases and groups reaches their mailboxes. Mailboxes with a local password keep it. Omitted settings are unchanged. All hosts apply the change within a few seconds.",
   parameters: () =>
     z.strictObject({
       Servers: directoryParameters.Servers.optional(),
@@ -30,7 +30,7 @@ export const setLdapDirectory = declareCommand({
   examples: [
     {
       line: 'Set-LdapDirectory -Servers ldaps://dc1.example.org,ldaps://dc2.example.org -BaseDN dc=example,dc=org -User holdfast@example.org -Password',
-      what: 'Looks people up in Active Directory, and asks for the password of the account that does it.',
+      what: 'Uses Active Directory, and prompts for the password of the bind account.',
     },
     {
       line: "Set-LdapDirectory -RecipientFilter '(memberOf=cn=mail,ou=groups,dc=example,dc=org)'",

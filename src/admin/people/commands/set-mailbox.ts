@@ -15,34 +15,34 @@ import { type Forwarding, renameMailbox } from '../people.ts';
 
 export const setMailbox = declareCommand({
   name: 'Set-Mailbox',
-  synopsis: 'Sets the name, the addresses, the forwarding, the limits and the password of a mailbox.',
+  synopsis: "Sets a user's name, aliases, forwarding and quota; resets the password; locks the account.",
   description:
-    'Changes what is given; the rest stays as it is. Mail to every address reaches the mailbox, and each of them is good for a login. For limits, default takes a setting back, so that the storage group decides (Set-MailboxDatabase). Above a limit, mail from outside is refused with 452 4.2.2, and APPEND and COPY with OVERQUOTA. Deleted items do not count.',
+    "Omitted settings are unchanged. Every address of the mailbox receives mail and works as a login. For quotas, default reverts to the storage group's setting (Set-MailboxDatabase). Over quota, incoming mail is refused with 452 4.2.2, and APPEND and COPY with OVERQUOTA. Deleted items do not count.",
   parameters: () =>
     z.strictObject({
-      Identity: name('The mail address, the name before its @, the display name or the GUID of the mailbox.'),
+      Identity: name('The mailbox: its mail address, local part, display name or GUID.'),
       ...nameParameters,
       ...settingParameters(limitSettings),
       ...settingParameters(mailboxSettings),
       ForwardingAddress: name(
-        'Who gets its mail from now on: a mailbox, a group, or an address in another domain; none takes it back.',
+        'Where to forward its mail: a mailbox, a group or an external address; none stops forwarding.',
       ).optional(),
       DeliverToMailboxAndForward: z
         .boolean()
-        .describe('Whether its own inbox gets what is forwarded, too; false unless it was said.')
+        .describe('Whether the mailbox also keeps a copy of forwarded mail; initially false.')
         .optional(),
       AccountDisabled: z
         .boolean()
         .describe(
-          'true locks the account: nobody logs in, open connections end, what it has submitted is held, and mail still comes. false unlocks it.',
+          'true locks the account: logins are refused, open connections are closed and its outgoing mail is held; it still receives mail. false unlocks it.',
         )
         .optional(),
       Password: password.optional(),
       ResetDirectoryBinding: flag(
-        'Forgets whose mailbox it is in the LDAP directory. It becomes that of whoever has its address there, if he has no other.',
+        'Unlinks the mailbox from its LDAP entry. It then belongs to the directory user with its address, unless that user has another mailbox.',
       ),
       RemovePassword: flag(
-        'Takes the password away. Then the one in the LDAP directory counts (Set-LdapDirectory); without it nobody can log in.',
+        'Removes the local password. The LDAP password then applies (Set-LdapDirectory); without one the user cannot log in.',
       ),
     }),
   permission: 'Recipient Administrator',
@@ -50,15 +50,15 @@ export const setMailbox = declareCommand({
   examples: [
     {
       line: 'Set-Mailbox anna@example.test -AddEmailAddress info@example.test,sales@example.test',
-      what: 'Anna gets the mail to these addresses too.',
+      what: 'Adds two aliases for Anna.',
     },
     {
       line: 'Set-Mailbox anna@example.test -PrimarySmtpAddress anna.berg@example.test',
-      what: 'Anna is called so from now on; mail to the old address still reaches her.',
+      what: "Changes Anna's primary address; the old one becomes an alias.",
     },
     {
       line: 'Set-Mailbox anna@example.test -IssueWarningQuota 900MB -ProhibitSendReceiveQuota 1GB',
-      what: 'Warns at 900 MB and takes nothing more at 1 GB.',
+      what: 'Warns at 900 MB and refuses mail at 1 GB.',
     },
     {
       line: 'Set-Mailbox anna@example.test -ForwardingAddress bo@example.test -DeliverToMailboxAndForward:true',
@@ -67,10 +67,13 @@ export const setMailbox = declareCommand({
     { line: 'Set-Mailbox anna@example.test -RetainDeletedItemsFor 30', what: 'Keeps deleted items for 30 days.' },
     {
       line: 'Set-Mailbox anna@example.test -RemovePassword',
-      what: 'From now on her password in the LDAP directory counts.',
+      what: 'Switches her to her LDAP password.',
     },
-    { line: 'Set-Mailbox anna@example.test -AccountDisabled:true', what: 'Locks her account; her mail still comes.' },
-    { line: 'Set-Mailbox anna@example.test -Password secret', what: 'Anna logs in with this password from now on.' },
+    {
+      line: 'Set-Mailbox anna@example.test -AccountDisabled:true',
+      what: 'Locks her account; she still receives mail.',
+    },
+    { line: 'Set-Mailbox anna@example.test -Password secret', what: "Resets Anna's password." },
   ],
   handler: async (context, { Identity: identity, ...given }) => {
     const { Password: secret, RemovePassword: removesPassword } = given;

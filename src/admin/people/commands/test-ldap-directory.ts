@@ -10,27 +10,27 @@ import { askDirectoryFrom, directorySettings } from '../ldap-directory.ts';
 
 export const testLdapDirectory = declareCommand({
   name: 'Test-LdapDirectory',
-  synopsis: 'Checks whether the hosts reach the LDAP directory, and whom they find there.',
+  synopsis: "Tests the hosts' connection to the LDAP directory, and looks up an address.",
   description:
-    'Every host where people come in asks the directory now, whatever it remembers. With an address it says whose it is: the person, or the members of the group.',
-  parameters: () => z.strictObject({ Address: mailAddress.optional().describe('An address to look for.') }),
+    'Every front end host queries the directory, bypassing its cache. With an address, shows the user or the members of the group.',
+  parameters: () => z.strictObject({ Address: mailAddress.optional().describe('An address to look up.') }),
   positional: ['Address'],
   permission: 'View-Only Administrator',
   columns: [
-    { name: 'Server', type: 'text', description: 'The host that has asked.' },
+    { name: 'Server', type: 'text', description: 'The host that ran the query.' },
     { name: 'Result', type: 'text', description: 'Passed or *FAILED*.' },
     { name: 'Error', type: 'text', description: 'What is wrong.' },
     {
       name: 'Type',
       type: 'text',
-      description: 'Person, Contact or Group; null: the directory does not know the address.',
+      description: 'Person, Contact or Group; null if the address is not in the directory.',
     },
-    { name: 'Name', type: 'text', description: 'As people see it.' },
-    { name: 'Entry', type: 'text', description: 'The name of the entry.' },
+    { name: 'Name', type: 'text', description: 'The display name.' },
+    { name: 'Entry', type: 'text', description: 'The DN of the entry.' },
     {
       name: 'EmailAddresses',
       type: 'list',
-      description: 'Of a person: all addresses, the primary one first. Of a group: the members.',
+      description: 'For a user: all addresses, the primary one first. For a group: the members.',
     },
     { name: 'LeftOut', type: 'list', description: 'Members of a group who do not get its mail, each with the reason.' },
   ],

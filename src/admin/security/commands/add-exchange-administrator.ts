@@ -17,9 +17,9 @@ import {
 
 export const addExchangeAdministrator = declareCommand({
   name: 'Add-ExchangeAdministrator',
-  synopsis: 'Lets somebody administer by a name and a password of his own.',
+  synopsis: 'Creates an administrator account with its own name and password.',
   description:
-    'Makes an administrator, who logs in to the console and over HTTP at every host, also while no copy serves. The name is no mailbox, and its password is another one. In the console he can add a passkey or a security key, which is asked for after the password. The token of the cluster goes on working beside it.',
+    "The administrator can log in to the console and over HTTP on every host, even with no active copy. The account and its password are separate from any mailbox. In the console, the administrator can add a passkey or security key as a second factor. The cluster's token keeps working.",
   parameters: () =>
     z.strictObject({
       Identity: administratorIdentity,
@@ -38,11 +38,11 @@ export const addExchangeAdministrator = declareCommand({
   examples: [
     {
       line: 'Add-ExchangeAdministrator anna -Role ServerAdmin -Password',
-      what: 'Asks for the password, and lets Anna give every command.',
+      what: 'Prompts for the password, and lets Anna run every command.',
     },
     {
       line: 'Add-ExchangeAdministrator desk -Role RecipientAdmin -Password < password.txt',
-      what: 'Reads the password from a file, and lets the help desk care for mailboxes and groups.',
+      what: 'Reads the password from a file, and lets the help desk manage mailboxes and groups.',
     },
   ],
   handler: async (context, { Identity: identity, Role: role, Password: secret }) => {

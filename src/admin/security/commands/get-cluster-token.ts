@@ -5,9 +5,9 @@ import { tokenColumns, tokenRow } from '../cluster-tokens.ts';
 
 export const getClusterToken = declareCommand({
   name: 'Get-ClusterToken',
-  synopsis: 'Lists the tokens by which machines may join the cluster.',
+  synopsis: 'Lists the join tokens for new machines.',
   description:
-    'Shows whether each was used, and until when it can be. The tokens themselves are not kept: whoever has lost one makes a new one.',
+    'Shows whether each token was used, and when it expires. The tokens themselves are not stored: if you lose one, create a new one.',
   parameters: () => z.strictObject({}),
   permission: 'View-Only Administrator',
   columns: tokenColumns,

@@ -5,9 +5,9 @@ import { administratorColumns, administratorIdentity, administratorRow, findAdmi
 
 export const getExchangeAdministrator = declareCommand({
   name: 'Get-ExchangeAdministrator',
-  synopsis: 'Shows the administrators who log in by name.',
+  synopsis: 'Shows the administrator accounts.',
   description:
-    'Shows those who log in to the console and over HTTP by a name and a password of their own. Whoever has the token of the cluster, or its certificate for administrators, needs no name and is not among them.',
+    "Shows the accounts that log in to the console and over HTTP with a name and password. Holders of the cluster's token or administrator certificate need no account and are not listed.",
   parameters: () => z.strictObject({ Identity: administratorIdentity.optional() }),
   permission: 'View-Only Administrator',
   columns: administratorColumns,

@@ -8,9 +8,9 @@ import { certificateFault } from '../../watching/host-checks.ts';
 
 export const getExchangeCertificate = declareCommand({
   name: 'Get-ExchangeCertificate',
-  synopsis: 'Shows the certificates of the hosts.',
+  synopsis: "Shows the hosts' TLS certificates and when they expire.",
   description:
-    'One row for each certificate that lies on a host: the one that other hosts see, and the one that mail programs and browsers see. Hosts that do not answer, or are of an earlier version, are not shown.',
+    'One row for each certificate on a host: the one presented to other hosts, and the one presented to mail clients and browsers. Hosts that are unreachable or run an earlier version are not shown.',
   parameters: () => z.strictObject({ Server: name('Only those of this host.').optional() }),
   positional: ['Server'],
   permission: 'View-Only Administrator',
@@ -18,17 +18,17 @@ export const getExchangeCertificate = declareCommand({
     { name: 'Server', type: 'text', description: 'The host.' },
     { name: 'ShownTo', type: 'text', description: 'Hosts or Clients.' },
     { name: 'Status', type: 'text', description: 'Valid, EndsSoon (within 30 days) or Invalid.' },
-    { name: 'NotAfter', type: 'time', description: 'When it ends.' },
+    { name: 'NotAfter', type: 'time', description: 'When it expires.' },
     { name: 'CertificateDomains', type: 'list', description: 'Names and addresses for which it is valid.' },
     { name: 'Error', type: 'text', description: 'What is wrong, and what to do.' },
-    { name: 'NotBefore', type: 'time', description: 'From when on it is valid.' },
-    { name: 'Subject', type: 'text', description: 'Whom it names.' },
+    { name: 'NotBefore', type: 'time', description: 'When it becomes valid.' },
+    { name: 'Subject', type: 'text', description: 'The subject of the certificate.' },
     { name: 'Issuer', type: 'text', description: 'Who signed it.' },
-    { name: 'Thumbprint', type: 'text', description: 'SHA-1 of the certificate, as other programs print it.' },
+    { name: 'Thumbprint', type: 'text', description: 'The SHA-1 fingerprint of the certificate.' },
   ],
   table: ['Server', 'ShownTo', 'Status', 'NotAfter', 'CertificateDomains', 'Error'],
   examples: [
-    { line: 'Get-ExchangeCertificate', what: 'Shows which certificate ends first, and what is wrong with any.' },
+    { line: 'Get-ExchangeCertificate', what: 'Shows which certificate expires first, and any problems.' },
     { line: 'Get-ExchangeCertificate hub1 -Format List', what: 'Shows those of one host with issuer and thumbprint.' },
   ],
   handler: async (context, { Server: server }) => {

@@ -22,21 +22,21 @@ const MOST_MS = 60 * MINUTE_MS;
 
 export const newClusterToken = declareCommand({
   name: 'New-ClusterToken',
-  synopsis: 'Prints one line that makes another machine a node or the witness of the cluster.',
+  synopsis: 'Prints a command that joins another machine to the cluster as a node or witness.',
   description:
-    "Type the line on the new machine, where Holdfast is installed. It is for one machine and one hour. The key of the cluster's authority signs for the newcomer: give it with -AuthorityKey, unless the folder ca lies in the folder of the host that is asked, or beside it. Only a hash of the token is kept, and the key locked with it.",
+    "Run the printed command on the new machine, where Holdfast is installed. The token is valid for one machine and one hour. The cluster's CA key signs the new machine's certificate: pass it with -AuthorityKey, unless the folder ca is in or beside the data folder of the host that runs this command. Only a hash of the token is stored, and the key encrypted with the token.",
   parameters: () =>
     z.strictObject({
-      Identity: nameOfHost('What the new machine is to be called; without it, as it calls itself.').optional(),
-      Witness: flag('The machine becomes the witness, in place of any other, and not a node.'),
+      Identity: nameOfHost("The name for the new machine. Default: the machine's own choice.").optional(),
+      Witness: flag('The machine joins as the witness instead of as a node, replacing any other witness.'),
       WithCopies: flag(
-        "The node also gets a copy of every storage group, a certificate for administrators and the authority's key, and runs Test-Failover.",
+        'The node also gets a copy of every storage group, an administrator certificate and the CA key, and runs Test-Failover.',
       ),
       ExpiresAfter: lineOfText(40)
         .refine((text) => isLifetime(parseDuration(text, MINUTE_MS)), 'a time of up to one hour, such as 10m')
         .default('1h')
-        .describe('How long it can be used, at most an hour.'),
-      AuthorityKey: fileText("The key of the cluster's authority, ca/key.pem of the folder where it was formed.")
+        .describe('How long it is valid, at most an hour.'),
+      AuthorityKey: fileText("The cluster's CA key: ca/key.pem in the folder where it was formed.")
         .max(10_000, 'it is too large for a key')
         .optional(),
     }),
@@ -45,13 +45,13 @@ export const newClusterToken = declareCommand({
     asks: false,
     describe: ({ Identity: identity }) => `Make a token by which ${identity ?? 'a machine'} may join the cluster`,
   },
-  columns: [{ name: 'Command', type: 'text', description: 'To be typed on the new machine.' }, ...tokenColumns],
+  columns: [{ name: 'Command', type: 'text', description: 'The command to run on the new machine.' }, ...tokenColumns],
   table: ['Command'],
   examples: [
-    { line: 'New-ClusterToken', what: 'Prints the line for the next machine.' },
+    { line: 'New-ClusterToken', what: 'Prints the join command for the next machine.' },
     {
       line: 'New-ClusterToken mbx01-node3 -AuthorityKey ~/corp/ca/key.pem',
-      what: 'For one that is to be called so, signed with the key that was kept elsewhere.',
+      what: 'For a machine of this name, signed with a key stored elsewhere.',
     },
   ],
   handler: async (context, { Identity: identity, ExpiresAfter: lifetime, AuthorityKey: given, ...wish }) => {

@@ -7,13 +7,13 @@ import { tokenCalled } from '../cluster-tokens.ts';
 
 export const removeClusterToken = declareCommand({
   name: 'Remove-ClusterToken',
-  synopsis: 'Makes a token for a new machine useless at once.',
+  synopsis: 'Revokes a join token immediately.',
   description:
-    'For a token that others may have seen. A machine that has joined with it stays; Remove-ClusterNode evicts it.',
-  parameters: () => z.strictObject({ Identity: name('The token, as Get-ClusterToken names it.') }),
+    'Use it if a token may have leaked. A machine that has already joined with it remains; Remove-ClusterNode evicts it.',
+  parameters: () => z.strictObject({ Identity: name("The token's id from Get-ClusterToken.") }),
   permission: 'Server Administrator',
   change: { asks: false, describe: ({ Identity: identity }) => `Remove the token ${identity}` },
-  examples: [{ line: 'Remove-ClusterToken 3f9a01c2', what: 'Nobody joins with it any more.' }],
+  examples: [{ line: 'Remove-ClusterToken 3f9a01c2', what: 'Revokes the token.' }],
   handler: async (context, { Identity: identity }) => {
     const id = tokenCalled(await context.register(), identity);
     await context.changeRegister((document) => removeJoinRecord(document, id));

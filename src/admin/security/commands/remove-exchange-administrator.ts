@@ -9,7 +9,7 @@ export const removeExchangeAdministrator = declareCommand({
   name: 'Remove-ExchangeAdministrator',
   synopsis: 'Removes an administrator.',
   description:
-    'He can log in no more, and his sessions end within seconds. The last one with the role ServerAdmin is removed only with -Force.',
+    'The account can no longer log in, and its sessions end within seconds. Removing the last ServerAdmin requires -Force.',
   parameters: () => z.strictObject({ Identity: administratorIdentity, Force: force }),
   permission: 'Server Administrator',
   change: { asks: true, describe: ({ Identity: identity }) => `Remove the administrator ${identity}` },

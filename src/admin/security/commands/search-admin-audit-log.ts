@@ -36,9 +36,9 @@ export const searchAdminAuditLog = declareCommand({
     { name: 'CmdletName', type: 'text', description: 'The command.' },
     { name: 'ObjectModified', type: 'text', description: 'The mailbox, domain or other object that it names.' },
     { name: 'CmdletParameters', type: 'list', description: 'Its parameters, with … in place of secrets.' },
-    { name: 'Result', type: 'text', description: 'Succeeded, Failed, or Unknown: it still runs, or its host died.' },
+    { name: 'Result', type: 'text', description: 'Succeeded, Failed, or Unknown: still running, or its host crashed.' },
     { name: 'Error', type: 'text', description: 'Why it failed.' },
-    { name: 'Copies', type: 'list', description: 'The hosts that answered with this entry.' },
+    { name: 'Copies', type: 'list', description: 'The hosts that returned this entry.' },
   ],
   table: ['RunDate', 'Caller', 'Source', 'ClientIp', 'CmdletName', 'CmdletParameters', 'Result'],
   examples: [

@@ -14,14 +14,14 @@ import {
 
 export const setExchangeAdministratorPassword = declareCommand({
   name: 'Set-ExchangeAdministratorPassword',
-  synopsis: 'Gives you another password, as an administrator of any role.',
+  synopsis: 'Changes your own administrator password, with any role.',
   description:
-    'Wants the old password. Every session that began with it ends, except the one that gives this command. Who has forgotten his gets another one by Set-ExchangeAdministrator, from somebody with the role ServerAdmin.',
+    'Requires the old password. All sessions started with it end, except the one that runs this command. A ServerAdmin can reset a forgotten password with Set-ExchangeAdministrator.',
   parameters: () =>
     z.strictObject({
       Identity: administratorIdentity
         .optional()
-        .describe('Your name. Not needed where you have logged in by it, as in the console.'),
+        .describe('Your account name. Not needed if you are logged in with it, as in the console.'),
       // -WhatIf is answered before they are asked for.
       OldPassword: password.optional(),
       NewPassword: administratorPassword.optional(),
@@ -34,7 +34,7 @@ export const setExchangeAdministratorPassword = declareCommand({
   examples: [
     {
       line: 'Set-ExchangeAdministratorPassword anna -OldPassword -NewPassword',
-      what: 'Asks for both. From standard input they are the first and the second line.',
+      what: 'Prompts for both, or reads them from the first two lines of standard input.',
     },
   ],
   handler: async (context, { Identity: wanted, OldPassword: old, NewPassword: next }) => {

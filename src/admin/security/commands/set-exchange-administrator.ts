@@ -16,15 +16,15 @@ import {
 
 export const setExchangeAdministrator = declareCommand({
   name: 'Set-ExchangeAdministrator',
-  synopsis: 'Changes the role or the password of an administrator, or forgets his security keys.',
+  synopsis: "Changes an administrator's role, or resets the password or security keys.",
   description:
-    'What is not given stays as it is. Another password ends every session that began with the one before. Nobody who is the last one with the role ServerAdmin loses it without -Force.',
+    'Omitted settings are unchanged. A new password ends all sessions started with the old one. Demoting the last ServerAdmin requires -Force.',
   parameters: () =>
     z.strictObject({
       Identity: administratorIdentity,
       Role: administratorRole.optional(),
       Password: administratorPassword.optional(),
-      ForgetSecurityKeys: flag('The password is enough again: for somebody who has lost his key.'),
+      ForgetSecurityKeys: flag('Removes the security keys, so that the password alone is enough: for a lost key.'),
       Force: force,
     }),
   permission: 'Server Administrator',
@@ -40,8 +40,8 @@ export const setExchangeAdministrator = declareCommand({
     },
   },
   examples: [
-    { line: 'Set-ExchangeAdministrator anna -Password', what: 'Asks for the new password.' },
-    { line: 'Set-ExchangeAdministrator anna -ForgetSecurityKeys', what: 'Lets Anna in by her password alone.' },
+    { line: 'Set-ExchangeAdministrator anna -Password', what: 'Prompts for the new password.' },
+    { line: 'Set-ExchangeAdministrator anna -ForgetSecurityKeys', what: 'Lets Anna log in with only her password.' },
   ],
   handler: async (context, parameters) => {
     const { Identity: wanted, Role: role, Password: secret, ForgetSecurityKeys: forgets, Force: isForced } = parameters;

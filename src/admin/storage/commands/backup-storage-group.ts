@@ -15,17 +15,17 @@ export const backupStorageGroup = declareCommand({
   name: 'Backup-StorageGroup',
   synopsis: 'Takes a backup of a storage group.',
   description:
-    "Writes a backup into a folder of the storage group's name below -Path, on the host of the copy that is read. A full backup holds the database, the messages and the log; an incremental one holds the log since the backup before it in the same folder, and needs circular logging to be off. Everything is checked as it is read, and read back when it is written; a backup without its manifest was interrupted and may be deleted. Afterwards the log files that it holds may go. `holdfast restore` brings it back.",
+    'Writes a backup to a folder named after the storage group under -Path, on the host of the source copy. A full backup contains the database, the messages and the log; an incremental one contains the log since the previous backup in that folder, and requires circular logging to be off. All data is verified when read and again after writing; a backup without a manifest was interrupted and can be deleted. Backed-up log files can then be truncated. `holdfast restore` restores it.',
   parameters: () =>
     z.strictObject({
       Identity: storageGroupIdentity,
-      Path: lineOfText(PATH_CHARACTERS).min(1, 'it is empty').describe('The folder for backups, as a whole path.'),
-      Type: z.enum(['Full', 'Incremental']).default('Full').describe('What is backed up.'),
+      Path: lineOfText(PATH_CHARACTERS).min(1, 'it is empty').describe('The backup folder, as an absolute path.'),
+      Type: z.enum(['Full', 'Incremental']).default('Full').describe('The type of backup.'),
       Source: z
         .enum(['Active', 'Passive'])
         .optional()
-        .describe('Which copy is read; the passive one if there is one in sync, unless it is given.'),
-      StandbyMachine: name('The host of the passive copy; needed only where there are several.').optional(),
+        .describe('The copy to read. Default: the passive one, if it is in sync.'),
+      StandbyMachine: name('The host of the passive copy; required only if there are several.').optional(),
     }),
   positional: ['Identity', 'Path'],
   permission: 'Server Administrator',
@@ -40,17 +40,21 @@ export const backupStorageGroup = declareCommand({
     { name: 'Type', type: 'text', description: 'Full or Incremental.' },
     { name: 'Server', type: 'text', description: 'The host whose copy was read.' },
     { name: 'Taken', type: 'time', description: 'When it was finished.' },
-    { name: 'FirstPosition', type: 'text', description: 'Where its database stands, or the backup before it ended.' },
+    {
+      name: 'FirstPosition',
+      type: 'text',
+      description: 'The position of its database, or the end of the previous backup.',
+    },
     { name: 'LastPosition', type: 'text', description: 'The last record in it.' },
     { name: 'Files', type: 'number', description: 'How many files it has.' },
-    { name: 'SizeBytes', type: 'number', description: 'How large they are together.' },
+    { name: 'SizeBytes', type: 'number', description: 'Their total size.' },
   ],
   table: ['Backup', 'Type', 'Server', 'LastPosition', 'SizeBytes'],
   examples: [
     { line: "Backup-StorageGroup 'First Storage Group' /backup", what: 'Takes a full backup of the passive copy.' },
     {
       line: "Backup-StorageGroup 'First Storage Group' /backup -Type Incremental",
-      what: 'Adds what has happened since.',
+      what: 'Backs up the changes since then.',
     },
   ],
   handler: async (context, parameters) => {

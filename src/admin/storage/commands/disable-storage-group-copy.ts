@@ -11,11 +11,11 @@ export const disableStorageGroupCopy = declareCommand({
   name: 'Disable-StorageGroupCopy',
   synopsis: 'Removes a copy of a storage group from a host.',
   description:
-    'The passive copy is no copy any more: nothing waits for it, no log file is kept for it, it cannot take over, and its process ends. Its files stay where they are; delete them by hand when you do not need them. A copy that holds everything acknowledged is removed only while another one that does serves.',
+    'Removes the passive copy: commits no longer wait for it, no log files are kept for it, it cannot take over, and its process stops. Its files remain; delete them manually when you no longer need them. An in-sync copy can be removed only while another in-sync copy is active.',
   parameters: () =>
     z.strictObject({
       Identity: storageGroupIdentity,
-      StandbyMachine: name('The host of the copy; needed only where there are several passive ones.').optional(),
+      StandbyMachine: name('The host of the copy; required only if there are several passive ones.').optional(),
       Force: force,
     }),
   positional: ['Identity', 'StandbyMachine'],

@@ -11,16 +11,16 @@ import { untilDismounted } from '../../until-obeyed.ts';
 
 export const dismountDatabase = declareCommand({
   name: 'Dismount-Database',
-  synopsis: 'Stops serving a storage group.',
+  synopsis: 'Takes a storage group offline.',
   description:
-    'Closes the clients of a storage group and keeps it closed, through restarts and failovers, until Mount-Database. Mail for it goes on being accepted into the queue of the hub (not in sync-strict). It returns when nobody serves it any more, or fails after 30 seconds; the order stands then. Dismounting what is dismounted is no error.',
+    'Disconnects the clients of a storage group and keeps it offline, through restarts and failovers, until Mount-Database. Hubs still accept and queue its mail (except in sync-strict). Returns when it is offline, or fails after 30 seconds; the request then stays in effect. Dismounting twice is not an error.',
   parameters: () => z.strictObject({ Identity: storageGroupIdentity, Force: force }),
   permission: 'Server Administrator',
   change: {
     asks: true,
     describe: ({ Identity: identity }) => `Dismount ${identity}, so that none of its mailboxes can be used`,
   },
-  examples: [{ line: "Dismount-Database 'mbx01\\First Storage Group'", what: 'Stops serving its mailboxes.' }],
+  examples: [{ line: "Dismount-Database 'mbx01\\First Storage Group'", what: 'Takes its mailboxes offline.' }],
   handler: async (context, { Identity: identity }) => {
     const { name } = findStorageGroup(await context.register(), identity);
     await context.changeRegister((document) => setMounted(document, name, false));

@@ -7,16 +7,16 @@ import { makeCopy } from '../make-copy.ts';
 
 export const enableDatabaseCopy = declareCommand({
   name: 'Enable-DatabaseCopy',
-  synopsis: 'Adds a second copy of a database on another disk of the host that serves.',
+  synopsis: 'Adds a second copy of a database on another disk of the active host.',
   description:
-    'Does what Enable-StorageGroupCopy does with -CopyLogFolderPath: all files of a copy lie in one folder. That command may follow, as in scripts for Exchange: with the same folder it finds the copy there.',
+    'Equivalent to Enable-StorageGroupCopy with -CopyLogFolderPath: all files of a copy are in one folder. That command may follow, as in Exchange scripts: with the same folder it finds the existing copy.',
   parameters: () =>
     z.strictObject({
       Identity: storageGroupIdentity,
       CopyEdbFilePath: name(
-        'The folder of the copy: a whole path, on another disk, new or empty. A file name at its end, such as mailbox.edb, is left out.',
+        'The folder of the copy: an absolute path on another disk, new or empty. A trailing file name, such as mailbox.edb, is ignored.',
       ),
-      SeedingPostponed: flag('Leaves the seed to a later Update-StorageGroupCopy.'),
+      SeedingPostponed: flag('Postpones seeding until Update-StorageGroupCopy.'),
     }),
   permission: 'Server Administrator',
   change: {
@@ -27,7 +27,7 @@ export const enableDatabaseCopy = declareCommand({
   examples: [
     {
       line: "Enable-DatabaseCopy 'First Storage Group' -CopyEdbFilePath /disk2/first/mailbox.edb",
-      what: 'Makes a second copy in /disk2/first.',
+      what: 'Creates a second copy in /disk2/first.',
     },
   ],
   handler: async (context, { CopyEdbFilePath: path, ...order }) => {

@@ -7,9 +7,9 @@ import { storageGroupIdentity } from '../../schemas.ts';
 
 export const getContentIndexStatus = declareCommand({
   name: 'Get-ContentIndexStatus',
-  synopsis: 'Shows how far the full-text indexes are.',
+  synopsis: 'Shows the status of the full-text search indexes.',
   description:
-    'Shows the content index of every copy, active and passive. Each copy builds its own from its database. While one is Crawling, or Failed, searches read the messages that it does not cover: they are slower, never wrong. After an upgrade that changes what a search finds it is Crawling until the new index is complete; in large folders a search finds until then what it found before.',
+    'Shows the content index of every copy, active and passive. Each copy builds its own from its database. While an index is Crawling or Failed, searches read the unindexed messages: they are slower, but still correct. After an upgrade that changes search results, it is Crawling until the new index is complete; until then, searches in large folders return the old results.',
   parameters: () => z.strictObject({ Identity: storageGroupIdentity.optional() }),
   permission: 'View-Only Administrator',
   columns: [
@@ -17,9 +17,9 @@ export const getContentIndexStatus = declareCommand({
     { name: 'Server', type: 'text', description: 'The host of the copy.' },
     { name: 'ActiveCopy', type: 'boolean', description: 'Whether it is the active copy.' },
     { name: 'ContentIndexState', type: 'text', description: 'Healthy, Crawling, Failed or Disabled.' },
-    { name: 'ContentIndexBacklog', type: 'number', description: 'Messages that are not in the index yet.' },
-    { name: 'IndexedPosition', type: 'text', description: 'Everything up to this record is in the index.' },
-    { name: 'DatabasePosition', type: 'text', description: 'Where the database stood when that was told.' },
+    { name: 'ContentIndexBacklog', type: 'number', description: 'Messages not yet indexed.' },
+    { name: 'IndexedPosition', type: 'text', description: 'The last indexed record.' },
+    { name: 'DatabasePosition', type: 'text', description: 'The database position at the time of the report.' },
     { name: 'ContentIndexErrorMessage', type: 'text', description: 'Why it is Failed.' },
   ],
   table: ['StorageGroupName', 'Server', 'ActiveCopy', 'ContentIndexState', 'ContentIndexBacklog'],

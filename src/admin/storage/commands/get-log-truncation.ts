@@ -7,13 +7,13 @@ import { name, storageGroupIdentity } from '../../schemas.ts';
 
 export const getLogTruncation = declareCommand({
   name: 'Get-LogTruncation',
-  synopsis: 'Shows why log files are still there.',
+  synopsis: 'Shows why log files have not been truncated.',
   description:
-    'Shows the closed log files of a copy, oldest first, each with everything that keeps it from being deleted: the database whose checkpoint lies before it, a copy that does not have it yet, a seed, the files kept for a copy that was away, or that it is not backed up and circular logging is off. A file without a reason goes within seconds. Files are deleted oldest first, so one reason keeps all files behind it.',
+    "Shows a copy's closed log files, oldest first, each with everything that prevents its deletion: an earlier database checkpoint, a copy that lacks it, a seed, retention for an offline copy, or a pending backup while circular logging is off. A file without a reason is deleted within seconds. Files are deleted oldest first, so one reason also retains all later files.",
   parameters: () =>
     z.strictObject({
       Identity: storageGroupIdentity.optional(),
-      Server: name('The host of the copy; the active one unless it is given.').optional(),
+      Server: name('The host of the copy. Default: the active one.').optional(),
     }),
   permission: 'View-Only Administrator',
   columns: [
@@ -21,10 +21,14 @@ export const getLogTruncation = declareCommand({
     { name: 'Name', type: 'text', description: 'The name of the log file.' },
     { name: 'Server', type: 'text', description: 'The host of the copy.' },
     { name: 'Generation', type: 'number', description: 'Its generation.' },
-    { name: 'Created', type: 'time', description: 'When it was made, on the clock of the copy that was active then.' },
+    {
+      name: 'Created',
+      type: 'time',
+      description: 'When it was created, by the clock of the copy that was then active.',
+    },
     { name: 'LastRecord', type: 'text', description: 'The position of its last record.' },
     { name: 'SizeBytes', type: 'number', description: 'Its size.' },
-    { name: 'Reasons', type: 'list', description: 'Why it is still there.' },
+    { name: 'Reasons', type: 'list', description: 'Why it is retained.' },
   ],
   table: ['Name', 'LastRecord', 'Reasons'],
   examples: [

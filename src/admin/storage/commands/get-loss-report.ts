@@ -15,17 +15,17 @@ import { describeMissing, lossCauses } from '../loss.ts';
 
 export const getLossReport = declareCommand({
   name: 'Get-LossReport',
-  synopsis: 'Shows what the last takeovers may have lost.',
+  synopsis: 'Shows possible data loss from recent failovers.',
   description:
-    'Shows for each storage group the last takeover by a copy that did not certainly hold everything acknowledged: from whom to whom, why it was allowed, and what is missing as far as it can be counted. A takeover that lost nothing does not take it off the record, the next one that may have lost something replaces it. What is missing is on the disk of the host it was taken from; when that is back, Get-QuarantinedChange lists it record by record.',
+    "Shows each storage group's last failover to a copy that may have lacked acknowledged changes: the old and new host, why it was allowed, and what is missing as far as it can be counted. A lossless failover does not clear the report; the next lossy one replaces it. The missing data is on the old host's disk; when that host returns, Get-QuarantinedChange lists it record by record.",
   parameters: () => z.strictObject({ Identity: storageGroupIdentity.optional() }),
   permission: 'View-Only Administrator',
   columns: [
     { name: 'Identity', type: 'text', description: 'server\\name' },
-    { name: 'Report', type: 'text', description: 'All of it in one sentence.' },
+    { name: 'Report', type: 'text', description: 'A one-sentence summary.' },
     { name: 'Epoch', type: 'number', description: 'The epoch that began with it; empty when there was none.' },
-    { name: 'From', type: 'text', description: 'The host that owned it before; empty when it had been given up.' },
-    { name: 'To', type: 'text', description: 'The host that took it over.' },
+    { name: 'From', type: 'text', description: 'The previous owner; empty if it had been released.' },
+    { name: 'To', type: 'text', description: 'The host that took over.' },
     { name: 'Cause', type: 'text', description: 'dial, forced-after or administrator.' },
     { name: 'MissingLogFiles', type: 'number', description: 'Closed log files that are missing.' },
     { name: 'LastKeptLog', type: 'number', description: 'Generation of the last log file that was kept.' },
@@ -35,17 +35,17 @@ export const getLossReport = declareCommand({
     {
       name: 'QuarantinedMessages',
       type: 'number',
-      description: 'Messages in the quarantines of the copies that answer, of this takeover and earlier ones.',
+      description: 'Quarantined messages on reachable copies, from this and earlier failovers.',
     },
     {
       name: 'UnreturnedMessages',
       type: 'number',
-      description: 'Those of them that are not back: they wait, were put aside, are too old, or their folder is gone.',
+      description: 'Those not restored: pending, set aside, too old, or their folder is gone.',
     },
     {
       name: 'QuarantinedChanges',
       type: 'number',
-      description: 'Other changes there. Get-QuarantinedChange lists both.',
+      description: 'Other quarantined changes. Get-QuarantinedChange lists both.',
     },
   ],
   table: ['Identity', 'Report'],

@@ -9,13 +9,13 @@ import { settingColumns, shownSettings } from '../../setting-parameters.ts';
 
 export const getMailboxDatabase = declareCommand({
   name: 'Get-MailboxDatabase',
-  synopsis: "Shows the limits of a storage group's mailboxes.",
+  synopsis: "Shows the default quotas and retention of a storage group's mailboxes.",
   description:
-    'Shows the limits that hold for the mailboxes of a storage group that have none of their own. The active copies are asked. What is empty was never set: there is no limit then, and deleted items can be got back for 14 days.',
+    'Shows the limits for those mailboxes of a storage group that have none of their own, as reported by the active copies. An empty value was never set: there is then no quota, and deleted items are recoverable for 14 days.',
   parameters: () => z.strictObject({ Identity: storageGroupIdentity.optional() }),
   permission: 'View-Only Administrator',
   columns: [{ name: 'Identity', type: 'text', description: 'The storage group.' }, ...settingColumns(limitSettings)],
-  examples: [{ line: 'Get-MailboxDatabase', what: 'Shows the limits of every storage group.' }],
+  examples: [{ line: 'Get-MailboxDatabase', what: 'Shows the quotas of every storage group.' }],
   handler: async (context, { Identity: identity }) => {
     const groups = selectStorageGroups(await context.register(), { identity, server: undefined });
     return Promise.all(

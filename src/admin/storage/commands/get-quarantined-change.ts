@@ -13,9 +13,9 @@ import { name, storageGroupIdentity } from '../../schemas.ts';
 
 export const getQuarantinedChange = declareCommand({
   name: 'Get-QuarantinedChange',
-  synopsis: 'Lists what was lost in takeovers, and whether it came back.',
+  synopsis: 'Lists changes lost in failovers, and whether they were restored.',
   description:
-    'Lists, record by record, the changes that a copy had and the copy that took over had not: its log was cut there when it came back, and the files went to the quarantine folder beside it, where they stay. Mail among them returns by itself to the mailboxes of today: There. It is not brought back when it was removed in the same moments (Removed), or when it lies so far back that nobody knows any more whether its owner deleted it since then (TooOld). Waiting: the active copy has not taken it yet, and the description says why. Aside: a seed put it there, and Restore-QuarantinedMail brings it back. Everything else is Lost: do it again if it matters. Only hosts that answer are asked.',
+    'Lists, record by record, the changes that a copy had and its successor lacked. When the copy returned, its log was truncated and the files were moved to its quarantine folder, where they remain. There: the mail was restored automatically to the current mailboxes. Removed: not restored, because it was deleted in the same period. TooOld: not restored, because it is too old to tell whether the user has since deleted it. Waiting: the active copy has not accepted it yet; the description says why. Aside: quarantined by a reseed; restore it with Restore-QuarantinedMail. Everything else is Lost: repeat the change if it matters. Only reachable hosts are queried.',
   parameters: () =>
     z.strictObject({
       Identity: storageGroupIdentity.optional(),
@@ -25,17 +25,17 @@ export const getQuarantinedChange = declareCommand({
   columns: [
     { name: 'StorageGroup', type: 'text', description: 'The storage group, as server\\name.' },
     { name: 'Server', type: 'text', description: 'The host that has it in quarantine.' },
-    { name: 'Folder', type: 'text', description: "Where it is, in the copy's folder." },
+    { name: 'Folder', type: 'text', description: "Its location in the copy's folder." },
     { name: 'Record', type: 'text', description: 'The position of its record, as epoch:number.' },
-    { name: 'Type', type: 'text', description: 'The kind of the record.' },
-    { name: 'Mailbox', type: 'text', description: 'Whose mailbox it changed.' },
-    { name: 'MailFolder', type: 'text', description: 'The folder in it.' },
-    { name: 'Description', type: 'text', description: 'What it did.' },
+    { name: 'Type', type: 'text', description: 'The record type.' },
+    { name: 'Mailbox', type: 'text', description: 'The affected mailbox.' },
+    { name: 'MailFolder', type: 'text', description: 'The affected folder.' },
+    { name: 'Description', type: 'text', description: 'A description of the change.' },
     { name: 'State', type: 'text', description: 'There, Removed, TooOld, Waiting, Aside or Lost.' },
   ],
   table: ['Server', 'Record', 'Mailbox', 'Description', 'State'],
   examples: [
-    { line: "Get-QuarantinedChange 'mbx01\\First Storage Group'", what: 'Lists what its copies have put aside.' },
+    { line: "Get-QuarantinedChange 'mbx01\\First Storage Group'", what: 'Lists what its copies have quarantined.' },
   ],
   handler: async (context, { Identity: identity, Server: server }) => {
     const facts = await gatherFacts(context);

@@ -10,7 +10,7 @@ export const getStorageGroup = declareCommand({
   name: 'Get-StorageGroup',
   synopsis: 'Shows storage groups.',
   description:
-    'Shows what the cluster has decided about each storage group: which copies there are, which one is active, which ones hold everything acknowledged, and by which rule a change counts as done. Get-StorageGroupCopyStatus shows how the copies are.',
+    'Shows each storage group as recorded in the cluster: its copies, which one is active, which are in sync, and its replication mode. Get-StorageGroupCopyStatus shows the state of the copies.',
   parameters: () =>
     z.strictObject({
       Identity: storageGroupIdentity.optional(),
@@ -27,53 +27,60 @@ export const getStorageGroup = declareCommand({
       description: 'NonShared: copies that share nothing. Shared: one, on shared storage. None: one only.',
     },
     { name: 'Recovery', type: 'boolean', description: 'Whether it is a recovery storage group.' },
-    { name: 'Mode', type: 'text', description: 'When a change counts as done: sync, sync-strict or async.' },
-    { name: 'ActiveCopy', type: 'text', description: 'The host that owns it; empty while nobody does.' },
+    { name: 'Mode', type: 'text', description: 'The replication mode: sync, sync-strict or async.' },
+    { name: 'ActiveCopy', type: 'text', description: 'The host that owns it; empty if none does.' },
     {
       name: 'Copies',
       type: 'list',
-      description:
-        'The copies by their hosts, in the order of preference; HOST:local is one on another disk of a host.',
+      description: 'The copies by host, in order of preference; HOST:local is one on another disk of a host.',
     },
-    { name: 'StandbyCopies', type: 'list', description: 'Copies that are late on purpose; no mail waits for them.' },
-    { name: 'InSyncCopies', type: 'list', description: 'Copies that hold everything acknowledged.' },
+    {
+      name: 'StandbyCopies',
+      type: 'list',
+      description: 'Copies with a deliberate replay lag; commits do not wait for them.',
+    },
+    { name: 'InSyncCopies', type: 'list', description: 'Copies that have every acknowledged change.' },
     {
       name: 'ExposedChanges',
       type: 'number',
       description:
-        'Changes that are acknowledged and, as far as the active copy has heard since it became active, on its disk alone; empty when it does not answer.',
+        "Acknowledged changes that are only on the active copy's disk, as far as it has learned since activation; empty if it does not respond.",
     },
     { name: 'SuspendedCopies', type: 'list', description: 'Copies that an administrator has suspended.' },
     {
       name: 'Mounted',
       type: 'boolean',
       description:
-        'Whether it is to be served; Get-StorageGroupCopyStatus and Test-ReplicationHealth say whether it is.',
+        'Whether it should be online; Get-StorageGroupCopyStatus and Test-ReplicationHealth show whether it is.',
     },
     {
       name: 'CircularLoggingEnabled',
       type: 'boolean',
-      description: 'Whether log files go as soon as nobody needs them.',
+      description: 'Whether log files are deleted once they are no longer needed.',
     },
     {
       name: 'AutomaticSeedingEnabled',
       type: 'boolean',
-      description: 'Whether a copy that was away for too long is reseeded by itself.',
+      description: 'Whether a copy that was offline too long is reseeded automatically.',
     },
     {
       name: 'SharedStoragePath',
       type: 'text',
-      description: 'Of shared storage: where its files are, on the host that owns them; else empty.',
+      description: 'For shared storage: the path of its files on the owning host; otherwise empty.',
     },
     {
       name: 'FenceCommand',
       type: 'text',
-      description: 'Of shared storage: what cuts a host off from the files before another one takes over.',
+      description: 'For shared storage: the command that fences a host before another takes over.',
     },
-    { name: 'AttachCommand', type: 'text', description: 'Of an attached file system: what mounts it on its owner.' },
-    { name: 'DetachCommand', type: 'text', description: 'Of an attached file system: what unmounts it.' },
-    { name: 'LogFilePrefix', type: 'text', description: 'What the names of its log files begin with.' },
-    { name: 'Epoch', type: 'number', description: 'Raised by every activation.' },
+    {
+      name: 'AttachCommand',
+      type: 'text',
+      description: 'For an attached file system: the command that mounts it on its owner.',
+    },
+    { name: 'DetachCommand', type: 'text', description: 'For an attached file system: the command that unmounts it.' },
+    { name: 'LogFilePrefix', type: 'text', description: 'The prefix of its log file names.' },
+    { name: 'Epoch', type: 'number', description: 'Incremented by every activation.' },
   ],
   table: ['Name', 'Server', 'Replicated', 'Mode', 'ActiveCopy', 'InSyncCopies'],
   examples: [

@@ -11,13 +11,13 @@ import { untilMounted } from '../../until-obeyed.ts';
 
 export const mountDatabase = declareCommand({
   name: 'Mount-Database',
-  synopsis: 'Lets a storage group be served again.',
+  synopsis: 'Brings a dismounted storage group back online.',
   description:
-    'Takes back Dismount-Database: the storage group is served as soon as a copy may lead it. It returns when it is served, or fails after 30 seconds; the order stands then. Where no copy may lead without your help, it warns and says why. Mounting what is mounted is no error.',
+    'Undoes Dismount-Database: the storage group goes online as soon as a copy can be activated. Returns when it is online, or fails after 30 seconds; the request then stays in effect. If manual activation is needed, a warning says why. Mounting twice is not an error.',
   parameters: () => z.strictObject({ Identity: storageGroupIdentity }),
   permission: 'Server Administrator',
   change: { asks: false, describe: ({ Identity: identity }) => `Mount ${identity}` },
-  examples: [{ line: "Mount-Database 'mbx01\\First Storage Group'", what: 'Serves its mailboxes again.' }],
+  examples: [{ line: "Mount-Database 'mbx01\\First Storage Group'", what: 'Brings its mailboxes back online.' }],
   handler: async (context, { Identity: identity }) => {
     const { name } = findStorageGroup(await context.register(), identity);
     await context.changeRegister((document) => setMounted(document, name, true));

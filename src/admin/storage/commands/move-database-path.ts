@@ -6,12 +6,11 @@ import { copyPathParameters, folderOfDatabase, folderPath, moveCopyPath } from '
 export const moveDatabasePath = declareCommand({
   name: 'Move-DatabasePath',
   synopsis: 'Moves the database of a copy, with its log, to another folder of its host.',
-  description:
-    'Does what Move-StorageGroupPath does: all files of a copy lie in one folder, so that its log goes along. See there.',
+  description: 'Equivalent to Move-StorageGroupPath: all files of a copy are in one folder, so the log moves too.',
   parameters: () =>
     z.strictObject({
       ...copyPathParameters,
-      EdbFilePath: folderPath('The new folder. A file name at its end, such as mailbox.edb, is left out.'),
+      EdbFilePath: folderPath('The new folder. A trailing file name, such as mailbox.edb, is ignored.'),
     }),
   positional: ['Identity', 'EdbFilePath'],
   permission: 'Server Administrator',

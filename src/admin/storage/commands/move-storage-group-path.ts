@@ -8,12 +8,12 @@ export const moveStorageGroupPath = declareCommand({
   name: 'Move-StorageGroupPath',
   synopsis: 'Moves the files of a copy to another folder of its host.',
   description:
-    'Moves the files of a copy, its log and its database, to another folder of its host, while the other copies go on. A copy that serves is refused as long as another one can serve instead. Where there is only one, its mail waits until the files are there: a moment on the same disk. If it fails, everything is where it was. If it is interrupted, the host of the copy finishes the move or takes it back by itself.',
+    "Moves a copy's log and database to another folder on its host, while the other copies keep running. Refused for the active copy if another could take over. If there is only one copy, its mail waits until the files are moved, which is brief on the same disk. On failure nothing is changed. If the command is interrupted, the copy's host completes or rolls back the move automatically.",
   parameters: () =>
     z.strictObject({
       ...copyPathParameters,
       LogFolderPath: folderPath('The new folder.').optional(),
-      SystemFolderPath: folderPath('As Exchange has it; the same folder as -LogFolderPath.').optional(),
+      SystemFolderPath: folderPath('For Exchange compatibility; the same folder as -LogFolderPath.').optional(),
     }),
   positional: ['Identity', 'LogFolderPath'],
   permission: 'Server Administrator',

@@ -13,23 +13,23 @@ import { machinesNamed, makeStorageGroup, newStorageGroupName, refuseTaken } fro
 
 export const newStorageGroup = declareCommand({
   name: 'New-StorageGroup',
-  synopsis: 'Makes a storage group.',
+  synopsis: 'Creates a storage group.',
   description:
-    'Makes a storage group with a copy on each redundant machine of its server, while everything runs. The first machine serves it; with -Machines you say which have a copy, and in which order, so that each machine can serve a part of the mail. Its machines must answer; below format level 5 all hosts must. No mail program and no sender loses a connection. Put mailboxes into it with New-Mailbox -StorageGroup. An interrupted command is simply given again.',
+    'Creates a storage group with a copy on each redundant machine of its server, without downtime. It is active on the first machine; -Machines sets which machines get a copy and in which order, to spread the load. Its machines must be reachable; below format level 5, all hosts must be. No mail client or sender is disconnected. Add mailboxes with New-Mailbox -StorageGroup. If the command is interrupted, run it again.',
   parameters: () =>
     z.strictObject({
       Identity: newStorageGroupName('Its name.'),
-      Server: name('The clustered mailbox server; needed only when there are several.').optional(),
+      Server: name('The clustered mailbox server; required only if there are several.').optional(),
       Machines: z
-        .array(name('A host with the role mailbox.'))
+        .array(name('A host with the mailbox role.'))
         .min(1)
         .max(16)
-        .describe('The machines that get a copy; the first one serves. Without it all redundant machines.')
+        .describe('The machines that get a copy; the first is active. Default: all redundant machines.')
         .optional(),
       ReplicationMode: z
         .enum(['sync', 'sync-strict', 'async'])
         .default('sync')
-        .describe('When a change counts as done.'),
+        .describe('When a change counts as committed.'),
       ...sharedStorageParameters(),
     }),
   aliases: { Name: 'Identity' },
@@ -38,7 +38,7 @@ export const newStorageGroup = declareCommand({
   examples: [
     {
       line: "New-StorageGroup 'Second Storage Group' -Machines mbx01-node2,mbx01-node1",
-      what: 'Makes one that the second node serves, so that both nodes have work.',
+      what: 'Creates one that is active on the second node, to spread the load.',
     },
   ],
   handler: async (context, parameters) => {

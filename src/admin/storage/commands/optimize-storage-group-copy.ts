@@ -12,27 +12,27 @@ export const optimizeStorageGroupCopy = declareCommand({
   name: 'Optimize-StorageGroupCopy',
   synopsis: 'Defragments a copy while it is in use.',
   description:
-    'Gives the space of removed messages back to the disk: packs of which less than three quarters are in use are emptied into new ones and go, free pages of the database leave its file. The copy serves, or follows, meanwhile: the work is done in steps of a few milliseconds with longer rests between. It may be stopped at any moment; what was done by then is kept. Every copy does it by itself once a day, after its scrub. Other copies are not touched, and need no seed. `eseutil /d` does the same offline, and writes everything again.',
+    'Reclaims the disk space of removed messages: packs that are less than three quarters in use are compacted into new ones and deleted, and free database pages are released. The copy keeps serving or replicating: the work runs in steps of a few milliseconds with longer pauses between. It can be stopped at any time without losing progress. Every copy runs it automatically once a day, after its scrub. Other copies are not affected and need no reseed. `eseutil /d` does the same offline, and rewrites everything.',
   parameters: () =>
     z.strictObject({
       Identity: storageGroupIdentity,
-      Server: name('The host of the copy; the active one unless it is given.').optional(),
+      Server: name('The host of the copy. Default: the active one.').optional(),
     }),
   permission: 'Server Administrator',
   change: { asks: false, describe: ({ Identity: identity }) => `Defragment a copy of ${identity}` },
   columns: [
     { name: 'StorageGroupName', type: 'text', description: 'The storage group.' },
     { name: 'Server', type: 'text', description: 'The host of the copy.' },
-    { name: 'EmptiedPacks', type: 'number', description: 'Packs whose space is given back with the next checkpoint.' },
+    { name: 'EmptiedPacks', type: 'number', description: 'Packs whose space is reclaimed at the next checkpoint.' },
     { name: 'MovedMessages', type: 'number', description: 'Message bodies that were moved out of them.' },
-    { name: 'MovedBytes', type: 'number', description: 'How many bytes that were.' },
+    { name: 'MovedBytes', type: 'number', description: 'Their size in bytes.' },
     {
       name: 'DamagedMessages',
       type: 'number',
       description: 'Message bodies that could not be moved; they are repaired.',
     },
-    { name: 'FreedPages', type: 'number', description: 'Pages by which the database has become shorter.' },
-    { name: 'LongestStepMs', type: 'number', description: 'The longest time for which the copy was held up.' },
+    { name: 'FreedPages', type: 'number', description: 'Pages by which the database shrank.' },
+    { name: 'LongestStepMs', type: 'number', description: 'The longest time that the copy was blocked.' },
   ],
   table: ['StorageGroupName', 'Server', 'EmptiedPacks', 'MovedBytes', 'FreedPages'],
   examples: [

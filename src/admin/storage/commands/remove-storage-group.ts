@@ -17,13 +17,15 @@ import { refused, unlistStorageGroup } from '../storage-group-list.ts';
 
 export const removeStorageGroup = declareCommand({
   name: 'Remove-StorageGroup',
-  synopsis: 'Removes a storage group without mailboxes.',
+  synopsis: 'Removes a storage group that has no mailboxes.',
   description:
-    'Takes a storage group out of the cluster. It has no mailboxes and no distribution groups any more, and it is not the last one. Mailboxes that were removed from it cannot be brought back afterwards. It is mounted, so that this can be seen. A host that is down learns it when it is back; below format level 5 all hosts must answer. Its files stay in copies/ of each host; delete them by hand.',
+    'Removes a storage group from the cluster. It must have no mailboxes or distribution groups, must be mounted so that this can be checked, and must not be the last one. Its removed mailboxes can no longer be restored. A host that is down applies the change when it returns; below format level 5, all hosts must be reachable. Its files remain in copies/ on each host; delete them manually.',
   parameters: () => z.strictObject({ Identity: storageGroupIdentity, Force: force }),
   permission: 'Server Administrator',
   change: { asks: true, describe: ({ Identity: identity }) => `Remove storage group ${identity}; its files stay` },
-  examples: [{ line: "Remove-StorageGroup 'Second Storage Group'", what: 'Removes one that is not needed any more.' }],
+  examples: [
+    { line: "Remove-StorageGroup 'Second Storage Group'", what: 'Removes a server that is no longer needed.' },
+  ],
   handler: async (context, { Identity: identity }) => {
     const document = await context.register();
     const leftOver = await leftOverOf(context, document, identity);

@@ -7,9 +7,9 @@ import { name, storageGroupIdentity } from '../../schemas.ts';
 
 export const restoreQuarantinedMail = declareCommand({
   name: 'Restore-QuarantinedMail',
-  synopsis: 'Brings back mail that a seed has put aside.',
+  synopsis: 'Restores mail quarantined by a reseed.',
   description:
-    'When a copy is seeded, records of its old log that the active copy does not have go to its quarantine folder and stay there: perhaps the storage group was put back to an earlier point, and they are what was to be undone. This command says that they are wanted: mail among them is brought back once, in the background, as that of an ordinary failover is by itself. Messages that were removed in the same moments, that are there already, or that lie so far back that their owner may have deleted them since then, do not come back. Get-QuarantinedChange shows what is there and how far it is.',
+    'When a copy is reseeded, records of its old log that the active copy lacks are quarantined and not restored automatically: the storage group may have been rolled back to undo them. This command restores the mail among them once, in the background, as after an ordinary failover. It skips messages that were deleted in the same period, are already present, or are so old that the user may have deleted them since. Get-QuarantinedChange shows the contents and the progress.',
   parameters: () =>
     z.strictObject({
       Identity: storageGroupIdentity,
@@ -22,11 +22,11 @@ export const restoreQuarantinedMail = declareCommand({
     describe: ({ Identity: identity, Server: server }) =>
       `Bring back the mail of ${identity} in quarantine on ${server}`,
   },
-  columns: [{ name: 'Folders', type: 'number', description: 'How many folders in quarantine are gone through.' }],
+  columns: [{ name: 'Folders', type: 'number', description: 'How many quarantine folders are processed.' }],
   examples: [
     {
       line: "Restore-QuarantinedMail 'mbx01\\First Storage Group' mbx01-node1",
-      what: 'Brings back what the seed of the copy on mbx01-node1 has put aside.',
+      what: 'Restores the mail quarantined by the reseed on mbx01-node1.',
     },
   ],
   handler: async (context, { Identity: identity, Server: server }) => {

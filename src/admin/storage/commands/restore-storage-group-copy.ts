@@ -32,19 +32,21 @@ interface Candidate {
 
 export const restoreStorageGroupCopy = declareCommand({
   name: 'Restore-StorageGroupCopy',
-  synopsis: 'Makes a copy the active one although records may be lost.',
+  synopsis: 'Forces the activation of a copy, accepting possible data loss.',
   description:
-    'For when no copy may take over by itself because the only one that holds everything acknowledged is gone. The copy becomes the active one with what it has; what the others had beyond that is lost to the clients, and the loss is recorded (Get-LossReport). Refused while another copy is active or may still be, and without -Force, which says that the loss is accepted; a terminal is asked twice instead. Bring the lost host back instead if you can. If it comes back later, its copy puts what nobody else has into its quarantine folder and follows, or is Failed because its database holds it: then copy its folder away, if you want what was lost, before Update-StorageGroupCopy. With -ReplaceLocations the second copy on the same host takes the place of the first one, also while that serves: then it gives everything before, nothing is lost, and clients reconnect. Given once more it changes the places back, unless it broke off the first time or -StandbyMachine names the copy. With -RestorePoint a standby copy goes back to an earlier point within its lag, after Dismount-Database: what came later is put aside on its host, Get-QuarantinedChange lists it, and Restore-QuarantinedMail brings its mail back.',
+    'Use it when no automatic failover is possible because the only in-sync copy is gone. The copy is activated with the data it has; anything more on other copies is lost to clients, and the loss is recorded (Get-LossReport). Refused while another copy is or may still be active, and without -Force, which accepts the loss; on a terminal you confirm twice instead. If you can, recover the lost host instead. If it returns later, its copy quarantines the divergent records and resumes replication, or is Failed because its database contains them: to keep the lost data, save its folder before running Update-StorageGroupCopy. With -ReplaceLocations, the second copy on the same host replaces the first, even an active one: that hands over all its data first, nothing is lost, and clients reconnect. Running it again swaps them back, unless the first run was interrupted or -StandbyMachine names the copy. With -RestorePoint, after Dismount-Database, a standby copy is activated at an earlier point within its lag: later changes are quarantined on its host, Get-QuarantinedChange lists them, and Restore-QuarantinedMail restores their mail.',
   parameters: () =>
     z.strictObject({
       Identity: storageGroupIdentity,
-      StandbyMachine: name('The host of the copy; needed only where several could be activated.').optional(),
-      ReplaceLocations: flag('Takes the copy on the other disk of the host that owns the storage group.'),
+      StandbyMachine: name('The host of the copy; required only if several could be activated.').optional(),
+      ReplaceLocations: flag('Activates the copy on the other disk of the host that owns the storage group.'),
       RestorePoint: lineOfText(100)
         .min(1, 'it is empty')
-        .describe('Of a standby copy: up to when. A time such as 2026-11-22T14:30:00Z, or a position such as 2:117.')
+        .describe(
+          'For a standby copy: the point to restore to, a time such as 2026-11-22T14:30:00Z or a position such as 2:117.',
+        )
         .optional(),
-      Force: flag('Accepts the loss, and does not ask.'),
+      Force: flag('Accepts the loss without confirmation.'),
     }),
   permission: 'Server Administrator',
   change: {
@@ -65,15 +67,15 @@ export const restoreStorageGroupCopy = declareCommand({
   examples: [
     {
       line: "Restore-StorageGroupCopy 'mbx01\\First Storage Group' -Force",
-      what: 'Serves with the copy that is left, although the other one had more.',
+      what: 'Activates the remaining copy, although the other one had more data.',
     },
     {
       line: "Restore-StorageGroupCopy 'First Storage Group' -ReplaceLocations",
-      what: 'Serves from the other disk of the same host from now on.',
+      what: 'Switches to the other disk of the same host.',
     },
     {
       line: "Restore-StorageGroupCopy 'First Storage Group' -StandbyMachine mbx01-node3 -RestorePoint 2026-11-22T14:30:00Z -Force",
-      what: 'Serves everything as it was then.',
+      what: 'Rolls the storage group back to that point.',
     },
   ],
   handler: async (context, parameters) => {

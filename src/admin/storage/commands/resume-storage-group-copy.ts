@@ -7,13 +7,13 @@ import { askHostOrPeer, choosePassiveCopy } from '../passive-copy.ts';
 
 export const resumeStorageGroupCopy = declareCommand({
   name: 'Resume-StorageGroupCopy',
-  synopsis: 'Starts replication to a suspended copy again.',
+  synopsis: 'Resumes replication to a suspended copy.',
   description:
-    'Starts copying and replaying log files again. Get-StorageGroupCopyStatus shows whether Suspend is False and how far the copy is. Resuming a copy that is not suspended is no error.',
+    "Resumes copying and replaying log files. Get-StorageGroupCopyStatus shows whether Suspend is False, and the copy's progress. Resuming a copy that is not suspended is not an error.",
   parameters: () =>
     z.strictObject({
       Identity: storageGroupIdentity,
-      StandbyMachine: name('The host of the copy; needed only where there are several passive ones.').optional(),
+      StandbyMachine: name('The host of the copy; required only if there are several passive ones.').optional(),
     }),
   permission: 'Server Administrator',
   change: {

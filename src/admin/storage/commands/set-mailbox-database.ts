@@ -13,15 +13,15 @@ const defaults = {
   retentionMs: {
     ...limitSettings.retentionMs,
     name: 'DeletedItemRetention',
-    description: 'Days for which deleted items can be got back; 0 keeps none, default is 14.',
+    description: 'Days for which deleted items are recoverable; 0 keeps none, default is 14.',
   },
 };
 
 export const setMailboxDatabase = declareCommand({
   name: 'Set-MailboxDatabase',
-  synopsis: "Sets the limits of a storage group's mailboxes.",
+  synopsis: "Sets the default quotas and retention of a storage group's mailboxes.",
   description:
-    'Sets the limits of all mailboxes of a storage group that have none of their own (Set-Mailbox): how much they may hold, and how long their deleted items can be got back. The change goes through the log like any other, so every copy has it. What is not given stays as it is; default takes a setting back: no limit, and 14 days.',
+    'Sets the quotas and deleted item retention for those mailboxes of a storage group that have none of their own (Set-Mailbox). The change is replicated to every copy through the log. Omitted settings are unchanged; default resets a setting to no quota, or 14 days.',
   parameters: () =>
     z.strictObject({
       Identity: storageGroupIdentity,
@@ -32,7 +32,7 @@ export const setMailboxDatabase = declareCommand({
   examples: [
     {
       line: "Set-MailboxDatabase 'mbx01\\First Storage Group' -ProhibitSendReceiveQuota 2GB -DeletedItemRetention 30",
-      what: 'Two gigabytes for everyone, and deleted items for 30 days.',
+      what: 'Sets a 2 GB quota for all users, and keeps deleted items for 30 days.',
     },
   ],
   handler: async (context, { Identity: identity, ...given }) => {

@@ -10,18 +10,18 @@ import { lagOf, lagTime } from '../standby-lag.ts';
 
 export const setStorageGroupCopy = declareCommand({
   name: 'Set-StorageGroupCopy',
-  synopsis: 'Sets how late a standby copy is, and whether a second copy takes over by itself.',
+  synopsis: 'Sets the lag of a standby copy, or automatic activation of a second copy.',
   description:
-    'For copies that Enable-StorageGroupCopy made on another disk of a host, or as standby copies. What is not given stays as it is. The copy learns it within two seconds and goes on.',
+    'For copies that Enable-StorageGroupCopy created on another disk of a host, or as standby copies. Omitted settings are unchanged. The copy applies the change within two seconds and keeps running.',
   parameters: () =>
     z.strictObject({
       Identity: storageGroupIdentity,
-      StandbyMachine: name('The copy, such as mbx01-node1:local; needed only where there are several.').optional(),
-      ReplayLagTime: lagTime('How much later a standby copy replays its log; up to 7 days.'),
+      StandbyMachine: name('The copy, such as mbx01-node1:local; required only if there are several.').optional(),
+      ReplayLagTime: lagTime('The replay lag of a standby copy; up to 7 days.'),
       TruncationLagTime: lagTime('How much longer a standby copy keeps its log files; up to 7 days.'),
       AutomaticActivation: z
         .boolean()
-        .describe('Whether the second copy on a host takes over by itself when the first one fails.')
+        .describe("Whether a host's second copy takes over automatically if the first one fails.")
         .optional(),
     }),
   positional: ['Identity', 'StandbyMachine'],
@@ -30,11 +30,11 @@ export const setStorageGroupCopy = declareCommand({
   examples: [
     {
       line: "Set-StorageGroupCopy 'First Storage Group' -AutomaticActivation:true",
-      what: 'Goes on from the other disk when the first one fails, without waiting for you.',
+      what: 'Fails over to the other disk automatically if the first one fails.',
     },
     {
       line: "Set-StorageGroupCopy 'First Storage Group' mbx01-node3 -ReplayLagTime 12h",
-      what: 'Keeps the standby copy half a day behind from now on.',
+      what: "Sets the standby copy's lag to half a day.",
     },
   ],
   handler: async (context, parameters) => {

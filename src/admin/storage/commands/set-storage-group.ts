@@ -21,20 +21,23 @@ import { mustKeepLocks } from '../storage-locks.ts';
 
 export const setStorageGroup = declareCommand({
   name: 'Set-StorageGroup',
-  synopsis: 'Sets how a storage group is called, replicated and logged.',
+  synopsis: 'Sets the name, replication mode and logging of a storage group.',
   description:
-    'Sets when a change counts as done: sync (on every copy in sync), sync-strict (as sync, and never on one copy alone), async (on the active copy). The active copy begins a new epoch with the new mode, so its clients are cut off for a moment. On the way to async the set of copies in sync becomes the active one alone. Circular logging may be turned on and off at any time, and reaches the copies within two seconds; without it log files are kept until they are in a backup: watch the disk. A copy that was away for longer than log files are kept for it is reseeded by itself when it is back, unless automatic seeding is turned off: then it waits for Update-StorageGroupCopy.',
+    'Sets when a change counts as committed: sync (on every in-sync copy), sync-strict (as sync, and never on only one copy) or async (on the active copy). A mode change starts a new epoch, which briefly disconnects clients. Switching to async reduces the in-sync set to the active copy. Circular logging can be turned on or off at any time, and reaches the copies within two seconds; without it, log files are kept until they are backed up, so watch the disk space. A copy that was offline for longer than its log files are retained is reseeded automatically when it returns; with automatic seeding off, it waits for Update-StorageGroupCopy.',
   parameters: () =>
     z.strictObject({
       Identity: storageGroupIdentity,
       Name: newStorageGroupName(
-        'A new name. The first one stays good, and stands in folders, logs and metrics.',
+        'A new name. The original stays valid, and is used in folders, logs and metrics.',
       ).optional(),
-      ReplicationMode: z.enum(['sync', 'sync-strict', 'async']).describe('When a change counts as done.').optional(),
-      CircularLoggingEnabled: z.boolean().describe('Whether log files go as soon as no copy needs them.').optional(),
+      ReplicationMode: z
+        .enum(['sync', 'sync-strict', 'async'])
+        .describe('When a change counts as committed.')
+        .optional(),
+      CircularLoggingEnabled: z.boolean().describe('Whether log files are deleted once no copy needs them.').optional(),
       AutomaticSeedingEnabled: z
         .boolean()
-        .describe('Whether a copy that was away for too long is reseeded by itself.')
+        .describe('Whether a copy that was offline too long is reseeded automatically.')
         .optional(),
       FenceCommand: fenceCommand.optional(),
       AttachCommand: attachCommand.optional(),
@@ -62,7 +65,7 @@ export const setStorageGroup = declareCommand({
   examples: [
     {
       line: "Set-StorageGroup 'mbx01\\First Storage Group' -ReplicationMode sync-strict",
-      what: 'Acknowledges nothing any more that is on one copy only.',
+      what: 'Stops acknowledging changes that are on only one copy.',
     },
     {
       line: "Set-StorageGroup 'mbx01\\First Storage Group' -CircularLoggingEnabled:false",

@@ -10,14 +10,14 @@ import { askHostOrPeer, choosePassiveCopy } from '../passive-copy.ts';
 
 export const suspendStorageGroupCopy = declareCommand({
   name: 'Suspend-StorageGroupCopy',
-  synopsis: 'Stops replication to a copy.',
+  synopsis: 'Suspends replication to a copy.',
   description:
-    'Stops replication to the passive copy: no more log files are copied, inspected or replayed there, and it cannot take over. Its status becomes Suspended. Suspending twice is no error; the new comment stands. While a copy is suspended, log files pile up on the active one.',
+    'Stops replication to the passive copy: no more log files are copied, inspected or replayed there, and it cannot take over. Its status becomes Suspended. Suspending twice is not an error; the new comment replaces the old. While a copy is suspended, log files accumulate on the active one.',
   parameters: () =>
     z.strictObject({
       Identity: storageGroupIdentity,
       SuspendComment: comment('The reason, shown by Get-StorageGroupCopyStatus.').default(''),
-      StandbyMachine: name('The host of the copy; needed only where there are several passive ones.').optional(),
+      StandbyMachine: name('The host of the copy; required only if there are several passive ones.').optional(),
       Force: force,
     }),
   permission: 'Server Administrator',
@@ -28,7 +28,7 @@ export const suspendStorageGroupCopy = declareCommand({
   examples: [
     {
       line: "Suspend-StorageGroupCopy 'mbx01\\First Storage Group' -SuspendComment 'new disk'",
-      what: 'Leaves the passive copy alone while its disk is changed.',
+      what: 'Suspends the passive copy while its disk is replaced.',
     },
   ],
   handler: async (context, { Identity: identity, SuspendComment: text, StandbyMachine: machine }) => {

@@ -10,19 +10,19 @@ export const testStorageGroupCopy = declareCommand({
   name: 'Test-StorageGroupCopy',
   synopsis: 'Compares the copies of a storage group.',
   description:
-    'Compares what the active copy and each other copy hold at the same position of the log: one digest over everything and one for each folder. While mail comes in, the copies may stand at different positions when they are asked; then nothing is said (NotComparable), and trying again helps. The copies compare themselves within a minute or two when nothing changes any more; Test-ReplicationHealth shows what came of it.',
+    'Compares the active copy with each other copy at the same log position, using one overall digest and one per folder. While mail is arriving, the copies may be at different positions; the result is then NotComparable, and you can retry. Idle copies are compared automatically within a minute or two; Test-ReplicationHealth shows the result.',
   parameters: () => z.strictObject({ Identity: storageGroupIdentity.optional() }),
   permission: 'View-Only Administrator',
   columns: [
     { name: 'Identity', type: 'text', description: 'The storage group, as server\\name.' },
     { name: 'ActiveCopy', type: 'text', description: 'The host of the active copy.' },
     { name: 'Copy', type: 'text', description: 'The host of the copy it was compared with.' },
-    { name: 'Position', type: 'text', description: 'Where both stood in the log.' },
+    { name: 'Position', type: 'text', description: 'The log position of both.' },
     { name: 'Result', type: 'text', description: 'Equal, Different or NotComparable.' },
     {
       name: 'DifferentFolders',
       type: 'list',
-      description: 'Ids of folders that differ; 0 is what belongs to no folder.',
+      description: 'Ids of folders that differ; 0 is data outside any folder.',
     },
     { name: 'Error', type: 'text', description: 'Why they could not be compared.' },
   ],

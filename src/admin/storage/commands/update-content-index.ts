@@ -7,18 +7,18 @@ import { name, storageGroupIdentity } from '../../schemas.ts';
 
 export const updateContentIndex = declareCommand({
   name: 'Update-ContentIndex',
-  synopsis: 'Makes a full-text index again.',
+  synopsis: 'Rebuilds a full-text search index.',
   description:
-    'Throws the content index of a copy away and builds it again from the database, in the background. Until it is done searches read the messages themselves. It is never needed in normal service: a damaged index is found and replaced without help.',
+    "Discards a copy's content index and rebuilds it from the database in the background. Until then, searches read the messages directly. It is not needed in normal operation: a damaged index is detected and rebuilt automatically.",
   parameters: () =>
     z.strictObject({
       Identity: storageGroupIdentity,
-      Server: name('The host of the copy; the active one unless it is given.').optional(),
+      Server: name('The host of the copy. Default: the active one.').optional(),
     }),
   permission: 'Server Administrator',
   change: { asks: false, describe: ({ Identity: identity }) => `Build the content index of ${identity} again` },
   examples: [
-    { line: "Update-ContentIndex 'mbx01\\First Storage Group'", what: 'Builds the index of the active copy again.' },
+    { line: "Update-ContentIndex 'mbx01\\First Storage Group'", what: 'Rebuilds the index of the active copy.' },
   ],
   handler: async (context, { Identity: identity, Server: server }) => {
     const group = findStorageGroup(await context.register(), identity);

@@ -7,15 +7,15 @@ import { dataHostNames, maxBytesPerSecond, orderSeed } from '../seed-order.ts';
 
 export const updateStorageGroupCopy = declareCommand({
   name: 'Update-StorageGroupCopy',
-  synopsis: 'Seeds a copy: rebuilds it from the active one.',
+  synopsis: 'Reseeds a copy: rebuilds it from the active one.',
   description:
-    'Makes the passive copy again: a consistent snapshot of the database and the message bodies, then the log from there on. The active copy keeps serving. Progress is shown while it runs; blocks that this copy already has, from an interrupted seed or in its old files, are not sent again. The old files are replaced when everything is here and verified. Needed after damage or divergence that cannot be mended automatically.',
+    'Rebuilds the passive copy from a consistent snapshot of the database and message bodies, followed by the log. The active copy keeps serving. Progress is shown; blocks that the copy already has, from an interrupted seed or its old files, are not sent again. The old files are replaced once everything is transferred and verified. Needed after damage or divergence that cannot be repaired automatically.',
   parameters: () =>
     z.strictObject({
       Identity: storageGroupIdentity,
-      DeleteExistingFiles: flag("Removes the old copy's files first; without it they must be gone or usable."),
+      DeleteExistingFiles: flag("Deletes the old copy's files first; otherwise they must be absent or usable."),
       ManualResume: flag('Leaves the copy suspended after the seed.'),
-      StandbyMachine: name('The host of the copy; needed only where there are several passive ones.').optional(),
+      StandbyMachine: name('The host of the copy; required only if there are several passive ones.').optional(),
       MaxBytesPerSecond: maxBytesPerSecond,
       DataHostNames: dataHostNames,
       Force: force,
@@ -25,7 +25,7 @@ export const updateStorageGroupCopy = declareCommand({
   examples: [
     {
       line: "Update-StorageGroupCopy 'mbx01\\First Storage Group' -DeleteExistingFiles",
-      what: 'Throws the passive copy away and reseeds it.',
+      what: 'Discards the passive copy and reseeds it.',
     },
     {
       line: "Update-StorageGroupCopy 'mbx01\\First Storage Group' -DeleteExistingFiles -MaxBytesPerSecond 10485760",
@@ -33,7 +33,7 @@ export const updateStorageGroupCopy = declareCommand({
     },
     {
       line: "Update-StorageGroupCopy 'mbx01\\First Storage Group' -DeleteExistingFiles -DataHostNames mbx01-node2/Public",
-      what: 'Leaves the private network to the log.',
+      what: 'Keeps the private network free for log shipping.',
     },
   ],
   handler: async (context, parameters) => {

@@ -7,13 +7,13 @@ import { runChecks } from '../run-checks.ts';
 
 export const testReplicationHealth = declareCommand({
   name: 'Test-ReplicationHealth',
-  synopsis: 'Checks replication, cluster and quorum.',
+  synopsis: 'Runs the health checks for replication, cluster and quorum.',
   description:
-    'Runs all checks and shows each with its result: Passed or *FAILED*, and what is wrong. Works also without a quorum; then only what can be said without the register is checked. With -Quiet it shows only what has failed, in a shell on standard error, and the exit code is 1 when something has.',
+    'Runs all checks and shows each result: Passed, or *FAILED* with the error. Without a quorum, runs only the checks that do not need the register. With -Quiet, shows only failures (in a shell, on standard error), and exits with 1 if there are any.',
   parameters: () =>
     z.strictObject({
       Quiet: flag(
-        'Shows only what has failed, in a shell on standard error. The exit code is 1 then, and 0 when every check has passed.',
+        'Shows only failures (in a shell, on standard error). The exit code is 1 if any check fails, otherwise 0.',
       ),
     }),
   permission: 'View-Only Administrator',
@@ -24,8 +24,8 @@ export const testReplicationHealth = declareCommand({
     { name: 'Error', type: 'text', description: 'What is wrong.' },
   ],
   examples: [
-    { line: 'Test-ReplicationHealth', what: 'Shows whether the cluster could stand a failure now.' },
-    { line: 'Test-ReplicationHealth -Quiet', what: 'For a script: it says nothing as long as all is well.' },
+    { line: 'Test-ReplicationHealth', what: 'Shows whether the cluster could survive a failure now.' },
+    { line: 'Test-ReplicationHealth -Quiet', what: 'For scripts: prints nothing if all checks pass.' },
   ],
   isQuiet: ({ Quiet: quiet }) => quiet === true,
   isFailure: ({ Quiet: quiet }, rows) => quiet === true && rows.length > 0,
