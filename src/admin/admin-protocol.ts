@@ -2,7 +2,9 @@
 import { Problem } from '../base/problem.ts';
 
 export function outcomeUnknown(command: string, host: string, cause?: Problem): Problem {
-  const next = /^(Get|Test)-/i.test(command) ? 'Try again.' : 'It may have been done or not: look, then try again.';
+  const next = /^(Get|Test)-/i.test(command)
+    ? 'Try again.'
+    : 'It may or may not have been done: check, then try again.';
   return new Problem('OutcomeUnknown', `Cannot tell how ${command} ended: ${host} stopped answering. ${next}`, {
     temporary: true,
     cause,

@@ -58,7 +58,7 @@ test('arguments: switches: on by their name, off by :false, however it is writte
 test('arguments: a shell has eaten $true or $false: what is left means false, and a warning says how to type it', () => {
   const { confirm, warnings } = parse('Move-ClusteredMailboxServer', '-Confirm:');
   assert.equal(confirm, false);
-  assert.match(warnings.join(), /-Confirm: has no value.*taken for false.*type -Confirm:true or '-Confirm:\$true'/);
+  assert.match(warnings.join(), /-Confirm: has no value.*treated as false.*type -Confirm:true or '-Confirm:\$true'/);
   assert.throws(
     () => parse('Set-StorageGroup', 'a', '-CircularLoggingEnabled'),
     /needs a value: type .*:true or .*:false/,
@@ -74,11 +74,8 @@ test('arguments: a name with spaces and without quotes: is one name where nothin
   });
   assert.deepEqual(identity('-Identity', 'First', 'Storage', 'Group'), { Identity: 'First Storage Group' });
   assert.deepEqual(identity('-SuspendComment', 'x', 'a'), { Identity: 'a', SuspendComment: 'x' });
-  assert.throws(() => identity('-SuspendComment', 'a', 'disk', 'First', 'Storage'), /wants quotes/);
-  assert.throws(
-    () => parse('Backup-StorageGroup', 'First', 'Storage', 'Group', '/backup'),
-    /a name with spaces wants quotes/,
-  );
+  assert.throws(() => identity('-SuspendComment', 'a', 'disk', 'First', 'Storage'), /quote a name with spaces/);
+  assert.throws(() => parse('Backup-StorageGroup', 'First', 'Storage', 'Group', '/backup'), /quote a name with spaces/);
 });
 
 test('arguments: lists: blanks around their commas, as PowerShell has them', () => {
@@ -93,7 +90,7 @@ test('arguments: lists: blanks around their commas, as PowerShell has them', () 
 
 test('arguments: names of files, which the shell has put in the place of *: refused', () => {
   const words = ['out', '-AddressSpaces', 'a.txt', 'b.txt', 'c.txt', '-SmartHosts', 'relay.example.net'];
-  assert.throws(() => parse('New-SendConnector', ...words), /nothing is known to do with "b\.txt".*\* *\./);
+  assert.throws(() => parse('New-SendConnector', ...words), /unexpected argument "b\.txt".*\* *\./);
 });
 
 test('arguments: digits in names, sizes for numbers of bytes', () => {
@@ -117,7 +114,7 @@ test("arguments: Exchange's other names of a parameter are understood", () => {
 test('arguments: a missing value, a parameter too many, given twice, unknown, not a number: refused in words', () => {
   assert.throws(() => parse('Get-Mailbox', '-Identity'), /-Identity needs a value/);
   assert.throws(() => parse('Get-Mailbox', '-Identity', '-Server'), /-Identity needs a value/);
-  assert.throws(() => parse('Get-ClusterVersion', 'b'), /nothing is known to do with "b"/);
+  assert.throws(() => parse('Get-ClusterVersion', 'b'), /unexpected argument "b"/);
   assert.throws(() => parse('Get-Mailbox', '-Identity', 'a', '-Identity', 'b'), /-Identity is given twice/);
   assert.throws(() => parse('Get-Mailbox', '-Nonsense', 'a'), /it has no parameter -Nonsense/);
   assert.throws(() => parse('Get-Mailbox', '-ResultSize', '1e3'), /-ResultSize is a whole number/);

@@ -150,10 +150,7 @@ class ArgumentReader {
   }
 
   #tooMany(word: string): Problem {
-    return invalid(
-      this.#command,
-      `nothing is known to do with ${quote(word)}; a name with spaces wants quotes, and so does *`,
-    );
+    return invalid(this.#command, `unexpected argument ${quote(word)}; quote a name with spaces, and quote *`);
   }
 
   /** PowerShell's lists may have blanks behind their commas, and Outlook's behind their semicolons. */
@@ -196,7 +193,7 @@ class ArgumentReader {
     const { name } = parameter;
     if (inline === '') {
       this.#warnings.push(
-        `-${name}: has no value behind it and is taken for false. A Unix shell removes $true and $false without quotes: type -${name}:true or '-${name}:$true'.`,
+        `-${name}: has no value and is treated as false. A Unix shell removes $true and $false without quotes: type -${name}:true or '-${name}:$true'.`,
       );
       return 'false';
     }

@@ -47,7 +47,7 @@ export function nextPlaces(
 
 export async function changeVotes(context: AdminContext, places: readonly AcceptorPlace[] | undefined): Promise<void> {
   if (places === undefined) return;
-  context.reportProgress(`From now on these vote: ${describePlaces(places)}`);
+  context.reportProgress(`The votes are now: ${describePlaces(places)}`);
   try {
     await context.changeAcceptors(places);
   } catch (error) {
@@ -76,7 +76,7 @@ export async function tellThoseThatAnswer<Q>(
   const silent = hosts.filter(isSilent);
   const hearing = hosts.filter((host) => !isSilent(host));
   for (const host of hearing) await context.askHost(host, method, order);
-  if (silent.length > 0) context.reportProgress(`${silent.join(', ')} will hear of it from the register`);
+  if (silent.length > 0) context.reportProgress(`${silent.join(', ')} will read the change from the register`);
   return hearing;
 }
 
@@ -95,7 +95,7 @@ export async function tellHosts<Q>(
   if (silent.length > 0) {
     throw temporaryProblem(
       'HostsSilent',
-      `Cannot tell every host: ${silent.join(', ')} would not hear of it. Start what is down, or evict a node that is lost with Remove-ClusterNode.`,
+      `Cannot tell every host: ${silent.join(', ')} would miss the change. Start what is down, or evict a node that is lost with Remove-ClusterNode.`,
     );
   }
   const isOwn = (host: string): number => (host === context.hostName ? 1 : 0);
@@ -124,14 +124,14 @@ export async function spreadDescription(context: AdminContext): Promise<boolean>
 }
 
 function silenceOf({ host, roles }: HostReport): string {
-  const line = `${host} will hear of it from the register`;
+  const line = `${host} will read the change from the register`;
   return roles.includes('hub')
-    ? `Warning: ${line}. If it runs and is cut off, it takes and refuses mail as before`
+    ? `Warning: ${line}. If it is running but cut off, it accepts and rejects mail as before`
     : line;
 }
 
 async function warningsOf(context: AdminContext, host: string): Promise<readonly string[]> {
-  const warning = (fault: string): string => `Warning: ${host} is behind, and tries again by itself: ${fault}`;
+  const warning = (fault: string): string => `Warning: ${host} is behind, and retries automatically: ${fault}`;
   try {
     return (await letLearn(context, host)).faults.map(warning);
   } catch (error) {

@@ -28,7 +28,7 @@ export function nameOfHost(description: string): z.ZodString {
 
 /** Where a machine is: what no system would take for an address of one is refused before anybody is told of it. */
 export function addressOfMachine(description: string): z.ZodString {
-  return name(description).refine(isAddressOfMachine, 'the address of a machine is wanted, such as 192.0.2.13');
+  return name(description).refine(isAddressOfMachine, 'the address of a machine is expected, such as 192.0.2.13');
 }
 
 /** Or its name in DNS, whose last part is no number (RFC 3696, 2). */
@@ -66,7 +66,7 @@ export const detachCommand = storageCommand(
 function storageCommand(does: string) {
   return comment(`For a file system mounted by one machine at a time: a shell command that ${does}`).refine(
     (command) => fenceOf(command) !== null,
-    'a shell command is wanted',
+    'a shell command is expected',
   );
 }
 
@@ -112,7 +112,7 @@ export function plainAddress(text: string): string {
 /** The mail address of a mailbox; what else it must be, the store says. */
 export const mailAddress = lineOfText(adminLimits.addressCharacters)
   .overwrite(plainAddress)
-  .regex(/^[^\s@"<>(),:;[\]\\]+@[^\s@"<>(),:;[\]\\]+$/u, 'a mail address is wanted, such as user1@example.test');
+  .regex(/^[^\s@"<>(),:;[\]\\]+@[^\s@"<>(),:;[\]\\]+$/u, 'a mail address is expected, such as user1@example.test');
 
 /** A name in DNS; a dot at its end means nothing. */
 export function isDomain(text: string): boolean {

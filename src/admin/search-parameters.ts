@@ -18,7 +18,7 @@ function timeOf(text: string, side: 'start' | 'end', nowMs: number): number | un
 export function periodBound(description: string) {
   const forms = "a time with its zone such as '2026-12-24 18:00+01:00', a day in UTC, or a time ago such as 2h or 7d";
   return lineOfText(40)
-    .refine((text) => timeOf(text, 'start', 0) !== undefined, `${forms} is wanted`)
+    .refine((text) => timeOf(text, 'start', 0) !== undefined, `${forms} is expected`)
     .describe(`${description}: ${forms}.`)
     .optional();
 }

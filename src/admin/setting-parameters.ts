@@ -57,7 +57,7 @@ function limit(parse: (text: string) => number | undefined, print: (value: numbe
       z
         .string()
         .max(20, 'at most 20 characters')
-        .refine((text) => read(text) !== undefined, `${what}, unlimited or default is wanted`),
+        .refine((text) => read(text) !== undefined, `${what}, unlimited or default is expected`),
     read: (text) => read(text) ?? null,
     show: (value) => (value === UNLIMITED ? 'unlimited' : print(value)),
   });
@@ -94,12 +94,12 @@ const forms: Readonly<Record<SettingKind, Form<unknown, unknown>>> = {
   count: form<number, number>({
     column: 'number',
     parameter: ({ least = 0, most = UNLIMITED }) =>
-      z.int('a whole number is wanted').min(least, `at least ${least}`).max(most, `at most ${most}`),
+      z.int('a whole number is expected').min(least, `at least ${least}`).max(most, `at most ${most}`),
     read: same,
     show: same,
   }),
-  size: quantity(parseSize, printSize, 'a size such as 75MB is wanted'),
-  duration: quantity(durationOf, printDuration, 'a time such as 12h is wanted'),
+  size: quantity(parseSize, printSize, 'a size such as 75MB is expected'),
+  duration: quantity(durationOf, printDuration, 'a time such as 12h is expected'),
   sizeLimit: limit(parseSize, printSize, 'a size such as 900MB'),
   countLimit: limit((text) => (/^\d{1,12}$/.test(text) ? Number(text) : undefined), String, 'a number'),
   days: form<string, number>({
@@ -109,7 +109,7 @@ const forms: Readonly<Record<SettingKind, Form<unknown, unknown>>> = {
         .string()
         .refine(
           (text) => DEFAULT.test(text) || (durationOf(text) ?? Infinity) <= MAX_DAYS * DAY_MS,
-          'a number of days, a time such as 12h, or default, is wanted',
+          'a number of days, a time such as 12h, or default, is expected',
         ),
     read: (text) => durationOf(text) ?? null,
     show: (durationMs) => durationMs / DAY_MS,
@@ -117,7 +117,7 @@ const forms: Readonly<Record<SettingKind, Form<unknown, unknown>>> = {
   url: form<string, string>({
     column: 'text',
     parameter: () =>
-      lineOfText(300).regex(/^(https?:\/\/[^\s/]+\/?|none)$/i, 'http://, a name and a port are wanted, or none'),
+      lineOfText(300).regex(/^(https?:\/\/[^\s/]+\/?|none)$/i, 'http://, a name and a port are expected, or none'),
     read: (text) => text.replace(NONE, ''),
     show: (url) => url || null,
   }),
@@ -132,14 +132,14 @@ const forms: Readonly<Record<SettingKind, Form<unknown, unknown>>> = {
     parameter: () =>
       lineOfText(254).refine(
         (text) => NONE.test(text) || hostNameOf(text) !== undefined,
-        'a host name such as mail.example.org is wanted, or none',
+        'a host name such as mail.example.org is expected, or none',
       ),
     read: (text) => hostNameOf(text) ?? '',
     show: (name) => name || null,
   }),
-  addresses: listOf(isAddressOrNetwork, 'an address or a network is wanted, such as 192.0.2.7 or 10.0.0.0/8'),
-  hosts: listOf(isAddress, 'an IP address is wanted, such as 192.0.2.7'),
-  servers: listOf(isServer, 'an IP address is wanted, such as 192.0.2.53 or 192.0.2.53:5353'),
+  addresses: listOf(isAddressOrNetwork, 'an address or a network is expected, such as 192.0.2.7 or 10.0.0.0/8'),
+  hosts: listOf(isAddress, 'an IP address is expected, such as 192.0.2.7'),
+  servers: listOf(isServer, 'an IP address is expected, such as 192.0.2.53 or 192.0.2.53:5353'),
 };
 
 const LIST_HINT = ' The list replaces the previous one; none clears it.';

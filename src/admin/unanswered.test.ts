@@ -13,6 +13,6 @@ test('unanswered: a host dies under a command: the error keeps its code and its 
   await assert.rejects(execute(cluster, request, 'Server Administrator'), {
     code: 'ChannelClosed',
     temporary: true,
-    message: /^Cannot ask mbx01-node1 .* closed\. Test-ReplicationHealth .* give it again\.$/,
+    message: /^Cannot ask mbx01-node1 .* closed\. Test-ReplicationHealth .* run it again\.$/,
   });
 });

@@ -45,7 +45,7 @@ test('until obeyed: waiting cannot help: a warning says why, at once', async () 
   for (const command of [DISMOUNT, MOUNT, STOP, MOUNT]) await give(cluster, command);
   const [dismounted, mounted, , stopped] = cluster.progress;
   assert.match(dismounted ?? '', /^Warning: mbx01-node1 does not answer/);
-  assert.match(mounted ?? '', /^Warning: .* is not served: mbx01-node1 holds everything/);
+  assert.match(mounted ?? '', /^Warning: .* is not served: mbx01-node1 has every acknowledged change/);
   assert.match(stopped ?? '', /^Warning: .* its server is stopped/);
 });
 

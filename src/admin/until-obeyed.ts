@@ -18,7 +18,7 @@ import { isUnanswered } from './unanswered.ts';
 type Standing = { readonly waitsFor: string } | { readonly warning?: string };
 type Look = (facts: ClusterFacts, group: StorageGroup) => Standing;
 
-const NEXT = 'Get-ClusteredMailboxServerStatus says how it goes on';
+const NEXT = 'Get-ClusteredMailboxServerStatus shows the progress';
 
 /** Problem('NotObeyed' | 'NoQuorum') */
 export async function untilDismounted(context: AdminContext, names: readonly string[]): Promise<void> {
@@ -57,7 +57,9 @@ export async function untilSettingsHold(context: AdminContext): Promise<void> {
       await context.askHost(name, descriptionMethods.learnSettings, undefined);
     } catch (error) {
       if (!isProblem(error)) throw error;
-      const when = isUnanswered(error) ? 'does not answer, and learns it when it is back' : 'learns it within seconds';
+      const when = isUnanswered(error)
+        ? 'does not answer, and applies it when it returns'
+        : 'applies it within seconds';
       context.reportProgress(`${name} ${when}`);
     }
   };
@@ -79,7 +81,10 @@ async function untilSettled(context: AdminContext, names: readonly string[], loo
 function mustBeOver(states: readonly string[], wish: string): void {
   if (states.length === 0) return;
   const state = `after ${adminLimits.obeyedWithinMs / 1_000} s ${states.join(', and ')}`;
-  throw temporaryProblem('NotObeyed', `Cannot say that it is ${wish} yet: ${state}. The order stands; ${NEXT}.`);
+  throw temporaryProblem(
+    'NotObeyed',
+    `Cannot confirm that it is ${wish} yet: ${state}. The request stays in effect; ${NEXT}.`,
+  );
 }
 
 function dismounting(facts: ClusterFacts, group: StorageGroup): Standing {

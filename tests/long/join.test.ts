@@ -71,8 +71,8 @@ test('join: a token that is cut off, removed, or of another cluster, and a machi
   const elsewhere = ['--address', '192.0.2.9', '--network', 'public=127.0.0.5', '--network', 'private=127.0.1.5'];
   await refused(/this machine does not have that address/, token, ...elsewhere, '--name', NEW);
   const foreign = printJoinToken({ ...parseJoinToken(token), authority: Buffer.alloc(AUTHORITY_BYTES) });
-  await refused(/is not the cluster that this token is for\. Make a new token there/, foreign, ...PLACE);
-  await refused(/is no name for a host\. Give one with --name/, token, ...PLACE, '--name', 'localhost');
+  await refused(/is not the cluster that this token is for\. Create a new token there/, foreign, ...PLACE);
+  await refused(/is not a valid host name\. Give one with --name/, token, ...PLACE, '--name', 'localhost');
   const inUse = await runHoldfast(['join', token, '--data', demo.hostFolder(HUB), ...PLACE]);
   assert.match(inUse.stderr, /hub1 of the cluster demo has its data there\. Give another folder/);
   assert.deepEqual(

@@ -100,7 +100,7 @@ test('seed: its target is killed in the middle, under load: ordered again over t
   const [, fetched] = /([\d.]+) MiB came over the network/.exec(lines.join('\n')) ?? [];
   console.log(`# ${fetched} of ${total} MiB were sent again`);
   assert.ok(Number(fetched) < Number(total), lines.join('\n'));
-  assert.ok(lines.includes('the seed takes the network Public'), lines.join('\n'));
+  assert.ok(lines.includes('the seed uses the network Public'), lines.join('\n'));
   await load.hold();
   assert.deepEqual(load.violations, []);
 });

@@ -226,7 +226,7 @@ test('bad input: a certificate for clients without its key: the one before is sh
   const client = await signIn(demo);
   writeFileSync(join(folder, 'cert.pem'), renewed.certificate);
   await waitFor('both processes have said so', async () =>
-    demo.hostLog(HUB).split('Cannot take the new certificate').length > 2 ? true : undefined,
+    demo.hostLog(HUB).split('Cannot load the new certificate').length > 2 ? true : undefined,
   );
   assert.deepEqual(await everywhere(), [before]);
   writeFileSync(join(folder, 'key.pem'), renewed.key);

@@ -44,7 +44,7 @@ export async function checkAddresses(context: AdminContext, order: AddressOrder)
     if (host === undefined) continue;
     throw new Problem(
       'AddressOfHost',
-      `${cannot} ${written}: it is ${host}'s own, and that stays where it is. Take one that no machine has.`,
+      `${cannot} ${written}: it is ${host}'s own address, which cannot float. Use an unused one.`,
     );
   }
   const repeated = findRepeated(addresses);
@@ -57,7 +57,7 @@ export async function checkAddresses(context: AdminContext, order: AddressOrder)
   if (frontEnds.length === 0) {
     throw new Problem(
       'NoDoor',
-      `${cannot} ${addresses[0] ?? ''}: people come in at none of its machines. Give them the roles hub and access.`,
+      `${cannot} ${addresses[0] ?? ''}: none of its machines is a front end. Give them the roles hub and access.`,
     );
   }
   const question = { addresses, command: command ?? null, present: server.record.addresses ?? [] };
@@ -70,6 +70,6 @@ async function mustFit(context: AdminContext, host: string, question: AddressQue
     if (fault !== undefined && fault !== null) throw new Problem('AddressUnfit', `${cannot} ${fault}.`);
   } catch (error) {
     if (!isProblem(error) || !error.temporary) throw error;
-    context.reportProgress(`${host} does not answer, so nobody knows whether it could have the address`);
+    context.reportProgress(`${host} does not answer, so it is unknown whether it can hold the address`);
   }
 }

@@ -20,7 +20,7 @@ export const addressParameters = {
     .optional()
     .describe('Floating IPv4 and IPv6 addresses, such as 192.0.2.20 or 192.0.2.20/24; none removes them.'),
   AddressCommand: name('A program.')
-    .regex(/^(\/[^\s]+|none)$/i, 'the whole path of a program, such as /usr/local/bin/move-address, or none')
+    .regex(/^(\/[^\s]+|none)$/i, 'the absolute path of a program, such as /usr/local/bin/move-address, or none')
     .optional()
     .describe(
       'For clouds: a program on each machine that moves the addresses, run as PROGRAM add ADDRESS and PROGRAM remove ADDRESS. none: the machines do it themselves.',
@@ -59,7 +59,7 @@ function mustBeFree(document: RegisterDocument, owner: string, addresses: readon
   for (const [name, { addresses: theirs = [] }] of addressOwners(document)) {
     const taken = name === owner ? undefined : theirs.find((each) => wanted.has(bareAddress(each)));
     if (taken === undefined) continue;
-    const state = `${callOwner(name)} has it. Take another one, or take it back there with -Address none`;
+    const state = `${callOwner(name)} has it. Use another one, or remove it there with -Address none`;
     throw new Problem('AddressTaken', `Cannot give ${callOwner(owner)} the address ${taken}: ${state}.`);
   }
 }

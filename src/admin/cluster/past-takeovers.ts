@@ -44,9 +44,9 @@ function noticed({ how, from, reason, silentMs }: PastTakeOver): string {
 }
 
 function decided({ how, to }: PastTakeOver): string {
-  if (how === 'move') return `${to} took it over when it had everything`;
-  if (how === 'in-sync') return `${to} took it over, because it had everything that was answered`;
-  return `${to} took it over ${lossCauses[how]}`;
+  if (how === 'move') return `${to} took over once it was in sync`;
+  if (how === 'in-sync') return `${to} took over, because it had every acknowledged change`;
+  return `${to} took over ${lossCauses[how]}`;
 }
 
 function lost({ missingGenerations: count }: PastTakeOver): string {

@@ -36,7 +36,7 @@ async function witnessHost(context: AdminContext, host: string): Promise<string>
   if (hosts.some((each) => each.host === name && each.roles.includes('witness'))) return name;
   throw new Problem(
     'HostIsNoWitness',
-    `Cannot make ${name} the witness: it has not that role. Give it the role witness in each host's holdfast.yaml, and restart them.`,
+    `Cannot make ${name} the witness: it does not have that role. Give it the role witness in each host's holdfast.yaml, and restart them.`,
   );
 }
 

@@ -71,10 +71,7 @@ test('service state: the owner of shared storage is dead and there is no fence c
   const cluster = new FakeCluster();
   cluster.group = { ...cluster.group, sharedStorage: true, openedBy: [ACTIVE] };
   cluster.silentHosts.add(ACTIVE);
-  assert.match(
-    await statusOf(cluster),
-    /^Failed \| .*no fence command.*switch it off and give Restore-StorageGroupCopy/,
-  );
+  assert.match(await statusOf(cluster), /^Failed \| .*no fence command.*power it off and run Restore-StorageGroupCopy/);
   cluster.group = { ...cluster.group, fenceCommand: 'cut-off' };
   assert.equal(await statusOf(cluster), 'Online Pending | ');
 });

@@ -90,9 +90,10 @@ function frontEndFault(facts: ServiceFacts, group: StorageGroup): string | undef
     return `${holder} has the address of the server and does not answer: start it`;
   const frontEnds = hosts.filter(isFrontEnd).map(({ host }) => host);
   if (reachOf(document, viewOf(facts, group.name, group.record.active ?? ''), frontEnds) === 'closed')
-    return ['it is served, and no front end that people reach leads to it', ...readFaults(facts, group, holder)].join(
-      '; ',
-    );
+    return [
+      'it is active, but no front end that users reach can connect to it',
+      ...readFaults(facts, group, holder),
+    ].join('; ');
   const faults = readFaults(facts, group, holder);
   return faults.length === 0 ? undefined : faults.join('; ');
 }
@@ -146,16 +147,16 @@ export function blockedReason(facts: ClusterFacts, group: StorageGroup): string 
   const { mode, inSync, copies, openedBy = [], fenceCommand } = group.record;
   const silent = openedBy.map(hostOf).find((host) => !reachableHosts(facts).has(host));
   if (silent !== undefined && fenceCommand === undefined)
-    return `${silent} does not answer and may still write to the files, and there is no fence command. Start it, or switch it off and give ${RESTORE}`;
+    return `${silent} does not answer and may still write to the files, and there is no fence command. Start it, or power it off and run ${RESTORE}`;
   const server = serverOf(facts.document, group.name)?.record;
   const reasons: string[] = [];
   for (const host of mode === 'async' ? copies : inSync) {
     const view = viewOf(facts, group.name, host);
     const obstacle = mountObstacle({ copy: host, group: group.record, server, view });
     const waitsForWord = host !== group.record.active && !activatesItself(group.record, host);
-    if (view === undefined) reasons.push(`${host} holds everything acknowledged and does not answer`);
+    if (view === undefined) reasons.push(`${host} has every acknowledged change and does not answer`);
     else if (obstacle?.isLasting) reasons.push(`${host}: ${obstacle.reason}`);
-    else if (waitsForWord) reasons.push(`${host} can serve when you say so: ${RESTORE} -ReplaceLocations`);
+    else if (waitsForWord) reasons.push(`${host} can be activated manually: ${RESTORE} -ReplaceLocations`);
     else return undefined;
   }
   return reasons.join('; ');
@@ -175,6 +176,6 @@ function withNextStep(facts: ClusterFacts, group: StorageGroup, reason: string):
   if (reason.includes(RESTORE)) return reason;
   const { copies, active } = group.record;
   const spare = copies.find((copy) => copy !== active && viewOf(facts, group.name, copy)?.mayTakeOver === true);
-  if (spare === undefined) return `${reason}. Mend that, and it goes on by itself: see Get-StorageGroupCopyStatus`;
-  return `${reason}. Mend that, or let ${spare} serve with what it has: ${RESTORE} -StandbyMachine ${spare}`;
+  if (spare === undefined) return `${reason}. Fix that, and it recovers automatically: see Get-StorageGroupCopyStatus`;
+  return `${reason}. Fix that, or activate ${spare} with the data it has: ${RESTORE} -StandbyMachine ${spare}`;
 }

@@ -34,7 +34,7 @@ async function spreadKey(context: AdminContext, owner: string): Promise<void> {
       await context.askHost(name, descriptionMethods.learnHosts, undefined);
     } catch (error) {
       if (!isProblem(error)) throw error;
-      context.reportProgress(`${name} will hear of the key of ${owner} from the register`);
+      context.reportProgress(`${name} will read the key of ${owner} from the register`);
     }
   };
   await Promise.all(others.map(tell));

@@ -197,7 +197,7 @@ test('server status: the only copy that holds everything is away: Failed, and it
   const [row] = await run(cluster, 'Get-ClusteredMailboxServerStatus');
   assert.equal(row?.['State'], 'Failed');
   assert.deepEqual(row?.['FailedResources'], [
-    'First Storage Group: mbx01-node1 holds everything acknowledged and does not answer. Mend that, or let mbx01-node2 serve with what it has: Restore-StorageGroupCopy -StandbyMachine mbx01-node2',
+    'First Storage Group: mbx01-node1 has every acknowledged change and does not answer. Fix that, or activate mbx01-node2 with the data it has: Restore-StorageGroupCopy -StandbyMachine mbx01-node2',
   ]);
 });
 
@@ -325,10 +325,7 @@ test('health: the group is degraded: it says how many changes stand on one disk 
   cluster.group = { ...cluster.group, inSync: ['mbx01-node1'] };
   cluster.exposedChanges = 12;
   const { DatabaseRedundancy } = await failedChecks(cluster);
-  assert.match(
-    String(DatabaseRedundancy),
-    /only mbx01-node1 holds everything acknowledged, 12 changes on its disk alone$/,
-  );
+  assert.match(String(DatabaseRedundancy), /only mbx01-node1 is in sync, 12 changes on its disk alone$/);
   const [row] = await run(cluster, 'Get-StorageGroup', { Server: 'mbx01' });
   assert.equal(row?.['ExposedChanges'], 12);
 });

@@ -74,7 +74,7 @@ function faultOf(domains: readonly string[]): string | undefined {
 }
 
 export const acceptedDomain = lineOfText(253)
-  .refine(isDomain, 'a domain is wanted, such as example.org')
+  .refine(isDomain, 'a domain is expected, such as example.org')
   .describe('The domain, in Unicode or in its DNS form.');
 
 /** As the list has it, whichever form is given. */

@@ -30,11 +30,11 @@ const ED25519_BYTES = 32;
 const DOMAIN_CHARACTERS = 255;
 
 export const keyDomain = lineOfText(DOMAIN_CHARACTERS)
-  .regex(/^[^\s@*,;/"]+\.[^\s@*,;/"]+$/u, 'a domain is wanted, such as example.org')
+  .regex(/^[^\s@*,;/"]+\.[^\s@*,;/"]+$/u, 'a domain is expected, such as example.org')
   .describe('The domain whose mail it signs.');
 export const keySelector = name('The name of the key in DNS: letters, digits and hyphens.').refine(
   isSelector,
-  'letters, digits and hyphens are wanted, such as s2026',
+  'letters, digits and hyphens are expected, such as s2026',
 );
 
 /** The newest first. */
@@ -71,7 +71,7 @@ export async function addKey(context: AdminContext, key: SigningKey): Promise<vo
     if (!isProblem(error) || hasHome(await context.register())) throw error;
     await changeKey(context, key, null).catch((failure: unknown) => {
       if (!isProblem(failure)) throw failure;
-      context.reportProgress(`Warning: a part of key ${key.selector} may be there. Remove-DkimKey takes it away.`);
+      context.reportProgress(`Warning: a part of key ${key.selector} may remain. Remove-DkimKey removes it.`);
     });
     throw error;
   }

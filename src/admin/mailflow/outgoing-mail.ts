@@ -15,7 +15,7 @@ type Message = AnswerOf<typeof outgoingMethods.messages>[number];
 
 export const queueIdentity = name('The destination domain.');
 /** Of a queue that may be empty yet: mail for people here has queues too, and nobody holds those. */
-export const heldQueueIdentity = queueIdentity.refine(isDomain, 'a domain is wanted, such as example.org');
+export const heldQueueIdentity = queueIdentity.refine(isDomain, 'a domain is expected, such as example.org');
 export const messageIdentity = name('The id of the message, as in Get-Message and the logs.');
 
 /** As one storage group is asked. */
@@ -90,7 +90,7 @@ export async function changeMessages(
   const { domain, messageId } = selection;
   if (messageId !== null) throw messageNotFound(messageId);
   if (domain !== null)
-    throw new Problem('QueueNotFound', `Cannot find queue ${quoted(domain)}: no mail waits for it. See Get-Queue.`);
+    throw new Problem('QueueNotFound', `Cannot find queue ${quoted(domain)}: no mail is queued for it. See Get-Queue.`);
 }
 
 export async function holdQueue(context: AdminContext, domain: string, isHeld: boolean): Promise<void> {
@@ -100,7 +100,7 @@ export async function holdQueue(context: AdminContext, domain: string, isHeld: b
 export function messageNotFound(identity: string): Problem {
   return new Problem(
     'MessageNotFound',
-    `Cannot find message ${quoted(identity)}: it does not wait here. Get-Message lists what does.`,
+    `Cannot find message ${quoted(identity)}: it is not queued here. Get-Message lists the queue.`,
   );
 }
 

@@ -35,7 +35,7 @@ export async function setDomainType(context: AdminContext, domain: string, type:
   });
   if (isRelay)
     context.reportProgress(
-      `Mail for unknown addresses in ${domain} takes the send connector for that domain. If none leads to its other server yet, run New-SendConnector with -AddressSpaces ${domain} and -SmartHosts`,
+      `Mail for unknown addresses in ${domain} uses the send connector for that domain. If none leads to its other server yet, run New-SendConnector with -AddressSpaces ${domain} and -SmartHosts`,
     );
 }
 
@@ -47,7 +47,7 @@ export async function mustCarryMail(context: AdminContext, addressSpaces: readon
   const relayed = await relayDomains(context);
   const idle = spaces.filter((space) => ours.includes(space) && !relayed.includes(space));
   if (idle.length === 0) return;
-  const state = `no mail leaves for ${idle.join(', ')}, where addresses that nobody has here are refused`;
+  const state = `no mail is sent out for ${idle.join(', ')}, where unknown addresses are rejected`;
   const next = `Set-AcceptedDomain ${idle[0]} -DomainType InternalRelay`;
   if (idle.length < spaces.length) return context.reportProgress(`Warning: ${state}. ${next} changes that`);
   throw new Problem('ParameterInvalid', `Cannot use these address spaces: ${state}. Run ${next} first.`);

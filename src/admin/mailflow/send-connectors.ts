@@ -135,7 +135,7 @@ function readLogin(
   if (credential === undefined) {
     if (secret === undefined) return {};
     if (user !== null) return { password: secret };
-    throw incomplete('nobody logs in there. Say who with -AuthenticationCredential');
+    throw incomplete('no user name is set. Give one with -AuthenticationCredential');
   }
   if (secret !== undefined) return { user: credential, password: secret };
   const colon = credential.indexOf(':');

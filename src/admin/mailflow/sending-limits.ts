@@ -21,7 +21,7 @@ export async function sendingLimitChecks(context: AdminContext, facts: ClusterFa
 
 function advice(): string {
   const { recipientsPerHour, recipientsPerDay } = advisedSendingLimits;
-  return `a stolen account could send without limit: run Set-TransportConfig -ExternalRecipientsPerHour ${recipientsPerHour} -ExternalRecipientsPerDay ${recipientsPerDay}, or give 0 for no limit`;
+  return `a compromised account could send without limit: run Set-TransportConfig -ExternalRecipientsPerHour ${recipientsPerHour} -ExternalRecipientsPerDay ${recipientsPerDay}, or give 0 for no limit`;
 }
 
 async function limitedFault(context: AdminContext, facts: ClusterFacts): Promise<string | undefined> {
@@ -31,7 +31,7 @@ async function limitedFault(context: AdminContext, facts: ClusterFacts): Promise
     if (isServing(facts, group)) addresses.push(...(await limitedIn(context, group)));
   if (addresses.length === 0) return undefined;
   const more = addresses.length > MOST_NAMED ? ` and ${addresses.length - MOST_NAMED} more` : '';
-  return `the limit of recipients in other domains was reached by ${addresses.sort().slice(0, MOST_NAMED).join(', ')}${more}: if an account is stolen, lock it and hold its mail with Set-Mailbox -AccountDisabled:true`;
+  return `the limit of recipients in other domains was reached by ${addresses.sort().slice(0, MOST_NAMED).join(', ')}${more}: if an account is compromised, lock it and hold its mail with Set-Mailbox -AccountDisabled:true`;
 }
 
 /** What cannot be asked now is no fault of this check. */

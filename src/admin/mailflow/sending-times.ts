@@ -20,7 +20,7 @@ function duration(leastMs: number, description: string) {
     return durationMs >= leastMs && durationMs <= MOST_MS;
   };
   return lineOfText(40)
-    .refine(isFit, `a time from ${printDuration(leastMs)} to 30 days is wanted, such as 12h`)
+    .refine(isFit, `a time from ${printDuration(leastMs)} to 30 days is expected, such as 12h`)
     .describe(description)
     .optional();
 }
@@ -53,7 +53,7 @@ export async function setSendingTimes(
   if (times.delayedAfterMs >= times.expiresAfterMs)
     throw new Problem(
       'ParameterInvalid',
-      `Cannot tell senders after ${printDuration(times.delayedAfterMs)} that their mail takes long: it is given up after ${printDuration(times.expiresAfterMs)}. Set both.`,
+      `Cannot send delay notifications after ${printDuration(times.delayedAfterMs)}: mail expires after ${printDuration(times.expiresAfterMs)}. Set both.`,
     );
   await changeOrganisation(context, settingsMethods.setSendingTimes, times);
 }

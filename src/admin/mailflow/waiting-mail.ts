@@ -15,7 +15,7 @@ export async function waitingMail(context: AdminContext): Promise<readonly Row[]
 }
 
 function waitingRow(host: string, { storageGroup, messages, exposedMessages = 0 }: QueueTraffic): Row {
-  const why = 'no copy has taken it yet, or a mailbox has no room';
+  const why = 'no copy has accepted it yet, or a mailbox is full';
   return {
     Identity: `${host}\\${storageGroup}`,
     Status: 'Retry',
@@ -35,7 +35,9 @@ export async function unlessNoneServes(
     return await leaving();
   } catch (error) {
     if (waiting.length === 0 || !isProblem(error, 'NotActive')) throw error;
-    context.reportProgress('Mail for other domains is not shown: it lies with the copies, and none of them serves.');
+    context.reportProgress(
+      'Mail for other domains is not shown: it is stored on the copies, and none of them is active.',
+    );
     return [];
   }
 }

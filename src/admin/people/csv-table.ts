@@ -116,7 +116,7 @@ function tableRow<C extends string>(
     beyond,
     fault:
       beyond.length > 0
-        ? 'it has more cells than there are columns; a name with a comma or the like in it wants quotes'
+        ? 'it has more cells than there are columns; a name that contains a comma or the like needs quotes'
         : undefined,
   };
 }

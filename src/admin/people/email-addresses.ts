@@ -61,7 +61,7 @@ function withoutPrefix(item: string): string {
 function checked(text: string): string {
   const result = mailAddress.safeParse(text.trim());
   if (result.success) return result.data;
-  throw invalid(`${JSON.stringify(text.slice(0, 80))} is no mail address`);
+  throw invalid(`${JSON.stringify(text.slice(0, 80))} is not a mail address`);
 }
 
 function invalid(state: string): Problem {

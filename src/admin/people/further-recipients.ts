@@ -82,7 +82,7 @@ async function refuseWithoutWay(context: AdminContext, outside: readonly string[
   if (closed === undefined) return;
   throw new Problem(
     'NoWayOut',
-    `Cannot send mail on to ${closed}: no mail leaves for its domain. Open the way with New-SendConnector first.`,
+    `Cannot forward mail to ${closed}: no send connector covers its domain. Run New-SendConnector first.`,
   );
 }
 
@@ -163,7 +163,7 @@ async function refuseCircle(people: PeopleOfAll, source: string, recipients: rea
     if (key === canonicalAddress(source))
       throw new Problem(
         'MailLoop',
-        `Cannot send the mail of ${source} on in a circle: it would come back. Get-Mailbox and Get-DistributionGroupMember show who gets what.`,
+        `Cannot forward the mail of ${source}: it would create a loop. Get-Mailbox and Get-DistributionGroupMember show who gets what.`,
       );
     for (const next of await people.recipientsOf(recipient)) seen.set(canonicalAddress(next.mailbox.address), next);
   }

@@ -91,7 +91,7 @@ export function changedDirectory(before: PeopleSettings | null, given: Directory
   const user = isAnonymous ? null : (given.User ?? before?.user ?? null);
   const secret = isAnonymous ? null : (given.Password ?? before?.password ?? null);
   if ((user === null) !== (secret === null))
-    throw new Problem('ParameterInvalid', 'Cannot set who looks people up: give -User and -Password together.');
+    throw new Problem('ParameterInvalid', 'Cannot set the bind account: give -User and -Password together.');
   const filter = given.RecipientFilter ?? before?.filter ?? NONE;
   return {
     servers: servers.map(readServer),

@@ -19,9 +19,9 @@ export function addressesIn(
   const words = cells.flatMap(({ title, text }) => {
     // Exchange's Alias is a short name, and mail to it arrives only if it is among the addresses too.
     const isNickname = columnName(title) === 'alias' && text !== '' && !text.includes('@');
-    if (isNickname) note(`${title} is not used: it is no whole mail address`);
+    if (isNickname) note(`${title} is not used: it is not a complete mail address`);
     else if (TYPE_NAME.test(text))
-      note(`${title} has no addresses in it: export it with -join ';' and give the list again`);
+      note(`${title} has no addresses in it: export it with -join ';' and run the command again`);
     else return mailWordsIn(text);
     return [];
   });

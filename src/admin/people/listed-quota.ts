@@ -26,7 +26,7 @@ export function limitsIn(
     if (cell === undefined || /^(|-|default|n\/a)$/i.test(cell.text)) continue;
     const sizeBytes = sizeIn(cell, note);
     if (sizeBytes === undefined)
-      return { fault: `${quoted(cell.text)} in ${cell.title} is no clear size, such as 1500 MB` };
+      return { fault: `${quoted(cell.text)} in ${cell.title} is not a valid size, such as 1500 MB` };
     limits[name] = sizeBytes;
   }
   return Object.keys(limits).length === 0 ? {} : { limits };

@@ -23,7 +23,7 @@ export function mailSource(
   const url = URL.canParse(from) ? new URL(from) : undefined;
   const port = url && PORTS[url.protocol];
   if (url === undefined || port === undefined || url.hostname === '')
-    throw invalid('-From is a whole path, or imaps:// and the name of a server');
+    throw invalid('-From must be an absolute path, or imaps:// and a server name');
   if (url.password !== '') throw invalid('a password in -From would be seen: use -Password');
   const { password, token } = login;
   if (password === undefined && token === undefined)

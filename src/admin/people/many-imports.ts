@@ -42,7 +42,7 @@ export async function readAccounts(context: AdminContext, text: string, common: 
   const accounts = rows.map(({ line, cell, every, exact, fault }) => {
     const address = addressAmong(every('address'));
     const isThere = selectNamed(mailboxes, address).length > 0;
-    const missing = isThere ? undefined : `there is no mailbox ${address}. New-Mailbox -FromCsv makes them`;
+    const missing = isThere ? undefined : `there is no mailbox ${address}. New-Mailbox -FromCsv creates them`;
     const own = { password: exact('password') || undefined, token: cell('token') || undefined };
     // A token for all goes before the column Password, which may be that of the list that made the mailboxes.
     const token = own.token ?? common.token;

@@ -57,7 +57,7 @@ export async function makeMailboxes(
     }
   } catch (error) {
     if (!isProblem(error)) throw error;
-    const state = `${made.length} of ${needed.length} mailboxes are there. Give the command again: it goes on from there`;
+    const state = `${made.length} of ${needed.length} mailboxes exist. Run the command again to continue`;
     throw new Problem(error.code, `${error.message} ${state}.`, { temporary: error.temporary, cause: error });
   }
   const there = people.length - needed.length;

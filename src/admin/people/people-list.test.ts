@@ -89,7 +89,7 @@ test('people list: quotas as systems write them: the same size; one that may mea
     assert.equal(first(`Email,Quota\na@b.test,${size}`)?.limits?.storageBytes, Number.MAX_SAFE_INTEGER);
   assert.equal(first('Email,Quota,UseDatabaseQuotaDefaults\na@b.test,1GB,True')?.limits, undefined);
   for (const size of ['1572864', '1.536', 'much'])
-    assert.match(told(`Email,Quota\na@b.test,${size}`), /line 2: .* is no clear size/);
+    assert.match(told(`Email,Quota\na@b.test,${size}`), /line 2: .* is not a valid size/);
 });
 
 test('people list: passwords: every blank counts that somebody can have meant', () => {
@@ -104,13 +104,13 @@ test('people list: what is wrong: told by its lines, all at once', () => {
   const header = 'EmailAddress,DisplayName\n';
   assert.match(
     told(`${header}anna@b.test,Berg, Anna\n,Bo\n\nbo example.test,Bo`),
-    /line 2: it has more cells.*quotes; line 3: the mail address is missing; line 5: "bo example\.test" is no mail address\. Nothing was done/,
+    /line 2: it has more cells.*quotes; line 3: the mail address is missing; line 5: "bo example\.test" is not a mail address\. Nothing was done/,
   );
-  assert.match(told(`${header}anna@b.test,A\nAnna@B.test,B`), /line 3: Anna@B\.test stands in line 2 already/);
+  assert.match(told(`${header}anna@b.test,A\nAnna@B.test,B`), /line 3: Anna@B\.test is already in line 2/);
   assert.match(told(`${header}anna@b.test,"A\nbo@b.test,B`), /quote that begins in line 2 is not closed/);
   assert.match(told('anna@b.test,Anna'), /no column is called EmailAddress.*EmailAddress;DisplayName;Password/);
   assert.match(told(header), /nobody is in it/);
-  assert.match(told(header + 'x,\n'.repeat(50)), /: line 2 and 49 more: "x" is no mail address\. Nothing/);
+  assert.match(told(header + 'x,\n'.repeat(50)), /: line 2 and 49 more: "x" is not a mail address\. Nothing/);
   const different = Array.from({ length: 50 }, (_, index) => `x${index},\n`);
   assert.match(told(header + different.join('')), /; and 40 more\./);
 });

@@ -141,7 +141,7 @@ export function readPeopleList(text: string, acceptedDomains: readonly string[] 
 
 /** Does nothing when there are none. Problem('ListInvalid') */
 export function refusePeople(faults: readonly string[]): void {
-  refuseList('make the mailboxes of the list', faults);
+  refuseList('create the mailboxes of the list', faults);
 }
 
 /** Exchange's Identity is a path in the directory, and a user name may be a word: the first address counts. */
@@ -176,7 +176,7 @@ function addressesOf(
 
 function detailsOf({ cell, exact }: Row, note: Note): Pick<ListedPerson, 'displayName' | 'password' | 'storageGroup'> {
   const isHidden = NO_PASSWORD.test(exact('password')) || (cell('hashFunction') !== '' && cell('password') !== '');
-  if (isHidden) note('the password is hidden or a hash, and is not taken: set one with Set-Mailbox');
+  if (isHidden) note('the password is hidden or a hash, and is not used: set one with Set-Mailbox');
   return {
     displayName: cell('displayName') || `${cell('firstName')} ${cell('lastName')}`.trim(),
     password: isHidden ? undefined : exact('password') || undefined,
@@ -194,15 +194,13 @@ function faultOf({ address, displayName, password = '', others }: ListedPerson):
   const wrong = [address, ...others].map(addressFault).find((fault) => fault !== undefined);
   if (wrong !== undefined) return wrong;
   if (displayName.includes('\ufffd')) return 'letters of the name were lost: save the list as CSV UTF-8';
-  if (!names.safeParse(displayName).success) return 'the name is too long, or has characters in it that cannot be seen';
-  return passwords.safeParse(password).success
-    ? undefined
-    : 'the password is too long, or has characters in it that cannot be seen';
+  if (!names.safeParse(displayName).success) return 'the name is too long, or has invisible characters';
+  return passwords.safeParse(password).success ? undefined : 'the password is too long, or has invisible characters';
 }
 
 export function addressFault(address: string): string | undefined {
   if (address === '') return 'the mail address is missing';
-  return mailAddress.safeParse(address).success ? undefined : `${quoted(address)} is no mail address`;
+  return mailAddress.safeParse(address).success ? undefined : `${quoted(address)} is not a mail address`;
 }
 
 function namedTwice(people: readonly ListedPerson[]): readonly string[] {
@@ -212,7 +210,7 @@ function namedTwice(people: readonly ListedPerson[]): readonly string[] {
       const key = canonicalAddress(each);
       const first = lines.get(key);
       lines.set(key, first ?? line);
-      return first === undefined ? [] : `line ${line}: ${each} stands in line ${first} already`;
+      return first === undefined ? [] : `line ${line}: ${each} is already in line ${first}`;
     }),
   );
 }

@@ -23,7 +23,7 @@ export async function refuseCached(
   if (lists.length === 0)
     throw new Problem(
       'AddressUnsure',
-      `Cannot use ${addresses[0]}: ${group.identity} does not say now whether somebody has it there, and no hub knows. Give the command again when it is served; Get-StorageGroup says who serves it.`,
+      `Cannot use ${addresses[0]}: ${group.identity} cannot be checked for it now, and no hub has it cached. Run the command again when it is online; Get-StorageGroup shows its active copy.`,
       { temporary: true, cause: problem },
     );
   const [taken] = lists.flat();

@@ -75,7 +75,7 @@ export function findAdministrator(
   const state = `there is no administrator ${quoted(wanted)}`;
   throw new Problem(
     'AdministratorNotFound',
-    `Cannot find who is meant: ${state}. Get-ExchangeAdministrator lists all.`,
+    `Cannot find the administrator: ${state}. Get-ExchangeAdministrator lists all.`,
   );
 }
 
@@ -107,6 +107,6 @@ export function refuseLast(document: RegisterDocument, identity: string, isForce
   if (isForced || !isLastWithAll(document, identity)) return;
   throw new Problem(
     'LastAdministrator',
-    `Cannot take the rights of ${quoted(identity)} away: nobody else has the role ServerAdmin. Give it to somebody first, or say -Force; then the token in admin/token is the only way to change anything.`,
+    `Cannot revoke the rights of ${quoted(identity)}: nobody else has the role ServerAdmin. Give it to somebody first, or use -Force; then the token in admin/token is the only way to change anything.`,
   );
 }

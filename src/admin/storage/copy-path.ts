@@ -92,7 +92,7 @@ async function carryOut(context: AdminContext, { group, copy, traits }: Moved, t
   const isActive = group.record.active === copy;
   const suspension = { storageGroup: group.name, host: copy };
   await ask('begin');
-  if (isActive) context.reportProgress(`Nobody serves ${group.identity} until its files are there`);
+  if (isActive) context.reportProgress(`${group.identity} is offline until its files are moved`);
   else await context.askHost(hostOf(copy), storageMethods.suspend, { ...suspension, comment: MOVING_COMMENT });
   await advance(context, move, 'on-the-way');
   try {
@@ -105,7 +105,7 @@ async function carryOut(context: AdminContext, { group, copy, traits }: Moved, t
     throw error;
   }
   if (!(await advance(context, move, 'at-end')))
-    throw refused(group, copy, 'its host has taken the move back meanwhile, and its log says why. Try again');
+    throw refused(group, copy, 'its host has rolled the move back; its log says why. Try again');
   await ask('tidy');
   if (isActive) await untilServed(context, [group.name]);
   else await context.askHost(hostOf(copy), storageMethods.resume, suspension);
@@ -136,7 +136,7 @@ async function writeDown(context: AdminContext, moved: Moved, to: string | null)
     throw refused(
       group,
       copy,
-      `${host.host} runs and has them open. Stop it, move them, give this again, and start it`,
+      `${host.host} is running and has them open. Stop it, move them, run this command again, and start it`,
     );
   const { movingTo: _given, ...present } = traits;
   await context.changeRegister((document) => setTraits(document, group.name, copy, withFolder(present, to)));
@@ -150,13 +150,14 @@ function withFolder({ folder: _before, ...others }: CopyTraits, folder: string |
 function chooseCopy(group: StorageGroup, server: string | undefined): string {
   const { copies, sharedStorage, active } = group.record;
   const [only = '', ...others] = copies;
-  if (sharedStorage) throw refused(group, only, 'several hosts use them. Move-Mailbox brings the mail to another one');
+  if (sharedStorage)
+    throw refused(group, only, 'several hosts use them. Move-Mailbox moves mailboxes to another storage group');
   if (server === undefined && others.length > 0)
     throw refused(group, only, `there are several copies (${copies.join(', ')}). Say which with -Server`);
   const copy = server === undefined ? only : sameName(copies, server);
   if (copy === undefined) throw refused(group, server ?? '', `it has no copy. Copies: ${copies.join(', ')}`);
   if (copy === active && hasHeir(group.record, copy))
-    throw refused(group, copy, 'it serves now. Move-ClusteredMailboxServer lets another one serve first');
+    throw refused(group, copy, 'it is active. Switch over with Move-ClusteredMailboxServer first');
   return copy;
 }
 

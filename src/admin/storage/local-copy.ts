@@ -33,7 +33,7 @@ export interface NewCopy {
 export async function prepareLocalCopy(context: AdminContext, order: LocalCopyOrder): Promise<NewCopy> {
   const { group, host, activatesItself } = order;
   const copy = copyName(host, LOCAL_PLACE);
-  const cannot = `Cannot make a second copy of ${group.identity} on ${host}`;
+  const cannot = `Cannot create a second copy of ${group.identity} on ${host}`;
   const document = await context.register();
   mustWriteLevel(document, neededLevel.copyTraits, cannot);
   if (group.record.copies.includes(copy)) {
@@ -43,7 +43,7 @@ export async function prepareLocalCopy(context: AdminContext, order: LocalCopyOr
   const { folder, port, isSameDisk } = await context.askHost(host, storageMethods.prepare, question);
   if (isSameDisk) {
     context.reportProgress(
-      `Warning: ${folder} is on the same disk as the first copy: what that disk dies of, both die of. Take another disk for it`,
+      `Warning: ${folder} is on the same disk as the first copy: a disk failure would destroy both. Use another disk`,
     );
   }
   await tellPort(context, host, copyName(group.name, LOCAL_PLACE), port);

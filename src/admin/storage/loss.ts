@@ -3,9 +3,9 @@ import { formatLsn } from '../../base/lsn.ts';
 import type { LogPosition, LossyTakeOver } from '../../cluster/register/register-document.ts';
 
 export const lossCauses: Readonly<Record<LossyTakeOver['cause'], string>> = {
-  dial: 'by itself, within AutoDatabaseMountDial',
-  'forced-after': 'by itself, after the hours of ForcedDatabaseMountAfter',
-  administrator: "by an administrator's word (Restore-StorageGroupCopy)",
+  dial: 'automatically, within AutoDatabaseMountDial',
+  'forced-after': 'automatically, after the hours of ForcedDatabaseMountAfter',
+  administrator: 'manually (Restore-StorageGroupCopy)',
 };
 
 export interface Missing {

@@ -50,7 +50,7 @@ function copyBegun(group: StorageGroup, order: CopyOrder): string | undefined {
 async function shareFiles(context: AdminContext, group: StorageGroup, order: CopyOrder): Promise<void> {
   const { StandbyMachine: machine = ownerOf(group) ?? '', CopyLogFolderPath: folder } = order;
   if (folder !== undefined || lagOf(order) !== undefined) {
-    const next = 'Make another storage group with copies, and Move-Mailbox brings the mail there';
+    const next = 'Create another storage group with copies, and move the mailboxes with Move-Mailbox';
     throw cannot(group, machine, `its files are on shared storage, and there are no copies beside them. ${next}`);
   }
   const host = await nodeCalled(context, group, machine, true);
@@ -83,20 +83,20 @@ async function newCopy(context: AdminContext, group: StorageGroup, place: CopyOr
   if (system !== folder) {
     throw new Problem(
       'FolderUnfit',
-      `Cannot make a copy of ${group.identity}: all files of a copy lie in one folder. Give -CopyLogFolderPath, and the same for -CopySystemFolderPath or nothing.`,
+      `Cannot create a copy of ${group.identity}: all files of a copy are in one folder. Give -CopyLogFolderPath, and the same for -CopySystemFolderPath or nothing.`,
     );
   }
   const host = machine ?? (folder === undefined ? undefined : ownerOf(group));
   if (host === undefined) {
     throw new Problem(
       'PlaceMissing',
-      `Cannot make a copy of ${group.identity}: say where. -StandbyMachine names another host, -CopyLogFolderPath a folder on another disk of the host that serves.`,
+      `Cannot create a copy of ${group.identity}: say where. -StandbyMachine names another host, -CopyLogFolderPath a folder on another disk of the active host.`,
     );
   }
   const standby = lagOf(place);
   if (folder === undefined) {
     if (standby !== undefined)
-      mustWriteLevel(await context.register(), neededLevel.copyTraits, `Cannot make a standby copy on ${host}`);
+      mustWriteLevel(await context.register(), neededLevel.copyTraits, `Cannot create a standby copy on ${host}`);
     const copy = await hostForCopy(context, group, host, standby !== undefined);
     await prepareHost(context, group, copy);
     return standby === undefined ? { copy } : { copy, traits: { standby } };
@@ -106,7 +106,7 @@ async function newCopy(context: AdminContext, group: StorageGroup, place: CopyOr
   }
   const known = await nodeCalled(context, group, host);
   if (!group.record.copies.includes(known)) {
-    throw cannot(group, known, 'it has none yet, and its first copy lies in its data folder. Leave out the folder');
+    throw cannot(group, known, 'it has none yet, and its first copy is in its data folder. Leave out the folder');
   }
   return await prepareLocalCopy(context, { group, host: known, folder, activatesItself: place.AutomaticActivation });
 }
@@ -145,21 +145,22 @@ async function nodeCalled(
   if (host === undefined || report === undefined) {
     throw new Problem(
       'HostNotFound',
-      `Cannot find host ${quoted(machine)}: it is none of ${names.join(', ')}. Add-ClusterNode makes it one.`,
+      `Cannot find host ${quoted(machine)}: it is none of ${names.join(', ')}. Add-ClusterNode adds it.`,
     );
   }
-  if (!report.roles.includes('mailbox')) throw cannot(group, host, 'it has not the role mailbox. Name another host');
+  if (!report.roles.includes('mailbox'))
+    throw cannot(group, host, 'it does not have the mailbox role. Name another host');
   if (!report.reachable) throw cannot(group, host, 'it does not answer. Start it first');
   if (group.record.mode === 'sync-strict' && !isStandby) {
     throw cannot(
       group,
       host,
-      'the mode is sync-strict, and mail would be refused until the new copy has everything. Set-StorageGroup -ReplicationMode sync first, sync-strict again when it is Healthy',
+      'the mode is sync-strict, and mail would be refused until the new copy has caught up. Set-StorageGroup -ReplicationMode sync first, sync-strict again when it is Healthy',
     );
   }
   return host;
 }
 
 function cannot(group: StorageGroup, host: string, state: string): Problem {
-  return new Problem('CopyRefused', `Cannot make a copy of ${group.identity} on ${host}: ${state}.`);
+  return new Problem('CopyRefused', `Cannot create a copy of ${group.identity} on ${host}: ${state}.`);
 }

@@ -12,7 +12,7 @@ export interface PassiveCopy {
   readonly host: string;
 }
 
-const MAKE_ANOTHER = 'Enable-StorageGroupCopy makes another one';
+const MAKE_ANOTHER = 'Enable-StorageGroupCopy creates another one';
 
 /** Problem('StorageGroupNotFound' | 'CopyNotFound' | 'CopyActive' | 'CopyAmbiguous'); `verb` goes into the message. */
 export function choosePassiveCopy(

@@ -69,7 +69,7 @@ async function mustWork(context: AdminContext, network: ClusterNetwork, target: 
   if (isWayLost(network.name, target, source, heardBy(await context.hostReports())) !== true) return;
   throw temporaryProblem(
     'DataHostUnreachable',
-    `Cannot seed over ${network.name}: ${target} and ${source} do not hear each other there. Get-ClusterNetwork says which network works; without -DataHostNames the best one is taken.`,
+    `Cannot seed over ${network.name}: ${target} and ${source} cannot reach each other there. Get-ClusterNetwork says which network works; without -DataHostNames the best one is used.`,
   );
 }
 

@@ -40,13 +40,13 @@ export async function orderSeed(
   if (group.record.sharedStorage) {
     const state =
       'its files are on shared storage, and every host has the same. Restore-Mailbox takes mail from a backup';
-    throw new Problem('CannotSeed', `Cannot make a copy of ${group.identity} again: ${state}.`);
+    throw new Problem('CannotSeed', `Cannot reseed a copy of ${group.identity}: ${state}.`);
   }
   const network = await seedNetwork(context, DataHostNames, {
     target: hostOf(host),
     source: group.record.active && hostOf(group.record.active),
   });
-  if (network !== null) context.reportProgress(`the seed takes the network ${network}`);
+  if (network !== null) context.reportProgress(`the seed uses the network ${network}`);
   const rate = MaxBytesPerSecond ?? null;
   const request = { storageGroup: group.name, deleteExistingFiles, manualResume, maxBytesPerSecond: rate, network };
   await context.askHost(host, storageMethods.seed, request, (line) => context.reportProgress(line));

@@ -35,7 +35,7 @@ test('attached file system: too early, half given, or for another kind of storag
   const { cluster, run } = clusterAt(4);
   await assert.rejects(run('New-StorageGroup', attached), { code: 'FormatLevelTooLow' });
   await assert.rejects(run('New-StorageGroup', { ...attached, DetachCommand: undefined }), /Give both/);
-  await assert.rejects(run('New-StorageGroup', { ...attached, DetachCommand: 'none' }), /a shell command is wanted/);
+  await assert.rejects(run('New-StorageGroup', { ...attached, DetachCommand: 'none' }), /a shell command is expected/);
   await assert.rejects(run('New-StorageGroup', { Identity: 'Sales', AttachCommand: 'on' }), /-SharedStoragePath too/);
   await assert.rejects(run('Set-StorageGroup', { Identity: IDENTITY, AttachCommand: 'on' }), /was made without/);
   assert.deepEqual(cluster.asked, []);

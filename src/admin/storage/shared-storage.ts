@@ -32,11 +32,11 @@ export function sharedStorageOf(
   }
   const shared = { folder, fence: fenceOf(given.FenceCommand ?? '') };
   if (attach === undefined && detach === undefined) {
-    mustWriteLevel(document, neededLevel.sharedStorage, `Cannot make ${storageGroup} on shared storage`);
+    mustWriteLevel(document, neededLevel.sharedStorage, `Cannot create ${storageGroup} on shared storage`);
     return shared;
   }
   if (attach === undefined || detach === undefined)
     throw refused(storageGroup, 'make', '-AttachCommand and -DetachCommand go together. Give both');
-  mustWriteLevel(document, neededLevel.attachedStorage, `Cannot make ${storageGroup} on an attached file system`);
+  mustWriteLevel(document, neededLevel.attachedStorage, `Cannot create ${storageGroup} on an attached file system`);
   return { ...shared, attachment: { attach, detach } };
 }

@@ -190,7 +190,7 @@ async function mustAnswer(context: AdminContext, name: string, hosts: readonly s
   if (silent.length === 0) return;
   throw temporaryProblem(
     'HostsSilent',
-    `Cannot make storage group ${name}: no answer from ${silent.map(({ host }) => host).join(', ')}, where a copy is to be. Start what is down, or name only machines that run; Enable-StorageGroupCopy adds the others later.`,
+    `Cannot create storage group ${name}: no answer from ${silent.map(({ host }) => host).join(', ')}, where a copy is to be. Start what is down, or name only machines that run; Enable-StorageGroupCopy adds the others later.`,
   );
 }
 
@@ -215,7 +215,7 @@ async function adoptSendingSettings(context: AdminContext, to: string): Promise<
   } catch (error) {
     if (!isProblem(error)) throw error;
     context.reportProgress(
-      `Warning: ${to} has no send connectors and DKIM keys yet: ${error.message} Remove and make them again`,
+      `Warning: ${to} has no send connectors and DKIM keys yet: ${error.message} Remove and recreate them`,
     );
   }
 }

@@ -41,7 +41,10 @@ test('shared storage: it forgets locks, and there is no fence command: said by n
   const cluster = new SharingCluster();
   cluster.keepsLocks = false;
   const said = (await cluster.said()) ?? '';
-  assert.ok(said.startsWith(`${IDENTITY}: ${FOLDER} forgets locks: ${SECOND} got one that ${FIRST} held.`), said);
+  assert.ok(
+    said.startsWith(`${IDENTITY}: ${FOLDER} does not enforce locks: ${SECOND} got one that ${FIRST} held.`),
+    said,
+  );
   assert.match(said, /Set-StorageGroup a -FenceCommand, or mount it/);
   const { trials } = cluster;
   assert.equal(await cluster.said(), said);
@@ -61,11 +64,11 @@ test('shared storage: a host is away, or another trial runs: nobody is blamed, a
   cluster.silentHosts.clear();
   const { onAskHost } = cluster;
   cluster.onAskHost = ({ method }) => {
-    if (method === 'lock-storage') throw new Problem('LockTrialRuns', 'Cannot try the locks', { temporary: true });
+    if (method === 'lock-storage') throw new Problem('LockTrialRuns', 'Cannot test the locks', { temporary: true });
   };
   assert.equal(await cluster.said(), undefined);
   cluster.onAskHost = onAskHost;
-  assert.match((await cluster.said()) ?? '', /forgets locks/);
+  assert.match((await cluster.said()) ?? '', /does not enforce locks/);
 });
 
 test('shared storage: with a fence command: nothing is to be tried', async () => {

@@ -11,7 +11,7 @@ import { storageMethods } from '../host-methods.ts';
 import { type StorageGroup, storageGroupsOf } from '../objects.ts';
 import type { CheckResult } from '../watching/replication-checks.ts';
 
-const REMEDY = 'mount it so that it keeps them (NFS without local_lock, SMB without nobrl)';
+const REMEDY = 'mount it with working locks (NFS without local_lock, SMB without nobrl)';
 
 export interface SharedPlace {
   readonly folder: string;
@@ -25,9 +25,9 @@ export async function mustKeepLocks(context: AdminContext, place: SharedPlace, f
   if (others.length === 0) return;
   const recipient = await whoTakesHeldLock(context, place.folder, holder, others);
   if (recipient === undefined) return;
-  const state = `it forgets locks: ${recipient} got one that ${holder} held`;
+  const state = `it does not enforce locks: ${recipient} got one that ${holder} held`;
   if (fence !== null) {
-    const meaning = 'Only the fence command holds two hosts back from writing there at once. Try it before you need it';
+    const meaning = 'Only the fence command prevents two hosts from writing there at once. Test it before you need it';
     return context.reportProgress(`Warning about ${place.folder}: ${state}. ${meaning}`);
   }
   const next = `Give -FenceCommand to New-StorageGroup or Set-StorageGroup, or ${REMEDY}`;
@@ -74,7 +74,7 @@ async function forgetfulStorage(
   try {
     const recipient = await whoTakesHeldLock(context, folder, holder, others);
     const next = `Give Set-StorageGroup a -FenceCommand, or ${REMEDY}`;
-    const fault = recipient && `${folder} forgets locks: ${recipient} got one that ${holder} held. ${next}`;
+    const fault = recipient && `${folder} does not enforce locks: ${recipient} got one that ${holder} held. ${next}`;
     context.storageTrials.set(group.name, { trial, fault });
     return fault;
   } catch (error) {
@@ -101,11 +101,11 @@ async function whoTakesHeldLock(
     if (recipient === undefined || wasHeld) return recipient;
   } catch (error) {
     if (!isProblem(error, 'UnknownMethod')) throw error;
-    context.reportProgress(`Nobody looked whether ${folder} keeps locks: a host runs an earlier version`);
+    context.reportProgress(`Locking on ${folder} was not tested: a host runs an earlier version`);
     return undefined;
   }
   const state = `${holder} did not hold its lock for long enough`;
-  throw temporaryProblem('LockTrialUnclear', `Cannot tell whether ${folder} keeps locks: ${state}. Try again.`);
+  throw temporaryProblem('LockTrialUnclear', `Cannot tell whether ${folder} enforces locks: ${state}. Try again.`);
 }
 
 async function firstWithout(hosts: readonly string[], isHeld: (host: string) => Promise<boolean>) {

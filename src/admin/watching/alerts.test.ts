@@ -27,7 +27,7 @@ test('alerts: a trouble that lasts: told once, and its end', async () => {
       [100, lost],
       [300, back],
     ]),
-    ['160 began: The witness is gone', '350 ended: The witness is gone'],
+    ['160 began: The witness is unavailable', '350 ended: The witness is unavailable'],
   );
 });
 
@@ -41,15 +41,15 @@ test('alerts: what is soon over needs nobody; one that comes and goes is one', a
   );
   const flapping = [100, 200, 300].flatMap((at) => [[at, lost] as const, [at + 70, back] as const]);
   assert.deepEqual(await toldAfter(flapping.map(([at, change]) => [at, change])), [
-    '160 began: The witness is gone',
-    '420 ended: The witness is gone',
+    '160 began: The witness is unavailable',
+    '420 ended: The witness is unavailable',
   ]);
 });
 
 test('alerts: nobody is served: that first, then why; the text says what to do', async () => {
   const bothDead = (cluster: FakeCluster) => void cluster.silentHosts.add('mbx01-node1').add('mbx01-node2');
   assert.deepEqual(await toldAfter([[0, bothDead]]), [
-    '60 began: People are not served',
+    '60 began: Users cannot reach their mail',
     '60 began: mbx01-node1 does not answer',
     '60 began: mbx01-node2 does not answer',
   ]);
@@ -59,11 +59,8 @@ test('alerts: nobody is served: that first, then why; the text says what to do',
   const trouble = picture.troubles[0];
   assert.ok(trouble !== undefined);
   const { subject, text } = alertText({ kind: 'began', trouble, sinceMs: 0 }, picture);
-  assert.equal(subject, 'Holdfast mbx01: The witness is gone');
-  assert.match(
-    text,
-    /since 1970-01-01 00:00:00Z\.\n\nBring the share back\..*\nMore: docs\/failures\/witness-gone\.md\n/,
-  );
+  assert.equal(subject, 'Holdfast mbx01: The witness is unavailable');
+  assert.match(text, /since 1970-01-01 00:00:00Z\.\n\nRestore the share\..*\nMore: docs\/failures\/witness-gone\.md\n/);
 });
 
 test('alerts: who sends: the first host that answers and has somewhere to send', async () => {

@@ -69,7 +69,7 @@ export function decideAlerts(known: readonly KnownTrouble[], picture: ClusterPic
 function worthTelling({ headline, troubles }: ClusterPicture): readonly Trouble[] {
   if (headline.level !== 'bad') return troubles;
   const page = 'docs/failures/README.md';
-  return [{ title: 'People are not served', next: headline.text, page, details: [], places: [] }, ...troubles];
+  return [{ title: 'Users cannot reach their mail', next: headline.text, page, details: [], places: [] }, ...troubles];
 }
 
 /** Whether `host` is the one that sends. */
@@ -91,7 +91,10 @@ export function alertText({ kind, trouble, sinceMs }: Alert, { headline, servers
     .replace('T', ' ')
     .replace(/\.\d+Z$/, 'Z');
   if (kind === 'ended')
-    return { subject: `${name}: over: ${title}`, text: `This is over. It began ${since}.\n\nNow: ${headline.text}\n` };
+    return {
+      subject: `${name}: over: ${title}`,
+      text: `This is resolved. It began ${since}.\n\nNow: ${headline.text}\n`,
+    };
   const reasons = details.length === 0 ? '' : `\n${details.map((detail) => `- ${detail}\n`).join('')}`;
   return {
     subject: `${name}: ${title}`,

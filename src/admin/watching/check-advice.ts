@@ -17,13 +17,13 @@ const failures = (title: string, page: string, next: string): Advice => ({
 
 const advice: Readonly<Record<string, Advice>> = {
   ClusterNetwork: failures(
-    'Hosts do not reach each other',
+    'Hosts cannot reach each other',
     'README',
-    'Start the host that does not answer, or mend its network.',
+    'Start the unreachable host, or repair its network.',
   ),
   ClusterNetworkRedundancy: {
-    title: 'One network carries everything',
-    next: 'Give the nodes a second network.',
+    title: 'No redundant network',
+    next: 'Add a second network between the nodes.',
     page: 'docs/networks.md',
   },
   ClockDifference: failures(
@@ -31,54 +31,54 @@ const advice: Readonly<Record<string, Advice>> = {
     'clock-wrong',
     'Set the clock of that host, and let it follow a time server.',
   ),
-  QuorumGroup: failures(
-    'A vote does not count',
-    'all-down',
-    'Bring the votes back that do not answer: start their hosts.',
-  ),
+  QuorumGroup: failures('A quorum vote is missing', 'all-down', 'Start the hosts whose votes do not respond.'),
   FileShareQuorum: failures(
-    'The witness is gone',
+    'The witness is unavailable',
     'witness-gone',
-    'Bring the share back. Until then no node may fail.',
+    'Restore the share. Until then, a node failure stops service.',
   ),
-  WitnessQuorum: failures('The witness is gone', 'witness-gone', 'Start the witness. Until then no node may fail.'),
+  WitnessQuorum: failures(
+    'The witness is unavailable',
+    'witness-gone',
+    'Start the witness. Until then, a node failure stops service.',
+  ),
   CmsGroup: failures(
-    'Mail is not served',
+    'Mailboxes are unavailable',
     'README',
-    'Wait half a minute if a machine has just failed. Then look for the reason below.',
+    'If a machine has just failed, wait 30 seconds. Then see the reason below.',
   ),
   DBMountedFailover: failures(
-    'Mail is not served',
+    'Mailboxes are unavailable',
     'README',
-    'Wait half a minute if a machine has just failed. Then do what the reason says.',
+    'If a machine has just failed, wait 30 seconds. Then follow the error message.',
   ),
   DatabaseRedundancy: failures(
-    'Only one copy has everything',
+    'Only one copy is in sync',
     'passive-node-dead',
-    'Bring the other copy back: it joins by itself. Where there is no other, add one.',
+    'Bring the other copy back: it rejoins automatically. If there is none, add one.',
   ),
   PassiveNodeUp: failures('A host does not answer', 'passive-node-dead', 'Start that host.'),
   ReplayService: failures('A host does not answer', 'passive-node-dead', 'Start that host.'),
   SGCopySuspended: failures(
     'A copy is suspended',
     'copy-not-healthy',
-    'Resume-StorageGroupCopy lets the copy follow again.',
+    'Run Resume-StorageGroupCopy to resume replication.',
   ),
   SGCopyFailed: failures(
     'A copy has failed',
     'copy-failed',
-    'Do what the reason says. Update-StorageGroupCopy reseeds a copy.',
+    'Follow the error message. Update-StorageGroupCopy reseeds a copy.',
   ),
-  SGInitializing: failures('A copy is not ready yet', 'copy-not-healthy', 'Wait some seconds. Longer is not normal.'),
+  SGInitializing: failures('A copy is not ready yet', 'copy-not-healthy', 'Wait a few seconds. Longer is not normal.'),
   SGCopyQueueLength: failures(
     'A copy is behind',
     'copy-not-healthy',
-    'Wait, and see whether it gets less. If not, look at network and disk.',
+    'Check whether the queue shrinks. If not, check the network and disk.',
   ),
   SGReplayQueueLength: failures(
     'A copy is behind',
     'copy-not-healthy',
-    'Wait, and see whether it gets less. If not, look at that disk.',
+    'Check whether the queue shrinks. If not, check that disk.',
   ),
   SGCopyDamage: {
     title: 'A copy is damaged',
@@ -86,47 +86,47 @@ const advice: Readonly<Record<string, Advice>> = {
     page: 'docs/maintenance.md',
   },
   SharedStorageLocks: {
-    title: 'Shared storage does not hold two hosts back',
-    next: 'Set a fence command, or mount the storage so that it keeps locks.',
+    title: 'Shared storage does not enforce locks',
+    next: 'Set a fence command, or mount the storage with working locks.',
     page: 'docs/topologies.md',
   },
   SGCopyQuarantine: {
-    title: 'Mail waits in quarantine',
-    next: 'Get-QuarantinedChange lists what waits, and why.',
+    title: 'Mail is in quarantine',
+    next: 'Get-QuarantinedChange lists it, with the reasons.',
     page: 'docs/losses.md',
   },
   SGCopyDiskSpace: failures(
     'A disk is nearly full',
     'disk-full',
-    'Make room on that disk. Delete nothing in log/ or packs/.',
+    'Free space on that disk. Delete nothing in log/ or packs/.',
   ),
   ClientAccess: failures(
-    'People do not reach the mail by every front end',
+    'A front end is unavailable',
     'hub-dead',
-    'Start that host, or read its host.log. People may use another front end.',
+    'Start that host, or read its host.log. Users can use another front end.',
   ),
   LdapDirectory: {
     title: 'The LDAP directory does not answer',
-    next: 'Who was here in the last hours goes on. Bring the directory back, or correct how it is reached.',
+    next: 'Users cached in the last hours keep working. Restore the directory, or correct its connection settings.',
     page: 'docs/ldap.md',
   },
   LdapEntries: {
-    title: 'An entry of the LDAP directory is wrong',
-    next: 'Everybody else goes on. Test-LdapDirectory with the address shows who is left out; correct it in the directory.',
+    title: 'An LDAP entry is faulty',
+    next: 'Other users are unaffected. Test-LdapDirectory with the address shows who is skipped; correct the entry.',
     page: 'docs/ldap.md',
   },
   SpamFilter: {
-    title: 'The spam filter does not judge mail',
-    next: 'Start rspamd, or read its log. Until then mail passes or waits, as Get-TransportConfig shows.',
+    title: 'The spam filter is failing',
+    next: 'Start rspamd, or read its log. Until then mail is accepted or deferred, as Get-TransportConfig shows.',
     page: 'docs/spam.md',
   },
   VirusScan: {
     title: 'Mail is not scanned for viruses',
-    next: 'Start the scanner behind rspamd, or raise its limits. Until then mail passes or waits, as Get-TransportConfig shows.',
+    next: 'Start the scanner behind rspamd, or raise its limits. Until then mail is accepted or deferred, as Get-TransportConfig shows.',
     page: 'docs/spam.md',
   },
   Certificates: failures(
-    'A certificate is wrong, or ends soon',
+    'A certificate is invalid or expires soon',
     'certificates',
     'Renew it. Get-ExchangeCertificate has the dates.',
   ),
@@ -141,30 +141,30 @@ const advice: Readonly<Record<string, Advice>> = {
     page: 'docs/dns.md',
   },
   HostConfiguration: {
-    title: 'An edit of holdfast.yaml does not hold',
-    next: 'Do what the reason says, or write into the file what Get-AcceptedDomain, Get-ClusterNetwork and the others show.',
+    title: 'An edit of holdfast.yaml is not applied',
+    next: 'Follow the error message, or make the file match what Get-AcceptedDomain, Get-ClusterNetwork and the others show.',
     page: 'docs/settings.md',
   },
-  HostLog: failures('The log of a host cannot be written', 'hung', 'Check the disk that it lies on. Mail goes on.'),
-  QueueDiskSpace: failures('A disk is nearly full', 'disk-full', 'Make room on that disk. Delete nothing in queues/.'),
+  HostLog: failures('The log of a host cannot be written', 'hung', 'Check its disk. Mail is not affected.'),
+  QueueDiskSpace: failures('A disk is nearly full', 'disk-full', 'Free space on that disk. Delete nothing in queues/.'),
   QueueRedundancy: failures(
-    'Mail that waits would be on one disk alone',
+    'Queued mail is not redundant',
     'hub-dead',
-    'Start another host with the role hub. Mail that waits goes to a copy as soon as one serves.',
+    'Start another hub. Queued mail is delivered as soon as a copy is active.',
   ),
   SendingLimits: {
-    title: 'An account sends too much, or could',
-    next: 'Lock an account that is stolen. Set the limits with Set-TransportConfig.',
+    title: 'A sending limit is reached or not set',
+    next: 'Lock any compromised account. Set the limits with Set-TransportConfig.',
     page: 'docs/outgoing.md',
   },
   OrganizationSettings: {
-    title: 'A storage group has older connectors or keys',
-    next: 'Mount the storage group that has the last change. The others get it by themselves.',
+    title: 'A storage group has outdated connectors or keys',
+    next: 'Mount the storage group with the latest change. The others get it automatically.',
     page: 'docs/storage-groups.md',
   },
   PostmasterMailbox: {
-    title: 'Nobody reads the mail to postmaster',
-    next: 'Give that mailbox a password, or name somebody else.',
+    title: 'Nobody can read postmaster mail',
+    next: 'Give that mailbox a password, or name another one.',
     page: 'docs/addresses.md',
   },
 };
@@ -172,6 +172,6 @@ const advice: Readonly<Record<string, Advice>> = {
 export function adviceFor(check: string): Advice {
   return (
     (Object.hasOwn(advice, check) ? advice[check] : undefined) ??
-    failures('A check has failed', 'README', 'Do what the reason says.')
+    failures('A check has failed', 'README', 'Follow the error message.')
   );
 }

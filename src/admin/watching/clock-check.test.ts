@@ -21,9 +21,12 @@ test('clocks of the hosts: within a few seconds, or one host that does not say: 
 });
 
 test('clocks of the hosts: one of three is apart: it is named, also when it is the one that was asked', () => {
-  assert.match(faultOf({ node1: 0, node2: 1_296_000, hub1: 0 }) ?? '', /^the clock of node2 is 15 days ahead: set/);
-  assert.match(faultOf({ node1: 0, node2: 3_600, hub1: 0 }) ?? '', /^the clock of node2 is 60 minutes ahead: set/);
-  assert.match(faultOf({ node1: 0, node2: 60, hub1: 61 }) ?? '', /^the clock of node1 is 60 seconds behind: set it/);
+  assert.match(faultOf({ node1: 0, node2: 1_296_000, hub1: 0 }) ?? '', /^the clock of node2 is 15 days ahead: correct/);
+  assert.match(faultOf({ node1: 0, node2: 3_600, hub1: 0 }) ?? '', /^the clock of node2 is 60 minutes ahead: correct/);
+  assert.match(
+    faultOf({ node1: 0, node2: 60, hub1: 61 }) ?? '',
+    /^the clock of node1 is 60 seconds behind: correct it/,
+  );
 });
 
 test('clocks of the hosts: two that disagree: both are named, for nobody knows which is right', () => {

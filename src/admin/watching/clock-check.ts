@@ -27,7 +27,7 @@ export function clockFault(hosts: readonly HostReport[]): string | undefined {
   return `${faults.join(', ')}: ${NEXT_STEP}`;
 }
 
-const NEXT_STEP = 'set it, and let it follow a time server (NTP)';
+const NEXT_STEP = 'correct it, and synchronize it with a time server (NTP)';
 
 function isApart(oneMs: number, otherMs: number): boolean {
   return Math.abs(oneMs - otherMs) > adminLimits.clockDifferenceMs;

@@ -41,19 +41,19 @@ test('picture: in order: who serves, who follows, nothing to do, and every check
 
 test('picture: the first sentence: what matters most', async () => {
   const waiting = await headlineAfter((cluster) => cluster.changeView('mbx01-node1', { state: 'passive' }));
-  assert.deepEqual([waiting.level, /takes over now/.test(waiting.text)], ['bad', true]);
+  assert.deepEqual([waiting.level, /is in progress/.test(waiting.text)], ['bad', true]);
   const blocked = await headlineAfter((cluster) => {
     cluster.silentHosts.add('mbx01-node1').add('mbx01-node2');
   });
-  assert.match(blocked.text, /needs your help/);
+  assert.match(blocked.text, /Manual intervention is needed/);
   const closed = await headlineAfter((cluster) => cluster.silentHosts.add('hub1'));
-  assert.match(closed.text, /no front end is open/);
+  assert.match(closed.text, /no front end is available/);
   const weak = await headlineAfter((cluster) => cluster.acceptorFailures.set('witness', 'gone'));
   assert.deepEqual(weak, { level: 'weak', text: 'Mail is served. One thing needs your care.' });
   const undecided = await headlineAfter((cluster) => {
     cluster.hasQuorum = false;
   });
-  assert.match(undecided.text, /too few votes/);
+  assert.match(undecided.text, /quorum is lost/);
 });
 
 test('picture: troubles: a clock that is an hour apart: which one, and what to do; mail is served', async () => {
@@ -65,7 +65,7 @@ test('picture: troubles: a clock that is an hour apart: which one, and what to d
     troubles.map(({ title, page }) => [title, page]),
     [['A clock is wrong', 'docs/failures/clock-wrong.md']],
   );
-  assert.match(troubles[0]?.details.join() ?? '', /the clock of mbx01-node2 is 60 minutes ahead: set it/);
+  assert.match(troubles[0]?.details.join() ?? '', /the clock of mbx01-node2 is 60 minutes ahead: correct it/);
 });
 
 test('picture: troubles: a copy that is suspended: where, so that the page can lead to the command for it', async () => {
@@ -85,8 +85,8 @@ test('picture: troubles: a dead node is one, with what follows from it; another 
     troubles.map(({ title, page }) => [title, page]),
     [
       ['mbx01-node2 does not answer', 'docs/failures/passive-node-dead.md'],
-      ['A vote does not count', 'docs/failures/all-down.md'],
-      ['The witness is gone', 'docs/failures/witness-gone.md'],
+      ['A quorum vote is missing', 'docs/failures/all-down.md'],
+      ['The witness is unavailable', 'docs/failures/witness-gone.md'],
     ],
   );
   assert.ok((troubles[0]?.details.length ?? 0) >= 4);

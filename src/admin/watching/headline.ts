@@ -10,16 +10,16 @@ export function headlineOf({
   troubles,
   registerFault,
 }: Pick<ClusterPicture, 'groups' | 'checks' | 'troubles' | 'registerFault'>): Headline {
-  if (registerFault !== null)
-    return { level: 'bad', text: 'Nobody is served, as this host sees it: too few votes answer.' };
+  if (registerFault !== null) return { level: 'bad', text: 'No mail is served, as this host sees it: quorum is lost.' };
   const blocked = groups.filter(({ state }) => state === 'blocked');
-  if (blocked.length > 0) return { level: 'bad', text: `Nobody serves ${listed(blocked)}. It needs your help.` };
+  if (blocked.length > 0)
+    return { level: 'bad', text: `No active copy of ${listed(blocked)}. Manual intervention is needed.` };
   const waiting = groups.filter(({ state }) => state === 'waiting');
   if (waiting.length > 0)
-    return { level: 'bad', text: `Another copy of ${listed(waiting)} takes over now. Wait some seconds.` };
+    return { level: 'bad', text: `Failover of ${listed(waiting)} is in progress. Wait a few seconds.` };
   const frontEnds = checks.filter(({ check }) => check === 'ClientAccess');
   if (frontEnds.length > 0 && frontEnds.every(({ error }) => error !== null))
-    return { level: 'bad', text: 'The mail is there, but people cannot reach it: no front end is open.' };
+    return { level: 'bad', text: 'The mail is intact, but users cannot reach it: no front end is available.' };
   const offline = groups.filter(({ state }) => state === 'offline');
   if (offline.length > 0) return { level: 'weak', text: `${listed(offline)} was taken offline by an administrator.` };
   if (troubles.length === 0) return { level: 'good', text: `All is well. ${promise(frontEnds.length)}` };

@@ -10,7 +10,7 @@ import { type CheckResult, joined, lowRoom } from './replication-checks.ts';
 
 const DAY_MS = 24 * 60 * 60_000;
 const MOST_NAMED = 5;
-const LOG_HUNG = 'the disk with the log of this host hangs: lines wait, and beyond 1 MiB they are dropped';
+const LOG_HUNG = "this host's log disk is hung: lines are buffered, and dropped beyond 1 MiB";
 
 /** `served`: storage groups that have a serving copy, so that a front end must find it. */
 export function hostChecks(
@@ -53,7 +53,7 @@ function directoryChecks(server: string, frontEnds: readonly FrontEndReport[]): 
 
 function configurationChecks({ host: server, configFaults = [] }: HostCondition): readonly CheckResult[] {
   if (configFaults.length === 0) return [];
-  const error = joined(['holdfast.yaml says otherwise than the cluster', ...configFaults]);
+  const error = joined(["holdfast.yaml differs from the cluster's settings", ...configFaults]);
   return [{ server, check: 'HostConfiguration', error }];
 }
 
@@ -77,11 +77,11 @@ function queueChecks({ host: server, freeBytes, doors: frontEnds }: HostConditio
 /** Mail that waits for a copy, or is kept for a takeover with loss, is to be on two hubs' disks. */
 function loneQueue({ queues, otherHubs }: FrontEndTraffic): string | undefined {
   const messages = queues.reduce((sum, { exposedMessages = 0 }) => sum + exposedMessages, 0);
-  if (messages > 0) return `mail that was answered for waits for a copy on this disk alone (messages: ${messages})`;
+  if (messages > 0) return `accepted mail is queued on this disk only (messages: ${messages})`;
   const delivered = queues.reduce((sum, { exposedDumpsterMessages = 0 }) => sum + exposedDumpsterMessages, 0);
   if (delivered > 0) return `delivered mail is in the transport dumpster of this hub alone (messages: ${delivered})`;
   if (otherHubs === undefined || otherHubs.known === 0 || otherHubs.reached > 0) return undefined;
-  return 'no other hub can keep mail that waits here: check that one runs, and the port below the cluster port';
+  return 'no other hub can keep a shadow of the mail queued here: check that one runs, and the port below the cluster port';
 }
 
 function frontEndFaults({ role, faults, lost }: FrontEndReport, served: ReadonlySet<string>): readonly string[] {
@@ -109,7 +109,7 @@ export function certificateFault(report: CertificateReport, nowMs: number): stri
   const leftMs = endMs - nowMs;
   // A short-lived one is renewed when a third of its lifetime is left.
   if (leftMs >= Math.min(adminLimits.certificateNoticeMs, (endMs - (validFromMs ?? 0)) / 4)) return undefined;
-  return `it ends in ${Math.max(0, Math.floor(leftMs / DAY_MS))} days. Renew it`;
+  return `it expires in ${Math.max(0, Math.floor(leftMs / DAY_MS))} days. Renew it`;
 }
 
 function certificateError({ wallMs }: HostCondition): (report: CertificateReport) => readonly string[] {

@@ -127,11 +127,11 @@ function redundancyFault(facts: ClusterFacts, group: StorageGroup): string | und
   if (inSync.length > 1) return undefined;
   const others = copies.filter((copy) => !inSync.includes(copy));
   if (others.every((copy) => traitsOf(group.record, copy).standby !== undefined)) {
-    return `only ${inSync.join(', ')} holds everything acknowledged, and no mail waits for a standby copy. Enable-StorageGroupCopy adds one on another host or disk`;
+    return `only ${inSync.join(', ')} is in sync, and commits do not wait for a standby copy. Enable-StorageGroupCopy adds one on another host or disk`;
   }
   const exposed = active === null ? null : (reportOf(facts, group.name, active)?.upkeep?.exposedChanges ?? null);
   const count = exposed === null ? '' : `, ${exposed} changes on its disk alone`;
-  return `only ${inSync.join(', ')} holds everything acknowledged${count}`;
+  return `only ${inSync.join(', ')} is in sync${count}`;
 }
 
 /** One row for each machine and check, over all its passive copies. */
@@ -222,7 +222,7 @@ function damageFault(facts: ClusterFacts, group: StorageGroup, host: string): st
 /** Mail that nobody takes. What a seed has put aside is no fault: it waits for a word that may never come. */
 function quarantineFault(facts: ClusterFacts, group: StorageGroup, host: string): string | undefined {
   const waiting = reportOf(facts, group.name, host)?.upkeep?.quarantine?.waiting ?? 0;
-  return waiting === 0 ? undefined : `${waiting} messages in quarantine are not taken: Get-QuarantinedChange says why`;
+  return waiting === 0 ? undefined : `${waiting} quarantined messages are not restored: Get-QuarantinedChange says why`;
 }
 
 function roomFault(facts: ClusterFacts, group: StorageGroup, host: string): string | undefined {

@@ -16,7 +16,7 @@ export function troublesOf(hosts: readonly HostReport[], checks: readonly CheckP
     open = open.filter((check) => !caused.includes(check));
     return {
       title: `${host.host} does not answer`,
-      next: 'Start it. It fetches by itself what it has missed.',
+      next: 'Start it. It catches up automatically.',
       page: `docs/failures/${pageOf(host)}.md`,
       details: caused.map(detailOf),
       places: [],

@@ -104,7 +104,7 @@ export async function provenKey(proof: string): Promise<{ readonly publicKey: x5
   } catch (error) {
     throw new Problem('ProofInvalid', `Cannot read the certificate request: ${messageOf(error)}`, { cause: error });
   }
-  throw new Problem('ProofInvalid', 'Cannot sign the certificate request: whoever sent it has not its key');
+  throw new Problem('ProofInvalid', 'Cannot sign the certificate request: the sender does not have its key');
 }
 
 /** PEM. */

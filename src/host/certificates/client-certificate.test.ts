@@ -49,7 +49,7 @@ test('certificate for clients: as programs and people write it: taken, or refuse
     [{ ...first, certificate: `${first.certificate}\n${second.certificate}` }, /one does not belong there/],
     [{ ...first, key: first.certificate }, /cannot be read/],
     [{ ...first, key: derOf(first.key) }, /openssl pkey -inform der/],
-    [{ ...first, key: withPassword(first.key) }, /has a password.* Take it off: openssl pkey -in/],
+    [{ ...first, key: withPassword(first.key) }, /is protected by a passphrase.* Remove it: openssl pkey -in/],
   ] as const)
     assert.match(unusable(faulty) ?? 'taken', words);
   assert.match(objectionTo(first, clock.wallMs() + 50 * YEAR_MS) ?? '', /^it expired on 20\d\d-/);

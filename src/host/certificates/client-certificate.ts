@@ -24,7 +24,7 @@ export function unusable({ certificate, key }: Pick<Identity, 'certificate' | 'k
     return 'key.pem has no key in PEM form. If it is in DER form, convert it: openssl pkey -inform der -in FILE -out key.pem';
   }
   if (key.includes('ENCRYPTED')) {
-    return 'key.pem has a password, and nobody is there to type it. Take it off: openssl pkey -in FILE -out key.pem';
+    return 'key.pem is protected by a passphrase. Remove it: openssl pkey -in FILE -out key.pem';
   }
   try {
     return chainFault(
@@ -45,7 +45,7 @@ function chainFault(chain: readonly X509Certificate[], key: KeyObject): string |
   const isInOrder = chain.slice(1).every((issuer, index) => chain[index]?.checkIssued(issuer) === true);
   return isInOrder
     ? undefined
-    : "the certificates in cert.pem are in the wrong order, or one does not belong there. Behind the server's own stands each one's issuer";
+    : "the certificates in cert.pem are in the wrong order, or one does not belong there. Put the server's own first, then each one's issuer";
 }
 
 /** Clients will complain of it, and those that do not look will be served. */
@@ -54,7 +54,7 @@ export function objectionTo({ certificate }: Pick<Identity, 'certificate'>, nowM
   const fault = periodFault(shown, nowMs);
   if (fault !== undefined) return `it ${fault}. Renew it, or set the clock`;
   return shown.subjectAltName === undefined
-    ? 'it names no server (subjectAltName). Get one for the name by which people reach this server'
+    ? 'it names no server (subjectAltName). Get one for the name that users connect to'
     : undefined;
 }
 
@@ -118,7 +118,7 @@ export function watchClientCertificate(
     if (fault !== undefined)
       throw new Problem(
         'CertificateUnusable',
-        `Cannot take the new certificate for clients in ${folder}: ${fault}. The one before is still shown.`,
+        `Cannot load the new certificate for clients in ${folder}: ${fault}. The previous one is still in use.`,
       );
     shown = found;
     onRenewed(found);

@@ -84,7 +84,7 @@ const clientPortsSchema = z.strictObject({
   apiTls: port.exactOptional(),
 });
 
-const mailAddress = z.string().regex(/^[^\s@<>]+@[^\s@<>]+$/, 'a mail address is wanted');
+const mailAddress = z.string().regex(/^[^\s@<>]+@[^\s@<>]+$/, 'a mail address is expected');
 
 /** Where a person is told what is wrong. */
 const alertsSchema = z
@@ -93,7 +93,7 @@ const alertsSchema = z
     /** `relay.example.net:25`, for the mail. Without it the servers that DNS names. */
     relay: z
       .string()
-      .regex(/^(\[[\da-f:.]+\]|[a-z\d][a-z\d.-]*)(:\d{1,5})?$/i, 'a server is wanted, such as relay.example.net:25')
+      .regex(/^(\[[\da-f:.]+\]|[a-z\d][a-z\d.-]*)(:\d{1,5})?$/i, 'a server is expected, such as relay.example.net:25')
       .exactOptional(),
     webhook: z.url({ protocol: /^https?$/ }).exactOptional(),
     /** For a shell of this host. */
@@ -121,7 +121,7 @@ const configSchema = z.strictObject({
   /** Mail for name+tag@ reaches name@ ('' = it does not). Without it the separator is a plus. */
   tagSeparator: z
     .string()
-    .regex(/^[-+=_#]?$/, 'one of + - = _ # is wanted, or nothing')
+    .regex(/^[-+=_#]?$/, 'one of + - = _ # is expected, or nothing')
     .exactOptional(),
   /** Log in without TLS: only sensible where clients connect over loopback. */
   allowPlaintextLogin: writtenTruth(),
@@ -159,7 +159,7 @@ export function loadWrittenConfig(dataFolder: string): HostConfig {
 function unreadable(error: unknown): string {
   return isMissing(error)
     ? 'it is not there. Give the right folder with --data; if the folder of this host was lost, put holdfast.yaml and tls/ back from a backup, start the host, then reseed its copy with Update-StorageGroupCopy'
-    : `${messageOf(error)}. Mend that, or give another folder with --data`;
+    : `${messageOf(error)}. Fix that, or give another folder with --data`;
 }
 
 function understood<T>(path: string, read: () => T): T {
@@ -221,7 +221,7 @@ export function placesIn({ hosts, witness, quorumDisk }: HostConfig): readonly A
     if (!isWitness) {
       throw new Problem(
         'QuorumInvalid',
-        `Cannot form a quorum: ${host} is to be the witness and has not that role. Give it the role witness.`,
+        `Cannot form a quorum: ${host} is to be the witness and does not have that role. Give it the role witness.`,
       );
     }
   }

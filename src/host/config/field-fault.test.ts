@@ -17,12 +17,12 @@ const schema = z.strictObject({
 test('fields of a file: what is wrong: said in our words, with the place', () => {
   const wrong: readonly [value: unknown, fault: string | RegExp][] = [
     [{}, 'name: it is missing'],
-    [[], 'the whole file: a group of fields is wanted'],
-    ['name', 'the whole file: a group of fields is wanted'],
-    [{ name: 1 }, 'name: a text is wanted'],
-    [{ name: 'a', port: 'high' }, 'port: a number is wanted'],
-    [{ name: 'a', port: 1.5 }, 'port: a whole number is wanted'],
-    [{ name: 'a', hosts: 'b' }, 'hosts: a list such as [one, another] is wanted'],
+    [[], 'the whole file: a group of fields is expected'],
+    ['name', 'the whole file: a group of fields is expected'],
+    [{ name: 1 }, 'name: a text is expected'],
+    [{ name: 'a', port: 'high' }, 'port: a number is expected'],
+    [{ name: 'a', port: 1.5 }, 'port: a whole number is expected'],
+    [{ name: 'a', hosts: 'b' }, 'hosts: a list such as [one, another] is expected'],
     [{ name: 'a', hosts: [{ address: 'b' }, {}] }, 'hosts.1.address: it is missing'],
     [{ name: 'a', speed: 3 }, 'the whole file: nothing is known of speed'],
     [{ name: 'a', mode: 'fast' }, 'mode: write sync or async'],

@@ -26,7 +26,7 @@ function faultOf(issue: z.core.$ZodIssue): string {
   // Whoever wrote the schema may have said it better.
   if (!LIBRARY.test(issue.message)) return issue.message;
   if (issue.message.endsWith('received undefined')) return 'it is missing';
-  if (issue.code === 'invalid_type') return `${KINDS[issue.expected] ?? issue.expected} is wanted`;
+  if (issue.code === 'invalid_type') return `${KINDS[issue.expected] ?? issue.expected} is expected`;
   if (issue.code === 'invalid_value') return `write ${issue.values.map(String).join(' or ')}`;
   if (issue.code === 'too_small')
     return Number(issue.minimum) === 1 && issue.origin in UNITS

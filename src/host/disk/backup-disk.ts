@@ -23,7 +23,7 @@ export class HostBackupDisk extends FileSystemDisk {
     if (!isAbsolute(path)) {
       throw new Problem(
         'PathInvalid',
-        'Cannot use that folder for backups: its path is not absolute. Write the whole path.',
+        'Cannot use that folder for backups: its path is not absolute. Give an absolute path.',
       );
     }
     const { root } = parse(path);

@@ -7,7 +7,7 @@ import { errorCode, messageOf, Problem } from '../../base/problem.ts';
 
 const DISK_STATES: Readonly<Record<string, string>> = {
   EIO: 'the disk reports an error (EIO). Check the disk.',
-  EACCES: 'permission denied (EACCES). Look whom the folder belongs to.',
+  EACCES: 'permission denied (EACCES). Check the owner of the folder.',
   EROFS: 'the file system is read-only (EROFS). Check the disk, and make it writable again.',
 };
 

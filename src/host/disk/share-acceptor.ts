@@ -250,7 +250,7 @@ async function canLink(from: string, to: string): Promise<boolean> {
 function notExclusive(folder: string): Problem {
   return new Problem(
     'ShareNotExclusive',
-    `Cannot use the share ${folder} for a vote: it does not make links exclusively (hard links that fail where the name is taken). Mount it with hard links, or take another share, or a witness process.`,
+    `Cannot use the share ${folder} for a vote: it does not make links exclusively (hard links that fail where the name is taken). Mount it with hard links, or use another share, or a witness process.`,
   );
 }
 

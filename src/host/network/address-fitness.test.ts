@@ -29,7 +29,7 @@ test('moving address: what no machine can have beside its own, and its own: refu
     return placeFault('node1', moving, cards, isPresent);
   };
   for (const end of ['192.0.2.0', '192.0.2.255', '192.0.2.255/24'])
-    assert.match(faultOf(end) ?? '', /means the whole subnet of 192\.0\.2\.11\/24.* Take a free address between/);
+    assert.match(faultOf(end) ?? '', /means the whole subnet of 192\.0\.2\.11\/24.* Use a free host address in/);
   assert.match(faultOf('192.0.2.11') ?? '', /it is node1's own/);
   assert.equal(faultOf('192.0.2.11', true), undefined);
   assert.equal(faultOf('192.0.2.19'), undefined, 'one that moved here, and is about to leave');

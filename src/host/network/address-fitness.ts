@@ -34,7 +34,7 @@ export async function addressFault({
   const known = present.map(bareAddress);
   for (const written of addresses) {
     const moving = parseMovingAddress(written);
-    if (moving === undefined) return `${written}: it is no address`;
+    if (moving === undefined) return `${written}: it is not an address`;
     const fault = await faultOf(host, moving, known.includes(moving.text));
     if (fault !== undefined) return `${moving.text}: ${fault}`;
   }
@@ -56,12 +56,12 @@ async function faultOf(host: string, moving: WrittenAddress, isPresent: boolean)
   const fault = placeFault(host, moving, cards, isPresent);
   if (fault !== undefined) return fault;
   if (!(await mayChangeAddresses())) {
-    return `${host} may not change its addresses. Give its service the right CAP_NET_ADMIN ("systemctl edit holdfast", AmbientCapabilities=CAP_NET_ADMIN) and restart it, or let a program do it with -AddressCommand`;
+    return `${host} may not change its addresses. Give its service the capability CAP_NET_ADMIN ("systemctl edit holdfast", AmbientCapabilities=CAP_NET_ADMIN) and restart it, or let a program do it with -AddressCommand`;
   }
   const { card } = placeFor(moving, cards) ?? {};
   if (isPresent || card === undefined || cards.some(({ address }) => address === moving.text)) return undefined;
   if (!(await isTakenByOther(moving.text, card))) return undefined;
-  return `another machine answers there, as ${host} sees it. Take a free address`;
+  return `another machine answers there, as ${host} sees it. Use a free address`;
 }
 
 /** By what the network cards of the host have. */
@@ -73,14 +73,14 @@ export function placeFault(
 ): string | undefined {
   const place = placeFor(moving, cards);
   if (place === undefined) {
-    return `${host} has no address in its subnet, only ${ownAddresses(cards)}. Take a free address beside one of these, or let a program move it with -AddressCommand`;
+    return `${host} has no address in its subnet, only ${ownAddresses(cards)}. Use a free address beside one of these, or let a program move it with -AddressCommand`;
   }
   if (meansSubnet(moving.ip, moving.prefixLength ?? place.prefixLength)) {
-    return `it means the whole subnet of ${place.address}/${place.prefixLength}, so no machine can have it. Take a free address between the ends of the subnet`;
+    return `it means the whole subnet of ${place.address}/${place.prefixLength}, so no machine can have it. Use a free host address in the subnet`;
   }
   const own = cards.find(({ address }) => address === moving.text);
   if (own === undefined || isPresent || isLent(own, moving)) return undefined;
-  return `it is ${host}'s own, and that stays where it is. Take one that no machine has`;
+  return `it is ${host}'s own address, which cannot float. Use an unused one`;
 }
 
 /** Given by held-addresses.ts a moment ago, and about to be taken back. */

@@ -50,7 +50,7 @@ test('duplicate address: another machine answers: told once to the network, to t
   world.shown = recorded.other;
   await clock.advance(4_500);
   assert.deepEqual(world.found, ['192.0.2.20']);
-  assert.match(watch.faults.join(), /eth0 answers for 192\.0\.2\.20 too.* aa:3f:3d:97:a1:26: find it, and take /);
+  assert.match(watch.faults.join(), /eth0 answers for 192\.0\.2\.20 too.* aa:3f:3d:97:a1:26: find it, and remove /);
   await clock.advance(30_000);
   assert.deepEqual([world.found.length, watch.faults.length, watch.has('192.0.2.20')], [1, 1, true]);
   world.shown = recorded.nobody;

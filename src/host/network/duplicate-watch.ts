@@ -116,5 +116,5 @@ export class DuplicateWatch {
 }
 
 function describe(address: string, card: string, other: string): string {
-  return `another machine on the network of ${card} answers for ${address} too, so some people reach that one. Its hardware address is ${other}: find it, and take ${address} from it`;
+  return `another machine on the network of ${card} answers for ${address} too, so some users reach that one. Its hardware address is ${other}: find it, and remove ${address} from it`;
 }

@@ -208,7 +208,7 @@ function askable({ text, card, sinceMs }: Held): readonly PlacedAddress[] {
 /** Problem('AddressOutside') */
 function placeOf(moving: MovingAddress): Pick<Held, 'address' | 'command' | 'text' | 'ip' | 'card'> {
   const written = parseMovingAddress(moving.address);
-  if (written === undefined) throw new Problem('AddressOutside', `Cannot hold ${moving.address}: it is no address`);
+  if (written === undefined) throw new Problem('AddressOutside', `Cannot hold ${moving.address}: it is not an address`);
   const { text, ip } = written;
   if (moving.command !== undefined || isLoopback(ip)) return { ...moving, text, ip, card: undefined };
   const card = placeFor(written, cardAddresses())?.card;

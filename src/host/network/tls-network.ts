@@ -145,7 +145,7 @@ export class TlsNetwork implements Network {
     const { belongs = () => true } = this.#options;
     for (const channel of this.#channels) {
       const { remoteHost, remoteKey, isAdministrator } = channel;
-      if (!isAdministrator && !belongs(remoteHost, remoteKey)) channel.close('it is none of the cluster any more');
+      if (!isAdministrator && !belongs(remoteHost, remoteKey)) channel.close('it is no longer in the cluster');
     }
   }
 

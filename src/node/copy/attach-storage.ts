@@ -56,7 +56,7 @@ export async function runStorageStep(order: StorageStep): Promise<void> {
     await runShellCommand(`${UNDER_LOCK}${PROOFS[step]}`, { environment, timeoutMs: COMMAND_LIMIT_MS });
   } catch (error) {
     const state = messageOf(error).replace('Cannot run a command: it', 'the command');
-    const next = `Mend that, or give another ${step === 'attach' ? '-AttachCommand' : '-DetachCommand'}`;
+    const next = `Fix that, or give another ${step === 'attach' ? '-AttachCommand' : '-DetachCommand'}`;
     throw new Problem(
       'StorageCommandFailed',
       `Cannot ${step} the storage of ${storageGroup} on ${host}: ${state} ${next}.`,

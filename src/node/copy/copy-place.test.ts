@@ -43,7 +43,7 @@ test('a place for a second copy: relative, not empty, a file, in or around what 
   mkdirSync(join(root, 'full'));
   writeFileSync(join(root, 'full', 'letter.txt'), '');
   await refused(join(root, 'full'), /not empty \(letter\.txt\)/);
-  await refused(join(root, 'full', 'letter.txt'), /Mend that/);
+  await refused(join(root, 'full', 'letter.txt'), /Fix that/);
 });
 
 test('a place on shared storage: the second host finds what the first one left; another folder by the same name is not shared', async () => {

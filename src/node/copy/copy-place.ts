@@ -72,7 +72,7 @@ async function prepareAttached(host: string, dataFolder: string, folder: string,
   const command = order.attached?.detach;
   const unfit = (state: string): Problem =>
     new Problem('FolderUnfit', `Cannot have ${storageGroup} in ${folder}: ${state}.`);
-  if (!isAbsolute(folder)) throw unfit('it is relative. Give the whole path');
+  if (!isAbsolute(folder)) throw unfit('it is relative. Give an absolute path');
   if (command === undefined) {
     if (!existsSync(folder)) return;
     throw unfit(
@@ -80,7 +80,7 @@ async function prepareAttached(host: string, dataFolder: string, folder: string,
     );
   }
   if (!existsSync(folder))
-    throw unfit(`${host} has no such folder. Mount the file system there, and make the folder on it`);
+    throw unfit(`${host} has no such folder. Mount the file system there, and create the folder on it`);
   markShared(emptyFolder(folder, { storageGroup, isForAll: true }, [dataFolder, ...others]));
   const ownFolder = hostFiles.copy(dataFolder, storageGroup);
   makeFolder(ownFolder);
@@ -111,7 +111,7 @@ interface Use {
 function emptyFolder(folder: string, { storageGroup, isForAll }: Use, taken: readonly string[]): string {
   const unfit = (state: string): Problem =>
     new Problem('FolderUnfit', `Cannot have a copy of ${storageGroup} in ${folder}: ${state}.`);
-  if (!isAbsolute(folder)) throw unfit('it is relative. Give the whole path on that host');
+  if (!isAbsolute(folder)) throw unfit('it is relative. Give an absolute path on that host');
   const path = realPath(resolve(folder));
   const near = taken
     .map((each) => realPath(resolve(each)))
@@ -125,7 +125,7 @@ function emptyFolder(folder: string, { storageGroup, isForAll }: Use, taken: rea
     if (entry !== undefined) throw unfit(`it is not empty (${entry}). Empty it, or give another one`);
     rmdirSync(mkdtempSync(join(path, 'writable-')));
   } catch (error) {
-    throw error instanceof Problem ? error : unfit(`${messageOf(error)}. Mend that, or give another folder`);
+    throw error instanceof Problem ? error : unfit(`${messageOf(error)}. Fix that, or give another folder`);
   }
   return path;
 }

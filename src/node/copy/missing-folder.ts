@@ -2,7 +2,7 @@
 
 /** Nobody recreates it unasked: where a disk is not mounted, that would fill another one. */
 export function folderMissing(folder: string): string {
-  return `its folder ${folder} is not there: mount its disk. If its files are lost, make the folder again, and it is reseeded`;
+  return `its folder ${folder} is not there: mount its disk. If its files are lost, recreate the folder, and it is reseeded`;
 }
 
 /** Of shared storage: an empty folder is where it was to be mounted. */

@@ -53,7 +53,10 @@ export class StorageLocks {
     const lock = held?.lock ?? lockUnlessTaken(folder);
     if (lock === undefined) {
       const next = `Try again in ${HOLD_LIMIT_MS / 1_000} seconds`;
-      throw temporaryProblem('LockTrialRuns', `Cannot try the locks in ${folder}: another command does. ${next}.`);
+      throw temporaryProblem(
+        'LockTrialRuns',
+        `Cannot test the locks in ${folder}: another command is testing them. ${next}.`,
+      );
     }
     const cancelLimit = this.#clock.after(HOLD_LIMIT_MS, () => this.#release(folder));
     this.#held.set(folder, { lock, cancelLimit });

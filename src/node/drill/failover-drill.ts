@@ -178,7 +178,7 @@ export class FailoverDrill {
 
 function notServed({ host, smtpPort, imapsPort }: DrillAccount): Problem {
   const frontEnds = `${host}:${smtpPort} and ${host}:${imapsPort}`;
-  return new Problem('DrillFailed', `Cannot test a failover: clients get no answer at ${frontEnds}. Mend that first.`);
+  return new Problem('DrillFailed', `Cannot test a failover: clients get no answer at ${frontEnds}. Fix that first.`);
 }
 
 async function withinLimit<T>(answer: Promise<T>): Promise<T> {

@@ -14,7 +14,7 @@ export function runDrill(
   wish: DrillWish,
   onProgress: (line: string) => void,
 ): Promise<DrillResult> {
-  if (clients === undefined) throw new Problem('NoDoors', `Cannot test from ${host}: nobody comes in there.`);
+  if (clients === undefined) throw new Problem('NoDoors', `Cannot test from ${host}: it is not a front end.`);
   const { address, smtp: smtpPort, imaps: imapsPort } = clients;
   const workerData: DrillOrder = { ...wish, host: address, smtpPort, imapsPort };
   const thread = new URL('./drill-thread.ts', import.meta.url);

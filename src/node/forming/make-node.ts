@@ -70,7 +70,7 @@ function withNode(known: HostConfig, node: NewNode): HostConfig {
     return { ...config, host: name, hosts: hosts.map((host) => (host.name === name ? withoutKey(host) : host)) };
   const like = config.hosts.find(({ roles }) => roles.includes('mailbox'));
   if (like === undefined) {
-    throw new Problem('NoNodeToBeLike', `Cannot make ${name}: the cluster has no node to be like.`);
+    throw new Problem('NoNodeToBeLike', `Cannot create ${name}: the cluster has no node to use as a template.`);
   }
   const networks = config.networks?.map((network) => {
     const there = addresses[network.name];

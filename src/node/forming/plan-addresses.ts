@@ -24,7 +24,7 @@ export function plannedFault({ hosts, networks, moving }: PlannedAddresses): str
   if (unfit !== undefined) return `address: ${unfit}`;
   const hasFrontEnd = hosts.some((host) => host.roles.includes('mailbox') && isFrontEnd(host));
   if (moving.length === 0 || hasFrontEnd) return undefined;
-  return 'address: people come in at none of the nodes. Give them the roles hub and access';
+  return 'address: none of the nodes is a front end. Give them the roles hub and access';
 }
 
 interface AddressList {
@@ -48,10 +48,9 @@ function movingFault(
   if (repeated !== undefined) return `${repeated} is there twice. Write it once`;
   for (const written of moving) {
     const host = own.get(bareAddress(written));
-    if (host !== undefined)
-      return `${written} is ${host}'s own, and that stays where it is. Take one that no machine has`;
+    if (host !== undefined) return `${written} is ${host}'s own address, which cannot float. Use an unused one`;
     const network = networks.find((each) => isEndOf(written, each));
-    if (network !== undefined) return `${written} means the whole subnet of ${network.name}. Take one between its ends`;
+    if (network !== undefined) return `${written} means the whole subnet of ${network.name}. Use a host address in it`;
   }
   return undefined;
 }

@@ -67,7 +67,10 @@ test('plan: an address that moves: one or several; one that a machine has, or th
     '2001:db8::20',
   ]);
   assert.throws(() => planOf(`${frontEnds}address: 192.0.2.2\n`), /address: 192\.0\.2\.2 is node2's own/);
-  assert.throws(() => planOf(`${frontEnds}address: mail.example.org\n`), /an address is wanted, such as 192\.0\.2\.20/);
+  assert.throws(
+    () => planOf(`${frontEnds}address: mail.example.org\n`),
+    /an address is expected, such as 192\.0\.2\.20/,
+  );
   assert.throws(() => planOf(`${clean}address: 192.0.2.20\n`), /Give them the roles hub and access/);
 });
 
@@ -76,7 +79,7 @@ test('plan: one address for two hosts, a witness without its kind, a domain with
   assert.throws(() => planOf(twice), /node1 and node2 both have the address 192\.0\.2\.1/);
   assert.throws(() => planOf(clean.replace('{ host: hub1 }', 'hub1')), /witness: write \{ host: hub1 \}/);
   assert.throws(() => planOf(clean.replace('{ host: hub1 }', '/mnt/w')), /witness: write \{ share: \/mnt\/w \}/);
-  assert.throws(() => planOf(clean.replace('[example.test]', '["example test"]')), /a domain is wanted/);
+  assert.throws(() => planOf(clean.replace('[example.test]', '["example test"]')), /a domain is expected/);
 });
 
 test('plan: addresses that cannot be, or that two have: refused with the field and what to do, on every network', () => {
@@ -104,7 +107,7 @@ test('plan: a second disk, a standby copy, shared storage: taken; what does not 
   const late = given('node2', 'standby: { replayLag: 1h }');
   assert.deepEqual(planOf(late).hosts[1]?.standby, { replayLagMs: 3_600_000, truncationLagMs: 0 });
   assert.deepEqual(planOf(clean + shared).sharedStorage, { folder: '/mnt/mail' });
-  assert.throws(() => planOf(given('node1', 'secondDisk: disk2')), /a whole path/);
+  assert.throws(() => planOf(given('node1', 'secondDisk: disk2')), /an absolute path/);
   assert.throws(() => planOf(given('node2', 'standby: { replayLag: 8d }')), /up to 7 days/);
   assert.throws(() => planOf(given('node1', 'standby: {}')), /Put a host that serves before it/);
   assert.throws(() => planOf(late + shared), /node2 has copies of its own beside sharedStorage/);
@@ -122,6 +125,6 @@ test('plan: a quorum disk: every host names it, and it has the vote; missing, re
   );
   assert.notDeepEqual(readdirSync(disk), []);
   assert.throws(() => withDisk(join(disk, 'none')), /quorumDisk: .* is not a directory here/);
-  assert.throws(() => withDisk('quorum'), /a whole path/);
+  assert.throws(() => withDisk('quorum'), /an absolute path/);
   assert.throws(() => planOf(`${clean}quorumDisk: ${disk}`), /Leave one of the two out/);
 });

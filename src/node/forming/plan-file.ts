@@ -27,7 +27,7 @@ const movingAddress = z
   .string()
   .refine(
     (text) => parseMovingAddress(text) !== undefined,
-    'an address is wanted, such as 192.0.2.20 or 192.0.2.20/24',
+    'an address is expected, such as 192.0.2.20 or 192.0.2.20/24',
   );
 
 const planSchema = z.strictObject({
@@ -42,7 +42,7 @@ const planSchema = z.strictObject({
     .exactOptional(),
   addressCommand: z
     .string()
-    .startsWith('/', 'the whole path of a program, such as /usr/local/bin/move-address')
+    .startsWith('/', 'the absolute path of a program, such as /usr/local/bin/move-address')
     .exactOptional(),
   /** Who takes mail for postmaster; the mailbox may be made later. */
   postmaster: mailAddress.exactOptional(),
@@ -57,7 +57,7 @@ const planSchema = z.strictObject({
           .strictObject({ replayLag: lagSchema.default('1d'), truncationLag: lagSchema.default('0') })
           .exactOptional(),
         /** A folder on another disk of it, for a second copy of each storage group. */
-        secondDisk: z.string().startsWith('/', 'a whole path, such as /disk2/holdfast').exactOptional(),
+        secondDisk: z.string().startsWith('/', 'an absolute path, such as /disk2/holdfast').exactOptional(),
       }),
     )
     .min(1)
@@ -65,7 +65,7 @@ const planSchema = z.strictObject({
   /** Every mailbox host reaches this directory by this path; in place of copies. */
   sharedStorage: z
     .strictObject({
-      folder: z.string().startsWith('/', 'a whole path, such as /mnt/mail'),
+      folder: z.string().startsWith('/', 'an absolute path, such as /mnt/mail'),
       fenceCommand: z.string().min(1).max(1_000).exactOptional(),
     })
     .exactOptional(),
@@ -80,7 +80,7 @@ const planSchema = z.strictObject({
     })
     .optional(),
   /** A directory that every host reaches by this path; it alone votes. In place of a witness. */
-  quorumDisk: z.string().startsWith('/', 'a whole path, such as /mnt/quorum').exactOptional(),
+  quorumDisk: z.string().startsWith('/', 'an absolute path, such as /mnt/quorum').exactOptional(),
   /** Added to every port; 0 = the well-known ones. */
   basePort: writtenNumber(z.int().min(0).max(HIGHEST_BASE_PORT)).default(0),
   allowPlaintextLogin: writtenTruth().default(false),
@@ -181,5 +181,5 @@ function mustBeWitness(hosts: ClusterSpecification['hosts'], name: string, path:
 }
 
 function invalid(path: string, state: string): Problem {
-  return new Problem('PlanInvalid', `Cannot use the plan ${path}: ${state}. Correct it and give the command again.`);
+  return new Problem('PlanInvalid', `Cannot use the plan ${path}: ${state}. Correct it and run the command again.`);
 }

@@ -249,7 +249,7 @@ export class HostList {
 function notWritten(path: string, cause: unknown): Problem {
   return new Problem(
     'ConfigNotWritten',
-    `Cannot change the list of hosts on ${path}: ${messageOf(cause)}. Mend that, and give the order again.`,
+    `Cannot change the list of hosts on ${path}: ${messageOf(cause)}. Fix that, and run the command again.`,
     { cause },
   );
 }

@@ -55,7 +55,7 @@ test('New-ClusterToken: no key, a foreign one, no key at all, too long a time, a
   await assert.rejects(make(cluster, { AuthorityKey: KEY, ExpiresAfter: '2h' }), /up to one hour/);
   await assert.rejects(make(cluster, { AuthorityKey: KEY, Identity: 'MBX01-node2' }), { code: 'NodeExists' });
   const whatIf = await run(cluster, 'New-ClusterToken', { AuthorityKey: KEY, WhatIf: true });
-  assert.match(whatIf.whatIf ?? '', /Make a token/);
+  assert.match(whatIf.whatIf ?? '', /Create a token/);
   assert.equal(cluster.joining, undefined);
   await make(cluster, { AuthorityKey: KEY, ExpiresAfter: '10m' });
   assert.equal(Object.keys(cluster.joining ?? {}).length, 1);

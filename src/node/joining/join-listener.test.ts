@@ -147,15 +147,12 @@ test('join listener: what cannot work: is refused with the next step, and the to
   const { cluster, ask } = openFrontEnd();
   const refused = async (change: Partial<JoinRequest>, message: RegExp, method = 'plan'): Promise<void> =>
     await assert.rejects(ask(method, await requestOf(change)), { message });
-  await refused(
-    { wallMs: Date.now() + HOUR_MS },
-    /60 minutes ahead of that of mbx01-node1\. Set the one that is wrong/,
-  );
+  await refused({ wallMs: Date.now() + HOUR_MS }, /60 minutes ahead of that of mbx01-node1\. Correct the wrong/);
   await refused({ wallMs: Date.now() - HOUR_MS }, /60 minutes behind that of mbx01-node1/);
   await refused({ name: 'MBX01-node2' }, /a host of this name is at 127.0.9.2\. Give another name with --name/);
-  await refused({ machineName: 'localhost' }, /is no name for a host\. Give one with --name/);
+  await refused({ machineName: 'localhost' }, /is not a valid host name\. Give one with --name/);
   await refused({ secret: '00'.repeat(16) }, /it has expired, or was removed\. Make a new one with New-ClusterToken/);
-  await refused({ secret: 'x' }, /it speaks another version/);
+  await refused({ secret: 'x' }, /it runs another version/);
   await refused({}, /mbx01-node1 does not reach it at 127.0.9.3:44343 .*Open that port/, 'certify');
   const stopGreeting = await greetAt(['127.0.9.3'], 44_343, 'other');
   await refused({}, /another machine answers there/, 'certify');

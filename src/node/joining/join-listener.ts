@@ -252,7 +252,7 @@ function parseRequest(body: Buffer): JoinRequest {
   try {
     return joinRequestSchema.parse(JSON.parse(body.toString('utf8')));
   } catch (error) {
-    throw new Problem('RequestInvalid', 'Cannot let this machine join: it speaks another version. Install the same.', {
+    throw new Problem('RequestInvalid', 'Cannot let this machine join: it runs another version. Install the same.', {
       cause: error,
     });
   }
@@ -263,7 +263,7 @@ function refuseClock(aheadMs: number, host: string): void {
   const minutes = Math.round(Math.abs(aheadMs) / 60_000);
   throw new Problem(
     'ClockApart',
-    `Cannot join: the clock of this machine is ${minutes} minutes ${aheadMs > 0 ? 'ahead of' : 'behind'} that of ${host}. Set the one that is wrong, and let it follow a time server (NTP); then give the command again.`,
+    `Cannot join: the clock of this machine is ${minutes} minutes ${aheadMs > 0 ? 'ahead of' : 'behind'} that of ${host}. Correct the wrong one, and synchronize it with a time server (NTP); then run the command again.`,
   );
 }
 
@@ -276,7 +276,7 @@ function nameOf({ name, machineName }: JoinRequest, { host }: JoinRecord): strin
   if (found !== 'localhost' && hostNameSchema.safeParse(found).success) return found;
   throw new Problem(
     'NameMissing',
-    `Cannot join as ${JSON.stringify(found)}: that is no name for a host. Give one with --name: letters, digits and hyphens.`,
+    `Cannot join as ${JSON.stringify(found)}: that is not a valid host name. Give one with --name: letters, digits and hyphens.`,
   );
 }
 
@@ -289,10 +289,11 @@ async function mustHaveMajority(context: AdminContext, name: string, mayWait: bo
   } catch (error) {
     if (!isProblem(error, 'QuorumInvalid')) throw error;
     if (mayWait && next.witness === undefined) {
-      const state = 'two nodes need a witness. Type its line on a third machine; New-ClusterToken -Witness prints one';
+      const state =
+        'two nodes need a witness. Run its join command on a third machine; New-ClusterToken -Witness prints one';
       throw temporaryProblem('WitnessMissing', `Cannot join as ${name} yet: ${state}.`);
     }
-    const then = 'Name a witness with Set-ClusterQuorum, then give the command again.';
+    const then = 'Name a witness with Set-ClusterQuorum, then run the command again.';
     throw new Problem(error.code, `Cannot join as ${name}: ${error.message} ${then}`, { cause: error });
   }
 }
@@ -307,6 +308,6 @@ function exists(name: string, address: string): Problem {
 function joined(name: string): Problem {
   return new Problem(
     'TokenUsed',
-    `Cannot join with this token: ${name} is a node already. Start it with holdfast host, or make a new token with New-ClusterToken.`,
+    `Cannot join with this token: ${name} is a node already. Start it with holdfast host, or create a new token with New-ClusterToken.`,
   );
 }

@@ -66,7 +66,7 @@ async function activateCopy(parts: RestoreParts, storageGroup: string, copy: str
     throw answer.kind === 'unknown'
       ? new Problem(
           'OutcomeUnknown',
-          `Cannot tell whether it was possible to ${cannot}: ${answer.reason}. Look, then try again.`,
+          `Cannot tell whether it was possible to ${cannot}: ${answer.reason}. Check, then try again.`,
         )
       : new Problem(
           'ActivationRefused',

@@ -468,7 +468,7 @@ export class AdminService {
     if (await lookUntil(this.#options.clock, MOVED_WAIT, isActive)) return;
     throw new Problem(
       'MoveUnfinished',
-      `Cannot say that ${storageGroup} serves on ${copy} yet: it was moved, but is not active after ${MOVED_WAIT.limitMs} ms. See Get-StorageGroupCopyStatus.`,
+      `Cannot confirm that ${storageGroup} serves on ${copy} yet: it was moved, but is not active after ${MOVED_WAIT.limitMs} ms. See Get-StorageGroupCopyStatus.`,
     );
   }
 }

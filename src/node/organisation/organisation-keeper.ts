@@ -124,7 +124,7 @@ export class OrganisationKeeper {
       ).keys(),
     ];
     for (const name of replaced.filter((each) => versionOf(each) === chosen.version))
-      notes.push(`The last change that was made in ${name} did not count, and is undone. Give that command again.`);
+      notes.push(`The last change that was made in ${name} did not count, and is undone. Run that command again.`);
     return replaced;
   }
 

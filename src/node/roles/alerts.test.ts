@@ -90,7 +90,7 @@ test('alerts: a host that tells: new ways first, then each trouble once, also ov
   const first = open();
   cluster.acceptorFailures.set('witness', 'gone');
   await pass(200_000);
-  assert.deepEqual(said, ['Holdfast hub1: alerts come here', 'Holdfast mbx01: The witness is gone']);
+  assert.deepEqual(said, ['Holdfast hub1: alerts come here', 'Holdfast mbx01: The witness is unavailable']);
   await first.stop();
   const second = open();
   await pass(200_000);
@@ -98,5 +98,5 @@ test('alerts: a host that tells: new ways first, then each trouble once, also ov
   cluster.acceptorFailures.clear();
   await pass(200_000);
   await second.stop();
-  assert.deepEqual(said.slice(2), ['Holdfast mbx01: over: The witness is gone']);
+  assert.deepEqual(said.slice(2), ['Holdfast mbx01: over: The witness is unavailable']);
 });

@@ -33,6 +33,6 @@ function keyOf(dataFolder: string): Buffer {
     return Buffer.from(hkdfSync('sha256', shared, '', 'holdfast settings', KEY_BYTES));
   } catch (error) {
     const next = 'Copy that file from another host of the cluster';
-    throw new Problem('KeyMissing', `Cannot lock or unlock a password: ${messageOf(error)}. ${next}.`);
+    throw new Problem('KeyMissing', `Cannot encrypt or decrypt a password: ${messageOf(error)}. ${next}.`);
   }
 }

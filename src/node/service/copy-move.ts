@@ -59,7 +59,7 @@ export async function moveCopy(
     const old = order.from === undefined ? await notedIn(to) : from;
     if (old === undefined) return { wasLeft: false };
     if (foldersIn(document, hostOf(copy), dataFolder).includes(old))
-      throw new Problem('FolderInUse', `Cannot delete ${old}: a copy of this host lies there.`);
+      throw new Problem('FolderInUse', `Cannot delete ${old}: a copy of this host is stored there.`);
     // Where the disk of the copy is missing, these may be its last files.
     if (isOfCopy(old) && isOfCopy(to)) removeFolder(old);
     await rm(join(to, MOVED_FROM), { force: true });
@@ -69,7 +69,7 @@ export async function moveCopy(
   const state = moveState(document, { storageGroup, copy, from: order.from ?? null, to: order.to });
   if (state === 'at-end') return {};
   if (state !== 'on-the-way') {
-    const message = `Cannot move the files of ${storageGroup} on ${copy}: the move was taken back meanwhile. Try again.`;
+    const message = `Cannot move the files of ${storageGroup} on ${copy}: the move was rolled back meanwhile. Try again.`;
     throw temporaryProblem('PathRefused', message);
   }
   await copies.whenEnded({ storageGroup, copy }, document.version);

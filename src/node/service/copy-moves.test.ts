@@ -141,7 +141,7 @@ test('copy moves: the new disk is not there after a restart: taken back, and the
     story.moves = story.startHost();
     await story.pass();
   };
-  await assert.rejects(story.move(), { message: /has taken the move back/ });
+  await assert.rejects(story.move(), { message: /has rolled the move back/ });
   story.assertAt('from');
 });
 

@@ -365,7 +365,7 @@ export class HostCopies {
     if (await lookUntil(this.#options.clock, wait, () => this.view(storageGroup, copy)?.state === 'active')) return;
     throw new Problem(
       'MoveUnfinished',
-      `Cannot say that ${copy} serves ${storageGroup} yet: it was given to it, but is not active after ${ACTIVE_LIMIT_MS} ms. See Get-StorageGroupCopyStatus.`,
+      `Cannot confirm that ${copy} serves ${storageGroup} yet: it was given to it, but is not active after ${ACTIVE_LIMIT_MS} ms. See Get-StorageGroupCopyStatus.`,
     );
   }
 

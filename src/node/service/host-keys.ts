@@ -68,7 +68,7 @@ export class HostKeys {
     const isDisowned = known !== undefined && known !== this.#own;
     const { config, logger } = this.#options;
     if (isDisowned && !this.#isDisowned) {
-      const next = `Add-ClusterNode ${config.host} makes it known by this one`;
+      const next = `Add-ClusterNode ${config.host} registers this one`;
       logger.error({ known, own: this.#own, next }, 'the cluster knows this host by another key');
     }
     this.#isDisowned = isDisowned;

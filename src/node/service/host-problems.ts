@@ -4,7 +4,7 @@ import { Problem, temporaryProblem } from '../../base/problem.ts';
 export function evicted(host: string): Problem {
   return new Problem(
     'HostEvicted',
-    `Cannot read the cluster register from ${host}: it was evicted from the cluster. Ask another host; Add-ClusterNode takes it in again.`,
+    `Cannot read the cluster register from ${host}: it was evicted from the cluster. Ask another host; Add-ClusterNode adds it again.`,
   );
 }
 

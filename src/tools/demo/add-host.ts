@@ -38,13 +38,13 @@ function nodeToMake(folder: string, host: string): DemoNode {
   if (node === undefined) {
     throw new Problem(
       'HostNameUnfit',
-      `Cannot make ${host}: the demo's nodes are called ${demoNode(1).name} to ${demoNode(MAX_NODES).name}.`,
+      `Cannot create ${host}: the demo's nodes are called ${demoNode(1).name} to ${demoNode(MAX_NODES).name}.`,
     );
   }
   if (!existsSync(dataFolder)) return node;
   throw new Problem(
     'HostFolderExists',
-    `Cannot make ${host}: ${dataFolder} is there. If it was evicted with Remove-ClusterNode, move that folder away first.`,
+    `Cannot create ${host}: ${dataFolder} exists. If it was evicted with Remove-ClusterNode, move that folder away first.`,
   );
 }
 
@@ -55,20 +55,19 @@ function knownConfiguration(folder: string, marker: ClusterMarker, host: string)
     .map((name) => loadConfig(clusterFiles.host(folder, name)))
     .find(({ clients }) => clients !== undefined);
   if (hub === undefined) {
-    throw new Problem('ClusterNotFound', `Cannot make ${host}: no host in ${folder} serves clients. Form it again.`);
+    throw new Problem('ClusterNotFound', `Cannot create ${host}: no host in ${folder} serves clients. Form it again.`);
   }
   if (hub.hosts.every(({ name }) => name !== host)) return hub;
   throw new Problem(
     'HostKnown',
-    `Cannot make ${host}: the cluster has a node of this name. If that is lost, evict it first with Remove-ClusterNode ${host}.`,
+    `Cannot create ${host}: the cluster has a node of this name. If that is lost, evict it first with Remove-ClusterNode ${host}.`,
   );
 }
 
 function nextSteps(folder: string, { name, address, privateAddress }: DemoNode): string {
   const data = dataOption(folder);
   const networks = `-NetworkAddresses Private=${privateAddress},Public=${address}`;
-  return `${name} is made. What makes it a node with a copy:
-  ${PROGRAM_NAME} demo start-host ${name}${data}
+  return `${name} is created. To make it a node with a copy:\n  ${PROGRAM_NAME} demo start-host ${name}${data}
   ${PROGRAM_NAME} Add-ClusterNode ${name} -Address ${address} ${networks}${data}
   ${PROGRAM_NAME} Enable-StorageGroupCopy '${SERVER_NAME}\\${STORAGE_GROUP}' ${name}${data}
 `;

@@ -106,13 +106,10 @@ function portProblem(place: ListenedPort, error: NodeJS.ErrnoException): Problem
     case 'EADDRINUSE':
       return new Problem(
         'PortInUse',
-        `${cannot}: port ${place.port} is in use. Stop what uses it, or take others with --port BASE.`,
+        `${cannot}: port ${place.port} is in use. Stop what uses it, or choose others with --port BASE.`,
       );
     case 'EACCES':
-      return new Problem(
-        'PortForbidden',
-        `${cannot}: ports this low are not for ordinary users. Take others with --port BASE.`,
-      );
+      return new Problem('PortForbidden', `${cannot}: ports this low are privileged. Choose others with --port BASE.`);
     case 'EADDRNOTAVAIL':
       return new Problem(
         'AddressMissing',

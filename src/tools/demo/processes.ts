@@ -26,7 +26,7 @@ export function spawnHost(host: string, dataFolder: string): ChildProcess {
     if (child.pid === undefined)
       throw new Problem(
         'HostNotStarted',
-        `Cannot start ${host}: the system makes no process for it. Free some memory or processes, then try again.`,
+        `Cannot start ${host}: the system cannot create a process. Free some memory or processes, then try again.`,
       );
     writeProcessGroup(dataFolder, child.pid);
     return child;

@@ -37,7 +37,7 @@ export function locateCopy(path: string): CopyPlace {
   }
   throw new Problem(
     'ArgumentInvalid',
-    `Cannot use ${path}: it is no copy of a storage group and no part of one. Name its folder (DIR/HOST/copies/STORAGE GROUP), its log, packs or ${DATABASE_NAME}.`,
+    `Cannot use ${path}: it is neither a storage group copy nor part of one. Name its folder (DIR/HOST/copies/STORAGE GROUP), its log, packs or ${DATABASE_NAME}.`,
   );
 }
 

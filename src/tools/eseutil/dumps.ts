@@ -36,7 +36,7 @@ export async function dumpHeader(path: string, print: Print): Promise<readonly F
     const isClean = lastLsn === tally.appliedLsn && sizeOf(`${databasePath}-wal`) === 0;
     list(print, [
       ['Database', databasePath],
-      ['State', isClean ? 'Clean Shutdown' : 'Dirty Shutdown (the log goes on behind it, or it is in use)'],
+      ['State', isClean ? 'Clean Shutdown' : 'Dirty Shutdown (the log continues past it, or it is in use)'],
       ['Log Signature', header.signature],
       ['Schema Version', header.schemaVersion],
       ['Position', formatLsn(tally.appliedLsn)],

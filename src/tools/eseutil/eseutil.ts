@@ -79,11 +79,11 @@ function parse(words: readonly string[]): { mode: string; path: string; all: boo
     throw invalid(
       `one of ${Object.keys(modes)
         .map((word) => `/${word}`)
-        .join(' ')} is wanted`,
+        .join(' ')} is expected`,
     );
   if (rest.some((word) => word !== 'a') || (all && mode !== 'r'))
     throw invalid(`/${rest.join(' /')} does not go with /${mode}`);
-  if (path === undefined || paths.length > 1) throw invalid('one PATH is wanted');
+  if (path === undefined || paths.length > 1) throw invalid('one PATH is expected');
   return { mode, path, all };
 }
 

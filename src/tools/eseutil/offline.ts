@@ -105,7 +105,7 @@ async function replayLog({ folder, print, progress }: Work, all: boolean): Promi
       );
       if (result.appliedLsn < result.endLsn) {
         print(
-          `Records up to ${formatLsn(result.endLsn)} stay in the log: nothing proves that they were answered, and another copy may go on without them. /r PATH /a replays them too.`,
+          `Records up to ${formatLsn(result.endLsn)} stay in the log: nothing proves that they were acknowledged, and another copy may continue without them. /r PATH /a replays them too.`,
         );
       }
     } finally {

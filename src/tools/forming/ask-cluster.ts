@@ -60,7 +60,7 @@ async function ofFirstHost<T>(
   }
   throw temporaryProblem(
     'ClusterUnreachable',
-    `Cannot reach the cluster from this machine: ${faults.join(', ')}. See that these ports are open to it, then give the command again.`,
+    `Cannot reach the cluster from this machine: ${faults.join(', ')}. Check that these ports are open to it, then run the command again.`,
   );
 }
 
@@ -108,7 +108,7 @@ function connected({ address, port }: JoinPlace): Promise<TLSSocket> {
     const onError = (error: Error): void => fail(messageOf(error));
     socket.once('error', onError);
     socket.once('secureConnect', () => {
-      if (socket.alpnProtocol !== GUEST_PROTOCOL) return fail('it runs a version that lets no machine in');
+      if (socket.alpnProtocol !== GUEST_PROTOCOL) return fail('it runs a version that does not support joining');
       clearTimeout(timer);
       socket.off('error', onError);
       resolve(socket);
@@ -125,6 +125,6 @@ function mustBeOfCluster(socket: TLSSocket, authority: string, token: JoinToken,
   if (isOurs && isHost && shown?.checkIssued(issuer) === true && shown.verify(issuer.publicKey)) return;
   throw new Problem(
     'ClusterForeign',
-    `Cannot join: what answers at ${address}:${port} is not the cluster that this token is for. Make a new token there with New-ClusterToken.`,
+    `Cannot join: what answers at ${address}:${port} is not the cluster that this token is for. Create a new token there with New-ClusterToken.`,
   );
 }

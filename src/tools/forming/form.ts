@@ -70,8 +70,8 @@ function nextSteps(folder: string, specification: ClusterSpecification): readonl
     ...hosts.map(({ name, address }) => `  carry ${clusterFiles.host(folder, name)} to ${name} (${address})`),
     ...places.map(({ name, place }) => `  make the folder ${place} on ${name}, on its second disk`),
     `  start each host there, as the user that owns its folder: ${PROGRAM_NAME} host --data FOLDER`,
-    `  carry ${clusterFiles.administrator(folder)} to where you give commands, beside or into a host's folder`,
-    `  keep ${clusterFiles.authority(folder)} where only you reach it: whoever has it can make hosts of this cluster`,
-    'What was carried away is to be deleted here: two services with one folder would each believe that it is theirs.',
+    `  move ${clusterFiles.administrator(folder)} to where you run commands, beside or into a host's folder`,
+    `  keep ${clusterFiles.authority(folder)} where only you can read it: whoever has it can add hosts to this cluster`,
+    'Delete here what you have moved: two services must not run on copies of one folder.',
   ];
 }

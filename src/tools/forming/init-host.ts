@@ -23,7 +23,7 @@ export async function runInitHost(words: readonly string[], print: (line: string
   const { values, positionals } = parseWords(words, usage, optionsOf, ['from', 'authority', 'to']);
   const [name = ''] = positionals;
   if (positionals.length !== 1 || !hostNameSchema.safeParse(name).success)
-    throw invalid('one name of a host is wanted', usage);
+    throw invalid('one host name is expected', usage);
   const knownFolder = resolve(String(values['from']));
   const known = loadConfig(knownFolder);
   const authority = readIdentity(resolve(String(values['authority'])));
@@ -31,7 +31,7 @@ export async function runInitHost(words: readonly string[], print: (line: string
   if (existsSync(dataFolder)) {
     throw new Problem(
       'HostFolderExists',
-      `Cannot make ${name}: ${dataFolder} is there. Give another folder with --to.`,
+      `Cannot create ${name}: ${dataFolder} exists. Give another folder with --to.`,
     );
   }
   const isKnown = known.hosts.some((host) => host.name === name);
@@ -85,8 +85,8 @@ function stepsIn(node: NewNode, dataFolder: string): readonly string[] {
   const { name, roles } = node;
   const isNode = roles === undefined || roles.includes('mailbox');
   return [
-    `${name} is made in ${dataFolder}. What makes it ${isNode ? 'a node with a copy' : 'a host of the cluster'}:`,
-    `  carry ${dataFolder} to its machine, delete it here, and start it there: ${PROGRAM_NAME} host --data FOLDER`,
+    `${name} is created in ${dataFolder}. To make it ${isNode ? 'a node with a copy' : 'a host of the cluster'}:`,
+    `  copy ${dataFolder} to its machine, delete it here, and start it there: ${PROGRAM_NAME} host --data FOLDER`,
     `  ${additionOf(node)}`,
     ...(isNode ? [`  ${PROGRAM_NAME} Enable-StorageGroupCopy STORAGE_GROUP ${name}`] : []),
   ];
@@ -112,8 +112,8 @@ function stepsBack(known: HostConfig, node: NewNode, dataFolder: string): readon
     }),
   );
   return [
-    `${name}, which the cluster knows, is recreated in ${dataFolder}. What brings it back:`,
-    `  carry ${dataFolder} to its machine, delete it here, and start it there: ${PROGRAM_NAME} host --data FOLDER`,
+    `${name}, which the cluster knows, is recreated in ${dataFolder}. To bring it back:`,
+    `  copy ${dataFolder} to its machine, delete it here, and start it there: ${PROGRAM_NAME} host --data FOLDER`,
     ...(entry.key === undefined ? [] : [`  ${additionOf({ ...node, addresses })}, so that its new certificate counts`]),
     ...(hasCopies
       ? [

@@ -51,7 +51,7 @@ function readNote(path: string): JoinKeys {
   } catch (error) {
     throw new Problem(
       'JoinNoteUnreadable',
-      `Cannot go on with joining: ${path} cannot be used (${messageOf(error).split('\n')[0]}). Remove its folder, or give another one with --data.`,
+      `Cannot continue joining: ${path} cannot be used (${messageOf(error).split('\n')[0]}). Remove its folder, or give another one with --data.`,
       { cause: error },
     );
   }

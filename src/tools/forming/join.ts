@@ -119,7 +119,7 @@ async function planWithWitness(joining: Joining): Promise<JoinPlan> {
       return await askForPlan(joining);
     } catch (error) {
       if (!isProblem(error, 'WitnessMissing')) throw error;
-      if (isFirst) joining.print('Waiting for the witness: type its line on the third machine');
+      if (isFirst) joining.print('Waiting for the witness: run its join command on the third machine');
       await sleep(machineClock, joinLimits.pauseMs);
     }
   }
@@ -201,6 +201,6 @@ async function finish({ dataFolder, print }: Joining, { storageGroups, kind }: A
   forgetKeys(dataFolder);
   if (kind === 'witness') print(`${host} is the witness`);
   if (kind !== undefined) return;
-  print('It has no copy of the mail yet. This gives it one, where you give commands to the cluster:');
+  print('It has no copy of the mail yet. To add one, run this where you administer the cluster:');
   for (const group of storageGroups) print(`  holdfast Enable-StorageGroupCopy '${group}' -StandbyMachine ${host}`);
 }

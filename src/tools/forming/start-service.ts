@@ -103,7 +103,7 @@ async function systemctl(verb: string, ...words: readonly string[]): Promise<voi
   } catch (error) {
     throw new Problem(
       'ServiceNotStarted',
-      `Cannot ${verb} the service ${SERVICE}: ${messageOf(error).trim().split('\n').at(-1)}. Run the command as root; it goes on where it was.`,
+      `Cannot ${verb} the service ${SERVICE}: ${messageOf(error).trim().split('\n').at(-1)}. Run the command as root; it resumes where it stopped.`,
       { cause: error },
     );
   }
@@ -122,10 +122,10 @@ function below(dataFolder: string): StartedService {
   for (const signal of ['SIGTERM', 'SIGINT'] as const) process.on(signal, interrupt);
   const ended = endOf(child);
   const failed = ended.then((): never => {
-    if (isInterrupted) throw new Problem('Interrupted', 'The command was interrupted: give it again to go on.');
+    if (isInterrupted) throw new Problem('Interrupted', 'The command was interrupted: run it again to continue.');
     throw new Problem(
       'HostStopped',
-      `Cannot start this host: ${lastWords(dataFolder)}. Mend that, then give the command again. Its log is ${hostFiles.log(dataFolder)}.`,
+      `Cannot start this host: ${lastWords(dataFolder)}. Fix that, then run the command again. Its log is ${hostFiles.log(dataFolder)}.`,
     );
   });
   return {

@@ -23,5 +23,5 @@ export function parseWords(
 }
 
 export function invalid(state: string, usage: string, cause?: unknown): Problem {
-  return new Problem('ArgumentInvalid', `Cannot use these words: ${state}. Usage: ${usage}`, { cause });
+  return new Problem('ArgumentInvalid', `Cannot use these arguments: ${state}. Usage: ${usage}`, { cause });
 }

@@ -51,7 +51,7 @@ export function findCluster(folder: string): ClusterAccess {
     if (beside !== undefined) return { hosts: loadWrittenConfig(folder).hosts, identity: readIdentity(beside) };
     throw new Problem(
       'NoAdministrator',
-      `Cannot give commands from here: there is no certificate for administrators. Give them where the cluster was formed, or copy the folder admin from there to ${clusterFiles.administrator(folder)}.`,
+      `Cannot run commands from here: there is no administrator certificate. Run them where the cluster was formed, or copy the folder admin from there to ${clusterFiles.administrator(folder)}.`,
     );
   }
   const marker = readMarker(folder);

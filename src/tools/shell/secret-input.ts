@@ -30,7 +30,7 @@ async function askFor(name: string, input: NodeJS.ReadStream, say: (text: string
   const secret = await typed(input, `${name}: `, say);
   if (secret === '') throw missing('nothing was typed');
   if (KNOWN.test(name) || secret === (await typed(input, `${name} again: `, say))) return secret;
-  throw new Problem('SecretsDiffer', 'Cannot take the password: the two are not the same. Type it again.');
+  throw new Problem('SecretsDiffer', 'Cannot use the password: the two entries differ. Type it again.');
 }
 
 /** A line that is typed in raw mode: the terminal shows nothing and edits nothing. */

@@ -59,7 +59,7 @@ test('shell: a parameter that is a file: its text goes to the cluster, in whatev
     return false;
   };
   await shell(['New-Mailbox', '-FromCsv', path, '-Confirm'], no);
-  assert.deepEqual(questions, ['Make the mailboxes of the list (1)? [y/N] ']);
+  assert.deepEqual(questions, ['Create the mailboxes of the list (1)? [y/N] ']);
   await assert.rejects(
     shell(['New-Mailbox', '-FromCsv', join(root, 'none.csv')]),
     /none\.csv for -FromCsv: there is no/,

@@ -110,10 +110,7 @@ async function declined(command: Command, given: ParsedArguments, streams: Shell
   const wanted = given.confirm ?? (change.asks && streams.ask !== undefined);
   if (!wanted) return false;
   if (streams.ask === undefined) {
-    throw new Problem(
-      'CannotAsk',
-      `Cannot run ${command.name}: -Confirm asks, and nobody sits at a terminal. Leave it out.`,
-    );
+    throw new Problem('CannotAsk', `Cannot run ${command.name}: -Confirm needs a terminal. Leave it out.`);
   }
   const parameters = command.parameters.safeParse(given.parameters);
   if (!parameters.success) return false; // the host will say what is wrong

@@ -172,6 +172,6 @@ function addressesOf(context: AdminContext, given: readonly string[]): Record<st
 function doesNotAnswer({ name: host, address, clusterPort }: ConfiguredHost): Problem {
   return temporaryProblem(
     'NodeDoesNotAnswer',
-    `Cannot give ${host} a vote: it does not answer at ${address}:${clusterPort}. Start it with its folder, then give the command again.`,
+    `Cannot give ${host} a vote: it does not answer at ${address}:${clusterPort}. Start it with its folder, then run the command again.`,
   );
 }

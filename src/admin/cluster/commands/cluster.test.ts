@@ -36,12 +36,12 @@ test('Get-Cluster: nobody has changed anything: the usual times, obeyed by all',
 test('Set-Cluster -TakeoverTime: hosts that are slow, or down: named, and the change stands', async () => {
   const cluster = world();
   await set(cluster, { TakeoverTime: '5s' });
-  assert.match(cluster.progress.at(-1) ?? '', /^mbx01-node1, mbx01-node2 will obey it later/);
+  assert.match(cluster.progress.at(-1) ?? '', /^mbx01-node1, mbx01-node2 will apply it later/);
   const times = { leaseMs: 4_300, graceMs: 5_000 };
   cluster.nodes = { ...NODES, 'mbx01-node1': { ...NODES['mbx01-node1'], times } };
   cluster.silentHosts.add('mbx01-node2');
   await set(cluster, { TakeoverTime: '00:00:05' });
-  assert.match(cluster.progress.at(-1) ?? '', /^mbx01-node2 will obey it later/);
+  assert.match(cluster.progress.at(-1) ?? '', /^mbx01-node2 will apply it later/);
   const row = await get(cluster);
   assert.deepEqual([row?.['TakeoverTime'], row?.['NotYetObeyedBy']], ['5 s', ['mbx01-node2']]);
   cluster.nodes = { 'mbx01-node1': { incarnation: 1, lease: 1, times } };

@@ -102,7 +102,7 @@ test('activation by force: without -Force the loss is told and nothing is asked 
   await assert.rejects(run(cluster, 'Restore-StorageGroupCopy', { Identity: IDENTITY }), {
     code: 'LossNotAccepted',
     message:
-      /on mbx01-node2 without your word: its log ends with record 1:16 in log file 7, but record 1:256 in log file 10 was acknowledged: 3 whole log files and the rest of the open one are missing/,
+      /on mbx01-node2 without confirmation: its log ends with record 1:16 in log file 7, but record 1:256 in log file 10 was acknowledged: 3 whole log files and the rest of the open one are missing/,
   });
   assert.deepEqual(cluster.asked, []);
 });
@@ -110,10 +110,7 @@ test('activation by force: without -Force the loss is told and nothing is asked 
 test('activation by force: -WhatIf tells the loss', async () => {
   const request = { command: 'Restore-StorageGroupCopy', parameters: { Identity: IDENTITY, WhatIf: true } };
   const { whatIf } = await execute(clusterWithLoss(), request, 'Server Administrator');
-  assert.match(
-    whatIf ?? '',
-    /^Make the copy of .* the active one with what it has: on mbx01-node2, .*3 whole log files/,
-  );
+  assert.match(whatIf ?? '', /^Activate the copy of .* with the data it has: on mbx01-node2, .*3 whole log files/);
 });
 
 test('activation by force: with -Force the host of the copy is asked', async () => {
@@ -152,7 +149,7 @@ test('activation by force: two could be: each is told, and one has to be named',
 test('loss report: what the register keeps, in words and figures', async () => {
   const cluster = new FakeCluster();
   const [before] = await run(cluster, 'Get-LossReport');
-  assert.match(String(before?.['Report']), /^No takeover/);
+  assert.match(String(before?.['Report']), /^No failover with possible data loss/);
   cluster.group = {
     ...cluster.group,
     lossy: {
@@ -168,7 +165,7 @@ test('loss report: what the register keeps, in words and figures', async () => {
   const [row] = await run(cluster, 'Get-LossReport', { Identity: IDENTITY });
   assert.match(
     String(row?.['Report']),
-    /^mbx01-node2 took it over from mbx01-node1 in epoch 2, by an administrator's word .*: .* 1 whole log file and/,
+    /^mbx01-node2 took over from mbx01-node1 in epoch 2, manually .*: .* 1 whole log file and/,
   );
   assert.deepEqual([row?.['MissingLogFiles'], row?.['LastPromisedRecord']], [1, '1:256']);
 });
@@ -288,7 +285,7 @@ test('vote: given back to a node whose folder was recreated: the others know its
     assert.deepEqual([cluster.keys, cluster.admitted], [{ [PASSIVE]: `key of ${PASSIVE}` }, []]);
   await run(cluster, 'Restore-ClusterVote', { Identity: PASSIVE });
   assert.deepEqual(cluster.asked, [{ to: ACTIVE, method: 'learn-hosts', body: {} }]);
-  assert.deepEqual(cluster.progress, [`hub1 will hear of the key of ${PASSIVE} from the register`]);
+  assert.deepEqual(cluster.progress, [`hub1 will read the key of ${PASSIVE} from the register`]);
   assert.deepEqual(cluster.admitted, [PASSIVE]);
 });
 
@@ -317,7 +314,7 @@ test('transport: defaults of 2007; set, warned of when one message would push al
   await assert.rejects(run(cluster, 'Set-TransportConfig'), { code: 'NothingToSet' });
   await assert.rejects(
     run(cluster, 'Set-TransportConfig', { MaxDumpsterTime: '8d' }),
-    /such as 12h is wanted, up to 7\.00:00:00/,
+    /such as 12h is expected, up to 7\.00:00:00/,
   );
 });
 
@@ -352,7 +349,7 @@ test('transport: reports to senders: after the times that are set, in every stor
   await set({ MessageExpirationTimeout: '5d' });
   const asked = cluster.asked.find(({ method }) => method === 'set-sending-times');
   assert.deepEqual(asked?.body, { delayedAfterMs: 14_400_000, expiresAfterMs: 432_000_000 });
-  await assert.rejects(set({ DelayNotificationTimeout: '3d' }), /given up after 2\.00:00:00/);
+  await assert.rejects(set({ DelayNotificationTimeout: '3d' }), /expires after 2\.00:00:00/);
   for (const wrong of ['1m', '31d', 'soon'])
     await assert.rejects(set({ MessageExpirationTimeout: wrong }), { code: 'ParameterInvalid' });
 });

@@ -21,7 +21,7 @@ export const disableContinuousReplicationHostName = declareCommand({
     }),
   positional: ['Identity', 'HostName'],
   permission: 'Server Administrator',
-  change: { asks: false, describe: ({ HostName: hostName }) => `Use ${hostName} between nodes no longer` },
+  change: { asks: false, describe: ({ HostName: hostName }) => `Stop using ${hostName} between nodes` },
   examples: [{ line: 'Disable-ContinuousReplicationHostName mbx01 mbx01-node1-repl', what: 'Removes one address.' }],
   handler: async (context, { Identity: identity, HostName: hostName }) => {
     findServer(await context.register(), identity);
@@ -34,6 +34,6 @@ export const disableContinuousReplicationHostName = declareCommand({
       );
     }
     await applyToNetworks(context, { what: 'disable-name', hostName });
-    context.reportProgress(`${hostName} is used no longer`);
+    context.reportProgress(`${hostName} is no longer used`);
   },
 });

@@ -96,11 +96,11 @@ function newNetwork(networks: readonly ClusterNetwork[], wanted: Wanted): Cluste
   if (sameName(names, called) !== undefined) {
     throw new Problem(
       'NetworkExists',
-      `Cannot make a network ${called} for ${wanted.IPv4Address}: there is one of this name in another subnet. Give another name with -Network.`,
+      `Cannot create a network ${called} for ${wanted.IPv4Address}: there is one of this name in another subnet. Give another name with -Network.`,
     );
   }
   const priority = wanted.Priority ?? freePriority(networks, MAX_NETWORK_PRIORITY);
-  if (priority === undefined) throw new Problem('PrioritiesUsedUp', 'Cannot make a network: no priority is free.');
+  if (priority === undefined) throw new Problem('PrioritiesUsedUp', 'Cannot create a network: no priority is free.');
   const usual = parseIpAddress(wanted.IPv4Address)?.bytes.length === 16 ? USUAL_PREFIX.v6 : USUAL_PREFIX.v4;
   return {
     name: called,

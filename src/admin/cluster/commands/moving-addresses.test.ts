@@ -66,7 +66,7 @@ test('moving address: what cannot be one: refused with what to write, and nothin
     Address: ['192.0.2.20', '192.0.2.20/24'],
   });
   await refused('AddressOfHost', /it is mbx01-node2's own/, { Address: ['10.0.0.2'] });
-  await refused('ParameterInvalid', /the whole path of a program/, { AddressCommand: 'move-address' });
+  await refused('ParameterInvalid', /the absolute path of a program/, { AddressCommand: 'move-address' });
   cluster.answers['check-addresses'] = { fault: '198.51.100.20: mbx01-node1 has no address in its subnet' };
   await refused('AddressUnfit', /Cannot give mbx01 the address 198\.51\.100\.20: mbx01-node1 has no/, {
     Address: ['198.51.100.20'],

@@ -84,7 +84,7 @@ test('Update-StorageGroupCopy -DataHostNames: a name of the status, an address, 
   assert.equal(await seedOver(cluster, 'MBX01-node2/private'), 'Private');
   assert.equal(await seedOver(cluster, '192.0.2.1'), 'Public');
   assert.equal(await seedOver(cluster, 'mbx01-node1/Public', '192.0.2.2'), 'Public');
-  assert.deepEqual(cluster.progress.at(-1), 'the seed takes the network Public');
+  assert.deepEqual(cluster.progress.at(-1), 'the seed uses the network Public');
 });
 
 test('Update-StorageGroupCopy -DataHostNames: unknown, of another host, of two networks, three: refused before anything is asked', async () => {

@@ -32,7 +32,7 @@ export const newClusteredMailboxServer = declareCommand({
     }),
   aliases: { Name: 'Identity', RedundantMachines: 'Machines' },
   permission: 'Server Administrator',
-  change: { asks: false, describe: ({ Identity: identity }) => `Make clustered mailbox server ${identity}` },
+  change: { asks: false, describe: ({ Identity: identity }) => `Create clustered mailbox server ${identity}` },
   columns: serverColumns,
   table: serverTable,
   examples: [
@@ -50,7 +50,7 @@ export const newClusteredMailboxServer = declareCommand({
     await refuseTaken(context, document, storageGroup);
     refuseServerName(context, document, server, 'make');
     if (Object.keys(document.clusteredMailboxServers).length >= MAX_CLUSTERED_MAILBOX_SERVERS)
-      throw serverRefused(server, 'make', `there are ${MAX_CLUSTERED_MAILBOX_SERVERS}, and more are not possible`);
+      throw serverRefused(server, 'make', `the limit of ${MAX_CLUSTERED_MAILBOX_SERVERS} is reached`);
     const nodes = context.configuration.hosts.filter(({ roles }) => roles.includes('mailbox')).map((host) => host.name);
     const redundantMachines = wanted === undefined ? nodes : machinesNamed(context, wanted);
     const shared = sharedStorageOf(document, storageGroup, storage);

@@ -58,7 +58,7 @@ test('add node: a host is silent: it is said, and the register holds where the n
     cluster.asked.map(({ to }) => to),
     [FIRST, SECOND],
   );
-  assert.ok(cluster.progress.includes('hub1 will hear of it from the register'));
+  assert.ok(cluster.progress.includes('hub1 will read the change from the register'));
   const { name: _name, ...place } = ENTRY;
   assert.deepEqual(cluster.places, {
     [THIRD]: { ...place, addresses: { Private: '10.0.0.3', Public: '192.0.2.13' } },
@@ -136,7 +136,7 @@ test('add node: the new one is silent, its name or a network is wrong: refused, 
   await refused({ Identity: 'a b' }, { code: 'ParameterInvalid' });
   await refused(
     { Address: '192.0.2.300' },
-    { code: 'ParameterInvalid', message: /the address of a machine is wanted/ },
+    { code: 'ParameterInvalid', message: /the address of a machine is expected/ },
   );
   await refused({ Address: '192.0.2.2' }, { code: 'AddressOfHost', message: /mbx01-node2 is at 192\.0\.2\.2:/ });
   assert.deepEqual(cluster.asked, []);
@@ -248,7 +248,7 @@ test('evict: it is dead, and a host that should forget it is too: done, and said
   for (const host of [THIRD, 'hub1']) cluster.silentHosts.add(host);
   await run(cluster, 'Remove-ClusterNode');
   assert.deepEqual(cluster.group.copies, [FIRST, SECOND]);
-  assert.ok(cluster.progress.some((line) => line === 'hub1 will hear of it from the register'));
+  assert.ok(cluster.progress.some((line) => line === 'hub1 will read the change from the register'));
 });
 
 test('evict: it serves, holds the last good copy, is the only front end, is unknown, or nobody would settle a cut: refused, nothing is changed', async () => {

@@ -63,7 +63,7 @@ export const removeClusterNode = declareCommand({
       ),
     ]);
     await mustHaveNoCopy(context, host);
-    context.reportProgress(`${host} has no copy any more; its files there are left alone`);
+    context.reportProgress(`${host} no longer has a copy; its files there are kept`);
     await changeVotes(context, places);
     await context.changeRegister((document) => evictNode(document, host));
     await forget(context, host, next.named);
@@ -93,14 +93,14 @@ async function mustLeaveFrontEnds(context: AdminContext, host: string): Promise<
   const roles = hosts.find(({ name: each }) => each === host)?.roles ?? [];
   for (const role of ['hub', 'access'] as const) {
     if (!roles.includes(role) || hosts.some((other) => other.name !== host && other.roles.includes(role))) continue;
-    const what = role === 'hub' ? 'mail comes in' : 'people come in';
+    const what = role === 'hub' ? 'mail comes in' : 'users connect';
     throw new Problem('LastDoor', `Cannot evict ${host}: it is the only host by which ${what}. Add another one first.`);
   }
   const waiting = (await waitingMail(context)).filter(({ Identity }) => String(Identity).startsWith(`${host}\\`));
   if (waiting.length === 0) return;
   throw temporaryProblem(
     'MailWaits',
-    `Cannot evict ${host}: mail waits in its queue. Wait until Get-Queue shows none there, or stop the host: another hub delivers what it has, too.`,
+    `Cannot evict ${host}: it has queued mail. Wait until Get-Queue shows none there, or stop the host: another hub delivers what it has, too.`,
   );
 }
 
@@ -114,7 +114,7 @@ async function mustBeDispensable(context: AdminContext, host: string): Promise<R
     if (isOn(active, host)) {
       throw new Problem(
         'NodeServes',
-        `Cannot evict ${host}: it has the active copy of ${group.identity}. Move-ClusteredMailboxServer takes it to another node; if ${host} is dead, wait until another one has taken over.`,
+        `Cannot evict ${host}: it has the active copy of ${group.identity}. Move-ClusteredMailboxServer moves it to another node; if ${host} is dead, wait until another one has taken over.`,
       );
     }
     if (inSync.some((copy) => isOn(copy, host)) && !serving.has(group.name)) throw lastGoodCopy(host, group.identity);
@@ -132,7 +132,7 @@ async function mustHaveNoCopy(context: AdminContext, host: string): Promise<void
 function lastGoodCopy(host: string, group: string): Problem {
   return new Problem(
     'LastGoodCopy',
-    `Cannot evict ${host}: its copy of ${group} holds everything acknowledged, and no other copy that does serves. Bring another one up first.`,
+    `Cannot evict ${host}: its copy of ${group} is in sync, and no other in-sync copy is active. Bring another one up first.`,
   );
 }
 

@@ -23,7 +23,7 @@ export const restoreClusterVote = declareCommand({
       Force: force,
     }),
   permission: 'Server Administrator',
-  change: { asks: true, describe: ({ Identity: identity }) => `Let the acceptor ${identity} vote again` },
+  change: { asks: true, describe: ({ Identity: identity }) => `Restore the vote of ${identity}` },
   examples: [
     { line: 'Restore-ClusterVote witness', what: 'Restores the vote of a new, empty witness share.' },
     { line: 'Restore-ClusterVote mbx01-node2', what: 'Restores the vote of a node whose data folder was lost.' },
@@ -39,7 +39,10 @@ export const restoreClusterVote = declareCommand({
       throw new Problem('AcceptorNotFound', `Cannot find acceptor ${quoted(identity)}: the acceptors are ${names}.`);
     }
     if (reports.some((report) => report.name === acceptor && report.failure === null)) {
-      throw new Problem('VoteCounts', `Cannot give ${acceptor} its vote back: it has it. Nothing is to be done.`);
+      throw new Problem(
+        'VoteCounts',
+        `Cannot restore the vote of ${acceptor}: it already has one. Nothing is to be done.`,
+      );
     }
     // Of a node whose folder was recreated. Who does not answer gets no vote, and is told why.
     if (context.configuration.hosts.some(({ name: host }) => host === acceptor)) await learnShownKey(context, acceptor);

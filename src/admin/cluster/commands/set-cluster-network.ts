@@ -82,7 +82,7 @@ export const setClusterNetwork = declareCommand({
     }
     const change = { what: 'set', network, role, priority } as const;
     const isKnown = await setNetwork(context, heartbeat === undefined ? change : { ...change, heartbeat });
-    if (isKnown) context.reportProgress(`every host knows ${network} so`);
+    if (isKnown) context.reportProgress(`every host has the new settings of ${network}`);
   },
 });
 

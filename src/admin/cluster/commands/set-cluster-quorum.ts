@@ -47,7 +47,7 @@ export const setClusterQuorum = declareCommand({
   ],
   handler: async (context, parameters) => {
     const places = await placesFor(context, parameters);
-    context.reportProgress(`From now on these vote: ${describePlaces(places)}`);
+    context.reportProgress(`The votes are now: ${describePlaces(places)}`);
     await context.changeAcceptors(places);
   },
 });
@@ -72,7 +72,7 @@ async function placesFor(context: AdminContext, parameters: QuorumParameters): P
   if (witness !== undefined && nodes.length % 2 === 1) {
     throw new Problem(
       'WitnessNotNeeded',
-      `Cannot take a witness: ${nodes.length} nodes are an odd number, and it would not vote. Give -NodeMajority if they do not vote yet; else nothing is to be done.`,
+      `Cannot use a witness: ${nodes.length} nodes are an odd number, and it would not vote. Give -NodeMajority if they do not vote yet; else nothing is to be done.`,
     );
   }
   return placesOf({ nodes, witness, quorumDisk });

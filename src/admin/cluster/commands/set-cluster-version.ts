@@ -36,7 +36,7 @@ export const setClusterVersion = declareCommand({
   change: {
     asks: true,
     describe: ({ FormatLevel: level }) =>
-      `Raise the format level of the cluster${level === undefined ? '' : ` to ${level}`}, for good`,
+      `Raise the format level of the cluster${level === undefined ? '' : ` to ${level}`}, irreversibly`,
   },
   examples: [{ line: 'Set-ClusterVersion', what: 'Raises the level as far as the installed versions allow.' }],
   handler: async (context, { FormatLevel: wanted }) => {
@@ -60,7 +60,7 @@ function refuseUnlessRise(document: RegisterDocument, level: number): void {
   if (level <= present) {
     throw new Problem(
       'FormatLevelNotRaised',
-      `Cannot raise the format level: it is ${present} already, and it never falls. Get-ClusterVersion shows what each host reads.`,
+      `Cannot raise the format level: it is ${present} already, and cannot be lowered. Get-ClusterVersion shows what each host reads.`,
     );
   }
   const hosts = whoDoesNotRead(document, level);

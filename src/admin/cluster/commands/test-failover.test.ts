@@ -94,6 +94,6 @@ test('test failover: no such machine, nobody lets people in: refused, nothing is
   const cluster = ready();
   await assert.rejects(run(cluster, { TargetMachine: 'mars' }), { code: 'TestRefused', message: /mars/ });
   cluster.conditions['hub1'] = { doors: [] };
-  await assert.rejects(run(cluster), { code: 'TestRefused', message: /no host lets people in/ });
+  await assert.rejects(run(cluster), { code: 'TestRefused', message: /no front end is available/ });
   assert.ok(cluster.asked.every(({ method }) => method !== 'hand-off'));
 });

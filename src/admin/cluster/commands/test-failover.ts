@@ -53,7 +53,7 @@ export const testFailover = declareCommand({
   change: {
     asks: true,
     describe: ({ Identity: identity, Crash: crash }) =>
-      `${crash ? `Kill the active copy of ${identity}` : `Move ${identity}`}, and move it back; everybody is interrupted for moments`,
+      `${crash ? `Kill the active copy of ${identity}` : `Move ${identity}`}, and move it back; all users are briefly interrupted`,
   },
   columns: failoverTestColumns,
   examples: [
@@ -101,8 +101,8 @@ async function keep(context: AdminContext, report: FailoverTest): Promise<void> 
 }
 
 function cannot(server: string, active: string, wanted: string | undefined): Problem {
-  const other = wanted === undefined ? 'it has no other machine' : `${wanted} is no other machine of it`;
-  const state = active === '' ? 'nobody serves it now. Get-ClusteredMailboxServerStatus says why' : `${other}. Add one`;
+  const other = wanted === undefined ? 'it has no other machine' : `${wanted} is not another of its machines`;
+  const state = active === '' ? 'it is not online. Get-ClusteredMailboxServerStatus says why' : `${other}. Add one`;
   return new Problem('TestRefused', `Cannot test a failover of ${server}: ${state}.`);
 }
 
@@ -149,7 +149,10 @@ async function frontEndOf(context: AdminContext, active: string): Promise<string
   );
   const host = frontEnds.find((condition) => condition.host !== active) ?? frontEnds[0];
   if (host !== undefined) return host.host;
-  throw new Problem('TestRefused', 'Cannot test a failover: no host lets people in. Test-ReplicationHealth says why.');
+  throw new Problem(
+    'TestRefused',
+    'Cannot test a failover: no front end is available. Test-ReplicationHealth says why.',
+  );
 }
 
 /** The first time a copy is started again where it was. One that is killed while it starts has died once. */

@@ -43,7 +43,10 @@ test('accepted domains: removed: not the default one, and not while somebody has
     ],
   );
   const remove = (Identity: string): Promise<readonly Row[]> => run(cluster, 'Remove-AcceptedDomain', { Identity });
-  await assert.rejects(remove('Example.test'), { code: 'DomainRefused', message: /without a domain mean it/ });
+  await assert.rejects(remove('Example.test'), {
+    code: 'DomainRefused',
+    message: /default for logins and addresses without a domain/,
+  });
   const anna = { guid: '1', address: 'anna@example.test', displayName: '', createdMs: 0 };
   cluster.mailboxes.push({ ...anna, otherAddresses: ['anna@xn--bcher-kva.test'] });
   await assert.rejects(remove('bücher.test'), { message: /anna@xn--bcher-kva\.test would get no more mail/ });

@@ -14,16 +14,12 @@ export const addAcceptedDomain = declareCommand({
   positional: ['DomainName'],
   aliases: { Name: 'DomainName', Identity: 'DomainName' },
   permission: 'Server Administrator',
-  change: { asks: false, describe: ({ DomainName: domain }) => `Take mail for ${domain}` },
+  change: { asks: false, describe: ({ DomainName: domain }) => `Accept mail for ${domain}` },
   examples: [{ line: 'Add-AcceptedDomain example.org', what: 'Accepts mail for this domain too.' }],
   handler: async (context, { DomainName: written, DomainType: type }) => {
     const domain = written.replace(/\.$/, '');
     if (context.acceptedDomains.length >= adminLimits.acceptedDomains)
-      throw domainRefused(
-        domain,
-        'accept',
-        `there are ${adminLimits.acceptedDomains} domains, and more are not possible`,
-      );
+      throw domainRefused(domain, 'accept', `the limit of ${adminLimits.acceptedDomains} domains is reached`);
     if (type !== undefined) await mustAllowType(context, domain, type);
     // Also when this host knows it: an earlier command may have been interrupted.
     await changeDomains(context, await describedDomains(context), { what: 'add', domain });

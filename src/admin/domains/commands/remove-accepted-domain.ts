@@ -25,7 +25,7 @@ export const removeAcceptedDomain = declareCommand({
   parameters: () => z.strictObject({ Identity: acceptedDomain }),
   aliases: { DomainName: 'Identity' },
   permission: 'Server Administrator',
-  change: { asks: true, describe: ({ Identity: domain }) => `Take no more mail for ${domain}` },
+  change: { asks: true, describe: ({ Identity: domain }) => `Stop accepting mail for ${domain}` },
   examples: [{ line: 'Remove-AcceptedDomain example.org', what: 'Removes the domain after confirmation.' }],
   handler: async (context, { Identity: wanted }) => {
     const described = await describedDomains(context);
@@ -42,7 +42,7 @@ export const removeAcceptedDomain = declareCommand({
 async function mustBeUnused(context: AdminContext, domain: string): Promise<void> {
   if (domain === context.acceptedDomains[0]) {
     const next = 'It is the first of acceptedDomains in the holdfast.yaml of every host';
-    throw domainRefused(domain, 'remove', `logins and addresses without a domain mean it. ${next}`);
+    throw domainRefused(domain, 'remove', `it is the default for logins and addresses without a domain. ${next}`);
   }
   const groups = storageGroupsOf(await context.register());
   const people = [...(await mailboxesIn(context, groups)), ...(await groupsIn(context, groups))];

@@ -18,7 +18,7 @@ export const exportMessage = declareCommand({
     z.strictObject({
       Identity: messageIdentity,
       Path: lineOfText(PATH_CHARACTERS)
-        .startsWith('/', 'a whole path is wanted')
+        .startsWith('/', 'an absolute path is expected')
         .describe('The file to create, such as /tmp/message.eml.'),
       Server: name('The host to write the file on; it must have copies. Default: the active one.').optional(),
     }),

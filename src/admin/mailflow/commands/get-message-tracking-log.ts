@@ -19,7 +19,7 @@ const CLOCK_MARGIN_MS = 60 * 60_000;
 
 const address = lineOfText(adminLimits.addressCharacters).regex(
   /^(<>|[^@]*@[^@*]+)$/,
-  'an address is wanted, or @domain for all addresses of a domain',
+  'an address is expected, or @domain for all addresses of a domain',
 );
 
 type HostEvent = LoggedEvent & { readonly host: string };

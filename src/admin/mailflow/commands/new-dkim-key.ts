@@ -24,7 +24,7 @@ export const newDkimKey = declareCommand({
   positional: ['Domain'],
   aliases: { DomainName: 'Domain', Identity: 'Domain' },
   permission: 'Server Administrator',
-  change: { asks: false, describe: ({ Domain: domain }) => `Make a DKIM key for ${domain}` },
+  change: { asks: false, describe: ({ Domain: domain }) => `Create a DKIM key for ${domain}` },
   columns: keyColumns,
   table: ['Domain', 'Selector', 'Algorithm', 'Signs'],
   defaultFormat: 'List',
@@ -36,7 +36,10 @@ export const newDkimKey = declareCommand({
     const taken = keys.filter((key) => key.domain === domain).map((key) => key.selector);
     const name = selector?.toLowerCase() ?? freeSelector(taken, new Date());
     if (taken.includes(name))
-      throw new Problem('DkimKeyExists', `Cannot make key ${name} of ${domain}: it exists. Choose another -Selector.`);
+      throw new Problem(
+        'DkimKeyExists',
+        `Cannot create key ${name} of ${domain}: it exists. Choose another -Selector.`,
+      );
     const key = { domain, selector: name, algorithm, signing: 'Auto', createdMs: Date.now() } as const;
     const { publicKey, privateKey } = await makeKeyPair(algorithm);
     await addKey(context, { ...key, publicKey, privateKey });
@@ -51,7 +54,7 @@ function refuseForeign({ acceptedDomains }: AdminContext, domain: string): void 
   if (isOurs) return;
   throw new Problem(
     'DomainNotAccepted',
-    `Cannot make a DKIM key for ${domain}: it is not an accepted domain. Accepted: ${acceptedDomains.join(', ')}.`,
+    `Cannot create a DKIM key for ${domain}: it is not an accepted domain. Accepted: ${acceptedDomains.join(', ')}.`,
   );
 }
 

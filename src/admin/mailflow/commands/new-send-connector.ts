@@ -35,7 +35,7 @@ export const newSendConnector = declareCommand({
     }),
   positional: ['Name'],
   permission: 'Server Administrator',
-  change: { asks: false, describe: ({ Name: name }) => `Make send connector ${name}` },
+  change: { asks: false, describe: ({ Name: name }) => `Create send connector ${name}` },
   columns: connectorColumns,
   table: ['Identity', 'AddressSpaces', 'SmartHosts', 'Enabled'],
   examples: [
@@ -50,7 +50,7 @@ export const newSendConnector = declareCommand({
     if (isThere)
       throw new Problem(
         'ConnectorExists',
-        `Cannot make send connector ${quoted(name)}: it exists. Change it with Set-SendConnector.`,
+        `Cannot create send connector ${quoted(name)}: it exists. Change it with Set-SendConnector.`,
       );
     const empty = {
       name,

@@ -98,7 +98,7 @@ test('queues: tried now, held, resumed, taken away: the active copy is told; wha
   assert.deepEqual(await told('Retry-Queue', {}), { domain: null, messageId: null, action: 'retry' });
   assert.deepEqual(await told('Suspend-Queue', { Identity: 'a.test' }), { domain: 'a.test', isHeld: true });
   const ofPeopleHere = { Identity: 'hub1\\First Storage Group' };
-  await assert.rejects(run(cluster, 'Suspend-Queue', ofPeopleHere), /a domain is wanted/);
+  await assert.rejects(run(cluster, 'Suspend-Queue', ofPeopleHere), /a domain is expected/);
   assert.deepEqual(await told('Resume-Queue', { Identity: 'a.test' }), { domain: 'a.test', isHeld: false });
   assert.deepEqual(await told('Remove-Message', { Identity: ID }), { domain: null, messageId: ID, action: 'return' });
   cluster.copyAnswers['change-outgoing'] = { changed: 0 };

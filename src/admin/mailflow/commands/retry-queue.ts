@@ -10,7 +10,7 @@ export const retryQueue = declareCommand({
     'Retries all mail for a domain within a second, instead of at the scheduled time. Without a domain, retries all queues.',
   parameters: () => z.strictObject({ Identity: queueIdentity.optional() }),
   permission: 'Server Administrator',
-  change: { asks: false, describe: ({ Identity: identity }) => `Try mail for ${identity ?? 'all domains'} now` },
+  change: { asks: false, describe: ({ Identity: identity }) => `Retry mail for ${identity ?? 'all domains'} now` },
   examples: [{ line: 'Retry-Queue example.org', what: 'Retries now, for example when their server is back.' }],
   handler: async (context, { Identity: domain = null }) => {
     await changeMessages(context, { domain, messageId: null }, 'retry');

@@ -27,7 +27,7 @@ export const setImapSettings = declareCommand({
     { line: 'Set-ImapSettings -ScramLogin:true', what: 'Offers logins in which no password is sent.' },
   ],
   handler: async (context, parameters) => {
-    const cannot = 'Cannot change the settings of mail programs';
+    const cannot = 'Cannot change the IMAP settings';
     const settings = givenSettings(imapSettings, parameters);
     if (Object.keys(settings).length === 0)
       throw new Problem('NothingToSet', `${cannot}: nothing was given. Get-Help Set-ImapSettings lists what there is.`);

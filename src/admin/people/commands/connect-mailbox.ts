@@ -20,7 +20,7 @@ export const connectMailbox = declareCommand({
     }),
   aliases: { PrimarySmtpAddress: 'User' },
   permission: 'Recipient Administrator',
-  change: { asks: false, describe: ({ Identity: identity }) => `Bring back mailbox ${identity}` },
+  change: { asks: false, describe: ({ Identity: identity }) => `Restore mailbox ${identity}` },
   columns: mailboxColumns,
   table: ['Name', 'PrimarySmtpAddress', 'ServerName', 'StorageGroup'],
   examples: [

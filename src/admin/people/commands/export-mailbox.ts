@@ -18,7 +18,7 @@ export const exportMailbox = declareCommand({
     z.strictObject({
       Identity: name('The mailbox: its mail address, local part, display name or GUID.'),
       To: lineOfText(PATH_CHARACTERS)
-        .startsWith('/', 'a whole path is wanted')
+        .startsWith('/', 'an absolute path is expected')
         .describe('The folder to create; it must be new or empty.'),
       FileFormat: z
         .enum(['Maildir', 'Mbox'])

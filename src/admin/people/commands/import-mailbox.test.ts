@@ -47,7 +47,7 @@ test('Import-Mailbox: somebody who is not here, or nothing to import from: refus
   const cluster = clusterWithPeople();
   await assert.rejects(run(cluster, { FromCsv: 'Email\ndi@example.test\nanna', From: '/srv' }), {
     code: 'ListInvalid',
-    message: /line 2: there is no mailbox di@example\.test.*; line 3: "anna" is no mail address/,
+    message: /line 2: there is no mailbox di@example\.test.*; line 3: "anna" is not a mail address/,
   });
   const withoutPassword = 'Email;Kennwort\nanna@example.test;x\nbo@example.test;y';
   await assert.rejects(run(cluster, { FromCsv: withoutPassword, From: 'imaps://old.test' }), {

@@ -22,7 +22,7 @@ export const importMailbox = declareCommand({
     z.strictObject({
       Identity: name('The mailbox to import into: its mail address, alias, display name or GUID.').optional(),
       From: lineOfText(PATH_CHARACTERS)
-        .regex(/^(\/|imaps?:\/\/)/, 'a whole path, or imaps:// and the name of a server, is wanted')
+        .regex(/^(\/|imaps?:\/\/)/, 'an absolute path, or imaps:// and a server name, is expected')
         .describe('The file or the folder, on the host that reads it; or a server, as imaps://old.example.org.')
         .optional(),
       FromCsv: fileText(

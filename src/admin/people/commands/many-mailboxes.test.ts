@@ -41,7 +41,7 @@ test('New-Mailbox -FromCsv: makes everybody, with password and addresses; given 
   );
   assert.match(cluster.progress.at(-1) ?? '', /2 of 3 were there already/);
   const whatIf = { command: 'New-Mailbox', parameters: { FromCsv: LIST, WhatIf: true } };
-  assert.equal((await execute(cluster, whatIf, 'Server Administrator')).whatIf, 'Make the mailboxes of the list (2)');
+  assert.equal((await execute(cluster, whatIf, 'Server Administrator')).whatIf, 'Create the mailboxes of the list (2)');
 });
 
 test('New-Mailbox -FromCsv: one line that cannot be: nothing is made', async () => {
@@ -62,10 +62,7 @@ test('New-Mailbox -FromCsv: it stops in the middle: says how far it came, and wh
   cluster.hashPassword = async () => {
     throw new Problem('NotActive', 'Cannot ask: nobody serves.', { temporary: true });
   };
-  await assert.rejects(
-    make(cluster, { FromCsv: LIST }),
-    /nobody serves\. 0 of 2 mailboxes are there\. Give the command/,
-  );
+  await assert.rejects(make(cluster, { FromCsv: LIST }), /nobody serves\. 0 of 2 mailboxes exist\. Run the command/);
 });
 
 test('New-Mailbox -FromCsv: a column of quotas: the new mailboxes get them', async () => {

@@ -105,6 +105,6 @@ function checkMode({ group, mailbox }: FoundMailbox, target: StorageGroup): void
   if (loose === undefined) return;
   throw new Problem(
     'MoveRefused',
-    `Cannot move ${mailbox.address} to ${target.identity}: ${loose.identity} is in mode async, and a takeover might bring back what has left. Set-StorageGroup '${loose.name}' -ReplicationMode sync changes that, also for the time of the move.`,
+    `Cannot move ${mailbox.address} to ${target.identity}: ${loose.identity} is in mode async, and a failover might bring back the moved mailbox. Set-StorageGroup '${loose.name}' -ReplicationMode sync changes that, even just for the move.`,
   );
 }

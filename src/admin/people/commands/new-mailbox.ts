@@ -34,7 +34,7 @@ export const newMailbox = declareCommand({
     describe: ({ Identity: address, FromCsv: list }) =>
       list === undefined
         ? `Make mailbox ${address}`
-        : `Make the mailboxes of the list (${readPeopleList(list).people.length})`,
+        : `Create the mailboxes of the list (${readPeopleList(list).people.length})`,
   },
   columns: mailboxColumns,
   table: ['Name', 'PrimarySmtpAddress', 'ServerName', 'StorageGroup'],
@@ -63,6 +63,6 @@ export const newMailbox = declareCommand({
 function oneOrMany(): Problem {
   return new Problem(
     'ParameterInvalid',
-    'Cannot run New-Mailbox: -Identity makes one mailbox, -FromCsv alone many. Get-Help New-Mailbox says more.',
+    'Cannot run New-Mailbox: -Identity creates one mailbox, -FromCsv alone many. Get-Help New-Mailbox says more.',
   );
 }

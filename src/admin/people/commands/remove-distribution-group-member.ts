@@ -19,7 +19,7 @@ export const removeDistributionGroupMember = declareCommand({
   permission: 'Recipient Administrator',
   change: {
     asks: true,
-    describe: ({ Identity: identity, Member: members }) => `Take ${members.join(', ')} out of ${identity}`,
+    describe: ({ Identity: identity, Member: members }) => `Remove ${members.join(', ')} from ${identity}`,
   },
   examples: [
     {

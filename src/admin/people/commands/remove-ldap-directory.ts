@@ -17,7 +17,7 @@ export const removeLdapDirectory = declareCommand({
       ),
     }),
   permission: 'Server Administrator',
-  change: { asks: true, describe: () => 'Look nobody up in the LDAP directory any more' },
+  change: { asks: true, describe: () => 'Stop using the LDAP directory' },
   examples: [{ line: 'Remove-LdapDirectory', what: 'Asks first.' }],
   handler: async (context, { ResetBindings: resets }) => {
     await setDirectory(context, null);

@@ -21,7 +21,7 @@ export const restoreMailbox = declareCommand({
     z.strictObject({
       Identity: name('The mailbox to restore into: its mail address, alias, display name or GUID.'),
       Path: lineOfText(PATH_CHARACTERS)
-        .startsWith('/', 'a whole path is wanted')
+        .startsWith('/', 'an absolute path is expected')
         .describe('The backup folder, as passed to Backup-StorageGroup.'),
       RestorePoint: lineOfText(100)
         .min(1, 'it is empty')

@@ -16,14 +16,14 @@ export const restoreRecoverableItems = declareCommand({
     z.strictObject({
       Identity: name('The mailbox: its mail address, local part, display name or GUID.'),
       Item: z
-        .array(z.string().regex(IDENTITY, 'an Identity of Get-RecoverableItems is wanted'))
+        .array(z.string().regex(IDENTITY, 'an Identity from Get-RecoverableItems is expected'))
         .max(adminLimits.maxRecoverableItems)
         .describe('Identities from Get-RecoverableItems, comma-separated.')
         .optional(),
       TargetFolder: name('The folder to restore to; it is created if necessary.').optional(),
     }),
   permission: 'Recipient Administrator',
-  change: { asks: false, describe: ({ Identity: identity }) => `Get deleted items of ${identity} back` },
+  change: { asks: false, describe: ({ Identity: identity }) => `Recover deleted items of ${identity}` },
   columns: [{ name: 'Restored', type: 'number', description: 'How many were restored.' }],
   examples: [
     { line: 'Restore-RecoverableItems anna@example.test', what: 'Restores all recoverable messages.' },
@@ -38,7 +38,7 @@ export const restoreRecoverableItems = declareCommand({
     const restored = await restoreDeletedItems(context, found, request);
     if (items === undefined && restored >= adminLimits.maxRecoverableItems)
       context.reportProgress(
-        `Warning: at most ${restored} items come back at once. Run it again for any that are left.`,
+        `Warning: at most ${restored} items are restored per run. Run it again for any that are left.`,
       );
     return [{ Restored: restored }];
   },

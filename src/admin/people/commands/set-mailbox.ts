@@ -78,7 +78,7 @@ export const setMailbox = declareCommand({
   handler: async (context, { Identity: identity, ...given }) => {
     const { Password: secret, RemovePassword: removesPassword } = given;
     if (secret !== undefined && removesPassword)
-      throw new Problem('ParameterInvalid', 'Cannot set a password and take it away: give one of the two.');
+      throw new Problem('ParameterInvalid', 'Cannot both set and remove a password: give one of the two.');
     const found = await findMailbox(context, identity);
     const names = givenNames(given);
     const limits = givenSettings(limitSettings, given);

@@ -31,7 +31,7 @@ export const addExchangeAdministrator = declareCommand({
   permission: 'Server Administrator',
   change: {
     asks: false,
-    describe: ({ Identity: identity, Role: role }) => `Make the administrator ${identity}, with the role ${role}`,
+    describe: ({ Identity: identity, Role: role }) => `Create the administrator ${identity}, with the role ${role}`,
   },
   columns: administratorColumns,
   table: ['Identity', 'Role'],
@@ -47,10 +47,10 @@ export const addExchangeAdministrator = declareCommand({
   ],
   handler: async (context, { Identity: identity, Role: role, Password: secret }) => {
     if (secret === undefined) {
-      const next = 'Say -Password without a value: then it is asked for';
+      const next = 'Give -Password without a value to be prompted for it';
       throw new Problem(
         'ParameterInvalid',
-        `Cannot make the administrator ${quoted(identity)}: he needs a password. ${next}.`,
+        `Cannot create the administrator ${quoted(identity)}: a password is required. ${next}.`,
       );
     }
     const record = { role: roleNamed[role], credential: await context.hashPassword(secret) };
@@ -62,7 +62,7 @@ export const addExchangeAdministrator = declareCommand({
     }
     const isThere = administratorCalled(document, identity) !== undefined;
     const state = isThere ? 'there is one of this name' : `there are ${MAX_ADMINISTRATORS} already`;
-    const next = isThere ? 'Set-ExchangeAdministrator changes him.' : 'Remove-ExchangeAdministrator makes room.';
-    throw new Problem('AdministratorExists', `Cannot make the administrator ${quoted(identity)}: ${state}. ${next}`);
+    const next = isThere ? 'Set-ExchangeAdministrator changes it.' : 'Remove-ExchangeAdministrator makes room.';
+    throw new Problem('AdministratorExists', `Cannot create the administrator ${quoted(identity)}: ${state}. ${next}`);
   },
 });

@@ -41,7 +41,7 @@ test('administrators: twice the same name, a short password, names that objects 
   await add('anna');
   await assert.rejects(add('ANNA'), refusedAs('AdministratorExists'));
   await assert.rejects(add('ben', 'short'), refusedAs('ParameterInvalid'));
-  await assert.rejects(run(cluster, 'Add', { Identity: 'ben', Role: 'ServerAdmin' }), /he needs a password/);
+  await assert.rejects(run(cluster, 'Add', { Identity: 'ben', Role: 'ServerAdmin' }), /a password is required/);
   await assert.rejects(add('constructor'), refusedAs('ParameterInvalid'));
   await assert.rejects(run(cluster, 'Set', { Identity: 'anna' }), refusedAs('ParameterInvalid'));
   await assert.rejects(run(cluster, 'Remove', { Identity: 'nobody' }), refusedAs('AdministratorNotFound'));
@@ -90,7 +90,7 @@ test('administrators: any role: his own password, with the old one, and nobody e
       { command: 'Set-ExchangeAdministratorPassword', parameters: { NewPassword: 'another password', ...parameters } },
       'View-Only Administrator',
     );
-  await assert.rejects(set({ OldPassword: Password }), /you have no name here/);
+  await assert.rejects(set({ OldPassword: Password }), /you are not logged in by name/);
   cluster.caller = { name: 'eve', session: 'hash of it' };
   await assert.rejects(set({ OldPassword: 'wrong' }), refusedAs('LoginRefused'));
   await assert.rejects(set({}), refusedAs('ParameterInvalid'));

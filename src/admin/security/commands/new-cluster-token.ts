@@ -43,7 +43,7 @@ export const newClusterToken = declareCommand({
   permission: 'Server Administrator',
   change: {
     asks: false,
-    describe: ({ Identity: identity }) => `Make a token by which ${identity ?? 'a machine'} may join the cluster`,
+    describe: ({ Identity: identity }) => `Create a token for ${identity ?? 'a machine'} to join the cluster`,
   },
   columns: [{ name: 'Command', type: 'text', description: 'The command to run on the new machine.' }, ...tokenColumns],
   table: ['Command'],
@@ -79,8 +79,8 @@ export const newClusterToken = declareCommand({
 async function kindOf(context: AdminContext, wish: { Witness: boolean; WithCopies: boolean }) {
   if (!wish.Witness && !wish.WithCopies) return undefined;
   if (wish.Witness && wish.WithCopies)
-    throw new Problem('ParameterInvalid', 'Cannot make a token: a witness has no copies. Give only one of the two.');
-  mustWriteLevel(await context.register(), neededLevel.joinKinds, 'Cannot make a token with -Witness or -WithCopies');
+    throw new Problem('ParameterInvalid', 'Cannot create a token: a witness has no copies. Give only one of the two.');
+  mustWriteLevel(await context.register(), neededLevel.joinKinds, 'Cannot create a token with -Witness or -WithCopies');
   return wish.Witness ? ('witness' as const) : ('with-copies' as const);
 }
 
@@ -97,7 +97,7 @@ function refuseKnown({ configuration }: AdminContext, identity: string): void {
   if (known === undefined) return;
   throw new Problem(
     'NodeExists',
-    `Cannot make a token for ${identity}: a host is called so. Choose another name, or evict that one first with Remove-ClusterNode.`,
+    `Cannot create a token for ${identity}: a host has this name. Choose another name, or evict that one first with Remove-ClusterNode.`,
   );
 }
 
@@ -137,13 +137,13 @@ function fittingKey(certificate: string, text: string): string {
   }
   throw new Problem(
     'AuthorityKeyWrong',
-    `Cannot make a token with this key: ${state}. Give ca/key.pem of the folder where this cluster was formed.`,
+    `Cannot create a token with this key: ${state}. Give ca/key.pem of the folder where this cluster was formed.`,
   );
 }
 
 function tooMany(): Problem {
   return new Problem(
     'TooManyTokens',
-    `Cannot make a token: there are ${MAX_JOIN_RECORDS} already. Remove one with Remove-ClusterToken, or wait for an hour.`,
+    `Cannot create a token: there are ${MAX_JOIN_RECORDS} already. Remove one with Remove-ClusterToken, or wait for an hour.`,
   );
 }

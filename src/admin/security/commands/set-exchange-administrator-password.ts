@@ -42,7 +42,7 @@ export const setExchangeAdministratorPassword = declareCommand({
       const state = 'the old password and the new one are needed';
       throw new Problem(
         'ParameterInvalid',
-        `Cannot set the password: ${state}. Say -OldPassword -NewPassword without values: then they are asked for.`,
+        `Cannot set the password: ${state}. Give -OldPassword -NewPassword without values to be prompted.`,
       );
     }
     const { identity, record } = findAdministrator(await context.register(), ownName(context, wanted));
@@ -64,7 +64,7 @@ function ownName({ caller }: AdminContext, wanted: string | undefined): string {
   if (caller.name === null && wanted === undefined) {
     throw new Problem(
       'ParameterInvalid',
-      'Cannot set the password: you have no name here. Say whose it is: -Identity.',
+      'Cannot set the password: you are not logged in by name. Give the account with -Identity.',
     );
   }
   if (caller.name === null || wanted === undefined) return caller.name ?? wanted ?? '';

@@ -48,7 +48,7 @@ export const setExchangeAdministrator = declareCommand({
     if (role === undefined && secret === undefined && !forgets) {
       throw new Problem(
         'ParameterInvalid',
-        'Cannot run Set-ExchangeAdministrator: nothing is to be changed. Say -Role, -Password or -ForgetSecurityKeys.',
+        'Cannot run Set-ExchangeAdministrator: nothing was given. Give -Role, -Password or -ForgetSecurityKeys.',
       );
     }
     const change: Partial<AdministratorRecord> = {

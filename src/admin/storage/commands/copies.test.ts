@@ -45,7 +45,7 @@ test('enable copy: unknown, not a node, silent, one that has a copy, mode sync-s
   const refused = (StandbyMachine: string, expected: object): Promise<void> =>
     assert.rejects(run(cluster, 'Enable-StorageGroupCopy', { StandbyMachine }), expected);
   await refused('mars', { code: 'HostNotFound' });
-  await refused('hub1', { code: 'CopyRefused', message: /not the role mailbox/ });
+  await refused('hub1', { code: 'CopyRefused', message: /does not have the mailbox role/ });
   await refused('mbx01-node2', { code: 'CopyRefused', message: /it has one/ });
   cluster.silentHosts.add(THIRD);
   await refused(THIRD, { code: 'CopyRefused', message: /does not answer/ });
@@ -117,7 +117,7 @@ test('second copy: on the same disk as the first one: made, with a warning that 
   const cluster = withPlace();
   cluster.answers['prepare-copy'] = { folder: '/disk1/again', port: 3345, isSameDisk: true };
   await run(cluster, 'Enable-StorageGroupCopy', { CopyLogFolderPath: '/disk1/again' });
-  assert.match(cluster.progress[0] ?? '', /\/disk1\/again is on the same disk.*Take another disk/);
+  assert.match(cluster.progress[0] ?? '', /\/disk1\/again is on the same disk.*Use another disk/);
   assert.ok(cluster.group.copies.includes(SECOND));
 });
 
@@ -207,7 +207,7 @@ test('restore copy: given again after it was done: says so, and does not lead ba
   await assert.rejects(restore({ StandbyMachine: SECOND, RestorePoint: '2026-11-22T14:30:00Z' }), isThere);
   // Its host was started again a moment ago.
   cluster.changeView(SECOND, { state: 'passive' });
-  await assert.rejects(restore({ ReplaceLocations: true }), { code: 'CopyActive', message: /about to serve/ });
+  await assert.rejects(restore({ ReplaceLocations: true }), { code: 'CopyActive', message: /about to become active/ });
   assert.deepEqual(cluster.asked, []);
   cluster.changeView(SECOND, { state: 'failed', failedMessage: 'the disk is gone' });
   await restore({ ReplaceLocations: true });
@@ -227,7 +227,7 @@ test('restore copy: -RestorePoint: a standby copy of what is dismounted goes bac
   const standby = { replayLagMs: 86_400_000, truncationLagMs: 0 };
   cluster.group = { ...cluster.group, inSync: ['mbx01-node1'], traits: { [THIRD]: { standby } } };
   await assert.rejects(restore({ StandbyMachine: 'mbx01-node2', Force: true }), { code: 'CopyNotStandby' });
-  await assert.rejects(restore({}), { code: 'LossNotAccepted', message: /everything that came after 2026-11-22T14/ });
+  await assert.rejects(restore({}), { code: 'LossNotAccepted', message: /everything after 2026-11-22T14/ });
   assert.deepEqual(cluster.asked, []);
   await restore({ Force: true });
   const body = { storageGroup: GROUP, restorePoint: point.RestorePoint };
@@ -351,7 +351,7 @@ test('shared storage: it forgets locks: refused without a fence command, nothing
   await run(cluster, 'New-StorageGroup', { ...given, FenceCommand: 'off' });
   assert.match(
     cluster.progress.find((line) => line.startsWith('Warning')) ?? '',
-    /\/mnt\/mail\/second: it forgets locks/,
+    /\/mnt\/mail\/second: it does not enforce locks/,
   );
   const change = { Identity: 'Second', FenceCommand: 'none' };
   await assert.rejects(run(cluster, 'Set-StorageGroup', change), { code: 'StorageForgetsLocks' });

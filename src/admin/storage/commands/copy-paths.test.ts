@@ -81,7 +81,7 @@ test('copy paths: the copy that serves, several without a name, shared storage, 
   await refuse({ Server: undefined }, /Say which with -Server/);
   await refuse({ Server: 'hub1' }, /it has no copy/);
   await refuse({ SystemFolderPath: '/disk3' }, /in one folder/);
-  await refuse({ ConfigurationOnly: true }, /runs and has them open/);
+  await refuse({ ConfigurationOnly: true }, /is running and has them open/);
   cluster.group = { ...cluster.group, sharedStorage: true };
   await refuse({}, /several hosts use them/);
   assert.deepEqual(cluster.asked, []);

@@ -38,18 +38,18 @@ export const disableStorageGroupCopy = declareCommand({
     if (group.record.inSync.includes(host) && !isServing(facts, group)) {
       throw new Problem(
         'LastGoodCopy',
-        `${cannot}: it holds everything acknowledged, and no other copy serves. Bring another one up first.`,
+        `${cannot}: it is in sync, and no other copy is active. Bring another one up first.`,
       );
     }
     const { epoch } = group.record;
     const serving = isServing(facts, group) ? epoch : undefined;
     if (await context.changeRegister((document) => removeCopy(document, group.name, host, serving))) {
-      context.reportProgress(`${host} has no copy of ${group.identity} any more; its files there are left alone`);
+      context.reportProgress(`${host} no longer has a copy of ${group.identity}; its files there are kept`);
       return;
     }
     throw new Problem(
       'LastGoodCopy',
-      `${cannot}: it has become the active one, or the last that holds everything acknowledged. Look, then try again.`,
+      `${cannot}: it has become the active one, or the last in-sync one. Check, then try again.`,
     );
   },
 });

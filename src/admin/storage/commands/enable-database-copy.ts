@@ -22,7 +22,7 @@ export const enableDatabaseCopy = declareCommand({
   change: {
     asks: false,
     describe: ({ Identity: identity, CopyEdbFilePath: path }) =>
-      `Make a copy of ${identity} in ${folderOfDatabase(path)}`,
+      `Create a copy of ${identity} in ${folderOfDatabase(path)}`,
   },
   examples: [
     {

@@ -35,7 +35,7 @@ export const enableStorageGroupCopy = declareCommand({
   change: {
     asks: false,
     describe: ({ Identity: identity, StandbyMachine: machine, CopyLogFolderPath: folder }) =>
-      `Make a copy of ${identity} ${[machine ?? [], folder ?? []]
+      `Create a copy of ${identity} ${[machine ?? [], folder ?? []]
         .flat()
         .map((place) => `on ${place}`)
         .join(', ')}`.trim(),

@@ -62,7 +62,7 @@ function rowOf(facts: ClusterFacts, { identity, name, record }: StorageGroup): R
   const { lossy } = record;
   return {
     Identity: identity,
-    Report: lossy === undefined ? 'No takeover that may have lost anything is on record' : sentence(lossy),
+    Report: lossy === undefined ? 'No failover with possible data loss is on record' : sentence(lossy),
     Epoch: lossy?.epoch ?? null,
     From: lossy?.from ?? null,
     To: lossy?.to ?? null,
@@ -84,5 +84,5 @@ function unreturned({ waiting, aside, tooOld, placeless = 0 }: QuarantineFacts):
 
 function sentence(lossy: LossyTakeOver): string {
   const from = lossy.from === null || lossy.from === lossy.to ? '' : ` from ${lossy.from}`;
-  return `${lossy.to} took it over${from} in epoch ${lossy.epoch}, ${lossCauses[lossy.cause]}: ${describeMissing(lossy)}`;
+  return `${lossy.to} took over${from} in epoch ${lossy.epoch}, ${lossCauses[lossy.cause]}: ${describeMissing(lossy)}`;
 }

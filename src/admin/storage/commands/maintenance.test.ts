@@ -139,7 +139,7 @@ test('Test-ReplicationHealth: mail in quarantine that nobody takes: fails the ch
     failed.map((row) => [row['Server'], row['Check']]),
     [['mbx01-node2', 'SGCopyQuarantine']],
   );
-  assert.match(String(failed[0]?.['Error']), /3 messages in quarantine are not taken/);
+  assert.match(String(failed[0]?.['Error']), /3 quarantined messages are not restored/);
 });
 
 test('Test-ReplicationHealth: a disk that runs full: fails the check of that copy and says what follows', async () => {

@@ -34,7 +34,7 @@ export const moveStorageGroupPath = declareCommand({
     if (folder === undefined || folder !== system)
       throw new Problem(
         'FolderUnfit',
-        'Cannot move the files: all files of a copy lie in one folder. Give -LogFolderPath, and the same for -SystemFolderPath or nothing.',
+        'Cannot move the files: all files of a copy are in one folder. Give -LogFolderPath, and the same for -SystemFolderPath or nothing.',
       );
     await moveCopyPath(context, { identity, server, folder, configurationOnly });
   },

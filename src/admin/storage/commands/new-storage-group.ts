@@ -34,7 +34,7 @@ export const newStorageGroup = declareCommand({
     }),
   aliases: { Name: 'Identity' },
   permission: 'Server Administrator',
-  change: { asks: false, describe: ({ Identity: identity }) => `Make storage group ${identity}` },
+  change: { asks: false, describe: ({ Identity: identity }) => `Create storage group ${identity}` },
   examples: [
     {
       line: "New-StorageGroup 'Second Storage Group' -Machines mbx01-node2,mbx01-node1",

@@ -37,7 +37,7 @@ export const removeStorageGroup = declareCommand({
       await context.changeRegister((current) =>
         compose(current, [(each) => setMounted(each, group.name, false), (each) => removeFrom(each, group.name)]),
       );
-      context.reportProgress(`${group.identity} is removed; its files are left alone`);
+      context.reportProgress(`${group.identity} is removed; its files are kept`);
       if (storageGroupsOf(document).every(({ name: other, server }) => other === group.name || server !== group.server))
         context.reportProgress(`${group.server} serves nothing now; Remove-ClusteredMailboxServer removes it`);
     }
@@ -71,5 +71,5 @@ async function mustBeEmpty(context: AdminContext, group: StorageGroup): Promise<
   const what = `${mailboxes} mailboxes and ${groups} distribution groups`;
   if (mailboxes + groups > 0) throw refused(group.identity, 'remove', `it has ${what}. Remove them first`);
   if (removed > 0)
-    context.reportProgress(`${removed} removed mailboxes go with it: Connect-Mailbox cannot bring them back`);
+    context.reportProgress(`${removed} removed mailboxes are deleted with it: Connect-Mailbox cannot restore them`);
 }

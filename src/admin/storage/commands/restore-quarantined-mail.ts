@@ -19,8 +19,7 @@ export const restoreQuarantinedMail = declareCommand({
   permission: 'Server Administrator',
   change: {
     asks: false,
-    describe: ({ Identity: identity, Server: server }) =>
-      `Bring back the mail of ${identity} in quarantine on ${server}`,
+    describe: ({ Identity: identity, Server: server }) => `Restore the quarantined mail of ${identity} on ${server}`,
   },
   columns: [{ name: 'Folders', type: 'number', description: 'How many quarantine folders are processed.' }],
   examples: [
@@ -32,7 +31,7 @@ export const restoreQuarantinedMail = declareCommand({
   handler: async (context, { Identity: identity, Server: server }) => {
     const groups = selectStorageGroups(await context.register(), { identity, server: undefined });
     const folders = groups.map(async (group) => {
-      const host = copyHost(group, server, 'bring back mail of');
+      const host = copyHost(group, server, 'restore mail of');
       return await context.askHost(host, storageMethods.returnQuarantined, { storageGroup: group.name });
     });
     return (await Promise.all(folders)).map((count) => ({ Folders: count }));

@@ -52,7 +52,7 @@ export const restoreStorageGroupCopy = declareCommand({
   change: {
     asks: true,
     describe: ({ Identity: identity, StandbyMachine: machine }) =>
-      `Make the copy of ${identity}${machine === undefined ? '' : ` on ${machine}`} the active one with what it has`,
+      `Activate the copy of ${identity}${machine === undefined ? '' : ` on ${machine}`} with the data it has`,
     consequence: async (context, parameters) => {
       const { host, loss } = await chooseCandidate(context, parameters);
       return `on ${host}, ${loss}`;
@@ -83,7 +83,7 @@ export const restoreStorageGroupCopy = declareCommand({
     if (!parameters.Force && !isPlanned) {
       throw new Problem(
         'LossNotAccepted',
-        `Cannot activate the copy of ${group.identity} on ${host} without your word: ${loss}. Give -Force to accept that.`,
+        `Cannot activate the copy of ${group.identity} on ${host} without confirmation: ${loss}. Give -Force to accept that.`,
       );
     }
     const { RestorePoint: restorePoint } = parameters;
@@ -116,11 +116,13 @@ async function chooseCandidate(context: AdminContext, wanted: Wanted): Promise<C
   }
   const { replacedBy, active } = group.record;
   if (meansOtherDisk(wanted) && isPlanned && replacedBy === active)
-    return { group, host: active, loss: 'nothing changes: a command that broke off has made it active', isPlanned };
+    return { group, host: active, loss: 'nothing changes: an interrupted command has already activated it', isPlanned };
   if (meansOtherDisk(wanted) && !isPlanned) refuseWhileOwnerStarts(facts, group, cannot);
   const named = isOnSameHost ? siblingOf(group, machine, cannot) : machine;
   const host = named === undefined ? onlyUsable(facts, group, cannot) : usableOn(facts, group, named, cannot);
-  const loss = isPlanned ? 'nothing is lost: the active copy gives everything before' : lossAt(facts, group, host);
+  const loss = isPlanned
+    ? 'nothing is lost: the active copy hands over all its data first'
+    : lossAt(facts, group, host);
   return { group, host, loss, isPlanned, ...ownerToRelease(facts, group, host) };
 }
 
@@ -169,8 +171,8 @@ function refuseWhileOwnerStarts(facts: ClusterFacts, group: StorageGroup, cannot
   const server = serverOf(facts.document, group.name)?.record;
   const view = viewOf(facts, group.name, owner);
   if (mountObstacle({ copy: owner, group: group.record, server, view }) !== undefined) return;
-  const next = `Wait until it serves. If you want another one all the same, name it with -StandbyMachine`;
-  throw temporaryProblem('CopyActive', `${cannot}: ${owner} has everything and is about to serve. ${next}.`);
+  const next = 'Wait until it is active. To activate another one anyway, name it with -StandbyMachine';
+  throw temporaryProblem('CopyActive', `${cannot}: ${owner} is in sync and about to become active. ${next}.`);
 }
 
 interface Wanted {
@@ -196,7 +198,7 @@ function standbyCandidate(facts: ClusterFacts, group: StorageGroup, wanted: Want
     const those = late.length === 0 ? 'it has none' : `those are ${late.join(', ')}`;
     throw new Problem(
       'CopyNotStandby',
-      `${cannot}: only a standby copy is late enough, and ${those}. A backup goes back as well: Restore-Mailbox.`,
+      `${cannot}: only a standby copy has a replay lag, and ${those}. Restore-Mailbox can use a backup instead.`,
     );
   }
   if (wanted.StandbyMachine === undefined && other !== undefined) {
@@ -206,7 +208,7 @@ function standbyCandidate(facts: ClusterFacts, group: StorageGroup, wanted: Want
     );
   }
   const host = usableOn(facts, group, named, cannot);
-  return { group, host, loss: `everything that came after ${point} is put aside`, isPlanned: false };
+  return { group, host, loss: `everything after ${point} is quarantined`, isPlanned: false };
 }
 
 /** The other copy on the host that owns the storage group, or owned it last. Problem('CopyNotFound') */
@@ -217,7 +219,7 @@ function siblingOf({ record }: StorageGroup, machine: string | undefined, cannot
   if (sibling !== undefined) return sibling;
   throw new Problem(
     'CopyNotFound',
-    `${cannot}: ${hostOf(owner) || 'no host'} has no second copy of it. Enable-StorageGroupCopy -CopyLogFolderPath makes one.`,
+    `${cannot}: ${hostOf(owner) || 'no host'} has no second copy of it. Enable-StorageGroupCopy -CopyLogFolderPath creates one.`,
   );
 }
 

@@ -74,10 +74,13 @@ function nextTraits(before: CopyTraits, wanted: Wanted, cannot: string): CopyTra
     );
   }
   if (standby !== undefined && before.standby === undefined) {
-    throw new Problem('CopyRefused', `${cannot}: a lag is for standby copies. Enable-StorageGroupCopy makes one.`);
+    throw new Problem('CopyRefused', `${cannot}: a lag is for standby copies. Enable-StorageGroupCopy creates one.`);
   }
   if (isAutomatic === true && before.standby !== undefined) {
-    throw new Problem('CopyRefused', `${cannot}: a standby copy lacks what came last, and never takes over by itself.`);
+    throw new Problem(
+      'CopyRefused',
+      `${cannot}: a standby copy lacks the latest changes, and is never activated automatically.`,
+    );
   }
   const { isManual, ...others } = before;
   const isByHand = isAutomatic === undefined ? isManual === true : !isAutomatic;

@@ -52,7 +52,7 @@ export const setStorageGroup = declareCommand({
       const { CircularLoggingEnabled: circular, AutomaticSeedingEnabled: seeding, FenceCommand: fence } = parameters;
       const parts = [
         ...(parameters.Name === undefined ? [] : [`name ${parameters.Name}`]),
-        ...(mode === undefined ? [] : [`mode ${mode} (its clients are cut off for a moment)`]),
+        ...(mode === undefined ? [] : [`mode ${mode} (its clients are briefly disconnected)`]),
         ...(circular === undefined ? [] : [`circular logging ${circular ? 'on' : 'off'}`]),
         ...(seeding === undefined ? [] : [`automatic seeding ${seeding ? 'on' : 'off'}`]),
         ...(fence === undefined ? [] : [`fence command ${fence}`]),
@@ -125,7 +125,7 @@ export const setStorageGroup = declareCommand({
 
 function mustBeAttached({ record, shownName }: StorageGroup): void {
   if (record.attachment !== undefined) return;
-  const next = 'Make another storage group with them, and Move-Mailbox brings the mail there';
+  const next = 'Create another storage group with them, and move the mailboxes with Move-Mailbox';
   throw refused(shownName, 'change', `it was made without -AttachCommand and -DetachCommand. ${next}`);
 }
 

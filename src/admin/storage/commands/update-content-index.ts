@@ -16,7 +16,7 @@ export const updateContentIndex = declareCommand({
       Server: name('The host of the copy. Default: the active one.').optional(),
     }),
   permission: 'Server Administrator',
-  change: { asks: false, describe: ({ Identity: identity }) => `Build the content index of ${identity} again` },
+  change: { asks: false, describe: ({ Identity: identity }) => `Rebuild the content index of ${identity}` },
   examples: [
     { line: "Update-ContentIndex 'mbx01\\First Storage Group'", what: 'Rebuilds the index of the active copy.' },
   ],

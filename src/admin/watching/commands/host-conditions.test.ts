@@ -62,7 +62,7 @@ test('health: certificates that end within 30 days, and a full disk below a queu
   assert.deepEqual(await failed(cluster), []);
   cluster.conditions['hub1'] = { certificates: [ends(29.5)], freeBytes: 5 * 1024 ** 2 };
   const expected = [
-    'hub1 Certificates: the one that clients see: it ends in 29 days. Renew it',
+    'hub1 Certificates: the one that clients see: it expires in 29 days. Renew it',
     'hub1 QueueDiskSpace: the disk is nearly full, 5 MiB free',
   ];
   assert.deepEqual(await failed(cluster), expected);
@@ -82,10 +82,13 @@ test('health: mail that waits on one disk alone, and a hub that is the only one:
   hub(0, 0, 0);
   assert.deepEqual(await failed(cluster), [], 'a cluster with one hub is no fault');
   hub(7, 0);
-  const alone = 'mail that was answered for waits for a copy on this disk alone (messages: 7)';
+  const alone = 'accepted mail is queued on this disk only (messages: 7)';
   assert.deepEqual(await failed(cluster), [`hub1 QueueRedundancy: ${alone}`]);
   hub(0, 0);
-  assert.match((await failed(cluster)).join(), /^hub1 QueueRedundancy: no other hub can keep mail that waits here/);
+  assert.match(
+    (await failed(cluster)).join(),
+    /^hub1 QueueRedundancy: no other hub can keep a shadow of the mail queued here/,
+  );
 });
 
 test('health: delivered mail that is in one dumpster alone: its hub says how much, although it reaches another one', async () => {

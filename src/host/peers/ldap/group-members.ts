@@ -172,6 +172,6 @@ function unreadable(dn: string, why: string): Problem {
 function tooLarge(dn: string): Problem {
   return temporaryProblem(
     'GroupTooLarge',
-    `Cannot give mail to everybody in ${dn}: there are more than ${ldapLimits.maxGroupPeople} people. Divide the group.`,
+    `Cannot deliver to all members of ${dn}: there are more than ${ldapLimits.maxGroupPeople}. Split the group.`,
   );
 }

@@ -79,7 +79,7 @@ export class LdapConnection {
     if (!isRight)
       throw temporaryProblem(
         'DirectoryAway',
-        `Cannot look people up at ${this.#url.host}: it refuses ${user} with this password. Correct them with Set-LdapDirectory.`,
+        `Cannot look up users at ${this.#url.host}: it refuses ${user} with this password. Correct them with Set-LdapDirectory.`,
       );
   }
 

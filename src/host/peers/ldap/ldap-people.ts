@@ -141,7 +141,7 @@ export class LdapPeople implements PeopleDirectory {
     if (other === undefined) return found;
     throw temporaryProblem(
       'DirectoryAmbiguous',
-      `Cannot say who ${name} is: ${found?.dn} and ${other.dn} both have the name. Take it from one of them.`,
+      `Cannot tell who ${name} is: ${found?.dn} and ${other.dn} both have the name. Remove it from one of them.`,
     );
   }
 

@@ -109,13 +109,16 @@ export function serveRepair(channel: Channel, clock: Clock, root: string, digest
         const place = bodyPlace(root, bodyId);
         const bytes = place === undefined ? undefined : await readBody(root, place);
         if (bytes !== undefined) return bytes;
-        throw new Problem('BodyDamaged', `Cannot give message body ${bodyId}: this copy has no whole one either`);
+        throw new Problem('BodyDamaged', `Cannot provide message body ${bodyId}: this copy has no intact one either`);
       },
       [LOG_FILE]: async (body) => {
         const generation = new ByteReader(body).u32();
         const bytes = await readLogFile(root, generation);
         if (bytes !== undefined && inspect(bytes, closedName(generation)).healthy) return bytes;
-        throw new Problem('LogFileMissing', `Cannot give ${closedName(generation)}: this copy has no whole one either`);
+        throw new Problem(
+          'LogFileMissing',
+          `Cannot provide ${closedName(generation)}: this copy has no intact one either`,
+        );
       },
       [DIGEST]: async () => Buffer.from(JSON.stringify(await digest())),
     },

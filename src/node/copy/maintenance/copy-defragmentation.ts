@@ -59,7 +59,7 @@ export class CopyDefragmentation {
       this.#progress = line;
       onProgress(line);
     };
-    tell('looking for packs with space to give back');
+    tell('looking for packs with space to reclaim');
     try {
       const result = await this.#defragment(tell);
       this.#lastMs = clock.wallMs();

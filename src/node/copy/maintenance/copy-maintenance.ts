@@ -178,7 +178,7 @@ export class CopyMaintenance {
     try {
       const there = await this.#client.digest(host);
       if (there.lsn !== here.lsn) {
-        return { ...unknown, otherLsn: there.lsn, reason: 'the copies do not stand at the same record' };
+        return { ...unknown, otherLsn: there.lsn, reason: 'the copies are not at the same record' };
       }
       const folders = differentFolders(here, there);
       const result = here.whole === there.whole ? 'Equal' : 'Different';
