@@ -67,6 +67,10 @@ const PARTS: Readonly<Record<string, Part>> = {
     what: 'deliveries, replay, maintenance, search; a folder of 1,000,000 messages',
     run: async (options) => (await import('./store.ts')).benchStore(options),
   },
+  tracking: {
+    what: 'searches in a tracking log of 1,000,000 events',
+    run: async (options) => (await import('./tracking.ts')).benchTracking(options),
+  },
 };
 
 const USAGE = `Usage

@@ -91,11 +91,11 @@ groups:
           description: 'No copy takes it, or this host does not find the active one.'
           runbook: docs/failures/network-cut.md
       - alert: HoldfastCertificateEnds
-        expr: 'min by (host, shown_to) (holdfast_certificate_end_timestamp_seconds) - time() < 30 * 86400'
+        expr: 'min by (host, shown_to) (holdfast_certificate_end_timestamp_seconds) - time() < 14 * 86400'
         for: 1h
         labels: { severity: warning }
         annotations:
-          summary: 'A certificate of {{ $labels.host }} ends within 30 days'
+          summary: 'A certificate of {{ $labels.host }} expires within 14 days'
           description: 'It is the one that {{ $labels.shown_to }} see.'
           runbook: docs/failures/certificates.md
       - alert: HoldfastClocksApart

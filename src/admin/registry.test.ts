@@ -64,6 +64,18 @@ test('registry: the commands that were promised are there, and each is whole', (
   }
 });
 
+function withInternet(cluster: FakeCluster): void {
+  const internet = { fqdn: 'mail.example.test', acme: { directory: '', contact: '', thumbprint: '' } };
+  cluster.register = async () => ({ ...cluster.document(), internet });
+  const origin = { id: '1', atMs: 0, host: 'hub1', caller: 'ada', source: 'Shell', address: null };
+  Object.assign(cluster.answers, {
+    'source-addresses': ['192.0.2.1'],
+    'acme-certificates': [{ name: internet.fqdn, names: [], validToMs: null, renewMs: null, fault: null }],
+    'search-audit-log': [{ ...origin, command: 'Set-Cluster', parameters: {}, object: null }],
+    'search-tracking-log': { events: [{ id: '1', atMs: 0, kind: 'SEND', sender: '', recipients: [] }], isCut: false },
+  });
+}
+
 test('registry: every row that a command returns has exactly its columns', async () => {
   const cluster = new FakeCluster();
   cluster.mailboxes.push({ guid: '1', address: 'a@example.test', displayName: '', createdMs: 0 });
@@ -110,6 +122,7 @@ test('registry: every row that a command returns has exactly its columns', async
   const event = { event: 'Move', from: 'mbx01-node1', to: 'mbx01-node2', ...noticed } as const;
   cluster.failoverTests = [{ server: 'mbx01', atMs: 0, events: [event], failure: 'irreversible' }];
   cluster.joining = { '0123456789': { madeMs: 0, expiresMs: Date.UTC(2999), authority: '' } };
+  withInternet(cluster);
   for (const command of registry.commands.filter((each) => each.change === undefined)) {
     const parameters = command.parameters.safeParse({}).success ? {} : { Identity: 'a@example.test' };
     const { rows } = await execute(cluster, { command: command.name, parameters }, command.permission);

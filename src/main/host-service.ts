@@ -120,6 +120,11 @@ function newsIn(onNews: () => void): (document: RegisterDocument | undefined) =>
   };
 }
 
+/** After the answer to whoever gave the order. */
+function stopEvicted(): void {
+  machineClock.after(EVICTED_ANSWER_MS, () => process.kill(process.pid, 'SIGTERM'));
+}
+
 function openHost(parts: HostParts): { start(): Promise<void>; stop(): Promise<void> } {
   const { config, dataFolder, logger } = parts;
   const onNews = (): void => frontEnds.clusterNews();
@@ -142,9 +147,7 @@ function openHost(parts: HostParts): { start(): Promise<void>; stop(): Promise<v
     copies.hostsChanged();
     frontEnds.hostsChanged();
   };
-  /** After the answer to whoever gave the order. */
-  const onEvicted = (): void => void machineClock.after(EVICTED_ANSWER_MS, () => process.kill(process.pid, 'SIGTERM'));
-  const hostList = new HostList({ ...parts, onChanged, onEvicted });
+  const hostList = new HostList({ ...parts, onChanged, onEvicted: stopEvicted });
   const configFaults = (): readonly string[] => [...edited.faults(), ...hostList.unlearned];
   const internet = (): InternetReport => admin.internet.report;
   const asked = { roles: frontEnds.processes, addressFault: () => addresses.fault, configFaults, internet };

@@ -1,4 +1,4 @@
-/** What the hardened unit must go on allowing, on one machine below systemd. going-live.test.ts has the fence command. */
+/** What the hardened unit must go on allowing, below systemd. going-live.test.ts has the fence command. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { waitFor } from '../support/wait.ts';
@@ -44,5 +44,5 @@ test('packages: in the sandbox of the unit, backups, second disks, and alert, ad
   await machine.type(MOUNT);
   const commands = `-AttachCommand '${MOUNT}' -DetachCommand '${UNMOUNT}' -FenceCommand false`;
   await machine.type(`holdfast New-StorageGroup Sales -SharedStoragePath /mnt/sales/mail ${commands}`);
-  await until('holdfast Get-MailboxDatabase -Format Json | grep -c \'"Mounted": *true\' | grep 2');
+  await until('holdfast Backup-StorageGroup Sales -Path /srv/backup');
 });

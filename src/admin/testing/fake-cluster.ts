@@ -76,6 +76,7 @@ const emptyAnswers: Readonly<Record<string, unknown>> = {
 };
 
 const filesAnswers: Readonly<Record<string, unknown>> = {
+  'last-logins': [],
   'lock-storage': { isHeld: true },
   'return-quarantined': 1,
   'compare-copy': [

@@ -1,7 +1,7 @@
 /**
- * SEARCH as data (RFC 3501 6.4.4, RFC 7162 for MODSEQ): what the parser makes, what JMAP's filters are turned into, and
- * what one message is held against. Texts compare as search-fold.ts folds them, on decoded text. Whatever needs the
- * message's bytes is asked for last, lazily, through `header` and `foldedText`.
+ * SEARCH as data (RFC 3501 6.4.4, RFC 7162 for MODSEQ): what the parser makes, and what one message is held against.
+ * Texts compare as search-fold.ts folds them, on decoded text. Whatever needs the message's bytes is asked for last,
+ * lazily, through `header` and `foldedText`.
  */
 import { FLAG_ANSWERED, FLAG_DELETED, FLAG_DRAFT, FLAG_FLAGGED, FLAG_SEEN, hasKeyword } from '../flags.ts';
 import { parseMessageDay, startOfDayMs } from '../internal-date.ts';

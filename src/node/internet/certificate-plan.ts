@@ -50,7 +50,7 @@ export function isDue(
 
 const MINUTE_MS = 60_000;
 
-/** Let's Encrypt allows five failed validations of a name in an hour. What an authority asks for counts up to a week. */
+/** Let's Encrypt allows five failed validations of a name in an hour. Retry-After counts up to a week. */
 export function retryDelayMs(failures: number, retryAfterMs: number): number {
   const ownMs = Math.min(15 * MINUTE_MS * 2 ** (failures - 1), 6 * 60 * MINUTE_MS);
   return Math.max(ownMs, Math.min(retryAfterMs, 7 * 24 * 60 * MINUTE_MS));

@@ -194,7 +194,7 @@ async function storedCertificates(context: AdminContext): Promise<ReadonlyMap<st
   return new Map(Object.entries(answer?.certificates ?? {}));
 }
 
-/** Authorities limit failed validations. Addresses are compared with the public name's, which holds in split DNS too. */
+/** Authorities limit failed validations. The public name's addresses are the measure, also in split DNS. */
 async function namesThatLeadHere({ context, settings }: Round, names: readonly string[]): Promise<readonly string[]> {
   const lookUp = context.internet.dnsAt(settings.dnsServers[0]);
   const addressesAt = async (name: string): Promise<readonly string[]> => {

@@ -15,7 +15,7 @@ import { AdminService, type AdminServiceOptions } from './admin-service.ts';
 test('commands: a password is set at a host without copies: it gets keys for SCRAM where that is on', async () => {
   const credential = (offersScram: boolean): Promise<string> => {
     const options = {
-      config: { hosts: [], clusteredMailboxServer: { storageGroups: [] } },
+      config: { hosts: [], clients: {}, clusteredMailboxServer: { storageGroups: [] } },
       // Only nodes start their cluster service.
       cluster: { status: () => ({ document: undefined }) },
       register: { peek: async () => ({ document: { ...documentOf(), imap: { offersScram } } }) },

@@ -43,7 +43,7 @@ export function isSystemService(dataFolder: string): boolean {
 }
 
 /**
- * Of a host's folder. One that runs already is left alone. `movesAddress`: it needs the right to add a floating address.
+ * Of a host's folder. One that runs already is left alone. `movesAddress`: it is to add a floating address.
  * Problem('ServiceNotStarted')
  */
 export async function startService(dataFolder: string, movesAddress: boolean): Promise<StartedService> {

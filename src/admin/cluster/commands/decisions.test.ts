@@ -297,6 +297,8 @@ test('transport: defaults of 2007; set, warned of when one message would push al
   const named = { SignedAddresses: [], InternalSMTPServers: [] };
   const times = { DelayNotificationTimeout: null, MessageExpirationTimeout: null, ...connections, ...spam, ...named };
   Object.assign(times, { ExternalRecipientsPerHour: null, ExternalRecipientsPerDay: null });
+  Object.assign(times, { MessageTrackingLogMaxAge: '30.00:00:00', MessageTrackingLogMaxDirectorySize: '1GB' });
+  Object.assign(times, { MessageTrackingLogSubjectLoggingEnabled: true });
   const defaults = { MaxDumpsterSizePerStorageGroup: '18MB', MaxDumpsterTime: '7.00:00:00', ...times };
   assert.deepEqual(await shown(), { ...defaults, CheckSenders: true, SpamFilter: null });
   await assert.rejects(run(cluster, 'Set-TransportConfig', { MaxDumpsterTime: '1d' }), { code: 'FormatLevelTooLow' });

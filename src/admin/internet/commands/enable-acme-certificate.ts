@@ -18,7 +18,7 @@ export const enableAcmeCertificate = declareCommand({
     z.strictObject({
       AcceptTerms: flag("Accepts the authority's terms of service. Without it, the command shows where they are."),
       Directory: lineOfText(500)
-        .refine((text) => URL.parse(text)?.protocol === 'https:', 'an https:// URL is wanted')
+        .refine((text) => URL.parse(text)?.protocol === 'https:', 'an https:// URL is expected')
         .describe(`The ACME directory of the authority. Default: the one in use, at first ${LETS_ENCRYPT}.`)
         .optional(),
       Contact: mailAddress.describe('The address at which the authority may reach you.').optional(),
