@@ -131,6 +131,12 @@ export const peopleMethods = {
       ]),
     ),
   }),
+  /** The GUIDs of the groups that have one of these addresses as a direct member. */
+  groupsWith: defineMethod('groups-with', {
+    ...since7,
+    question: v.strictObject({ members }),
+    answer: v.array(v.string()),
+  }),
   /** `elsewhere`: those of the members that are of other storage groups. */
   createGroup: defineMethod('create-group', {
     ...since6,

@@ -1,6 +1,7 @@
 /** What the active copy answers to commands about groups (copy-api/people-methods.ts). */
 import { Problem } from '../base/problem.ts';
 import { peopleMethods } from '../copy-api/people-methods.ts';
+import { canonicalAddress } from '../mail/address.ts';
 import type { Mailbox } from '../store/mail-store.ts';
 import { type CopyAnswer, type CopyStore, committed } from './committed.ts';
 import { shownNames } from './people-answers.ts';
@@ -22,6 +23,16 @@ export const groupAnswers: readonly CopyAnswer[] = [
       return { guid, address, displayName, isGroup: groupIds.has(id) };
     });
     return [...here, ...elsewhereOf(store, group.id).map((address) => ({ address, isElsewhere: true as const }))];
+  }),
+  committed(peopleMethods.groupsWith, (store, { members }) => {
+    const ids = new Set(members.map((address) => store.mailboxByAddress(address)?.id));
+    const addresses = new Set(members.map(canonicalAddress));
+    return [...store.people.groupIds()].flatMap((id) => {
+      const { recipientIds = [], elsewhere = [] } = store.people.recipients(id) ?? {};
+      const hasOne =
+        recipientIds.some((each) => ids.has(each)) || elsewhere.some((each) => addresses.has(canonicalAddress(each)));
+      return hasOne ? (store.mailboxById(id)?.guid ?? []) : [];
+    });
   }),
   committed(peopleMethods.createGroup, async (store, { members, elsewhere, ...group }) => {
     await store.people.createGroup(group, members, elsewhere);

@@ -25,6 +25,16 @@ export async function groupsIn(
   return lists.flat();
 }
 
+/** Those of one storage group that have a direct member with one of these addresses. */
+export async function groupsWith(
+  context: AdminContext,
+  group: StorageGroup,
+  members: readonly string[],
+): Promise<readonly FoundGroup[]> {
+  const guids = new Set(await context.askActiveCopy(group.name, peopleMethods.groupsWith, { members }));
+  return guids.size === 0 ? [] : (await groupsIn(context, [group])).filter(({ mailbox }) => guids.has(mailbox.guid));
+}
+
 /** By its address, alias, display name or GUID. Problem('GroupNotFound' | 'ParameterInvalid') */
 export function findGroup(context: AdminContext, identity: string): Promise<FoundGroup> {
   return findOne(context, identity, { word: 'group', listIn: groupsIn, notFound: noGroup });

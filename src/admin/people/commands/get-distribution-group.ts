@@ -1,21 +1,26 @@
 /** Get-DistributionGroup: the groups of the storage groups, asked of their active copies. */
 import { z } from 'zod';
 import { declareCommand } from '../../command.ts';
+import type { AdminContext } from '../../context.ts';
 import { firstOf } from '../../cut-list.ts';
 import { listEach } from '../../each-storage-group.ts';
 import { adminLimits } from '../../limits.ts';
 import { storageGroupsOf } from '../../objects.ts';
 import { name } from '../../schemas.ts';
-import { groupColumns, groupRow, groupsIn, noGroup } from '../groups.ts';
-import { selectNamed } from '../mailboxes.ts';
+import { peopleNamed } from '../further-recipients.ts';
+import { type FoundGroup, groupColumns, groupRow, groupsIn, groupsWith, noGroup } from '../groups.ts';
+import { addressesOf, selectNamed } from '../mailboxes.ts';
 
 export const getDistributionGroup = declareCommand({
   name: 'Get-DistributionGroup',
   synopsis: 'Shows groups.',
-  description: 'Shows one group, or all. Get-DistributionGroupMember shows who is in it.',
+  description: 'Shows one group, or all groups sorted by name. Get-DistributionGroupMember lists the members.',
   parameters: () =>
     z.strictObject({
       Identity: name('The mail address, the name before its @, the display name or the GUID of one group.').optional(),
+      Anr: name('Only groups whose name or one of whose addresses contains this text.').optional(),
+      Member: name('Only groups that have this mailbox, group or external address as a direct member.').optional(),
+      Skip: z.int().min(0).max(adminLimits.maxResultSize).default(0).describe('How many groups to skip, for paging.'),
       ResultSize: z
         .int()
         .min(1)
@@ -24,19 +29,39 @@ export const getDistributionGroup = declareCommand({
         .describe('How many groups are shown at most.'),
     }),
   permission: 'View-Only Administrator',
-  columns: groupColumns,
+  columns: [...groupColumns, { name: 'ResultCount', type: 'number', description: 'How many groups match in all.' }],
   table: ['Name', 'PrimarySmtpAddress', 'MemberCount'],
-  examples: [{ line: 'Get-DistributionGroup', what: 'Lists the groups.' }],
-  handler: async (context, { Identity: identity, ResultSize: limit }) => {
-    const storageGroups = storageGroupsOf(await context.register());
+  examples: [
+    { line: 'Get-DistributionGroup', what: 'Lists the groups.' },
+    { line: 'Get-DistributionGroup -Member anna@example.test', what: 'Lists the groups that Anna is a member of.' },
+  ],
+  handler: async (context, { Identity: identity, Anr: text, Member: member, Skip: skip, ResultSize: limit }) => {
+    const members = member === undefined ? undefined : await addressesOfMember(context, member);
     const groups = await listEach(
       context,
-      storageGroups,
-      (group) => groupsIn(context, [group]),
+      storageGroupsOf(await context.register()),
+      (group) => (members === undefined ? groupsIn(context, [group]) : groupsWith(context, group, members)),
       (listed) => identity === undefined || selectNamed(listed, identity).length > 0,
     );
-    const found = identity === undefined ? groups : selectNamed(groups, identity);
-    if (identity !== undefined && found.length === 0) throw noGroup(identity);
-    return firstOf(context, found, { what: 'groups', limit }).map(groupRow);
+    const named = identity === undefined ? groups : selectNamed(groups, identity);
+    if (identity !== undefined && member === undefined && named.length === 0) throw noGroup(identity);
+    const collator = new Intl.Collator('en', { numeric: true });
+    const rows = named
+      .filter((group) => text === undefined || contains(group, text))
+      .map(groupRow)
+      .sort((left, right) => collator.compare(String(left['Name']), String(right['Name'])));
+    const shown = firstOf(context, rows.slice(skip), { what: 'groups', limit });
+    return shown.map((row) => ({ ...row, ResultCount: rows.length }));
   },
 });
+
+/** A group in another storage group may know the member by an earlier address, which is an alias now. */
+async function addressesOfMember(context: AdminContext, member: string): Promise<readonly string[]> {
+  const [found] = await peopleNamed(context, [member]);
+  return found === undefined ? [member] : addressesOf(found.mailbox);
+}
+
+function contains({ mailbox }: FoundGroup, text: string): boolean {
+  const folded = (each: string): string => each.normalize('NFC').toLowerCase();
+  return [mailbox.displayName, ...addressesOf(mailbox)].some((each) => folded(each).includes(folded(text)));
+}
