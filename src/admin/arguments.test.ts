@@ -119,7 +119,7 @@ test('arguments: a missing value, a parameter too many, given twice, unknown, no
   assert.throws(() => parse('Get-Mailbox', '-Nonsense', 'a'), /it has no parameter -Nonsense/);
   assert.throws(() => parse('Get-Mailbox', '-ResultSize', '1e3'), /-ResultSize is a whole number/);
   assert.throws(() => parse('Get-Mailbox', '-WhatIf'), /it has no parameter -WhatIf/);
-  assert.throws(() => parse('Get-Mailbox', '-Format', 'Xml'), /-Format is Table, List, Json, not "Xml"/);
+  assert.throws(() => parse('Get-Mailbox', '-Format', 'Xml'), /-Format is Table, List, Json, Csv, not "Xml"/);
   assert.throws(() => parse('Get-Mailbox', ...Array.from({ length: 201 }, () => 'x')), /more than 200 words/);
 });
 

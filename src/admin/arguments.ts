@@ -35,7 +35,7 @@ export interface ParsedArguments extends ShellOptions {
 
 const TRUTH = /^\$?(true|false)$/i;
 
-const formats: readonly Format[] = ['Table', 'List', 'Json'];
+const formats: readonly Format[] = ['Table', 'List', 'Json', 'Csv'];
 
 const shellParameters: readonly ParameterInfo[] = [
   shellParameter('Format', 'choice', 'The output format.', formats),

@@ -24,7 +24,7 @@ export type Value = string | number | boolean | null | readonly string[];
 export type Row = Readonly<Record<string, Value>>;
 
 /** What the shell prints when nobody says -Format. */
-export type Format = 'Table' | 'List' | 'Json';
+export type Format = 'Table' | 'List' | 'Json' | 'Csv';
 
 export interface Example {
   readonly line: string;

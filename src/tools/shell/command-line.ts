@@ -29,7 +29,7 @@ export const usage: readonly string[] = [
   'holdfast host --data DIR                  runs the service of one host',
   'holdfast eseutil /mh|/ml|/ms|/k|/g|/r|/p|/d PATH   dumps, checks and repairs the files of a copy',
   'holdfast restore --from DIR --to DIR [--until TIME|LSN] [--mailbox ADDRESS]',
-  'holdfast <Cmdlet> [-Parameter value …] [-Format Table|List|Json] [--data DIR]',
+  'holdfast <Cmdlet> [-Parameter value …] [-Format Table|List|Json|Csv] [--data DIR]',
   'holdfast completion bash|zsh|fish         prints a tab completion script',
   'holdfast --help | --version',
 ];

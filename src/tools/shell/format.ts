@@ -1,11 +1,12 @@
 /**
- * How the objects that a command returns are printed: as a table, as a list of properties, or as JSON for programs.
+ * How the objects that a command returns are printed: as a table, as a list of properties, as JSON or as CSV.
  * Values come from mail users and from other machines, so everything that could move a terminal's cursor or
  * turn its text around is escaped.
  */
 import type { Column, Command, Format, Row, Value } from '../../admin/command.ts';
 import type { AdminAnswer } from '../../admin/registry.ts';
 import { unreachable } from '../../base/assert.ts';
+import { csvOf } from '../../web/console/csv.ts';
 
 /** What is to be known of a command to print its answer. */
 type Printed = Pick<Command, 'columns' | 'table'>;
@@ -20,6 +21,8 @@ export function formatRows(command: Printed, rows: readonly Row[], format: Forma
   switch (format) {
     case 'Json':
       return `${escapeInvisible(JSON.stringify(rows, null, 2))}\n`;
+    case 'Csv':
+      return csvOf(command.columns, rows);
     case 'Table':
       return formatTable(tableColumns(command), rows);
     case 'List':
