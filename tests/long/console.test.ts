@@ -66,14 +66,14 @@ async function isOpenToAll(page: Page): Promise<void> {
 
 /** Shows what it would do, and does it. */
 async function order(page: Page, command: string, typed: Readonly<Record<string, string>>): Promise<void> {
-  await page.getByRole('link', { name: 'Commands' }).press('Enter');
+  await page.getByRole('navigation').getByRole('link', { name: 'Commands' }).press('Enter');
   await page.getByLabel('Search').fill(command);
   await page.getByRole('link', { name: command, exact: true }).press('Enter');
   for (const [name, text] of Object.entries(typed)) await page.getByLabel(name).fill(text);
   await page.keyboard.press('Enter');
-  await page.getByRole('button', { name: 'Do it' }).waitFor();
+  await page.getByRole('button', { name: 'Apply' }).waitFor();
   await isOpenToAll(page);
-  await page.getByRole('button', { name: 'Do it' }).press('Enter');
+  await page.getByRole('button', { name: 'Apply' }).press('Enter');
 }
 
 interface Place {
@@ -100,17 +100,17 @@ async function seedCopy(page: Page): Promise<void> {
     StandbyMachine: NEW,
     MaxBytesPerSecond: SLOW_BYTES_PER_SECOND,
   });
-  await page.getByRole('progressbar', { name: 'How far it is' }).waitFor();
+  await page.getByRole('progressbar', { name: 'Progress' }).waitFor();
   await page.getByRole('link', { name: 'Overview' }).press('Enter');
-  await page.getByRole('progressbar', { name: `The copy on ${NEW} is reseeded` }).waitFor();
+  await page.getByRole('progressbar', { name: `Seeding the copy on ${NEW}` }).waitFor();
   await isOpenToAll(page);
-  await page.getByText(`The copy of ${GROUP} on ${NEW} has everything now.`).waitFor();
+  await page.getByText(`The copy of ${GROUP} on ${NEW} is in sync.`).waitFor();
 }
 
 async function makeMailbox(page: Page): Promise<void> {
   await order(page, 'New-Mailbox', { Identity: 'anna@example.test', Password: 'a secret' });
   await page.getByText('Done.').waitFor();
-  await page.getByRole('link', { name: 'Mailboxes' }).press('Enter');
+  await page.getByRole('link', { name: 'Users', exact: true }).press('Enter');
   await page.getByRole('cell', { name: 'anna@example.test' }).first().waitFor();
   await isOpenToAll(page);
 }
@@ -140,7 +140,7 @@ test('console: of real hosts, in Chromium: a death, a mailbox, a new machine, a 
 
     await demo.kill(dead);
     await page.getByRole('heading', { name: `${dead} does not answer` }).waitFor();
-    await page.getByText(`${next} serves ${GROUP}.`).waitFor();
+    await page.getByText(`${GROUP} is now active on ${next}.`).waitFor();
     await isOpenToAll(page);
 
     await makeMailbox(page);
@@ -154,7 +154,7 @@ test('console: of real hosts, in Chromium: a death, a mailbox, a new machine, a 
     await order(page, 'Move-ClusteredMailboxServer', { Identity: 'mbx01', TargetMachine: NEW, MoveComment: comment });
     await page.getByText('Done.').waitFor();
     await page.getByRole('link', { name: 'History' }).press('Enter');
-    for (const host of [NEW, next]) await page.getByRole('heading', { name: `${GROUP} went to ${host}` }).waitFor();
+    for (const host of [NEW, next]) await page.getByRole('heading', { name: `${GROUP} moved to ${host}` }).waitFor();
     await isOpenToAll(page);
   });
   await isTold(`Holdfast mbx01: over: ${dead} does not answer`);

@@ -28,7 +28,7 @@ async function open(cluster: FakeCluster) {
     const page = await (browser ?? assert.fail()).newPage();
     page.setDefaultTimeout(HANG_LIMIT_MS);
     await page.goto(`http://127.0.0.1:${port}/#login/${TOKEN}`);
-    await page.getByText('Live, seen by').waitFor();
+    await page.getByText('Connected to').waitFor();
     return page;
   };
   const goTo = (page: Page, place: string) => page.goto(`http://127.0.0.1:${port}/#${place}`);
@@ -52,13 +52,13 @@ test('console: a form: the page says what is wrong, and its button leads there; 
     assert.equal(await page.getByLabel('Identity').inputValue(), IDENTITY);
     assert.equal(await page.getByLabel('StandbyMachine').inputValue(), PASSIVE);
     assert.equal(await focused(page), 'Resume-StorageGroupCopy');
-    await page.getByRole('button', { name: 'Show what it would do' }).press('Enter');
-    await page.getByRole('button', { name: 'Do it' }).waitFor();
-    assert.equal(await focused(page), 'Show what it would do');
+    await page.getByRole('button', { name: 'Preview' }).press('Enter');
+    await page.getByRole('button', { name: 'Apply' }).waitFor();
+    assert.equal(await focused(page), 'Preview');
     await page.keyboard.press('Tab');
     await page.keyboard.press('Enter');
     await page.getByText('Done.').waitFor();
-    assert.equal(await focused(page), 'Done.');
+    assert.match(await focused(page), /Done\.$/);
     assert.deepEqual(await barriers(page), []);
   });
   assert.ok(cluster.asked.some(({ method }) => method === 'resume-copy'));
@@ -74,8 +74,8 @@ test('console: a form: a list of people comes from a file, and a shell would be 
   await withPageText(page, async () => {
     await page.getByLabel('FromCsv').setInputFiles(file);
     await page.getByText("holdfast New-Mailbox -FromCsv 'Anna'\\''s list.csv'").waitFor();
-    await page.getByRole('button', { name: 'Show what it would do' }).press('Enter');
-    await page.getByRole('button', { name: 'Do it' }).press('Enter');
+    await page.getByRole('button', { name: 'Preview' }).press('Enter');
+    await page.getByRole('button', { name: 'Apply' }).press('Enter');
     await page.getByText('Done.').waitFor();
   });
   assert.deepEqual(
@@ -95,7 +95,7 @@ test('console: a list that is cut: the page says so above it', { skip }, async (
     await page.getByLabel('ResultSize').fill('1');
     await page.getByLabel('ResultSize').press('Enter');
     await page.getByRole('alert').getByText('Not shown: 1 of 2 mailboxes').waitFor();
-    await page.getByText('1 shown').waitFor();
+    await page.getByText('1 result').waitFor();
     assert.deepEqual(await barriers(page), []);
   });
 });
@@ -118,18 +118,18 @@ test('console: two administrators: who comes second is told what has changed, be
   }
   // More would be lost than when both looked.
   cluster.group = { ...cluster.group, ...behind(12) };
-  await anna.getByRole('button', { name: 'Do it' }).press('Enter');
-  await anna.getByText('Something has changed since you looked. Nothing was done yet.').waitFor();
+  await anna.getByRole('button', { name: 'Apply' }).press('Enter');
+  await anna.getByText('Something has changed since the preview. Nothing has been applied yet.').waitFor();
   assert.equal(orders(), 0);
   assert.deepEqual(await barriers(anna), []);
-  await anna.getByRole('button', { name: 'Do it' }).press('Enter');
+  await anna.getByRole('button', { name: 'Apply' }).press('Enter');
   await anna.getByText('Done.').waitFor();
   assert.equal(orders(), 1);
 
   cluster.silentHosts.clear();
   cluster.group = { ...cluster.group, active: PASSIVE, inSync: [PASSIVE] };
   cluster.changeView(PASSIVE, { state: 'active' });
-  await bert.getByRole('button', { name: 'Do it' }).press('Enter');
+  await bert.getByRole('button', { name: 'Apply' }).press('Enter');
   await bert.getByText('Move-ClusteredMailboxServer').waitFor();
   assert.equal(orders(), 1);
 });
@@ -142,8 +142,8 @@ test('console: two administrators set the same thing: the second is told what ho
   const previewed = async (dial: string): Promise<Page> => {
     const page = await newPage();
     await goTo(page, `commands/Set-MailboxServer?Identity=mbx01&AutoDatabaseMountDial=${dial}`);
-    await page.getByRole('button', { name: 'Show what it would do' }).press('Enter');
-    await page.getByRole('button', { name: 'Do it' }).waitFor();
+    await page.getByRole('button', { name: 'Preview' }).press('Enter');
+    await page.getByRole('button', { name: 'Apply' }).waitFor();
     return page;
   };
   const dial = async (): Promise<unknown> => {
@@ -151,13 +151,13 @@ test('console: two administrators set the same thing: the second is told what ho
     return rows[0]?.['AutoDatabaseMountDial'];
   };
   const [anna, bert] = [await previewed('GoodAvailability'), await previewed('Lossless')];
-  await anna.getByRole('button', { name: 'Do it' }).press('Enter');
+  await anna.getByRole('button', { name: 'Apply' }).press('Enter');
   await anna.getByText('Done.').waitFor();
-  await bert.getByRole('button', { name: 'Do it' }).press('Enter');
-  await bert.getByRole('alert').getByText('AutoDatabaseMountDial is "GoodAvailability" now; it was').waitFor();
+  await bert.getByRole('button', { name: 'Apply' }).press('Enter');
+  await bert.getByRole('alert').getByText('changed from "BestAvailability" to "GoodAvailability"').waitFor();
   assert.equal(await dial(), 'GoodAvailability');
   assert.deepEqual(await barriers(bert), []);
-  await bert.getByRole('button', { name: 'Do it' }).press('Enter');
+  await bert.getByRole('button', { name: 'Apply' }).press('Enter');
   await bert.getByText('Done.').waitFor();
   assert.equal(await dial(), 'Lossless');
 });
@@ -168,13 +168,13 @@ test('console: a mailbox is removed after the preview of a change: the page says
   const { newPage, goTo } = await open(cluster);
   const page = await newPage();
   await goTo(page, 'commands/Set-Mailbox?Identity=eve&DisplayName=Eva');
-  await page.getByRole('button', { name: 'Show what it would do' }).press('Enter');
-  await page.getByRole('button', { name: 'Do it' }).waitFor();
+  await page.getByRole('button', { name: 'Preview' }).press('Enter');
+  await page.getByRole('button', { name: 'Apply' }).waitFor();
   cluster.mailboxes.pop();
-  await page.getByRole('button', { name: 'Do it' }).press('Enter');
+  await page.getByRole('button', { name: 'Apply' }).press('Enter');
   await withPageText(page, async () => {
-    await page.getByText('Something has changed since you looked.').waitFor();
-    await page.getByText(/^What holds now is not known\. .*eve/).waitFor();
+    await page.getByText('Something has changed since the preview.').waitFor();
+    await page.getByText(/^The current settings could not be read\. .*eve/).waitFor();
   });
 });
 
@@ -190,12 +190,12 @@ test('console: mail waits: Queues says where and why, and the command for it is 
   await withPageText(page, async () => {
     await page.getByRole('link', { name: 'Queues' }).press('Enter');
     await page.getByLabel('Search').fill('b.test');
-    await page.getByText('1 of 2').waitFor();
-    await page.getByRole('row', { name: /^b\.test Retry 2 .* 451 <b>later<.b>$/ }).waitFor();
+    await page.getByText('1 result').waitFor();
+    await page.getByRole('row', { name: /^b\.test Retry 2 .* 451 <b>later<.b> / }).waitFor();
     assert.deepEqual(await barriers(page), []);
     cluster.copyAnswers['outgoing-queues'] = [];
-    await page.getByRole('button', { name: 'Look again' }).press('Enter');
-    await page.getByText('Nothing is there.').waitFor();
+    await page.getByRole('button', { name: 'Refresh' }).press('Enter');
+    await page.getByText('No mail is queued.').waitFor();
 
     await goTo(page, 'commands/Get-Queue');
     for (const domain of ['a.test', 'b.test']) {
@@ -214,12 +214,12 @@ test('console: the host dies under a command: the page says that it may be done 
   const { app, newPage, goTo } = await open(cluster);
   const page = await newPage();
   await goTo(page, `commands/Update-StorageGroupCopy?Identity=${GROUP}`);
-  await page.getByRole('button', { name: 'Show what it would do' }).press('Enter');
-  await page.getByRole('button', { name: 'Do it' }).press('Enter');
-  await page.getByRole('progressbar', { name: 'How far it is' }).waitFor();
+  await page.getByRole('button', { name: 'Preview' }).press('Enter');
+  await page.getByRole('button', { name: 'Apply' }).press('Enter');
+  await page.getByRole('progressbar', { name: 'Progress' }).waitFor();
   await app.close();
-  await page.getByText('The command may go on, or be done: look, then try again.').waitFor();
-  await page.getByText('This host does not answer.').waitFor();
+  await page.getByText('The command may still be running or may have completed.').waitFor();
+  await page.getByText('This host is not responding.').waitFor();
 });
 
 test('console: a form: what is on unless one says otherwise: is shown so, and can be turned off', {

@@ -67,7 +67,7 @@ test('console: in Chromium: administrators with names, passwords and keys', {
   const base = `http://localhost:${port}/`;
 
   await page.goto(`${base}#login/${TOKEN}`);
-  await page.getByText('Live, seen by').waitFor(); // or the next address would take the place of this one before it is read
+  await page.getByText('Connected to').waitFor(); // or the next address would take the place of this one before it is read
   for (const [name, role] of [
     ['anna', 'ServerAdmin'],
     [EVIL, 'ViewOnlyAdmin'],
@@ -77,10 +77,10 @@ test('console: in Chromium: administrators with names, passwords and keys', {
     await page.getByLabel('Role').selectOption(role);
     await page.getByLabel('Password').fill(PASSWORD);
     await page.keyboard.press('Enter');
-    await page.getByRole('button', { name: 'Do it' }).press('Enter');
+    await page.getByRole('button', { name: 'Apply' }).press('Enter');
     await page.getByRole('cell', { name }).waitFor();
     await page.goto(`${base}#account`);
-    await page.getByText('which has no name').waitFor();
+    await page.getByText('You are logged in with the cluster token.').waitFor();
   }
   await leave();
 
@@ -88,19 +88,19 @@ test('console: in Chromium: administrators with names, passwords and keys', {
   await page.getByText('Cannot log in: wrong name or password.').waitFor();
   assert.deepEqual(await barriers(page), []);
   await logIn(page, 'anna');
-  await page.getByText('Live, seen by').waitFor();
+  await page.getByText('Connected to').waitFor();
 
   // A key of her own. From then on the password alone is not enough.
-  await page.getByRole('link', { name: 'You' }).press('Enter');
+  await page.getByRole('link', { name: 'My account' }).press('Enter');
   const pullOut = await plugInKey(page);
   await page.getByLabel('Name of the new key').fill(EVIL);
   await page.keyboard.press('Enter');
-  await page.getByText('It is asked for from your next login on.').waitFor();
+  await page.getByText('Key added.').waitFor();
   await page.getByRole('listitem').filter({ hasText: EVIL }).waitFor();
   assert.deepEqual(await barriers(page), []);
   await leave();
   await logIn(page, 'anna');
-  await page.getByText('Live, seen by').waitFor();
+  await page.getByText('Connected to').waitFor();
 
   // Somebody sets another password while she fills in a form.
   await page.goto(`${base}#commands/Suspend-StorageGroupCopy`);
@@ -108,39 +108,34 @@ test('console: in Chromium: administrators with names, passwords and keys', {
   await comment.fill('half a sentence');
   const credential = await hashPassword(`another ${PASSWORD}`, machineRandom);
   cluster.administrators = { ...cluster.administrators, anna: { ...cluster.administrators['anna']!, credential } };
-  await page.getByText('Your session has ended. Log in again: what you typed is still there.').waitFor();
+  await page.getByText('Your session has ended.').waitFor();
   assert.deepEqual(await barriers(page), []);
   await logIn(page, 'anna', `another ${PASSWORD}`);
-  await page.getByText('Live, seen by').waitFor();
+  await page.getByText('Connected to').waitFor();
   assert.equal(await comment.inputValue(), 'half a sentence');
   await leave();
 
   await pullOut();
   await plugInKey(page);
   await logIn(page, 'anna', `another ${PASSWORD}`);
-  await page.getByText('No key was used').waitFor();
+  await page.getByText('The security key was not accepted').waitFor();
 
   // Who may only look sets his own password, and stays in.
   await logIn(page, EVIL);
-  await page.getByRole('link', { name: 'You' }).press('Enter');
-  await page.getByRole('link', { name: 'Set another password' }).press('Enter');
-  await page.getByLabel('OldPassword').fill(PASSWORD);
-  await page.getByLabel('NewPassword').fill(`my own ${PASSWORD}`);
+  await page.getByRole('link', { name: 'My account' }).press('Enter');
+  await page.getByRole('button', { name: 'Change password' }).press('Enter');
+  await page.getByLabel('Current password').fill(PASSWORD);
+  await page.getByLabel('New password').fill(`my own ${PASSWORD}`);
   await page.keyboard.press('Enter');
-  await page.getByRole('button', { name: 'Do it' }).press('Enter');
-  await page.getByText('Done.').waitFor();
+  await page.getByText('Password changed.').waitFor();
+  await page.getByText('View-Only Administrator').waitFor();
   assert.deepEqual(await barriers(page), []);
-  await page.getByRole('link', { name: 'You' }).press('Enter');
-  await page.getByText('with the role View-Only Administrator').waitFor();
   await leave();
   await page.goto(`${base}#commands/Suspend-StorageGroupCopy`);
 
-  // He is told what he lacks. Nothing that somebody else has typed is there.
+  // The form of a command that his role does not allow is not offered.
   await logIn(page, EVIL, `my own ${PASSWORD}`);
-  await page.getByText('Live, seen by').waitFor();
-  assert.equal(await comment.inputValue(), '');
-  await page.getByLabel('Identity').fill(IDENTITY);
-  await page.keyboard.press('Enter');
-  await page.getByText('it needs the role Server Administrator, and you have View-Only Administrator').waitFor();
+  await page.getByText('requires the role Server Administrator. Your role is View-Only Administrator').waitFor();
+  assert.equal(await comment.count(), 0);
   assert.equal(await page.title(), 'Holdfast', 'a name stays text');
 });

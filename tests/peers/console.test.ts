@@ -48,9 +48,13 @@ test('console: in Chromium: from the login to a command, with a failure in betwe
   page.setDefaultTimeout(HANG_LIMIT_MS);
   const faults: string[] = [];
   page.on('pageerror', (error) => faults.push(error.message));
+  const open = async (name: string): Promise<void> => {
+    await page.getByRole('button', { name: 'Menu' }).press('Enter');
+    await page.getByRole('link', { name, exact: true }).press('Enter');
+  };
   await page.goto(base);
   assert.deepEqual(await barriers(page), []);
-  const token = page.getByLabel("The administrator's token");
+  const token = page.getByLabel('cluster token');
   await token.fill('wrong');
   await page.keyboard.press('Enter');
   await page.getByText('This token is not').waitFor();
@@ -61,7 +65,7 @@ test('console: in Chromium: from the login to a command, with a failure in betwe
 
   cluster.silentHosts.add('mbx01-node2');
   await page.getByRole('heading', { name: 'mbx01-node2 does not answer' }).waitFor();
-  await page.getByText('mbx01-node2 no longer answers.').waitFor();
+  await page.getByText('mbx01-node2 stopped responding.').waitFor();
   assert.deepEqual(await barriers(page), []);
 
   const authority = await createAuthority('test', '0'.repeat(32), 0);
@@ -70,27 +74,27 @@ test('console: in Chromium: from the login to a command, with a failure in betwe
   await page.getByText("hub1 has not the key of the cluster's authority").waitFor();
   assert.deepEqual(await barriers(page), []);
   const file = { name: 'key.pem', mimeType: 'text/plain', buffer: Buffer.from(authority.key) };
-  await page.getByLabel('The file ca/key.pem').setInputFiles(file);
+  await page.getByLabel('CA key (ca/key.pem)').setInputFiles(file);
   await page.getByText(/^holdfast join [0-9a-f]{80,}$/).waitFor();
   assert.equal(Object.keys(cluster.joining ?? {}).length, 1);
   assert.deepEqual(await barriers(page), []);
 
-  await page.getByRole('link', { name: 'Mailboxes' }).press('Enter');
+  await open('Users');
   await withPageText(page, () => page.getByRole('cell', { name: EVIL }).waitFor());
   assert.notEqual(await page.title(), '1', 'what people typed stays text');
   await page.getByRole('button', { name: 'Next' }).press('Enter');
-  await page.getByText('2 of 200').waitFor();
+  await page.getByText(`51–100 of ${MAILBOXES}`).waitFor();
   assert.equal(await page.getByRole('cell', { name: EVIL }).count(), 0);
   await page.getByLabel('Search').fill('postm');
-  await page.getByText(`1 of ${MAILBOXES}`).waitFor();
+  await page.getByText('1 result').waitFor();
   assert.deepEqual(await barriers(page), []);
 
-  await page.getByRole('link', { name: 'Copies' }).press('Enter');
-  await page.getByRole('cell', { name: 'ServiceDown' }).waitFor();
+  await open('Copies');
+  await page.getByRole('cell', { name: 'Service down' }).waitFor();
   assert.deepEqual(await barriers(page), []);
 
-  await page.getByRole('link', { name: 'History' }).press('Enter');
-  await page.getByText('No other copy has taken over yet.').waitFor();
+  await open('History');
+  await page.getByText('No failovers yet.').waitFor();
   const story = {
     storageGroup: GROUP,
     epoch: 2,
@@ -100,12 +104,12 @@ test('console: in Chromium: from the login to a command, with a failure in betwe
     silentMs: 1_900,
   };
   cluster.takeOvers = [{ ...story, how: 'in-sync', unservedMs: 2_140, reason: EVIL }];
-  await page.getByRole('heading', { name: `${GROUP} went to mbx01-node2` }).waitFor();
+  await page.getByRole('heading', { name: `${GROUP} moved to mbx01-node2` }).waitFor();
   await page.getByText(`mbx01-node1 gave it up: ${EVIL}`).waitFor();
   await page.getByText('2.1 s').waitFor();
-  await page.getByRole('img', { name: 'Messages taken a minute: now 54, at most 54' }).waitFor();
-  await page.getByLabel('A month').check();
-  await page.getByRole('img', { name: /Free disk, where it is least: now 50 GB/ }).waitFor();
+  await page.getByRole('img', { name: 'Messages per minute: Now 54, peak 54' }).waitFor();
+  await page.getByLabel('Last month').check();
+  await page.getByRole('img', { name: /Lowest free disk space: Now 50 GB/ }).waitFor();
   assert.deepEqual(await barriers(page), []);
 
   await page.goto(`${base}#commands/Suspend-StorageGroupCopy`);
@@ -116,7 +120,7 @@ test('console: in Chromium: from the login to a command, with a failure in betwe
   const orders = () => cluster.asked.filter(({ method }) => method === 'suspend-copy').length;
   assert.equal(orders(), 0, 'it was only asked what it would do');
   cluster.silentHosts.clear();
-  await page.getByRole('button', { name: 'Do it' }).press('Enter');
+  await page.getByRole('button', { name: 'Apply' }).press('Enter');
   await page.getByText('Done.').waitFor();
   assert.equal(orders(), 1);
 
@@ -130,9 +134,9 @@ test('console: in Chromium: from the login to a command, with a failure in betwe
   await token.fill(TOKEN);
   await page.keyboard.press('Enter');
   assert.equal(await comment.inputValue(), 'half a sentence');
-  await page.getByText('Live, seen by').waitFor();
+  await page.getByText('Connected to').waitFor();
   await app.close();
-  await page.getByText('This host does not answer.').waitFor();
+  await page.getByText('This host is not responding.').waitFor();
   assert.deepEqual(faults, []);
 });
 
@@ -149,7 +153,7 @@ test('console: in Chromium: a page that nobody sees asks the host for nothing, a
   await page.goto(`http://127.0.0.1:${port}/#login/${TOKEN}`);
   await page.getByText('All is well.').waitFor();
   await page.getByRole('link', { name: 'History' }).click();
-  await page.getByRole('img', { name: /^Messages taken a minute/ }).waitFor();
+  await page.getByRole('img', { name: /^Messages per minute/ }).waitFor();
 
   const ended = page.waitForEvent('requestfailed', isLive);
   await show('hidden');
@@ -162,7 +166,7 @@ test('console: in Chromium: a page that nobody sees asks the host for nothing, a
   const again = page.waitForRequest(isLive);
   await show('visible');
   await again;
-  await page.getByText('Live, seen by').waitFor();
+  await page.getByText('Connected to').waitFor();
 });
 
 /** Its passive copy has every kind of long work at once. */
@@ -200,14 +204,14 @@ test('console: in Chromium: repair, index and defragmentation: bars that move an
     page.getByRole('progressbar', { name }).evaluate((bar) => Reflect.get(bar, 'position'));
   await page.goto(`http://127.0.0.1:${port}/#login/${TOKEN}`);
   await withPageText(page, async () => {
-    assert.equal(await shareOf(/^400 log files to work off$/), 0);
+    assert.equal(await shareOf(/^400 log files to replay$/), 0);
     cluster.percent = 75;
-    await page.getByText('is reseeded: 75 %, 25 s left').waitFor();
+    await page.getByText('Seeding: 75 %, 25 s left').waitFor();
     for (const name of [
-      /^The copy on mbx01-node2 is reseeded$/,
-      /^100 log files to work off, .+ left$/,
-      /^5000 messages to index for search, .+ left$/,
-      /^gives space back: 75 % of 100.0 MiB, 25 s left$/,
+      /^Seeding the copy on mbx01-node2$/,
+      /^100 log files to replay, .+ left$/,
+      /^5000 messages to index, .+ left$/,
+      /^Defragmenting: 75 % of 100.0 MiB, 25 s left$/,
     ])
       assert.equal(await shareOf(name), 0.75, name.source);
     assert.deepEqual(await barriers(page), []);
@@ -238,7 +242,7 @@ test('console: in Chromium: a plot tells what is under the cursor, and follows t
   const pixels = "document.querySelector('canvas').getContext('2d').getImageData(0, 0, 300, 140).data.join()";
   await page.goto(`http://127.0.0.1:${port}/#login/${TOKEN}`);
   await page.getByRole('link', { name: 'History' }).tap();
-  const area = page.getByRole('img', { name: /^Free disk/ }).locator('.u-over');
+  const area = page.getByRole('img', { name: /^Lowest free disk/ }).locator('.u-over');
   // Each minute the plots are drawn again, without a cursor.
   const pointUntil = (text: RegExp, point: () => Promise<void>) =>
     waitFor(text.source, async () => {
@@ -251,13 +255,13 @@ test('console: in Chromium: a plot tells what is under the cursor, and follows t
   await until('the line is light blue', `${pixels}.includes('140,194,255,255')`);
   await page.setViewportSize({ width: 320, height: 700 });
   await until('nothing is wider than the window', 'document.documentElement.scrollWidth <= 320');
-  await pointUntil(/^nothing known on /, async () => {
+  await pointUntil(/^No data on /, async () => {
     const { width } = (await area.boundingBox()) ?? { width: 0 };
     await area.tap({ position: { x: (width * 21) / 60, y: 20 } });
     await area.dispatchEvent('mouseleave');
   });
   await pointUntil(/^50 GB on .*\d:\d\d/, () => area.hover());
-  await pointUntil(/^now 50 GB, at most/, () => page.mouse.move(0, 0));
+  await pointUntil(/^Now 50 GB, peak/, () => page.mouse.move(0, 0));
   assert.deepEqual(faults, []);
   assert.deepEqual(await barriers(page), []);
 });
@@ -268,7 +272,7 @@ test('console: in Chromium: the question for the commands is lost once: the tabl
   const { page, port } = await pageAtQuietCluster();
   await page.route('**/api/v1/commands', (route) => route.abort(), { times: 1 });
   await page.goto(`http://127.0.0.1:${port}/#copies`);
-  await page.getByLabel("The administrator's token").fill(TOKEN);
+  await page.getByLabel('cluster token').fill(TOKEN);
   await page.keyboard.press('Enter');
   await withPageText(page, () => page.getByRole('cell', { name: 'Healthy' }).first().waitFor());
 });

@@ -1,9 +1,16 @@
-/** The settings that the console compares, held against the registry, which the console itself may not import. */
+/** What the console knows about commands, checked against the registry, which the console itself may not import. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { parametersOf } from '../../src/admin/parameters.ts';
+import { parametersOf, parametersSchema } from '../../src/admin/parameters.ts';
 import { executeLocally, registry } from '../../src/admin/registry.ts';
+import { searchCommands } from '../../src/web/console/command-search.ts';
 import { changesBetween, settingsIn, settingsSources } from '../../src/web/console/settings.ts';
+import type { Task } from '../../src/web/console/task.ts';
+import * as cluster from '../../src/web/console/tasks/cluster.ts';
+import * as domains from '../../src/web/console/tasks/domains.ts';
+import * as groups from '../../src/web/console/tasks/groups.ts';
+import * as mailFlow from '../../src/web/console/tasks/mail-flow.ts';
+import * as users from '../../src/web/console/tasks/users.ts';
 
 test('console: settings: each Set- command has a Get- command with these parameters and columns', async () => {
   const { rows } = await executeLocally({ command: 'Get-Command', parameters: {} });
@@ -26,10 +33,51 @@ test('console: settings: what changes by itself is no news; what was set, has co
   const row = { Name: 'a', Addresses: ['192.0.2.1 <node1>'], Enabled: true, ItemCount: 1 };
   const changes = (now: object) => changesBetween(settingsIn([row], source), settingsIn([{ ...row, ...now }], source));
   assert.deepEqual(changes({ Addresses: ['192.0.2.1 <node2>'], ItemCount: 2 }), []);
-  assert.deepEqual(changes({ Enabled: false }), ['Enabled of a is off now; it was on.']);
+  assert.deepEqual(changes({ Enabled: false }), ['Enabled of a changed from on to off.']);
   assert.deepEqual(changes({ Name: 'b', Addresses: null }), [
-    'Addresses of a is not set now; it was "192.0.2.1".',
-    'Enabled of a is not set now; it was on.',
-    'Enabled of b is on now; it was not set.',
+    'Addresses of a changed from "192.0.2.1" to not set.',
+    'Enabled of a changed from on to not set.',
+    'Enabled of b changed from not set to on.',
   ]);
+});
+
+/** Every task, both with an object and, where it can ask for one, without. */
+function allTasks(): readonly Task[] {
+  // It can stand for a row, for a recipient and for a list of names.
+  const anything = Object.assign(['a', 'b'], { Identity: 'a', command: 'Set-Mailbox', row: { Identity: 'a' } });
+  const makers = [cluster, domains, groups, mailFlow, users].flatMap((module): unknown[] => Object.values(module));
+  const made = makers.flatMap((make): unknown[] => (typeof make === 'function' ? [make(anything, anything)] : []));
+  const asking = [users.resetPassword, users.lockUser, users.forwardMail, users.addAlias, groups.addToGroup];
+  const tasks = made.filter((each): each is Task => Object.hasOwn(Object(each), 'command'));
+  return [...tasks, ...asking.map((make) => make())];
+}
+
+test('console: tasks: each gives the required parameters of its command, and only parameters and choices that exist', () => {
+  const tasks = allTasks();
+  assert.ok(tasks.length > 50, 'the tasks were not found');
+  for (const { command, fixed = {}, fields = [] } of tasks) {
+    const { properties, required = [] } = parametersSchema(registry.find(command));
+    const given = [...Object.keys(fixed), ...fields.map(({ name }) => name)];
+    for (const name of given) assert.ok(name in properties, `${command} has no -${name}`);
+    for (const name of required) assert.ok(given.includes(name), `${command} needs -${name}`);
+    for (const { name, choices } of fields) {
+      const allowed = properties[name]?.enum;
+      if (choices && allowed) assert.deepEqual(Object.keys(choices).sort(), allowed.toSorted(), `${command} -${name}`);
+    }
+  }
+});
+
+test('console: search among the commands: finds them by the words of the job, the best first', () => {
+  const commands = registry.commands.map((each) => ({ ...each, parameters: parametersSchema(each) }));
+  const found = (text: string): string[] => searchCommands(commands, text).map(({ name }) => name);
+  for (const [text, wanted] of [
+    ['quota', 'Set-Mailbox'],
+    ['Reset', 'Set-Mailbox'],
+    ['spam', 'Set-TransportConfig'],
+    ['user', 'Get-Mailbox'],
+    [' new  user ', 'New-Mailbox'],
+  ] as const)
+    assert.ok(found(text).slice(0, 5).includes(wanted), `${text}: ${found(text).join(', ')}`);
+  assert.deepEqual(found('(.*'), []);
+  assert.equal(found('').length, commands.length);
 });

@@ -46,15 +46,15 @@ test('console: a takeover: told as it goes', async () => {
   const during = await pictureOf(cluster);
   assert.deepEqual(
     happeningsBetween(before, during).map(({ text }) => text),
-    ['mbx01-node1 no longer answers.', 'Nobody serves First Storage Group now.'],
+    ['mbx01-node1 stopped responding.', 'First Storage Group has no active copy.'],
   );
   cluster.group = { ...cluster.group, active: 'mbx01-node2', inSync: ['mbx01-node2'] };
   cluster.changeView('mbx01-node2', { state: 'active' });
   assert.deepEqual(
     happeningsBetween(during, await pictureOf(cluster)).map(({ level, text }) => `${level}: ${text}`),
     [
-      'good: mbx01-node2 serves First Storage Group.',
-      'weak: The copy of First Storage Group on mbx01-node1 is no longer in step.',
+      'good: First Storage Group is now active on mbx01-node2.',
+      'weak: The copy of First Storage Group on mbx01-node1 is out of sync.',
     ],
   );
 });
@@ -63,9 +63,9 @@ test('console: copies and numbers: in words', async () => {
   const { groups } = await pictureOf(new FakeCluster());
   const copy = groups[0]?.copies[1];
   assert.ok(copy !== undefined);
-  assert.equal(copyStory(copy, 'mbx01-node1'), 'follows mbx01-node1, in step');
+  assert.equal(copyStory(copy), 'Passive, up to date');
   const seeding = { ...copy, status: 'Seeding', seedPercent: 45, seedSecondsLeft: 150 } as const;
-  assert.equal(copyStory(seeding, undefined), 'is reseeded: 45 %, 3 min left');
+  assert.equal(copyStory(seeding), 'Seeding: 45 %, 3 min left');
   assert.deepEqual([size(82_299_547_648), size(0), duration(59), duration(7_000)], ['82 GB', '0 bytes', '59 s', '2 h']);
 });
 
@@ -74,11 +74,11 @@ test('console: a copy that was repaired works its log off: a bar, and the time l
   cluster.changeView('mbx01-node2', { copyQueueLength: 100, replayQueueLength: 300 });
   const [active, copy] = (await pictureOf(cluster)).groups[0]?.copies ?? [];
   assert.ok(active !== undefined && copy !== undefined);
-  assert.deepEqual([workOf(active), workOf(copy)], [[], [{ text: '400 log files to work off', share: 0 }]]);
+  assert.deepEqual([workOf(active), workOf(copy)], [[], [{ text: '400 log files to replay', share: 0 }]]);
   const backlogs = [{ kind: 'index', left: 5_000, percent: 75, secondsLeft: 100 }] as const;
   assert.deepEqual(workOf({ ...copy, backlogs, defragmentation: '40 % of 90.0 MiB, 9.0 MiB/s, 6 s left' }), [
-    { text: '5000 messages to index for search, 2 min left', share: 0.75 },
-    { text: 'gives space back: 40 % of 90.0 MiB, 9.0 MiB/s, 6 s left', share: 0.4 },
+    { text: '5000 messages to index, 2 min left', share: 0.75 },
+    { text: 'Defragmenting: 40 % of 90.0 MiB, 9.0 MiB/s, 6 s left', share: 0.4 },
   ]);
 });
 

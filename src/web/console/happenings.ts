@@ -22,9 +22,9 @@ export function happeningsBetween(before: ClusterPicture, after: ClusterPicture)
 function aboutHosts(before: ClusterPicture, after: ClusterPicture): readonly Omit<Happening, 'atMs'>[] {
   return after.hosts.flatMap(({ name, isReachable }) => {
     const earlier = before.hosts.find((host) => host.name === name);
-    if (earlier === undefined) return [good(`${name} is in the cluster now.`)];
+    if (earlier === undefined) return [good(`${name} joined the cluster.`)];
     if (earlier.isReachable === isReachable) return [];
-    return [isReachable ? good(`${name} answers now.`) : bad(`${name} no longer answers.`)];
+    return [isReachable ? good(`${name} is responding again.`) : bad(`${name} stopped responding.`)];
   });
 }
 
@@ -32,16 +32,16 @@ function aboutGroup(before: GroupPicture, after: GroupPicture): readonly Omit<Ha
   const { shownName: name } = after;
   const [was, is] = [activeOf(before), activeOf(after)];
   const said: Omit<Happening, 'atMs'>[] = [];
-  if (is !== undefined && is !== was) said.push(good(`${is} serves ${name}.`));
+  if (is !== undefined && is !== was) said.push(good(`${name} is now active on ${is}.`));
   if (is === undefined && was !== undefined)
-    said.push(after.state === 'offline' ? weak(`${name} was taken offline.`) : bad(`Nobody serves ${name} now.`));
+    said.push(after.state === 'offline' ? weak(`${name} was taken offline.`) : bad(`${name} has no active copy.`));
   for (const copy of after.copies) {
     const earlier = before.copies.find((each) => each.name === copy.name);
     if (earlier === undefined || earlier.isInSync === copy.isInSync) continue;
     said.push(
       copy.isInSync
-        ? good(`The copy of ${name} on ${copy.name} has everything now.`)
-        : weak(`The copy of ${name} on ${copy.name} is no longer in step.`),
+        ? good(`The copy of ${name} on ${copy.name} is in sync.`)
+        : weak(`The copy of ${name} on ${copy.name} is out of sync.`),
     );
   }
   return said;

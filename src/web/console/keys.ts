@@ -15,13 +15,13 @@ export function makeKey(options: object): Promise<object> {
 
 async function orRefused(use: () => Promise<object>): Promise<object> {
   if (!browserSupportsWebAuthn())
-    throw new Refusal(0, 'The browser offers no keys here. Open this page by https, and by the name of a host.');
+    throw new Refusal(0, 'Security keys are not available here. Open the console over HTTPS, using a host name.');
   try {
     return await use();
   } catch {
     throw new Refusal(
       0,
-      'No key was used: it did not answer in time, is not the right one, or you said no. Try again.',
+      'The security key was not accepted: the request timed out or was cancelled, or the key is not registered. Try again.',
     );
   }
 }

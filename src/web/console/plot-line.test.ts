@@ -9,6 +9,6 @@ test('console: a plot: nobody looked, or nothing was measured: a gap, and a dot 
   assert.deepEqual(line[0], [0, 2, 6, 10, 12, 14]);
   assert.deepEqual(line[1], [7, 9, null, 0, null, null]);
   assert.deepEqual(loneValues(line), [3]);
-  assert.equal(storyOf(line, 3, String), 'last 0, at most 9');
-  assert.equal(storyOf([[0], [null]], 3, String), 'nothing known');
+  assert.equal(storyOf(line, 3, String), 'Last 0, peak 9');
+  assert.equal(storyOf([[0], [null]], 3, String), 'No data');
 });

@@ -28,8 +28,8 @@ export function loneValues([, values]: Line): number[] {
 export function storyOf([timesMs, values]: Line, gapMs: number, show: (value: number) => string): string {
   const known = values.filter((value) => value !== null);
   const last = known.at(-1);
-  if (last === undefined) return 'nothing known';
+  if (last === undefined) return 'No data';
   // Where no mail has come since, nobody knows how long it would take now.
   const ageMs = (timesMs.at(-1) ?? 0) - (timesMs[values.lastIndexOf(last)] ?? 0);
-  return `${ageMs > gapMs ? 'last' : 'now'} ${show(last)}, at most ${show(Math.max(...known))}`;
+  return `${ageMs > gapMs ? 'Last' : 'Now'} ${show(last)}, peak ${show(Math.max(...known))}`;
 }

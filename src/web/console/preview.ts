@@ -1,7 +1,8 @@
-/** What somebody is told before he says "Do it", and whether it still holds when he does. */
+/** What the administrator is shown before a change, and whether it is still true at the moment of the change. */
 import type { Given } from './command-line.ts';
 import { Refusal, type Server } from './server.ts';
-import { changesBetween, type Settings, settingsIn, settingsSources } from './settings.ts';
+import { changesBetween, type Settings, type SettingsSource, settingsIn, settingsSources } from './settings.ts';
+import type { Task } from './task.ts';
 
 export interface Preview {
   readonly whatIf: string;
@@ -15,9 +16,8 @@ export async function previewOf(server: Server, command: string, given: Given): 
   const { whatIf = '' } = await server.run(command, { ...given, WhatIf: true });
   const source = settingsSources[command];
   if (source === undefined) return { whatIf };
-  const chosen = Object.entries(given).filter(([name]) => source.chosenBy?.includes(name));
   try {
-    const { rows } = await server.run(source.command, Object.fromEntries(chosen));
+    const { rows } = await server.run(source.command, chosenIn(given, source));
     return { whatIf, settings: settingsIn(rows, source) };
   } catch (error) {
     if (!(error instanceof Refusal) || error.status === 401) throw error;
@@ -30,4 +30,24 @@ export function newsSince(told: Preview, now: Preview): readonly string[] | unde
   const changes = told.settings && now.settings ? changesBetween(told.settings, now.settings) : [];
   const isGone = told.settings !== undefined && now.settings === undefined;
   return changes.length > 0 || isGone || now.whatIf !== told.whatIf ? changes : undefined;
+}
+
+/**
+ * What the administrator must see before a task runs: the consequence of a command that takes -Force, and each edited
+ * setting that someone else has changed since the page was loaded.
+ */
+export async function cautionsAbout(server: Server, task: Task, given: Given, hasForce: boolean): Promise<string[]> {
+  const { command, current, fields = [] } = task;
+  const consequence = hasForce ? [`${(await server.run(command, { ...given, WhatIf: true })).whatIf}.`] : [];
+  const source = settingsSources[command];
+  if (current === undefined || source === undefined || source.key !== undefined) return consequence;
+  const columns = fields.filter(({ name }) => Object.hasOwn(given, name)).map(({ name, column = name }) => column);
+  const edited = { ...source, columns };
+  const { rows } = await server.run(source.command, chosenIn(given, source));
+  const changes = changesBetween(settingsIn([current], edited), settingsIn(rows, edited));
+  return [...consequence, ...changes.map((change) => `${change} Confirm to overwrite that change.`)];
+}
+
+function chosenIn(given: Given, { chosenBy }: SettingsSource): Given {
+  return Object.fromEntries(Object.entries(given).filter(([name]) => chosenBy?.includes(name)));
 }

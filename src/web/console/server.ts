@@ -1,5 +1,6 @@
 /** What the page asks of the host that it came from, always with the token or the session that it has. */
 import type { TakeOverStory } from '../../admin/cluster/past-takeovers.ts';
+import type { Permission, Row } from '../../admin/command.ts';
 import type { ClusterPicture } from '../../admin/watching/cluster-picture.ts';
 import type { HistoryPoint, Period } from '../../admin/watching/history.ts';
 import { EventReader, EventTooLong, type ServerEvent } from './event-reader.ts';
@@ -7,9 +8,6 @@ import { Patience } from './patience.ts';
 
 /** The host sends a sign of life every five seconds while it is watched, and every ten seconds of a long command. */
 const SILENCE_MS = { watching: 10_000, command: 30_000 };
-
-export type Value = string | number | boolean | null | readonly string[];
-export type Row = Readonly<Record<string, Value>>;
 
 export interface Property {
   readonly type?: string;
@@ -25,6 +23,7 @@ export interface Command {
   readonly name: string;
   readonly synopsis: string;
   readonly description: string;
+  readonly permission: Permission;
   readonly changes: boolean;
   readonly parameters: {
     readonly properties: Readonly<Record<string, Property>>;
@@ -53,7 +52,7 @@ export class Refusal extends Error {
 /** Who is logged in; without a name it is whoever has the token. */
 export interface Account {
   readonly name: string | null;
-  readonly permission: string;
+  readonly permission: Permission;
   readonly keys: readonly { readonly title: string; readonly site: string; readonly addedMs: number }[];
 }
 
@@ -115,9 +114,15 @@ export class Server {
     } catch (error) {
       if (error instanceof Refusal) throw error;
       if (error instanceof EventTooLong)
-        throw new Refusal(500, 'The command is done, but its answer is too long for this page. Run it in the shell.');
+        throw new Refusal(
+          500,
+          'The command completed, but its output is too large for the console. Run it in the shell.',
+        );
     }
-    throw new Refusal(503, 'The host stopped answering. The command may go on, or be done: look, then try again.');
+    throw new Refusal(
+      503,
+      'The connection to the host was lost. The command may still be running or may have completed. Check before you retry.',
+    );
   }
 
   async account(): Promise<Account> {
@@ -195,12 +200,12 @@ async function messageIn(answer: Response): Promise<string> {
   try {
     return ((await answer.json()) as { error: { message: string } }).error.message;
   } catch {
-    return `The host answered ${answer.status}, without a reason.`;
+    return `The host returned HTTP status ${answer.status}.`;
   }
 }
 
 /** For people; a host that is gone makes `fetch` throw an error that says little. */
 export function sentenceOf(error: unknown): string {
   if (error instanceof Refusal) return error.message;
-  return 'This host does not answer. Its page is kept; open the console of another host to go on.';
+  return 'This host is not responding. Open the console on another host to continue.';
 }

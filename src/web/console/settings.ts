@@ -2,6 +2,7 @@
  * Whether somebody else has changed a thing between the preview of a Set- command and its button: the Get- command of
  * the thing is asked both times. Only settings are compared; sizes, states and who serves change by themselves.
  */
+import { labelOf } from './labels.ts';
 
 type Rows = readonly Readonly<Record<string, unknown>>[];
 
@@ -31,6 +32,18 @@ export const settingsSources: Readonly<Record<string, SettingsSource>> = {
   'Set-DkimKey': { command: 'Get-DkimKey', chosenBy: ['Domain'], key: 'Selector', columns: ['Signing'] },
   'Set-ExchangeAdministrator': { command: 'Get-ExchangeAdministrator', chosenBy, columns: ['Role', 'SecurityKeys'] },
   'Set-ImapSettings': { command: 'Get-ImapSettings', columns: [...connections, 'ScramLogin'] },
+  'Set-InternetConfig': {
+    command: 'Get-InternetConfig',
+    columns: [
+      'Fqdn',
+      'PublicAddresses',
+      'SendingAddresses',
+      'MtaStsMode',
+      'DnsServers',
+      'CheckDomains',
+      'ProxyAddresses',
+    ],
+  },
   'Set-LdapDirectory': {
     command: 'Get-LdapDirectory',
     columns: ['Servers', 'BaseDN', 'User', 'RecipientFilter', 'RequireTLS', 'CertificateAuthority'],
@@ -78,6 +91,9 @@ export const settingsSources: Readonly<Record<string, SettingsSource>> = {
       'MessageExpirationTimeout',
       'ExternalRecipientsPerHour',
       'ExternalRecipientsPerDay',
+      'MessageTrackingLogMaxAge',
+      'MessageTrackingLogMaxDirectorySize',
+      'MessageTrackingLogSubjectLoggingEnabled',
     ],
   },
 };
@@ -91,7 +107,7 @@ export function settingsIn(rows: Rows, { key, columns }: SettingsSource): Settin
   const settings = new Map<string, string>();
   for (const row of rows) {
     const owner = key === undefined ? '' : ` of ${String(row[key])}`;
-    for (const column of columns) settings.set(`${column}${owner}`, inWords(column, row[column]));
+    for (const column of columns) settings.set(`${labelOf(column)}${owner}`, inWords(column, row[column]));
   }
   return settings;
 }
@@ -108,6 +124,6 @@ function inWords(column: string, value: unknown): string {
 export function changesBetween(before: Settings, now: Settings): readonly string[] {
   return [...new Set([...before.keys(), ...now.keys()])].flatMap((name) => {
     const [was = UNSET, is = UNSET] = [before.get(name), now.get(name)];
-    return was === is ? [] : [`${name} is ${is} now; it was ${was}.`];
+    return was === is ? [] : [`${name} changed from ${was} to ${is}.`];
   });
 }

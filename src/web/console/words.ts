@@ -4,10 +4,15 @@ import type { CopyPicture } from '../../admin/watching/cluster-picture.ts';
 const MINUTE_SECONDS = 60;
 const HOUR_SECONDS = 3_600;
 
-export function size(bytes: number): string {
+/** Mailbox sizes, in the units in which quotas are set: 1GB is 1024MB. */
+export function binarySize(bytes: number): string {
+  return size(bytes, 1_024);
+}
+
+export function size(bytes: number, step = 1_000): string {
   const units = ['bytes', 'KB', 'MB', 'GB', 'TB'];
-  const power = Math.min(units.length - 1, Math.max(0, Math.floor(Math.log10(Math.max(1, bytes)) / 3)));
-  const amount = bytes / 1_000 ** power;
+  const power = Math.min(units.length - 1, Math.max(0, Math.floor(Math.log2(Math.max(1, bytes)) / Math.log2(step))));
+  const amount = bytes / step ** power;
   return `${Number(amount.toFixed(amount < 10 ? 1 : 0))} ${units[power] ?? ''}`;
 }
 
@@ -21,41 +26,37 @@ export function time(ms: number): string {
   return new Date(ms).toLocaleTimeString();
 }
 
-/** What a copy does, and how far it is; `active`: whom it follows. */
-export function copyStory(copy: CopyPicture, active: string | undefined): string {
+/** What a copy does, and how far it is. */
+export function copyStory(copy: CopyPicture): string {
   const { status, copyQueueLength, replayQueueLength, seedPercent, seedSecondsLeft } = copy;
-  if (status === 'Active') return 'serves';
-  if (status === 'ServiceDown') return 'does not answer';
+  if (status === 'Active') return 'Active';
+  if (status === 'ServiceDown') return 'Not responding';
   if (status === 'Seeding') {
     const left = seedSecondsLeft === null ? '' : `, ${duration(seedSecondsLeft)} left`;
-    return `is reseeded${seedPercent === null ? '' : `: ${seedPercent} %${left}`}`;
+    return `Seeding${seedPercent === null ? '' : `: ${seedPercent} %${left}`}`;
   }
-  if (copy.isStandby && status === 'Healthy') return `follows ${active ?? 'nobody yet'}, late on purpose`;
+  if (copy.isStandby && status === 'Healthy') return 'Standby, delayed replay';
   const behind = (copyQueueLength ?? 0) + (replayQueueLength ?? 0);
-  if (status === 'Healthy')
-    return `follows ${active ?? 'nobody yet'}, ${behind === 0 ? 'in step' : `${behind} log files behind`}`;
-  if (status === 'Copying') return `catches up, ${behind} log files behind`;
+  if (status === 'Healthy') return `Passive, ${behind === 0 ? 'up to date' : `${behind} log files behind`}`;
+  if (status === 'Copying') return `Catching up, ${behind} log files behind`;
   return stories[status] ?? status;
 }
 
 /** What a copy works off beside that, each with its bar; `share` is undefined where nobody knows how far it is. */
 export function workOf({ backlogs, defragmentation }: CopyPicture): { text: string; share: number | undefined }[] {
   const work = backlogs.map(({ kind, left, percent, secondsLeft }) => {
-    const what = kind === 'log' ? `${left} log files to work off` : `${left} messages to index for search`;
+    const what = kind === 'log' ? `${left} log files to replay` : `${left} messages to index`;
     return { text: secondsLeft === null ? what : `${what}, ${duration(secondsLeft)} left`, share: percent / 100 };
   });
   if (defragmentation === null) return work;
-  return [...work, { text: `gives space back: ${defragmentation}`, share: shareIn(defragmentation) }];
+  return [...work, { text: `Defragmenting: ${defragmentation}`, share: shareIn(defragmentation) }];
 }
 
 const stories: Readonly<Record<string, string>> = {
-  Suspended: 'is suspended',
-  Failed: 'has failed',
-  Stopped: 'is stopping',
-  Resynchronizing: 'compares its log',
-  Initializing: 'is starting',
-  Disabled: 'has no second copy',
-  NotSupported: 'is not replicated',
+  Stopped: 'Stopping',
+  Initializing: 'Starting',
+  Disabled: 'No second copy',
+  NotSupported: 'Not replicated',
 };
 
 /** Of what a command says while it works, such as `1200 of 20000 messages` or `45 %`; undefined: it does not say. */

@@ -3,9 +3,11 @@
  * cluster. Both give a secret that the page shows with every request.
  */
 import { useState } from 'preact/hooks';
-import { BusyButton } from './focus.tsx';
-import { askKey } from './keys.ts';
-import { answerKey, logIn, sentenceOf } from './server.ts';
+import { askKey } from '../keys.ts';
+import { BusyButton } from '../parts/focus.tsx';
+import { Logo } from '../parts/icon.tsx';
+import { Fault } from '../parts/notices.tsx';
+import { answerKey, logIn, sentenceOf } from '../server.ts';
 
 /** Whom the page speaks for; `name` is empty for whoever has the token. */
 export interface Login {
@@ -42,8 +44,10 @@ export function LoginPage(props: { said: string; name: string; onLogin: (login: 
   const { said, name, onLogin } = props;
   return (
     <main class="login">
-      <h1>Holdfast</h1>
-      {said !== '' && <p role="alert">{said}</p>}
+      <h1 class="brand">
+        <Logo /> Holdfast
+      </h1>
+      <Fault text={said} />
       <ByName name={name} onLogin={onLogin} />
       <ByToken onLogin={onLogin} />
     </main>
@@ -95,8 +99,8 @@ function ByName({ name, onLogin }: { name: string; onLogin: (login: Login) => vo
         value={typed.password}
         onInput={(event) => setTyped({ ...typed, password: event.currentTarget.value })}
       />
-      {state === 'key' && <p role="status">Now your key: touch it, or follow what the browser says.</p>}
-      {fault !== '' && <p role="alert">{fault}</p>}
+      {state === 'key' && <p role="status">Touch your security key, or follow the browser's instructions.</p>}
+      <Fault text={fault} />
       <BusyButton type="submit" isBusy={state !== 'open'}>
         Log in
       </BusyButton>
@@ -112,7 +116,7 @@ function ByToken({ onLogin }: { onLogin: (login: Login) => void }) {
   };
   return (
     <form class="other" onSubmit={submit}>
-      <label for="token">Or the administrator's token</label>
+      <label for="token">Or use the cluster token</label>
       <input
         id="token"
         type="password"
@@ -122,9 +126,9 @@ function ByToken({ onLogin }: { onLogin: (login: Login) => void }) {
         onInput={(event) => setTyped(event.currentTarget.value)}
       />
       <p class="quiet" id="token-help">
-        It stands in <code>admin/token</code>, in the folder where the cluster was formed.
+        The token is in <code>admin/token</code>, in the folder where the cluster was created.
       </p>
-      <button type="submit">Use the token</button>
+      <button type="submit">Use token</button>
     </form>
   );
 }

@@ -4,8 +4,8 @@
  */
 import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
 import UPlot from 'uplot';
-import type { HistoryPoint, Measure } from '../../admin/watching/history.ts';
-import { type Line, lineOf, loneValues, storyOf } from './plot-line.ts';
+import type { HistoryPoint, Measure } from '../../../admin/watching/history.ts';
+import { type Line, lineOf, loneValues, storyOf } from '../plot-line.ts';
 
 const HEIGHT_PIXELS = 140;
 const DAY_MS = 86_400_000;
@@ -113,5 +113,5 @@ function textAt({ line: [timesMs, values], show }: Drawing, index: number): stri
   const [atMs, value = null] = [timesMs[index], values[index]];
   if (atMs === undefined) return undefined;
   const when = new Date(atMs).toLocaleString([], { ...DATE, ...CLOCK });
-  return `${value === null ? 'nothing known' : show(value)} on ${when}`;
+  return `${value === null ? 'No data' : show(value)} on ${when}`;
 }

@@ -3,11 +3,15 @@
  * the machines. Then the person has it in a file, which is read here and sent with this one request.
  */
 import { useState } from 'preact/hooks';
-import { CommandLine } from './command-form.tsx';
-import { BusyButton } from './focus.tsx';
-import { type Row, type Server, sentenceOf } from './server.ts';
+import type { Row } from '../../../admin/command.ts';
+import { CommandLine } from '../parts/copy.tsx';
+import { BusyButton } from '../parts/focus.tsx';
+import { Fault } from '../parts/notices.tsx';
+import { sentenceOf } from '../server.ts';
+import { mayRun, useSession } from '../session.ts';
 
-export function AddMachine({ server }: { server: Server }) {
+export function AddMachine() {
+  const session = useSession();
   const [token, setToken] = useState<Row>();
   const [fault, setFault] = useState('');
   const [isBusy, setIsBusy] = useState(false);
@@ -17,12 +21,13 @@ export function AddMachine({ server }: { server: Server }) {
     setToken(undefined);
     try {
       const parameters = key === undefined ? {} : { AuthorityKey: await key.text() };
-      setToken((await server.run('New-ClusterToken', parameters)).rows[0]);
+      setToken((await session.server.run('New-ClusterToken', parameters)).rows[0]);
     } catch (error) {
       setFault(sentenceOf(error));
     }
     setIsBusy(false);
   };
+  if (!mayRun(session, 'New-ClusterToken')) return null;
   return (
     <section class="add-machine" aria-label="Add a machine">
       <BusyButton isBusy={isBusy} onClick={() => void make(undefined)}>
@@ -30,15 +35,15 @@ export function AddMachine({ server }: { server: Server }) {
       </BusyButton>
       {token !== undefined && (
         <>
-          <p role="status">Type this on the new machine, as root, within an hour. It works once.</p>
+          <p role="status">Run this as root on the new machine. It is valid once, for one hour.</p>
           <CommandLine line={String(token['Command'])} />
         </>
       )}
       {fault !== '' && (
         <>
-          <p role="alert">{fault}</p>
+          <Fault text={fault} />
           <label>
-            The file ca/key.pem{' '}
+            CA key (ca/key.pem){' '}
             <input type="file" accept=".pem" onChange={(event) => void make(event.currentTarget.files?.[0])} />
           </label>
         </>

@@ -1,0 +1,43 @@
+/** Finds commands by what administrators call the job, which is seldom the name of the command. */
+import { labelOf } from './labels.ts';
+
+interface Searched {
+  readonly name: string;
+  readonly synopsis: string;
+  readonly parameters: { readonly properties: object };
+}
+
+const keywords: readonly (readonly [command: RegExp, words: string])[] = [
+  [/-Mailbox(Statistics)?$/, 'users people person account'],
+  [/^Set-Mailbox$/, 'reset password quota alias forwarding lock unlock disable rename'],
+  [/^Get-MailboxStatistics$|-MailboxDatabase$/, 'quota size'],
+  [/^Set-ExchangeAdministrator/, 'reset password'],
+  [/-TransportConfig$/, 'spam virus junk rspamd filter'],
+  [/DistributionGroup/, 'mailing list'],
+  [/SendConnector$/, 'relay smarthost outbound outgoing'],
+  [/MessageTrackingLog$/, 'trace delivery bounce'],
+  [/DnsRecord$|^Test-Domain$/, 'mx spf dkim dmarc'],
+  [/Certificate$/, "tls ssl let's encrypt"],
+  [/^Move-ClusteredMailboxServer$/, 'switchover failover'],
+  [/^(New|Add)-/, 'create add'],
+  [/^Remove-/, 'delete'],
+];
+
+/** Those that match every word, the best first: by name or keyword, then by synopsis, then by parameter. */
+export function searchCommands<T extends Searched>(commands: readonly T[], text: string): readonly T[] {
+  const words = text.toLowerCase().split(/\s+/);
+  const ranked = commands.map((command) => {
+    const texts = textsOf(command);
+    return { command, ranks: words.map((word) => texts.findIndex((each) => each.includes(word))) };
+  });
+  return ranked
+    .filter(({ ranks }) => !ranks.includes(-1))
+    .sort((left, right) => Math.max(...left.ranks) - Math.max(...right.ranks))
+    .map(({ command }) => command);
+}
+
+function textsOf({ name, synopsis, parameters }: Searched): readonly string[] {
+  const known = keywords.filter(([command]) => command.test(name)).map(([, words]) => words);
+  const asked = Object.keys(parameters.properties).flatMap((each) => [each, labelOf(each, name)]);
+  return [[name, ...known], [synopsis], asked].map((texts) => texts.join(' ').toLowerCase());
+}

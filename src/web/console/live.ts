@@ -1,0 +1,59 @@
+/** The live state of the cluster, and the events derived from its changes. */
+import { useEffect, useState } from 'preact/hooks';
+import type { ClusterPicture } from '../../admin/watching/cluster-picture.ts';
+import { type Happening, happeningsBetween, MAX_HAPPENINGS } from './happenings.ts';
+import { Refusal, type Server, sentenceOf } from './server.ts';
+
+const RETRY_MS = 2_000;
+
+interface Seen {
+  readonly picture: ClusterPicture | undefined;
+  readonly happenings: readonly Happening[];
+}
+
+/** Reconnects while `isWatched`: an administrator is logged in and the tab is visible. */
+export function usePictures(server: Server, isWatched: boolean): Seen & { readonly fault: string } {
+  const [seen, setSeen] = useState<Seen>({ picture: undefined, happenings: [] });
+  const [fault, setFault] = useState('');
+  useEffect(() => {
+    if (!isWatched) return undefined;
+    const onPicture = (picture: ClusterPicture): void => {
+      setFault('');
+      setSeen((before) => ({ picture, happenings: grown(before, picture) }));
+    };
+    const watch = new Watch(server, onPicture, setFault);
+    return () => watch.stop();
+  }, [server, isWatched]);
+  return { ...seen, fault };
+}
+
+function grown({ picture: before, happenings }: Seen, after: ClusterPicture): readonly Happening[] {
+  const news = before === undefined ? [] : happeningsBetween(before, after);
+  return [...news.toReversed(), ...happenings].slice(0, MAX_HAPPENINGS);
+}
+
+class Watch {
+  readonly #ending = new AbortController();
+
+  constructor(server: Server, onPicture: (picture: ClusterPicture) => void, onFault: (fault: string) => void) {
+    void this.#run(server, onPicture, onFault);
+  }
+
+  stop(): void {
+    this.#ending.abort();
+  }
+
+  async #run(server: Server, onPicture: (picture: ClusterPicture) => void, onFault: (fault: string) => void) {
+    const { signal } = this.#ending;
+    while (!signal.aborted) {
+      try {
+        await server.watch(onPicture, signal);
+      } catch (error) {
+        if (signal.aborted) return;
+        onFault(sentenceOf(error));
+        if (error instanceof Refusal && error.status === 401) return;
+      }
+      await new Promise((resolve) => setTimeout(resolve, RETRY_MS));
+    }
+  }
+}

@@ -1,0 +1,101 @@
+/** The table of pages, and the menu made from it. On a narrow screen the menu folds behind a button. */
+import type { FunctionComponent } from 'preact';
+import { useLayoutEffect, useState } from 'preact/hooks';
+import { AccountPage } from './pages/account.tsx';
+import { AdministratorsPage } from './pages/administrators.tsx';
+import { AuditPage } from './pages/audit.tsx';
+import { CommandsPage } from './pages/commands.tsx';
+import { DomainPage, DomainsPage } from './pages/domains.tsx';
+import { GroupPage, GroupsPage } from './pages/groups.tsx';
+import { HistoryPage } from './pages/history.tsx';
+import { InternetPage } from './pages/internet.tsx';
+import { ConnectorsPage, QueuePage, QueuesPage, SpamPage } from './pages/mail-flow.tsx';
+import { OverviewPage } from './pages/overview.tsx';
+import { CopiesPage, StorageGroupPage, StoragePage } from './pages/storage.tsx';
+import { TrackingPage } from './pages/tracking.tsx';
+import { UserPage } from './pages/user.tsx';
+import { DeletedUsersPage, UsersPage } from './pages/users.tsx';
+import { Icon, type IconName } from './parts/icon.tsx';
+import type { PageProps } from './parts/page.tsx';
+import type { Place } from './place.ts';
+
+type Page = FunctionComponent<PageProps>;
+
+/** The first shows the list, and the second one of its objects. */
+const pages: Readonly<Record<string, readonly [Page, Page?]>> = {
+  overview: [OverviewPage],
+  mailboxes: [UsersPage, UserPage],
+  deleted: [DeletedUsersPage],
+  groups: [GroupsPage, GroupPage],
+  domains: [DomainsPage, DomainPage],
+  tracking: [TrackingPage],
+  queues: [QueuesPage, QueuePage],
+  connectors: [ConnectorsPage],
+  spam: [SpamPage],
+  storage: [StoragePage, StorageGroupPage],
+  copies: [CopiesPage],
+  history: [HistoryPage],
+  internet: [InternetPage],
+  audit: [AuditPage],
+  administrators: [AdministratorsPage],
+  commands: [CommandsPage],
+  account: [AccountPage],
+};
+
+const menu: Readonly<Record<string, readonly (readonly [page: string, title: string, icon: IconName])[]>> = {
+  '': [['overview', 'Overview', 'tiles']],
+  Recipients: [
+    ['mailboxes', 'Users', 'user'],
+    ['groups', 'Groups', 'group'],
+    ['domains', 'Domains', 'globe'],
+  ],
+  'Mail flow': [
+    ['tracking', 'Message tracking', 'search'],
+    ['queues', 'Queues', 'tray'],
+    ['connectors', 'Connectors', 'send'],
+    ['spam', 'Spam', 'shield'],
+  ],
+  Cluster: [
+    ['storage', 'Storage', 'disk'],
+    ['copies', 'Copies', 'copy'],
+    ['history', 'History', 'chart'],
+    ['internet', 'Host name and TLS', 'lock'],
+  ],
+  Administration: [
+    ['audit', 'Audit log', 'list'],
+    ['administrators', 'Administrators', 'key'],
+    ['commands', 'Commands', 'prompt'],
+  ],
+};
+
+/** An unknown address shows the overview. `page`: the entry of the menu to highlight. */
+export function pageAt({ page, detail }: Place): { readonly page: string; readonly Page: Page } {
+  const found = Object.hasOwn(pages, page) ? pages[page] : undefined;
+  if (found === undefined) return { page: 'overview', Page: OverviewPage };
+  const [list, one = list] = found;
+  return { page: page === 'deleted' ? 'mailboxes' : page, Page: detail === '' ? list : one };
+}
+
+export function Navigation({ page, address }: { page: string; address: string }) {
+  const [isOpen, setIsOpen] = useState(false);
+  useLayoutEffect(() => setIsOpen(false), [address]);
+  return (
+    <nav aria-label="Pages">
+      <button type="button" aria-expanded={isOpen} onClick={() => setIsOpen(!isOpen)}>
+        <Icon name="menu" /> Menu
+      </button>
+      <div class="menu">
+        {Object.entries(menu).map(([section, entries]) => (
+          <div key={section}>
+            {section !== '' && <p>{section}</p>}
+            {entries.map(([name, title, icon]) => (
+              <a key={name} href={`#${name}`} aria-current={name === page ? 'page' : undefined}>
+                <Icon name={icon} /> {title}
+              </a>
+            ))}
+          </div>
+        ))}
+      </div>
+    </nav>
+  );
+}

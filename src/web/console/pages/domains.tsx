@@ -1,0 +1,170 @@
+/** Accepted domains: the list, and one domain with the DNS records to publish and what DNS says about each now. */
+import type { Row } from '../../../admin/command.ts';
+import { commandLine } from '../command-line.ts';
+import { textOf } from '../labels.ts';
+import { CommandLine, Copyable, CopyButton } from '../parts/copy.tsx';
+import { List } from '../parts/list.tsx';
+import { Fault, Loaded, Loading, Warnings } from '../parts/notices.tsx';
+import { PageHead, type PageProps, Panel, RefreshButton, SettingsPanel, TaskButton } from '../parts/page.tsx';
+import { Badge, Fact, type Level } from '../parts/status.tsx';
+import { linked, Table } from '../parts/table.tsx';
+import { useQuery } from '../query.ts';
+import * as tasks from '../tasks/domains.ts';
+
+/** Often enough to watch a change arrive, while the administrator edits the zone in another window. */
+const CHECK_MS = 30_000;
+
+const results: Readonly<Record<string, readonly [Level, string]>> = {
+  Passed: ['good', 'Correct'],
+  Warning: ['weak', 'Warning'],
+  Unknown: ['weak', 'Unknown'],
+};
+
+export function DomainsPage() {
+  const types: Readonly<Record<string, string>> = tasks.domainTypes;
+  return (
+    <>
+      <PageHead title="Domains" about="The domains that this cluster accepts mail for.">
+        <TaskButton task={tasks.addDomain()} kind="primary" icon="plus" />
+      </PageHead>
+      <List
+        command="Get-AcceptedDomain"
+        empty="No domains yet."
+        columns={[
+          linked('DomainName', 'domains', 'DomainName'),
+          { name: 'DomainType', cell: (domain) => types[textOf(domain['DomainType'])] },
+          { name: 'Default', cell: (domain) => domain['Default'] === true && <Badge text="Default" /> },
+        ]}
+      />
+    </>
+  );
+}
+
+export function DomainPage({ detail }: PageProps) {
+  const query = useQuery('Get-AcceptedDomain', { Identity: detail });
+  const internet = useQuery('Get-InternetConfig');
+  const shown = query.answer?.rows[0];
+  return (
+    <>
+      <PageHead title={textOf(shown?.['DomainName'] ?? detail)} parent={['#domains', 'Domains']}>
+        <RefreshButton />
+        {shown && <TaskButton task={tasks.removeDomain(shown)} />}
+      </PageHead>
+      <Loaded query={query}>
+        {(domain) => (
+          <>
+            <Loaded query={internet}>
+              {({ Fqdn: name }) => (name === null ? <NoHostName /> : <Records name={textOf(domain['DomainName'])} />)}
+            </Loaded>
+            <DkimKeys domain={domain} />
+            <SettingsPanel title="Settings" task={tasks.editDomain(domain)} />
+          </>
+        )}
+      </Loaded>
+    </>
+  );
+}
+
+function NoHostName() {
+  return (
+    <Panel title="DNS records" actions={<TaskButton task={tasks.setHostName()} kind="primary" />}>
+      <p class="empty">The DNS records depend on the public host name of this cluster, which is not set yet.</p>
+    </Panel>
+  );
+}
+
+/** The records are shown at once; their check can take seconds. */
+function Records({ name }: { name: string }) {
+  const records = useQuery('Get-DnsRecord', { Domain: name });
+  const test = useQuery('Test-Domain', { Domain: name }, { everyMs: CHECK_MS });
+  const [rows, checks] = [records.answer?.rows, test.answer?.rows ?? []];
+  const checkOf = (record: Row): Row | undefined =>
+    checks.find((check) => ['Name', 'Type', 'Value'].every((key) => check[key] === record[key]));
+  const zone = (rows ?? []).map((record) => `${textOf(record['Line'])}\n`).join('');
+  const ports = checks.filter((check) => check['Type'] === 'Port');
+  const status = { name: 'Result', label: 'Status' };
+  return (
+    <>
+      <Panel title="DNS records" actions={rows && <CopyButton text={zone} label="Copy zone file" />}>
+        <Fault text={records.fault || test.fault} />
+        <Warnings lines={[...new Set([records, test].flatMap(({ answer }) => answer?.warnings ?? []))]} />
+        {rows === undefined ? (
+          records.fault === '' && <Loading />
+        ) : (
+          <Table
+            command={records.command}
+            rows={rows}
+            columns={[
+              { ...status, cell: (record) => <Result check={checkOf(record)} isLoading={test.isLoading} /> },
+              { name: 'Purpose', cell: (record) => <Purpose record={record} /> },
+              'Type',
+              { name: 'Name', cell: (record) => copyable(record, 'Name') },
+              {
+                name: 'Value',
+                cell: (record) => [copyable(record, 'Value'), <Reason key="" check={checkOf(record)} />],
+              },
+            ]}
+          />
+        )}
+        <CommandLine line={commandLine(test.command, test.parameters)} />
+      </Panel>
+      {ports.length > 0 && (
+        <Panel title="Ports">
+          <Table
+            command={test.command}
+            rows={ports}
+            columns={[{ ...status, cell: (port) => <Result check={port} /> }, 'Purpose', 'Name', 'Value', 'Error']}
+          />
+        </Panel>
+      )}
+    </>
+  );
+}
+
+function copyable(record: Row, column: 'Name' | 'Value') {
+  const what = `${column.toLowerCase()} of ${textOf(record['Type'])} record ${textOf(record['Name'])}`;
+  return <Copyable key={column} text={textOf(record[column])} what={what} />;
+}
+
+function Purpose({ record }: { record: Row }) {
+  return (
+    <>
+      {textOf(record['Purpose'])}
+      {record['Required'] === false && <p class="quiet">Optional</p>}
+    </>
+  );
+}
+
+function Result({ check, isLoading }: { check: Row | undefined; isLoading?: boolean }) {
+  if (check === undefined) return <span class="quiet">{isLoading ? 'Checking…' : 'Not checked'}</span>;
+  const [level, text] = results[textOf(check['Result'])] ?? ['bad', 'Failed'];
+  return <Fact level={level} text={text} />;
+}
+
+function Reason({ check }: { check: Row | undefined }) {
+  return check?.['Error'] ? <p class="quiet">{textOf(check['Error'])}</p> : null;
+}
+
+function DkimKeys({ domain }: { domain: Row }) {
+  const state = (key: Row) => {
+    if (key['Signs'] === true) return <Fact level="good" text="Signing" />;
+    return <Fact level="weak" text={key['Published'] === false ? 'Not in DNS' : 'Not signing'} />;
+  };
+  const copy = (name: string, what: string) => ({
+    name,
+    cell: (key: Row) => <Copyable text={textOf(key[name])} what={`${what} of key ${textOf(key['Selector'])}`} />,
+  });
+  return (
+    <Panel title="DKIM keys" actions={<TaskButton task={tasks.newDkimKey(domain)} kind="small" />}>
+      <List
+        isPlain
+        command="Get-DkimKey"
+        parameters={{ Domain: domain['DomainName'] }}
+        everyMs={CHECK_MS}
+        empty="This domain has no DKIM key. Many providers reject unsigned mail."
+        columns={[{ name: 'Signs', label: 'Status', cell: state }, copy('DnsName', 'name'), copy('DnsText', 'value')]}
+        tasks={(key) => [tasks.editDkimKey(key), tasks.deleteDkimKey(key)]}
+      />
+    </Panel>
+  );
+}

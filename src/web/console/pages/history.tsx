@@ -1,0 +1,101 @@
+/** The last failovers and their tests, and plots of what the host that serves the console has recorded. */
+import { useEffect, useState } from 'preact/hooks';
+import type { HistoryPoint, Measure, Period } from '../../../admin/watching/history.ts';
+import { List } from '../parts/list.tsx';
+import { Fault } from '../parts/notices.tsx';
+import { PageHead, type PageProps, Panel } from '../parts/page.tsx';
+import { Plot } from '../parts/plot.tsx';
+import { useIsSeen } from '../seen.ts';
+import { sentenceOf } from '../server.ts';
+import { useSession } from '../session.ts';
+import { size } from '../words.ts';
+import { TakeOvers } from './takeovers.tsx';
+
+const periods: Readonly<Record<Period, { readonly title: string; readonly lengthMs: number; readonly gapMs: number }>> =
+  {
+    hour: { title: 'Last hour', lengthMs: 3_600_000, gapMs: 150_000 },
+    day: { title: 'Last day', lengthMs: 86_400_000, gapMs: 750_000 },
+    month: { title: 'Last month', lengthMs: 30 * 86_400_000, gapMs: 18_000_000 },
+  };
+
+const plots: Readonly<Record<Measure, { readonly title: string; readonly show: (value: number) => string }>> = {
+  messages: { title: 'Messages per minute', show: count },
+  replyMs: { title: 'SMTP response time', show: (value) => `${count(value)} ms` },
+  commitMs: { title: 'Commit time', show: (value) => `${count(value)} ms` },
+  waiting: { title: 'Queued for local delivery', show: count },
+  outgoing: { title: 'Queued for other domains', show: count },
+  sessions: { title: 'Connected mail clients', show: count },
+  behind: { title: 'Replication lag (log files)', show: count },
+  freeBytes: { title: 'Lowest free disk space', show: size },
+  freeMemoryBytes: { title: 'Lowest free memory', show: size },
+};
+
+const REFRESH_MS = 60_000;
+
+export function HistoryPage({ picture }: PageProps) {
+  return (
+    <>
+      <PageHead title="History" />
+      <TakeOvers latest={picture?.takeOvers[0]} />
+      <Panel title="Failover tests">
+        <List
+          isPlain
+          command="Get-FailoverTest"
+          empty="No failover has been tested yet."
+          columns={['Time', 'Event', 'From', 'To', 'LongestSendMs', 'LongestReadMs', 'Lost', 'Error']}
+        />
+      </Panel>
+      <Plots />
+    </>
+  );
+}
+
+function Plots() {
+  const { server } = useSession();
+  const [period, setPeriod] = useState<Period>('hour');
+  const [points, setPoints] = useState<readonly HistoryPoint[]>();
+  const [fault, setFault] = useState('');
+  const isSeen = useIsSeen();
+  useEffect(() => {
+    if (!isSeen) return undefined;
+    let isOver = false;
+    const show = (told: readonly HistoryPoint[]): void => {
+      if (isOver) return;
+      setPoints(told);
+      setFault('');
+    };
+    const load = (): void => void server.history(period).then(show, (error: unknown) => setFault(sentenceOf(error)));
+    load();
+    const timer = setInterval(load, REFRESH_MS);
+    return () => {
+      isOver = true;
+      clearInterval(timer);
+    };
+  }, [server, period, isSeen]);
+  return (
+    <Panel title="Performance">
+      <fieldset class="periods inset">
+        <legend class="unseen">Period</legend>
+        {Object.entries(periods).map(([name, { title }]) => (
+          <label key={name}>
+            <input type="radio" name="period" checked={name === period} onChange={() => setPeriod(name as Period)} />
+            {title}
+          </label>
+        ))}
+      </fieldset>
+      <Fault text={fault} />
+      {points?.length === 0 && <p class="empty">No data yet. The first sample is taken within a minute.</p>}
+      {points !== undefined && points.length > 0 && (
+        <div class="plots">
+          {Object.entries(plots).map(([name, plot]) => (
+            <Plot key={name} measure={name as Measure} {...plot} period={periods[period]} points={points} />
+          ))}
+        </div>
+      )}
+    </Panel>
+  );
+}
+
+function count(value: number): string {
+  return value < 10 && !Number.isInteger(value) ? value.toFixed(1) : String(Math.round(value));
+}

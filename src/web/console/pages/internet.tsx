@@ -1,0 +1,43 @@
+/** How the cluster appears on the Internet: its public name and addresses, and its TLS certificates. */
+import { List, Rows } from '../parts/list.tsx';
+import { Loaded } from '../parts/notices.tsx';
+import { PageHead, Panel, RefreshButton, SettingsPanel, TaskButton } from '../parts/page.tsx';
+import { stated } from '../parts/table.tsx';
+import { useQuery } from '../query.ts';
+import { disableAcme, editInternet, enableAcme } from '../tasks/domains.ts';
+
+export function InternetPage() {
+  const config = useQuery('Get-InternetConfig');
+  const acme = useQuery('Get-AcmeCertificate');
+  const task = acme.answer && (acme.answer.rows.length > 0 ? disableAcme() : enableAcme());
+  return (
+    <>
+      <PageHead title="Host name and TLS">
+        <RefreshButton />
+      </PageHead>
+      <Loaded query={config}>{(row) => <SettingsPanel title="Internet settings" task={editInternet(row)} />}</Loaded>
+      <Panel title="Automatic certificates" actions={task && <TaskButton task={task} kind="small" />}>
+        <Rows
+          isPlain
+          query={acme}
+          empty="ACME is not enabled."
+          columns={['CertificateDomains', stated('Status'), 'NotAfter', 'RenewAfter', 'Error']}
+        />
+      </Panel>
+      <Panel title="Certificates in use">
+        <List
+          command="Get-ExchangeCertificate"
+          empty="No host reported a certificate."
+          columns={[
+            { name: 'Server', label: 'Machine' },
+            { name: 'ShownTo', label: 'Presented to' },
+            stated('Status'),
+            'CertificateDomains',
+            'NotAfter',
+            'Error',
+          ]}
+        />
+      </Panel>
+    </>
+  );
+}

@@ -1,0 +1,148 @@
+/** The first page: whether mail is being served, what needs attention, the daily tasks, and the machines. */
+import type { ClusterPicture, Place, Trouble } from '../../../admin/watching/cluster-picture.ts';
+import type { Happening } from '../happenings.ts';
+import { Advice } from '../parts/advice.tsx';
+import { Icon } from '../parts/icon.tsx';
+import { Loading } from '../parts/notices.tsx';
+import { PageHead, type PageProps, Panel, TaskButton } from '../parts/page.tsx';
+import { Fact, Mark } from '../parts/status.tsx';
+import type { Typed } from '../place.ts';
+import { mayRun, useSession } from '../session.ts';
+import { addToGroup } from '../tasks/groups.ts';
+import { addAlias, changeQuota, forwardMail, lockUser, newUser, resetPassword } from '../tasks/users.ts';
+import { time } from '../words.ts';
+import { AddMachine } from './add-machine.tsx';
+import { Machines } from './machines.tsx';
+import { Setup } from './setup.tsx';
+import { storageGroupsIn } from './users.tsx';
+
+export function OverviewPage({ picture, happenings }: PageProps) {
+  return (
+    <>
+      <PageHead title="Overview" />
+      {picture === undefined ? (
+        <Loading />
+      ) : (
+        <>
+          <Headline picture={picture} />
+          {picture.troubles.length > 0 && <Troubles troubles={picture.troubles} />}
+          <CommonTasks picture={picture} />
+          <div class="columns uneven">
+            <div>
+              <Panel title="Machines">
+                <Machines picture={picture} />
+                <AddMachine />
+              </Panel>
+              <Networks picture={picture} />
+              <Happenings happenings={happenings} />
+            </div>
+            <div>{picture.registerFault === null && <Setup picture={picture} />}</div>
+          </div>
+        </>
+      )}
+    </>
+  );
+}
+
+function Headline({ picture: { headline, registerFault, groups } }: { picture: ClusterPicture }) {
+  return (
+    <div class={`headline ${headline.level}`}>
+      <Mark level={headline.level} />
+      <div>
+        <p role="status">{headline.text}</p>
+        {registerFault !== null && <p>{registerFault}</p>}
+        {groups.map(
+          ({ shownName: name, identity, blocked }) =>
+            blocked !== null && <Advice key={name} text={`${name}: ${blocked}`} forms={[{ Identity: identity }]} />,
+        )}
+      </div>
+    </div>
+  );
+}
+
+function CommonTasks({ picture }: { picture: ClusterPicture }) {
+  const session = useSession();
+  return (
+    <section class="tiles" aria-label="Common tasks">
+      <TaskButton kind="tile" icon="plus" task={newUser(storageGroupsIn(picture))} />
+      <TaskButton kind="tile" icon="key" task={resetPassword()} />
+      <TaskButton kind="tile" icon="lock" task={lockUser()} />
+      <TaskButton kind="tile" icon="disk" task={changeQuota()} />
+      <TaskButton kind="tile" icon="mail" task={addAlias()} />
+      <TaskButton kind="tile" icon="forward" task={forwardMail()} />
+      <TaskButton kind="tile" icon="group" task={addToGroup()} />
+      {mayRun(session, 'Get-MessageTrackingLog') && (
+        <a class="button tile" href="#tracking">
+          <Icon name="search" />
+          Track a message
+        </a>
+      )}
+    </section>
+  );
+}
+
+function Troubles({ troubles }: { troubles: readonly Trouble[] }) {
+  return (
+    <Panel title="Needs attention">
+      <ul class="troubles">
+        {troubles.map(({ title, next, page, details, places }) => (
+          <li key={title}>
+            <h3>{title}</h3>
+            <Advice text={next} forms={places.map(typedFor)} />
+            <details>
+              <summary>Details</summary>
+              {details.map((detail) => (
+                <p key={detail}>{detail}</p>
+              ))}
+              <p>
+                See <code>{page}</code>
+              </p>
+            </details>
+          </li>
+        ))}
+      </ul>
+    </Panel>
+  );
+}
+
+/** Commands differ in what they call the host. */
+function typedFor({ server, storageGroup }: Place): Typed {
+  return { ...(storageGroup !== null && { Identity: storageGroup }), StandbyMachine: server, Server: server };
+}
+
+function Networks({ picture }: { picture: ClusterPicture }) {
+  return (
+    <Panel title="Networks">
+      <ul class="items">
+        {picture.networks.map(({ name, state, faults }) => (
+          <li key={name}>
+            <span>{name}</span>
+            {state === 'Unknown' ? (
+              <p class="quiet">Fewer than two of its hosts are up</p>
+            ) : (
+              <Fact level={state === 'Up' ? 'good' : 'bad'} text={[state, ...faults].join(': ')} />
+            )}
+          </li>
+        ))}
+      </ul>
+    </Panel>
+  );
+}
+
+function Happenings({ happenings }: { happenings: readonly Happening[] }) {
+  return (
+    <Panel title="Recent events">
+      {happenings.length === 0 && <p class="empty">No events since the console was opened.</p>}
+      <ol class="items">
+        {happenings.map(({ atMs, level, text }) => (
+          <li key={`${atMs} ${text}`}>
+            <Fact level={level} text={text} />
+            <time class="quiet" dateTime={new Date(atMs).toISOString()}>
+              {time(atMs)}
+            </time>
+          </li>
+        ))}
+      </ol>
+    </Panel>
+  );
+}

@@ -1,0 +1,56 @@
+/** The last failovers: what was detected, what was decided, what was lost, and the downtime. */
+import { useEffect, useState } from 'preact/hooks';
+import type { TakeOverStory } from '../../../admin/cluster/past-takeovers.ts';
+import { shownValue } from '../labels.ts';
+import { Fault } from '../parts/notices.tsx';
+import { Facts, Panel } from '../parts/page.tsx';
+import { sentenceOf } from '../server.ts';
+import { useSession } from '../session.ts';
+
+/** `latest`: as the live picture has it. When it changes, there is news. */
+export function TakeOvers({ latest }: { latest: TakeOverStory | undefined }) {
+  const { server } = useSession();
+  const [stories, setStories] = useState<readonly TakeOverStory[]>();
+  const [fault, setFault] = useState('');
+  const news = latest === undefined ? '' : `${latest.storageGroup} ${latest.epoch} ${latest.unservedMs}`;
+  useEffect(() => {
+    const show = (told: readonly TakeOverStory[]): void => {
+      setStories(told);
+      setFault('');
+    };
+    server.takeOvers().then(show, (error: unknown) => setFault(sentenceOf(error)));
+  }, [server, news]);
+  return (
+    <Panel title="Failovers">
+      <Fault text={fault} />
+      {stories?.length === 0 && <p class="empty">No failovers yet.</p>}
+      <ol class="takeovers">
+        {stories?.map((story) => (
+          <TakeOver key={`${story.storageGroup} ${story.epoch}`} story={story} />
+        ))}
+      </ol>
+    </Panel>
+  );
+}
+
+function TakeOver({ story }: { story: TakeOverStory }) {
+  const { storageGroup, atMs, to, noticed, decided, lost, unservedMs } = story;
+  const waited = unservedMs === null ? `Unknown: ${to} has not reported that it is active` : seconds(unservedMs);
+  const when = new Date(atMs).toISOString();
+  const facts = { Detected: noticed, Decision: decided, 'Data loss': lost, Downtime: waited };
+  return (
+    <li>
+      <div class="beside">
+        <h3>{`${storageGroup} moved to ${to}`}</h3>
+        <time class="quiet" dateTime={when}>
+          {shownValue(when, 'time')}
+        </time>
+      </div>
+      <Facts facts={facts} />
+    </li>
+  );
+}
+
+function seconds(ms: number): string {
+  return `${(ms / 1_000).toFixed(1)} s`;
+}

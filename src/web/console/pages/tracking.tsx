@@ -1,0 +1,109 @@
+/** Message tracking: what happened to a message, on every host. Each message unfolds into its events. */
+import { useState } from 'preact/hooks';
+import type { Row } from '../../../admin/command.ts';
+import { shownValue, textOf } from '../labels.ts';
+import { ExportButton, ListPanel, PAGE_ROWS, Pager } from '../parts/list.tsx';
+import { type LogSpec, useLogSearch } from '../parts/log-search.tsx';
+import { Fault, Loading, Warnings } from '../parts/notices.tsx';
+import { PageHead, type PageProps, TaskButton } from '../parts/page.tsx';
+import { Badge } from '../parts/status.tsx';
+import { Table } from '../parts/table.tsx';
+import { useQuery } from '../query.ts';
+import type { Answer } from '../server.ts';
+import { editTrackingLog } from '../tasks/mail-flow.ts';
+import { events, messagesIn, type TrackedMessage } from '../tracked.ts';
+
+const log: LogSpec = {
+  command: 'Get-MessageTrackingLog',
+  fields: [
+    { name: 'Sender', suggests: 'users' },
+    { name: 'Recipients', label: 'Recipient', suggests: 'users' },
+    { name: 'MessageSubject' },
+    { name: 'MessageId' },
+    { name: 'EventId', choices: Object.fromEntries(Object.entries(events).map(([id, [title]]) => [id, title])) },
+  ],
+  period: ['Start', 'End'],
+};
+
+const details = { Detail: '', Folder: 'Folder: ', Verdict: 'Checks: ', Login: 'Login: ', ClientIp: 'Client: ' };
+
+export function TrackingPage(props: PageProps) {
+  const { form, query } = useLogSearch(log, props);
+  const { answer, fault } = query;
+  const config = useQuery('Get-TransportConfig').answer?.rows[0];
+  return (
+    <>
+      <PageHead title="Message tracking" about="Find out what happened to a message.">
+        {config && <TaskButton task={{ ...editTrackingLog(config), label: 'Settings' }} />}
+      </PageHead>
+      {form}
+      <ListPanel query={query}>
+        <Fault text={fault} />
+        {answer === undefined ? fault === '' && <Loading /> : <Messages answer={answer} />}
+      </ListPanel>
+    </>
+  );
+}
+
+function Messages({ answer }: { answer: Answer }) {
+  const [turned, setTurned] = useState({ answer, page: 0 });
+  const page = turned.answer === answer ? turned.page : 0;
+  const messages = messagesIn(answer.rows);
+  return (
+    <>
+      {messages.length > 0 && (
+        <div class="tools">
+          <Pager page={page} total={messages.length} onTurn={(to) => setTurned({ answer, page: to })} />
+          <ExportButton command={log.command} read={() => Promise.resolve({ rows: answer.rows })} />
+        </div>
+      )}
+      <Warnings lines={answer.warnings} />
+      {messages.length === 0 && <p class="empty">No messages match this filter.</p>}
+      {messages.slice(page * PAGE_ROWS, (page + 1) * PAGE_ROWS).map((message) => (
+        <Message key={message.key} message={message} isOpen={messages.length === 1} />
+      ))}
+    </>
+  );
+}
+
+function Message({ message, isOpen }: { message: TrackedMessage; isOpen: boolean }) {
+  const { time, subject, sender, recipients, outcomes } = message;
+  const id = message.events.map((event) => textOf(event['MessageId'])).find(Boolean);
+  return (
+    <details class="message" open={isOpen}>
+      <summary>
+        <span>
+          <strong>{subject || '(no subject)'}</strong>
+          <span class="quiet">{`${sender || '<>'} to ${recipients.join(', ')}`}</span>
+        </span>
+        <span class="actions">{outcomes.map(badge)}</span>
+        <time class="quiet" dateTime={time}>
+          {shownValue(time, 'time')}
+        </time>
+      </summary>
+      <Table
+        command={log.command}
+        rows={message.events}
+        columns={[
+          'Timestamp',
+          { name: 'EventId', cell: (event) => badge(textOf(event['EventId'])) },
+          { name: 'Server', label: 'Machine' },
+          'Recipients',
+          { name: 'Detail', label: 'Details', cell: detailsOf },
+        ]}
+      />
+      {id !== undefined && <p class="quiet inset">{`Message ID: ${id}`}</p>}
+    </details>
+  );
+}
+
+function badge(kind: string) {
+  const [title = kind, level] = events[kind] ?? [];
+  return <Badge key={kind} level={level} text={title} />;
+}
+
+function detailsOf(event: Row) {
+  return Object.entries(details)
+    .filter(([name]) => event[name])
+    .map(([name, label]) => <p key={name}>{`${label}${textOf(event[name])}`}</p>);
+}

@@ -1,0 +1,110 @@
+/** One user: account, addresses, forwarding, limits and groups. */
+import type { Row } from '../../../admin/command.ts';
+import { commandLine } from '../command-line.ts';
+import { shownValue, textOf } from '../labels.ts';
+import { FormLink } from '../parts/advice.tsx';
+import { CommandLine } from '../parts/copy.tsx';
+import { Fault, Loaded } from '../parts/notices.tsx';
+import { Facts, PageHead, type PageProps, Panel, SettingsPanel, TaskButton } from '../parts/page.tsx';
+import { addressOf } from '../place.ts';
+import { useQuery } from '../query.ts';
+import { mayRun, useSession } from '../session.ts';
+import {
+  deleteUser,
+  editLimits,
+  forwardMail,
+  lockUser,
+  recoverMail,
+  renameUser,
+  resetPassword,
+} from '../tasks/users.ts';
+import { Addresses, Memberships, Senders } from './recipient.tsx';
+import { lastLogin, Usage, UserStatus } from './users.tsx';
+
+export function UserPage({ detail }: PageProps) {
+  const query = useQuery('Get-Mailbox', { Identity: detail });
+  const shown = query.answer?.rows[0];
+  return (
+    <>
+      <PageHead title={textOf(shown?.['Name'] ?? detail)} parent={['#mailboxes', 'Users']} about={shown?.['Identity']}>
+        {shown && (
+          <>
+            <TaskButton task={resetPassword(shown)} icon="key" />
+            <TaskButton task={lockUser(shown)} icon="lock" />
+            <TaskButton task={deleteUser(shown)} />
+          </>
+        )}
+      </PageHead>
+      <Loaded query={query}>
+        {(user) => (
+          <div class="columns">
+            <div>
+              <Account user={user} />
+              <Addresses command="Set-Mailbox" page="mailboxes" row={user} />
+              <SettingsPanel title="Forwarding" task={forwardMail(user)} />
+              <Related user={user} />
+            </div>
+            <div>
+              <SettingsPanel title="Limits" task={editLimits(user)} />
+              <Memberships member={user} />
+              <Senders recipient={user} />
+            </div>
+          </div>
+        )}
+      </Loaded>
+      <CommandLine line={commandLine(query.command, query.parameters)} />
+    </>
+  );
+}
+
+function Account({ user }: { user: Row }) {
+  const { answer, fault } = useQuery('Get-MailboxStatistics', { Identity: user['Identity'] });
+  const statistics = answer?.rows[0];
+  const from = textOf(statistics?.['LastLogonAddress']);
+  const storageGroup = textOf(user['StorageGroup']);
+  return (
+    <Panel title="Account" actions={<TaskButton task={renameUser(user)} kind="small" />}>
+      <Fault text={fault} />
+      <Facts
+        facts={{
+          'Display name': textOf(user['DisplayName']),
+          Status: <UserStatus user={user} />,
+          Size: statistics && <Usage user={statistics} />,
+          Messages: textOf(user['ItemCount']),
+          'Last login': statistics && `${lastLogin(statistics)}${from && ` from ${from}`}`,
+          'Storage group': <a href={addressOf('storage', storageGroup)}>{storageGroup}</a>,
+          Created: shownValue(user['WhenCreated'], 'time'),
+        }}
+      />
+    </Panel>
+  );
+}
+
+function Related({ user }: { user: Row }) {
+  const session = useSession();
+  const address = textOf(user['Identity']);
+  const links = [
+    ['Get-MessageTrackingLog', 'Received mail', addressOf('tracking', '', { Recipients: address })],
+    ['Get-MessageTrackingLog', 'Sent mail', addressOf('tracking', '', { Sender: address })],
+    ['Search-AdminAuditLog', 'Changes to this user', addressOf('audit', '', { ObjectIds: address })],
+  ] as const;
+  return (
+    <Panel title="More">
+      <div class="actions inset">
+        {links
+          .filter(([command]) => mayRun(session, command))
+          .map(([, title, href]) => (
+            <a key={title} class="button" href={href}>
+              {title}
+            </a>
+          ))}
+        <TaskButton task={recoverMail(user)} />
+        {['Import', 'Export', 'Move'].map((verb) => (
+          <FormLink key={verb} command={`${verb}-Mailbox`} typed={{ Identity: address }}>
+            {`${verb} mailbox`}
+          </FormLink>
+        ))}
+      </div>
+    </Panel>
+  );
+}

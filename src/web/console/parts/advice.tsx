@@ -1,0 +1,34 @@
+/** From a sentence that names a command to its form, with the known parameters filled in. */
+import { addressOf, type Typed } from '../place.ts';
+import { mayRun, useSession } from '../session.ts';
+
+const COMMAND = /\b([A-Z][a-z]+-[A-Z][A-Za-z]+)\b/;
+
+/** `text`, and when it names a command, a button for each of `forms`. A form ignores parameters that it lacks. */
+export function Advice({ text, forms }: { text: string; forms: readonly Typed[] }) {
+  const [, command] = COMMAND.exec(text) ?? [];
+  return (
+    <>
+      <p>{text}</p>
+      {command !== undefined && (
+        <p class="actions">
+          {forms.map((typed) => (
+            <FormLink key={JSON.stringify(typed)} command={command} typed={typed}>
+              {forms.length > 1 ? `${command} (${[...new Set(Object.values(typed))].join(', ')})` : command}
+            </FormLink>
+          ))}
+        </p>
+      )}
+    </>
+  );
+}
+
+/** Leads to the full form of a command, if the role allows the command. */
+export function FormLink({ command, typed, children }: { command: string; typed: Typed; children: string }) {
+  if (!mayRun(useSession(), command)) return null;
+  return (
+    <a class="button" href={addressOf('commands', command, typed)}>
+      {children}
+    </a>
+  );
+}

@@ -1,0 +1,45 @@
+/** Text to copy: DNS records, and the shell command behind every list and form. */
+import { useState } from 'preact/hooks';
+
+/** `what`: tells several buttons apart for a screen reader. */
+export function CopyButton({ text, what, label = 'Copy' }: { text: string; what?: string; label?: string }) {
+  const [copied, setCopied] = useState<string>();
+  // Browsers offer the clipboard only over HTTPS and on localhost.
+  const { clipboard } = navigator as { clipboard?: Clipboard };
+  if (clipboard === undefined) return null;
+  const copy = async (): Promise<void> => {
+    await clipboard.writeText(text);
+    setCopied(text);
+  };
+  const shown = copied === text ? 'Copied' : label;
+  return (
+    <button type="button" class="small" aria-label={what && `${shown} ${what}`} onClick={() => void copy()}>
+      {shown}
+    </button>
+  );
+}
+
+export function Copyable({ text, what }: { text: string; what: string }) {
+  return (
+    <span class="copyable">
+      <code>{text}</code>
+      <CopyButton text={text} what={what} />
+    </span>
+  );
+}
+
+export function CommandLine({ line }: { line: string }) {
+  return (
+    <p class="line">
+      <code>
+        {line.split(' ').flatMap((word, index) => [
+          index > 0 && ' ',
+          <span key={index} class="word">
+            {word}
+          </span>,
+        ])}
+      </code>
+      <CopyButton text={line} />
+    </p>
+  );
+}

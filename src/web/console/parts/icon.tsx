@@ -1,0 +1,44 @@
+/** Line icons on a grid of 24. They are inline, because the content security policy allows no image or font files. */
+
+const paths = {
+  chart: 'M4 4v16h16M8 15l4-5 3 3 5-6',
+  copy: 'M9 9h11v11H9zM5 15H4V4h11v1',
+  disk: 'M4 6c0-4 16-4 16 0s-16 4-16 0v12c0 4 16 4 16 0V6M4 12c0 4 16 4 16 0',
+  download: 'M12 4v11M7 11l5 5 5-5M5 20h14',
+  forward: 'M14 6l6 6-6 6M20 12H9a5 5 0 0 0-5 5v1',
+  globe: 'M3 12a9 9 0 1 0 18 0 9 9 0 1 0-18 0h18M12 3c-5 5-5 13 0 18 5-5 5-13 0-18',
+  group: 'M6 8a3 3 0 1 0 6 0 3 3 0 1 0-6 0M3 20c0-7 12-7 12 0M16 5a3 3 0 0 1 0 6M18 15c2 1 3 2.5 3 5',
+  key: 'M3 16a4.5 4.5 0 1 0 9 0 4.5 4.5 0 1 0-9 0M11 12.5 20 4M16 8l3 3',
+  list: 'M6 3h12v18H6zM9 8h6M9 12h6M9 16h3',
+  lock: 'M5 11h14v9H5zM8 11V8a4 4 0 0 1 8 0v3',
+  mail: 'M3 5h18v14H3zM3 7l9 6 9-6',
+  menu: 'M4 6h16M4 12h16M4 18h16',
+  plus: 'M12 5v14M5 12h14',
+  prompt: 'M5 7l5 5-5 5M13 17h6',
+  refresh: 'M20 4v5h-5M19.5 9A8 8 0 1 0 20 13',
+  search: 'M4 10.5a6.5 6.5 0 1 0 13 0 6.5 6.5 0 1 0-13 0M15.5 15.5 20 20',
+  send: 'M21 3 3 10l7 4 4 7zM21 3 10 14',
+  shield: 'M12 3 4 6v6c0 4 3 7 8 9 5-2 8-5 8-9V6zM9 12l2 2 4-4',
+  tiles: 'M4 4h6v6H4zM14 4h6v6h-6zM4 14h6v6H4zM14 14h6v6h-6z',
+  tray: 'M3 13 6 5h12l3 8v6H3zM3 13h5l1 3h6l1-3h5',
+  user: 'M8 8a4 4 0 1 0 8 0 4 4 0 1 0-8 0M5 21c0-8 14-8 14 0',
+} as const;
+
+export type IconName = keyof typeof paths;
+
+export function Icon({ name }: { name: IconName }) {
+  return (
+    <svg class="icon" viewBox="0 0 24 24" aria-hidden="true">
+      <path d={paths[name]} />
+    </svg>
+  );
+}
+
+/** An anchor. */
+export function Logo() {
+  return (
+    <svg class="icon logo" viewBox="0 0 24 24" aria-hidden="true">
+      <path d="M10 5a2 2 0 1 0 4 0 2 2 0 1 0-4 0M12 7v14M8 10h8M4 14c0 9 16 9 16 0" />
+    </svg>
+  );
+}

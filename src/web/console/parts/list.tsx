@@ -1,0 +1,202 @@
+/** Lists with search, paging and export. Short ones are searched in the browser, users and groups on the server. */
+import type { ComponentChildren } from 'preact';
+import { useEffect, useState } from 'preact/hooks';
+import type { Row } from '../../../admin/command.ts';
+import { commandLine, type Given } from '../command-line.ts';
+import { csvOf } from '../csv.ts';
+import { textOf } from '../labels.ts';
+import { addressOf, type Place } from '../place.ts';
+import { type Query, type QueryOptions, useQuery, useSettled } from '../query.ts';
+import { type Answer, sentenceOf } from '../server.ts';
+import { commandCalled, useSession } from '../session.ts';
+import { CommandLine } from './copy.tsx';
+import { BusyButton } from './focus.tsx';
+import { Icon } from './icon.tsx';
+import { Fault, Loading, Warnings } from './notices.tsx';
+import { specsOf, Table, type TableSpec } from './table.tsx';
+
+export const PAGE_ROWS = 50;
+/** The largest -ResultSize. */
+const EXPORT_ROWS = 1_000_000;
+/** Without it Excel reads the file in the local code page. */
+const BYTE_ORDER_MARK = '\ufeff';
+const DOWNLOAD_MS = 60_000;
+
+interface ListSpec extends TableSpec {
+  /** Shown when there are no rows. */
+  readonly empty: string;
+}
+
+interface ListProps extends ListSpec, QueryOptions {
+  readonly command: string;
+  readonly parameters?: Given;
+  /** Inside a panel: no command line, and no toolbar unless the list is long. */
+  readonly isPlain?: boolean;
+}
+
+export function List({ command, parameters, isPlain, ...rest }: ListProps) {
+  const query = useQuery(command, parameters, rest);
+  if (isPlain) return <Rows query={query} {...rest} isPlain />;
+  return (
+    <ListPanel query={query}>
+      <Rows query={query} {...rest} />
+    </ListPanel>
+  );
+}
+
+export function ListPanel({ query, children }: { query: Query; children: ComponentChildren }) {
+  return (
+    <div class="panel" aria-busy={query.isLoading}>
+      {children}
+      <CommandLine line={commandLine(query.command, query.parameters)} />
+    </div>
+  );
+}
+
+interface RowsProps extends ListSpec {
+  readonly query: Pick<Query, 'command' | 'answer' | 'fault'>;
+  readonly isPlain?: boolean;
+}
+
+export function Rows({ query: { command, answer, fault }, isPlain, empty, ...table }: RowsProps) {
+  const [wanted, setWanted] = useState('');
+  const [wantedPage, setPage] = useState(0);
+  if (answer === undefined) return fault === '' ? <Loading /> : <Fault text={fault} />;
+  const { rows, warnings } = answer;
+  const names = specsOf(table.columns).map(({ name }) => name);
+  const found = rows.filter((row) => names.some((name) => includes(textOf(row[name]), wanted)));
+  const page = Math.min(wantedPage, lastPage(found.length));
+  const hasTools = wanted !== '' || rows.length > (isPlain ? 10 : 0);
+  return (
+    <>
+      {hasTools && (
+        <div class="tools">
+          <Search text={wanted} onType={setWanted} />
+          <Pager page={page} total={found.length} onTurn={setPage} />
+          <ExportButton command={command} read={() => Promise.resolve({ rows: found })} />
+        </div>
+      )}
+      <Warnings lines={warnings} />
+      <Body
+        {...table}
+        command={command}
+        rows={found.slice(page * PAGE_ROWS, (page + 1) * PAGE_ROWS)}
+        empty={wanted === '' ? empty : 'No matches.'}
+      />
+    </>
+  );
+}
+
+function includes(text: string, wanted: string): boolean {
+  return text.toLowerCase().includes(wanted.trim().toLowerCase());
+}
+
+/** For a command with -Anr, -Skip and ResultCount. Search and page are kept in the address, for the Back button. */
+export function ServerList({ command, place, empty, ...table }: ListSpec & { command: string; place: Place }) {
+  const { server } = useSession();
+  const [typed, setTyped] = useState(place.query['search'] ?? '');
+  const search = useSettled(typed.trim());
+  const [turned, setTurned] = useState({ search, page: Math.max(0, Math.trunc(Number(place.query['page'])) - 1 || 0) });
+  const page = turned.search === search ? turned.page : 0;
+  const filter = search === '' ? {} : { Anr: search };
+  const query = useQuery(command, { ...filter, ...(page > 0 && { Skip: page * PAGE_ROWS }), ResultSize: PAGE_ROWS });
+  const { answer, fault, isLoading } = query;
+  const total = Number(answer?.rows[0]?.['ResultCount'] ?? 0);
+  useEffect(() => {
+    if (!isLoading && answer?.rows.length === 0 && page > 0) setTurned({ search, page: 0 });
+  }, [answer]);
+  const remember = (): void =>
+    history.replaceState(null, '', addressOf(place.page, '', { search, page: page > 0 ? `${page + 1}` : '' }));
+  return (
+    // Written when a row is opened and not while typing, which could overwrite an address that has just changed.
+    <div onClickCapture={({ target }) => target instanceof HTMLAnchorElement && remember()}>
+      <ListPanel query={query}>
+        <div class="tools">
+          <Search text={typed} onType={setTyped} />
+          {answer && <Pager page={page} total={total} onTurn={(to) => setTurned({ search, page: to })} />}
+          <ExportButton command={command} read={() => server.run(command, { ...filter, ResultSize: EXPORT_ROWS })} />
+        </div>
+        <Fault text={fault} />
+        {/* The pager already says that there are more rows. */}
+        <Warnings lines={answer?.warnings?.filter((line) => !line.includes('-ResultSize'))} />
+        {answer === undefined ? (
+          fault === '' && <Loading />
+        ) : (
+          <Body {...table} command={command} rows={answer.rows} empty={search === '' ? empty : 'No matches.'} />
+        )}
+      </ListPanel>
+    </div>
+  );
+}
+
+function Body({ empty, ...table }: ListSpec & { command: string; rows: readonly Row[] }) {
+  return table.rows.length === 0 ? <p class="empty">{empty}</p> : <Table {...table} />;
+}
+
+export function Search({ text, onType }: { text: string; onType: (text: string) => void }) {
+  return (
+    <span class="search">
+      <Icon name="search" />
+      <input
+        type="search"
+        aria-label="Search"
+        placeholder="Search"
+        value={text}
+        onInput={(event) => onType(event.currentTarget.value)}
+      />
+    </span>
+  );
+}
+
+function lastPage(total: number): number {
+  return Math.max(0, Math.ceil(total / PAGE_ROWS) - 1);
+}
+
+export function Pager({ page, total, onTurn }: { page: number; total: number; onTurn: (page: number) => void }) {
+  const last = lastPage(total);
+  const range = `${page * PAGE_ROWS + 1}–${Math.min(total, (page + 1) * PAGE_ROWS)} of ${total}`;
+  return (
+    <span class="pager">
+      <span role="status">{last > 0 ? range : `${total} ${total === 1 ? 'result' : 'results'}`}</span>
+      {last > 0 && (
+        <>
+          <BusyButton isBusy={page === 0} onClick={() => onTurn(page - 1)}>
+            Previous
+          </BusyButton>
+          <BusyButton isBusy={page >= last} onClick={() => onTurn(page + 1)}>
+            Next
+          </BusyButton>
+        </>
+      )}
+    </span>
+  );
+}
+
+/** Saves what `read` returns with all properties of the command, as `-Format Csv` prints it. */
+export function ExportButton({ command, read }: { command: string; read: () => Promise<Answer> }) {
+  const columns = commandCalled(useSession(), command)?.columns ?? [];
+  const [isBusy, setIsBusy] = useState(false);
+  const [warnings, setWarnings] = useState<readonly string[]>();
+  const save = async (): Promise<void> => {
+    setIsBusy(true);
+    try {
+      const answer = await read();
+      const href = URL.createObjectURL(new Blob([BYTE_ORDER_MARK, csvOf(columns, answer.rows)], { type: 'text/csv' }));
+      Object.assign(document.createElement('a'), { href, download: `${command.split('-')[1]}.csv` }).click();
+      setTimeout(() => URL.revokeObjectURL(href), DOWNLOAD_MS);
+      setWarnings(answer.warnings);
+    } catch (error) {
+      setWarnings([sentenceOf(error)]);
+    }
+    setIsBusy(false);
+  };
+  return (
+    <>
+      <BusyButton isBusy={isBusy} onClick={() => void save()}>
+        <Icon name="download" />
+        Export
+      </BusyButton>
+      <Warnings lines={warnings} />
+    </>
+  );
+}

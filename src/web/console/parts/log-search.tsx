@@ -1,0 +1,58 @@
+/** The filter form above a log. The filter is part of the address, so that other pages can link to a search. */
+import { useState } from 'preact/hooks';
+import type { Given } from '../command-line.ts';
+import { addressOf, type Place, type Typed } from '../place.ts';
+import { type Query, useQuery } from '../query.ts';
+import { commandCalled, useSession } from '../session.ts';
+import type { FieldSpec } from '../task.ts';
+import { givenOf } from '../task-input.ts';
+import { Field } from './field.tsx';
+
+export interface LogSpec {
+  readonly command: string;
+  readonly fields: readonly FieldSpec[];
+  /** The parameters for the start and the end of the period. */
+  readonly period: readonly [string, string];
+}
+
+/** Returns the form, and the query that it has last submitted. */
+export function useLogSearch({ command, fields, period }: LogSpec, place: Place) {
+  const session = useSession();
+  const properties = commandCalled(session, command)?.parameters.properties ?? {};
+  const [typed, setTyped] = useState(place.query);
+  const [asked, setAsked] = useState(place.query);
+  const query: Query = useQuery(command, { ...givenOf(properties, asked), ...inUtc(asked, period) });
+  const submit = (event: Event): void => {
+    event.preventDefault();
+    history.replaceState(null, '', addressOf(place.page, '', typed));
+    setAsked(typed);
+    session.refresh();
+  };
+  const times = period.map((name, index) => ({ name, label: index === 0 ? 'From' : 'Until' }));
+  const form = (
+    <form class="panel filter" aria-label="Filter" onSubmit={submit}>
+      {[...fields, ...times].map((field) => (
+        <Field
+          key={field.name}
+          {...field}
+          property={period.includes(field.name) ? { format: 'local-time' } : (properties[field.name] ?? {})}
+          unset="Any"
+          value={typed[field.name] ?? ''}
+          onType={(value) => setTyped((now) => ({ ...now, [field.name]: value }))}
+        />
+      ))}
+      <button type="submit">Apply filter</button>
+    </form>
+  );
+  return { form, query };
+}
+
+/** The fields hold the browser's local time. A time that cannot be read is left for the server to reject. */
+function inUtc(typed: Typed, names: readonly string[]): Given {
+  return Object.fromEntries(
+    names.flatMap((name) => {
+      const text = typed[name] ?? '';
+      return Number.isNaN(Date.parse(text)) ? [] : [[name, new Date(text).toISOString()]];
+    }),
+  );
+}

@@ -1,0 +1,49 @@
+/** Errors, warnings and progress, and the wrapper that shows them for a query. */
+import type { ComponentChildren } from 'preact';
+import type { Row } from '../../../admin/command.ts';
+import type { Query } from '../query.ts';
+import { shareIn } from '../words.ts';
+
+/** Renders nothing for an empty text. */
+export function Fault({ text }: { text: string }) {
+  if (text === '') return null;
+  return (
+    <p class="notice bad" role="alert">
+      {text}
+    </p>
+  );
+}
+
+export function Warnings({ lines = [] }: { lines: readonly string[] | undefined }) {
+  if (lines.length === 0) return null;
+  return (
+    <div class="notice weak" role="alert">
+      {lines.map((line, index) => (
+        <p key={index}>{line}</p>
+      ))}
+    </div>
+  );
+}
+
+export function Loading() {
+  return <p class="empty loading">Loading…</p>;
+}
+
+/** `line`: the last progress report of a running command. */
+export function Progress({ line }: { line: string }) {
+  const share = shareIn(line);
+  return (
+    <div class="progress">
+      <p role="status">{line === '' ? 'Working…' : line}</p>
+      {share !== undefined && <progress max={1} value={share} aria-label="Progress" />}
+    </div>
+  );
+}
+
+/** For a query that returns one object. */
+export function Loaded({ query, children }: { query: Query; children: (row: Row) => ComponentChildren }) {
+  const row = query.answer?.rows[0];
+  if (query.fault !== '') return <Fault text={query.fault} />;
+  if (query.answer === undefined) return <Loading />;
+  return <>{row !== undefined && children(row)}</>;
+}

@@ -1,0 +1,130 @@
+/** The layout of a page: its heading, panels, lists of properties, and the buttons that start tasks. */
+import type { ComponentChildren } from 'preact';
+import { useLayoutEffect, useRef } from 'preact/hooks';
+import type { Row } from '../../../admin/command.ts';
+import type { ClusterPicture } from '../../../admin/watching/cluster-picture.ts';
+import type { Happening } from '../happenings.ts';
+import { labelOf, shownValue } from '../labels.ts';
+import type { Place } from '../place.ts';
+import { commandCalled, mayRun, useSession } from '../session.ts';
+import type { Task } from '../task.ts';
+import { Icon, type IconName } from './icon.tsx';
+
+export interface PageProps extends Place {
+  readonly picture: ClusterPicture | undefined;
+  readonly happenings: readonly Happening[];
+}
+
+interface HeadProps {
+  readonly title: string;
+  readonly about?: ComponentChildren;
+  /** The list that this object belongs to. */
+  readonly parent?: readonly [address: string, title: string];
+  /** Buttons. */
+  readonly children?: ComponentChildren;
+}
+
+/** Takes the focus, so that the Tab key continues in the new page and a screen reader announces it. */
+export function PageHead({ title, about, parent, children }: HeadProps) {
+  const heading = useRef<HTMLHeadingElement>(null);
+  useLayoutEffect(() => {
+    heading.current?.focus({ preventScroll: true });
+    scrollTo(0, 0);
+  }, []);
+  return (
+    <div class="page-head">
+      <div>
+        {parent && (
+          <a class="parent" href={parent[0]}>
+            {parent[1]}
+          </a>
+        )}
+        <h1 tabIndex={-1} ref={heading}>
+          {title}
+        </h1>
+        {about && <p class="quiet">{about}</p>}
+      </div>
+      <div class="actions">{children}</div>
+    </div>
+  );
+}
+
+export function Panel(props: { title: string; actions?: ComponentChildren; children: ComponentChildren }) {
+  const { title, actions, children } = props;
+  return (
+    <section class="panel" aria-label={title}>
+      <div class="panel-head">
+        <h2>{title}</h2>
+        <div class="actions">{actions}</div>
+      </div>
+      {children}
+    </section>
+  );
+}
+
+/** Values by label. */
+export function Facts({ facts }: { facts: Readonly<Record<string, ComponentChildren>> }) {
+  return (
+    <dl class="facts">
+      {Object.entries(facts).map(([label, value]) => (
+        <div key={label}>
+          <dt>{label}</dt>
+          <dd>{value === '' ? <span class="quiet">Not set</span> : value}</dd>
+        </div>
+      ))}
+    </dl>
+  );
+}
+
+/** Shows the current values of the fields of `task`, and the button that edits them. */
+export function SettingsPanel(props: { title: string; task: Task; children?: ComponentChildren }) {
+  const { title, task, children } = props;
+  const current: Row = task.current ?? {};
+  const properties = commandCalled(useSession(), task.command)?.parameters.properties;
+  const facts = (task.fields ?? []).flatMap(({ name, column = name, label = labelOf(name), choices }) => {
+    if (!Object.hasOwn(current, column)) return [];
+    const text = shownValue(current[column] ?? (properties?.[name]?.type === 'boolean' ? false : null));
+    return [[label, choices?.[text] ?? text]];
+  });
+  return (
+    <Panel title={title} actions={<TaskButton task={task} kind="small" />}>
+      <Facts facts={Object.fromEntries(facts)} />
+      {children}
+    </Panel>
+  );
+}
+
+interface ButtonProps {
+  readonly task: Task;
+  readonly kind?: 'primary' | 'small' | 'tile';
+  readonly icon?: IconName;
+}
+
+/** Renders nothing if the role does not allow the command. */
+export function TaskButton({ task, kind, icon }: ButtonProps) {
+  const session = useSession();
+  if (!mayRun(session, task.command)) return null;
+  const { label, title = label, subject, isDestructive } = task;
+  // A page has many small buttons called Edit or Remove, which a screen reader must tell apart.
+  const name = kind === 'small' ? [title.includes(label) ? title : label, subject].join(' ').trim() : undefined;
+  return (
+    <button
+      type="button"
+      class={`${kind ?? ''} ${isDestructive ? 'danger' : ''}`}
+      aria-label={name}
+      onClick={() => session.start(task)}
+    >
+      {icon && <Icon name={icon} />}
+      {label}
+    </button>
+  );
+}
+
+export function RefreshButton() {
+  return (
+    <button type="button" onClick={useSession().refresh}>
+      <Icon name="refresh" />
+      Refresh
+    </button>
+  );
+}

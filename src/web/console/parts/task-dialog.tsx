@@ -1,0 +1,156 @@
+/**
+ * The dialog that runs a task. It shows the equivalent shell command as the fields are filled in. Before it runs the
+ * command it shows what needs a second look: possible data loss, or a setting that another administrator has changed.
+ */
+import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
+import { commandLine, type Given } from '../command-line.ts';
+import { labelOf } from '../labels.ts';
+import type { Typed } from '../place.ts';
+import { cautionsAbout } from '../preview.ts';
+import { type Command, sentenceOf } from '../server.ts';
+import { commandCalled, useSession } from '../session.ts';
+import type { FieldSpec, Task } from '../task.ts';
+import { changesOf, currentText, givenOf } from '../task-input.ts';
+import { CommandLine } from './copy.tsx';
+import { Field } from './field.tsx';
+import { BusyButton } from './focus.tsx';
+import { Fault, Progress, Warnings } from './notices.tsx';
+import type { Level } from './status.tsx';
+
+export interface Outcome {
+  readonly level: Level;
+  readonly lines: readonly string[];
+  readonly commandLine: string;
+  /** The page to open. */
+  readonly next?: string | undefined;
+}
+
+interface DialogProps {
+  readonly task: Task;
+  /** False behind the login, which a modal dialog would block. */
+  readonly isShown: boolean;
+  readonly onEnd: (outcome: Outcome) => void;
+  readonly onClose: () => void;
+}
+
+export function TaskDialog(props: DialogProps) {
+  const { task, isShown, onClose } = props;
+  const command = commandCalled(useSession(), task.command);
+  const dialog = useRef<HTMLDialogElement>(null);
+  useLayoutEffect(() => {
+    const element = dialog.current;
+    if (isShown) element?.showModal();
+    // Closing it, unlike removing it, returns the focus to the button that opened it.
+    return () => element?.close();
+  }, [isShown]);
+  return (
+    <dialog ref={dialog} aria-labelledby="task-title" onCancel={onClose}>
+      <h2 id="task-title">{task.title ?? task.label}</h2>
+      {task.subject && <p class="quiet">{task.subject}</p>}
+      {command && <TaskForm {...props} command={command} />}
+    </dialog>
+  );
+}
+
+function TaskForm(props: DialogProps & { command: Command }) {
+  const { task, command, onClose } = props;
+  const { properties } = command.parameters;
+  const [typed, setTyped] = useState<Typed>(task.initial ?? {});
+  const [fileNames, setFileNames] = useState<Typed>({});
+  const changes = changesOf(task, properties, typed);
+  const given = { ...task.fixed, ...changes };
+  const line = commandLine(command.name, { ...given, ...givenOf(properties, fileNames) });
+  const { cautions, isConfirming, fault, progress, run } = useRun(props, given, line);
+  const submit = (event: Event): void => {
+    event.preventDefault();
+    if (task.current !== undefined && Object.keys(changes).length === 0) onClose();
+    else if (progress === undefined) void run();
+  };
+  const hasFields = (task.fields ?? []).length > 0;
+  return (
+    <form onSubmit={submit}>
+      {task.intro && <p>{task.intro}</p>}
+      {task.fields?.map((field) => (
+        <Field
+          key={field.name}
+          {...fieldOf(task, command, field, typed[field.name])}
+          onType={(value, fileName = '') => {
+            setTyped((now) => ({ ...now, [field.name]: value }));
+            setFileNames((now) => ({ ...now, [field.name]: fileName }));
+          }}
+        />
+      ))}
+      <Warnings lines={cautions} />
+      <Fault text={fault} />
+      {progress !== undefined && <Progress line={progress} />}
+      <div class="actions">
+        <BusyButton type="submit" class={task.isDestructive ? 'danger' : ''} isBusy={progress !== undefined}>
+          {isConfirming ? 'Confirm' : (task.submit ?? 'Save')}
+        </BusyButton>
+        <button type="button" autofocus={task.isDestructive === true && !hasFields} onClick={onClose}>
+          {progress === undefined ? 'Cancel' : 'Continue in the background'}
+        </button>
+      </div>
+      <CommandLine line={line} />
+    </form>
+  );
+}
+
+function fieldOf(task: Task, command: Command, field: FieldSpec, typed: string | undefined) {
+  const { name, label = labelOf(name, command.name) } = field;
+  const property = command.parameters.properties[name] ?? {};
+  const isRequired = field.isRequired ?? command.parameters.required?.includes(name) ?? false;
+  const current = currentText(task, field);
+  if (property.type === 'boolean') {
+    const shown = current === '' ? property : { ...property, default: current === 'true' };
+    return { ...field, label, isRequired, property: shown, value: typed ?? '' };
+  }
+  const first = current === '' && typeof property.default === 'string' ? property.default : current;
+  const unset = first === '' && task.initial?.[name] === undefined ? 'Select…' : undefined;
+  return { ...field, label, isRequired, property, unset, value: typed ?? first };
+}
+
+/** `progress` is undefined while nothing runs. */
+function useRun({ task, command, onEnd, onClose }: DialogProps & { command: Command }, given: Given, line: string) {
+  const { server } = useSession();
+  const [cautions, setCautions] = useState<readonly string[]>([]);
+  const [fault, setFault] = useState('');
+  const [progress, setProgress] = useState<string>();
+  const [isConfirming, setIsConfirming] = useState(false);
+  const isOpen = useRef(true);
+  const hasForce = Object.hasOwn(command.parameters.properties, 'Force');
+  const ask = () => cautionsAbout(server, task, given, hasForce);
+  useLayoutEffect(
+    () => () => {
+      isOpen.current = false;
+    },
+    [],
+  );
+  useEffect(() => {
+    const isComplete = (command.parameters.required ?? []).every((name) => Object.hasOwn(given, name));
+    if (hasForce && isComplete) ask().then(setCautions, (error: unknown) => setFault(sentenceOf(error)));
+  }, []);
+  const run = async (): Promise<void> => {
+    setFault('');
+    setProgress('');
+    try {
+      const now = await ask();
+      if (now.some((caution) => !cautions.includes(caution))) {
+        setIsConfirming(true);
+        if (isOpen.current) return setCautions(now);
+        return onEnd({ level: 'weak', lines: ['Nothing was changed: this needs confirmation.'], commandLine: line });
+      }
+      const parameters = hasForce ? { ...given, Force: true } : given;
+      const { rows, warnings = [] } = await server.run(command.name, parameters, setProgress);
+      const next = isOpen.current ? task.next?.(given, rows[0] ?? {}) : undefined;
+      if (isOpen.current) onClose();
+      onEnd({ level: warnings.length > 0 ? 'weak' : 'good', lines: [task.done, ...warnings], commandLine: line, next });
+    } catch (error) {
+      if (isOpen.current) setFault(sentenceOf(error));
+      else onEnd({ level: 'bad', lines: [sentenceOf(error)], commandLine: line });
+    } finally {
+      setProgress(undefined);
+    }
+  };
+  return { cautions, isConfirming, fault, progress, run };
+}

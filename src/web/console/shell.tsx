@@ -1,0 +1,93 @@
+/** The frame around every page: navigation, connection state, the task dialog and the result of the last task. */
+import { useEffect, useLayoutEffect, useState } from 'preact/hooks';
+import { usePictures } from './live.ts';
+import { Navigation, pageAt } from './navigation.tsx';
+import { useLostFocus } from './parts/focus.tsx';
+import { Icon, Logo } from './parts/icon.tsx';
+import { Fault, Loading } from './parts/notices.tsx';
+import { marks } from './parts/status.tsx';
+import { TaskHost } from './parts/task-host.tsx';
+import { placeIn } from './place.ts';
+import { useIsSeen } from './seen.ts';
+import type { Server } from './server.ts';
+import { type Session, SessionContext, useRetried } from './session.ts';
+import type { Task } from './task.ts';
+import { time } from './words.ts';
+
+interface ShellProps {
+  readonly server: Server;
+  /** Empty with the cluster's token. */
+  readonly name: string;
+  readonly isLoggedIn: boolean;
+  readonly onLeave: () => void;
+}
+
+export function Shell({ server, name, isLoggedIn, onLeave }: ShellProps) {
+  const isSeen = useIsSeen();
+  const { picture, happenings, fault } = usePictures(server, isLoggedIn && isSeen);
+  const { address, count } = useAddress();
+  const place = placeIn(address);
+  const main = useLostFocus<HTMLElement>(isLoggedIn);
+  const [task, start] = useState<Task>();
+  const [revision, setRevision] = useState(0);
+  const commands = useRetried(isLoggedIn ? () => server.commands() : undefined, [server]);
+  // Asked again for every page, because another administrator can change the role at any time.
+  const account = useRetried(isLoggedIn && name !== '' ? () => server.account() : undefined, [server, address]);
+  const role = name === '' ? 'Server Administrator' : account?.permission;
+  const refresh = (): void => setRevision((now) => now + 1);
+  const session: Session | undefined = commands && role && { server, commands, role, revision, refresh, start };
+  const level = fault === '' ? picture?.headline.level : 'bad';
+  useEffect(() => {
+    // A hidden tab gets no updates, so a warning in its title could be out of date.
+    document.title = !isSeen || level === undefined || level === 'good' ? 'Holdfast' : `${marks[level]} Holdfast`;
+  }, [level, isSeen]);
+  const { page, Page } = pageAt(place);
+  return (
+    <div class="shell">
+      <Header name={name} seenBy={fault === '' ? picture?.seenBy : undefined} onLeave={onLeave} />
+      <Navigation page={page} address={address} />
+      <main tabIndex={-1} ref={main}>
+        <Fault text={fault && `${fault}${picture ? ` Last update: ${time(picture.atMs)}.` : ''}`} />
+        {session === undefined ? (
+          fault === '' && <Loading />
+        ) : (
+          <SessionContext.Provider value={session}>
+            <Page key={count} {...place} picture={picture} happenings={happenings} />
+            <TaskHost task={task} address={address} isLoggedIn={isLoggedIn} onClose={() => start(undefined)} />
+          </SessionContext.Provider>
+        )}
+      </main>
+    </div>
+  );
+}
+
+function Header({ name, seenBy, onLeave }: { name: string; seenBy: string | undefined; onLeave: () => void }) {
+  return (
+    <header>
+      <a class="brand" href="#overview">
+        <Logo /> Holdfast
+      </a>
+      <p class={seenBy === undefined ? 'live lost' : 'live'}>
+        <span>{seenBy === undefined ? 'Not connected' : `Connected to ${seenBy}`}</span>
+      </p>
+      <a class="me" href="#account" aria-label={`My account${name === '' ? '' : `: ${name}`}`}>
+        <Icon name="user" /> <span>{name === '' ? 'My account' : name}</span>
+      </a>
+      <button type="button" onClick={onLeave}>
+        Log out
+      </button>
+    </header>
+  );
+}
+
+/** `count` tells visits apart: a page with a filter rewrites its address without an event. */
+function useAddress() {
+  const [visit, setVisit] = useState({ address: location.hash, count: 0 });
+  // Not useEffect, which runs a frame later and would miss a change in between.
+  useLayoutEffect(() => {
+    const read = (): void => setVisit(({ count }) => ({ address: location.hash, count: count + 1 }));
+    addEventListener('hashchange', read);
+    return () => removeEventListener('hashchange', read);
+  }, []);
+  return visit;
+}

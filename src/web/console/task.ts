@@ -1,0 +1,59 @@
+/**
+ * A task is a command with its object filled in and a few labelled fields: "Reset password" is Set-Mailbox with one
+ * field. Tasks are plain data (tasks/), and one dialog runs them all.
+ */
+import type { Row } from '../../admin/command.ts';
+import type { Given } from './command-line.ts';
+import { textOf } from './labels.ts';
+import type { Typed } from './place.ts';
+
+export interface FieldSpec {
+  /** The parameter. */
+  readonly name: string;
+  /** The property that holds its current value, where that has another name. */
+  readonly column?: string;
+  readonly label?: string;
+  readonly help?: string;
+  readonly isRequired?: boolean;
+  /** Labels by value. */
+  readonly choices?: Typed;
+  /** What is looked up on the server while the administrator types. */
+  readonly suggests?: 'users' | 'groups';
+  /** What is sent when the field is cleared, such as `none`. */
+  readonly cleared?: string;
+  /** Offers a random password. */
+  readonly generates?: boolean;
+}
+
+export interface Task {
+  /** Of the button. */
+  readonly label: string;
+  /** Of the dialog; by default the label. */
+  readonly title?: string;
+  /** The name of the object, shown below the title. */
+  readonly subject?: string;
+  readonly intro?: string;
+  readonly command: string;
+  readonly fixed?: Given;
+  readonly fields?: readonly FieldSpec[];
+  /** Filled in, and sent even when it is left as it is. */
+  readonly initial?: Typed;
+  /** The object as the page shows it. Its values fill the fields, and only changed fields are sent. */
+  readonly current?: Row;
+  /** Of the dialog's button; by default Save. */
+  readonly submit?: string;
+  readonly isDestructive?: boolean;
+  /** Shown on success. */
+  readonly done: string;
+  /** The page to open on success. `row`: the first that the command returned, or an empty one. */
+  readonly next?: (given: Given, row: Row) => string;
+}
+
+export function choicesOf(values: readonly string[]): Typed {
+  return Object.fromEntries(values.map((value) => [value, value]));
+}
+
+/** For a task on the object that `row` shows. */
+export function onObject(row: Row): { readonly subject: string; readonly fixed: Given } {
+  return { subject: textOf(row['Identity']), fixed: { Identity: row['Identity'] } };
+}

@@ -1,0 +1,218 @@
+/** Tasks for users. Those that take an optional user ask for one when they are started from the overview. */
+import type { Row } from '../../../admin/command.ts';
+import { textOf } from '../labels.ts';
+import { addressOf } from '../place.ts';
+import { choicesOf, type FieldSpec, onObject, type Task } from '../task.ts';
+
+const SIZE = 'For example 900MB or 2GB, or "unlimited".';
+const INHERITED = 'Clear a field to use the default.';
+const displayName: FieldSpec = { name: 'DisplayName', cleared: '' };
+const password: FieldSpec = { name: 'Password', generates: true };
+
+export const quotaFields: readonly FieldSpec[] = [
+  { name: 'ProhibitSendReceiveQuota', help: `Mail is refused above this size. ${SIZE}`, cleared: 'default' },
+  { name: 'IssueWarningQuota', help: 'Mail clients show a warning above this size.', cleared: 'default' },
+  { name: 'MessageLimit', cleared: 'default' },
+];
+
+export const sendingFields: readonly FieldSpec[] = [
+  { name: 'ExternalRecipientsPerHour' },
+  { name: 'ExternalRecipientsPerDay' },
+];
+
+function setMailbox(user: Row | undefined, fields: readonly FieldSpec[] = []) {
+  if (user !== undefined) return { command: 'Set-Mailbox', ...onObject(user), fields };
+  return {
+    command: 'Set-Mailbox',
+    fields: [{ name: 'Identity', label: 'User', suggests: 'users' } as const, ...fields],
+  };
+}
+
+/** Asked only when there is a choice. */
+export function storageGroupFields(identities: readonly string[]): readonly FieldSpec[] {
+  return identities.length > 1 ? [{ name: 'StorageGroup', choices: choicesOf(identities), isRequired: true }] : [];
+}
+
+export const newUser = (storageGroups: readonly string[]): Task => ({
+  label: 'New user',
+  command: 'New-Mailbox',
+  fields: [
+    { name: 'DisplayName' },
+    { name: 'Identity', label: 'Email address', isRequired: true },
+    { ...password, help: 'Leave it empty if the user logs in with an LDAP password.' },
+    ...storageGroupFields(storageGroups),
+  ],
+  submit: 'Create',
+  done: 'User created.',
+  next: (_given, user) => addressOf('mailboxes', textOf(user['Identity'])),
+});
+
+export const importUsers = (storageGroups: readonly string[]): Task => ({
+  label: 'Import',
+  title: 'Import users',
+  intro: 'The whole file is checked first. Existing users are not changed.',
+  command: 'New-Mailbox',
+  fields: [
+    { name: 'FromCsv', isRequired: true, help: 'Columns: EmailAddress, DisplayName, Password, OtherAddresses, Quota.' },
+    ...storageGroupFields(storageGroups),
+  ],
+  submit: 'Import',
+  done: 'Users imported.',
+});
+
+export const resetPassword = (user?: Row): Task => ({
+  label: 'Reset password',
+  ...setMailbox(user, [{ ...password, label: 'New password', isRequired: true }]),
+  done: 'Password changed.',
+});
+
+export function lockUser(user?: Row): Task {
+  const task = setMailbox(user);
+  const isLocked = user?.['AccountDisabled'] === true;
+  const label = isLocked ? 'Unlock account' : 'Lock account';
+  return {
+    ...task,
+    label,
+    intro: isLocked
+      ? 'The user can log in again.'
+      : 'The user cannot log in, open sessions end, and queued outbound mail is held. Incoming mail is still delivered.',
+    fixed: { ...(user && onObject(user).fixed), AccountDisabled: !isLocked },
+    submit: label,
+    done: isLocked ? 'Account unlocked.' : 'Account locked.',
+  };
+}
+
+export const renameUser = (user: Row): Task => ({
+  label: 'Edit',
+  title: 'Edit name',
+  ...setMailbox(user, [displayName]),
+  current: user,
+  done: 'Name saved.',
+});
+
+export const changeQuota = (): Task => ({
+  label: 'Change quota',
+  ...setMailbox(undefined, [{ name: 'ProhibitSendReceiveQuota', help: SIZE, isRequired: true }]),
+  done: 'Quota saved.',
+});
+
+export const editLimits = (user: Row): Task => ({
+  label: 'Edit',
+  title: 'Edit limits',
+  intro: INHERITED,
+  ...setMailbox(user, [
+    ...quotaFields,
+    ...[{ name: 'RetainDeletedItemsFor' }, ...sendingFields].map((field) => ({ ...field, cleared: 'default' })),
+  ]),
+  current: user,
+  done: 'Limits saved.',
+});
+
+export function forwardMail(user?: Row): Task {
+  const help = `A user, a group or an external address.${user ? ' Clear the field to stop forwarding.' : ''}`;
+  return {
+    ...(user ? { label: 'Edit', title: 'Edit forwarding', current: user } : { label: 'Forward mail' }),
+    ...setMailbox(user, [
+      { name: 'ForwardingAddress', help, suggests: 'users', cleared: 'none', isRequired: user === undefined },
+      { name: 'DeliverToMailboxAndForward' },
+    ]),
+    // Without the current values an unchecked box must still be sent, or it would keep what was set before.
+    ...(user === undefined && { initial: { DeliverToMailboxAndForward: 'true' } }),
+    done: 'Forwarding saved.',
+  };
+}
+
+/** Users and groups have their addresses changed in the same way. */
+export interface Recipient {
+  readonly command: 'Set-Mailbox' | 'Set-DistributionGroup';
+  readonly page: string;
+  readonly row: Row;
+}
+
+export const addAlias = (recipient?: Recipient): Task => ({
+  label: 'Add alias',
+  ...setMailbox(recipient?.row, [{ name: 'AddEmailAddress', label: 'Alias address', isRequired: true }]),
+  ...(recipient && { command: recipient.command }),
+  submit: 'Add',
+  done: 'Alias added.',
+});
+
+export const removeAlias = ({ command, page, row }: Recipient, alias: string): Task => ({
+  label: 'Remove',
+  title: 'Remove alias',
+  subject: alias,
+  intro: 'Mail to this address will no longer be delivered here.',
+  command,
+  fixed: { Identity: row['Identity'], RemoveEmailAddress: [alias] },
+  submit: 'Remove',
+  isDestructive: true,
+  done: 'Alias removed.',
+  // The page may have been opened by this alias.
+  next: () => addressOf(page, textOf(row['Identity'])),
+});
+
+export const makePrimary = ({ command, page, row }: Recipient, alias: string): Task => ({
+  label: 'Make primary',
+  subject: alias,
+  intro: `${textOf(row['Identity'])} becomes an alias.`,
+  command,
+  fixed: { Identity: row['Identity'], PrimarySmtpAddress: alias },
+  done: 'Primary address changed.',
+  next: () => addressOf(page, alias),
+});
+
+export const grantSendAs = (recipient: Row): Task => ({
+  label: 'Add sender',
+  intro: 'This user may then send mail from this address.',
+  command: 'Add-ADPermission',
+  ...onObject(recipient),
+  fields: [{ name: 'User', suggests: 'users' }],
+  submit: 'Add',
+  done: 'Permission granted.',
+});
+
+export const revokeSendAs = (permission: Row): Task => ({
+  label: 'Remove',
+  title: 'Remove sender',
+  subject: textOf(permission['User']),
+  command: 'Remove-ADPermission',
+  fixed: { Identity: permission['Identity'], User: permission['User'] },
+  submit: 'Remove',
+  isDestructive: true,
+  done: 'Permission revoked.',
+});
+
+export const recoverMail = (user: Row): Task => ({
+  label: 'Recover deleted mail',
+  intro: 'Restores all deleted messages that are still within the retention period.',
+  command: 'Restore-RecoverableItems',
+  ...onObject(user),
+  fields: [{ name: 'TargetFolder', help: 'Leave it empty to restore messages to their original folders.' }],
+  submit: 'Recover',
+  done: 'Deleted mail recovered.',
+});
+
+export const deleteUser = (user: Row): Task => ({
+  label: 'Delete',
+  title: 'Delete user',
+  intro: 'The mailbox stops receiving mail. It can be restored from Deleted users for 30 days.',
+  command: 'Remove-Mailbox',
+  ...onObject(user),
+  submit: 'Delete',
+  isDestructive: true,
+  done: 'User deleted.',
+  next: () => '#mailboxes',
+});
+
+export const restoreUser = (user: Row): Task => ({
+  label: 'Restore',
+  title: 'Restore user',
+  subject: textOf(user['Identity']),
+  command: 'Connect-Mailbox',
+  // Several deleted mailboxes can have had the same address.
+  fixed: { Identity: user['Guid'] },
+  fields: [{ name: 'User', label: 'New email address', help: 'Leave it empty to keep the former address.' }],
+  submit: 'Restore',
+  done: 'User restored.',
+  next: (_given, restored) => addressOf('mailboxes', textOf(restored['Identity'])),
+});
