@@ -234,3 +234,46 @@ test('console: a form: what is on unless one says otherwise: is shown so, and ca
   await page.getByLabel('WithNDR').check();
   await page.getByText('holdfast Remove-Message -Identity abc', { exact: true }).waitFor();
 });
+
+test('console: a new DKIM key: its DNS record is shown to be copied, and ticked once it is published', {
+  skip,
+}, async () => {
+  const cluster = new FakeCluster();
+  const { newPage, goTo } = await open(cluster);
+  const page = await newPage();
+  await withPageText(page, async () => {
+    await goTo(page, 'commands/New-DkimKey?Domain=example.test&Selector=s1&Algorithm=ed25519');
+    await page.getByRole('button', { name: 'Preview' }).press('Enter');
+    await page.getByRole('button', { name: 'Apply' }).press('Enter');
+    const record = (await page.getByText(/^v=DKIM1;/).textContent()) ?? '';
+    const publicKey = record.slice(record.indexOf('p=') + 2);
+    const key = { domain: 'example.test', selector: 's1', algorithm: 'ed25519', signing: 'Auto', createdMs: 0 };
+    cluster.copyAnswers['dkim-keys'] = [{ ...key, publicKey }];
+    await goTo(page, 'domains/example.test');
+    const row = page.getByRole('row').filter({ hasText: record });
+    await row.getByText('Not in DNS').waitFor();
+    assert.deepEqual(await barriers(page), []);
+    cluster.texts['s1._domainkey.example.test'] = [record];
+    await page.getByRole('button', { name: 'Refresh' }).press('Enter');
+    await row.getByText('Signing', { exact: true }).waitFor();
+  });
+});
+
+test('console: a dialog when the session ends: the login can be used, and the input is still there', {
+  skip,
+}, async () => {
+  const { newPage } = await open(new FakeCluster());
+  const page = await newPage();
+  await page.getByRole('button', { name: 'New user', exact: true }).click();
+  await page.getByLabel('Email address').fill('anna@example.test');
+  await page.getByRole('button', { name: 'Generate' }).click();
+  const password = await page.getByRole('dialog').getByLabel('Password').inputValue();
+  assert.match(password, /^[a-z2-9]{16}$/);
+  await page.route('**/New-Mailbox', (route) => route.fulfill({ status: 401, json: {} }), { times: 1 });
+  await page.getByRole('button', { name: 'Create' }).click();
+  await page.getByLabel('cluster token').fill(TOKEN);
+  await page.getByRole('button', { name: 'Use token' }).click();
+  assert.equal(await page.getByRole('dialog').getByLabel('Password').inputValue(), password);
+  await page.getByRole('button', { name: 'Create' }).click();
+  await page.getByText('User created.').waitFor();
+});

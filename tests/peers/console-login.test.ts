@@ -5,7 +5,7 @@
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 import type { Page } from 'playwright-core';
-import { FakeCluster, IDENTITY } from '../../src/admin/testing/fake-cluster.ts';
+import { FakeCluster } from '../../src/admin/testing/fake-cluster.ts';
 import { silentLogger } from '../../src/base/logger.ts';
 import { HANG_LIMIT_MS } from '../../src/base/testing/hang-limit.ts';
 import { addSecurityKey } from '../../src/cluster/register/administrators.ts';

@@ -11,7 +11,7 @@ import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { type Browser, chromium, type Page } from 'playwright-core';
+import { type Browser, chromium, type Locator, type Page } from 'playwright-core';
 import { execute } from '../../src/admin/registry.ts';
 import type { FakeCluster } from '../../src/admin/testing/fake-cluster.ts';
 import { withWarnings } from '../../src/admin/warnings.ts';
@@ -129,4 +129,48 @@ export async function withPageText(page: Page, story: () => Promise<void>): Prom
       cause: error,
     });
   }
+}
+
+export interface Hands {
+  readonly press: (target: Locator) => Promise<void>;
+  /** Replaces what the field holds. */
+  readonly type: (field: Locator, text: string) => Promise<void>;
+}
+
+/** Counts the clicks on links and buttons. */
+export function mouseOn(): Hands & { readonly clicks: () => number } {
+  let clicks = 0;
+  const press = (target: Locator): Promise<void> => {
+    clicks += 1;
+    return target.click();
+  };
+  return { press, type: (field, text) => field.fill(text), clicks: () => clicks };
+}
+
+/** More than any page has stops. */
+const MOST_TABS = 150;
+
+/** Reaches everything by the Tab key alone. */
+export function keyboardOn(page: Page): Hands {
+  const reach = async (target: Locator): Promise<void> => {
+    for (let tabs = 0; !(await target.evaluate((element) => element.matches(':focus'))); tabs++) {
+      assert.ok(tabs < MOST_TABS, `The Tab key does not reach ${target.toString()}`);
+      const isBehind = await target.evaluate(
+        (element) => element.compareDocumentPosition(element.ownerDocument.activeElement) === 4,
+      );
+      await page.keyboard.press(isBehind ? 'Shift+Tab' : 'Tab');
+    }
+  };
+  return {
+    press: async (target) => {
+      await reach(target);
+      await page.keyboard.press('Enter');
+    },
+    type: async (field, text) => {
+      await reach(field);
+      await page.keyboard.press('ControlOrMeta+A');
+      await page.keyboard.press('Backspace');
+      await page.keyboard.type(text);
+    },
+  };
 }

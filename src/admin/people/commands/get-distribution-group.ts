@@ -18,7 +18,7 @@ export const getDistributionGroup = declareCommand({
   parameters: () =>
     z.strictObject({
       Identity: name('The mail address, the name before its @, the display name or the GUID of one group.').optional(),
-      Anr: name('Only groups whose name or one of whose addresses contains this text.').optional(),
+      Anr: name('Only groups that have all these words in their display name or addresses.').optional(),
       Member: name('Only groups that have this mailbox, group or external address as a direct member.').optional(),
       Skip: z.int().min(0).max(adminLimits.maxResultSize).default(0).describe('How many groups to skip, for paging.'),
       ResultSize: z
@@ -61,7 +61,11 @@ async function addressesOfMember(context: AdminContext, member: string): Promise
   return found === undefined ? [member] : addressesOf(found.mailbox);
 }
 
-function contains({ mailbox }: FoundGroup, text: string): boolean {
-  const folded = (each: string): string => each.normalize('NFC').toLowerCase();
-  return [mailbox.displayName, ...addressesOf(mailbox)].some((each) => folded(each).includes(folded(text)));
+/** Müller is found by muller. */
+function contains({ mailbox }: FoundGroup, words: string): boolean {
+  const folded = (text: string): string => text.normalize('NFD').replace(/\p{M}/gu, '').toLowerCase();
+  const names = folded([mailbox.displayName, ...addressesOf(mailbox)].join(' '));
+  return folded(words)
+    .split(/\s+/)
+    .every((word) => names.includes(word));
 }

@@ -56,7 +56,7 @@ function command(entry: Row) {
     <>
       {textOf(entry['CmdletName'])}
       <p class="quiet">
-        <code>{textOf(entry['CmdletParameters'])}</code>
+        <code>{[entry['CmdletParameters']].flat().join(' ')}</code>
       </p>
     </>
   );

@@ -59,7 +59,9 @@ export function CommandForm({ command, known }: { command: Command; known: Typed
             }}
           />
         ))}
-        <CommandLine line={commandLine(name, { ...given, ...givenOf(parameters.properties, fileNames) })} />
+        <div class="stretch">
+          <CommandLine line={commandLine(name, { ...given, ...givenOf(parameters.properties, fileNames) })} />
+        </div>
         <BusyButton type="submit" isBusy={isBusy}>
           {changes ? 'Preview' : 'Run'}
         </BusyButton>

@@ -80,12 +80,13 @@ function Records({ name }: { name: string }) {
   const [rows, checks] = [records.answer?.rows, test.answer?.rows ?? []];
   const checkOf = (record: Row): Row | undefined =>
     checks.find((check) => ['Name', 'Type', 'Value'].every((key) => check[key] === record[key]));
-  const zone = (rows ?? []).map((record) => `${textOf(record['Line'])}\n`).join('');
+  const lines = useQuery('Get-DnsRecord', { Domain: name, ZoneFile: true }).answer?.rows;
+  const zone = lines?.map((row) => `${textOf(row['Line'])}\n`).join('');
   const ports = checks.filter((check) => check['Type'] === 'Port');
   const status = { name: 'Result', label: 'Status' };
   return (
     <>
-      <Panel title="DNS records" actions={rows && <CopyButton text={zone} label="Copy zone file" />}>
+      <Panel title="DNS records" actions={zone && <CopyButton text={zone} label="Copy zone file" />}>
         <Fault text={records.fault || test.fault} />
         <Warnings lines={[...new Set([records, test].flatMap(({ answer }) => answer?.warnings ?? []))]} />
         {rows === undefined ? (
@@ -113,7 +114,12 @@ function Records({ name }: { name: string }) {
           <Table
             command={test.command}
             rows={ports}
-            columns={[{ ...status, cell: (port) => <Result check={port} /> }, 'Purpose', 'Name', 'Value', 'Error']}
+            columns={[
+              { ...status, cell: (port) => <Result check={port} /> },
+              { name: 'Value', label: 'Service' },
+              'Name',
+              { name: 'Error', label: 'Problem', cell: (port) => <Reason check={port} /> },
+            ]}
           />
         </Panel>
       )}
@@ -142,7 +148,9 @@ function Result({ check, isLoading }: { check: Row | undefined; isLoading?: bool
 }
 
 function Reason({ check }: { check: Row | undefined }) {
-  return check?.['Error'] ? <p class="quiet">{textOf(check['Error'])}</p> : null;
+  // The record to publish is shown right above.
+  const text = textOf(check?.['Error']).replace(/ Publish: .*/s, '');
+  return text === '' ? null : <p class="quiet sentence">{text}</p>;
 }
 
 function DkimKeys({ domain }: { domain: Row }) {

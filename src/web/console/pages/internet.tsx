@@ -9,14 +9,15 @@ import { disableAcme, editInternet, enableAcme } from '../tasks/domains.ts';
 export function InternetPage() {
   const config = useQuery('Get-InternetConfig');
   const acme = useQuery('Get-AcmeCertificate');
-  const task = acme.answer && (acme.answer.rows.length > 0 ? disableAcme() : enableAcme());
+  const tasks = [enableAcme(), ...(acme.answer?.rows.length ? [disableAcme()] : [])];
+  const buttons = tasks.map((task) => <TaskButton key={task.label} task={task} kind="small" />);
   return (
     <>
       <PageHead title="Host name and TLS">
         <RefreshButton />
       </PageHead>
       <Loaded query={config}>{(row) => <SettingsPanel title="Internet settings" task={editInternet(row)} />}</Loaded>
-      <Panel title="Automatic certificates" actions={task && <TaskButton task={task} kind="small" />}>
+      <Panel title="Automatic certificates" actions={buttons}>
         <Rows
           isPlain
           query={acme}

@@ -3,7 +3,7 @@
  * done. A step whose state cannot be read is left out.
  */
 import type { ComponentChildren } from 'preact';
-import { useState } from 'preact/hooks';
+import { useEffect, useState } from 'preact/hooks';
 import type { Row } from '../../../admin/command.ts';
 import type { ClusterPicture } from '../../../admin/watching/cluster-picture.ts';
 import { textOf } from '../labels.ts';
@@ -23,7 +23,7 @@ const HIDDEN = 'holdfast-setup-hidden';
 
 type Step = readonly [title: string, isDone: boolean | undefined, action: ComponentChildren];
 
-/** Hidden in this browser, it runs no commands. */
+/** Once hidden or complete it stays folded in this browser, and then runs no commands. */
 export function Setup({ picture }: { picture: ClusterPicture }) {
   const [isHidden, setIsHidden] = useState(localStorage.getItem(HIDDEN) === 'true');
   const toggle = (): void => {
@@ -43,8 +43,13 @@ export function Setup({ picture }: { picture: ClusterPicture }) {
 }
 
 function Steps({ picture }: { picture: ClusterPicture }) {
-  const steps = [...useMailSteps(picture), ...useSafetySteps(picture)].filter(([, isDone]) => isDone !== undefined);
+  const all = [...useMailSteps(picture), ...useSafetySteps(picture)];
+  const steps = all.filter(([, isDone]) => isDone !== undefined);
   const done = steps.filter(([, isDone]) => isDone).length;
+  const isComplete = done === all.length;
+  useEffect(() => {
+    if (isComplete) localStorage.setItem(HIDDEN, 'true');
+  }, [isComplete]);
   return (
     <>
       <p class="quiet inset">{`${done} of ${steps.length} steps done`}</p>
@@ -82,9 +87,8 @@ function useMailSteps(picture: ClusterPicture): readonly Step[] {
   const domain = useRows('Get-AcceptedDomain')?.find((row) => row['Default'] === true);
   const domainName = textOf(domain?.['DomainName']);
   const checks = useQuery('Test-Domain', { Domain: domainName }, { isOff: !hostName || !domain }).answer?.rows;
-  const isPublished = checks?.every(
-    (row) => row['Type'] === 'Port' || /^(Passed|Warning)$/.test(textOf(row['Result'])),
-  );
+  const required = checks?.filter((row) => row['Type'] !== 'Port' && row['Required'] === true);
+  const isPublished = required?.every((row) => /^(Passed|Warning)$/.test(textOf(row['Result'])));
   const certificates = useRows('Get-ExchangeCertificate')?.filter((row) => row['ShownTo'] === 'Clients');
   const isCertified = certificates?.every((row) => row['Status'] !== 'Invalid' && covers(row, hostName ?? ''));
   const users = useRows('Get-MailboxStatistics', { ResultSize: 2 });
@@ -111,7 +115,6 @@ function useMailSteps(picture: ClusterPicture): readonly Step[] {
   ];
 }
 
-/** The certificate that the cluster issues to itself does not count: no mail client trusts it. */
 function covers(certificate: Row, hostName: string): boolean {
   const names = certificate['CertificateDomains'] as readonly string[];
   return names.includes(hostName) || names.includes(hostName.replace(/^[^.]+/, '*'));

@@ -118,7 +118,7 @@ export function ServerList({ command, place, empty, ...table }: ListSpec & { com
         </div>
         <Fault text={fault} />
         {/* The pager already says that there are more rows. */}
-        <Warnings lines={answer?.warnings?.filter((line) => !line.includes('-ResultSize'))} />
+        <Warnings lines={answer?.warnings?.filter((line) => !/-(ResultSize|Skip)\b/.test(line))} />
         {answer === undefined ? (
           fault === '' && <Loading />
         ) : (

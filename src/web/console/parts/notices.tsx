@@ -26,14 +26,14 @@ export function Warnings({ lines = [] }: { lines: readonly string[] | undefined 
 }
 
 export function Loading() {
-  return <p class="empty loading">Loading…</p>;
+  return <p class="empty">Loading…</p>;
 }
 
 /** `line`: the last progress report of a running command. */
 export function Progress({ line }: { line: string }) {
   const share = shareIn(line);
   return (
-    <div class="progress">
+    <div class="stretch">
       <p role="status">{line === '' ? 'Working…' : line}</p>
       {share !== undefined && <progress max={1} value={share} aria-label="Progress" />}
     </div>

@@ -26,9 +26,9 @@ export function Badge({ level, text }: { level?: Level | undefined; text: string
 }
 
 const levels: readonly (readonly [states: RegExp, level: Level])[] = [
-  [/^(Active|Healthy|Ready|Valid|Passed|Enabled|Mounted|Succeeded|Success|Done)$/, 'good'],
-  [/^(Retry|Suspended|Seeding|Copying|Resynchronizing|Initializing|EndsSoon|Warning|Dismounted)$/, 'weak'],
-  [/^(Failed|ServiceDown|Invalid|Expired|Missing|Refused|Denied)$/, 'bad'],
+  [/^(Active|Healthy|Ready|Valid|Enabled|Succeeded)$/, 'good'],
+  [/^(Retry|Suspended|Seeding|Copying|Resynchronizing|Initializing|EndsSoon|Unknown)$/, 'weak'],
+  [/^(Failed|ServiceDown|Invalid|Expired|Missing)$/, 'bad'],
 ];
 
 /** A state as a command names it, such as `ServiceDown`. */

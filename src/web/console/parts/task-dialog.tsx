@@ -68,7 +68,7 @@ function TaskForm(props: DialogProps & { command: Command }) {
   };
   const hasFields = (task.fields ?? []).length > 0;
   return (
-    <form onSubmit={submit}>
+    <form class="task" onSubmit={submit}>
       {task.intro && <p>{task.intro}</p>}
       {task.fields?.map((field) => (
         <Field

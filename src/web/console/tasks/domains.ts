@@ -87,10 +87,11 @@ const hostName: FieldSpec = {
   name: 'Fqdn',
   label: 'Public host name',
   help: 'The name that mail clients and other mail servers connect to, such as mail.example.org.',
+  cleared: 'none',
 };
 const publicAddresses: FieldSpec = {
   name: 'PublicAddresses',
-  help: 'The IP addresses of that name, separated by commas.',
+  help: 'Only behind NAT or a load balancer: the IP addresses of that name.',
   cleared: 'none',
 };
 
@@ -108,11 +109,15 @@ export const editInternet = (config: Row): Task => ({
   fields: [
     hostName,
     publicAddresses,
-    { name: 'SendingAddresses', help: 'The IP addresses that outbound mail comes from.', cleared: 'none' },
+    {
+      name: 'SendingAddresses',
+      help: 'Only behind NAT: the IP addresses that outbound mail comes from.',
+      cleared: 'none',
+    },
     { name: 'MtaStsMode' },
-    { name: 'DnsServers', help: 'The resolvers used to check your DNS records.', cleared: 'none' },
+    { name: 'DnsServers', help: 'For split DNS: the resolvers that check your records.', cleared: 'none' },
     { name: 'CheckDomains', label: 'Monitor DNS records' },
-    { name: 'ProxyAddresses', help: 'Load balancers that may send a PROXY protocol header.', cleared: 'none' },
+    { name: 'ProxyAddresses', help: 'Load balancers. They must send a PROXY protocol header.', cleared: 'none' },
   ],
   current: config,
   done: 'Internet settings saved.',
@@ -121,15 +126,19 @@ export const editInternet = (config: Row): Task => ({
 export const enableAcme = (): Task => ({
   label: 'Get certificate',
   title: 'Get a certificate by ACME',
-  intro: 'The DNS records of the host name must be published first. Renewal is automatic.',
+  intro: 'DNS must point to this cluster, and port 80 must be open. Renewal is automatic.',
   command: 'Enable-AcmeCertificate',
   fields: [
     { name: 'Contact', label: 'Contact address' },
-    { name: 'Directory', label: 'ACME directory URL' },
-    { name: 'AcceptTerms', label: "Accept the certificate authority's terms of service", isRequired: true },
+    { name: 'Directory', label: 'ACME directory URL', help: "By default the one in use, or Let's Encrypt." },
+    {
+      name: 'AcceptTerms',
+      label: "Accept the certificate authority's terms of service",
+      help: 'Submit without this to get a link to the terms.',
+    },
   ],
   submit: 'Get certificate',
-  done: 'ACME enabled.',
+  done: 'Certificate installed.',
 });
 
 export const disableAcme = (): Task => ({
