@@ -5,7 +5,7 @@
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Page } from 'playwright-core';
-import { FakeCluster, GROUP, IDENTITY } from '../src/admin/testing/fake-cluster.ts';
+import { FakeCluster, GROUP, NOW_MS } from '../src/admin/testing/fake-cluster.ts';
 import { noHistory, withReading } from '../src/admin/watching/history.ts';
 import { HANG_LIMIT_MS } from '../src/base/testing/hang-limit.ts';
 import { openBrowser, serveConsole, TOKEN } from '../tests/support/console-page.ts';
@@ -13,7 +13,7 @@ import { projectRoot } from './source-tree.ts';
 
 const [A, B] = ['mbx01-node1', 'mbx01-node2'];
 const MINUTE_MS = 60_000;
-const SIZE = { width: 1_000, height: 640 };
+const SIZE = { width: 1_120, height: 720 };
 /** Readers wait for them, and so does every clone. */
 const MOST_BYTES = 100_000;
 
@@ -65,35 +65,50 @@ async function keep(page: Page, name: string): Promise<void> {
     throw new Error(`${path} is too large for a page of the manual. Show less, or a smaller part.`);
 }
 
+const GIB = 1_024 ** 3;
+
+function addUsers(cluster: FakeCluster): void {
+  const names = ['Anna Berg', 'Bo Lindqvist', 'Carla Diaz', 'Dmitri Orlov', 'Emeka Obi', 'Fatima Rahman', 'Grace Kim'];
+  const limits = { storageBytes: 2 * GIB, warningBytes: 1_800 * 1_024 ** 2, messages: 100_000 };
+  for (const [index, displayName] of names.entries()) {
+    const usedBytes = Math.round(GIB * ([1.2, 0.3, 1.9, 0.05, 0.8, 1.4, 0.6][index] ?? 0));
+    const quota = { ...limits, retentionMs: 14 * 1_440 * MINUTE_MS, usedBytes, usedMessages: usedBytes >> 17 };
+    const address = `${displayName.toLowerCase().replace(' ', '.')}@example.test`;
+    cluster.mailboxes.push({ guid: `${index}`, address, displayName, createdMs: NOW_MS, quota });
+  }
+  cluster.copyAnswers['groups-with'] = [];
+  cluster.copyAnswers['senders'] = { found: { guid: '0', senders: [] } };
+}
+
 async function makePictures(page: Page, base: string, cluster: FakeCluster): Promise<void> {
-  await page.goto(base);
-  await page.getByLabel('Name', { exact: true }).fill('anna');
-  await keep(page, 'console-login');
   await page.goto(`${base}#login/${TOKEN}`);
-  await page.reload();
-  await page.getByText('All is well.').waitFor();
+  await page.getByText('steps done').waitFor();
+  await keep(page, 'console-overview');
+  await page.goto(`${base}#mailboxes`);
+  await page.getByRole('table').waitFor();
+  await keep(page, 'console-users');
+  await page.getByRole('link', { name: 'Anna Berg' }).click();
+  await page.getByText('Not a member of any group.').waitFor();
+  await page.getByRole('button', { name: 'Edit forwarding' }).click();
+  await page.getByRole('dialog').getByLabel('Forward to').fill('bo.lindqvist@example.test');
+  await page.getByLabel('Keep a copy').check();
+  await keep(page, 'console-user');
+  await page.goto(`${base}#overview`);
+  await page.getByRole('button', { name: 'Hide' }).click();
   takeOver(cluster);
-  await page.getByText(`${B} serves ${GROUP}.`).waitFor();
-  await page.getByRole('heading', { name: `${A} does not answer` }).waitFor();
-  await page.getByText('its vote is lost').waitFor();
+  await page.getByText(`${GROUP} is now active on ${B}.`).waitFor();
+  await page.getByText('Not voting').waitFor();
   await keep(page, 'console-takeover');
   await page.goto(`${base}#history`);
-  await page.getByRole('heading', { name: `${GROUP} went to ${B}` }).waitFor();
-  await page.getByRole('img').first().waitFor();
-  await keep(page, 'console-history');
-  await page.getByRole('heading', { name: 'History' }).evaluate((heading) => heading.scrollIntoView());
+  await page.getByRole('heading', { name: `${GROUP} moved to ${B}` }).waitFor();
+  await page.getByRole('img').last().scrollIntoViewIfNeeded();
   await page.getByRole('img').first().hover();
   await page.getByText(/^\d+ on /).waitFor();
   await keep(page, 'console-plots');
-  await page.goto(`${base}#commands/Suspend-StorageGroupCopy`);
-  await page.getByLabel('Identity').fill(IDENTITY);
-  await page.getByLabel('SuspendComment').fill('new disk');
-  await page.keyboard.press('Enter');
-  await page.getByRole('button', { name: 'Do it' }).scrollIntoViewIfNeeded();
-  await keep(page, 'console-command');
 }
 
 const cluster = new FakeCluster();
+addUsers(cluster);
 const served = await serveConsole(cluster, { history });
 const browser = await openBrowser();
 try {

@@ -32,7 +32,7 @@ before(async () => {
   [demo, browser] = [await Demo.start({ users: 2 }), await openBrowser()];
   await demo.waitUntilHealthy();
   await new Promise<void>((done) => remote.listen(0, '127.0.0.1', done));
-  await demo.cmdlet('Set-InternetConfig', { DnsServers: [await dns.start()] });
+  await demo.cmdlet('Set-InternetConfig', { DnsServers: [await dns.start()], SendingAddresses: ['127.0.0.1'] });
 });
 after(async () => {
   if (skip !== false) return;

@@ -6,7 +6,7 @@ import { pictureOf } from '../../admin/testing/picture-of.ts';
 import { commandLine } from './command-line.ts';
 import { EventReader } from './event-reader.ts';
 import { happeningsBetween } from './happenings.ts';
-import { copyStory, duration, shareIn, size, workOf } from './words.ts';
+import { copyStory, duration, shareIn, size, timeSpan, workOf } from './words.ts';
 
 test('console: how far a command is: by what it says', () => {
   const lines = ['anna@x.test: 1200 of 4800 messages, 350 a second, 54 s left', '45 % of 800 MiB', 'looking', '0 of 0'];
@@ -67,6 +67,7 @@ test('console: copies and numbers: in words', async () => {
   const seeding = { ...copy, status: 'Seeding', seedPercent: 45, seedSecondsLeft: 150 } as const;
   assert.equal(copyStory(seeding), 'Seeding: 45 %, 3 min left');
   assert.deepEqual([size(82_299_547_648), size(0), duration(59), duration(7_000)], ['82 GB', '0 bytes', '59 s', '2 h']);
+  assert.deepEqual(['2.01:00:00', '00:00:00', '2GB'].map(timeSpan), ['2 days 1 hour', '0', undefined]);
 });
 
 test('console: a copy that was repaired works its log off: a bar, and the time left once it is known', async () => {

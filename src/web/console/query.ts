@@ -37,14 +37,14 @@ export function useQuery(
   const isSeen = useIsSeen();
   useEffect(() => {
     if (isOff) return undefined;
-    let isWanted = true;
-    server.run(command, parameters).then(
-      (answer) => isWanted && setResult({ run, answer }),
-      (error: unknown) => isWanted && setResult({ run, fault: sentenceOf(error) }),
+    const ending = new AbortController();
+    const { signal } = ending;
+    server.run(command, parameters, { signal }).then(
+      (answer) => signal.aborted || setResult({ run, answer }),
+      (error: unknown) => signal.aborted || setResult({ run, fault: sentenceOf(error) }),
     );
-    return () => {
-      isWanted = false;
-    };
+    // A browser has six connections to a host. Slow queries of pages that were left must not hold them.
+    return () => ending.abort();
   }, [server, run, isOff]);
   useEffect(() => {
     if (everyMs === undefined || isLoading || !isSeen) return undefined;

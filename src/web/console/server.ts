@@ -97,15 +97,16 @@ export class Server {
   async run(
     command: string,
     parameters: Readonly<Record<string, unknown>>,
-    onProgress: (line: string) => void = () => undefined,
+    { onProgress, signal }: { onProgress?: (line: string) => void; signal?: AbortSignal } = {},
   ): Promise<Answer> {
     const patience = new Patience(SILENCE_MS.command);
-    const request = { method: 'POST', body: parameters, accept: 'text/event-stream', signal: patience.signal };
+    const ending = signal ? AbortSignal.any([signal, patience.signal]) : patience.signal;
+    const request = { method: 'POST', body: parameters, accept: 'text/event-stream', signal: ending };
     const { body } = await this.#ask(`/api/v1/commands/${command}`, request);
     try {
       for await (const { kind, data } of eventsIn(body, patience)) {
         if (kind === 'answer') return JSON.parse(data) as Answer;
-        if (kind === 'progress') onProgress((JSON.parse(data) as { line: string }).line);
+        if (kind === 'progress') onProgress?.((JSON.parse(data) as { line: string }).line);
         else if (kind === 'refusal') {
           const { status, error } = JSON.parse(data) as { status: number; error: { message: string } };
           throw new Refusal(status, error.message);

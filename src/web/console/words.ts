@@ -22,6 +22,16 @@ export function duration(seconds: number): string {
   return `${Math.ceil(seconds / HOUR_SECONDS)} h`;
 }
 
+/** `2.04:00:00` is `2 days 4 hours`. Undefined for any other text. */
+export function timeSpan(text: string): string | undefined {
+  const amounts = /^(?:(\d+)\.)?(\d\d):(\d\d):(\d\d)$/.exec(text)?.slice(1);
+  const parts = ['day', 'hour', 'minute', 'second'].flatMap((unit, index) => {
+    const amount = Number(amounts?.[index] ?? 0);
+    return amount === 0 ? [] : `${amount} ${unit}${amount === 1 ? '' : 's'}`;
+  });
+  return amounts && (parts.join(' ') || '0');
+}
+
 export function time(ms: number): string {
   return new Date(ms).toLocaleTimeString();
 }

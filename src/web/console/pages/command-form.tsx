@@ -122,7 +122,9 @@ function useAnswer(server: Server, name: string) {
     }
     setIsBusy(false);
   };
-  const answerTo = async (given: Given): Promise<Outcome> => ({ answer: await server.run(name, given, setProgress) });
+  const answerTo = async (given: Given): Promise<Outcome> => ({
+    answer: await server.run(name, given, { onProgress: setProgress }),
+  });
   const run = (given: Given) => ask(() => answerTo(given));
   const show = (given: Given) => ask(async () => ({ preview: await previewOf(server, name, given) }));
   /** Where somebody else has changed what was `told`, it is told again instead. */

@@ -34,9 +34,11 @@ export function OverviewPage({ picture, happenings }: PageProps) {
                 <AddMachine />
               </Panel>
               <Networks picture={picture} />
+            </div>
+            <div>
+              {picture.registerFault === null && <Setup picture={picture} />}
               <Happenings happenings={happenings} />
             </div>
-            <div>{picture.registerFault === null && <Setup picture={picture} />}</div>
           </div>
         </>
       )}

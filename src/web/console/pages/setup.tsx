@@ -6,12 +6,14 @@ import type { ComponentChildren } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
 import type { Row } from '../../../admin/command.ts';
 import type { ClusterPicture } from '../../../admin/watching/cluster-picture.ts';
+import type { Given } from '../command-line.ts';
 import { textOf } from '../labels.ts';
 import { FormLink } from '../parts/advice.tsx';
+import { Loading } from '../parts/notices.tsx';
 import { Panel, TaskButton } from '../parts/page.tsx';
 import { Mark } from '../parts/status.tsx';
 import { addressOf } from '../place.ts';
-import { useQuery } from '../query.ts';
+import { type Query, useQuery } from '../query.ts';
 import type { Task } from '../task.ts';
 import { backUp, newAdministrator } from '../tasks/cluster.ts';
 import { enableAcme, newDkimKey, setHostName } from '../tasks/domains.ts';
@@ -21,6 +23,7 @@ import { storageGroupsIn } from './users.tsx';
 
 const HIDDEN = 'holdfast-setup-hidden';
 
+type UseRows = (command: string, parameters?: Given) => readonly Row[] | undefined;
 type Step = readonly [title: string, isDone: boolean | undefined, action: ComponentChildren];
 
 /** Once hidden or complete it stays folded in this browser, and then runs no commands. */
@@ -43,13 +46,21 @@ export function Setup({ picture }: { picture: ClusterPicture }) {
 }
 
 function Steps({ picture }: { picture: ClusterPicture }) {
-  const all = [...useMailSteps(picture), ...useSafetySteps(picture)];
+  const queries: Query[] = [];
+  const useRows: UseRows = (command, parameters) => {
+    const query = useQuery(command, parameters);
+    queries.push(query);
+    return query.answer?.rows;
+  };
+  const all = [...useMailSteps(picture, useRows), ...useSafetySteps(picture, useRows)];
   const steps = all.filter(([, isDone]) => isDone !== undefined);
   const done = steps.filter(([, isDone]) => isDone).length;
   const isComplete = done === all.length;
   useEffect(() => {
     if (isComplete) localStorage.setItem(HIDDEN, 'true');
   }, [isComplete]);
+  // Steps that appear one by one would move the buttons under the mouse.
+  if (queries.some(({ answer, fault }) => answer === undefined && fault === '')) return <Loading />;
   return (
     <>
       <p class="quiet inset">{`${done} of ${steps.length} steps done`}</p>
@@ -69,10 +80,6 @@ function Steps({ picture }: { picture: ClusterPicture }) {
   );
 }
 
-function useRows(command: string, parameters = {}): readonly Row[] | undefined {
-  return useQuery(command, parameters).answer?.rows;
-}
-
 function hasAny(rows: readonly Row[] | undefined): boolean | undefined {
   return rows && rows.length > 0;
 }
@@ -81,7 +88,7 @@ function start(task: Task) {
   return <TaskButton task={{ ...task, title: task.title ?? task.label, label: 'Start' }} kind="small" />;
 }
 
-function useMailSteps(picture: ClusterPicture): readonly Step[] {
+function useMailSteps(picture: ClusterPicture, useRows: UseRows): readonly Step[] {
   const internet = useRows('Get-InternetConfig')?.[0];
   const hostName = internet && textOf(internet['Fqdn']);
   const domain = useRows('Get-AcceptedDomain')?.find((row) => row['Default'] === true);
@@ -120,7 +127,7 @@ function covers(certificate: Row, hostName: string): boolean {
   return names.includes(hostName) || names.includes(hostName.replace(/^[^.]+/, '*'));
 }
 
-function useSafetySteps({ groups, servers, hosts }: ClusterPicture): readonly Step[] {
+function useSafetySteps({ groups, servers, hosts }: ClusterPicture, useRows: UseRows): readonly Step[] {
   const copies = useRows('Get-StorageGroupCopyStatus');
   const unsaved = groups.find(({ identity }) =>
     copies?.every((copy) => copy['Identity'] !== identity || copy['LatestFullBackupTime'] === null),

@@ -42,12 +42,12 @@ export function UserPage({ detail }: PageProps) {
               <Account user={user} />
               <Addresses command="Set-Mailbox" page="mailboxes" row={user} />
               <SettingsPanel title="Forwarding" task={forwardMail(user)} />
-              <Related user={user} />
             </div>
             <div>
               <SettingsPanel title="Limits" task={editLimits(user)} />
               <Memberships member={user} />
               <Senders recipient={user} />
+              <Related user={user} />
             </div>
           </div>
         )}

@@ -8,6 +8,7 @@ import { labelOf, shownValue } from '../labels.ts';
 import type { Place } from '../place.ts';
 import { commandCalled, mayRun, useSession } from '../session.ts';
 import type { Task } from '../task.ts';
+import { timeSpan } from '../words.ts';
 import { Icon, type IconName } from './icon.tsx';
 
 export interface PageProps extends Place {
@@ -81,10 +82,11 @@ export function SettingsPanel(props: { title: string; task: Task; children?: Com
   const { title, task, children } = props;
   const current: Row = task.current ?? {};
   const properties = commandCalled(useSession(), task.command)?.parameters.properties;
-  const facts = (task.fields ?? []).flatMap(({ name, column = name, label = labelOf(name), choices }) => {
+  const facts = (task.fields ?? []).flatMap(({ name, column = name, label = labelOf(name), choices, cleared }) => {
     if (!Object.hasOwn(current, column)) return [];
     const text = shownValue(current[column] ?? (properties?.[name]?.type === 'boolean' ? false : null));
-    return [[label, choices?.[text] ?? text]];
+    if (text === '' && cleared === 'default') return [[label, 'Default']];
+    return [[label, choices?.[text] ?? timeSpan(text) ?? text]];
   });
   return (
     <Panel title={title} actions={<TaskButton task={task} kind="small" />}>

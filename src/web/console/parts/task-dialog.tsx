@@ -141,7 +141,7 @@ function useRun({ task, command, onEnd, onClose }: DialogProps & { command: Comm
         return onEnd({ level: 'weak', lines: ['Nothing was changed: this needs confirmation.'], commandLine: line });
       }
       const parameters = hasForce ? { ...given, Force: true } : given;
-      const { rows, warnings = [] } = await server.run(command.name, parameters, setProgress);
+      const { rows, warnings = [] } = await server.run(command.name, parameters, { onProgress: setProgress });
       const next = isOpen.current ? task.next?.(given, rows[0] ?? {}) : undefined;
       if (isOpen.current) onClose();
       onEnd({ level: warnings.length > 0 ? 'weak' : 'good', lines: [task.done, ...warnings], commandLine: line, next });
