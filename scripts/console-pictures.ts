@@ -13,7 +13,7 @@ import { projectRoot } from './source-tree.ts';
 
 const [A, B] = ['mbx01-node1', 'mbx01-node2'];
 const MINUTE_MS = 60_000;
-const SIZE = { width: 1_120, height: 720 };
+const SIZE = { width: 1_100, height: 640 };
 /** Readers wait for them, and so does every clone. */
 const MOST_BYTES = 100_000;
 
@@ -56,9 +56,12 @@ function takeOver(cluster: FakeCluster): void {
   ];
 }
 
-async function keep(page: Page, name: string): Promise<void> {
+/** Only the first picture shows the menu, which would take a third of the bytes of each. */
+const BESIDE_MENU = { x: 224, y: 0, width: SIZE.width - 224, height: SIZE.height };
+
+async function keep(page: Page, name: string, clip = BESIDE_MENU): Promise<void> {
   const path = join(projectRoot, 'docs/images', `${name}.png`);
-  await page.screenshot({ path });
+  await page.screenshot({ path, clip });
   const { size } = statSync(path);
   console.log(`${name}: ${size} bytes`);
   if (size > MOST_BYTES)
@@ -68,22 +71,26 @@ async function keep(page: Page, name: string): Promise<void> {
 const GIB = 1_024 ** 3;
 
 function addUsers(cluster: FakeCluster): void {
-  const names = ['Anna Berg', 'Bo Lindqvist', 'Carla Diaz', 'Dmitri Orlov', 'Emeka Obi', 'Fatima Rahman', 'Grace Kim'];
+  const names = ['Anna Berg', 'Bo Lindqvist', 'Carla Diaz', 'Dmitri Orlov', 'Emeka Obi'];
   const limits = { storageBytes: 2 * GIB, warningBytes: 1_800 * 1_024 ** 2, messages: 100_000 };
   for (const [index, displayName] of names.entries()) {
-    const usedBytes = Math.round(GIB * ([1.2, 0.3, 1.9, 0.05, 0.8, 1.4, 0.6][index] ?? 0));
+    const usedBytes = Math.round(GIB * ([1.2, 0.3, 1.9, 0.05, 0.8][index] ?? 0));
     const quota = { ...limits, retentionMs: 14 * 1_440 * MINUTE_MS, usedBytes, usedMessages: usedBytes >> 17 };
     const address = `${displayName.toLowerCase().replace(' ', '.')}@example.test`;
     cluster.mailboxes.push({ guid: `${index}`, address, displayName, createdMs: NOW_MS, quota });
   }
-  cluster.copyAnswers['groups-with'] = [];
+  cluster.answers['last-logins'] = names.map((_, index) => ({
+    atMs: Date.now() - index * 97 * MINUTE_MS,
+    from: '192.0.2.7',
+  }));
   cluster.copyAnswers['senders'] = { found: { guid: '0', senders: [] } };
 }
 
 async function makePictures(page: Page, base: string, cluster: FakeCluster): Promise<void> {
   await page.goto(`${base}#login/${TOKEN}`);
   await page.getByText('steps done').waitFor();
-  await keep(page, 'console-overview');
+  await keep(page, 'console-overview', { x: 0, y: 0, ...SIZE });
+  addUsers(cluster);
   await page.goto(`${base}#mailboxes`);
   await page.getByRole('table').waitFor();
   await keep(page, 'console-users');
@@ -93,11 +100,14 @@ async function makePictures(page: Page, base: string, cluster: FakeCluster): Pro
   await page.getByRole('dialog').getByLabel('Forward to').fill('bo.lindqvist@example.test');
   await page.getByLabel('Keep a copy').check();
   await keep(page, 'console-user');
+  // Among these users there is no postmaster, which the overview would report.
+  cluster.mailboxes.length = 0;
   await page.goto(`${base}#overview`);
   await page.getByRole('button', { name: 'Hide' }).click();
   takeOver(cluster);
   await page.getByText(`${GROUP} is now active on ${B}.`).waitFor();
   await page.getByText('Not voting').waitFor();
+  await page.getByRole('heading', { level: 1 }).evaluate((heading) => heading.scrollIntoView());
   await keep(page, 'console-takeover');
   await page.goto(`${base}#history`);
   await page.getByRole('heading', { name: `${GROUP} moved to ${B}` }).waitFor();
@@ -108,7 +118,7 @@ async function makePictures(page: Page, base: string, cluster: FakeCluster): Pro
 }
 
 const cluster = new FakeCluster();
-addUsers(cluster);
+for (const method of ['groups-with', 'dkim-keys', 'send-connectors']) cluster.copyAnswers[method] = [];
 const served = await serveConsole(cluster, { history });
 const browser = await openBrowser();
 try {

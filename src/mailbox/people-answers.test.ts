@@ -85,6 +85,26 @@ test('people: removed and brought back: refused meanwhile, and listed', async ()
   await assert.rejects(ask(peopleMethods.connectMailbox.name, back), (error) => isProblem(error, 'MailboxNotFound'));
 });
 
+test('people: the groups of a member: of one here, and of one known only by its address', async () => {
+  const { store, ask } = await world();
+  const far = ['bo@example.org'];
+  await ask(peopleMethods.createGroup.name, {
+    address: 'a@example.com',
+    displayName: '',
+    members: ['anna@example.com'],
+  });
+  await ask(peopleMethods.createGroup.name, {
+    address: 'b@example.com',
+    displayName: '',
+    members: far,
+    elsewhere: far,
+  });
+  const of = (member: string) => ask(peopleMethods.groupsWith.name, { members: [member] });
+  assert.deepEqual(await of('Anna@example.com'), [store.mailboxByAddress('a@example.com')?.guid]);
+  assert.deepEqual(await of('BO@example.org'), [store.mailboxByAddress('b@example.com')?.guid]);
+  assert.deepEqual(await of('nobody@example.com'), []);
+});
+
 test('people: a group: the hub takes mail for it while it has members, and nobody logs in to it', async () => {
   const { store, ask, resolve } = await world();
   const group = { address: 'all@example.com', displayName: 'All' };

@@ -239,6 +239,7 @@ test('console: a new DKIM key: its DNS record is shown to be copied, and ticked 
   skip,
 }, async () => {
   const cluster = new FakeCluster();
+  cluster.copyAnswers['dkim-keys'] = [];
   const { newPage, goTo } = await open(cluster);
   const page = await newPage();
   await withPageText(page, async () => {
@@ -253,9 +254,9 @@ test('console: a new DKIM key: its DNS record is shown to be copied, and ticked 
     const row = page.getByRole('row').filter({ hasText: record });
     await row.getByText('Not in DNS').waitFor();
     assert.deepEqual(await barriers(page), []);
-    cluster.texts['s1._domainkey.example.test'] = [record];
+    cluster.internet.records['TXT s1._domainkey.example.test'] = [record];
     await page.getByRole('button', { name: 'Refresh' }).press('Enter');
-    await row.getByText('Signing', { exact: true }).waitFor();
+    await row.getByText(/Signing$/).waitFor();
   });
 });
 

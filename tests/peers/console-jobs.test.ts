@@ -12,7 +12,7 @@ import { csvRows } from '../../src/admin/people/csv-rows.ts';
 import { HANG_LIMIT_MS } from '../../src/base/testing/hang-limit.ts';
 import { DnsServer } from '../../src/host/peers/mailauth/testing/dns-server.ts';
 import { barriers, type Hands, keyboardOn, mouseOn, openBrowser, withPageText } from '../support/console-page.ts';
-import { Demo, STORAGE_GROUP } from '../support/demo.ts';
+import { Demo, otherNode, STORAGE_GROUP } from '../support/demo.ts';
 import { runHoldfast } from '../support/program.ts';
 import { skipWithout } from '../support/skip-without.ts';
 import { SmtpClient } from '../support/smtp-client.ts';
@@ -87,7 +87,14 @@ async function doJob(page: Page, hands: Hands, { button, typed = {}, line, done 
 }
 
 async function follow(page: Page, hands: Hands, ...links: readonly string[]): Promise<void> {
-  for (const name of links) await hands.press(page.getByRole('link', { name, exact: true }).first());
+  for (const name of links) await leave(page, () => hands.press(page.getByRole('link', { name, exact: true }).first()));
+}
+
+/** Resolves when the next page has replaced this one and has loaded. */
+async function leave(page: Page, go: () => Promise<unknown>): Promise<void> {
+  const heading = await page.getByRole('heading', { level: 1 }).elementHandle();
+  await go();
+  await heading?.waitForElementState('hidden');
   await settled(page);
 }
 
@@ -211,6 +218,8 @@ test('console: a dialog: a refused value stays to be corrected; a change by some
   await atConsole(t, async (page) => {
     await page.goto(consoleAt(`mailboxes/${user.Identity}`));
     await page.getByRole('button', { name: 'Edit limits' }).click();
+    await page.keyboard.press('Escape');
+    await page.getByRole('button', { name: 'Edit limits' }).click();
     const [field, alert] = [page.getByLabel('Quota', { exact: true }), page.getByRole('dialog').getByRole('alert')];
     await field.fill('a lot');
     await field.press('Enter');
@@ -277,7 +286,7 @@ test('console: mail flow: a connector, a queue that is suspended, resumed and em
     const run = (button: Job['button'], line: string, done: string, typed = {}) =>
       doJob(page, mouseOn(), { button, typed, line, done });
     const line = `New-SendConnector -Name out -AddressSpaces '*' -SmartHosts ${smartHost}`;
-    await run(/^Start New connector/, line, 'Connector created.', { Name: 'out', 'Smart hosts': smartHost });
+    await run(/^Start: New connector/, line, 'Connector created.', { Name: 'out', 'Smart hosts': smartHost });
     await page.getByText('Done: Create a connector for outbound mail').waitFor();
     await follow(page, mouseOn(), 'Connectors');
     await run(/^Edit connector/, 'Set-SendConnector -Identity out -Fqdn mx.example.test', 'saved.', {
@@ -314,7 +323,7 @@ test('console: a domain: its records are copied, and each is ticked once DNS has
     await follow(page, mouse, 'Domains');
     const line = 'Add-AcceptedDomain -DomainName Second.Test';
     await doJob(page, mouse, { button: 'New domain', typed: { Domain: 'Second.Test' }, line, done: 'Domain added.' });
-    await follow(page, mouse, 'second.test');
+    await follow(page, mouse, 'Second.Test');
     await page.clock.install();
     await doJob(page, mouse, {
       button: 'Set host name',
@@ -323,22 +332,22 @@ test('console: a domain: its records are copied, and each is ticked once DNS has
       done: 'Host name saved.',
     });
     const dmarc = page.getByRole('row').filter({ hasText: 'v=DMARC1' });
-    await dmarc.getByText('the record is missing').waitFor();
+    await dmarc.getByText('Missing').waitFor();
     await settled(page);
     await dmarc.getByRole('button', { name: 'Copy value' }).click();
     await dmarc.getByRole('button', { name: 'Copied value' }).waitFor();
     dns.texts.set('_dmarc.second.test', await page.evaluate<string>('navigator.clipboard.readText()'));
-    await waitFor('the tick appears without a click', async () => {
-      await page.clock.fastForward('00:31');
-      return (await dmarc.getByText('Correct').isVisible()) || undefined;
-    });
+    await page.clock.fastForward('00:31');
+    await dmarc.getByText('Correct').waitFor();
     await page.getByRole('button', { name: 'Copy zone file' }).click();
     await page.getByRole('button', { name: 'Copied', exact: true }).waitFor();
     assert.match(await page.evaluate<string>('navigator.clipboard.readText()'), /MX\s+10 mail\.example\.test\./);
   });
 });
 
-test('console: storage: default limits, and a copy that is suspended and resumed', { skip }, async (t) => {
+test('console: storage: default limits, a copy that is suspended and resumed, a backup and a switchover', {
+  skip,
+}, async (t) => {
   await atConsole(t, async (page) => {
     const mouse = mouseOn();
     await follow(page, mouse, 'Storage', 'First Storage Group');
@@ -351,7 +360,23 @@ test('console: storage: default limits, and a copy that is suspended and resumed
     await page.getByRole('dialog').getByRole('button', { name: 'Suspend' }).click();
     await demo.waitForStatus('Suspended');
     await doJob(page, mouse, { button: /^Resume repl/, line: `Resume-StorageGroupCopy ${copy}`, done: 'resumed.' });
-    await demo.waitUntilHealthy();
+    const active = await demo.waitUntilHealthy();
+    const folder = join(demo.folder, 'backups');
+    const backup = `Backup-StorageGroup -Identity '${STORAGE_GROUP}' -Path ${folder}`;
+    await doJob(page, mouse, {
+      button: 'Back up',
+      typed: { 'Backup folder': folder },
+      line: backup,
+      done: 'completed.',
+    });
+    await page.getByRole('button', { name: 'Switch over' }).click();
+    await page.getByLabel('Reason').fill('new disk');
+    await page.keyboard.press('Enter');
+    await page.getByRole('button', { name: 'Confirm' }).waitFor();
+    assert.equal(await demo.activeNode(), active);
+    await page.getByRole('button', { name: 'Confirm' }).click();
+    await page.getByText('Switchover completed.').waitFor();
+    assert.equal(await demo.waitUntilHealthy(), otherNode(active));
   });
 });
 
@@ -360,8 +385,8 @@ const places = [
   ...['domains', 'domains/example.test', 'tracking', 'queues', 'connectors', 'spam', 'storage', 'copies', 'history'],
   ...[`storage/${encodeURIComponent(STORAGE_GROUP)}`, 'internet', 'audit', 'administrators', 'commands'],
 ];
-/** Buttons that change nothing in the cluster. */
-const HARMLESS = /^(Copy.*|Export|Refresh|Hide|Apply filter|Previous|Next)$/;
+/** Every button but those that change nothing in the cluster. */
+const CHANGING = /^(?!(Copy.*|Export|Refresh|Hide|Apply filter|Previous|Next)$)/;
 
 test('console: on a telephone in dark mode, as a view-only administrator: every page fits, and offers no change', {
   skip,
@@ -370,11 +395,11 @@ test('console: on a telephone in dark mode, as a view-only administrator: every 
   const story = async (page: Page): Promise<void> => {
     await logInAs(page, 'ViewOnlyAdmin');
     for (const place of places) {
-      await page.goto(consoleAt(place));
-      await settled(page);
+      await leave(page, () => page.goto(consoleAt(place)));
+      assert.deepEqual(await page.locator('.notice.bad').allTextContents(), []);
       assert.ok(await page.evaluate<boolean>('document.documentElement.scrollWidth <= 360'), `${place} is too wide`);
-      const buttons = await page.getByRole('main').getByRole('button').allTextContents();
-      assert.deepEqual([place, ...buttons.filter((label) => !HARMLESS.test(label))], [place]);
+      const buttons = await page.getByRole('main').getByRole('button', { name: CHANGING }).allTextContents();
+      assert.deepEqual([place, ...buttons], [place]);
       const forms = await page.locator('main a[href^="#commands/"]').allTextContents();
       assert.deepEqual(
         forms.filter((name) => !/^(Get|Search|Test)-|Password$/.test(name)),
@@ -403,4 +428,5 @@ async function logInAs(page: Page, role: string): Promise<void> {
   await page.getByLabel('Password', { exact: true }).fill(password);
   await page.keyboard.press('Enter');
   await page.getByRole('link', { name: `My account: ${role}` }).waitFor();
+  await page.getByRole('heading', { level: 1 }).waitFor();
 }

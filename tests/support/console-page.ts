@@ -24,7 +24,6 @@ import { readConsole } from '../../src/web/server/console-files.ts';
 import { type AdminApiOptions, createAdminApi } from '../../src/web/server/http.ts';
 
 export const TOKEN = 'a-token';
-/** Of each step on the page, on a slow machine. */
 const axe = readFileSync(new URL('../../node_modules/axe-core/axe.min.js', import.meta.url), 'utf8');
 
 async function freePort(): Promise<number> {
@@ -116,8 +115,9 @@ export function openBrowser(): Promise<Browser> {
 /** What axe finds on the page as it is. */
 export async function barriers(page: Page): Promise<readonly string[]> {
   // The page allows no script but its own; this comes through the browser's tools.
-  const run = `${axe}; axe.run().then(({ violations }) => violations.map(({ id, nodes }) => id + ': ' + nodes[0].html))`;
-  return await page.evaluate<string[]>(run);
+  if (await page.evaluate<boolean>("typeof axe === 'undefined'")) await page.evaluate(`${axe}; undefined`);
+  const named = "violations.map(({ id, nodes }) => id + ': ' + nodes[0].html)";
+  return await page.evaluate<string[]>(`axe.run({ resultTypes: ['violations'] }).then(({ violations }) => ${named})`);
 }
 
 /** In vain: the error tells what the page said. */

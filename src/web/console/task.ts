@@ -43,9 +43,9 @@ export interface Task {
   /** Of the dialog's button; by default Save. */
   readonly submit?: string;
   readonly isDestructive?: boolean;
-  /** Shown on success. */
-  readonly done: string;
-  /** The page to open on success. `row`: the first that the command returned, or an empty one. */
+  /** Shown on success. `row`: the first that the command returned, or an empty one. */
+  readonly done: string | ((row: Row) => string);
+  /** The page to open on success. */
   readonly next?: (given: Given, row: Row) => string;
 }
 

@@ -14,6 +14,8 @@ import * as tasks from '../tasks/domains.ts';
 /** Often enough to watch a change arrive, while the administrator edits the zone in another window. */
 const CHECK_MS = 30_000;
 
+const MISSING = 'the record is missing.';
+
 const results: Readonly<Record<string, readonly [Level, string]>> = {
   Passed: ['good', 'Correct'],
   Warning: ['weak', 'Warning'],
@@ -135,7 +137,7 @@ function copyable(record: Row, column: 'Name' | 'Value') {
 function Purpose({ record }: { record: Row }) {
   return (
     <>
-      {textOf(record['Purpose'])}
+      <span class="unbroken">{textOf(record['Purpose'])}</span>
       {record['Required'] === false && <p class="quiet">Optional</p>}
     </>
   );
@@ -144,13 +146,13 @@ function Purpose({ record }: { record: Row }) {
 function Result({ check, isLoading }: { check: Row | undefined; isLoading?: boolean }) {
   if (check === undefined) return <span class="quiet">{isLoading ? 'Checking…' : 'Not checked'}</span>;
   const [level, text] = results[textOf(check['Result'])] ?? ['bad', 'Failed'];
-  return <Fact level={level} text={text} />;
+  return <Fact level={level} text={textOf(check['Error']).startsWith(MISSING) ? 'Missing' : text} />;
 }
 
 function Reason({ check }: { check: Row | undefined }) {
   // The record to publish is shown right above.
   const text = textOf(check?.['Error']).replace(/ Publish: .*/s, '');
-  return text === '' ? null : <p class="quiet sentence">{text}</p>;
+  return text === '' || text === MISSING ? null : <p class="quiet sentence">{text}</p>;
 }
 
 function DkimKeys({ domain }: { domain: Row }) {

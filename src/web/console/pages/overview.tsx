@@ -36,7 +36,8 @@ export function OverviewPage({ picture, happenings }: PageProps) {
               <Networks picture={picture} />
             </div>
             <div>
-              {picture.registerFault === null && <Setup picture={picture} />}
+              {/* During an outage its queries would wait, and hold the browser's few connections. */}
+              {picture.headline.level !== 'bad' && <Setup picture={picture} />}
               <Happenings happenings={happenings} />
             </div>
           </div>

@@ -25,6 +25,7 @@ const log: LogSpec = {
   period: ['Start', 'End'],
 };
 
+const NAMED_RECIPIENTS = 3;
 const details = { Detail: '', Folder: 'Folder: ', Verdict: 'Checks: ', Login: 'Login: ', ClientIp: 'Client: ' };
 
 export function TrackingPage(props: PageProps) {
@@ -68,13 +69,14 @@ function Messages({ answer }: { answer: Answer }) {
 
 function Message({ message, isOpen }: { message: TrackedMessage; isOpen: boolean }) {
   const { time, subject, sender, recipients, outcomes } = message;
+  const more = recipients.length - NAMED_RECIPIENTS;
   const id = message.events.map((event) => textOf(event['MessageId'])).find(Boolean);
   return (
     <details class="message" open={isOpen}>
       <summary>
         <span>
           <strong>{subject || '(no subject)'}</strong>
-          <span class="quiet">{`${sender || '<>'} to ${recipients.join(', ')}`}</span>
+          <span class="quiet">{`${sender || '<>'} to ${recipients.slice(0, NAMED_RECIPIENTS).join(', ')}${more > 0 ? ` and ${more} more` : ''}`}</span>
         </span>
         <span class="actions">{outcomes.map(badge)}</span>
         <time class="quiet" dateTime={time}>

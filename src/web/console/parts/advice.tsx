@@ -10,7 +10,14 @@ export function Advice({ text, forms }: { text: string; forms: readonly Typed[] 
   return (
     <>
       <p>{text}</p>
-      {command !== undefined && (
+      {command === 'Test-Domain' && (
+        <p class="actions">
+          <a class="button" href="#domains">
+            Open domains
+          </a>
+        </p>
+      )}
+      {command !== undefined && command !== 'Test-Domain' && (
         <p class="actions">
           {forms.map((typed) => (
             <FormLink key={JSON.stringify(typed)} command={command} typed={typed}>

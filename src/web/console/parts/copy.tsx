@@ -1,7 +1,8 @@
 /** Text to copy: DNS records, and the shell command behind every list and form. */
 import { useState } from 'preact/hooks';
+import { Icon } from './icon.tsx';
 
-/** `what`: tells several buttons apart for a screen reader. */
+/** With `what` it is an icon, and `what` tells a screen reader which of many it is. */
 export function CopyButton({ text, what, label = 'Copy' }: { text: string; what?: string; label?: string }) {
   const [copied, setCopied] = useState<string>();
   // Browsers offer the clipboard only over HTTPS and on localhost.
@@ -12,8 +13,21 @@ export function CopyButton({ text, what, label = 'Copy' }: { text: string; what?
     setCopied(text);
   };
   const shown = copied === text ? 'Copied' : label;
+  if (what !== undefined) {
+    return (
+      <button
+        type="button"
+        class="small bare"
+        title={shown}
+        aria-label={`${shown} ${what}`}
+        onClick={() => void copy()}
+      >
+        <Icon name={copied === text ? 'check' : 'copy'} />
+      </button>
+    );
+  }
   return (
-    <button type="button" class="small" aria-label={what && `${shown} ${what}`} onClick={() => void copy()}>
+    <button type="button" class="small" onClick={() => void copy()}>
       {shown}
     </button>
   );

@@ -2,6 +2,7 @@
 
 const paths = {
   chart: 'M4 4v16h16M8 15l4-5 3 3 5-6',
+  check: 'M5 13l4 4L19 7',
   copy: 'M9 9h11v11H9zM5 15H4V4h11v1',
   disk: 'M4 6c0-4 16-4 16 0s-16 4-16 0v12c0 4 16 4 16 0V6M4 12c0 4 16 4 16 0',
   download: 'M12 4v11M7 11l5 5 5-5M5 20h14',

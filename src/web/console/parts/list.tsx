@@ -81,7 +81,7 @@ export function Rows({ query: { command, answer, fault }, isPlain, empty, ...tab
         {...table}
         command={command}
         rows={found.slice(page * PAGE_ROWS, (page + 1) * PAGE_ROWS)}
-        empty={wanted === '' ? empty : 'No matches.'}
+        empty={rows.length === 0 ? empty : 'No matches.'}
       />
     </>
   );

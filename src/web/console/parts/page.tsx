@@ -108,7 +108,8 @@ export function TaskButton({ task, kind, icon }: ButtonProps) {
   if (!mayRun(session, task.command)) return null;
   const { label, title = label, subject, isDestructive } = task;
   // A page has many small buttons called Edit or Remove, which a screen reader must tell apart.
-  const name = kind === 'small' ? [title.includes(label) ? title : label, subject].join(' ').trim() : undefined;
+  const name =
+    kind === 'small' ? [title.includes(label) ? title : `${label}: ${title}`, subject].join(' ').trim() : undefined;
   return (
     <button
       type="button"

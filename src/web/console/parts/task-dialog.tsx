@@ -80,18 +80,20 @@ function TaskForm(props: DialogProps & { command: Command }) {
           }}
         />
       ))}
-      <Warnings lines={cautions} />
-      <Fault text={fault} />
-      {progress !== undefined && <Progress line={progress} />}
-      <div class="actions">
-        <BusyButton type="submit" class={task.isDestructive ? 'danger' : ''} isBusy={progress !== undefined}>
-          {isConfirming ? 'Confirm' : (task.submit ?? 'Save')}
-        </BusyButton>
-        <button type="button" autofocus={task.isDestructive === true && !hasFields} onClick={onClose}>
-          {progress === undefined ? 'Cancel' : 'Continue in the background'}
-        </button>
+      <div class="foot">
+        <Warnings lines={cautions} />
+        <Fault text={fault} />
+        {progress !== undefined && <Progress line={progress} />}
+        <div class="actions">
+          <BusyButton type="submit" class={task.isDestructive ? 'danger' : ''} isBusy={progress !== undefined}>
+            {isConfirming ? 'Confirm' : (task.submit ?? 'Save')}
+          </BusyButton>
+          <button type="button" autofocus={task.isDestructive === true && !hasFields} onClick={onClose}>
+            {progress === undefined ? 'Cancel' : 'Continue in the background'}
+          </button>
+        </div>
+        <CommandLine line={line} />
       </div>
-      <CommandLine line={line} />
     </form>
   );
 }
@@ -128,7 +130,9 @@ function useRun({ task, command, onEnd, onClose }: DialogProps & { command: Comm
   );
   useEffect(() => {
     const isComplete = (command.parameters.required ?? []).every((name) => Object.hasOwn(given, name));
-    if (hasForce && isComplete) ask().then(setCautions, (error: unknown) => setFault(sentenceOf(error)));
+    // An edit has no consequence until a field is changed.
+    if (hasForce && isComplete && task.current === undefined)
+      ask().then(setCautions, (error: unknown) => setFault(sentenceOf(error)));
   }, []);
   const run = async (): Promise<void> => {
     setFault('');
@@ -142,9 +146,11 @@ function useRun({ task, command, onEnd, onClose }: DialogProps & { command: Comm
       }
       const parameters = hasForce ? { ...given, Force: true } : given;
       const { rows, warnings = [] } = await server.run(command.name, parameters, { onProgress: setProgress });
-      const next = isOpen.current ? task.next?.(given, rows[0] ?? {}) : undefined;
+      const row = rows[0] ?? {};
+      const done = typeof task.done === 'string' ? task.done : task.done(row);
+      const next = isOpen.current ? task.next?.(given, row) : undefined;
       if (isOpen.current) onClose();
-      onEnd({ level: warnings.length > 0 ? 'weak' : 'good', lines: [task.done, ...warnings], commandLine: line, next });
+      onEnd({ level: warnings.length > 0 ? 'weak' : 'good', lines: [done, ...warnings], commandLine: line, next });
     } catch (error) {
       if (isOpen.current) setFault(sentenceOf(error));
       else onEnd({ level: 'bad', lines: [sentenceOf(error)], commandLine: line });

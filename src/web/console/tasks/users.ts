@@ -184,12 +184,12 @@ export const revokeSendAs = (permission: Row): Task => ({
 
 export const recoverMail = (user: Row): Task => ({
   label: 'Recover deleted mail',
-  intro: 'Restores all deleted messages that are still within the retention period.',
+  intro: 'Restores the deleted messages that are still within the retention period, up to 10,000 at a time.',
   command: 'Restore-RecoverableItems',
   ...onObject(user),
   fields: [{ name: 'TargetFolder', help: 'Leave it empty to restore messages to their original folders.' }],
   submit: 'Recover',
-  done: 'Deleted mail recovered.',
+  done: (row) => `Messages recovered: ${textOf(row['Restored'])}.`,
 });
 
 export const deleteUser = (user: Row): Task => ({
