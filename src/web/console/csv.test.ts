@@ -27,7 +27,7 @@ test('csv: formulas and control characters: become text', () => {
 });
 
 test('csv: any text, split at semicolons, tabs and line ends without regard to quotes: no piece is a formula', () => {
-  const text = fc.string({ unit: fc.constantFrom(...'=+-@;"\t\r\n a\u00a0') });
+  const text = fc.string({ unit: fc.constantFrom(...'=+-@;"\t\r\n a\u00a0'.split('')) });
   fc.assert(
     fc.property(text, (value) => {
       for (const piece of csvOf([{ name: 'A' }], [{ A: value }]).split(/[;\t\r\n]/))

@@ -181,8 +181,10 @@ export function ExportButton({ command, read }: { command: string; read: () => P
     setIsBusy(true);
     try {
       const answer = await read();
-      const href = URL.createObjectURL(new Blob([BYTE_ORDER_MARK, csvOf(columns, answer.rows)], { type: 'text/csv' }));
-      Object.assign(document.createElement('a'), { href, download: `${command.split('-')[1]}.csv` }).click();
+      const download = `${command.split('-')[1]}.csv`;
+      const file = new File([BYTE_ORDER_MARK, csvOf(columns, answer.rows)], download, { type: 'text/csv' });
+      const href = URL.createObjectURL(file);
+      Object.assign(document.createElement('a'), { href, download }).click();
       setTimeout(() => URL.revokeObjectURL(href), DOWNLOAD_MS);
       setWarnings(answer.warnings);
     } catch (error) {
