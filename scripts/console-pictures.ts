@@ -89,7 +89,7 @@ function addUsers(cluster: FakeCluster): void {
 async function makePictures(page: Page, base: string, cluster: FakeCluster): Promise<void> {
   await page.goto(`${base}#login/${TOKEN}`);
   await page.getByText('steps done').waitFor();
-  await keep(page, 'console-overview', { x: 0, y: 0, ...SIZE });
+  await keep(page, 'console-overview', { x: 0, y: 0, width: SIZE.width, height: 550 });
   addUsers(cluster);
   await page.goto(`${base}#mailboxes`);
   await page.getByRole('table').waitFor();
@@ -104,6 +104,7 @@ async function makePictures(page: Page, base: string, cluster: FakeCluster): Pro
   cluster.mailboxes.length = 0;
   await page.goto(`${base}#overview`);
   await page.getByRole('button', { name: 'Hide' }).click();
+  await page.mouse.move(0, 0);
   takeOver(cluster);
   await page.getByText(`${GROUP} is now active on ${B}.`).waitFor();
   await page.getByText('Not voting').waitFor();
