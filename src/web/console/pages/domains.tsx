@@ -118,7 +118,8 @@ function Records({ name }: { name: string }) {
             rows={ports}
             columns={[
               { ...status, cell: (port) => <Result check={port} /> },
-              { name: 'Value', label: 'Service' },
+              { name: 'Purpose', label: 'Service' },
+              { name: 'Value', label: 'Address' },
               'Name',
               { name: 'Error', label: 'Problem', cell: (port) => <Reason check={port} /> },
             ]}
