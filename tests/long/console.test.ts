@@ -109,7 +109,7 @@ async function seedCopy(page: Page): Promise<void> {
 
 async function makeMailbox(page: Page): Promise<void> {
   await order(page, 'New-Mailbox', { Identity: 'anna@example.test', Password: 'a secret' });
-  await page.getByText('Done.').waitFor();
+  await page.getByRole('status').getByText('Done.').waitFor();
   await page.getByRole('link', { name: 'Users', exact: true }).press('Enter');
   await page.getByRole('cell', { name: 'anna@example.test' }).first().waitFor();
   await isOpenToAll(page);
@@ -152,7 +152,7 @@ test('console: of real hosts, in Chromium: a death, a mailbox, a new machine, a 
     await page.getByText('All is well.').waitFor();
     const comment = '<b>"a try"</b>';
     await order(page, 'Move-ClusteredMailboxServer', { Identity: 'mbx01', TargetMachine: NEW, MoveComment: comment });
-    await page.getByText('Done.').waitFor();
+    await page.getByRole('status').getByText('Done.').waitFor();
     await page.getByRole('link', { name: 'History' }).press('Enter');
     for (const host of [NEW, next]) await page.getByRole('heading', { name: `${GROUP} moved to ${host}` }).waitFor();
     await isOpenToAll(page);

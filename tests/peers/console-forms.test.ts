@@ -57,7 +57,7 @@ test('console: a form: the page says what is wrong, and its button leads there; 
     assert.equal(await focused(page), 'Preview');
     await page.keyboard.press('Tab');
     await page.keyboard.press('Enter');
-    await page.getByText('Done.').waitFor();
+    await page.getByRole('status').getByText('Done.').waitFor();
     assert.match(await focused(page), /Done\.$/);
     assert.deepEqual(await barriers(page), []);
   });
@@ -76,7 +76,7 @@ test('console: a form: a list of people comes from a file, and a shell would be 
     await page.getByText("holdfast New-Mailbox -FromCsv 'Anna'\\''s list.csv'").waitFor();
     await page.getByRole('button', { name: 'Preview' }).press('Enter');
     await page.getByRole('button', { name: 'Apply' }).press('Enter');
-    await page.getByText('Done.').waitFor();
+    await page.getByRole('status').getByText('Done.').waitFor();
   });
   assert.deepEqual(
     cluster.mailboxes.map(({ displayName }) => displayName),
@@ -123,7 +123,7 @@ test('console: two administrators: who comes second is told what has changed, be
   assert.equal(orders(), 0);
   assert.deepEqual(await barriers(anna), []);
   await anna.getByRole('button', { name: 'Apply' }).press('Enter');
-  await anna.getByText('Done.').waitFor();
+  await anna.getByRole('status').getByText('Done.').waitFor();
   assert.equal(orders(), 1);
 
   cluster.silentHosts.clear();
@@ -152,13 +152,13 @@ test('console: two administrators set the same thing: the second is told what ho
   };
   const [anna, bert] = [await previewed('GoodAvailability'), await previewed('Lossless')];
   await anna.getByRole('button', { name: 'Apply' }).press('Enter');
-  await anna.getByText('Done.').waitFor();
+  await anna.getByRole('status').getByText('Done.').waitFor();
   await bert.getByRole('button', { name: 'Apply' }).press('Enter');
   await bert.getByRole('alert').getByText('changed from "BestAvailability" to "GoodAvailability"').waitFor();
   assert.equal(await dial(), 'GoodAvailability');
   assert.deepEqual(await barriers(bert), []);
   await bert.getByRole('button', { name: 'Apply' }).press('Enter');
-  await bert.getByText('Done.').waitFor();
+  await bert.getByRole('status').getByText('Done.').waitFor();
   assert.equal(await dial(), 'Lossless');
 });
 

@@ -121,7 +121,7 @@ test('console: in Chromium: from the login to a command, with a failure in betwe
   assert.equal(orders(), 0, 'it was only asked what it would do');
   cluster.silentHosts.clear();
   await page.getByRole('button', { name: 'Apply' }).press('Enter');
-  await page.getByText('Done.').waitFor();
+  await page.getByRole('status').getByText('Done.').waitFor();
   assert.equal(orders(), 1);
 
   // The token ends while somebody types; then the host dies.
