@@ -19,11 +19,11 @@ const QUERIES: Readonly<Record<string, Partial<TrackingQuery>>> = {
   'a recipient': { recipients: ['user77@example.test'] },
   'a word of the subject': { subject: wordOf(40_000) },
   'a Message-ID': { messageId: '77@example.net' },
-  'all events of 1,000 messages': { ids: Array.from({ length: 1_000 }, (_, index) => idOf(37 * index)) },
+  'all events of 2,500 messages': { ids: Array.from({ length: 2_500 }, (_, index) => idOf(37 * index)) },
 };
 
 function idOf(message: number): string {
-  return `${(FIRST_MS + message).toString(36)}-${message.toString(36)}`;
+  return `${(FIRST_MS + 5_003 * message).toString(36)}-${message.toString(36)}`;
 }
 
 export async function benchTracking({ folder, isQuick }: PartOptions): Promise<void> {

@@ -15,6 +15,7 @@ import { AdminService, type AdminServiceOptions } from './admin-service.ts';
 test('commands: a password is set at a host without copies: it gets keys for SCRAM where that is on', async () => {
   const credential = (offersScram: boolean): Promise<string> => {
     const options = {
+      dataFolder: 'unused',
       config: { hosts: [], clients: {}, clusteredMailboxServer: { storageGroups: [] } },
       // Only nodes start their cluster service.
       cluster: { status: () => ({ document: undefined }) },

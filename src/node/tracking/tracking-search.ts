@@ -14,16 +14,11 @@ import { trackingFiles, trackingLimits } from './tracking-files.ts';
 
 /** The time stands behind `{"atMs":`. */
 const TIME_AT = 8;
-/** For more ids a set is quicker than a pattern with all of them. */
-const IDS_IN_PATTERN = 50;
-const ID = /"id":"([^"]*)"/;
 
 interface Condition {
   /** Matches at least every line whose event passes. */
   readonly pattern: string;
   readonly passes: (event: LoggedEvent) => boolean;
-  /** Narrows the pattern down without parsing. */
-  readonly passesLine?: (line: string) => boolean;
 }
 
 /** The newest `limit` events that match, newest first. */
@@ -63,7 +58,7 @@ function* eventsIn(text: string, conditions: readonly Condition[], oldestMs: num
     const atMs = Number.parseInt(text.slice(start + TIME_AT, start + 3 * TIME_AT), 10);
     if (atMs < oldestMs) return;
     const line = text.slice(start, text.indexOf('\n', start));
-    if (atMs > newestMs || first?.passesLine?.(line) === false || !patterns.every((each) => each.test(line))) continue;
+    if (atMs > newestMs || !patterns.every((each) => each.test(line))) continue;
     const event = parsed(line);
     if (event !== undefined && conditions.every(({ passes }) => passes(event))) yield event;
   }
@@ -103,13 +98,11 @@ function conditionsOf({ ids, messageId, subject, sender, recipients, kind }: Tra
   ].filter((condition) => condition !== undefined);
 }
 
+/** V8 joins the common beginnings of plain alternatives, so thousands cost little more than one. */
 function withIds(ids: readonly string[]): Condition {
   const wanted = new Set(ids);
-  return {
-    pattern: `"id":"${ids.length > IDS_IN_PATTERN ? '' : `(?:${ids.map(inAnyCase).join('|')})`}`,
-    passesLine: (line) => wanted.has(ID.exec(line)?.[1] ?? ''),
-    passes: ({ id }) => wanted.has(id),
-  };
+  const pattern = `"id":"(?:${ids.map(RegExp.escape).join('|')})"`;
+  return { pattern, passes: ({ id }) => wanted.has(id) };
 }
 
 /** Or the id in the hub's reply, which is all that the sender's administrator knows. */

@@ -4,10 +4,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import fc from 'fast-check';
+import { adminLimits } from '../../admin/limits.ts';
 import type { TrackingQuery } from '../../admin/mailflow/tracking-methods.ts';
 import { silentLogger } from '../../base/logger.ts';
 import { ManualClock } from '../../base/testing/manual-clock.ts';
-import type { TrackingEvent } from '../../mail/transit/tracking.ts';
+import { type TrackingEvent, trackingIdOf } from '../../mail/transit/tracking.ts';
 import { DAY_MS, pruneTracking } from './tracking-files.ts';
 import { searchTracking } from './tracking-search.ts';
 import { TrackingWriter } from './tracking-writer.ts';
@@ -43,7 +44,10 @@ test('tracking log: addresses match whole, in any letter case and spelling of th
   assert.equal(await ids({ recipients: ['nobody@two.test', 'ANNA@bücher.test'] }), '3');
   assert.equal(await ids({ recipients: ['@two.test'], kind: 'RECEIVE' }), '4 2 1');
   assert.deepEqual([await ids({ messageId: 'x@Y' }), await ids({ messageId: '77' })], ['1', '2']);
-  assert.equal(await ids({ ids: ['2', ...Array.from({ length: 60 }, (_, index) => `x${index}`)] }), '2');
+  const others = Array.from({ length: adminLimits.maxLogEntries }, (_, index) =>
+    trackingIdOf({ acceptedMs: 1e12 + 999_983 * index, trace: `${index}` }),
+  );
+  assert.equal(await ids({ ids: ['2', '.', ...others] }), '2');
 });
 
 test('tracking log: subjects with markup, line ends and any script are found as a plain comparison finds them', async (t) => {
