@@ -95,7 +95,10 @@ test('case 5: A dies alone in the set, sync: B waits with a reason; an administr
   world.kill('A');
   await world.pass(6_000);
   assert(!world.copy('B').isServing);
-  assert.match(world.service('B').status().resources.get(GROUP)?.waitReason ?? '', /only A holds everything/);
+  assert.match(
+    world.service('B').status().resources.get(GROUP)?.waitReason ?? '',
+    /only A has all acknowledged changes/,
+  );
   assert.deepEqual(await world.clock.until(world.service('B').force(GROUP)), { kind: 'moved' });
   assert(world.copy('B').isServing);
   assert.equal(world.copy('B').grant?.lossy?.cause, 'administrator');

@@ -16,6 +16,7 @@ import { ThreadLogDevice } from '../host/disk/log-device.ts';
 import { namelessFiles } from '../host/disk/nameless-file.ts';
 import { replaceFile } from '../host/disk/synced-files.ts';
 import { clientNames } from '../host/network/client-name.ts';
+import { dnsLookup } from '../host/network/dns-lookup.ts';
 import { otherHubs } from '../host/network/endpoints.ts';
 import { FurtherListeners } from '../host/network/further-listeners.ts';
 import { httpPost } from '../host/network/http-post.ts';
@@ -62,7 +63,7 @@ export async function runHub(dataFolder: string): Promise<void> {
     clock: machineClock,
     logger,
   });
-  const judges = judgesOf(config, settings, worker, logger);
+  const judges = judgesOf(parts, settings, worker);
   const hub = await startHub({
     storageGroups: await queues.openFirst(),
     catchUp: () => queues.catchUp(),
@@ -173,10 +174,9 @@ function endWithFailedLog(error: Error, logger: Logger): void {
 
 /** They vouch for what leaves, and look at what comes. */
 function judgesOf(
-  config: HostConfig,
+  { config, internet, logger }: RoleParts,
   settings: () => TransportSettings,
   worker: AuthenticationWorker,
-  logger: Logger,
 ): Pick<HubOptions, 'signer' | 'checks'> & { readonly spamFilter: RspamdFilter } {
   const authentication = new MailAuthentication({
     worker,
@@ -184,6 +184,7 @@ function judgesOf(
     logger,
     server: () => mainDomainOf(config),
     checksSenders: () => settings().checksSenders,
+    lookUpText: (name) => dnsLookup(internet().dnsServers[0])(name, 'TXT'),
   });
   const common = { clock: machineClock, logger };
   const hostName = (): string => fullNameOf(config);

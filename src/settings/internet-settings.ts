@@ -47,7 +47,7 @@ export const internetSettings = {
     kind: 'servers',
     level,
     byDefault: [],
-    description: "For split DNS: resolvers with the internet's view, which Test-Domain asks. Default: the machine's.",
+    description: "For split DNS: resolvers with the public view of your own domains. Default: the machine's.",
   },
   checksDomains: {
     name: 'CheckDomains',

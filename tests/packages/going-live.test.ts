@@ -88,6 +88,12 @@ function stepsOfPage() {
   return steps;
 }
 
+/** `…` stands for anything, and abbreviates the word that it is in. */
+function patternOf(shown: string): RegExp {
+  const parts = shown.split(/\w*…\w*/).map((part) => RegExp.escape(part));
+  return new RegExp(`^${parts.join('.*')}$`, 'm');
+}
+
 async function playPage(machines: Machines, world: OutsideWorld): Promise<void> {
   /** By how the page abbreviates them. */
   const joinLines = new Map<string, string>();
@@ -96,18 +102,7 @@ async function playPage(machines: Machines, world: OutsideWorld): Promise<void> 
       .replace(/^apt install .*/, 'dpkg --force-depends --install holdfast.deb')
       .replace(/Enable-AcmeCertificate.*/, `$& -Directory ${world.pebble.directory}`);
     const printed = await machines[machine].type(typed, `${CONSOLE_PASSWORD}\n${MAILBOX_PASSWORD}\n`);
-    for (const each of shown)
-      assert.match(
-        printed,
-        new RegExp(
-          `^${each
-            .split(/\w*…\w*/)
-            .map(RegExp.escape)
-            .join('.*')}$`,
-          'm',
-        ),
-        line,
-      );
+    for (const each of shown) assert.match(printed, patternOf(each), line);
     if (line.endsWith('-Quiet')) assert.equal(printed, '', line);
     if (line.endsWith('-ZoneFile')) await world.publish('example.org', printed, pointersIn(printed));
     const real = printed.match(/holdfast join \w+/g) ?? [];

@@ -71,7 +71,7 @@ test('console: in Chromium: from the login to a command, with a failure in betwe
   const authority = await createAuthority('test', '0'.repeat(32), 0);
   cluster.authorityFiles = { certificate: authority.certificate, key: undefined };
   await page.getByRole('button', { name: 'Add a machine' }).press('Enter');
-  await page.getByText("hub1 has not the key of the cluster's authority").waitFor();
+  await page.getByText('hub1 does not have the key').waitFor();
   assert.deepEqual(await barriers(page), []);
   const file = { name: 'key.pem', mimeType: 'text/plain', buffer: Buffer.from(authority.key) };
   await page.getByLabel('CA key (ca/key.pem)').setInputFiles(file);
@@ -105,7 +105,7 @@ test('console: in Chromium: from the login to a command, with a failure in betwe
   };
   cluster.takeOvers = [{ ...story, how: 'in-sync', unservedMs: 2_140, reason: EVIL }];
   await page.getByRole('heading', { name: `${GROUP} moved to mbx01-node2` }).waitFor();
-  await page.getByText(`mbx01-node1 gave it up: ${EVIL}`).waitFor();
+  await page.getByText(`mbx01-node1 released it: ${EVIL}`).waitFor();
   await page.getByText('2.1 s').waitFor();
   await page.getByRole('img', { name: 'Messages per minute: Now 54, peak 54' }).waitFor();
   await page.getByLabel('Last month').check();

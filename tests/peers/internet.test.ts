@@ -9,13 +9,15 @@ import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { connect } from 'node:tls';
 import { projectRoot } from '../../scripts/source-tree.ts';
+import { MailSink } from '../../src/transport/testing/mail-sink.ts';
 import { Daemon, LOOPBACK } from '../support/daemon.ts';
-import { Demo, type Row } from '../support/demo.ts';
+import { Demo } from '../support/demo.ts';
 import { freePort } from '../support/free-ports.ts';
 import { NameServer, pointersIn } from '../support/name-server.ts';
 import { Pebble } from '../support/pebble.ts';
 import { runProgram } from '../support/program.ts';
 import { skipWithout } from '../support/skip-without.ts';
+import { submitMail } from '../support/submit-mail.ts';
 import { waitFor } from '../support/wait.ts';
 
 const [DOMAIN, FQDN, USER] = ['example.test', 'mail.example.test', 'user1@example.test'];
@@ -39,6 +41,7 @@ test('internet', { skip: skipWithout(['nsd', 'pebble', 'haproxy', 'curl']) }, as
   t.after(() => demo.stop());
   await demo.waitUntilHealthy();
   await demo.cmdlet('Set-InternetConfig', { Fqdn: 'MAIL.example.test.', DnsServers: [dns.address] });
+  await demo.cmdlet('New-DkimKey', { Domain: DOMAIN });
   const zone = (await demo.cmdlet('Get-DnsRecord', { ZoneFile: true })).map((row) => row['Line']).join('\n');
   const publish: Stage['publish'] = (edit = (text) => text, server = dns) =>
     server.serve({ '.': pointersIn(zone), [DOMAIN]: edit(zone) });
@@ -58,17 +61,16 @@ test('internet', { skip: skipWithout(['nsd', 'pebble', 'haproxy', 'curl']) }, as
 async function check(demo: Demo, name: string, expected: RegExp): Promise<void> {
   await waitFor(`${name} says so`, async () => {
     const rows = (await demo.cmdlet('Test-ReplicationHealth')).filter((row) => row['Check'] === name);
-    assert.match(rows.map((row) => `${row['Result']} ${row['Error']}`).join('\n'), expected);
+    assert.match(rows.map((row) => `${String(row['Result'])} ${String(row['Error'])}`).join('\n'), expected);
     return true;
   });
 }
 
 async function badDns(t: TestContext, { demo, dns, publish }: Stage): Promise<void> {
-  const isOfDns = (row: Row) => row['Type'] !== 'Port' && row['Purpose'] !== 'DKIM';
   const findings = async () =>
     (await demo.cmdlet('Test-Domain', { Domain: 'Example.TEST.', Quiet: true }))
-      .filter(isOfDns)
-      .map((row) => `${row['Result']} ${row['Purpose']}: ${row['Error']}`)
+      .filter((row) => row['Type'] !== 'Port')
+      .map((row) => `${String(row['Result'])} ${String(row['Purpose'])}: ${String(row['Error'])}`)
       .join('\n');
   assert.match(
     await findings(),
@@ -77,6 +79,8 @@ async function badDns(t: TestContext, { demo, dns, publish }: Stage): Promise<vo
   await check(demo, 'DomainSetup', /FAILED.*example\.test: A mail\.example\.test: the record is missing/);
   await publish();
   assert.equal(await findings(), '');
+  assert.equal((await demo.cmdlet('Get-DkimKey'))[0]?.['Signs'], true);
+  await signedMail(t, demo);
   await publish((zone) => `${zone}\n@ 3600 IN TXT "v=spf1 -all"`);
   assert.match(await findings(), /^\*FAILED\* SPF: there are 2 v=spf1 records.*Merge them[^\n]*$/);
   const withSpf = (terms: string) => (zone: string) =>
@@ -97,6 +101,17 @@ async function badDns(t: TestContext, { demo, dns, publish }: Stage): Promise<vo
   dns.signal('SIGSTOP');
   assert.match(await findings(), /^(Unknown [^:]+: DNS does not answer for .*\n?)+$/);
   dns.signal('SIGCONT');
+}
+
+/** The machine's resolver does not have the key. */
+async function signedMail(t: TestContext, demo: Demo): Promise<void> {
+  const sink = new MailSink();
+  t.after(() => sink.stop());
+  const SmartHosts = [`127.0.0.1:${await sink.start()}`];
+  await demo.cmdlet('New-SendConnector', { Name: 'out', AddressSpaces: ['*'], SmartHosts });
+  await submitMail(demo, ['a@other.test'], 'signed');
+  assert.match((await waitFor('it has left', async () => sink.accepted[0])).text, /^DKIM-Signature:/m);
+  await demo.cmdlet('Remove-SendConnector', { Identity: 'out', Confirm: false });
 }
 
 async function shown(demo: Demo, servername: string, port = demo.description.ports.imaps, root?: string) {

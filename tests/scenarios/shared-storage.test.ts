@@ -263,7 +263,7 @@ test('shared storage: a cut heals while the owner is being switched off: it is s
       const others = cluster.hosts.filter((host) => host !== active);
       stage.cut(active.name, ...others.map(({ name }) => name));
       const isFencing = ({ service }: (typeof others)[number]): boolean =>
-        service?.status().resources.get(STORAGE_GROUP)?.waitReason === `${active.name} is cut off from the files`;
+        service?.status().resources.get(STORAGE_GROUP)?.waitReason === `${active.name} is being fenced`;
       await stage.becomes('the fence command runs', () => others.some(isFencing), 6_000);
       healEverything(cluster);
       await stage.becomes('the owner is off', () => !active.isUp, 1_000);

@@ -27,7 +27,10 @@ after(() => Promise.all([demo.stop(), sink.stop()]));
 function eventsAre(query: Row, expected: readonly string[]): Promise<readonly Row[]> {
   return waitFor('the events are there', async () => {
     const rows = await demo.cmdlet('Get-MessageTrackingLog', query);
-    assert.deepEqual(rows.map((row) => `${row['EventId']} ${row['Recipients']}`).sort(), expected.toSorted());
+    assert.deepEqual(
+      rows.map((row) => `${String(row['EventId'])} ${String(row['Recipients'])}`).sort(),
+      expected.toSorted(),
+    );
     return rows;
   });
 }

@@ -38,8 +38,8 @@ function storyOf(takeOver: PastTakeOver): TakeOverStory {
 
 function noticed({ how, from, reason, silentMs }: PastTakeOver): string {
   const owner = from ?? 'its owner';
-  if (how === 'move') return `it was to be moved away from ${owner}`;
-  if (reason !== undefined) return `${owner} gave it up: ${reason}`;
+  if (how === 'move') return `a planned move from ${owner}`;
+  if (reason !== undefined) return `${owner} released it: ${reason}`;
   return `${owner} was silent for ${(silentMs / 1_000).toFixed(1)} s`;
 }
 
@@ -51,6 +51,6 @@ function decided({ how, to }: PastTakeOver): string {
 
 function lost({ missingGenerations: count }: PastTakeOver): string {
   if (count === undefined) return 'nothing';
-  if (count === 0) return 'perhaps the last moments; Get-LossReport says more';
-  return `perhaps ${count} log file${count === 1 ? '' : 's'} and the last moments; Get-LossReport says more`;
+  if (count === 0) return 'possibly the latest changes; see Get-LossReport';
+  return `possibly ${count} log file${count === 1 ? '' : 's'} and the latest changes; see Get-LossReport`;
 }

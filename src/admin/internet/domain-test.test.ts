@@ -68,6 +68,12 @@ test('domain test: a record that differs: what DNS has, and what to do; only tho
   for (const [name, values, expected] of cases) assert.match(await findings({ [name]: values }), expected);
 });
 
+test('domain test: mail leaves by a smarthost: the SPF record as it is printed is not enough', async () => {
+  const relayed = { ...facts, senders: [], hasSmartHosts: true };
+  assert.match(await findings({}, relayed), /^Warning SPF: the record does not cover the smarthost/);
+  assert.equal(await findings({ 'TXT example.test': ['v=spf1 include:provider.test ~all'] }, relayed), '');
+});
+
 test('domain test: behind NAT, an internal answer is split DNS and a closed port only a warning', async () => {
   const settings = { ...facts.settings, publicAddresses: ['198.51.100.7'] };
   const behindNat = { ...facts, settings, addresses: settings.publicAddresses };

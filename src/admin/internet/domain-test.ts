@@ -74,7 +74,7 @@ class DomainTest {
       ...verdictOf(wanted, await this.#finding(wanted, domain)),
     }));
     const ports = portsOf(this.#facts, domain).map((wanted) => this.#port(wanted));
-    const results = await Promise.all([...records, ...missingKey(this.#facts, domain), ...ports]);
+    const results = [...missingKey(this.#facts, domain), ...(await Promise.all([...records, ...ports]))];
     return results.map((result) => ({ ...result, domain }));
   }
 

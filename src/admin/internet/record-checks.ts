@@ -127,13 +127,19 @@ async function checkText(wanted: DnsRecord, look: Look): Promise<Finding | undef
     return { kind: 'wrong', state, next: `Merge them into one, such as "${value}"` };
   }
   if (purpose === 'MTA-STS') return await checkPolicy(text, wanted, look);
-  if (purpose === 'SPF') return text === value ? undefined : await checkSpf(text, look);
+  if (purpose === 'SPF') return text === value ? checkSmartHost(look) : await checkSpf(text, look);
   const isValid = purpose !== 'DMARC' || /;\s*p\s*=\s*(none|quarantine|reject)\s*(;|$)/i.test(text);
   return isValid ? undefined : { kind: 'wrong', state: `${has([`"${text}"`])}, which names no policy` };
 }
 
 function versionOf(text: string): string {
   return /^v=\w*/i.exec(text)?.[0].toLowerCase() ?? '';
+}
+
+/** Of the record as we print it. Only its provider knows from which addresses a smarthost sends. */
+function checkSmartHost({ facts }: Look): Finding | undefined {
+  const next = 'Add the include: or the addresses that its provider names';
+  return facts.hasSmartHosts ? { kind: 'harmless', state: 'the record does not cover the smarthost', next } : undefined;
 }
 
 async function checkSpf(text: string, { facts, spfResults }: Look): Promise<Finding | undefined> {

@@ -115,7 +115,7 @@ export const keyColumns: readonly Column[] = [
 type Published = ReadonlyMap<DkimKey, boolean | null>;
 
 export async function publishedKeys(context: AdminContext, keys: readonly DkimKey[]): Promise<Published> {
-  const lookUp = context.internet.dnsAt(undefined);
+  const lookUp = context.internet.dnsAt((await context.register()).internet?.dnsServers?.[0]);
   return new Map(
     await Promise.all(
       keys.map(async (key) => {

@@ -26,11 +26,7 @@ const advice: Readonly<Record<string, Advice>> = {
     next: 'Add a second network between the nodes.',
     page: 'docs/networks.md',
   },
-  ClockDifference: failures(
-    'A clock is wrong',
-    'clock-wrong',
-    'Set the clock of that host, and let it follow a time server.',
-  ),
+  ClockDifference: failures('A clock is wrong', 'clock-wrong', 'Set the clock of that host, and enable NTP.'),
   QuorumGroup: failures('A quorum vote is missing', 'all-down', 'Start the hosts whose votes do not respond.'),
   FileShareQuorum: failures(
     'The witness is unavailable',

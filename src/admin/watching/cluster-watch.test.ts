@@ -49,7 +49,7 @@ test('picture: the first sentence: what matters most', async () => {
   const closed = await headlineAfter((cluster) => cluster.silentHosts.add('hub1'));
   assert.match(closed.text, /no front end is available/);
   const weak = await headlineAfter((cluster) => cluster.acceptorFailures.set('witness', 'gone'));
-  assert.deepEqual(weak, { level: 'weak', text: 'Mail is served. One thing needs your care.' });
+  assert.deepEqual(weak, { level: 'weak', text: 'Mail is served. One problem needs attention.' });
   const undecided = await headlineAfter((cluster) => {
     cluster.hasQuorum = false;
   });
@@ -60,7 +60,7 @@ test('picture: troubles: a clock that is an hour apart: which one, and what to d
   const cluster = new FakeCluster();
   cluster.clocksAheadMs = { 'mbx01-node2': 60 * 60_000 };
   const { troubles, headline } = await pictureOf(cluster);
-  assert.equal(headline.text, 'Mail is served. One thing needs your care.');
+  assert.equal(headline.text, 'Mail is served. One problem needs attention.');
   assert.deepEqual(
     troubles.map(({ title, page }) => [title, page]),
     [['A clock is wrong', 'docs/failures/clock-wrong.md']],

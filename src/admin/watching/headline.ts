@@ -23,8 +23,8 @@ export function headlineOf({
   const offline = groups.filter(({ state }) => state === 'offline');
   if (offline.length > 0) return { level: 'weak', text: `${listed(offline)} was taken offline by an administrator.` };
   if (troubles.length === 0) return { level: 'good', text: `All is well. ${promise(frontEnds.length)}` };
-  const count = troubles.length === 1 ? 'One thing needs' : `${troubles.length} things need`;
-  return { level: 'weak', text: `Mail is served. ${count} your care.` };
+  const count = troubles.length === 1 ? 'One problem needs' : `${troubles.length} problems need`;
+  return { level: 'weak', text: `Mail is served. ${count} attention.` };
 }
 
 /** Behind a single front end the mail is as safe, and nobody gets at it while that machine is down. */

@@ -89,7 +89,7 @@ test('live pictures: a witness that is gone, of which the host hears nothing: sh
   const { cluster, shown, clock, close } = await openPages();
   cluster.acceptorFailures.set('witness', 'gone');
   await clock.advance(liveLimits.quietMs);
-  assert.match(shown.at(-1) ?? '', /needs your care/);
+  assert.match(shown.at(-1) ?? '', /needs attention/);
   await clock.advance(MINUTE_MS);
   cluster.acceptorFailures.clear();
   await clock.advance(3 * liveLimits.troubledMs);
@@ -113,6 +113,6 @@ test('live pictures: the host looks once a minute for its plots: pages cost no l
   cluster.acceptorFailures.set('witness', 'gone');
   live.saw(await watch.picture());
   await clock.advance(0);
-  assert.match(shown.at(-1) ?? '', /needs your care/);
+  assert.match(shown.at(-1) ?? '', /needs attention/);
   await close();
 });

@@ -163,9 +163,11 @@ test('server status: states and labels', () => {
   });
   assert.deepEqual(status({ reachableHosts: new Set(['B']) })?.operationalMachines, ['B']);
   assert.equal(status({ serving: new Set() })?.state, 'Online Pending');
-  const blocked = new Map([[GROUP, 'only A holds everything']]);
+  const blocked = new Map([[GROUP, 'only A has all acknowledged changes']]);
   assert.equal(status({ serving: new Set(), blocked })?.state, 'Failed');
-  assert.deepEqual(status({ serving: new Set(), blocked })?.failedResources, [`${GROUP}: only A holds everything`]);
+  assert.deepEqual(status({ serving: new Set(), blocked })?.failedResources, [
+    `${GROUP}: only A has all acknowledged changes`,
+  ]);
   assert.equal(status({ serving: new Set() }, documentOf({ mounted: false }))?.state, 'Offline');
   const stopped = documentOf({}, { stopped: { reason: 'night' } });
   assert.equal(status({}, stopped)?.state, 'Offline Pending');

@@ -73,7 +73,7 @@ test('take over: obstacles at the copy or by administrators: wait, with the reas
     [{ group: { mounted: false } }, /dismounted/],
     [{ group: { suspended: { B: 'new disks' } } }, /suspended: new disks/],
     [{ server: { stopped: { reason: 'move of the rack' } } }, /stopped: move of the rack/],
-    [{ group: { inSync: ['A'] } }, /only A holds everything/],
+    [{ group: { inSync: ['A'] } }, /only A has all acknowledged changes/],
   ];
   for (const [story, reason] of stories) {
     const decision = decide(story);

@@ -83,7 +83,8 @@ export function decideTakeOver(facts: TakeOverFacts, timing: ClusterTiming): Tak
   // Whoever steps down closes the files, and says so within moments. And one host that switches it off is enough.
   const detachMs = group.attachment === undefined ? 0 : DETACH_PATIENCE_MS;
   const patienceMs = timing.graceMs + detachMs + rankOf(facts.copy, group) * FENCE_TURN_MS;
-  if (facts.stoodStillMs < patienceMs) return { kind: 'wait', reason: `${other} closes the files, or is cut off` };
+  if (facts.stoodStillMs < patienceMs)
+    return { kind: 'wait', reason: `waiting until ${other} closes the files or is fenced` };
   return { kind: 'fence', copy: other };
 }
 
@@ -96,13 +97,13 @@ function decideOwnership(facts: TakeOverFacts, timing: ClusterTiming): TakeOverD
   if (!isFree(facts, group, timing)) return { kind: 'nothing' };
   if (obstacle !== undefined) return { kind: 'wait', reason: obstacle.reason };
   if (!activatesItself(group, facts.copy)) {
-    return { kind: 'wait', reason: 'it is activated by hand, with Restore-StorageGroupCopy' };
+    return { kind: 'wait', reason: 'it is activated manually, with Restore-StorageGroupCopy' };
   }
   if (abstains(facts, group, timing))
-    return { kind: 'wait', reason: 'it was given up here a moment ago, for another copy to lead' };
+    return { kind: 'wait', reason: 'this host has just released it, so another copy goes first' };
   if (group.inSync.includes(facts.copy)) return take(facts, group, 'in-sync', null);
   if (group.mode !== 'async') {
-    return { kind: 'wait', reason: `only ${group.inSync.join(', ')} holds everything that was promised` };
+    return { kind: 'wait', reason: `only ${group.inSync.join(', ')} has all acknowledged changes` };
   }
   return decideWithLoss(facts, group);
 }
@@ -126,7 +127,7 @@ export function decideForced(facts: TakeOverFacts, timing: ClusterTiming): TakeO
 
 /** Nobody serves what is dismounted, so there is no lease to wait for. */
 function decideSetBack(facts: TakeOverFacts, group: StorageGroupRecord): TakeOverDecision {
-  if (group.mounted) return { kind: 'wait', reason: 'it is mounted: Dismount-Database comes first' };
+  if (group.mounted) return { kind: 'wait', reason: 'it is mounted: run Dismount-Database first' };
   return take(facts, group, 'administrator', { ...lossRecord(facts, group, 'administrator'), isSetBack: true });
 }
 

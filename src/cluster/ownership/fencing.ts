@@ -38,11 +38,11 @@ export class Fencing {
     const { storageGroup } = resource;
     const host = hostOf(copy);
     if (command === undefined) {
-      resource.waitReason = `${host} may still write to the files. Start it, or switch it off and give Restore-StorageGroupCopy`;
+      resource.waitReason = `${host} may still write to the files. Start it, or power it off and run Restore-StorageGroupCopy`;
       return;
     }
     const { fence, session, clock, logger } = this.#options;
-    resource.waitReason = `${host} is cut off from the files`;
+    resource.waitReason = `${host} is being fenced`;
     await resource.whileBusy(async () => {
       try {
         await fence(host, command);

@@ -35,7 +35,7 @@ export class PlannedMove {
   async move(resource: CopyResource | undefined, target: string): Promise<MoveAnswer> {
     if (resource?.active === undefined)
       return { kind: 'not-moved', reason: `it is not active on ${this.#options.host}` };
-    if (resource.isBusy) return { kind: 'not-moved', reason: 'another change of it is under way' };
+    if (resource.isBusy) return { kind: 'not-moved', reason: 'another change is in progress' };
     const { epoch } = resource.active;
     return resource.whileBusy(() => this.#drainAndMove(resource, epoch, target));
   }

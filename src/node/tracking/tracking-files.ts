@@ -48,7 +48,9 @@ export function printEvent({ atMs, id, kind, recipients, ...others }: LoggedEven
 
 /** Newest first. */
 export async function trackingFiles(folder: string): Promise<readonly TrackingFile[]> {
-  const names = await readdir(folder).catch((error: unknown) => (isMissing(error) ? [] : Promise.reject(error)));
+  const names: string[] = await readdir(folder).catch((error: unknown) =>
+    isMissing(error) ? [] : Promise.reject(error),
+  );
   const successors = new Map<string, number>();
   return names
     .sort()

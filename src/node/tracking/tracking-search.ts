@@ -101,7 +101,7 @@ function conditionsOf({ ids, messageId, subject, sender, recipients, kind }: Tra
 /** V8 joins the common beginnings of plain alternatives, so thousands cost little more than one. */
 function withIds(ids: readonly string[]): Condition {
   const wanted = new Set(ids);
-  const pattern = `"id":"(?:${ids.map(RegExp.escape).join('|')})"`;
+  const pattern = `"id":"(?:${ids.map((id) => RegExp.escape(id)).join('|')})"`;
   return { pattern, passes: ({ id }) => wanted.has(id) };
 }
 

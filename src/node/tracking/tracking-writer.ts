@@ -97,7 +97,8 @@ export class TrackingWriter {
   }
 
   async #write(): Promise<void> {
-    for (const file of [...this.#unwritten]) {
+    // A copy: files that get events meanwhile wait for the next batch.
+    for (const file of this.#unwritten.values().toArray()) {
       this.#unwritten.delete(file);
       const lines = file.waiting.splice(0);
       const text = lines.join('');

@@ -139,7 +139,7 @@ async function nextSteps(cluster: OwnCluster, dataFolder: string): Promise<reado
   const dns = `Publish the DNS records that this prints: holdfast Get-DnsRecord ${acceptedDomains[0]}`;
   if (hosts.filter(({ roles }) => roles.includes('mailbox')).length > 1) return [dns];
   const line = async (kind: string): Promise<string> =>
-    `  ${(await cluster.run('New-ClusterToken', { [kind]: true }))[0]?.['Command']}`;
+    `  ${String((await cluster.run('New-ClusterToken', { [kind]: true }))[0]?.['Command'])}`;
   return [
     '',
     'This machine has the only copy of the mail. Within an hour, type these lines as root.',

@@ -25,6 +25,6 @@ export async function takeCopies(cluster: OwnCluster, host: string, storageGroup
       const state = 'messages were lost or came twice in Test-Failover. Get-FailoverTest has the result';
       throw new Problem('FailoverTestFailed', `Cannot say that ${server} fails over: ${state}.`);
     }
-    print(`Test-Failover has passed: ${server} moved to ${moves[0]?.['To']} and back without loss`);
+    print(`Test-Failover has passed: ${server} moved to ${String(moves[0]?.['To'])} and back without loss`);
   }
 }

@@ -29,11 +29,11 @@ test('Get-FailoverHistory: a death, a move and a loss: each is told, the newest 
   assert.deepEqual(stories, [
     [
       IDENTITY,
-      `${A} gave it up: its disk failed`,
-      'perhaps 2 log files and the last moments; Get-LossReport says more',
+      `${A} released it: its disk failed`,
+      'possibly 2 log files and the latest changes; see Get-LossReport',
       null,
     ],
-    [IDENTITY, `it was to be moved away from ${B}`, 'nothing', null],
+    [IDENTITY, `a planned move from ${B}`, 'nothing', null],
     [IDENTITY, `${A} was silent for 1.9 s`, 'nothing', 2.1],
   ]);
 });

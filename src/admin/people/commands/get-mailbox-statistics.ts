@@ -3,6 +3,7 @@ import { z } from 'zod';
 import { UNLIMITED } from '../../../settings/setting.ts';
 import { declareCommand, type Row } from '../../command.ts';
 import type { AdminContext } from '../../context.ts';
+import { firstOf } from '../../cut-list.ts';
 import { askEachHost, reachableWith } from '../../each-host.ts';
 import { listAll } from '../../each-storage-group.ts';
 import { adminLimits } from '../../limits.ts';
@@ -51,9 +52,7 @@ export const getMailboxStatistics = declareCommand({
   handler: async (context, { Identity: identity, Anr: words = '', Skip: skip, ResultSize: limit }) => {
     const all = identity === undefined ? await listAll(context, mailboxesIn) : [await findMailbox(context, identity)];
     const found = sortedByName(all, folded(words).split(/\s+/));
-    const page = found.slice(skip, skip + limit);
-    const left = found.length - skip - limit;
-    if (left > 0) context.reportProgress(`Not shown: ${left} more mailboxes. Give -Skip ${skip + limit} for the next.`);
+    const page = firstOf(context, found.slice(skip), { what: 'mailboxes', limit });
     const logins = await lastLogins(context, page);
     return page.map((each, index) => ({ ...rowOf(each, logins[index] ?? null), ResultCount: found.length }));
   },

@@ -119,7 +119,7 @@ function authorityFor(context: AdminContext, given: string | undefined): { certi
   if (chosen === undefined) {
     throw new Problem(
       'AuthorityKeyMissing',
-      `Cannot make a token: ${context.hostName} has not the key of the cluster's authority. Give it with -AuthorityKey: it is ca/key.pem in the folder where the cluster was formed.`,
+      `Cannot create a token: ${context.hostName} does not have the key of the cluster's certificate authority. Pass it with -AuthorityKey: it is ca/key.pem in the folder where the cluster was formed.`,
     );
   }
   return { certificate, key: fittingKey(certificate, chosen) };

@@ -26,7 +26,7 @@ function start(
 ): MailAuthentication {
   const worker = new AuthenticationWorker({ dnsServers }, silentLogger);
   t.after(() => worker.close());
-  return new MailAuthentication({ worker, ...common, ...rest });
+  return new MailAuthentication({ worker, lookUpText: async () => [], ...common, ...rest });
 }
 
 function makeKey(selector: string, algorithm: SigningKey['algorithm'], createdMs = 0): SigningKey {

@@ -8,11 +8,10 @@ import { authorDomain, keysFor, type SigningKey, signersOf } from '../../../mail
 import { isNear } from '../../../transport/reception/near-address.ts';
 import type { CheckedMessage, ReceivedMessage, SenderChecks } from '../../../transport/reception/sender-checks.ts';
 import type { MailSigner } from '../../../transport/sending/mail-signer.ts';
-import { type TextLookup, textLookup } from '../../network/text-records.ts';
 import type { AuthenticationWorker } from './authentication-worker.ts';
 import { MESSAGE_WORK_MS } from './limits.ts';
 import { hasOrdinaryHeader } from './ordinary-header.ts';
-import { PublishedKeys } from './published-keys.ts';
+import { PublishedKeys, type TextLookup } from './published-keys.ts';
 
 /** A sender waits for his answer meanwhile. */
 const DNS_MS = 3_000;
@@ -32,7 +31,7 @@ export interface MailAuthenticationOptions {
   readonly server: () => string;
   /** Whether what comes in is looked at. */
   readonly checksSenders: () => boolean;
-  readonly lookUpText?: TextLookup;
+  readonly lookUpText: TextLookup;
 }
 
 export class MailAuthentication implements MailSigner, SenderChecks {
@@ -42,7 +41,7 @@ export class MailAuthentication implements MailSigner, SenderChecks {
 
   constructor(options: MailAuthenticationOptions) {
     this.#options = options;
-    this.#published = new PublishedKeys(options.lookUpText ?? textLookup(), options.clock);
+    this.#published = new PublishedKeys(options.lookUpText, options.clock);
   }
 
   async sign(message: Buffer, keys: readonly SigningKey[], rest?: Pieces): Promise<Buffer> {

@@ -4,7 +4,6 @@
  */
 import type { Clock } from '../../../base/clock.ts';
 import { type DkimKey, dkimName, isPublished } from '../../../mail/transit/dkim-key.ts';
-import type { TextLookup } from '../../network/text-records.ts';
 
 const SEEN_MS = 60 * 60_000;
 const UNSEEN_MS = 60_000;
@@ -14,6 +13,9 @@ interface Seen {
   readonly isThere: boolean;
   readonly untilMs: number;
 }
+
+/** The TXT records at a name. Undefined: DNS does not answer. */
+export type TextLookup = (name: string) => Promise<readonly string[] | undefined>;
 
 export class PublishedKeys {
   readonly #lookUp: TextLookup;
