@@ -7,8 +7,8 @@ groups:
         for: 1m
         labels: { severity: critical }
         annotations:
-          summary: 'Nobody serves {{ $labels.storage_group }}'
-          description: 'People cannot read, and mail waits.'
+          summary: '{{ $labels.storage_group }} is offline'
+          description: 'Users cannot read mail, and incoming mail is queued.'
           runbook: docs/failures/both-nodes-down.md
       - alert: HoldfastSilent
         expr: 'absent(holdfast_host_reachable)'
@@ -23,16 +23,16 @@ groups:
         for: 1m
         labels: { severity: critical }
         annotations:
-          summary: 'People cannot reach the mail'
-          description: 'The copies may run, but no front end is open.'
+          summary: 'Users cannot reach their mail'
+          description: 'The copies may run, but no front end is available.'
           runbook: docs/failures/hub-dead.md
       - alert: HoldfastDoorClosed
         expr: 'max by (server) (holdfast_check_failed{check="ClientAccess"}) == 1'
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: 'People who come in at {{ $labels.server }} do not reach the mail'
-          description: 'Other front ends may be open.'
+          summary: 'Users who connect to {{ $labels.server }} cannot reach their mail'
+          description: 'Other front ends may be available.'
           runbook: docs/failures/hub-dead.md
       - alert: HoldfastHostDown
         expr: 'max by (host) (holdfast_host_reachable) == 0'
@@ -47,8 +47,8 @@ groups:
         for: 10m
         labels: { severity: warning }
         annotations:
-          summary: 'Only one copy of {{ $labels.storage_group }} has everything'
-          description: 'What is acknowledged stands on one disk.'
+          summary: 'Only one copy of {{ $labels.storage_group }} is in sync'
+          description: 'New mail is stored on one disk only.'
           runbook: docs/failures/passive-node-dead.md
       - alert: HoldfastCopyNotHealthy
         expr: 'max by (storage_group, copy) (holdfast_copy_healthy) == 0'
@@ -63,16 +63,16 @@ groups:
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: 'The vote {{ $labels.vote }} does not count'
-          description: 'One more that is lost stops every decision.'
+          summary: 'The vote {{ $labels.vote }} is unavailable'
+          description: 'Losing one more may lose the quorum.'
           runbook: docs/failures/witness-gone.md
       - alert: HoldfastNetworkDown
         expr: 'max by (network) (holdfast_network_up) == 0'
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: 'The network {{ $labels.network }} is not whole'
-          description: 'Connections take another one where there is one.'
+          summary: 'The network {{ $labels.network }} is partly down'
+          description: 'Connections use another network, if there is one.'
           runbook: docs/failures/network-cut.md
       - alert: HoldfastDiskNearlyFull
         expr: 'min by (host) (holdfast_copy_disk_free_bytes or holdfast_host_disk_free_bytes) < 5e9'
@@ -80,7 +80,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: 'Less than 5 GB are free on a disk of {{ $labels.host }}'
-          description: 'Below 64 MiB the copy takes nothing new.'
+          description: 'Below 64 MiB the copy refuses new mail.'
           runbook: docs/failures/disk-full.md
       - alert: HoldfastMailWaits
         expr: 'max by (host, storage_group) (holdfast_queue_messages) > 0'
@@ -88,7 +88,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: 'Mail waits in the queue of {{ $labels.host }}'
-          description: 'No copy takes it, or this host does not find the active one.'
+          description: 'No copy accepts it, or this host cannot find the active one.'
           runbook: docs/failures/network-cut.md
       - alert: HoldfastCertificateEnds
         expr: 'min by (host, shown_to) (holdfast_certificate_end_timestamp_seconds) - time() < 14 * 86400'

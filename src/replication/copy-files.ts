@@ -141,7 +141,7 @@ export class CopyFiles {
     const { quarantineFolder } = await putTailAside(storage.disk, LOG_FOLDER, tail);
     logger.error(
       { file, fromByte, lastGoodLsn: formatLsn(lsn), quarantineFolder },
-      'the log is damaged: the rest was put aside and is fetched again',
+      'the log is damaged: the rest was quarantined and is fetched again',
     );
     await this.#openLog();
   }
@@ -341,7 +341,7 @@ export class CopyFiles {
     const report = await this.#whileClosed(() => putTailAside(storage.disk, LOG_FOLDER, tail));
     logger.warn(
       { lsn: formatLsn(lsn), files: report.quarantined, quarantineFolder: report.quarantineFolder },
-      'records that the active copy does not have were put aside',
+      'records that the active copy does not have were quarantined',
     );
     this.#options.onPutAside?.();
   }

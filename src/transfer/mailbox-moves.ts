@@ -138,7 +138,7 @@ export class MailboxMove {
     }
     throw temporaryProblem(
       'MailboxInUse',
-      `Cannot move mailbox ${guid}: it changes faster than it can be copied. What is copied stays; give the command again when it is quieter.`,
+      `Cannot move mailbox ${guid}: it changes faster than it can be copied. What is copied stays; run the command again when it is quieter.`,
     );
   }
 
@@ -261,7 +261,7 @@ export class MailboxMove {
 function elsewhere(address: string, storageGroup: string): Problem {
   return new Problem(
     'MailboxMoved',
-    `Cannot move ${address} there: its move to ${storageGroup} was interrupted. Give the command for ${storageGroup} again first.`,
+    `Cannot move ${address} there: its move to ${storageGroup} was interrupted. Run the command for ${storageGroup} again first.`,
   );
 }
 

@@ -28,6 +28,6 @@ export class MailboxTurns {
 function busy(address: string): Problem {
   return temporaryProblem(
     'ImportBusy',
-    `Cannot import mail into ${address}: ${MAX_WAITING} other imports wait on this host. Give the command later.`,
+    `Cannot import mail into ${address}: ${MAX_WAITING} other imports wait on this host. Run the command later.`,
   );
 }

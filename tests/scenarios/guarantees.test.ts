@@ -5,7 +5,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { scenario } from '../../src/sim/scenario.ts';
 
-test('guarantee: Success comes last: nothing is answered before both disks have synced, and then it survives the loss of all power', async () => {
+test('guarantee: Changes are synced before they are acknowledged: nothing is answered before both disks have synced, and then it survives the loss of all power', async () => {
   await scenario(async (stage) => {
     const { hosts, hub } = stage.cluster;
     for (const host of hosts) host.disk.slowMs = 1_000;
@@ -17,7 +17,7 @@ test('guarantee: Success comes last: nothing is answered before both disks have 
   });
 });
 
-test('guarantee: An error means: not done: what was refused is not there, now or later', async () => {
+test('guarantee: A refused change is not applied: what was refused is not there, now or later', async () => {
   await scenario(
     async (stage) => {
       const { passive, cluster } = stage;
@@ -33,7 +33,7 @@ test('guarantee: An error means: not done: what was refused is not there, now or
   );
 });
 
-test('guarantee: No answer means: unknown: the connection is lost, and what the sender sends again may be a second message', async () => {
+test('guarantee: Without a reply, the outcome is unknown: the connection is lost, and what the sender sends again may be a second message', async () => {
   await scenario(async (stage) => {
     const { network, hub } = stage.cluster;
     const mail = stage.startMail();
@@ -63,7 +63,7 @@ test('guarantee: Each message that is answered 250 arrives, once: through the qu
   });
 });
 
-test('guarantee: What anyone can see is already promised: a read waits for what it saw, and the next leader has all that was shown', async () => {
+test('guarantee: Clients see only committed data: a read waits for what it saw, and the next leader has all that was shown', async () => {
   await scenario(async (stage) => {
     const { active, passive, cluster } = stage;
     await stage.deliver(3);
@@ -103,7 +103,7 @@ test('guarantee: A UID or MODSEQ once shown is never used for anything else: UID
   );
 });
 
-test('guarantee: One serving side: a leader that cannot prove its lease does not even answer a look', async () => {
+test('guarantee: No split brain: a leader that cannot prove its lease does not even answer a look', async () => {
   await scenario(async (stage) => {
     const { active, passive, cluster } = stage;
     await stage.deliver(1);
@@ -158,7 +158,7 @@ test('guarantee: Flags, moves, drafts, deletes, folders, subscriptions and passw
   });
 });
 
-test('guarantee: Loss: none: in sync either machine goes for good with its disk, and everything is there', async () => {
+test('guarantee: No data is lost: in sync either machine goes for good with its disk, and everything is there', async () => {
   for (const role of ['active', 'passive'] as const) {
     await scenario(async (stage) => {
       await stage.send(5);

@@ -53,7 +53,7 @@ export function decideTaking(facts: HolderFacts, timing: ClusterTiming): Taking 
   const theirs = frontEndOf(document, holder);
   if (isBetterFrontEnd(frontEnd, theirs)) {
     const patienceMs = theirs === 'closed' ? CLOSED_PATIENCE_MS : DOUBT_PATIENCE_MS;
-    return { reason: `people do not reach ${holder}`, patienceMs: patienceMs + courtesyMs };
+    return { reason: `clients cannot reach ${holder}`, patienceMs: patienceMs + courtesyMs };
   }
   if (leading !== host || isBetterFrontEnd(theirs, frontEnd)) return undefined;
   return { reason: 'the mail is served here', patienceMs: 0 };

@@ -81,7 +81,7 @@ export class ReachWatch {
     if (nowMs - sinceMs < PATIENCE_MS) return;
     const isGuess = member(document.storageGroups, storageGroup)?.sharedStorage === true && view?.doors?.length === 0;
     if (isGuess && nowMs - sinceMs < (this.#options.unreachedPatienceMs ?? 0)) return;
-    logger.warn({ storageGroup, target }, 'people do not reach this copy: handing over');
+    logger.warn({ storageGroup, target }, 'clients cannot reach this copy: handing over');
     const answer = await cluster.handOff(storageGroup, target);
     if (answer.kind !== 'moved') logger.warn({ storageGroup, target, ...answer }, 'not handed over');
   }

@@ -133,7 +133,8 @@ export class CopySeeding {
     }
     const isEmpty = own?.endLsn === 0;
     const surplus = await this.#surplus(commonLsn, isSameStream || isEmpty ? own.endLsn : Number.POSITIVE_INFINITY);
-    if (surplus.length > 0) logger.warn({ commonLsn, surplus, from: storage.databasePath }, 'log files are put aside');
+    if (surplus.length > 0)
+      logger.warn({ commonLsn, surplus, from: storage.databasePath }, 'log files are quarantined');
     return { keep: false, surplus, commonLsn: commonLsn > 0 ? commonLsn : undefined };
   }
 

@@ -140,7 +140,7 @@ export class SeedFetch {
     const aside = await this.#place.install(manifest, decided);
     if (aside === undefined) return;
     onProgress(
-      `put aside, because the active copy does not have their records: ${decided.surplus.join(', ')} in ${aside}`,
+      `quarantined, because the active copy does not have their records: ${decided.surplus.join(', ')} in ${aside}`,
     );
   }
 

@@ -98,7 +98,7 @@ export class CopyRepair {
     } catch (error) {
       if (!isProblem(error)) throw error;
       if (error.code === 'DiskFull') this.#waitForRoom();
-      logger.error({ what: found.what, code: error.code, reason: error.message }, 'this copy could not be mended');
+      logger.error({ what: found.what, code: error.code, reason: error.message }, 'this copy could not be repaired');
     }
   }
 
@@ -130,7 +130,7 @@ export class CopyRepair {
       await closeFiles();
       if (what === 'database') return storage.putDatabaseAside();
       const aside = await putLogAside(storage.disk, reason);
-      logger.warn({ aside, reason }, 'the log is damaged from its beginning: it was put aside and is fetched again');
+      logger.warn({ aside, reason }, 'the log is damaged from its beginning: it was quarantined and is fetched again');
     }, true);
   }
 

@@ -89,7 +89,7 @@ export class CheckedRows {
   }
 }
 
-const NEXT_STEP = 'It is mended from another copy; without one, stop this copy and repair it with eseutil /p.';
+const NEXT_STEP = 'It is repaired from another copy; without one, stop this copy and repair it with eseutil /p.';
 
 export function rowDamage(table: Table, row: Row): string {
   return `the row ${nameOfRow(table, row)} does not agree with its checksum`;

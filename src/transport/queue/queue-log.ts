@@ -67,7 +67,7 @@ async function openWhole(options: QueueLogOptions): Promise<OpenedQueueLog | und
     const damage = damageOf(error);
     if (damage === undefined) throw error;
     const aside = await putAside(options);
-    options.logger.error({ ...damage, aside }, 'queue: the log is damaged and was put aside');
+    options.logger.error({ ...damage, aside }, 'queue: the log is damaged and was quarantined');
     return undefined;
   }
 }

@@ -89,7 +89,8 @@ export class RepairQueue {
     try {
       return await mend();
     } catch (error) {
-      if (!this.#isStopped) this.#options.logger.warn({ what, reason: messageOf(error) }, 'damage could not be mended');
+      if (!this.#isStopped)
+        this.#options.logger.warn({ what, reason: messageOf(error) }, 'damage could not be repaired');
       return false;
     }
   }
