@@ -57,9 +57,9 @@ test('address: the lease of its holder stands still: another front end takes it,
 
 test('address: people do not reach its holder: a front end that is better takes it, one that is no better does not', () => {
   const held = { addressHolder: 'A' };
-  assert.equal(reasonOf(held, { theirFrontEnd: 'closed' }), 'people do not reach A');
-  assert.equal(reasonOf(held, { theirFrontEnd: 'closed', frontEnd: 'doubtful' }), 'people do not reach A');
-  assert.equal(reasonOf(held, { theirFrontEnd: 'doubtful' }), 'people do not reach A');
+  assert.equal(reasonOf(held, { theirFrontEnd: 'closed' }), 'clients cannot reach A');
+  assert.equal(reasonOf(held, { theirFrontEnd: 'closed', frontEnd: 'doubtful' }), 'clients cannot reach A');
+  assert.equal(reasonOf(held, { theirFrontEnd: 'doubtful' }), 'clients cannot reach A');
   assert.equal(reasonOf(held, { theirFrontEnd: 'doubtful', frontEnd: 'doubtful' }), undefined);
 });
 
