@@ -48,6 +48,7 @@ for (const [shell, ask] of Object.entries(shells)) {
       'Get-Mailbox',
       'Get-MailboxDatabase',
       'Get-MailboxServer',
+      'Get-MailboxStatistics',
     ]);
     assert.ok(complete('holdfast', 'get-mailb').includes('Get-Mailbox'));
     assert.ok(complete('holdfast', 'form').includes('form-cluster'));

@@ -111,7 +111,7 @@ async function signedMail(t: TestContext, demo: Demo): Promise<void> {
   await demo.cmdlet('New-SendConnector', { Name: 'out', AddressSpaces: ['*'], SmartHosts });
   await submitMail(demo, ['a@other.test'], 'signed');
   assert.match((await waitFor('it has left', async () => sink.accepted[0])).text, /^DKIM-Signature:/m);
-  await demo.cmdlet('Remove-SendConnector', { Identity: 'out', Confirm: false });
+  await demo.cmdlet('Remove-SendConnector', { Identity: 'out' });
 }
 
 async function shown(demo: Demo, servername: string, port = demo.description.ports.imaps, root?: string) {
@@ -238,7 +238,10 @@ async function balance(t: TestContext, { demo }: Stage): Promise<void> {
     '--json',
     JSON.stringify({ Identity: USER, DisplayName: 'A' }),
   ];
-  assert.equal(await curl([...change, `https://${BALANCER}:${https}/api/v1/commands/Set-Mailbox`]), '');
+  assert.equal(
+    await curl([...change, '-H', `Host: ${FQDN}`, `https://${BALANCER}:${https}/api/v1/commands/Set-Mailbox`]),
+    '',
+  );
   assert.equal((await demo.cmdlet('Search-AdminAuditLog', { Cmdlets: ['Set-Mailbox'] }))[0]?.['ClientIp'], CLIENT);
 
   for (const url of [
