@@ -87,8 +87,7 @@ export async function startAdminApi(
       );
     }
     const own = new Set(['localhost', address, config.host.toLowerCase()]);
-    const isOurs = (name: string): boolean =>
-      own.has(name) || further.includes(name) || isCertified(name) || name === site?.settings().fqdn;
+    const isOurs = (name: string): boolean => own.has(name) || further.includes(name) || isCertified(name);
     const open = () => createAdminApi({ ...common, port, isOurs, ...(isTls ? { certificate } : {}) });
     return new ApiPort({ place, open, prepare, clock, logger });
   });

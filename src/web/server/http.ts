@@ -106,7 +106,12 @@ const statusOfProblem: Readonly<Record<string, number>> = {
 /** The app, not yet listening; `inject` and `listen` are Fastify's. */
 export function createAdminApi(options: AdminApiOptions): FastifyInstance {
   const { certificate, port, isOurs } = options;
-  const own = { scheme: certificate === undefined ? 'http' : 'https', port, isOurs } as const;
+  const own = {
+    scheme: certificate === undefined ? 'http' : 'https',
+    port,
+    isOurs,
+    publicName: () => options.site?.settings().fqdn,
+  } as const;
   const { app, bounds } = openApp(options);
   const callers = new WeakMap<FastifyRequest, ApiCaller>();
   const callerOf = (request: FastifyRequest): ApiCaller =>

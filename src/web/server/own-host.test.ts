@@ -36,6 +36,15 @@ test('own host: another name, another port, or what is no host at all: refused',
   assert.equal(foreignRequest({}, own)?.code, 'HostRefused');
 });
 
+test('own host: the public name is ours at the port of a load balancer too; other names are not', () => {
+  const own = { ...at('https', 2443), publicName: () => 'public.example.org' };
+  assert.deepEqual(
+    ['public.example.org', 'mail.example.org'].map((host) => codeOf(own, host)),
+    [undefined, 'HostRefused'],
+  );
+  assert.equal(codeOf({ ...own, publicName: () => '' }, '.'), 'HostRefused');
+});
+
 test('own host: a page of the same origin may ask, in any spelling; one of another may not', () => {
   const own = at('https', 443);
   for (const origin of ['https://mail.example.org', 'https://MAIL.example.org.:443']) {

@@ -13,6 +13,8 @@ export interface OwnHost {
   readonly port: number;
   /** A name or an address, in lower case and without brackets. */
   readonly isOurs: (name: string) => boolean;
+  /** It is ours with any port: NAT and load balancers may offer another one. */
+  readonly publicName?: () => string | undefined;
 }
 
 const defaultPorts = { http: 80, https: 443 } as const;
@@ -25,11 +27,16 @@ export function foreignRequest(
 ): Problem | undefined {
   const { host = '', origin } = headers;
   const said = urlOf(own.scheme, host);
-  if (said === undefined || portOf(said) !== own.port || !own.isOurs(nameOf(said))) {
+  if (said === undefined || !isOwn(said, own)) {
     return new Problem('HostRefused', 'Cannot answer: the header Host does not name this server');
   }
   if (origin === undefined || isSameOrigin(origin, host)) return undefined;
   return new Problem('OriginRefused', 'Cannot answer: the request comes from a page of another origin');
+}
+
+function isOwn(url: URL, { port, isOurs, publicName }: OwnHost): boolean {
+  const name = nameOf(url);
+  return (name !== '' && name === publicName?.()) || (portOf(url) === port && isOurs(name));
 }
 
 /** By http or https: a server before us may speak TLS for us. */
