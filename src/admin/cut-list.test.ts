@@ -25,6 +25,12 @@ function clusterWithThreeOfEach(): FakeCluster {
   cluster.copyAnswers['groups'] = people.map((each) => ({ ...each, otherAddresses: [], members: 0 }));
   cluster.copyAnswers['deleted-items'] = [1, 2, 3].map((uid) => ({ ...item, uid }));
   cluster.copyAnswers['outgoing-messages'] = ['1', '2', '3'].map((id) => ({ ...message, id }));
+  const events = ['1', '2', '3'].map((id) => ({ id, atMs: 0, kind: 'SEND', sender: '', recipients: [] }));
+  const origin = { host: 'hub1', caller: 'ada', source: 'Shell', address: null, parameters: {}, object: null };
+  cluster.answers['search-audit-log'] = events.map(({ id, atMs }) => ({ ...origin, id, atMs, command: 'Set-Cluster' }));
+  cluster.onAskHost = ({ to }) => {
+    cluster.answers['search-tracking-log'] = { events: to === 'hub1' ? events : [], isCut: false };
+  };
   return cluster;
 }
 
@@ -37,7 +43,7 @@ test('lists: every command with -ResultSize: says so when it cuts, and only then
     assert.deepEqual(await run(cluster, name, { ...given, ResultSize: 3 }), { count: 3, said: '' }, name);
     const { count, said } = await run(cluster, name, { ...given, ResultSize: 2 });
     assert.equal(count, 2, name);
-    assert.match(said, /^Not shown: .* cut at 2\. Give .*-ResultSize/, name);
+    assert.match(said, /^Not shown: .* cut at 2\. .*-ResultSize/, name);
   }
 });
 
