@@ -140,6 +140,15 @@ test('rspamd: it hangs, or clamd does: a fault, and mail waits if that is wanted
   }
 });
 
+function areTracked(demo: Demo, events: readonly RegExp[]) {
+  return until('the tracking log has verdicts and folders', async () => {
+    const rows = await demo.cmdlet('Get-MessageTrackingLog');
+    const text = rows.map((row) => [row['EventId'], row['Folder'], row['Verdict'], row['Detail']].join(' ')).join('\n');
+    for (const event of events) assert.match(text, event);
+    return true;
+  });
+}
+
 test('rspamd: beside a cluster', { skip }, async (t) => {
   const demo = await Demo.start({ users: 1 });
   t.after(() => demo.stop());
@@ -187,6 +196,12 @@ test('rspamd: beside a cluster', { skip }, async (t) => {
     await metricIs('spam_filter_messages_total', 'discarded', 1);
     await until('the log tells', () => /Test\.Virus[\s\S]*is discarded/.test(demo.hostLog(HUB)));
     await until('it knows the recipient as it was written', () => rspamd.log().includes('+tag@'));
+    await areTracked(demo, [
+      /^REJECT .*virus/m,
+      /^REJECT .*discarded/m,
+      /^RECEIVE .*spam: Yes, score=9/m,
+      /^DELIVER Junk/m,
+    ]);
   });
 
   await t.test('Junk teaches it; a wrong password fails the lesson and not the command', async () => {
