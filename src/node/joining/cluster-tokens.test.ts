@@ -49,7 +49,7 @@ test('New-ClusterToken: no key, a foreign one, no key at all, too long a time, a
     type: 'pkcs8',
     format: 'pem',
   });
-  await assert.rejects(make(cluster), { code: 'AuthorityKeyMissing', message: /Give it with -AuthorityKey/ });
+  await assert.rejects(make(cluster), { code: 'AuthorityKeyMissing', message: /Pass it with -AuthorityKey/ });
   await assert.rejects(make(cluster, { AuthorityKey: foreign }), /it belongs to another authority. Give ca\/key.pem/);
   await assert.rejects(make(cluster, { AuthorityKey: 'nonsense' }), { code: 'AuthorityKeyWrong' });
   await assert.rejects(make(cluster, { AuthorityKey: KEY, ExpiresAfter: '2h' }), /up to one hour/);

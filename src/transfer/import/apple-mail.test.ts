@@ -26,7 +26,7 @@ test('apple mail: its own directories, old and new: folders as people see them, 
   const [first, second] = found(folder).messages;
   assert.deepEqual([first?.flags, second?.flags, first?.internalDateMs], [FLAG_FLAGGED, FLAG_SEEN, 1e9]);
   assert.equal(first && readFound(first).toString(), mail('ö').replaceAll('\n', '\r\n'));
-  assert.match(reasons(folder).join('\n'), /^.*4\.emlx: a file of Apple Mail .* cut off.*$/);
+  assert.match(reasons(folder).join('\n'), /^.*4\.emlx: a file of Apple Mail .* truncated.*$/);
   assert.deepEqual(subjects(join(folder, 'V10', UUID, 'INBOX.mbox')), ['INBOX: ö']);
 });
 
