@@ -5,6 +5,7 @@ import { test } from 'node:test';
 import { Worker } from 'node:worker_threads';
 import { compose } from './register/changes.ts';
 import {
+  addCopy,
   evictNode,
   readmitNode,
   removeCopy,
@@ -351,6 +352,26 @@ test('ownership: the mode changes: the owner begins a new epoch under it', async
   await world.administer((document) => document && setMode(document, GROUP, 'async'));
   await world.passUntil(() => world.copy('A').grant?.mode === 'async', 3_000);
   assert.deepEqual((await world.group()).inSync, ['A']);
+});
+
+test('ownership: copies come or go during an activation: the active copy ends with the list of the register', async () => {
+  for (const isAdded of [true, false]) {
+    const world = await ClusterWorld.running();
+    const remove = () =>
+      world.administer(
+        (document) => document && removeCopy(document, GROUP, 'B', document.storageGroups[GROUP]?.epoch),
+      );
+    if (isAdded) await remove();
+    const recovery = Promise.withResolvers<void>();
+    world.copy('A').recovery = recovery.promise;
+    await world.administer((document) => document && setMode(document, GROUP, 'async'));
+    await world.pass(2_000);
+    await (isAdded ? world.administer((document) => document && addCopy(document, GROUP, 'B')) : remove());
+    await world.pass(2_000);
+    recovery.resolve();
+    await world.pass(2_000);
+    assert.deepEqual(world.copy('A').copies, isAdded ? ['A', 'B'] : ['A']);
+  }
 });
 
 test('ownership: two machines under one name: the older run steps down and ends', async () => {

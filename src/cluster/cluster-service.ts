@@ -420,6 +420,7 @@ export class ClusterService implements CopyRequests {
       this.#logger.error({ storageGroup: resource.storageGroup, epoch, error: messageOf(error) }, 'copy not activated');
       if (resource.active?.epoch === epoch) await this.#steppingDown.stepDownAndGiveUp(resource, messageOf(error));
     }
+    resource.tellCopiesAgain();
   }
 
   /** What the register certainly holds, held against what runs here. */

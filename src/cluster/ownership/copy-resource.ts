@@ -71,6 +71,11 @@ export class CopyResource {
     this.control.copiesChanged(known);
   }
 
+  /** An activation leaves the copy with the list of its grant, which may be older or newer than the one told last. */
+  tellCopiesAgain(): void {
+    this.#toldCopies = '';
+  }
+
   noteOwner(document: RegisterDocument, nowMs: number): void {
     const isOwned = member(document.storageGroups, this.storageGroup)?.active === this.copy;
     if (!isOwned || this.active !== undefined) this.ownedIdleSinceMs = undefined;

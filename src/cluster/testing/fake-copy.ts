@@ -21,6 +21,8 @@ export class FakeCopy implements CopyControl {
   isDead = false;
   canDrain = true;
   activationError: Error | undefined;
+  /** An activation lasts until it resolves. */
+  recovery: Promise<void> | undefined;
 
   constructor(clock: Clock, position: { lsn: number; generation: number }) {
     this.#clock = clock;
@@ -69,7 +71,9 @@ export class FakeCopy implements CopyControl {
 
   async activate(grant: ActivationGrant): Promise<void> {
     if (this.activationError !== undefined) throw this.activationError;
+    if (this.recovery !== undefined) await this.recovery;
     this.events.push(`activate ${grant.epoch}`);
+    this.copies = grant.copies;
     this.usedEpoch = grant.epoch;
     this.grant = grant;
     this.inSync = grant.inSync;
