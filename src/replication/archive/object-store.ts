@@ -1,0 +1,40 @@
+/**
+ * Where an archive lies: a folder or an S3 bucket. The port asks for little, because stores differ in all the rest. Some
+ * ignore conditional writes, and some list an object only a while after they took it. So a name is never given to two
+ * different contents, and nothing is concluded from one name that a list lacks.
+ *
+ * Every call ends within a bound, and is tried once: the caller knows whether another attempt is worth it. A failure is a
+ * `Problem` with one of `StoreProblemCode`, whose message names the store and what it answered.
+ */
+
+export type StoreProblemCode =
+  /** No connection, a timeout, or an error of the server. Temporary. */
+  | 'archive-unreachable'
+  /** No space or quota left. Temporary. */
+  | 'archive-full'
+  /** Wrong credentials, no permission, no such bucket, or a clock that is too far off for the signature. */
+  | 'archive-refused';
+
+export interface StoredObject {
+  /** Parts of letters, digits, `-` and `.`, joined by `/`. Relative to the archive's path. */
+  readonly name: string;
+  readonly sizeBytes: number;
+}
+
+export interface ObjectStore {
+  /** `s3://bucket/path` or the folder, for messages. It has no credentials. */
+  readonly location: string;
+  /** When this resolves, the object is durable. It appears whole or not at all. */
+  put(name: string, bytes: Uint8Array): Promise<void>;
+  /** Undefined if there is no such object. */
+  get(name: string): Promise<Uint8Array | undefined>;
+  /**
+   * The objects below `folder`, at any depth, in the byte order of their names. `folder` ends with `/`.
+   * With `after`, a whole name, only those behind it.
+   */
+  list(folder: string, after?: string): AsyncIterable<StoredObject>;
+  /** The names of the folders directly below `folder` that have an object in them, sorted, without `/`. `folder` is empty or ends with `/`. */
+  folders(folder: string): Promise<string[]>;
+  /** An object that is not there counts as removed. */
+  remove(name: string): Promise<void>;
+}
