@@ -91,6 +91,11 @@ export class ByteWriter {
   }
 }
 
+/** The same memory. What comes from another thread is a plain Uint8Array. */
+export function asBuffer(bytes: Uint8Array): Buffer {
+  return Buffer.isBuffer(bytes) ? bytes : Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
+}
+
 export class ByteReader {
   readonly #buffer: Buffer;
   #offset: number;
@@ -98,7 +103,7 @@ export class ByteReader {
 
   constructor(bytes: Uint8Array, start = 0, end = bytes.length) {
     assert(start >= 0 && start <= end && end <= bytes.length, 'A reader needs a range inside its bytes');
-    this.#buffer = Buffer.isBuffer(bytes) ? bytes : Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
+    this.#buffer = asBuffer(bytes);
     this.#offset = start;
     this.#end = end;
   }

@@ -86,6 +86,8 @@ export const neededLevel = {
   internet: 7,
   /** Tokens for a witness, and for a node that gets copies. */
   joinKinds: 7,
+  /** Copies of an earlier version would send nothing, and keep no log for it. */
+  archive: 7,
 };
 
 /** This version of the software writes at any level up to it. */

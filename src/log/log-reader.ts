@@ -8,7 +8,7 @@ import { isProblem, Problem } from '../base/problem.ts';
 import { LogDamaged } from './damage.ts';
 import { type Disk, joinName } from './disk.ts';
 import { READ_CHUNK_BYTES } from './limits.ts';
-import { emptyLogFile, LOG_HEADER_BYTES, type LogFile, nextLsn, OPEN_NAME } from './log-file.ts';
+import { emptyLogFile, LOG_HEADER_BYTES, type LogFile, type LogFileHeader, nextLsn, OPEN_NAME } from './log-file.ts';
 import type { LogFiles } from './log-files.ts';
 import { type Decoded, decodeRecord, type LogRecord } from './record.ts';
 import { acceptRecord } from './scan.ts';
@@ -76,6 +76,11 @@ export class LogReader {
       position += record.frame.length;
     }
     return undefined;
+  }
+
+  /** Undefined if the record `lsn` is not here. Nothing is read for it. */
+  headerOfFileHolding(lsn: number): LogFileHeader | undefined {
+    return this.#files.holding(lsn)?.header;
   }
 
   /** Of the whole files from `generation` to the one that holds `lsn`. Nothing is read for it. */

@@ -10,6 +10,7 @@ import type { UnreadableListener } from '../log/log-reader.ts';
 import type { PieceSizes } from '../store/bodies/large-messages.ts';
 import type { RecordFormats } from '../store/record-formats.ts';
 import type { StorageGroup } from '../store/storage-group.ts';
+import type { ArchiveSetup } from './archive/archive-facts.ts';
 import type { CopyHosts } from './copy-hosts.ts';
 import type { CopyStorage } from './copy-storage.ts';
 import type { ReturnMail } from './passive/quarantine.ts';
@@ -32,6 +33,8 @@ export interface CopyOptions {
   readonly logBounds?: LogBounds | undefined;
   /** Of large messages on their way into the log; those of the store unless they are given. */
   readonly pieceSizes?: PieceSizes;
+  /** Undefined while the cluster has none. */
+  readonly archive?: () => ArchiveSetup | undefined;
   readonly storage: CopyStorage;
   readonly network: Network;
   readonly requests: CopyRequests;

@@ -16,6 +16,7 @@ import { StorageGroup } from '../store/storage-group.ts';
 import { ActiveCopy } from './active/active-copy.ts';
 import { EarlyFollowers } from './active/early-followers.ts';
 import { publishFirstHint, publishHint } from './active/hints.ts';
+import { roleOf } from './archive/copy-role.ts';
 import { CopyFiles } from './copy-files.ts';
 import type { CopyOptions, CopySettings, Serving } from './copy-options.ts';
 import { CopyParts } from './copy-parts.ts';
@@ -30,7 +31,7 @@ import { ReplayLag } from './passive/replay-lag.ts';
 import type { ReplicationHello } from './protocol.ts';
 import { CopySeeding, type SeedOrder } from './seeding/copy-seeding.ts';
 import { OwnSeed } from './seeding/own-seed.ts';
-import { type CopyCondition, damageOf, seedNeedOf } from './upkeep/copy-condition.ts';
+import { type CopyCondition, damageOf, obstacleOf, seedNeedOf } from './upkeep/copy-condition.ts';
 import { CopyRepair } from './upkeep/copy-repair.ts';
 import { CopyUpkeep } from './upkeep/copy-upkeep.ts';
 import { DeletedItemPurge } from './upkeep/deleted-item-purge.ts';
@@ -85,7 +86,8 @@ export class Copy implements CopyControl {
       ...options,
       files: this.#files,
       active: () => this.#active,
-      obstacle: () => this.#obstacle(),
+      role: () => roleOf({ ...options, files: this.#files, active: this.#active, follower: this.#follower }),
+      obstacle: () => obstacleOf({ ...this.#condition, failure: this.#failure, isSeeding: this.#isSeeding }),
       mounted: () => this.#serving?.store,
       seed: () => this.#seeding.report,
       quarantine: () => this.quarantine.facts,
@@ -157,6 +159,7 @@ export class Copy implements CopyControl {
   async close(reason: string): Promise<void> {
     this.#cancelTimer?.();
     this.#seeding.stop();
+    this.upkeep.archiving.stop();
     await this.quarantine.stop();
     await this.#inOrder(async () => {
       await this.#endServing(reason);
@@ -194,7 +197,7 @@ export class Copy implements CopyControl {
 
   /** Each closed log file with why it is still there. */
   logFileNeeds(): readonly LogFileNeed[] {
-    return explainLogFiles(this.#files, this.#active, this.#follower);
+    return explainLogFiles(this.#files, this.#active, this.#follower, this.upkeep.archiving.neededLsn);
   }
 
   async fence(epoch: number): Promise<boolean> {
@@ -326,12 +329,6 @@ export class Copy implements CopyControl {
       files: this.#files,
       seedsItself: this.#settings.seedsItself,
     };
-  }
-
-  #obstacle(): string | undefined {
-    if (this.#state !== 'active' && this.#state !== 'passive') return this.#failure ?? `it is ${this.#state}`;
-    if (this.#isSeeding) return 'it is being seeded';
-    return this.#files.isComplete && this.#files.generation > 0 ? undefined : 'it is not complete';
   }
 
   // ── channels of other copies ─────────────────────────────────────────────────────────────────────────────────────
@@ -466,6 +463,7 @@ export class Copy implements CopyControl {
   async #commitDatabase(): Promise<void> {
     if (this.#state !== 'active' && this.#state !== 'passive') return;
     await this.upkeep.room.look();
+    this.upkeep.archiving.look();
     this.#follower?.look();
     const serving = this.#serving;
     if (serving === undefined) {
@@ -488,8 +486,8 @@ export class Copy implements CopyControl {
   }
 
   #truncateLog(): Promise<number> {
-    const needs = [...othersNeeds(this.#files, this.#active, this.#follower), ...this.#lag.logNeeds];
-    return this.#files.truncateLog(needs, this.upkeep.room.facts.freeBytes);
+    const others = othersNeeds(this.#files, this.#active, this.#follower, this.upkeep.archiving.neededLsn);
+    return this.#files.truncateLog([...others, ...this.#lag.logNeeds], this.upkeep.room.facts.freeBytes);
   }
 
   #inOrder<T>(step: () => Promise<T>): Promise<T> {

@@ -69,6 +69,8 @@ class World {
           ? undefined
           : { committedLsn: this.files.durableLsn, exposedChanges: null, commitTimes: { count: 0, sumMs: 0 } },
       obstacle: () => undefined,
+      role: () => undefined,
+      yieldTurn,
       mounted: () => undefined,
       seed: () => null,
       quarantine: () => ({ messages: 0, tooOld: 0, changes: 0, waiting: 0, aside: 0 }),

@@ -158,6 +158,8 @@ export class StorageUnderTest {
       }),
       mounted: () => this.#store,
       obstacle: () => undefined,
+      role: () => undefined,
+      yieldTurn,
       seed: () => null,
       quarantine: () => ({ messages: 0, tooOld: 0, changes: 0, waiting: 0, aside: 0 }),
     });

@@ -189,6 +189,12 @@ const internet = fields({
   acme: v.nullish(fields(each(['directory', 'contact', 'thumbprint'], comment))),
 });
 
+const archive = fields({
+  ...each(['to', 'sealedKey', 'history'], comment),
+  ...each(['endpoint', 'region', 'accessKeyId', 'sealedSecret'], optional(comment)),
+  ...each(['keepMs', 'sinceMs'], count),
+});
+
 const securityKey = fields({ ...each(['id', 'publicKey', 'site', 'title'], comment), addedMs: count });
 const administrator = fields({
   role: v.picklist(['all', 'people', 'view']),
@@ -244,6 +250,7 @@ const documentSchema = v.pipe(
     transport: optional(transport),
     internet: optional(internet),
     organisation: optional(fields({ home: name, version: count, stamp: comment })),
+    archive: optional(archive),
     clusterAddresses: optional(fields(movingAddresses)),
     imap: optional(fields(storedEntries(imapSettings))),
     pop: optional(fields(storedEntries(switchedSettings))),

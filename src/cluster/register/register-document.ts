@@ -23,6 +23,7 @@ import type { JoinRecord } from '../joining/join-records.ts';
 import type { ClusterNetwork } from '../networks/cluster-network.ts';
 import type { TakeoverTimes } from '../timing.ts';
 import type { AdministratorRecord } from './administrators.ts';
+import type { ArchiveRecord } from './archive-record.ts';
 import { checkDocument } from './document-schema.ts';
 import type { FailoverTest } from './failover-tests.ts';
 import type { SoftwareFormats } from './format-level.ts';
@@ -246,6 +247,8 @@ export interface RegisterDocument {
   readonly internet?: Partial<InternetSettings>;
   /** Absent: nothing was set yet, or each storage group has its own. From format level 7 on. */
   readonly organisation?: OrganisationRecord;
+  /** Absent: none is enabled. From format level 7 on. */
+  readonly archive?: ArchiveRecord;
   /** The cluster's own. */
   readonly clusterAddresses?: MovingAddresses;
   /** By the name that they log in with. Absent: none. */

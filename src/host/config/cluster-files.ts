@@ -67,6 +67,8 @@ export const hostFiles = {
   manageSieve: (dataFolder: string) => join(dataFolder, 'managesieve.json'),
   selfService: (dataFolder: string) => join(dataFolder, 'self-service.json'),
   internet: (dataFolder: string) => join(dataFolder, 'internet.json'),
+  /** Where the copies send their logs. */
+  archive: (dataFolder: string) => join(dataFolder, 'archive.json'),
   /** What this host's processes have seen of messages. */
   tracking: (dataFolder: string) => join(dataFolder, 'tracking'),
   /** The changes that administrators have made, at any host. */

@@ -57,9 +57,9 @@ export class RegisterNotes {
     if (named?.postmaster !== readPostmaster(postmaster))
       await replaceFileOnPool(postmaster, `${named?.postmaster ?? ''}\n`);
     const { transport = {}, imap = {}, pop = {}, manageSieve = {}, internet = {}, administrators = {} } = document;
-    const { selfService = {} } = document;
+    const { selfService = {}, archive = {} } = document;
     const formatLevel = { level: formatLevelOf(document) };
-    const notes = { transport, formatLevel, imap, pop, manageSieve, selfService, internet, administrators };
+    const notes = { transport, formatLevel, imap, pop, manageSieve, selfService, internet, administrators, archive };
     for (const name of Object.keys(notes) as (keyof typeof notes)[]) {
       const [path, text] = [hostFiles[name](dataFolder), `${JSON.stringify(notes[name])}\n`];
       if (text !== readText(path)) await replaceFileOnPool(path, text);

@@ -128,7 +128,7 @@ async function* readInChunks(
   snapshot: SeedSnapshot,
   { name, sizeBytes, onRead }: { name: string; sizeBytes: number; onRead: (bytes: number) => void },
 ): AsyncGenerator<Buffer> {
-  const check = name.startsWith('packs/') ? new PackCheck(name) : undefined;
+  const check = PackCheck.of(name);
   for (let position = 0; position < sizeBytes; position += replicationLimits.seedChunkBytes) {
     const length = Math.min(replicationLimits.seedChunkBytes, sizeBytes - position);
     const chunk = await snapshot.read(name, position, length);

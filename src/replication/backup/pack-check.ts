@@ -9,6 +9,7 @@ import { PIECE_SIZES } from '../../store/limits.ts';
 
 export class PackCheck {
   readonly #name: string;
+  readonly #pieceBytes: number;
   #head = Buffer.alloc(0);
   #position = 0;
   #sizeBytes = 0;
@@ -17,8 +18,14 @@ export class PackCheck {
   #crc = 0;
 
   /** `name`: for the message. */
-  constructor(name: string) {
+  constructor(name: string, pieceBytes = PIECE_SIZES.pieceBytes) {
     this.#name = name;
+    this.#pieceBytes = pieceBytes;
+  }
+
+  /** Undefined for a file of a copy that is no pack. */
+  static of(name: string, pieceBytes?: number): PackCheck | undefined {
+    return name.startsWith('packs/') ? new PackCheck(name, pieceBytes) : undefined;
   }
 
   /** The next bytes of the pack. Problem('BackupSourceDamaged') */
@@ -34,7 +41,7 @@ export class PackCheck {
    */
   finish(): void {
     const seenBytes = this.#sizeBytes - this.#leftBytes;
-    const isBehindPiece = seenBytes > 0 && seenBytes % PIECE_SIZES.pieceBytes === 0;
+    const isBehindPiece = seenBytes > 0 && seenBytes % this.#pieceBytes === 0;
     if ((this.#leftBytes > 0 && !isBehindPiece) || this.#head.length > 0)
       throw this.#damaged('it ends inside a message');
   }

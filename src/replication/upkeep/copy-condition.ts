@@ -16,7 +16,7 @@ export interface CopyCondition {
   readonly follower: Pick<Follower, 'state' | 'applyFailure' | 'seedNeed'> | undefined;
   /** What the scrub found. */
   readonly databaseDamage: string | undefined;
-  readonly files: Pick<CopyFiles, 'lacksRecords' | 'isRestored'>;
+  readonly files: Pick<CopyFiles, 'lacksRecords' | 'isRestored' | 'isComplete' | 'generation'>;
   /** The administrator's word. */
   readonly seedsItself: boolean;
 }
@@ -39,4 +39,16 @@ export function seedNeedOf(condition: CopyCondition): SeedNeed | undefined {
   const { state, isSuspended, follower, files, seedsItself } = condition;
   if (state !== 'passive' || isSuspended || files.isRestored || !seedsItself) return undefined;
   return follower?.seedNeed?.isUndisputed === true ? follower.seedNeed : undefined;
+}
+
+/** Why no backup, base or work on the database can be done now. */
+export function obstacleOf({
+  state,
+  files,
+  failure,
+  isSeeding,
+}: CopyCondition & { readonly failure: string | null; readonly isSeeding: boolean }): string | undefined {
+  if (state !== 'active' && state !== 'passive') return failure ?? `it is ${state}`;
+  if (isSeeding) return 'it is being seeded';
+  return files.isComplete && files.generation > 0 ? undefined : 'it is not complete';
 }

@@ -1,19 +1,24 @@
 /**
- * What is done for a copy beside its replication: backups are taken of it, its content index is looked after, a
- * seed and its disk are watched, and whoever defragments its database gets a turn.
+ * What is done for a copy beside its replication: backups are taken of it, its log goes to the archive, its content
+ * index is looked after, a seed and its disk are watched, and whoever defragments its database gets a turn.
  */
 import { type Clock, sleep } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { temporaryProblem } from '../../base/problem.ts';
 import { probeDisk } from '../../log/disk-probe.ts';
 import type { ContentIndexStatus } from '../../store/index/content-index.ts';
+import { PIECE_SIZES } from '../../store/limits.ts';
 import type { StorageGroup } from '../../store/storage-group.ts';
 import type { ActiveCopy } from '../active/active-copy.ts';
 import type { CommitTimeFacts } from '../active/commit-times.ts';
+import type { ArchiveFacts } from '../archive/archive-facts.ts';
+import type { CopyRole } from '../archive/archived-copy.ts';
+import { CopyArchiving } from '../archive/copy-archiving.ts';
 import { type BackupPlace, takeBackup } from '../backup/backup.ts';
 import type { BackupManifest, BackupType } from '../backup/backup-manifest.ts';
 import type { BackupTaken, BackupTimes } from '../backup/backup-note.ts';
 import type { CopyFiles, Store } from '../copy-files.ts';
+import type { CopyOptions } from '../copy-options.ts';
 import type { CopyStorage } from '../copy-storage.ts';
 import { replicationLimits } from '../limits.ts';
 import type { QuarantineFacts } from '../passive/quarantine.ts';
@@ -32,9 +37,11 @@ export interface UpkeepFacts {
   readonly commitTimes: CommitTimeFacts | null;
   readonly quarantine: QuarantineFacts;
   readonly room: RoomFacts;
+  /** Null without an archive. */
+  readonly archive: ArchiveFacts | null;
 }
 
-export interface CopyUpkeepOptions {
+export interface CopyUpkeepOptions extends Pick<CopyOptions, 'archive' | 'pieceSizes' | 'yieldTurn'> {
   readonly host: string;
   readonly storageGroup: string;
   readonly circularLogging: boolean;
@@ -44,6 +51,8 @@ export interface CopyUpkeepOptions {
   readonly files: CopyFiles;
   /** Undefined on a passive copy. */
   readonly active: () => Pick<ActiveCopy, 'committedLsn' | 'exposedChanges' | 'commitTimes'> | undefined;
+  /** Its part in sending the log to the archive. */
+  readonly role: () => CopyRole | undefined;
   /** Why nothing of the kind can be done now. */
   readonly obstacle: () => string | undefined;
   /** Of the active copy; undefined on a passive one. */
@@ -55,11 +64,15 @@ export interface CopyUpkeepOptions {
 export class CopyUpkeep {
   readonly #options: CopyUpkeepOptions;
   readonly room: RoomWatch;
+  readonly archiving: CopyArchiving;
   #isBackingUp = false;
 
   constructor(options: CopyUpkeepOptions) {
     this.#options = options;
     this.room = new RoomWatch(options);
+    const { obstacle, archive = () => undefined, pieceSizes: { pieceBytes } = PIECE_SIZES } = options;
+    const role = () => (obstacle() === undefined ? options.role() : undefined);
+    this.archiving = new CopyArchiving({ ...options, pieceBytes, role }, archive);
   }
 
   /** A backup to `place`, while everything goes on. Problem('BackupNotPossible' | 'BackupSourceDamaged' | …) */
@@ -151,6 +164,7 @@ export class CopyUpkeep {
       commitTimes: active()?.commitTimes ?? null,
       quarantine: quarantine(),
       room: this.room.facts,
+      archive: this.archiving.facts(),
     };
   }
 

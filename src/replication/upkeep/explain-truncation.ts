@@ -37,6 +37,8 @@ export interface TruncationFacts {
   readonly circularLogging: boolean;
   /** The log up to here is in a backup. */
   readonly backedUpLsn?: number;
+  /** The archive has the log up to here; 0: nobody knows. Undefined without an archive, and on a passive copy. */
+  readonly archivedLsn?: number | undefined;
 }
 
 /** Of a copy as it is; `active` while it serves. Nothing while its log is not open. */
@@ -44,13 +46,14 @@ export function explainLogFiles(
   files: CopyFiles,
   active: ActiveCopy | undefined,
   follower: Pick<Follower, 'state'> | undefined,
+  archivedLsn: number | undefined,
 ): readonly LogFileNeed[] {
   if (!files.isOpen) return [];
   const { checkpointedLsn, log, generation, circularLogging } = files;
   const { copies = [], heldLsns = [] } = active?.logNeeds() ?? {};
   const backedUpLsn = files.backups.times.throughLsn;
   const keptByActiveLsn = active === undefined ? othersNeeds(files, active, follower)[0]?.lsn : undefined;
-  const needs = { checkpointedLsn, copies, heldLsns, keptByActiveLsn, backedUpLsn };
+  const needs = { checkpointedLsn, copies, heldLsns, keptByActiveLsn, backedUpLsn, archivedLsn: active && archivedLsn };
   return explainTruncation({ files: log.closedFiles, generation, circularLogging, ...needs });
 }
 
@@ -67,6 +70,8 @@ function reasonsFor(lastLsn: number, generation: number, facts: TruncationFacts)
   if (!facts.circularLogging && lastLsn > (facts.backedUpLsn ?? 0)) {
     reasons.push('not backed up, and circular logging is off');
   }
+  if (facts.archivedLsn !== undefined && isNeededFrom(facts.archivedLsn, lastLsn))
+    reasons.push('not in the archive yet');
   if (isNeededFrom(facts.checkpointedLsn, lastLsn)) {
     reasons.push(`needed by the database, whose checkpoint is at ${formatLsn(facts.checkpointedLsn)}`);
   }

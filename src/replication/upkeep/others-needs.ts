@@ -2,7 +2,8 @@
  * From where on others need a copy's log. The active copy knows what each of them has; one that it has not heard of
  * since it became active may need everything. A passive copy keeps what the active one keeps: when it takes over, a
  * third copy that was away, or the old active one, finds there what it would have found. Without an active copy it
- * deletes nothing: then its log does not grow either.
+ * deletes nothing: then its log does not grow either. The archive counts as a copy that is away: the log is kept for it
+ * within the same bounds.
  */
 import type { ActiveCopy } from '../active/active-copy.ts';
 import type { CopyFiles } from '../copy-files.ts';
@@ -13,12 +14,14 @@ export function othersNeeds(
   files: CopyFiles,
   active: Pick<ActiveCopy, 'logNeeds'> | undefined,
   follower: Pick<Follower, 'state'> | undefined,
+  archivedLsn?: number,
 ): readonly LogNeed[] {
   if (active === undefined) return [{ lsn: neededByActive(files, follower), isAbsent: false }];
   const { copies, heldLsns } = active.logNeeds();
   return [
     ...copies.map(({ durableLsn: lsn, isAbsent }) => ({ lsn, isAbsent })),
     ...heldLsns.map((lsn) => ({ lsn, isAbsent: false })),
+    ...(archivedLsn === undefined ? [] : [{ lsn: archivedLsn, isAbsent: true }]),
   ];
 }
 

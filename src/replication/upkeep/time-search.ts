@@ -34,6 +34,11 @@ export class TimeSearch {
     if (!this.#isLater) this.#endLsn = this.#lastLsn;
   }
 
+  /** Whoever watched the log knows that the records which follow came after `timeMs`. */
+  notBefore(timeMs: number): void {
+    this.#isLater ||= timeMs > this.#timeMs;
+  }
+
   record(record: LogRecord): void {
     const statedMs = statedTimeMs(record);
     if (statedMs !== undefined) this.#isLater = statedMs > this.#timeMs;

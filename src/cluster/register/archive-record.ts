@@ -1,0 +1,20 @@
+/**
+ * The register's part in the archive: where it lies, and which history is this cluster's. The register also lies on a
+ * witness's share, so the secrets are sealed with a key that only the hosts have.
+ */
+export interface ArchiveRecord {
+  /** `s3://bucket/path`, or a folder that every node reaches under this path. */
+  readonly to: string;
+  readonly endpoint?: string;
+  readonly region?: string;
+  readonly accessKeyId?: string;
+  readonly sealedSecret?: string;
+  /** The archive's key, as hex digits before it was sealed. */
+  readonly sealedKey: string;
+  /** The folder of the archive that this cluster writes to, and nobody else. */
+  readonly history: string;
+  /** For how long every point in time can be restored. */
+  readonly keepMs: number;
+  /** When this history began. */
+  readonly sinceMs: number;
+}

@@ -1,0 +1,46 @@
+/** What a copy is told of the archive, and what it tells of it. */
+import type { Archive } from './archive.ts';
+import type { ArchiveLimits } from './limits.ts';
+
+/** One value for as long as the settings stay the same. */
+export interface ArchiveSetup {
+  /** The id of this cluster's history, and its folder. */
+  readonly history: string;
+  readonly archive: Archive;
+  readonly keepMs: number;
+  /**
+   * Restores the storage group from the archive and compares it with this copy. Resolves with the record at which they
+   * are equal. Problem('DrillFailed') if the archive is at fault. Absent: this copy makes no drills.
+   */
+  readonly drill?: (signature: string, onProgress: (line: string) => void) => Promise<number>;
+  /** Absent: archiveLimits. */
+  readonly limits?: ArchiveLimits;
+}
+
+export interface DrillResult {
+  readonly atMs: number;
+  readonly seconds: number;
+  /** The record up to which it was restored; 0 if it failed. */
+  readonly lsn: number;
+  readonly failure: string | null;
+}
+
+/** The active copy's facts count: only it looks after bases and drills. */
+export interface ArchiveFacts {
+  readonly history: string;
+  /** The archive has the log up to this record; null while that is not known. */
+  readonly archivedLsn: number | null;
+  /** The age of the oldest committed record that is not known to be in the archive; 0 without one. */
+  readonly behindSeconds: number;
+  /** The bases and drills have been read since this copy became active. Until then the next three say nothing. */
+  readonly isSurveyed: boolean;
+  /** From which a restore would begin now. Null: nothing can be restored yet. */
+  readonly base: { readonly takenMs: number; readonly lsn: number } | null;
+  /** The earliest time that can be restored. */
+  readonly earliestMs: number | null;
+  readonly drill: DrillResult | null;
+  /** Long work that is under way, with its last line of progress (base/byte-progress.ts). */
+  readonly work: { readonly what: 'base' | 'drill'; readonly progress: string } | null;
+  /** Why the last attempt to send the log, to take a base or to remove old objects failed. */
+  readonly failure: string | null;
+}

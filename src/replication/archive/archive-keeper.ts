@@ -1,0 +1,207 @@
+/**
+ * The long work on an archive: bases, drills and the removal of what has expired. Only the active copy does it, one
+ * thing at a time, so nothing is removed that a base under way counts on. All that it goes by is in the archive itself:
+ * the next active copy goes on from there.
+ */
+import { present } from '../../base/assert.ts';
+import { epochOf, formatLsn } from '../../base/lsn.ts';
+import { isProblem, temporaryProblem } from '../../base/problem.ts';
+import type { ArchiveFacts, ArchiveSetup, DrillResult } from './archive-facts.ts';
+import type { Sending } from './archived-copy.ts';
+import type { LogSender } from './log-sender.ts';
+import { countExpired, removeExpired } from './retention.ts';
+import type { Base } from './stream.ts';
+import {
+  baseIntervalMs,
+  isBaseDue,
+  isDrillDue,
+  isKnownDamaged,
+  putDrill,
+  type Schedule,
+  type Survey,
+  surveyStream,
+} from './survey.ts';
+import { takeBase } from './take-base.ts';
+
+type Progress = (line: string) => void;
+type KeeperFacts = Pick<ArchiveFacts, 'isSurveyed' | 'base' | 'earliestMs' | 'drill' | 'work'>;
+
+export const NOT_SURVEYED: KeeperFacts = { isSurveyed: false, base: null, earliestMs: null, drill: null, work: null };
+
+/** Of one activation. */
+export class ArchiveKeeper {
+  readonly epoch: number;
+  readonly #sending: Sending;
+  readonly #setup: ArchiveSetup;
+  readonly #sender: LogSender;
+  #facts = NOT_SURVEYED;
+  #dueMs = 0;
+  #failures = 0;
+  /** Since when no copy has worked on a base. */
+  #quietSinceMs: number;
+  #ownBase: Base | undefined;
+  #needsTidying = true;
+  #turn: Promise<unknown> = Promise.resolve();
+
+  constructor(sending: Sending, setup: ArchiveSetup, sender: LogSender, epoch: number) {
+    this.#sending = sending;
+    this.#setup = setup;
+    this.#sender = sender;
+    this.epoch = epoch;
+    this.#quietSinceMs = sending.clock.monotonicMs();
+  }
+
+  get facts(): KeeperFacts {
+    return this.#facts;
+  }
+
+  /** The next step looks at the archive, whenever the last one did. */
+  hurry(): void {
+    this.#dueMs = 0;
+  }
+
+  /** One at a time. False if nothing was due. Problems of the store, of this copy's disk, and as of takeBase. */
+  async step(): Promise<boolean> {
+    const { clock, limits } = this.#sending;
+    // Only a record of this epoch tells which branch the cluster has gone on with.
+    if (epochOf(this.#sender.archivedLsn ?? 0) !== this.epoch || clock.monotonicMs() < this.#dueMs) return false;
+    this.#dueMs = Number.POSITIVE_INFINITY;
+    let pauseMs = Math.min(limits.upkeepMs, limits.upkeepRetryMs * 2 ** this.#failures++);
+    try {
+      await this.#inTurn(() => this.#doWhatIsDue());
+      [pauseMs, this.#failures] = [limits.upkeepMs, 0];
+      return true;
+    } finally {
+      this.#dueMs = Math.min(this.#dueMs, clock.monotonicMs() + pauseMs);
+    }
+  }
+
+  /** Test-Archive. Problem('ArchiveEmpty' | 'DiskFull' | …) if it could not be tried. */
+  drillNow(onProgress: Progress): Promise<DrillResult> {
+    const { work } = this.#facts;
+    if (work !== null) onProgress(`waiting for the ${work.what} that is under way`);
+    return this.#inTurn(async () => this.#drill(await this.#survey(), onProgress));
+  }
+
+  async #doWhatIsDue(): Promise<void> {
+    const { clock, limits } = this.#sending;
+    const survey = await this.#survey();
+    if (isBaseDue(survey, this.#schedule)) return this.#takeBase(survey);
+    // Nor is the hour after a takeover the time for a drill.
+    if (clock.monotonicMs() - this.#quietSinceMs < limits.upkeepMs) return;
+    await this.#removeExpired(survey);
+    if (this.#setup.drill !== undefined && isDrillDue(survey, this.#schedule))
+      await this.#drill(survey, () => undefined);
+  }
+
+  async #survey(): Promise<Survey> {
+    const { stream, clock, limits } = this.#sending;
+    const isNew = clock.monotonicMs() - this.#quietSinceMs < limits.upkeepMs;
+    const known = { batches: this.#sender.recentBatches, base: isNew ? this.#ownBase : undefined };
+    const survey = await surveyStream(stream, this.#sender.archivedLsn ?? 0, known);
+    const { plan, bases, drill } = survey;
+    this.#facts = {
+      isSurveyed: true,
+      base: plan === undefined ? null : { takenMs: plan.base.takenMs, lsn: plan.base.lsn },
+      earliestMs: bases[0]?.takenMs ?? null,
+      drill: drill === undefined ? this.#facts.drill : drillResultOf(drill),
+      work: null,
+    };
+    return survey;
+  }
+
+  async #takeBase(survey: Survey): Promise<void> {
+    const { clock, logger } = this.#sending;
+    const order = { sendsAll: isKnownDamaged(survey), sender: this.#sender, checkWanted: () => this.#checkActive() };
+    try {
+      this.#ownBase = await this.#working('base', (onProgress) => takeBase(this.#sending, { ...order, onProgress }));
+    } finally {
+      this.#quietSinceMs = clock.monotonicMs();
+      this.#needsTidying = true;
+    }
+    const { lsn, takenMs, sizeBytes } = this.#ownBase;
+    this.#facts = { ...this.#facts, base: { takenMs, lsn }, earliestMs: this.#facts.earliestMs ?? takenMs };
+    logger.info({ lsn: formatLsn(lsn), sizeBytes }, 'a base was sent to the archive');
+  }
+
+  async #removeExpired({ bases, plan }: Survey): Promise<void> {
+    if (plan === undefined) return;
+    const schedule = this.#schedule;
+    const count = countExpired(bases, { ...schedule, baseIntervalMs: baseIntervalMs(schedule), current: plan.base });
+    if (count === 0 && !this.#needsTidying) return;
+    const [expired, kept] = [bases.slice(0, count), bases.slice(count)];
+    this.#needsTidying = true;
+    await removeExpired(this.#sending, { expired, kept }, () => this.#checkActive());
+    this.#needsTidying = false;
+    this.#facts = { ...this.#facts, earliestMs: kept[0]?.takenMs ?? null };
+    if (count > 0) this.#sending.logger.info({ bases: count }, 'what has expired was removed from the archive');
+  }
+
+  async #drill({ bases }: Survey, onProgress: Progress): Promise<DrillResult> {
+    const { stream, clock, logger, storageGroup } = this.#sending;
+    const newestBase = bases.at(-1)?.name;
+    if (newestBase === undefined)
+      throw temporaryProblem(
+        'ArchiveEmpty',
+        `Cannot test the archive of ${storageGroup}: it has no base yet. See Get-Archive.`,
+      );
+    const startedMs = clock.monotonicMs();
+    const outcome = await this.#working('drill', (tell) => this.#restoreAndCompare([tell, onProgress]));
+    const seconds = Math.round((clock.monotonicMs() - startedMs) / 1000);
+    const result = { ...outcome, atMs: Math.floor(clock.wallMs()), seconds };
+    this.#facts = { ...this.#facts, drill: result };
+    if (result.failure === null) logger.info({ lsn: formatLsn(result.lsn), seconds }, 'a drill of the archive passed');
+    else logger.error({ reason: result.failure }, 'a drill of the archive failed');
+    await putDrill(stream, { ...result, newestBase });
+    if (result.failure !== null) this.hurry();
+    return result;
+  }
+
+  async #restoreAndCompare(listeners: readonly Progress[]): Promise<Pick<DrillResult, 'lsn' | 'failure'>> {
+    const drill = present(this.#setup.drill, 'A drill is ordered only where there is one');
+    try {
+      const lsn = await drill(this.#sending.signature, (line) => {
+        for (const tell of listeners) tell(line);
+      });
+      return { lsn, failure: null };
+    } catch (error) {
+      if (!isProblem(error, 'DrillFailed')) throw error;
+      return { lsn: 0, failure: error.message };
+    }
+  }
+
+  async #working<T>(what: 'base' | 'drill', work: (onProgress: Progress) => Promise<T>): Promise<T> {
+    const onProgress = (progress: string): void => {
+      this.#facts = { ...this.#facts, work: { what, progress } };
+    };
+    onProgress('starting');
+    try {
+      return await work(onProgress);
+    } finally {
+      this.#facts = { ...this.#facts, work: null };
+    }
+  }
+
+  get #schedule(): Schedule {
+    return { nowMs: this.#sending.clock.wallMs(), keepMs: this.#setup.keepMs, limits: this.#sending.limits };
+  }
+
+  #checkActive(): void {
+    const { role, storageGroup } = this.#sending;
+    if (role()?.epoch === this.epoch) return;
+    throw temporaryProblem(
+      'NotActive',
+      `Cannot work on the archive of ${storageGroup}: this copy is no longer active.`,
+    );
+  }
+
+  #inTurn<T>(work: () => Promise<T>): Promise<T> {
+    const run = this.#turn.then(() => this.#checkActive()).then(work);
+    this.#turn = run.catch(() => undefined);
+    return run;
+  }
+}
+
+function drillResultOf({ atMs, seconds, lsn, failure }: DrillResult): DrillResult {
+  return { atMs, seconds, lsn, failure };
+}

@@ -1,0 +1,88 @@
+/**
+ * A folder of an archive, seen through its key: what is put there is sealed, what is fetched is checked.
+ *
+ *   HISTORY/                 what one cluster has written; a restored cluster begins another one
+ *   HISTORY/streams/STREAM/  one storage group's log and bases (stream-names.ts)
+ *
+ * docs/formats.md has the whole layout.
+ */
+import { asBuffer } from '../../base/bytes.ts';
+import type { Random } from '../../base/random.ts';
+import type { ObjectStore, StoredObject } from './object-store.ts';
+import { damagedObject, keyedHash, SALT_BYTES, type Sealer, seal, unseal } from './sealing.ts';
+
+export interface ArchiveParts {
+  readonly store: ObjectStore;
+  readonly key: Buffer;
+  readonly random: Pick<Random, 'bytes'>;
+  /** Absent: this thread does the work. */
+  readonly sealer?: Sealer;
+}
+
+export class Archive {
+  readonly #parts: ArchiveParts;
+  readonly #sealer: Sealer;
+  readonly #prefix: string;
+
+  /** The top of the archive. `prefix` is for `below`. */
+  constructor(parts: ArchiveParts, prefix = '') {
+    this.#parts = parts;
+    this.#sealer = parts.sealer ?? { seal, keyedHash };
+    this.#prefix = prefix;
+  }
+
+  below(folder: string): Archive {
+    return new Archive(this.#parts, `${this.#prefix}${folder}/`);
+  }
+
+  /** For messages. */
+  placeOf(name: string): string {
+    return `${this.#parts.store.location}/${this.#prefix}${name}`;
+  }
+
+  /** Hex digits for a name that must not tell what it stands for. */
+  async hiddenName(purpose: string, bytes: Uint8Array): Promise<string> {
+    return asBuffer(await this.#sealer.keyedHash(this.#parts.key, purpose, bytes)).toString('hex');
+  }
+
+  /** Hex digits that keep a name apart from what another copy writes at the same moment. */
+  uniqueSuffix(): string {
+    return this.#parts.random.bytes(4).toString('hex');
+  }
+
+  /** Problems of the store. */
+  async put(name: string, plain: Uint8Array): Promise<void> {
+    const { store, key, random } = this.#parts;
+    const whole = this.#prefix + name;
+    await store.put(whole, await this.#sealer.seal(key, whole, random.bytes(SALT_BYTES), plain));
+  }
+
+  /** Undefined if it is not there. Problem('ArchiveDamaged' | 'ArchiveKeyWrong' | 'ArchiveFormat'), or of the store */
+  async find(name: string): Promise<Buffer | undefined> {
+    const whole = this.#prefix + name;
+    const sealed = await this.#parts.store.get(whole);
+    return sealed && unseal(this.#parts.key, whole, asBuffer(sealed), this.placeOf(name));
+  }
+
+  /** As `find`, of an object that must be there. */
+  async get(name: string): Promise<Buffer> {
+    const plain = await this.find(name);
+    if (plain === undefined) throw damagedObject(this.placeOf(name), 'is missing');
+    return plain;
+  }
+
+  /** As of the store, with names from this folder on. */
+  async *list(folder: string, after?: string): AsyncGenerator<StoredObject> {
+    const prefix = this.#prefix;
+    for await (const { name, sizeBytes } of this.#parts.store.list(prefix + folder, after && prefix + after))
+      yield { name: name.slice(prefix.length), sizeBytes };
+  }
+
+  folders(folder: string): Promise<string[]> {
+    return this.#parts.store.folders(this.#prefix + folder);
+  }
+
+  remove(name: string): Promise<void> {
+    return this.#parts.store.remove(this.#prefix + name);
+  }
+}

@@ -1,0 +1,62 @@
+/**
+ * The committed records that the archive does not have yet, by when they were seen: how long they have waited, and
+ * after which time they were committed. Most records state no time of their own, such as the deletion that somebody
+ * wants to go back before.
+ */
+import type { Clock } from '../../base/clock.ts';
+
+/** The log was committed up to `lsn`, and no further, at two looks and all between. */
+interface Mark {
+  lsn: number;
+  /** Monotonic. */
+  readonly firstSeenMs: number;
+  /** On the wall clock. */
+  lastSeenMs: number;
+}
+
+export class Backlog {
+  readonly #clock: Pick<Clock, 'monotonicMs' | 'wallMs'>;
+  readonly #maxMarks: number;
+  readonly #marks: Mark[] = [];
+
+  constructor(clock: Pick<Clock, 'monotonicMs' | 'wallMs'>, maxMarks: number) {
+    this.#clock = clock;
+    this.#maxMarks = maxMarks;
+  }
+
+  /** The log is committed up to `lsn` now. */
+  note(lsn: number): void {
+    const last = this.#marks.at(-1);
+    const lastSeenMs = this.#clock.wallMs();
+    if (last !== undefined && lsn < last.lsn) return;
+    if (last !== undefined && (lsn === last.lsn || this.#marks.length >= this.#maxMarks))
+      Object.assign(last, { lsn, lastSeenMs });
+    else this.#marks.push({ lsn, firstSeenMs: this.#clock.monotonicMs(), lastSeenMs });
+  }
+
+  /** The mark before the next record stays: it says when that one was not there yet. */
+  forgetUpTo(lsn: number): void {
+    this.#marks.splice(0, Math.max(0, this.#countBelow(lsn + 1) - 1));
+  }
+
+  /** Of the oldest record behind `lsn`; 0 without one. */
+  ageMs(lsn: number): number {
+    const oldest = this.#marks[this.#countBelow(lsn + 1)];
+    return oldest === undefined ? 0 : this.#clock.monotonicMs() - oldest.firstSeenMs;
+  }
+
+  /** A time at which the record `lsn` was not committed yet; 0 if none is known. */
+  notBeforeMs(lsn: number): number {
+    return this.#marks[this.#countBelow(lsn) - 1]?.lastSeenMs ?? 0;
+  }
+
+  #countBelow(lsn: number): number {
+    let [low, high] = [0, this.#marks.length];
+    while (low < high) {
+      const middle = (low + high) >>> 1;
+      if ((this.#marks[middle] as Mark).lsn < lsn) low = middle + 1;
+      else high = middle;
+    }
+    return low;
+  }
+}

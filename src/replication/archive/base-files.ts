@@ -1,0 +1,88 @@
+/** The files of a base, fetched whole or in part. A chunk that opens is the one that its name says. */
+import type { ByteProgress } from '../../base/byte-progress.ts';
+import { overlapped } from '../../base/overlapped.ts';
+import { type Disk, joinName } from '../../log/disk.ts';
+import { PackCheck } from '../backup/pack-check.ts';
+import { type BaseFile, type BaseManifest, chunksOf } from './base-manifest.ts';
+import { archiveLimits } from './limits.ts';
+import type { StreamReader } from './stream-reader.ts';
+
+export interface FileRange {
+  readonly name: string;
+  readonly start: number;
+  readonly end: number;
+}
+
+interface Chunk {
+  readonly file: BaseFile;
+  readonly index: number;
+  readonly name: string;
+}
+
+/** Its methods have the problems of StreamReader.get, and of the disk. */
+export class BaseFiles {
+  readonly files: readonly BaseFile[];
+  readonly #chunkBytes: number;
+  readonly #reader: Pick<StreamReader, 'get'>;
+
+  constructor(reader: Pick<StreamReader, 'get'>, { files, chunkBytes }: BaseManifest) {
+    this.#reader = reader;
+    this.files = files;
+    this.#chunkBytes = chunkBytes;
+  }
+
+  /** Writes them below `folder`, durably. A file is synced while the next one comes. */
+  async fetchWhole(files: readonly BaseFile[], disk: Disk, folder: string, progress: ByteProgress): Promise<void> {
+    for (const { name } of files) await disk.write(joinName(folder, name), 0, Buffer.alloc(0));
+    let synced = Promise.resolve();
+    for await (const { file, index, sizeBytes } of this.#written(allChunks(files), disk, folder)) {
+      progress.add(sizeBytes);
+      if ((index + 1) * this.#chunkBytes < file.sizeBytes) continue;
+      await synced;
+      synced = disk.sync(joinName(folder, file.name));
+      synced.catch(() => undefined); // awaited below, or after the next file
+    }
+    await synced;
+  }
+
+  /** The chunks that these ranges touch, into files that are there. What lies behind the base's end is left out. */
+  async fetchRanges(ranges: readonly FileRange[], disk: Disk): Promise<void> {
+    const wanted = new Set<string>();
+    for (const { name, start, end } of ranges) {
+      for (let index = Math.floor(start / this.#chunkBytes); index * this.#chunkBytes < end; index++)
+        wanted.add(`${name} ${index}`);
+    }
+    const chunks = [...allChunks(this.files)].filter(({ file, index }) => wanted.has(`${file.name} ${index}`));
+    await Array.fromAsync(this.#written(chunks, disk, ''));
+  }
+
+  /** Fetches the packs and holds every body against its checksum, without writing them. */
+  async checkPacks(files: readonly BaseFile[], progress: ByteProgress): Promise<void> {
+    for (const file of files) {
+      const check = new PackCheck(file.name);
+      for await (const bytes of overlapped(chunksOf(file), archiveLimits.objectsAtOnce, (name) =>
+        this.#reader.get(name),
+      )) {
+        check.add(bytes);
+        progress.add(bytes.length);
+      }
+      check.finish();
+    }
+  }
+
+  #written(chunks: Iterable<Chunk>, disk: Disk, folder: string) {
+    return overlapped(chunks, archiveLimits.objectsAtOnce, async ({ file, index, name }) => {
+      const bytes = await this.#reader.get(name);
+      await disk.write(joinName(folder, file.name), index * this.#chunkBytes, bytes);
+      return { file, index, sizeBytes: bytes.length };
+    });
+  }
+}
+
+export function sizeOfFiles(files: readonly BaseFile[]): number {
+  return files.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0);
+}
+
+function* allChunks(files: readonly BaseFile[]): Generator<Chunk> {
+  for (const file of files) for (const [index, name] of chunksOf(file).entries()) yield { file, index, name };
+}

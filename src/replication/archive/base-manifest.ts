@@ -1,0 +1,41 @@
+/** What a base says about itself: its files, each as the hashes of its chunks. It is written last, and makes the base. */
+import * as b from '../../base/binary.ts';
+import type { Archive } from './archive.ts';
+import { KEYED_HASH_BYTES } from './sealing.ts';
+import { type Base, chunkName } from './stream.ts';
+
+/** Names become paths, so they are exactly those that a copy has. */
+const FILE_NAME = /^(database\.sqlite|packs\/\d{8,16}\.pack)$/;
+
+const fileLayout = b.struct({
+  name: b.checked('a base', b.string, (name) => !FILE_NAME.test(name) && 'it has a file that no copy has'),
+  sizeBytes: b.u64,
+  /** One behind the other. */
+  hashes: b.bytes,
+});
+
+const manifestLayout = b.struct({
+  /** The log file that holds the record at which the database stands. */
+  generation: b.u32,
+  chunkBytes: b.u32,
+  files: b.list(fileLayout),
+});
+
+export type BaseFile = b.ValueOf<typeof fileLayout>;
+export type BaseManifest = b.ValueOf<typeof manifestLayout>;
+
+export function putManifest(stream: Archive, base: Base, manifest: BaseManifest): Promise<void> {
+  return stream.put(base.name, b.encode(manifestLayout, manifest));
+}
+
+/** Problems as of Archive.get. */
+export async function getManifest(stream: Pick<Archive, 'get'>, base: Base): Promise<BaseManifest> {
+  return b.decode(manifestLayout, await stream.get(base.name));
+}
+
+/** The names of its objects, in the order of the file. */
+export function chunksOf({ hashes }: BaseFile): string[] {
+  return Array.from({ length: hashes.length / KEYED_HASH_BYTES }, (_, index) =>
+    chunkName(hashes.toString('hex', index * KEYED_HASH_BYTES, (index + 1) * KEYED_HASH_BYTES)),
+  );
+}

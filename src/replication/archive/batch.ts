@@ -1,0 +1,60 @@
+/**
+ * What a batch holds: a stretch of the log as it is shipped to a copy, and between its records what is known of their
+ * times. It ends with a record, so the header of a log file always comes with the first record behind it.
+ */
+import * as b from '../../base/binary.ts';
+import { epochOf } from '../../base/lsn.ts';
+import type { LogReader } from '../../log/log-reader.ts';
+
+const batchLayout = b.list(
+  b.union(
+    'a batch of the archive',
+    { tag: 'type' },
+    {
+      file: { header: b.bytes },
+      record: { frame: b.bytes },
+      /** The records that follow were committed after this time. */
+      time: { notBeforeMs: b.u64 },
+    },
+  ),
+);
+
+export type BatchItem = b.ValueOf<typeof batchLayout>[number];
+
+export interface BatchContent {
+  readonly bytes: Buffer;
+  readonly lastLsn: number;
+}
+
+export interface BatchBounds {
+  readonly afterLsn: number;
+  readonly throughLsn: number;
+  readonly batchBytes: number;
+  /** 0: not known. */
+  readonly notBeforeMs: (lsn: number) => number;
+}
+
+/** Undefined if no record in these bounds is durable here. Problem('LogTruncated' | 'LogDamaged') */
+export async function readBatch(reader: LogReader, bounds: BatchBounds): Promise<BatchContent | undefined> {
+  const items: BatchItem[] = [];
+  let [lastLsn, sizeBytes, toldMs] = [0, 0, 0];
+  for await (const item of reader.readFrom(bounds.afterLsn)) {
+    if (item.type === 'file') {
+      items.push(item);
+      continue;
+    }
+    if (item.lsn > bounds.throughLsn || (lastLsn > 0 && epochOf(item.lsn) !== epochOf(lastLsn))) break;
+    const notBeforeMs = Math.floor(bounds.notBeforeMs(item.lsn));
+    if (notBeforeMs > 0 && notBeforeMs !== toldMs) items.push({ type: 'time', notBeforeMs });
+    items.push(item);
+    [lastLsn, sizeBytes, toldMs] = [item.lsn, sizeBytes + item.frame.length, notBeforeMs];
+    if (lastLsn === bounds.throughLsn || sizeBytes >= bounds.batchBytes) break;
+  }
+  if (lastLsn === 0) return undefined;
+  const whole = items.slice(0, items.findLastIndex(({ type }) => type === 'record') + 1);
+  return { bytes: b.encode(batchLayout, whole, Math.ceil(sizeBytes * 1.1)), lastLsn };
+}
+
+export function decodeBatch(bytes: Buffer): readonly BatchItem[] {
+  return b.decode(batchLayout, bytes);
+}

@@ -1,0 +1,146 @@
+/**
+ * A copy's part in the archive. It runs beside everything else and nobody waits for it: a store that is down costs log
+ * files, up to the bound for a copy that is away, and shows in the status. It never costs service.
+ */
+import type { Cancel } from '../../base/clock.ts';
+import { isProblem, messageOf, temporaryProblem } from '../../base/problem.ts';
+import type { ArchiveFacts, ArchiveSetup, DrillResult } from './archive-facts.ts';
+import { ArchiveKeeper, NOT_SURVEYED } from './archive-keeper.ts';
+import type { ArchivedCopy, Sending } from './archived-copy.ts';
+import { archiveLimits } from './limits.ts';
+import { LogSender } from './log-sender.ts';
+import { streamOf } from './stream.ts';
+
+/** Steps that are taken one at a time, and why the last one failed. */
+class Job {
+  failure: string | null = null;
+  readonly #copy: ArchivedCopy;
+  #isRunning = false;
+  #dueMs = 0;
+
+  constructor(copy: ArchivedCopy) {
+    this.#copy = copy;
+  }
+
+  /** `step` resolves with false if it had nothing to do. Never rejects: not even our own mistake here may stop the mail. */
+  async run(step: () => Promise<boolean>, retryMs: number): Promise<void> {
+    const { clock, logger } = this.#copy;
+    if (this.#isRunning || clock.monotonicMs() < this.#dueMs) return;
+    this.#isRunning = true;
+    try {
+      if (!(await step()) || this.failure === null) return;
+      this.failure = null;
+      logger.info({}, 'the archive works again');
+    } catch (error) {
+      if (isProblem(error, 'NotActive') || isProblem(error, 'CopyNotOpen')) return;
+      if (this.failure === null) logger.error({ reason: messageOf(error) }, 'the archive fails; this is tried again');
+      this.failure = messageOf(error);
+      this.#dueMs = clock.monotonicMs() + retryMs;
+    } finally {
+      this.#isRunning = false;
+    }
+  }
+}
+
+/** For as long as the settings and the log stay the same. */
+interface Run {
+  readonly setup: ArchiveSetup;
+  readonly signature: string;
+  readonly sendingJob: Job;
+  /** Absent for a moment, until the name of the stream is known. */
+  parts?: { readonly sending: Sending; readonly sender: LogSender };
+  active?: { readonly keeper: ArchiveKeeper; readonly job: Job } | undefined;
+}
+
+export class CopyArchiving {
+  readonly #copy: ArchivedCopy;
+  readonly #setup: () => ArchiveSetup | undefined;
+  #run: Run | undefined;
+  #cancelTick: Cancel | undefined;
+
+  /** `setup`: undefined while there is no archive. */
+  constructor(copy: ArchivedCopy, setup: () => ArchiveSetup | undefined) {
+    this.#copy = copy;
+    this.#setup = setup;
+  }
+
+  /** From time to time. Without an archive this sets no timer. */
+  look(): void {
+    if (this.#cancelTick === undefined) this.#tick();
+  }
+
+  stop(): void {
+    this.#cancelTick?.();
+    this.#cancelTick = () => undefined;
+    this.#run = undefined;
+  }
+
+  /** From where on the archive needs the log; 0 while that is not known. Undefined without an archive. */
+  get neededLsn(): number | undefined {
+    return this.#setup() && (this.#run?.parts?.sender.archivedLsn ?? 0);
+  }
+
+  /** Null without an archive. */
+  facts(): ArchiveFacts | null {
+    if (this.#run === undefined) return null;
+    const { setup, parts, sendingJob, active } = this.#run;
+    return {
+      history: setup.history,
+      archivedLsn: parts?.sender.archivedLsn ?? null,
+      behindSeconds: Math.floor((parts?.sender.behindMs ?? 0) / 1000),
+      ...(active?.keeper.facts ?? NOT_SURVEYED),
+      failure: sendingJob.failure ?? active?.job.failure ?? null,
+    };
+  }
+
+  /** Test-Archive. Problem('NotActive'), and as of ArchiveKeeper.drillNow */
+  async drill(onProgress: (line: string) => void): Promise<DrillResult> {
+    const keeper = this.#run?.active?.keeper;
+    if (keeper !== undefined) return await keeper.drillNow(onProgress);
+    const state = 'this copy is not active, or has not heard of the archive yet';
+    throw temporaryProblem('NotActive', `Cannot test the archive of ${this.#copy.storageGroup}: ${state}. Try again.`);
+  }
+
+  #tick(): void {
+    const { clock, files } = this.#copy;
+    const setup = this.#setup();
+    const { signature } = files;
+    const limits = setup?.limits ?? archiveLimits;
+    this.#cancelTick = setup && clock.after(limits.tickMs, () => this.#tick());
+    if (setup === undefined) this.#run = undefined;
+    else if (signature !== '' && (setup !== this.#run?.setup || signature !== this.#run.signature))
+      this.#run = { setup, signature, sendingJob: new Job(this.#copy) };
+    if (this.#run !== undefined) this.#drive(this.#run, limits.retryMs);
+  }
+
+  #drive(run: Run, retryMs: number): void {
+    const role = this.#copy.role();
+    if (run.active?.keeper.epoch !== role?.epoch) run.active = undefined;
+    if (role === undefined) return;
+    run.parts?.sender.note(role);
+    void run.sendingJob.run(() => this.#send(run), retryMs);
+    if (run.parts === undefined || role.epoch === undefined) return;
+    const { sending, sender } = run.parts;
+    run.active ??= { keeper: new ArchiveKeeper(sending, run.setup, sender, role.epoch), job: new Job(this.#copy) };
+    const { keeper, job } = run.active;
+    void job.run(() => keeper.step(), 0);
+  }
+
+  async #send(run: Run): Promise<boolean> {
+    run.parts ??= await this.#open(run);
+    return run.parts.sender.step();
+  }
+
+  async #open(run: Run): Promise<NonNullable<Run['parts']>> {
+    const { setup, signature } = run;
+    const sending: Sending = {
+      ...this.#copy,
+      // Work that is under way ends when the settings change.
+      role: () => (this.#run === run ? this.#copy.role() : undefined),
+      signature,
+      stream: await streamOf(setup.archive, signature),
+      limits: setup.limits ?? archiveLimits,
+    };
+    return { sending, sender: new LogSender(sending, () => run.active?.keeper.hurry()) };
+  }
+}

@@ -1,0 +1,29 @@
+/** Whose turn it is to send the log: a passive copy's, which has the records and little else to do. */
+import type { ActiveCopy } from '../active/active-copy.ts';
+import type { CopyFiles } from '../copy-files.ts';
+import type { CopyHosts } from '../copy-hosts.ts';
+import type { Follower } from '../passive/follower.ts';
+import type { CopyRole } from './archived-copy.ts';
+import { LAST_TURN } from './log-sender.ts';
+
+export interface CopyLife {
+  readonly files: CopyFiles;
+  readonly copies: CopyHosts;
+  readonly active: Pick<ActiveCopy, 'epoch' | 'hasEnded' | 'committedLsn' | 'logNeeds'> | undefined;
+  readonly follower: Pick<Follower, 'state' | 'committedLsn'> | undefined;
+}
+
+/** Of a copy that is open and complete. */
+export function roleOf({ files, copies, active, follower }: CopyLife): CopyRole | undefined {
+  if (active?.hasEnded === false) {
+    const isFollowed = active.logNeeds().copies.some(({ host, isAbsent }) => !isAbsent && !copies.isStandby(host));
+    // Right after a takeover the commit point is not known yet, but the database never holds more than it.
+    const committedLsn = Math.max(active.committedLsn, files.committedLsn);
+    return { epoch: active.epoch, turn: isFollowed ? LAST_TURN : 1, committedLsn, activeLsn: committedLsn };
+  }
+  if (follower === undefined || copies.isStandby(copies.self)) return undefined;
+  const { source, following } = follower.state;
+  const first = copies.all.find((copy) => copy !== source && !copies.isStandby(copy));
+  const activeLsn = following ? follower.committedLsn : undefined;
+  return { epoch: undefined, turn: first === copies.self ? 1 : 2, committedLsn: files.appliedLsn, activeLsn };
+}

@@ -1,0 +1,164 @@
+/**
+ * From an archive to the files of a copy as it was at some point: a base, and the log from there, ready to be replayed.
+ * What is damaged or missing is named and never used. The restore goes round it where it can, by a batch that another
+ * copy sent or by an older base. The log comes first: how far it reaches is known before the base is fetched.
+ */
+import { ByteProgress } from '../../base/byte-progress.ts';
+import type { Clock } from '../../base/clock.ts';
+import { formatLsn } from '../../base/lsn.ts';
+import { isProblem, Problem } from '../../base/problem.ts';
+import type { Disk } from '../../log/disk.ts';
+import { DATABASE_FILE } from '../seeding/seed-manifest.ts';
+import type { RestorePoint } from '../upkeep/time-search.ts';
+import type { Archive } from './archive.ts';
+import { BaseFiles, sizeOfFiles } from './base-files.ts';
+import { type BaseManifest, chunksOf, getManifest } from './base-manifest.ts';
+import { fetchLog, LOG_FOLDER } from './fetch-log.ts';
+import { lsnAtTime } from './find-time.ts';
+import type { RestorePlan, Step } from './lineage.ts';
+import { type Base, listBases } from './stream.ts';
+import { StreamReader } from './stream-reader.ts';
+
+const PACKS_FOLDER = 'packs';
+/** Of the damaged objects, in a message. */
+const NAMED_OBJECTS = 5;
+
+export interface CopyFetch {
+  /** For messages. */
+  readonly storageGroup: string;
+  /** Absent: the end of the archive. */
+  readonly until?: RestorePoint | undefined;
+  /** If the point cannot be reached, the latest one before it will do. */
+  readonly acceptsLess: boolean;
+  /** Without them the packs have their lengths and no bytes; `FetchedCopy.files` fetches what is needed. */
+  readonly withPacks: boolean;
+  /** Before so many more bytes are written. Throws if they do not fit. */
+  readonly checkRoom?: (bytes: number) => Promise<void>;
+  readonly clock: Pick<Clock, 'monotonicMs'>;
+  readonly onProgress: (line: string) => void;
+}
+
+export interface FetchedCopy {
+  /** The last record of its log. */
+  readonly lsn: number;
+  /** The highest record in the archive, of any branch. Clients may have seen that much, and a little more. */
+  readonly archiveEndLsn: number;
+  readonly base: Base;
+  readonly files: BaseFiles;
+  /** Says how far it came, if that is not as far as was asked for. */
+  readonly shortfall: string | null;
+  /** Objects that were done without. */
+  readonly damage: readonly string[];
+}
+
+/**
+ * `disk`: an empty folder. Problem('ArchiveEmpty' | 'ArchiveDamaged' | 'ArchiveIncomplete' | 'RestorePointPassed'), or
+ * of the store or the disk
+ */
+export async function fetchCopy(stream: Archive, disk: Disk, order: CopyFetch): Promise<FetchedCopy> {
+  const bases = await listBases(stream);
+  if (bases.length === 0) {
+    const state = 'the archive has no base of it. Its first base was not finished, or is not listed yet';
+    throw new Problem('ArchiveEmpty', `Cannot restore ${order.storageGroup}: ${state}.`);
+  }
+  const reader = new StreamReader(stream, bases);
+  const archiveEndLsn = await reader.endLsn();
+  const { until = { lsn: archiveEndLsn } } = order;
+  const wantedLsn = 'lsn' in until ? until.lsn : await lsnAtTime(stream, bases, until.timeMs);
+  for (;;) {
+    const plan = await reader.plan(wantedLsn);
+    if (plan === undefined) throw noWay(order, wantedLsn, reader.damage);
+    const shortfall = plan.lsn === wantedLsn ? null : shortfallOf(plan, wantedLsn, reader.damage);
+    if (shortfall !== null && !order.acceptsLess) {
+      const next = `To restore that much, give ${formatLsn(plan.lsn)} as the restore point`;
+      throw new Problem('ArchiveIncomplete', `Cannot restore all of ${order.storageGroup}: ${shortfall} ${next}.`);
+    }
+    try {
+      const files = await carryOut(plan, reader, disk, order);
+      return { lsn: plan.lsn, archiveEndLsn, base: plan.base, files, shortfall, damage: reader.damage };
+    } catch (error) {
+      // Each time there is one object less, so this ends.
+      if (!isProblem(error, 'ArchiveDamaged')) throw error;
+      order.onProgress(`${error.message} Looking for another way.`);
+    }
+  }
+}
+
+async function carryOut(plan: RestorePlan, reader: StreamReader, disk: Disk, order: CopyFetch): Promise<BaseFiles> {
+  const { clock, onProgress, checkRoom = () => Promise.resolve() } = order;
+  const manifest = await getManifest(reader, plan.base);
+  await emptyFolders(disk);
+  onProgress(`fetching the log up to ${formatLsn(plan.lsn)}`);
+  const progress = new ByteProgress(
+    clock,
+    plan.steps.reduce((sum, { batch }) => sum + batch.sizeBytes, 0),
+    onProgress,
+  );
+  let logBytes = 0;
+  await fetchLog(reader, disk, {
+    steps: plan.steps,
+    generation: manifest.generation,
+    // Its replay writes as much again.
+    onFile: (sizeBytes) => {
+      logBytes += sizeBytes;
+      return checkRoom(logBytes);
+    },
+    onStep: ({ batch }: Step) => progress.add(batch.sizeBytes),
+  });
+  try {
+    onProgress(`fetching the base of ${timeOf(plan.base.takenMs)}`);
+    return await fetchBase(manifest, reader, disk, { ...order, checkRoom: (bytes) => checkRoom(logBytes + bytes) });
+  } catch (error) {
+    if (isProblem(error, 'ArchiveDamaged')) reader.giveUp(plan.base);
+    throw error;
+  }
+}
+
+async function fetchBase(
+  manifest: BaseManifest,
+  reader: StreamReader,
+  disk: Disk,
+  order: CopyFetch,
+): Promise<BaseFiles> {
+  const wanted = manifest.files.filter(({ name }) => order.withPacks || name === DATABASE_FILE);
+  for (const file of wanted) reader.checkNoneDamaged(chunksOf(file));
+  await order.checkRoom?.(sizeOfFiles(wanted));
+  const files = new BaseFiles(reader, manifest);
+  await files.fetchWhole(wanted, disk, '', new ByteProgress(order.clock, sizeOfFiles(wanted), order.onProgress));
+  for (const { name, sizeBytes } of manifest.files.filter((file) => !wanted.includes(file))) {
+    await disk.write(name, 0, Buffer.alloc(0));
+    await disk.truncate(name, sizeBytes);
+  }
+  await disk.syncFolder(PACKS_FOLDER);
+  await disk.syncFolder('');
+  return files;
+}
+
+/** Of what an attempt that met damage has written. */
+async function emptyFolders(disk: Disk): Promise<void> {
+  await disk.remove(DATABASE_FILE);
+  for (const folder of [LOG_FOLDER, PACKS_FOLDER]) {
+    await disk.makeFolder(folder);
+    for (const name of await disk.list(folder)) await disk.remove(`${folder}/${name}`);
+  }
+}
+
+function shortfallOf({ lsn, steps }: RestorePlan, wantedLsn: number, damage: readonly string[]): string {
+  const reached = `${formatLsn(lsn)}, sent at ${timeOf(steps.at(-1)?.batch.sentMs ?? 0)}`;
+  return `the archive reaches ${reached}, and not ${formatLsn(wantedLsn)}. ${causeOf(damage)}`;
+}
+
+function noWay({ storageGroup }: CopyFetch, wantedLsn: number, damage: readonly string[]): Problem {
+  const state = `no whole base with its log lies before ${formatLsn(wantedLsn)}`;
+  const code = damage.length > 0 ? 'ArchiveDamaged' : 'ArchiveIncomplete';
+  return new Problem(code, `Cannot restore ${storageGroup}: ${state}. ${causeOf(damage)}`);
+}
+
+function causeOf(damage: readonly string[]): string {
+  if (damage.length > 0) return damage.slice(0, NAMED_OBJECTS).join(' ');
+  return 'The log in between was lost, has expired, was never sent, or is not listed yet.';
+}
+
+function timeOf(timeMs: number): string {
+  return new Date(timeMs).toISOString();
+}

@@ -1,0 +1,75 @@
+/** Makes the log files of a copy from batches, byte for byte as they were. Every record is held against its chain. */
+import { formatLsn } from '../../base/lsn.ts';
+import { overlapped } from '../../base/overlapped.ts';
+import type { Disk } from '../../log/disk.ts';
+import { closedName, decodeHeader, emptyLogFile, follows, type LogFile, OPEN_NAME } from '../../log/log-file.ts';
+import { decodeRecord, readFrame } from '../../log/record.ts';
+import { acceptRecord } from '../../log/scan.ts';
+import { type BatchItem, decodeBatch } from './batch.ts';
+import { archiveLimits } from './limits.ts';
+import type { Step } from './lineage.ts';
+import type { StreamReader } from './stream-reader.ts';
+
+export const LOG_FOLDER = 'log';
+
+export interface LogFetch {
+  readonly steps: readonly Step[];
+  /** The first file that is wanted. */
+  readonly generation: number;
+  /** Before a file of this size is written. */
+  readonly onFile: (sizeBytes: number) => Promise<void>;
+  readonly onStep: (step: Step) => void;
+}
+
+interface WholeFile {
+  readonly file: LogFile;
+  readonly bytes: Buffer;
+}
+
+/** `log/` is empty. Problems as of StreamReader.get, and of the disk. */
+export async function fetchLog(reader: StreamReader, disk: Disk, order: LogFetch): Promise<void> {
+  const write = async ({ file, bytes }: WholeFile): Promise<string> => {
+    const name = `${LOG_FOLDER}/${closedName(file.header.generation)}`;
+    await order.onFile(bytes.length);
+    await disk.write(name, 0, bytes);
+    await disk.sync(name);
+    return name;
+  };
+  const last = (await Array.fromAsync(overlapped(filesOf(reader, order), archiveLimits.objectsAtOnce, write))).at(-1);
+  if (last !== undefined) await disk.rename(last, `${LOG_FOLDER}/${OPEN_NAME}`);
+  await disk.syncFolder(LOG_FOLDER);
+}
+
+async function* filesOf(reader: StreamReader, { steps, generation, onStep }: LogFetch): AsyncGenerator<WholeFile> {
+  const fetch = async (step: Step) => ({ step, items: itemsOf(step, await reader.get(step.batch.name)) });
+  let open: WholeFile | undefined;
+  for await (const { step, items } of overlapped(steps, archiveLimits.objectsAtOnce, fetch)) {
+    const broken = () => reader.damaged(step.batch.name, `does not go on from ${formatLsn(open?.file.lastLsn ?? 0)}`);
+    for (const item of items) {
+      if (item.type === 'record' && open !== undefined && !addRecord(open, item.frame)) throw broken();
+      if (item.type !== 'file') continue;
+      const header = decodeHeader(item.header);
+      if (header === undefined || (open !== undefined && !follows(header, open.file))) throw broken();
+      if (open !== undefined) yield open;
+      if (open !== undefined || header.generation === generation)
+        open = { file: emptyLogFile(header, undefined), bytes: Buffer.concat([item.header], header.sizeBytes) };
+    }
+    if (open?.file.lastLsn !== step.throughLsn) throw broken();
+    onStep(step);
+  }
+  if (open !== undefined) yield open;
+}
+
+function itemsOf({ throughLsn }: Step, bytes: Buffer): readonly BatchItem[] {
+  const items = decodeBatch(bytes);
+  const last = items.findLastIndex((item) => item.type === 'record' && readFrame(item.frame).lsn <= throughLsn);
+  return items.slice(0, last + 1);
+}
+
+/** False if it is not the next one. */
+function addRecord({ file, bytes }: WholeFile, frame: Buffer): boolean {
+  const position = file.endBytes;
+  return (
+    acceptRecord(file, decodeRecord(frame, 0, file.salt)) !== undefined && frame.copy(bytes, position) === frame.length
+  );
+}

@@ -1,0 +1,43 @@
+/** Every bound of the archive, in one place. */
+const MINUTE_MS = 60_000;
+const HOUR_MS = 60 * MINUTE_MS;
+const WEEK_MS = 7 * 24 * HOUR_MS;
+const MIB = 1024 * 1024;
+
+export const archiveLimits = {
+  /** Between two looks at the end of the log, and so the precision of a point in time. */
+  tickMs: 500,
+  /** How long a committed record waits for the first sender. The second waits twice as long, the last three times. */
+  turnMs: 2_000,
+  /** Between two attempts to send the log while the store fails. */
+  retryMs: 2_000,
+  /** A batch of the log ends with the record that reaches this size. */
+  batchBytes: 4 * MIB,
+  /** Times of commits that are kept in memory while the store is away: twelve hours of steady traffic. */
+  keptTimes: 86_400,
+  /** Of the files of a base. Small enough that one mailbox is restored without the rest. */
+  chunkBytes: MIB,
+  /** Objects that are sent or fetched at the same time. */
+  objectsAtOnce: 8,
+  /** Of an object before compression: a batch with the largest record, or the list of chunks of a base of 10 TiB. */
+  objectBytes: 170 * MIB,
+  /** A new base is taken after so long, or so many batches, or so much log if that is also half the size of the base. */
+  baseIntervalMs: WEEK_MS,
+  batchesPerBase: 20_000,
+  logBytesPerBase: 1024 * MIB,
+  /** Between two looks whether a base, a drill or the removal of old objects is due. */
+  upkeepMs: HOUR_MS,
+  /** After one of these has failed; doubled each time, up to `upkeepMs`. */
+  upkeepRetryMs: 2_000,
+  /** From the first base to the first drill, between two drills, and after one that failed. */
+  firstDrillMs: HOUR_MS,
+  drillIntervalMs: WEEK_MS,
+  drillRetryMs: 24 * HOUR_MS,
+  /** How long a drill waits until the archive has what it is compared with. */
+  drillWaitMs: MINUTE_MS,
+  /** A restore tries an object so often while the store is unreachable, with a pause that doubles. */
+  fetchAttempts: 6,
+  fetchRetryMs: 500,
+};
+
+export type ArchiveLimits = typeof archiveLimits;

@@ -1,0 +1,84 @@
+/**
+ * Which batches lead to a record. After a lossy takeover the archive has records that the cluster has given up, and
+ * batches overlap where two copies sent the same. An LSN is never used twice, and each batch names the record before its
+ * first one. So there is exactly one way back from any record, and it passes no record of another branch.
+ */
+import { epochOf } from '../../base/lsn.ts';
+import type { Base, Batch } from './stream.ts';
+
+/** All records of `batch` up to `throughLsn`. */
+export interface Step {
+  readonly batch: Batch;
+  readonly throughLsn: number;
+}
+
+export interface RestorePlan {
+  readonly base: Base;
+  /** From the base's log file to `lsn`, in the order of the log. */
+  readonly steps: readonly Step[];
+  readonly lsn: number;
+}
+
+export interface Contents {
+  /** Both in the order of their LSNs. */
+  readonly bases: readonly Base[];
+  readonly batches: readonly Batch[];
+}
+
+/** From the newest base that leads to `lsn`. Undefined if none does. */
+export function planTo({ bases, batches }: Contents, lsn: number): RestorePlan | undefined {
+  return planAlong(bases, walkBack(batches, batches.length, lsn).steps);
+}
+
+/** To `lsn`, or else to the latest record before it that can be restored. */
+export function planUpTo({ bases, batches }: Contents, lsn: number): RestorePlan | undefined {
+  for (let [count, headLsn] = [batches.length, lsn]; ; ) {
+    const { steps, unseen } = walkBack(batches, count, headLsn);
+    const plan = planAlong(bases, steps);
+    const beforeGap = batches[unseen - 1];
+    if (plan !== undefined || beforeGap === undefined) return plan;
+    [count, headLsn] = [unseen, beforeGap.lastLsn];
+  }
+}
+
+/** Among the first `count` batches, as far as it goes. `unseen`: so many end before the gap. */
+function walkBack(batches: readonly Batch[], count: number, headLsn: number): { steps: Step[]; unseen: number } {
+  const steps: Step[] = [];
+  for (let [unseen, lsn] = [count, headLsn]; ; ) {
+    let longest: Batch | undefined;
+    for (let batch = batches[unseen - 1]; batch !== undefined && batch.lastLsn >= lsn; batch = batches[--unseen - 1]) {
+      if (holds(batch.afterLsn, batch.lastLsn, lsn) && batch.afterLsn < (longest?.afterLsn ?? lsn)) longest = batch;
+    }
+    if (longest === undefined) return { steps: steps.reverse(), unseen };
+    steps.push({ batch: longest, throughLsn: lsn });
+    lsn = longest.afterLsn;
+  }
+}
+
+function planAlong(bases: readonly Base[], steps: readonly Step[]): RestorePlan | undefined {
+  const [first, last] = [steps[0], steps.at(-1)];
+  if (first === undefined || last === undefined) return undefined;
+  const base = bases.findLast(
+    ({ lsn, logFromLsn }) =>
+      first.batch.afterLsn <= logFromLsn &&
+      steps.some(({ batch, throughLsn }) => holds(batch.afterLsn, throughLsn, lsn)),
+  );
+  return base && { base, steps: steps.filter(({ throughLsn }) => throughLsn > base.logFromLsn), lsn: last.throughLsn };
+}
+
+function holds(afterLsn: number, lastLsn: number, lsn: number): boolean {
+  return epochOf(lsn) === epochOf(lastLsn) && afterLsn < lsn && lsn <= lastLsn;
+}
+
+/** A copy's log: the last record of each epoch in it. */
+export interface OwnLog {
+  readonly epochEnds: readonly { readonly lastLsn: number }[];
+  readonly firstReadableLsn: number;
+}
+
+/** The last record of a stretch of one epoch that is also in `log`, or right before it. Undefined if there is none. */
+export function sharedEnd(log: OwnLog, { afterLsn, lastLsn }: Pick<Batch, 'afterLsn' | 'lastLsn'>): number | undefined {
+  const ends = [log.firstReadableLsn, ...log.epochEnds.map((end) => end.lastLsn)];
+  const lsn = Math.min(lastLsn, ends.findLast((end) => epochOf(end) === epochOf(lastLsn)) ?? -1);
+  return lsn > afterLsn && lsn >= log.firstReadableLsn ? lsn : undefined;
+}

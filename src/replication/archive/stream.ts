@@ -1,0 +1,118 @@
+/**
+ * One storage group's folder in an archive. The names say what is where, so a list is enough to plan a restore and no
+ * index has to be kept in step. Numbers are hex digits of fixed width, so names sort as the log does.
+ *
+ *   about/TIME-ID                       which storage group this is
+ *   log/LA/S/T/LAST-AFTER-TIME-ID       a batch: the records behind AFTER up to LAST, of one epoch
+ *   bases/LSN-TIME-LOGFROM-SIZE-ID      a base: the database as of LSN with its packs, as a list of chunks
+ *   chunks/XX/HASH                      named by a keyed hash of the content, and shared by all bases
+ *   drills/NUMBER-ID                    the result of a drill
+ */
+import type { Archive } from './archive.ts';
+
+export interface Batch {
+  readonly name: string;
+  /** The record before its first one, perhaps of an earlier epoch; 0 at the beginning of the log. */
+  readonly afterLsn: number;
+  readonly lastLsn: number;
+  /** Nothing in it is later. */
+  readonly sentMs: number;
+  /** As stored. */
+  readonly sizeBytes: number;
+}
+
+export interface Base {
+  readonly name: string;
+  readonly lsn: number;
+  readonly takenMs: number;
+  /** Where the log file begins that holds `lsn`: a copy needs that file whole. */
+  readonly logFromLsn: number;
+  /** Of its files. */
+  readonly sizeBytes: number;
+}
+
+export interface StreamAbout {
+  /** The name that it was made with. */
+  readonly storageGroup: string;
+  /** Of its log, hex. */
+  readonly signature: string;
+  readonly startedMs: number;
+}
+
+const STREAMS = 'streams';
+const DIGITS = 14;
+
+/** `history`: its folder. A storage group that is made again under its name has another log, and another stream. */
+export async function streamOf(history: Archive, signature: string): Promise<Archive> {
+  return history.below(`${STREAMS}/${await history.hiddenName('stream', Buffer.from(signature))}`);
+}
+
+/** Of all streams of a history, the oldest first. Problem('ArchiveDamaged' | 'ArchiveKeyWrong'), or of the store */
+export async function streamsIn(history: Archive): Promise<StreamAbout[]> {
+  const found: StreamAbout[] = [];
+  for (const folder of await history.folders(`${STREAMS}/`)) {
+    const stream = history.below(`${STREAMS}/${folder}`);
+    const [first] = await Array.fromAsync(stream.list('about/'));
+    if (first !== undefined) found.push(JSON.parse((await stream.get(first.name)).toString()) as StreamAbout);
+  }
+  return found.sort((one, other) => one.startedMs - other.startedMs);
+}
+
+/** Unless it is said already. */
+export async function putAbout(stream: Archive, about: StreamAbout): Promise<void> {
+  if ((await Array.fromAsync(stream.list('about/'))).length > 0) return;
+  await stream.put(uniqueName(stream, 'about/', about.startedMs), Buffer.from(JSON.stringify(about)));
+}
+
+export function newBatch(stream: Archive, batch: Omit<Batch, 'name'>): Batch {
+  const { lastLsn, afterLsn, sentMs } = batch;
+  return { ...batch, name: uniqueName(stream, logFolderOf(lastLsn), lastLsn, afterLsn, sentMs) };
+}
+
+/** Those that end at `lsn` or later, in the order of their ends. */
+export async function* listBatches(stream: Archive, lsn: number): AsyncGenerator<Batch> {
+  for await (const { name, sizeBytes } of stream.list('log/', logFolderOf(lsn) + digitsOf(lsn))) {
+    const [lastLsn, afterLsn, sentMs] = numbersIn(name);
+    if (lastLsn !== undefined && afterLsn !== undefined && sentMs !== undefined)
+      yield { name, afterLsn, lastLsn, sentMs, sizeBytes };
+  }
+}
+
+export function newBase(stream: Archive, base: Omit<Base, 'name'>): Base {
+  return { ...base, name: uniqueName(stream, 'bases/', base.lsn, base.takenMs, base.logFromLsn, base.sizeBytes) };
+}
+
+/** The oldest first. */
+export async function listBases(stream: Archive): Promise<Base[]> {
+  return (await Array.fromAsync(stream.list('bases/'))).flatMap(({ name }) => {
+    const [lsn = 0, takenMs = 0, logFromLsn = 0, sizeBytes] = numbersIn(name);
+    return sizeBytes === undefined ? [] : [{ name, lsn, takenMs, logFromLsn, sizeBytes }];
+  });
+}
+
+export const CHUNKS = 'chunks/';
+
+/** `hash`: hex. */
+export function chunkName(hash: string): string {
+  return `${CHUNKS}${hash.slice(0, 2)}/${hash}`;
+}
+
+export function uniqueName(archive: Archive, folder: string, ...numbers: readonly number[]): string {
+  return `${folder}${numbers.map(digitsOf).join('-')}-${archive.uniqueSuffix()}`;
+}
+
+/** Of a `uniqueName`; none of a file that somebody else has put there. */
+export function numbersIn(name: string): number[] {
+  const numbers = /\/((?:[0-9a-f]{14}-)+)[0-9a-f]{8}$/.exec(name)?.[1]?.split('-') ?? [];
+  return numbers.slice(0, -1).map((digits) => Number.parseInt(digits, 16));
+}
+
+/** No folder gets more than a few thousand entries: a file system lists them all to find the last ones. */
+function logFolderOf(lsn: number): string {
+  const digits = digitsOf(lsn);
+  return `log/${digits.slice(0, 6)}/${digits.slice(6, 9)}/${digits.slice(9, 11)}/`;
+}
+
+function digitsOf(value: number): string {
+  return Math.max(0, Math.floor(value)).toString(16).padStart(DIGITS, '0');
+}

@@ -1,0 +1,88 @@
+/**
+ * Takes a base: a snapshot as for a seed, sent in chunks. Packs only grow, so the archive has most of their chunks from
+ * the base before, or from an attempt that was interrupted. Every body is checked on its way: a damaged one must not
+ * replace the good one in a base that expires.
+ */
+import { ByteProgress } from '../../base/byte-progress.ts';
+import { overlapped } from '../../base/overlapped.ts';
+import { PackCheck } from '../backup/pack-check.ts';
+import type { SeedFile, SeedSnapshot } from '../seeding/seed-manifest.ts';
+import { fileStartOf, type Sending, withLog } from './archived-copy.ts';
+import { type BaseFile, putManifest } from './base-manifest.ts';
+import type { LogSender } from './log-sender.ts';
+import { type Base, CHUNKS, chunkName, newBase, putAbout } from './stream.ts';
+
+export interface BaseOrder {
+  /** Some chunk in the archive is damaged: all are sent. */
+  readonly sendsAll: boolean;
+  readonly sender: Pick<LogSender, 'sendAgain'>;
+  /** Throws when this copy is to stop. */
+  readonly checkWanted: () => void;
+  readonly onProgress: (line: string) => void;
+}
+
+/** Problem('BackupSourceDamaged' | 'LogTruncated' | 'DiskFull' | …), or of the store */
+export async function takeBase(sending: Sending, order: BaseOrder): Promise<Base> {
+  const { stream, files, clock, storageGroup, signature, limits } = sending;
+  await putAbout(stream, { storageGroup, signature, startedMs: clock.wallMs() });
+  const present = new Set<string>();
+  if (!order.sendsAll) for await (const { name } of stream.list(CHUNKS)) present.add(name);
+  order.checkWanted();
+  const releaseLog = files.backups.hold(files.committedLsn - 1);
+  const takenMs = Math.floor(clock.wallMs());
+  let snapshot: SeedSnapshot | undefined;
+  try {
+    snapshot = await files.takeSnapshot();
+    const { lsn } = snapshot.manifest;
+    const { generation, logFromLsn } = await withLog(sending, (log) => fileStartOf(log, lsn));
+    await order.sender.sendAgain(logFromLsn, Math.max(lsn, sending.role()?.committedLsn ?? 0));
+    releaseLog();
+    const sizeBytes = snapshot.manifest.files.reduce((sum, file) => sum + file.sizeBytes, 0);
+    const progress = new ByteProgress(clock, sizeBytes, order.onProgress);
+    const sent: BaseFile[] = [];
+    for (const file of snapshot.manifest.files)
+      sent.push(await sendFile(sending, file, { ...order, snapshot, present, progress }));
+    const base = newBase(stream, { lsn, takenMs, logFromLsn, sizeBytes });
+    order.checkWanted();
+    await putManifest(stream, base, { generation, chunkBytes: limits.chunkBytes, files: sent });
+    return base;
+  } finally {
+    releaseLog();
+    await snapshot?.release();
+  }
+}
+
+interface Upload extends Pick<BaseOrder, 'checkWanted'> {
+  readonly snapshot: SeedSnapshot;
+  /** Names of chunks. */
+  readonly present: Set<string>;
+  readonly progress: ByteProgress;
+}
+
+async function sendFile(sending: Sending, file: SeedFile, upload: Upload): Promise<BaseFile> {
+  const { stream, limits } = sending;
+  const send = async (chunk: Buffer): Promise<string> => {
+    const hash = await stream.hiddenName('chunk', chunk);
+    const name = chunkName(hash);
+    if (!upload.present.has(name)) {
+      upload.present.add(name);
+      await stream.put(name, chunk);
+    }
+    upload.progress.add(chunk.length);
+    return hash;
+  };
+  const hashes = await Array.fromAsync(overlapped(readChunks(sending, file, upload), limits.objectsAtOnce, send));
+  return { ...file, hashes: Buffer.from(hashes.join(''), 'hex') };
+}
+
+async function* readChunks(sending: Sending, { name, sizeBytes }: SeedFile, upload: Upload): AsyncGenerator<Buffer> {
+  const { chunkBytes } = sending.limits;
+  const check = PackCheck.of(name, sending.pieceBytes);
+  for (let position = 0; position < sizeBytes; position += chunkBytes) {
+    upload.checkWanted();
+    const chunk = await upload.snapshot.read(name, position, Math.min(chunkBytes, sizeBytes - position));
+    check?.add(chunk);
+    yield chunk;
+  }
+  check?.finish();
+}
