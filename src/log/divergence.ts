@@ -13,7 +13,8 @@ import { formatLsn } from '../base/lsn.ts';
 import { Problem } from '../base/problem.ts';
 import { type Disk, joinName, readFile } from './disk.ts';
 import { dropPrepared, type FolderFile, listLogFiles, readHeader, settleNames } from './folder.ts';
-import { closedName, emptyLogFile, type LogFile, OPEN_NAME } from './log-file.ts';
+import { readCachedHeaders } from './header-cache.ts';
+import { closedName, decodeHeader, emptyLogFile, type LogFile, OPEN_NAME } from './log-file.ts';
 import { readU64, writeU64 } from './record.ts';
 import { endsCleanly, scanRecords } from './scan.ts';
 
@@ -49,8 +50,12 @@ export interface CutReport {
 export async function truncateAfter(options: CutOptions): Promise<CutReport> {
   const { disk, folder } = options;
   await finishCut(disk, folder);
-  if (await settleNames(disk, folder)) await disk.syncFolder(folder);
-  const files = await listLogFiles(disk, folder);
+  const { headers } = await readCachedHeaders(disk, folder);
+  let files = await listLogFiles(disk, folder, { headers });
+  if (await settleNames(disk, folder, files)) {
+    await disk.syncFolder(folder);
+    files = await listLogFiles(disk, folder, { headers });
+  }
   const { index, file, bytes } = await findCut(options, files);
   const hasTail = !endsCleanly(bytes, file);
   const quarantined = files.slice(hasTail ? index : index + 1).map(({ name }) => name);
@@ -85,7 +90,7 @@ export async function finishCut(disk: Disk, folder: string): Promise<boolean> {
   if ((await disk.size(path)) === undefined) return false;
   const note = decodeNote(await disk.read(path, 0, NOTE_BYTES));
   await dropPrepared(disk, folder);
-  const files = await listLogFiles(disk, folder);
+  const files = await listLogFiles(disk, folder, await readCachedHeaders(disk, folder));
   const kept = closedName(note.generation);
   for (const file of files.toReversed()) {
     const isLater =
@@ -124,7 +129,8 @@ async function findCut(
         end = { ...file, endBytes, durableBytes: endBytes, lastLsn: lsn, endChain: record.crc };
       }
     });
-    if (end !== undefined) return { index, file: end, bytes };
+    // The header that is listed may be the cache's.
+    if (end !== undefined && decodeHeader(bytes)?.crc === file.header.crc) return { index, file: end, bytes };
   }
   throw new Problem(
     'LogCutImpossible',

@@ -21,7 +21,6 @@ import {
   RESERVE_FILES,
 } from './limits.ts';
 import { preparedName, reserveName } from './log-file.ts';
-import type { RetiredFile } from './truncation.ts';
 
 export interface FileSupplyOptions {
   disk: Pick<Disk, 'size' | 'rename' | 'remove' | 'syncFolder'>;
@@ -130,14 +129,15 @@ export class FileSupply {
   }
 
   /** Keeps files that nobody needs any more, to write them again; deletes what is too much or has another size. */
-  async retire(files: readonly RetiredFile[]): Promise<void> {
+  async retire(names: readonly string[]): Promise<void> {
     const { disk, folder, fileSizeBytes } = this.#options;
     const renamed: { readonly file: PreparedFile; readonly sizeBytes: number }[] = [];
-    for (const { name, sizeBytes } of files) {
+    for (const name of names) {
       const slot = this.#freeSlot();
       const file = { slot, name: preparedName(slot), isRecycled: true };
       await disk.rename(this.#path(name), this.#path(file.name));
-      renamed.push({ file, sizeBytes });
+      // Not what its header says: nobody may have looked at it since it was cut short.
+      renamed.push({ file, sizeBytes: (await disk.size(this.#path(file.name))) ?? 0 });
     }
     await disk.syncFolder(folder);
     const surplus: PreparedFile[] = [];

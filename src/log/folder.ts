@@ -27,6 +27,12 @@ export interface FolderFile {
   header: LogFileHeader | undefined;
 }
 
+export interface ListingOptions {
+  readonly onUnreadable?: (name: string, problem: Problem) => void;
+  /** Of closed files whose generations follow each other (header-cache.ts): those are not opened. */
+  readonly headers?: readonly LogFileHeader[];
+}
+
 /**
  * The files of the log, oldest first, whatever they are called. `E00.log` is the last one, unless others follow it.
  * Files that go while they are looked at are left out. Problem `DiskFailed`; or `onUnreadable` is told of each header
@@ -35,7 +41,7 @@ export interface FolderFile {
 export async function listLogFiles(
   disk: Disk,
   folder: string,
-  onUnreadable?: (name: string, problem: Problem) => void,
+  { onUnreadable, headers = [] }: ListingOptions = {},
 ): Promise<FolderFile[]> {
   const names = await disk.list(folder);
   const files: FolderFile[] = [];
@@ -52,7 +58,9 @@ export async function listLogFiles(
   };
   for (const name of names) {
     const generation = closedGeneration(name);
-    const file = generation === undefined ? undefined : await read(name, generation);
+    if (generation === undefined) continue;
+    const header = headers[generation - (headers[0]?.generation ?? 0)];
+    const file = header === undefined ? await read(name, generation) : { name, generation, header };
     if (file !== undefined) files.push(file);
   }
   files.sort((one, other) => (one.generation ?? 0) - (other.generation ?? 0));
@@ -99,10 +107,10 @@ export async function readHeader(disk: Disk, folder: string, name: string): Prom
 
 /**
  * Gives every file of the log its name, as whoever wrote it would have done. The last one is durably named when it
- * resolves and the folder is synced. True: some had not got theirs.
+ * resolves and the folder is synced. True: some had not got theirs. `listed`: its files, where the caller has them.
  */
-export async function settleNames(disk: Disk, folder: string): Promise<boolean> {
-  const files = await listLogFiles(disk, folder);
+export async function settleNames(disk: Disk, folder: string, listed?: readonly FolderFile[]): Promise<boolean> {
+  const files = listed ?? (await listLogFiles(disk, folder));
   // Damage, which is told by the file's name.
   if (files.some(({ name, header }) => name === OPEN_NAME && header === undefined)) return false;
   const last = files.at(-1);

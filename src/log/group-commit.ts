@@ -27,7 +27,6 @@ import { AHEAD_PART_OF_FILE, MAX_BATCH_BYTES, MAX_WRITES_UNDER_WAY } from './lim
 import { LOG_HEADER_BYTES, type LogFile, OPEN_NAME } from './log-file.ts';
 import type { LogFiles } from './log-files.ts';
 import { END_MARK_BYTES, encodeEndMark, readFrame } from './record.ts';
-import type { RetiredFile } from './truncation.ts';
 
 export interface GroupCommitOptions {
   disk: Disk;
@@ -135,8 +134,8 @@ export class GroupCommit {
   }
 
   /** Takes files that nobody needs any more: durably, they have other names then. */
-  retire(files: readonly RetiredFile[]): Promise<void> {
-    return this.#supply.retire(files);
+  retire(names: readonly string[]): Promise<void> {
+    return this.#supply.retire(names);
   }
 
   /** Whether there is room for files that stand ready to be written again. */

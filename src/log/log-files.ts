@@ -8,7 +8,8 @@
  */
 import { assert } from '../base/assert.ts';
 import { epochOf } from '../base/lsn.ts';
-import { LOG_HEADER_BYTES, type LogFile, type LogFileHeader } from './log-file.ts';
+import type { LogFile, LogFileHeader } from './log-file.ts';
+import { saltOf } from './record.ts';
 
 export interface EpochEnd {
   epoch: number;
@@ -19,13 +20,24 @@ export interface EpochEnd {
   lastChain: number;
 }
 
+export interface ClosedFileFacts {
+  readonly generation: number;
+  readonly lastLsn: number;
+  readonly sizeBytes: number;
+  readonly createdMs: number;
+}
+
 export class LogFiles {
   readonly #files: LogFile[];
+  /** Asked for many times a second, of a log that may have a hundred thousand files: made once, copied after a change. */
+  readonly #closed: ClosedFileFacts[];
+  #closedAsTold: readonly ClosedFileFacts[] | undefined;
   #nameChanges = 0;
   #settled: Promise<void> = Promise.resolve();
 
   constructor(files: LogFile[]) {
     this.#files = files;
+    this.#closed = files.slice(0, -1).map(factsOf);
   }
 
   /** The file that records are appended to. */
@@ -41,6 +53,12 @@ export class LogFiles {
     return this.#files;
   }
 
+  /** Every file but the open one, as they are now: the list does not change later. */
+  get closed(): readonly ClosedFileFacts[] {
+    this.#closedAsTold ??= this.#closed.slice();
+    return this.#closedAsTold;
+  }
+
   get nameChanges(): number {
     return this.#nameChanges;
   }
@@ -50,12 +68,17 @@ export class LogFiles {
   }
 
   add(file: LogFile): void {
+    const { open } = this;
+    if (open !== undefined) this.#closed.push(factsOf(open));
+    this.#closedAsTold = undefined;
     this.#files.push(file);
   }
 
-  dropFirst(): void {
-    assert(this.#files.length > 1, 'The open file is never dropped');
-    this.#files.shift();
+  dropFirst(count = 1): void {
+    assert(this.#files.length > count, 'The open file is never dropped');
+    this.#files.splice(0, count);
+    this.#closed.splice(0, count);
+    this.#closedAsTold = undefined;
   }
 
   /** Runs `rename`, during which no name can be relied on. */
@@ -105,17 +128,31 @@ export class LogFiles {
   }
 }
 
+function factsOf({ header: { generation, sizeBytes, createdMs }, lastLsn }: LogFile): ClosedFileFacts {
+  return { generation, lastLsn, sizeBytes, createdMs };
+}
+
 export function isEmpty(file: LogFile): boolean {
   return file.lastLsn === file.header.previousLsn;
 }
 
-/** A file whose records were never read: it ends where its successor's header says, at the latest with its bytes. */
-export function knownByItsSuccessor(file: LogFile, successor: LogFileHeader, sizeBytes: number): LogFile {
+/**
+ * A file whose records were never read: it ends where its successor's header says, at the latest with its bytes.
+ * `before`: a file of the same stream, which saves a checksum for each of thousands.
+ */
+export function knownByItsSuccessor(
+  header: LogFileHeader,
+  name: string,
+  successor: LogFileHeader,
+  before: LogFile | undefined,
+): LogFile {
   return {
-    ...file,
+    header,
+    salt: before?.salt ?? saltOf(header.signature),
+    name,
+    endBytes: header.sizeBytes,
+    durableBytes: header.sizeBytes,
     lastLsn: successor.previousLsn,
     endChain: successor.previousChain,
-    endBytes: Math.max(sizeBytes, LOG_HEADER_BYTES),
-    durableBytes: Math.max(sizeBytes, LOG_HEADER_BYTES),
   };
 }

@@ -8,7 +8,15 @@ import { isProblem, Problem } from '../base/problem.ts';
 import { LogDamaged } from './damage.ts';
 import { type Disk, joinName } from './disk.ts';
 import { READ_CHUNK_BYTES } from './limits.ts';
-import { emptyLogFile, LOG_HEADER_BYTES, type LogFile, type LogFileHeader, nextLsn, OPEN_NAME } from './log-file.ts';
+import {
+  decodeHeader,
+  emptyLogFile,
+  LOG_HEADER_BYTES,
+  type LogFile,
+  type LogFileHeader,
+  nextLsn,
+  OPEN_NAME,
+} from './log-file.ts';
 import type { LogFiles } from './log-files.ts';
 import { type Decoded, decodeRecord, type LogRecord } from './record.ts';
 import { acceptRecord } from './scan.ts';
@@ -106,9 +114,15 @@ export class LogReader {
         return;
       }
       if (file.name === undefined) return;
-      yield { type: 'file', generation: next, header: await this.#read(file, 0, LOG_HEADER_BYTES) };
+      yield { type: 'file', generation: next, header: await this.#headerOf(file) };
       yield* this.#recordsOf(file, 0);
     }
+  }
+
+  async #headerOf(file: LogFile): Promise<Buffer> {
+    const bytes = await this.#read(file, 0, LOG_HEADER_BYTES);
+    if (decodeHeader(bytes)?.crc === file.header.crc) return bytes;
+    throw this.#unreadable(file, damaged(file, { ...emptyLogFile(file.header, file.name), endBytes: 0 }));
   }
 
   async *#recordsOf(file: LogFile, behindLsn: number): AsyncGenerator<LogItem, void, undefined> {
@@ -180,7 +194,7 @@ function damaged(file: LogFile, place: LogFile): LogDamaged {
     fromByte: place.endBytes,
     toByte: file.durableBytes,
     lastGoodLsn: place.lastLsn,
-    firstLsn: nextLsn(place),
+    firstLsn: Math.max(nextLsn(place), file.header.firstLsn),
     lastLsn: file.lastLsn,
     evidence: 'what is read there is not the record',
   });

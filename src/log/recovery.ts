@@ -9,6 +9,10 @@
  * The open file is written once more, whole, and synced. Bytes that a process wrote and never synced may be read back
  * from memory after a restart, and after a failed fsync even a new fsync says nothing about them; only a
  * rewrite does. The same write puts zeros over a torn tail.
+ *
+ * A start need not take longer for a long log: closed files that are old and that nobody has to replay may be left
+ * unread (`checks`). Their headers say where they end, and come from a cache (header-cache.ts). Damage in them is found
+ * by whoever reads them (log-reader.ts), and by the scrub.
  */
 import type { Logger } from '../base/logger.ts';
 import { formatLsn } from '../base/lsn.ts';
@@ -18,8 +22,10 @@ import type { Disk, LogDevice } from './disk.ts';
 import { joinName, readFile } from './disk.ts';
 import { finishCut } from './divergence.ts';
 import { dropPrepared, type FolderFile, listLogFiles, settleNames } from './folder.ts';
+import { type CacheExtent, NO_HEADERS, readCachedHeaders } from './header-cache.ts';
 import {
   closedName,
+  decodeHeader,
   emptyLogFile,
   follows,
   LOG_HEADER_BYTES,
@@ -31,6 +37,14 @@ import {
 import { knownByItsSuccessor, LogFiles } from './log-files.ts';
 import { damageBehind, scanRecords, searchBehindGap } from './scan.ts';
 
+/** Which closed files a start reads in full. */
+export interface StartChecks {
+  /** So many of the newest. */
+  readonly newestFiles: number;
+  /** And the one that holds this record, with all behind it. */
+  readonly fromLsn: number;
+}
+
 export interface RecoveryOptions {
   disk: Disk;
   device: LogDevice;
@@ -38,7 +52,7 @@ export interface RecoveryOptions {
   logger: Logger;
   ifMissing: 'empty' | 'refuse';
   knownDurableLsn?: number;
-  checkedUpToLsn?: number;
+  checks?: StartChecks | undefined;
 }
 
 export interface RecoveryReport {
@@ -51,16 +65,27 @@ export interface RecoveryReport {
   finishedCut: boolean;
   /** Files whose records were all checked. */
   scannedFiles: number;
+  /** The last record of the files that were left unread; 0 without one. */
+  unreadUpToLsn: number;
 }
 
-export async function recover(options: RecoveryOptions): Promise<{ files: LogFiles; report: RecoveryReport }> {
+export interface Recovered {
+  files: LogFiles;
+  report: RecoveryReport;
+  cacheExtent: CacheExtent;
+}
+
+export async function recover(options: RecoveryOptions): Promise<Recovered> {
   const { disk, folder } = options;
   const finishedCut = await finishCut(disk, folder);
-  const finishedRename = await settleNames(disk, folder);
-  const found = withHeaders(await listLogFiles(disk, folder));
+  const cached = options.checks === undefined ? NO_HEADERS : await readCachedHeaders(disk, folder);
+  const listed = await listLogFiles(disk, folder, cached);
+  const finishedRename = await settleNames(disk, folder, listed);
+  const found = withHeaders(finishedRename ? await listLogFiles(disk, folder, cached) : listed);
   if (found.length === 0) refuseIfMissing(options);
   else checkContinuity(found);
-  const { files, scannedFiles } = await readClosedFiles(options, found);
+  const unreadFiles = countUnread(found, options.checks);
+  const files = await readClosedFiles(options, found, unreadFiles);
   const last = found.at(-1);
   let tornBytes = 0;
   if (last !== undefined) {
@@ -78,11 +103,14 @@ export async function recover(options: RecoveryOptions): Promise<{ files: LogFil
     tornBytes,
     finishedRename,
     finishedCut,
-    scannedFiles: scannedFiles + (last === undefined ? 0 : 1),
+    scannedFiles: found.length - unreadFiles,
+    unreadUpToLsn: files[unreadFiles - 1]?.lastLsn ?? 0,
   };
   options.logger.info({ folder, ...report }, 'log recovered');
-  return { files: new LogFiles(files), report };
+  return { files: new LogFiles(files), report, cacheExtent: cached.extent };
 }
+
+const HEADER_NOT_WHOLE = 'its header is not whole';
 
 interface FoundFile {
   name: string;
@@ -102,17 +130,26 @@ function refuseIfMissing(options: RecoveryOptions): void {
 function withHeaders(found: FolderFile[]): FoundFile[] {
   return found.map(({ name, generation, header }, index) => {
     if (header !== undefined && (generation === undefined || header.generation === generation)) return { name, header };
-    const before = found[index - 1]?.header;
-    throw new LogDamaged('open the log', {
-      file: name,
-      generation,
-      fromByte: 0,
-      toByte: LOG_HEADER_BYTES,
-      lastGoodLsn: before?.previousLsn ?? 0,
-      firstLsn: (before?.previousLsn ?? 0) + 1,
-      lastLsn: undefined,
-      evidence: header === undefined ? 'its header is not whole' : `its header says generation ${header.generation}`,
-    });
+    const evidence = header === undefined ? HEADER_NOT_WHOLE : `its header says generation ${header.generation}`;
+    throw damagedHeader(name, generation, found[index - 1]?.header, evidence);
+  });
+}
+
+function damagedHeader(
+  file: string,
+  generation: number | undefined,
+  before: LogFileHeader | undefined,
+  evidence: string,
+): LogDamaged {
+  return new LogDamaged('open the log', {
+    file,
+    generation,
+    fromByte: 0,
+    toByte: LOG_HEADER_BYTES,
+    lastGoodLsn: before?.previousLsn ?? 0,
+    firstLsn: (before?.previousLsn ?? 0) + 1,
+    lastLsn: undefined,
+    evidence,
   });
 }
 
@@ -123,7 +160,7 @@ function checkContinuity(found: FoundFile[]): void {
     if (header.generation !== before.generation + 1)
       throw missingFile(closedName(before.generation + 1), before, header);
     const continues =
-      header.signature.equals(before.signature) &&
+      (header.signature === before.signature || header.signature.equals(before.signature)) &&
       header.previousCreatedMs === before.createdMs &&
       header.epoch >= before.epoch &&
       header.previousLsn >= before.previousLsn;
@@ -151,25 +188,29 @@ function missingFile(
   });
 }
 
-async function readClosedFiles(
-  options: RecoveryOptions,
-  found: FoundFile[],
-): Promise<{ files: LogFile[]; scannedFiles: number }> {
+/** How many of the oldest files are left unread. */
+function countUnread(found: FoundFile[], checks: StartChecks | undefined): number {
+  if (checks === undefined) return 0;
+  const endBefore = found.findLastIndex(({ header }) => header.previousLsn < checks.fromLsn);
+  return Math.max(0, Math.min(endBefore, found.length - 1 - checks.newestFiles));
+}
+
+async function readClosedFiles(options: RecoveryOptions, found: FoundFile[], unreadFiles: number): Promise<LogFile[]> {
   const files: LogFile[] = [];
-  let scannedFiles = 0;
   for (const [index, { name, header }] of found.entries()) {
     const successor = found[index + 1]?.header;
     if (successor === undefined) break;
-    const file = emptyLogFile(header, name);
-    if (successor.previousLsn <= (options.checkedUpToLsn ?? -1)) {
-      const sizeBytes = await options.disk.size(joinName(options.folder, name));
-      files.push(knownByItsSuccessor(file, successor, sizeBytes ?? 0));
-    } else {
-      scannedFiles += 1;
-      files.push(checkClosedFile(await readWhole(options, name), file, successor));
+    if (index < unreadFiles) {
+      files.push(knownByItsSuccessor(header, name, successor, files.at(-1)));
+      continue;
     }
+    const bytes = await readWhole(options, name);
+    // The header that is listed may be the cache's.
+    if (decodeHeader(bytes)?.crc !== header.crc)
+      throw damagedHeader(name, header.generation, found[index - 1]?.header, HEADER_NOT_WHOLE);
+    files.push(checkClosedFile(bytes, emptyLogFile(header, name), successor));
   }
-  return { files, scannedFiles };
+  return files;
 }
 
 /** The successor's header says where a closed file ends, and the chain value proves that nothing before is missing. */

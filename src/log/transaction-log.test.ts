@@ -349,7 +349,7 @@ test('log: old files removed: only those whose records nobody needs, oldest firs
 
 test('log: recovery from a checkpoint: reads only the headers of what lies below', async () => {
   const disk = await writtenWorld(60);
-  const { log, recovered } = await openWorld(disk, { checkedUpToLsn: makeLsn(1, 50) });
+  const { log, recovered } = await openWorld(disk, { checks: { newestFiles: 0, fromLsn: makeLsn(1, 50) } });
   assert.ok(recovered.scannedFiles < log.generation);
   assert.equal((await contents(log)).length, 60);
   assert.equal(log.epochEnds[0]?.lastLsn, makeLsn(1, 60));

@@ -20,6 +20,7 @@ import type { Random } from '../base/random.ts';
 import { type ClosedFileState, closedFileState, isFile, replaceClosedFile } from './closed-file.ts';
 import type { Disk, LogDevice } from './disk.ts';
 import { GroupCommit } from './group-commit.ts';
+import { type CacheExtent, HeaderCache } from './header-cache.ts';
 import { DEFAULT_FILE_SIZE_BYTES, MAX_QUEUED_BYTES } from './limits.ts';
 import {
   decodeHeader,
@@ -33,10 +34,10 @@ import {
   nextLsn,
   SIGNATURE_BYTES,
 } from './log-file.ts';
-import type { EpochEnd, LogFiles } from './log-files.ts';
+import type { ClosedFileFacts, EpochEnd, LogFiles } from './log-files.ts';
 import { type LogItem, LogReader, type UnreadableListener } from './log-reader.ts';
 import { decodeRecord, encodeRecord, frameBytes } from './record.ts';
-import { type RecoveryReport, recover } from './recovery.ts';
+import { type RecoveryReport, recover, type StartChecks } from './recovery.ts';
 import { removeBelow } from './truncation.ts';
 
 export interface LogOptions {
@@ -60,8 +61,8 @@ export interface LogOptions {
   ifMissing: 'empty' | 'refuse';
   /** What somebody else knows to have been durable here (the register's hint, a peer): the log must reach it. */
   knownDurableLsn?: number;
-  /** Files whose records all lie at or below this are known by their headers only; default: everything is checked. */
-  checkedUpToLsn?: number;
+  /** Other closed files are known by their headers only, which are kept in a cache. Default: everything is checked. */
+  checks?: StartChecks | undefined;
   /**
    * The last LSN that may have been answered. It limits the evidence written into records (`durableUpTo`): a
    * record that is durable here but was never answered may be torn away by recovery. With in-sync copies this
@@ -85,6 +86,7 @@ export class TransactionLog {
   readonly #maxQueuedBytes: number;
   readonly #files: LogFiles;
   readonly #commit: GroupCommit;
+  readonly #headerCache: HeaderCache | undefined;
   readonly #listeners = new Set<(item: LogItem) => void>();
   #signature: Buffer | undefined;
   /** One truncation at a time. */
@@ -96,13 +98,14 @@ export class TransactionLog {
    * Problems: `LogDamaged` (class of its own, with the exact range), `LogMissing`, `LogFormat`.
    */
   static async open(options: LogOptions): Promise<{ log: TransactionLog; recovered: RecoveryReport }> {
-    const { files, report } = await recover(options);
-    const log = new TransactionLog(options, files);
+    const { files, report, cacheExtent } = await recover(options);
+    const log = new TransactionLog(options, files, cacheExtent);
     log.#commit.start();
+    log.#headerCache?.keepUp();
     return { log, recovered: report };
   }
 
-  private constructor(options: LogOptions, files: LogFiles) {
+  private constructor(options: LogOptions, files: LogFiles, cacheExtent: CacheExtent) {
     this.#options = options;
     this.#fileSizeBytes = options.fileSizeBytes ?? DEFAULT_FILE_SIZE_BYTES;
     assert(
@@ -118,6 +121,7 @@ export class TransactionLog {
       fileSizeBytes: this.#fileSizeBytes,
       roomBelowBytes: this.#maxQueuedBytes / 2,
     });
+    this.#headerCache = options.checks && new HeaderCache({ ...options, ...options.checks, files }, cacheExtent);
   }
 
   /** Random bytes that all copies of this stream share; `undefined` while the log is empty. */
@@ -174,11 +178,8 @@ export class TransactionLog {
   }
 
   /** Every file but the one that records go to, oldest first. */
-  get closedFiles(): readonly { generation: number; lastLsn: number; sizeBytes: number; createdMs: number }[] {
-    return this.#files.all.slice(0, -1).map(({ header, lastLsn }) => {
-      const { generation, sizeBytes, createdMs } = header;
-      return { generation, lastLsn, sizeBytes, createdMs };
-    });
+  get closedFiles(): readonly ClosedFileFacts[] {
+    return this.#files.closed;
   }
 
   fileState(generation: number): ClosedFileState {
@@ -335,7 +336,7 @@ export class TransactionLog {
         {
           files: this.#files,
           isSettled: (file) => this.#commit.isSettled(file),
-          retire: (files) => this.#commit.retire(files),
+          retire: (names) => this.#commit.retire(names),
         },
         lsn,
       ),
@@ -358,6 +359,7 @@ export class TransactionLog {
   async close(): Promise<void> {
     this.#closed = true;
     await this.#commit.stop();
+    await this.#headerCache?.settled();
   }
 
   #openFile(): LogFile {
@@ -409,6 +411,7 @@ export class TransactionLog {
     const file = emptyLogFile(header, undefined);
     this.#files.add(file);
     this.#commit.pushFile(file, headerBytes);
+    this.#headerCache?.keepUp();
     this.#emit({ type: 'file', generation: header.generation, header: headerBytes });
     return file;
   }

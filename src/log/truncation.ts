@@ -13,27 +13,22 @@ export interface Truncation {
   /** A recovery finds this file without any file before it. */
   isSettled: (file: LogFile) => boolean;
   /** Takes files for writing them again, or deletes them: durably, they have other names then. */
-  retire: (files: readonly RetiredFile[]) => Promise<void>;
-}
-
-export interface RetiredFile {
-  readonly name: string;
-  readonly sizeBytes: number;
+  retire: (names: readonly string[]) => Promise<void>;
 }
 
 /** Deletes the closed files whose records all lie at or below `lsn`. Returns how many. Not twice at a time. */
 export async function removeBelow({ files, isSettled, retire }: Truncation, lsn: number): Promise<number> {
   let removed = 0;
   for (;;) {
-    const retired: RetiredFile[] = [];
+    const retired: string[] = [];
     while (retired.length < MAX_RETIRED_AT_ONCE) {
-      const [oldest, next] = files.all;
+      const [oldest, next] = files.all.slice(retired.length, retired.length + 2);
       // Until `next` has its name the oldest is all that a recovery would find it by.
       if (oldest === undefined || next?.name === undefined || !isSettled(next) || oldest.lastLsn > lsn) break;
-      files.dropFirst();
-      retired.push({ name: closedName(oldest.header.generation), sizeBytes: oldest.header.sizeBytes });
+      retired.push(closedName(oldest.header.generation));
     }
     if (retired.length === 0) return removed;
+    files.dropFirst(retired.length);
     await retire(retired);
     removed += retired.length;
   }

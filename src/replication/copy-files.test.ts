@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { test } from 'node:test';
+import { type TestContext, test } from 'node:test';
 import { present } from '../base/assert.ts';
 import { encodeNote } from '../base/checked-note.ts';
 import { silentLogger } from '../base/logger.ts';
@@ -52,12 +52,12 @@ interface World {
   readonly common: { readonly lsn: number; readonly chain: number };
 }
 
-function filesOn(disk: DiskOfCopy, databasePath: string): CopyFiles {
+function filesOn(disk: DiskOfCopy, databasePath: string, checkedLogFiles = EPOCHS): CopyFiles {
   const nobodyAsks = () => Promise.reject(new Error('Nobody asks for it here'));
   return new CopyFiles({
     circularLogging: true,
     fileSizeBytes: 8_192,
-    logBounds: { keptLogFiles: 0, absentLogBytes: 0, marginBytes: 0 },
+    logBounds: { keptLogFiles: 0, absentLogBytes: 0, marginBytes: 0, checkedLogFiles },
     storage: {
       disk,
       databasePath,
@@ -246,4 +246,34 @@ test('copy files: damage took records that the database has: they are fetched ag
   await again.continueFrom({ commonLsn: endLsn, chain, isSetBack: false }, EPOCHS + 1);
   assert.equal(again.endLsn, endLsn);
   await again.close();
+});
+
+/** Opens a copy again that checks no closed file for its own sake, after a record in each of `generations` rotted. */
+async function openRotten(t: TestContext, generations: readonly number[]): Promise<CopyFiles> {
+  const folder = mkdtempSync(join(tmpdir(), 'holdfast-copy-files-'));
+  t.after(() => rmSync(folder, { recursive: true }));
+  const databasePath = join(folder, 'copy.sqlite');
+  const { disk, files } = await makeWorld(databasePath);
+  await files.close();
+  for (const generation of generations) {
+    const { current } = disk.inode(`log/${closedName(generation)}`);
+    current.writeUInt8(current.readUInt8(LOG_HEADER_BYTES + 20) ^ 1, LOG_HEADER_BYTES + 20);
+  }
+  const again = filesOn(disk, databasePath, 0);
+  await again.open();
+  return again;
+}
+
+test('copy files: rot in an old file that the database is past: the copy starts whole, and no reader gets the record', async (t) => {
+  const files = await openRotten(t, [COMMON_EPOCH - 1]);
+  assert.deepEqual([files.generation, files.isComplete], [EPOCHS, true]);
+  await assert.rejects(Array.fromAsync(files.log.reader.readFile(1)), { code: 'LogDamaged' });
+  await files.applyAll();
+  await files.close();
+});
+
+test('copy files: rot in an old file that the database has to replay: the start finds it, and the copy does not lead', async (t) => {
+  const files = await openRotten(t, [TAIL_GENERATION]);
+  assert.deepEqual([files.generation, files.lacksRecords], [TAIL_GENERATION - 1, true]);
+  await files.close();
 });

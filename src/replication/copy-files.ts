@@ -8,7 +8,6 @@
 import { assert, present } from '../base/assert.ts';
 import { formatLsn } from '../base/lsn.ts';
 import { temporaryProblem } from '../base/problem.ts';
-import { LogDamaged } from '../log/damage.ts';
 import type { LogDevice } from '../log/disk.ts';
 import { removeEmptyLog } from '../log/divergence.ts';
 import { readFrame } from '../log/record.ts';
@@ -33,6 +32,7 @@ import { splitFrames } from './passive/split-frames.ts';
 import type { SeedSnapshot } from './seeding/seed-manifest.ts';
 import { finishSeed } from './seeding/seed-place.ts';
 import { seededSignature } from './seeding/seeded-note.ts';
+import { openUpToDamage } from './upkeep/damaged-rest.ts';
 import { DatabaseCheckpoints } from './upkeep/database-checkpoints.ts';
 import { LackNote } from './upkeep/lack-note.ts';
 import { countUnneeded, type LogNeed } from './upkeep/log-keeping.ts';
@@ -83,6 +83,7 @@ export class CopyFiles {
   readonly #lack: LackNote;
   readonly #pending = new PendingRecords();
   #appliedGeneration = 0;
+  #unreadUpToLsn = 0;
   readonly #checkpoints: DatabaseCheckpoints;
   /** The last one of those who take turns; it never rejects. */
   #turn: Promise<void> = Promise.resolve();
@@ -115,43 +116,40 @@ export class CopyFiles {
     await this.#openLogOrRest();
     await this.#lack.load();
     this.#openStore(this.log.signature ?? (await seededSignature(storage.disk)));
+    await this.#checkWhatIsToReplay();
     this.#checkDatabase();
   }
 
+  /** Of the old files it checks those that the database has to replay, where that is open. */
   async #openLog(): Promise<void> {
-    const { storage, clock: namingClock, onLogFailed: onFailed } = this.#options;
-    const device = storage.openDevice();
-    this.#device = device;
-    const place = { disk: storage.disk, device, folder: LOG_FOLDER };
+    const { storage, clock: namingClock, onLogFailed: onFailed, logBounds } = this.#options;
+    this.#device = storage.openDevice();
+    const checks = {
+      newestFiles: logBounds?.checkedLogFiles ?? replicationLimits.checkedLogFiles,
+      fromLsn: this.#store?.database.committedLsn ?? Number.POSITIVE_INFINITY,
+    };
+    const place = { disk: storage.disk, device: this.#device, folder: LOG_FOLDER, checks };
     const opened = await TransactionLog.open({ ...this.#options, ...place, ifMissing: 'empty', namingClock, onFailed });
     this.#log = opened.log;
+    this.#unreadUpToLsn = opened.recovered.unreadUpToLsn;
     this.#appliedGeneration = this.#log.generation;
   }
 
-  /**
-   * A damaged log is opened up to its last good record. What follows goes to quarantine, and a note that outlives this
-   * process keeps the copy from leading: the active copy has everything that was ever answered, this one has not.
-   */
-  async #openDamagedLog(damaged: LogDamaged): Promise<void> {
+  #openLogOrRest(): Promise<void> {
     const { storage, logger } = this.#options;
-    const { lastGoodLsn: lsn, file, fromByte } = damaged.damage;
-    await this.#closeLog();
-    await this.#lack.write(lsn, damaged.message);
-    const tail = { folder: `${QUARANTINE}/damaged-behind-${lsn}`, behindLsn: lsn, isDamaged: true, returns: true };
-    const { quarantineFolder } = await putTailAside(storage.disk, LOG_FOLDER, tail);
-    logger.error(
-      { file, fromByte, lastGoodLsn: formatLsn(lsn), quarantineFolder },
-      'the log is damaged: the rest was quarantined and is fetched again',
-    );
-    await this.#openLog();
+    const place = { disk: storage.disk, folder: LOG_FOLDER, lack: this.#lack, logger };
+    return openUpToDamage({ ...place, open: () => this.#openLog(), close: () => this.#closeLog() });
   }
 
-  async #openLogOrRest(): Promise<void> {
+  /** Only the log says which database is its own, so how far back that stands is known when the log is open already. */
+  async #checkWhatIsToReplay(): Promise<void> {
+    if (this.#unreadUpToLsn === 0 || this.committedLsn > this.#unreadUpToLsn) return;
     try {
-      await this.#openLog();
+      await this.#closeLog();
+      await this.#openLogOrRest();
     } catch (error) {
-      if (!(error instanceof LogDamaged) || error.damage.lastGoodLsn === 0) throw error;
-      await this.#openDamagedLog(error);
+      await this.#close();
+      throw error;
     }
   }
 

@@ -102,6 +102,8 @@ export const replicationLimits = {
   listedChanges: 10_000,
   /** Closed log files kept behind the newest although no copy needs them, so that a copy that was away finds them. */
   keptLogFiles: 64,
+  /** The newest closed log files, which a start checks in full although the database has all that is in them. */
+  checkedLogFiles: 64,
   /** Log files kept for copies that are away; one that misses more is reseeded when it is back. */
   absentLogBytes: 10 * 1024 * 1024 * 1024,
   /** Log files kept for other copies leave so much of the disk free, and as much again as they take. */

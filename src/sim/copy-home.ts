@@ -2,9 +2,11 @@
  * Where a simulated copy lies: a folder on a disk of its machine, or storage that several machines reach. There two
  * processes that have the files open at once would destroy them, whatever they write; so that alone ends the story.
  */
+import { isProblem } from '../base/problem.ts';
 import type { Random } from '../base/random.ts';
+import type { CopyParts } from '../replication/copy-parts.ts';
 import { type CopyBackup, putBack, takeBackup } from './copy-backup.ts';
-import { type RottenFile, rotFile } from './faults/rot.ts';
+import { type Rot, type RottenFile, rotFile } from './faults/rot.ts';
 import type { SimulatedDisk } from './machine/simulated-disk.ts';
 import type { SimulatedProcess } from './machine/simulated-process.ts';
 import { DatabaseImages, SimulatedStorage } from './machine/simulated-storage.ts';
@@ -20,6 +22,7 @@ export class CopyHome {
   #durableLsn = 0;
   #lostLsn = 0;
   #rottenLsn = 0;
+  #oldRottenFile: RottenFile['old'];
 
   readonly #onConflict: (what: string) => void;
 
@@ -78,9 +81,25 @@ export class CopyHome {
     putBack(this.disk, COPY_FOLDER, this.#images, backup);
   }
 
-  rotLog(random: Random, wanted?: string): RottenFile | undefined {
+  rotLog(rot: Rot): RottenFile | undefined {
     this.#rottenLsn = this.heldLsn;
-    return rotFile(this.disk, `${COPY_FOLDER}/log`, random, wanted);
+    const rotten = rotFile(this.disk, `${COPY_FOLDER}/log`, rot);
+    this.#oldRottenFile = rotten?.old ?? this.#oldRottenFile;
+    return rotten;
+  }
+
+  /**
+   * What a copy's maintenance does when a reader or the scrub has met rot that no start has to find: the file comes
+   * back as another copy has it. A disk that refuses leaves it for the next time.
+   */
+  async mendOldLogFile(parts: Pick<CopyParts, 'replaceLogFile'>): Promise<void> {
+    const file = this.#oldRottenFile;
+    try {
+      if (file !== undefined && (await parts.replaceLogFile(file.generation, file.bytes)))
+        this.#oldRottenFile = undefined;
+    } catch (error) {
+      if (!isProblem(error)) throw error;
+    }
   }
 
   rotDatabase(): boolean {

@@ -33,6 +33,7 @@ export interface PortedCopyOptions extends Pick<SimulatedCopyOptions, 'onServing
   readonly disk: SimulatedDisk;
   readonly software: SimulatedSoftware;
   readonly incarnation: number;
+  readonly onUnreadableFile: () => void;
   readonly onLease: (forMs: number) => void;
   /** Its service ends it. */
   readonly onHung: () => void;
@@ -66,6 +67,7 @@ export function portedCopy(options: PortedCopyOptions): { copy: SimulatedCopy; c
     onServing: options.onServing,
     onAnswer: options.onAnswer,
     onFatal: options.onFatal,
+    onUnreadableFile: options.onUnreadableFile,
     wrapStore: (store) => ports.wrapStore?.(store, { host: name, clock }) ?? store,
     ...(ports.wrapServing === undefined ? {} : { wrapServing: ports.wrapServing }),
     ...(ports.wrapReturn === undefined ? {} : { wrapReturn: ports.wrapReturn }),

@@ -10,6 +10,7 @@ import { SeededRandom } from '../base/random.ts';
 import type { ReplicationMode } from '../cluster/register/register-document.ts';
 import { CLOCK_DRIFT, defaultTiming } from '../cluster/timing.ts';
 import { replicationLimits } from '../replication/limits.ts';
+import { logBounds } from '../replication/upkeep/log-keeping.ts';
 import { allCheckers } from './checkers/all.ts';
 import { HeldDatabases } from './checkers/held-databases.ts';
 import { tailsAreSettled } from './checkers/quarantine-returns.ts';
@@ -99,6 +100,7 @@ export async function runSeed(seed: number, options: SeedOptions = {}): Promise<
   const cluster = new SimulatedCluster({
     ...planned,
     ...truncation?.options,
+    ...(world === undefined ? planStartChecks(seed, truncation) : {}),
     timing: scaledTiming(defaultTiming, life.slowness),
     channelPace: scaledPace(life.slowness),
     // Heartbeats keep their pace: over hours they would be most of what happens.
@@ -155,6 +157,13 @@ function truncationOf(
 ): TruncationPlan | undefined {
   const keptLog = world?.keptLog;
   return (world === undefined && isStorm) || keptLog !== undefined ? planTruncation(seed, mode, keptLog) : undefined;
+}
+
+/** A storm writes few log files: in half of them a start checks so few that it leaves old ones unread. */
+function planStartChecks(seed: number, truncation: TruncationPlan | undefined): Pick<ClusterOptions, 'logBounds'> {
+  const random = new SeededRandom(seed ^ 0x57a7);
+  if (random.below(2) === 0) return {};
+  return { logBounds: { ...(truncation?.options.logBounds ?? logBounds), checkedLogFiles: random.below(4) } };
 }
 
 /** In one of so many seeds the set of votes changes. */
@@ -306,7 +315,12 @@ async function becomeWell(
   await cluster.until(() => isCaughtUp(cluster), PROBE_LIMIT_MS * life.slowness);
   if (cluster.activations > activations)
     throw new Violation('L4', `a copy was activated although all is well: ${cluster.health()}`);
+  await scrubLogs(cluster);
   await cluster.checkEnd();
+}
+
+async function scrubLogs({ hosts }: SimulatedCluster): Promise<void> {
+  for (const host of hosts) if (host.liveView !== undefined) await host.home.mendOldLogFile(host.copy.parts);
 }
 
 async function reseedIfAsked(cluster: SimulatedCluster, held: HeldDatabases, limitMs: number): Promise<void> {

@@ -17,6 +17,7 @@ import type { AcceptorSet } from '../cluster/votes/acceptor-set.ts';
 import { stepAcceptor } from '../cluster/votes/acceptor-state.ts';
 import type { Copy } from '../replication/copy.ts';
 import type { Serving } from '../replication/copy-options.ts';
+import { replicationLimits } from '../replication/limits.ts';
 import type { Database } from '../store/database/database.ts';
 import { CopyHome } from './copy-home.ts';
 import type { SimulatedFrontEnd } from './front-ends/simulated-front-end.ts';
@@ -309,6 +310,7 @@ export class SimulatedHost {
       },
       onAnswer: (epoch, lsn) => this.#options.onAnswer(this, epoch, lsn),
       onFatal: (error) => time.after(0, () => this.#copyFailed(process, error)),
+      onUnreadableFile: () => void this.home.mendOldLogFile(copy.copy.parts),
       onLease: (forMs) => this.#options.onLease(this, forMs),
       onHung: () => process.isAlive && this.killCopy('it hangs', true),
     });
@@ -430,9 +432,10 @@ export class SimulatedHost {
 
   /** A loss of power, during which one bit of a log file turns over: any file, below what is known to be durable. */
   rotLog(wanted?: string): boolean {
-    const { random, story } = this.#options;
+    const { random, story, logBounds } = this.#options;
     this.losePower();
-    const rotten = this.home.rotLog(random, wanted);
+    const checkedFiles = logBounds?.checkedLogFiles ?? replicationLimits.checkedLogFiles;
+    const rotten = this.home.rotLog({ random, wanted, checkedFiles });
     if (rotten === undefined) return false;
     this.losses.logs += 1;
     story.tell(this.name, `a bit of ${rotten.name} turns over at byte ${rotten.position}`);

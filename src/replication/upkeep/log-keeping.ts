@@ -30,6 +30,8 @@ export interface LogBounds {
   readonly absentLogBytes: number;
   /** What is kept for others leaves so much free, and as much again as it takes itself. */
   readonly marginBytes: number;
+  /** The newest closed files that a start checks in full. Absent: as in limits.ts. */
+  readonly checkedLogFiles?: number;
 }
 
 export const logBounds: LogBounds = replicationLimits;
@@ -58,6 +60,8 @@ export function countUnneeded(facts: KeepingFacts, bounds: LogBounds = logBounds
     before(files, checkpointedLsn),
     countWhile(files, ({ lastLsn }) => lastLsn <= backedUpLsn),
   );
+  // As it is, second after second, while a long log waits for a backup.
+  if (own === 0) return 0;
   const present = needs.filter(({ isAbsent }) => !isAbsent).map(({ lsn }) => before(files, lsn));
   const absent = needs.filter(({ isAbsent }) => isAbsent).map(({ lsn }) => before(files, lsn));
   const unneeded = Math.min(
@@ -74,9 +78,15 @@ function before(files: readonly ClosedFile[], lsn: number): number {
   return countWhile(files, ({ lastLsn }) => !isNeededFrom(lsn, lastLsn));
 }
 
+/** `isSo` holds of the oldest files and of no later one. */
 function countWhile(files: readonly ClosedFile[], isSo: (file: ClosedFile) => boolean): number {
-  const end = files.findIndex((file) => !isSo(file));
-  return end === -1 ? files.length : end;
+  let [low, high] = [0, files.length];
+  while (low < high) {
+    const middle = (low + high) >>> 1;
+    if (isSo(files[middle] as ClosedFile)) low = middle + 1;
+    else high = middle;
+  }
+  return low;
 }
 
 /** So many of the oldest files go until the others take no more than `mostBytes`. */

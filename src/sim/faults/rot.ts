@@ -1,23 +1,40 @@
 /** Where a bit of a log file may turn over so that nobody could take it for something else than damage. */
 import type { Random } from '../../base/random.ts';
-import { decodeHeader, emptyLogFile, LOG_HEADER_BYTES } from '../../log/log-file.ts';
+import { closedGeneration, decodeHeader, emptyLogFile, LOG_HEADER_BYTES } from '../../log/log-file.ts';
 import { scanRecords } from '../../log/scan.ts';
+import { readLog } from '../checkers/read-log.ts';
 import type { SimulatedDisk } from '../machine/simulated-disk.ts';
 
 export interface RottenFile {
   readonly name: string;
   readonly position: number;
+  /** The file as it was, where it is older than those that every start checks. */
+  readonly old: { readonly generation: number; readonly bytes: Buffer } | undefined;
+}
+
+export interface Rot {
+  readonly random: Random;
+  readonly wanted: string | undefined;
+  /** The newest closed files, which every start checks. */
+  readonly checkedFiles: number;
 }
 
 /** In any file of the log, or the `wanted` one. */
-export function rotFile(disk: SimulatedDisk, folder: string, random: Random, wanted?: string): RottenFile | undefined {
+export function rotFile(
+  disk: SimulatedDisk,
+  folder: string,
+  { random, wanted, checkedFiles }: Rot,
+): RottenFile | undefined {
   const names = disk.list(folder).filter((name) => /^E00([0-9a-f]{8})?\.log$/.test(name));
   const name = wanted ?? names[random.below(Math.max(1, names.length))];
   if (name === undefined) return undefined;
   const path = `${folder}/${name}`;
-  const position = random.below(provenBytes(disk.read(path, 0, disk.size(path) ?? 0)));
+  const bytes = Buffer.from(disk.read(path, 0, disk.size(path) ?? 0));
+  const position = random.below(provenBytes(bytes));
+  const generation = closedGeneration(name) ?? Number.POSITIVE_INFINITY;
+  const isOld = generation < Math.max(...readLog(disk, folder).files.keys()) - checkedFiles;
   disk.flipBit(path, position);
-  return { name, position };
+  return { name, position, old: isOld ? { generation, bytes } : undefined };
 }
 
 /**

@@ -38,7 +38,9 @@ export interface LogCheck {
 export async function checkLog(disk: Disk, folder: string, options: { readonly pace?: Pace } = {}): Promise<LogCheck> {
   const check = new LogRun(disk, folder, options.pace ?? (() => undefined));
   for (let listing = 0; listing < MAX_LISTINGS; listing++) {
-    const files = await listLogFiles(disk, folder, (name, problem) => check.unreadable(name, problem.message));
+    const files = await listLogFiles(disk, folder, {
+      onUnreadable: (name, problem) => check.unreadable(name, problem.message),
+    });
     const last = files.at(-1);
     const hasOpen = last !== undefined && closedGeneration(last.name) === undefined;
     const isDone = await check.closedFiles(hasOpen ? files.slice(0, -1) : files);
