@@ -29,7 +29,7 @@ export interface ClosedFileFacts {
 
 export class LogFiles {
   readonly #files: LogFile[];
-  /** Asked for many times a second, of a log that may have a hundred thousand files: made once, copied after a change. */
+  /** Asked for many times a second, of a log that may be very long: made once, and copied after a change. */
   readonly #closed: ClosedFileFacts[];
   #closedAsTold: readonly ClosedFileFacts[] | undefined;
   #nameChanges = 0;

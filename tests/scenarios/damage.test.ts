@@ -1,6 +1,7 @@
 /** A disk that gives back something else than it was given: the copy is made whole from the other one, by itself. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { logBounds } from '../../src/replication/upkeep/log-keeping.ts';
 import { backupOf, restoreCopy } from '../../src/sim/faults/recovery-faults.ts';
 import { type Stage, scenario } from '../../src/sim/scenario.ts';
 import { STORAGE_GROUP } from '../../src/sim/simulated-cluster.ts';
@@ -38,6 +39,25 @@ for (const file of ['E0000000001.log', 'E0000000002.log', 'E0000000003.log', 'E0
     });
   }
 }
+
+test('guarantee: A damaged log record is never replicated or applied: it lies in a file too old for a start to check, and a new copy asks for it', async () => {
+  await scenario(
+    async (stage) => {
+      await fill(stage, 40);
+      const { active, passive, cluster } = stage;
+      const wasTold = (what: string): boolean => cluster.story.lines.some((line) => line.includes(what));
+      passive.loseCopyDisk();
+      assert.ok(active.rotLog('E0000000002.log'));
+      active.start();
+      await stage.becomes('it serves again', () => active.serving !== undefined, 20_000);
+      assert.ok(!wasTold('the log is damaged'), 'the start has not read that file');
+      passive.start();
+      await stage.becomes('the file is met', () => wasTold('E0000000002.log is damaged'), 20_000);
+      await isWholeAgain(stage, passive);
+    },
+    { ...SMALL_FILES, logBounds: { ...logBounds, checkedLogFiles: 2 } },
+  );
+});
 
 test('the passive log loses records while the active copy is paused: that wakes, goes on serving and gives them back', async () => {
   await scenario(async (stage) => {
