@@ -59,7 +59,7 @@ const stories: Record<string, (store: ObjectStore) => Promise<void>> = {
   },
 
   async 'a list after a name, whether that exists or not: only what is behind it'(store) {
-    const names = ['a/1/1', 'a/1/3', 'a/2', 'a/3/1/1', 'a/3/2'];
+    const names = ['a/1-b.c', 'a/1-b/1', 'a/1/1', 'a/1/3', 'a/2', 'a/3/1/1', 'a/3/2'];
     await fill(store, [...names, 'b/1']);
     for (const after of [...names, '0', 'a/0', 'a/1/2', 'a/2/9', 'a/3', 'a/3/1/0', 'a/4', 'b/0']) {
       const behind = names.filter((name) => name > after);

@@ -1,6 +1,6 @@
 /**
- * An object store in memory, for unit tests and the simulation. It has no timer and no chance of its own: every fault is
- * a switch that the test sets. A call takes effect at the end of its delay, and meets the switches as they are then.
+ * An object store in memory, for unit tests and the simulation. It has no timer and no chance of its own: every fault
+ * is a switch that the test sets. A call takes effect at the end of its delay, and meets the switches as they are then.
  */
 import { assert } from '../../../base/assert.ts';
 import { type Clock, sleep } from '../../../base/clock.ts';

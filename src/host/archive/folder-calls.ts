@@ -1,0 +1,71 @@
+/**
+ * Work on a file system that may hang. A system call cannot be taken back, and holds one of libuv's threads until it
+ * returns. So only a few calls run at a time, and one whose caller has given up keeps its place until it really ends.
+ * One that is given up while it waits leaves the line with its bytes, which a `Turnstile` cannot do.
+ */
+import type { Clock } from '../../base/clock.ts';
+import { FOLDER_SILENCE_MS, MAX_CALLS_OF_FOLDER, MAX_CALLS_OF_PROCESS } from './limits.ts';
+import { ProgressLimit } from './progress-limit.ts';
+
+/** Called between system calls. It tells of progress, and throws if the caller has given up. */
+export type GoOn = () => void;
+
+interface Call {
+  readonly root: string;
+  readonly limit: ProgressLimit;
+  start(): void;
+}
+
+/** Of the process, as the threads are. */
+const waiting = new Set<Call>();
+const running = new Set<Call>();
+
+/** `work` makes one system call at a time. */
+export function callFolder<T>(root: string, clock: Clock, work: (goOn: GoOn) => Promise<T>): Promise<T> {
+  const { promise, resolve, reject } = Promise.withResolvers<T>();
+  let timeout: Error | undefined;
+  const limit = new ProgressLimit(clock, FOLDER_SILENCE_MS, (error) => {
+    timeout = error;
+    waiting.delete(call);
+    reject(error);
+  });
+  const goOn = (): void => {
+    if (timeout !== undefined) throw timeout;
+    onProgress(call);
+  };
+  const call: Call = {
+    root,
+    limit,
+    start: () => {
+      work(goOn)
+        .finally(() => onEnd(call))
+        .then(resolve, reject);
+    },
+  };
+  waiting.add(call);
+  startNext();
+  return promise;
+}
+
+/** To wait behind calls that make progress is no silence. */
+function onProgress({ root, limit }: Call): void {
+  limit.onProgress();
+  for (const call of waiting) if (call.root === root) call.limit.onProgress();
+}
+
+function onEnd(call: Call): void {
+  onProgress(call);
+  call.limit.stop();
+  running.delete(call);
+  startNext();
+}
+
+function startNext(): void {
+  for (const call of waiting) {
+    if (running.size >= MAX_CALLS_OF_PROCESS) return;
+    if ([...running].filter(({ root }) => root === call.root).length >= MAX_CALLS_OF_FOLDER) continue;
+    waiting.delete(call);
+    running.add(call);
+    call.start();
+  }
+}

@@ -1,0 +1,44 @@
+/** The bounds of the stores that an archive lies in. */
+
+const KIB = 1024;
+const MIB = 1024 * KIB;
+const MINUTE_MS = 60_000;
+const HOUR_MS = 60 * MINUTE_MS;
+
+export const MAX_OBJECT_BYTES = 80 * MIB;
+/** Of a call that makes progress: the largest object at 200 kbit/s. */
+export const MAX_CALL_MS = HOUR_MS;
+
+/** Longer than for S3: a share may send a whole object within one fsync. */
+export const FOLDER_SILENCE_MS = 2 * MINUTE_MS;
+export const FILE_PIECE_BYTES = 2 * MIB;
+/** libuv has four threads. One folder that hangs leaves a thread for another folder, and all leave one for the rest. */
+export const MAX_CALLS_OF_FOLDER = 2;
+export const MAX_CALLS_OF_PROCESS = 3;
+export const SIZES_A_CALL = 128;
+/** Each further attempt needs somebody else to have removed the folder in between. */
+export const MAX_RENAME_ATTEMPTS = 8;
+/** An unfinished file of this age was left by a crash. Far more than a call takes, or than clocks differ by. */
+export const LEFTOVER_AGE_MS = 24 * HOUR_MS;
+
+export const S3_SILENCE_MS = MINUTE_MS;
+export const UPLOAD_PIECE_BYTES = 256 * KIB;
+/** For `100 Continue`, which not every proxy sends. */
+export const CONTINUE_WAIT_MS = 1_000;
+/** Amazon closes an idle connection after 20 seconds. */
+export const IDLE_CONNECTION_MS = 15_000;
+/** A page has 1,000 keys of at most 1 KiB. */
+export const MAX_XML_BYTES = 4 * MIB;
+export const MAX_XML_DEPTH = 16;
+/** In a row. A bucket with versions gives empty pages while it passes over delete markers. */
+export const MAX_EMPTY_PAGES = 10_000;
+/** To see whether folders have an object. */
+export const FOLDER_LOOKS_AT_ONCE = 8;
+export const KEYS_OF_A_LOOK = 4;
+/** A refusal by a server whose clock differs by more may be for that reason, whatever it is called. */
+export const SUSPECT_SKEW_MS = 4 * MINUTE_MS;
+export const MAX_QUOTED_CHARACTERS = 200;
+
+/** For a store that lists an object only a while after it took it. */
+export const PROBE_LISTED_MS = 15_000;
+export const PROBE_PAUSE_MS = 500;

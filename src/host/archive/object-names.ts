@@ -1,0 +1,18 @@
+/**
+ * Which names are an archive's. Others may lie among them, such as `lost+found`, `.snapshot` or the empty key by which
+ * an S3 console stands for a folder; a store lists none of those.
+ */
+import { assert } from '../../base/assert.ts';
+
+export function isObjectName(name: string): boolean {
+  return name.split('/').every((part) => /^[\w-][\w.-]*$/.test(part));
+}
+
+/** So no name leads out of the archive, and none is written that would not be listed. */
+export function assertName(name: string): void {
+  assert(isObjectName(name), `"${name}" is no name of an object`);
+}
+
+export function assertFolder(folder: string): void {
+  assert(folder === '' || (folder.endsWith('/') && isObjectName(folder.slice(0, -1))), `"${folder}" is no folder`);
+}

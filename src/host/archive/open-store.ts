@@ -1,0 +1,59 @@
+/** From an archive's address to its store, and the trial of a store before an archive depends on it. */
+import { randomBytes, randomUUID } from 'node:crypto';
+import { type Clock, sleep } from '../../base/clock.ts';
+import { Problem } from '../../base/problem.ts';
+import type { ObjectStore } from '../../replication/archive/object-store.ts';
+import { machineClock } from '../process/machine.ts';
+import { FolderStore } from './folder-store.ts';
+import { PROBE_LISTED_MS, PROBE_PAUSE_MS } from './limits.ts';
+import { S3Bucket } from './s3-bucket.ts';
+import { S3Store } from './s3-store.ts';
+import { placeOf, type StoreAddress } from './store-address.ts';
+
+export type { StoreAddress };
+
+/** Touches neither disk nor network, and needs no closing. Problem('archive-address') */
+export function openStore(address: StoreAddress, clock: Clock = machineClock): ObjectStore {
+  const place = placeOf(address);
+  if (place.kind === 'folder') return new FolderStore(place.location, clock);
+  return new S3Store(place.location, new S3Bucket(place.access, clock), place.prefix);
+}
+
+/** Once, when an archive is enabled. Makes a folder, but no bucket. Problem('archive-address' | StoreProblemCode) */
+export async function prepareStore(address: StoreAddress, clock: Clock = machineClock): Promise<void> {
+  const store = openStore(address, clock);
+  if (store instanceof FolderStore) await store.create();
+  await probeStore(store, clock);
+}
+
+/** Does once all that an archive will do. */
+export async function probeStore(store: ObjectStore, clock: Clock): Promise<void> {
+  const folder = `probe-${randomUUID()}/`;
+  const [name, bytes] = [`${folder}probe`, randomBytes(64)];
+  // First, because some stores make a bucket whose name is mistyped when they are written to.
+  await store.folders(folder);
+  await store.put(name, bytes);
+  try {
+    const found = await store.get(name);
+    if (found === undefined || !bytes.equals(found)) throw unfit(store, 'does not give back what was written to it');
+    await untilListed(store, folder, clock);
+  } catch (error) {
+    // The first error tells more.
+    await Promise.allSettled([store.remove(name)]);
+    throw error;
+  }
+  await store.remove(name);
+  // In a bucket with versions, this needs further permissions.
+  await store.get(name);
+}
+
+async function untilListed(store: ObjectStore, folder: string, clock: Clock): Promise<void> {
+  for (let waitedMs = 0; (await Array.fromAsync(store.list(folder))).length === 0; waitedMs += PROBE_PAUSE_MS) {
+    if (waitedMs >= PROBE_LISTED_MS) throw unfit(store, `does not list an object after ${waitedMs / 1000} seconds`);
+    await sleep(clock, PROBE_PAUSE_MS);
+  }
+}
+
+function unfit({ location }: ObjectStore, state: string): Problem {
+  return new Problem('archive-refused', `Cannot use ${location}: it ${state}. Check the address and the store.`);
+}

@@ -1,0 +1,180 @@
+/**
+ * An archive in a bucket of S3, by the four calls that every such store has: PutObject, GetObject, ListObjectsV2 and
+ * DeleteObject. A success counts only if it looks like S3's, since a proxy's login page has status 200 as well, and
+ * only `NoSuchKey` means that an object is not there.
+ *
+ * Some stores, SeaweedFS among them, have real folders behind their keys. They list one folder after the other, which
+ * is not the order of bytes, and show a folder that has become empty. Nothing tells them from the others through a
+ * proxy, so every store is asked in the way that is right for both.
+ */
+import { createHash } from 'node:crypto';
+import { assert } from '../../base/assert.ts';
+import { BYTES_A_TURN, inPieces, inTurns } from '../../base/turns.ts';
+import type { ObjectStore, StoredObject } from '../../replication/archive/object-store.ts';
+import { yieldTurn } from '../process/machine.ts';
+import { FOLDER_LOOKS_AT_ONCE, KEYS_OF_A_LOOK, MAX_EMPTY_PAGES, MAX_OBJECT_BYTES } from './limits.ts';
+import { assertFolder, assertName, isObjectName } from './object-names.ts';
+import type { S3Bucket, S3Request } from './s3-bucket.ts';
+import type { HttpReply } from './s3-exchange.ts';
+import { refusalOf } from './s3-refusal.ts';
+import { childrenOf, readXml, textOf, type XmlElement } from './s3-xml.ts';
+
+type Query = NonNullable<S3Request['query']>;
+
+export class S3Store implements ObjectStore {
+  readonly location: string;
+  readonly #bucket: S3Bucket;
+  readonly #prefix: string;
+
+  /** `prefix`: the archive's path in the bucket, empty or with `/` at its end. */
+  constructor(location: string, bucket: S3Bucket, prefix: string) {
+    this.location = location;
+    this.#bucket = bucket;
+    this.#prefix = prefix;
+  }
+
+  /** With Content-MD5, the one checksum that all stores verify, and that a bucket with object lock demands. */
+  async put(name: string, body: Uint8Array): Promise<void> {
+    assert(body.length <= MAX_OBJECT_BYTES, `${name} has ${body.length} bytes`);
+    const [action, key] = [`write ${name} to ${this.location}`, this.#keyOf(name)];
+    const headers = { 'content-md5': await md5Of(body), 'content-type': 'application/octet-stream' };
+    const reply = await this.#bucket.send({ action, method: 'PUT', key, headers, body });
+    if (!isAboutObject(reply)) throw this.#bucket.refused(action, reply);
+  }
+
+  /** In a bucket with versions, a delete only hides an object. It is read all the same, also after our own `remove`. */
+  async get(name: string): Promise<Uint8Array | undefined> {
+    const [action, key] = [`read ${name} from ${this.location}`, this.#keyOf(name)];
+    const request = { action, method: 'GET', key, maxReplyBytes: MAX_OBJECT_BYTES } as const;
+    let reply = await this.#bucket.send(request);
+    if (reply.status === 404 && reply.headers['x-amz-delete-marker'] === 'true') {
+      const versionId = await this.#newestVersion(`find the deleted ${name} in ${this.location}`, key);
+      if (versionId === undefined) return undefined;
+      reply = await this.#bucket.send({ ...request, query: { versionId } });
+    }
+    if (isNoSuchObject(reply)) return undefined;
+    if (isAboutObject(reply)) return reply.body;
+    throw this.#bucket.refused(action, reply);
+  }
+
+  /** The whole list is read before its first object is given: only then is its order certain. */
+  async *list(folder: string, after = ''): AsyncIterable<StoredObject> {
+    assertFolder(folder);
+    const parts = await Promise.all([
+      Array.fromAsync(this.#objects(folder, { 'start-after': after === '' ? '' : this.#prefix + after })),
+      ...foldersPassedOver(folder, after).map((passed) => Array.fromAsync(this.#objects(passed, {}))),
+    ]);
+    const found = new Map(parts.flat().map((object) => [object.name, object]));
+    const wanted = [...found.values()].filter(({ name }) => name > after);
+    yield* wanted.sort((one, other) => (one.name < other.name ? -1 : 1));
+  }
+
+  async folders(folder: string): Promise<string[]> {
+    assertFolder(folder);
+    const found = new Set<string>();
+    for await (const page of this.#pages(folder, { delimiter: '/' }))
+      for (const entry of childrenOf(page, 'CommonPrefixes'))
+        found.add(textOf(entry, 'Prefix').slice(this.#prefix.length + folder.length, -1));
+    const names = [...found].filter(isObjectName).sort();
+    const filled: boolean[] = [];
+    for (let at = 0; at < names.length; at += FOLDER_LOOKS_AT_ONCE) {
+      const some = names.slice(at, at + FOLDER_LOOKS_AT_ONCE);
+      filled.push(...(await Promise.all(some.map((name) => this.#hasObject(`${folder}${name}/`)))));
+    }
+    return names.filter((_name, index) => filled[index]);
+  }
+
+  async remove(name: string): Promise<void> {
+    const action = `remove ${name} from ${this.location}`;
+    const reply = await this.#bucket.send({ action, method: 'DELETE', key: this.#keyOf(name) });
+    const isDone = reply.status === 204 || (reply.status === 200 && reply.body.length === 0);
+    if (!isDone && !isNoSuchObject(reply)) throw this.#bucket.refused(action, reply);
+  }
+
+  #keyOf(name: string): string {
+    assertName(name);
+    return this.#prefix + name;
+  }
+
+  async *#objects(folder: string, query: Query): AsyncIterable<StoredObject> {
+    for await (const page of this.#pages(folder, query))
+      for (const entry of childrenOf(page, 'Contents')) {
+        const name = textOf(entry, 'Key').slice(this.#prefix.length);
+        if (isObjectName(name) && name.startsWith(folder)) yield { name, sizeBytes: Number(textOf(entry, 'Size')) };
+      }
+  }
+
+  async #hasObject(folder: string): Promise<boolean> {
+    for await (const _object of this.#objects(folder, { 'max-keys': `${KEYS_OF_A_LOOK}` })) return true;
+    return false;
+  }
+
+  /** Only `IsTruncated` tells the end: a page before it may be short, or empty. */
+  async *#pages(folder: string, query: Query): AsyncIterable<XmlElement> {
+    const action = `list ${folder || 'the folders'} in ${this.location}`;
+    const tokens = new Set<string>();
+    for (let token = '', emptyPages = 0; ; ) {
+      const paged = { 'list-type': '2', prefix: this.#prefix + folder, ...query, 'continuation-token': token };
+      const page = await this.#page(action, paged, 'ListBucketResult');
+      yield page;
+      if (textOf(page, 'IsTruncated') !== 'true') return;
+      token = textOf(page, 'NextContinuationToken');
+      const isEmpty = !page.children.some(({ name }) => name === 'Contents' || name === 'CommonPrefixes');
+      emptyPages = isEmpty ? emptyPages + 1 : 0;
+      if (token === '' || tokens.has(token) || emptyPages > MAX_EMPTY_PAGES) throw this.#endless(action);
+      tokens.add(token);
+    }
+  }
+
+  /** The versions of a key come newest first, and before those of longer keys. */
+  async #newestVersion(action: string, key: string): Promise<string | undefined> {
+    let markers: Query = {};
+    for (let pages = 0; pages < MAX_EMPTY_PAGES; pages++) {
+      const page = await this.#page(action, { versions: true, prefix: key, ...markers }, 'ListVersionsResult');
+      const newest = childrenOf(page, 'Version').find((version) => textOf(version, 'Key') === key);
+      if (newest !== undefined) return textOf(newest, 'VersionId');
+      if (textOf(page, 'IsTruncated') !== 'true' || textOf(page, 'NextKeyMarker') !== key) return undefined;
+      markers = { 'key-marker': key, 'version-id-marker': textOf(page, 'NextVersionIdMarker') };
+    }
+    throw this.#endless(action);
+  }
+
+  async #page(action: string, query: Query, rootName: string): Promise<XmlElement> {
+    const reply = await this.#bucket.send({ action, method: 'GET', query });
+    const page = reply.status === 200 ? readXml(reply.body, rootName) : undefined;
+    if (page === undefined) throw this.#bucket.refused(action, reply);
+    return page;
+  }
+
+  #endless(action: string): Error {
+    return this.#bucket.problem('archive-unreachable', action, 'gives a list that does not go on. Check the server.');
+  }
+}
+
+/**
+ * Such as `a/b/` for `a/b-1`: behind it by bytes, as `/` follows `-` and `.`, but before it for a store with real
+ * folders.
+ */
+function foldersPassedOver(folder: string, after: string): string[] {
+  const beginnings = [...after.matchAll(/[-.]|$/g)].map(({ index }) => after.slice(0, index));
+  return beginnings.filter((name) => name.startsWith(folder) && isObjectName(name)).map((name) => `${name}/`);
+}
+
+function isAboutObject({ status, headers }: HttpReply): boolean {
+  return status === 200 && headers.etag !== undefined;
+}
+
+function isNoSuchObject(reply: HttpReply): boolean {
+  // What SeaweedFS answers for a folder.
+  if (reply.status === 200) return reply.headers.etag === '""' && reply.body.length === 0;
+  return reply.status === 404 && ['NoSuchKey', 'NoSuchVersion'].includes(refusalOf(reply).code);
+}
+
+async function md5Of(bytes: Uint8Array): Promise<string> {
+  const hash = createHash('md5');
+  await inTurns(
+    inPieces(bytes.length, (from, to) => hash.update(bytes.subarray(from, to)), BYTES_A_TURN),
+    yieldTurn,
+  );
+  return hash.digest('base64');
+}

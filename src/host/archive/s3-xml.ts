@@ -1,0 +1,46 @@
+/** The XML of S3's replies as a tree. It has no attributes that matter, and no text between elements. */
+import { Parser } from 'htmlparser2';
+import { MAX_XML_DEPTH } from './limits.ts';
+
+export interface XmlElement {
+  readonly name: string;
+  readonly children: XmlElement[];
+  text: string;
+}
+
+/**
+ * Undefined unless the bytes are one whole element called `rootName`: a list that is cut off must not pass for a short
+ * one.
+ */
+export function readXml(bytes: Buffer, rootName: string): XmlElement | undefined {
+  const text = bytes.toString().trimEnd();
+  const document: XmlElement = { name: '', children: [], text: '' };
+  const open = [document];
+  const parser: Parser = new Parser(
+    {
+      onopentag(name) {
+        const element = { name, children: [], text: '' };
+        open.at(-1)?.children.push(element);
+        if (open.push(element) > MAX_XML_DEPTH) parser.pause();
+      },
+      ontext(piece) {
+        (open.at(-1) ?? document).text += piece;
+      },
+      onclosetag: () => open.pop(),
+    },
+    { xmlMode: true },
+  );
+  // Without `end`, which would close what is open.
+  parser.write(text);
+  const [root] = document.children;
+  return open.length === 1 && root?.name === rootName ? root : undefined;
+}
+
+export function childrenOf(element: XmlElement, name: string): XmlElement[] {
+  return element.children.filter((child) => child.name === name);
+}
+
+/** Of the first child of that name; empty if there is none. */
+export function textOf(element: XmlElement | undefined, name: string): string {
+  return element?.children.find((child) => child.name === name)?.text ?? '';
+}
