@@ -1,7 +1,8 @@
 /**
  * `npm run peers`: the real programs that tests talk to Holdfast with. On Debian, those that the machine lacks are
  * downloaded and unpacked into the checkout, where with-peers.sh shows them to the tests. Nothing is installed, no
- * script of a package runs, and root is not needed. It prints what is still missing and how to get it.
+ * script of a package runs, and root is not needed. SeaweedFS, which Debian lacks, comes from conda-forge where there
+ * is micromamba. It prints what is still missing and how to get it.
  */
 import { spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
@@ -22,6 +23,10 @@ import { fileURLToPath } from 'node:url';
 
 export const WITH_PEERS = fileURLToPath(new URL('./with-peers.sh', import.meta.url));
 const FOLDER = fileURLToPath(new URL('../node_modules/.cache/holdfast/peers', import.meta.url));
+const FORGE_FOLDER = fileURLToPath(new URL('../node_modules/.cache/holdfast/conda-forge', import.meta.url));
+const SEAWEED_VERSION = '4.18';
+/** It is one file that needs no others, so the tests run it from here. */
+const SEAWEED_FOLDER = join(FORGE_FOLDER, `seaweedfs-${SEAWEED_VERSION}`);
 const INSTALLED_PACKAGES = '/var/lib/dpkg/status';
 const STEP_LIMIT_MS = 5 * 60_000;
 
@@ -62,16 +67,23 @@ const peers: readonly Peer[] = [
   { command: 'ndisc6', debianPackages: ['ndisc6'] },
 ];
 
-/** Whether a program of that name is on the PATH, or among the servers, which not everybody has on it. */
+/** Among those from conda-forge, on the PATH, or among the servers, which not everybody has on it. */
+export function programPath(command: string): string | undefined {
+  const folders = [SEAWEED_FOLDER, ...(process.env['PATH'] ?? '').split(delimiter), '/usr/sbin'];
+  return folders.map((folder) => join(folder, command)).find(isExecutable);
+}
+
+function isExecutable(path: string): boolean {
+  try {
+    accessSync(path, constants.X_OK);
+    return true;
+  } catch {
+    return false;
+  }
+}
+
 export function hasProgram(command: string): boolean {
-  return [...(process.env['PATH'] ?? '').split(delimiter), '/usr/sbin'].some((folder) => {
-    try {
-      accessSync(join(folder, command), constants.X_OK);
-      return true;
-    } catch {
-      return false;
-    }
-  });
+  return programPath(command) !== undefined;
 }
 
 function isUsable({ command, perlModule }: Peer): boolean {
@@ -79,8 +91,8 @@ function isUsable({ command, perlModule }: Peer): boolean {
   return perlModule === undefined || spawnSync('perl', [`-M${perlModule}`, '-e', '1']).status === 0;
 }
 
-function run(command: string, words: readonly string[]): void {
-  const { status, error } = spawnSync(command, words, { stdio: ['ignore', 'ignore', 2], timeout: STEP_LIMIT_MS });
+function run(command: string, words: readonly string[], env = process.env): void {
+  const { status, error } = spawnSync(command, words, { env, stdio: ['ignore', 'ignore', 2], timeout: STEP_LIMIT_MS });
   if (status !== 0) throw new Error(`${command} failed${error === undefined ? '' : `: ${error.message}`}`);
 }
 
@@ -139,8 +151,36 @@ function obstacleTo(packages: readonly string[]): string | undefined {
   return spawnSync(WITH_PEERS, ['--can']).status === 0 ? undefined : 'this machine allows no mount namespace';
 }
 
-/** Where CI=true a missing program is a failure, so that a green run there never means "was not tried". */
-function main(): boolean {
+/** micromamba keeps its cache, and the list of environments that belongs in the home folder, in `work`. */
+function downloadSeaweed(): void {
+  console.error('Unpacking seaweedfs below node_modules; this happens once.');
+  rmSync(FORGE_FOLDER, { recursive: true, force: true });
+  const work = join(FORGE_FOLDER, 'work');
+  mkdirSync(work, { recursive: true });
+  const places = ['--root-prefix', join(work, 'root'), '--prefix', join(work, 'environment')];
+  const source = ['--override-channels', '--channel', 'conda-forge', `seaweedfs=${SEAWEED_VERSION}`];
+  const env = { ...process.env, HOME: work, XDG_CACHE_HOME: work, CONDA_PKGS_DIRS: join(work, 'packages') };
+  run('micromamba', ['create', '--yes', '--quiet', ...places, ...source], env);
+  renameSync(join(work, 'environment/bin'), SEAWEED_FOLDER);
+  rmSync(work, { recursive: true });
+}
+
+/** Whether it is there afterwards. */
+function provideSeaweed(): boolean {
+  if (hasProgram('weed')) return true;
+  try {
+    if (!hasProgram('micromamba')) throw new Error('micromamba is not installed');
+    downloadSeaweed();
+    return true;
+  } catch (error) {
+    console.log(`Cannot provide weed: ${error instanceof Error ? error.message : String(error)}.`);
+    console.log('The tests with S3 are skipped. To run them, install micromamba, or put SeaweedFS on the PATH.');
+    return false;
+  }
+}
+
+/** Whether all are there afterwards. */
+function provideDebianPeers(): boolean {
   const missing = peers.filter((peer) => !isUsable(peer));
   const packages = missing.flatMap(({ debianPackages }) => debianPackages);
   if (packages.length === 0 && process.env['HOLDFAST_WITH_PEERS'] === undefined)
@@ -149,7 +189,13 @@ function main(): boolean {
   if (obstacle === undefined) return true;
   console.log(`Cannot provide ${missing.map(({ command }) => command).join(', ')}: ${obstacle}.`);
   console.log(`Their tests are skipped. To run them, install these packages of Debian: ${packages.join(' ')}`);
-  return process.env['CI'] !== 'true';
+  return false;
+}
+
+/** Where CI=true a missing program is a failure, so that a green run there never means "was not tried". */
+function main(): boolean {
+  const provided = [provideDebianPeers(), provideSeaweed()];
+  return provided.every(Boolean) || process.env['CI'] !== 'true';
 }
 
 if (import.meta.main) process.exitCode = main() ? 0 : 1;

@@ -4,7 +4,6 @@ import { once } from 'node:events';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { TestContext } from 'node:test';
 import { waitFor } from './wait.ts';
 
 /** Where it runs. */
@@ -16,13 +15,18 @@ export interface Place {
 
 export const LOOPBACK: Place = { address: '127.0.0.1', within: [] };
 
+/** A test, or `{ after }` of node:test for all tests of a file. */
+export interface Owner {
+  after(end: () => Promise<void>): void;
+}
+
 export class Daemon {
   readonly folder = mkdtempSync(join(tmpdir(), 'holdfast-peer-'));
   readonly #place: Place;
   #child: ChildProcess | undefined;
   #output = '';
 
-  constructor(t: TestContext, place: Place) {
+  constructor(t: Owner, place: Place) {
     this.#place = place;
     t.after(async () => {
       await this.stop();
