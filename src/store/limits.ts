@@ -111,6 +111,9 @@ export const MAX_FOLDERS_PER_MAILBOX = 10_000;
 export const MAX_SUBSCRIPTIONS_PER_MAILBOX = 20_000;
 export const MAX_MAILBOX_TEXT_BYTES = 4 * KIB;
 
+/** Of work that goes over all mailboxes, with a few statements for each: a few milliseconds. */
+export const MAILBOXES_A_TURN = 100;
+
 /** Folders of which the keywords in use are remembered. */
 export const FOLDERS_WITH_KNOWN_KEYWORDS = 10_000;
 
@@ -161,6 +164,8 @@ export const INDEX_CACHE_KIB = 4 * KIB;
 export const WORDS_KEPT_IN_MEMORY = 16_384;
 /** Words that may contain a search text; with more of them, messages are read instead. */
 export const MAX_SEARCHED_WORDS = 20_000;
+/** Of a document's filter (text-filter.ts). About a quarter of its bits are then set. */
+export const FILTER_CHARACTERS_A_BYTE = 4;
 /** Words in one question to FTS5. */
 export const WORDS_PER_MATCH = 256;
 /**

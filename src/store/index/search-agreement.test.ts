@@ -106,3 +106,25 @@ test('search: any mails, any text: the index never says anything else than the m
   );
   assert.ok(told > 1_000, `The index answered ${told} questions`);
 });
+
+test('search: any mails, any text: the filters leave out no mail that has it', () => {
+  let leftOut = 0;
+  fc.assert(
+    fc.property(
+      fc.array(mails, { minLength: 1, maxLength: 4 }),
+      fc.array(keys, { minLength: 1, maxLength: 6 }),
+      (messages, asked) => {
+        const questions = asked.map((key) => ({ field: key.key, text: key.text }));
+        const candidates = makeIndex(messages).candidates([...messages.keys()], questions);
+        for (const [at, key] of asked.entries()) {
+          for (const bytes of messages.filter((_, id) => !candidates[at]?.includes(id))) {
+            leftOut += 1;
+            assert.ok(!matches(key, withoutIndex(bytes)), `${JSON.stringify(key)} in ${bytes.toString()}`);
+          }
+        }
+      },
+    ),
+    { numRuns: 400 },
+  );
+  assert.ok(leftOut > 1_000, `The filters left out ${leftOut} mails`);
+});

@@ -10,7 +10,10 @@
  * byte above 127 is part of a word, so the words are ours and follow no table of Unicode inside SQLite.
  * Whole headers have a table and a vocabulary of their own: their ids and signatures would make a walk over
  * the words of the texts ten times as long.
+ *
+ * Beside that each document has a filter, by which a folder is searched without regard to others (search-costs.ts).
  */
+
 import type { DatabaseSync, StatementSync } from 'node:sqlite';
 import { present } from '../../base/assert.ts';
 import { Problem } from '../../base/problem.ts';
@@ -18,8 +21,9 @@ import { type DecodedField, searchedTexts } from '../../mail/search/decoded-text
 import { ARABIC_VARIANTS, foldForSearch, foldsWithin } from '../../mail/search/search-fold.ts';
 import { searchPieces, type Words, wordsOf } from '../../mail/search/search-words.ts';
 import { INDEX_CACHE_KIB, MAX_INDEXED_CHARACTERS, MAX_SEARCHED_WORDS, WORDS_PER_MATCH } from '../limits.ts';
-import type { TextField } from './content-index.ts';
+import type { TextField, TextQuestion } from './content-index.ts';
 import { KnownWords } from './known-words.ts';
+import { type FilteredText, filterOf, mayContain, runsOf } from './text-filter.ts';
 
 /** Raised whenever a message's words are made in another way: search-fold.ts, search-words.ts, decoded-text.ts. */
 const INDEX_VERSION = 3;
@@ -50,6 +54,9 @@ CREATE TABLE IF NOT EXISTS head (id INTEGER PRIMARY KEY, next INTEGER NOT NULL) 
 CREATE INDEX IF NOT EXISTS head_next ON head (next);
 `;
 
+/** Not of a document that has more text than is indexed. The first two versions had none. */
+const FILTERS = 'CREATE TABLE IF NOT EXISTS filter (id INTEGER PRIMARY KEY, bits BLOB NOT NULL) STRICT';
+
 export interface IndexedMessage {
   readonly bodyId: number;
   readonly crc32: number;
@@ -72,6 +79,8 @@ export interface BodyAnswer {
 }
 
 type Table = 'text' | 'header';
+/** Of a body, and of the one that it goes on with if it is a head. */
+type FilterRow = readonly [place: number, own: Uint8Array | null, next: number | null, shared: Uint8Array | null];
 
 const UNKNOWN: BodyAnswer = { found: [], open: 'all' };
 /** Column of text_index for the keys that have one. */
@@ -84,12 +93,17 @@ const COLUMNS: Readonly<Record<Exclude<TextField, 'text' | 'header'>, string>> =
   body: 'body',
 };
 
+/** In the order of the columns of text_index, and then the whole header. A filter knows each by its place. */
+const FIELDS: readonly TextField[] = ['subject', 'from', 'to', 'cc', 'bcc', 'body', 'header'];
+
 const ADDRESS_FIELDS: ReadonlySet<TextField> = new Set(['from', 'to', 'cc', 'bcc']);
 
 export class SearchIndex {
   readonly #connection: DatabaseSync;
   readonly #insertDocument: StatementSync;
   readonly #insertHead: StatementSync;
+  readonly #insertFilter: StatementSync;
+  readonly #filters: StatementSync;
   readonly #insertText: StatementSync;
   readonly #insertHeader: StatementSync;
   readonly #deletions: readonly StatementSync[];
@@ -115,7 +129,7 @@ export class SearchIndex {
       PRAGMA temp_store = MEMORY;
     `);
     this.#version = this.#prepareSchema(Buffer.from(signature).toString('hex'));
-    connection.exec(HEADS);
+    connection.exec(HEADS + FILTERS);
     const prepare = (sql: string): StatementSync => {
       const statement = connection.prepare(sql);
       statement.setReturnArrays(true);
@@ -125,6 +139,11 @@ export class SearchIndex {
     };
     this.#insertDocument = prepare('INSERT INTO document VALUES (?, ?, ?)');
     this.#insertHead = prepare('INSERT INTO head VALUES (?, ?)');
+    this.#insertFilter = prepare('INSERT OR REPLACE INTO filter VALUES (?, ?)');
+    this.#filters = prepare(
+      `SELECT body.key, own.bits, head.next, shared.bits FROM json_each(?) AS body LEFT JOIN filter own ON own.id = body.value
+        LEFT JOIN head ON head.id = body.value LEFT JOIN filter shared ON shared.id = head.next`,
+    );
     this.#insertText = prepare(
       'INSERT INTO text_index (rowid, subject, sender, recipient, cc, bcc, body) VALUES (?, ?, ?, ?, ?, ?, ?)',
     );
@@ -134,21 +153,9 @@ export class SearchIndex {
       prepare('DELETE FROM text_index WHERE rowid = ?'),
       prepare('DELETE FROM header_index WHERE rowid = ?'),
       prepare('DELETE FROM head WHERE id = ?'),
+      prepare('DELETE FROM filter WHERE id = ?'),
     ];
-    this.#tables = {
-      text: new TableStatements(
-        prepare('INSERT OR IGNORE INTO text_word SELECT value FROM json_each(?)'),
-        prepare('SELECT word FROM text_word WHERE instr(word, ?) LIMIT ?'),
-        prepare('SELECT word FROM text_word WHERE word GLOB ? LIMIT ?'),
-        prepare('SELECT rowid FROM text_index WHERE text_index MATCH ? AND rowid BETWEEN ? AND ?'),
-      ),
-      header: new TableStatements(
-        prepare('INSERT OR IGNORE INTO header_word SELECT value FROM json_each(?)'),
-        prepare('SELECT word FROM header_word WHERE instr(word, ?) LIMIT ?'),
-        prepare('SELECT word FROM header_word WHERE word GLOB ? LIMIT ?'),
-        prepare('SELECT rowid FROM header_index WHERE header_index MATCH ? AND rowid BETWEEN ? AND ?'),
-      ),
-    };
+    this.#tables = { text: new TableStatements('text', prepare), header: new TableStatements('header', prepare) };
     this.#partial = prepare('SELECT id FROM document WHERE is_whole = 0 AND id BETWEEN ? AND ?');
     this.#headsOf = prepare('SELECT id FROM head WHERE next IN (SELECT value FROM json_each(?))');
     this.#documents = prepare('SELECT id, crc32 FROM document WHERE id BETWEEN ? AND ? ORDER BY id');
@@ -178,6 +185,7 @@ export class SearchIndex {
       const result = work();
       this.#setMeta.run('last_body', this.#lastBodyId);
       this.#setMeta.run('indexed_lsn', this.#indexedLsn);
+      for (const [name, { words }] of Object.entries(this.#tables)) this.#setMeta.run(`${name}_words`, words);
       this.#connection.exec('COMMIT');
       return result;
     } catch (error) {
@@ -190,12 +198,11 @@ export class SearchIndex {
 
   /** Within `change`. Replaces what was there under this id. */
   add(message: IndexedMessage): void {
-    const { bodyId, header } = message;
+    const { bodyId } = message;
     this.remove(bodyId);
-    const valuesOf = (name: string): Words =>
-      textWords(header.filter((field) => field.lowerName === name).flatMap(searchedTexts));
-    const columns = [...['subject', 'from', 'to', 'cc', 'bcc'].map(valuesOf), textWords([message.text])];
-    const whole = textWords(header.map(({ lowerName, value }) => `${lowerName}: ${value}`));
+    const folded = FIELDS.map((field) => foldedLines(linesOf(message, field)));
+    const columns = folded.map((text): Words => (text === undefined ? { text: '', isWhole: false } : wordsOf(text)));
+    const whole = present(columns.pop(), 'The header is the last field');
     const texts = columns.map(({ text }) => text);
     this.#insertText.run(bodyId, ...texts);
     this.#insertHeader.run(bodyId, whole.text);
@@ -203,6 +210,8 @@ export class SearchIndex {
     this.#tables.header.learn(whole.text);
     const isWhole = whole.isWhole && columns.every((column) => column.isWhole);
     this.#insertDocument.run(bodyId, message.crc32, isWhole ? 1 : 0);
+    if (folded.every((text) => text !== undefined))
+      this.#insertFilter.run(bodyId, filterOf(folded.map((text, field) => ({ field, folded: text }))));
     if (message.nextBodyId !== undefined) this.#insertHead.run(bodyId, message.nextBodyId);
   }
 
@@ -238,6 +247,27 @@ export class SearchIndex {
     if (field === 'header') return openOnly(this.#findIn('header', '', folded, range));
     if (field !== 'text') return this.#findIn('text', COLUMNS[field], folded, range);
     return either(this.#findIn('text', 'body', folded, range), this.#findIn('header', '', folded, range));
+  }
+
+  /** How many words `find` compares with a text in this field. */
+  wordsWalked(field: TextField): number {
+    const { text, header } = this.#tables;
+    return (field === 'header' ? 0 : text.words) + (field === 'header' || field === 'text' ? header.words : 0);
+  }
+
+  /**
+   * For each question: the places in `bodyIds` of the messages that may contain its text, by their filters alone. Any
+   * may of which the index does not know everything.
+   */
+  candidates(bodyIds: readonly number[], questions: readonly TextQuestion[]): readonly (readonly number[])[] {
+    const asked = questions.map((question) => ({ runs: searchedFields(question).map(runsOf), places: [] as number[] }));
+    for (const row of this.#filters.iterate(JSON.stringify(bodyIds))) {
+      const [place, own, next, shared] = row as unknown as FilterRow;
+      const filters = next === null ? [own] : [own, shared];
+      for (const { runs, places } of asked)
+        if (filters.some((bits) => bits === null || runs.some((each) => mayContain(bits, each)))) places.push(place);
+    }
+    return asked.map(({ places }) => places);
   }
 
   /**
@@ -303,6 +333,8 @@ export class SearchIndex {
       this.#connection.prepare('SELECT value FROM meta WHERE name = ?').get(name)?.['value'];
     this.#lastBodyId = Number(value('last_body') ?? 0);
     this.#indexedLsn = Number(value('indexed_lsn') ?? 0);
+    for (const [name, table] of Object.entries(this.#tables))
+      table.words = Number(value(`${name}_words`) ?? table.count());
   }
 
   #prepareSchema(signature: string): number {
@@ -324,22 +356,31 @@ export class SearchIndex {
 
 /** The statements of one of the two indexes, and the words that it surely knows. */
 class TableStatements {
+  /** In its vocabulary. */
+  words = 0;
   readonly #insertWords: StatementSync;
+  readonly #count: StatementSync;
   readonly #wordsWith: StatementSync;
   readonly #wordsLike: StatementSync;
   readonly #match: StatementSync;
   readonly #known = new KnownWords();
 
-  constructor(insertWords: StatementSync, wordsWith: StatementSync, wordsLike: StatementSync, match: StatementSync) {
-    this.#insertWords = insertWords;
-    this.#wordsWith = wordsWith;
-    this.#wordsLike = wordsLike;
-    this.#match = match;
+  constructor(table: Table, prepare: (sql: string) => StatementSync) {
+    this.#insertWords = prepare(`INSERT OR IGNORE INTO ${table}_word SELECT value FROM json_each(?)`);
+    this.#count = prepare(`SELECT count(*) FROM ${table}_word`);
+    this.#wordsWith = prepare(`SELECT word FROM ${table}_word WHERE instr(word, ?) LIMIT ?`);
+    this.#wordsLike = prepare(`SELECT word FROM ${table}_word WHERE word GLOB ? LIMIT ?`);
+    this.#match = prepare(`SELECT rowid FROM ${table}_index WHERE ${table}_index MATCH ? AND rowid BETWEEN ? AND ?`);
+  }
+
+  /** For a file that does not say how many words it has. */
+  count(): number {
+    return idsOf(this.#count.all())[0] ?? 0;
   }
 
   learn(text: string): void {
-    const news = this.#known.newsIn(text);
-    if (news.length > 0) this.#insertWords.run(JSON.stringify(news.map((word) => word.toWellFormed())));
+    const news = this.#known.newsIn(text).map((word) => word.toWellFormed());
+    if (news.length > 0) this.words += Number(this.#insertWords.run(JSON.stringify(news)).changes);
   }
 
   /** After a rollback nothing is sure any more. */
@@ -368,10 +409,21 @@ function fewWords(statement: StatementSync, wanted: string): readonly string[] |
   return words.length > MAX_SEARCHED_WORDS ? undefined : words;
 }
 
-/** None of what would not fit into the indexer's memory. A search reads such a message itself. */
-function textWords(lines: readonly string[]): Words {
-  if (!foldsWithin(lines.join('\n'), MAX_INDEXED_CHARACTERS)) return { text: '', isWhole: false };
-  return wordsOf(lines.map(foldForSearch).join('\n'));
+function linesOf({ header, text }: IndexedMessage, field: TextField): readonly string[] {
+  if (field === 'body') return [text];
+  if (field === 'header') return header.map(({ lowerName, value }) => `${lowerName}: ${value}`);
+  return header.filter(({ lowerName }) => lowerName === field).flatMap(searchedTexts);
+}
+
+/** Undefined: it would not fit into the indexer's memory. A search reads such a message itself. */
+function foldedLines(lines: readonly string[]): string | undefined {
+  return foldsWithin(lines.join('\n'), MAX_INDEXED_CHARACTERS) ? lines.map(foldForSearch).join('\n') : undefined;
+}
+
+/** The text is to be in one of them. */
+function searchedFields({ field, text }: TextQuestion): readonly FilteredText[] {
+  const fields: readonly TextField[] = field === 'text' ? ['body', 'header'] : [field];
+  return fields.map((each) => ({ field: FIELDS.indexOf(each), folded: foldForSearch(text) }));
 }
 
 /** FTS5's query language is spoken in quoted strings only (its words are letters, digits and spaces by now). */

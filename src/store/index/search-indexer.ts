@@ -8,6 +8,7 @@
  * after the opening comes before anything is answered, because the database may be another one than last time
  * (restored, seeded, or set back by a loss of power).
  */
+
 import type { DatabaseSync, StatementSync } from 'node:sqlite';
 import { headerOf, type MessageBytes } from '../../mail/message/message-bytes.ts';
 import { decodedHeader, decodedText } from '../../mail/search/decoded-text.ts';
@@ -21,8 +22,10 @@ import {
   INDEX_SWEEP_BODIES,
   MAX_DELIVERY_INBOXES,
   MAX_INDEXED_HEADER_BYTES,
+  MAX_UNLIKELY_READ,
 } from '../limits.ts';
 import type { FolderAnswer, TextAnswer, TextQuestion } from './content-index.ts';
+import { areFiltersWorthAsking, isReadingCheaper } from './search-costs.ts';
 import type { BodyRange, SearchIndex } from './search-index.ts';
 
 export interface IndexerOptions {
@@ -44,6 +47,14 @@ type BodyRow = readonly [
   next: number | null,
 ];
 
+type MessageRow = readonly [uid: number, body: number, sizeBytes: number];
+
+interface SearchedFolder {
+  readonly id: number;
+  readonly messages: number;
+  readonly range: BodyRange;
+}
+
 const BODY = `id, pack, position, size_bytes, crc32, ${NEXT_BODY}`;
 
 const NONE_COUNTED = { count: 0, lastId: 0 };
@@ -55,6 +66,7 @@ export class SearchIndexer {
   readonly #checksums: StatementSync;
   readonly #backlog: StatementSync;
   readonly #folder: StatementSync;
+  readonly #messages: StatementSync;
   readonly #uidsBehind: StatementSync;
   readonly #uidsOf: StatementSync;
   /** Where the sweep under way goes on; undefined between two. */
@@ -75,7 +87,11 @@ export class SearchIndexer {
     this.#checksums = prepare('SELECT id, crc32 FROM body WHERE id > ? ORDER BY id LIMIT ?');
     this.#backlog = prepare('SELECT count(*), max(id) FROM body WHERE id > ?');
     this.#folder = prepare(
-      'SELECT f.uid_next, min(m.body), max(m.body) FROM folder f LEFT JOIN message m ON m.folder = f.id WHERE f.id = ?',
+      `SELECT f.uid_next, f.message_count, min(m.body), max(m.body)
+        FROM folder f LEFT JOIN message m ON m.folder = f.id WHERE f.id = ?`,
+    );
+    this.#messages = prepare(
+      'SELECT json_group_array(json_array(uid, body, size_bytes)) FROM message WHERE folder = ?',
     );
     this.#uidsBehind = prepare('SELECT uid FROM message WHERE folder = ? AND body > ? ORDER BY uid');
     this.#uidsOf = prepare(
@@ -125,20 +141,45 @@ export class SearchIndexer {
     if (!this.#isSwept) return undefined;
     return this.#inOneMoment(() => {
       const row: unknown = this.#folder.get(folderId);
-      const [uidNext, first, last] = row as readonly [number | null, number | null, number | null];
+      const [uidNext, messages, first, last] = row as readonly [number | null, number, number | null, number | null];
       if (uidNext === null) return undefined;
-      const answers = questions.map((question) =>
-        // Heads follow the body that they share.
-        this.#answer(folderId, question, {
-          first: Math.max(0, (first ?? 0) - MAX_DELIVERY_INBOXES),
-          last: last ?? 0,
-        }),
-      );
+      // Heads follow the body that they share.
+      const range = { first: Math.max(0, (first ?? 0) - MAX_DELIVERY_INBOXES), last: last ?? 0 };
+      const filtered = this.#byFilters({ id: folderId, messages, range }, questions);
+      const answers = questions.map((question) => filtered.get(question) ?? this.#byWords(folderId, question, range));
       return { uidNext, indexedLsn: this.#options.index.indexedLsn, answers };
     });
   }
 
-  #answer(folderId: number, question: TextQuestion, range: BodyRange): TextAnswer {
+  /** Answers to those questions for which that is the cheaper way (search-costs.ts). */
+  #byFilters(folder: SearchedFolder, questions: readonly TextQuestion[]): ReadonlyMap<TextQuestion, TextAnswer> {
+    const { index, former } = this.#options;
+    const { messages, range } = folder;
+    const answers = new Map<TextQuestion, TextAnswer>();
+    // While it is rebuilt, only the former one's words can spare a large folder from being read.
+    if (former !== undefined && messages > MAX_UNLIKELY_READ) return answers;
+    const searched = ({ field }: TextQuestion) => ({
+      words: index.wordsWalked(field) + (former?.wordsWalked(field) ?? 0),
+      documents: range.last - range.first,
+    });
+    const asked = questions.filter((question) => areFiltersWorthAsking(searched(question), messages));
+    if (asked.length === 0) return answers;
+    const rows = JSON.parse(String(this.#messages.get(folder.id)?.[0])) as readonly MessageRow[];
+    const candidates = index.candidates(
+      rows.map(([, bodyId]) => bodyId),
+      asked,
+    );
+    for (const [at, question] of asked.entries()) {
+      const open = (candidates[at] ?? []).flatMap((place) => rows.slice(place, place + 1));
+      const sizesBytes = open.map(([, , sizeBytes]) => sizeBytes);
+      if (!isReadingCheaper(searched(question), { field: question.field, messages, sizesBytes })) continue;
+      const uids = Uint32Array.from(open, ([uid]) => uid).sort();
+      answers.set(question, { found: new Uint32Array(), open: uids, unlikely: new Uint32Array() });
+    }
+    return answers;
+  }
+
+  #byWords(folderId: number, question: TextQuestion, range: BodyRange): TextAnswer {
     const { index } = this.#options;
     const { found, open } = index.find(question.field, question.text, range);
     const known = new Set(found);
