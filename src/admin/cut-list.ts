@@ -12,11 +12,16 @@ interface Cut {
   readonly limit: number;
 }
 
-/** The first `limit` of a list that is known whole. */
-export function firstOf<T>(context: AdminContext, all: readonly T[], { what, limit }: Cut): readonly T[] {
-  if (all.length > limit) {
-    const state = `${all.length - limit} of ${all.length} ${what}, because the list is cut at ${limit}`;
-    context.reportProgress(`Not shown: ${state}. Give -ResultSize ${all.length} to see all.`);
+/** The first `limit` of a list of `total`, of which at least these are known. */
+export function firstOf<T>(
+  context: AdminContext,
+  all: readonly T[],
+  { what, limit }: Cut,
+  total = all.length,
+): readonly T[] {
+  if (total > limit) {
+    const state = `${total - limit} of ${total} ${what}, because the list is cut at ${limit}`;
+    context.reportProgress(`Not shown: ${state}. Give -ResultSize ${total} to see all.`);
   }
   return all.slice(0, limit);
 }

@@ -48,6 +48,13 @@ export const directoryLimits = {
   maxAddressesOfMailbox: 1_000,
   /** Of one storage group. */
   maxMailboxes: 1_000_000,
+  /** Mailboxes in one answer to a command that lists them. */
+  mailboxesAPage: 1_000,
+  /** In one turn of a copy, of some milliseconds: mailboxes with all that is set for them, and with their names alone. */
+  describedATurn: 64,
+  namesATurn: 256,
+  /** The same of groups, each of which may have as many members. */
+  groupsATurn: 4,
   maxCacheBytes: 256 * 1024 * 1024,
   maxDisplayNameCharacters: 1_000,
   /** Deleted items that are listed or brought back at once. */

@@ -1,7 +1,7 @@
 /** What commands ask the active copy about mailboxes and groups: what they are, and what is set for them. */
 import * as v from 'valibot';
 import { defineMethod } from '../base/wire/method.ts';
-import { mailAddress as address, list, text } from '../base/wire/schemas.ts';
+import { mailAddress as address, count, list, text } from '../base/wire/schemas.ts';
 import { limitSettings, mailboxSettings } from '../settings/mailbox-settings.ts';
 import { storedEntries } from '../settings/setting.ts';
 import { byCommands } from './copy-protocol.ts';
@@ -40,7 +40,27 @@ const since6 = { ...byCommands, level: 6 };
 const since7 = { ...byCommands, level: 7 };
 
 export const peopleMethods = {
+  /** All at once, between hosts of which one does not know the next two. */
   mailboxes: defineMethod('list-mailboxes', { ...byCommands, answer: v.array(mailbox) }),
+  /**
+   * In the order of their addresses: `limit` of them or a few more, unless they end. `after`: '' or the `next` of the
+   * page before. `isBrief`: names and addresses only. `total`: of the storage group.
+   */
+  mailboxPage: defineMethod('mailbox-page', {
+    ...since7,
+    question: v.strictObject({
+      after: v.string(),
+      limit: v.pipe(count, v.minValue(1), v.maxValue(limits.mailboxesAPage)),
+      isBrief: v.boolean(),
+    }),
+    answer: v.object({ mailboxes: v.array(mailbox), next: v.nullable(v.string()), total: count }),
+  }),
+  /** Those that have one of the names (mailbox-names.ts), or have it as a further address. */
+  namedMailboxes: defineMethod('named-mailboxes', {
+    ...since7,
+    question: v.strictObject({ names: list(v.string(), limits.describedATurn) }),
+    answer: v.array(mailbox),
+  }),
   mailbox: defineMethod('describe-mailbox', { ...since7, question: ofMailbox, answer: mailbox }),
   createMailbox: defineMethod('create-mailbox', {
     ...byCommands,

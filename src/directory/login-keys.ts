@@ -13,13 +13,16 @@ export interface Credential {
   readonly keys?: string | undefined;
 }
 
+/** Stands in a credential that has keys, and in no other. */
+export const BEFORE_KEYS = ' ';
+
 export function splitCredential(text: string): Credential {
-  const [phc = '', keys] = text.split(' ', 2);
+  const [phc = '', keys] = text.split(BEFORE_KEYS, 2);
   return { phc, keys };
 }
 
 export function joinCredential({ phc, keys }: Credential): string {
-  return keys === undefined ? phc : `${phc} ${keys}`;
+  return keys === undefined ? phc : `${phc}${BEFORE_KEYS}${keys}`;
 }
 
 /** Whether everybody who has a password has them. False also while one copy cannot say it. */

@@ -17,7 +17,6 @@ export type CopyStore = Pick<
   | 'deletedItems'
   | 'departing'
   | 'arriving'
-  | 'mailboxes'
   | 'mailboxById'
   | 'mailboxByAddress'
   | 'createMailbox'

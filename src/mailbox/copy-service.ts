@@ -4,6 +4,7 @@
  * caller hears NotActive and looks elsewhere. Who serves is pushed to every client at once: a failover must not wait
  * for anybody's polling.
  */
+
 import type { Clock } from '../base/clock.ts';
 import type { Logger } from '../base/logger.ts';
 import { isProblem, messageOf, Problem, temporaryProblem } from '../base/problem.ts';
@@ -23,6 +24,7 @@ import { accessAnswers } from './access-answers.ts';
 import { type CopyAnswer, type CopyStore, committed, type Served } from './committed.ts';
 import { deletedItemAnswers } from './deleted-item-answers.ts';
 import { groupAnswers } from './group-answers.ts';
+import { listingAnswers } from './listed-mailboxes.ts';
 import { listAddresses, mailAnswers } from './mail-answers.ts';
 import { mergeAnswers } from './mailbox-merge.ts';
 import { movingAnswers } from './mailbox-moving.ts';
@@ -52,6 +54,7 @@ export const copyAnswers: readonly CopyAnswer[] = [
   answering(mailMethods.deliver, (body, served: Served) => take(served, decodeDelivery(body))),
   ...mailAnswers,
   ...peopleAnswers,
+  ...listingAnswers,
   ...groupAnswers,
   ...sendAsAnswers,
   ...accessAnswers,

@@ -1,28 +1,33 @@
 /** What the active copy answers to commands about groups (copy-api/people-methods.ts). */
+
 import { Problem } from '../base/problem.ts';
+import { directoryLimits as limits } from '../copy-api/limits.ts';
 import { peopleMethods } from '../copy-api/people-methods.ts';
 import { canonicalAddress } from '../mail/address.ts';
 import type { Mailbox } from '../store/mail-store.ts';
 import { type CopyAnswer, type CopyStore, committed } from './committed.ts';
-import { shownNames } from './people-answers.ts';
+import { shownNames } from './listed-mailboxes.ts';
 
 export const groupAnswers: readonly CopyAnswer[] = [
-  committed(peopleMethods.groups, (store) => {
-    const addresses = store.people.addresses();
-    return [...store.people.groupIds()].flatMap((id) => {
-      const group = store.mailboxById(id);
-      if (group === undefined) return [];
-      const members = membersOf(store, id).length + elsewhereOf(store, id).length;
-      return { ...shownNames(group), otherAddresses: addresses.get(id) ?? [], members };
-    });
+  committed(peopleMethods.groups, async (store) => {
+    const groups = [];
+    for await (const { mailboxes } of store.people.all.among([...store.people.groupIds()], limits.groupsATurn)) {
+      for (const group of mailboxes) {
+        const { here, elsewhere } = await membersOf(store, group.id);
+        const members = here.length + elsewhere.length;
+        groups.push({ ...shownNames(group), otherAddresses: store.people.addressesOf(group.id), members });
+      }
+    }
+    return groups;
   }),
-  committed(peopleMethods.groupMembers, (store, question) => {
+  committed(peopleMethods.groupMembers, async (store, question) => {
     const groupIds = store.people.groupIds();
     const group = groupNamed(store, question.address);
-    const here = membersOf(store, group.id).map(({ id, guid, address, displayName }) => {
+    const members = await membersOf(store, group.id);
+    const here = members.here.map(({ id, guid, address, displayName }) => {
       return { guid, address, displayName, isGroup: groupIds.has(id) };
     });
-    return [...here, ...elsewhereOf(store, group.id).map((address) => ({ address, isElsewhere: true as const }))];
+    return [...here, ...members.elsewhere.map((address) => ({ address, isElsewhere: true as const }))];
   }),
   committed(peopleMethods.groupsWith, (store, { members }) => {
     const ids = new Set(members.map((address) => store.mailboxByAddress(address)?.id));
@@ -45,19 +50,15 @@ export const groupAnswers: readonly CopyAnswer[] = [
   }),
 ];
 
-/** Those that are there. */
-function membersOf(store: CopyStore, groupId: number): readonly Mailbox[] {
-  const ids = store.people.recipients(groupId)?.recipientIds ?? [];
-  return ids.flatMap((id) => store.mailboxById(id) ?? []);
-}
-
-/** Addresses of other storage groups. */
-function elsewhereOf(store: CopyStore, groupId: number): readonly string[] {
-  return store.people.recipients(groupId)?.elsewhere ?? [];
+/** Those that are there, and addresses of other storage groups. */
+async function membersOf({ people }: CopyStore, groupId: number) {
+  const { recipientIds = [], elsewhere = [] } = people.recipients(groupId) ?? {};
+  const stretches = await Array.fromAsync(people.all.among(recipientIds, limits.namesATurn));
+  return { here: stretches.flatMap(({ mailboxes }) => mailboxes), elsewhere };
 }
 
 function groupNamed(store: CopyStore, wanted: string): Mailbox {
   const group = store.mailboxByAddress(wanted);
-  if (group !== undefined && store.people.groupIds().has(group.id)) return group;
+  if (group !== undefined && store.people.isGroup(group.id)) return group;
   throw new Problem('GroupNotFound', `Cannot find group ${JSON.stringify(wanted)}: there is none here.`);
 }

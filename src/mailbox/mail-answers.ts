@@ -4,7 +4,7 @@ import { temporaryProblem } from '../base/problem.ts';
 import { type AnswerOf, answering } from '../base/wire/method.ts';
 import { directoryLimits } from '../copy-api/limits.ts';
 import { mailMethods } from '../copy-api/mail-methods.ts';
-import { joinCredential, splitCredential } from '../directory/login-keys.ts';
+import { BEFORE_KEYS, joinCredential, splitCredential } from '../directory/login-keys.ts';
 import type { Mailbox } from '../store/mail-store.ts';
 import { type CopyAnswer, type CopyStore, committed, type Served } from './committed.ts';
 
@@ -21,9 +21,7 @@ export const mailAnswers: readonly CopyAnswer[] = [
     await store.settled(mailbox?.id);
     return { found };
   }),
-  committed(mailMethods.loginKeys, (store) => ({
-    isComplete: store.mailboxes().every((mailbox) => hasAllKeys(store, mailbox)),
-  })),
+  committed(mailMethods.loginKeys, ({ people }) => ({ isComplete: !people.all.hasPasswordWithout(BEFORE_KEYS) })),
   committed(mailMethods.setLoginKeys, async (store, { address, phc, keys }) => {
     const mailbox = store.mailboxByAddress(address);
     // Another password since: these keys are of the one before.
@@ -51,14 +49,16 @@ export const mailAnswers: readonly CopyAnswer[] = [
   committed(mailMethods.changeIdentity, async ({ people }, { change, address, identity }) => {
     await people.identities[change](address, identity);
   }),
-  committed(mailMethods.unboundMailboxes, ({ people: { identities } }, { afterId }) => ({
-    mailboxes: identities.isKept() ? identities.unbound(afterId, directoryLimits.peopleAtOnce) : null,
+  committed(mailMethods.unboundMailboxes, async ({ people: { identities } }, { afterId }) => ({
+    mailboxes: identities.isKept() ? await identities.unbound(afterId, directoryLimits.peopleAtOnce) : null,
   })),
 ];
 
-export function listAddresses(store: CopyStore, known: { readonly digest: string }) {
-  const further = [...store.people.addresses().values()].flat();
-  const addresses = [...store.mailboxes().map((mailbox) => mailbox.address), ...further];
+/** It takes many turns. Whoever follows the changes meanwhile, and applies them to it, has the present list. */
+export async function listAddresses({ people }: CopyStore, known: { readonly digest: string }) {
+  const addresses: string[] = [];
+  for await (const { mailboxes } of people.all.byId(0, directoryLimits.namesATurn))
+    for (const { id, address } of mailboxes) addresses.push(address, ...people.addressesOf(id));
   const digest = digestOf(addresses);
   return { digest, addresses: digest === known.digest ? null : addresses };
 }
@@ -80,10 +80,6 @@ function credentialOf({ people }: CopyStore, { id, guid, address, credential }: 
     ...(others.length > 0 && { others }),
     ...(access && { access }),
   };
-}
-
-function hasAllKeys({ people }: CopyStore, { id, credential }: Mailbox): boolean {
-  return (credential === null || credential.includes(' ')) && people.access.appPasswords(id).length === 0;
 }
 
 type OpenAccount = AnswerOf<typeof mailMethods.accounts>['accounts'][number];

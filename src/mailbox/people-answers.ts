@@ -1,25 +1,13 @@
 /** What the active copy answers to commands about its mailboxes (copy-api/people-methods.ts). */
 import { Problem } from '../base/problem.ts';
-import type { AnswerOf } from '../base/wire/method.ts';
 import { peopleMethods } from '../copy-api/people-methods.ts';
 import { parseAddress } from '../mail/address.ts';
-import type { Mailbox } from '../store/mail-store.ts';
 import { ALL_MAILBOXES } from '../store/mailbox-keeping.ts';
 import { type CopyAnswer, type CopyStore, committed, given, mailboxAt, noMailbox } from './committed.ts';
-
-type ListedMailbox = AnswerOf<typeof peopleMethods.createMailbox>;
+import { describeAnswer, shownNames, typeOf } from './listed-mailboxes.ts';
 
 export const peopleAnswers: readonly CopyAnswer[] = [
-  committed(peopleMethods.mailboxes, (store) => {
-    const addresses = store.people.addresses();
-    const groupIds = store.people.groupIds();
-    const mailboxes = store.mailboxes().filter(({ id }) => !groupIds.has(id));
-    return mailboxes.map((mailbox) => listed(store, mailbox, addresses.get(mailbox.id) ?? []));
-  }),
-  committed(peopleMethods.mailbox, (store, { address }) => {
-    const mailbox = mailboxAt(store, address);
-    return listed(store, mailbox, store.people.addressesOf(mailbox.id));
-  }),
+  describeAnswer,
   committed(peopleMethods.createMailbox, async (store, mailbox) => {
     checkAddress(mailbox.address);
     return shownNames(await store.createMailbox(mailbox));
@@ -68,30 +56,6 @@ export const peopleAnswers: readonly CopyAnswer[] = [
 function checkAddress(address: string): void {
   if (parseAddress(address) === undefined)
     throw new Problem('AddressInvalid', `Cannot create a mailbox: ${JSON.stringify(address)} is no address`);
-}
-
-/** Never the credential. */
-export function shownNames({ guid, address, displayName, createdMs }: ListedMailbox): ListedMailbox {
-  return { guid, address, displayName, createdMs };
-}
-
-function listed(store: CopyStore, mailbox: Mailbox, otherAddresses: readonly string[]): ListedMailbox {
-  const { lockedMs } = store.people.account(mailbox.id);
-  const { recipientIds = [], elsewhere = [], keepsCopy = false } = store.people.recipients(mailbox.id) ?? {};
-  const to = [...recipientIds.flatMap((id) => store.mailboxById(id)?.address ?? []), ...elsewhere][0];
-  return {
-    ...shownNames(mailbox),
-    ...(lockedMs !== null && { lockedMs }),
-    ...typeOf(store, mailbox),
-    quota: store.settings.quota(mailbox.id),
-    settings: store.settings.of(mailbox.id),
-    otherAddresses,
-    forwarding: to === undefined ? null : { to, keepsCopy },
-  };
-}
-
-function typeOf(store: CopyStore, { id }: Mailbox): Pick<ListedMailbox, 'isShared'> {
-  return store.people.access.isShared(id) ? { isShared: true } : {};
 }
 
 function idOrAll(store: CopyStore, address: string | null): number {

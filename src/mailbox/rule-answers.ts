@@ -59,7 +59,7 @@ function idOf(store: CopyStore, owner: string | null): number {
 /** A group has no scripts. */
 function personAt(store: CopyStore, address: string): Mailbox {
   const mailbox = mailboxAt(store, address);
-  return store.people.groupIds().has(mailbox.id) ? noMailbox(address) : mailbox;
+  return store.people.isGroup(mailbox.id) ? noMailbox(address) : mailbox;
 }
 
 /** Colleagues are those of the mailbox's own domains: at a hoster the other accepted domains are strangers. */

@@ -151,6 +151,7 @@ export interface MailStore {
   readonly departing: DepartingMailboxes;
   readonly arriving: ArrivingMailboxes;
 
+  /** In one turn, however many they are: whoever serves uses `people.all`. */
   mailboxes(): readonly Mailbox[];
   mailboxById(id: number): Mailbox | undefined;
   /** By any of its addresses, compared by canonicalAddress. */

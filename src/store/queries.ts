@@ -2,6 +2,7 @@
  * What is asked of the database, as kept statements: the read side of MailStore, and what planning and applying need
  * to know. Rows come as arrays, are checked against their checksums, and are named here once.
  */
+
 import { present } from '../base/assert.ts';
 import type { Problem } from '../base/problem.ts';
 import { addressKeys } from '../mail/address.ts';
@@ -20,6 +21,7 @@ import { AccessRows } from './people/access-rows.ts';
 import { AccountRows } from './people/account-rows.ts';
 import { AddressChanges } from './people/address-changes.ts';
 import { IdentityRows } from './people/identity-rows.ts';
+import { inUse, isRemoved, MailboxRows, mailboxOf } from './people/mailbox-rows.ts';
 import type { RemovedMailbox } from './people/people.ts';
 import { SentCounts } from './people/sent-counts.ts';
 import { type PresentRows, presentRows } from './present-rows.ts';
@@ -29,9 +31,6 @@ const MAILBOX = wholeRow('mailbox');
 const FOLDER = `${wholeRow('folder', 'f')},
   EXISTS (SELECT 1 FROM subscription s WHERE s.mailbox = f.mailbox AND s.name = f.name)`;
 const MESSAGE = wholeRow('message');
-
-/** Instead of its address, a removed mailbox has this and its GUID. No key of an address has capital letters. */
-export const REMOVED_KEY = 'REMOVED ';
 
 export interface KnownDelivery {
   readonly acceptedMs: number;
@@ -78,6 +77,7 @@ const SQL = {
 };
 
 export class Queries {
+  readonly mailboxRows: MailboxRows;
   readonly accounts: AccountRows;
   readonly access: AccessRows;
   readonly settings: SettingRows;
@@ -94,6 +94,7 @@ export class Queries {
 
   constructor(database: Database) {
     this.#database = database;
+    this.mailboxRows = new MailboxRows(database);
     this.accounts = new AccountRows(database);
     this.access = new AccessRows(database);
     this.settings = new SettingRows(database);
@@ -123,9 +124,9 @@ export class Queries {
     return this.#presentRows().outgoing;
   }
 
+  /** In one turn: not for a copy that serves (people/all-mailboxes.ts). */
   mailboxes(): Mailbox[] {
-    const rows = this.#rows.all('mailbox', this.#sql.mailboxes);
-    return rows.filter((row) => !isRemoved(row)).map(mailboxOf);
+    return inUse(this.#rows.all('mailbox', this.#sql.mailboxes));
   }
 
   /** Not of one that was removed. */
@@ -364,21 +365,6 @@ function totalOf(uids: ArrayLike<number>): number {
 
 function optional<T>(row: Row | undefined, map: (row: Row) => T): T | undefined {
   return row === undefined ? undefined : map(row);
-}
-
-function isRemoved(row: Row): boolean {
-  return String(row[3]).startsWith(REMOVED_KEY);
-}
-
-function mailboxOf(row: Row): Mailbox {
-  return {
-    id: Number(row[0]),
-    guid: String(row[1]),
-    address: String(row[2]),
-    displayName: String(row[4]),
-    credential: row[5] as string | null,
-    createdMs: Number(row[6]),
-  };
 }
 
 const BODY_STRUCTURE = 6;

@@ -8,7 +8,7 @@ import type { Column, Row } from '../command.ts';
 import type { AdminContext } from '../context.ts';
 import { listAll } from '../each-storage-group.ts';
 import { lineOfText, name } from '../schemas.ts';
-import { type FoundMailbox, findMailbox, mailboxesIn } from './mailboxes.ts';
+import { type FoundMailbox, findMailbox, mailboxesCalled } from './mailboxes.ts';
 import { sendersOf } from './send-as-rights.ts';
 
 const FULL_ACCESS = 'FullAccess';
@@ -47,7 +47,7 @@ export async function accessRows(context: AdminContext, identity: string): Promi
   const guids = await delegatesOf(context, opened);
   if (guids.length === 0) return [];
   const senders = await sendersOf(context, opened);
-  const all = new Map((await listAll(context, mailboxesIn)).map((found) => [found.mailbox.guid, found]));
+  const all = new Map((await listAll(context, mailboxesCalled(guids))).map((found) => [found.mailbox.guid, found]));
   const rows = guids.map((guid) => rowOf(opened, all.get(guid) ?? guid, senders.includes(guid)));
   return rows.toSorted((one, other) => (String(one['User']) < String(other['User']) ? -1 : 1));
 }

@@ -1,10 +1,12 @@
 /** Mailboxes as administration shows them, and the questions about them to an active copy. */
+
 import { neededLevel } from '../../base/format-levels.ts';
 import { Problem } from '../../base/problem.ts';
 import type { AnswerOf } from '../../base/wire/method.ts';
 import { mustWriteLevel } from '../../cluster/register/format-level.ts';
 import { accessMethods } from '../../copy-api/access-methods.ts';
 import { mailMethods } from '../../copy-api/mail-methods.ts';
+import { aliasOf, foldedName, namesOf } from '../../copy-api/mailbox-names.ts';
 import { messageMethods } from '../../copy-api/message-methods.ts';
 import { peopleMethods } from '../../copy-api/people-methods.ts';
 import { canonicalAddress } from '../../mail/address.ts';
@@ -16,6 +18,7 @@ import { askEach } from '../each-storage-group.ts';
 import { isoTime, type StorageGroup, storageGroupsOf } from '../objects.ts';
 import { printSize } from '../quantities.ts';
 import { settingColumns, shownSettings } from '../setting-parameters.ts';
+import { firstMailboxes, mailboxesAmong } from './mailbox-lists.ts';
 
 type MailboxLimitsRow = NonNullable<ListedMailbox['quota']>;
 
@@ -23,10 +26,6 @@ export type ListedMailbox = AnswerOf<typeof peopleMethods.createMailbox> & {
   /** Of one that was removed. */
   readonly removedMs?: number;
 };
-
-export async function listMailboxes(context: AdminContext, group: StorageGroup): Promise<readonly ListedMailbox[]> {
-  return await context.askActiveCopy(group.name, peopleMethods.mailboxes, undefined);
-}
 
 export async function createMailbox(
   context: AdminContext,
@@ -120,24 +119,38 @@ export interface FoundMailbox {
   readonly mailbox: ListedMailbox;
 }
 
-export async function mailboxesIn(
-  context: AdminContext,
-  groups: readonly StorageGroup[],
-): Promise<readonly FoundMailbox[]> {
-  const lists = await Promise.all(
-    groups.map(async (group) => (await listMailboxes(context, group)).map((mailbox) => ({ group, mailbox }))),
-  );
-  return lists.flat();
+type ListIn<T> = (context: AdminContext, groups: readonly StorageGroup[]) => Promise<readonly T[]>;
+
+/** All of them, with all that is set for them. */
+export const mailboxesIn = listing(async (context, group) => (await firstMailboxes(context, group)).mailboxes);
+
+/** All of them, with their names and addresses only. */
+export const mailboxNamesIn = listing(
+  async (context, group) => (await firstMailboxes(context, group, { isBrief: true })).mailboxes,
+);
+
+/** Those that `selectNamed` finds by one of the names, and maybe others. */
+export function mailboxesCalled(names: readonly string[]): ListIn<FoundMailbox> {
+  return listing((context, group) => mailboxesAmong(context, group, names));
+}
+
+function listing(
+  list: (context: AdminContext, group: StorageGroup) => Promise<readonly ListedMailbox[]>,
+): ListIn<FoundMailbox> {
+  return async (context, groups) => {
+    const lists = groups.map(async (group) => (await list(context, group)).map((mailbox) => ({ group, mailbox })));
+    return (await Promise.all(lists)).flat();
+  };
 }
 
 /** One mailbox by its address, alias, display name or GUID. Problem('MailboxNotFound' | 'ParameterInvalid') */
 export function findMailbox(context: AdminContext, identity: string): Promise<FoundMailbox> {
-  return findOne(context, identity, { word: 'mailbox', listIn: mailboxesIn, notFound: noMailbox });
+  return findOne(context, identity, { word: 'mailbox', listIn: mailboxesCalled([identity]), notFound: noMailbox });
 }
 
 interface Kind<T> {
   readonly word: string;
-  readonly listIn: (context: AdminContext, groups: readonly StorageGroup[]) => Promise<readonly T[]>;
+  readonly listIn: ListIn<T>;
   readonly notFound: (identity: string) => Problem;
 }
 
@@ -166,10 +179,8 @@ export function noMailbox(identity: string): Problem {
  * where none has the form that was given: the first release let both be made.
  */
 export function selectNamed<T extends FoundMailbox>(mailboxes: readonly T[], identity: string): readonly T[] {
-  const wanted = folded(identity);
-  const exact = mailboxes.filter(({ mailbox: { address, displayName, guid } }) =>
-    [address, aliasOf(address), displayName, guid].some((name) => folded(name) === wanted),
-  );
+  const wanted = foldedName(identity);
+  const exact = mailboxes.filter(({ mailbox }) => namesOf(mailbox).includes(wanted));
   if (exact.length > 0 || !identity.includes('@')) return exact;
   const key = canonicalAddress(identity);
   return mailboxes.filter(({ mailbox }) => addressesOf(mailbox).some((each) => canonicalAddress(each) === key));
@@ -178,15 +189,6 @@ export function selectNamed<T extends FoundMailbox>(mailboxes: readonly T[], ide
 /** Its own one first. */
 export function addressesOf({ address, otherAddresses = [] }: FoundMailbox['mailbox']): readonly string[] {
   return [address, ...otherAddresses];
-}
-
-/** Blanks cannot be counted in a table. */
-function folded(text: string): string {
-  return text.normalize('NFC').toLowerCase().replace(/\s+/g, ' ').trim();
-}
-
-function aliasOf(address: string): string {
-  return address.slice(0, Math.max(0, address.lastIndexOf('@')));
 }
 
 /** Of mailboxes and groups. */

@@ -2,11 +2,13 @@
  * The old mail of many people by one command. The whole list is looked at before anything comes; then one who cannot be
  * helped, because his password is wrong, say, keeps nobody else's mail.
  */
+
 import { isProblem } from '../../base/problem.ts';
+import { canonicalAddress } from '../../mail/address.ts';
 import type { AdminContext } from '../context.ts';
 import { listAll } from '../each-storage-group.ts';
 import { readTable, refuseList } from './csv-table.ts';
-import { mailboxesIn, selectNamed } from './mailboxes.ts';
+import { addressesOf, mailboxNamesIn, selectNamed } from './mailboxes.ts';
 import { ADDRESS_NAMES, addressAmong, addressFault } from './people-list.ts';
 
 export interface OldAccount {
@@ -37,11 +39,13 @@ type Given = Pick<OldAccount, 'password' | 'token' | 'from'>;
 export async function readAccounts(context: AdminContext, text: string, common: Given): Promise<readonly OldAccount[]> {
   const { rows, unused } = readTable(text, COLUMNS, 'EmailAddress;OldUser;OldPassword');
   if (unused.length > 0) context.reportProgress(`Not used: the columns ${unused.join(', ')}`);
-  const mailboxes = await listAll(context, mailboxesIn);
+  const mailboxes = await listAll(context, mailboxNamesIn);
+  // Thousands of rows are each looked for: by their addresses that needs no search.
+  const addresses = new Set(mailboxes.flatMap(({ mailbox }) => addressesOf(mailbox).map(canonicalAddress)));
   const faults: string[] = [];
   const accounts = rows.map(({ line, cell, every, exact, fault }) => {
     const address = addressAmong(every('address'));
-    const isThere = selectNamed(mailboxes, address).length > 0;
+    const isThere = addresses.has(canonicalAddress(address)) || selectNamed(mailboxes, address).length > 0;
     const missing = isThere ? undefined : `there is no mailbox ${address}. New-Mailbox -FromCsv creates them`;
     const own = { password: exact('password') || undefined, token: cell('token') || undefined };
     // A token for all goes before the column Password, which may be that of the list that made the mailboxes.

@@ -6,7 +6,7 @@ import type { AdminContext } from '../context.ts';
 import { listAll } from '../each-storage-group.ts';
 import { lineOfText, name } from '../schemas.ts';
 import { groupsIn } from './groups.ts';
-import { type FoundMailbox, findMailbox, mailboxesIn, selectNamed } from './mailboxes.ts';
+import { type FoundMailbox, findMailbox, mailboxesCalled, selectNamed } from './mailboxes.ts';
 
 const SEND_AS = 'Send As';
 
@@ -61,7 +61,7 @@ export const permissionColumns: readonly Column[] = [
 export async function permissionRows(context: AdminContext, identity: string): Promise<readonly Row[]> {
   const of = await findSender(context, identity);
   const senders = await sendersOf(context, of);
-  const all = senders.length === 0 ? [] : await listAll(context, mailboxesIn);
+  const all = senders.length === 0 ? [] : await listAll(context, mailboxesCalled(senders));
   return senders.map((guid) => ({
     Identity: of.mailbox.address,
     User: all.find(({ mailbox }) => mailbox.guid === guid)?.mailbox.address ?? guid,

@@ -419,7 +419,14 @@ export class FakeCluster implements AdminContext {
   }
 
   askActiveCopy<Q, A>(storageGroup: string, method: Method<Q, A>, question: Q): Promise<A> {
-    return asOnTheWire(method, question, (body) => this.answerCopy(storageGroup, method.name, body));
+    // A story tells all mailboxes of a storage group. They fit on one page, and whoever asks picks those he has named.
+    const listed = () => this.answerCopy(storageGroup, 'list-mailboxes', {}) as Promise<readonly unknown[]>;
+    return asOnTheWire(method, question, async (body) => {
+      if (method.name === 'named-mailboxes') return await listed();
+      if (method.name !== 'mailbox-page') return await this.answerCopy(storageGroup, method.name, body);
+      const mailboxes = await listed();
+      return { mailboxes, next: null, total: mailboxes.length };
+    });
   }
 
   askHost<Q, A>(host: string, method: Method<Q, A>, question: Q, onProgress?: (line: string) => void): Promise<A> {

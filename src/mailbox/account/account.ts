@@ -144,7 +144,7 @@ export class Account {
   /** The mailbox that rights can be given to under this address. */
   granteeId(address: string): number | undefined {
     const id = this.#store.mailboxByAddress(address)?.id;
-    return id === undefined || this.#store.people.groupIds().has(id) ? undefined : id;
+    return id === undefined || this.#store.people.isGroup(id) ? undefined : id;
   }
 
   /** Problem('OwnerHasAllRights') */

@@ -53,11 +53,18 @@ export class MemoryStore implements CopyStore {
   };
   /** Of this store a mailbox has one address, and stays. */
   readonly people: People = {
+    all: {
+      byId: () => inOneStretch(this.#mailboxes),
+      byAddress: () => inOneStretch(this.#mailboxes),
+      among: (ids) => inOneStretch(ids.flatMap((id) => this.mailboxById(id) ?? [])),
+      count: () => this.#mailboxes.length,
+      hasPasswordWithout: (part) => this.#mailboxes.some(({ credential }) => credential?.includes(part) === false),
+    },
     identities: {
       isKept: () => false,
       addressOf: () => undefined,
       holderOf: () => undefined,
-      unbound: () => [],
+      unbound: async () => [],
       bind: async () => undefined,
       unbind: async () => undefined,
       release: async () => undefined,
@@ -79,7 +86,6 @@ export class MemoryStore implements CopyStore {
       removePasskey: async () => undefined,
     },
     withGuid: () => undefined,
-    addresses: () => new Map(),
     addressesOf: () => [],
     expectsAny: () => false,
     onAddresses: (listener) => {
@@ -104,6 +110,7 @@ export class MemoryStore implements CopyStore {
     },
     takesEverything: () => false,
     isExpected: () => false,
+    isGroup: () => false,
     groupIds: () => new Set(),
     createGroup: () => Promise.reject(noFolders()),
     changeMembers: async () => undefined,
@@ -295,6 +302,10 @@ export class MemoryStore implements CopyStore {
     this.arrived.set(mailbox.address, messages);
     return { recipient, outcome: 'delivered' };
   }
+}
+
+async function* inOneStretch(mailboxes: readonly Mailbox[]) {
+  yield { mailboxes, next: undefined };
 }
 
 async function allOf({ sizeBytes, read }: ComingBytes): Promise<Buffer> {

@@ -50,11 +50,6 @@ export class AnnotatedPeople extends PeopleRows {
     return this.people.beginningWith(mailboxId, 'address').map(({ value }) => value.toString());
   }
 
-  allAddresses(): ReadonlyMap<number, readonly string[]> {
-    const owners = new Set(this.people.beginningWith(0, 'address').map(({ value }) => Number(value.toString())));
-    return new Map([...owners].map((mailboxId) => [mailboxId, this.addressesOf(mailboxId)]));
-  }
-
   removals(): Removal[] {
     const rows = this.people.beginningWith(0, 'removed');
     return rows.map(({ name, value }) => ({

@@ -97,7 +97,7 @@ function answersOf(database: Database) {
     departures: ADDRESSES.map((each) => people.departureOf(each)),
     expected: ADDRESSES.map((each) => people.isExpected(each) || undefined),
     addresses: IDS.map((id) => people.addressesOf(id).join() || undefined),
-    allAddresses: [...people.allAddresses()].sort(([a], [b]) => a - b),
+
     removals: people.removals().sort((a, b) => a.mailboxId - b.mailboxId),
     groups: IDS.filter((id) => people.isGroup(id) && people.groupIds().has(id)),
     recipients: IDS.map((id) => people.recipientsOf(id)),

@@ -5,7 +5,13 @@
 import { present } from '../../base/assert.ts';
 import type { ChangePort } from '../database/change-port.ts';
 import { agedLsn, datesWithin, type Period } from '../database/passed-time.ts';
-import { DELIVERY_MEMORY_MS, PURGED_AT_ONCE, REMOVED_MAILBOX_RETENTION_MS, RESTORE_SLICE_MESSAGES } from '../limits.ts';
+import {
+  DELIVERY_MEMORY_MS,
+  MAILBOXES_A_TURN,
+  PURGED_AT_ONCE,
+  REMOVED_MAILBOX_RETENTION_MS,
+  RESTORE_SLICE_MESSAGES,
+} from '../limits.ts';
 import type { Folder } from '../mail-store.ts';
 import type { DeletedItem, DeletedItems } from '../mailbox-keeping.ts';
 import { type Present, planFolder, validName } from '../messages/plan-folders.ts';
@@ -62,9 +68,13 @@ export class StoredDeletedItems implements DeletedItems {
     let purged = 0;
     // A period that ended meanwhile would be missing: whoever counts the time calls this too, one after the other.
     const periods = this.#queries.periods();
-    for (const { id } of this.#port.present().queries.mailboxes()) {
-      if (purged >= PURGED_AT_ONCE) break;
-      purged += await this.#port.change((state) => this.#purge(state, periods, id, PURGED_AT_ONCE - purged));
+    for (let looked = 1, id = this.#queries.nextWithDeletedItems(0); id !== undefined; looked++) {
+      const mailboxId = id;
+      if (looked % MAILBOXES_A_TURN === 0) await this.#port.giveWay();
+      id = await this.#port.change((state) => {
+        purged += this.#purge(state, periods, mailboxId, PURGED_AT_ONCE - purged);
+        return purged < PURGED_AT_ONCE ? this.#queries.nextWithDeletedItems(mailboxId) : undefined;
+      });
     }
     return purged > 0 ? purged : await this.#port.change((state) => this.#purgeMailbox(state, periods));
   }
@@ -82,6 +92,8 @@ export class StoredDeletedItems implements DeletedItems {
   }
 
   #purge(state: Present, periods: readonly Period[], mailboxId: number, limit: number): number {
+    // Those of a removed mailbox go with it.
+    if (state.queries.mailboxById(mailboxId) === undefined) return 0;
     const recent = datesWithin(periods, state.tally, quotaOf(state, mailboxId).retentionMs);
     if (recent === undefined) return 0;
     const expired = this.#queries.expiredItems(mailboxId, recent, limit);

@@ -35,13 +35,14 @@ const SQL = {
   rights: `SELECT ${wholeRow('folder_right')} FROM folder_right WHERE folder = ? ORDER BY grantee`,
   shared: `SELECT DISTINCT r.folder FROM folder_right r JOIN folder f ON f.id = r.folder
         WHERE r.grantee IN (0, ?1) AND f.mailbox <> ?1 AND instr(r.rights, 'l') > 0 ORDER BY f.mailbox, f.name`,
-  sharedBetween: `SELECT count(DISTINCT r.folder) FROM folder_right r JOIN folder f ON f.id = r.folder
-        WHERE r.grantee <> 0 AND (r.grantee = ?1 OR f.mailbox = ?1)`,
+  sharedBetween: `SELECT count(*) FROM (SELECT folder FROM folder_right WHERE grantee = ?1 AND grantee <> 0
+        UNION SELECT r.folder FROM folder f JOIN folder_right r ON r.folder = f.id WHERE f.mailbox = ?1 AND r.grantee <> 0)`,
   itemsOf: `SELECT ${DELETED_ITEM} FROM retained WHERE folder = ? AND uid BETWEEN ? AND ? ORDER BY uid`,
   itemCounts:
     'SELECT folder, max(folder_name), count(*) FROM retained WHERE mailbox = ? GROUP BY folder ORDER BY folder',
   annotationOwners: 'SELECT DISTINCT owner FROM annotation WHERE mailbox = ? AND folder = ? ORDER BY owner',
   annotations: `SELECT ${wholeRow('annotation')} FROM annotation WHERE mailbox = ? AND folder = ? AND owner = ? ORDER BY name`,
+  nextWithItems: 'SELECT min(mailbox) FROM retained WHERE mailbox > ?',
   expired: `${DATED} < ?2 UNION ALL ${DATED} > ?3 LIMIT +?4`,
   periods: `SELECT ${wholeRow('meta')} FROM meta WHERE name = '${PERIODS_ROW}'`,
 };
@@ -123,6 +124,11 @@ export class KeepingQueries {
   annotations({ mailboxId, folderId, owner }: AnnotationPlace): Annotation[] {
     const rows = this.#rows.all('annotation', this.#sql.annotations, mailboxId, folderId, owner);
     return rows.map((row) => ({ name: String(row[3]), value: Buffer.from(row[4] as Uint8Array) }));
+  }
+
+  /** The id of the next mailbox behind this one that has deleted items. */
+  nextWithDeletedItems(afterId: number): number | undefined {
+    return (this.#sql.nextWithItems.get(afterId) as unknown as readonly [number | null])[0] ?? undefined;
   }
 
   /** Those whose date is none of `recent`. */

@@ -18,8 +18,9 @@ import type { Folder, MessageRow } from '../mail-store.ts';
 import { mailboxesServed } from '../messages/delivery-memory.ts';
 import type { MergedMessage } from '../messages/message-facts.ts';
 import type { Present } from '../messages/plan-folders.ts';
+import { REMOVED_KEY } from '../people/mailbox-rows.ts';
 import { ARRIVING, fromName, MOVED_TO, movingNote, peopleNote } from '../people/people-notes.ts';
-import { keywordColumn, REMOVED_KEY } from '../queries.ts';
+import { keywordColumn } from '../queries.ts';
 import type { FolderOutline, MovedDeliveries, MovedFolder, MovedMailbox, MovedMessage } from './moving-mailbox.ts';
 import { planArrivalOfFolders, planIdentity, planSettings } from './plan-arrival.ts';
 

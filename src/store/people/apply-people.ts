@@ -7,7 +7,8 @@ import { expectRows, impossible } from '../database/record-problem.ts';
 import { SCHEMA_VERSION_WITH_PEOPLE } from '../database/schema.ts';
 import type { FactOf } from '../facts.ts';
 import type { FolderEvent } from '../mail-store.ts';
-import { type Queries, REMOVED_KEY } from '../queries.ts';
+import type { Queries } from '../queries.ts';
+import { REMOVED_KEY } from './mailbox-rows.ts';
 
 /** All ways in which something belongs to a mailbox that has no folders any more. */
 const LEFT_OF_MAILBOX = [

@@ -3,15 +3,17 @@
  * objectGUID or entryUUID. Front ends say what the directory says; each change is decided here, and only while the
  * mailbox still is whose they took it for.
  */
+
 import { neededLevel } from '../../base/format-levels.ts';
 import { Problem, temporaryProblem } from '../../base/problem.ts';
 import { canonicalAddress } from '../../mail/address.ts';
 import { domainOf } from '../../mail/transit/outgoing.ts';
 import type { ChangePort } from '../database/change-port.ts';
-import { CHANGE_SLICE_MESSAGES } from '../limits.ts';
+import { MAILBOXES_A_TURN } from '../limits.ts';
 import type { Mailbox } from '../mail-store.ts';
 import type { Present } from '../messages/plan-folders.ts';
 import { ToldMessages } from '../messages/told-messages.ts';
+import { allMailboxes } from './all-mailboxes.ts';
 import type { NameChange } from './people.ts';
 import { planNames } from './plan-people.ts';
 
@@ -39,7 +41,7 @@ export interface Identities {
   addressOf(identity: string): string | undefined;
   holderOf(address: string): AddressHolder | undefined;
   /** Of the mailboxes without a password behind this id. */
-  unbound(afterId: number, limit: number): readonly UnboundMailbox[];
+  unbound(afterId: number, limit: number): Promise<readonly UnboundMailbox[]>;
   /** Problem('MailboxNotFound' | 'IdentityTaken') when one of the two has another already. */
   bind(address: string, identity: string): Promise<void>;
   /** Null: of all mailboxes. */
@@ -86,20 +88,22 @@ export class StoredIdentities implements Identities {
     throw temporaryProblem('Busy', `Cannot say whose ${address} is: the mailbox is just being moved here.`);
   }
 
-  unbound(afterId: number, limit: number): readonly UnboundMailbox[] {
-    const state = this.#port.present();
-    const { queries } = state;
+  async unbound(afterId: number, limit: number): Promise<readonly UnboundMailbox[]> {
+    const found: UnboundMailbox[] = [];
     const told = new ToldMessages(this.#port);
-    const later = queries
-      .mailboxes()
-      .filter(({ id }) => id > afterId)
-      .toSorted((one, other) => one.id - other.id);
-    const isUnbound = (each: Mailbox) => !isLocal(state, each) && queries.identities.identityOf(each.id) === undefined;
-    return [...later.values().filter(isUnbound).take(limit)].map(({ id, guid, address }) => {
-      const inbox = queries.folderByName(id, 'INBOX');
-      const wasRead = inbox !== undefined && told.untoldFrom(inbox) > 1;
-      return { id, guid, addresses: [address, ...queries.people.addressesOf(id)], wasRead };
-    });
+    for await (const { mailboxes } of allMailboxes(this.#port).byId(afterId, MAILBOXES_A_TURN)) {
+      const state = this.#port.present();
+      const { queries } = state;
+      for (const mailbox of mailboxes) {
+        const { id, guid, address } = mailbox;
+        if (isLocal(state, mailbox) || queries.identities.identityOf(id) !== undefined) continue;
+        const inbox = queries.folderByName(id, 'INBOX');
+        const wasRead = inbox !== undefined && told.untoldFrom(inbox) > 1;
+        found.push({ id, guid, addresses: [address, ...queries.people.addressesOf(id)], wasRead });
+        if (found.length === limit) return found;
+      }
+    }
+    return found;
   }
 
   bind(address: string, identity: string): Promise<void> {
@@ -114,16 +118,15 @@ export class StoredIdentities implements Identities {
   }
 
   async unbind(address: string | null): Promise<void> {
-    const all =
-      address === null ? this.#port.present().queries.mailboxes() : [mailboxAt(this.#port.present(), address)];
-    for (let start = 0; start < all.length; start += CHANGE_SLICE_MESSAGES) {
-      await this.#port.change(({ queries }) => {
-        const some = all.slice(start, start + CHANGE_SLICE_MESSAGES);
-        for (const { id: mailboxId } of some.filter(({ id }) => queries.identities.identityOf(id) !== undefined))
-          this.#port.record([{ type: 'IdentityBound', mailboxId, identity: null }]);
-      });
-      await this.#port.giveWay();
-    }
+    if (address !== null) return await this.#unbind([mailboxAt(this.#port.present(), address)]);
+    for await (const { mailboxes } of allMailboxes(this.#port).byId(0, MAILBOXES_A_TURN)) await this.#unbind(mailboxes);
+  }
+
+  #unbind(mailboxes: readonly Mailbox[]): Promise<void> {
+    return this.#port.change(({ queries }) => {
+      for (const { id: mailboxId } of mailboxes.filter(({ id }) => queries.identities.identityOf(id) !== undefined))
+        this.#port.record([{ type: 'IdentityBound', mailboxId, identity: null }]);
+    });
   }
 
   release(address: string, identity: string): Promise<void> {

@@ -26,8 +26,6 @@ export abstract class PeopleRows {
   abstract ownerOf(addressKey: string): number | undefined;
   /** The further ones, also of a mailbox that was removed. */
   abstract addressesOf(mailboxId: number): string[];
-  /** The further ones of every mailbox that holds some, by its id. */
-  abstract allAddresses(): ReadonlyMap<number, readonly string[]>;
   abstract removals(): Removal[];
   abstract isGroup(id: number): boolean;
   abstract groupIds(): ReadonlySet<number>;

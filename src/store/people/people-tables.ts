@@ -55,11 +55,6 @@ export class PeopleTables extends PeopleRows {
     return listOf<string>(this.#addresses, mailboxId);
   }
 
-  allAddresses(): ReadonlyMap<number, readonly string[]> {
-    const byMailbox = Map.groupBy(this.#addresses.where('is_held'), ([mailboxId]) => Number(mailboxId));
-    return new Map([...byMailbox].map(([mailboxId, rows]) => [mailboxId, rows.map((row) => String(row[2]))]));
-  }
-
   removals(): Removal[] {
     return this.#removed.where('true').map(([id, ms]) => ({ mailboxId: Number(id), removedMs: Number(ms) }));
   }

@@ -29,7 +29,7 @@ test('people: further addresses: mail to each comes once, and they are taken awa
   assert.equal(store.mailboxByAddress('anna@xn--bcher-kva.test')?.id, mailbox.id);
   await store.deliver(newDelivery(1, ['anna@example.test', 'info@example.test', 'anna@bücher.test']));
   assert.deepEqual([...store.uids(inbox.id)], [1]);
-  assert.deepEqual([...store.people.addresses()], [[mailbox.id, ['anna@bücher.test', 'Info@Example.test']]]);
+  assert.deepEqual(store.people.addressesOf(mailbox.id), ['anna@bücher.test', 'Info@Example.test']);
   await store.people.rename(mailbox.id, { removed: ['info@example.test'] });
   assert.equal(await deliverTo(world, 2, 'info@example.test'), 'MailboxUnknown');
   assert.deepEqual(store.people.addressesOf(mailbox.id), ['anna@bücher.test']);
@@ -91,7 +91,10 @@ test('people: removed: not there for anybody, its addresses are free, and it com
   await store.people.remove(mailbox.id);
   assert.deepEqual(events, ['deleted']);
   assert.deepEqual([store.mailboxById(mailbox.id), store.mailboxByAddress('a@example.test')], [undefined, undefined]);
-  assert.deepEqual([store.mailboxes().length, store.people.addresses().size], [1, 0]);
+  assert.deepEqual(
+    store.mailboxes().map(({ id }) => store.people.addressesOf(id)),
+    [[]],
+  );
   assert.deepEqual(store.settings.sharedFolders(guest.id), []);
   assert.equal(await deliverTo(world, 1, 'anna@example.test'), 'MailboxUnknown');
   await assert.rejects(store.setCredential(mailbox.id, 'x'), hasCode('MailboxNotFound'));

@@ -2,6 +2,7 @@
  * Whose the mailboxes of a mounted storage group are: their names and addresses, who gets their mail, groups, and those
  * that were removed.
  */
+
 import { present } from '../../base/assert.ts';
 import { Problem } from '../../base/problem.ts';
 import type { Random } from '../../base/random.ts';
@@ -13,6 +14,7 @@ import type { Mailbox } from '../mail-store.ts';
 import type { Present } from '../messages/plan-folders.ts';
 import type { Account } from './account-facts.ts';
 import type { AddressChange } from './address-changes.ts';
+import { type AllMailboxes, allMailboxes } from './all-mailboxes.ts';
 import { type Identities, StoredIdentities } from './identities.ts';
 import { type MailboxAccess, StoredAccess } from './mailbox-access.ts';
 import { sendersNote } from './people-notes.ts';
@@ -59,6 +61,7 @@ export interface RemovedMailbox extends Mailbox {
 
 /** Mailboxes and groups have ids of the same row of numbers, and share what is said of a mailbox unless it says so. */
 export interface People {
+  readonly all: AllMailboxes;
   /** Whose they are in a directory of people. */
   readonly identities: Identities;
   /** Who gets into them without their passwords. */
@@ -66,8 +69,7 @@ export interface People {
 
   /** Not one that was removed, or is on its way here. */
   withGuid(guid: string): Mailbox | undefined;
-  /** The further ones of everybody who has some, by id. */
-  addresses(): ReadonlyMap<number, readonly string[]>;
+  /** The further ones. */
   addressesOf(mailboxId: number): readonly string[];
   /** Problem('MailboxNotFound' | 'AddressTaken' | 'FormatLevelTooLow' | …) */
   rename(mailboxId: number, change: NameChange): Promise<void>;
@@ -109,6 +111,7 @@ export interface People {
   /** As of address-changes.ts. */
   onAddresses(listener: (change: AddressChange) => void): void;
 
+  isGroup(id: number): boolean;
   groupIds(): ReadonlySet<number>;
   /** Problem('MailboxExists' | 'AddressInvalid' | …) as for its members; then there is no group. */
   createGroup(group: NewGroup, members: readonly string[], elsewhere?: readonly string[]): Promise<Mailbox>;
@@ -121,12 +124,14 @@ export interface People {
 }
 
 export class StoredPeople implements People {
+  readonly all: AllMailboxes;
   readonly identities: Identities;
   readonly access: MailboxAccess;
   readonly #port: ChangePort;
   readonly #random: Random;
 
   constructor(port: ChangePort, random: Random) {
+    this.all = allMailboxes(port);
     this.identities = new StoredIdentities(port);
     this.access = new StoredAccess(port, random);
     this.#port = port;
@@ -140,10 +145,6 @@ export class StoredPeople implements People {
 
   get #queries() {
     return this.#port.present().queries;
-  }
-
-  addresses(): ReadonlyMap<number, readonly string[]> {
-    return this.#queries.people.allAddresses();
   }
 
   addressesOf(mailboxId: number): readonly string[] {
@@ -254,6 +255,10 @@ export class StoredPeople implements People {
 
   onAddresses(listener: (change: AddressChange) => void): void {
     this.#queries.addressChanges.listen(listener);
+  }
+
+  isGroup(id: number): boolean {
+    return this.#queries.people.isGroup(id);
   }
 
   groupIds(): ReadonlySet<number> {

@@ -2,6 +2,7 @@
  * Test-Failover: a drill. Clients of its own send and read mail while the server moves to another machine and back, and
  * the rows say what they noticed.
  */
+
 import { setTimeout as pause } from 'node:timers/promises';
 import { z } from 'zod';
 import { isProblem, messageOf, Problem } from '../../../base/problem.ts';
@@ -17,7 +18,8 @@ import { declareCommand } from '../../command.ts';
 import type { AdminContext } from '../../context.ts';
 import { hostMethods, storageMethods } from '../../host-methods.ts';
 import { findServer, findStorageGroup, type StorageGroup, sameName, storageGroupsOf } from '../../objects.ts';
-import { createMailbox, listMailboxes, setCredential } from '../../people/mailboxes.ts';
+import { mailboxesAmong } from '../../people/mailbox-lists.ts';
+import { createMailbox, setCredential } from '../../people/mailboxes.ts';
 import { flag, name } from '../../schemas.ts';
 import { failoverTestColumns, failoverTestRow } from '../failover-tests.ts';
 import { checkMove, handOff } from '../move-server.ts';
@@ -114,7 +116,7 @@ async function prepareMailbox(
   const address = `${MAILBOX}@${context.acceptedDomains[0] ?? ''}`;
   const password = crypto.randomUUID();
   const credential = await context.hashPassword(password);
-  const mailbox = (await listMailboxes(context, group)).find((each) => each.address === address);
+  const mailbox = (await mailboxesAmong(context, group, [address])).find((each) => each.address === address);
   if (mailbox === undefined) await createMailbox(context, group, { address, displayName: 'Failover test', credential });
   else await setCredential(context, { group, mailbox }, credential);
   return { address, password };

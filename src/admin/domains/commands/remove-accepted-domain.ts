@@ -5,7 +5,7 @@ import type { AdminContext } from '../../context.ts';
 import { setDomainType } from '../../mailflow/relay-domains.ts';
 import { storageGroupsOf } from '../../objects.ts';
 import { groupsIn } from '../../people/groups.ts';
-import { addressesOf, mailboxesIn } from '../../people/mailboxes.ts';
+import { addressesOf, mailboxNamesIn } from '../../people/mailboxes.ts';
 import {
   acceptedDomain,
   changeDomains,
@@ -45,7 +45,7 @@ async function mustBeUnused(context: AdminContext, domain: string): Promise<void
     throw domainRefused(domain, 'remove', `it is the default for logins and addresses without a domain. ${next}`);
   }
   const groups = storageGroupsOf(await context.register());
-  const people = [...(await mailboxesIn(context, groups)), ...(await groupsIn(context, groups))];
+  const people = [...(await mailboxNamesIn(context, groups)), ...(await groupsIn(context, groups))];
   const used = people.flatMap(({ mailbox }) => addressesOf(mailbox)).filter((address) => isIn(domain, address));
   if (used.length === 0) return;
   const some = used.slice(0, NAMED_ADDRESSES).join(', ');

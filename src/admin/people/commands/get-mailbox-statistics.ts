@@ -1,5 +1,7 @@
 /** Get-MailboxStatistics: size, quota and last login of mailboxes, searched and paged. */
+
 import { z } from 'zod';
+import { directoryLimits } from '../../../copy-api/limits.ts';
 import { UNLIMITED } from '../../../settings/setting.ts';
 import { declareCommand, type Row } from '../../command.ts';
 import type { AdminContext } from '../../context.ts';
@@ -10,7 +12,16 @@ import { adminLimits } from '../../limits.ts';
 import { isoTime } from '../../objects.ts';
 import { name } from '../../schemas.ts';
 import { type LastLogin, lastLoginsMethod, latestLogin } from '../login-methods.ts';
-import { addressesOf, type FoundMailbox, findMailbox, mailboxColumns, mailboxesIn, mailboxRow } from '../mailboxes.ts';
+import {
+  addressesOf,
+  type FoundMailbox,
+  findMailbox,
+  mailboxColumns,
+  mailboxesCalled,
+  mailboxesIn,
+  mailboxNamesIn,
+  mailboxRow,
+} from '../mailboxes.ts';
 
 const shared = mailboxColumns.filter((column) =>
   /^(Identity|Name|PrimarySmtpAddress|StorageGroup|RecipientTypeDetails|AccountDisabled|TotalItemSize|ItemCount|Prohibit.*|Storage.*)$/.test(
@@ -60,13 +71,26 @@ export const getMailboxStatistics = declareCommand({
     { line: 'Get-MailboxStatistics -Anr berg -Skip 50 -ResultSize 50', what: 'Shows the second page of a search.' },
   ],
   handler: async (context, { Identity: identity, Anr: words = '', Skip: skip, ResultSize: limit }) => {
-    const all = identity === undefined ? await listAll(context, mailboxesIn) : [await findMailbox(context, identity)];
+    // A page of the console shows few. Of the others the names are enough, to find, sort and count them.
+    const isFew = identity === undefined && limit <= directoryLimits.describedATurn;
+    const list = isFew ? mailboxNamesIn : mailboxesIn;
+    const all = identity === undefined ? await listAll(context, list) : [await findMailbox(context, identity)];
     const found = sortedByName(all, folded(words).split(/\s+/));
-    const page = firstOf(context, found.slice(skip), { what: 'mailboxes', limit });
+    const first = firstOf(context, found.slice(skip), { what: 'mailboxes', limit });
+    const page = isFew ? await described(context, first) : first;
     const logins = await lastLogins(context, page);
     return page.map((each, index) => ({ ...rowOf(each, logins[index] ?? null), ResultCount: found.length }));
   },
 });
+
+/** With all that is set for them, and without one that was removed meanwhile. */
+async function described(context: AdminContext, page: readonly FoundMailbox[]): Promise<readonly FoundMailbox[]> {
+  const lists = [...Map.groupBy(page, ({ group }) => group)].map(([group, some]) =>
+    mailboxesCalled(some.map(({ mailbox }) => mailbox.guid))(context, [group]),
+  );
+  const byGuid = new Map((await Promise.all(lists)).flat().map((found) => [found.mailbox.guid, found]));
+  return page.flatMap(({ mailbox }) => byGuid.get(mailbox.guid) ?? []);
+}
 
 /** Müller is found by muller. */
 function folded(text: string): string {

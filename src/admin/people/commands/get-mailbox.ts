@@ -1,12 +1,22 @@
 /** Get-Mailbox: the mailboxes of the storage groups, asked of their active copies. */
+
 import { z } from 'zod';
 import { declareCommand } from '../../command.ts';
+import type { AdminContext } from '../../context.ts';
 import { firstOf } from '../../cut-list.ts';
 import { listEach } from '../../each-storage-group.ts';
 import { adminLimits } from '../../limits.ts';
-import { selectStorageGroups } from '../../objects.ts';
+import { type StorageGroup, selectStorageGroups } from '../../objects.ts';
 import { flag, name, storageGroupIdentity } from '../../schemas.ts';
-import { type FoundMailbox, mailboxColumns, mailboxesIn, mailboxRow, noMailbox, selectNamed } from '../mailboxes.ts';
+import { firstMailboxes } from '../mailbox-lists.ts';
+import {
+  type FoundMailbox,
+  mailboxColumns,
+  mailboxesCalled,
+  mailboxRow,
+  noMailbox,
+  selectNamed,
+} from '../mailboxes.ts';
 import { removedMailboxesIn } from '../people.ts';
 
 export const getMailbox = declareCommand({
@@ -39,17 +49,38 @@ export const getMailbox = declareCommand({
     const { Identity: identity, Server: server, StorageGroup: storageGroup, ResultSize: limit } = parameters;
     const document = await context.register();
     const groups = selectStorageGroups(document, { identity: storageGroup, server });
-    const list = parameters.SoftDeletedMailbox ? removedMailboxesIn : mailboxesIn;
-    const mailboxes = await listEach<FoundMailbox>(
-      context,
-      groups,
-      (group) => list(context, [group]),
-      (listed) => identity === undefined || selectNamed(listed, identity).length > 0,
-    );
-    const found = identity === undefined ? mailboxes : selectNamed(mailboxes, identity);
-    if (identity !== undefined && found.length === 0) throw noMailbox(identity);
-    return firstOf(context, found, { what: 'mailboxes', limit }).map(({ group, mailbox }) =>
-      mailboxRow(group, mailbox),
-    );
+    const { SoftDeletedMailbox: isRemoved } = parameters;
+    const found =
+      identity === undefined && !isRemoved
+        ? await firstInUse(context, groups, limit)
+        : firstOf(context, await named(context, groups, identity, isRemoved), { what: 'mailboxes', limit });
+    return found.map(({ group, mailbox }) => mailboxRow(group, mailbox));
   },
 });
+
+/** No copy is asked for more than can be shown. */
+async function firstInUse(context: AdminContext, groups: readonly StorageGroup[], limit: number) {
+  let total = 0;
+  const found = await listEach(context, groups, async (group) => {
+    const first = await firstMailboxes(context, group, { limit });
+    total += first.total;
+    return first.mailboxes.map((mailbox) => ({ group, mailbox }));
+  });
+  return firstOf(context, found, { what: 'mailboxes', limit }, total);
+}
+
+/** Without `identity`: all that were removed. */
+async function named(
+  context: AdminContext,
+  groups: readonly StorageGroup[],
+  identity: string | undefined,
+  isRemoved: boolean,
+): Promise<readonly FoundMailbox[]> {
+  if (identity === undefined) return await listEach(context, groups, (group) => removedMailboxesIn(context, [group]));
+  const list = isRemoved ? removedMailboxesIn : mailboxesCalled([identity]);
+  const isEnough = (listed: readonly FoundMailbox[]): boolean => selectNamed(listed, identity).length > 0;
+  const listed = await listEach<FoundMailbox>(context, groups, (group) => list(context, [group]), isEnough);
+  const found = selectNamed(listed, identity);
+  if (found.length === 0) throw noMailbox(identity);
+  return found;
+}

@@ -2,6 +2,7 @@
  * Remove-StorageGroup: takes an empty storage group out of the cluster: first out of the register, then out of what
  * every host lists. Its files stay.
  */
+
 import { z } from 'zod';
 import type { Method } from '../../../base/wire/method.ts';
 import { compose } from '../../../cluster/register/changes.ts';
@@ -12,6 +13,7 @@ import { declareCommand } from '../../command.ts';
 import type { AdminContext } from '../../context.ts';
 import { findStorageGroup, type StorageGroup, sameName, storageGroupsOf } from '../../objects.ts';
 import { hasHome, homeOutside } from '../../organisation.ts';
+import { firstMailboxes } from '../../people/mailbox-lists.ts';
 import { force, storageGroupIdentity } from '../../schemas.ts';
 import { refused, unlistStorageGroup } from '../storage-group-list.ts';
 
@@ -66,7 +68,8 @@ async function leftOverOf(
 async function mustBeEmpty(context: AdminContext, group: StorageGroup): Promise<void> {
   const countOf = async (method: Method<void, readonly unknown[]>): Promise<number> =>
     (await context.askActiveCopy(group.name, method, undefined)).length;
-  const [mailboxes, groups] = [await countOf(peopleMethods.mailboxes), await countOf(peopleMethods.groups)];
+  const { total: mailboxes } = await firstMailboxes(context, group, { limit: 1 });
+  const groups = await countOf(peopleMethods.groups);
   const removed = await countOf(peopleMethods.removedMailboxes);
   const what = `${mailboxes} mailboxes and ${groups} distribution groups`;
   if (mailboxes + groups > 0) throw refused(group.identity, 'remove', `it has ${what}. Remove them first`);

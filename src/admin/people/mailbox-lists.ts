@@ -1,0 +1,74 @@
+/**
+ * How an active copy is asked for many mailboxes: a page at a time, or for those of certain names. A copy of an earlier
+ * version knows neither question, and tells all of them at once.
+ */
+import { isProblem } from '../../base/problem.ts';
+import type { AnswerOf } from '../../base/wire/method.ts';
+import { directoryLimits as limits } from '../../copy-api/limits.ts';
+import { peopleMethods } from '../../copy-api/people-methods.ts';
+import type { AdminContext } from '../context.ts';
+import type { StorageGroup } from '../objects.ts';
+
+type Listed = AnswerOf<typeof peopleMethods.mailboxes>;
+
+interface Wanted {
+  /** Absent: all. */
+  readonly limit?: number;
+  /** Names and addresses are enough. */
+  readonly isBrief?: boolean;
+}
+
+export interface FirstMailboxes {
+  /** In the order of their addresses. */
+  readonly mailboxes: Listed;
+  /** Of the storage group. */
+  readonly total: number;
+}
+
+export async function firstMailboxes(
+  context: AdminContext,
+  group: StorageGroup,
+  { limit = Number.POSITIVE_INFINITY, isBrief = false }: Wanted = {},
+): Promise<FirstMailboxes> {
+  // One that is renamed between two pages may come twice.
+  const byGuid = new Map<string, Listed[number]>();
+  try {
+    for (let after = ''; ; ) {
+      const question = { after, limit: Math.min(limit - byGuid.size, limits.mailboxesAPage), isBrief };
+      const { mailboxes, next, total } = await context.askActiveCopy(group.name, peopleMethods.mailboxPage, question);
+      for (const mailbox of mailboxes) byGuid.set(mailbox.guid, mailbox);
+      if (next === null || byGuid.size >= limit) return first([...byGuid.values()], limit, next === null ? 0 : total);
+      after = next;
+    }
+  } catch (error) {
+    return first(await allAtOnce(context, group, error), limit, 0);
+  }
+}
+
+/** Those that `selectNamed` finds by one of the names, and maybe others. */
+export async function mailboxesAmong(
+  context: AdminContext,
+  group: StorageGroup,
+  names: readonly string[],
+): Promise<Listed> {
+  const byGuid = new Map<string, Listed[number]>();
+  try {
+    for (let from = 0; from < names.length; from += limits.describedATurn) {
+      const question = { names: names.slice(from, from + limits.describedATurn) };
+      for (const mailbox of await context.askActiveCopy(group.name, peopleMethods.namedMailboxes, question))
+        byGuid.set(mailbox.guid, mailbox);
+    }
+  } catch (error) {
+    return await allAtOnce(context, group, error);
+  }
+  return [...byGuid.values()].sort((one, other) => (one.address.toLowerCase() < other.address.toLowerCase() ? -1 : 1));
+}
+
+function first(known: Listed, limit: number, total: number): FirstMailboxes {
+  return { mailboxes: known.slice(0, limit), total: Math.max(total, known.length) };
+}
+
+async function allAtOnce(context: AdminContext, group: StorageGroup, refusal: unknown): Promise<Listed> {
+  if (!isProblem(refusal, 'UnknownMethod')) throw refusal;
+  return await context.askActiveCopy(group.name, peopleMethods.mailboxes, undefined);
+}

@@ -1,0 +1,59 @@
+/**
+ * All mailboxes and groups of a storage group, a stretch at a time: there may be a hundred thousand, and between two
+ * stretches everybody else has a turn. So a walk is no snapshot. By id it meets every mailbox that is there all the
+ * while exactly once. By address it may miss one that is renamed meanwhile, or meet it twice.
+ */
+import type { ChangePort } from '../database/change-port.ts';
+import type { Mailbox } from '../mail-store.ts';
+import type { Queries } from '../queries.ts';
+
+export interface Stretch<Place> {
+  /** Without those that were removed. */
+  readonly mailboxes: readonly Mailbox[];
+  /** Behind which the next stretch begins; undefined: this is the last one. */
+  readonly next: Place | undefined;
+}
+
+/** A walk ends in Problem('NotActive') when the copy stops serving. `rows`: of a stretch, at most. */
+export interface AllMailboxes {
+  byId(afterId: number, rows: number): AsyncIterable<Stretch<number>>;
+  /** `after`: the `next` of a stretch, or '' for the beginning. */
+  byAddress(after: string, rows: number): AsyncIterable<Stretch<string>>;
+  /** Only these, in their order. */
+  among(ids: readonly number[], rows: number): AsyncIterable<Stretch<number>>;
+  /** Without groups. */
+  count(): number;
+  /** Whether one has an app password, or a credential in which `part` does not occur. */
+  hasPasswordWithout(part: string): boolean;
+}
+
+export function allMailboxes(port: ChangePort): AllMailboxes {
+  return {
+    byId: (afterId, rows) => walk(port, afterId, (queries, after) => queries.mailboxRows.byId(after, rows)),
+    byAddress: (first, rows) => walk(port, first, (queries, after) => queries.mailboxRows.byAddress(after, rows)),
+    among: (ids, rows) =>
+      walk(port, 0, (queries, from) => ({
+        mailboxes: ids.slice(from, from + rows).flatMap((id) => queries.mailboxById(id) ?? []),
+        next: from + rows < ids.length ? from + rows : undefined,
+      })),
+    count: () => {
+      const { mailboxRows, people } = port.present().queries;
+      return mailboxRows.count() - people.groupIds().size;
+    },
+    hasPasswordWithout: (part) => port.present().queries.mailboxRows.hasPasswordWithout(part),
+  };
+}
+
+async function* walk<Place>(
+  port: ChangePort,
+  first: Place,
+  read: (queries: Queries, after: Place) => Stretch<Place>,
+): AsyncGenerator<Stretch<Place>> {
+  for (let stretch = read(port.present().queries, first); ; ) {
+    yield stretch;
+    const { next } = stretch;
+    if (next === undefined) return;
+    await port.giveWay();
+    stretch = await port.change(({ queries }) => read(queries, next));
+  }
+}

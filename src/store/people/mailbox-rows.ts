@@ -1,0 +1,71 @@
+/** The table `mailbox` as a whole: stretches of its rows, and what SQLite can tell of all without handing one out. */
+import type { StatementSync } from 'node:sqlite';
+import type { Database, Prepared } from '../database/database.ts';
+import { type Row, wholeRow } from '../database/row-sum.ts';
+import type { Mailbox } from '../mail-store.ts';
+import type { Stretch } from './all-mailboxes.ts';
+
+/** Instead of its address, a removed mailbox has this and its GUID. No key of an address has capital letters. */
+export const REMOVED_KEY = 'REMOVED ';
+
+const IS_REMOVED = `address_key GLOB '${REMOVED_KEY}*'`;
+
+const SQL = {
+  byId: `SELECT ${wholeRow('mailbox')} FROM mailbox WHERE id > ? ORDER BY id LIMIT +?`,
+  byAddress: `SELECT ${wholeRow('mailbox')} FROM mailbox WHERE address_key > ? ORDER BY address_key LIMIT +?`,
+  count: `SELECT (SELECT count(*) FROM mailbox) - (SELECT count(*) FROM mailbox WHERE ${IS_REMOVED})`,
+  credentialWithout: `SELECT 1 FROM mailbox WHERE instr(credential, ?) = 0 AND NOT ${IS_REMOVED} LIMIT 1`,
+};
+
+export class MailboxRows {
+  readonly #database: Database;
+  readonly #sql: Prepared<typeof SQL>;
+  readonly #appPassword: () => StatementSync;
+
+  constructor(database: Database) {
+    this.#database = database;
+    this.#sql = database.prepareAll(SQL);
+    this.#appPassword = database.prepareLater(
+      `SELECT 1 FROM app_password a CROSS JOIN mailbox m ON m.id = a.mailbox WHERE NOT ${IS_REMOVED} LIMIT 1`,
+    );
+  }
+
+  byId(afterId: number, limit: number): Stretch<number> {
+    const rows = this.#database.rows.all('mailbox', this.#sql.byId, afterId, limit);
+    return { mailboxes: inUse(rows), next: rows[limit - 1]?.[0] as number | undefined };
+  }
+
+  byAddress(afterKey: string, limit: number): Stretch<string> {
+    const rows = this.#database.rows.all('mailbox', this.#sql.byAddress, afterKey, limit);
+    return { mailboxes: inUse(rows), next: rows[limit - 1]?.[3] as string | undefined };
+  }
+
+  /** With groups, and without those that were removed. */
+  count(): number {
+    return (this.#sql.count.get() as unknown as readonly [number])[0];
+  }
+
+  hasPasswordWithout(part: string): boolean {
+    if (this.#database.has('app_password') && this.#appPassword().get() !== undefined) return true;
+    return this.#sql.credentialWithout.get(part) !== undefined;
+  }
+}
+
+export function inUse(rows: readonly Row[]): Mailbox[] {
+  return rows.filter((row) => !isRemoved(row)).map(mailboxOf);
+}
+
+export function isRemoved(row: Row): boolean {
+  return String(row[3]).startsWith(REMOVED_KEY);
+}
+
+export function mailboxOf(row: Row): Mailbox {
+  return {
+    id: Number(row[0]),
+    guid: String(row[1]),
+    address: String(row[2]),
+    displayName: String(row[4]),
+    credential: row[5] as string | null,
+    createdMs: Number(row[6]),
+  };
+}
