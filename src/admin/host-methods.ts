@@ -218,6 +218,8 @@ export const storageMethods = {
       maxBytesPerSecond: v.nullable(number),
       /** Absent from a host of an earlier version. */
       network: v.nullish(text),
+      /** Only where there is an archive, and so from format level 7 on. */
+      fromArchive: v.optional(truth),
     }),
   }),
   prepare: defineMethod('prepare-copy', {
@@ -351,7 +353,14 @@ export const transferMethods = {
   /** `source`: the mailbox as the backup calls it. `path`: as Backup-StorageGroup was given. */
   restoreMailbox: defineMethod('restore-mailbox', {
     ...longOrder,
-    question: v.object({ ...mergeTarget, source: text, storageGroup: text, path: text, until: v.nullable(text) }),
+    /** `path` null: the cluster's archive, and so from format level 7 on. */
+    question: v.object({
+      ...mergeTarget,
+      source: text,
+      storageGroup: text,
+      path: v.nullable(text),
+      until: v.nullable(text),
+    }),
     answer: v.object({ restored: count, alreadyThere: count, inBackup: count, lsn: count }),
   }),
   importMailbox: defineMethod('import-mailbox', {

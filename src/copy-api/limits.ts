@@ -50,7 +50,9 @@ export const directoryLimits = {
   maxMailboxes: 1_000_000,
   /** Mailboxes in one answer to a command that lists them. */
   mailboxesAPage: 1_000,
-  /** In one turn of a copy, of some milliseconds: mailboxes with all that is set for them, and with their names alone. */
+  /**
+   * In one turn of a copy, of some milliseconds: mailboxes with all that is set for them, and with their names alone.
+   */
   describedATurn: 64,
   namesATurn: 256,
   /** The same of groups, each of which may have as many members. */

@@ -29,6 +29,7 @@ import { tuneGarbageCollection } from '../host/process/garbage.ts';
 import { machineClock, machineRandom, yieldTurn } from '../host/process/machine.ts';
 import { pinoLogger } from '../host/process/pino-logger.ts';
 import { sendLastWords } from '../host/process/pulse.ts';
+import { notedArchive } from '../node/archive/noted-archive.ts';
 import { ThreadContentIndex } from '../node/copy/content-index.ts';
 import type { CopyArguments } from '../node/copy/copy-arguments.ts';
 import { ServiceLink } from '../node/copy/copy-ipc.ts';
@@ -72,6 +73,7 @@ async function serveCopy(args: CopyArguments): Promise<void> {
     seedsItself: args.seedsItself,
     ...(args.standby === undefined ? {} : { standby: args.standby }),
     storage: folder,
+    archive: notedArchive(args.dataFolder, root),
     requests: link,
     random: machineRandom,
     formats: { ...formatRange, ...recordFormats },

@@ -1,6 +1,6 @@
 /**
- * `holdfast restore`: backups become a copy's folder again, or one mailbox a Maildir. It works on files only and needs
- * no cluster: the day that it is needed there may be none. A copy is restored into place by naming its own folder while
+ * `holdfast restore`: backups or an archive become a copy's folder again, or one mailbox a Maildir. It needs no
+ * cluster: the day that it is needed there may be none. A copy is restored into place by naming its own folder while
  * its host is stopped; the other copies are then seeded from it.
  */
 import { rmSync } from 'node:fs';
@@ -11,58 +11,84 @@ import { messageOf, Problem } from '../base/problem.ts';
 import { folderOfBackups } from '../host/disk/backup-folder.ts';
 import { freshFolder } from '../host/disk/folders.ts';
 import { machineClock } from '../host/process/machine.ts';
+import { streamsIn } from '../replication/archive/stream.ts';
+import type { RestorePoint } from '../replication/upkeep/time-search.ts';
 import { assembleCopy } from '../transfer/restore/assemble-copy.ts';
+import { assembleFromArchive, chooseStream } from '../transfer/restore/assemble-from-archive.ts';
 import { exportMailbox } from '../transfer/restore/export-mailbox.ts';
 import { parseRestorePoint } from '../transfer/restore/restore-point.ts';
+import { type ArchiveValues, archiveOptions, isBucket, openNamedArchive } from './archive-options.ts';
 
-interface RestoreArguments {
+type Print = (line: string) => void;
+
+interface RestoreArguments extends ArchiveValues {
   readonly from: string;
   readonly to: string;
-  readonly until: string | undefined;
-  readonly mailbox: string | undefined;
+  readonly until: RestorePoint | undefined;
+  readonly mailbox?: string | undefined;
+  readonly 'storage-group'?: string | undefined;
 }
 
-export async function runRestore(words: readonly string[], print: (line: string) => void): Promise<void> {
-  const { to, until, mailbox, ...given } = restoreArguments(words);
-  const from = await folderOfBackups(resolve(given.from), machineClock);
-  const point = until === undefined ? undefined : parseRestorePoint(until);
-  const target = mailbox === undefined ? undefined : freshFolder(to);
-  const copyFolder = target === undefined ? to : `${target.temporary}.copy`;
-  if (target !== undefined) rmSync(copyFolder, { recursive: true, force: true });
+export async function runRestore(words: readonly string[], print: Print): Promise<void> {
+  const given = restoreArguments(words);
+  const { to, mailbox } = given;
+  if (mailbox === undefined) {
+    await restoreCopy(given, print);
+    return print(`restored to ${to}`);
+  }
+  const target = freshFolder(to);
+  const copyFolder = `${target.temporary}.copy`;
+  rmSync(copyFolder, { recursive: true, force: true });
   try {
-    const copy = await assembleCopy({ from, to: copyFolder, until: point, onProgress: print });
-    const sources = copy.backups.join(' + ');
-    print(`${copy.storageGroup} as of ${formatLsn(copy.lsn)}, from ${sources}; digest ${copy.digest.slice(0, 16)}`);
-    if (target === undefined || mailbox === undefined) {
-      print(`restored to ${to}`);
-      return;
-    }
-    const exported = exportMailbox(copyFolder, copy.signature, mailbox, target.temporary);
+    const signature = await restoreCopy({ ...given, to: copyFolder }, print);
+    const exported = exportMailbox(copyFolder, signature, mailbox, target.temporary);
     target.finish();
     print(`restored ${mailbox} to ${to}: ${exported.messages} messages in ${exported.folders} folders, as Maildir`);
     if (exported.keywordsLost > 0) {
       print(`${exported.keywordsLost} messages have keywords that Maildir has no letter for; those are not restored`);
     }
   } finally {
-    if (target !== undefined) {
-      rmSync(copyFolder, { recursive: true, force: true });
-      rmSync(target.temporary, { recursive: true, force: true });
-    }
+    rmSync(copyFolder, { recursive: true, force: true });
+    rmSync(target.temporary, { recursive: true, force: true });
   }
+}
+
+/** Resolves with the signature of its log. */
+async function restoreCopy(given: RestoreArguments, onProgress: Print): Promise<string> {
+  const { key, to, until, mailbox, 'storage-group': wanted } = given;
+  if (key === undefined) {
+    const from = await folderOfBackups(resolve(given.from), machineClock, wanted);
+    const { storageGroup, signature, lsn, backups, digest } = await assembleCopy({ from, to, until, onProgress });
+    onProgress(`${storageGroup} as of ${formatLsn(lsn)}, from ${backups.join(' + ')}; digest ${digest.slice(0, 16)}`);
+    return signature;
+  }
+  const opened = await openNamedArchive({ ...given, key }, until);
+  const history = opened.top.below(opened.history);
+  const stream = chooseStream(await streamsIn(history), wanted, until);
+  const bodies = mailbox === undefined ? 'all' : { ofMailbox: mailbox };
+  const { lsn } = await assembleFromArchive(history, { ...stream, to, until, acceptsLess: false, bodies, onProgress });
+  onProgress(`${stream.storageGroup} as of ${formatLsn(lsn)}, from the history ${opened.history} of the archive`);
+  return stream.signature;
 }
 
 /** Problem('ArgumentInvalid') */
 function restoreArguments(words: readonly string[]): RestoreArguments {
-  const usage = 'Usage: --from DIR --to DIR [--until TIME|LSN] [--mailbox ADDRESS].';
+  const usage =
+    'Usage: --from DIR|s3://BUCKET/PATH --to DIR [--until TIME|LSN] [--mailbox ADDRESS] [--storage-group NAME]' +
+    ' [--key FILE [--endpoint URL] [--region NAME] [--history ID]].';
+  const invalid = (why: string, cause?: unknown): Problem =>
+    new Problem('ArgumentInvalid', `Cannot restore: ${why}. ${usage}`, { cause });
+  const text = { type: 'string' } as const;
+  const options = { ...archiveOptions, to: text, until: text, mailbox: text, 'storage-group': text };
+  let values: Partial<Record<keyof typeof options, string>>;
   try {
-    const option = { type: 'string' } as const;
-    const options = { from: option, to: option, until: option, mailbox: option };
-    const { from = '', to = '', until, mailbox } = parseArgs({ args: [...words], options, strict: true }).values;
-    if (from !== '' && to !== '') return { from, to, until, mailbox };
+    values = parseArgs({ args: [...words], options, strict: true }).values;
   } catch (error) {
-    throw new Problem('ArgumentInvalid', `Cannot restore: ${messageOf(error).split(/\.\s/)[0]}. ${usage}`, {
-      cause: error,
-    });
+    throw invalid(messageOf(error).split(/\.\s/)[0] ?? '', error);
   }
-  throw new Problem('ArgumentInvalid', `Cannot restore: --from and --to are needed. ${usage}`);
+  const { from = '', to = '', until, key, endpoint, region, history } = values;
+  if (from === '' || to === '') throw invalid('--from and --to are needed');
+  if (key === undefined && (isBucket(from) || (endpoint ?? region ?? history) !== undefined))
+    throw invalid('an archive cannot be read without --key');
+  return { ...values, from, to, until: until === undefined ? undefined : parseRestorePoint(until) };
 }

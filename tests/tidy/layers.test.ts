@@ -4,7 +4,7 @@ import { readSources, readTexts, type SourceFile } from '../../scripts/source-tr
 import { checkImports, checkPurity, isPure, layerOf, parseLayerTable } from './layers.ts';
 
 /** A gate that reads nothing must not pass. This number only ever grows; the last test here asks for it. */
-const leastFilesRead = 1074;
+const leastFilesRead = 2177;
 
 const architecture = readTexts('ARCHITECTURE.md')[0]?.text ?? '';
 const rules = parseLayerTable(architecture);

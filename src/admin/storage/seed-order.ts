@@ -2,10 +2,11 @@
 import { z } from 'zod';
 import { Problem } from '../../base/problem.ts';
 import { hostOf } from '../../cluster/copy-name.ts';
+import { requireArchive } from '../../cluster/register/archive-record.ts';
 import type { AdminContext } from '../context.ts';
 import { storageMethods } from '../host-methods.ts';
 import { adminLimits } from '../limits.ts';
-import { name } from '../schemas.ts';
+import { flag, name } from '../schemas.ts';
 import type { PassiveCopy } from './passive-copy.ts';
 import { seedNetwork } from './seed-network.ts';
 
@@ -23,9 +24,14 @@ export const dataHostNames = z
     'The network to seed over: replication host names from Get-ClusteredMailboxServerStatus, such as mbx01-node2/Private, or addresses; one, or one for each end. Default: the best network that is up.',
   );
 
+export const fromArchive = flag(
+  "Takes what the archive's newest base has from there, and only the rest from the active copy. For a slow link between the nodes.",
+);
+
 export interface SeedParameters {
   readonly MaxBytesPerSecond?: number | undefined;
   readonly DataHostNames?: readonly string[] | undefined;
+  readonly FromArchive?: boolean;
   readonly deleteExistingFiles: boolean;
   readonly manualResume: boolean;
 }
@@ -36,12 +42,13 @@ export async function orderSeed(
   { group, host }: PassiveCopy,
   parameters: SeedParameters,
 ): Promise<void> {
-  const { deleteExistingFiles, manualResume, MaxBytesPerSecond, DataHostNames = [] } = parameters;
+  const { deleteExistingFiles, manualResume, MaxBytesPerSecond, DataHostNames = [], FromArchive = false } = parameters;
   if (group.record.sharedStorage) {
     const state =
       'its files are on shared storage, and every host has the same. Restore-Mailbox takes mail from a backup';
     throw new Problem('CannotSeed', `Cannot reseed a copy of ${group.identity}: ${state}.`);
   }
+  if (FromArchive) requireArchive(await context.register(), `seed ${group.identity} from the archive`);
   const network = await seedNetwork(context, DataHostNames, {
     target: hostOf(host),
     source: group.record.active && hostOf(group.record.active),
@@ -49,5 +56,7 @@ export async function orderSeed(
   if (network !== null) context.reportProgress(`the seed uses the network ${network}`);
   const rate = MaxBytesPerSecond ?? null;
   const request = { storageGroup: group.name, deleteExistingFiles, manualResume, maxBytesPerSecond: rate, network };
-  await context.askHost(host, storageMethods.seed, request, (line) => context.reportProgress(line));
+  await context.askHost(host, storageMethods.seed, { ...request, ...(FromArchive && { fromArchive: true }) }, (line) =>
+    context.reportProgress(line),
+  );
 }

@@ -2,6 +2,8 @@
  * The register's part in the archive: where it lies, and which history is this cluster's. The register also lies on a
  * witness's share, so the secrets are sealed with a key that only the hosts have.
  */
+import { Problem } from '../../base/problem.ts';
+
 export interface ArchiveRecord {
   /** `s3://bucket/path`, or a folder that every node reaches under this path. */
   readonly to: string;
@@ -17,4 +19,10 @@ export interface ArchiveRecord {
   readonly keepMs: number;
   /** When this history began. */
   readonly sinceMs: number;
+}
+
+/** `action`: for the message. Problem('ArchiveDisabled') */
+export function requireArchive({ archive }: { readonly archive?: ArchiveRecord }, action: string): ArchiveRecord {
+  if (archive !== undefined) return archive;
+  throw new Problem('ArchiveDisabled', `Cannot ${action}: no archive is enabled. Enable-Archive sets one up.`);
 }

@@ -1,12 +1,14 @@
 /** The bounds of the stores that an archive lies in. */
+import { archiveLimits } from '../../replication/archive/limits.ts';
 
 const KIB = 1024;
 const MIB = 1024 * KIB;
 const MINUTE_MS = 60_000;
 const HOUR_MS = 60 * MINUTE_MS;
 
-export const MAX_OBJECT_BYTES = 80 * MIB;
-/** Of a call that makes progress: the largest object at 200 kbit/s. */
+/** Compression may add a little to what does not compress. */
+export const MAX_OBJECT_BYTES = archiveLimits.objectBytes + MIB;
+/** Of a call that makes progress: the largest object at 400 kbit/s. */
 export const MAX_CALL_MS = HOUR_MS;
 
 /** Longer than for S3: a share may send a whole object within one fsync. */

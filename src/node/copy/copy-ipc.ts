@@ -41,7 +41,7 @@ const SHORT_STEP_MS = 10_000;
 const LONG_STEP_MS = 10 * 60_000;
 const REREAD_MS = 1_000;
 const REQUEST_MS = 10_000;
-/** A seed, a backup, a defragmentation. */
+/** A seed, a backup, a defragmentation, a drill. */
 const LONG_JOB_MS = 24 * 60 * 60_000;
 /** The copy tells how it stands this often, and at once when something happened. */
 const VIEW_INTERVAL_MS = 100;
@@ -50,7 +50,7 @@ const VIEW_INTERVAL_MS = 100;
 export type KnownHosts = Pick<HostConfig, 'hosts' | 'networks'>;
 
 type Progress = (line: string) => void;
-type LongJob = 'seed' | 'backUp' | 'defragment';
+type LongJob = 'seed' | 'backUp' | 'defragment' | 'testArchive';
 
 /** A copy as the cluster service sees it, with what administrators ask of it. */
 export interface ControlledCopy extends CopyControl {
@@ -62,7 +62,7 @@ export interface ControlledCopy extends CopyControl {
   logFileNeeds(): readonly LogFileNeed[];
   readonly quarantine: Pick<Quarantine, 'changes' | 'order'>;
   readonly parts: Pick<CopyParts, 'setBack'>;
-  readonly upkeep: Pick<CopyUpkeep, 'facts' | 'backUp' | 'noteBackup' | 'rebuildContentIndex'>;
+  readonly upkeep: Pick<CopyUpkeep, 'facts' | 'backUp' | 'noteBackup' | 'rebuildContentIndex' | 'archiving'>;
 }
 
 /** The part of a copy's maintenance that administrators ask. */
@@ -200,6 +200,11 @@ export class RemoteCopy implements CopyControl {
     return this.#longJob('defragment', onProgress)();
   }
 
+  /** Of the active copy. */
+  testArchive(onProgress: Progress) {
+    return this.#longJob('testArchive', onProgress)();
+  }
+
   #longJob<Job extends LongJob>(job: Job, onProgress: Progress) {
     this.#onProgress.set(job, onProgress);
     return this.#copy.question(job, LONG_JOB_MS);
@@ -240,6 +245,7 @@ function ordersOf(end: CopyEnd, { clock, rereadSettings }: ServiceLinkOptions, t
     returnQuarantined: () => open().copy.quarantine.order(),
     compare: () => open().maintenance.compare(),
     defragment: () => open().maintenance.defragment((line) => tell('defragment', line)),
+    testArchive: () => open().copy.upkeep.archiving.drill((line) => tell('testArchive', line)),
     noteBackup: (taken: BackupTaken) => open().copy.upkeep.noteBackup(taken),
     rebuildContentIndex: () => open().copy.upkeep.rebuildContentIndex(),
     rereadSettings,

@@ -1,18 +1,21 @@
 /**
- * Restore-Mailbox as a host's service carries it out: a thread reads the backup, and what it asks of the active copy
- * goes through here. One at a time on a host: each needs room for a whole copy.
+ * Restore-Mailbox as a host's service carries it out: a thread reads the backup or the archive, and what it asks of the
+ * active copy goes through here. One at a time on a host: each may need room for a whole copy.
  */
 import { mkdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type { transferMethods } from '../../admin/host-methods.ts';
 import { temporaryProblem } from '../../base/problem.ts';
 import type { QuestionOf } from '../../base/wire/method.ts';
+import { requireArchive } from '../../cluster/register/archive-record.ts';
 import { folderOfBackups } from '../../host/disk/backup-folder.ts';
 import type { MergeResult } from '../../transfer/merge/merge-mailbox.ts';
 import { ActiveCopy, type ActiveCopyParts, runMergeThread } from '../../transfer/merge/merge-threads.ts';
 import type { RecoveryOrder } from '../../transfer/restore/recovery-thread.ts';
+import { accessOf } from '../archive/archive-access.ts';
 
 const FOLDER = 'recovery';
+const REGISTER_TIMEOUT_MS = 3_000;
 
 export type MailboxRestoreOrder = QuestionOf<typeof transferMethods.restoreMailbox>;
 
@@ -44,7 +47,7 @@ export class MailboxRestores {
       rmSync(folder, { recursive: true, force: true });
       mkdirSync(folder, { mode: 0o700 });
       const { source, address, targetFolder, until } = order;
-      const from = await folderOfBackups(order.path, this.#parts.clock, order.storageGroup);
+      const from = await this.#sourceOf(order);
       const target = { address, targetFolder };
       const workerData: RecoveryOrder = { from, to: join(folder, 'copy'), until, source, target };
       const thread = new URL('../../transfer/restore/recovery-thread.ts', import.meta.url);
@@ -54,5 +57,15 @@ export class MailboxRestores {
       rmSync(folder, { recursive: true, force: true });
       this.#isBusy = false;
     }
+  }
+
+  async #sourceOf({ path, storageGroup }: MailboxRestoreOrder): Promise<RecoveryOrder['from']> {
+    const { register, clock, dataFolder } = this.#parts;
+    if (path !== null) return folderOfBackups(path, clock, storageGroup);
+    const document = (await register.peek({ timeoutMs: REGISTER_TIMEOUT_MS }))?.document;
+    if (document === undefined)
+      throw temporaryProblem('NoQuorum', 'Cannot restore a mailbox: the cluster register cannot be read. Try again.');
+    const record = requireArchive(document, 'restore a mailbox without -Path');
+    return { access: accessOf(record, dataFolder), history: record.history, storageGroup };
   }
 }

@@ -31,8 +31,8 @@ export async function updateCopy(
   const isInUse = member(group.suspended, own) === undefined && copies.view(storageGroup, own)?.failedMessage === null;
   if (isInUse && !deleteExistingFiles)
     throw refused('it is in use. Suspend it first with Suspend-StorageGroupCopy, or give -DeleteExistingFiles.');
-  const { maxBytesPerSecond, network = null } = order;
+  const { maxBytesPerSecond, network = null, fromArchive = false } = order;
   const copy = await copies.whenOpen(storageGroup, version, own);
-  await copy.seed({ source, maxBytesPerSecond, keepLog: false, network }, onProgress);
+  await copy.seed({ source, maxBytesPerSecond, keepLog: false, network, fromArchive }, onProgress);
   if (!manualResume) await parts.resume(storageGroup, own);
 }

@@ -1,12 +1,16 @@
 /** What a copy is told of the archive, and what it tells of it. */
 import type { Archive } from './archive.ts';
 import type { ArchiveLimits } from './limits.ts';
+import type { SeedFromArchive } from './reading/seed-from-archive.ts';
 
 /** One value for as long as the settings stay the same. */
 export interface ArchiveSetup {
-  /** The id of this cluster's history, and its folder. */
+  /** The id of this cluster's history. */
   readonly history: string;
-  readonly archive: Archive;
+  /** The folder of that history. Throws if the settings cannot be used here. */
+  readonly open: () => Archive;
+  /** As gatherFromArchive. Absent: this copy is not seeded from the archive. */
+  readonly gather?: (seed: SeedFromArchive) => Promise<void>;
   readonly keepMs: number;
   /**
    * Restores the storage group from the archive and compares it with this copy. Resolves with the record at which they

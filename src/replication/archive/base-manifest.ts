@@ -1,4 +1,6 @@
-/** What a base says about itself: its files, each as the hashes of its chunks. It is written last, and makes the base. */
+/**
+ * What a base says about itself: its files, each as the hashes of its chunks. It is written last, and makes the base.
+ */
 import * as b from '../../base/binary.ts';
 import type { Archive } from './archive.ts';
 import { KEYED_HASH_BYTES } from './sealing.ts';

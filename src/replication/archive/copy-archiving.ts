@@ -22,7 +22,9 @@ class Job {
     this.#copy = copy;
   }
 
-  /** `step` resolves with false if it had nothing to do. Never rejects: not even our own mistake here may stop the mail. */
+  /**
+   * `step` resolves with false if it had nothing to do. Never rejects: not even our own mistake here may stop the mail.
+   */
   async run(step: () => Promise<boolean>, retryMs: number): Promise<void> {
     const { clock, logger } = this.#copy;
     if (this.#isRunning || clock.monotonicMs() < this.#dueMs) return;
@@ -138,7 +140,7 @@ export class CopyArchiving {
       // Work that is under way ends when the settings change.
       role: () => (this.#run === run ? this.#copy.role() : undefined),
       signature,
-      stream: await streamOf(setup.archive, signature),
+      stream: await streamOf(setup.open(), signature),
       limits: setup.limits ?? archiveLimits,
     };
     return { sending, sender: new LogSender(sending, () => run.active?.keeper.hurry()) };

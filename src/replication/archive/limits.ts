@@ -21,7 +21,9 @@ export const archiveLimits = {
   objectsAtOnce: 8,
   /** Of an object before compression: a batch with the largest record, or the list of chunks of a base of 10 TiB. */
   objectBytes: 170 * MIB,
-  /** A new base is taken after so long, or so many batches, or so much log if that is also half the size of the base. */
+  /**
+   * A new base is taken after so long, or so many batches, or so much log if that is also half the size of the base.
+   */
   baseIntervalMs: WEEK_MS,
   batchesPerBase: 20_000,
   logBytesPerBase: 1024 * MIB,

@@ -1,7 +1,7 @@
 /**
  * Which batches lead to a record. After a lossy takeover the archive has records that the cluster has given up, and
- * batches overlap where two copies sent the same. An LSN is never used twice, and each batch names the record before its
- * first one. So there is exactly one way back from any record, and it passes no record of another branch.
+ * batches overlap where two copies sent the same. An LSN is never used twice, and each batch names the record before
+ * its first one. So there is exactly one way back from any record, and it passes no record of another branch.
  */
 import { epochOf } from '../../base/lsn.ts';
 import type { Base, Batch } from './stream.ts';

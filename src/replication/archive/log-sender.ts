@@ -1,8 +1,8 @@
 /**
- * Sends the committed log to the archive. The copies do not talk about it. Each looks into the archive when a record has
- * waited, and sends it if it is still missing when its turn comes: a passive copy first, the active one last. So nothing
- * is handed over at a takeover, a move or a reseed, and a sender that hangs holds up nobody. If two send the same records,
- * the archive has them twice under different names.
+ * Sends the committed log to the archive. The copies do not talk about it. Each looks into the archive when a record
+ * has waited, and sends it if it is still missing when its turn comes: a passive copy first, the active one last. So
+ * nothing is handed over at a takeover, a move or a reseed, and a sender that hangs holds up nobody. If two send the
+ * same records, the archive has them twice under different names.
  */
 import { formatLsn } from '../../base/lsn.ts';
 import { type CopyRole, fileStartOf, type Sending, withLog } from './archived-copy.ts';

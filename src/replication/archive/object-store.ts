@@ -1,10 +1,10 @@
 /**
- * Where an archive lies: a folder or an S3 bucket. The port asks for little, because stores differ in all the rest. Some
- * ignore conditional writes, and some list an object only a while after they took it. So a name is never given to two
- * different contents, and nothing is concluded from one name that a list lacks.
+ * Where an archive lies: a folder or an S3 bucket. The port asks for little, because stores differ in all the rest.
+ * Some ignore conditional writes, and some list an object only a while after they took it. So a name is never given to
+ * two different contents, and nothing is concluded from one name that a list lacks.
  *
- * Every call ends within a bound, and is tried once: the caller knows whether another attempt is worth it. A failure is a
- * `Problem` with one of `StoreProblemCode`, whose message names the store and what it answered.
+ * Every call ends within a bound, and is tried once: the caller knows whether another attempt is worth it. A failure is
+ * a `Problem` with one of `StoreProblemCode`, whose message names the store and what it answered.
  */
 
 export type StoreProblemCode =
@@ -33,7 +33,10 @@ export interface ObjectStore {
    * With `after`, a whole name, only those behind it.
    */
   list(folder: string, after?: string): AsyncIterable<StoredObject>;
-  /** The names of the folders directly below `folder` that have an object in them, sorted, without `/`. `folder` is empty or ends with `/`. */
+  /**
+   * The names of the folders directly below `folder` that have an object in them, sorted, without `/`. `folder` is
+   * empty or ends with `/`.
+   */
   folders(folder: string): Promise<string[]>;
   /** An object that is not there counts as removed. */
   remove(name: string): Promise<void>;

@@ -5,10 +5,11 @@
  * Chunks of a base that is being taken belong to no base yet, and a store may list a new base late. So the caller runs
  * this only on the active copy, and only when no copy has worked on a base for a long time.
  */
-import { forEachOverlapped } from '../../base/overlapped.ts';
+
 import type { Sending } from './archived-copy.ts';
 import { chunksOf, getManifest } from './base-manifest.ts';
-import { type Base, CHUNKS, listBatches } from './stream.ts';
+import { forEachOverlapped } from './overlapped.ts';
+import { type Base, listBatchesUpTo, listChunks } from './stream.ts';
 
 export interface Retention {
   readonly keepMs: number;
@@ -43,7 +44,7 @@ export async function removeExpired(
     });
   await removeAll(expired);
   const logFromLsn = Math.min(...kept.map((base) => base.logFromLsn));
-  await removeAll(until(listBatches(stream, 0), ({ lastLsn }) => lastLsn > logFromLsn));
+  await removeAll(listBatchesUpTo(stream, logFromLsn));
   const needed = new Set<string>();
   for (const base of kept) {
     for (const file of (await getManifest(stream, base)).files) {
@@ -52,13 +53,6 @@ export async function removeExpired(
     }
   }
   const unneeded: { name: string }[] = [];
-  for await (const chunk of stream.list(CHUNKS)) if (!needed.has(chunk.name)) unneeded.push(chunk);
+  for await (const chunk of listChunks(stream)) if (!needed.has(chunk.name)) unneeded.push(chunk);
   await removeAll(unneeded);
-}
-
-async function* until<T>(items: AsyncIterable<T>, isEnd: (item: T) => boolean): AsyncGenerator<T> {
-  for await (const item of items) {
-    if (isEnd(item)) return;
-    yield item;
-  }
 }

@@ -21,7 +21,8 @@ const TAG_BYTES = 16;
 const ALGORITHM = 'aes-256-gcm';
 /** A key encrypts one object. */
 const NONCE = Buffer.alloc(12);
-const ZSTD_LEVEL = 1;
+/** zstd's level. The fastest: a base must not keep a processor of the serving node busy for longer than needed. */
+const COMPRESSION = 1;
 export const SALT_BYTES = HEAD_BYTES - SALT_AT;
 export const KEYED_HASH_BYTES = 16;
 
@@ -40,7 +41,7 @@ export function seal(key: Uint8Array, name: string, salt: Uint8Array, plain: Uin
   const head = Buffer.concat([MAGIC, Buffer.of(FORMAT), keyIdOf(key), salt]);
   const cipher = createCipheriv(ALGORITHM, derived(key, 'object', salt), NONCE);
   cipher.setAAD(Buffer.concat([head, Buffer.from(name)]));
-  const params = { [constants.ZSTD_c_compressionLevel]: ZSTD_LEVEL, [constants.ZSTD_c_checksumFlag]: 1 };
+  const params = { [constants.ZSTD_c_compressionLevel]: COMPRESSION, [constants.ZSTD_c_checksumFlag]: 1 };
   const packed = zstdCompressSync(plain, { params, chunkSize: outputBytes(plain.length) });
   return Buffer.concat([head, cipher.update(packed), cipher.final(), cipher.getAuthTag()]);
 }

@@ -9,6 +9,7 @@
  *   drills/NUMBER-ID                    the result of a drill
  */
 import type { Archive } from './archive.ts';
+import type { StoredObject } from './object-store.ts';
 
 export interface Batch {
   readonly name: string;
@@ -78,6 +79,17 @@ export async function* listBatches(stream: Archive, lsn: number): AsyncGenerator
   }
 }
 
+/** Those that end at `lsn` or before. A folder at a time, and none behind them: most of the log is. */
+export async function* listBatchesUpTo(stream: Archive, lsn: number, folder = 'log/'): AsyncGenerator<StoredObject> {
+  const lastFolder = logFolderOf(lsn);
+  if (folder.length < lastFolder.length) {
+    const inner = (await stream.folders(folder)).map((name) => `${folder}${name}/`);
+    for (const each of inner) if (each <= lastFolder) yield* listBatchesUpTo(stream, lsn, each);
+    return;
+  }
+  for await (const object of stream.list(folder)) if ((numbersIn(object.name)[0] ?? lsn + 1) <= lsn) yield object;
+}
+
 export function newBase(stream: Archive, base: Omit<Base, 'name'>): Base {
   return { ...base, name: uniqueName(stream, 'bases/', base.lsn, base.takenMs, base.logFromLsn, base.sizeBytes) };
 }
@@ -90,7 +102,12 @@ export async function listBases(stream: Archive): Promise<Base[]> {
   });
 }
 
-export const CHUNKS = 'chunks/';
+const CHUNKS = 'chunks/';
+
+/** A folder at a time: a store sorts a whole list in one turn, and a large base has a million chunks. */
+export async function* listChunks(stream: Archive): AsyncGenerator<StoredObject> {
+  for (const folder of await stream.folders(CHUNKS)) yield* stream.list(`${CHUNKS}${folder}/`);
+}
 
 /** `hash`: hex. */
 export function chunkName(hash: string): string {

@@ -4,13 +4,13 @@
  * replace the good one in a base that expires.
  */
 import { ByteProgress } from '../../base/byte-progress.ts';
-import { overlapped } from '../../base/overlapped.ts';
 import { PackCheck } from '../backup/pack-check.ts';
 import type { SeedFile, SeedSnapshot } from '../seeding/seed-manifest.ts';
 import { fileStartOf, type Sending, withLog } from './archived-copy.ts';
 import { type BaseFile, putManifest } from './base-manifest.ts';
 import type { LogSender } from './log-sender.ts';
-import { type Base, CHUNKS, chunkName, newBase, putAbout } from './stream.ts';
+import { overlapped } from './overlapped.ts';
+import { type Base, chunkName, listChunks, newBase, putAbout } from './stream.ts';
 
 export interface BaseOrder {
   /** Some chunk in the archive is damaged: all are sent. */
@@ -26,7 +26,7 @@ export async function takeBase(sending: Sending, order: BaseOrder): Promise<Base
   const { stream, files, clock, storageGroup, signature, limits } = sending;
   await putAbout(stream, { storageGroup, signature, startedMs: clock.wallMs() });
   const present = new Set<string>();
-  if (!order.sendsAll) for await (const { name } of stream.list(CHUNKS)) present.add(name);
+  if (!order.sendsAll) for await (const { name } of listChunks(stream)) present.add(name);
   order.checkWanted();
   const releaseLog = files.backups.hold(files.committedLsn - 1);
   const takenMs = Math.floor(clock.wallMs());

@@ -5,20 +5,23 @@
  */
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
+import { Problem } from '../../base/problem.ts';
 import { type Channel, type Network, overNetwork } from '../../base/wire/network.ts';
 import { listLogFiles } from '../../log/folder.ts';
+import type { ArchiveSetup } from '../archive/archive-facts.ts';
 import { lastCommonLsn } from '../common-point.ts';
 import type { CopyFiles } from '../copy-files.ts';
 import type { CopyHosts } from '../copy-hosts.ts';
 import type { CopyStorage } from '../copy-storage.ts';
 import { introductionOf } from '../protocol.ts';
-import { SeedFetch } from './seed-fetch.ts';
+import { SeedFetch, type SeedOptions } from './seed-fetch.ts';
 import type { SeedManifest } from './seed-manifest.ts';
 import { logFileNames, type OldLog } from './seed-place.ts';
 import type { SeedReport } from './seed-progress.ts';
 import { SeedSource } from './seed-source.ts';
 
 export interface CopySeedingOptions {
+  readonly archive?: () => ArchiveSetup | undefined;
   readonly copies: Pick<CopyHosts, 'self'>;
   readonly storageGroup: string;
   readonly files: CopyFiles;
@@ -42,6 +45,8 @@ export interface SeedOrder {
   readonly keepLog: boolean;
   /** The cluster network to take; without it the best one that is up. */
   readonly network?: string | null;
+  /** What the archive's newest base has is taken from there. */
+  readonly fromArchive?: boolean;
   /** Why this copy is reseeded without an administrator's order; for people. */
   readonly byItselfBecause?: string;
 }
@@ -96,6 +101,7 @@ export class CopySeeding {
   /** Closes the copy's files and replaces them. Problems: they are as they were. */
   async receive(order: SeedOrder, onProgress: (line: string) => void): Promise<void> {
     const { copies, files, storage, storageGroup, network, clock } = this.#options;
+    const gather = order.fromArchive === true ? this.#fromArchive(onProgress) : undefined;
     const own = ownLog(files);
     await files.close();
     this.#fetch = new SeedFetch({
@@ -109,6 +115,7 @@ export class CopySeeding {
       maxBytesPerSecond: order.maxBytesPerSecond,
       oldLog: (manifest) => this.#decide(manifest, own, order),
       onProgress,
+      gather,
       ...(order.byItselfBecause === undefined ? {} : { reason: order.byItselfBecause }),
     });
     try {
@@ -116,6 +123,17 @@ export class CopySeeding {
     } finally {
       this.#fetch = undefined;
     }
+  }
+
+  /** Problem('ArchiveDisabled') */
+  #fromArchive(onProgress: (line: string) => void): SeedOptions['gather'] {
+    const { archive, storage, clock } = this.#options;
+    const gather = archive?.()?.gather;
+    if (gather !== undefined) return (seed) => gather({ ...seed, disk: storage.disk, clock, onProgress });
+    throw new Problem(
+      'ArchiveDisabled',
+      'Cannot seed this copy from the archive: none is enabled. Leave out -FromArchive.',
+    );
   }
 
   /**

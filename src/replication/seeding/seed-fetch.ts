@@ -29,8 +29,18 @@ import {
   sumsOf,
   WAITING,
 } from './seed-manifest.ts';
-import { type MissingRange, type OldLog, SeedPlace } from './seed-place.ts';
+import { type MissingRange, type OldLog, SEEDING, SeedPlace } from './seed-place.ts';
 import { SeedProgress, type SeedReport } from './seed-progress.ts';
+
+/** What is put into `folder` beforehand need not come from the source, where it has the source's checksums. */
+export interface Gathering {
+  readonly signature: string;
+  readonly folder: string;
+  /** Those of which nothing is there yet. */
+  readonly files: readonly SeedFile[];
+  /** Throws when the seed is being stopped. */
+  readonly checkStopped: () => void;
+}
 
 export interface SeedOptions {
   readonly endpoint: string;
@@ -50,6 +60,8 @@ export interface SeedOptions {
   /** Why it runs although nobody ordered it; for people. */
   readonly reason?: string;
   readonly introduction?: Introduction;
+  /** Brings blocks from somewhere else first. */
+  readonly gather?: ((gathering: Gathering) => Promise<void>) | undefined;
 }
 
 const ASK_TIMEOUT_MS = 60_000;
@@ -110,12 +122,21 @@ export class SeedFetch {
       const manifest = parseManifest(answer.toString('utf8'));
       await this.#place.begin(manifest);
       await this.#checkRoom(manifest);
+      await this.#gather(manifest);
       this.#progress.begin(manifest.files.reduce((sum, file) => sum + file.sizeBytes, 0));
       for (const file of manifest.files) await this.#fetchFile(rpc, file);
       await this.#install(manifest);
     } finally {
       channel.close('done');
     }
+  }
+
+  async #gather({ signature, files }: SeedManifest): Promise<void> {
+    const { gather } = this.#options;
+    if (gather === undefined) return;
+    const lacking: SeedFile[] = [];
+    for (const file of files) if ((await this.#place.lackingBytes([file])) === file.sizeBytes) lacking.push(file);
+    await gather({ signature, folder: SEEDING, files: lacking, checkStopped: () => this.#checkStopped() });
   }
 
   /** Both must fit: the old files stay until the seed is whole. On a full disk the vote of this host fails, too. */

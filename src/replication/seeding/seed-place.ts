@@ -25,7 +25,7 @@ import {
 } from './seed-manifest.ts';
 import { SEEDED_FILE } from './seeded-note.ts';
 
-const SEEDING = 'seeding';
+export const SEEDING = 'seeding';
 const COMPLETE = 'seeding/complete';
 const PACKS = 'packs';
 const LOG = 'log';

@@ -5,14 +5,12 @@
  */
 import { copyFileSync, mkdirSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { silentLogger } from '../../base/logger.ts';
 import { formatLsn } from '../../base/lsn.ts';
 import { Problem } from '../../base/problem.ts';
 import { openBackupFolder } from '../../host/disk/backup-folder.ts';
-import { CopyFolder } from '../../host/disk/copy-folder.ts';
 import { FileSystemDisk } from '../../host/disk/disk.ts';
 import { freshFolder } from '../../host/disk/folders.ts';
-import { machineClock, machineRandom, yieldTurn } from '../../host/process/machine.ts';
+import { machineClock } from '../../host/process/machine.ts';
 import {
   closedGeneration,
   closedName,
@@ -24,12 +22,8 @@ import {
 } from '../../log/log-file.ts';
 import { scanRecords } from '../../log/scan.ts';
 import { type BackupManifest, planRestore } from '../../replication/backup/backup-manifest.ts';
-import { CopyFiles } from '../../replication/copy-files.ts';
-import { noteRestored } from '../../replication/upkeep/lack-note.ts';
 import { type RestorePoint, TimeSearch } from '../../replication/upkeep/time-search.ts';
-import { openReader } from '../../store/database/database.ts';
-import { digestOf } from '../../store/digest.ts';
-import { takeSnapshot } from '../../store/snapshot.ts';
+import { checkedDigest, damagedBackup, replayCopy } from './replay-copy.ts';
 
 export interface AssembleOptions {
   /** The folder with the backups of one storage group. */
@@ -69,8 +63,8 @@ export async function assembleCopy(options: AssembleOptions): Promise<AssembledC
   }
   await writeLog(options, chain, target.temporary);
   onProgress('replaying the log');
-  const { lsn, digest } = await replay(target.temporary);
-  await noteRestored(new FileSystemDisk(target.temporary), lsn);
+  await replayCopy(target.temporary);
+  const { lsn, sha256: digest } = checkedDigest(target.temporary);
   target.finish();
   return {
     storageGroup: full.storageGroup,
@@ -118,7 +112,7 @@ async function writeLog(options: AssembleOptions, chain: readonly BackupManifest
     before = cut.file;
     if (cut.isLast) break;
   }
-  if (before === undefined) throw damaged('there is no log in it');
+  if (before === undefined) throw damagedBackup('there is no log in it');
   await disk.rename(`log/${closedName(before.header.generation)}`, `log/${OPEN_NAME}`);
   await disk.syncFolder('log');
 }
@@ -142,52 +136,18 @@ function endOf(files: readonly string[], until: RestorePoint | undefined): numbe
 /** Puts zeros over what is behind `endLsn`. */
 function cutFile(bytes: Buffer, before: LogFile | undefined, endLsn: number): { file: LogFile; isLast: boolean } {
   const header = decodeHeader(bytes);
-  if (header === undefined) throw damaged('the header of a log file is not whole');
-  if (before !== undefined && !follows(header, before)) throw damaged(`log file ${header.generation} does not follow`);
+  if (header === undefined) throw damagedBackup('the header of a log file is not whole');
+  if (before !== undefined && !follows(header, before))
+    throw damagedBackup(`log file ${header.generation} does not follow`);
   const file = emptyLogFile(header, undefined);
   let cutAt: number | undefined;
   const stop = scanRecords(bytes, file, (record, position) => {
     if (cutAt === undefined && record.lsn > endLsn) cutAt = position;
   });
-  if (stop === 'bad') throw damaged(`log file ${header.generation} is damaged behind ${formatLsn(file.lastLsn)}`);
+  if (stop === 'bad') throw damagedBackup(`log file ${header.generation} is damaged behind ${formatLsn(file.lastLsn)}`);
   if (cutAt === undefined) return { file, isLast: false };
   bytes.fill(0, cutAt);
   const shorter = emptyLogFile(header, undefined);
   scanRecords(bytes, shorter);
   return { file: shorter, isLast: true };
-}
-
-async function replay(root: string): Promise<{ lsn: number; digest: string }> {
-  const storage = new CopyFolder(root, takeSnapshot);
-  const files = new CopyFiles({
-    circularLogging: false,
-    storage,
-    clock: machineClock,
-    random: machineRandom,
-    logger: silentLogger,
-    yieldTurn,
-    committedLsn: () => 0,
-  });
-  try {
-    await files.open();
-    await files.applyAll();
-    await files.commitDatabase();
-    await storage.checkpointDatabase();
-  } finally {
-    await files.close();
-    await storage.close();
-  }
-  const reader = openReader(storage.databasePath);
-  try {
-    const result = reader.prepare('PRAGMA quick_check').get();
-    if (result?.['quick_check'] !== 'ok') throw damaged(`the database is damaged: ${String(result?.['quick_check'])}`);
-    const { lsn, sha256 } = digestOf(reader);
-    return { lsn, digest: sha256 };
-  } finally {
-    reader.close();
-  }
-}
-
-function damaged(why: string): Problem {
-  return new Problem('BackupDamaged', `Cannot restore this backup: ${why}. Use another one.`);
 }

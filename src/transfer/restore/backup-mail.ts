@@ -2,6 +2,7 @@
 import { Problem } from '../../base/problem.ts';
 import { MAX_UID } from '../../mail/limits.ts';
 import type { Packs } from '../../store/bodies/packs.ts';
+import type { MessageRow } from '../../store/mail-store.ts';
 import type { Queries } from '../../store/queries.ts';
 import type { MailSource, SourceMessage } from '../merge/merge-mailbox.ts';
 
@@ -31,14 +32,25 @@ export function backupMail(
   };
 }
 
+/** Of all messages of the mailbox; none if there is no such mailbox. */
+export function bodyIdsOf(queries: Queries, address: string): number[] {
+  const mailbox = queries.mailboxByAddress(address);
+  const folders = mailbox === undefined ? [] : queries.folders(mailbox.id);
+  return folders.flatMap(({ id }) => rowsOf(queries, id).map(({ bodyId }) => bodyId));
+}
+
 function messagesOf(queries: Queries, folderId: number, folderName: string): readonly BackedUp[] {
-  const found: BackedUp[] = [];
+  return rowsOf(queries, folderId).map(({ bodyId, flags, keywords, sizeBytes, internalDateMs }) => {
+    const crc32 = queries.contents(bodyId)?.checksum ?? 0;
+    return { folderName, bodyId, flags, keywords, sizeBytes, internalDateMs, crc32 };
+  });
+}
+
+function rowsOf(queries: Queries, folderId: number): MessageRow[] {
+  const found: MessageRow[] = [];
   for (let first = 1; ; ) {
     const rows = queries.messages(folderId, first, MAX_UID, ROWS_AT_ONCE);
-    for (const { bodyId, flags, keywords, sizeBytes, internalDateMs } of rows) {
-      const crc32 = queries.contents(bodyId)?.checksum ?? 0;
-      found.push({ folderName, bodyId, flags, keywords, sizeBytes, internalDateMs, crc32 });
-    }
+    found.push(...rows);
     const last = rows.at(-1);
     if (last === undefined) return found;
     first = last.uid + 1;

@@ -4,6 +4,7 @@
  * makes a copy for the time of the command.
  */
 import { z } from 'zod';
+import { requireArchive } from '../../../cluster/register/archive-record.ts';
 import { declareCommand } from '../../command.ts';
 import { transferMethods } from '../../host-methods.ts';
 import { formatPosition, hostNamed } from '../../objects.ts';
@@ -14,28 +15,32 @@ const PATH_CHARACTERS = 1_000;
 
 export const restoreMailbox = declareCommand({
   name: 'Restore-Mailbox',
-  synopsis: "Restores a mailbox's messages from a backup.",
+  synopsis: "Restores a mailbox's messages from the archive or a backup.",
   description:
-    'Builds a separate copy of the storage group from its backups, up to their end or -RestorePoint, and merges one of its mailboxes into the given mailbox: missing messages are added with their folders, flags and dates. Messages with the same bytes and date are duplicates; one that has since been moved or has other flags is left unchanged. With -TargetFolder, everything is restored under that folder, regardless of duplicates elsewhere. Nothing is deleted or overwritten; restored messages appear as new, are replicated, and count toward the quota. Running the command again resumes an interrupted restore.',
+    'Builds a separate copy of the storage group from the archive or from backups, up to their end or -RestorePoint, and merges one of its mailboxes into the given mailbox: missing messages are added with their folders, flags and dates. Messages with the same bytes and date are duplicates; one that has since been moved or has other flags is left unchanged. With -TargetFolder, everything is restored under that folder, regardless of duplicates elsewhere. Nothing is deleted or overwritten; restored messages appear as new, are replicated, and count toward the quota. Running the command again resumes an interrupted restore.',
   parameters: () =>
     z.strictObject({
       Identity: name('The mailbox to restore into: its mail address, alias, display name or GUID.'),
       Path: lineOfText(PATH_CHARACTERS)
         .startsWith('/', 'an absolute path is expected')
-        .describe('The backup folder, as passed to Backup-StorageGroup.'),
+        .describe("The backup folder, as passed to Backup-StorageGroup. Default: the cluster's archive.")
+        .optional(),
       RestorePoint: lineOfText(100)
         .min(1, 'it is empty')
         .describe('The point to restore to: a time such as 2026-11-22T14:30:00Z, or a position such as 2:117.')
         .optional(),
       SourceMailbox: name('The mail address of the mailbox in the backup, if different.').optional(),
       TargetFolder: name('The folder to import under; it is created if necessary.').optional(),
-      Server: name('The host that has the folder. Default: the host that runs the command.').optional(),
+      Server: name(
+        'The host that has the folder, or room for the temporary copy. Default: the host that runs the command.',
+      ).optional(),
     }),
   positional: ['Identity', 'Path'],
   permission: 'Server Administrator',
   change: {
     asks: false,
-    describe: ({ Identity: identity, Path: path }) => `Restore messages of ${identity} from the backups in ${path}`,
+    describe: ({ Identity: identity, Path: path }) =>
+      `Restore messages of ${identity} from ${path === undefined ? 'the archive' : `the backups in ${path}`}`,
   },
   columns: [
     { name: 'Identity', type: 'text', description: 'The mail address of the mailbox.' },
@@ -48,6 +53,10 @@ export const restoreMailbox = declareCommand({
   examples: [
     { line: 'Restore-Mailbox anna@example.test /backup', what: 'Restores the missing messages.' },
     {
+      line: 'Restore-Mailbox anna@example.test -RestorePoint 2026-11-22T14:30:00Z',
+      what: 'Restores from the archive what the mailbox had at that time.',
+    },
+    {
       line: 'Restore-Mailbox anna@example.test /backup -RestorePoint 2026-11-22T14:30:00Z -TargetFolder Restored',
       what: 'Restores the mailbox as of that time into the folder Restored.',
     },
@@ -55,10 +64,11 @@ export const restoreMailbox = declareCommand({
   handler: async (context, parameters) => {
     const {
       Identity: identity,
-      Path: path,
+      Path: path = null,
       RestorePoint: until = null,
       TargetFolder: targetFolder = null,
     } = parameters;
+    if (path === null) requireArchive(await context.register(), `restore ${identity} without -Path`);
     const { group, mailbox } = await findMailbox(context, identity);
     const { address } = mailbox;
     const source = parameters.SourceMailbox ?? address;

@@ -3,7 +3,7 @@ import { z } from 'zod';
 import { declareCommand } from '../../command.ts';
 import { flag, force, name, storageGroupIdentity } from '../../schemas.ts';
 import { choosePassiveCopy } from '../passive-copy.ts';
-import { dataHostNames, maxBytesPerSecond, orderSeed } from '../seed-order.ts';
+import { dataHostNames, fromArchive, maxBytesPerSecond, orderSeed } from '../seed-order.ts';
 
 export const updateStorageGroupCopy = declareCommand({
   name: 'Update-StorageGroupCopy',
@@ -18,6 +18,7 @@ export const updateStorageGroupCopy = declareCommand({
       StandbyMachine: name('The host of the copy; required only if there are several passive ones.').optional(),
       MaxBytesPerSecond: maxBytesPerSecond,
       DataHostNames: dataHostNames,
+      FromArchive: fromArchive,
       Force: force,
     }),
   permission: 'Server Administrator',

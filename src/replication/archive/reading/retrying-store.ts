@@ -1,8 +1,8 @@
 /** A store for a restore: one request that fails must not cost the hours before it. Senders retry in their own way. */
-import { type Clock, sleep } from '../../base/clock.ts';
-import { isProblem } from '../../base/problem.ts';
-import { archiveLimits } from './limits.ts';
-import type { ObjectStore, StoredObject } from './object-store.ts';
+import { type Clock, sleep } from '../../../base/clock.ts';
+import { isProblem } from '../../../base/problem.ts';
+import { archiveLimits } from '../limits.ts';
+import type { ObjectStore, StoredObject } from '../object-store.ts';
 
 export function retryingStore(store: ObjectStore, clock: Clock): ObjectStore {
   const pauseOrThrow = async (error: unknown, failures: number): Promise<void> => {

@@ -1,13 +1,13 @@
 /** Makes the log files of a copy from batches, byte for byte as they were. Every record is held against its chain. */
-import { formatLsn } from '../../base/lsn.ts';
-import { overlapped } from '../../base/overlapped.ts';
-import type { Disk } from '../../log/disk.ts';
-import { closedName, decodeHeader, emptyLogFile, follows, type LogFile, OPEN_NAME } from '../../log/log-file.ts';
-import { decodeRecord, readFrame } from '../../log/record.ts';
-import { acceptRecord } from '../../log/scan.ts';
-import { type BatchItem, decodeBatch } from './batch.ts';
-import { archiveLimits } from './limits.ts';
-import type { Step } from './lineage.ts';
+import { formatLsn } from '../../../base/lsn.ts';
+import type { Disk } from '../../../log/disk.ts';
+import { closedName, decodeHeader, emptyLogFile, follows, type LogFile, OPEN_NAME } from '../../../log/log-file.ts';
+import { decodeRecord, readFrame } from '../../../log/record.ts';
+import { acceptRecord } from '../../../log/scan.ts';
+import { type BatchItem, decodeBatch } from '../batch.ts';
+import { archiveLimits } from '../limits.ts';
+import type { Step } from '../lineage.ts';
+import { overlapped } from '../overlapped.ts';
 import type { StreamReader } from './stream-reader.ts';
 
 export const LOG_FOLDER = 'log';

@@ -1,9 +1,9 @@
 /** Reads a stream for one restore, and remembers which objects are damaged: the next plan does without them. */
-import { isProblem, type Problem } from '../../base/problem.ts';
-import type { Archive } from './archive.ts';
-import { type Contents, planTo, planUpTo, type RestorePlan } from './lineage.ts';
-import { damagedObject } from './sealing.ts';
-import { type Base, type Batch, listBatches } from './stream.ts';
+import { isProblem, type Problem } from '../../../base/problem.ts';
+import type { Archive } from '../archive.ts';
+import { type Contents, planTo, planUpTo, type RestorePlan } from '../lineage.ts';
+import { damagedObject } from '../sealing.ts';
+import { type Base, type Batch, listBatches } from '../stream.ts';
 
 export class StreamReader {
   readonly #stream: Archive;

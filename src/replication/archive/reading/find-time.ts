@@ -2,13 +2,13 @@
  * The record at which a storage group stood at some time. Epochs follow each other in time, so it is the highest record
  * that is not later, on whichever branch. The names of the batches lead close to it, and only a few are fetched.
  */
-import { isProblem, Problem } from '../../base/problem.ts';
-import { decodeHeader } from '../../log/log-file.ts';
-import { readFrame } from '../../log/record.ts';
-import { TimeSearch } from '../upkeep/time-search.ts';
-import type { Archive } from './archive.ts';
-import { decodeBatch } from './batch.ts';
-import { type Base, type Batch, listBatches } from './stream.ts';
+import { isProblem, Problem } from '../../../base/problem.ts';
+import { decodeHeader } from '../../../log/log-file.ts';
+import { readFrame } from '../../../log/record.ts';
+import { TimeSearch } from '../../upkeep/time-search.ts';
+import type { Archive } from '../archive.ts';
+import { decodeBatch } from '../batch.ts';
+import { type Base, type Batch, listBatches } from '../stream.ts';
 
 /** It may be one that the archive has lost. Problem('RestorePointPassed'), or of the store */
 export async function lsnAtTime(stream: Archive, bases: readonly Base[], timeMs: number): Promise<number> {

@@ -1,6 +1,7 @@
 /**
  * Slow calls for a sequence of items, several at a time, with the results in the order of the items. When the reader
- * stops or a call fails, the calls under way are waited for: none touches a file or a store after its caller has gone on.
+ * stops or a call fails, the calls under way are waited for: none touches a file or a store after its caller has gone
+ * on.
  */
 export async function* overlapped<Item, Result>(
   items: Iterable<Item> | AsyncIterable<Item>,

@@ -3,23 +3,23 @@
  * What is damaged or missing is named and never used. The restore goes round it where it can, by a batch that another
  * copy sent or by an older base. The log comes first: how far it reaches is known before the base is fetched.
  */
-import { ByteProgress } from '../../base/byte-progress.ts';
-import type { Clock } from '../../base/clock.ts';
-import { formatLsn } from '../../base/lsn.ts';
-import { isProblem, Problem } from '../../base/problem.ts';
-import type { Disk } from '../../log/disk.ts';
-import { DATABASE_FILE } from '../seeding/seed-manifest.ts';
-import type { RestorePoint } from '../upkeep/time-search.ts';
-import type { Archive } from './archive.ts';
+import { ByteProgress } from '../../../base/byte-progress.ts';
+import type { Clock } from '../../../base/clock.ts';
+import { formatLsn } from '../../../base/lsn.ts';
+import { isProblem, Problem } from '../../../base/problem.ts';
+import type { Disk } from '../../../log/disk.ts';
+import { PACK_FOLDER } from '../../../store/maintenance/pack-name.ts';
+import { DATABASE_FILE } from '../../seeding/seed-manifest.ts';
+import type { RestorePoint } from '../../upkeep/time-search.ts';
+import type { Archive } from '../archive.ts';
+import { type BaseManifest, chunksOf, getManifest } from '../base-manifest.ts';
+import type { RestorePlan, Step } from '../lineage.ts';
+import { type Base, listBases } from '../stream.ts';
 import { BaseFiles, sizeOfFiles } from './base-files.ts';
-import { type BaseManifest, chunksOf, getManifest } from './base-manifest.ts';
 import { fetchLog, LOG_FOLDER } from './fetch-log.ts';
 import { lsnAtTime } from './find-time.ts';
-import type { RestorePlan, Step } from './lineage.ts';
-import { type Base, listBases } from './stream.ts';
 import { StreamReader } from './stream-reader.ts';
 
-const PACKS_FOLDER = 'packs';
 /** Of the damaged objects, in a message. */
 const NAMED_OBJECTS = 5;
 
@@ -129,7 +129,7 @@ async function fetchBase(
     await disk.write(name, 0, Buffer.alloc(0));
     await disk.truncate(name, sizeBytes);
   }
-  await disk.syncFolder(PACKS_FOLDER);
+  await disk.syncFolder(PACK_FOLDER);
   await disk.syncFolder('');
   return files;
 }
@@ -137,7 +137,7 @@ async function fetchBase(
 /** Of what an attempt that met damage has written. */
 async function emptyFolders(disk: Disk): Promise<void> {
   await disk.remove(DATABASE_FILE);
-  for (const folder of [LOG_FOLDER, PACKS_FOLDER]) {
+  for (const folder of [LOG_FOLDER, PACK_FOLDER]) {
     await disk.makeFolder(folder);
     for (const name of await disk.list(folder)) await disk.remove(`${folder}/${name}`);
   }

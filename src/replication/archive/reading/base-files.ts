@@ -1,10 +1,10 @@
 /** The files of a base, fetched whole or in part. A chunk that opens is the one that its name says. */
-import type { ByteProgress } from '../../base/byte-progress.ts';
-import { overlapped } from '../../base/overlapped.ts';
-import { type Disk, joinName } from '../../log/disk.ts';
-import { PackCheck } from '../backup/pack-check.ts';
-import { type BaseFile, type BaseManifest, chunksOf } from './base-manifest.ts';
-import { archiveLimits } from './limits.ts';
+import type { ByteProgress } from '../../../base/byte-progress.ts';
+import { type Disk, joinName } from '../../../log/disk.ts';
+import { PackCheck } from '../../backup/pack-check.ts';
+import { type BaseFile, type BaseManifest, chunksOf } from '../base-manifest.ts';
+import { archiveLimits } from '../limits.ts';
+import { overlapped } from '../overlapped.ts';
 import type { StreamReader } from './stream-reader.ts';
 
 export interface FileRange {

@@ -1,0 +1,46 @@
+/** The archive as a copy's process knows it: from the note that its host's service keeps of the register. */
+import { Problem } from '../../base/problem.ts';
+import type { ArchiveRecord } from '../../cluster/register/archive-record.ts';
+import { type ArchiveAccess, openForRestore, openForSending } from '../../host/archive/open-archive.ts';
+import { hostFiles } from '../../host/config/cluster-files.ts';
+import { machineClock } from '../../host/process/machine.ts';
+import { startThread, threadLimits } from '../../host/process/threads.ts';
+import type { ArchiveSetup } from '../../replication/archive/archive-facts.ts';
+import { gatherFromArchive } from '../../replication/archive/reading/seed-from-archive.ts';
+import { resultOf } from '../../transfer/merge/thread-result.ts';
+import { notedSettings } from '../roles/register-notes.ts';
+import { accessOf } from './archive-access.ts';
+import type { DrillOrder } from './archive-drill-thread.ts';
+
+/** `root`: the copy's folder. */
+export function notedArchive(dataFolder: string, root: string): () => ArchiveSetup | undefined {
+  const noted = notedSettings<Partial<ArchiveRecord>>(hostFiles.archive(dataFolder), {}, machineClock);
+  let known: { readonly text: string; readonly setup: ArchiveSetup } | undefined;
+  let lastDrill: Promise<unknown> = Promise.resolve();
+  const setupOf = ({ history, keepMs }: ArchiveRecord, access: () => ArchiveAccess): ArchiveSetup => ({
+    history,
+    keepMs,
+    open: () => openForSending(access()).below(history),
+    gather: (seed) => gatherFromArchive(openForRestore(access()).below(history), seed),
+    // One that began before a takeover or a change of settings may still have the folder.
+    drill: (signature, onProgress) => {
+      const drill = lastDrill.then(() => runDrill({ access: access(), history, signature, root }, onProgress));
+      lastDrill = drill.catch(() => undefined);
+      return drill;
+    },
+  });
+  return () => {
+    const settings = noted();
+    if (settings.history === undefined) return undefined;
+    const [record, text] = [settings as ArchiveRecord, JSON.stringify(settings)];
+    if (text !== known?.text) known = { text, setup: setupOf(record, () => accessOf(record, dataFolder)) };
+    return known.setup;
+  };
+}
+
+async function runDrill(workerData: DrillOrder, onProgress: (line: string) => void): Promise<number> {
+  const file = new URL('./archive-drill-thread.ts', import.meta.url);
+  const thread = startThread(file, { name: 'drill', limitMs: threadLimits.patientMs, workerData });
+  const failed = (reason: string): Problem => new Problem('DrillEnded', `Cannot test the archive: ${reason}.`);
+  return ((await resultOf(thread, { onProgress, failed })) as { lsn: number }).lsn;
+}

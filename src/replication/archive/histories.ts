@@ -1,0 +1,102 @@
+/**
+ * What one cluster writes to an archive is a history: a folder with a random name, which nobody else writes to or
+ * removes from. A restored cluster begins another one, so the old site can wake up and spoil nothing. Clusters that
+ * were given the same path do not meet either.
+ */
+import { isProblem, Problem } from '../../base/problem.ts';
+import type { Archive } from './archive.ts';
+import { uniqueName } from './stream.ts';
+
+export interface HistoryAbout {
+  /** The cluster's name. */
+  readonly cluster: string;
+  /** The same for a cluster and all that are restored from it: the id of the first. */
+  readonly family: string;
+  readonly startedMs: number;
+  /** The history that its cluster was restored from. */
+  readonly parent?: string;
+}
+
+export interface History extends HistoryAbout {
+  readonly id: string;
+}
+
+const ABOUT = 'about';
+const ID = /^[0-9a-f]{14}-[0-9a-f]{8}$/;
+
+/** Ids sort by time. Nothing is written yet. */
+export function newHistoryId(top: Archive, nowMs: number): string {
+  return uniqueName(top, '', nowMs);
+}
+
+/** From here on a restore finds it. It may be repeated. Problems of the store. */
+export function putHistory(top: Archive, { id, ...about }: History): Promise<void> {
+  return top.below(id).put(ABOUT, Buffer.from(JSON.stringify(about)));
+}
+
+export interface FoundHistories {
+  /** That open with this key, the oldest first. */
+  readonly histories: readonly History[];
+  /** By id, why each other one does not. */
+  readonly unreadable: ReadonlyMap<string, Problem>;
+}
+
+/** Problems of the store. */
+export async function historiesIn(top: Archive): Promise<FoundHistories> {
+  const histories: History[] = [];
+  const unreadable = new Map<string, Problem>();
+  for (const id of (await top.folders('')).filter((name) => ID.test(name))) {
+    try {
+      histories.push({ ...(JSON.parse((await top.below(id).get(ABOUT)).toString()) as HistoryAbout), id });
+    } catch (error) {
+      if (!isProblem(error) || !error.code.startsWith('Archive')) throw error;
+      unreadable.set(id, error);
+    }
+  }
+  return { histories, unreadable };
+}
+
+export interface HistoryChoice {
+  /** The administrator's word. Such a history is read even if its own description is damaged. */
+  readonly id?: string | undefined;
+  /** Absent: the newest. */
+  readonly untilMs?: number | undefined;
+}
+
+/**
+ * The id of the history that was being written at that time. `place`: of the archive, for messages.
+ * Problem('ArchiveEmpty' | 'ArchiveKeyWrong' | 'ArchiveDamaged' | 'BackupAmbiguous')
+ */
+export function chooseHistory({ histories, unreadable }: FoundHistories, choice: HistoryChoice, place: string): string {
+  const { id, untilMs = Number.POSITIVE_INFINITY } = choice;
+  const failed = (code: string, why: string): Problem => new Problem(code, `Cannot restore from ${place}: ${why}.`);
+  const known = histories.map((each) => `${each.id} (${each.cluster}, from ${new Date(each.startedMs).toISOString()})`);
+  if (id !== undefined) {
+    if (unreadable.has(id) || histories.some((each) => each.id === id)) return id;
+    throw failed('ArchiveEmpty', `it has no history ${id}. This key opens ${known.join(', ') || 'none'}`);
+  }
+  // It may be the one that is wanted, and an older one must not pass for it.
+  for (const [damaged, { code, message }] of unreadable)
+    if (code !== 'ArchiveKeyWrong')
+      throw new Problem(code, `${message} Name a history with --history: ${[...known, damaged].join(', ')}.`);
+  const chosen = histories.findLast(({ startedMs }) => startedMs <= untilMs) ?? histories[0];
+  if (chosen === undefined && unreadable.size > 0)
+    throw failed('ArchiveKeyWrong', 'it was written with another key. Without that key it cannot be read');
+  if (chosen === undefined)
+    throw failed('ArchiveEmpty', 'there is no archive. Give the path that Enable-Archive was given');
+  if (histories.some(({ family }) => family !== chosen.family))
+    throw failed(
+      'BackupAmbiguous',
+      `several clusters have written to it. Name one with --history: ${known.join(', ')}`,
+    );
+  return chosen.id;
+}
+
+/** `own`, or for a time before it began the history that its cluster was restored from. */
+export function historyAtTime({ histories }: FoundHistories, own: string, timeMs: number): string {
+  const isBefore = (history: History | undefined): history is History =>
+    history !== undefined && timeMs < history.startedMs;
+  let chosen = histories.find(({ id }) => id === own);
+  for (const older of histories.toReversed()) if (isBefore(chosen) && older.id === chosen.parent) chosen = older;
+  return chosen?.id ?? own;
+}

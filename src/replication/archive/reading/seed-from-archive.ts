@@ -1,0 +1,40 @@
+/**
+ * A seed that spares the link to the active copy. The newest base is put where a seed is gathered. The seed that
+ * follows believes each block there that has the active copy's checksum, and fetches only the others
+ * (seeding/seed-place.ts).
+ */
+import { ByteProgress } from '../../../base/byte-progress.ts';
+import type { Clock } from '../../../base/clock.ts';
+import { Problem } from '../../../base/problem.ts';
+import type { Disk } from '../../../log/disk.ts';
+import type { Gathering } from '../../seeding/seed-fetch.ts';
+import type { Archive } from '../archive.ts';
+import { getManifest } from '../base-manifest.ts';
+import { listBases, streamOf } from '../stream.ts';
+import { BaseFiles, sizeOfFiles } from './base-files.ts';
+
+export interface SeedFromArchive extends Gathering {
+  readonly disk: Disk;
+  readonly clock: Clock;
+  readonly onProgress: (line: string) => void;
+}
+
+/** Problem('ArchiveEmpty' | 'ArchiveDamaged'), or of the store or the disk */
+export async function gatherFromArchive(history: Archive, seed: SeedFromArchive): Promise<void> {
+  const { disk, folder, clock, onProgress } = seed;
+  const stream = await streamOf(history, seed.signature);
+  const base = (await listBases(stream)).at(-1);
+  if (base === undefined) {
+    const next = 'Wait for it (Get-Archive), or seed without -FromArchive';
+    throw new Problem('ArchiveEmpty', `Cannot seed this copy from the archive: it has no base yet. ${next}.`);
+  }
+  const get = async (name: string): Promise<Buffer> => {
+    seed.checkStopped();
+    return await stream.get(name);
+  };
+  const files = new BaseFiles({ get }, await getManifest(stream, base));
+  const names = new Set(seed.files.map(({ name }) => name));
+  const wanted = files.files.filter(({ name }) => names.has(name));
+  onProgress(`fetching the base of ${new Date(base.takenMs).toISOString()} from the archive`);
+  await files.fetchWhole(wanted, disk, folder, new ByteProgress(clock, sizeOfFiles(wanted), onProgress));
+}

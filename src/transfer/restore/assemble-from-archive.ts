@@ -1,0 +1,134 @@
+/**
+ * From an archive to a copy's folder as it was at some point. The replay of a log reads no message that is older than
+ * it. So whoever wants one mailbox gets the database, the log, and afterwards only the chunks with that mailbox's mail.
+ * The folder appears under its name only when it is finished.
+ */
+import { rmSync } from 'node:fs';
+import { statfs } from 'node:fs/promises';
+import { ByteProgress, mebibytes } from '../../base/byte-progress.ts';
+import { Problem } from '../../base/problem.ts';
+import { databaseIn } from '../../host/disk/database-location.ts';
+import { FileSystemDisk } from '../../host/disk/disk.ts';
+import { freshFolder } from '../../host/disk/folders.ts';
+import { machineClock } from '../../host/process/machine.ts';
+import type { Archive } from '../../replication/archive/archive.ts';
+import { type BaseFiles, type FileRange, sizeOfFiles } from '../../replication/archive/reading/base-files.ts';
+import { type CopyFetch, type FetchedCopy, fetchCopy } from '../../replication/archive/reading/fetch-copy.ts';
+import { type StreamAbout, streamOf } from '../../replication/archive/stream.ts';
+import { replicationLimits } from '../../replication/limits.ts';
+import { DATABASE_FILE } from '../../replication/seeding/seed-manifest.ts';
+import type { RestorePoint } from '../../replication/upkeep/time-search.ts';
+import { nextBodyId } from '../../store/bodies/contents.ts';
+import { PACK_HEAD_BYTES } from '../../store/bodies/packs.ts';
+import { Database } from '../../store/database/database.ts';
+import { packName } from '../../store/maintenance/pack-name.ts';
+import { Queries } from '../../store/queries.ts';
+import { bodyIdsOf } from './backup-mail.ts';
+import { replayCopy } from './replay-copy.ts';
+
+export interface ArchiveAssembly extends Pick<CopyFetch, 'storageGroup' | 'until' | 'acceptsLess' | 'onProgress'> {
+  readonly signature: string;
+  /** The copy's folder to be made: it is not there, or empty. */
+  readonly to: string;
+  /** Only with `all` is it a copy that may be mounted. `checked`: they are fetched and verified, and not written. */
+  readonly bodies: 'all' | 'checked' | { readonly ofMailbox: string };
+}
+
+export interface CopyFromArchive extends Omit<FetchedCopy, 'files'> {
+  /** Of the log file that holds `lsn`. */
+  readonly generation: number;
+}
+
+/** Problem('FolderNotEmpty' | 'DiskFull'), and as of fetchCopy: nothing was changed. */
+export async function assembleFromArchive(history: Archive, options: ArchiveAssembly): Promise<CopyFromArchive> {
+  const { signature, bodies, onProgress } = options;
+  const stream = await streamOf(history, signature);
+  const target = freshFolder(options.to);
+  const root = target.temporary;
+  try {
+    const disk = new FileSystemDisk(root);
+    const checkRoom = (bytes: number): Promise<void> => checkRoomIn(root, bytes);
+    const order = { ...options, withPacks: bodies === 'all', checkRoom, clock: machineClock };
+    const { files, ...fetched } = await fetchCopy(stream, disk, order);
+    if (bodies !== 'all') await files.fetchRanges(inDatabase(root, signature, comingRanges), disk);
+    onProgress('replaying the log');
+    const { generation } = await replayCopy(root);
+    if (bodies === 'checked') await checkBodies(files, onProgress);
+    else if (bodies !== 'all') {
+      onProgress(`fetching the mail of ${bodies.ofMailbox}`);
+      await files.fetchRanges(
+        inDatabase(root, signature, (database) => rangesOf(database, bodies.ofMailbox)),
+        disk,
+      );
+    }
+    target.finish();
+    return { ...fetched, generation };
+  } finally {
+    rmSync(root, { recursive: true, force: true });
+  }
+}
+
+/**
+ * The log that the storage group had at that point: one that was removed and made again has had several. `wanted` may
+ * be left out if there is only one. Problem('ArchiveEmpty' | 'BackupAmbiguous')
+ */
+export function chooseStream(
+  streams: readonly StreamAbout[],
+  wanted: string | undefined,
+  until?: RestorePoint,
+): StreamAbout {
+  const names = [...new Set(streams.map(({ storageGroup }) => storageGroup))];
+  const has = names.length === 0 ? 'it has no storage group yet' : `it has ${names.join(', ')}`;
+  if (wanted === undefined && names.length > 1)
+    throw new Problem('BackupAmbiguous', `Cannot restore from this archive: ${has}. Name one with --storage-group.`);
+  const named = streams.filter(({ storageGroup }) => storageGroup === (wanted ?? names[0]));
+  const untilMs = until !== undefined && 'timeMs' in until ? until.timeMs : Number.POSITIVE_INFINITY;
+  const chosen = named.findLast(({ startedMs }) => startedMs <= untilMs) ?? named[0];
+  if (chosen !== undefined) return chosen;
+  throw new Problem('ArchiveEmpty', `Cannot restore ${wanted ?? 'anything'} from this archive: ${has}.`);
+}
+
+function inDatabase<T>(root: string, signature: string, read: (database: Database) => T): T {
+  const database = new Database({ path: databaseIn(root), signature: Buffer.from(signature, 'hex') });
+  try {
+    return read(database);
+  } finally {
+    database.close();
+  }
+}
+
+/** A large message that was on its way into the log when the base was taken: the replay goes on with it. */
+function comingRanges({ tally: { longPack, longEnd, comingEnd } }: Database): FileRange[] {
+  return comingEnd > longEnd ? [{ name: packName(longPack), start: longEnd, end: comingEnd }] : [];
+}
+
+/** None if there is no such mailbox; whoever reads the copy says so. */
+function rangesOf(database: Database, address: string): FileRange[] {
+  const queries = new Queries(database);
+  const withNext = (bodyId: number | undefined): FileRange[] => {
+    const body = bodyId === undefined ? undefined : queries.storedBody(bodyId);
+    if (body === undefined) return [];
+    const { pack, position: start, sizeBytes } = body.place;
+    return [
+      { name: packName(pack), start, end: start + PACK_HEAD_BYTES + sizeBytes },
+      ...withNext(nextBodyId(body.structure)),
+    ];
+  };
+  return bodyIdsOf(queries, address).flatMap(withNext);
+}
+
+async function checkBodies(files: BaseFiles, onProgress: (line: string) => void): Promise<void> {
+  const packs = files.files.filter(({ name }) => name !== DATABASE_FILE);
+  onProgress('checking every message of the base');
+  await files.checkPacks(packs, new ByteProgress(machineClock, sizeOfFiles(packs), onProgress));
+}
+
+/** A restore beside a running copy must not fill its disk. */
+async function checkRoomIn(folder: string, bytes: number): Promise<void> {
+  const { bavail, bsize } = await statfs(folder);
+  const { roomyBytes } = replicationLimits;
+  if (bytes + roomyBytes <= bavail * bsize) return;
+  const state = `${mebibytes(bytes)} MiB are to be written and ${mebibytes(roomyBytes)} MiB to be left`;
+  const free = `the disk has ${mebibytes(bavail * bsize)} MiB free`;
+  throw new Problem('DiskFull', `Cannot restore into ${folder}: ${state}, and ${free}. Make room on it.`);
+}

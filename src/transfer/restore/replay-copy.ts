@@ -1,0 +1,53 @@
+/** The last step of every restore: the log that was put beside a database is replayed into it. */
+import { silentLogger } from '../../base/logger.ts';
+import { Problem } from '../../base/problem.ts';
+import type { LogPosition } from '../../cluster/register/register-document.ts';
+import { CopyFolder } from '../../host/disk/copy-folder.ts';
+import { databaseIn } from '../../host/disk/database-location.ts';
+import { machineClock, machineRandom, yieldTurn } from '../../host/process/machine.ts';
+import { CopyFiles } from '../../replication/copy-files.ts';
+import { noteRestored } from '../../replication/upkeep/lack-note.ts';
+import { openReader } from '../../store/database/database.ts';
+import { type Digest, digestOf } from '../../store/digest.ts';
+import { takeSnapshot } from '../../store/snapshot.ts';
+
+/** Afterwards the copy in `root` is whole, and says that it comes from a backup. Resolves with the end of its log. */
+export async function replayCopy(root: string): Promise<LogPosition> {
+  const storage = new CopyFolder(root, takeSnapshot);
+  const files = new CopyFiles({
+    circularLogging: false,
+    storage,
+    clock: machineClock,
+    random: machineRandom,
+    logger: silentLogger,
+    yieldTurn,
+    committedLsn: () => 0,
+  });
+  try {
+    await files.open();
+    await files.applyAll();
+    await files.commitDatabase();
+    await storage.checkpointDatabase();
+    await noteRestored(storage.disk, files.appliedLsn);
+    return { lsn: files.appliedLsn, generation: files.generation };
+  } finally {
+    await files.close();
+    await storage.close();
+  }
+}
+
+/** Reads the whole database. Problem('BackupDamaged') */
+export function checkedDigest(root: string): Digest {
+  const reader = openReader(databaseIn(root));
+  try {
+    const result = String(reader.prepare('PRAGMA quick_check').get()?.['quick_check']);
+    if (result !== 'ok') throw damagedBackup(`the database is damaged: ${result}`);
+    return digestOf(reader);
+  } finally {
+    reader.close();
+  }
+}
+
+export function damagedBackup(why: string): Problem {
+  return new Problem('BackupDamaged', `Cannot restore this backup: ${why}. Use another one.`);
+}
