@@ -2,11 +2,15 @@
  * The cluster that is measured: the same demo that a user starts, with its own folder and ports, and what the system
  * knows of its processes.
  */
+
 import { type ChildProcess, spawn } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { once } from 'node:events';
+import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
+import { text } from 'node:stream/consumers';
 import { fileURLToPath } from 'node:url';
 import type { Row } from '../src/admin/command.ts';
+import { clusterFiles, hostFiles } from '../src/host/config/cluster-files.ts';
 import { loadConfig } from '../src/host/config/config.ts';
 import type { DemoDescription } from '../src/tools/demo/demo-file.ts';
 import { AdminClient, findCluster } from '../src/tools/shell/admin-client.ts';
@@ -22,6 +26,7 @@ const SETTLE_LIMIT_MS = 120_000;
 const POLL_MS = 100;
 
 export interface GroupState {
+  readonly identity: string;
   readonly activeHost: string;
   readonly inSync: readonly string[];
   readonly copies: readonly string[];
@@ -29,7 +34,7 @@ export interface GroupState {
 
 export class DemoCluster {
   readonly folder: string;
-  readonly #demo: ChildProcess;
+  #demo: ChildProcess;
   readonly #mode: string;
 
   private constructor(folder: string, demo: ChildProcess, mode: string) {
@@ -50,6 +55,7 @@ export class DemoCluster {
     for (let attempt = 0; ; attempt++) {
       const basePort = FIRST_BASE_PORT + ((first + attempt) % BASE_PORTS) * BASE_PORT_STEP;
       const { demo, output } = await launch(folder, [
+        '--fresh',
         '--port',
         String(basePort),
         '--users',
@@ -79,13 +85,25 @@ export class DemoCluster {
     return loadConfig(data).clients?.address ?? this.description.address;
   }
 
-  async rowsOf(command: string): Promise<readonly Row[]> {
-    return (await new AdminClient(findCluster(this.folder)).run({ command, parameters: {} })).rows;
+  async rowsOf(command: string, parameters: Record<string, unknown> = {}): Promise<readonly Row[]> {
+    return (await new AdminClient(findCluster(this.folder)).run({ command, parameters })).rows;
+  }
+
+  /** The `holdfast` command for this cluster, in a process of its own. What it prints is dropped. */
+  async run(words: readonly string[]): Promise<void> {
+    await runHoldfast([...words, '--data', this.folder]);
+  }
+
+  /** Of the first storage group. */
+  copyFolder(host: string): string {
+    const copies = hostFiles.copies(clusterFiles.host(this.folder, host));
+    return join(copies, readdirSync(copies).find((name) => statSync(join(copies, name)).isDirectory()) ?? '');
   }
 
   async state(): Promise<GroupState> {
     const [row = {}] = await this.rowsOf('Get-StorageGroup');
     return {
+      identity: String(row['Identity']),
       activeHost: String(row['ActiveCopy'] ?? ''),
       inSync: row['InSyncCopies'] as readonly string[],
       copies: row['Copies'] as readonly string[],
@@ -119,17 +137,38 @@ export class DemoCluster {
     await new Promise((resolve) => child.once('exit', resolve));
   }
 
+  async killHost(host: string): Promise<void> {
+    await this.run(['demo', 'kill-host', host]);
+  }
+
+  /** All hosts stop, and their files stay. */
+  async halt(): Promise<void> {
+    await end(this.#demo);
+  }
+
+  async resume(): Promise<void> {
+    const { demo, output } = await launch(this.folder, ['--users', '1']);
+    if (demo === undefined) throw new Error(output.trim());
+    this.#demo = demo;
+  }
+
   async stop(): Promise<void> {
     await end(this.#demo);
     rmSync(this.folder, { recursive: true, force: true });
   }
 }
 
+async function runHoldfast(words: readonly string[]): Promise<void> {
+  const child = spawn(COMMAND, words, { stdio: ['ignore', 'ignore', 'pipe'] });
+  const [said, [code]] = await Promise.all([text(child.stderr), once(child, 'exit')]);
+  if (code !== 0) throw new Error(`holdfast ${words.join(' ')} failed: ${said.trim()}`);
+}
+
 async function launch(
   folder: string,
   options: readonly string[],
 ): Promise<{ demo: ChildProcess | undefined; output: string }> {
-  const args = ['demo', '--data', folder, '--fresh', ...options];
+  const args = ['demo', '--data', folder, ...options];
   const demo = spawn(COMMAND, args, { stdio: ['ignore', 'pipe', 'pipe'] });
   let output = '';
   const ready = await new Promise<boolean>((resolve) => {

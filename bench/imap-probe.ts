@@ -22,8 +22,12 @@ export class ImapProbe {
     this.#account = account;
   }
 
-  async firstServed(): Promise<void> {
-    while (!(await this.#isServed())) await pause(RETRY_PAUSE_MS);
+  async firstServed(limitMs = Number.POSITIVE_INFINITY): Promise<void> {
+    const deadlineMs = performance.now() + limitMs;
+    while (!(await this.#isServed())) {
+      if (performance.now() > deadlineMs) throw new Error(`No client was served within ${limitMs} ms`);
+      await pause(RETRY_PAUSE_MS);
+    }
   }
 
   #isServed(): Promise<boolean> {

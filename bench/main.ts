@@ -63,6 +63,10 @@ const PARTS: Readonly<Record<string, Part>> = {
     what: 'messages/s for other domains, submitted and sent on; beside Postfix where it is installed',
     run: async (options) => (await import('./relay.ts')).benchRelay(options),
   },
+  size: {
+    what: 'what grows when a storage group has ten times the mail: 0.8 and 8 GB, on 50 GB of disk',
+    run: async (options) => (await import('./size.ts')).benchSize(options),
+  },
   store: {
     what: 'deliveries, replay, maintenance, search; a folder of 1,000,000 messages',
     run: async (options) => (await import('./store.ts')).benchStore(options),

@@ -3,8 +3,8 @@
  * use. Each is put beside what the same disk gives to a plain sequential read of the same files, with the
  * system's memory of them dropped before.
  */
-import { execFileSync } from 'node:child_process';
-import { closeSync, mkdirSync, openSync, readdirSync, readSync, statSync, writeSync } from 'node:fs';
+
+import { closeSync, mkdirSync, openSync, readdirSync, readSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
 import { FileSystemDisk } from '../src/host/disk/disk.ts';
 import { machineClock } from '../src/host/process/machine.ts';
@@ -18,6 +18,7 @@ import type { StorageGroup } from '../src/store/storage-group.ts';
 import { verify } from '../src/tools/eseutil/checks.ts';
 import { defragmentCopy, repairCopy } from '../src/tools/eseutil/offline.ts';
 import { Progress } from '../src/tools/eseutil/progress.ts';
+import { bytesOf, dropFromMemory, filesOf, readInPieces } from './copy-files.ts';
 import { openLog } from './log.ts';
 import { carryOver, closeParts, inboxOf, newStore, openParts, type Parts, storeOf } from './store-parts.ts';
 import { type Cell, KIB, MIB, milliseconds, oneDecimal, printTable, twoDecimals, whole } from './table.ts';
@@ -40,7 +41,7 @@ export async function benchMaintenance(root: string, isQuick: boolean): Promise<
   const silent = { print: () => undefined, progress: new Progress(() => undefined) };
   const steps: Step[] = [];
   const cold = async (what: string, work: () => unknown): Promise<void> => {
-    dropFromMemory(copy);
+    dropFromMemory(filesOf(copy));
     steps.push(await timed(what, copy, work));
   };
   await cold('sequential read of the files', () => readAll(copy));
@@ -116,7 +117,7 @@ async function benchOnline(root: string): Promise<{ step: Step; result: OnlineDe
   await store.changeFlags(folderId, gone, { operation: 'add', flags: FLAG_DELETED, keywords: [] });
   await store.expunge(folderId);
   await store.commitDatabase(() => carryOver(parts));
-  dropFromMemory(root);
+  dropFromMemory(filesOf(root));
   let result: OnlineDefragmentation | undefined;
   const step = await timed('defragmentation online', root, async () => {
     result = await defragmentOnline(onlineCopy(root, parts, store));
@@ -158,30 +159,13 @@ function damageBodies(root: string, count: number): void {
   closeSync(file);
 }
 
-function filesOf(root: string): string[] {
-  const all = readdirSync(root, { recursive: true, withFileTypes: true });
-  return all.filter((entry) => entry.isFile()).map(({ parentPath, name }) => join(parentPath, name));
-}
-
-/** The next read of these files comes from the disk. GNU dd does it for a file without a right over the machine. */
-function dropFromMemory(root: string): void {
-  for (const path of filesOf(root)) {
-    execFileSync('dd', [`of=${path}`, 'oflag=nocache', 'conv=notrunc,fdatasync', 'count=0', 'status=none']);
-  }
-}
-
 function readAll(root: string): void {
-  const piece = Buffer.alloc(4 * MIB);
-  for (const path of filesOf(root)) {
-    const file = openSync(path, 'r');
-    while (readSync(file, piece) > 0);
-    closeSync(file);
-  }
+  for (const path of filesOf(root)) readInPieces(path, () => undefined);
 }
 
 /** `bytes`: what the copy had on the disk before. */
 async function timed(what: string, root: string, work: () => unknown): Promise<Step> {
-  const bytes = filesOf(root).reduce((sum, path) => sum + statSync(path).size, 0);
+  const bytes = bytesOf(filesOf(root));
   const started = performance.now();
   await work();
   return { what, bytes, seconds: (performance.now() - started) / 1_000 };

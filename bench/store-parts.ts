@@ -1,10 +1,12 @@
 /** A storage group's database and packs on the disk that is measured, without a host around them. */
+
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { present } from '../src/base/assert.ts';
 import { DatabaseCheckpoint } from '../src/host/disk/database-checkpoint.ts';
 import { FilePackDevice } from '../src/host/disk/pack-device.ts';
 import { machineClock, machineRandom } from '../src/host/process/machine.ts';
+import { readFrame } from '../src/log/record.ts';
 import type { TransactionLog } from '../src/log/transaction-log.ts';
 import { Packs } from '../src/store/bodies/packs.ts';
 import { Database } from '../src/store/database/database.ts';
@@ -38,6 +40,19 @@ export async function carryOver({ database }: Parts): Promise<boolean> {
   return await new DatabaseCheckpoint(database.path).run();
 }
 
+/** Until the database has all of it. Resolves to the number of records. */
+export async function replayLog(parts: Parts, log: TransactionLog): Promise<number> {
+  const replayer = new Replayer(parts);
+  let count = 0;
+  for await (const item of log.reader.readFile(log.firstGeneration)) {
+    if (item.type !== 'record') continue;
+    replayer.apply(readFrame(item.frame));
+    count += 1;
+  }
+  await replayer.commitDatabase();
+  return count;
+}
+
 /** Upon a new log, whose first record, as in every log, tells of the epoch. */
 export function newStore(root: string, log: TransactionLog): { parts: Parts; store: StorageGroup } {
   const { kind, payload } = encodeFact({
@@ -57,10 +72,15 @@ export function newStore(root: string, log: TransactionLog): { parts: Parts; sto
   return { parts, store: storeOf(parts, log) };
 }
 
-export function storeOf(parts: Parts, log: TransactionLog, contentIndex?: ContentIndex): StorageGroup {
+export function storeOf(
+  parts: Parts,
+  log: TransactionLog,
+  contentIndex?: ContentIndex,
+  formatLevel?: number,
+): StorageGroup {
   return new StorageGroup({
     ...parts,
-    journal: new LogJournal(log),
+    journal: new LogJournal(log, formatLevel),
     clock: machineClock,
     random: machineRandom,
     contentIndex,

@@ -6,18 +6,16 @@
  */
 import { join } from 'node:path';
 import { machineClock } from '../src/host/process/machine.ts';
-import { readFrame } from '../src/log/record.ts';
 import { MAX_UID } from '../src/mail/limits.ts';
 import { parseMessage } from '../src/mail/message/mime.ts';
 import { encodeStructure } from '../src/mail/message/structure-codec.ts';
 import { digestCopy } from '../src/store/maintenance/copy-digest.ts';
-import { Replayer } from '../src/store/replay.ts';
 import type { StorageGroup } from '../src/store/storage-group.ts';
 import { openLog } from './log.ts';
 import { diskLine, measureDisk } from './machine.ts';
 import type { PartOptions } from './part.ts';
 import { benchMaintenance } from './store-maintenance.ts';
-import { carryOver, closeParts, inboxOf, newStore, openParts, storeOf } from './store-parts.ts';
+import { carryOver, closeParts, inboxOf, newStore, openParts, replayLog, storeOf } from './store-parts.ts';
 import { BenchClient, benchSearch, row } from './store-search.ts';
 import { type Cell, KIB, MIB, oneDecimal, printTable, twoDecimals, whole } from './table.ts';
 import { atLeast, atMost, printTargets } from './targets.ts';
@@ -124,15 +122,8 @@ async function deliver(store: StorageGroup, addresses: readonly string[], measur
 
 async function replay(root: string, log: Awaited<ReturnType<typeof openLog>>['log']): Promise<Step> {
   const parts = openParts(root, log);
-  const replayer = new Replayer(parts);
-  let count = 0;
   const started = performance.now();
-  for await (const item of log.reader.readFile(log.firstGeneration)) {
-    if (item.type !== 'record') continue;
-    replayer.apply(readFrame(item.frame));
-    count += 1;
-  }
-  await replayer.commitDatabase();
+  const count = await replayLog(parts, log);
   const seconds = (performance.now() - started) / 1_000;
   closeParts(parts);
   return { what: 'replay from the log', count, seconds };

@@ -1,0 +1,40 @@
+/** The files of a copy as the system has them: for what a figure is compared with, and to read them from the disk. */
+import { execFileSync } from 'node:child_process';
+import { closeSync, fdatasyncSync, openSync, readdirSync, readSync, statSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { MIB } from './table.ts';
+
+const PIECE_BYTES = 4 * MIB;
+
+export function filesOf(root: string): string[] {
+  const all = readdirSync(root, { recursive: true, withFileTypes: true });
+  return all.filter((entry) => entry.isFile()).map(({ parentPath, name }) => join(parentPath, name));
+}
+
+export function bytesOf(paths: readonly string[]): number {
+  return paths.reduce((sum, path) => sum + statSync(path).size, 0);
+}
+
+/** The next read of these files comes from the disk. GNU dd does it for a file without a right over the machine. */
+export function dropFromMemory(paths: readonly string[]): void {
+  for (const path of paths) {
+    execFileSync('dd', [`of=${path}`, 'oflag=nocache', 'conv=notrunc,fdatasync', 'count=0', 'status=none']);
+  }
+}
+
+/** Each piece is good until `take` returns. */
+export function readInPieces(path: string, take: (piece: Buffer) => void): void {
+  const memory = Buffer.allocUnsafe(PIECE_BYTES);
+  const file = openSync(path, 'r');
+  for (let length = readSync(file, memory); length > 0; length = readSync(file, memory))
+    take(memory.subarray(0, length));
+  closeSync(file);
+}
+
+/** By reading and writing: a file system may answer copy_file_range(2) without moving a byte. */
+export function copyDurably(from: string, to: string): void {
+  const file = openSync(to, 'w', 0o600);
+  readInPieces(from, (piece) => writeFileSync(file, piece));
+  fdatasyncSync(file);
+  closeSync(file);
+}
