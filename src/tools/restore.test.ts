@@ -1,8 +1,7 @@
 import assert from 'node:assert/strict';
-import { cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { cpSync, existsSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { type TestContext, test } from 'node:test';
+import { test } from 'node:test';
 import { decodeNote } from '../base/checked-note.ts';
 import { sleep } from '../base/clock.ts';
 import { silentLogger } from '../base/logger.ts';
@@ -12,162 +11,17 @@ import { SeededRandom } from '../base/random.ts';
 import { openBackupFolder } from '../host/disk/backup-folder.ts';
 import { CopyFolder } from '../host/disk/copy-folder.ts';
 import { machineClock, yieldTurn } from '../host/process/machine.ts';
-import { readFrame } from '../log/record.ts';
-import { FLAG_DELETED, FLAG_FLAGGED, FLAG_SEEN } from '../mail/flags.ts';
-import { UidSet } from '../mail/uid-set.ts';
 import type { BackupFolder } from '../replication/backup/backup-folder.ts';
-import type { BackupManifest, BackupType } from '../replication/backup/backup-manifest.ts';
+import type { BackupType } from '../replication/backup/backup-manifest.ts';
 import { CopyFiles } from '../replication/copy-files.ts';
 import { CopyParts } from '../replication/copy-parts.ts';
-import { CopyUpkeep } from '../replication/upkeep/copy-upkeep.ts';
-import { Packs } from '../store/bodies/packs.ts';
-import { Database } from '../store/database/database.ts';
-import type { Journal } from '../store/database/journal.ts';
-import { digestApplied } from '../store/digest.ts';
-import { encodeFact } from '../store/facts.ts';
-import { Replayer } from '../store/replay.ts';
 import { takeSnapshot } from '../store/snapshot.ts';
-import { StorageGroup } from '../store/storage-group.ts';
-import { MemoryPacks } from '../store/testing/memory-packs.ts';
-import { newDelivery, newMessage } from '../store/testing/store-world.ts';
-import { assembleCopy } from '../transfer/restore/assemble-copy.ts';
 import { parseRestorePoint } from '../transfer/restore/restore-point.ts';
+import { FILE_BYTES, LoneCopy } from '../transfer/testing/lone-copy.ts';
 import { runRestore } from './restore.ts';
 
-const FILE_BYTES = 16 * 1024;
-
-/** An active copy by itself on a real disk, with a folder for its backups. */
-class World {
-  readonly root = mkdtempSync(join(tmpdir(), 'holdfast-backup-'));
-  readonly backups = join(this.root, 'backups');
-  wallMs = Date.UTC(2026, 10, 22, 12);
-  readonly clock = { ...machineClock, wallMs: () => this.wallMs };
-  readonly #folder = new CopyFolder(join(this.root, 'copy'), takeSnapshot);
-  readonly files: CopyFiles;
-  readonly upkeep: CopyUpkeep;
-  isPassive = false;
-  #store: StorageGroup | undefined;
-
-  constructor(context: TestContext, circularLogging = false) {
-    const options = {
-      circularLogging,
-      fileSizeBytes: FILE_BYTES,
-      storage: this.#folder,
-      clock: this.clock,
-      random: new SeededRandom(1),
-      logger: silentLogger,
-      yieldTurn,
-    };
-    this.files = new CopyFiles({ ...options, committedLsn: () => this.files.durableLsn });
-    this.upkeep = new CopyUpkeep({
-      ...options,
-      host: 'node1',
-      storageGroup: 'First Storage Group',
-      files: this.files,
-      active: () =>
-        this.isPassive
-          ? undefined
-          : { committedLsn: this.files.durableLsn, exposedChanges: null, commitTimes: { count: 0, sumMs: 0 } },
-      obstacle: () => undefined,
-      role: () => undefined,
-      yieldTurn,
-      mounted: () => undefined,
-      seed: () => null,
-      quarantine: () => ({ messages: 0, tooOld: 0, changes: 0, waiting: 0, aside: 0 }),
-    });
-    context.after(async () => {
-      await this.files.close();
-      await this.#folder.close();
-      rmSync(this.root, { recursive: true });
-    });
-  }
-
-  get store(): StorageGroup {
-    assert.ok(this.#store);
-    return this.#store;
-  }
-
-  async start(): Promise<void> {
-    await this.files.open();
-    await this.startEpoch(1);
-    await this.store.createMailbox({ address: 'jo@example.test', displayName: 'Jo', credential: null });
-  }
-
-  async startEpoch(epoch: number): Promise<void> {
-    await this.files.returnToCommitted();
-    const { log } = this.files;
-    const started = { epoch, previousEndLsn: log.endLsn, previousChain: log.chain, host: 'node1' };
-    const fact = { type: 'EpochStarted', ...started, incarnation: 1, timeMs: this.wallMs, uidJump: 0 } as const;
-    const { kind, payload } = encodeFact(fact);
-    this.files.startEpoch(epoch, kind, payload);
-    await this.files.applyAll();
-    const journal: Journal = {
-      admit: (bytes) => this.files.log.admit(bytes),
-      formatLevel: 2,
-      nextLsn: () => this.files.log.endLsn + 1,
-      append: (recordKind, bytes) => this.files.log.append(recordKind, bytes).lsn,
-      committed: (lsn) => this.files.log.durable(lsn),
-      mayEnterDatabase: async () => true,
-    };
-    this.#store = new StorageGroup({
-      ...this.files.mount(),
-      journal,
-      clock: this.clock,
-      random: new SeededRandom(epoch),
-    });
-  }
-
-  /** A little of everything. */
-  async work(round: number): Promise<void> {
-    const { store } = this;
-    const inbox = store.folderByName(1, 'INBOX')?.id ?? 0;
-    const folder = await store.createFolder(1, `Work ${round}/2026.${round}`);
-    await store.deliver(newDelivery(round, ['jo@example.test'], { acceptedMs: this.wallMs }));
-    const text = `long ${round} ${'x'.repeat(5_000)}`;
-    await store.append(inbox, [newMessage(text, { flags: FLAG_FLAGGED, keywords: ['$Work'] }), newMessage('other')]);
-    const { uids } = await store.append(folder.id, [newMessage(`kept ${round}`, { flags: FLAG_SEEN })]);
-    await store.copy(folder.id, UidSet.of(uids), inbox);
-    await store.changeFlags(inbox, UidSet.of([store.uids(inbox)[0] ?? 1]), {
-      operation: 'add',
-      flags: FLAG_DELETED,
-      keywords: [],
-    });
-    await store.expunge(inbox);
-    await store.settled();
-  }
-
-  async backUp(type: BackupType, onProgress: (line: string) => void = () => undefined): Promise<BackupManifest> {
-    await this.files.commitMounted(this.store);
-    this.wallMs += 1_000;
-    return await this.upkeep.backUp(openBackupFolder(this.backups, this.clock), type, onProgress);
-  }
-
-  /** The digest of a replay from zero up to `lsn`. */
-  async digestAt(lsn: number): Promise<string> {
-    const { log } = this.files;
-    await log.durable(log.endLsn);
-    const database = new Database({ path: ':memory:', signature: log.signature ?? Buffer.alloc(16) });
-    const replayer = new Replayer({ database, packs: new Packs(new MemoryPacks()) });
-    for await (const item of log.reader.readFile(1)) {
-      if (item.type === 'record' && item.lsn <= lsn) replayer.apply(readFrame(item.frame));
-    }
-    const digest = digestApplied(database).sha256;
-    database.close();
-    return digest;
-  }
-
-  async restore(name: string, until?: string): Promise<{ lsn: number; digest: string }> {
-    return await assembleCopy({
-      from: this.backups,
-      to: join(this.root, name),
-      until: until === undefined ? undefined : parseRestorePoint(until),
-      onProgress: () => undefined,
-    });
-  }
-}
-
 test('backup: full and incremental: restored, the digest is that of the copy', async (context) => {
-  const world = new World(context);
+  const world = new LoneCopy(context);
   await world.start();
   await world.work(1);
   const said: string[] = [];
@@ -190,7 +44,7 @@ test('backup: full and incremental: restored, the digest is that of the copy', a
 });
 
 test('backup: a restored copy: says that it comes from a backup, whatever becomes of it', async (context) => {
-  const world = new World(context);
+  const world = new LoneCopy(context);
   await world.start();
   await world.work(1);
   const full = await world.backUp('Full');
@@ -200,7 +54,7 @@ test('backup: a restored copy: says that it comes from a backup, whatever become
 });
 
 test('backup: the note of a restored copy rots and the scrub has it written again: it still says where it comes from', async (context) => {
-  const world = new World(context);
+  const world = new LoneCopy(context);
   await world.start();
   await world.work(1);
   const full = await world.backUp('Full');
@@ -239,7 +93,7 @@ async function openRestored(root: string): Promise<{ files: CopyFiles; parts: Co
 }
 
 test('backup: restored to every record of a history: each is the replay up to it', async (context) => {
-  const world = new World(context);
+  const world = new LoneCopy(context);
   await world.start();
   const full = await world.backUp('Full');
   await world.work(1);
@@ -260,7 +114,7 @@ test('backup: restored to every record of a history: each is the replay up to it
 });
 
 test('backup: restored to a time: a clock was weeks ahead for a while before: nothing behind that is missing', async (context) => {
-  const world = new World(context);
+  const world = new LoneCopy(context);
   await world.start();
   await world.backUp('Full');
   world.wallMs += 1_296_000_000;
@@ -279,7 +133,7 @@ test('backup: restored to a time: a clock was weeks ahead for a while before: no
 });
 
 test('backup: restored to a time: ends before the first record that is known to be later', async (context) => {
-  const world = new World(context);
+  const world = new LoneCopy(context);
   await world.start();
   await world.backUp('Full');
   await world.work(1);
@@ -294,7 +148,7 @@ test('backup: restored to a time: ends before the first record that is known to 
 });
 
 test('backup: one flipped byte in any file: found before anything is restored', async (context) => {
-  const world = new World(context);
+  const world = new LoneCopy(context);
   await world.start();
   await world.work(1);
   await world.backUp('Full');
@@ -321,7 +175,7 @@ test('backup: one flipped byte in any file: found before anything is restored', 
 });
 
 test('backup: killed at any moment: an unfinished backup counts for nothing and harms none', async (context) => {
-  const world = new World(context);
+  const world = new LoneCopy(context);
   await world.start();
   await world.work(1);
   const full = await world.backUp('Full');
@@ -336,7 +190,7 @@ test('backup: killed at any moment: an unfinished backup counts for nothing and 
 });
 
 test('backup: a disk that fails in the middle: no backup, nothing left behind', async (context) => {
-  const world = new World(context);
+  const world = new LoneCopy(context);
   await world.start();
   await world.work(1);
   await world.files.commitMounted(world.store);
@@ -362,7 +216,7 @@ test('backup: a disk that fails in the middle: no backup, nothing left behind', 
 });
 
 test('backup: a damaged message in a pack: the backup says so instead of keeping it', async (context) => {
-  const world = new World(context);
+  const world = new LoneCopy(context);
   await world.start();
   await world.work(1);
   await world.files.commitMounted(world.store);
@@ -374,17 +228,17 @@ test('backup: a damaged message in a pack: the backup says so instead of keeping
 });
 
 test('backup: incremental without a base, or with circular logging: refused with the reason', async (context) => {
-  const world = new World(context);
+  const world = new LoneCopy(context);
   await world.start();
   await assert.rejects(world.backUp('Incremental'), { code: 'BackupNotPossible' });
-  const circular = new World(context, true);
+  const circular = new LoneCopy(context, true);
   await circular.start();
   await circular.backUp('Full');
   await assert.rejects(circular.backUp('Incremental'), { code: 'BackupNotPossible' });
 });
 
 test('backup: the log: stays until a backup holds it, then goes; the next increment still fits', async (context) => {
-  const world = new World(context);
+  const world = new LoneCopy(context);
   await world.start();
   for (let round = 1; round <= 75; round++) await world.work(round);
   const cut = async (): Promise<number> => {
@@ -405,7 +259,7 @@ test('backup: the log: stays until a backup holds it, then goes; the next increm
 });
 
 test('restore: one mailbox: a Maildir with its folders, flags, keywords and bytes', async (context) => {
-  const world = new World(context);
+  const world = new LoneCopy(context);
   await world.start();
   await world.work(1);
   await world.backUp('Full');
@@ -434,7 +288,7 @@ test('restore: one mailbox: a Maildir with its folders, flags, keywords and byte
 });
 
 test('restore: the folder that the backup command was given: leads to the backups in it', async (context) => {
-  const world = new World(context);
+  const world = new LoneCopy(context);
   await world.start();
   await world.backUp('Full');
   const above = world.root;
@@ -459,7 +313,7 @@ test('restore: the command line: wrong words are refused', async () => {
 });
 
 test('backup: of a passive copy that has not replayed the last mail yet: it waits for that, and has it', async (context) => {
-  const world = new World(context);
+  const world = new LoneCopy(context);
   await world.start();
   await world.work(1);
   await world.store.commitDatabase();

@@ -1,0 +1,37 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { ManualClock } from '../../base/testing/manual-clock.ts';
+import { Backlog } from './backlog.ts';
+
+async function watched(maxMarks: number, lsns: readonly number[]): Promise<Backlog> {
+  const clock = new ManualClock({ wallMs: 1_000 });
+  const backlog = new Backlog(clock, maxMarks);
+  for (const lsn of lsns) {
+    backlog.note(lsn);
+    await clock.advance(100);
+  }
+  return backlog;
+}
+
+test('backlog: a record after a quiet time: came after the last look that did not see it', async () => {
+  const backlog = await watched(10, [5, 5, 5, 8, 9]);
+  assert.deepEqual(
+    [5, 6, 8, 9].map((lsn) => backlog.notBeforeMs(lsn)),
+    [0, 1_200, 1_200, 1_300],
+  );
+  assert.deepEqual(
+    [0, 5, 7, 8, 9].map((lsn) => backlog.ageMs(lsn)),
+    [500, 200, 200, 100, 0],
+  );
+  backlog.forgetUpTo(8);
+  assert.deepEqual([backlog.notBeforeMs(9), backlog.ageMs(8)], [1_300, 100]);
+});
+
+test('backlog: more marks than are kept: times get less precise, and never too late', async () => {
+  const backlog = await watched(2, [1, 2, 3, 4]);
+  assert.deepEqual(
+    [2, 3, 4, 5].map((lsn) => backlog.notBeforeMs(lsn)),
+    [1_000, 1_000, 1_000, 1_300],
+  );
+  assert.equal(backlog.ageMs(1), 300);
+});
