@@ -11,6 +11,7 @@ import type { ClusterNetwork, NetworkHost } from '../cluster/networks/cluster-ne
 import type { RegisterDocument } from '../cluster/register/register-document.ts';
 import type { AcceptorPlace, Witness } from '../cluster/votes/acceptor-places.ts';
 import type { CommitTimeFacts } from '../replication/active/commit-times.ts';
+import type { ArchiveFacts } from '../replication/archive/archive-facts.ts';
 import type { QuarantineFacts } from '../replication/passive/quarantine.ts';
 import type { SeedReport } from '../replication/seeding/seed-progress.ts';
 import type { LogMarks } from '../replication/upkeep/log-marks.ts';
@@ -80,6 +81,8 @@ export interface CopyUpkeepReport {
   readonly quarantine?: QuarantineFacts;
   /** Of its disk; absent from a host of an earlier version. */
   readonly room?: RoomFacts;
+  /** Null without an archive; absent from a host of an earlier version. */
+  readonly archive?: ArchiveFacts | null;
 }
 
 /** Whether shared storage keeps the locks of its hosts. */

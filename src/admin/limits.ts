@@ -9,6 +9,10 @@ export const adminLimits = {
   obeyedWithinMs: 30_000,
   /** Certificates that end sooner are told of: who renews them by hand needs the time. */
   certificateNoticeMs: 30 * 24 * 60 * 60_000,
+  /** For how long an archive can go back. */
+  archiveKeep: { leastMs: 24 * 60 * 60_000, usualMs: 30 * 24 * 60 * 60_000, mostMs: 3_650 * 24 * 60 * 60_000 },
+  /** An archive that lacks an older change is behind. */
+  archiveBehindMs: 60_000,
   /** Exchange 2010 and later bound the suspend comment so; the move comment has the same bound here. */
   commentCharacters: 512,
   /** Of one clustered mailbox server. */

@@ -5,7 +5,7 @@
 import { z } from 'zod';
 import { assert } from '../base/assert.ts';
 import type { Command } from './command.ts';
-import { FILE_FORMAT, SECRET_FORMAT } from './schemas.ts';
+import { FILE_FORMAT, KEY_FILE_FORMAT, SECRET_FORMAT } from './schemas.ts';
 
 /** A `switch` is off unless it is named; a `boolean` always wants its value, for without it the setting stays. */
 export type ParameterKind = 'text' | 'number' | 'switch' | 'boolean' | 'choice' | 'list';
@@ -21,6 +21,8 @@ export interface ParameterInfo {
   readonly isSecret: boolean;
   /** The shell reads the file that is named, and hands on its text. */
   readonly isFile: boolean;
+  /** Such a file, which it makes if it is not there. */
+  readonly isKeyFile?: boolean;
   readonly defaultValue: string | undefined;
   /** For the shell. */
   readonly description: string;
@@ -46,6 +48,7 @@ const shellNotes: Readonly<Record<string, string>> = {
   [SECRET_FORMAT]:
     'Without a value, it is prompted for or read from standard input; a value typed here may be seen by other users of this machine.',
   [FILE_FORMAT]: 'In the shell: the path of the file. Over HTTP: its text.',
+  [KEY_FILE_FORMAT]: 'In the shell: the path of the file, which is created if it does not exist. Over HTTP: its text.',
 };
 
 /** JSON Schema (draft 2020-12) of what goes in. */
@@ -63,7 +66,8 @@ export function parametersOf(command: Command): readonly ParameterInfo[] {
     required: schema.required?.includes(name) ?? false,
     positional: command.positional.includes(name),
     isSecret: property.format === SECRET_FORMAT,
-    isFile: property.format === FILE_FORMAT,
+    isFile: property.format === FILE_FORMAT || property.format === KEY_FILE_FORMAT,
+    isKeyFile: property.format === KEY_FILE_FORMAT,
     defaultValue: typeof property.default === 'string' ? property.default : JSON.stringify(property.default),
     description: [property.description, shellNotes[property.format ?? '']].filter(Boolean).join(' '),
   }));

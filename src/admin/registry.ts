@@ -5,6 +5,7 @@
 import { z } from 'zod';
 import { assert } from '../base/assert.ts';
 import { Problem } from '../base/problem.ts';
+import * as archiveCommands from './archive/commands.ts';
 import * as clusterCommands from './cluster/commands.ts';
 import type { Catalog, Command, Permission, Row } from './command.ts';
 import { getCommand } from './commands/get-command.ts';
@@ -71,6 +72,7 @@ export const registry: Catalog = new Registry([
   ...Object.values(internetCommands),
   ...Object.values(mailflowCommands),
   ...Object.values(storageCommands),
+  ...Object.values(archiveCommands),
   ...Object.values(clusterCommands),
   ...Object.values(securityCommands),
   getCommand,

@@ -90,6 +90,13 @@ export function fileText(description: string): z.ZodString {
     .describe(description);
 }
 
+/** Of a file with an archive's key, which the shell makes if it is not there. */
+export const KEY_FILE_FORMAT = 'key-file';
+
+export function keyFileText(description: string): z.ZodString {
+  return fileText(description).meta({ format: KEY_FILE_FORMAT });
+}
+
 export const password = z
   .string()
   .min(1, 'it is empty')

@@ -330,6 +330,12 @@ export function setTransport(document: RegisterDocument, settings: HubSettings):
   return { ...next(document), transport: { ...document.transport, ...settings } };
 }
 
+/** Undefined disables it. */
+export function withArchive(document: RegisterDocument, archive: RegisterDocument['archive']): Changed {
+  const { archive: before, ...rest } = next(document);
+  return (archive ?? before) && { ...rest, ...(archive && { archive }) };
+}
+
 /** What is not given stays. */
 export function setImap(document: RegisterDocument, settings: NonNullable<RegisterDocument['imap']>): Changed {
   return { ...next(document), imap: { ...document.imap, ...settings } };

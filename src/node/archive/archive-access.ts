@@ -4,7 +4,10 @@ import type { ArchiveAccess } from '../../host/archive/open-archive.ts';
 import { openSetting } from '../roles/sealed-setting.ts';
 
 /** Throws as openSetting does. */
-export function accessOf(record: ArchiveRecord, dataFolder: string): ArchiveAccess {
+export function accessOf(
+  record: Omit<ArchiveRecord, 'history' | 'keepMs' | 'sinceMs'>,
+  dataFolder: string,
+): ArchiveAccess {
   const { to, endpoint, region, accessKeyId, sealedSecret, sealedKey } = record;
   const address = {
     to,

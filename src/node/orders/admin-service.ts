@@ -44,6 +44,7 @@ import { askDirectory } from '../../host/peers/ldap/directory-question.ts';
 import { machineRandom } from '../../host/process/machine.ts';
 import type { MailboxMoves } from '../../transfer/mailbox-moves.ts';
 import type { ApiCaller } from '../../web/server/sessions.ts';
+import { archiveAnswers } from '../archive/archive-answers.ts';
 import { AuditLog } from '../audit/audit-log.ts';
 import { type Auditing, audited, auditedCommand, type CommandOrigin, loggedParts } from '../audit/audited-command.ts';
 import { prepareCopyPlace } from '../copy/copy-place.ts';
@@ -143,7 +144,7 @@ export class AdminService {
       ask: (host, method, question) => links.ask(host, method, question),
     });
     const further = [...this.internet.answers, ...this.audit.answers, ...trackingAnswers(dataFolder)];
-    this.#answers = [...this.#hostAnswers(), ...this.#storageAnswers(), ...further];
+    this.#answers = [...this.#hostAnswers(), ...this.#storageAnswers(), ...archiveAnswers(options), ...further];
   }
 
   reportInternalError(method: string, error: unknown): void {

@@ -13,7 +13,7 @@ export interface HistoryAbout {
   /** The same for a cluster and all that are restored from it: the id of the first. */
   readonly family: string;
   readonly startedMs: number;
-  /** The history that its cluster was restored from. */
+  /** The history that its cluster was restored from, or wrote to until the archive was disabled. */
   readonly parent?: string;
 }
 
@@ -32,6 +32,16 @@ export function newHistoryId(top: Archive, nowMs: number): string {
 /** From here on a restore finds it. It may be repeated. Problems of the store. */
 export function putHistory(top: Archive, { id, ...about }: History): Promise<void> {
   return top.below(id).put(ABOUT, Buffer.from(JSON.stringify(about)));
+}
+
+/** Problems of the store, and as of Archive.find. */
+export async function hasHistory(top: Archive, id: string): Promise<boolean> {
+  return (await top.below(id).find(ABOUT)) !== undefined;
+}
+
+/** Of one that nothing else was written to. Problems of the store. */
+export function removeHistory(top: Archive, id: string): Promise<void> {
+  return top.below(id).remove(ABOUT);
 }
 
 export interface FoundHistories {

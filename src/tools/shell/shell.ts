@@ -8,7 +8,7 @@ import { type ParsedArguments, parseArguments } from '../../admin/arguments.ts';
 import type { Command, Row } from '../../admin/command.ts';
 import { helpText } from '../../admin/help.ts';
 import { nearestNames } from '../../admin/nearest-names.ts';
-import { parametersOf } from '../../admin/parameters.ts';
+import { type ParameterInfo, parametersOf } from '../../admin/parameters.ts';
 import { type AdminAnswer, executeLocally, registry } from '../../admin/registry.ts';
 import { Problem } from '../../base/problem.ts';
 import { nearestDataFolder } from '../../host/config/default-data-folder.ts';
@@ -57,7 +57,7 @@ async function runGiven(
   if (await declined(command, given, streams)) return nothingDone(streams);
   const accepted = await withConsequence(command, given, streams);
   if (accepted === undefined) return nothingDone(streams);
-  const answered = await answer(command, await withSecrets(accepted, streams), streams);
+  const answered = await answerWithKey(command, await withSecrets(accepted, streams), streams);
   if (command.isQuiet?.(given.parameters) === true) streams.error(printQuietly(command, given, answered));
   else streams.out(print(command, given, answered));
   return answered.rows;
@@ -89,6 +89,17 @@ function print(command: Command, given: ParsedArguments, answered: AdminAnswer):
   const column = given.format === undefined ? command.textColumn?.(given.parameters) : undefined;
   if (column !== undefined) return answered.rows.map((row) => `${escapeControl(String(row[column]))}\n`).join('');
   return formatAnswer(command, answered, given.format ?? command.defaultFormat);
+}
+
+async function answerWithKey(command: Command, given: ParsedArguments, streams: ShellStreams): Promise<AdminAnswer> {
+  const { parameters } = given;
+  const key = filesOf(command, given).find(({ isKeyFile }) => isKeyFile);
+  if (key === undefined) return await answer(command, given, streams);
+  const { withKeyFile } = await import('./key-file-parameter.ts');
+  const isTrial = parameters['WhatIf'] === true;
+  return await withKeyFile({ path: String(parameters[key.name]), isTrial, tell: streams.error }, (text) =>
+    answer(command, { ...given, parameters: { ...parameters, [key.name]: text } }, streams),
+  );
 }
 
 async function answer(command: Command, given: ParsedArguments, streams: ShellStreams): Promise<AdminAnswer> {
@@ -134,14 +145,15 @@ async function withConsequence(
   return (await streams.ask(question)) ? { ...given, parameters: { ...parameters, Force: true } } : undefined;
 }
 
-function filesOf(command: Command, given: ParsedArguments): readonly string[] {
-  const files = parametersOf(command).filter(({ name, isFile }) => isFile && name in given.parameters);
-  return files.map(({ name }) => name);
+function filesOf(command: Command, given: ParsedArguments): readonly ParameterInfo[] {
+  return parametersOf(command).filter(({ name, isFile }) => isFile && name in given.parameters);
 }
 
-/** With the texts of the files that were named. */
+/** With the texts of the files that were named. A key is read, or made, when nothing more is asked. */
 function withFiles(command: Command, given: ParsedArguments): ParsedArguments {
-  const texts = filesOf(command, given).map((name) => [name, fileParameter(name, String(given.parameters[name]))]);
+  const texts = filesOf(command, given)
+    .filter(({ isKeyFile }) => !isKeyFile)
+    .map(({ name }) => [name, fileParameter(name, String(given.parameters[name]))]);
   return texts.length === 0 ? given : { ...given, parameters: { ...given.parameters, ...Object.fromEntries(texts) } };
 }
 

@@ -72,7 +72,7 @@ function Input(props: InputProps) {
       </select>
     );
   }
-  if (property.format === 'file') {
+  if (property.format === 'file' || property.format === 'key-file') {
     const read = async (file: File | undefined): Promise<void> => onType((await file?.text()) ?? '', file?.name);
     return <input {...common} type="file" onChange={(event) => void read(event.currentTarget.files?.[0])} />;
   }

@@ -1,0 +1,57 @@
+/**
+ * What a node is asked about the archive (node/archive/archive-answers.ts). Stores are tried by the nodes, since they
+ * are the ones that will write there: the host that takes a command may have neither the share nor the route.
+ */
+import * as v from 'valibot';
+import { neededLevel } from '../../base/format-levels.ts';
+import { commandHosts } from '../../base/wire/callers.ts';
+import { defineMethod } from '../../base/wire/method.ts';
+import { count } from '../../base/wire/schemas.ts';
+import { LONG_ORDER_MS } from '../host-methods.ts';
+
+const text = v.string();
+/** As in the register: the secrets are sealed. */
+const access = {
+  to: text,
+  endpoint: v.exactOptional(text),
+  region: v.exactOptional(text),
+  accessKeyId: v.exactOptional(text),
+  sealedSecret: v.exactOptional(text),
+  sealedKey: text,
+};
+const ofHistory = v.object({ ...access, history: text });
+/** Each request to a store has its own bound. */
+const order = { callers: commandHosts, timeoutMs: LONG_ORDER_MS, level: neededLevel.archive };
+
+export const archiveMethods = {
+  /** `fileText`: of a key file. `isSame`: as the key in `sealedKey`. */
+  sealKey: defineMethod('seal-archive-key', {
+    ...order,
+    question: v.object({ fileText: text, sealedKey: v.nullable(text) }),
+    answer: v.object({ sealedKey: text, isSame: v.boolean() }),
+  }),
+  /** Tries the store and writes a new history. The answer also tells what was there before. */
+  begin: defineMethod('begin-history', {
+    ...order,
+    question: v.object(access),
+    answer: v.object({
+      /** In its usual spelling. */
+      to: text,
+      history: text,
+      sinceMs: count,
+      ownHistories: count,
+      otherClusters: v.array(text),
+      unreadableHistories: count,
+    }),
+  }),
+  /** Whether this node finds the history there, and can write beside it. */
+  reach: defineMethod('reach-history', { ...order, question: ofHistory }),
+  /** Of a history that the register has never named. */
+  abandon: defineMethod('abandon-history', { ...order, question: ofHistory }),
+  /** Of the active copy. `copy` absent: the host's first one. */
+  drill: defineMethod('drill-archive', {
+    ...order,
+    question: v.object({ storageGroup: text, copy: v.optional(text) }),
+    answer: v.object({ atMs: v.number(), seconds: v.number(), lsn: count, failure: v.nullable(text) }),
+  }),
+};

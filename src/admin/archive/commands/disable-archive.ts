@@ -1,0 +1,25 @@
+/** Disable-Archive: nothing more is sent. The store is not asked, so this works when it is gone for good. */
+import { z } from 'zod';
+import { withArchive } from '../../../cluster/register/configuration-changes.ts';
+import { declareCommand } from '../../command.ts';
+import { untilSettingsHold } from '../../until-obeyed.ts';
+
+export const disableArchive = declareCommand({
+  name: 'Disable-Archive',
+  synopsis: 'Stops archiving; what is in the store stays.',
+  description:
+    'Nothing more is sent to the archive or removed from it, and the cluster forgets its key and credentials. `holdfast restore` can still read it with the key file. A later Enable-Archive starts again with full bases.',
+  parameters: () => z.strictObject({}),
+  permission: 'Server Administrator',
+  change: { asks: true, describe: () => 'Stop archiving all storage groups' },
+  examples: [{ line: 'Disable-Archive', what: 'Stops archiving.' }],
+  handler: async (context) => {
+    const { archive: before } = await context.register();
+    if (before === undefined) return context.reportProgress('No archive is enabled');
+    await context.changeRegister((document) => withArchive(document, undefined));
+    await untilSettingsHold(context);
+    context.reportProgress(
+      `What is in ${before.to} stays there and no longer expires. Keep the key file for as long as you keep that`,
+    );
+  },
+});

@@ -1,0 +1,113 @@
+/**
+ * Enable-Archive: from now on every storage group goes to a bucket or a share. The key comes from the administrator,
+ * whose shell makes the file before it asks: so nothing is ever encrypted with a key that only the cluster has.
+ */
+import { z } from 'zod';
+import { neededLevel } from '../../../base/format-levels.ts';
+import { isProblem, Problem } from '../../../base/problem.ts';
+import type { AnswerOf } from '../../../base/wire/method.ts';
+import type { ArchiveRecord } from '../../../cluster/register/archive-record.ts';
+import { withArchive } from '../../../cluster/register/configuration-changes.ts';
+import { mustWriteLevel } from '../../../cluster/register/format-level.ts';
+import { declareCommand } from '../../command.ts';
+import type { AdminContext } from '../../context.ts';
+import { adminLimits } from '../../limits.ts';
+import { keyFileText, name } from '../../schemas.ts';
+import { untilSettingsHold } from '../../until-obeyed.ts';
+import { archiveMethods } from '../archive-methods.ts';
+import { changedMeanwhile, changeSettings, givenSettings, settingParameters } from '../archive-settings.ts';
+import { anyNode, mustReachHistory } from '../store-trial.ts';
+
+const CANNOT = 'Cannot enable the archive';
+
+export const enableArchive = declareCommand({
+  name: 'Enable-Archive',
+  synopsis: 'Starts the continuous, encrypted backup of the cluster to a bucket or a share.',
+  description:
+    'From now on, the log of every storage group is sent to the archive within seconds, with a base from time to time, so that any second within -Keep can be restored. Everything is compressed, and encrypted with the key in -KeyFile; without that key nothing can be restored, so keep a copy away from the cluster. Every node tries the store first. Running the command again with the same place and key only applies the other settings.',
+  parameters: () =>
+    z.strictObject({
+      To: name('s3://BUCKET/PATH, or the absolute path of a folder on a share that every node has mounted.'),
+      KeyFile: keyFileText('The key that the archive is encrypted with.'),
+      ...settingParameters(),
+    }),
+  positional: ['To', 'KeyFile'],
+  permission: 'Server Administrator',
+  change: { asks: false, describe: ({ To: to }) => `Archive all storage groups to ${to}` },
+  examples: [
+    { line: 'Enable-Archive -To /mnt/nas/holdfast -KeyFile archive.key', what: 'Archives to a folder on a share.' },
+    {
+      line: 'Enable-Archive -To s3://backups/mail -KeyFile archive.key -Region eu-central-1 -AccessKeyId AKIAEXAMPLE -SecretAccessKey',
+      what: 'Archives to a bucket, and prompts for the secret.',
+    },
+  ],
+  handler: async (context, parameters) => {
+    const { To: to, KeyFile: fileText } = parameters;
+    const document = await context.register();
+    mustWriteLevel(document, neededLevel.archive, CANNOT);
+    const { archive } = document;
+    const question = { fileText, sealedKey: archive?.sealedKey ?? null };
+    const { sealedKey, isSame } = await context.askHost(context.hostName, archiveMethods.sealKey, question);
+    const settings = givenSettings(context, parameters);
+    if (archive === undefined)
+      return begin(context, { to, sealedKey, keepMs: adminLimits.archiveKeep.usualMs, ...settings });
+    if (spelling(to) !== spelling(archive.to)) throw enabledAlready(`to ${archive.to}`, 'place');
+    if (!isSame) throw enabledAlready('with another key', 'key');
+    await changeSettings(context, archive, settings);
+    context.reportProgress(`The archive in ${archive.to} was enabled already`);
+  },
+});
+
+async function begin(context: AdminContext, wish: Omit<ArchiveRecord, 'history' | 'sinceMs'>): Promise<void> {
+  const node = await anyNode(context, CANNOT);
+  const begun = await context.askHost(node, archiveMethods.begin, wish);
+  const archive = { ...wish, to: begun.to, history: begun.history, sinceMs: begun.sinceMs };
+  try {
+    await mustReachHistory(context, archive, CANNOT);
+  } catch (error) {
+    await abandon(context, node, archive);
+    throw error;
+  }
+  // If this fails, the register may name the history all the same: so it stays.
+  await context.changeRegister((document) =>
+    document.archive === undefined ? withArchive(document, archive) : undefined,
+  );
+  if ((await context.register()).archive?.history !== archive.history) {
+    await abandon(context, node, archive);
+    throw changedMeanwhile(CANNOT);
+  }
+  for (const warning of neighbours(begun)) context.reportProgress(`Warning: ${archive.to} ${warning}`);
+  await untilSettingsHold(context);
+  context.reportProgress(`The first bases are on their way to ${archive.to}. Get-Archive shows how far they are`);
+}
+
+/** A restore takes the newest history, and this one would be empty. */
+async function abandon(context: AdminContext, node: string, archive: ArchiveRecord): Promise<void> {
+  try {
+    await context.askHost(node, archiveMethods.abandon, archive);
+  } catch (error) {
+    if (!isProblem(error)) throw error;
+    context.reportProgress(`Warning: delete the unused folder ${archive.to}/${archive.history}. ${error.message}`);
+  }
+}
+
+function neighbours(begun: AnswerOf<typeof archiveMethods.begin>): readonly string[] {
+  const { otherClusters, unreadableHistories, ownHistories } = begun;
+  return [
+    otherClusters.length > 0 &&
+      `also has the archive of another cluster (${otherClusters.join(', ')}). It is left alone, but a restore will need --history. A path for each cluster is better`,
+    unreadableHistories > 0 &&
+      "also has an archive that this key does not open: another cluster's, or one with an earlier key. It is left alone",
+    ownHistories > 0 &&
+      `has an earlier archive of this cluster, which -Keep does not apply to. Delete the folders other than ${begun.history} when they are no longer needed`,
+  ].filter((warning) => warning !== false);
+}
+
+function spelling(to: string): string {
+  return to.replace(/^s3:/i, 's3:').split('/').filter(Boolean).join('/');
+}
+
+function enabledAlready(how: string, what: string): Problem {
+  const next = `To change the ${what}, run Disable-Archive first; what was archived so far needs the old place and key`;
+  return new Problem('ArchiveEnabled', `${CANNOT}: it is enabled already, ${how}. ${next}.`);
+}

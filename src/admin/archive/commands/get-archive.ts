@@ -1,0 +1,92 @@
+/** Get-Archive: where the archive lies, and what could be restored from it now. The store itself is not asked. */
+import { z } from 'zod';
+import type { ArchiveRecord } from '../../../cluster/register/archive-record.ts';
+import type { ArchiveFacts } from '../../../replication/archive/archive-facts.ts';
+import { gatherFacts } from '../../cluster-facts.ts';
+import { declareCommand, type Row } from '../../command.ts';
+import { adminLimits } from '../../limits.ts';
+import { formatPosition, isoTime, selectStorageGroups } from '../../objects.ts';
+import { printDuration } from '../../quantities.ts';
+import { storageGroupIdentity } from '../../schemas.ts';
+import { archiveFactsOf } from '../archive-standing.ts';
+
+export const getArchive = declareCommand({
+  name: 'Get-Archive',
+  synopsis: "Shows the archive's settings, and how far each storage group is archived.",
+  description:
+    'Returns one object for each storage group, as its active copy reports it. The key and the secret access key are never shown.',
+  parameters: () => z.strictObject({ Identity: storageGroupIdentity.optional() }),
+  permission: 'View-Only Administrator',
+  columns: [
+    { name: 'Identity', type: 'text', description: 'The storage group, as server\\name.' },
+    {
+      name: 'Status',
+      type: 'text',
+      description:
+        'Healthy; Starting, until a base is known; Behind; Failed, if sending or the last drill failed; Unknown, if no active copy reports; or Disabled.',
+    },
+    { name: 'ArchivedPosition', type: 'text', description: 'The last record that the archive has.' },
+    { name: 'SecondsBehind', type: 'number', description: 'The age of the oldest change that it lacks.' },
+    { name: 'LastBase', type: 'time', description: 'When the base was taken from which a restore would start.' },
+    { name: 'EarliestRestorePoint', type: 'time', description: 'The earliest time that can be restored.' },
+    { name: 'LastDrill', type: 'time', description: 'When it was last restored and compared.' },
+    { name: 'LastDrillResult', type: 'text', description: 'Passed, or Failed with the reason.' },
+    { name: 'Work', type: 'text', description: 'The base or drill under way, with its progress.' },
+    { name: 'Failure', type: 'text', description: 'Why the last attempt to write to the archive failed.' },
+    { name: 'To', type: 'text', description: 'The bucket or folder.' },
+    { name: 'Endpoint', type: 'text', description: "The address of an S3 store other than Amazon's." },
+    { name: 'Region', type: 'text', description: 'The region of the bucket, if set.' },
+    { name: 'AccessKeyId', type: 'text', description: 'The ID of the access key.' },
+    { name: 'Keep', type: 'text', description: 'How far back any second can be restored.' },
+    { name: 'History', type: 'text', description: 'The folder in the archive that this cluster writes to.' },
+    { name: 'Since', type: 'time', description: 'When it began to write there.' },
+  ],
+  table: ['Identity', 'Status', 'SecondsBehind', 'LastBase', 'LastDrill', 'Work'],
+  defaultFormat: 'List',
+  examples: [
+    { line: 'Get-Archive', what: 'Shows everything.' },
+    { line: 'Get-Archive -Format Table', what: 'Shows one line for each storage group.' },
+  ],
+  handler: async (context, { Identity: identity }) => {
+    const facts = await gatherFacts(context);
+    const { archive } = facts.document;
+    return selectStorageGroups(facts.document, { identity, server: undefined }).map((group) => {
+      const told = archiveFactsOf(facts, group);
+      const status = archive === undefined ? 'Disabled' : statusOf(told);
+      return { Identity: group.identity, Status: status, ...standingOf(told), ...settingsOf(archive) };
+    });
+  },
+});
+
+function statusOf(told: ArchiveFacts | undefined): string {
+  if (told === undefined) return 'Unknown';
+  if ((told.failure ?? told.drill?.failure ?? null) !== null) return 'Failed';
+  if (told.behindSeconds * 1_000 > adminLimits.archiveBehindMs) return 'Behind';
+  return told.base === null ? 'Starting' : 'Healthy';
+}
+
+function standingOf(told: Partial<ArchiveFacts> = {}): Row {
+  const { archivedLsn = null, behindSeconds = null, base, earliestMs = null, drill = null, work = null } = told;
+  return {
+    ArchivedPosition: archivedLsn === null ? null : formatPosition(archivedLsn),
+    SecondsBehind: behindSeconds,
+    LastBase: isoTime(base?.takenMs ?? null),
+    EarliestRestorePoint: isoTime(earliestMs),
+    LastDrill: isoTime(drill?.atMs ?? null),
+    LastDrillResult: drill && (drill.failure === null ? 'Passed' : `Failed: ${drill.failure}`),
+    Work: work && `${work.what}: ${work.progress}`,
+    Failure: told.failure ?? null,
+  };
+}
+
+function settingsOf({ to, endpoint, region, accessKeyId, keepMs, history, sinceMs }: Partial<ArchiveRecord> = {}): Row {
+  return {
+    To: to ?? null,
+    Endpoint: endpoint || null,
+    Region: region || null,
+    AccessKeyId: accessKeyId || null,
+    Keep: keepMs === undefined ? null : printDuration(keepMs),
+    History: history ?? null,
+    Since: isoTime(sinceMs ?? null),
+  };
+}

@@ -1,0 +1,26 @@
+/** Set-Archive: how the store is reached, and for how long things stay there. Its place and key are for good. */
+import { z } from 'zod';
+import { requireArchive } from '../../../cluster/register/archive-record.ts';
+import { declareCommand } from '../../command.ts';
+import { changeSettings, givenSettings, settingParameters } from '../archive-settings.ts';
+
+export const setArchive = declareCommand({
+  name: 'Set-Archive',
+  synopsis: "Changes the archive's credentials, endpoint or retention.",
+  description:
+    'Every node tries the store with the new settings first, and nothing is changed if one fails; without parameters, that trial is all that happens. -Keep alone can be changed while the store is unreachable. An empty -Endpoint or -Region removes it. For another place or key, use Disable-Archive and Enable-Archive.',
+  parameters: () => z.strictObject(settingParameters()),
+  permission: 'Server Administrator',
+  change: { asks: false, describe: () => 'Change the settings of the archive' },
+  examples: [
+    { line: 'Set-Archive -Keep 90d', what: 'Keeps 90 days from now on.' },
+    {
+      line: 'Set-Archive -AccessKeyId AKIAEXAMPLE -SecretAccessKey',
+      what: 'Changes to another access key, and prompts for its secret.',
+    },
+  ],
+  handler: async (context, parameters) => {
+    const archive = requireArchive(await context.register(), 'change the archive');
+    await changeSettings(context, archive, givenSettings(context, parameters));
+  },
+});

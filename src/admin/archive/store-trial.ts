@@ -1,0 +1,60 @@
+/**
+ * Any node may have to send to the archive or restore from it, so each one tries the store before the register names
+ * it. To find the same history there proves that a folder is one share, and not a local disk of the same name.
+ */
+import { isProblem, Problem, temporaryProblem } from '../../base/problem.ts';
+import type { QuestionOf } from '../../base/wire/method.ts';
+import type { AdminContext, HostReport } from '../context.ts';
+import { isUnanswered } from '../unanswered.ts';
+import { archiveMethods } from './archive-methods.ts';
+
+type History = QuestionOf<typeof archiveMethods.reach>;
+
+async function nodeReports(context: AdminContext): Promise<readonly HostReport[]> {
+  return (await context.hostReports()).filter(({ roles }) => roles.includes('mailbox'));
+}
+
+/** This host, if it is one. Problem('HostsSilent') */
+export async function anyNode(context: AdminContext, cannot: string): Promise<string> {
+  const nodes = (await nodeReports(context)).filter(({ reachable }) => reachable).map(({ host }) => host);
+  const node = nodes.includes(context.hostName) ? context.hostName : nodes[0];
+  if (node === undefined) throw noNode(cannot);
+  return node;
+}
+
+/** A node that is down is a warning. Problem('ArchiveUnreachable' | 'HostsSilent') */
+export async function mustReachHistory(context: AdminContext, history: History, cannot: string): Promise<void> {
+  const nodes = await nodeReports(context);
+  const trials = await Promise.all(nodes.map((node) => tryOn(context, node, history)));
+  const failed = trials.filter(({ outcome }) => outcome instanceof Problem);
+  const [first] = failed;
+  if (first?.outcome instanceof Problem) {
+    const state = `${failed.map(({ host }) => host).join(', ')} cannot use it. ${first.outcome.message}`;
+    const next = history.to.startsWith('/') ? ' The folder must be one share, at the same path on every node.' : '';
+    throw new Problem('ArchiveUnreachable', `${cannot}: ${state}${next}`);
+  }
+  const silent = trials.filter(({ outcome }) => outcome === 'silent');
+  if (silent.length === trials.length) throw noNode(cannot);
+  for (const { host } of silent)
+    context.reportProgress(
+      `Warning: ${host} does not answer, so it has not tried ${history.to}. Run Set-Archive without parameters when it is back`,
+    );
+}
+
+async function tryOn(
+  context: AdminContext,
+  { host, reachable }: HostReport,
+  history: History,
+): Promise<{ readonly host: string; readonly outcome: 'reached' | 'silent' | Problem }> {
+  try {
+    if (reachable) await context.askHost(host, archiveMethods.reach, history);
+    return { host, outcome: reachable ? 'reached' : 'silent' };
+  } catch (error) {
+    if (!isProblem(error)) throw error;
+    return { host, outcome: isUnanswered(error) ? 'silent' : error };
+  }
+}
+
+function noNode(cannot: string): Problem {
+  return temporaryProblem('HostsSilent', `${cannot}: no node answers. Start one, then try again.`);
+}
