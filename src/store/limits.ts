@@ -164,8 +164,11 @@ export const INDEX_CACHE_KIB = 4 * KIB;
 export const WORDS_KEPT_IN_MEMORY = 16_384;
 /** Words that may contain a search text; with more of them, messages are read instead. */
 export const MAX_SEARCHED_WORDS = 20_000;
-/** Of a document's filter (text-filter.ts). About a quarter of its bits are then set. */
-export const FILTER_CHARACTERS_A_BYTE = 4;
+/** Of a text that the content index keeps. To inflate each shorter one too makes a scan twice as long. */
+export const LEAST_DEFLATED_CHARACTERS = 4_096;
+/** More texts of one folder are not scanned within the time that the index has for an answer. */
+export const MAX_SCANNED_MESSAGES = 20_000;
+export const MAX_SCANNED_TEXT_BYTES = 128 * MIB;
 /** Words in one question to FTS5. */
 export const WORDS_PER_MATCH = 256;
 /**

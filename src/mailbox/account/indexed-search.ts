@@ -8,8 +8,9 @@
  *   only punctuation; a field of   the index knows little or nothing: messages are read as without it
  *   HEADER that is rare
  *   what came in a moment ago      is read
- *   a folder that is a small part  the index names candidates, which are read (store/index/search-costs.ts)
- *   of the storage group
+ *
+ * Of a folder that is a small part of the storage group the index scans the texts instead (store/index/search-costs.ts).
+ * Then it knows about several words and punctuation too.
  *
  * After an upgrade that changed what a search finds, the index is rebuilt, and the old one says where a text is
  * unlikely. Those messages are read, too, unless there are so many that somebody would wait for it.

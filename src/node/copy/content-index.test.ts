@@ -341,8 +341,7 @@ for (const [name, message] of Object.entries(DEAR_MESSAGES)) {
     await world.appendWhole(message);
     await world.append('an invoice');
     await world.commit();
-    assert.equal((await world.ask('nowhere'))?.open.includes(2), false);
-    assert.equal(await world.search('BODY invoice'), '2');
+    assert.deepEqual((await world.ask('invoice'))?.found, [2]);
     assert.equal(await world.search('TEXT needle'), '1');
   });
 }

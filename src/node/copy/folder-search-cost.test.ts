@@ -65,17 +65,20 @@ test('search: a folder of 10 while other people get ten times the mail: the same
   const own = Array.from({ length: 10 }, (_, at) => newMessage(at % 4 === 0 ? 'your invoice' : `greetings ${at}`));
   await store.append(anna.inbox.id, own);
   for (const [from, count] of [
-    [0, 300],
-    [300, 2_700],
+    [0, 1_000],
+    [1_000, 9_000],
   ] as const) {
     await store.append(other.inbox.id, othersMail(from, count));
     await catchUp();
     for (const field of ['body', 'subject', 'text'] as const)
-      assert.deepEqual(ask(anna.inbox.id, field, 'NVOICE'), { found: [], open: [1, 5, 9], compared: 0 });
+      assert.deepEqual(ask(anna.inbox.id, field, 'NVOICE'), { found: [1, 5, 9], open: [], compared: 0 });
     assert.deepEqual(ask(anna.inbox.id, 'body', 'w7x19'), { found: [], open: [], compared: 0 });
   }
   const large = ask(other.inbox.id, 'body', 'invoice');
-  assert.deepEqual([large.found.length, large.open], [3_000, []], 'a folder that has most of the mail reads nothing');
+  assert.ok(
+    large.found.length === 10_000 && large.compared > 0,
+    'a folder that has most of the mail is searched by words',
+  );
 });
 
 test('search: a small folder: the fields of a delivery count, and what the index lacks is read', async (context) => {
@@ -86,9 +89,8 @@ test('search: a small folder: the fields of a delivery count, and what the index
   await store.deliver(newDelivery(1, ['anna@example.test', 'bo@example.test'], { sender: 'bounces@shop.test' }));
   await catchUp();
   assert.deepEqual(ask(anna.inbox.id, 'header', 'bounces@shop'), { found: [], open: [2], compared: 0 });
-  assert.deepEqual(ask(anna.inbox.id, 'body', 'delivery 1'), { found: [], open: [2], compared: 0 });
+  assert.deepEqual(ask(anna.inbox.id, 'body', 'delivery 1'), { found: [2], open: [], compared: 0 });
   await store.append(anna.inbox.id, [newMessage('not indexed yet')]);
   await store.commitDatabase();
-  assert.deepEqual(ask(anna.inbox.id, 'body', 'greetings').open, [1, 3]);
-  assert.deepEqual(ask(anna.inbox.id, 'body', 'gr'), { found: [], open: [1, 2, 3], compared: 0 }, 'too short to tell');
+  assert.deepEqual(ask(anna.inbox.id, 'body', 'gr'), { found: [1], open: [3], compared: 0 });
 });

@@ -6,6 +6,7 @@ import { findHeaderEnd } from '../../mail/message/header.ts';
 import { decodedHeader, decodedText } from '../../mail/search/decoded-text.ts';
 import { matches, type SearchableMessage, type TextKey } from '../../mail/search/search.ts';
 import { foldForSearch } from '../../mail/search/search-fold.ts';
+import { LEAST_DEFLATED_CHARACTERS } from '../limits.ts';
 import { SearchIndex } from './search-index.ts';
 
 const ALL = { first: 0, last: Number.MAX_SAFE_INTEGER };
@@ -107,24 +108,29 @@ test('search: any mails, any text: the index never says anything else than the m
   assert.ok(told > 1_000, `The index answered ${told} questions`);
 });
 
-test('search: any mails, any text: the filters leave out no mail that has it', () => {
-  let leftOut = 0;
+test('search: any mails, any text: a scan of their texts never says anything else than the mails themselves', () => {
+  const padded = fc
+    .tuple(mails, fc.boolean())
+    .map(([bytes, isLong]) => Buffer.concat([bytes, Buffer.from(' z'.repeat(isLong ? LEAST_DEFLATED_CHARACTERS : 0))]));
   fc.assert(
     fc.property(
-      fc.array(mails, { minLength: 1, maxLength: 4 }),
+      fc.array(padded, { minLength: 1, maxLength: 4 }),
       fc.array(keys, { minLength: 1, maxLength: 6 }),
       (messages, asked) => {
         const questions = asked.map((key) => ({ field: key.key, text: key.text }));
-        const candidates = makeIndex(messages).candidates([...messages.keys()], questions);
+        const answers = makeIndex(messages).texts.scan([...messages.keys()], questions);
         for (const [at, key] of asked.entries()) {
-          for (const bytes of messages.filter((_, id) => !candidates[at]?.includes(id))) {
-            leftOut += 1;
-            assert.ok(!matches(key, withoutIndex(bytes)), `${JSON.stringify(key)} in ${bytes.toString()}`);
-          }
+          const { found, open } = answers?.[at] ?? assert.fail('The texts are short');
+          if (key.key !== 'header' && key.text !== '') assert.deepEqual(open, []);
+          for (const [id, bytes] of messages.entries().filter(([each]) => !open.includes(each)))
+            assert.equal(
+              found.includes(id),
+              matches(key, withoutIndex(bytes)),
+              `${JSON.stringify(key)} in ${bytes.toString()}`,
+            );
         }
       },
     ),
     { numRuns: 400 },
   );
-  assert.ok(leftOut > 1_000, `The filters left out ${leftOut} mails`);
 });

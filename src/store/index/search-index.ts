@@ -11,7 +11,8 @@
  * Whole headers have a table and a vocabulary of their own: their ids and signatures would make a walk over
  * the words of the texts ten times as long.
  *
- * Beside that each document has a filter, by which a folder is searched without regard to others (search-costs.ts).
+ * Beside that the texts themselves are kept, by which a folder is searched without regard to others
+ * (search-costs.ts).
  */
 
 import type { DatabaseSync, StatementSync } from 'node:sqlite';
@@ -21,9 +22,9 @@ import { type DecodedField, searchedTexts } from '../../mail/search/decoded-text
 import { ARABIC_VARIANTS, foldForSearch, foldsWithin } from '../../mail/search/search-fold.ts';
 import { searchPieces, type Words, wordsOf } from '../../mail/search/search-words.ts';
 import { INDEX_CACHE_KIB, MAX_INDEXED_CHARACTERS, MAX_SEARCHED_WORDS, WORDS_PER_MATCH } from '../limits.ts';
-import type { TextField, TextQuestion } from './content-index.ts';
+import type { TextField } from './content-index.ts';
+import { DocumentTexts, FIELDS, type Field } from './document-texts.ts';
 import { KnownWords } from './known-words.ts';
-import { type FilteredText, filterOf, mayContain, runsOf } from './text-filter.ts';
 
 /** Raised whenever a message's words are made in another way: search-fold.ts, search-words.ts, decoded-text.ts. */
 const INDEX_VERSION = 3;
@@ -54,9 +55,6 @@ CREATE TABLE IF NOT EXISTS head (id INTEGER PRIMARY KEY, next INTEGER NOT NULL) 
 CREATE INDEX IF NOT EXISTS head_next ON head (next);
 `;
 
-/** Not of a document that has more text than is indexed. The first two versions had none. */
-const FILTERS = 'CREATE TABLE IF NOT EXISTS filter (id INTEGER PRIMARY KEY, bits BLOB NOT NULL) STRICT';
-
 export interface IndexedMessage {
   readonly bodyId: number;
   readonly crc32: number;
@@ -79,8 +77,6 @@ export interface BodyAnswer {
 }
 
 type Table = 'text' | 'header';
-/** Of a body, and of the one that it goes on with if it is a head. */
-type FilterRow = readonly [place: number, own: Uint8Array | null, next: number | null, shared: Uint8Array | null];
 
 const UNKNOWN: BodyAnswer = { found: [], open: 'all' };
 /** Column of text_index for the keys that have one. */
@@ -93,17 +89,14 @@ const COLUMNS: Readonly<Record<Exclude<TextField, 'text' | 'header'>, string>> =
   body: 'body',
 };
 
-/** In the order of the columns of text_index, and then the whole header. A filter knows each by its place. */
-const FIELDS: readonly TextField[] = ['subject', 'from', 'to', 'cc', 'bcc', 'body', 'header'];
-
 const ADDRESS_FIELDS: ReadonlySet<TextField> = new Set(['from', 'to', 'cc', 'bcc']);
 
 export class SearchIndex {
+  /** Not of a document that has more text than is indexed. */
+  readonly texts: DocumentTexts;
   readonly #connection: DatabaseSync;
   readonly #insertDocument: StatementSync;
   readonly #insertHead: StatementSync;
-  readonly #insertFilter: StatementSync;
-  readonly #filters: StatementSync;
   readonly #insertText: StatementSync;
   readonly #insertHeader: StatementSync;
   readonly #deletions: readonly StatementSync[];
@@ -129,7 +122,7 @@ export class SearchIndex {
       PRAGMA temp_store = MEMORY;
     `);
     this.#version = this.#prepareSchema(Buffer.from(signature).toString('hex'));
-    connection.exec(HEADS + FILTERS);
+    connection.exec(HEADS);
     const prepare = (sql: string): StatementSync => {
       const statement = connection.prepare(sql);
       statement.setReturnArrays(true);
@@ -139,11 +132,7 @@ export class SearchIndex {
     };
     this.#insertDocument = prepare('INSERT INTO document VALUES (?, ?, ?)');
     this.#insertHead = prepare('INSERT INTO head VALUES (?, ?)');
-    this.#insertFilter = prepare('INSERT OR REPLACE INTO filter VALUES (?, ?)');
-    this.#filters = prepare(
-      `SELECT body.key, own.bits, head.next, shared.bits FROM json_each(?) AS body LEFT JOIN filter own ON own.id = body.value
-        LEFT JOIN head ON head.id = body.value LEFT JOIN filter shared ON shared.id = head.next`,
-    );
+    this.texts = new DocumentTexts(connection, prepare);
     this.#insertText = prepare(
       'INSERT INTO text_index (rowid, subject, sender, recipient, cc, bcc, body) VALUES (?, ?, ?, ?, ?, ?, ?)',
     );
@@ -153,7 +142,6 @@ export class SearchIndex {
       prepare('DELETE FROM text_index WHERE rowid = ?'),
       prepare('DELETE FROM header_index WHERE rowid = ?'),
       prepare('DELETE FROM head WHERE id = ?'),
-      prepare('DELETE FROM filter WHERE id = ?'),
     ];
     this.#tables = { text: new TableStatements('text', prepare), header: new TableStatements('header', prepare) };
     this.#partial = prepare('SELECT id FROM document WHERE is_whole = 0 AND id BETWEEN ? AND ?');
@@ -210,8 +198,7 @@ export class SearchIndex {
     this.#tables.header.learn(whole.text);
     const isWhole = whole.isWhole && columns.every((column) => column.isWhole);
     this.#insertDocument.run(bodyId, message.crc32, isWhole ? 1 : 0);
-    if (folded.every((text) => text !== undefined))
-      this.#insertFilter.run(bodyId, filterOf(folded.map((text, field) => ({ field, folded: text }))));
+    if (folded.every((text) => text !== undefined)) this.texts.add(bodyId, folded);
     if (message.nextBodyId !== undefined) this.#insertHead.run(bodyId, message.nextBodyId);
   }
 
@@ -228,6 +215,7 @@ export class SearchIndex {
     // Most calls are about bodies that were never here, and FTS5's deletion of nothing costs as much as of something.
     if (Number(present(document, 'There are several').run(bodyId).changes) === 0) return;
     for (const deletion of rest) deletion.run(bodyId);
+    this.texts.remove(bodyId);
   }
 
   /** Within `change`. */
@@ -253,21 +241,6 @@ export class SearchIndex {
   wordsWalked(field: TextField): number {
     const { text, header } = this.#tables;
     return (field === 'header' ? 0 : text.words) + (field === 'header' || field === 'text' ? header.words : 0);
-  }
-
-  /**
-   * For each question: the places in `bodyIds` of the messages that may contain its text, by their filters alone. Any
-   * may of which the index does not know everything.
-   */
-  candidates(bodyIds: readonly number[], questions: readonly TextQuestion[]): readonly (readonly number[])[] {
-    const asked = questions.map((question) => ({ runs: searchedFields(question).map(runsOf), places: [] as number[] }));
-    for (const row of this.#filters.iterate(JSON.stringify(bodyIds))) {
-      const [place, own, next, shared] = row as unknown as FilterRow;
-      const filters = next === null ? [own] : [own, shared];
-      for (const { runs, places } of asked)
-        if (filters.some((bits) => bits === null || runs.some((each) => mayContain(bits, each)))) places.push(place);
-    }
-    return asked.map(({ places }) => places);
   }
 
   /**
@@ -409,7 +382,7 @@ function fewWords(statement: StatementSync, wanted: string): readonly string[] |
   return words.length > MAX_SEARCHED_WORDS ? undefined : words;
 }
 
-function linesOf({ header, text }: IndexedMessage, field: TextField): readonly string[] {
+function linesOf({ header, text }: IndexedMessage, field: Field): readonly string[] {
   if (field === 'body') return [text];
   if (field === 'header') return header.map(({ lowerName, value }) => `${lowerName}: ${value}`);
   return header.filter(({ lowerName }) => lowerName === field).flatMap(searchedTexts);
@@ -418,12 +391,6 @@ function linesOf({ header, text }: IndexedMessage, field: TextField): readonly s
 /** Undefined: it would not fit into the indexer's memory. A search reads such a message itself. */
 function foldedLines(lines: readonly string[]): string | undefined {
   return foldsWithin(lines.join('\n'), MAX_INDEXED_CHARACTERS) ? lines.map(foldForSearch).join('\n') : undefined;
-}
-
-/** The text is to be in one of them. */
-function searchedFields({ field, text }: TextQuestion): readonly FilteredText[] {
-  const fields: readonly TextField[] = field === 'text' ? ['body', 'header'] : [field];
-  return fields.map((each) => ({ field: FIELDS.indexOf(each), folded: foldForSearch(text) }));
 }
 
 /** FTS5's query language is spoken in quoted strings only (its words are letters, digits and spaces by now). */

@@ -10,6 +10,7 @@
  */
 
 import type { DatabaseSync, StatementSync } from 'node:sqlite';
+import { present } from '../../base/assert.ts';
 import { headerOf, type MessageBytes } from '../../mail/message/message-bytes.ts';
 import { decodedHeader, decodedText } from '../../mail/search/decoded-text.ts';
 import { readHeadEntry } from '../bodies/contents.ts';
@@ -25,7 +26,7 @@ import {
   MAX_UNLIKELY_READ,
 } from '../limits.ts';
 import type { FolderAnswer, TextAnswer, TextQuestion } from './content-index.ts';
-import { areFiltersWorthAsking, isReadingCheaper } from './search-costs.ts';
+import { isScanCheaper } from './search-costs.ts';
 import type { BodyRange, SearchIndex } from './search-index.ts';
 
 export interface IndexerOptions {
@@ -47,7 +48,7 @@ type BodyRow = readonly [
   next: number | null,
 ];
 
-type MessageRow = readonly [uid: number, body: number, sizeBytes: number];
+type MessageRow = readonly [uid: number, body: number];
 
 interface SearchedFolder {
   readonly id: number;
@@ -90,9 +91,7 @@ export class SearchIndexer {
       `SELECT f.uid_next, f.message_count, min(m.body), max(m.body)
         FROM folder f LEFT JOIN message m ON m.folder = f.id WHERE f.id = ?`,
     );
-    this.#messages = prepare(
-      'SELECT json_group_array(json_array(uid, body, size_bytes)) FROM message WHERE folder = ?',
-    );
+    this.#messages = prepare('SELECT json_group_array(json_array(uid, body)) FROM message WHERE folder = ?');
     this.#uidsBehind = prepare('SELECT uid FROM message WHERE folder = ? AND body > ? ORDER BY uid');
     this.#uidsOf = prepare(
       'SELECT uid FROM message WHERE folder = ? AND body IN (SELECT value FROM json_each(?)) ORDER BY uid',
@@ -145,38 +144,36 @@ export class SearchIndexer {
       if (uidNext === null) return undefined;
       // Heads follow the body that they share.
       const range = { first: Math.max(0, (first ?? 0) - MAX_DELIVERY_INBOXES), last: last ?? 0 };
-      const filtered = this.#byFilters({ id: folderId, messages, range }, questions);
-      const answers = questions.map((question) => filtered.get(question) ?? this.#byWords(folderId, question, range));
+      const scanned = this.#byScan({ id: folderId, messages, range }, questions);
+      const answers = questions.map((question) => scanned.get(question) ?? this.#byWords(folderId, question, range));
       return { uidNext, indexedLsn: this.#options.index.indexedLsn, answers };
     });
   }
 
   /** Answers to those questions for which that is the cheaper way (search-costs.ts). */
-  #byFilters(folder: SearchedFolder, questions: readonly TextQuestion[]): ReadonlyMap<TextQuestion, TextAnswer> {
+  #byScan(folder: SearchedFolder, questions: readonly TextQuestion[]): ReadonlyMap<TextQuestion, TextAnswer> {
     const { index, former } = this.#options;
     const { messages, range } = folder;
-    const answers = new Map<TextQuestion, TextAnswer>();
     // While it is rebuilt, only the former one's words can spare a large folder from being read.
-    if (former !== undefined && messages > MAX_UNLIKELY_READ) return answers;
-    const searched = ({ field }: TextQuestion) => ({
-      words: index.wordsWalked(field) + (former?.wordsWalked(field) ?? 0),
-      documents: range.last - range.first,
+    if (former !== undefined && messages > MAX_UNLIKELY_READ) return new Map();
+    const asked = questions.filter(({ field }) => {
+      const words = index.wordsWalked(field) + (former?.wordsWalked(field) ?? 0);
+      return isScanCheaper({ field, words, documents: range.last - range.first, messages });
     });
-    const asked = questions.filter((question) => areFiltersWorthAsking(searched(question), messages));
-    if (asked.length === 0) return answers;
+    if (asked.length === 0) return new Map();
     const rows = JSON.parse(String(this.#messages.get(folder.id)?.[0])) as readonly MessageRow[];
-    const candidates = index.candidates(
-      rows.map(([, bodyId]) => bodyId),
-      asked,
+    const uidsAt = (places: readonly number[]) => Uint32Array.from(places, (place) => rows[place]?.[0] ?? 0).sort();
+    const answers =
+      index.texts.scan(
+        rows.map(([, bodyId]) => bodyId),
+        asked,
+      ) ?? [];
+    return new Map(
+      answers.map(({ found, open }, at) => [
+        present(asked[at], 'Each answer has its question'),
+        { found: uidsAt(found), open: uidsAt(open), unlikely: new Uint32Array() },
+      ]),
     );
-    for (const [at, question] of asked.entries()) {
-      const open = (candidates[at] ?? []).flatMap((place) => rows.slice(place, place + 1));
-      const sizesBytes = open.map(([, , sizeBytes]) => sizeBytes);
-      if (!isReadingCheaper(searched(question), { field: question.field, messages, sizesBytes })) continue;
-      const uids = Uint32Array.from(open, ([uid]) => uid).sort();
-      answers.set(question, { found: new Uint32Array(), open: uids, unlikely: new Uint32Array() });
-    }
-    return answers;
   }
 
   #byWords(folderId: number, question: TextQuestion, range: BodyRange): TextAnswer {

@@ -1,0 +1,113 @@
+/**
+ * The folded texts of each document, by its id. To look through those of a folder takes what the folder has and nothing
+ * else, where FTS5 and its vocabulary take longer with every message that anybody has. It is far less work than to read
+ * the messages, which are mostly attachments and have to be decoded and folded, and it says the same.
+ *
+ * A Bloom filter for each document would be half the size. But it names only candidates, and reading those took longer
+ * than the vocabulary of a hundred thousand messages.
+ */
+import type { DatabaseSync, StatementSync } from 'node:sqlite';
+import { constants, deflateRawSync, inflateRawSync } from 'node:zlib';
+import { foldForSearch } from '../../mail/search/search-fold.ts';
+import { LEAST_DEFLATED_CHARACTERS, MAX_SCANNED_TEXT_BYTES } from '../limits.ts';
+import type { TextField, TextQuestion } from './content-index.ts';
+
+/** In the order of the columns of text_index, and then the whole header. */
+export const FIELDS = ['subject', 'from', 'to', 'cc', 'bcc', 'body', 'header'] as const satisfies readonly TextField[];
+export type Field = (typeof FIELDS)[number];
+
+/** A text is itself, or a blob of its deflated UTF-8. The first two versions of the index had no such table. */
+const SCHEMA = `CREATE TABLE IF NOT EXISTS document_text (
+  id INTEGER PRIMARY KEY, ${FIELDS.map((field) => `"${field}" ANY NOT NULL`).join(', ')}
+) STRICT`;
+
+/** Places in the list of messages that was given. One that is in neither does not contain the text. */
+export interface ScanAnswer {
+  readonly found: number[];
+  readonly open: number[];
+}
+
+type Kept = string | Uint8Array;
+/** Of a document and, if it is a head, of the one that it goes on with. Null: there is none, or it is not known. */
+type TextRow = readonly [place: number, next: number | null, own: Kept | null, shared: Kept | null];
+
+export class DocumentTexts {
+  readonly #insert: StatementSync;
+  readonly #remove: StatementSync;
+  readonly #read: ReadonlyMap<Field, StatementSync>;
+
+  /** The table `head` is there. */
+  constructor(connection: DatabaseSync, prepare: (sql: string) => StatementSync) {
+    connection.exec(SCHEMA);
+    this.#insert = prepare(`INSERT OR REPLACE INTO document_text VALUES (?${', ?'.repeat(FIELDS.length)})`);
+    this.#remove = prepare('DELETE FROM document_text WHERE id = ?');
+    const read = (field: Field): StatementSync =>
+      prepare(`SELECT wanted.key, head.next, own."${field}", shared."${field}" FROM json_each(?) AS wanted
+        LEFT JOIN document_text own ON own.id = wanted.value LEFT JOIN head ON head.id = wanted.value
+        LEFT JOIN document_text shared ON shared.id = head.next`);
+    this.#read = new Map(FIELDS.map((field) => [field, read(field)]));
+  }
+
+  /** `folded`: one for each of FIELDS, with line feeds between its parts. No folded text has one. */
+  add(id: number, folded: readonly string[]): void {
+    const kept = (text: string): Kept =>
+      text.length < LEAST_DEFLATED_CHARACTERS ? text : deflateRawSync(text, { level: constants.Z_BEST_SPEED });
+    this.#insert.run(id, ...folded.map(kept));
+  }
+
+  remove(id: number): void {
+    this.#remove.run(id);
+  }
+
+  /** An answer to each question about the messages with these bodies. Undefined: their texts are too long together. */
+  scan(bodyIds: readonly number[], questions: readonly TextQuestion[]): readonly ScanAnswer[] | undefined {
+    const asked = questions.map((question) => new Asked(question));
+    const ids = JSON.stringify(bodyIds);
+    let scannedBytes = 0;
+    for (const [field, read] of this.#read) {
+      const here = asked.filter(({ fields }) => fields.includes(field));
+      for (const row of here.length === 0 ? [] : read.iterate(ids)) {
+        const [place, next, own, shared] = row as unknown as TextRow;
+        for (const kept of next === null ? [own] : [own, shared]) {
+          const text = kept instanceof Uint8Array ? inflateRawSync(kept) : kept;
+          scannedBytes += text?.length ?? 0;
+          for (const each of here) each.look(place, text);
+        }
+        if (scannedBytes > MAX_SCANNED_TEXT_BYTES) return undefined;
+      }
+    }
+    return asked.map((each) => each.answer());
+  }
+}
+
+/** The text is to be in one of them. */
+export function searchedFields(field: TextField): readonly Field[] {
+  return field === 'text' ? ['body', 'header'] : [field];
+}
+
+class Asked {
+  readonly fields: readonly Field[];
+  readonly #folded: string;
+  readonly #bytes: Buffer;
+  /** Not where one field of the header is meant, nor of an empty text, which only a field that is there contains. */
+  readonly #isExact: boolean;
+  readonly #found = new Set<number>();
+  readonly #open = new Set<number>();
+
+  constructor({ field, text }: TextQuestion) {
+    this.fields = searchedFields(field);
+    this.#folded = foldForSearch(text);
+    this.#bytes = Buffer.from(this.#folded);
+    this.#isExact = field !== 'header' && this.#folded !== '';
+  }
+
+  look(place: number, text: string | Buffer | null): void {
+    if (text === null) this.#open.add(place);
+    else if (typeof text === 'string' ? text.includes(this.#folded) : text.includes(this.#bytes))
+      (this.#isExact ? this.#found : this.#open).add(place);
+  }
+
+  answer(): ScanAnswer {
+    return { found: [...this.#found], open: [...this.#open.difference(this.#found)] };
+  }
+}
