@@ -122,6 +122,12 @@ test('many mailboxes: one of them is named: by its address or GUID no other is r
   assert.deepEqual(await turnsOf(() => store.deletedItems.purgeExpired()), [1], 'nobody has deleted items');
 });
 
+test('many mailboxes: most were removed: none of them is read before an unknown address is refused', async (context) => {
+  const { store, ask, turnsOf } = await crowd(context);
+  for (let id = 1; id < COUNT; id++) await store.people.remove(id);
+  assert.deepEqual(await turnsOf(() => ask(mailMethods.confirmAddresses, undefined)), [1]);
+});
+
 test('many mailboxes: a further address becomes the primary one while the addresses are listed: both are there', async (context) => {
   const { store, ask, watch } = await crowd(context);
   await store.people.rename(COUNT / 2, { added: ['a@example.test'] });

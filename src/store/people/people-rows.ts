@@ -47,6 +47,11 @@ export abstract class PeopleRows {
     return mailboxId && storageGroup ? { mailboxId, storageGroup } : undefined;
   }
 
+  /** Whether a mailbox is on its way here. Until it is whole, it counts as removed. */
+  expectsAny(): boolean {
+    return this.removals().some(({ mailboxId }) => this.moveOf(mailboxId).isArriving);
+  }
+
   /** Nobody can say yet that this address is unknown here. */
   isExpected(address: string): boolean {
     const mailboxId = this.#moving('expected', address);

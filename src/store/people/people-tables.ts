@@ -89,6 +89,13 @@ export class PeopleTables extends PeopleRows {
     return { storageGroup: (row?.[1] ?? undefined) as string | undefined, isArriving: row?.[2] === 1 };
   }
 
+  /** Asked before mail for an unknown address is refused, so it does not read every mailbox that was removed. */
+  override expectsAny(): boolean {
+    return this.#moves
+      .where('is_arriving')
+      .some(([mailboxId]) => this.#removed.where(ITS, Number(mailboxId)).length > 0);
+  }
+
   arrivingFolder(mailboxId: number, sourceFolderId: number): number | undefined {
     return this.#arrivingFolders.where(FROM_FOLDER, mailboxId, sourceFolderId)[0]?.[2] as number | undefined;
   }

@@ -249,8 +249,7 @@ export class StoredPeople implements People {
   }
 
   expectsAny(): boolean {
-    const { people } = this.#queries;
-    return people.removals().some(({ mailboxId }) => people.moveOf(mailboxId).isArriving);
+    return this.#queries.people.expectsAny();
   }
 
   onAddresses(listener: (change: AddressChange) => void): void {
