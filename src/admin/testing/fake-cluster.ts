@@ -419,13 +419,12 @@ export class FakeCluster implements AdminContext {
   }
 
   askActiveCopy<Q, A>(storageGroup: string, method: Method<Q, A>, question: Q): Promise<A> {
-    // A story tells all mailboxes of a storage group. They fit on one page, and whoever asks picks those he has named.
-    const listed = () => this.answerCopy(storageGroup, 'list-mailboxes', {}) as Promise<readonly unknown[]>;
     return asOnTheWire(method, question, async (body) => {
-      if (method.name === 'named-mailboxes') return await listed();
-      if (method.name !== 'mailbox-page') return await this.answerCopy(storageGroup, method.name, body);
-      const mailboxes = await listed();
-      return { mailboxes, next: null, total: mailboxes.length };
+      const { name } = method;
+      if (name !== 'named-mailboxes' && name !== 'mailbox-page') return this.answerCopy(storageGroup, name, body);
+      // A story tells all mailboxes. They fit on one page, and whoever asks picks those that he has named.
+      const mailboxes = (await this.answerCopy(storageGroup, 'list-mailboxes', {})) as readonly unknown[];
+      return name === 'mailbox-page' ? { mailboxes, next: null, total: mailboxes.length } : mailboxes;
     });
   }
 

@@ -9,8 +9,8 @@
  *   HEADER that is rare
  *   what came in a moment ago      is read
  *
- * Of a folder that is a small part of the storage group the index scans the texts instead (store/index/search-costs.ts).
- * Then it knows about several words and punctuation too.
+ * Of a folder that is a small part of the storage group the index scans the texts (store/index/search-costs.ts). Then
+ * it knows about several words and punctuation too.
  *
  * After an upgrade that changed what a search finds, the index is rebuilt, and the old one says where a text is
  * unlikely. Those messages are read, too, unless there are so many that somebody would wait for it.
