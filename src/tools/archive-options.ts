@@ -1,9 +1,10 @@
 /** How the tools that restore are told of an archive. A secret comes from the environment, where no `ps` shows it. */
+import { readdir } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { readKeyFile } from '../host/archive/key-file.ts';
 import { type ArchiveAccess, openForRestore } from '../host/archive/open-archive.ts';
 import type { Archive } from '../replication/archive/archive.ts';
-import { chooseHistory, historiesIn } from '../replication/archive/histories.ts';
+import { chooseHistory, historiesIn, isHistoryId } from '../replication/archive/histories.ts';
 import type { RestorePoint } from '../replication/upkeep/time-search.ts';
 
 const text = { type: 'string' } as const;
@@ -22,6 +23,12 @@ export interface OpenedArchive {
 
 export function isBucket(from: string): boolean {
   return /^\s*s3:/i.test(from);
+}
+
+/** False also if it cannot be listed: whoever reads it says why. */
+export async function isArchiveFolder(from: string): Promise<boolean> {
+  const [listed] = await Promise.allSettled([readdir(from)]);
+  return listed.status === 'fulfilled' && listed.value.some(isHistoryId);
 }
 
 /** Problem('ArchiveKeyInvalid' | 'archive-address'), of the store, and as of chooseHistory */

@@ -17,7 +17,7 @@ import { assembleCopy } from '../transfer/restore/assemble-copy.ts';
 import { assembleFromArchive, chooseStream } from '../transfer/restore/assemble-from-archive.ts';
 import { exportMailbox } from '../transfer/restore/export-mailbox.ts';
 import { parseRestorePoint } from '../transfer/restore/restore-point.ts';
-import { type ArchiveValues, archiveOptions, isBucket, openNamedArchive } from './archive-options.ts';
+import { type ArchiveValues, archiveOptions, isArchiveFolder, isBucket, openNamedArchive } from './archive-options.ts';
 
 type Print = (line: string) => void;
 
@@ -57,6 +57,10 @@ export async function runRestore(words: readonly string[], print: Print): Promis
 async function restoreCopy(given: RestoreArguments, onProgress: Print): Promise<string> {
   const { key, to, until, mailbox, 'storage-group': wanted } = given;
   if (key === undefined) {
+    if (await isArchiveFolder(given.from)) {
+      const next = 'Give --key with the key file of Enable-Archive';
+      throw new Problem('ArchiveKeyMissing', `Cannot restore from ${given.from}: it is an encrypted archive. ${next}.`);
+    }
     const from = await folderOfBackups(resolve(given.from), machineClock, wanted);
     const { storageGroup, signature, lsn, backups, digest } = await assembleCopy({ from, to, until, onProgress });
     onProgress(`${storageGroup} as of ${formatLsn(lsn)}, from ${backups.join(' + ')}; digest ${digest.slice(0, 16)}`);

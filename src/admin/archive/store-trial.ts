@@ -4,11 +4,16 @@
  */
 import { isProblem, Problem, temporaryProblem } from '../../base/problem.ts';
 import type { QuestionOf } from '../../base/wire/method.ts';
+import type { ArchiveRecord } from '../../cluster/register/archive-record.ts';
 import type { AdminContext, HostReport } from '../context.ts';
 import { isUnanswered } from '../unanswered.ts';
 import { archiveMethods } from './archive-methods.ts';
 
 type History = QuestionOf<typeof archiveMethods.reach>;
+
+export function historyOf({ keepMs: _keepMs, sinceMs: _sinceMs, ...history }: ArchiveRecord): History {
+  return history;
+}
 
 async function nodeReports(context: AdminContext): Promise<readonly HostReport[]> {
   return (await context.hostReports()).filter(({ roles }) => roles.includes('mailbox'));
@@ -23,7 +28,8 @@ export async function anyNode(context: AdminContext, cannot: string): Promise<st
 }
 
 /** A node that is down is a warning. Problem('ArchiveUnreachable' | 'HostsSilent') */
-export async function mustReachHistory(context: AdminContext, history: History, cannot: string): Promise<void> {
+export async function mustReachHistory(context: AdminContext, archive: ArchiveRecord, cannot: string): Promise<void> {
+  const history = historyOf(archive);
   const nodes = await nodeReports(context);
   const trials = await Promise.all(nodes.map((node) => tryOn(context, node, history)));
   const failed = trials.filter(({ outcome }) => outcome instanceof Problem);

@@ -219,7 +219,7 @@ export class FakeCluster implements AdminContext {
   failoverTests: RegisterDocument['failoverTests'];
   takeoverMs: number | undefined;
   joining: RegisterDocument['joining'];
-  described: Pick<RegisterDocument, 'acceptedDomains' | 'networks' | 'internet' | SwitchedProtocol> = {};
+  described: Pick<RegisterDocument, 'acceptedDomains' | 'networks' | 'internet' | 'archive' | SwitchedProtocol> = {};
   readonly admitted: string[] = [];
   witness: Witness | undefined = { share: '/mnt/witness' };
   views: Record<string, CopyView> = { [ACTIVE]: { ...passiveView, state: 'active' }, [PASSIVE]: passiveView };
@@ -289,7 +289,7 @@ export class FakeCluster implements AdminContext {
     this.takeoverMs = takeoverMs;
     this.failoverTests = failoverTests;
     this.joining = joining;
-    const described = /^(acceptedDomains|networks|internet|pop|manageSieve|selfService)$/;
+    const described = /^(acceptedDomains|networks|internet|pop|manageSieve|selfService|archive)$/;
     this.described = Object.fromEntries(Object.entries(changed).filter(([key, value]) => value && described.test(key)));
     const { [GROUP]: group, ...others } = storageGroups;
     this.group = present(group, 'The storage group stays');

@@ -24,6 +24,11 @@ export interface History extends HistoryAbout {
 const ABOUT = 'about';
 const ID = /^[0-9a-f]{14}-[0-9a-f]{8}$/;
 
+/** Of a folder at the top of an archive. */
+export function isHistoryId(name: string): boolean {
+  return ID.test(name);
+}
+
 /** Ids sort by time. Nothing is written yet. */
 export function newHistoryId(top: Archive, nowMs: number): string {
   return uniqueName(top, '', nowMs);
@@ -55,7 +60,7 @@ export interface FoundHistories {
 export async function historiesIn(top: Archive): Promise<FoundHistories> {
   const histories: History[] = [];
   const unreadable = new Map<string, Problem>();
-  for (const id of (await top.folders('')).filter((name) => ID.test(name))) {
+  for (const id of (await top.folders('')).filter(isHistoryId)) {
     try {
       histories.push({ ...(JSON.parse((await top.below(id).get(ABOUT)).toString()) as HistoryAbout), id });
     } catch (error) {

@@ -16,7 +16,7 @@ import { keyFileText, name } from '../../schemas.ts';
 import { untilSettingsHold } from '../../until-obeyed.ts';
 import { archiveMethods } from '../archive-methods.ts';
 import { changedMeanwhile, changeSettings, givenSettings, settingParameters } from '../archive-settings.ts';
-import { anyNode, mustReachHistory } from '../store-trial.ts';
+import { anyNode, historyOf, mustReachHistory } from '../store-trial.ts';
 
 const CANNOT = 'Cannot enable the archive';
 
@@ -60,7 +60,8 @@ export const enableArchive = declareCommand({
 
 async function begin(context: AdminContext, wish: Omit<ArchiveRecord, 'history' | 'sinceMs'>): Promise<void> {
   const node = await anyNode(context, CANNOT);
-  const begun = await context.askHost(node, archiveMethods.begin, wish);
+  const { keepMs: _, ...access } = wish;
+  const begun = await context.askHost(node, archiveMethods.begin, access);
   const archive = { ...wish, to: begun.to, history: begun.history, sinceMs: begun.sinceMs };
   try {
     await mustReachHistory(context, archive, CANNOT);
@@ -68,10 +69,15 @@ async function begin(context: AdminContext, wish: Omit<ArchiveRecord, 'history' 
     await abandon(context, node, archive);
     throw error;
   }
-  // If this fails, the register may name the history all the same: so it stays.
-  await context.changeRegister((document) =>
-    document.archive === undefined ? withArchive(document, archive) : undefined,
-  );
+  try {
+    await context.changeRegister((document) =>
+      document.archive === undefined ? withArchive(document, archive) : undefined,
+    );
+  } catch (error) {
+    // After any other failure the register may name the history all the same.
+    if (isProblem(error, 'NoQuorum')) await abandon(context, node, archive);
+    throw error;
+  }
   if ((await context.register()).archive?.history !== archive.history) {
     await abandon(context, node, archive);
     throw changedMeanwhile(CANNOT);
@@ -84,7 +90,7 @@ async function begin(context: AdminContext, wish: Omit<ArchiveRecord, 'history' 
 /** A restore takes the newest history, and this one would be empty. */
 async function abandon(context: AdminContext, node: string, archive: ArchiveRecord): Promise<void> {
   try {
-    await context.askHost(node, archiveMethods.abandon, archive);
+    await context.askHost(node, archiveMethods.abandon, historyOf(archive));
   } catch (error) {
     if (!isProblem(error)) throw error;
     context.reportProgress(`Warning: delete the unused folder ${archive.to}/${archive.history}. ${error.message}`);

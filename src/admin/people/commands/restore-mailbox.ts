@@ -5,6 +5,7 @@
  */
 import { z } from 'zod';
 import { requireArchive } from '../../../cluster/register/archive-record.ts';
+import { anyNode } from '../../archive/store-trial.ts';
 import { declareCommand } from '../../command.ts';
 import { transferMethods } from '../../host-methods.ts';
 import { formatPosition, hostNamed } from '../../objects.ts';
@@ -32,7 +33,7 @@ export const restoreMailbox = declareCommand({
       SourceMailbox: name('The mail address of the mailbox in the backup, if different.').optional(),
       TargetFolder: name('The folder to import under; it is created if necessary.').optional(),
       Server: name(
-        'The host that has the folder, or room for the temporary copy. Default: the host that runs the command.',
+        'The host that has the folder, or room for the temporary copy. Default: the host that runs the command; for the archive, a node.',
       ).optional(),
     }),
   positional: ['Identity', 'Path'],
@@ -73,7 +74,11 @@ export const restoreMailbox = declareCommand({
     const { address } = mailbox;
     const source = parameters.SourceMailbox ?? address;
     const order = { storageGroup: group.name, path, until, source, address, targetFolder };
-    const host = await hostNamed(context, parameters.Server);
+    // Only the nodes have to reach the archive.
+    const wantsNode = path === null && parameters.Server === undefined;
+    const host = await (wantsNode
+      ? anyNode(context, `Cannot restore ${identity}`)
+      : hostNamed(context, parameters.Server));
     const { restored, alreadyThere, inBackup, lsn } = await context.askHost(
       host,
       transferMethods.restoreMailbox,

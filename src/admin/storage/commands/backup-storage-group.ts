@@ -1,15 +1,19 @@
 /**
  * Backup-StorageGroup: a backup of one storage group, read from one of its copies while everything goes on. By default
  * that is the passive copy, which has nothing better to do; its log is cut as the active one's, for every copy is told.
+ * An incremental one follows its series: after a move, that lies on the disk of the node that is now active.
  */
 import { z } from 'zod';
-import { Problem } from '../../../base/problem.ts';
+import { isProblem, Problem } from '../../../base/problem.ts';
+import type { AnswerOf } from '../../../base/wire/method.ts';
 import { declareCommand } from '../../command.ts';
 import { storageMethods } from '../../host-methods.ts';
 import { findStorageGroup, formatPosition, isoTime, type StorageGroup, sameName } from '../../objects.ts';
 import { lineOfText, name, storageGroupIdentity } from '../../schemas.ts';
 
 const PATH_CHARACTERS = 1_000;
+
+type Summary = AnswerOf<typeof storageMethods.backUp>;
 
 export const backupStorageGroup = declareCommand({
   name: 'Backup-StorageGroup',
@@ -24,7 +28,9 @@ export const backupStorageGroup = declareCommand({
       Source: z
         .enum(['Active', 'Passive'])
         .optional()
-        .describe('The copy to read. Default: the passive one, if it is in sync.'),
+        .describe(
+          'The copy to read. Default: the passive one, if it is in sync; for an incremental backup, another one if only its host can continue the series.',
+        ),
       StandbyMachine: name('The host of the passive copy; required only if there are several.').optional(),
     }),
   positional: ['Identity', 'Path'],
@@ -62,7 +68,10 @@ export const backupStorageGroup = declareCommand({
     const group = findStorageGroup(await context.register(), identity);
     const host = sourceHost(group, source, machine);
     const order = { storageGroup: group.name, path, type };
-    const summary = await context.askHost(host, storageMethods.backUp, order, (line) => context.reportProgress(line));
+    const backUpOn = (copy: string): Promise<Summary> =>
+      context.askHost(copy, storageMethods.backUp, order, (line) => context.reportProgress(line));
+    const isFree = source === undefined && machine === undefined;
+    const summary = await (type === 'Full' ? backUpOn(host) : continueSeries(group, { host, isFree }, backUpOn));
     return [
       {
         Backup: summary.id,
@@ -78,6 +87,29 @@ export const backupStorageGroup = declareCommand({
     ];
   },
 });
+
+/** A copy that cannot go on from what its host has in the folder says so before it writes. `isFree`: to take another. */
+async function continueSeries(
+  { record }: StorageGroup,
+  { host, isFree }: { readonly host: string; readonly isFree: boolean },
+  backUpOn: (copy: string) => Promise<Summary>,
+): Promise<Summary> {
+  const isCurrent = (copy: string): boolean => copy === record.active || record.inSync.includes(copy);
+  const others = isFree ? [...record.copies.filter(isCurrent), ...record.copies] : [];
+  const refusals = new Map<string, string>();
+  for (const copy of new Set([host, ...others])) {
+    try {
+      return await backUpOn(copy);
+    } catch (error) {
+      if (!isProblem(error) || (copy === host && error.code !== 'BackupNotPossible')) throw error;
+      refusals.set(copy, error.message);
+    }
+  }
+  const reasons = [...refusals].map(([copy, reason]) => `On ${copy}: ${reason}`);
+  const said = new Set(refusals.values()).size === 1 ? refusals.get(host) : reasons.join(' ');
+  const next = isFree ? '' : ' If the last backup lies on another host, leave out -Source and -StandbyMachine.';
+  throw new Problem('BackupNotPossible', `${said}${next}`);
+}
 
 function sourceHost(
   group: StorageGroup,
