@@ -24,10 +24,9 @@ export class Backlog {
     this.#maxMarks = maxMarks;
   }
 
-  /** The log is committed up to `lsn` now. */
-  note(lsn: number): void {
+  /** The log is committed up to `lsn` now, and was no further at `lastSeenMs`. */
+  note(lsn: number, lastSeenMs = this.#clock.wallMs()): void {
     const last = this.#marks.at(-1);
-    const lastSeenMs = this.#clock.wallMs();
     if (last !== undefined && lsn < last.lsn) return;
     if (last !== undefined && (lsn === last.lsn || this.#marks.length >= this.#maxMarks))
       Object.assign(last, { lsn, lastSeenMs });

@@ -5,7 +5,7 @@ const WEEK_MS = 7 * 24 * HOUR_MS;
 const MIB = 1024 * 1024;
 
 export const archiveLimits = {
-  /** Between two looks at the end of the log, and so the precision of a point in time. */
+  /** Between two looks at the end of the log. A point in time is as precise as two of them. */
   tickMs: 500,
   /** How long a committed record waits for the first sender. The second waits twice as long, the last three times. */
   turnMs: 2_000,

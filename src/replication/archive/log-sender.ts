@@ -23,6 +23,7 @@ export class LogSender {
   #archivedLsn: number | undefined;
   #recent: { readonly batch: Batch; readonly seenMs: number }[] = [];
   #lookDueMs = 0;
+  #notedMs = 0;
 
   /** `onGap`: the log in the archive begins again, and is of no use without a new base. */
   constructor(sending: Sending, onGap: () => void) {
@@ -46,9 +47,14 @@ export class LogSender {
     return this.#recent.filter(({ seenMs }) => seenMs > sinceMs).map(({ batch }) => batch);
   }
 
-  /** With every tick, also while a step is under way. */
-  note({ activeLsn }: CopyRole): void {
-    if (activeLsn !== undefined && activeLsn > 0) this.#backlog.note(activeLsn);
+  /**
+   * With every tick, also while a step is under way. A passive copy hears of a commit after the client does, so what it
+   * has not heard now only says what was not committed at the tick before.
+   */
+  note({ activeLsn, epoch }: CopyRole): void {
+    const [beforeMs, nowMs] = [this.#notedMs, this.#sending.clock.wallMs()];
+    this.#notedMs = nowMs;
+    if (activeLsn !== undefined && activeLsn > 0) this.#backlog.note(activeLsn, epoch === undefined ? beforeMs : nowMs);
   }
 
   /** One at a time. False if it was not time to ask the store. Problems of the store and of the log. */
