@@ -3,6 +3,7 @@ import type { CopyTraits, ReplicationMode } from '../cluster/register/register-d
 import type { ClusterTiming } from '../cluster/timing.ts';
 import type { ChannelPace } from '../copy-api/limits.ts';
 import type { LogBounds } from '../replication/upkeep/log-keeping.ts';
+import type { ArchiveOptions } from './machine/simulated-archive.ts';
 import type { BugPorts } from './planted-bugs/planted-bug.ts';
 import type { SimulatedSoftware } from './software.ts';
 
@@ -36,6 +37,8 @@ export interface ClusterOptions {
   readonly software?: SimulatedSoftware;
   /** The set of votes may change; otherwise it is what it was for ever. */
   readonly movesVotes?: boolean;
+  /** Without them there is no archive. */
+  readonly archive?: ArchiveOptions;
   /** Where a planted bug stands, on every host. */
   readonly ports?: BugPorts;
 }

@@ -7,6 +7,7 @@ import type { AcceptorIdentity } from '../cluster/votes/acceptor.ts';
 import type { Serving } from '../replication/copy-options.ts';
 import type { LogBounds } from '../replication/upkeep/log-keeping.ts';
 import type { CopyHome } from './copy-home.ts';
+import type { SimulatedArchive } from './machine/simulated-archive.ts';
 import type { SimulatedNetwork } from './machine/simulated-network.ts';
 import type { SimulatedTime } from './machine/simulated-time.ts';
 import type { Story } from './machine/story.ts';
@@ -43,6 +44,7 @@ export interface HostOptions {
   readonly fileSizeBytes: number;
   readonly circularLogging: boolean;
   readonly logBounds: LogBounds | undefined;
+  readonly archive: SimulatedArchive | undefined;
   readonly drift: number;
   /** Where a planted bug stands. */
   readonly ports: BugPorts;

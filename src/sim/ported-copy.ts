@@ -43,13 +43,19 @@ export interface PortedCopyOptions extends Pick<SimulatedCopyOptions, 'onServing
 export function portedCopy(options: PortedCopyOptions): { copy: SimulatedCopy; control: CopyControl } {
   const { host, process, clock, storage, software, onLease } = options;
   const { name, time, network, story, ports, timing } = host;
-  const { standby, copies, ...settings } = host;
+  const { standby, copies, archive, ...settings } = host;
+  const setup = archive?.setupFor(
+    hostOf(name),
+    process,
+    (history) => ports.wrapArchive?.(history, options.disk) ?? history,
+  );
   const pipe = { time, service: options.service, copy: process };
   const piped = new PipedRequests({ ...pipe, requests: options.requests });
   const port = network.of(hostOf(name), process);
   const copy = new SimulatedCopy({
     ...settings,
     ...(standby === undefined ? {} : { standby: { ...standby, ...ports.standby } }),
+    archive: () => setup,
     known: { copies, reserve: [], standby: [] },
     formats: ports.wrapFormats?.(software) ?? software,
     leaseMs: timing.leaseMs,

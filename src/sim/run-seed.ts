@@ -29,6 +29,7 @@ import {
   withFaults,
 } from './faults/nemesis.ts';
 import { withAbsence } from './faults/plan-absence.ts';
+import { drawsArchive, planArchive, planStoreFaults } from './faults/plan-archive.ts';
 import { type LifePlan, planLife, scaledPace, scaledTiming } from './faults/plan-life.ts';
 import {
   checkSeeds,
@@ -97,6 +98,8 @@ export async function runSeed(seed: number, options: SeedOptions = {}): Promise<
     ...world?.topology,
   };
   const truncation = truncationOf(seed, { mode: planned.mode, isStorm: life.slowness === 1, world });
+  const isTight = truncation?.isTight === true;
+  const hasArchive = bug === undefined ? drawsArchive(seed, planned.mode, isTight) : bug.hasArchive === true;
   const cluster = new SimulatedCluster({
     ...planned,
     ...truncation?.options,
@@ -106,6 +109,7 @@ export async function runSeed(seed: number, options: SeedOptions = {}): Promise<
     // Heartbeats keep their pace: over hours they would be most of what happens.
     ...(life.slowness > 1 ? { networks: ['Public'] } : {}),
     ...(bug === undefined ? {} : { ports: bug.ports }),
+    ...(hasArchive ? { archive: planArchive(seed, life) } : {}),
     ...(isUpdate ? { software: earlierSoftware } : {}),
     ...(movesVotes(seed, world) ? { movesVotes: true } : {}),
   });
@@ -117,7 +121,11 @@ export async function runSeed(seed: number, options: SeedOptions = {}): Promise<
     world === undefined ? [...update, ...planFurther(seed, cluster, drawn.durationMs, life.slowness === 1)] : update;
   const combined = withFaults(drawn, further);
   const absent = truncation === undefined ? combined : withLongAbsences(combined, seed, truncation);
-  const whole = life.slowness > 1 && cluster.mode === 'async' ? withAbsence(absent, seed) : absent;
+  const ofCluster = life.slowness > 1 && cluster.mode === 'async' ? withAbsence(absent, seed) : absent;
+  const whole =
+    hasArchive && bug === undefined
+      ? withFaults(ofCluster, planStoreFaults(seed, ofCluster.durationMs, isTight))
+      : ofCluster;
   const plan = options.only === undefined ? whole : { ...whole, faults: chosen(whole, options.only) };
   const held = new HeldDatabases(cluster);
   cluster.watch(...allCheckers(cluster), held);

@@ -31,6 +31,7 @@ import { CopyHome } from './copy-home.ts';
 import { FrontEnds, SERVER_ADDRESS } from './front-ends/front-ends.ts';
 import { History } from './history.ts';
 import { PortDisk } from './machine/disk-ports.ts';
+import { SimulatedArchive } from './machine/simulated-archive.ts';
 import { MachineClock } from './machine/simulated-clock.ts';
 import { SimulatedDisk } from './machine/simulated-disk.ts';
 import { SimulatedNetwork } from './machine/simulated-network.ts';
@@ -96,6 +97,7 @@ export class SimulatedCluster {
   readonly network: SimulatedNetwork;
   readonly story: Story;
   readonly power: PowerSwitch;
+  readonly archive: SimulatedArchive | undefined;
   readonly history = new History();
   readonly hosts: readonly SimulatedHost[];
   readonly hub: SimulatedHub;
@@ -138,6 +140,7 @@ export class SimulatedCluster {
     this.network = new SimulatedNetwork(this.time, this.#chance(), { names, nodes }, options.ports?.network);
     this.story = new Story(this.time);
     this.power = new PowerSwitch(this.time, this.#shared?.fence);
+    this.archive = options.archive && new SimulatedArchive(this.time, seed, options.archive);
     const acceptors = options.quorumDisk === true ? [] : nodes;
     this.votes = acceptors.length % 2 === 0 ? [...acceptors, SHARE] : acceptors;
     if (options.movesVotes === true) this.#movingVotes = new MovingVotes(IDENTITY, this.#firstPlaces(), this.#onChosen);
@@ -175,6 +178,7 @@ export class SimulatedCluster {
       fileSizeBytes: options.fileSizeBytes,
       circularLogging: options.circularLogging ?? false,
       logBounds: options.logBounds,
+      archive: this.archive,
       identity: IDENTITY,
       votes: this.votes,
       copies: [...nodes, ...locals],

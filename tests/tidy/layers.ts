@@ -5,7 +5,8 @@
  *
  * Tests keep to the table as well. In addition they may use the test support (`testing/`, `*.port-suite.ts`) of every
  * layer, because a suite belongs to the layer that declares the port and runs in those that implement it. The program
- * itself uses no test support. The tests of layers that run on a real machine put whole hosts together, from any layer.
+ * itself uses no test support; the simulator, which is not shipped with it, may. The tests of layers that run on a real
+ * machine put whole hosts together, from any layer.
  */
 import { posix } from 'node:path';
 import { isTestFile, lineAt, parse, type SourceFile, type SyntaxNode, walk } from '../../scripts/source-tree.ts';
@@ -117,7 +118,8 @@ function importViolation(file: SourceFile, rule: LayerRule, item: Import): strin
   // It has the version, and a built program carries it inside.
   if (target === 'package.json' && rule.layer === 'tools') return undefined;
   if (!target.startsWith('src/')) return 'leaves src';
-  if (isTestFile(target)) return isTestFile(file.path) ? undefined : 'is test support, used by the program';
+  const mayUseSupport = isTestFile(file.path) || rule.layer === 'sim';
+  if (isTestFile(target)) return mayUseSupport ? undefined : 'is test support, used by the program';
   const layer = layerOf(target);
   if (layer === rule.layer || rule.values.has(layer)) return undefined;
   if (isTestFile(file.path) && wiredLayers.has(rule.layer) && layer !== 'sim') return undefined;

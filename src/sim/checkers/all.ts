@@ -1,6 +1,7 @@
 /** Every checker, one for each invariant. */
 import type { Checker, SimulatedCluster } from '../simulated-cluster.ts';
 import { AcknowledgedIsThere } from './acknowledged-is-there.ts';
+import { ArchiveWatch } from './archive/archive-watch.ts';
 import { CommittedInSet } from './committed-in-set.ts';
 import { DeletedItemsStay } from './deleted-items-stay.ts';
 import { EpochsGrow } from './epochs-grow.ts';
@@ -45,5 +46,7 @@ export function allCheckers(cluster: SimulatedCluster): readonly Checker[] {
     new ReserveWaits(cluster),
     new StandbyIsLate(cluster),
     new PeopleAreServed(cluster),
+    // The last one: at the end it waits for the archive, and the others want everything at rest.
+    ...(cluster.archive === undefined ? [] : [new ArchiveWatch(cluster)]),
   ];
 }

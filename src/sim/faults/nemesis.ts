@@ -7,6 +7,7 @@ import type { FaultLog } from '../fault-log.ts';
 import type { SimulatedCluster } from '../simulated-cluster.ts';
 import type { SimulatedHost } from '../simulated-host.ts';
 import type { SimulatedHub } from '../simulated-hub.ts';
+import { archiveFaults } from './archive-faults.ts';
 import { oneOf } from './fault.ts';
 import { faults } from './faults.ts';
 import { frontEndFaults } from './front-end-faults.ts';
@@ -16,7 +17,15 @@ import { versionFaults } from './version-faults.ts';
 import { voteFaults } from './vote-faults.ts';
 
 /** Those of other files have plans of their own there. */
-const allFaults = { ...faults, ...versionFaults, ...recoveryFaults, ...voteFaults, ...frontEndFaults, ...hangFaults };
+const allFaults = {
+  ...faults,
+  ...versionFaults,
+  ...recoveryFaults,
+  ...voteFaults,
+  ...frontEndFaults,
+  ...hangFaults,
+  ...archiveFaults,
+};
 
 export type FaultKind = keyof typeof allFaults;
 
@@ -129,6 +138,7 @@ export async function runNemesis(cluster: SimulatedCluster, plan: NemesisPlan, l
 export function healEverything(cluster: SimulatedCluster): void {
   cluster.story.tell('world', 'everything is mended');
   cluster.network.healAll();
+  cluster.archive?.mend();
   cluster.power.attend(cluster.timing.graceMs);
   for (const host of cluster.hosts) host.isGivenUp = false;
   for (const machine of [...cluster.hosts, cluster.hub]) mend(machine);

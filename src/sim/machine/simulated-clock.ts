@@ -7,7 +7,7 @@ import type { Cancel, Clock } from '../../base/clock.ts';
 import type { SimulatedProcess } from './simulated-process.ts';
 import type { SimulatedTime } from './simulated-time.ts';
 
-const START_WALL_MS = Date.UTC(2026, 0, 1);
+export const START_WALL_MS = Date.UTC(2026, 0, 1);
 /** Timers may be late, never early; rounding must not make them. */
 const ROUNDING_MS = 1e-6;
 

@@ -1,4 +1,5 @@
 /** Every planted bug. The table in docs/planted-bugs.md tells them; a test holds it against this list. */
+import { archiveBugs } from './archive.ts';
 import { frontEndBugs } from './front-ends.ts';
 import { furtherCopiesBugs } from './further-copies.ts';
 import { hangBugs } from './hangs.ts';
@@ -27,4 +28,5 @@ export const plantedBugs: readonly PlantedBug[] = [
   ...hubBugs,
   ...frontEndBugs,
   ...hangBugs,
+  ...archiveBugs,
 ];

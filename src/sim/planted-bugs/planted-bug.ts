@@ -13,6 +13,7 @@ import type { Register } from '../../cluster/register/register.ts';
 import type { StandbyLag } from '../../cluster/register/register-document.ts';
 import type { Acceptor } from '../../cluster/votes/acceptor.ts';
 import type { stepAcceptor } from '../../cluster/votes/acceptor-state.ts';
+import type { Archive } from '../../replication/archive/archive.ts';
 import type { Serving } from '../../replication/copy-options.ts';
 import type { CopyStorage } from '../../replication/copy-storage.ts';
 import type { ReturnMail } from '../../replication/passive/quarantine.ts';
@@ -58,6 +59,8 @@ export interface BugPorts {
   readonly wrapFormats?: (formats: SimulatedSoftware) => SimulatedSoftware;
   /** Everything that a copy keeps; the machine's disk beneath it is handed along. */
   readonly wrapStorage?: (storage: CopyStorage, disk: SimulatedDisk) => CopyStorage;
+  /** The cluster's history in the archive as a copy uses it, with the disk of that copy. */
+  readonly wrapArchive?: (history: Archive, disk: SimulatedDisk) => Archive;
   /** The network as the copy's process uses it. */
   readonly wrapNetwork?: (network: Network) => Network;
   /** How a host knows its front end and the addresses that move. */
@@ -82,6 +85,8 @@ export interface PlantedBug extends SeedWorld {
   readonly breaks: string;
   /** Seeds, from 1 on, within which it must be found. */
   readonly budgetSeeds: number;
+  /** Without it its world has none. */
+  readonly hasArchive?: boolean;
   readonly ports: BugPorts;
 }
 

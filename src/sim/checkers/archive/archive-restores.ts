@@ -1,0 +1,82 @@
+/**
+ * A2: a restore gives the database and the bodies that the cluster had at that record, on that record's branch. It is
+ * held against a replay from nothing of the records that were seen on the copies' disks.
+ */
+import { present } from '../../../base/assert.ts';
+import { formatLsn } from '../../../base/lsn.ts';
+import { isProblem, messageOf } from '../../../base/problem.ts';
+import { planUpTo } from '../../../replication/archive/lineage.ts';
+import type { ObjectStore } from '../../../replication/archive/object-store.ts';
+import { MemoryStore } from '../../../replication/archive/testing/memory-store.ts';
+import type { RestorePoint } from '../../../replication/upkeep/time-search.ts';
+import type { SimulatedArchive } from '../../machine/simulated-archive.ts';
+import { Violation } from '../../simulated-cluster.ts';
+import type { ArchiveLedger } from './archive-ledger.ts';
+import { digestFromZero, type Restored, restoreArchive } from './restore-archive.ts';
+import type { WrittenRecords } from './written-records.ts';
+
+export class ArchiveRestores {
+  readonly #archive: SimulatedArchive;
+  readonly #ledger: ArchiveLedger;
+  readonly #written: WrittenRecords;
+
+  constructor(archive: SimulatedArchive, ledger: ArchiveLedger, written: WrittenRecords) {
+    this.#archive = archive;
+    this.#ledger = ledger;
+    this.#written = written;
+  }
+
+  checkBasesAreWhole(): void {
+    for (const base of this.#ledger.present.bases) {
+      const chunk = this.#ledger.missingChunkOf(base);
+      if (chunk !== undefined) throw new Violation('A2', `the base at ${formatLsn(base.lsn)} lacks ${chunk}`);
+    }
+  }
+
+  /** Of everything in the store, listed yet or not. It must reach `leastLsn`. */
+  async restore(until: RestorePoint | undefined, leastLsn: number): Promise<Restored> {
+    const store = new MemoryStore();
+    for (const [name, bytes] of this.#archive.store.objects) store.objects.set(name, bytes);
+    const what = `a restore to ${JSON.stringify(until ?? 'the end')}`;
+    const restored = await this.#restoreFrom(store, until).catch((error: unknown) => {
+      throw isProblem(error) ? new Violation('A2', `${what} fails: ${messageOf(error)}`) : error;
+    });
+    const { lsn, damage, shortfall } = restored;
+    if (damage.length > 0) throw new Violation('A2', `${what} meets damage: ${damage.join(' ')}`);
+    if (lsn >= leastLsn) return restored;
+    throw new Violation('A2', `${what} reaches ${formatLsn(lsn)}, not ${formatLsn(leastLsn)}. ${shortfall ?? ''}`);
+  }
+
+  /** From a store that lists late a restore may come less far, or find no way, but what it gives is right. */
+  async restoreAsListed(): Promise<void> {
+    try {
+      await this.#restoreFrom(this.#archive.store, undefined);
+    } catch (error) {
+      if (!isProblem(error, 'ArchiveEmpty') && !isProblem(error, 'ArchiveIncomplete')) throw error;
+    }
+  }
+
+  /**
+   * `lsn` was acknowledged before `timeMs`, which is within the retention. The restore has all of it that the archive
+   * ever could restore from a base of that time: what has expired since must not be missed.
+   */
+  async restoreToTime(timeMs: number, lsn: number): Promise<void> {
+    const { bases, batches } = this.#ledger.ever;
+    const plan = planUpTo({ bases: bases.filter(({ takenMs }) => takenMs <= timeMs), batches }, lsn);
+    if (plan !== undefined) await this.restore({ timeMs }, plan.lsn);
+  }
+
+  async #restoreFrom(store: ObjectStore, until: RestorePoint | undefined): Promise<Restored> {
+    const signature = present(this.#written.signature, 'What is archived was seen in a log');
+    const restored = await restoreArchive(this.#archive, { store, signature, until });
+    const { lsn, records, digest, base } = restored;
+    const what = `the restore of ${formatLsn(lsn)} from the base at ${formatLsn(base.lsn)}`;
+    const branch = present(this.#written.branchTo(lsn), `Every record up to ${formatLsn(lsn)} was seen in a log`);
+    const tail = branch.slice(-records.length);
+    const stranger = records.find(({ frame }, index) => tail[index]?.frame.equals(frame) !== true);
+    if (stranger !== undefined)
+      throw new Violation('A2', `${what} has a log that is not its branch's, from ${formatLsn(stranger.lsn)} on`);
+    if (digest.lsn === lsn && digest.sha256 === digestFromZero(signature, branch).sha256) return restored;
+    throw new Violation('A2', `${what} gives a database that the cluster never had`);
+  }
+}

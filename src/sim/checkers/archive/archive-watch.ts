@@ -1,0 +1,168 @@
+/**
+ * A1 to A3, of a cluster with an archive: this one sees what goes to the store and what is acknowledged, and decides
+ * when the three checks are made. It has a timer of its own, since it also looks at stories that nobody samples.
+ */
+import { present } from '../../../base/assert.ts';
+import { formatLsn } from '../../../base/lsn.ts';
+import { SeededRandom } from '../../../base/random.ts';
+import { planTo, planUpTo } from '../../../replication/archive/lineage.ts';
+import type { RestorePoint } from '../../../replication/upkeep/time-search.ts';
+import { archiveOf, type SimulatedArchive, type StoreWatcher } from '../../machine/simulated-archive.ts';
+import { START_WALL_MS } from '../../machine/simulated-clock.ts';
+import { type Checker, type SimulatedCluster, Violation } from '../../simulated-cluster.ts';
+import type { SimulatedHost } from '../../simulated-host.ts';
+import { ArchiveIsCommitted } from './archive-is-committed.ts';
+import { type Acknowledgement, ArchiveKeepsUp, slownessOf } from './archive-keeps-up.ts';
+import { ArchiveLedger } from './archive-ledger.ts';
+import { ArchiveRestores } from './archive-restores.ts';
+import type { Restored } from './restore-archive.ts';
+import { WrittenRecords } from './written-records.ts';
+
+const LOOK_INTERVAL_MS = 250;
+/** Over a good link a passive copy has heard of a commit by then. With a look's interval it is less than a tick. */
+const NEWS_MS = 100;
+/** Restores cost two replays each: one comes after up to twice the time between two bases. */
+const RESTORES_PER_RUN = 3;
+/** From the moment when everything is at rest to an archive that has all, beside `upkeepMs` for a base that failed. */
+const END_LIMIT_MS = 10_000;
+
+export class ArchiveWatch implements Checker, StoreWatcher {
+  readonly name = 'the archive';
+  readonly ledger: ArchiveLedger;
+  readonly #cluster: SimulatedCluster;
+  readonly #archive: SimulatedArchive;
+  readonly #random: SeededRandom;
+  readonly #written = new WrittenRecords();
+  readonly #acknowledged: Acknowledgement[] = [];
+  readonly #isCommitted: ArchiveIsCommitted;
+  readonly #restores: ArchiveRestores;
+  readonly #keepsUp: ArchiveKeepsUp;
+  #restoresLeft = RESTORES_PER_RUN;
+  #restoreDueMs: number;
+
+  constructor(cluster: SimulatedCluster) {
+    this.#cluster = cluster;
+    this.#archive = archiveOf(cluster);
+    this.#archive.watcher = this;
+    this.#random = new SeededRandom(cluster.seed ^ 0xa5c5);
+    this.ledger = new ArchiveLedger(this.#archive);
+    this.#isCommitted = new ArchiveIsCommitted(cluster, this.#written);
+    this.#restores = new ArchiveRestores(this.#archive, this.ledger, this.#written);
+    this.#keepsUp = new ArchiveKeepsUp(cluster, this.ledger);
+    this.#restoreDueMs = this.#nextRestoreMs();
+    this.#lookLater();
+  }
+
+  answered(_host: SimulatedHost, _epoch: number, lsn: number): void {
+    if (lsn <= (this.#acknowledged.at(-1)?.lsn ?? 0)) return;
+    this.#acknowledged.push({ lsn, atMs: this.#cluster.time.nowMs, wallMs: this.#latestWallMs() });
+  }
+
+  sent(machine: string, name: string, sealed: Uint8Array): void {
+    this.#guarded(() => {
+      if (!name.includes('/chunks/')) this.#learn();
+      this.#isCommitted.check(machine, name, this.ledger.opened(name, sealed));
+    });
+  }
+
+  stored(name: string, sealed: Uint8Array): void {
+    this.#guarded(async () => {
+      if (await this.ledger.add(name, sealed)) this.#restores.checkBasesAreWhole();
+    });
+  }
+
+  removed(): void {
+    this.#guarded(() => this.#restores.checkBasesAreWhole());
+  }
+
+  /** For stories. It is checked like every other one. */
+  restore(until?: RestorePoint): Promise<Restored> {
+    this.#learn();
+    return this.#restores.restore(until, 0);
+  }
+
+  async ended(): Promise<void> {
+    const cluster = this.#cluster;
+    const { endLsn } = present(cluster.serving?.view, 'In the end a copy serves');
+    const limitMs = END_LIMIT_MS * slownessOf(cluster) + this.#archive.options.limits.upkeepMs;
+    const isRestorable = (): boolean => (planUpTo(this.ledger.present, this.#endLsn)?.lsn ?? 0) >= endLsn;
+    for (const untilMs = cluster.time.nowMs + limitMs; !isRestorable(); await cluster.sleep(this.#intervalMs)) {
+      if (cluster.time.nowMs < untilMs) continue;
+      const facts = JSON.stringify(cluster.serving?.copy.upkeep.archiving.facts());
+      throw new Violation('A3', `all is mended, and no base in the archive leads to ${formatLsn(endLsn)}: ${facts}`);
+    }
+    this.#learn();
+    await this.#restores.restore(undefined, endLsn);
+    await this.#restoreToSomeTime();
+  }
+
+  get #intervalMs(): number {
+    return LOOK_INTERVAL_MS * slownessOf(this.#cluster);
+  }
+
+  get #endLsn(): number {
+    return this.ledger.ever.batches.at(-1)?.lastLsn ?? 0;
+  }
+
+  #lookLater(): void {
+    this.#cluster.time.after(this.#intervalMs, () => {
+      this.#lookLater();
+      this.#guarded(() => this.#look());
+    });
+  }
+
+  async #look(): Promise<void> {
+    this.#learn();
+    this.#allowForLateNews();
+    this.#keepsUp.check(this.#acknowledged);
+    if (this.#restoresLeft === 0 || this.#cluster.time.nowMs < this.#restoreDueMs) return;
+    const plan = planUpTo(this.ledger.ever, this.#endLsn);
+    if (plan === undefined) return;
+    this.#restoresLeft -= 1;
+    this.#restoreDueMs = this.#nextRestoreMs();
+    if (this.#archive.store.listsLateMs > 0) await this.#restores.restoreAsListed();
+    else if (this.#random.below(2) === 0) await this.#restoreToSomeTime();
+    else await this.#restores.restore(undefined, plan.lsn);
+  }
+
+  /** A passive copy dates records by when it hears of them, and allows for a tick. Behind a bad link it takes longer. */
+  #allowForLateNews(): void {
+    const { hosts, time } = this.#cluster;
+    const following = hosts.filter(
+      ({ isStandby, liveView }) => !isStandby && liveView?.state === 'passive' && !liveView.initializing,
+    );
+    const heardLsn = Math.min(...following.map(({ database }) => database?.appliedLsn ?? 0));
+    const unheard = this.#acknowledged.slice(this.#acknowledged.findLastIndex(({ lsn }) => lsn <= heardLsn) + 1);
+    for (const each of unheard) if (time.nowMs - each.atMs > NEWS_MS) each.wallMs = this.#latestWallMs();
+  }
+
+  /** A time means nothing certain once a clock was set: then it is a record that the archive can give. */
+  async #restoreToSomeTime(): Promise<void> {
+    const sinceMs = this.#latestWallMs() - this.#archive.options.keepMs;
+    const kept = this.#acknowledged.filter(({ wallMs }) => wallMs > sinceMs);
+    const wasSet = this.#cluster.hosts.some(({ clock }) => clock.wasSet);
+    const choice = wasSet ? this.#acknowledged : kept;
+    const point = choice[this.#random.below(Math.max(1, choice.length))];
+    if (point === undefined) return;
+    const { lsn, wallMs } = point;
+    if (!wasSet) await this.#restores.restoreToTime(wallMs, lsn);
+    else if (planTo(this.ledger.present, lsn) !== undefined) await this.#restores.restore({ lsn }, lsn);
+  }
+
+  #nextRestoreMs(): number {
+    return this.#cluster.time.nowMs + this.#random.below(2 * this.#archive.options.limits.baseIntervalMs);
+  }
+
+  #latestWallMs(): number {
+    const { hosts, hub, time } = this.#cluster;
+    return Math.ceil(Math.max(START_WALL_MS + time.nowMs, ...[...hosts, hub].map(({ clock }) => clock.wallMs())));
+  }
+
+  #learn(): void {
+    for (const { home } of this.#cluster.hosts) this.#written.learn(home.disk);
+  }
+
+  #guarded(look: () => Promise<void> | void): void {
+    Promise.try(look).catch((error: unknown) => this.#cluster.break(error));
+  }
+}

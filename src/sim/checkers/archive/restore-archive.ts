@@ -1,0 +1,93 @@
+/** A restore of a simulated archive, and what it should give. Neither takes simulated time: the world stands still. */
+import { SeededRandom } from '../../../base/random.ts';
+import type { LogRecord } from '../../../log/record.ts';
+import { MemoryDisk } from '../../../log/testing/memory-disk.ts';
+import type { ObjectStore } from '../../../replication/archive/object-store.ts';
+import { type FetchedCopy, fetchCopy } from '../../../replication/archive/reading/fetch-copy.ts';
+import { streamOf } from '../../../replication/archive/stream.ts';
+import { DATABASE_FILE } from '../../../replication/seeding/seed-manifest.ts';
+import type { RestorePoint } from '../../../replication/upkeep/time-search.ts';
+import { Packs } from '../../../store/bodies/packs.ts';
+import { Database } from '../../../store/database/database.ts';
+import { type Digest, digestApplied } from '../../../store/digest.ts';
+import { Replayer } from '../../../store/replay.ts';
+import { PortPackDevice } from '../../machine/disk-ports.ts';
+import type { SimulatedArchive } from '../../machine/simulated-archive.ts';
+import { SimulatedDisk } from '../../machine/simulated-disk.ts';
+import { SimulatedProcess } from '../../machine/simulated-process.ts';
+import { SimulatedTime } from '../../machine/simulated-time.ts';
+import { readLog } from '../read-log.ts';
+
+export interface Restored extends Pick<FetchedCopy, 'lsn' | 'base' | 'shortfall' | 'damage'> {
+  /** Those of its log files. */
+  readonly records: readonly LogRecord[];
+  readonly digest: Digest;
+}
+
+export interface RestoreOrder {
+  readonly store: ObjectStore;
+  readonly signature: Buffer;
+  readonly until: RestorePoint | undefined;
+}
+
+/** As far as it comes, with every body read. Problems of fetchCopy and of the replay, and Problem('BodyDamaged') */
+export async function restoreArchive(archive: SimulatedArchive, order: RestoreOrder): Promise<Restored> {
+  const { store, signature, until } = order;
+  const target = new MemoryDisk();
+  const stream = await streamOf(archive.historyIn(store), signature.toString('hex'));
+  const fetched = await fetchCopy(stream, target, {
+    storageGroup: 'the simulated storage group',
+    until,
+    acceptsLess: true,
+    withPacks: true,
+    clock: { monotonicMs: () => 0 },
+    onProgress: () => undefined,
+  });
+  const files = target.files();
+  const disk = spareDisk();
+  for (const [name, bytes] of files) disk.putDurably(name, bytes);
+  const { records } = readLog(disk, 'log');
+  const image = files.get(DATABASE_FILE);
+  return { ...fetched, records, digest: replayed(disk, { signature, ...(image && { image }) }, records) };
+}
+
+/** Of the database that `records` give from nothing. */
+export function digestFromZero(signature: Buffer, records: readonly LogRecord[]): Digest {
+  return replayed(spareDisk(), { signature }, records);
+}
+
+function spareDisk(): SimulatedDisk {
+  const random = new SeededRandom(0);
+  return new SimulatedDisk(new SimulatedTime(random), random);
+}
+
+function replayed(
+  disk: SimulatedDisk,
+  start: { readonly signature: Buffer; readonly image?: Buffer },
+  records: readonly LogRecord[],
+): Digest {
+  const process = new SimulatedProcess('restore');
+  const packs = new Packs(new PortPackDevice({ disk, process, root: 'packs', keepOfBuffer: () => 0 }));
+  const database = new Database({ path: ':memory:', ...start });
+  try {
+    const replayer = new Replayer({ database, packs });
+    for (const record of records) replayer.apply(record);
+    if (start.image !== undefined) readBodies(database, packs);
+    return digestApplied(database);
+  } finally {
+    database.close();
+  }
+}
+
+/** The digest has their checksums, and each read holds the bytes against these. */
+function readBodies(database: Database, packs: Packs): void {
+  const rows = database.prepare('SELECT id, pack, position, size_bytes, crc32 FROM body').all();
+  for (const [bodyId, pack, position, sizeBytes, crc32] of rows as unknown as [
+    number,
+    number,
+    number,
+    number,
+    number,
+  ][])
+    packs.read({ bodyId, pack, position, sizeBytes, crc32 });
+}

@@ -1,0 +1,61 @@
+/**
+ * Which seeds have an archive, with which limits, and what befalls its store. All of it has draws of its own, so a seed
+ * without an archive tells the story that it would tell if there were none at all. The limits are so small that a life
+ * has many batches and several bases, and sees some of them expire.
+ */
+import { type Random, SeededRandom } from '../../base/random.ts';
+import type { ReplicationMode } from '../../cluster/register/register-document.ts';
+import { archiveLimits } from '../../replication/archive/limits.ts';
+import { failedSeeds } from '../failed-seeds.ts';
+import type { ArchiveOptions } from '../machine/simulated-archive.ts';
+import { archiveFaultKinds } from './archive-faults.ts';
+import { oneOf } from './fault.ts';
+import type { PlannedFault } from './nemesis.ts';
+import type { LifePlan } from './plan-life.ts';
+
+/** Seeds below it that have failed did so without an archive, and keep their world. */
+const FIRST_FAILED_WITH_ARCHIVE = 9_510_000;
+const KIB = 1_024;
+
+/** One seed in three. More of those that lose records in takeovers, or keep so little log that an outage is a gap. */
+export function drawsArchive(seed: number, mode: ReplicationMode, isTight: boolean): boolean {
+  if (seed < FIRST_FAILED_WITH_ARCHIVE && failedSeeds.includes(seed)) return false;
+  return new SeededRandom(seed ^ 0xa5c1).below(4) < (mode === 'async' || isTight ? 3 : 1);
+}
+
+export function planArchive(seed: number, { slowness, pace }: LifePlan): ArchiveOptions {
+  const random = new SeededRandom(seed ^ 0xa5c3);
+  const turnMs = oneOf(random, [200, 700, archiveLimits.turnMs]) * slowness;
+  const baseIntervalMs = Math.floor(pace.durationMs / (1 + random.below(6)));
+  const limits = {
+    ...archiveLimits,
+    tickMs: oneOf(random, [400, archiveLimits.tickMs]) * slowness,
+    turnMs,
+    retryMs: turnMs,
+    batchBytes: oneOf(random, [4 * KIB, 16 * KIB, archiveLimits.batchBytes]),
+    chunkBytes: oneOf(random, [16 * KIB, 64 * KIB]),
+    baseIntervalMs,
+    upkeepMs: Math.max(3_000, Math.floor(baseIntervalMs / 4)),
+    upkeepRetryMs: 500 * slowness,
+  };
+  return { keepMs: baseIntervalMs * (1 + random.below(2)), limits };
+}
+
+/** Up to four faults of the store; where little log is kept, also an outage that outlasts it. */
+export function planStoreFaults(
+  seed: number,
+  durationMs: number,
+  isTight: boolean,
+): readonly Omit<PlannedFault, 'number'>[] {
+  const random = new SeededRandom(seed ^ 0xa5c4);
+  const drawn = Array.from({ length: random.below(5) }, () => ({
+    kind: oneOf(random, archiveFaultKinds),
+    ...within(random, durationMs),
+  }));
+  const outage = { kind: 'store away for all' as const, ...within(random, durationMs / 2), lastsMs: durationMs / 2 };
+  return isTight ? [...drawn, outage] : drawn;
+}
+
+function within(random: Random, durationMs: number): Pick<PlannedFault, 'atMs' | 'lastsMs' | 'seed'> {
+  return { atMs: random.below(durationMs), lastsMs: random.below(durationMs / 3), seed: random.below(0x1_0000_0000) };
+}

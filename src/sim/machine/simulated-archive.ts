@@ -1,0 +1,140 @@
+/**
+ * The archive of a simulated cluster: one store, which every process reaches through a link of its own. A request and
+ * its answer each take time. A process that is dead or stands still sends nothing, but what it has sent still lands.
+ */
+import { present } from '../../base/assert.ts';
+import { Problem, temporaryProblem } from '../../base/problem.ts';
+import { SeededRandom } from '../../base/random.ts';
+import { Archive } from '../../replication/archive/archive.ts';
+import type { ArchiveSetup } from '../../replication/archive/archive-facts.ts';
+import { newKey } from '../../replication/archive/archive-key.ts';
+import type { ArchiveLimits } from '../../replication/archive/limits.ts';
+import type { ObjectStore } from '../../replication/archive/object-store.ts';
+import { MemoryStore } from '../../replication/archive/testing/memory-store.ts';
+import { MachineClock } from './simulated-clock.ts';
+import { SimulatedProcess } from './simulated-process.ts';
+import type { SimulatedTime } from './simulated-time.ts';
+
+const HISTORY = '00000000000001-00000001';
+/** Of a request or an answer, while the store is well. */
+const LONGEST_WAY_MS = 10;
+
+export interface ArchiveOptions {
+  readonly keepMs: number;
+  readonly limits: ArchiveLimits;
+}
+
+/** Names are whole, and contents sealed. */
+export interface StoreWatcher {
+  /** A process on `machine` sends it off. */
+  sent(machine: string, name: string, sealed: Uint8Array): void;
+  stored(name: string, sealed: Uint8Array): void;
+  removed(name: string): void;
+}
+
+export function archiveOf({ archive }: { readonly archive: SimulatedArchive | undefined }): SimulatedArchive {
+  return present(archive, 'This cluster has an archive');
+}
+
+export class SimulatedArchive {
+  readonly options: ArchiveOptions;
+  readonly key: Buffer;
+  /** Its switches `full`, `listsLateMs` and `putAnswersToLose` are faults for all; the links have the others. */
+  readonly store: MemoryStore;
+  /** Machines whose requests fail, and how. */
+  readonly failing = new Map<string, 'away' | 'refused'>();
+  /** By machine: a request takes up to so much longer. */
+  readonly slowMs = new Map<string, number>();
+  watcher: StoreWatcher | undefined;
+  readonly #time: SimulatedTime;
+  readonly #random: SeededRandom;
+
+  constructor(time: SimulatedTime, seed: number, options: ArchiveOptions) {
+    this.options = options;
+    this.#time = time;
+    this.#random = new SeededRandom(seed ^ 0xa5c2);
+    this.key = newKey(this.#random);
+    this.store = new MemoryStore(new MachineClock(time, { drift: 0, startMs: 0 }).of(new SimulatedProcess('store')));
+  }
+
+  /** For the process of a copy. `wrap`: a planted bug. */
+  setupFor(machine: string, process: SimulatedProcess, wrap: (history: Archive) => Archive): ArchiveSetup {
+    const history = wrap(this.historyIn(this.#link(machine, process)));
+    return { ...this.options, history: HISTORY, open: () => history };
+  }
+
+  historyIn(store: ObjectStore): Archive {
+    return new Archive({ store, key: this.key, random: this.#random }).below(HISTORY);
+  }
+
+  /** A store that lists late is well enough: no sender waits for a list to show what it has sent. */
+  isWellFor(machine: string): boolean {
+    const { full, putAnswersToLose } = this.store;
+    return !(this.failing.has(machine) || this.slowMs.has(machine) || full || putAnswersToLose > 0);
+  }
+
+  mend(): void {
+    this.failing.clear();
+    this.slowMs.clear();
+    Object.assign(this.store, { full: false, listsLateMs: 0, putAnswersToLose: 0 });
+  }
+
+  #link(machine: string, process: SimulatedProcess): ObjectStore {
+    const { store } = this;
+    const ask = <T>(work: () => Promise<T>, onSent?: () => void): Promise<T> =>
+      this.#request({ machine, process, onSent }, work);
+    return {
+      location: store.location,
+      put: (name, bytes) =>
+        ask(
+          () => this.#put(name, bytes),
+          () => this.watcher?.sent(machine, name, bytes),
+        ),
+      get: (name) => ask(() => store.get(name)),
+      async *list(folder, after) {
+        yield* await ask(() => Array.fromAsync(store.list(folder, after)));
+      },
+      folders: (folder) => ask(() => store.folders(folder)),
+      remove: (name) => ask(() => store.remove(name).then(() => this.watcher?.removed(name))),
+    };
+  }
+
+  /** It may be stored although it fails. */
+  async #put(name: string, bytes: Uint8Array): Promise<void> {
+    const { puts } = this.store;
+    try {
+      await this.store.put(name, bytes);
+    } finally {
+      if (this.store.puts > puts) this.watcher?.stored(name, bytes);
+    }
+  }
+
+  #request<T>(
+    { machine, process, onSent }: { machine: string; process: SimulatedProcess; onSent: (() => void) | undefined },
+    work: () => Promise<T>,
+  ): Promise<T> {
+    return new Promise((resolve) => {
+      const arrive = (): void => {
+        const outcome = this.#refusalOf(machine) ?? work();
+        const answer = (): void => this.#travel(machine, () => process.run(() => resolve(outcome)));
+        outcome.then(answer, answer);
+      };
+      process.run(() => {
+        onSent?.();
+        this.#travel(machine, arrive);
+      });
+    });
+  }
+
+  #refusalOf(machine: string): Promise<never> | undefined {
+    const how = this.failing.get(machine);
+    if (how === undefined) return undefined;
+    const action = `Cannot use ${this.store.location}`;
+    if (how === 'refused') return Promise.reject(new Problem('archive-refused', `${action}: access is denied.`));
+    return Promise.reject(temporaryProblem('archive-unreachable', `${action}: it does not answer.`));
+  }
+
+  #travel(machine: string, arrive: () => void): void {
+    this.#time.after(this.#random.below(LONGEST_WAY_MS + (this.slowMs.get(machine) ?? 0)), arrive);
+  }
+}

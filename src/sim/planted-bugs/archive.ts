@@ -1,0 +1,114 @@
+/** Planted bugs of those who write the archive. Each stands between a copy and its stream. */
+import { epochOf } from '../../base/lsn.ts';
+import { isProblem } from '../../base/problem.ts';
+import type { LogItem, LogReader } from '../../log/log-reader.ts';
+import { readFrame } from '../../log/record.ts';
+import type { Archive } from '../../replication/archive/archive.ts';
+import { chunksOf, getManifest } from '../../replication/archive/base-manifest.ts';
+import { decodeBatch, readBatch } from '../../replication/archive/batch.ts';
+import { type Batch, listBases, listBatches, newBatch } from '../../replication/archive/stream.ts';
+import { splitFrames } from '../../replication/passive/split-frames.ts';
+import { batchNamed } from '../checkers/archive/archive-ledger.ts';
+import { readLog } from '../checkers/read-log.ts';
+import type { SimulatedDisk } from '../machine/simulated-disk.ts';
+import { altered, type BugPorts, type PlantedBug } from './planted-bug.ts';
+
+type StreamChange = (stream: Archive, disk: SimulatedDisk) => Partial<Archive>;
+
+function inStreams(change: StreamChange): BugPorts {
+  const changed = (stream: Archive, disk: SimulatedDisk): Archive => altered(stream, change(stream, disk));
+  return { wrapArchive: (history, disk) => altered(history, { below: (name) => changed(history.below(name), disk) }) };
+}
+
+/** Each batch is put as `change` makes it. */
+function inBatches(
+  change: (sent: { batch: Batch; bytes: Buffer }, stream: Archive, disk: SimulatedDisk) => Promise<[Batch, Buffer]>,
+): BugPorts {
+  return inStreams((stream, disk) => ({
+    put: async (name, plain) => {
+      const batch = batchNamed(`/${name}`);
+      if (batch === undefined) return stream.put(name, plain);
+      const [changed, bytes] = await change({ batch, bytes: Buffer.from(plain) }, stream, disk);
+      return stream.put(newBatch(stream, changed).name, bytes);
+    },
+  }));
+}
+
+const sendsWholeFile = inBatches(async ({ batch, bytes }, _stream, disk) => {
+  const frames = decodeBatch(bytes).flatMap((item) => (item.type === 'record' ? [item.frame] : []));
+  const last = frames.at(-1) ?? Buffer.alloc(0);
+  const file = [...readLog(disk).files.values()].find((each) => each.includes(last));
+  const rest = file === undefined ? [] : splitFrames(file.subarray(file.indexOf(last) + last.length));
+  const items = [...decodeBatch(bytes), ...rest.map((frame) => ({ type: 'record' as const, frame }))].flatMap(
+    (item): LogItem[] => {
+      if (item.type === 'record') return [{ ...item, lsn: readFrame(item.frame).lsn }];
+      return item.type === 'file' ? [{ ...item, generation: 0 }] : [];
+    },
+  );
+  const reader = { readFrom: () => items } as unknown as LogReader;
+  const all = Number.POSITIVE_INFINITY;
+  const whole = await readBatch(reader, { ...batch, throughLsn: all, batchBytes: all, notBeforeMs: () => 0 });
+  return whole === undefined ? [batch, bytes] : [{ ...batch, lastLsn: whole.lastLsn }, whole.bytes];
+});
+
+const goesOnFromArchiveEnd = inBatches(async ({ batch, bytes }, stream) => {
+  if (epochOf(batch.afterLsn) === epochOf(batch.lastLsn)) return [batch, bytes];
+  const listed = await Array.fromAsync(listBatches(stream, batch.afterLsn));
+  const end = listed.findLast(({ lastLsn }) => epochOf(lastLsn) < epochOf(batch.lastLsn));
+  return [{ ...batch, afterLsn: end?.lastLsn ?? batch.afterLsn }, bytes];
+});
+
+const removesChunksWithBase = inStreams((stream) => ({
+  remove: async (name) => {
+    const base = name.startsWith('bases/') ? (await listBases(stream)).find((each) => each.name === name) : undefined;
+    const files = base === undefined ? [] : (await getManifest(stream, base)).files;
+    await stream.remove(name);
+    for (const chunk of files.flatMap(chunksOf)) await stream.remove(chunk);
+  },
+}));
+
+const believesFullStore = inStreams((stream) => ({
+  put: (name, plain) =>
+    stream.put(name, plain).catch((error: unknown) => {
+      if (!name.startsWith('log/') || !isProblem(error, 'archive-full')) throw error;
+    }),
+}));
+
+const common = { hasArchive: true, mode: 'sync', budgetSeeds: 20 } as const;
+
+export const archiveBugs: readonly PlantedBug[] = [
+  {
+    ...common,
+    name: 'uncommitted records archived',
+    what: 'a sender reads its log file to the end, and not to the commit point',
+    breaks: 'A1',
+    faults: ['slow disk', 'link between nodes cut'],
+    ports: sendsWholeFile,
+  },
+  {
+    ...common,
+    name: 'archive goes on from a lost record',
+    what: 'after a takeover a sender goes on from the last record in the archive, although its own log lacks that one',
+    breaks: 'A1',
+    mode: 'async',
+    faults: ['active lost behind a cut'],
+    budgetSeeds: 40,
+    ports: goesOnFromArchiveEnd,
+  },
+  {
+    ...common,
+    name: 'expired base takes its chunks along',
+    what: 'the chunks of a base that has expired are removed, also those that a later base shares',
+    breaks: 'A2',
+    faults: ['move'],
+    ports: removesChunksWithBase,
+  },
+  {
+    ...common,
+    name: 'refused batch counts as archived',
+    what: 'a sender does not look at the answer to a put of the log',
+    breaks: 'A3',
+    faults: ['store full'],
+    ports: believesFullStore,
+  },
+];

@@ -1,0 +1,194 @@
+/** The archive through takeovers, outages and reseeds. Every restore here is held against what the cluster had (A2). */
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { epochOf } from '../../src/base/lsn.ts';
+import { setMounted } from '../../src/cluster/register/configuration-changes.ts';
+import { archiveLimits } from '../../src/replication/archive/limits.ts';
+import { ArchiveWatch } from '../../src/sim/checkers/archive/archive-watch.ts';
+import { stopProcess } from '../../src/sim/faults/hang-faults.ts';
+import { limitDisks } from '../../src/sim/faults/plan-truncation.ts';
+import { archiveOf } from '../../src/sim/machine/simulated-archive.ts';
+import { START_WALL_MS } from '../../src/sim/machine/simulated-clock.ts';
+import { type Stage, scenario } from '../../src/sim/scenario.ts';
+import { STORAGE_GROUP } from '../../src/sim/simulated-cluster.ts';
+
+/** The limits of production. */
+const archive = { keepMs: 30 * 24 * 3_600_000, limits: archiveLimits };
+const BEHIND_MS = 10_000;
+
+function watchOf({ cluster }: Stage): ArchiveWatch {
+  const { watcher } = archiveOf(cluster);
+  assert(watcher instanceof ArchiveWatch);
+  return watcher;
+}
+
+/** Within 10 s a restore reaches the present end of the active copy's log, which is returned. */
+async function isArchived(stage: Stage): Promise<number> {
+  const { endLsn } = stage.active.copy.view();
+  await stage.sleep(BEHIND_MS);
+  const { lsn, shortfall } = await watchOf(stage).restore();
+  assert.equal(shortfall, null);
+  assert.ok(lsn >= endLsn, 'the archive has the whole log');
+  return endLsn;
+}
+
+test('archive: a takeover loses records that it has: the end is the new branch, and an earlier time the old one', async () => {
+  await scenario(
+    async (stage) => {
+      const { active, passive, cluster } = stage;
+      await stage.deliver(3);
+      await isArchived(stage);
+      stage.cut(active.name, passive.name);
+      await stage.deliver(2);
+      const lostLsn = await isArchived(stage);
+      const timeMs = START_WALL_MS + cluster.time.nowMs;
+      active.losePower();
+      await stage.servesOn(passive, 10_000);
+      await stage.deliver(2);
+      await isArchived(stage);
+      const atEnd = await watchOf(stage).restore();
+      assert.ok(atEnd.records.every(({ lsn }) => lsn !== lostLsn));
+      const before = await watchOf(stage).restore({ timeMs });
+      assert.ok(before.records.some(({ lsn }) => lsn === lostLsn));
+      assert.equal(epochOf(before.lsn), epochOf(lostLsn));
+    },
+    { mode: 'async', archive },
+  );
+});
+
+test('archive: the passive copy hears of a commit after the client: a restore to that moment has the change', async () => {
+  await scenario(
+    async (stage) => {
+      const { cluster } = stage;
+      await stage.deliver(1);
+      await isArchived(stage);
+      const moments: { timeMs: number; lsn: number }[] = [];
+      // At every phase of the passive copy's looks at its log. An APPEND states no time of its own.
+      for (let count = 0; count < 40; count++) {
+        await cluster.client.append();
+        const timeMs = Math.ceil(Math.max(...cluster.hosts.map(({ clock }) => clock.wallMs())));
+        moments.push({ timeMs, lsn: stage.active.copy.view().endLsn });
+        await stage.sleep(10);
+      }
+      await isArchived(stage);
+      for (const { timeMs, lsn } of moments) assert.ok((await watchOf(stage).restore({ timeMs })).lsn >= lsn);
+    },
+    { archive },
+  );
+});
+
+test('archive: the store is away for longer than the log is kept: mail goes on, and a new base follows the gap', async () => {
+  const fileSizeBytes = 8_192;
+  const logBounds = { keptLogFiles: 1, absentLogBytes: 2 * fileSizeBytes, marginBytes: 0 };
+  await scenario(
+    async (stage) => {
+      const { cluster } = stage;
+      limitDisks(cluster);
+      await stage.deliver(3);
+      const lsn = await isArchived(stage);
+      const first = await watchOf(stage).restore();
+      for (const { name } of cluster.hosts) archiveOf(cluster).failing.set(name, 'away');
+      for (let round = 0; round < 30; round++) await stage.deliver(4).then(() => stage.sleep(1_000));
+      const facts = stage.active.copy.upkeep.archiving.facts();
+      assert.match(facts?.failure ?? '', /does not answer/);
+      assert.ok((facts?.behindSeconds ?? 0) >= 25);
+      archiveOf(cluster).mend();
+      await isArchived(stage);
+      assert.ok((await watchOf(stage).restore()).base.lsn > first.base.lsn, 'there is a new base');
+      assert.equal((await watchOf(stage).restore({ lsn })).lsn, lsn, 'what came before the gap is still there');
+    },
+    { archive, circularLogging: true, fileSizeBytes, logBounds },
+  );
+});
+
+test('archive: the store is full across a move, and the log is kept: it catches up without a new base', async () => {
+  await scenario(
+    async (stage) => {
+      await stage.deliver(3);
+      await isArchived(stage);
+      archiveOf(stage.cluster).store.full = true;
+      await stage.deliver(20);
+      await stage.move(stage.passive);
+      await stage.deliver(20);
+      await stage.sleep(60_000);
+      archiveOf(stage.cluster).mend();
+      await isArchived(stage);
+      assert.equal(watchOf(stage).ledger.ever.bases.length, 1);
+    },
+    { archive },
+  );
+});
+
+test('archive: the passive copy, which sends, waits for the store or stands still: the active one sends in time', async () => {
+  await scenario(
+    async (stage) => {
+      const { passive, cluster } = stage;
+      await stage.deliver(3);
+      await isArchived(stage);
+      archiveOf(cluster).slowMs.set(passive.name, 3_600_000);
+      await stage.deliver(3);
+      await isArchived(stage);
+      const goOn = stopProcess(cluster, passive, 'copy');
+      await stage.deliver(3);
+      await isArchived(stage);
+      goOn();
+    },
+    { archive },
+  );
+});
+
+test('archive: a copy is reseeded and then leads: it goes on where the archive ends, without a new base', async () => {
+  await scenario(
+    async (stage) => {
+      const { active, passive } = stage;
+      await stage.deliver(30);
+      await isArchived(stage);
+      await stage.seed(passive, active);
+      await stage.deliver(3);
+      await stage.well();
+      await isArchived(stage);
+      active.losePower();
+      await stage.servesOn(passive, 10_000);
+      await stage.deliver(3);
+      await isArchived(stage);
+      assert.equal(watchOf(stage).ledger.ever.bases.length, 1);
+    },
+    { archive, fileSizeBytes: 8_192 },
+  );
+});
+
+test('archive: a standby copy is set back behind the newest base and leads: the end is its branch', async () => {
+  const limits = { ...archiveLimits, baseIntervalMs: 15_000, upkeepMs: 3_000 };
+  const standby = { replayLagMs: 120_000, truncationLagMs: 0 };
+  await scenario(
+    async (stage) => {
+      const { cluster } = stage;
+      const late = cluster.host('node3');
+      await stage.deliver(3);
+      const lsn = await isArchived(stage);
+      await stage.deliver(4);
+      await stage.sleep(10_000);
+      const givenUpLsn = await isArchived(stage);
+      assert.ok((await watchOf(stage).restore()).base.lsn > lsn);
+      await cluster.administrator.order((document) => setMounted(document, STORAGE_GROUP, false));
+      await stage.becomes('nobody serves', () => cluster.serving === undefined, 5_000);
+      cluster.isLossAccepted = true;
+      await late.copy.setSuspended('it goes back');
+      await late.copy.parts.setBack({ lsn });
+      await stage.sleep(200);
+      assert.equal((await cluster.administrator.activate(late, true)).kind, 'moved');
+      await late.copy.setSuspended(null);
+      await stage.servesOn(late, 3_000);
+      for (const host of cluster.hosts) if (host !== late) await stage.seed(host, late);
+      await stage.deliver(2);
+      await isArchived(stage);
+      assert.ok((await watchOf(stage).restore()).records.every((record) => record.lsn !== givenUpLsn));
+      assert.equal((await watchOf(stage).restore({ lsn: givenUpLsn })).lsn, givenUpLsn);
+    },
+    {
+      nodes: ['node1', 'node2', 'node3'],
+      traits: { node3: { standby } },
+      archive: { ...archive, limits },
+    },
+  );
+});
