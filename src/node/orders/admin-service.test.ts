@@ -44,7 +44,7 @@ test('commands: a list lacks a storage group, a setting is unwise: the answer sa
     register: () => cluster.register(),
     changeRegister: (change) => cluster.changeRegister(change),
     askActiveCopy: async (group) => {
-      if (group === GROUP) return [] as never;
+      if (group === GROUP) return { mailboxes: [], next: null, total: 0 } as never;
       throw new Problem('NotActive', 'It is dismounted');
     },
   };
