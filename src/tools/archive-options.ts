@@ -1,6 +1,7 @@
 /** How the tools that restore are told of an archive. A secret comes from the environment, where no `ps` shows it. */
 import { readdir } from 'node:fs/promises';
 import { resolve } from 'node:path';
+import { Problem } from '../base/problem.ts';
 import { readKeyFile } from '../host/archive/key-file.ts';
 import { type ArchiveAccess, openForRestore } from '../host/archive/open-archive.ts';
 import type { Archive } from '../replication/archive/archive.ts';
@@ -39,10 +40,11 @@ export async function openNamedArchive(
 ): Promise<OpenedArchive> {
   const { from, endpoint, region, history: id } = values;
   const { AWS_ACCESS_KEY_ID: accessKeyId, AWS_SECRET_ACCESS_KEY: secretAccessKey } = environment;
-  const credentials = isBucket(from) && {
-    ...(accessKeyId && { accessKeyId }),
-    ...(secretAccessKey && { secretAccessKey }),
-  };
+  if (isBucket(from) && !(accessKeyId && secretAccessKey)) {
+    const next = 'Set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY in the environment';
+    throw new Problem('archive-address', `Cannot read an archive in a bucket: there are no credentials. ${next}.`);
+  }
+  const credentials = isBucket(from) && { accessKeyId, secretAccessKey };
   const address = {
     to: isBucket(from) ? from : resolve(from),
     ...(endpoint !== undefined && { endpoint }),

@@ -16,3 +16,8 @@ test('logged command: no secret of any command: whatever other users may see on 
     assert.doesNotMatch(JSON.stringify(logged), /secret1/, `${command} -${name}`);
   }
 });
+
+test("logged command: credentials in a bucket's address: are hidden, also with a slash in the secret", () => {
+  const { parameters } = loggedParts({ command: 'Enable-Archive', parameters: { To: 's3://id:se/cret@bucket/mail' } });
+  assert.deepEqual(parameters, { To: 's3://…@bucket/mail' });
+});

@@ -15,7 +15,8 @@ export type CommandOrigin = Pick<AuditRecord, 'caller' | 'source' | 'address'>;
 
 /** Beside those that are declared so. Shell commands often have a password among their words. */
 const SECRET = /credential|command$/i;
-const URL_LOGIN = /\/\/[^/\s]*@/g;
+/** The secret of an S3 access key may have slashes. */
+const URL_LOGIN = /(?<=^s3:)\/\/.*@|\/\/[^/\s]*@/gi;
 const HIDDEN = '…';
 const MAX_PARAMETERS = 40;
 
