@@ -4,6 +4,7 @@
  * replace the good one in a base that expires.
  */
 import { ByteProgress } from '../../base/byte-progress.ts';
+import { rethrowUnlessHarmless } from '../backup/harmless-damage.ts';
 import { PackCheck } from '../backup/pack-check.ts';
 import type { SeedFile, SeedSnapshot } from '../seeding/seed-manifest.ts';
 import { fileStartOf, type Sending, withLog } from './archived-copy.ts';
@@ -54,19 +55,41 @@ export async function takeBase(sending: Sending, order: BaseOrder): Promise<Base
 
 interface Upload extends Pick<BaseOrder, 'checkWanted'> {
   readonly snapshot: SeedSnapshot;
+  readonly check?: PackCheck | undefined;
   /** Names of chunks. */
   readonly present: Set<string>;
-  readonly progress: ByteProgress;
+  readonly progress: Pick<ByteProgress, 'add'>;
 }
 
 async function sendFile(sending: Sending, file: SeedFile, upload: Upload): Promise<BaseFile> {
+  const { files, pieceBytes, yieldTurn } = sending;
+  try {
+    return await sendChunks(sending, file, { ...upload, check: PackCheck.of(file.name, pieceBytes) });
+  } catch (error) {
+    const read = (position: number, length: number) => upload.snapshot.read(file.name, position, length);
+    const connection = () => {
+      upload.checkWanted();
+      return files.openStore.database.connection;
+    };
+    const mayHaveGrown = (asked: number): boolean =>
+      files.openStore.packs.list().some(({ pack, length }) => pack === asked && length > file.sizeBytes);
+    await rethrowUnlessHarmless(error, { ...file, read, mayHaveGrown }, { connection, yieldTurn });
+    // From its beginning: what was read the first time may have been repaired since.
+    return await sendChunks(sending, file, { ...upload, progress: { add: () => undefined } });
+  }
+}
+
+async function sendChunks(sending: Sending, file: SeedFile, upload: Upload): Promise<BaseFile> {
   const { stream, limits } = sending;
   const send = async (chunk: Buffer): Promise<string> => {
     const hash = await stream.hiddenName('chunk', chunk);
     const name = chunkName(hash);
     if (!upload.present.has(name)) {
       upload.present.add(name);
-      await stream.put(name, chunk);
+      await stream.put(name, chunk).catch((error: unknown) => {
+        upload.present.delete(name);
+        throw error;
+      });
     }
     upload.progress.add(chunk.length);
     return hash;
@@ -77,7 +100,7 @@ async function sendFile(sending: Sending, file: SeedFile, upload: Upload): Promi
 
 async function* readChunks(sending: Sending, { name, sizeBytes }: SeedFile, upload: Upload): AsyncGenerator<Buffer> {
   const { chunkBytes } = sending.limits;
-  const check = PackCheck.of(name, sending.pieceBytes);
+  const { check } = upload;
   for (let position = 0; position < sizeBytes; position += chunkBytes) {
     upload.checkWanted();
     const chunk = await upload.snapshot.read(name, position, Math.min(chunkBytes, sizeBytes - position));

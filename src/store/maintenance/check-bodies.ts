@@ -18,6 +18,8 @@ export interface BodyCheck {
   readonly readBytes: number;
 }
 
+type PackReader = Pick<Disk, 'read'>;
+
 /** Neighbours in a pack, read in one go; one long body alone. */
 interface Run {
   readonly pack: number;
@@ -29,7 +31,7 @@ interface Run {
 /** `connection`: of the copy's database, free of transactions. `disk`: its root is the copy's folder. */
 export async function checkBodies(
   connection: DatabaseSync,
-  disk: Disk,
+  disk: PackReader,
   options: { pace?: Pace; pack?: number; afterBodyId?: number; limit?: number } = {},
 ): Promise<BodyCheck & { readonly lastBodyId: number | undefined }> {
   const reader = new PlaceReader(connection);
@@ -99,7 +101,7 @@ function runsOf(places: readonly BodyPlace[]): Run[] {
 }
 
 /** The next run is read while this one is checked. Of a long run only the beginning is read here. */
-async function* readRuns(disk: Disk, runs: readonly Run[]): AsyncGenerator<{ run: Run; bytes: Buffer }> {
+async function* readRuns(disk: PackReader, runs: readonly Run[]): AsyncGenerator<{ run: Run; bytes: Buffer }> {
   let next: Promise<Buffer> | undefined;
   try {
     for (const [index, run] of runs.entries()) {
@@ -113,12 +115,12 @@ async function* readRuns(disk: Disk, runs: readonly Run[]): AsyncGenerator<{ run
   }
 }
 
-function readBeginning(disk: Disk, run: Run): Promise<Buffer> {
+function readBeginning(disk: PackReader, run: Run): Promise<Buffer> {
   return readRange(disk, run.pack, run.position, Math.min(READ_BYTES, run.endByte - run.position));
 }
 
 /** A pack that is not there has no bytes. */
-async function readRange(disk: Disk, pack: number, position: number, length: number): Promise<Buffer> {
+async function readRange(disk: PackReader, pack: number, position: number, length: number): Promise<Buffer> {
   try {
     return await disk.read(packName(pack), position, length);
   } catch (error) {
@@ -128,7 +130,7 @@ async function readRange(disk: Disk, pack: number, position: number, length: num
 }
 
 async function damagedPlaces(
-  disk: Disk,
+  disk: PackReader,
   run: Run,
   bytes: Buffer,
 ): Promise<readonly { place: BodyPlace; what: string }[]> {
@@ -142,7 +144,7 @@ async function damagedPlaces(
 }
 
 /** `bytes`: the entry, or as much of it as is read at once. */
-async function faultOf(disk: Disk, place: BodyPlace, bytes: Buffer): Promise<string | undefined> {
+async function faultOf(disk: PackReader, place: BodyPlace, bytes: Buffer): Promise<string | undefined> {
   if (bytes.length === 0) return 'it cannot be read';
   if (!bytes.subarray(0, ENTRY_HEAD_BYTES).equals(headOf(place))) return 'the head of its entry is another one';
   const wholeBytes = ENTRY_HEAD_BYTES + place.sizeBytes;

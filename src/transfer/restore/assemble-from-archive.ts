@@ -53,7 +53,7 @@ export async function assembleFromArchive(history: Archive, options: ArchiveAsse
     if (bodies !== 'all') await files.fetchRanges(inDatabase(root, signature, comingRanges), disk);
     onProgress('replaying the log');
     const { generation } = await replayCopy(root);
-    if (bodies === 'checked') await checkBodies(files, onProgress);
+    if (bodies === 'checked') await checkBodies(files, openDatabase(root, signature), onProgress);
     else if (bodies !== 'all') {
       onProgress(`fetching the mail of ${bodies.ofMailbox}`);
       await files.fetchRanges(
@@ -88,8 +88,12 @@ export function chooseStream(
   throw new Problem('ArchiveEmpty', `Cannot restore ${wanted ?? 'anything'} from this archive: ${has}.`);
 }
 
+function openDatabase(root: string, signature: string): Database {
+  return new Database({ path: databaseIn(root), signature: Buffer.from(signature, 'hex') });
+}
+
 function inDatabase<T>(root: string, signature: string, read: (database: Database) => T): T {
-  const database = new Database({ path: databaseIn(root), signature: Buffer.from(signature, 'hex') });
+  const database = openDatabase(root, signature);
   try {
     return read(database);
   } finally {
@@ -117,10 +121,15 @@ function rangesOf(database: Database, address: string): FileRange[] {
   return bodyIdsOf(queries, address).flatMap(withNext);
 }
 
-async function checkBodies(files: BaseFiles, onProgress: (line: string) => void): Promise<void> {
+/** It closes `database`. */
+async function checkBodies(files: BaseFiles, database: Database, onProgress: (line: string) => void): Promise<void> {
   const packs = files.files.filter(({ name }) => name !== DATABASE_FILE);
   onProgress('checking every message of the base');
-  await files.checkPacks(packs, new ByteProgress(machineClock, sizeOfFiles(packs), onProgress));
+  try {
+    await files.checkPacks(packs, new ByteProgress(machineClock, sizeOfFiles(packs), onProgress), database.connection);
+  } finally {
+    database.close();
+  }
 }
 
 /** A restore beside a running copy must not fill its disk. */

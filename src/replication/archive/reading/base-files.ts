@@ -1,10 +1,12 @@
 /** The files of a base, fetched whole or in part. A chunk that opens is the one that its name says. */
+import type { DatabaseSync } from 'node:sqlite';
 import type { ByteProgress } from '../../../base/byte-progress.ts';
 import { type Disk, joinName } from '../../../log/disk.ts';
+import { rethrowUnlessHarmless } from '../../backup/harmless-damage.ts';
 import { PackCheck } from '../../backup/pack-check.ts';
 import { type BaseFile, type BaseManifest, chunksOf } from '../base-manifest.ts';
 import { archiveLimits } from '../limits.ts';
-import { overlapped } from '../overlapped.ts';
+import { forEachOverlapped, overlapped } from '../overlapped.ts';
 import type { StreamReader } from './stream-reader.ts';
 
 export interface FileRange {
@@ -56,18 +58,42 @@ export class BaseFiles {
     await Array.fromAsync(this.#written(chunks, disk, ''));
   }
 
-  /** Fetches the packs and holds every body against its checksum, without writing them. */
-  async checkPacks(files: readonly BaseFile[], progress: ByteProgress): Promise<void> {
+  /**
+   * Fetches the packs and holds every body against its checksum, without writing them. `connection`: of the restored
+   * database, which says whether damage is in a message that is gone.
+   */
+  async checkPacks(files: readonly BaseFile[], progress: ByteProgress, connection: DatabaseSync): Promise<void> {
+    const database = { connection: () => connection, yieldTurn: () => Promise.resolve() };
     for (const file of files) {
-      const check = new PackCheck(file.name);
-      for await (const bytes of overlapped(chunksOf(file), archiveLimits.objectsAtOnce, (name) =>
-        this.#reader.get(name),
-      )) {
-        check.add(bytes);
-        progress.add(bytes.length);
-      }
-      check.finish();
+      const read = (position: number, length: number) => this.#read(file, position, length);
+      await this.#checkPack(file, progress).catch(async (error: unknown) => {
+        await rethrowUnlessHarmless(error, { ...file, read, mayHaveGrown: () => true }, database);
+        // A restore needs every chunk, also one without a message.
+        await forEachOverlapped(chunksOf(file), archiveLimits.objectsAtOnce, async (name) => {
+          await this.#reader.get(name);
+        });
+      });
     }
+  }
+
+  async #checkPack(file: BaseFile, progress: ByteProgress): Promise<void> {
+    const check = new PackCheck(file.name);
+    for await (const bytes of this.#fetched(chunksOf(file))) {
+      check.add(bytes);
+      progress.add(bytes.length);
+    }
+    check.finish();
+  }
+
+  async #read(file: BaseFile, position: number, length: number): Promise<Buffer> {
+    const first = Math.floor(position / this.#chunkBytes);
+    const names = chunksOf(file).slice(first, Math.ceil((position + length) / this.#chunkBytes));
+    const start = position - first * this.#chunkBytes;
+    return Buffer.concat(await Array.fromAsync(this.#fetched(names))).subarray(start, start + length);
+  }
+
+  #fetched(names: readonly string[]): AsyncGenerator<Buffer> {
+    return overlapped(names, archiveLimits.objectsAtOnce, (name) => this.#reader.get(name));
   }
 
   #written(chunks: Iterable<Chunk>, disk: Disk, folder: string) {
