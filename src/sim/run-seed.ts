@@ -29,7 +29,7 @@ import {
   withFaults,
 } from './faults/nemesis.ts';
 import { withAbsence } from './faults/plan-absence.ts';
-import { drawsArchive, planArchive, planStoreFaults } from './faults/plan-archive.ts';
+import { drawsArchive, planArchive, planArchiveFaults } from './faults/plan-archive.ts';
 import { type LifePlan, planLife, scaledPace, scaledTiming } from './faults/plan-life.ts';
 import {
   checkSeeds,
@@ -124,7 +124,7 @@ export async function runSeed(seed: number, options: SeedOptions = {}): Promise<
   const ofCluster = life.slowness > 1 && cluster.mode === 'async' ? withAbsence(absent, seed) : absent;
   const whole =
     hasArchive && bug === undefined
-      ? withFaults(ofCluster, planStoreFaults(seed, ofCluster.durationMs, isTight))
+      ? withFaults(ofCluster, planArchiveFaults(seed, ofCluster.durationMs, { mode: cluster.mode, isTight }))
       : ofCluster;
   const plan = options.only === undefined ? whole : { ...whole, faults: chosen(whole, options.only) };
   const held = new HeldDatabases(cluster);

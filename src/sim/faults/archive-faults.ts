@@ -1,9 +1,9 @@
-/** What befalls the store of an archive, and the links to it. */
+/** What befalls the store of an archive, and the links to it; and the takeover that leaves it with two branches. */
 import type { Random } from '../../base/random.ts';
 import { hostOf } from '../../cluster/copy-name.ts';
 import { archiveOf } from '../machine/simulated-archive.ts';
 import type { SimulatedCluster } from '../simulated-cluster.ts';
-import { anyHost, type Fault, oneOf } from './fault.ts';
+import { anyHost, bothWays, cut, type Fault, nothing, oneOf } from './fault.ts';
 
 /**
  * Retention counts on a store that lists an object, and carries out a request, well within `upkeepMs`: an hour in
@@ -41,7 +41,7 @@ function switched(cluster: SimulatedCluster, on: object, off: object): () => voi
   return () => set(off);
 }
 
-export const archiveFaults = {
+const storeFaults = {
   'store away for one': (cluster, random) =>
     onLinks(cluster, archiveOf(cluster).failing, oneMachine(cluster, random), 'away'),
   'store away for all': (cluster) => onLinks(cluster, archiveOf(cluster).failing, allMachines(cluster), 'away'),
@@ -57,4 +57,29 @@ export const archiveFaults = {
     switched(cluster, { putAnswersToLose: 1 + random.below(8) }, { putAnswersToLose: 0 }),
 } as const satisfies Record<string, Fault>;
 
-export const archiveFaultKinds = Object.keys(archiveFaults) as readonly (keyof typeof archiveFaults)[];
+export const storeFaultKinds = Object.keys(storeFaults) as readonly (keyof typeof storeFaults)[];
+
+export const archiveFaults = {
+  ...storeFaults,
+  /** The active copy is lost as soon as the archive has records that no other copy has: in async a branch is left. */
+  'active lost ahead in the archive': (cluster) => {
+    const host = cluster.serving;
+    if (host === undefined) return nothing;
+    const others = cluster.hosts.filter((other) => other !== host);
+    const names = others.map(({ name }) => name);
+    const heal = cut(cluster, bothWays(host.name, names));
+    let isOver = false;
+    const look = (): void => {
+      if (isOver || host !== cluster.serving) return;
+      const archivedLsn = host.copy.upkeep.archiving.facts()?.archivedLsn ?? 0;
+      if (others.every(({ durableLsn }) => durableLsn < archivedLsn)) host.losePower();
+      else cluster.time.after(archiveOf(cluster).options.limits.tickMs, look);
+    };
+    look();
+    return () => {
+      isOver = true;
+      heal();
+      host.start();
+    };
+  },
+} as const satisfies Record<string, Fault>;

@@ -8,7 +8,7 @@ import type { ReplicationMode } from '../../cluster/register/register-document.t
 import { archiveLimits } from '../../replication/archive/limits.ts';
 import { failedSeeds } from '../failed-seeds.ts';
 import type { ArchiveOptions } from '../machine/simulated-archive.ts';
-import { archiveFaultKinds } from './archive-faults.ts';
+import { storeFaultKinds } from './archive-faults.ts';
 import { oneOf } from './fault.ts';
 import type { PlannedFault } from './nemesis.ts';
 import type { LifePlan } from './plan-life.ts';
@@ -41,19 +41,20 @@ export function planArchive(seed: number, { slowness, pace }: LifePlan): Archive
   return { keepMs: baseIntervalMs * (1 + random.below(2)), limits };
 }
 
-/** Up to four faults of the store; where little log is kept, also an outage that outlasts it. */
-export function planStoreFaults(
+/** Up to four faults of the store; where little log is kept, also an outage that outlasts it; in async, a branch. */
+export function planArchiveFaults(
   seed: number,
   durationMs: number,
-  isTight: boolean,
+  { mode, isTight }: { readonly mode: ReplicationMode; readonly isTight: boolean },
 ): readonly Omit<PlannedFault, 'number'>[] {
   const random = new SeededRandom(seed ^ 0xa5c4);
   const drawn = Array.from({ length: random.below(5) }, () => ({
-    kind: oneOf(random, archiveFaultKinds),
+    kind: oneOf(random, storeFaultKinds),
     ...within(random, durationMs),
   }));
   const outage = { kind: 'store away for all' as const, ...within(random, durationMs / 2), lastsMs: durationMs / 2 };
-  return isTight ? [...drawn, outage] : drawn;
+  const loss = { kind: 'active lost ahead in the archive' as const, ...within(random, durationMs / 2) };
+  return [...drawn, ...(isTight ? [outage] : []), ...(mode === 'async' ? [{ ...loss, lastsMs: durationMs / 3 }] : [])];
 }
 
 function within(random: Random, durationMs: number): Pick<PlannedFault, 'atMs' | 'lastsMs' | 'seed'> {

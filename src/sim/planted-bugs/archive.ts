@@ -91,8 +91,7 @@ export const archiveBugs: readonly PlantedBug[] = [
     what: 'after a takeover a sender goes on from the last record in the archive, although its own log lacks that one',
     breaks: 'A1',
     mode: 'async',
-    faults: ['active lost behind a cut'],
-    budgetSeeds: 40,
+    faults: ['active lost ahead in the archive'],
     ports: goesOnFromArchiveEnd,
   },
   {
