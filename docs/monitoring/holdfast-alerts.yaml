@@ -106,8 +106,32 @@ groups:
           summary: 'The clocks of the hosts are apart'
           description: 'Dates in mail are wrong.'
           runbook: docs/failures/clock-wrong.md
+      - alert: HoldfastArchiveBehind
+        expr: 'max by (server) (holdfast_check_failed{check="ArchiveLag"}) == 1'
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: 'The archive of {{ $labels.server }} is behind'
+          description: 'If the site were lost now, the latest mail would be lost with it.'
+          runbook: docs/failures/archive-behind.md
+      - alert: HoldfastArchiveDrill
+        expr: 'max by (server) (holdfast_check_failed{check="ArchiveDrill"}) == 1'
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: 'A drill of the archive of {{ $labels.server }} failed or is overdue'
+          description: 'A restore from the archive may not work.'
+          runbook: docs/failures/drill-failed.md
+      - alert: HoldfastNoBackup
+        expr: 'max by (server) (holdfast_check_failed{check="Backup"}) == 1'
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: 'Mail on {{ $labels.server }} has no recent backup'
+          description: 'A storage group has neither a working archive nor a backup from the last 8 days.'
+          runbook: docs/failures/no-backup.md
       - alert: HoldfastCheckFailed
-        expr: 'max by (server, check) (holdfast_check_failed) == 1'
+        expr: 'max by (server, check) (holdfast_check_failed{check!~"ArchiveLag|ArchiveDrill|Backup"}) == 1'
         for: 30m
         labels: { severity: warning }
         annotations:

@@ -83,6 +83,8 @@ export interface CopyUpkeepReport {
   readonly room?: RoomFacts;
   /** Null without an archive; absent from a host of an earlier version. */
   readonly archive?: ArchiveFacts | null;
+  /** For how long the storage group was in service. Null on a passive copy; absent from an earlier version. */
+  readonly servedMs?: number | null;
 }
 
 /** Whether shared storage keeps the locks of its hosts. */

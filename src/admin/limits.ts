@@ -11,8 +11,19 @@ export const adminLimits = {
   certificateNoticeMs: 30 * 24 * 60 * 60_000,
   /** For how long an archive can go back. */
   archiveKeep: { leastMs: 24 * 60 * 60_000, usualMs: 30 * 24 * 60 * 60_000, mostMs: 3_650 * 24 * 60 * 60_000 },
-  /** An archive that lacks an older change is behind. */
+  /** An archive that lacks an older change is behind. A failure is told of when it has lasted as long. */
   archiveBehindMs: 60_000,
+  /** Further behind than this it counts as no backup. */
+  archiveUselessMs: 24 * 60 * 60_000,
+  /** From the start of an archive until its first base is under way, and until that is complete. */
+  baseBeginsMs: 60 * 60_000,
+  firstBaseMs: 24 * 60 * 60_000,
+  /** A drill is due every week, and may have to wait for a base. */
+  drillOverdueMs: 9 * 24 * 60 * 60_000,
+  /** A weekly backup may be a day late. */
+  backupOverdueMs: 8 * 24 * 60 * 60_000,
+  /** Of service, in which a new storage group needs no backup. */
+  backupGraceMs: 24 * 60 * 60_000,
   /** Exchange 2010 and later bound the suspend comment so; the move comment has the same bound here. */
   commentCharacters: 512,
   /** Of one clustered mailbox server. */

@@ -91,6 +91,7 @@ export class Copy implements CopyControl {
       mounted: () => this.#serving?.store,
       seed: () => this.#seeding.report,
       quarantine: () => this.quarantine.facts,
+      servedMs: () => this.#purge?.servedMs ?? null,
     });
     this.quarantine = new Quarantine({
       ...options,

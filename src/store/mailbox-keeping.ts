@@ -60,6 +60,8 @@ export interface DeletedItems {
    * deleted items old (passed-time.ts). Problem('FormatLevelTooLow')
    */
   timePassed(passedMs: number): Promise<void>;
+  /** All the time that was counted so. */
+  servedMs(): number;
   /** Forgets what was kept long enough, a bounded number at once. Returns how many: 0 when nothing was due. */
   purgeExpired(): Promise<number>;
 }

@@ -158,6 +158,21 @@ const advice: Readonly<Record<string, Advice>> = {
     next: 'Mount the storage group with the latest change. The others get it automatically.',
     page: 'docs/storage-groups.md',
   },
+  ArchiveLag: failures(
+    'The archive is behind',
+    'archive-behind',
+    'Mail is not affected. Get-Archive shows the cause: repair the store, or correct the settings with Set-Archive.',
+  ),
+  ArchiveDrill: failures(
+    'A drill of the archive failed or is overdue',
+    'drill-failed',
+    'Mail is not affected. Check the store, wait for any base under way, then run Test-Archive.',
+  ),
+  Backup: failures(
+    'Mail has no recent backup',
+    'no-backup',
+    'Take one with Backup-StorageGroup. Enable-Archive backs up continuously.',
+  ),
   PostmasterMailbox: {
     title: 'Nobody can read postmaster mail',
     next: 'Give that mailbox a password, or name another one.',

@@ -6,6 +6,7 @@ import type { LessonCounts } from '../../access/spam-teacher.ts';
 import type { TurnTimes } from '../../base/turns.ts';
 import type { SummaryCopyStatus } from '../../cluster/copy-status.ts';
 import type { CommitTimeFacts } from '../../replication/active/commit-times.ts';
+import type { ArchiveFacts } from '../../replication/archive/archive-facts.ts';
 import type { TakeOverStory } from '../cluster/past-takeovers.ts';
 import type { AcceptorReport, CertificateReport, FrontEndReport } from '../context.ts';
 
@@ -18,6 +19,8 @@ export interface ClusterPicture {
   readonly registerFault: string | null;
   readonly servers: readonly { readonly name: string; readonly state: string }[];
   readonly groups: readonly GroupPicture[];
+  /** False also while the register cannot be read. */
+  readonly hasArchive: boolean;
   readonly hosts: readonly HostPicture[];
   readonly votes: readonly Pick<AcceptorReport, 'name' | 'kind' | 'failure'>[];
   readonly networks: readonly NetworkPicture[];
@@ -67,7 +70,13 @@ export interface GroupPicture {
   /** For other domains, as they wait. */
   readonly outgoingMessages: number | null;
   readonly copies: readonly CopyPicture[];
+  /** Null without one, and while no active copy tells of it. */
+  readonly archive: ArchivePicture | null;
+  /** Of Backup-StorageGroup, full or incremental. */
+  readonly lastBackupMs: number | null;
 }
+
+export type ArchivePicture = Omit<ArchiveFacts, 'history' | 'archivedLsn' | 'failingSeconds' | 'activeSeconds'>;
 
 /** Long work that a copy does by itself. */
 export interface BacklogPicture {

@@ -8,7 +8,9 @@ import { type ClusterFacts, copyStatusAt, isServing, reportOf, viewOf } from '..
 import type { AcceptorReport, ClusterNetworks, CopyReport, HostCondition, HostReport } from '../context.ts';
 import { heardByLiving } from '../network-facts.ts';
 import { type StorageGroup, storageGroupsOf } from '../objects.ts';
+import { backupFactsOf } from './backup-facts.ts';
 import type {
+  ArchivePicture,
   BacklogPicture,
   CheckPicture,
   ClusterPicture,
@@ -64,6 +66,7 @@ export function drawPicture(facts: PictureFacts): ClusterPicture {
     registerFault,
     servers: cluster === undefined ? [] : drawServers(cluster),
     groups,
+    hasArchive: cluster?.document.archive !== undefined,
     hosts: facts.hosts.map((host) => drawHost(facts, host)),
     votes: facts.votes.map(({ name, kind, failure }) => ({ name, kind, failure })),
     networks: facts.networks.networks.map((network) => ({
@@ -89,6 +92,7 @@ function drawGroup(cluster: ServiceFacts, group: StorageGroup): Omit<GroupPictur
   // That people do not reach a copy which serves is told of the front ends.
   const blocked = state.kind === 'failed' && !isServing(cluster, group) ? state.cause : null;
   const active = record.active === null ? undefined : reportOf(cluster, name, record.active);
+  const { archive, lastBackupMs } = backupFactsOf(cluster, group);
   return {
     name,
     shownName,
@@ -99,7 +103,15 @@ function drawGroup(cluster: ServiceFacts, group: StorageGroup): Omit<GroupPictur
     blocked: record.mounted ? blocked : null,
     exposedChanges: active?.upkeep?.exposedChanges ?? null,
     commitTimes: active?.upkeep?.commitTimes ?? null,
+    archive: archive && drawArchive(archive),
+    lastBackupMs,
   };
+}
+
+/** Without the counts that differ at every look. */
+function drawArchive(archive: ArchivePicture): ArchivePicture {
+  const { behindSeconds, isSurveyed, base, earliestMs, drill, work, failure } = archive;
+  return { behindSeconds, isSurveyed, base, earliestMs, drill, work, failure };
 }
 
 function stateOf(cluster: ClusterFacts, group: StorageGroup, blocked: string | null): GroupPicture['state'] {

@@ -117,6 +117,36 @@ const metrics: readonly Metric[] = [
     samples: ofGroups(({ commitTimes }) => commitTimes?.count ?? null),
   },
   {
+    name: 'holdfast_archive_behind_seconds',
+    type: 'gauge',
+    help: 'The age of the oldest acknowledged change that the archive does not have.',
+    samples: ofGroups(({ archive }) => archive?.behindSeconds ?? null),
+  },
+  {
+    name: 'holdfast_archive_last_base_timestamp_seconds',
+    type: 'gauge',
+    help: 'When the base was taken from which a restore would begin.',
+    samples: ofGroups(({ archive }) => seconds(archive?.base?.takenMs ?? null)),
+  },
+  {
+    name: 'holdfast_archive_last_drill_timestamp_seconds',
+    type: 'gauge',
+    help: 'When the last drill of the archive ended.',
+    samples: ofGroups(({ archive }) => seconds(archive?.drill?.atMs ?? null)),
+  },
+  {
+    name: 'holdfast_archive_last_drill_passed',
+    type: 'gauge',
+    help: '1 if the last drill restored what the active copy has.',
+    samples: ofGroups(({ archive }) => (archive?.drill ? Number(archive.drill.failure === null) : null)),
+  },
+  {
+    name: 'holdfast_last_backup_timestamp_seconds',
+    type: 'gauge',
+    help: 'When Backup-StorageGroup last took a full or an incremental backup.',
+    samples: ofGroups(({ lastBackupMs }) => seconds(lastBackupMs)),
+  },
+  {
     name: 'holdfast_copy_active',
     type: 'gauge',
     help: '1 for the copy that serves.',

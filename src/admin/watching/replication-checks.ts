@@ -241,7 +241,7 @@ export function lowRoom(freeBytes: number | null): string | undefined {
   return `the disk is nearly full, ${Math.floor(freeBytes / 1024 ** 2)} MiB free`;
 }
 
-function each(
+export function each(
   groups: readonly StorageGroup[],
   fault: (group: StorageGroup) => string | undefined,
 ): Pick<CheckResult, 'error' | 'storageGroups'> {

@@ -7,6 +7,7 @@ import { sendingLimitChecks } from '../mailflow/sending-limits.ts';
 import { organisationChecks } from '../organisation.ts';
 import { postmasterChecks } from '../people/postmaster.ts';
 import { storageLockChecks } from '../storage/storage-locks.ts';
+import { backupChecks } from './backup-checks.ts';
 import { hostChecks } from './host-checks.ts';
 import { type CheckResult, machineChecks, quorumChecks, serverChecks } from './replication-checks.ts';
 
@@ -26,6 +27,7 @@ export async function runChecks(context: AdminContext, looked?: Looked): Promise
   const [hosts, { acceptors, conditions }] = await Promise.all([context.hostReports(), looked ?? lookAround(context)]);
   try {
     const facts = await gatherServiceFacts(context);
+    const nowMs = conditions.find(({ host }) => host === context.hostName)?.wallMs ?? Date.now();
     return [
       ...quorumChecks(context.hostName, hosts, acceptors, undefined, context.networks),
       ...serverChecks(facts),
@@ -35,6 +37,7 @@ export async function runChecks(context: AdminContext, looked?: Looked): Promise
       ...(await sendingLimitChecks(context, facts)),
       ...(await organisationChecks(context, facts)),
       ...(await storageLockChecks(context, facts)),
+      ...backupChecks(facts, nowMs),
     ];
   } catch (error) {
     if (!isProblem(error)) throw error;

@@ -36,6 +36,7 @@ export class MemoryStore implements CopyStore {
     list: () => [],
     restore: async () => 0,
     timePassed: async () => undefined,
+    servedMs: () => 0,
     purgeExpired: async () => 0,
   };
   readonly settings: MailboxSettings = {

@@ -47,4 +47,8 @@ export interface ArchiveFacts {
   readonly work: { readonly what: 'base' | 'drill'; readonly progress: string } | null;
   /** Why the last attempt to send the log, to take a base or to remove old objects failed. */
   readonly failure: string | null;
+  /** For how long every such attempt has failed; 0 without a failure. */
+  readonly failingSeconds: number;
+  /** For how long this copy has been the active one, with these settings; 0 on a passive one. */
+  readonly activeSeconds: number;
 }

@@ -14,6 +14,8 @@ import { streamOf } from './stream.ts';
 /** Steps that are taken one at a time, and why the last one failed. */
 class Job {
   failure: string | null = null;
+  /** Monotonic; of the first failure in a row. */
+  failingSinceMs = 0;
   readonly #copy: ArchivedCopy;
   #isRunning = false;
   #dueMs = 0;
@@ -35,7 +37,10 @@ class Job {
       logger.info({}, 'the archive works again');
     } catch (error) {
       if (isProblem(error, 'NotActive') || isProblem(error, 'CopyNotOpen')) return;
-      if (this.failure === null) logger.error({ reason: messageOf(error) }, 'the archive fails; this is tried again');
+      if (this.failure === null) {
+        logger.error({ reason: messageOf(error) }, 'the archive fails; this is tried again');
+        this.failingSinceMs = clock.monotonicMs();
+      }
       this.failure = messageOf(error);
       this.#dueMs = clock.monotonicMs() + retryMs;
     } finally {
@@ -51,6 +56,8 @@ interface Run {
   readonly sendingJob: Job;
   /** Absent for a moment, until the name of the stream is known. */
   parts?: { readonly sending: Sending; readonly sender: LogSender };
+  /** Monotonic. Undefined on a passive copy. */
+  activeSinceMs?: number | undefined;
   active?: { readonly keeper: ArchiveKeeper; readonly job: Job } | undefined;
 }
 
@@ -85,13 +92,18 @@ export class CopyArchiving {
   /** Null without an archive. */
   facts(): ArchiveFacts | null {
     if (this.#run === undefined) return null;
-    const { setup, parts, sendingJob, active } = this.#run;
+    const { setup, parts, sendingJob, active, activeSinceMs } = this.#run;
+    const failed = [sendingJob, active?.job].find((job) => job !== undefined && job.failure !== null);
+    const nowMs = this.#copy.clock.monotonicMs();
+    const secondsSince = (ms = nowMs): number => Math.floor((nowMs - ms) / 1000);
     return {
       history: setup.history,
       archivedLsn: parts?.sender.archivedLsn ?? null,
       behindSeconds: Math.floor((parts?.sender.behindMs ?? 0) / 1000),
       ...(active?.keeper.facts ?? NOT_SURVEYED),
-      failure: sendingJob.failure ?? active?.job.failure ?? null,
+      failure: failed?.failure ?? null,
+      failingSeconds: secondsSince(failed?.failingSinceMs),
+      activeSeconds: secondsSince(activeSinceMs),
     };
   }
 
@@ -118,6 +130,7 @@ export class CopyArchiving {
   #drive(run: Run, retryMs: number): void {
     const role = this.#copy.role();
     if (run.active?.keeper.epoch !== role?.epoch) run.active = undefined;
+    run.activeSinceMs = role?.epoch === undefined ? undefined : (run.activeSinceMs ?? this.#copy.clock.monotonicMs());
     if (role === undefined) return;
     run.parts?.sender.note(role);
     void run.sendingJob.run(() => this.#send(run), retryMs);

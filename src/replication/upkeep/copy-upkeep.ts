@@ -37,6 +37,8 @@ export interface UpkeepFacts {
   readonly commitTimes: CommitTimeFacts | null;
   readonly quarantine: QuarantineFacts;
   readonly room: RoomFacts;
+  /** For how long the storage group was in service (deleted-item-purge.ts). Null on a passive copy. */
+  readonly servedMs: number | null;
   /** Null without an archive. */
   readonly archive: ArchiveFacts | null;
 }
@@ -59,6 +61,7 @@ export interface CopyUpkeepOptions extends Pick<CopyOptions, 'archive' | 'pieceS
   readonly mounted: () => StorageGroup | undefined;
   readonly seed: () => SeedReport | null;
   readonly quarantine: () => QuarantineFacts;
+  readonly servedMs: () => number | null;
 }
 
 export class CopyUpkeep {
@@ -155,7 +158,7 @@ export class CopyUpkeep {
   }
 
   facts(): UpkeepFacts {
-    const { files, storage, seed, active, quarantine } = this.#options;
+    const { files, storage, seed, active, quarantine, servedMs } = this.#options;
     return {
       backups: files.backups.times,
       contentIndex: storage.contentIndex?.status() ?? null,
@@ -164,6 +167,7 @@ export class CopyUpkeep {
       commitTimes: active()?.commitTimes ?? null,
       quarantine: quarantine(),
       room: this.room.facts,
+      servedMs: active() === undefined ? null : servedMs(),
       archive: this.archiving.facts(),
     };
   }

@@ -13,7 +13,11 @@ test('purge of deleted items: at every commit while some are due, then only afte
   const purge = new DeletedItemPurge({ clock, logger: silentLogger });
   const answers = [2_000, 5, 0, 7];
   let looks = 0;
-  const items = { timePassed: async () => undefined, purgeExpired: async () => answers[looks++] ?? 0 };
+  const items = {
+    timePassed: async () => undefined,
+    servedMs: () => 0,
+    purgeExpired: async () => answers[looks++] ?? 0,
+  };
   for (let commit = 0; commit < 6; commit++) await purge.run(items);
   assert.equal(looks, 3);
   await clock.advance(purgeIntervalMs);
@@ -25,6 +29,7 @@ test('purge of deleted items: the log is busy: tried again at the next commit; n
   const purge = new DeletedItemPurge({ clock: new ManualClock(), logger: silentLogger });
   const failing = (code: string) => ({
     timePassed: async () => undefined,
+    servedMs: () => 0,
     purgeExpired: () => Promise.reject(new Problem(code, 'Cannot accept a change', { temporary: true })),
   });
   await purge.run(failing('LogBusy'));
@@ -41,6 +46,7 @@ test('purge of deleted items: time: counted on the clock that nobody sets, from 
       if (isBusy) throw new Problem('LogBusy', 'Cannot accept a change', { temporary: true });
       counted.push(passedMs);
     },
+    servedMs: () => counted.reduce((sum, each) => sum + each, 0),
     purgeExpired: async () => 0,
   };
   await purge.run(items);
@@ -54,6 +60,7 @@ test('purge of deleted items: time: counted on the clock that nobody sets, from 
   await clock.advance(1_000);
   await purge.run(items);
   assert.deepEqual(counted, [purgeIntervalMs, purgeIntervalMs + 1_000]);
+  assert.equal(purge.servedMs, 2 * purgeIntervalMs + 1_000);
 });
 
 test('purge of deleted items: a cluster at the first format level: nothing is purged, and the log says why, once', async () => {
@@ -63,6 +70,7 @@ test('purge of deleted items: a cluster at the first format level: nothing is pu
   const purge = new DeletedItemPurge({ clock, logger });
   const items = {
     timePassed: () => Promise.reject(new Problem('FormatLevelTooLow', 'Cannot accept a change', { temporary: true })),
+    servedMs: () => 0,
     purgeExpired: async () => 0,
   };
   for (let round = 0; round < 4; round++) {

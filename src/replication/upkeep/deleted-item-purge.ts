@@ -17,6 +17,7 @@ export class DeletedItemPurge {
   /** Up to here the time of this activation is recorded. */
   #countedToMs: number;
   #isHeldUp = false;
+  #servedMs: number | null = null;
 
   constructor({ clock, logger }: { readonly clock: Clock; readonly logger: Logger }) {
     this.#clock = clock;
@@ -24,12 +25,18 @@ export class DeletedItemPurge {
     this.#countedToMs = clock.monotonicMs();
   }
 
+  /** The time that all active copies have counted, as of the last look. Null before the first. */
+  get servedMs(): number | null {
+    return this.#servedMs;
+  }
+
   /** What the journal does not admit just now is done the next time. Problem('NotActive') */
-  async run(deletedItems: Pick<DeletedItems, 'timePassed' | 'purgeExpired'>): Promise<void> {
+  async run(deletedItems: Pick<DeletedItems, 'timePassed' | 'servedMs' | 'purgeExpired'>): Promise<void> {
     const nowMs = this.#clock.monotonicMs();
     if (nowMs < this.#dueMs) return;
     try {
       await this.#count(deletedItems, nowMs);
+      this.#servedMs = deletedItems.servedMs();
       const purged = await deletedItems.purgeExpired();
       if (purged === 0) this.#dueMs = nowMs + replicationLimits.purgeIntervalMs;
       else this.#logger.info({ purged }, 'deleted items were kept long enough and are gone');

@@ -72,6 +72,13 @@ async function serve({ store, clock }: World, days: number): Promise<void> {
   await store.deletedItems.timePassed(days * DAY_MS);
 }
 
+test('time of service: counted in many periods, some of them joined: none of it is lost', async () => {
+  const { world } = await worldWith([]);
+  assert.equal(world.store.deletedItems.servedMs(), 0);
+  for (let day = 0; day < 200; day++) await serve(world, 1);
+  assert.equal(world.store.deletedItems.servedMs(), 200 * DAY_MS);
+});
+
 test('deleted items: 14 days are over: forgotten by a record, and the body with them', async () => {
   const { world, mailboxId, inboxId } = await worldWith(['one', 'two']);
   const { store } = world;

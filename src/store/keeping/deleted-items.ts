@@ -64,6 +64,10 @@ export class StoredDeletedItems implements DeletedItems {
     });
   }
 
+  servedMs(): number {
+    return this.#queries.periods().reduce((sum, { passedMs }) => sum + passedMs, 0);
+  }
+
   async purgeExpired(): Promise<number> {
     let purged = 0;
     // A period that ended meanwhile would be missing: whoever counts the time calls this too, one after the other.

@@ -1,0 +1,27 @@
+/** What the copies of a storage group tell of its archive and its backups: the one source of checks and picture. */
+import type { ArchiveFacts } from '../../replication/archive/archive-facts.ts';
+import { type ClusterFacts, isServing, reportOf } from '../cluster-facts.ts';
+import type { StorageGroup } from '../objects.ts';
+
+export interface BackupFacts {
+  /** Null without an archive, while no copy serves, and until the one that does has heard of this archive. */
+  readonly archive: ArchiveFacts | null;
+  /** Of Backup-StorageGroup, full or incremental. A copy that was away has missed some, so the newest of all counts. */
+  readonly lastBackupMs: number | null;
+  /** For how long it was in service, in all. Null while no copy serves, or that one does not say. */
+  readonly servedMs: number | null;
+}
+
+export function backupFactsOf(facts: ClusterFacts, group: StorageGroup): BackupFacts {
+  const { active, copies } = group.record;
+  const upkeep = active !== null && isServing(facts, group) ? reportOf(facts, group.name, active)?.upkeep : undefined;
+  const archive = upkeep?.archive ?? null;
+  const times = copies
+    .map((copy) => reportOf(facts, group.name, copy)?.upkeep?.backups)
+    .flatMap((backups) => [backups?.latestFullMs ?? [], backups?.latestIncrementalMs ?? []].flat());
+  return {
+    archive: archive?.history === facts.document.archive?.history ? archive : null,
+    lastBackupMs: times.length === 0 ? null : Math.max(...times),
+    servedMs: upkeep?.servedMs ?? null,
+  };
+}
