@@ -3,9 +3,12 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { parametersOf, parametersSchema } from '../../src/admin/parameters.ts';
 import { executeLocally, registry } from '../../src/admin/registry.ts';
+import { keyFileText } from '../../src/replication/archive/archive-key.ts';
+import * as browserKey from '../../src/web/console/archive-key.ts';
 import { searchCommands } from '../../src/web/console/command-search.ts';
 import { changesBetween, settingsIn, settingsSources } from '../../src/web/console/settings.ts';
 import type { Task } from '../../src/web/console/task.ts';
+import * as archive from '../../src/web/console/tasks/archive.ts';
 import * as cluster from '../../src/web/console/tasks/cluster.ts';
 import * as domains from '../../src/web/console/tasks/domains.ts';
 import * as groups from '../../src/web/console/tasks/groups.ts';
@@ -45,7 +48,7 @@ test('console: settings: what changes by itself is no news; what was set, has co
 function allTasks(): readonly Task[] {
   // It can stand for a row, for a recipient and for a list of names.
   const anything = Object.assign(['a', 'b'], { Identity: 'a', command: 'Set-Mailbox', row: { Identity: 'a' } });
-  const makers = [cluster, domains, groups, mailFlow, users].flatMap((module): unknown[] => Object.values(module));
+  const makers = [archive, cluster, domains, groups, mailFlow, users].flatMap((module): unknown[] => Object.values(module));
   const made = makers.flatMap((make): unknown[] => (typeof make === 'function' ? [make(anything, anything)] : []));
   const asking = [users.resetPassword, users.lockUser, users.forwardMail, users.addAlias, groups.addToGroup];
   const tasks = made.filter((each): each is Task => Object.hasOwn(Object(each), 'command'));
@@ -64,6 +67,13 @@ test('console: tasks: each gives the required parameters of its command, and onl
       const allowed = properties[name]?.enum;
       if (choices && allowed) assert.deepEqual(Object.keys(choices).sort(), allowed.toSorted(), `${command} -${name}`);
     }
+  }
+});
+
+test('console: the key of an archive: its file is the one that the shell would write', () => {
+  for (let byte = 0; byte < 256; byte++) {
+    const key = Buffer.alloc(browserKey.KEY_BYTES, Buffer.of(byte, 7));
+    assert.equal(browserKey.keyFileText(key), keyFileText(key));
   }
 });
 

@@ -19,8 +19,6 @@ export interface ClusterPicture {
   readonly registerFault: string | null;
   readonly servers: readonly { readonly name: string; readonly state: string }[];
   readonly groups: readonly GroupPicture[];
-  /** False also while the register cannot be read. */
-  readonly hasArchive: boolean;
   readonly hosts: readonly HostPicture[];
   readonly votes: readonly Pick<AcceptorReport, 'name' | 'kind' | 'failure'>[];
   readonly networks: readonly NetworkPicture[];
@@ -71,12 +69,10 @@ export interface GroupPicture {
   readonly outgoingMessages: number | null;
   readonly copies: readonly CopyPicture[];
   /** Null without one, and while no active copy tells of it. */
-  readonly archive: ArchivePicture | null;
+  readonly archive: Pick<ArchiveFacts, 'behindSeconds' | 'base' | 'drill'> | null;
   /** Of Backup-StorageGroup, full or incremental. */
   readonly lastBackupMs: number | null;
 }
-
-export type ArchivePicture = Omit<ArchiveFacts, 'history' | 'archivedLsn' | 'failingSeconds' | 'activeSeconds'>;
 
 /** Long work that a copy does by itself. */
 export interface BacklogPicture {

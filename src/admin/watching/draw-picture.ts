@@ -10,7 +10,6 @@ import { heardByLiving } from '../network-facts.ts';
 import { type StorageGroup, storageGroupsOf } from '../objects.ts';
 import { backupFactsOf } from './backup-facts.ts';
 import type {
-  ArchivePicture,
   BacklogPicture,
   CheckPicture,
   ClusterPicture,
@@ -66,7 +65,6 @@ export function drawPicture(facts: PictureFacts): ClusterPicture {
     registerFault,
     servers: cluster === undefined ? [] : drawServers(cluster),
     groups,
-    hasArchive: cluster?.document.archive !== undefined,
     hosts: facts.hosts.map((host) => drawHost(facts, host)),
     votes: facts.votes.map(({ name, kind, failure }) => ({ name, kind, failure })),
     networks: facts.networks.networks.map((network) => ({
@@ -103,15 +101,9 @@ function drawGroup(cluster: ServiceFacts, group: StorageGroup): Omit<GroupPictur
     blocked: record.mounted ? blocked : null,
     exposedChanges: active?.upkeep?.exposedChanges ?? null,
     commitTimes: active?.upkeep?.commitTimes ?? null,
-    archive: archive && drawArchive(archive),
+    archive: archive && { behindSeconds: archive.behindSeconds, base: archive.base, drill: archive.drill },
     lastBackupMs,
   };
-}
-
-/** Without the counts that differ at every look. */
-function drawArchive(archive: ArchivePicture): ArchivePicture {
-  const { behindSeconds, isSurveyed, base, earliestMs, drill, work, failure } = archive;
-  return { behindSeconds, isSurveyed, base, earliestMs, drill, work, failure };
 }
 
 function stateOf(cluster: ClusterFacts, group: StorageGroup, blocked: string | null): GroupPicture['state'] {

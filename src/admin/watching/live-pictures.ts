@@ -117,9 +117,7 @@ function restAfter({ headline }: ClusterPicture): number {
 
 /** What moves by itself, and is shown with how far it is. */
 function isAtWork({ groups }: ClusterPicture): boolean {
-  return groups.some(
-    ({ state, copies, archive }) => state === 'waiting' || copies.some(isBusy) || Boolean(archive?.work),
-  );
+  return groups.some(({ state, copies }) => state === 'waiting' || copies.some(isBusy));
 }
 
 function isBusy({ status, seedPercent, backlogs, defragmentation }: CopyPicture): boolean {

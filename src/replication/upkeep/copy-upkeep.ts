@@ -61,7 +61,7 @@ export interface CopyUpkeepOptions extends Pick<CopyOptions, 'archive' | 'pieceS
   readonly mounted: () => StorageGroup | undefined;
   readonly seed: () => SeedReport | null;
   readonly quarantine: () => QuarantineFacts;
-  readonly servedMs: () => number | null;
+  readonly servedMs?: () => number | null;
 }
 
 export class CopyUpkeep {
@@ -167,7 +167,7 @@ export class CopyUpkeep {
       commitTimes: active()?.commitTimes ?? null,
       quarantine: quarantine(),
       room: this.room.facts,
-      servedMs: active() === undefined ? null : servedMs(),
+      servedMs: active() === undefined ? null : (servedMs?.() ?? null),
       archive: this.archiving.facts(),
     };
   }

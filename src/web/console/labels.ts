@@ -38,6 +38,7 @@ const labels: Readonly<Record<string, string>> = {
   IssueWarningQuota: 'Warning quota',
   ItemCount: 'Messages',
   InFolderList: 'In folder list',
+  Keep: 'Retention',
   LastLoggedOnUserAccount: 'Last login by',
   LastLogonAppPassword: 'Last login with app password',
   LastLogonAddress: 'Last login from',
@@ -87,7 +88,7 @@ const labels: Readonly<Record<string, string>> = {
 /** What -Identity names depends on the noun of the command. */
 const identities: readonly (readonly [noun: RegExp, label: string])[] = [
   [/MailboxServer|Failover/, 'Mailbox server'],
-  [/StorageGroup|Database|ContentIndex|Quarantined|LogTruncation|LossReport/, 'Storage group'],
+  [/StorageGroup|Database|ContentIndex|Quarantined|LogTruncation|LossReport|Archive/, 'Storage group'],
   [/Mailbox|RecoverableItems|ADPermission|AppPassword/, 'Mailbox'],
   [/DistributionGroup/, 'Group'],
   [/Domain/, 'Domain'],

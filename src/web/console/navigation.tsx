@@ -4,6 +4,7 @@ import { Menu, type MenuSections } from '../parts/menu.tsx';
 import { AccountPage } from './pages/account.tsx';
 import { AdministratorsPage } from './pages/administrators.tsx';
 import { AuditPage } from './pages/audit.tsx';
+import { BackupPage } from './pages/backup.tsx';
 import { CommandsPage } from './pages/commands.tsx';
 import { DomainPage, DomainsPage } from './pages/domains.tsx';
 import { GroupPage, GroupsPage } from './pages/groups.tsx';
@@ -33,6 +34,7 @@ const pages: Readonly<Record<string, readonly [Page, Page?]>> = {
   spam: [SpamPage],
   storage: [StoragePage, StorageGroupPage],
   copies: [CopiesPage],
+  backup: [BackupPage],
   history: [HistoryPage],
   internet: [InternetPage],
   audit: [AuditPage],
@@ -57,6 +59,7 @@ const menu: MenuSections = {
   Cluster: [
     ['storage', 'Storage', 'disk'],
     ['copies', 'Copies', 'copy'],
+    ['backup', 'Backup', 'archive'],
     ['history', 'History', 'chart'],
     ['internet', 'Host name and TLS', 'lock'],
   ],

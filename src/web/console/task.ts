@@ -47,6 +47,8 @@ export interface Task {
   readonly isDestructive?: boolean;
   /** Shown on success. `row`: the first that the command returned, or an empty one. */
   readonly done: string | ((row: Row) => string);
+  /** Of a command that tests something and returns the verdict: why `row` is no success. */
+  readonly failure?: (row: Row) => string | undefined;
   /** The page to open on success. */
   readonly next?: (given: Given, row: Row) => string;
 }

@@ -1,6 +1,7 @@
 /** Line icons on a grid of 24. They are inline, because the content security policy allows no image or font files. */
 
 const paths = {
+  archive: 'M3 4h18v5H3zM5 9v11h14V9M10 13h4',
   chart: 'M4 4v16h16M8 15l4-5 3 3 5-6',
   check: 'M5 13l4 4L19 7',
   copy: 'M9 9h11v11H9zM5 15H4V4h11v1',

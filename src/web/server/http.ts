@@ -225,11 +225,15 @@ function addRoutes(
   app.get('/openapi.json', async () => openApiDocument(registry.commands));
   app.get('/api/v1/commands', async () => registry.commands.map(describeCommand));
   app.post('/api/v1/commands/:name', { bodyLimit: adminLimits.commandBytes }, async (request, reply) => {
-    const { name } = registry.find((request.params as { name: string }).name);
+    const { name, change } = registry.find((request.params as { name: string }).name);
     const parameters = bodyOf(request.body);
     const caller = { ...callerOf(request), address: request.ip, isBrowser: request.headers.origin !== undefined };
-    const run = (onProgress?: (line: string) => void): Promise<AdminAnswer> =>
-      options.execute(name, parameters, caller, onProgress);
+    const run = async (onProgress?: (line: string) => void): Promise<AdminAnswer> => {
+      const answer = await options.execute(name, parameters, caller, onProgress);
+      // Not every change is news of the register: a backup is not.
+      if (change !== undefined) options.live.noticed();
+      return answer;
+    };
     if (!wantsProgress(request)) return await run();
     return await sendWithProgress(reply, run, (error) => {
       const { status, ...said } = loggedError(error, request.url, options.logger);

@@ -15,7 +15,7 @@ import { Mark } from '../parts/status.tsx';
 import { addressOf } from '../place.ts';
 import { type Query, useQuery } from '../query.ts';
 import type { Task } from '../task.ts';
-import { backUp, newAdministrator } from '../tasks/cluster.ts';
+import { newAdministrator } from '../tasks/cluster.ts';
 import { enableAcme, newDkimKey, setHostName } from '../tasks/domains.ts';
 import { editSpamFilter, newConnector } from '../tasks/mail-flow.ts';
 import { newUser } from '../tasks/users.ts';
@@ -132,6 +132,12 @@ function useSafetySteps({ groups, servers, hosts }: ClusterPicture, useRows: Use
   const unsaved = groups.find(({ identity }) =>
     copies?.every((copy) => copy['Identity'] !== identity || copy['LatestFullBackupTime'] === null),
   );
+  const hasArchive = useRows('Get-Archive')?.some((row) => row['Status'] !== 'Disabled');
+  const backup = (
+    <a class="button" href="#backup">
+      Open
+    </a>
+  );
   const isTested = useRows('Get-FailoverTest')?.some((test) => !test['Error']);
   const isRedundant = groups.every((group) => group.copies.length > 1);
   const test = isRedundant && (
@@ -143,7 +149,7 @@ function useSafetySteps({ groups, servers, hosts }: ClusterPicture, useRows: Use
     ['Create an administrator login', hasAny(useRows('Get-ExchangeAdministrator')), start(newAdministrator())],
     ['Add a second machine with a copy of the mail', isRedundant, null],
     ['Test a failover', isTested, test],
-    ['Take a full backup', copies && unsaved === undefined, unsaved && start(backUp({ Identity: unsaved.identity }))],
+    ['Enable the archive, or take a backup', hasArchive || (copies && unsaved === undefined), backup],
     ['Configure alerts in holdfast.yaml', hosts.some(({ sendsAlerts }) => sendsAlerts), null],
   ];
 }

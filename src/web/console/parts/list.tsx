@@ -8,6 +8,7 @@ import { Icon } from '../../parts/icon.tsx';
 import { Fault, Loading } from '../../parts/layout.tsx';
 import { commandLine, type Given } from '../command-line.ts';
 import { csvOf } from '../csv.ts';
+import { download } from '../download.ts';
 import { textOf } from '../labels.ts';
 import { addressOf, type Place } from '../place.ts';
 import { type Query, type QueryOptions, useQuery, useSettled } from '../query.ts';
@@ -21,7 +22,6 @@ export const PAGE_ROWS = 50;
 const EXPORT_ROWS = 1_000_000;
 /** Without it Excel reads the file in the local code page. */
 const BYTE_ORDER_MARK = '\ufeff';
-const DOWNLOAD_MS = 60_000;
 
 interface ListSpec extends TableSpec {
   /** Shown when there are no rows. */
@@ -182,11 +182,8 @@ export function ExportButton({ command, read }: { command: string; read: () => P
     setIsBusy(true);
     try {
       const answer = await read();
-      const download = `${command.split('-')[1]}.csv`;
-      const file = new File([BYTE_ORDER_MARK, csvOf(columns, answer.rows)], download, { type: 'text/csv' });
-      const href = URL.createObjectURL(file);
-      Object.assign(document.createElement('a'), { href, download }).click();
-      setTimeout(() => URL.revokeObjectURL(href), DOWNLOAD_MS);
+      const name = `${command.split('-')[1]}.csv`;
+      download(new File([BYTE_ORDER_MARK, csvOf(columns, answer.rows)], name, { type: 'text/csv' }));
       setWarnings(answer.warnings);
     } catch (error) {
       setWarnings([sentenceOf(error)]);

@@ -16,9 +16,16 @@ export interface PageProps extends Place {
   readonly happenings: readonly Happening[];
 }
 
+interface SettingsProps {
+  readonly title: string;
+  readonly task: Task;
+  /** By label: what cannot be edited. */
+  readonly before?: Readonly<Record<string, string>>;
+  readonly children?: ComponentChildren;
+}
+
 /** Shows the current values of the fields of `task`, and the button that edits them. */
-export function SettingsPanel(props: { title: string; task: Task; children?: ComponentChildren }) {
-  const { title, task, children } = props;
+export function SettingsPanel({ title, task, before, children }: SettingsProps) {
   const current: Row = task.current ?? {};
   const properties = commandCalled(useSession(), task.command)?.parameters.properties;
   const facts = (task.fields ?? []).flatMap((field) => {
@@ -30,7 +37,7 @@ export function SettingsPanel(props: { title: string; task: Task; children?: Com
   });
   return (
     <Panel title={title} actions={<TaskButton task={task} kind="small" />}>
-      <Facts facts={Object.fromEntries(facts)} />
+      <Facts facts={{ ...before, ...Object.fromEntries(facts) }} />
       {children}
     </Panel>
   );

@@ -135,6 +135,8 @@ function useRun({ task, command, onEnd, onClose }: DialogProps & { command: Comm
     if (hasForce && isComplete && task.current === undefined)
       ask().then(setCautions, (error: unknown) => setFault(sentenceOf(error)));
   }, []);
+  const fail = (text: string): void =>
+    isOpen.current ? setFault(text) : onEnd({ level: 'bad', lines: [text], commandLine: line });
   const run = async (): Promise<void> => {
     setFault('');
     setProgress('');
@@ -148,13 +150,14 @@ function useRun({ task, command, onEnd, onClose }: DialogProps & { command: Comm
       const parameters = hasForce ? { ...given, Force: true } : given;
       const { rows, warnings = [] } = await server.run(command.name, parameters, { onProgress: setProgress });
       const row = rows[0] ?? {};
+      const failure = task.failure?.(row);
+      if (failure !== undefined) return fail(failure);
       const done = typeof task.done === 'string' ? task.done : task.done(row);
       const next = isOpen.current ? task.next?.(given, row) : undefined;
       if (isOpen.current) onClose();
       onEnd({ level: warnings.length > 0 ? 'weak' : 'good', lines: [done, ...warnings], commandLine: line, next });
     } catch (error) {
-      if (isOpen.current) setFault(sentenceOf(error));
-      else onEnd({ level: 'bad', lines: [sentenceOf(error)], commandLine: line });
+      fail(sentenceOf(error));
     } finally {
       setProgress(undefined);
     }

@@ -1,0 +1,8 @@
+/** Hands the administrator a file that was made in the page. */
+const DOWNLOAD_MS = 60_000;
+
+export function download(file: File): void {
+  const href = URL.createObjectURL(file);
+  Object.assign(document.createElement('a'), { href, download: file.name }).click();
+  setTimeout(() => URL.revokeObjectURL(href), DOWNLOAD_MS);
+}
