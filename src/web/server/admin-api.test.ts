@@ -49,7 +49,7 @@ test('HTTP interface: as a new cluster has it: plain and by TLS, with the certif
     clock,
     execute: () => assert.fail(),
     picture: () => assert.fail(),
-    live: { latest: () => assert.fail(), rest: () => assert.fail(), noticed: () => assert.fail() },
+    live: { latest: () => assert.fail(), rest: () => assert.fail(), noticed: () => undefined },
     history: () => assert.fail(),
     tokenSha256: createHash('sha256').update('').digest('hex'),
     config,

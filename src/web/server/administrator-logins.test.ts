@@ -94,7 +94,7 @@ test('administrator logins: over HTTP: a session is shown like the token, and ge
     execute: (command, parameters, caller) => execute(cluster, { command, parameters }, caller.permission),
     administrators: logins,
     picture: () => pictureOf(cluster),
-    live: { latest: () => assert.fail(), rest: () => assert.fail(), noticed: () => assert.fail() },
+    live: { latest: () => assert.fail(), rest: () => assert.fail(), noticed: () => undefined },
     history: () => noHistory,
     tokenSha256: createHash('sha256').update('a-token').digest('hex'),
     port: 80,

@@ -22,7 +22,7 @@ async function listening(tls?: ServerCertificate): Promise<number> {
   const app = createAdminApi({
     execute: async () => ({ rows: [{ Name: 'a' }] }),
     picture: () => assert.fail(),
-    live: { latest: () => assert.fail(), rest: () => assert.fail(), noticed: () => assert.fail() },
+    live: { latest: () => assert.fail(), rest: () => assert.fail(), noticed: () => undefined },
     history: () => assert.fail(),
     tokenSha256: createHash('sha256').update(TOKEN).digest('hex'),
     port: 443,
