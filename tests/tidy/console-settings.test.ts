@@ -48,7 +48,9 @@ test('console: settings: what changes by itself is no news; what was set, has co
 function allTasks(): readonly Task[] {
   // It can stand for a row, for a recipient and for a list of names.
   const anything = Object.assign(['a', 'b'], { Identity: 'a', command: 'Set-Mailbox', row: { Identity: 'a' } });
-  const makers = [archive, cluster, domains, groups, mailFlow, users].flatMap((module): unknown[] => Object.values(module));
+  const makers = [archive, cluster, domains, groups, mailFlow, users].flatMap((module): unknown[] =>
+    Object.values(module),
+  );
   const made = makers.flatMap((make): unknown[] => (typeof make === 'function' ? [make(anything, anything)] : []));
   const asking = [users.resetPassword, users.lockUser, users.forwardMail, users.addAlias, groups.addToGroup];
   const tasks = made.filter((each): each is Task => Object.hasOwn(Object(each), 'command'));

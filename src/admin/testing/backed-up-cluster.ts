@@ -40,6 +40,14 @@ export class BackedUpCluster extends FakeCluster {
     return { ...super.document(), ...(this.archiveRecord && { archive: this.archiveRecord }) };
   }
 
+  override changeRegister(change: (document: RegisterDocument) => RegisterDocument | undefined): Promise<boolean> {
+    return super.changeRegister((document) => {
+      const changed = change(document);
+      this.archiveRecord = (changed ?? document).archive;
+      return changed;
+    });
+  }
+
   override async copyReports(): Promise<readonly CopyReport[]> {
     return (await super.copyReports()).map((report) => {
       if (report.view === null) return report;

@@ -47,7 +47,7 @@ export function backupChecks(facts: ClusterFacts, nowMs: number): readonly Check
 function lagFault({ archive, archivedForMs }: Judged): string | undefined {
   if (archive === null) return undefined;
   const { behindSeconds, failure, failingSeconds, activeSeconds } = archive;
-  const isLong = (seconds: number): boolean => seconds * 1000 > adminLimits.archiveLagMs;
+  const isLong = (seconds: number): boolean => seconds * 1000 > adminLimits.archiveBehindMs;
   // A copy that was just mounted may have old records to send.
   const isBehind = isLong(Math.min(behindSeconds, activeSeconds));
   const behind = `the archive is ${span(behindSeconds * 1000)} behind`;

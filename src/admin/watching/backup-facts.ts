@@ -1,5 +1,6 @@
 /** What the copies of a storage group tell of its archive and its backups: the one source of checks and picture. */
 import type { ArchiveFacts } from '../../replication/archive/archive-facts.ts';
+import { archiveFactsOf } from '../archive/archive-standing.ts';
 import { type ClusterFacts, isServing, reportOf } from '../cluster-facts.ts';
 import type { StorageGroup } from '../objects.ts';
 
@@ -15,12 +16,11 @@ export interface BackupFacts {
 export function backupFactsOf(facts: ClusterFacts, group: StorageGroup): BackupFacts {
   const { active, copies } = group.record;
   const upkeep = active !== null && isServing(facts, group) ? reportOf(facts, group.name, active)?.upkeep : undefined;
-  const archive = upkeep?.archive ?? null;
   const times = copies
     .map((copy) => reportOf(facts, group.name, copy)?.upkeep?.backups)
     .flatMap((backups) => [backups?.latestFullMs ?? [], backups?.latestIncrementalMs ?? []].flat());
   return {
-    archive: archive?.history === facts.document.archive?.history ? archive : null,
+    archive: (upkeep && archiveFactsOf(facts, group)) ?? null,
     lastBackupMs: times.length === 0 ? null : Math.max(...times),
     servedMs: upkeep?.servedMs ?? null,
   };

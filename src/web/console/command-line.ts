@@ -7,7 +7,7 @@ export function commandLine(command: string, given: Given): string {
   const words = Object.entries(given).flatMap(([name, value]) => {
     if (value === true) return [`-${name}`];
     if (value === false) return [`-${name}:false`];
-    if (/password/i.test(name)) return [`-${name}`, '…'];
+    if (/password|secret/i.test(name)) return [`-${name}`, '…'];
     const text = Array.isArray(value) ? value.join(',') : String(value);
     // What begins with a hyphen would be taken for a name.
     return text.startsWith('-') || text === '' ? [quoted(`-${name}:${text}`)] : [`-${name}`, quoted(text)];

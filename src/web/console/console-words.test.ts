@@ -38,6 +38,7 @@ test('console: the command line: a shell reads it as it was typed in the form', 
     commandLine('Set-Mailbox', given),
     'holdfast Set-Mailbox -Identity a@b.test -Password … -Force -EmailAddresses x@b.test,y@b.test',
   );
+  assert.equal(commandLine('Set-Archive', { SecretAccessKey: 'hush' }), 'holdfast Set-Archive -SecretAccessKey …');
 });
 
 test('console: a takeover: told as it goes', async () => {

@@ -23,6 +23,7 @@ const connections = ['MaxConnections', 'MaxConnectionFromSingleIP', 'TrustedAddr
 /** A test holds this against the registry. */
 export const settingsSources: Readonly<Record<string, SettingsSource>> = {
   'Set-AcceptedDomain': { command: 'Get-AcceptedDomain', chosenBy, columns: ['DomainType'] },
+  'Set-Archive': { command: 'Get-Archive', columns: ['Keep', 'Endpoint', 'Region', 'AccessKeyId'] },
   'Set-Cluster': { command: 'Get-Cluster', columns: ['TakeoverTime', 'Addresses'] },
   'Set-ClusterNetwork': { command: 'Get-ClusterNetwork', key: 'Name', columns: ['Role', 'Priority', 'Heartbeat'] },
   'Set-ClusterQuorum': { command: 'Get-ClusterQuorum', key: 'Name', columns: ['Kind', 'Path'] },

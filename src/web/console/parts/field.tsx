@@ -1,5 +1,7 @@
 /** A parameter as a labelled input. Task dialogs, search forms and the forms of commands share it. */
-import { useId, useState } from 'preact/hooks';
+import { useId, useRef, useState } from 'preact/hooks';
+import { KEY_BYTES, keyFileText } from '../archive-key.ts';
+import { download } from '../download.ts';
 import { labelOf, spaced, textOf } from '../labels.ts';
 import type { Typed } from '../place.ts';
 import { useQuery, useSettled } from '../query.ts';
@@ -7,6 +9,7 @@ import type { Property } from '../server.ts';
 import type { FieldSpec } from '../task.ts';
 
 const SUGGESTIONS = 8;
+const KEY_FILE = 'archive.key';
 const PASSWORD_LENGTH = 16;
 /** 32 characters, so that every one is equally likely, and none looks like another. */
 const PASSWORD_ALPHABET = 'abcdefghijkmnpqrstuvwxyz23456789';
@@ -72,10 +75,7 @@ function Input(props: InputProps) {
       </select>
     );
   }
-  if (property.format === 'file' || property.format === 'key-file') {
-    const read = async (file: File | undefined): Promise<void> => onType((await file?.text()) ?? '', file?.name);
-    return <input {...common} type="file" onChange={(event) => void read(event.currentTarget.files?.[0])} />;
-  }
+  if (property.format === 'file' || property.format === 'key-file') return <FileInput {...props} />;
   if (property.format === 'password') return <Password {...props} />;
   if (props.kind === 'lines')
     return <textarea {...common} rows={4} value={value} onInput={(event) => onType(event.currentTarget.value)} />;
@@ -101,6 +101,32 @@ function Input(props: InputProps) {
 function choicesIn({ type, enum: values }: Property): Typed | undefined {
   if (type === 'boolean') return { true: 'Yes', false: 'No' };
   return values && Object.fromEntries(values.map((value) => [value, spaced(value)]));
+}
+
+/** A generated key is saved, and then stands in the field as if that file had been chosen. */
+function FileInput({ common, property, onType }: InputProps) {
+  const input = useRef<HTMLInputElement>(null);
+  const read = async (file: File | undefined): Promise<void> => onType((await file?.text()) ?? '', file?.name);
+  const generate = (): void => {
+    const file = new File([keyFileText(crypto.getRandomValues(new Uint8Array(KEY_BYTES)))], KEY_FILE);
+    download(file);
+    const chosen = new DataTransfer();
+    chosen.items.add(file);
+    if (input.current !== null) input.current.files = chosen.files;
+    void read(file);
+  };
+  const field = (
+    <input {...common} ref={input} type="file" onChange={(event) => void read(event.currentTarget.files?.[0])} />
+  );
+  if (property.format !== 'key-file') return field;
+  return (
+    <div class="beside">
+      {field}
+      <button type="button" onClick={generate}>
+        Generate
+      </button>
+    </div>
+  );
 }
 
 /** A generated password is shown, because the administrator has to pass it on. */
