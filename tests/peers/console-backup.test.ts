@@ -51,7 +51,7 @@ test(
       const file = readFileSync(await (await saved).path());
       const key = parseKeyFile(file, 'archive.key').toString('hex');
       await page.getByText('-KeyFile archive.key').waitFor();
-      assert.doesNotMatch(await page.getByRole('dialog').innerText(), new RegExp(`hush-hush|${key}`));
+      assert.doesNotMatch((await page.getByRole('dialog').textContent()) ?? '', new RegExp(`hush-hush|${key}`));
       assert.deepEqual(await barriers(page), []);
 
       await press(page.getByRole('button', { name: 'Enable', exact: true }));

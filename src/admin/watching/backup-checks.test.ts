@@ -20,7 +20,7 @@ async function checksOf(cluster: FakeCluster) {
 }
 
 /** By check, without the storage group in front. */
-async function failed(cluster: FakeCluster): Promise<Record<string, string>> {
+async function failed(cluster: FakeCluster): Promise<Record<string, string | undefined>> {
   const checks = await checksOf(cluster);
   return Object.fromEntries(
     checks.flatMap(({ check, error }) => (error ? [[check, error.split(`${IDENTITY}: `)[1]]] : [])),
