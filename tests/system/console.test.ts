@@ -4,6 +4,7 @@ import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
+import { keyFileText } from '../../src/replication/archive/archive-key.ts';
 import { Demo, HUB, NODES, STORAGE_GROUP } from '../support/demo.ts';
 import { skipWithout } from '../support/skip-without.ts';
 import { waitFor } from '../support/wait.ts';
@@ -41,6 +42,23 @@ test('metrics: of real hosts: promtool finds no fault', { skip: skipWithout(['pr
   });
   const { status, stdout, stderr } = spawnSync('promtool', ['check', 'metrics'], { input, encoding: 'utf8' });
   assert.deepEqual([status, stdout + stderr], [0, '']);
+});
+
+test('archive: of real hosts: no check fails before it or with it, and base and drill show in the metrics', async () => {
+  const checks = async (): Promise<readonly unknown[]> =>
+    (await demo.cmdlet('Test-ReplicationHealth'))
+      .filter((row) => /^(Archive|Backup)/.test(String(row['Check'])))
+      .map((row) => row['Error'] ?? row['Check']);
+  const untilMetric = (line: RegExp) =>
+    waitFor(line.source, async () => line.test(await (await ask('/metrics', token())).text()) || undefined);
+  assert.deepEqual(await checks(), ['Backup']);
+  await demo.cmdlet('Enable-Archive', { To: join(demo.folder, 'archive'), KeyFile: keyFileText(Buffer.alloc(32, 1)) });
+  assert.deepEqual(await checks(), ['ArchiveLag', 'ArchiveDrill', 'Backup']);
+  await untilMetric(/^holdfast_archive_last_base_timestamp_seconds\{/m);
+  await demo.cmdlet('Test-Archive');
+  await untilMetric(/^holdfast_archive_last_drill_passed\{.*\} 1$/m);
+  assert.deepEqual(await checks(), ['ArchiveLag', 'ArchiveDrill', 'Backup']);
+  await demo.cmdlet('Disable-Archive', { Confirm: false });
 });
 
 test('lists: cut, over HTTP: the objects as ever, and a warning beside them', async () => {

@@ -1,6 +1,5 @@
 /** A cluster of facts that has been in service for a month, with or without an archive and backups. */
 import type { ArchiveRecord } from '../../cluster/register/archive-record.ts';
-import type { RegisterDocument } from '../../cluster/register/register-document.ts';
 import type { ArchiveFacts } from '../../replication/archive/archive-facts.ts';
 import type { CopyReport } from '../context.ts';
 import { FakeCluster, NOW_MS } from './fake-cluster.ts';
@@ -25,27 +24,14 @@ export class BackedUpCluster extends FakeCluster {
   servedMs = 30 * DAY_MS;
   /** By copy. */
   lastBackupMs: Readonly<Record<string, number>> = {};
-  archiveRecord: ArchiveRecord | undefined;
   archiveFacts: ArchiveFacts | null = null;
 
   /** A working one, but for `facts`. */
   withArchive(facts: Partial<ArchiveFacts> = {}, record: Partial<ArchiveRecord> = {}): this {
     const [keepMs, sinceMs] = [30 * DAY_MS, NOW_MS - 30 * DAY_MS];
-    this.archiveRecord = { to: '/archive', sealedKey: 'sealed', history: 'ours', keepMs, sinceMs, ...record };
+    this.described = { archive: { to: '/archive', sealedKey: 'sealed', history: 'ours', keepMs, sinceMs, ...record } };
     this.archiveFacts = { ...workingArchive, ...facts };
     return this;
-  }
-
-  override document(): RegisterDocument {
-    return { ...super.document(), ...(this.archiveRecord && { archive: this.archiveRecord }) };
-  }
-
-  override changeRegister(change: (document: RegisterDocument) => RegisterDocument | undefined): Promise<boolean> {
-    return super.changeRegister((document) => {
-      const changed = change(document);
-      this.archiveRecord = (changed ?? document).archive;
-      return changed;
-    });
   }
 
   override async copyReports(): Promise<readonly CopyReport[]> {

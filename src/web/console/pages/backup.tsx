@@ -105,19 +105,15 @@ function archiveFacts(row: Row) {
   const status = <State state={textOf(row['Status'])} />;
   const behind = row['SecondsBehind'];
   if (typeof behind !== 'number') return { Archive: status, Behind: 'No active copy reports' };
-  const isPassed = row['LastDrillResult'] === 'Passed';
+  const [level, result] = row['LastDrillResult'] === 'Passed' ? (['good', 'Passed'] as const) : (['bad', 'Failed'] as const);
   const timeOf = (name: string): string => shownValue(row[name], 'time') || 'None yet';
   return {
     Archive: status,
     Behind: behind === 0 ? 'Up to date' : duration(behind),
     'Last base': timeOf('LastBase'),
     'Earliest restore point': timeOf('EarliestRestorePoint'),
-    'Last drill': (
-      <>
-        {`${timeOf('LastDrill')} `}
-        {row['LastDrill'] !== null && <Badge level={isPassed ? 'good' : 'bad'} text={isPassed ? 'Passed' : 'Failed'} />}
-      </>
-    ),
+    'Last drill': timeOf('LastDrill'),
+    ...(row['LastDrill'] !== null && { 'Drill result': <Badge level={level} text={result} /> }),
   };
 }
 
