@@ -105,7 +105,8 @@ function archiveFacts(row: Row) {
   const status = <State state={textOf(row['Status'])} />;
   const behind = row['SecondsBehind'];
   if (typeof behind !== 'number') return { Archive: status, Behind: 'No active copy reports' };
-  const [level, result] = row['LastDrillResult'] === 'Passed' ? (['good', 'Passed'] as const) : (['bad', 'Failed'] as const);
+  const [level, result] =
+    row['LastDrillResult'] === 'Passed' ? (['good', 'Passed'] as const) : (['bad', 'Failed'] as const);
   const timeOf = (name: string): string => shownValue(row[name], 'time') || 'None yet';
   return {
     Archive: status,
