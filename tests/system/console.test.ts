@@ -58,7 +58,7 @@ test('archive: of real hosts: no check fails before it or with it, and base and 
   await demo.cmdlet('Test-Archive');
   await untilMetric(/^holdfast_archive_last_drill_passed\{.*\} 1$/m);
   assert.deepEqual(await checks(), ['ArchiveLag', 'ArchiveDrill', 'Backup']);
-  await demo.cmdlet('Disable-Archive', { Confirm: false });
+  await demo.cmdlet('Disable-Archive');
 });
 
 test('lists: cut, over HTTP: the objects as ever, and a warning beside them', async () => {

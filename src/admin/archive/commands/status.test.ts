@@ -18,6 +18,8 @@ const WELL: ArchiveFacts = {
   drill: PASSED,
   work: null,
   failure: null,
+  failingSeconds: 0,
+  activeSeconds: 600,
 };
 
 class Archiving extends FakeCluster {
