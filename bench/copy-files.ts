@@ -23,8 +23,8 @@ export function dropFromMemory(paths: readonly string[]): void {
 }
 
 /** Each piece is good until `take` returns. */
-export function readInPieces(path: string, take: (piece: Buffer) => void): void {
-  const memory = Buffer.allocUnsafe(PIECE_BYTES);
+export function readInPieces(path: string, take: (piece: Buffer) => void, pieceBytes = PIECE_BYTES): void {
+  const memory = Buffer.allocUnsafe(pieceBytes);
   const file = openSync(path, 'r');
   for (let length = readSync(file, memory); length > 0; length = readSync(file, memory))
     take(memory.subarray(0, length));

@@ -2,12 +2,15 @@
  * Work on all bytes of a storage group. It may grow with them, and no faster. Each is put beside the plainest way to do
  * the like with the same files in the same run; both begin with the files on the disk, not in the system's memory.
  */
+import { createCipheriv, randomBytes } from 'node:crypto';
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
+import { constants, zstdCompressSync } from 'node:zlib';
+import { archiveLimits } from '../src/replication/archive/limits.ts';
 import { verify } from '../src/tools/eseutil/checks.ts';
 import { Progress } from '../src/tools/eseutil/progress.ts';
-import { bytesOf, dropFromMemory, filesOf } from './copy-files.ts';
-import type { DemoCluster } from './demo-cluster.ts';
+import { bytesOf, dropFromMemory, filesOf, readInPieces } from './copy-files.ts';
+import { type DemoCluster, pause } from './demo-cluster.ts';
 import { cloneCopy, storeFiles } from './size-group.ts';
 import { timedMs } from './size-waits.ts';
 
@@ -22,7 +25,12 @@ export interface Bulk extends Pass {
   readonly plain: Pass;
 }
 
-/** Resolves to the bytes of the database and the packs. */
+const KEY_BYTES = 32;
+const NONCE_BYTES = 12;
+const ARCHIVE_LOOK_MS = 250;
+const ARCHIVE_LIMIT_MS = 1_800_000;
+
+/** Returns the bytes of the database and the packs. */
 function forgetStore(root: string): number {
   const paths = storeFiles(root).map((name) => join(root, name));
   dropFromMemory(paths);
@@ -56,4 +64,40 @@ export async function measureSeed(cluster: DemoCluster, plain: Pass): Promise<Bu
   const order = { Identity: identity, DeleteExistingFiles: true };
   const tookMs = await timedMs(() => cluster.rowsOf('Update-StorageGroupCopy', order));
   return { what: 'seed', bytes, seconds: tookMs / 1_000, plain };
+}
+
+/** As the archive does it, on one thread: pieces of its size, at zstd's fastest level. Nothing is written. */
+export function measureSealing(root: string): Pass {
+  const bytes = forgetStore(root);
+  const [key, params] = [randomBytes(KEY_BYTES), { [constants.ZSTD_c_compressionLevel]: 1 }];
+  const { chunkBytes } = archiveLimits;
+  const seal = (piece: Buffer): void => {
+    const cipher = createCipheriv('aes-256-gcm', key, randomBytes(NONCE_BYTES));
+    cipher.update(zstdCompressSync(piece, { params, chunkSize: chunkBytes }));
+    cipher.final();
+  };
+  const startMs = performance.now();
+  for (const name of storeFiles(root)) readInPieces(join(root, name), seal, chunkBytes);
+  return { what: 'compressing and encrypting', bytes, seconds: (performance.now() - startMs) / 1_000 };
+}
+
+export interface ArchivePlace {
+  readonly folder: string;
+  readonly keyFile: string;
+}
+
+/** Until a restore is possible: the first base is whole. */
+export async function measureArchive(cluster: DemoCluster, place: ArchivePlace, plain: Pass): Promise<Bulk> {
+  const { copies } = await cluster.settled();
+  const [bytes = 0] = copies.map((host) => forgetStore(cluster.copyFolder(host)));
+  const tookMs = await timedMs(async () => {
+    await cluster.run(['Enable-Archive', '-To', place.folder, '-KeyFile', place.keyFile]);
+    for (const deadlineMs = performance.now() + ARCHIVE_LIMIT_MS; ; await pause(ARCHIVE_LOOK_MS)) {
+      const [row = {}] = await cluster.rowsOf('Get-Archive');
+      if (typeof row['LastBase'] === 'string') return;
+      if (row['Status'] === 'Failed' || performance.now() > deadlineMs)
+        throw new Error(`the archive gets no base: ${JSON.stringify(row)}`);
+    }
+  });
+  return { what: 'first archive', bytes, seconds: tookMs / 1_000, plain };
 }

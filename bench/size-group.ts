@@ -136,7 +136,7 @@ export function storeFiles(root: string): readonly string[] {
 
 /**
  * Makes `to` a second copy of `from`. Closed log files never change, so both have the same ones on the disk.
- * Resolves to the seconds that the database and the packs took.
+ * Returns the seconds that the database and the packs took.
  */
 export function cloneCopy(from: string, to: string): number {
   for (const name of readdirSync(to))

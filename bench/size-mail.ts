@@ -40,7 +40,7 @@ export class MixedMail {
     const kind = KINDS[random.below(KINDS.length)] ?? { textBytes: 0, hasHtml: false, attachedBytes: 0 };
     const about = (bytes: number): number => Math.floor(bytes / 2) + random.below(Math.floor(bytes) + 1);
     const token = (): string => random.below(2 ** 30).toString(36) + random.below(2 ** 30).toString(36);
-    const text = `${this.#prose.lines(number, about(kind.textBytes))}Reference ${token()}, order ${number}\r\n`;
+    const text = `${this.#prose.lines(number, about(kind.textBytes)).toString()}Reference ${token()}, order ${number}\r\n`;
     const sender = wordOf(1 + random.below(SENDERS));
     const header = [
       `From: ${sender} <${sender}@${wordOf(1 + random.below(SENDERS / 10))}.example>`,

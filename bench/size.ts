@@ -2,10 +2,20 @@
  * The same measurements on two storage groups, of which one has ten times the mail and the mailboxes. What people wait
  * for must stay as it is (size-waits.ts), and work on all bytes must keep its speed (size-bulk.ts).
  */
+import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
 import { DemoCluster } from './demo-cluster.ts';
 import { diskLine, measureDisk } from './machine.ts';
 import type { PartOptions } from './part.ts';
-import { type Bulk, measureCopying, measureSeed, measureVerification, type Pass } from './size-bulk.ts';
+import {
+  type Bulk,
+  measureArchive,
+  measureCopying,
+  measureSealing,
+  measureSeed,
+  measureVerification,
+  type Pass,
+} from './size-bulk.ts';
 import { fillCopy, type GroupSize } from './size-group.ts';
 import { MixedMail } from './size-mail.ts';
 import { measureWaits, type Wait } from './size-waits.ts';
@@ -41,6 +51,9 @@ async function measure(folder: string, size: GroupSize, mail: MixedMail, isQuick
   const startMs = performance.now();
   const say = (line: string) =>
     process.stdout.write(`${name}, after ${whole((performance.now() - startMs) / 1_000)} s: ${line}\n`);
+  const site = mkdtempSync(join(folder, 'other-site-'));
+  const archive = { folder: join(site, 'archive'), keyFile: join(site, 'archive.key') };
+  mkdirSync(archive.folder);
   const cluster = await DemoCluster.start(folder, 1);
   try {
     const { identity, activeHost, copies } = await cluster.settled();
@@ -51,14 +64,20 @@ async function measure(folder: string, size: GroupSize, mail: MixedMail, isQuick
     say(`${whole(await fillCopy(root, size, mail, user))} messages for ${whole(size.mailboxes)} mailboxes are indexed`);
     const copying = measureCopying(root, cluster.copyFolder(passive));
     const verification = await measureVerification(root, copying);
-    say('copied and verified');
+    const sealing = measureSealing(root);
+    say('copied, verified and compressed');
     await cluster.resume();
     await cluster.settled();
     const waits = await measureWaits(cluster, isQuick);
     say('clients are measured');
-    return { name, waits, bulk: [await measureSeed(cluster, copying), verification] };
+    const archived = await measureArchive(cluster, archive, sealing);
+    // Behind a seed the content index is made again, which would be in the way of anything else.
+    const seed = await measureSeed(cluster, copying);
+    say('archived and seeded');
+    return { name, waits, bulk: [seed, verification, archived] };
   } finally {
     await cluster.stop();
+    rmSync(site, { recursive: true });
   }
 }
 
