@@ -358,6 +358,8 @@ export const transferMethods = {
       ...mergeTarget,
       source: text,
       storageGroup: text,
+      /** In the archive; absent: `storageGroup`. */
+      sourceGroup: v.optional(text),
       path: v.nullable(text),
       until: v.nullable(text),
     }),

@@ -115,6 +115,7 @@ test('archive: enabled from a shell: the key is made there once, and a base foll
   await mustSay(0, new RegExp(`A new key is in ${key}. Keep a copy`), ...enable);
   const text = readFileSync(key, 'utf8');
   assert.equal(statSync(key).mode & 0o777, 0o600);
+  await mustSay(0, /Passed/, 'Test-Archive');
   const { History: history } = await untilArchived();
 
   await mustSay(0, /^The archive in .* was enabled already/, ...enable);
@@ -252,4 +253,15 @@ test('archive: disabled, and enabled again: what was there stays, and times befo
   const counts = async (until: object) =>
     (await demo.cmdlet('Restore-Mailbox', { Identity: address, ...until }))[0]?.['InBackup'];
   assert.deepEqual([await counts({}), await counts({ RestorePoint: point })], [62, 57]);
+});
+
+test('archive: a mailbox has moved to a new storage group: that is archived too, and its past is in the old one', async () => {
+  await pause(APART_MS);
+  const point = new Date().toISOString();
+  await demo.cmdlet('New-StorageGroup', { Name: 'Second', Server: 'mbx01' });
+  await demo.cmdlet('Move-Mailbox', { Identity: address, TargetDatabase: 'Second' });
+  await mustSay(0, /Second +Passed/, 'Test-Archive');
+  const past = { Identity: address, RestorePoint: point, SourceStorageGroup: STORAGE_GROUP };
+  const [row] = await demo.cmdlet('Restore-Mailbox', past);
+  assert.deepEqual([row?.['InBackup'], row?.['AlreadyThere']], [62, 62]);
 });

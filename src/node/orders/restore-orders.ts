@@ -59,13 +59,13 @@ export class MailboxRestores {
     }
   }
 
-  async #sourceOf({ path, storageGroup }: MailboxRestoreOrder): Promise<RecoveryOrder['from']> {
+  async #sourceOf({ path, storageGroup, sourceGroup }: MailboxRestoreOrder): Promise<RecoveryOrder['from']> {
     const { register, clock, dataFolder } = this.#parts;
     if (path !== null) return folderOfBackups(path, clock, storageGroup);
     const document = (await register.peek({ timeoutMs: REGISTER_TIMEOUT_MS }))?.document;
     if (document === undefined)
       throw temporaryProblem('NoQuorum', 'Cannot restore a mailbox: the cluster register cannot be read. Try again.');
     const record = requireArchive(document, 'restore a mailbox without -Path');
-    return { access: accessOf(record, dataFolder), history: record.history, storageGroup };
+    return { access: accessOf(record, dataFolder), history: record.history, storageGroup: sourceGroup ?? storageGroup };
   }
 }

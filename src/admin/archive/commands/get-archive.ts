@@ -2,7 +2,7 @@
 import { z } from 'zod';
 import type { ArchiveRecord } from '../../../cluster/register/archive-record.ts';
 import type { ArchiveFacts } from '../../../replication/archive/archive-facts.ts';
-import { gatherFacts } from '../../cluster-facts.ts';
+import { gatherFacts, isServing } from '../../cluster-facts.ts';
 import { declareCommand, type Row } from '../../command.ts';
 import { adminLimits } from '../../limits.ts';
 import { formatPosition, isoTime, selectStorageGroups } from '../../objects.ts';
@@ -23,7 +23,7 @@ export const getArchive = declareCommand({
       name: 'Status',
       type: 'text',
       description:
-        'Healthy; Starting, until a base is known; Behind; Failed, if sending or the last drill failed; Unknown, if no active copy reports; or Disabled.',
+        'Healthy; Starting, until a base is known; Behind; Failed, if sending or the last drill failed; Unknown, if it is not served or its active copy does not report; or Disabled.',
     },
     { name: 'ArchivedPosition', type: 'text', description: 'The last record that the archive has.' },
     { name: 'SecondsBehind', type: 'number', description: 'The age of the oldest change that it lacks.' },
@@ -51,7 +51,7 @@ export const getArchive = declareCommand({
     const facts = await gatherFacts(context);
     const { archive } = facts.document;
     return selectStorageGroups(facts.document, { identity, server: undefined }).map((group) => {
-      const told = archiveFactsOf(facts, group);
+      const told = isServing(facts, group) ? archiveFactsOf(facts, group) : undefined;
       const status = archive === undefined ? 'Disabled' : statusOf(told);
       return { Identity: group.identity, Status: status, ...standingOf(told), ...settingsOf(archive) };
     });

@@ -94,3 +94,25 @@ test('test archive: one storage group cannot be tried: the others are, and a scr
   };
   assert.deepEqual(await outcome(), [true, 'no room', 'Passed']);
 });
+
+test('archive: a dismounted storage group: is not said to be starting, and its drill says how to go on', async () => {
+  const cluster = new Archiving();
+  cluster.told = { ...WELL, isSurveyed: false, base: null };
+  cluster.group = { ...cluster.group, mounted: false };
+  cluster.changeView('mbx01-node1', { state: 'passive' });
+  assert.equal((await cluster.run('Get-Archive'))[0]?.['Status'], 'Unknown');
+  assert.match(String((await cluster.run('Test-Archive'))[0]?.['Error']), /Mount-Database/);
+});
+
+test('test archive: just after it was enabled: waits until the first base is under way', async () => {
+  const cluster = new Archiving();
+  const surveyed = { ...WELL, base: null };
+  const sending: ArchiveFacts = { ...surveyed, work: { what: 'base', progress: 'starting' } };
+  cluster.told = undefined;
+  cluster.meanwhile = [undefined, surveyed, sending, WELL].map((told) => () => {
+    cluster.told = told;
+  });
+  cluster.answers['drill-archive'] = PASSED;
+  await cluster.run('Test-Archive');
+  assert.equal(cluster.told, sending);
+});

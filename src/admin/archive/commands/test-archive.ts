@@ -6,10 +6,11 @@ import { z } from 'zod';
 import { isProblem } from '../../../base/problem.ts';
 import { requireArchive } from '../../../cluster/register/archive-record.ts';
 import { declareCommand, type Row } from '../../command.ts';
-import type { AdminContext } from '../../context.ts';
+import type { AdminContext, ClusterFacts } from '../../context.ts';
 import { findStorageGroup, formatPosition, selectStorageGroups } from '../../objects.ts';
 import { storageGroupIdentity } from '../../schemas.ts';
 import { archiveMethods } from '../archive-methods.ts';
+import { archiveFactsOf } from '../archive-standing.ts';
 
 export const testArchive = declareCommand({
   name: 'Test-Archive',
@@ -46,10 +47,19 @@ export const testArchive = declareCommand({
   },
 });
 
+/** For seconds after Enable-Archive or a move, the active copy has not looked at the archive yet, and would refuse. */
+function hasSettled(facts: ClusterFacts, identity: string): boolean {
+  const group = findStorageGroup(facts.document, identity);
+  const told = archiveFactsOf(facts, group);
+  return !group.record.mounted || (told?.base ?? told?.work ?? told?.failure ?? null) !== null;
+}
+
 async function drill(context: AdminContext, identity: string): Promise<Row> {
+  await context.untilFacts((facts) => hasSettled(facts, identity));
   // The drills before may have taken hours.
   const { name, record } = findStorageGroup(await context.register(), identity);
   const row = { Identity: identity, Result: 'NotRun', Server: record.active, Position: null, Seconds: null };
+  if (!record.mounted) return { ...row, Error: 'It is dismounted. Mount-Database mounts it.' };
   if (record.active === null) return { ...row, Error: 'It has no active copy. See Get-ClusteredMailboxServerStatus.' };
   context.reportProgress(`Restoring ${identity} on ${record.active}`);
   try {

@@ -4,11 +4,13 @@
  * makes a copy for the time of the command.
  */
 import { z } from 'zod';
+import { Problem } from '../../../base/problem.ts';
 import { requireArchive } from '../../../cluster/register/archive-record.ts';
 import { anyNode } from '../../archive/store-trial.ts';
 import { declareCommand } from '../../command.ts';
+import type { AdminContext } from '../../context.ts';
 import { transferMethods } from '../../host-methods.ts';
-import { formatPosition, hostNamed } from '../../objects.ts';
+import { formatPosition, hostNamed, isCalled, storageGroupsOf } from '../../objects.ts';
 import { lineOfText, name } from '../../schemas.ts';
 import { findMailbox } from '../mailboxes.ts';
 
@@ -31,6 +33,9 @@ export const restoreMailbox = declareCommand({
         .describe('The point to restore to: a time such as 2026-11-22T14:30:00Z, or a position such as 2:117.')
         .optional(),
       SourceMailbox: name('The mail address of the mailbox in the backup, if different.').optional(),
+      SourceStorageGroup: name(
+        'The storage group in the archive that had the mailbox at that time, if different. Not with -Path.',
+      ).optional(),
       TargetFolder: name('The folder to import under; it is created if necessary.').optional(),
       Server: name(
         'The host that has the folder, or room for the temporary copy. Default: the host that runs the command; for the archive, a node.',
@@ -70,10 +75,11 @@ export const restoreMailbox = declareCommand({
       TargetFolder: targetFolder = null,
     } = parameters;
     if (path === null) requireArchive(await context.register(), `restore ${identity} without -Path`);
+    const from = await sourceGroupOf(context, parameters.SourceStorageGroup, path);
     const { group, mailbox } = await findMailbox(context, identity);
     const { address } = mailbox;
     const source = parameters.SourceMailbox ?? address;
-    const order = { storageGroup: group.name, path, until, source, address, targetFolder };
+    const order = { storageGroup: group.name, path, until, source, address, targetFolder, ...from };
     // Only the nodes have to reach the archive.
     const wantsNode = path === null && parameters.Server === undefined;
     const host = await (wantsNode
@@ -96,3 +102,18 @@ export const restoreMailbox = declareCommand({
     ];
   },
 });
+
+/** The archive knows a storage group by its first name, also one that has since been removed. */
+async function sourceGroupOf(
+  context: AdminContext,
+  wanted: string | undefined,
+  path: string | null,
+): Promise<{ readonly sourceGroup?: string }> {
+  if (wanted === undefined) return {};
+  if (path !== null) {
+    const next = "Give that storage group's own folder of backups as -Path";
+    throw new Problem('ParameterInvalid', `Cannot restore: -SourceStorageGroup is for the archive. ${next}.`);
+  }
+  const group = storageGroupsOf(await context.register()).find((each) => isCalled(each, wanted));
+  return { sourceGroup: group?.name ?? wanted };
+}

@@ -55,3 +55,9 @@ test('backup: the copy to read is named: no other is read, and the refusal says 
   await assert.rejects(cluster.backUp({ Type: 'Incremental', Source: 'Passive' }), /leave out -Source/);
   assert.equal(cluster.asked.at(-1)?.to, ACTIVE);
 });
+
+test('backup: shared storage: is read by its owner, since no other host has the files open', async () => {
+  const cluster = new LocalDisks();
+  cluster.group = { ...cluster.group, sharedStorage: true };
+  assert.equal(await cluster.backUp({}), ACTIVE);
+});

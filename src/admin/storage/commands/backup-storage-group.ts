@@ -95,7 +95,7 @@ async function continueSeries(
   backUpOn: (copy: string) => Promise<Summary>,
 ): Promise<Summary> {
   const isCurrent = (copy: string): boolean => copy === record.active || record.inSync.includes(copy);
-  const others = isFree ? [...record.copies.filter(isCurrent), ...record.copies] : [];
+  const others = isFree && !record.sharedStorage ? [...record.copies.filter(isCurrent), ...record.copies] : [];
   const refusals = new Map<string, string>();
   for (const copy of new Set([host, ...others])) {
     try {
@@ -116,9 +116,9 @@ function sourceHost(
   source: 'Active' | 'Passive' | undefined,
   machine: string | undefined,
 ): string {
-  const { active, copies, inSync } = group.record;
+  const { active, copies, inSync, sharedStorage } = group.record;
   const cannot = `Cannot back up ${group.identity}`;
-  const passive = copies.filter((host) => host !== active);
+  const passive = sharedStorage ? [] : copies.filter((host) => host !== active);
   if (machine !== undefined) {
     const host = sameName(passive, machine);
     if (host !== undefined && source !== 'Active') return host;
