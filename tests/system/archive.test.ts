@@ -258,7 +258,7 @@ test('archive: disabled, and enabled again: what was there stays, and times befo
 test('archive: a mailbox has moved to a new storage group: that is archived too, and its past is in the old one', async () => {
   await pause(APART_MS);
   const point = new Date().toISOString();
-  await demo.cmdlet('New-StorageGroup', { Name: 'Second', Server: 'mbx01' });
+  await demo.cmdlet('New-StorageGroup', { Identity: 'Second', Server: 'mbx01' });
   await demo.cmdlet('Move-Mailbox', { Identity: address, TargetDatabase: 'Second' });
   await mustSay(0, /Second +Passed/, 'Test-Archive');
   const past = { Identity: address, RestorePoint: point, SourceStorageGroup: STORAGE_GROUP };
