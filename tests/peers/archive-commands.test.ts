@@ -1,4 +1,4 @@
-/** The archive's commands as they are typed, with a real S3 server: the secret goes in by standard input, and nowhere. */
+/** The archive's commands as they are typed, with a real S3 server and the secret on standard input. */
 import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';

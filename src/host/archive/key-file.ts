@@ -1,6 +1,7 @@
 /** The file with an archive's key, on this machine. */
-import { open } from 'node:fs/promises';
+import { createReadStream } from 'node:fs';
 import { dirname } from 'node:path';
+import { buffer } from 'node:stream/consumers';
 import { isMissing, messageOf, Problem } from '../../base/problem.ts';
 import { MAX_KEY_FILE_BYTES, parseKeyFile } from '../../replication/archive/archive-key.ts';
 import { syncPathOnPool, writeSyncedOnPool } from '../disk/synced-files.ts';
@@ -9,9 +10,7 @@ import { syncPathOnPool, writeSyncedOnPool } from '../disk/synced-files.ts';
 export async function readKeyFile(path: string): Promise<Buffer> {
   let bytes: Buffer;
   try {
-    const file = await open(path, 'r');
-    const { buffer, bytesRead } = await file.read(Buffer.alloc(MAX_KEY_FILE_BYTES)).finally(() => file.close());
-    bytes = buffer.subarray(0, bytesRead);
+    bytes = await buffer(createReadStream(path, { end: MAX_KEY_FILE_BYTES - 1 }));
   } catch (cause) {
     const [code, state] = isMissing(cause)
       ? ['ArchiveKeyMissing', 'there is no such file. Without its key an archive cannot be read']

@@ -88,7 +88,7 @@ export const backupStorageGroup = declareCommand({
   },
 });
 
-/** A copy that cannot go on from what its host has in the folder says so before it writes. `isFree`: to take another. */
+/** A copy that cannot go on from its host's folder says so before it writes. `isFree`: to take another copy. */
 async function continueSeries(
   { record }: StorageGroup,
   { host, isFree }: { readonly host: string; readonly isFree: boolean },
