@@ -77,6 +77,28 @@ test('archive: the passive copy hears of a commit after the client: a restore to
   );
 });
 
+test('archive: a base is of a database that is held back: a restore to a time before it has the log up to then', async () => {
+  const limits = { ...archiveLimits, baseIntervalMs: 15_000, upkeepMs: 3_000 };
+  await scenario(
+    async (stage) => {
+      const { cluster, active, passive } = stage;
+      await stage.deliver(1);
+      await isArchived(stage);
+      passive.losePower();
+      await stage.sleep(10_000);
+      await stage.deliver(3);
+      const [timeMs, { endLsn }] = [Math.ceil(active.clock.wallMs()) + 100, active.copy.view()];
+      await stage.sleep(3_000);
+      await stage.deliver(1);
+      await stage.sleep(20_000);
+      const base = watchOf(stage).ledger.ever.bases.at(-1);
+      assert.ok(base !== undefined && base.takenMs > timeMs && base.lsn < endLsn, cluster.health());
+      assert.ok((await watchOf(stage).restore({ timeMs })).lsn >= endLsn);
+    },
+    { mode: 'async', archive: { ...archive, limits } },
+  );
+});
+
 test('archive: the store is away for longer than the log is kept: mail goes on, and a new base follows the gap', async () => {
   const fileSizeBytes = 8_192;
   const logBounds = { keptLogFiles: 1, absentLogBytes: 2 * fileSizeBytes, marginBytes: 0 };

@@ -15,11 +15,13 @@ export async function lsnAtTime(stream: Archive, bases: readonly Base[], timeMs:
   const index = bases.findLastIndex(({ takenMs }) => takenMs <= timeMs);
   const [base, next] = [bases[index], bases[index + 1]];
   if (base === undefined) throw tooEarly(Math.min(...bases.map(({ takenMs }) => takenMs)));
+  // A base stands at the database's last commit, which may be long before it was taken. Only a further one is later.
+  const beyond = next && bases.find((each) => each.lsn > next.lsn);
   let lsn = base.lsn;
   let later: Batch[] = [];
   for await (const batch of listBatches(stream, base.lsn + 1)) {
     if (batch.sentMs <= timeMs) [lsn, later] = [batch.lastLsn, []];
-    else if (next !== undefined && batch.afterLsn >= next.lsn) break;
+    else if (beyond !== undefined && batch.afterLsn >= beyond.lsn) break;
     else later.push(batch);
   }
   // Where batches overlap, the one that ends first may begin last.
