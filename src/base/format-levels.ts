@@ -86,6 +86,8 @@ export const neededLevel = {
   internet: 7,
   /** Tokens for a witness, and for a node that gets copies. */
   joinKinds: 7,
+  /** A takeover with a loss moves UIDVALIDITY on, as it does UIDs. */
+  validityGaps: 7,
   /** Copies of an earlier version would send nothing, and keep no log for it. */
   archive: 7,
 };

@@ -84,7 +84,15 @@ async function makeWorld(databasePath = ':memory:'): Promise<World> {
   let common = { lsn: 0, chain: 0 };
   for (let epoch = 1; epoch <= EPOCHS; epoch++) {
     await clock.advance(EPOCH_MS);
-    const { kind, payload } = epochStart({ epoch, loss: null, log: files.log, host: 'a', incarnation: 1, clock });
+    const { kind, payload } = epochStart({
+      epoch,
+      loss: null,
+      log: files.log,
+      host: 'a',
+      incarnation: 1,
+      clock,
+      formatLevel: 1,
+    });
     files.startEpoch(epoch, kind, payload);
     if (epoch === COMMON_EPOCH) {
       await files.applyAll();

@@ -390,7 +390,7 @@ export class Copy implements CopyControl {
     if (files.isRestored) await files.recordsAreBack();
     // The register keeps the last lossy takeover; it counts once, for the first epoch that this log begins after it.
     const loss = grant.lossy !== null && grant.lossy.epoch > files.log.epoch ? grant.lossy : null;
-    const { kind, payload } = epochStart({ ...this.#options, epoch: grant.epoch, loss, log: files.log });
+    const { kind, payload } = epochStart({ ...this.#options, ...grant, loss, log: files.log });
     files.startEpoch(grant.epoch, kind, payload);
     await files.applyAll();
     if (grant.needsFirstHint)

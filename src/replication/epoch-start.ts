@@ -4,6 +4,7 @@
  * here and that a missed epoch has gone on without: those are put aside first (C14).
  */
 import type { Clock } from '../base/clock.ts';
+import { neededLevel } from '../base/format-levels.ts';
 import { epochOf } from '../base/lsn.ts';
 import type { ActivationGrant } from '../cluster/copy-control.ts';
 import type { LossyTakeOver } from '../cluster/register/register-document.ts';
@@ -14,12 +15,15 @@ import { QUARANTINE } from './divergent-tails.ts';
 
 /** How many positions UIDNEXT moves on for each step of a gap: more than a folder gets in one epoch. */
 const UIDS_PER_STEP = 1_000_000;
+/** The same for UIDVALIDITY: more than the folders that a storage group makes in one epoch. */
+const VALIDITIES_PER_STEP = 100_000;
 
 export interface EpochStart {
   readonly epoch: number;
   /** Of a takeover that may have left records behind. */
   readonly loss: LossyTakeOver | null;
   readonly log: { readonly endLsn: number; readonly chain: number };
+  readonly formatLevel: number;
   readonly host: string;
   readonly incarnation: number;
   readonly clock: Clock;
@@ -38,7 +42,8 @@ export async function cutAtSwitchPoint(files: CopyFiles, { lossy }: ActivationGr
 }
 
 export function epochStart(start: EpochStart): { kind: number; payload: Buffer } {
-  const { epoch, loss, log, host, incarnation, clock } = start;
+  const { epoch, loss, log, host, incarnation, clock, formatLevel } = start;
+  const steps = loss === null ? 0 : gapSteps(loss, epoch, epochOf(log.endLsn));
   return encodeFact({
     type: 'EpochStarted',
     epoch,
@@ -47,6 +52,7 @@ export function epochStart(start: EpochStart): { kind: number; payload: Buffer }
     host,
     incarnation,
     timeMs: clock.wallMs(),
-    uidJump: loss === null ? 0 : gapSteps(loss, epoch, epochOf(log.endLsn)) * UIDS_PER_STEP,
+    uidJump: steps * UIDS_PER_STEP,
+    ...(steps > 0 && formatLevel >= neededLevel.validityGaps && { validityJump: steps * VALIDITIES_PER_STEP }),
   });
 }

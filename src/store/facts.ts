@@ -73,18 +73,31 @@ const kinds = {
   ...ruleKinds,
 };
 
+const epochWithValidityGap = {
+  kind: 130,
+  level: neededLevel.validityGaps,
+  /** `validityJump`: new folders get a UIDVALIDITY so far behind the last one, and behind the time. */
+  fields: { ...kinds.EpochStarted.fields, validityJump: b.u32 },
+};
+
 type Declared = FactsOf<typeof kinds>;
 type Appended = Extract<Declared, { type: 'MessagesAppended' }>;
 
-export type Fact = Exclude<Declared, Appended> | (Appended & { readonly command?: AppendCommand });
+type Started = Extract<Declared, { type: 'EpochStarted' }>;
+
+export type Fact =
+  | Exclude<Declared, Appended | Started>
+  | (Appended & { readonly command?: AppendCommand })
+  | (Started & { readonly validityJump?: number });
 export type FactType = Fact['type'];
 export type FactOf<T extends FactType> = Extract<Fact, { type: T }>;
 
-/** Two facts have further kinds, which later levels write. */
+/** Three facts have further kinds, which later levels write. */
 const furtherKinds: readonly (readonly [string, Kind])[] = [
   ['MessageDelivered', deliveredWithHeads],
   ['MessageDelivered', deliveredWithFlags],
   ['MessagesAppended', appendedByCommand],
+  ['EpochStarted', epochWithValidityGap],
 ];
 
 const kindsByNumber = new Map(
@@ -119,6 +132,7 @@ export function encodeFact(fact: Fact, capacityBytes = 256): EncodedFact {
 }
 
 function kindOf(fact: Fact): Kind {
+  if (fact.type === 'EpochStarted' && fact.validityJump !== undefined) return epochWithValidityGap;
   if (fact.type === 'MessageDelivered' && fact.targets[0]?.head !== undefined)
     return fact.targets.some(({ marked }) => marked !== undefined) ? deliveredWithFlags : deliveredWithHeads;
   return fact.type === 'MessagesAppended' && fact.command !== undefined ? appendedByCommand : kinds[fact.type];

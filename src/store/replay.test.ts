@@ -196,6 +196,24 @@ test('takeover: a passive copy becomes active with what it applied, the old acti
   assertBodiesReadable(old.database, old.packs);
 });
 
+test('takeover with a loss: a folder that is made again: never gets the UIDVALIDITY of the lost one', async () => {
+  const journal = new MemoryJournal();
+  const old = makeWorld({ journal });
+  const { mailbox } = await makeMailbox(old.store, 'ada@example.test');
+  const copy = emptyCopy();
+  for (const item of journal.records) copy.replayer.apply(item);
+  const lost = await old.store.createFolder(mailbox.id, 'Plans');
+
+  const about = { previousEndLsn: copy.replayer.appliedLsn, previousChain: 1, host: 'b', incarnation: 1, timeMs: 1 };
+  const started = record(makeLsn(2, 1), { type: 'EpochStarted', epoch: 2, ...about, uidJump: 9, validityJump: 500 });
+  assert.equal(started.kind, 130);
+  copy.replayer.apply(started);
+  const journal2 = new MemoryJournal({ epoch: 2 });
+  journal2.append(started.kind, started.payload);
+  const store = new StorageGroup({ ...copy, journal: journal2, clock: new TestClock(), random: new SeededRandom(2) });
+  assert.equal((await store.createFolder(mailbox.id, 'Plans')).uidValidity, lost.uidValidity + 500);
+});
+
 test('seeding: an image and the packs as they were at the commit: the log from there gives the same database', async () => {
   const world = await busyWorld();
   await world.store.commitDatabase();

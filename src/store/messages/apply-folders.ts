@@ -6,6 +6,7 @@ import { expectRows, impossible } from '../database/record-problem.ts';
 import type { FactOf } from '../facts.ts';
 import type { FolderEvent } from '../mail-store.ts';
 import type { NewFolder } from './message-facts.ts';
+import { validityAfterGap } from './plan-folders.ts';
 
 const SQL = {
   insertMailbox: 'INSERT INTO mailbox VALUES (?, ?, ?, ?, ?, ?, ?)',
@@ -32,6 +33,9 @@ export class FolderWriter {
   epochStarted(fact: FactOf<'EpochStarted'>, lsn: number): FolderEvent[] {
     if (epochOf(lsn) !== fact.epoch) throw impossible(`it starts epoch ${fact.epoch} at LSN ${lsn}`);
     if (fact.uidJump > 0) this.#sql.jumpUids.run(fact.uidJump, MAX_UID);
+    const { tally } = this.#database;
+    if (fact.validityJump !== undefined)
+      tally.lastUidValidity = validityAfterGap(tally.lastUidValidity, fact.timeMs, fact.validityJump);
     return [];
   }
 

@@ -217,6 +217,13 @@ function freeUseOf(present: Present, mailboxId: number, name: string): SpecialUs
 /** 2097 in seconds. A clock that is further ahead would use up all that there are, for ever. */
 const LAST_DATED_UIDVALIDITY = 0xf000_0000;
 
+/** The last UIDVALIDITY after a loss. Many folders at once take it ahead of the time, so the time alone is no gap. */
+export function validityAfterGap(last: number, timeMs: number, jump: number): number {
+  const seconds = Math.floor(timeMs / 1000);
+  const known = Math.max(last, seconds < LAST_DATED_UIDVALIDITY ? seconds : 0);
+  return Math.max(last, Math.min(known + jump, LAST_DATED_UIDVALIDITY));
+}
+
 /** UIDVALIDITY is the time in seconds, but grows with every folder made, so that no name and value come twice. */
 function newFolders(
   { tally, wallMs }: Present,
