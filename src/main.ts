@@ -47,6 +47,8 @@ async function run(words: readonly string[]): Promise<void> {
       return await (await import('./main/hub-process.ts')).runHub(dataFolderOption(rest));
     case 'restore':
       return await (await import('./tools/restore.ts')).runRestore(rest, printLine);
+    case 'restore-cluster':
+      return await (await import('./tools/restoring/restore-cluster.ts')).runRestoreCluster(rest, printLine);
     case 'access':
       return await (await import('./main/access-process.ts')).runAccess(dataFolderOption(rest));
     case 'eseutil':

@@ -2,6 +2,7 @@
  * What commands need of the cluster: the port that the cluster service implements on the host that was asked. Facts
  * come in, requests go out; what the facts mean is computed by the pure functions of cluster/ and by the commands.
  */
+
 import type { LessonCounts } from '../access/spam-teacher.ts';
 import type { TurnTimes } from '../base/turns.ts';
 import type { Method } from '../base/wire/method.ts';
@@ -17,6 +18,7 @@ import type { SeedReport } from '../replication/seeding/seed-progress.ts';
 import type { LogMarks } from '../replication/upkeep/log-marks.ts';
 import type { RoomFacts } from '../replication/upkeep/room-watch.ts';
 import type { SpamFilterReport } from '../transport/reception/spam-filter.ts';
+import type { DescriptionReport } from './archive/description-standing.ts';
 import type { InternetProbes } from './internet/internet-probes.ts';
 
 /** What a copy's own maintenance knows: damage that is not mended yet, and how it compares with the other copies. */
@@ -220,6 +222,8 @@ export interface HostCondition {
   /** A line for its log has been waiting for the disk for seconds. */
   readonly isLogHung?: boolean;
   readonly internet?: InternetReport;
+  /** Of a node, while there is an archive. */
+  readonly description?: DescriptionReport | undefined;
 }
 
 /** Each is there on the host whose duty it is. */

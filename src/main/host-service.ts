@@ -5,7 +5,6 @@
  */
 import { existsSync, readFileSync } from 'node:fs';
 import { USER_NOTICE } from '../admin/admin-protocol.ts';
-import type { InternetReport } from '../admin/context.ts';
 import { storageMethods } from '../admin/host-methods.ts';
 import type { Logger } from '../base/logger.ts';
 import { isProblem, messageOf } from '../base/problem.ts';
@@ -112,11 +111,14 @@ function forgetOldTokens(document: RegisterDocument, register: Register): void {
   void register.change((current) => current && forgetOldRecords(current, nowMs), { timeoutMs: FORGET_TIMEOUT_MS });
 }
 
-/** For each look at the register: calls `onNews` when it says something that people would want to see. */
-function newsIn(onNews: () => void): (document: RegisterDocument | undefined) => void {
+/** For each look at the register: tells the keepers, and calls `onNews` when people would want to see what it says. */
+function peeksTo(onNews: () => void, admin: () => AdminService): (document: RegisterDocument | undefined) => void {
   const news = new RegisterNews();
   return (document) => {
     if (news.isNews(document)) onNews();
+    if (document === undefined) return;
+    void admin().organisation.seen(document);
+    admin().description.seen(document);
   };
 }
 
@@ -129,11 +131,7 @@ function openHost(parts: HostParts): { start(): Promise<void>; stop(): Promise<v
   const { config, dataFolder, logger } = parts;
   const onNews = (): void => frontEnds.clusterNews();
   const { network, networks, onLost, onBack, links, local, shares, register } = openRegister(parts, onNews);
-  const tellNews = newsIn(onNews);
-  const onPeeked = (document: RegisterDocument | undefined): void => {
-    tellNews(document);
-    if (document !== undefined) void admin.organisation.seen(document);
-  };
+  const onPeeked = peeksTo(onNews, () => admin);
   const ways = { onEvicted: () => hostList.evictedByRegister(), onPeeked, addresses: () => addresses };
   const cluster = openClusterService(parts, register, ways);
   const copies = new HostCopies({ config, dataFolder, cluster, clock: machineClock, logger });
@@ -149,8 +147,8 @@ function openHost(parts: HostParts): { start(): Promise<void>; stop(): Promise<v
   };
   const hostList = new HostList({ ...parts, onChanged, onEvicted: stopEvicted });
   const configFaults = (): readonly string[] => [...edited.faults(), ...hostList.unlearned];
-  const internet = (): InternetReport => admin.internet.report;
-  const asked = { roles: frontEnds.processes, addressFault: () => addresses.fault, configFaults, internet };
+  const reports = { internet: () => admin.internet.report, description: () => admin.description.report };
+  const asked = { roles: frontEnds.processes, addressFault: () => addresses.fault, configFaults, ...reports };
   const conditions = new HostConditions({ config, dataFolder, links, ...asked, clock: machineClock });
   const common = { config, dataFolder, register, cluster, copies, links, network, networks, hostList, conditions };
   const notes = new RegisterNotes(dataFolder, machineClock, logger);
@@ -163,7 +161,8 @@ function openHost(parts: HostParts): { start(): Promise<void>; stop(): Promise<v
     forgetOldTokens(document, register);
   };
   const orders = { ...mailboxOrders(common), notes, copyMoves: openCopyMoves(parts, copies, () => admin) };
-  const admin = new AdminService({ ...common, ...orders, frontEnds, onChanged: onSeen, clock: machineClock, logger });
+  const served = { ...common, ...orders, frontEnds, onChanged: onSeen, clock: machineClock, logger };
+  const admin: AdminService = new AdminService(served);
   const edited = openEdited(parts, hostList, admin);
   const stopListening = listenForQuestions(parts, admin, { network, local });
   const isMailboxHost = hostEntry(config, config.host).roles.includes('mailbox');
@@ -175,6 +174,7 @@ function openHost(parts: HostParts): { start(): Promise<void>; stop(): Promise<v
         cluster.start();
         copies.start();
         addresses.start();
+        watches.push(admin.description.start());
         watches.push(watchHostReach({ config, cluster, copies, links, clock: machineClock, logger }));
       }
       frontEnds.start();

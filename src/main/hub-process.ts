@@ -85,7 +85,7 @@ export async function runHub(dataFolder: string): Promise<void> {
     openFile: namelessFiles(hostFiles.coming(dataFolder)),
     login: parts.loginsBy('SMTP'),
     hubs: { host: config.host, others: otherHubs(config), network: parts.network, gate: gateBy(config) },
-    outgoing,
+    ...(!existsSync(hostFiles.drill(dataFolder)) && { outgoing }),
     returnKey: readDerivedKey(dataFolder, 'return addresses', logger),
     ...judges,
     clock: machineClock,

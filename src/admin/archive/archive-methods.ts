@@ -33,7 +33,7 @@ export const archiveMethods = {
   /** Tries the store and writes a new history. The answer also tells what was there before. */
   begin: defineMethod('begin-history', {
     ...order,
-    question: v.object(access),
+    question: v.object({ ...access, family: text }),
     answer: v.object({
       /** In its usual spelling. */
       to: text,

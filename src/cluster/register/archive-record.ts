@@ -19,6 +19,8 @@ export interface ArchiveRecord {
   readonly keepMs: number;
   /** When this history began. */
   readonly sinceMs: number;
+  /** The history that this cluster was restored from. */
+  readonly parent?: string;
 }
 
 /** `action`: for the message. Problem('ArchiveDisabled') */

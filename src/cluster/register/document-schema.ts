@@ -191,7 +191,7 @@ const internet = fields({
 
 const archive = fields({
   ...each(['to', 'sealedKey', 'history'], comment),
-  ...each(['endpoint', 'region', 'accessKeyId', 'sealedSecret'], optional(comment)),
+  ...each(['endpoint', 'region', 'accessKeyId', 'sealedSecret', 'parent'], optional(comment)),
   ...each(['keepMs', 'sinceMs'], count),
 });
 
@@ -251,6 +251,7 @@ const documentSchema = v.pipe(
     internet: optional(internet),
     organisation: optional(fields({ home: name, version: count, stamp: comment })),
     archive: optional(archive),
+    restored: optional(fields({ family: name, epoch, archive: optional(archive) })),
     clusterAddresses: optional(fields(movingAddresses)),
     imap: optional(fields(storedEntries(imapSettings))),
     pop: optional(fields(storedEntries(switchedSettings))),

@@ -215,6 +215,16 @@ export interface OrganisationRecord {
   readonly stamp: string;
 }
 
+/** Of a cluster that `restore-cluster` has made (restored-record.ts). */
+export interface RestoredRecord {
+  /** The id of the first cluster in its line. */
+  readonly family: string;
+  /** Its storage groups begin behind this epoch. */
+  readonly epoch: number;
+  /** Until it first runs: the archive to go on with, and the history that it comes from. */
+  readonly archive?: ArchiveRecord;
+}
+
 export interface RegisterDocument {
   readonly clusterId: string;
   readonly version: number;
@@ -249,6 +259,8 @@ export interface RegisterDocument {
   readonly organisation?: OrganisationRecord;
   /** Absent: none is enabled. From format level 7 on. */
   readonly archive?: ArchiveRecord;
+  /** Absent: it was formed. */
+  readonly restored?: RestoredRecord;
   /** The cluster's own. */
   readonly clusterAddresses?: MovingAddresses;
   /** By the name that they log in with. Absent: none. */

@@ -10,6 +10,7 @@
  *   DIR/quorum/                or the directory that is the only vote
  *   DIR/second-disk/           stands for another disk, where the demo has a second copy on one host
  *   DIR/shared-storage/        stands for storage that all nodes reach, where the demo has one set of files
+ *   DIR/unfinished.restore/    while restore-cluster works: the storage groups that it has fetched
  *   DIR/<host>/                a host's data folder
  */
 import { join } from 'node:path';
@@ -25,6 +26,7 @@ export const clusterFiles = {
   quorumDisk: (folder: string) => join(folder, 'quorum'),
   secondDisk: (folder: string) => join(folder, 'second-disk'),
   sharedStorage: (folder: string) => join(folder, 'shared-storage'),
+  restoring: (folder: string) => join(folder, 'unfinished.restore'),
   host: (folder: string, host: string) => join(folder, host),
 } as const;
 
@@ -69,6 +71,8 @@ export const hostFiles = {
   internet: (dataFolder: string) => join(dataFolder, 'internet.json'),
   /** Where the copies send their logs. */
   archive: (dataFolder: string) => join(dataFolder, 'archive.json'),
+  /** Of a cluster that was restored for a drill: its hub sends nothing to other servers. */
+  drill: (dataFolder: string) => join(dataFolder, 'drill'),
   /** What this host's processes have seen of messages. */
   tracking: (dataFolder: string) => join(dataFolder, 'tracking'),
   /** The changes that administrators have made, at any host. */

@@ -56,7 +56,7 @@ async function beginHistory(
   await prepareStore(access.address, clock);
   const top = openForSending(access);
   const { histories, unreadable } = await historiesIn(top);
-  const { id: family, name: cluster } = config.cluster;
+  const [{ family }, cluster] = [place, config.cluster.name];
   const own = histories.filter((each) => each.family === family);
   const parent = own.at(-1);
   // A restore takes the newest, whatever a clock has said before.

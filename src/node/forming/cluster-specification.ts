@@ -164,6 +164,10 @@ function witnessOf(
   return { witness: { host } };
 }
 
+export function basePortOf({ clusterPort }: HostConfig['hosts'][number]): number {
+  return Math.max(0, clusterPort - CLUSTER_PORT);
+}
+
 /** Of a host whose configuration is lost, as it was formed. */
 export function clientPortsOf({ address, clusterPort }: HostConfig['hosts'][number]): ClientPorts {
   return clientPorts(address, clusterPort - CLUSTER_PORT);

@@ -58,10 +58,14 @@ const CLUSTER_ID_BYTES = 16;
 
 /**
  * What the folder is to us. Problem('DataFolderForeign') when it holds something that we did not make: it is never
- * touched then.
+ * touched then. Problem('RestoreUnfinished')
  */
 export function inspectFolder(folder: string): ClusterMarker | undefined {
   const marker = readMarker(folder);
+  if (marker?.formed !== true && existsSync(clusterFiles.restoring(folder))) {
+    const next = 'Run restore-cluster again, or delete the folder';
+    throw new Problem('RestoreUnfinished', `Cannot use ${folder}: a restore into it is not finished. ${next}.`);
+  }
   if (marker !== undefined || !existsSync(folder)) return marker;
   const strangers = readdirSync(folder).filter((name) => !name.startsWith(FOLDER_LOCK_NAME));
   if (strangers.length === 0) return undefined;
@@ -86,15 +90,40 @@ function removeOwnFiles(folder: string, marker: ClusterMarker): void {
   rmSync(clusterFiles.marker(folder), { force: true });
 }
 
+/** What a cluster's folders are made from. */
+export interface Founding {
+  readonly marker: ClusterMarker;
+  readonly configurations: readonly HostConfig[];
+  /** Without the keys of the hosts. */
+  readonly document: RegisterDocument;
+  /** Absent: a new one. */
+  readonly authority?: CertificateAuthority | undefined;
+  readonly heartbeatKey?: Buffer | undefined;
+}
+
 /** Forms the cluster in `folder`, which is absolute, and ours or empty. The caller holds the folder's lock. */
 export async function formClusterIn(folder: string, specification: ClusterSpecification): Promise<ClusterMarker> {
-  assert(isAbsolute(folder), 'Hosts run in folders of their own, so the path is absolute');
+  return await foundCluster(folder, foundingOf(folder, specification));
+}
+
+/** Nothing is made yet. Problem('NetworksUnfit') */
+export function foundingOf(folder: string, specification: ClusterSpecification): Founding {
   refuseUnfitNetworks(specification);
   const marker = markerOf(specification);
+  const { clusterId } = marker;
+  const configurations = configurationsOf(folder, specification, clusterId);
+  return { marker, configurations, document: firstDocument(specification, clusterId) };
+}
+
+/** As formClusterIn. `complete`: what else is done before the folder counts as formed. */
+export async function foundCluster(folder: string, founding: Founding, complete?: () => void): Promise<ClusterMarker> {
+  assert(isAbsolute(folder), 'Hosts run in folders of their own, so the path is absolute');
+  const { marker } = founding;
   mkdirSync(folder, { recursive: true, mode: 0o700 });
   writeMarker(folder, marker);
   try {
-    await fill(folder, specification, marker.clusterId);
+    await fill(folder, founding);
+    complete?.();
     writeMarker(folder, { ...marker, formed: true });
   } catch (error) {
     removeOwnFiles(folder, marker);
@@ -126,7 +155,7 @@ function markerOf(specification: ClusterSpecification): ClusterMarker {
   return {
     format: 1,
     what: 'holdfast cluster',
-    clusterId: randomBytes(CLUSTER_ID_BYTES).toString('hex'),
+    clusterId: newClusterId(),
     clusterName: specification.clusterName,
     formed: false,
     mode: specification.mode,
@@ -136,18 +165,25 @@ function markerOf(specification: ClusterSpecification): ClusterMarker {
   };
 }
 
-async function fill(folder: string, specification: ClusterSpecification, clusterId: string): Promise<void> {
-  const authority = await createAuthority(specification.clusterName, clusterId, machineClock.wallMs());
+export function newClusterId(): string {
+  return randomBytes(CLUSTER_ID_BYTES).toString('hex');
+}
+
+async function fill(folder: string, founding: Founding): Promise<void> {
+  const { marker, configurations, document } = founding;
+  const { clusterName, clusterId } = marker;
+  const authority = founding.authority ?? (await createAuthority(clusterName, clusterId, machineClock.wallMs()));
   const token = randomBytes(TOKEN_BYTES).toString('base64url');
-  const heartbeatKey = randomBytes(HEARTBEAT_KEY_BYTES);
-  await makeAuthorityAndAdministrator(folder, specification, authority, token);
-  if (specification.witness === 'share' && specification.witnessShare === undefined)
-    mkdirSync(clusterFiles.witness(folder), { mode: 0o700 });
-  if (specification.witness === 'disk' && specification.quorumDisk === undefined)
-    mkdirSync(clusterFiles.quorumDisk(folder), { mode: 0o700 });
+  const heartbeatKey = founding.heartbeatKey ?? randomBytes(HEARTBEAT_KEY_BYTES);
+  await makeAuthorityAndAdministrator(folder, clusterName, authority, token);
+  const { witness, quorumDisk } = present(configurations[0], 'A cluster has hosts');
+  const votes = witness !== undefined && 'share' in witness ? witness.share : quorumDisk;
+  if (votes === clusterFiles.witness(folder) || votes === clusterFiles.quorumDisk(folder))
+    mkdirSync(votes, { recursive: true, mode: 0o700 });
   const tokenSha256 = sha256Of(token);
-  const addresses = (specification.addresses ?? []).map((address) => address.replace(/\/.*$/, ''));
-  const configurations = configurationsOf(folder, specification, clusterId);
+  const addresses = Object.values(document.clusteredMailboxServers)
+    .flatMap((server) => server.addresses ?? [])
+    .map((address) => address.replace(/\/.*$/, ''));
   const issue = issuedBy(authority);
   const keys = new Map<string, string>();
   for (const config of configurations) {
@@ -157,7 +193,8 @@ async function fill(folder: string, specification: ClusterSpecification, cluster
     keys.set(config.host, keyIn(dataFolder));
   }
   for (const config of configurations) writeConfiguration(folder, withKeys(config, keys));
-  await makeRegister(folder, specification, configurations, keys);
+  const keyed = [...keys].reduce((current, [host, key]) => setKey(current, host, key) ?? current, document);
+  await makeRegister(folder, configurations, { ...keyed, version: document.version });
 }
 
 /** The register has them too. But until a host has reached a majority, it would take any certificate of a true name. */
@@ -194,12 +231,12 @@ function sha256Of(token: string): string {
 
 async function makeAuthorityAndAdministrator(
   folder: string,
-  specification: ClusterSpecification,
+  clusterName: string,
   authority: CertificateAuthority,
   token: string,
 ): Promise<void> {
   writeIdentity(clusterFiles.authority(folder), { ...authority, ca: authority.certificate });
-  const request = administratorRequest(specification.clusterName);
+  const request = administratorRequest(clusterName);
   writeIdentity(clusterFiles.administrator(folder), await issueCertificate(authority, request, machineClock.wallMs()));
   replaceFile(clusterFiles.token(folder), `${token}\n`);
 }
@@ -263,9 +300,8 @@ function writeConfigurationIn(dataFolder: string, config: HostConfig): void {
 /** Every acceptor gets its first state, all of them or none count: the register is formed only through a majority. */
 async function makeRegister(
   folder: string,
-  specification: ClusterSpecification,
   configurations: readonly HostConfig[],
-  keys: ReadonlyMap<string, string>,
+  first: RegisterDocument,
 ): Promise<void> {
   const [config] = configurations;
   assert(config !== undefined, 'A cluster has hosts');
@@ -278,7 +314,7 @@ async function makeRegister(
     clock: machineClock,
     random: machineRandom,
   });
-  const outcome = await register.change((document) => firstDocument(document, specification, id, keys), {
+  const outcome = await register.change((document) => (document === undefined ? first : undefined), {
     timeoutMs: REGISTER_TIMEOUT_MS,
   });
   if (outcome.kind === 'changed') return;
@@ -303,14 +339,8 @@ function makeAcceptor(folder: string, place: AcceptorPlace, clusterId: string): 
     : new FileAcceptor({ name, identity, folder: hostFiles.acceptor(clusterFiles.host(folder, name)) });
 }
 
-function firstDocument(
-  document: RegisterDocument | undefined,
-  specification: ClusterSpecification,
-  clusterId: string,
-  keys: ReadonlyMap<string, string>,
-): RegisterDocument | undefined {
-  const formed = formCluster(clusterId)(document);
-  if (formed === undefined) return undefined;
+function firstDocument(specification: ClusterSpecification, clusterId: string): RegisterDocument {
+  const formed = present(formCluster(clusterId)(undefined), 'There is no document yet');
   const { hosts, server, mode, storageGroups, postmaster, sharedStorage } = specification;
   const { addresses = [], addressCommand: command } = specification;
   const copies = hosts.flatMap((host) => copiesOn(host, specification));
@@ -331,11 +361,6 @@ function firstDocument(
     (current) => addServer(current, { name: server, storageGroups, redundantMachines }),
     (current) => (postmaster === undefined ? undefined : setPostmaster(current, server, postmaster)),
     (current) => (addresses.length === 0 ? undefined : setAddresses(current, server, { addresses, command })),
-    ...[...keys].map(
-      ([host, key]) =>
-        (current: RegisterDocument) =>
-          setKey(current, host, key),
-    ),
   ]);
   const settings = {
     transport: { sendingLimits: advisedSendingLimits },
@@ -344,5 +369,5 @@ function firstDocument(
     ...(specification.pop3 === true && { pop: { isEnabled: true } }),
   };
   // All of it is one change, the first one.
-  return decided && { ...decided, ...settings, version: formed.version };
+  return { ...(decided ?? formed), ...settings, version: formed.version };
 }

@@ -36,6 +36,7 @@ import type { AcceptorSet } from '../../cluster/votes/acceptor-set.ts';
 import { cachedAmong } from '../../directory/cached-directory.ts';
 import { loginCredential } from '../../directory/login/login-credential.ts';
 import { hashPassword } from '../../directory/login/password-hash.ts';
+import { openForSending } from '../../host/archive/open-archive.ts';
 import { hostFiles } from '../../host/config/cluster-files.ts';
 import { networkHosts, networksOf } from '../../host/config/config.ts';
 import { FileDirectoryCache } from '../../host/disk/directory-cache.ts';
@@ -44,11 +45,14 @@ import { askDirectory } from '../../host/peers/ldap/directory-question.ts';
 import { machineRandom } from '../../host/process/machine.ts';
 import type { MailboxMoves } from '../../transfer/mailbox-moves.ts';
 import type { ApiCaller } from '../../web/server/sessions.ts';
+import { accessOf } from '../archive/archive-access.ts';
 import { archiveAnswers } from '../archive/archive-answers.ts';
 import { AuditLog } from '../audit/audit-log.ts';
 import { type Auditing, audited, auditedCommand, type CommandOrigin, loggedParts } from '../audit/audited-command.ts';
 import { prepareCopyPlace } from '../copy/copy-place.ts';
 import { StorageLocks } from '../copy/storage-lock.ts';
+import { DescriptionKeeper } from '../description/description-keeper.ts';
+import { describeHostAnswer, HostDescriptions } from '../description/host-descriptions.ts';
 import { runDrill } from '../drill/run-drill.ts';
 import type { AddHostOrder, HostList } from '../hosts/host-list.ts';
 import { learnDescription, learnHosts, learnMailScope } from '../hosts/host-list-watch.ts';
@@ -113,6 +117,7 @@ export interface AdminServiceOptions extends ClusterReportsOptions {
 export class AdminService {
   readonly organisation: OrganisationKeeper;
   readonly internet: InternetKeeper;
+  readonly description: DescriptionKeeper;
   readonly audit: AuditLog;
   readonly #options: AdminServiceOptions;
   readonly #probes: AdminContext['internet'];
@@ -137,13 +142,24 @@ export class AdminService {
     const { config, dataFolder, links } = options;
     this.#probes = machineProbes(config, options.logger);
     this.internet = new InternetKeeper({ ...options, context: (onProgress) => this.#watchingContext(onProgress) });
+    const hosts = new HostDescriptions(options);
+    this.description = new DescriptionKeeper({
+      ...options,
+      hosts,
+      open: (to) => openForSending(accessOf(to, dataFolder)),
+    });
     this.audit = new AuditLog({
       ...options,
       folder: hostFiles.audit(dataFolder),
       others: () => otherCommandHosts(config),
       ask: (host, method, question) => links.ask(host, method, question),
     });
-    const further = [...this.internet.answers, ...this.audit.answers, ...trackingAnswers(dataFolder)];
+    const further = [
+      ...this.internet.answers,
+      ...this.audit.answers,
+      ...trackingAnswers(dataFolder),
+      describeHostAnswer(options),
+    ];
     this.#answers = [...this.#hostAnswers(), ...this.#storageAnswers(), ...archiveAnswers(options), ...further];
   }
 

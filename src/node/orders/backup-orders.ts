@@ -1,4 +1,7 @@
-/** A backup as a host's service carries it out: by the process of its copy; then every copy learns of it. */
+/**
+ * A backup as a host's service carries it out: by the process of its copy; then every copy learns of it, and the
+ * cluster's description is put beside it.
+ */
 import { join } from 'node:path';
 import { storageMethods } from '../../admin/host-methods.ts';
 import type { Clock } from '../../base/clock.ts';
@@ -7,8 +10,11 @@ import { isProblem, temporaryProblem } from '../../base/problem.ts';
 import type { AnswerOf, QuestionOf } from '../../base/wire/method.ts';
 import { hostOf, isOn } from '../../cluster/copy-name.ts';
 import type { Register } from '../../cluster/register/register.ts';
-import { member } from '../../cluster/register/register-document.ts';
+import { member, type RegisterDocument } from '../../cluster/register/register-document.ts';
 import type { HostConfig } from '../../host/config/config.ts';
+import { writeBesideBackups } from '../description/backup-descriptions.ts';
+import { type ClusterDescription, lastingPart } from '../description/cluster-description.ts';
+import { HostDescriptions } from '../description/host-descriptions.ts';
 import type { HostCopies } from '../service/host-copies.ts';
 import type { HostLinks } from '../service/host-links.ts';
 
@@ -20,6 +26,7 @@ export type BackupNotice = QuestionOf<typeof storageMethods.backupTaken>;
 
 export interface BackupParts {
   readonly config: HostConfig;
+  readonly dataFolder: string;
   readonly register: Register;
   readonly copies: HostCopies;
   readonly links: HostLinks;
@@ -34,11 +41,9 @@ export async function backUpCopy(
 ): Promise<AnswerOf<typeof storageMethods.backUp>> {
   const { register, copies, logger } = parts;
   const { storageGroup, copy, path, type } = order;
-  const group = member(
-    (await register.peek({ timeoutMs: REGISTER_TIMEOUT_MS }))?.document.storageGroups ?? {},
-    storageGroup,
-  );
-  if (group === undefined) {
+  const document = (await register.peek({ timeoutMs: REGISTER_TIMEOUT_MS }))?.document;
+  const group = member(document?.storageGroups ?? {}, storageGroup);
+  if (document === undefined || group === undefined) {
     throw temporaryProblem(
       'NoQuorum',
       `Cannot back up ${storageGroup}: the cluster register cannot be read. Try again.`,
@@ -49,7 +54,18 @@ export async function backUpCopy(
   const { takenMs, endLsn } = summary;
   const taken = { type, takenMs, endLsn };
   await Promise.all(group.copies.map((each) => tell(parts, { storageGroup, copy: each, taken })));
+  await writeBesideBackups(path, `${summary.id} ${storageGroup}`, await describe(parts, document));
   return summary;
+}
+
+/** `before`: the register when the backup began, which will do if it cannot be read now. */
+async function describe(parts: BackupParts, before: RegisterDocument): Promise<ClusterDescription> {
+  const { config, register, clock } = parts;
+  const hosts = new HostDescriptions(parts);
+  await hosts.gather();
+  const { document = before } = (await register.peek({ timeoutMs: REGISTER_TIMEOUT_MS })) ?? {};
+  const takenMs = Math.floor(clock.wallMs());
+  return { format: 1, takenMs, writtenBy: config.host, register: lastingPart(document), hosts: hosts.answered };
 }
 
 /** A copy that does not hear of it keeps its log until the next backup. */

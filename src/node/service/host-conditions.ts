@@ -35,6 +35,7 @@ export interface HostConditionsOptions {
   /** What of holdfast.yaml the cluster has refused, or not taken over yet. */
   readonly configFaults: () => readonly string[];
   readonly internet: () => InternetReport;
+  readonly description: () => HostCondition['description'];
   readonly clock: Clock;
 }
 
@@ -92,6 +93,7 @@ export class HostConditions {
       doors: frontEnds,
       configFaults: this.#options.configFaults(),
       internet: this.#options.internet(),
+      description: this.#options.description(),
       turns: this.#turns.report(),
       isLogHung: logWaitedMs() > defaultTiming.hangMs,
     };

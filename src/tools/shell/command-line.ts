@@ -11,6 +11,7 @@ export const serviceCommands: readonly string[] = ['demo', 'host', 'copy', 'shar
 export const subCommands: readonly string[] = [
   ...serviceCommands,
   'restore',
+  'restore-cluster',
   'setup',
   'form-cluster',
   'init-host',
@@ -30,6 +31,8 @@ export const usage: readonly string[] = [
   'holdfast eseutil /mh|/ml|/ms|/k|/g|/r|/p|/d PATH   dumps, checks and repairs the files of a copy',
   'holdfast restore --from DIR|s3://BUCKET/PATH --to DIR [--until TIME|LSN] [--mailbox ADDRESS] [--storage-group NAME]',
   '                 [--key FILE [--endpoint URL] [--region NAME] [--history ID]]   with --key: from an archive',
+  'holdfast restore-cluster --from DIR|s3://BUCKET/PATH [--key FILE …] --to DIR [--until TIME] [--plan FILE]',
+  '                 [--authority DIR] [--drill] [--partial]   restores a whole cluster from an archive or backups',
   'holdfast <Cmdlet> [-Parameter value …] [-Format Table|List|Json|Csv] [--data DIR]',
   'holdfast completion bash|zsh|fish         prints a tab completion script',
   'holdfast --help | --version',

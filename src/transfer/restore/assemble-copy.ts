@@ -38,6 +38,8 @@ export interface AssembledCopy {
   readonly storageGroup: string;
   readonly signature: string;
   readonly lsn: number;
+  /** Of the log file that holds `lsn`. */
+  readonly generation: number;
   /** digestOf the database. */
   readonly digest: string;
   readonly backups: readonly string[];
@@ -63,13 +65,14 @@ export async function assembleCopy(options: AssembleOptions): Promise<AssembledC
   }
   await writeLog(options, chain, target.temporary);
   onProgress('replaying the log');
-  await replayCopy(target.temporary);
+  const { generation } = await replayCopy(target.temporary);
   const { lsn, sha256: digest } = checkedDigest(target.temporary);
   target.finish();
   return {
     storageGroup: full.storageGroup,
     signature: full.signature,
     lsn,
+    generation,
     digest,
     backups: chain.map(({ id }) => id),
   };

@@ -9,6 +9,7 @@ import type { AnswerOf } from '../../../base/wire/method.ts';
 import type { ArchiveRecord } from '../../../cluster/register/archive-record.ts';
 import { withArchive } from '../../../cluster/register/configuration-changes.ts';
 import { mustWriteLevel } from '../../../cluster/register/format-level.ts';
+import { familyOf } from '../../../cluster/register/restored-record.ts';
 import { declareCommand } from '../../command.ts';
 import type { AdminContext } from '../../context.ts';
 import { adminLimits } from '../../limits.ts';
@@ -61,7 +62,8 @@ export const enableArchive = declareCommand({
 async function begin(context: AdminContext, wish: Omit<ArchiveRecord, 'history' | 'sinceMs'>): Promise<void> {
   const node = await anyNode(context, CANNOT);
   const { keepMs: _, ...access } = wish;
-  const begun = await context.askHost(node, archiveMethods.begin, access);
+  const family = familyOf(await context.register());
+  const begun = await context.askHost(node, archiveMethods.begin, { ...access, family });
   const archive = { ...wish, to: begun.to, history: begun.history, sinceMs: begun.sinceMs };
   try {
     await mustReachHistory(context, archive, CANNOT);

@@ -9,6 +9,7 @@ import { formatPosition, isoTime, selectStorageGroups } from '../../objects.ts';
 import { printDuration } from '../../quantities.ts';
 import { storageGroupIdentity } from '../../schemas.ts';
 import { archiveFactsOf } from '../archive-standing.ts';
+import { type DescriptionReport, descriptionStanding, successorWarning } from '../description-standing.ts';
 
 export const getArchive = declareCommand({
   name: 'Get-Archive',
@@ -23,7 +24,7 @@ export const getArchive = declareCommand({
       name: 'Status',
       type: 'text',
       description:
-        'Healthy; Starting, until a base is known; Behind; Failed, if sending or the last drill failed; Unknown, if it is not served or its active copy does not report; or Disabled.',
+        'Healthy; Starting, until a base and a description are known; Behind; Failed, if sending or the last drill failed; Unknown, if it is not served or its active copy does not report; or Disabled.',
     },
     { name: 'ArchivedPosition', type: 'text', description: 'The last record that the archive has.' },
     { name: 'SecondsBehind', type: 'number', description: 'The age of the oldest change that it lacks.' },
@@ -33,6 +34,18 @@ export const getArchive = declareCommand({
     { name: 'LastDrillResult', type: 'text', description: 'Passed, or Failed with the reason.' },
     { name: 'Work', type: 'text', description: 'The base or drill under way, with its progress.' },
     { name: 'Failure', type: 'text', description: 'Why the last attempt to write to the archive failed.' },
+    {
+      name: 'LastDescription',
+      type: 'time',
+      description: "When the cluster's description (hosts, domains, administrators, settings) was last written.",
+    },
+    { name: 'DescriptionSecondsBehind', type: 'number', description: 'The age of the oldest change that it lacks.' },
+    { name: 'DescriptionFailure', type: 'text', description: 'Why the last attempt to write it failed.' },
+    {
+      name: 'Successor',
+      type: 'text',
+      description: 'The history of a cluster that was restored from this one and has been started.',
+    },
     { name: 'To', type: 'text', description: 'The bucket or folder.' },
     { name: 'Endpoint', type: 'text', description: "The address of an S3 store other than Amazon's." },
     { name: 'Region', type: 'text', description: 'The region of the bucket, if set.' },
@@ -48,21 +61,35 @@ export const getArchive = declareCommand({
     { line: 'Get-Archive -Format Table', what: 'Shows one line for each storage group.' },
   ],
   handler: async (context, { Identity: identity }) => {
-    const facts = await gatherFacts(context);
+    const [facts, conditions] = await Promise.all([gatherFacts(context), context.hostConditions()]);
     const { archive } = facts.document;
+    const described = descriptionStanding(archive, conditions);
+    if (described?.successor) context.reportProgress(`Warning: ${successorWarning(described.successor)}`);
+    const common = { ...descriptionOf(described), ...settingsOf(archive) };
     return selectStorageGroups(facts.document, { identity, server: undefined }).map((group) => {
       const told = isServing(facts, group) ? archiveFactsOf(facts, group) : undefined;
-      const status = archive === undefined ? 'Disabled' : statusOf(told);
-      return { Identity: group.identity, Status: status, ...standingOf(told), ...settingsOf(archive) };
+      const status = archive === undefined ? 'Disabled' : statusOf(told, described);
+      return { Identity: group.identity, Status: status, ...standingOf(told), ...common };
     });
   },
 });
 
-function statusOf(told: ArchiveFacts | undefined): string {
+function statusOf(told: ArchiveFacts | undefined, described: DescriptionReport | undefined): string {
   if (told === undefined) return 'Unknown';
-  if ((told.failure ?? told.drill?.failure ?? null) !== null) return 'Failed';
-  if (told.behindSeconds * 1_000 > adminLimits.archiveBehindMs) return 'Behind';
-  return told.base === null ? 'Starting' : 'Healthy';
+  if ((told.failure ?? told.drill?.failure ?? described?.failure ?? null) !== null) return 'Failed';
+  if (Math.max(told.behindSeconds, described?.behindSeconds ?? 0) * 1_000 > adminLimits.archiveBehindMs)
+    return 'Behind';
+  return told.base === null || described?.describedMs === null ? 'Starting' : 'Healthy';
+}
+
+function descriptionOf(described: Partial<DescriptionReport> = {}): Row {
+  const { describedMs = null, behindSeconds = null, failure = null, successor } = described;
+  return {
+    LastDescription: isoTime(describedMs),
+    DescriptionSecondsBehind: behindSeconds,
+    DescriptionFailure: failure,
+    Successor: successor?.history ?? null,
+  };
 }
 
 function standingOf(told: Partial<ArchiveFacts> = {}): Row {

@@ -1,0 +1,22 @@
+/**
+ * What a cluster that `restore-cluster` has made knows of where it comes from. Its folders name no history of the
+ * archive: that is drawn when it first runs, so folders that are started at two sites do not write to one.
+ */
+import type { ArchiveRecord } from './archive-record.ts';
+import { next } from './changes.ts';
+import type { RegisterDocument } from './register-document.ts';
+
+/** The same for a cluster and all that are restored from it. */
+export function familyOf({ restored, clusterId }: RegisterDocument): string {
+  return restored?.family ?? clusterId;
+}
+
+/** Undefined: there is no archive to go on with, or another host was first. */
+export function resumeArchive(
+  document: RegisterDocument,
+  begun: Pick<ArchiveRecord, 'history' | 'sinceMs'>,
+): RegisterDocument | undefined {
+  if (document.restored?.archive === undefined) return undefined;
+  const { archive: before, ...restored } = document.restored;
+  return { ...next(document), restored, archive: document.archive ?? { ...before, ...begun, parent: before.history } };
+}

@@ -1,0 +1,72 @@
+/**
+ * The descriptions of one history: `cluster/NUMBER-VERSION-TIME-ID`, each whole, the last one in force. The number
+ * counts on from the last one that its writer saw, so no clock orders them. Of two nodes that write at once, the one
+ * with the later version of the register wins.
+ */
+import { isProblem } from '../../base/problem.ts';
+import type { Archive } from '../../replication/archive/archive.ts';
+import { numbersIn, uniqueName } from '../../replication/archive/stream.ts';
+import { type ClusterDescription, parseDescription } from './cluster-description.ts';
+
+const FOLDER = 'cluster/';
+
+export interface ListedDescription {
+  readonly name: string;
+  readonly number: number;
+  readonly takenMs: number;
+}
+
+export interface FoundDescription {
+  /** Undefined: there is none that can be read. */
+  readonly description: ClusterDescription | undefined;
+  /** Why each later one is not used. */
+  readonly damage: readonly string[];
+}
+
+/** The oldest first. Problems of the store. */
+export async function listDescriptions(history: Archive): Promise<ListedDescription[]> {
+  return (await Array.fromAsync(history.list(FOLDER))).flatMap(({ name }) => {
+    const [number = 0, , takenMs] = numbersIn(name);
+    return takenMs === undefined ? [] : [{ name, number, takenMs }];
+  });
+}
+
+export async function putDescription(
+  history: Archive,
+  description: ClusterDescription,
+  { number, version }: { readonly number: number; readonly version: number },
+): Promise<ListedDescription> {
+  const { takenMs } = description;
+  const name = uniqueName(history, FOLDER, number, version, takenMs);
+  await history.put(name, Buffer.from(JSON.stringify(description)));
+  return { name, number, takenMs };
+}
+
+/** The last of `listed` that is whole. Problems of the store, and as of parseDescription. */
+export async function lastDescription(
+  history: Archive,
+  listed: readonly ListedDescription[],
+): Promise<FoundDescription> {
+  const damage: string[] = [];
+  for (const { name } of listed.toReversed()) {
+    try {
+      const value: unknown = JSON.parse((await history.get(name)).toString());
+      return { description: parseDescription(value, history.placeOf(name)), damage };
+    } catch (error) {
+      if (!isProblem(error, 'ArchiveDamaged') && !isProblem(error, 'ArchiveKeyWrong')) throw error;
+      damage.push(error.message);
+    }
+  }
+  return { description: undefined, damage };
+}
+
+/** Those that were no longer in force at `fromMs`, but for the last `alwaysKept`. */
+export function expiredDescriptions(
+  listed: readonly ListedDescription[],
+  fromMs: number,
+  alwaysKept: number,
+): readonly ListedDescription[] {
+  const firstWithin = listed.findIndex(({ takenMs }) => takenMs > fromMs);
+  const inForce = (firstWithin === -1 ? listed.length : firstWithin) - 1;
+  return listed.slice(0, Math.max(0, Math.min(inForce, listed.length - alwaysKept)));
+}

@@ -1,0 +1,68 @@
+/**
+ * All that a new site needs besides the storage groups: the register, and what each host has of its own. It lies in the
+ * archive and beside backups, and has secrets. docs/formats.md lists what is in it, and what is not.
+ */
+
+import { HIGHEST_LEVEL } from '../../base/format-levels.ts';
+import { Problem } from '../../base/problem.ts';
+import { formatLevelOf } from '../../cluster/register/format-level.ts';
+import {
+  parseRegisterDocument,
+  type RegisterDocument,
+  type StorageGroupRecord,
+} from '../../cluster/register/register-document.ts';
+import type { HostDescription } from './host-descriptions.ts';
+
+export interface ClusterDescription {
+  readonly format: 1;
+  readonly takenMs: number;
+  /** Its part is there, and its list of hosts counts. */
+  readonly writtenBy: string;
+  /** As of `lastingPart`. */
+  readonly register: RegisterDocument;
+  /** One that has never answered is missing. */
+  readonly hosts: Readonly<Record<string, HostDescription>>;
+}
+
+/**
+ * Without what only says how the cluster runs at this moment, so leases and hints change nothing in it. Epochs and
+ * losses stay: they tell which UIDs clients may have seen. A field that this version does not know stays too.
+ */
+export function lastingPart(document: RegisterDocument): RegisterDocument {
+  const { takeOvers: _past, failoverTests: _tests, joining: _tokens, clusterAddresses, ...lasting } = document;
+  return {
+    ...lasting,
+    version: 1,
+    nodes: {},
+    storageGroups: mapValues(document.storageGroups, lastingGroup),
+    clusteredMailboxServers: mapValues(document.clusteredMailboxServers, ({ lastMove: _move, ...server }) =>
+      withoutHolder(server),
+    ),
+    ...(clusterAddresses && { clusterAddresses: withoutHolder(clusterAddresses) }),
+  };
+}
+
+function lastingGroup(group: StorageGroupRecord): StorageGroupRecord {
+  const { openedBy: _open, switchPoints: _points, replacedBy: _new, givenUpBy: _by, givenUpFor: _why, ...kept } = group;
+  return { ...kept, active: null, inSync: group.copies.slice(0, 1), hint: { lsn: 0, generation: 0 }, suspended: {} };
+}
+
+function withoutHolder<T extends { readonly addressHolder?: string }>({
+  addressHolder: _holder,
+  ...rest
+}: T): Omit<T, 'addressHolder'> {
+  return rest;
+}
+
+export function mapValues<T, U>(record: Readonly<Record<string, T>>, map: (value: T, key: string) => U) {
+  return Object.fromEntries(Object.entries(record).map(([key, value]) => [key, map(value, key)]));
+}
+
+/** Of a value whose checksum was right. Problem('DescriptionFormat' | 'RegisterDocumentInvalid') */
+export function parseDescription(value: unknown, place: string): ClusterDescription {
+  const description = value as ClusterDescription;
+  if (description.format === 1 && formatLevelOf(parseRegisterDocument(description.register)) <= HIGHEST_LEVEL)
+    return description;
+  const state = 'a later version of Holdfast has written it';
+  throw new Problem('DescriptionFormat', `Cannot use the cluster's description ${place}: ${state}. Use that version.`);
+}

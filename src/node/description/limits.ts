@@ -1,0 +1,18 @@
+/** The bounds of the cluster's description on its way to the archive. A change waits less than 10 seconds. */
+export const descriptionLimits = {
+  /** Between two looks whether anything has changed. */
+  tickMs: 500,
+  /** Between two questions to each host for its own part. */
+  hostsMs: 3_000,
+  /** How long each node leaves a change to the one before it, and the longest that any does. */
+  turnMs: 1_500,
+  lastTurnMs: 4_500,
+  /** Between two attempts while the store fails. */
+  retryMs: 2_000,
+  /** At rest, between two looks into the archive: for a successor, a lost description, and what has expired. */
+  lookMs: 60_000,
+  registerMs: 3_000,
+  /** Descriptions that stay whatever their dates: a clock that is a year ahead must not remove all but one. */
+  alwaysKept: 10,
+  removedPerLook: 100,
+};

@@ -1,0 +1,42 @@
+/**
+ * Where a restored cluster goes on, so that no UID or MODSEQ that a client has seen ever means anything else. The old
+ * site had gone further than what is restored, and so may clusters that were restored before.
+ *
+ * MODSEQs are LSNs, and the first epoch leaves a gap of UIDs for each epoch that it skips (register/uid-gaps.ts). So
+ * one number settles both: an epoch behind all that are known, by a margin for those that are not, and further by the
+ * gaps that lossy takeovers have left since. It is the same for all storage groups, since mailboxes move between them.
+ */
+import { epochOf } from '../../base/lsn.ts';
+import { type LogPosition, member, type RegisterDocument } from '../../cluster/register/register-document.ts';
+import { gapsUpTo } from '../../cluster/register/uid-gaps.ts';
+
+/** Takeovers that may have happened unrecorded: while an archive was away, and since the last backup. */
+export const unknownEpochs = { archive: 20, backups: 100 };
+
+/** A storage group's log as it was restored. */
+export interface RestoredLog extends LogPosition {
+  /** The highest record that is known to have existed. */
+  readonly endLsn: number;
+}
+
+export type RestoredLogs = Readonly<Record<string, RestoredLog>>;
+
+/** `registers`: the last one that is known of each cluster of the family. */
+export function restoredEpoch(logs: RestoredLogs, registers: readonly RegisterDocument[], margin: number): number {
+  const epochs = [
+    ...Object.values(logs).map(({ endLsn }) => epochOf(endLsn)),
+    ...registers.flatMap(({ storageGroups }) => Object.values(storageGroups).map(({ epoch }) => epoch)),
+  ];
+  return Math.max(0, ...epochs) + margin + registers.reduce((sum, register) => sum + missedSteps(logs, register), 0);
+}
+
+/** The gap of that cluster's own restore is in its epochs already. */
+function missedSteps(logs: RestoredLogs, { storageGroups, restored }: RegisterDocument): number {
+  const earliestLsn = Math.min(...Object.values(logs).map(({ lsn }) => lsn));
+  const steps = Object.entries(storageGroups).map(([name, { lossy }]) => {
+    const knownEpoch = Math.max(epochOf(member(logs, name)?.lsn ?? earliestLsn), restored?.epoch ?? 0);
+    const missed = (lossy === undefined ? [] : gapsUpTo(lossy)).filter(({ epoch }) => epoch > knownEpoch);
+    return missed.reduce((sum, gap) => sum + gap.steps, 0);
+  });
+  return Math.max(0, ...steps);
+}
