@@ -7,6 +7,8 @@ import { formatLsn } from '../../../base/lsn.ts';
 import { isProblem, messageOf } from '../../../base/problem.ts';
 import { planUpTo } from '../../../replication/archive/lineage.ts';
 import type { ObjectStore } from '../../../replication/archive/object-store.ts';
+import { lsnAtTime } from '../../../replication/archive/reading/find-time.ts';
+import { streamOf } from '../../../replication/archive/stream.ts';
 import { MemoryStore } from '../../../replication/archive/testing/memory-store.ts';
 import type { RestorePoint } from '../../../replication/upkeep/time-search.ts';
 import type { SimulatedArchive } from '../../machine/simulated-archive.ts';
@@ -35,10 +37,8 @@ export class ArchiveRestores {
 
   /** Of everything in the store, listed yet or not. It must reach `leastLsn`. */
   async restore(until: RestorePoint | undefined, leastLsn: number): Promise<Restored> {
-    const store = new MemoryStore();
-    for (const [name, bytes] of this.#archive.store.objects) store.objects.set(name, bytes);
     const what = `a restore to ${JSON.stringify(until ?? 'the end')}`;
-    const restored = await this.#restoreFrom(store, until).catch((error: unknown) => {
+    const restored = await this.#restoreFrom(this.#wholeStore(), until).catch((error: unknown) => {
       throw isProblem(error) ? new Violation('A2', `${what} fails: ${messageOf(error)}`) : error;
     });
     const { lsn, damage, shortfall } = restored;
@@ -61,13 +61,39 @@ export class ArchiveRestores {
    * ever could restore from a base of that time: what has expired since must not be missed.
    */
   async restoreToTime(timeMs: number, lsn: number): Promise<void> {
+    const leastLsn = this.#leastLsnAt(timeMs, lsn);
+    if (leastLsn > 0) await this.restore({ timeMs }, leastLsn);
+  }
+
+  /** The same for many times. A restore is made only where the search for its record comes too short. */
+  async findTimes(points: readonly { readonly wallMs: number; readonly lsn: number }[]): Promise<void> {
+    const stream = await streamOf(this.#archive.historyIn(this.#wholeStore()), this.#signature.toString('hex'));
+    const contents = this.#ledger.present;
+    for (const { wallMs, lsn } of points) {
+      const leastLsn = this.#leastLsnAt(wallMs, lsn);
+      const hasBase = contents.bases.some(({ takenMs }) => takenMs <= wallMs);
+      const foundLsn = hasBase ? await lsnAtTime(stream, contents.bases, wallMs) : 0;
+      if ((planUpTo(contents, foundLsn)?.lsn ?? 0) < leastLsn) await this.restore({ timeMs: wallMs }, leastLsn);
+    }
+  }
+
+  #leastLsnAt(timeMs: number, lsn: number): number {
     const { bases, batches } = this.#ledger.ever;
-    const plan = planUpTo({ bases: bases.filter(({ takenMs }) => takenMs <= timeMs), batches }, lsn);
-    if (plan !== undefined) await this.restore({ timeMs }, plan.lsn);
+    return planUpTo({ bases: bases.filter(({ takenMs }) => takenMs <= timeMs), batches }, lsn)?.lsn ?? 0;
+  }
+
+  #wholeStore(): MemoryStore {
+    const store = new MemoryStore();
+    for (const [name, bytes] of this.#archive.store.objects) store.objects.set(name, bytes);
+    return store;
+  }
+
+  get #signature(): Buffer {
+    return present(this.#written.signature, 'What is archived was seen in a log');
   }
 
   async #restoreFrom(store: ObjectStore, until: RestorePoint | undefined): Promise<Restored> {
-    const signature = present(this.#written.signature, 'What is archived was seen in a log');
+    const signature = this.#signature;
     const restored = await restoreArchive(this.#archive, { store, signature, until });
     const { lsn, records, digest, base } = restored;
     const what = `the restore of ${formatLsn(lsn)} from the base at ${formatLsn(base.lsn)}`;

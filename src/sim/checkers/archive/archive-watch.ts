@@ -23,6 +23,8 @@ const LOOK_INTERVAL_MS = 250;
 const NEWS_MS = 100;
 /** Restores cost two replays each: one comes after up to twice the time between two bases. */
 const RESTORES_PER_RUN = 3;
+/** At the end. The search for a time costs no replay. */
+const SEARCHED_TIMES = 40;
 /** From the moment when everything is at rest to an archive that has all, beside `upkeepMs` for a base that failed. */
 const END_LIMIT_MS = 10_000;
 
@@ -94,6 +96,8 @@ export class ArchiveWatch implements Checker, StoreWatcher {
     this.#learn();
     await this.#restores.restore(undefined, endLsn);
     await this.#restoreToSomeTime();
+    const kept = this.#wasClockSet ? [] : this.#withinRetention();
+    await this.#restores.findTimes(kept.filter((_, index) => index % Math.ceil(kept.length / SEARCHED_TIMES) === 0));
   }
 
   get #intervalMs(): number {
@@ -138,15 +142,22 @@ export class ArchiveWatch implements Checker, StoreWatcher {
 
   /** A time means nothing certain once a clock was set: then it is a record that the archive can give. */
   async #restoreToSomeTime(): Promise<void> {
-    const sinceMs = this.#latestWallMs() - this.#archive.options.keepMs;
-    const kept = this.#acknowledged.filter(({ wallMs }) => wallMs > sinceMs);
-    const wasSet = this.#cluster.hosts.some(({ clock }) => clock.wasSet);
-    const choice = wasSet ? this.#acknowledged : kept;
+    const wasSet = this.#wasClockSet;
+    const choice = wasSet ? this.#acknowledged : this.#withinRetention();
     const point = choice[this.#random.below(Math.max(1, choice.length))];
     if (point === undefined) return;
     const { lsn, wallMs } = point;
     if (!wasSet) await this.#restores.restoreToTime(wallMs, lsn);
     else if (planTo(this.ledger.present, lsn) !== undefined) await this.#restores.restore({ lsn }, lsn);
+  }
+
+  get #wasClockSet(): boolean {
+    return this.#cluster.hosts.some(({ clock }) => clock.wasSet);
+  }
+
+  #withinRetention(): readonly Acknowledgement[] {
+    const sinceMs = this.#latestWallMs() - this.#archive.options.keepMs;
+    return this.#acknowledged.filter(({ wallMs }) => wallMs > sinceMs);
   }
 
   #nextRestoreMs(): number {
