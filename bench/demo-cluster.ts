@@ -152,13 +152,14 @@ export class DemoCluster {
     this.#demo = demo;
   }
 
+  /** It may be called again. */
   async stop(): Promise<void> {
     await end(this.#demo);
     rmSync(this.folder, { recursive: true, force: true });
   }
 }
 
-async function runHoldfast(words: readonly string[]): Promise<void> {
+export async function runHoldfast(words: readonly string[]): Promise<void> {
   const child = spawn(COMMAND, words, { stdio: ['ignore', 'ignore', 'pipe'] });
   const [said, [code]] = await Promise.all([text(child.stderr), once(child, 'exit')]);
   if (code !== 0) throw new Error(`holdfast ${words.join(' ')} failed: ${said.trim()}`);

@@ -10,7 +10,7 @@ import { archiveLimits } from '../src/replication/archive/limits.ts';
 import { verify } from '../src/tools/eseutil/checks.ts';
 import { Progress } from '../src/tools/eseutil/progress.ts';
 import { bytesOf, dropFromMemory, filesOf, readInPieces } from './copy-files.ts';
-import { type DemoCluster, pause } from './demo-cluster.ts';
+import { type DemoCluster, pause, runHoldfast } from './demo-cluster.ts';
 import { cloneCopy, storeFiles } from './size-group.ts';
 import { timedMs } from './size-waits.ts';
 
@@ -100,4 +100,10 @@ export async function measureArchive(cluster: DemoCluster, place: ArchivePlace, 
     }
   });
   return { what: 'first archive', bytes, seconds: tookMs / 1_000, plain };
+}
+
+/** `archived`: how the archive was made. */
+export async function measureRestore(place: ArchivePlace, to: string, { bytes, plain }: Bulk): Promise<Bulk> {
+  const words = ['restore-cluster', '--from', place.folder, '--key', place.keyFile, '--to', to];
+  return { what: 'restore', bytes, seconds: (await timedMs(() => runHoldfast(words))) / 1_000, plain };
 }

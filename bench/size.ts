@@ -11,6 +11,7 @@ import {
   type Bulk,
   measureArchive,
   measureCopying,
+  measureRestore,
   measureSealing,
   measureSeed,
   measureVerification,
@@ -74,7 +75,9 @@ async function measure(folder: string, size: GroupSize, mail: MixedMail, isQuick
     // Behind a seed the content index is made again, which would be in the way of anything else.
     const seed = await measureSeed(cluster, copying);
     say('archived and seeded');
-    return { name, waits, bulk: [seed, verification, archived] };
+    await cluster.stop();
+    const restore = await measureRestore(archive, join(site, 'restored'), archived);
+    return { name, waits, bulk: [seed, verification, archived, restore] };
   } finally {
     await cluster.stop();
     rmSync(site, { recursive: true });
