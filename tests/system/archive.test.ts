@@ -218,8 +218,9 @@ test('archive: a chunk is damaged: the drill fails and names it, and the next ba
 
 test('archive: a copy is seeded from it: that copy serves all the mail', async () => {
   const active = await demo.waitUntilHealthy();
-  await append(51, 55);
   await demo.cmdlet('Suspend-StorageGroupCopy', { Identity: STORAGE_GROUP });
+  // Once this is acknowledged, the register no longer has the copy in sync.
+  await append(51, 55);
   const update = ['Update-StorageGroupCopy', STORAGE_GROUP, '-DeleteExistingFiles', '-FromArchive'];
   await mustSay(0, /fetching the base of .* from the archive.*\n\d\.\d MiB came over the network/s, ...update);
   await demo.waitUntilHealthy();
@@ -259,7 +260,7 @@ test('archive: a mailbox has moved to a new storage group: that is archived too,
   await pause(APART_MS);
   const point = new Date().toISOString();
   await demo.cmdlet('New-StorageGroup', { Identity: 'Second', Server: 'mbx01' });
-  await demo.cmdlet('Move-Mailbox', { Identity: address, TargetDatabase: 'Second' });
+  await demo.cmdlet('Move-Mailbox', { Identity: [address], TargetDatabase: 'Second' });
   await mustSay(0, /Second +Passed/, 'Test-Archive');
   const past = { Identity: address, RestorePoint: point, SourceStorageGroup: STORAGE_GROUP };
   const [row] = await demo.cmdlet('Restore-Mailbox', past);
