@@ -8,7 +8,6 @@ import { ArchiveWatch } from '../../src/sim/checkers/archive/archive-watch.ts';
 import { stopProcess } from '../../src/sim/faults/hang-faults.ts';
 import { limitDisks } from '../../src/sim/faults/plan-truncation.ts';
 import { archiveOf } from '../../src/sim/machine/simulated-archive.ts';
-import { START_WALL_MS } from '../../src/sim/machine/simulated-clock.ts';
 import { type Stage, scenario } from '../../src/sim/scenario.ts';
 import { STORAGE_GROUP } from '../../src/sim/simulated-cluster.ts';
 
@@ -35,13 +34,16 @@ async function isArchived(stage: Stage): Promise<number> {
 test('archive: a takeover loses records that it has: the end is the new branch, and an earlier time the old one', async () => {
   await scenario(
     async (stage) => {
-      const { active, passive, cluster } = stage;
+      const { active, passive } = stage;
       await stage.deliver(3);
       await isArchived(stage);
       stage.cut(active.name, passive.name);
+      await stage.deliver(1);
+      await isArchived(stage);
       await stage.deliver(2);
+      // Before these two are sent.
+      const timeMs = Math.ceil(active.clock.wallMs()) + 100;
       const lostLsn = await isArchived(stage);
-      const timeMs = START_WALL_MS + cluster.time.nowMs;
       active.losePower();
       await stage.servesOn(passive, 10_000);
       await stage.deliver(2);

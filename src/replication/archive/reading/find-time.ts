@@ -2,6 +2,7 @@
  * The record at which a storage group stood at some time. Epochs follow each other in time, so it is the highest record
  * that is not later, on whichever branch. The names of the batches lead close to it, and only a few are fetched.
  */
+import { epochOf, numberOf } from '../../../base/lsn.ts';
 import { isProblem, Problem } from '../../../base/problem.ts';
 import { decodeHeader } from '../../../log/log-file.ts';
 import { readFrame } from '../../../log/record.ts';
@@ -24,13 +25,28 @@ export async function lsnAtTime(stream: Archive, bases: readonly Base[], timeMs:
     else if (beyond !== undefined && batch.afterLsn >= beyond.lsn) break;
     else later.push(batch);
   }
+  return searchBatches(stream, later, { lsn, timeMs });
+}
+
+/** `batches`: sent after the time. `start.lsn` is not later than it. */
+async function searchBatches(
+  stream: Archive,
+  batches: Batch[],
+  start: { lsn: number; timeMs: number },
+): Promise<number> {
+  let { lsn } = start;
+  /** It has a record that is later. A next epoch that branches off before that one may still have earlier ones. */
+  let passedEpoch = 0;
   // Where batches overlap, the one that ends first may begin last.
-  for (const batch of later.sort((one, other) => one.afterLsn - other.afterLsn)) {
-    if (batch.lastLsn <= lsn) continue;
-    if (batch.afterLsn > lsn) return batch.afterLsn;
-    const found = await searchBatch(stream, batch, timeMs);
-    lsn = Math.max(lsn, found ?? batch.lastLsn);
-    if (found !== batch.lastLsn) break;
+  batches.sort((one, other) => epochOf(one.lastLsn) - epochOf(other.lastLsn) || one.afterLsn - other.afterLsn);
+  for (const batch of batches) {
+    if (batch.lastLsn <= lsn || epochOf(batch.lastLsn) === passedEpoch) continue;
+    if (batch.afterLsn > lsn && passedEpoch === 0) return batch.afterLsn;
+    if (batch.afterLsn > lsn) continue;
+    const found = await searchBatch(stream, batch, start.timeMs);
+    if (found === undefined) return passedEpoch === 0 ? batch.lastLsn : lsn;
+    lsn = Math.max(lsn, found);
+    passedEpoch = found === batch.lastLsn ? 0 : epochOf(batch.lastLsn);
   }
   return lsn;
 }
@@ -40,8 +56,12 @@ async function searchBatch(stream: Archive, batch: Batch, timeMs: number): Promi
   const search = new TimeSearch(timeMs);
   try {
     for (const item of decodeBatch(await stream.get(batch.name))) {
-      if (item.type === 'record') search.record(readFrame(item.frame));
-      else if (item.type === 'time') search.notBefore(item.notBeforeMs);
+      if (item.type === 'record') {
+        const record = readFrame(item.frame);
+        search.record(record);
+        // The epoch began later. Mail that hubs deliver again in it states earlier times.
+        if (numberOf(record.lsn) === 1 && search.endLsn === 0) return 0;
+      } else if (item.type === 'time') search.notBefore(item.notBeforeMs);
       else {
         const header = decodeHeader(item.header);
         if (header !== undefined) search.file(header);
