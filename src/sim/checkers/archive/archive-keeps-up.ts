@@ -70,7 +70,9 @@ export class ArchiveKeepsUp {
     throw new Violation('A3', `${host.name} counts ${formatLsn(lsn)} as archived, and the store never had it`);
   }
 
-  #isWell({ name, processes, home: { disk } }: SimulatedHost): boolean {
+  #isWell({ name, processes, database, home: { disk } }: SimulatedHost): boolean {
+    // Held back from its beginning (C9): there is nothing yet to take a base of.
+    if (database?.committedLsn === 0) return false;
     const isDiskWell = !(disk.isHung || disk.isFailing || disk.isFull || disk.slowMs > 0);
     return isDiskWell && processes.copy?.isRunning === true && archiveOf(this.#cluster).isWellFor(hostOf(name));
   }
