@@ -160,10 +160,10 @@ export class Copy implements CopyControl {
   async close(reason: string): Promise<void> {
     this.#cancelTimer?.();
     this.#seeding.stop();
-    this.upkeep.archiving.stop();
     await this.quarantine.stop();
     await this.#inOrder(async () => {
       await this.#endServing(reason);
+      await this.upkeep.archiving.stop();
       await this.#follower?.stop(reason);
       this.#follower = undefined;
       this.#state = 'stopped';
@@ -439,6 +439,7 @@ export class Copy implements CopyControl {
     if (active === undefined) return;
     active.end(reason);
     this.#serving?.store.stop(reason);
+    this.upkeep.archiving.servedUpTo(active.committedLsn);
     this.#active = undefined;
     this.#serving = undefined;
     this.#options.onServing(undefined);

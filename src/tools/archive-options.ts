@@ -6,7 +6,7 @@ import { readKeyFile } from '../host/archive/key-file.ts';
 import { type ArchiveAccess, openForRestore } from '../host/archive/open-archive.ts';
 import type { Archive } from '../replication/archive/archive.ts';
 import { chooseHistory, historiesIn, isHistoryId } from '../replication/archive/histories.ts';
-import type { RestorePoint } from '../replication/upkeep/time-search.ts';
+import type { RestorePoint } from '../replication/backup/time-search.ts';
 
 const text = { type: 'string' } as const;
 

@@ -12,7 +12,7 @@ import { folderOfBackups } from '../host/disk/backup-folder.ts';
 import { freshFolder } from '../host/disk/folders.ts';
 import { machineClock } from '../host/process/machine.ts';
 import { streamsIn } from '../replication/archive/stream.ts';
-import type { RestorePoint } from '../replication/upkeep/time-search.ts';
+import type { RestorePoint } from '../replication/backup/time-search.ts';
 import { assembleCopy } from '../transfer/restore/assemble-copy.ts';
 import { assembleFromArchive, chooseStream } from '../transfer/restore/assemble-from-archive.ts';
 import { exportMailbox } from '../transfer/restore/export-mailbox.ts';

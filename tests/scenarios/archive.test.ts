@@ -101,7 +101,7 @@ test('archive: a base is of a database that is held back: a restore to a time be
   );
 });
 
-test('archive: the store is away for longer than the log is kept: mail goes on, and a new base follows the gap', async () => {
+test('guarantee: A store that is down, full or slow never stops mail: it is away for longer than the log is kept: mail goes on, and a new base follows the gap', async () => {
   const fileSizeBytes = 8_192;
   const logBounds = { keptLogFiles: 1, absentLogBytes: 2 * fileSizeBytes, marginBytes: 0 };
   await scenario(
@@ -143,7 +143,7 @@ test('archive: the store is full across a move, and the log is kept: it catches 
   );
 });
 
-test('archive: the passive copy, which sends, waits for the store or stands still: the active one sends in time', async () => {
+test('guarantee: The archive is at most 10 seconds behind: the passive copy, which sends, waits for the store or stands still: the active one sends in time', async () => {
   await scenario(
     async (stage) => {
       const { passive, cluster } = stage;
@@ -215,4 +215,30 @@ test('archive: a standby copy is set back behind the newest base and leads: the 
       archive: { ...archive, limits },
     },
   );
+});
+
+test('archive: the only copy that runs is dismounted or stopped right after a change: the archive has it', async () => {
+  for (const how of ['dismounted', 'stopped']) {
+    await scenario(
+      async (stage) => {
+        const { cluster, active, passive } = stage;
+        passive.losePower();
+        await stage.deliver(1);
+        await isArchived(stage);
+        await stage.deliver(3);
+        const { endLsn } = active.copy.view();
+        if (how === 'stopped') await active.copy.close('the host stops');
+        else {
+          await cluster.administrator.order((document) => setMounted(document, STORAGE_GROUP, false));
+          await stage.sleep(BEHIND_MS);
+        }
+        active.losePower();
+        assert.equal((await watchOf(stage).restore()).lsn, endLsn, how);
+        for (const host of [active, passive]) host.start();
+        if (how === 'dismounted')
+          await cluster.administrator.order((document) => setMounted(document, STORAGE_GROUP, true));
+      },
+      { archive },
+    );
+  }
 });

@@ -21,6 +21,8 @@ const DUMPSTERS = 'src/transport/queue/dumpster-story.test.ts';
 const HOST_CHECKS = 'src/admin/watching/commands/host-conditions.test.ts';
 const FORCE = 'src/admin/cluster/commands/decisions.test.ts';
 const RULES = 'src/store/rules/rules.test.ts';
+const ARCHIVE = 'tests/scenarios/archive.test.ts';
+const FROM_ARCHIVE = 'src/transfer/restore/assemble-from-archive.test.ts';
 const ACCEPTORS = 'src/node/votes/acceptor-set.test.ts';
 
 /** How the sentence begins, where its test stands, how that begins. */
@@ -209,6 +211,18 @@ const table: readonly [sentence: string, file: string, story: string][] = [
   ['A script that fails', RULES, 'rules: a script fails:'],
   ['Users who redirect', RULES, 'rules: people who redirect to each other'],
   ['Changing the mode', MODES, 'guarantee: Changing the mode:'],
+  ['These hold once', ARCHIVE, 'guarantee: The archive is at most 10 seconds behind:'],
+  ['The archive is at most', ARCHIVE, 'guarantee: The archive is at most 10 seconds behind:'],
+  ['The archive is at most', ARCHIVE, 'archive: a copy is reseeded and then leads:'],
+  ['It has only committed records', 'src/sim/planted-bugs/archive.ts', 'A1'],
+  ['The archive and its key', 'tests/peers/site-lost.test.ts', 'site lost: the page is followed:'],
+  ['UIDs and MODSEQs that clients saw', 'tests/system/restore-cluster.test.ts', "restore-cluster: a demo's archive:"],
+  ['Damage is named', FROM_ARCHIVE, 'archive: the newest base has a damaged chunk:'],
+  ['A restore that cannot reach', FROM_ARCHIVE, 'the restore says how far it comes'],
+  ['A store that is down', ARCHIVE, 'guarantee: A store that is down, full or slow never stops mail:'],
+  ['The log is kept for it', ARCHIVE, 'archive: the store is full across a move, and the log is kept:'],
+  ['Beyond them the archive', ARCHIVE, 'guarantee: A store that is down, full or slow never stops mail:'],
+  ['The store sees sizes', 'tests/system/archive.test.ts', 'archive: whoever has the store:'],
 ];
 
 function read(path: string): string {

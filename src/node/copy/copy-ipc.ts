@@ -26,6 +26,7 @@ import { openBackupFolder } from '../../host/disk/backup-folder.ts';
 import { TurnWatch } from '../../host/process/turn-watch.ts';
 import type { BackupType } from '../../replication/backup/backup-manifest.ts';
 import type { BackupTaken } from '../../replication/backup/backup-note.ts';
+import type { RestorePoint } from '../../replication/backup/time-search.ts';
 import type { CopySettings } from '../../replication/copy-options.ts';
 import type { CopyParts } from '../../replication/copy-parts.ts';
 import type { Quarantine } from '../../replication/passive/quarantine.ts';
@@ -33,7 +34,6 @@ import type { SeedOrder } from '../../replication/seeding/copy-seeding.ts';
 import type { CopyUpkeep, UpkeepFacts } from '../../replication/upkeep/copy-upkeep.ts';
 import type { LogFileNeed } from '../../replication/upkeep/explain-truncation.ts';
 import type { LogMarks } from '../../replication/upkeep/log-marks.ts';
-import type { RestorePoint } from '../../replication/upkeep/time-search.ts';
 import type { OnlineDefragmentation } from '../../store/maintenance/defragment-online.ts';
 
 /** Fencing and suspending end within a few disk syncs; replaying the rest of a log may take long. */

@@ -3,10 +3,11 @@
  * files, up to the bound for a copy that is away, and shows in the status. It never costs service.
  */
 import type { Cancel } from '../../base/clock.ts';
+import { lookUntil } from '../../base/look-until.ts';
 import { isProblem, messageOf, temporaryProblem } from '../../base/problem.ts';
 import type { ArchiveFacts, ArchiveSetup, DrillResult } from './archive-facts.ts';
 import { ArchiveKeeper, NOT_SURVEYED } from './archive-keeper.ts';
-import type { ArchivedCopy, Sending } from './archived-copy.ts';
+import type { ArchivedCopy, CopyRole, Sending } from './archived-copy.ts';
 import { archiveLimits } from './limits.ts';
 import { LogSender } from './log-sender.ts';
 import { streamOf } from './stream.ts';
@@ -58,6 +59,8 @@ interface Run {
   parts?: { readonly sending: Sending; readonly sender: LogSender };
   /** Monotonic. Undefined on a passive copy. */
   activeSinceMs?: number | undefined;
+  /** What it committed as the active copy, until that is in the archive or it hears of another one. */
+  servedLsn?: number | undefined;
   active?: { readonly keeper: ArchiveKeeper; readonly job: Job } | undefined;
 }
 
@@ -78,9 +81,28 @@ export class CopyArchiving {
     if (this.#cancelTick === undefined) this.#tick();
   }
 
-  stop(): void {
+  /**
+   * This copy is no longer active. After a dismount, or without another copy, nobody leads next. So it sends what it has
+   * committed itself, although its database has gone back to its last commit.
+   */
+  servedUpTo(lsn: number): void {
+    if (this.#run === undefined) return;
+    this.#run.servedLsn = lsn;
+    this.#run.parts?.sender.note({ epoch: undefined, turn: 0, committedLsn: lsn, activeLsn: lsn });
+  }
+
+  /** While the log is still open. A store that is known to fail is not waited for. */
+  async stop(): Promise<void> {
     this.#cancelTick?.();
     this.#cancelTick = () => undefined;
+    const run = this.#run;
+    if (run?.servedLsn !== undefined) {
+      const { lastSendMs: limitMs, lastSendLookMs: pauseMs, retryMs } = run.setup.limits ?? archiveLimits;
+      await lookUntil(this.#copy.clock, { limitMs, pauseMs }, () => {
+        this.#drive(run, retryMs);
+        return run.servedLsn === undefined || run.sendingJob.failure !== null;
+      });
+    }
     this.#run = undefined;
   }
 
@@ -128,7 +150,7 @@ export class CopyArchiving {
   }
 
   #drive(run: Run, retryMs: number): void {
-    const role = this.#copy.role();
+    const role = this.#roleIn(run);
     if (run.active?.keeper.epoch !== role?.epoch) run.active = undefined;
     run.activeSinceMs = role?.epoch === undefined ? undefined : (run.activeSinceMs ?? this.#copy.clock.monotonicMs());
     if (role === undefined) return;
@@ -141,6 +163,14 @@ export class CopyArchiving {
     void job.run(() => keeper.step(), 0);
   }
 
+  #roleIn(run: Run): CopyRole | undefined {
+    const role = this.#copy.role();
+    const isSent = (run.servedLsn ?? 0) <= (run.parts?.sender.archivedLsn ?? 0);
+    if (isSent || role?.activeLsn !== undefined) run.servedLsn = undefined;
+    if (run.servedLsn === undefined) return role;
+    return { epoch: undefined, turn: 0, committedLsn: run.servedLsn, activeLsn: undefined };
+  }
+
   async #send(run: Run): Promise<boolean> {
     run.parts ??= await this.#open(run);
     return run.parts.sender.step();
@@ -151,7 +181,7 @@ export class CopyArchiving {
     const sending: Sending = {
       ...this.#copy,
       // Work that is under way ends when the settings change.
-      role: () => (this.#run === run ? this.#copy.role() : undefined),
+      role: () => (this.#run === run ? this.#roleIn(run) : undefined),
       signature,
       stream: await streamOf(setup.open(), signature),
       limits: setup.limits ?? archiveLimits,

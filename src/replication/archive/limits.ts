@@ -11,6 +11,9 @@ export const archiveLimits = {
   turnMs: 2_000,
   /** Between two attempts to send the log while the store fails. */
   retryMs: 2_000,
+  /** How long the stop of an active copy waits for its last records to be sent. On shared storage a move waits too. */
+  lastSendMs: 1_000,
+  lastSendLookMs: 10,
   /** A batch of the log ends with the record that reaches this size. */
   batchBytes: 4 * MIB,
   /** Times of commits that are kept in memory while the store is away: twelve hours of steady traffic. */

@@ -2,9 +2,10 @@
  * A pack keeps the bytes of messages that are gone, and nobody repairs those. So what a PackCheck finds counts only if
  * it is in a body that the database still refers to; otherwise one bit in a deleted message would refuse every base.
  */
-import type { DatabaseSync } from 'node:sqlite';
+
 import { present } from '../../base/assert.ts';
 import { isProblem } from '../../base/problem.ts';
+import type { Database } from '../../store/database/database.ts';
 import { checkBodies } from '../../store/maintenance/check-bodies.ts';
 import { PACK_FOLDER, packNumber } from '../../store/maintenance/pack-name.ts';
 import type { SeedFile } from '../seeding/seed-manifest.ts';
@@ -23,7 +24,10 @@ export interface CheckedPack extends SeedFile {
 export async function rethrowUnlessHarmless(
   error: unknown,
   { name, sizeBytes, read, mayHaveGrown }: CheckedPack,
-  { connection, yieldTurn }: { readonly connection: () => DatabaseSync; readonly yieldTurn: () => Promise<void> },
+  {
+    connection,
+    yieldTurn,
+  }: { readonly connection: () => Database['connection']; readonly yieldTurn: () => Promise<void> },
 ): Promise<void> {
   if (!isProblem(error, 'BackupSourceDamaged')) throw error;
   const pack = present(packNumber(name.slice(PACK_FOLDER.length + 1)), 'Only packs are checked');

@@ -8,9 +8,9 @@ import { Problem } from '../../base/problem.ts';
 import type { Disk } from '../../log/disk.ts';
 import { decodeHeader } from '../../log/log-file.ts';
 import { readFrame } from '../../log/record.ts';
+import { type RestorePoint, TimeSearch } from '../backup/time-search.ts';
 import type { CopyFiles } from '../copy-files.ts';
 import { freshQuarantine } from '../seeding/seed-place.ts';
-import { type RestorePoint, TimeSearch } from '../upkeep/time-search.ts';
 
 /**
  * The copy follows nobody meanwhile. Returns the last record that it has from now on.

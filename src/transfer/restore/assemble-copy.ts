@@ -22,7 +22,7 @@ import {
 } from '../../log/log-file.ts';
 import { scanRecords } from '../../log/scan.ts';
 import { type BackupManifest, planRestore } from '../../replication/backup/backup-manifest.ts';
-import { type RestorePoint, TimeSearch } from '../../replication/upkeep/time-search.ts';
+import { type RestorePoint, TimeSearch } from '../../replication/backup/time-search.ts';
 import { checkedDigest, damagedBackup, replayCopy } from './replay-copy.ts';
 
 export interface AssembleOptions {

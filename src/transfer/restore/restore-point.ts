@@ -1,10 +1,10 @@
 /**
- * Up to where a restore goes: an LSN, or a time, which replication/upkeep/time-search.ts finds in a log.
+ * Up to where a restore goes: an LSN, or a time, which replication/backup/time-search.ts finds in a log.
  */
 import { parseTime } from '../../admin/quantities.ts';
 import { epochOf, MAX_EPOCH, makeLsn } from '../../base/lsn.ts';
 import { Problem } from '../../base/problem.ts';
-import type { RestorePoint } from '../../replication/upkeep/time-search.ts';
+import type { RestorePoint } from '../../replication/backup/time-search.ts';
 
 /** `2:117` and `8589934709` are LSNs, everything else a time. Problem('ArgumentInvalid') */
 export function parseRestorePoint(text: string): RestorePoint {

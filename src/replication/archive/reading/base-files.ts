@@ -1,7 +1,8 @@
 /** The files of a base, fetched whole or in part. A chunk that opens is the one that its name says. */
-import type { DatabaseSync } from 'node:sqlite';
+
 import type { ByteProgress } from '../../../base/byte-progress.ts';
 import { type Disk, joinName } from '../../../log/disk.ts';
+import type { Database } from '../../../store/database/database.ts';
 import { rethrowUnlessHarmless } from '../../backup/harmless-damage.ts';
 import { PackCheck } from '../../backup/pack-check.ts';
 import { type BaseFile, type BaseManifest, chunksOf } from '../base-manifest.ts';
@@ -62,7 +63,11 @@ export class BaseFiles {
    * Fetches the packs and holds every body against its checksum, without writing them. `connection`: of the restored
    * database, which says whether damage is in a message that is gone.
    */
-  async checkPacks(files: readonly BaseFile[], progress: ByteProgress, connection: DatabaseSync): Promise<void> {
+  async checkPacks(
+    files: readonly BaseFile[],
+    progress: ByteProgress,
+    connection: Database['connection'],
+  ): Promise<void> {
     const database = { connection: () => connection, yieldTurn: () => Promise.resolve() };
     for (const file of files) {
       const read = (position: number, length: number) => this.#read(file, position, length);

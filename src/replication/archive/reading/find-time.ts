@@ -6,7 +6,7 @@ import { epochOf, numberOf } from '../../../base/lsn.ts';
 import { isProblem, Problem } from '../../../base/problem.ts';
 import { decodeHeader } from '../../../log/log-file.ts';
 import { readFrame } from '../../../log/record.ts';
-import { TimeSearch } from '../../upkeep/time-search.ts';
+import { TimeSearch } from '../../backup/time-search.ts';
 import type { Archive } from '../archive.ts';
 import { decodeBatch } from '../batch.ts';
 import { type Base, type Batch, listBatches } from '../stream.ts';

@@ -10,7 +10,7 @@ import type { ObjectStore } from '../../../replication/archive/object-store.ts';
 import { lsnAtTime } from '../../../replication/archive/reading/find-time.ts';
 import { streamOf } from '../../../replication/archive/stream.ts';
 import { MemoryStore } from '../../../replication/archive/testing/memory-store.ts';
-import type { RestorePoint } from '../../../replication/upkeep/time-search.ts';
+import type { RestorePoint } from '../../../replication/backup/time-search.ts';
 import type { SimulatedArchive } from '../../machine/simulated-archive.ts';
 import { Violation } from '../../simulated-cluster.ts';
 import type { ArchiveLedger } from './archive-ledger.ts';

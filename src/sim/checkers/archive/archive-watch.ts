@@ -6,7 +6,7 @@ import { present } from '../../../base/assert.ts';
 import { formatLsn } from '../../../base/lsn.ts';
 import { SeededRandom } from '../../../base/random.ts';
 import { planTo, planUpTo } from '../../../replication/archive/lineage.ts';
-import type { RestorePoint } from '../../../replication/upkeep/time-search.ts';
+import type { RestorePoint } from '../../../replication/backup/time-search.ts';
 import { archiveOf, type SimulatedArchive, type StoreWatcher } from '../../machine/simulated-archive.ts';
 import { START_WALL_MS } from '../../machine/simulated-clock.ts';
 import { type Checker, type SimulatedCluster, Violation } from '../../simulated-cluster.ts';
