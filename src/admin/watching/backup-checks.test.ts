@@ -42,6 +42,21 @@ test('backup check: none of any kind: passes through the first day of service, t
   });
 });
 
+test("archive checks: the cluster's description is behind on every node, or the cluster has a successor: fail", async () => {
+  const cluster = new BackedUpCluster().withArchive({});
+  const history = (await cluster.register()).archive?.history ?? '';
+  const behind = { history, describedMs: NOW_MS, behindSeconds: 500, failure: REFUSED, successor: null };
+  cluster.conditions = { 'mbx01-node1': { description: behind } };
+  assert.deepEqual(await failed(cluster), {
+    ArchiveLag: `the cluster's description in the archive is 8 minutes behind: ${REFUSED}`,
+  });
+  const successor = { history: 'later', startedMs: NOW_MS };
+  cluster.conditions['mbx01-node2'] = { description: { ...behind, behindSeconds: 0, failure: null, successor } };
+  const { ArchiveSuccessor: warning = '', ...others } = await failed(cluster);
+  assert.match(warning, /^a cluster that was restored from this one has been running since 2026-11-22/);
+  assert.deepEqual(others, {});
+});
+
 test('backup check: a host of an earlier version, or no copy serves: no verdict', async () => {
   assert.deepEqual(await failed(new FakeCluster()), {});
   const cluster = new BackedUpCluster().withArchive({ behindSeconds: 500 });

@@ -1,5 +1,5 @@
 /**
- * The checks of what would be left if the site were lost: ArchiveLag, ArchiveDrill and Backup. Pure.
+ * The checks of what would be left if the site were lost: ArchiveLag, ArchiveDrill, ArchiveSuccessor, Backup. Pure.
  *
  * Scripts take any failed check for a sick cluster. So what is not known passes (a storage group that is not served
  * fails other checks), and so does what is usual for a moment: after a mount, a takeover or new settings, and in the
@@ -7,7 +7,9 @@
  * unused for a year makes longer.
  */
 import type { ArchiveFacts } from '../../replication/archive/archive-facts.ts';
+import { type DescriptionReport, descriptionStanding, successorWarning } from '../archive/description-standing.ts';
 import type { ClusterFacts } from '../cluster-facts.ts';
+import type { HostCondition } from '../context.ts';
 import { adminLimits } from '../limits.ts';
 import { storageGroupsOf } from '../objects.ts';
 import { type BackupFacts, backupFactsOf } from './backup-facts.ts';
@@ -15,25 +17,34 @@ import { type CheckResult, each } from './replication-checks.ts';
 
 interface Judged extends BackupFacts {
   readonly nowMs: number;
+  readonly described: DescriptionReport | undefined;
   /** For how long there has been both the archive and this storage group. Null without an archive. */
   readonly archivedForMs: number | null;
 }
 
 const backupCheck = { check: 'Backup', fault: backupFault };
 const archiveChecks = [
-  { check: 'ArchiveLag', fault: lagFault },
+  { check: 'ArchiveLag', fault: (judged: Judged) => lagFault(judged) ?? descriptionFault(judged) },
   { check: 'ArchiveDrill', fault: drillFault },
 ];
 
 /** `nowMs`: milliseconds since 1970. */
-export function backupChecks(facts: ClusterFacts, nowMs: number): readonly CheckResult[] {
+export function backupChecks(
+  facts: ClusterFacts,
+  conditions: readonly HostCondition[],
+  nowMs: number,
+): readonly CheckResult[] {
   const { archive, clusteredMailboxServers } = facts.document;
+  const described = descriptionStanding(archive, conditions);
+  const successor = described?.successor ? successorWarning(described.successor) : undefined;
   const judged = (known: BackupFacts): Judged => ({
     ...known,
     nowMs,
+    described,
     archivedForMs: archive === undefined ? null : Math.min(nowMs - archive.sinceMs, known.servedMs ?? 0),
   });
   const checks = archive === undefined ? [backupCheck] : [...archiveChecks, backupCheck];
+  if (successor !== undefined) checks.push({ check: 'ArchiveSuccessor', fault: () => successor });
   return Object.keys(clusteredMailboxServers).flatMap((server) => {
     const groups = storageGroupsOf(facts.document).filter((group) => group.server === server);
     return checks.map(({ check, fault }) => ({
@@ -56,6 +67,12 @@ function lagFault({ archive, archivedForMs }: Judged): string | undefined {
   if (failure !== null && isLong(failingSeconds))
     return `the archive has been failing for ${span(failingSeconds * 1000)}: ${failure}`;
   return isLong(activeSeconds) ? baseFault(archive, archivedForMs ?? 0) : undefined;
+}
+
+function descriptionFault({ described }: Judged): string | undefined {
+  if (described === undefined || described.behindSeconds * 1000 <= adminLimits.archiveBehindMs) return undefined;
+  const cause = described.failure ?? 'the store is slow, or does not answer. See Get-Archive';
+  return `the cluster's description in the archive is ${span(described.behindSeconds * 1000)} behind: ${cause}`;
 }
 
 function baseFault({ base, isSurveyed, activeSeconds, work }: ArchiveFacts, archivedForMs: number): string | undefined {

@@ -168,6 +168,11 @@ const advice: Readonly<Record<string, Advice>> = {
     'drill-failed',
     'Mail is not affected. Check the store, wait for any base under way, then run Test-Archive.',
   ),
+  ArchiveSuccessor: failures(
+    'This cluster was restored elsewhere',
+    'site-lost',
+    'Mail that arrives here does not reach the restored cluster. Stop one of the two.',
+  ),
   Backup: failures(
     'Mail has no recent backup',
     'no-backup',

@@ -37,7 +37,7 @@ export async function runChecks(context: AdminContext, looked?: Looked): Promise
       ...(await sendingLimitChecks(context, facts)),
       ...(await organisationChecks(context, facts)),
       ...(await storageLockChecks(context, facts)),
-      ...backupChecks(facts, nowMs),
+      ...backupChecks(facts, conditions, nowMs),
     ];
   } catch (error) {
     if (!isProblem(error)) throw error;

@@ -19,7 +19,7 @@ export const backupStorageGroup = declareCommand({
   name: 'Backup-StorageGroup',
   synopsis: 'Takes a backup of a storage group.',
   description:
-    'Writes a backup to a folder named after the storage group under -Path, on the host of the source copy. A full backup contains the database, the messages and the log; an incremental one contains the log since the previous backup in that folder, and requires circular logging to be off. All data is verified when read and again after writing; a backup without a manifest was interrupted and can be deleted. Backed-up log files can then be truncated. `holdfast restore` restores it.',
+    'Writes a backup to a folder named after the storage group under -Path, on the host of the source copy. A full backup contains the database, the messages and the log; an incremental one contains the log since the previous backup in that folder, and requires circular logging to be off. All data is verified when read and again after writing; a backup without a manifest was interrupted and can be deleted. Backed-up log files can then be truncated. `holdfast restore` restores it. The description of the cluster is saved beside it, for `holdfast restore-cluster`.',
   parameters: () =>
     z.strictObject({
       Identity: storageGroupIdentity,
