@@ -1,9 +1,10 @@
-/** `holdfast restore-cluster` for the clusters that are no pair. */
+/** `holdfast restore-cluster` for the clusters that are no pair, and for one that is restored in part. */
 import assert from 'node:assert/strict';
+import { readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { Demo } from '../support/demo.ts';
-import { burn, holdfast, scratchFolder, untilArchived, untilCopiesHealthy } from '../support/lost-site.ts';
+import { burn, demoFolder, holdfast, scratchFolder, untilArchived, untilCopiesHealthy } from '../support/lost-site.ts';
 import { appendNumbers, numbersIn, range, signIn } from '../support/numbered-mail.ts';
 
 /** Together they fill several log files. */
@@ -17,8 +18,8 @@ for (const [start, passiveCopies] of [
 ] as const) {
   test(`restore-cluster: a demo with ${JSON.stringify(start)}: serves again, with all its copies`, async (t) => {
     const root = scratchFolder(t);
-    const [archive, key, site] = [join(root, 'archive'), join(root, 'archive.key'), join(root, 'new')];
-    let demo = await Demo.start({ users: 1, ...start }, join(root, 'old'));
+    const [archive, key, site] = [join(root, 'archive'), join(root, 'archive.key'), demoFolder()];
+    let demo = await Demo.start({ users: 1, ...start });
     t.after(() => demo.stop());
     const before = await signIn(demo);
     await appendNumbers(before, NUMBERS, BYTES);
@@ -26,6 +27,7 @@ for (const [start, passiveCopies] of [
     await holdfast(['Enable-Archive', archive, key, '--data', demo.folder]);
     await untilArchived(demo);
     const copies = await demo.copies();
+    const oldSite = demo.folder;
     await burn(demo);
 
     await holdfast(['restore-cluster', '--from', archive, '--key', key, '--to', site]);
@@ -35,8 +37,28 @@ for (const [start, passiveCopies] of [
     await appendNumbers(client, [13], BYTES);
     assert.deepEqual(await numbersIn(client, 'INBOX', BYTES), [...NUMBERS, 13]);
     assert.deepEqual(await demo.copies(), copies);
-    assert.doesNotMatch(JSON.stringify(await demo.cmdlet('Get-StorageGroup')), /\/old\b/);
+    assert.ok(!JSON.stringify(await demo.cmdlet('Get-StorageGroup')).includes(oldSite));
     if (passiveCopies !== undefined) await untilCopiesHealthy(demo, passiveCopies);
     await untilArchived(demo);
   });
 }
+
+test('restore-cluster: a storage group of which the archive has nothing: begins empty, and serves', async (t) => {
+  const root = scratchFolder(t);
+  const [archive, key, site] = [join(root, 'archive'), join(root, 'archive.key'), demoFolder()];
+  let demo = await Demo.start({ users: 1 });
+  t.after(() => demo.stop());
+  await holdfast(['Enable-Archive', archive, key, '--data', demo.folder]);
+  const streams = join(archive, String((await untilArchived(demo))[0]?.['History']), 'streams');
+  const [first] = readdirSync(streams);
+  await demo.cmdlet('New-StorageGroup', { Identity: 'Second' });
+  await untilArchived(demo);
+  await burn(demo);
+  for (const name of readdirSync(streams)) if (name !== first) rmSync(join(streams, name), { recursive: true });
+
+  await holdfast(['restore-cluster', '--from', archive, '--key', key, '--to', site, '--partial']);
+  demo = await Demo.start({ users: 1 }, site);
+  await untilCopiesHealthy(demo, 2);
+  await demo.cmdlet('New-Mailbox', { Identity: 'anna@example.test', Password: 'secret1', StorageGroup: 'Second' });
+  await untilArchived(demo);
+});

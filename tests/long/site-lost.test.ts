@@ -11,7 +11,7 @@ import { type Random, SeededRandom } from '../../src/base/random.ts';
 import { HANG_LIMIT_MS } from '../../src/base/testing/hang-limit.ts';
 import { Demo, otherNode } from '../support/demo.ts';
 import { sha256Of } from '../support/history.ts';
-import { burn, holdfast, scratchFolder, untilArchived } from '../support/lost-site.ts';
+import { burn, demoFolder, holdfast, scratchFolder, untilArchived } from '../support/lost-site.ts';
 import { makeMessage } from '../support/make-message.ts';
 import { readMailbox } from '../support/read-mail.ts';
 import { Seaweed } from '../support/seaweed.ts';
@@ -121,10 +121,9 @@ test(
   'site lost: again and again, under load: all is back that was acknowledged ten seconds before',
   options,
   async (t) => {
-    const root = scratchFolder(t);
-    const key = join(root, 'archive.key');
+    const key = join(scratchFolder(t), 'archive.key');
     const { to, endpoint, accessKeyId, secretAccessKey } = (await Seaweed.started(t)).address();
-    let demo = await Demo.start({ users: USERS }, join(root, 'site-0'));
+    let demo = await Demo.start({ users: USERS });
     t.after(() => demo.stop());
     const store = ['-Endpoint', endpoint, '-AccessKeyId', accessKeyId, '-SecretAccessKey', secretAccessKey];
     await holdfast(['Enable-Archive', to, key, ...store, '--data', demo.folder]);
@@ -134,7 +133,7 @@ test(
       await untilArchived(demo);
       const story: string[] = [];
       const fireMs = await liveAndBurn(demo, fire, sent, story);
-      const site = join(root, `site-${fire}`);
+      const site = demoFolder();
       const credentials = { AWS_ACCESS_KEY_ID: accessKeyId, AWS_SECRET_ACCESS_KEY: secretAccessKey };
       await holdfast(
         ['restore-cluster', '--from', to, '--endpoint', endpoint, '--key', key, '--to', site],

@@ -21,7 +21,15 @@ const REAPER = fileURLToPath(new URL('./reaper.ts', import.meta.url));
 
 export type Cluster = Pick<Demo, 'cmdlet'>;
 
-/** It goes with its owner, and so does whatever runs on a folder in it. */
+/** For a demo that is to be restored. It goes when that demo is stopped. */
+export function demoFolder(): string {
+  return mkdtempSync(join(tmpdir(), 'holdfast-demo-'));
+}
+
+/**
+ * It goes with its owner, and so does every process group that runs on a folder in it. So no demo may: that is in the
+ * test's own group.
+ */
 export function scratchFolder(t: Owner): string {
   const folder = mkdtempSync(join(tmpdir(), 'holdfast-site-'));
   const reaper = spawn(process.execPath, [REAPER, folder], { detached: true, stdio: ['pipe', 'ignore', 'inherit'] });

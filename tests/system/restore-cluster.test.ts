@@ -6,8 +6,10 @@ import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
+import { setTimeout as pause } from 'node:timers/promises';
 import { stringify } from 'yaml';
 import { readKeyFile } from '../../src/host/archive/key-file.ts';
 import { openForRestore } from '../../src/host/archive/open-archive.ts';
@@ -23,6 +25,7 @@ import { freePort, freePortBase } from '../support/free-ports.ts';
 import type { ImapClient } from '../support/imap-client.ts';
 import {
   type Cluster,
+  demoFolder,
   holdfast,
   scratchFolder,
   signInAt,
@@ -32,6 +35,7 @@ import {
 } from '../support/lost-site.ts';
 import { appendNumbers, numbersIn, range } from '../support/numbered-mail.ts';
 import { HOLDFAST, runHoldfast } from '../support/program.ts';
+import { SmtpClient } from '../support/smtp-client.ts';
 import { waitFor } from '../support/wait.ts';
 
 const BYTES = 2_000;
@@ -46,7 +50,7 @@ const SETTINGS = [
 ] as const;
 
 const root = scratchFolder({ after });
-const [oldSite, key, backups] = [join(root, 'old'), join(root, 'archive.key'), join(root, 'backups')];
+const [oldSite, key, backups] = [demoFolder(), join(root, 'archive.key'), join(root, 'backups')];
 /** The old site's own, and what it had when it was cut off. */
 const [archive, leftBehind] = [join(root, 'archive'), join(root, 'left-behind')];
 let old: Demo;
@@ -133,6 +137,27 @@ async function refusal(words: readonly string[]): Promise<string> {
   return stderr;
 }
 
+/** Anna writes to the outside, for which there is a smart host. How often that is called in the next seconds. */
+async function connectionsForMail(cluster: Cluster, address: string, basePort: number): Promise<number> {
+  let connections = 0;
+  const smartHost = createServer((socket) => socket.destroy()).on('connection', () => connections++);
+  const port = await freePort();
+  await once(smartHost.listen(port, '127.0.0.1').unref(), 'listening');
+  await cluster.cmdlet('New-SendConnector', { Name: 'all', AddressSpaces: ['*'], SmartHosts: [`127.0.0.1:${port}`] });
+  const login = Buffer.from(`\0${ANNA.address}\0${ANNA.password}`).toString('base64');
+  const client = new SmtpClient({ address, port: basePort + 587, protocol: 'smtp', login });
+  const message = Buffer.from(`From: ${ANNA.address}\r\nSubject: out\r\n\r\nhello\r\n`);
+  const envelope = { sender: ANNA.address, recipients: ['far@example.net'] };
+  await waitFor('the hub takes it', async () => {
+    assert.deepEqual(await client.send(envelope, message), ['acknowledged'], client.lastRefusal);
+    return true;
+  });
+  client.close();
+  await pause(3_000);
+  smartHost.close();
+  return connections;
+}
+
 /** Of the second storage group, which began later. */
 function secondStreamIn(from: string): string {
   const streams = readdirSync(join(from, history, 'streams')).map((name) => join(from, history, 'streams', name));
@@ -141,7 +166,8 @@ function secondStreamIn(from: string): string {
 }
 
 test("restore-cluster: a demo's archive: gives a demo with everything; the old site wakes up and is warned", async (t) => {
-  const { from, to, words } = another('--authority', oldSite);
+  const to = demoFolder();
+  const { from, words } = another('--authority', oldSite, '--to', to);
   assert.match(await holdfast(words), /is restored in .*start it: npm start -- --data .*new token.*a new history/s);
   assert.deepEqual(readdirSync(from).sort(), readdirSync(leftBehind).sort());
   assert.match(await refusal(words), /it has the cluster demo already/);
@@ -170,15 +196,17 @@ test("restore-cluster: a demo's archive: gives a demo with everything; the old s
   await waitFor('the old site knows', async () =>
     (await old.cmdlet('Get-Archive'))[0]?.['Successor'] === successor ? true : undefined,
   );
+  assert.match(JSON.stringify(await old.cmdlet('Test-ReplicationHealth')), /ArchiveSuccessor/);
   assert.ok(NODES.some((node) => old.hostLog(node).includes('this cluster was restored elsewhere')));
   await old.interrupt();
 });
 
-test('restore-cluster: a drill at an earlier time, on one machine of a plan: has that time, and writes no history', async (t) => {
+test('restore-cluster: a drill at an earlier time, on one machine of a plan: has that time, and sends nothing', async (t) => {
   const plan = join(root, 'plan.yaml');
   const hosts = [{ name: 'alone', roles: ['mailbox', 'hub', 'access'], address: '127.0.8.1' }];
   const common = { cluster: 'demo', server: 'mbx01', acceptedDomains: ['example.test'], allowPlaintextLogin: true };
-  writeFileSync(plan, stringify({ ...common, hosts, basePort: await freePortBase() }));
+  const basePort = await freePortBase();
+  writeFileSync(plan, stringify({ ...common, hosts, basePort }));
   const { from, words } = another('--until', earlier, '--plan', plan, '--drill');
   const to = join(scratchFolder(t), 'site');
   assert.match(await holdfast([...words, '--to', to]), /carry .*alone to alone \(127\.0\.8\.1\).*It is a drill/s);
@@ -191,6 +219,7 @@ test('restore-cluster: a drill at an earlier time, on one machine of a plan: has
   const now = await goOn(client, 5);
   assert.ok(now.uid > seen.uid && now.modseq > seen.modseq);
   assert.deepEqual(readIdentity(join(to, 'alone', 'tls-clients')), certificate);
+  assert.equal(await connectionsForMail(cluster, '127.0.8.1', basePort), 0);
   assert.equal((await cluster.cmdlet('Get-Archive'))[0]?.['Status'], 'Disabled');
   assert.deepEqual(readdirSync(from).sort(), readdirSync(leftBehind).sort());
 });
@@ -200,7 +229,7 @@ test('restore-cluster: backups: give a cluster without a key, and `restore` read
   const modes = readdirSync(folder).map((name) => statSync(join(folder, name)).mode & 0o777);
   assert.deepEqual(modes, [0o600, 0o600]);
   await holdfast(['restore', '--from', backups, '--storage-group', SECOND, '--to', join(root, 'one-copy')]);
-  const to = join(root, 'from-backups');
+  const to = demoFolder();
   await holdfast(['restore-cluster', '--from', backups, '--to', to, '--drill']);
   const demo = await Demo.start({ users: 1 }, to);
   t.after(() => demo.stop());
@@ -234,6 +263,18 @@ test('restore-cluster: two clusters with one path: must be told apart', async ()
   await holdfast([...words, '--history', history]);
 });
 
+test('restore-cluster: a restored cluster burns before its first base: --partial restores what it came from', async () => {
+  const { from, words } = another();
+  const top = openForRestore({ address: { to: from }, key: (await readKeyFile(key)).toString('hex') });
+  const [{ id: family }, startedMs] = [loadConfig(old.hostFolder(HUB)).cluster, Date.now()];
+  await putHistory(top, { id: newHistoryId(top, startedMs), cluster: 'demo', family, startedMs, parent: history });
+  assert.match(await refusal(words), /has no description of the cluster.*--partial/);
+  assert.match(
+    await holdfast([...words, '--partial']),
+    new RegExp(`ONLY IN PART.*the earlier history ${history}`, 's'),
+  );
+});
+
 test('restore-cluster: the last description is damaged: the one before is used, and that is said', async () => {
   const { from, words } = another();
   const folder = join(from, history, 'cluster');
@@ -256,7 +297,7 @@ test('restore-cluster: a storage group without a base: stops it; repeated with -
 
 test('restore-cluster: killed while it fetches: the folder does not look finished, and the same command ends it', async () => {
   const { to, words } = another();
-  const child = spawn(HOLDFAST, words, { stdio: ['ignore', 'pipe', 'inherit'] });
+  const child = spawn(HOLDFAST, words, { detached: true, stdio: ['ignore', 'pipe', 'inherit'] });
   child.stdout.on('data', (lines: Buffer) => lines.includes('replaying') && child.kill('SIGKILL'));
   await once(child, 'close');
   // On a busy machine the signal may come too late.
