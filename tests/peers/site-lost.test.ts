@@ -5,12 +5,12 @@ import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { loadConfig } from '../../src/host/config/config.ts';
-import { AdminClient, findCluster } from '../../src/tools/shell/admin-client.ts';
 import { codeLines } from '../support/documents.ts';
 import { endDemo } from '../support/end-demo.ts';
 import { freePortBase } from '../support/free-ports.ts';
 import {
   type Cluster,
+  clusterIn,
   holdfast,
   scratchFolder,
   signInAt,
@@ -64,10 +64,6 @@ test('site lost: the page is followed: the new site serves', { skip: skipWithout
   await liveAndBurn(root, store, basePort);
   const oldVotes = readdirSync(share);
   writePlan(join(root, 'plan.yaml'), '127.0.10', share, basePort);
-  const cluster: Cluster = {
-    cmdlet: async (command, parameters = {}) =>
-      (await new AdminClient(findCluster(restored)).run({ command, parameters })).rows,
-  };
   const ours = new Map([
     ['s3://backups/mail', to],
     ['https://s3.example.com', endpoint],
@@ -83,7 +79,7 @@ test('site lost: the page is followed: the new site serves', { skip: skipWithout
     if (program === 'export') Object.assign(env, Object.fromEntries(words.map((word) => word.split('='))));
     else if (words[0] === 'host') spawn(HOLDFAST, words, { detached: true, stdio: 'ignore' }).unref();
     else {
-      if (words[0] === 'Get-ClusteredMailboxServerStatus') await untilWell(cluster);
+      if (words[0] === 'Get-ClusteredMailboxServerStatus') await untilWell(clusterIn(restored));
       printed.push(await holdfast(words, env));
     }
   }

@@ -67,6 +67,12 @@ export async function burn(demo: Demo): Promise<void> {
   await demo.stop();
 }
 
+export function clusterIn(folder: string): Cluster {
+  const cmdlet = async (command: string, parameters?: Record<string, unknown>) =>
+    (await new AdminClient(findCluster(folder)).run({ command, parameters: parameters ?? {} })).rows;
+  return { cmdlet };
+}
+
 export interface Hosts extends Cluster {
   signIn(account: Account): Promise<ImapClient>;
 }
@@ -80,11 +86,7 @@ export function startHosts(folder: string): Hosts {
   }
   const clients = dataFolders.map((each) => loadConfig(each).clients).find((each) => each !== undefined);
   assert.ok(clients);
-  return {
-    cmdlet: async (command, parameters = {}) =>
-      (await new AdminClient(findCluster(folder)).run({ command, parameters })).rows,
-    signIn: (account) => signInAt(clients.address, clients.imap, account),
-  };
+  return { ...clusterIn(folder), signIn: (account) => signInAt(clients.address, clients.imap, account) };
 }
 
 export function signInAt(address: string, port: number, account: Account): Promise<ImapClient> {
