@@ -6,10 +6,8 @@ import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
-import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
-import { setTimeout as pause } from 'node:timers/promises';
 import { stringify } from 'yaml';
 import { readKeyFile } from '../../src/host/archive/key-file.ts';
 import { openForRestore } from '../../src/host/archive/open-archive.ts';
@@ -137,25 +135,19 @@ async function refusal(words: readonly string[]): Promise<string> {
   return stderr;
 }
 
-/** Anna writes to the outside, for which there is a smart host. How often that is called in the next seconds. */
-async function connectionsForMail(cluster: Cluster, address: string, basePort: number): Promise<number> {
-  let connections = 0;
-  const smartHost = createServer((socket) => socket.destroy()).on('connection', () => connections++);
-  const port = await freePort();
-  await once(smartHost.listen(port, '127.0.0.1').unref(), 'listening');
-  await cluster.cmdlet('New-SendConnector', { Name: 'all', AddressSpaces: ['*'], SmartHosts: [`127.0.0.1:${port}`] });
+/** What the hub answers when Anna writes to the outside, for which there is a connector. */
+async function answerToOutgoing(cluster: Cluster, address: string, basePort: number): Promise<string> {
+  const SmartHosts = [`127.0.0.1:${await freePort()}`];
+  await cluster.cmdlet('New-SendConnector', { Name: 'all', AddressSpaces: ['*'], SmartHosts });
   const login = Buffer.from(`\0${ANNA.address}\0${ANNA.password}`).toString('base64');
-  const client = new SmtpClient({ address, port: basePort + 587, protocol: 'smtp', login });
   const message = Buffer.from(`From: ${ANNA.address}\r\nSubject: out\r\n\r\nhello\r\n`);
-  const envelope = { sender: ANNA.address, recipients: ['far@example.net'] };
-  await waitFor('the hub takes it', async () => {
-    assert.deepEqual(await client.send(envelope, message), ['acknowledged'], client.lastRefusal);
-    return true;
+  return await waitFor('the hub decides', async () => {
+    const client = new SmtpClient({ address, port: basePort + 587, protocol: 'smtp', login });
+    const [outcome] = await client.send({ sender: ANNA.address, recipients: ['far@example.net'] }, message);
+    client.close();
+    if (outcome === 'acknowledged') return outcome;
+    return client.lastRefusal.startsWith('5') ? client.lastRefusal : undefined;
   });
-  client.close();
-  await pause(3_000);
-  smartHost.close();
-  return connections;
 }
 
 /** Of the second storage group, which began later. */
@@ -219,7 +211,7 @@ test('restore-cluster: a drill at an earlier time, on one machine of a plan: has
   const now = await goOn(client, 5);
   assert.ok(now.uid > seen.uid && now.modseq > seen.modseq);
   assert.deepEqual(readIdentity(join(to, 'alone', 'tls-clients')), certificate);
-  assert.equal(await connectionsForMail(cluster, '127.0.8.1', basePort), 0);
+  assert.match(await answerToOutgoing(cluster, '127.0.8.1', basePort), /^550 5\.7\.1 No mail leaves/);
   assert.equal((await cluster.cmdlet('Get-Archive'))[0]?.['Status'], 'Disabled');
   assert.deepEqual(readdirSync(from).sort(), readdirSync(leftBehind).sort());
 });
