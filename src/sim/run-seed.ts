@@ -139,22 +139,27 @@ export async function runSeed(seed: number, options: SeedOptions = {}): Promise<
     await becomeWell(cluster, random, { life, load, held });
     checkSeeds(cluster, plan, truncation);
   });
-  const { history } = cluster;
   return {
     seed,
     violation,
-    simulatedMs: cluster.time.nowMs,
-    events: cluster.time.events,
     faults: log.counts,
     faultPairs: log.pairs,
     faultNumbers: plan.faults.map(({ number }) => number),
-    activations: cluster.activations,
     core,
+    ...figuresOf(cluster),
+    story: violation === undefined ? [] : cluster.story.lines,
+  };
+}
+
+function figuresOf({ time, activations, history, story }: SimulatedCluster) {
+  return {
+    simulatedMs: time.nowMs,
+    events: time.events,
+    activations,
     acknowledged: history.count('acknowledged'),
     unknown: history.count('unknown') + history.count('open'),
     refused: history.count('refused'),
-    checksum: cluster.story.checksum,
-    story: violation === undefined ? [] : cluster.story.lines,
+    checksum: story.checksum,
   };
 }
 

@@ -33,6 +33,10 @@ class Site extends FakeCluster {
     writeFileSync(hostFiles.heartbeatKey(this.root), 'what all hosts have');
   }
 
+  override document() {
+    return { ...super.document(), clusterId: this.identity.id };
+  }
+
   override async answerHost(host: string, method: string, body: object): Promise<unknown> {
     const told = await super.answerHost(host, method, body);
     const copies = { remote: () => assert.fail('no copy is asked') };

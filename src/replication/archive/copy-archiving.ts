@@ -82,8 +82,8 @@ export class CopyArchiving {
   }
 
   /**
-   * This copy is no longer active. After a dismount, or without another copy, nobody leads next. So it sends what it has
-   * committed itself, although its database has gone back to its last commit.
+   * This copy is no longer active. After a dismount, or without another copy, nobody leads next. So it sends what it
+   * has committed itself, although its database has gone back to its last commit.
    */
   servedUpTo(lsn: number): void {
     if (this.#run === undefined) return;

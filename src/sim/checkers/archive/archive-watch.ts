@@ -129,7 +129,9 @@ export class ArchiveWatch implements Checker, StoreWatcher {
     else await this.#restores.restore(undefined, plan.lsn);
   }
 
-  /** A passive copy dates records by when it hears of them, and allows for a tick. Behind a bad link it takes longer. */
+  /**
+   * A passive copy dates records by when it hears of them, and allows for a tick. Behind a bad link it takes longer.
+   */
   #allowForLateNews(): void {
     const { hosts, time } = this.#cluster;
     const following = hosts.filter(
