@@ -52,6 +52,8 @@ const [oldSite, key, backups] = [demoFolder(), join(root, 'archive.key'), join(r
 /** The old site's own, and what it had when it was cut off. */
 const [archive, leftBehind] = [join(root, 'archive'), join(root, 'left-behind')];
 let old: Demo;
+/** The old site, started again. */
+let woken: Demo | undefined;
 let settings: unknown;
 let history = '';
 let earlier = '';
@@ -119,7 +121,10 @@ before(async () => {
     await old.interrupt();
   }
 });
-after(() => old.stop());
+after(async () => {
+  await woken?.stop();
+  await old.stop();
+});
 
 let copies = 0;
 /** A copy of the archive, a folder to restore into, and the command for both. */
@@ -184,13 +189,14 @@ test("restore-cluster: a demo's archive: gives a demo with everything; the old s
   await demo.interrupt();
 
   cpSync(join(from, String(successor)), join(archive, String(successor)), { recursive: true });
-  old = await Demo.start({ users: 1 }, oldSite);
+  woken = await Demo.start({ users: 1 }, oldSite);
+  const site = woken;
   await waitFor('the old site knows', async () =>
-    (await old.cmdlet('Get-Archive'))[0]?.['Successor'] === successor ? true : undefined,
+    (await site.cmdlet('Get-Archive'))[0]?.['Successor'] === successor ? true : undefined,
   );
-  assert.match(JSON.stringify(await old.cmdlet('Test-ReplicationHealth')), /ArchiveSuccessor/);
-  assert.ok(NODES.some((node) => old.hostLog(node).includes('this cluster was restored elsewhere')));
-  await old.interrupt();
+  assert.match(JSON.stringify(await site.cmdlet('Test-ReplicationHealth')), /ArchiveSuccessor/);
+  assert.ok(NODES.some((node) => site.hostLog(node).includes('this cluster was restored elsewhere')));
+  await site.interrupt();
 });
 
 test('restore-cluster: a drill at an earlier time, on one machine of a plan: has that time, and sends nothing', async (t) => {
