@@ -29,5 +29,5 @@ test('archive: its facts: a failure is as old as its first attempt, through a ta
   assert.deepEqual(await after(5_500), { failingSeconds: 75, activeSeconds: 5 });
   setup = unusable();
   assert.deepEqual(await after(3_500), { failingSeconds: 3, activeSeconds: 3 });
-  archiving.stop();
+  await archiving.stop();
 });
