@@ -128,7 +128,11 @@ test('case 17: the next log file cannot be made while nobody writes: the active 
     const { active, passive } = stage;
     active.disk.slowMs = 200;
     const generation = active.view?.generation;
-    while (active.view?.generation === generation) await stage.deliver(1);
+    while (active.view?.generation === generation) {
+      // Right after a commit of the database: the next one must not be the first to meet the fault.
+      await stage.becomes('it is committed', () => active.database?.committedLsn === active.view?.endLsn, 5_000);
+      await stage.deliver(1);
+    }
     active.disk.isFailing = true;
     await stage.sleep(500);
     active.disk.isFailing = false;
