@@ -122,7 +122,9 @@ test('console: in Chromium: administrators with names, passwords and keys', {
 
   // Who may only look sets his own password, and stays in.
   await logIn(page, EVIL);
-  await page.getByRole('link', { name: 'My account' }).press('Enter');
+  await page.getByText('Connected to').waitFor();
+  // A key goes to whatever has the focus, and the page may move that while it loads.
+  await page.getByRole('link', { name: 'My account' }).click();
   await page.getByRole('button', { name: 'Change password' }).press('Enter');
   await page.getByLabel('Current password').fill(PASSWORD);
   await page.getByLabel('New password').fill(`my own ${PASSWORD}`);
