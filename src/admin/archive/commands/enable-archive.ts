@@ -107,7 +107,7 @@ function neighbours(begun: AnswerOf<typeof archiveMethods.begin>): readonly stri
     unreadableHistories > 0 &&
       "also has an archive that this key does not open: another cluster's, or one with an earlier key. It is left alone",
     ownHistories > 0 &&
-      `has an earlier archive of this cluster, which -Keep does not apply to. Delete the folders other than ${begun.history} when they are no longer needed`,
+      `has an earlier archive of this cluster, which -Keep does not apply to. Keep it at least until the new history ${begun.history} has its bases. Before you delete a folder there, make sure that it is not another cluster's`,
   ].filter((warning) => warning !== false);
 }
 
