@@ -21,7 +21,7 @@ import { CopyFiles } from './copy-files.ts';
 import type { CopyOptions, CopySettings, Serving } from './copy-options.ts';
 import { CopyParts } from './copy-parts.ts';
 import { viewOf } from './copy-view.ts';
-import { cutAtSwitchPoint, epochStart } from './epoch-start.ts';
+import { beginEpoch, cutAtSwitchPoint } from './epoch-start.ts';
 import { checkReads } from './format-gate.ts';
 import { replicationLimits } from './limits.ts';
 import { followedCopy, helloOf } from './passive/followed-copy.ts';
@@ -390,9 +390,7 @@ export class Copy implements CopyControl {
     if (files.isRestored) await files.recordsAreBack();
     // The register keeps the last lossy takeover; it counts once, for the first epoch that this log begins after it.
     const loss = grant.lossy !== null && grant.lossy.epoch > files.log.epoch ? grant.lossy : null;
-    const { kind, payload } = epochStart({ ...this.#options, ...grant, loss, log: files.log });
-    files.startEpoch(grant.epoch, kind, payload);
-    await files.applyAll();
+    await beginEpoch(files, { ...this.#options, ...grant, loss });
     if (grant.needsFirstHint)
       await publishFirstHint(this.#options, grant.epoch, { lsn: files.log.durableLsn, generation: files.generation });
     const active = new ActiveCopy({

@@ -12,6 +12,7 @@ import { gapSteps } from '../cluster/register/uid-gaps.ts';
 import { encodeFact } from '../store/facts.ts';
 import type { CopyFiles } from './copy-files.ts';
 import { QUARANTINE } from './divergent-tails.ts';
+import { type RepairParts, repairMoves } from './upkeep/move-repairs.ts';
 
 /** How many positions UIDNEXT moves on for each step of a gap: more than a folder gets in one epoch. */
 const UIDS_PER_STEP = 1_000_000;
@@ -39,6 +40,14 @@ export async function cutAtSwitchPoint(files: CopyFiles, { lossy }: ActivationGr
   const lsn = Math.max(Math.min(before?.lastLsn ?? 0, point.lsn), files.appliedLsn);
   if (lsn === 0 || lsn >= files.endLsn) return;
   await files.endAt(lsn, { folder: `${QUARANTINE}/before-epoch-${lossy.epoch}`, returns: true });
+}
+
+/** Resolves when its first records are durable and applied. */
+export async function beginEpoch(files: CopyFiles, start: Omit<EpochStart, 'log'> & RepairParts): Promise<void> {
+  const { kind, payload } = epochStart({ ...start, log: files.log });
+  files.startEpoch(start.epoch, kind, payload);
+  await files.applyAll();
+  await repairMoves(files, start);
 }
 
 export function epochStart(start: EpochStart): { kind: number; payload: Buffer } {

@@ -238,6 +238,46 @@ test('restore-cluster: backups: give a cluster without a key, and `restore` read
   assert.match(JSON.stringify(await demo.cmdlet('Get-ExchangeAdministrator')), /berta/);
 });
 
+test('restore-cluster: mailboxes moved between the backups of two storage groups: each is served, once', async (t) => {
+  const [from, FIRST] = [join(root, 'torn-backups'), 'First Storage Group'];
+  const source = await Demo.start({ users: 1 });
+  t.after(() => source.stop());
+  const [user = ANNA] = source.description.users;
+  const append = async ({ description }: Demo, numbers: number[]) => {
+    for (const account of [user, ANNA]) {
+      const client = await signInAt(description.address, description.ports.imap, account);
+      await appendNumbers(client, numbers, BYTES);
+      client.close();
+    }
+  };
+  await source.cmdlet('Add-AcceptedDomain', { DomainName: 'example.org' });
+  await source.cmdlet('New-StorageGroup', { Identity: SECOND });
+  await source.cmdlet('New-Mailbox', { Identity: ANNA.address, Password: ANNA.password, StorageGroup: SECOND });
+  await append(source, [1]);
+  await source.cmdlet('Backup-StorageGroup', { Identity: FIRST, Path: from, Source: 'Active' });
+  await append(source, [2]);
+  await source.cmdlet('Move-Mailbox', { Identity: [user.address], TargetDatabase: SECOND });
+  await source.cmdlet('Move-Mailbox', { Identity: [ANNA.address], TargetDatabase: FIRST });
+  await source.cmdlet('Backup-StorageGroup', { Identity: SECOND, Path: from, Source: 'Active' });
+  await source.stop();
+
+  const to = demoFolder();
+  const report = await holdfast(['restore-cluster', '--from', from, '--to', to]);
+  const demo = await Demo.start({ users: 1 }, to);
+  t.after(() => demo.stop());
+  await untilCopiesHealthy(demo, 2);
+  const places = (await demo.cmdlet('Get-Mailbox')).map((row) => `${row['Identity']} ${row['StorageGroup']}`);
+  assert.deepEqual(places.sort(), [`${ANNA.address} mbx01\\Second`, `${user.address} mbx01\\Second`]);
+  await append(demo, [3]);
+  for (const account of [user, ANNA]) {
+    assert.ok(report.includes(`${account.address} was being moved. It is served from Second.`), report);
+    const client = await signInAt(demo.description.address, demo.description.ports.imap, account);
+    t.after(() => client.close());
+    assert.deepEqual(await numbersIn(client, 'INBOX', BYTES), [1, 2, 3]);
+  }
+  await demo.cmdlet('Move-Mailbox', { SourceDatabase: SECOND, TargetDatabase: FIRST });
+});
+
 test('restore-cluster: a wrong key, a lost one, or none: each is said, and nothing is made', async () => {
   const { from, to, words } = another();
   const other = join(root, 'other.key');

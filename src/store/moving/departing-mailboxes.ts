@@ -13,13 +13,15 @@ import type { Packs } from '../bodies/packs.ts';
 import type { ChangePort } from '../database/change-port.ts';
 import { runsOf } from '../database/uid-ranges.ts';
 import { NO_RECIPIENTS } from '../delivery/further-recipients.ts';
+import type { Fact } from '../facts.ts';
 import { DUPLICATE_WINDOW_MS } from '../limits.ts';
-import type { Folder } from '../mail-store.ts';
+import type { Folder, Mailbox } from '../mail-store.ts';
 import { ANYONE, WHOLE_MAILBOX } from '../mailbox-keeping.ts';
 import type { Present } from '../messages/plan-folders.ts';
 import type { ToldMessages } from '../messages/told-messages.ts';
 import { MOVED_TO, movingNote, peopleNote, sendersNote } from '../people/people-notes.ts';
 import { planRecipientLeft } from '../people/plan-recipients.ts';
+import type { Queries } from '../queries.ts';
 import type {
   FolderOutline,
   MailboxTies,
@@ -161,14 +163,8 @@ export class DepartingMailboxes {
       const { mailbox, leftFor, digest: present } = this.describe(guid);
       if (leftFor !== null) return leftFor === storageGroup;
       if (present !== digest && !present.startsWith(`${digest}${FOLDERS_APART}`)) return false;
-      const mailboxId = state.queries.mailboxByGuid(guid)?.mailbox.id ?? 0;
-      const keys = [mailbox.address, ...mailbox.otherAddresses].map((each) => canonicalAddress(each));
-      this.#port.record([
-        ...planRecipientLeft(state, { id: mailboxId, address: mailbox.address }),
-        { type: 'MailboxRemoved', mailboxId, removedMs: state.wallMs },
-        peopleNote(mailboxId, { [MOVED_TO]: storageGroup }),
-        movingNote('moved', keys, mailboxId),
-      ]);
+      const id = state.queries.mailboxByGuid(guid)?.mailbox.id ?? 0;
+      this.#port.record(planDeparture(state, { id, address: mailbox.address }, storageGroup));
       return true;
     });
   }
@@ -200,6 +196,24 @@ export class DepartingMailboxes {
     const { sender, trace } = contents.source;
     return { structure: encodeStructure(contents.structure()), bytes: contents.read(this.#packs), sender, trace };
   }
+}
+
+/** What is left is a removed mailbox, whose mail is sent on to `storageGroup`. */
+export function planDeparture(
+  state: Pick<Present, 'queries' | 'wallMs'>,
+  mailbox: Pick<Mailbox, 'id' | 'address'>,
+  storageGroup: string,
+): readonly Fact[] {
+  return [
+    ...planRecipientLeft(state, mailbox),
+    { type: 'MailboxRemoved', mailboxId: mailbox.id, removedMs: state.wallMs },
+    peopleNote(mailbox.id, { [MOVED_TO]: storageGroup }),
+    movingNote('moved', addressKeysOf(state.queries, mailbox), mailbox.id),
+  ];
+}
+
+export function addressKeysOf(queries: Queries, { id, address }: Pick<Mailbox, 'id' | 'address'>): string[] {
+  return [address, ...queries.people.addressesOf(id)].map((each) => canonicalAddress(each));
 }
 
 function deletedFolder(id: number, name: string, itemCount: number): MovedFolder {

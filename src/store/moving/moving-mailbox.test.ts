@@ -6,10 +6,12 @@ import { MAX_UID } from '../../mail/limits.ts';
 import { UidSet } from '../../mail/uid-set.ts';
 import { digestApplied } from '../digest.ts';
 import { checkRows } from '../maintenance/check-database.ts';
+import { Queries } from '../queries.ts';
 import type { StorageGroup } from '../storage-group.ts';
 import { MemoryJournal } from '../testing/memory-journal.ts';
 import { makeMailbox, makeWorld, newDelivery, newMessage, rebuild, type World } from '../testing/store-world.ts';
 import type { DescribedMailbox } from './departing-mailboxes.ts';
+import { findMoveRepairs, mailboxStates } from './torn-moves.ts';
 
 const ANNA = 'anna@example.test';
 const THERE = 'Second Storage Group';
@@ -235,4 +237,59 @@ test('moving: an address that somebody has there, a mailbox that is gone: refuse
     (error) => isProblem(error, 'MailboxNotFound'),
   );
   assert.ok(here.store.mailboxByAddress(ANNA));
+});
+
+/** A mailbox goes from A to B to C, and gets a message in each. Returns what each group had after each step. */
+async function statesOfTwoMoves() {
+  const groups = ['A', 'B', 'C'].map((name, index) => ({ name, ...worldOf(index + 1) }));
+  for (const { store, name } of groups) await makeMailbox(store, `${name}@example.test`);
+  const look = () =>
+    groups.map(({ name, database }) =>
+      mailboxStates(new Queries(database), name).filter((each) => each.address === ANNA),
+    );
+  const steps = [look()];
+  const guid = (await makeMailbox(groups[0]!.store, ANNA)).mailbox.guid;
+  for (const [index, { store }] of groups.entries()) {
+    await store.deliver(newDelivery(index + 1, [ANNA]));
+    steps.push(look());
+    const target = groups[index + 1];
+    if (target === undefined) break;
+    const { mailbox, digest } = await copy(store, target.store, guid);
+    await target.store.arriving.expect(mailbox);
+    steps.push(look());
+    await store.departing.leave(guid, digest, target.name);
+    steps.push(look());
+    await target.store.arriving.arrive(mailbox);
+    steps.push(look());
+  }
+  return steps;
+}
+
+test('torn moves: each storage group is restored to any step: the last one that had the mailbox serves it', async () => {
+  const steps = await statesOfTwoMoves();
+  for (const [ofA] of steps)
+    for (const [, ofB] of steps)
+      for (const [, , ofC] of steps) {
+        const states = [ofA, ofB, ofC].flatMap((each) => each ?? []);
+        const changed = findMoveRepairs(states, () => 0).map(({ storageGroup }) => storageGroup);
+        const served = states.filter(({ removal, storageGroup }) => !removal !== changed.includes(storageGroup));
+        assert.deepEqual(served, states.slice(-1));
+      }
+});
+
+test('torn moves: a mailbox that was removed, purged or connected under another address stays as it is', async () => {
+  const [[left] = [], [arrived] = []] = (await statesOfTwoMoves())[4] ?? [];
+  assert.ok(left?.removal && arrived && !arrived.removal);
+  const { removedMs } = left.removal;
+  const { removal: _gone, ...connected } = { ...left, keys: ['anna.before@example.test'] };
+  const monthLater = () => removedMs + 30 * 86_400_000;
+  assert.deepEqual(
+    findMoveRepairs([left, { ...arrived, removal: { removedMs, leftFor: undefined } }], () => 0),
+    [],
+  );
+  assert.deepEqual(findMoveRepairs([left], monthLater), []);
+  assert.deepEqual(
+    findMoveRepairs([connected, arrived], () => 0),
+    [],
+  );
 });

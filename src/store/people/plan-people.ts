@@ -8,7 +8,7 @@ import type { FactOf } from '../facts.ts';
 import { MAX_FURTHER_ADDRESSES, MAX_MAILBOX_TEXT_BYTES } from '../limits.ts';
 import type { Mailbox } from '../mail-store.ts';
 import type { Present } from '../messages/plan-folders.ts';
-import type { NameChange, RemovedMailbox } from './people.ts';
+import type { NameChange } from './people.ts';
 import type { NamedAddress } from './people-facts.ts';
 
 /**
@@ -35,8 +35,8 @@ export function planNames(present: Present, mailboxId: number, change: NameChang
  * taken since. Problem('AddressInvalid' | 'AddressTaken')
  */
 export function planReturnOfMailbox(
-  present: Present,
-  removed: RemovedMailbox,
+  present: Pick<Present, 'queries'>,
+  removed: Mailbox,
   wanted: string | null,
 ): FactOf<'MailboxNamed'> {
   const address = wanted ?? removed.address;
@@ -88,7 +88,7 @@ function isSameName(before: FactOf<'MailboxNamed'>, after: FactOf<'MailboxNamed'
   return texts(before) === texts(after);
 }
 
-function checkFree(present: Present, mailboxId: number, address: string): void {
+function checkFree(present: Pick<Present, 'queries'>, mailboxId: number, address: string): void {
   if (parseAddress(address) === undefined)
     throw new Problem('AddressInvalid', `Cannot use ${JSON.stringify(address)}: it is no mail address.`);
   const owner = present.queries.mailboxByAddress(address);

@@ -83,7 +83,7 @@ function refuseTooMany({ formatLevel }: Present, address: string, count: number)
 
 /** Whoever sends mail on to a mailbox goes on with it when it is in another storage group. */
 export function planRecipientLeft(
-  { queries }: Present,
+  { queries }: Pick<Present, 'queries'>,
   { id, address }: Pick<Mailbox, 'id' | 'address'>,
 ): readonly Fact[] {
   return queries.people.whoSendOnTo(id).flatMap((source) => {

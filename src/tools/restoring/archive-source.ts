@@ -152,13 +152,16 @@ async function fetchOnce({ top, untilMs, isPartial }: Line, id: string, order: G
   for (const path of [notePath, to]) rmSync(path, { recursive: true, force: true });
   const assembly = { ...order, signature, until, acceptsLess: isPartial, bodies: 'all' } as const;
   const { lsn, generation, archiveEndLsn, shortfall, damage } = await assembleFromArchive(history, assembly);
-  const reached = `up to ${formatLsn(lsn)}${await whenSent(stream, lsn)}`;
-  const fetched = { log: { lsn, generation, endLsn: archiveEndLsn }, reached, shortfall, damage };
+  const sentMs = await whenSent(stream, lsn);
+  const reached = `up to ${formatLsn(lsn)}${sentMs === undefined ? '' : `, archived at ${isoTime(sentMs)}`}`;
+  const reachedMs = Math.min(sentMs ?? 0, untilMs ?? Number.POSITIVE_INFINITY);
+  const log = { lsn, generation, endLsn: archiveEndLsn };
+  const fetched = { log, signature, reachedMs, reached, shortfall, damage };
   if (shortfall === null) replaceFile(notePath, encodeNote({ asked, fetched }));
   return fetched;
 }
 
-async function whenSent(stream: Archive, lsn: number): Promise<string> {
-  for await (const { sentMs } of listBatches(stream, lsn)) return `, archived at ${isoTime(sentMs)}`;
-  return '';
+async function whenSent(stream: Archive, lsn: number): Promise<number | undefined> {
+  for await (const { sentMs } of listBatches(stream, lsn)) return sentMs;
+  return undefined;
 }

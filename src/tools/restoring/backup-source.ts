@@ -49,9 +49,12 @@ async function fetchGroup(from: string, to: string, wish: SourceWish, onProgress
   try {
     const manifests = await openBackupFolder(from, machineClock).manifests();
     if (manifests.length === 0) throw new Problem('BackupMissing', `Cannot restore: there is no backup in ${from}.`);
-    const { lsn, generation, backups } = await assembleCopy({ from, to, until, onProgress });
+    const { lsn, generation, signature, backups } = await assembleCopy({ from, to, until, onProgress });
     const log = { lsn, generation, endLsn: Math.max(lsn, ...manifests.map(({ endLsn }) => endLsn)) };
-    return { log, reached: `up to ${formatLsn(lsn)}, from ${backups.join(' + ')}`, shortfall: null, damage: [] };
+    const takenMs = manifests.find(({ id }) => id === backups.at(-1))?.takenMs ?? 0;
+    const reached = `up to ${formatLsn(lsn)}, from ${backups.join(' + ')}`;
+    const reachedMs = Math.min(takenMs, until?.timeMs ?? takenMs);
+    return { log, signature, reachedMs, reached, shortfall: null, damage: [] };
   } catch (error) {
     if (!isProblem(error) || !error.code.startsWith('Backup')) throw error;
     if (wish.isPartial) return nothingRestored(error.message);

@@ -23,6 +23,7 @@ import { archiveSource } from './archive-source.ts';
 import { backupSource } from './backup-source.ts';
 import { type Restore, restoreReport } from './restore-report.ts';
 import { type FetchedGroup, isoTime, type Print, type RestoreSource, type SourceWish } from './restore-source.ts';
+import { noteTornMoves } from './restored-moves.ts';
 
 const usage =
   'holdfast restore-cluster --from DIR|s3://BUCKET/PATH [--key FILE [--endpoint URL] [--region NAME] [--history ID]]' +
@@ -125,7 +126,8 @@ async function fill(restore: Restore, print: Print): Promise<readonly string[]> 
   const document = withBeginning(site.document, { logs, epoch, archive: isDrill ? undefined : source.archive });
   const fetched = Object.fromEntries(Object.keys(logs).map((name) => [name, placeOf(name)]));
   const { description } = source;
+  const moves = await noteTornMoves(groups, placeOf, description.takenMs);
   const steps = await makeRestoredFolders({ folder, founding: { ...site, document }, description, fetched, isDrill });
   rmSync(work, { recursive: true, force: true });
-  return restoreReport(restore, groups, steps);
+  return restoreReport(restore, { groups, moves, copySteps: steps });
 }

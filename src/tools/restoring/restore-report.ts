@@ -3,6 +3,7 @@ import { clusterFiles } from '../../host/config/cluster-files.ts';
 import { PROGRAM_NAME, START_COMMAND } from '../../host/config/own-name.ts';
 import { givenCertificate } from '../../node/restoring/restored-folders.ts';
 import type { RestoredSite } from '../../node/restoring/restored-site.ts';
+import type { MoveRepair } from '../../store/moving/torn-moves.ts';
 import type { FetchedGroup, RestoreSource } from './restore-source.ts';
 
 export interface Restore {
@@ -12,16 +13,23 @@ export interface Restore {
   readonly isDrill: boolean;
 }
 
-/** `copySteps`: as of makeRestoredFolders. */
-export function restoreReport(
-  restore: Restore,
-  groups: ReadonlyMap<string, FetchedGroup>,
-  copySteps: readonly string[],
-): readonly string[] {
+export interface Outcome {
+  readonly groups: ReadonlyMap<string, FetchedGroup>;
+  readonly moves: readonly MoveRepair[];
+  /** As of makeRestoredFolders. */
+  readonly copySteps: readonly string[];
+}
+
+export function restoreReport(restore: Restore, { groups, moves, copySteps }: Outcome): readonly string[] {
   const { folder, source, site } = restore;
   const isWhole = [...groups.values()].every(({ shortfall }) => shortfall === null);
   const damage = [...groups.values()].flatMap((group) => (group.shortfall === null ? group.damage : []));
-  const warnings = [...source.warnings, ...damage.map((line) => `${line} It was not needed.`), ...differences(restore)];
+  const warnings = [
+    ...source.warnings,
+    ...damage.map((line) => `${line} It was not needed.`),
+    ...new Set(moves.map(({ address, home }) => `${address} was being moved. It is served from ${home}.`)),
+    ...differences(restore),
+  ];
   const steps = site.isDemo ? [`start it: ${demoCommand(folder)}`] : hostSteps(restore, copySteps);
   return [
     `The cluster ${site.marker.clusterName} is ${isWhole ? 'restored' : 'restored ONLY IN PART'} in ${folder}:`,

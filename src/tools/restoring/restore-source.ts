@@ -16,6 +16,10 @@ export interface SourceWish {
 export interface FetchedGroup {
   /** Absent: nothing of it can be restored. */
   readonly log?: RestoredLog;
+  /** Of that log. */
+  readonly signature?: string;
+  /** It has nothing that happened later. */
+  readonly reachedMs: number;
   /** How far it came, for the report. */
   readonly reached: string;
   /** Why that is less than was asked for. */
@@ -46,5 +50,5 @@ export function isoTime(timeMs: number): string {
 }
 
 export function nothingRestored(why: string): FetchedGroup {
-  return { reached: 'EMPTY: its mailboxes and their mail are missing', shortfall: why, damage: [] };
+  return { reachedMs: 0, reached: 'EMPTY: its mailboxes and their mail are missing', shortfall: why, damage: [] };
 }

@@ -7,7 +7,6 @@ import { rmSync } from 'node:fs';
 import { statfs } from 'node:fs/promises';
 import { ByteProgress, mebibytes } from '../../base/byte-progress.ts';
 import { Problem } from '../../base/problem.ts';
-import { databaseIn } from '../../host/disk/database-location.ts';
 import { FileSystemDisk } from '../../host/disk/disk.ts';
 import { freshFolder } from '../../host/disk/folders.ts';
 import { machineClock } from '../../host/process/machine.ts';
@@ -20,11 +19,11 @@ import { replicationLimits } from '../../replication/limits.ts';
 import { DATABASE_FILE } from '../../replication/seeding/seed-manifest.ts';
 import { nextBodyId } from '../../store/bodies/contents.ts';
 import { PACK_HEAD_BYTES } from '../../store/bodies/packs.ts';
-import { Database } from '../../store/database/database.ts';
+import type { Database } from '../../store/database/database.ts';
 import { packName } from '../../store/maintenance/pack-name.ts';
 import { Queries } from '../../store/queries.ts';
 import { bodyIdsOf } from './backup-mail.ts';
-import { replayCopy } from './replay-copy.ts';
+import { inDatabase, openDatabase, replayCopy } from './replay-copy.ts';
 
 export interface ArchiveAssembly extends Pick<CopyFetch, 'storageGroup' | 'until' | 'acceptsLess' | 'onProgress'> {
   readonly signature: string;
@@ -86,19 +85,6 @@ export function chooseStream(
   const chosen = named.findLast(({ startedMs }) => startedMs <= untilMs) ?? named[0];
   if (chosen !== undefined) return chosen;
   throw new Problem('ArchiveEmpty', `Cannot restore ${wanted ?? 'anything'} from this archive: ${has}.`);
-}
-
-function openDatabase(root: string, signature: string): Database {
-  return new Database({ path: databaseIn(root), signature: Buffer.from(signature, 'hex') });
-}
-
-function inDatabase<T>(root: string, signature: string, read: (database: Database) => T): T {
-  const database = openDatabase(root, signature);
-  try {
-    return read(database);
-  } finally {
-    database.close();
-  }
 }
 
 /** A large message that was on its way into the log when the base was taken: the replay goes on with it. */

@@ -7,7 +7,7 @@ import { databaseIn } from '../../host/disk/database-location.ts';
 import { machineClock, machineRandom, yieldTurn } from '../../host/process/machine.ts';
 import { CopyFiles } from '../../replication/copy-files.ts';
 import { noteRestored } from '../../replication/upkeep/lack-note.ts';
-import { openReader } from '../../store/database/database.ts';
+import { Database, openReader } from '../../store/database/database.ts';
 import { type Digest, digestOf } from '../../store/digest.ts';
 import { takeSnapshot } from '../../store/snapshot.ts';
 
@@ -33,6 +33,19 @@ export async function replayCopy(root: string): Promise<LogPosition> {
   } finally {
     await files.close();
     await storage.close();
+  }
+}
+
+export function openDatabase(root: string, signature: string): Database {
+  return new Database({ path: databaseIn(root), signature: Buffer.from(signature, 'hex') });
+}
+
+export function inDatabase<T>(root: string, signature: string, read: (database: Database) => T): T {
+  const database = openDatabase(root, signature);
+  try {
+    return read(database);
+  } finally {
+    database.close();
   }
 }
 
