@@ -3,8 +3,12 @@ import type { ArchiveFacts } from '../../replication/archive/archive-facts.ts';
 import { type ClusterFacts, reportOf } from '../cluster-facts.ts';
 import type { StorageGroup } from '../objects.ts';
 
-/** Undefined: there is no archive, or the active copy does not answer, or it has not heard of this history yet. */
-export function archiveFactsOf(facts: ClusterFacts, { name, record }: StorageGroup): ArchiveFacts | undefined {
-  const told = record.active === null ? undefined : reportOf(facts, name, record.active)?.upkeep?.archive;
+/** Undefined: there is no archive, or the copy does not answer, or it has not heard of this history yet. */
+export function archiveFactsOf(
+  facts: ClusterFacts,
+  { name, record }: StorageGroup,
+  copy = record.active,
+): ArchiveFacts | undefined {
+  const told = copy === null ? undefined : reportOf(facts, name, copy)?.upkeep?.archive;
   return told && told.history === facts.document.archive?.history ? told : undefined;
 }

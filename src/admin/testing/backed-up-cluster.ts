@@ -25,6 +25,7 @@ export class BackedUpCluster extends FakeCluster {
   /** By copy. */
   lastBackupMs: Readonly<Record<string, number>> = {};
   archiveFacts: ArchiveFacts | null = null;
+  passiveFacts: ArchiveFacts | null = null;
 
   /** A working one, but for `facts`. */
   withArchive(facts: Partial<ArchiveFacts> = {}, record: Partial<ArchiveRecord> = {}): this {
@@ -39,7 +40,7 @@ export class BackedUpCluster extends FakeCluster {
       if (report.view === null) return report;
       const backups = { latestFullMs: this.lastBackupMs[report.host] ?? null, latestIncrementalMs: null };
       const ofActive = report.host === this.group.active && { servedMs: this.servedMs, archive: this.archiveFacts };
-      return { ...report, upkeep: { backups, contentIndex: null, ...ofActive } };
+      return { ...report, upkeep: { backups, contentIndex: null, archive: this.passiveFacts, ...ofActive } };
     });
   }
 }

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { ArchiveFacts } from '../../replication/archive/archive-facts.ts';
-import { BackedUpCluster, DAY_MS } from '../testing/backed-up-cluster.ts';
+import { BackedUpCluster, DAY_MS, workingArchive } from '../testing/backed-up-cluster.ts';
 import { FakeCluster, IDENTITY, NOW_MS } from '../testing/fake-cluster.ts';
 import { pictureOf } from '../testing/picture-of.ts';
 import { alertLimits, alertText, decideAlerts } from './alerts.ts';
@@ -80,6 +80,16 @@ test('archive checks: it works: all three pass, without a backup by hand', async
     checks.map(({ check, error }) => error ?? check),
     ['ArchiveLag', 'ArchiveDrill', 'Backup'],
   );
+});
+
+test('archive checks: only the passive node cannot reach the store: ArchiveLag names it after a minute', async () => {
+  const cluster = new BackedUpCluster().withArchive();
+  cluster.passiveFacts = { ...workingArchive, failure: REFUSED, failingSeconds: 60 };
+  assert.deepEqual(await failed(cluster), {});
+  cluster.passiveFacts = { ...cluster.passiveFacts, failingSeconds: 61 };
+  assert.deepEqual(await failed(cluster), {
+    ArchiveLag: `the archive would stop after a failover to mbx01-node2: ${REFUSED}`,
+  });
 });
 
 test('archive checks: the store is away: ArchiveLag after a minute, with the cause; Backup after a day', async () => {

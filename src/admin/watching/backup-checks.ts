@@ -24,7 +24,10 @@ interface Judged extends BackupFacts {
 
 const backupCheck = { check: 'Backup', fault: backupFault };
 const archiveChecks = [
-  { check: 'ArchiveLag', fault: (judged: Judged) => lagFault(judged) ?? descriptionFault(judged) },
+  {
+    check: 'ArchiveLag',
+    fault: (judged: Judged) => lagFault(judged) ?? descriptionFault(judged) ?? passiveFault(judged),
+  },
   { check: 'ArchiveDrill', fault: drillFault },
 ];
 
@@ -58,7 +61,6 @@ export function backupChecks(
 function lagFault({ archive, archivedForMs }: Judged): string | undefined {
   if (archive === null) return undefined;
   const { behindSeconds, failure, failingSeconds, activeSeconds } = archive;
-  const isLong = (seconds: number): boolean => seconds * 1000 > adminLimits.archiveBehindMs;
   // A copy that was just mounted may have old records to send.
   const isBehind = isLong(Math.min(behindSeconds, activeSeconds));
   const behind = `the archive is ${span(behindSeconds * 1000)} behind`;
@@ -70,9 +72,18 @@ function lagFault({ archive, archivedForMs }: Judged): string | undefined {
 }
 
 function descriptionFault({ described }: Judged): string | undefined {
-  if (described === undefined || described.behindSeconds * 1000 <= adminLimits.archiveBehindMs) return undefined;
+  if (described === undefined || !isLong(described.behindSeconds)) return undefined;
   const cause = described.failure ?? 'the store is slow, or does not answer. See Get-Archive';
   return `the cluster's description in the archive is ${span(described.behindSeconds * 1000)} behind: ${cause}`;
+}
+
+function passiveFault({ passives }: Judged): string | undefined {
+  const failing = passives.find(({ failure, failingSeconds }) => failure !== null && isLong(failingSeconds));
+  return failing && `the archive would stop after a failover to ${failing.copy}: ${failing.failure}`;
+}
+
+function isLong(seconds: number): boolean {
+  return seconds * 1000 > adminLimits.archiveBehindMs;
 }
 
 function baseFault({ base, isSurveyed, activeSeconds, work }: ArchiveFacts, archivedForMs: number): string | undefined {

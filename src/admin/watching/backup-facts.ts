@@ -7,6 +7,8 @@ import type { StorageGroup } from '../objects.ts';
 export interface BackupFacts {
   /** Null without an archive, while no copy serves, and until the one that does has heard of this archive. */
   readonly archive: ArchiveFacts | null;
+  /** What the other copies say. The archive goes on without them, until one of them takes over. */
+  readonly passives: readonly (ArchiveFacts & { readonly copy: string })[];
   /** Of Backup-StorageGroup, full or incremental. A copy that was away has missed some, so the newest of all counts. */
   readonly lastBackupMs: number | null;
   /** For how long it was in service, in all. Null while no copy serves, or that one does not say. */
@@ -19,7 +21,12 @@ export function backupFactsOf(facts: ClusterFacts, group: StorageGroup): BackupF
   const times = copies
     .map((copy) => reportOf(facts, group.name, copy)?.upkeep?.backups)
     .flatMap((backups) => [backups?.latestFullMs ?? [], backups?.latestIncrementalMs ?? []].flat());
+  const passives = copies.flatMap((copy) => {
+    const told = copy === active ? undefined : archiveFactsOf(facts, group, copy);
+    return told === undefined ? [] : { ...told, copy };
+  });
   return {
+    passives,
     archive: (upkeep && archiveFactsOf(facts, group)) ?? null,
     lastBackupMs: times.length === 0 ? null : Math.max(...times),
     servedMs: upkeep?.servedMs ?? null,

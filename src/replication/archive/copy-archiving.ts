@@ -25,6 +25,10 @@ class Job {
     this.#copy = copy;
   }
 
+  forget(): void {
+    this.failure = null;
+  }
+
   /**
    * `step` resolves with false if it had nothing to do. Never rejects: not even our own mistake here may stop the mail.
    */
@@ -153,7 +157,8 @@ export class CopyArchiving {
     const role = this.#roleIn(run);
     if (run.active?.keeper.epoch !== role?.epoch) run.active = undefined;
     run.activeSinceMs = role?.epoch === undefined ? undefined : (run.activeSinceMs ?? this.#copy.clock.monotonicMs());
-    if (role === undefined) return;
+    // A copy that does not try, such as a suspended one, would tell of an outage for ever.
+    if (role === undefined) return run.sendingJob.forget();
     run.parts?.sender.note(role);
     void run.sendingJob.run(() => this.#send(run), retryMs);
     if (run.parts === undefined || role.epoch === undefined) return;
