@@ -19,6 +19,9 @@ import {
   OPEN_NAME,
 } from './log-file.ts';
 
+/** In a copy's folder. */
+export const LOG_FOLDER = 'log';
+
 export interface FolderFile {
   name: string;
   /** What a closed file's name says; of the open file, what its header says. */

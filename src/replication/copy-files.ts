@@ -5,11 +5,13 @@
  * To cut off a tail the log is closed for a while, for seconds on a slow disk. Applying, committing, truncating,
  * cutting and closing therefore take turns: nobody finds the log closed by somebody else's work.
  */
+
 import { assert, present } from '../base/assert.ts';
 import { formatLsn } from '../base/lsn.ts';
 import { temporaryProblem } from '../base/problem.ts';
 import type { LogDevice } from '../log/disk.ts';
 import { removeEmptyLog } from '../log/divergence.ts';
+import { LOG_FOLDER } from '../log/folder.ts';
 import { readFrame } from '../log/record.ts';
 import { TransactionLog } from '../log/transaction-log.ts';
 import { Packs } from '../store/bodies/packs.ts';
@@ -59,7 +61,6 @@ export interface CopyFilesOptions extends Pick<CopyOptions, SharedOptions> {
   readonly onPutAside?: () => void;
 }
 
-const LOG_FOLDER = 'log';
 type TailPlace = Pick<Tail, 'folder' | 'returns'>;
 
 export interface Store {

@@ -5,7 +5,9 @@
  * Hosts may run different versions, so what comes from the other end is checked like any input. The schemas are
  * valibot's and not zod's: the process of a copy holds 12 MB less.
  */
+
 import * as v from 'valibot';
+import { asBuffer } from '../bytes.ts';
 import { FIRST_LEVEL } from '../format-levels.ts';
 import { isProblem, Problem } from '../problem.ts';
 import type { CallerRole, Gate } from './callers.ts';
@@ -68,7 +70,7 @@ export function encodeBody(body: unknown): Buffer {
 export function decodeBody<T>(schema: v.GenericSchema<unknown, T>, body: Uint8Array): T {
   let value: unknown;
   try {
-    value = JSON.parse(Buffer.from(body.buffer, body.byteOffset, body.byteLength).toString('utf8'));
+    value = JSON.parse(asBuffer(body).toString('utf8'));
   } catch (error) {
     throw new Problem('Malformed', 'Cannot read a body: it is not JSON', { cause: error });
   }

@@ -8,7 +8,6 @@
  *   FOLDER/quarantine/  records that were cut away
  *   FOLDER/content-index.sqlite  the full-text index. It may be deleted at any time, as may its .next, its successor
  */
-import { statfs } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { LogDevice } from '../../log/disk.ts';
 import type { CopyStorage, PackLengths } from '../../replication/copy-storage.ts';
@@ -21,7 +20,7 @@ import { DatabaseCheckpoint } from './database-checkpoint.ts';
 import { databaseIn } from './database-location.ts';
 import { FileSystemDisk } from './disk.ts';
 import { diskProblem } from './disk-problem.ts';
-import { makeFolder } from './folders.ts';
+import { freeBytesIn, makeFolder } from './folders.ts';
 import { ThreadLogDevice } from './log-device.ts';
 import { FilePackDevice } from './pack-device.ts';
 import { finishRebuild } from './rebuilt-files.ts';
@@ -92,8 +91,7 @@ export class CopyFolder implements CopyStorage {
   /** Problem('DiskFailed') */
   async freeBytes(): Promise<number> {
     try {
-      const { bavail, bsize } = await statfs(this.#root);
-      return bavail * bsize;
+      return await freeBytesIn(this.#root);
     } catch (error) {
       throw diskProblem(error, `look for room in ${this.#root}`);
     }

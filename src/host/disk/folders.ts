@@ -14,7 +14,7 @@ import {
   rmSync,
   unlinkSync,
 } from 'node:fs';
-import { mkdir } from 'node:fs/promises';
+import { mkdir, statfs } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
 import { promisify } from 'node:util';
 import { errorCode, Problem } from '../../base/problem.ts';
@@ -105,4 +105,10 @@ export function freshFolder(path: string): FreshFolder {
       renameSync(temporary, target);
     },
   };
+}
+
+/** What a user other than root may still write to the file system of `folder`. */
+export async function freeBytesIn(folder: string): Promise<number> {
+  const { bavail, bsize } = await statfs(folder);
+  return bavail * bsize;
 }

@@ -8,8 +8,10 @@
  * the last one is synced: memory for all of it at once would be new memory each time, and to fill it would hold this
  * thread for long.
  */
+
 import type { Worker } from 'node:worker_threads';
 import { assert } from '../../base/assert.ts';
+import { asBuffer } from '../../base/bytes.ts';
 import { type Deferred, deferred } from '../../base/deferred.ts';
 import { bytesInBlockBefore, FILE_BLOCK_BYTES, wholeBlocks } from '../../base/file-blocks.ts';
 import { isProblem, messageOf } from '../../base/problem.ts';
@@ -145,7 +147,7 @@ export class ThreadLogDevice implements LogDevice {
     let at = from + before;
     for (const chunk of operation.chunks) {
       // Not `set`: into shared memory it goes byte by byte, unless both sides happen to be aligned alike.
-      at += Buffer.from(chunk.buffer, chunk.byteOffset, chunk.length).copy(this.#staging, at);
+      at += asBuffer(chunk).copy(this.#staging, at);
     }
     return true;
   }

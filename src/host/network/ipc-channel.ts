@@ -2,6 +2,7 @@
  * The channel between a host's service and one of its role processes: Node's own pipe between parent and child. No
  * network and no TLS: whoever could read it owns the machine already. It closes when either process ends.
  */
+import { asBuffer } from '../../base/bytes.ts';
 import type { Channel, Frame } from '../../base/wire/network.ts';
 
 /** The part of `process` and of `ChildProcess` that is used here. */
@@ -23,8 +24,7 @@ export class IpcChannel implements Channel {
     this.remoteHost = remoteHost;
     this.#end = end;
     end.on('message', (message: unknown) => {
-      if (message instanceof Uint8Array && !this.#closed)
-        this.#frameHandler?.(Buffer.from(message.buffer, message.byteOffset, message.byteLength));
+      if (message instanceof Uint8Array && !this.#closed) this.#frameHandler?.(asBuffer(message));
     });
     end.on('disconnect', () => this.#onClose('the other process has ended'));
   }

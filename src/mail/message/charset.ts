@@ -3,8 +3,10 @@
  * iconv-lite knows code pages that the web forgot (CP437, CP850, VISCII, UTF-7). Nothing here throws: what is invalid
  * becomes U+FFFD, and an unknown name is read as UTF-8 if that fits and as Windows-1252 if not.
  */
+
 import { isUtf8 } from 'node:buffer';
 import iconv from 'iconv-lite';
+import { asBuffer } from '../../base/bytes.ts';
 import { rawTextBytes } from './raw-text.ts';
 import { decodeHz, decodeIso2022Kr } from './shifted-charset.ts';
 
@@ -35,7 +37,7 @@ export function decodeCharset(bytes: Uint8Array, charset: string | undefined): s
 
 /** Text whose charset nobody stated. */
 function decodeUnlabelled(bytes: Uint8Array): string {
-  if (isUtf8(bytes)) return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString('utf8');
+  if (isUtf8(bytes)) return asBuffer(bytes).toString('utf8');
   return windows1252.decode(bytes);
 }
 

@@ -2,7 +2,7 @@
  * A large message on its way into mailboxes. What is said about it goes ahead, with its first bytes, and whoever takes
  * it asks for the rest piece by piece: so no more of it is under way than is being written.
  */
-import { ByteWriter } from '../../base/bytes.ts';
+import { asBuffer, ByteWriter } from '../../base/bytes.ts';
 import { crc32OfPieces, type Pieces, piecesOf, wholeOf } from '../../base/pieces.ts';
 import { isProblem } from '../../base/problem.ts';
 import type { GiveWay } from '../../base/turns.ts';
@@ -78,8 +78,7 @@ export async function asComing(pieces: Pieces, giveWay: GiveWay): Promise<Coming
 export async function asLarge(parcel: Parcel, giveWay: GiveWay): Promise<LargeDelivery> {
   if (!isInMemory(parcel)) return parcel;
   const [first = Buffer.alloc(0), second] = frameParts(parcel);
-  const bytes =
-    second === undefined ? decodeDelivery(first).bytes : Buffer.from(second.buffer, second.byteOffset, second.length);
+  const bytes = second === undefined ? decodeDelivery(first).bytes : asBuffer(second);
   const head = second === undefined ? first.subarray(0, first.length - bytes.length) : first;
   return { head, message: await asComing(piecesOf(bytes), giveWay) };
 }

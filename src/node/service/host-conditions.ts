@@ -2,7 +2,7 @@
  * What each host says of itself beside its copies: whether people can come in, its certificates, its disk. Looked at
  * when somebody asks, and then kept for a moment, so that a dashboard costs no more than one look a second.
  */
-import { statfs } from 'node:fs/promises';
+
 import { freemem } from 'node:os';
 import { join } from 'node:path';
 import type { CertificateReport, FrontEndReport, HostCondition, InternetReport } from '../../admin/context.ts';
@@ -14,6 +14,7 @@ import { reportCertificate } from '../../host/certificates/certificate-report.ts
 import { objectionTo, unusable } from '../../host/certificates/client-certificate.ts';
 import { identityFolders } from '../../host/certificates/identity.ts';
 import type { ClientPorts, HostConfig } from '../../host/config/config.ts';
+import { freeBytesIn } from '../../host/disk/folders.ts';
 import { type MailPort, probePort } from '../../host/network/probe-port.ts';
 import { logWaitedMs } from '../../host/process/pino-logger.ts';
 import { TurnWatch } from '../../host/process/turn-watch.ts';
@@ -78,7 +79,7 @@ export class HostConditions {
   async #look(): Promise<HostCondition> {
     const { config, dataFolder, roles, clock } = this.#options;
     const [freeBytes, ...frontEnds] = await Promise.all([
-      freeBytesOf(dataFolder),
+      freeBytesIn(dataFolder).catch(() => null),
       ...roles.map((role) => lookAtFrontEnd(role, config.clients)),
     ]);
     const wallMs = clock.wallMs();
@@ -98,15 +99,6 @@ export class HostConditions {
       isLogHung: logWaitedMs() > defaultTiming.hangMs,
     };
     return fault === undefined ? own : { ...own, addressFault: fault };
-  }
-}
-
-async function freeBytesOf(folder: string): Promise<number | null> {
-  try {
-    const { bavail, bsize } = await statfs(folder);
-    return bavail * bsize;
-  } catch {
-    return null;
   }
 }
 

@@ -3,9 +3,11 @@
  * thing at a time, so nothing is removed that a base under way counts on. All that it goes by is in the archive itself:
  * the next active copy goes on from there.
  */
+
 import { present } from '../../base/assert.ts';
 import { epochOf, formatLsn } from '../../base/lsn.ts';
 import { isProblem, temporaryProblem } from '../../base/problem.ts';
+import { Turnstile } from '../../base/turnstile.ts';
 import type { ArchiveFacts, ArchiveSetup, DrillResult } from './archive-facts.ts';
 import type { Sending } from './archived-copy.ts';
 import type { LogSender } from './log-sender.ts';
@@ -41,7 +43,7 @@ export class ArchiveKeeper {
   #quietSinceMs: number;
   #ownBase: Base | undefined;
   #needsTidying = true;
-  #turn: Promise<unknown> = Promise.resolve();
+  readonly #turns = new Turnstile({ maxInside: 1, maxInsideBytes: 0 });
 
   constructor(sending: Sending, setup: ArchiveSetup, sender: LogSender, epoch: number) {
     this.#sending = sending;
@@ -196,9 +198,10 @@ export class ArchiveKeeper {
   }
 
   #inTurn<T>(work: () => Promise<T>): Promise<T> {
-    const run = this.#turn.then(() => this.#checkActive()).then(work);
-    this.#turn = run.catch(() => undefined);
-    return run;
+    return this.#turns.pass(0, () => {
+      this.#checkActive();
+      return work();
+    });
   }
 }
 

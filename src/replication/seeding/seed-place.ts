@@ -9,9 +9,11 @@
  * The exchange is written down first (`seeding/complete`): each file to be moved or removed by its name. From then on
  * it is finished by whoever opens the copy next, and every step may be repeated. A file that is not on the list stays.
  */
+
 import { decodeNote, encodeNote } from '../../base/checked-note.ts';
 import { isProblem, Problem, temporaryProblem } from '../../base/problem.ts';
 import { type Disk, folderOf, joinName } from '../../log/disk.ts';
+import { LOG_FOLDER } from '../../log/folder.ts';
 import { noteTail, QUARANTINE } from '../divergent-tails.ts';
 import { replicationLimits } from '../limits.ts';
 import {
@@ -28,7 +30,6 @@ import { SEEDED_FILE } from './seeded-note.ts';
 export const SEEDING = 'seeding';
 const COMPLETE = 'seeding/complete';
 const PACKS = 'packs';
-const LOG = 'log';
 
 /** A run of blocks that have to be fetched. */
 export interface MissingRange {
@@ -182,11 +183,11 @@ export class SeedPlace {
       moves: [
         ...logNames
           .filter((name) => surplus.has(name))
-          .map((name) => [joinName(LOG, name), `${aside}/${name}`] as const),
+          .map((name) => [joinName(LOG_FOLDER, name), `${aside}/${name}`] as const),
         ...gathered.map((name) => [joinName(SEEDING, name), name] as const),
       ],
       removes: [
-        ...logNames.filter((name) => !surplus.has(name)).map((name) => joinName(LOG, name)),
+        ...logNames.filter((name) => !surplus.has(name)).map((name) => joinName(LOG_FOLDER, name)),
         ...oldPacks.filter((name) => !names.includes(name)),
         `${DATABASE_FILE}-wal`,
         `${DATABASE_FILE}-shm`,
@@ -237,7 +238,7 @@ async function packNames(disk: Disk, folder: string): Promise<string[]> {
 
 /** What a log consists of; whatever else somebody put there is not ours. */
 export async function logFileNames(disk: Disk): Promise<string[]> {
-  return (await disk.list(LOG)).filter((name) => /^E00.*\.(log|jrs|note)$/.test(name));
+  return (await disk.list(LOG_FOLDER)).filter((name) => /^E00.*\.(log|jrs|note)$/.test(name));
 }
 
 /** A folder that nothing was ever put into. */

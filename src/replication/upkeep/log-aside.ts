@@ -5,18 +5,17 @@
  */
 import { encodeNote } from '../../base/checked-note.ts';
 import { type Disk, joinName } from '../../log/disk.ts';
-import { listLogFiles } from '../../log/folder.ts';
+import { LOG_FOLDER, listLogFiles } from '../../log/folder.ts';
 import { freshQuarantine, logFileNames } from '../seeding/seed-place.ts';
 import { SEEDED_FILE } from '../seeding/seeded-note.ts';
 import { noteLack } from './lack-note.ts';
-
-const LOG = 'log';
 
 /** No `TransactionLog` is open. Returns the folder where the files are now. */
 export async function putLogAside(disk: Disk, reason: string): Promise<string> {
   await noteLack(disk, 0, reason);
   const names = (await logFileNames(disk)).sort();
-  const signature = (await listLogFiles(disk, LOG)).find(({ header }) => header !== undefined)?.header?.signature;
+  const signature = (await listLogFiles(disk, LOG_FOLDER)).find(({ header }) => header !== undefined)?.header
+    ?.signature;
   if (signature !== undefined) {
     const seeded = { lsn: 0, signature: signature.toString('hex') };
     await disk.writeAtomically(SEEDED_FILE, encodeNote(seeded));
@@ -24,9 +23,9 @@ export async function putLogAside(disk: Disk, reason: string): Promise<string> {
   const aside = await freshQuarantine(disk, 'damaged-log');
   await disk.makeFolder(aside);
   for (const name of names) {
-    await disk.rename(joinName(LOG, name), joinName(aside, name));
+    await disk.rename(joinName(LOG_FOLDER, name), joinName(aside, name));
     await disk.syncFolder(aside);
-    await disk.syncFolder(LOG);
+    await disk.syncFolder(LOG_FOLDER);
   }
   return aside;
 }

@@ -1,4 +1,5 @@
 /** eseutil's work on a copy that nobody uses: /r (soft recovery), /p (repair), /d (defragmentation). */
+
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
@@ -10,6 +11,7 @@ import { RebuiltFolder } from '../../host/disk/rebuilt-files.ts';
 import { DATABASE_NAME } from '../../host/disk/seed-files.ts';
 import { replaceFile } from '../../host/disk/synced-files.ts';
 import { machineClock, machineRandom } from '../../host/process/machine.ts';
+import { LOG_FOLDER } from '../../log/folder.ts';
 import { TransactionLog } from '../../log/transaction-log.ts';
 import { finishSeed } from '../../replication/seeding/seed-place.ts';
 import { Packs } from '../../store/bodies/packs.ts';
@@ -28,7 +30,6 @@ import { lockCopy, wholeCopy } from './copy-place.ts';
 import type { Print } from './dumps.ts';
 import type { Progress } from './progress.ts';
 
-const LOG = 'log';
 const BYTES_PER_COMMIT = 64 * 1024 * 1024;
 /** Messages that could not be kept are all in the list file; so many are printed too. */
 const MAX_PRINTED = 100;
@@ -82,12 +83,12 @@ export function softRecovery(
 async function replayLog({ folder, print, progress }: Work, all: boolean): Promise<void> {
   const device = folder.openDevice();
   try {
-    const options = { disk: folder.disk, device, folder: LOG, clock: machineClock, random: machineRandom };
+    const options = { disk: folder.disk, device, folder: LOG_FOLDER, clock: machineClock, random: machineRandom };
     const { log } = await TransactionLog.open({ ...options, logger: silentLogger, ifMissing: 'refuse' });
     const database = new Database({ path: folder.databasePath, signature: log.signature ?? Buffer.alloc(0) });
     const packs = new Packs(folder.openPacks());
     try {
-      const files = await describeLogFiles(folder.disk, LOG);
+      const files = await describeLogFiles(folder.disk, LOG_FOLDER);
       const required = files.slice(
         Math.max(
           0,
@@ -162,7 +163,7 @@ export function repairCopy(path: string, out: { print: Print; progress: Progress
     const rescue = await rescueFromLog(work);
     const log = await repairLog({
       disk: work.folder.disk,
-      folder: LOG,
+      folder: LOG_FOLDER,
       nowMs: machineClock.wallMs(),
       ...appliedOf(work.folder.databasePath),
     });
@@ -186,10 +187,10 @@ export function repairCopy(path: string, out: { print: Print; progress: Progress
 async function rescueFromLog({ root, folder, print, progress }: Work): Promise<Rescue | undefined> {
   const { disk, databasePath } = folder;
   const { appliedLsn, signature } = appliedOf(databasePath);
-  const files = await describeLogFiles(disk, LOG);
-  const { findings } = await checkLog(disk, LOG);
+  const files = await describeLogFiles(disk, LOG_FOLDER);
+  const { findings } = await checkLog(disk, LOG_FOLDER);
   const isHarmless = findings.every(({ file }) => {
-    const index = files.findIndex(({ name }) => file === `${LOG}/${name}`);
+    const index = files.findIndex(({ name }) => file === `${LOG_FOLDER}/${name}`);
     return index >= 0 && (files[index + 1]?.header?.previousLsn ?? Infinity) <= appliedLsn;
   });
   if (isHarmless && (files[0]?.header?.previousLsn ?? 0) <= appliedLsn) return undefined;
@@ -199,7 +200,7 @@ async function rescueFromLog({ root, folder, print, progress }: Work): Promise<R
   const packs = new Packs(folder.openPacks());
   try {
     const nowMs = machineClock.wallMs();
-    const place = { disk, folder: LOG, signature: stream, database, packs, nowMs };
+    const place = { disk, folder: LOG_FOLDER, signature: stream, database, packs, nowMs };
     const rescue = await rescueRecords({ ...place, pace: progress.step('reading the damaged log', bytes) });
     tellRescue(rescue, root, print);
     return rescue;
@@ -243,7 +244,7 @@ async function repairDatabase({ root, folder, print, progress }: Work): Promise<
     const result = await repair({
       database,
       disk: folder.disk,
-      logFolder: LOG,
+      logFolder: LOG_FOLDER,
       packs,
       targetPath: target.databasePath,
       nowMs: machineClock.wallMs(),

@@ -4,11 +4,10 @@
  * The folder appears under its name only when it is finished.
  */
 import { rmSync } from 'node:fs';
-import { statfs } from 'node:fs/promises';
 import { ByteProgress, mebibytes } from '../../base/byte-progress.ts';
 import { Problem } from '../../base/problem.ts';
 import { FileSystemDisk } from '../../host/disk/disk.ts';
-import { freshFolder } from '../../host/disk/folders.ts';
+import { freeBytesIn, freshFolder } from '../../host/disk/folders.ts';
 import { machineClock } from '../../host/process/machine.ts';
 import type { Archive } from '../../replication/archive/archive.ts';
 import { type BaseFiles, type FileRange, sizeOfFiles } from '../../replication/archive/reading/base-files.ts';
@@ -120,10 +119,10 @@ async function checkBodies(files: BaseFiles, database: Database, onProgress: (li
 
 /** A restore beside a running copy must not fill its disk. */
 async function checkRoomIn(folder: string, bytes: number): Promise<void> {
-  const { bavail, bsize } = await statfs(folder);
+  const freeBytes = await freeBytesIn(folder);
   const { roomyBytes } = replicationLimits;
-  if (bytes + roomyBytes <= bavail * bsize) return;
+  if (bytes + roomyBytes <= freeBytes) return;
   const state = `${mebibytes(bytes)} MiB are to be written and ${mebibytes(roomyBytes)} MiB to be left`;
-  const free = `the disk has ${mebibytes(bavail * bsize)} MiB free`;
+  const free = `the disk has ${mebibytes(freeBytes)} MiB free`;
   throw new Problem('DiskFull', `Cannot restore into ${folder}: ${state}, and ${free}. Make room on it.`);
 }

@@ -1,4 +1,5 @@
 /** One message while FETCH answers for it: its structure is looked up once, however many parts are asked for. */
+import { asBuffer } from '../../../base/bytes.ts';
 import { hasGlobalPart, type MessageStructure, parseMessageInTurns } from '../../../mail/message/mime.ts';
 import type { ByteRange } from '../../../mail/message/section.ts';
 import { encodeStructure } from '../../../mail/message/structure-codec.ts';
@@ -22,7 +23,7 @@ export function hasGlobalMessage(
 }
 
 function namesGlobal({ bytes }: KeptStructure): boolean {
-  return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).includes(GLOBAL);
+  return asBuffer(bytes).includes(GLOBAL);
 }
 
 export class FetchedMessage {

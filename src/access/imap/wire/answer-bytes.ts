@@ -2,6 +2,7 @@
  * Where answers are written down, as bytes: they may be about a hundred thousand messages, and a string for each would
  * cost more than everything that is looked up for it.
  */
+import { asBuffer } from '../../../base/bytes.ts';
 import type { ReusedBlocks } from '../../../base/reused-blocks.ts';
 import { rawText, rawTextBytes } from '../../../mail/message/raw-text.ts';
 import { MAX_QUOTED_BYTES, string } from './print.ts';
@@ -150,7 +151,7 @@ export class AnswerBytes {
   /** As `string` of print.ts prints the text that these bytes of a header are, in capital letters if wanted. */
   string(source: Uint8Array, start: number, end: number, isUpper = false): void {
     if (end - start <= MAX_QUOTED_BYTES && this.#quoted(source, start, end, isUpper)) return;
-    const text = rawText(Buffer.from(source.buffer, source.byteOffset, source.length), start, end);
+    const text = rawText(asBuffer(source), start, end);
     this.text(string(isUpper ? text.toUpperCase() : text));
   }
 

@@ -3,11 +3,13 @@
  * What is damaged or missing is named and never used. The restore goes round it where it can, by a batch that another
  * copy sent or by an older base. The log comes first: how far it reaches is known before the base is fetched.
  */
+
 import { ByteProgress } from '../../../base/byte-progress.ts';
 import type { Clock } from '../../../base/clock.ts';
 import { formatLsn } from '../../../base/lsn.ts';
 import { isProblem, Problem } from '../../../base/problem.ts';
 import type { Disk } from '../../../log/disk.ts';
+import { LOG_FOLDER } from '../../../log/folder.ts';
 import { PACK_FOLDER } from '../../../store/maintenance/pack-name.ts';
 import type { RestorePoint } from '../../backup/time-search.ts';
 import { DATABASE_FILE } from '../../seeding/seed-manifest.ts';
@@ -16,7 +18,7 @@ import { type BaseManifest, chunksOf, getManifest } from '../base-manifest.ts';
 import type { RestorePlan, Step } from '../lineage.ts';
 import { type Base, listBases } from '../stream.ts';
 import { BaseFiles, sizeOfFiles } from './base-files.ts';
-import { fetchLog, LOG_FOLDER } from './fetch-log.ts';
+import { fetchLog } from './fetch-log.ts';
 import { lsnAtTime } from './find-time.ts';
 import { StreamReader } from './stream-reader.ts';
 

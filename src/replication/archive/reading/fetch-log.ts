@@ -1,6 +1,8 @@
 /** Makes the log files of a copy from batches, byte for byte as they were. Every record is held against its chain. */
+
 import { formatLsn } from '../../../base/lsn.ts';
 import type { Disk } from '../../../log/disk.ts';
+import { LOG_FOLDER } from '../../../log/folder.ts';
 import { closedName, decodeHeader, emptyLogFile, follows, type LogFile, OPEN_NAME } from '../../../log/log-file.ts';
 import { decodeRecord, readFrame } from '../../../log/record.ts';
 import { acceptRecord } from '../../../log/scan.ts';
@@ -9,8 +11,6 @@ import { archiveLimits } from '../limits.ts';
 import type { Step } from '../lineage.ts';
 import { overlapped } from '../overlapped.ts';
 import type { StreamReader } from './stream-reader.ts';
-
-export const LOG_FOLDER = 'log';
 
 export interface LogFetch {
   readonly steps: readonly Step[];
