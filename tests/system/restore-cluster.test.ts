@@ -13,6 +13,7 @@ import { readKeyFile } from '../../src/host/archive/key-file.ts';
 import { openForRestore } from '../../src/host/archive/open-archive.ts';
 import { createAuthority, issueCertificate } from '../../src/host/certificates/certificates.ts';
 import { type Identity, readIdentity, writeIdentity } from '../../src/host/certificates/identity.ts';
+import { hostFiles } from '../../src/host/config/cluster-files.ts';
 import { readMarker } from '../../src/host/config/cluster-marker.ts';
 import { loadConfig } from '../../src/host/config/config.ts';
 import { openSetting } from '../../src/node/roles/sealed-setting.ts';
@@ -51,6 +52,8 @@ const root = scratchFolder({ after });
 const [oldSite, key, backups] = [demoFolder(), join(root, 'archive.key'), join(root, 'backups')];
 /** The old site's own, and what it had when it was cut off. */
 const [archive, leftBehind] = [join(root, 'archive'), join(root, 'left-behind')];
+/** The folder of its second node, as it stopped. */
+const survivor = join(root, 'survivor');
 let old: Demo;
 /** The old site, started again. */
 let woken: Demo | undefined;
@@ -120,6 +123,7 @@ before(async () => {
   } finally {
     await old.interrupt();
   }
+  cpSync(old.hostFolder(NODES[1]), survivor, { recursive: true });
 });
 after(async () => {
   await woken?.stop();
@@ -197,6 +201,35 @@ test("restore-cluster: a demo's archive: gives a demo with everything; the old s
   assert.match(JSON.stringify(await site.cmdlet('Test-ReplicationHealth')), /ArchiveSuccessor/);
   assert.ok(NODES.some((node) => site.hostLog(node).includes('this cluster was restored elsewhere')));
   await site.interrupt();
+});
+
+test('restore-cluster: an old node starts at its address, with a certificate of the same authority: it stays out', async (t) => {
+  const to = join(scratchFolder(t), 'site');
+  await holdfast(another('--authority', oldSite, '--to', to).words);
+  const place = join(to, NODES[1]);
+  rmSync(place, { recursive: true });
+  cpSync(survivor, place, { recursive: true });
+  writeFileSync(hostFiles.log(place), '');
+  const cluster = startHosts(to);
+  await waitFor('the old node runs', async () =>
+    readFileSync(hostFiles.log(place), 'utf8').includes('joined the cluster') ? true : undefined,
+  );
+
+  const client = await cluster.signIn(ANNA);
+  t.after(() => client.close());
+  await appendNumbers(client, [5], BYTES);
+  await untilArchived(cluster);
+  assert.deepEqual(await numbersIn(client, 'INBOX', BYTES), [1, 2, 3, 5]);
+  const groups = await cluster.cmdlet('Get-StorageGroup');
+  assert.deepEqual(
+    groups.map((row) => row['InSyncCopies']),
+    [[NODES[0]], [NODES[0]]],
+  );
+  const nodes = await cluster.cmdlet('Get-ClusterNode');
+  assert.deepEqual(
+    nodes.map((row) => row['State']),
+    ['Up', 'Down'],
+  );
 });
 
 test('restore-cluster: a drill at an earlier time, on one machine of a plan: has that time, and sends nothing', async (t) => {
