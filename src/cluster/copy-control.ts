@@ -71,7 +71,7 @@ export interface ActivationGrant extends Partial<Omit<KnownCopies, 'copies'>> {
    */
   readonly lossy: LossyTakeOver | null;
   readonly previousActive: string | null;
-  /** The register knows of no log, and no other copy has this one: it must hear of it before anything is answered. */
+  /** No other copy has this epoch's log: the register must hear of it before anything is answered. */
   readonly needsFirstHint?: boolean;
 }
 

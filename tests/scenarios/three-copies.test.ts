@@ -2,6 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { stopProcess } from '../../src/sim/faults/hang-faults.ts';
 import { scenario } from '../../src/sim/scenario.ts';
 
 const nodes = ['node1', 'node2', 'node3'];
@@ -39,6 +40,40 @@ test('case 19: the leader of three dies: one of the two that hold everything lea
       await stage.send(3);
       assert.equal((await stage.look()).messages.length, 8);
       assert.equal(cluster.group?.inSync.includes(active.name), false);
+    },
+    { nodes },
+  );
+});
+
+test('case 19: the new leader loses its disk, and is filled by the old one, which slept: it does not lead with that', async () => {
+  await scenario(
+    async (stage) => {
+      const { cluster } = stage;
+      const [next, third, old] = cluster.hosts;
+      assert(next !== undefined && third !== undefined && old !== undefined);
+      await stage.move(old);
+      await stage.deliver(2);
+      await stage.sleep(3_000);
+      const wake = stopProcess(cluster, old, 'service');
+      stage.cut(old.name, next.name, third.name);
+      await stage.servesOn(next, 8_000);
+      // It need not wait for the old connection to time out, so all this happens before the next hint.
+      third.killCopy('by hand');
+      await stage.inSync([next, third], 5_000);
+      await stage.deliver(1);
+      next.loseCopyDisk();
+      third.losePower();
+      stage.heal();
+      next.start();
+      await stage.becomes('it has the old log', () => next.view?.durableLsn === old.view?.endLsn, 5_000);
+      wake();
+      await stage.sleep(10_000);
+      assert.equal(cluster.serving, undefined);
+      third.start();
+      await stage.servesOn(third, 20_000);
+      await stage.well();
+      await stage.deliver(1);
+      assert.equal((await stage.look()).messages.length, 4);
     },
     { nodes },
   );

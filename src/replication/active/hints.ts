@@ -17,7 +17,8 @@ export function publishHint({ requests, storageGroup, logger }: Publisher, epoch
 
 /**
  * Before anything is answered. Without a hint an empty disk looks like a new storage group, and its copy would begin
- * again with no loss recorded. Problem('CannotActivate')
+ * again with no loss recorded. Without one of this epoch, a new disk that a replaced active copy has filled looks
+ * whole (C10). Problem('CannotActivate')
  */
 export async function publishFirstHint(publisher: Publisher, epoch: number, hint: LogPosition): Promise<void> {
   const { requests, storageGroup } = publisher;

@@ -2,7 +2,7 @@
  * S10, S11, C10: whoever the register names in sync, and says of itself that it could lead, has everything in its log
  * that was promised to anybody; and whoever is given an epoch reaches the hint.
  */
-import { formatLsn } from '../../base/lsn.ts';
+import { epochOf, formatLsn } from '../../base/lsn.ts';
 import { member, type RegisterDocument } from '../../cluster/register/register-document.ts';
 import { type Checker, type SimulatedCluster, STORAGE_GROUP, Violation } from '../simulated-cluster.ts';
 import type { SimulatedHost } from '../simulated-host.ts';
@@ -28,6 +28,8 @@ export class InSyncHoldsAll implements Checker {
       // One that comes from a backup may lead by an administrator's word only.
       if (view?.mayTakeOver !== true || view.restored === true || view.durableLsn === 0) continue;
       if (view.durableLsn >= this.#promisedLsn) continue;
+      // A new disk was filled by a copy that was active once: the hint keeps it from leading.
+      if (epochOf(view.durableLsn) < epochOf(group.hint.lsn)) continue;
       throw new Violation(
         'C10',
         `${name} is in sync and could lead, with a log up to ${formatLsn(view.durableLsn)}; promised was ${formatLsn(this.#promisedLsn)}`,
