@@ -425,6 +425,8 @@ export class Copy implements CopyControl {
   #onLost(epoch: number, reason: string): void {
     const { logger, requests, storageGroup, onFatal } = this.#options;
     logger.error({ epoch, reason }, 'this copy stops serving');
+    // It steps down only when its service answers, which may take long.
+    if (this.#active !== undefined) this.upkeep.archiving.servedUpTo(this.#active.committedLsn);
     const failure = this.#files.log.failure;
     requests.giveUpLease(storageGroup, epoch, reason).then(
       () => (failure === undefined ? this.stepDown(epoch, reason).catch(onFatal) : onFatal(failure)),

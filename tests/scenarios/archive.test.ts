@@ -242,3 +242,23 @@ test('archive: the only copy that runs is dismounted or stopped right after a ch
     );
   }
 });
+
+test('archive: the only copy that runs stops serving right after a change, while its service hangs: the archive has it', async () => {
+  await scenario(
+    async (stage) => {
+      const { cluster, active, passive } = stage;
+      passive.losePower();
+      await stage.deliver(1);
+      await isArchived(stage);
+      await stage.deliver(1);
+      const { endLsn } = active.copy.view();
+      const goOn = stopProcess(cluster, active, 'service');
+      active.copy.inSyncChanged(epochOf(endLsn), []);
+      await stage.sleep(BEHIND_MS);
+      assert.ok((await watchOf(stage).restore()).lsn >= endLsn);
+      goOn();
+      passive.start();
+    },
+    { archive },
+  );
+});

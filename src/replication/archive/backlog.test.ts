@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { makeLsn } from '../../base/lsn.ts';
 import { ManualClock } from '../../base/testing/manual-clock.ts';
 import { Backlog } from './backlog.ts';
 
@@ -34,4 +35,12 @@ test('backlog: more marks than are kept: times get less precise, and never too l
     [1_000, 1_000, 1_000, 1_300],
   );
   assert.equal(backlog.ageMs(1), 300);
+});
+
+test('backlog: a copy that was replaced without knowing it: its looks do not date the records of its successor', async () => {
+  const backlog = await watched(10, [makeLsn(1, 9), makeLsn(1, 9), makeLsn(2, 5), makeLsn(2, 6)]);
+  assert.deepEqual(
+    [makeLsn(2, 5), makeLsn(2, 6)].map((lsn) => backlog.notBeforeMs(lsn)),
+    [0, 1_200],
+  );
 });

@@ -4,6 +4,7 @@
  * wants to go back before.
  */
 import type { Clock } from '../../base/clock.ts';
+import { epochOf } from '../../base/lsn.ts';
 
 /** The log was committed up to `lsn`, and no further, at two looks and all between. */
 interface Mark {
@@ -44,9 +45,13 @@ export class Backlog {
     return oldest === undefined ? 0 : this.#clock.monotonicMs() - oldest.firstSeenMs;
   }
 
-  /** A time at which the record `lsn` was not committed yet; 0 if none is known. */
+  /**
+   * A time at which the record `lsn` was not committed yet; 0 if none is known. A look at an earlier epoch proves
+   * nothing: its active copy may have been replaced without knowing it.
+   */
   notBeforeMs(lsn: number): number {
-    return this.#marks[this.#countBelow(lsn) - 1]?.lastSeenMs ?? 0;
+    const mark = this.#marks[this.#countBelow(lsn) - 1];
+    return mark !== undefined && epochOf(mark.lsn) === epochOf(lsn) ? mark.lastSeenMs : 0;
   }
 
   #countBelow(lsn: number): number {

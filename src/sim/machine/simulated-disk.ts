@@ -60,6 +60,8 @@ export class SimulatedDisk {
   /** So often the file of epochs can still be written. On a real disk that is full it is chance who finds no room. */
   roomForEpochs = Number.POSITIVE_INFINITY;
   sizeBytes = Number.POSITIVE_INFINITY;
+  /** For checkers: a last look at a file before it is renamed or removed. */
+  beforeUnnamed: ((name: string) => void) | undefined;
   #hanging: (() => void)[] | undefined;
   readonly traits: DiskTraits;
 
@@ -201,6 +203,7 @@ export class SimulatedDisk {
   }
 
   #change(change: NameChange): void {
+    if (change.from !== undefined || change.inode === undefined) this.beforeUnnamed?.(change.from ?? change.name);
     applyChange(this.#names, change);
     this.#pending.push(change);
     this.#changed(folderOf(change.name));

@@ -21,14 +21,17 @@ export class WrittenRecords {
   /** By disk, the stamps of the files that were read. */
   readonly #read = new Map<SimulatedDisk, Set<number>>();
 
-  /** What is new in the log on `disk`. */
+  /** What is new in the log on `disk`. From now on no file goes unread: a full disk may remove one at once. */
   learn(disk: SimulatedDisk): void {
     const stamps = this.#read.get(disk) ?? new Set();
     this.#read.set(disk, stamps);
-    for (const path of disk.list(LOG_FOLDER).map((name) => `${LOG_FOLDER}/${name}`)) {
-      if (!stamps.has(disk.stampOf(path))) this.#learnFile(disk.read(path, 0, disk.size(path) ?? 0));
+    const look = (path: string): void => {
+      if (!path.startsWith(`${LOG_FOLDER}/`) || stamps.has(disk.stampOf(path))) return;
       stamps.add(disk.stampOf(path));
-    }
+      this.#learnFile(disk.read(path, 0, disk.size(path) ?? 0));
+    };
+    disk.beforeUnnamed = look;
+    for (const name of disk.list(LOG_FOLDER)) look(`${LOG_FOLDER}/${name}`);
   }
 
   get(lsn: number): WrittenRecord | undefined {
