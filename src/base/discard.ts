@@ -20,6 +20,11 @@ export function discard(bytes: Uint8Array): void {
   if (bytes.length === buffer.byteLength && buffer instanceof ArrayBuffer && !holds.get(buffer)) buffer.transfer(0);
 }
 
+/** Of a result of zlib, which lies in a longer buffer of its own. A short one may lie in Node's shared pool. */
+export function discardOutput(bytes: Uint8Array): void {
+  if (bytes.length >= Buffer.poolSize) discard(new Uint8Array(bytes.buffer));
+}
+
 /** Nothing of `parts` is discarded until the result is called, once. It need not be. */
 export function hold(parts: readonly Uint8Array[]): () => void {
   const count = (step: number): void => {

@@ -65,6 +65,8 @@ export const replicationLimits = {
   seedChunkBytes: 1024 * 1024,
   /** Bytes of a file that are compared at once while seeding: a whole number of blocks. */
   seedSumsBytes: 4 * 1024 * 1024,
+  /** Chunks of a seed that are under way at the same time, so that both disks and the link work at once. */
+  seedChunksAtOnce: 3,
   /** Seeds that one copy gives at the same time; further ones wait. */
   seedsAtOnce: 2,
   /** A seed that is interrupted goes on by itself, but not after so many attempts in which nothing came. */

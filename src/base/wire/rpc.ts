@@ -15,6 +15,7 @@ const KIND_QUESTION = 1;
 const KIND_ANSWER = 2;
 const KIND_PROBLEM = 3;
 const KIND_NOTICE = 4;
+const ANSWER_HEAD_BYTES = 5;
 
 /** Questions that one side may have open on one channel. */
 const MAX_OPEN_QUESTIONS = 10_000;
@@ -83,6 +84,11 @@ export class Rpc {
     this.#open.set(id, { method, answer, cancelTimeout, sentBytes: this.#sentBytes + frameLength(frame) });
     this.#send(frame);
     return answer.promise;
+  }
+
+  /** Of an answer that nobody looks at any more. */
+  giveBack({ buffer, byteOffset, length }: Buffer): void {
+    this.channel.giveBack?.(new Uint8Array(buffer, byteOffset - ANSWER_HEAD_BYTES, ANSWER_HEAD_BYTES + length));
   }
 
   notify(method: string, body: Frame): void {

@@ -2,9 +2,11 @@
  * One HTTP request and its reply, on connections that are kept. `fetch` would copy each body, show no progress of an
  * upload, and say "fetch failed" whatever has happened.
  */
+
 import http from 'node:http';
 import https from 'node:https';
 import type { Cancel, Clock } from '../../base/clock.ts';
+import { hold } from '../../base/discard.ts';
 import { errorCode } from '../../base/problem.ts';
 import { trustedAuthorities } from '../certificates/trusted-authorities.ts';
 import { CONTINUE_WAIT_MS, IDLE_CONNECTION_MS, MAX_XML_BYTES, S3_SILENCE_MS, UPLOAD_PIECE_BYTES } from './limits.ts';
@@ -60,6 +62,8 @@ async function attempt(request: HttpRequest, clock: Clock, mayReuse: boolean): P
     const maxBytes = status === 200 ? request.maxReplyBytes : MAX_XML_BYTES;
     receive(incoming, maxBytes, limit).then((body) => resolve({ status, headers, body }), reject);
   });
+  // A server may answer before it has read everything.
+  if (request.body !== undefined) outgoing.once('close', hold([request.body]));
   const cancelWait = send(outgoing, request.body, clock, limit);
   try {
     const reply = await promise;

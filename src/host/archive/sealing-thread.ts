@@ -1,10 +1,14 @@
 /** The thread behind thread-sealer.ts: it answers each order, one after the other. */
+
 import { parentPort } from 'node:worker_threads';
 import { present } from '../../base/assert.ts';
+import { discard } from '../../base/discard.ts';
 import { keyedHash, seal } from '../../replication/archive/sealing.ts';
 import type { SealingOrder } from './thread-sealer.ts';
 
 const port = present(parentPort, 'This runs in a thread');
-port.on('message', (order: SealingOrder) =>
-  port.postMessage(order.what === 'seal' ? seal(...order.args) : keyedHash(...order.args)),
-);
+port.on('message', (order: SealingOrder) => {
+  const result = order.what === 'seal' ? seal(...order.args) : keyedHash(...order.args);
+  port.postMessage(result);
+  for (const bytes of [result, ...order.args]) if (typeof bytes !== 'string') discard(bytes);
+});

@@ -6,7 +6,9 @@
  *
  * docs/formats.md has the whole layout.
  */
+
 import { asBuffer } from '../../base/bytes.ts';
+import { discard } from '../../base/discard.ts';
 import type { Random } from '../../base/random.ts';
 import type { ObjectStore, StoredObject } from './object-store.ts';
 import { damagedObject, keyedHash, SALT_BYTES, type Sealer, seal, unseal } from './sealing.ts';
@@ -54,14 +56,20 @@ export class Archive {
   async put(name: string, plain: Uint8Array): Promise<void> {
     const { store, key, random } = this.#parts;
     const whole = this.#prefix + name;
-    await store.put(whole, await this.#sealer.seal(key, whole, random.bytes(SALT_BYTES), plain));
+    const sealed = await this.#sealer.seal(key, whole, random.bytes(SALT_BYTES), plain);
+    await store.put(whole, sealed);
+    // Not after a failure: a write that timed out may still be under way.
+    discard(sealed);
   }
 
   /** Undefined if it is not there. Problem('ArchiveDamaged' | 'ArchiveKeyWrong' | 'ArchiveFormat'), or of the store */
   async find(name: string): Promise<Buffer | undefined> {
     const whole = this.#prefix + name;
     const sealed = await this.#parts.store.get(whole);
-    return sealed && unseal(this.#parts.key, whole, asBuffer(sealed), this.placeOf(name));
+    if (sealed === undefined) return undefined;
+    const plain = unseal(this.#parts.key, whole, asBuffer(sealed), this.placeOf(name));
+    discard(sealed);
+    return plain;
   }
 
   /** As `find`, of an object that must be there. */

@@ -24,9 +24,9 @@ export interface StoredObject {
 export interface ObjectStore {
   /** `s3://bucket/path` or the folder, for messages. It has no credentials. */
   readonly location: string;
-  /** When this resolves, the object is durable. It appears whole or not at all. */
+  /** When this resolves, the object is durable, and `bytes` may be discarded. It appears whole or not at all. */
   put(name: string, bytes: Uint8Array): Promise<void>;
-  /** Undefined if there is no such object. */
+  /** Undefined if there is no such object. The bytes are the caller's. */
   get(name: string): Promise<Uint8Array | undefined>;
   /**
    * The objects below `folder`, at any depth, in the byte order of their names. `folder` ends with `/`.

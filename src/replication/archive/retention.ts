@@ -6,9 +6,9 @@
  * this only on the active copy, and only when no copy has worked on a base for a long time.
  */
 
+import { forEachOverlapped } from '../overlapped.ts';
 import type { Sending } from './archived-copy.ts';
 import { chunksOf, getManifest } from './base-manifest.ts';
-import { forEachOverlapped } from './overlapped.ts';
 import { type Base, listBatchesUpTo, listChunks } from './stream.ts';
 
 export interface Retention {

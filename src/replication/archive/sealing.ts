@@ -7,8 +7,10 @@
  * out. The head and the object's name are authenticated too: the store cannot give one object for another. The key id
  * tells a wrong key from damage.
  */
+
 import { createCipheriv, createDecipheriv, createHmac } from 'node:crypto';
 import { constants, zstdCompressSync, zstdDecompressSync } from 'node:zlib';
+import { discard, discardOutput } from '../../base/discard.ts';
 import { Problem } from '../../base/problem.ts';
 import { archiveLimits } from './limits.ts';
 
@@ -43,7 +45,11 @@ export function seal(key: Uint8Array, name: string, salt: Uint8Array, plain: Uin
   cipher.setAAD(Buffer.concat([head, Buffer.from(name)]));
   const params = { [constants.ZSTD_c_compressionLevel]: COMPRESSION, [constants.ZSTD_c_checksumFlag]: 1 };
   const packed = zstdCompressSync(plain, { params, chunkSize: outputBytes(plain.length) });
-  return Buffer.concat([head, cipher.update(packed), cipher.final(), cipher.getAuthTag()]);
+  const encrypted = cipher.update(packed);
+  const sealed = Buffer.concat([head, encrypted, cipher.final(), cipher.getAuthTag()]);
+  discardOutput(packed);
+  discard(encrypted);
+  return sealed;
 }
 
 /** `place`: of the object, for the message. Problem('ArchiveDamaged' | 'ArchiveKeyWrong' | 'ArchiveFormat') */
@@ -64,7 +70,9 @@ export function unseal(key: Uint8Array, name: string, sealed: Buffer, place: str
   }
   if (!head.equals(ours)) throw damagedObject(place, 'is damaged');
   const chunkSize = outputBytes(Math.min(archiveLimits.chunkBytes, 8 * packed.length));
-  return zstdDecompressSync(packed, { maxOutputLength: archiveLimits.objectBytes, chunkSize });
+  const plain = zstdDecompressSync(packed, { maxOutputLength: archiveLimits.objectBytes, chunkSize });
+  discard(packed);
+  return plain;
 }
 
 export function damagedObject(place: string, state: string): Problem {

@@ -3,14 +3,16 @@
  * the base before, or from an attempt that was interrupted. Every body is checked on its way: a damaged one must not
  * replace the good one in a base that expires.
  */
+
 import { ByteProgress } from '../../base/byte-progress.ts';
+import { discard } from '../../base/discard.ts';
 import { rethrowUnlessHarmless } from '../backup/harmless-damage.ts';
 import { PackCheck } from '../backup/pack-check.ts';
+import { overlapped } from '../overlapped.ts';
 import type { SeedFile, SeedSnapshot } from '../seeding/seed-manifest.ts';
 import { fileStartOf, type Sending, withLog } from './archived-copy.ts';
 import { type BaseFile, putManifest } from './base-manifest.ts';
 import type { LogSender } from './log-sender.ts';
-import { overlapped } from './overlapped.ts';
 import { type Base, chunkName, listChunks, newBase, putAbout } from './stream.ts';
 
 export interface BaseOrder {
@@ -92,6 +94,7 @@ async function sendChunks(sending: Sending, file: SeedFile, upload: Upload): Pro
       });
     }
     upload.progress.add(chunk.length);
+    discard(chunk);
     return hash;
   };
   const hashes = await Array.fromAsync(overlapped(readChunks(sending, file, upload), limits.objectsAtOnce, send));

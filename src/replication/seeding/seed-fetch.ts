@@ -7,6 +7,7 @@
  *
  * A connection that breaks costs what was under way: the next attempt finds the rest by its checksums (seed-place.ts).
  */
+
 import { mebibytes } from '../../base/byte-progress.ts';
 import { ByteWriter } from '../../base/bytes.ts';
 import { type Clock, sleep } from '../../base/clock.ts';
@@ -15,6 +16,7 @@ import type { Network } from '../../base/wire/network.ts';
 import { Rpc } from '../../base/wire/rpc.ts';
 import type { Disk } from '../../log/disk.ts';
 import { replicationLimits } from '../limits.ts';
+import { overlapped } from '../overlapped.ts';
 import type { Introduction } from '../protocol.ts';
 import {
   MANIFEST,
@@ -29,7 +31,7 @@ import {
   sumsOf,
   WAITING,
 } from './seed-manifest.ts';
-import { type MissingRange, type OldLog, SEEDING, SeedPlace } from './seed-place.ts';
+import { type FileRange, type OldLog, SEEDING, SeedPlace, windowsOf } from './seed-place.ts';
 import { SeedProgress, type SeedReport } from './seed-progress.ts';
 
 /** What is put into `folder` beforehand need not come from the source, where it has the source's checksums. */
@@ -64,7 +66,13 @@ export interface SeedOptions {
   readonly gather?: ((gathering: Gathering) => Promise<void>) | undefined;
 }
 
-const ASK_TIMEOUT_MS = 60_000;
+interface WantedRange extends FileRange {
+  readonly name: string;
+  readonly sums: Buffer;
+}
+
+/** A minute for each chunk that may come before the answer. */
+const ASK_TIMEOUT_MS = replicationLimits.seedChunksAtOnce * 60_000;
 /** Taking the snapshot copies the database file; others may be before us. */
 const MANIFEST_TIMEOUT_MS = 24 * 60 * 60_000;
 
@@ -124,7 +132,7 @@ export class SeedFetch {
       await this.#checkRoom(manifest);
       await this.#gather(manifest);
       this.#progress.begin(manifest.files.reduce((sum, file) => sum + file.sizeBytes, 0));
-      for (const file of manifest.files) await this.#fetchFile(rpc, file);
+      await this.#fetchFiles(rpc, manifest.files);
       await this.#install(manifest);
     } finally {
       channel.close('done');
@@ -165,49 +173,51 @@ export class SeedFetch {
     );
   }
 
-  async #fetchFile(rpc: Rpc, file: SeedFile): Promise<void> {
-    const { seedSumsBytes } = replicationLimits;
-    for (let position = 0; position < file.sizeBytes; position += seedSumsBytes) {
-      const length = Math.min(seedSumsBytes, file.sizeBytes - position);
-      const sums = await rpc.ask(SUMS, question(file.name, position, length), ASK_TIMEOUT_MS);
-      const ranges = await this.#place.missing(file.name, position, length, sums);
-      const fetchedBytes = await this.#fetchRanges(rpc, file.name, ranges, (range) =>
-        sums.subarray(sumAt(range.position - position), sumAt(range.position - position + range.length)),
-      );
-      this.#progress.add(length - fetchedBytes, 0);
+  /** Only one thing is written at a time. A file is synced while the next one comes. */
+  async #fetchFiles(rpc: Rpc, files: readonly SeedFile[]): Promise<void> {
+    const { seedChunksAtOnce } = replicationLimits;
+    const fetch = async (range: WantedRange) => ({ ...range, bytes: await this.#fetchRange(rpc, range) });
+    let finished = Promise.resolve();
+    try {
+      for (const file of files) {
+        for await (const { position, length, bytes } of overlapped(this.#wanted(rpc, file), seedChunksAtOnce, fetch)) {
+          await this.#place.write(file.name, position, bytes);
+          rpc.giveBack(bytes);
+          this.#progress.add(length, length);
+        }
+        await finished;
+        finished = this.#place.finish(file);
+        finished.catch(() => undefined); // awaited below, or after the next file
+      }
+      await finished;
+    } finally {
+      await Promise.allSettled([finished]);
+    }
+  }
+
+  /** What is not here yet, no faster than is allowed. The source works on the next checksums meanwhile. */
+  async *#wanted(rpc: Rpc, { name, sizeBytes }: SeedFile): AsyncGenerator<WantedRange> {
+    const withSums = async ({ position, length }: FileRange) => {
+      return { position, length, sums: await rpc.ask(SUMS, question(name, position, length), ASK_TIMEOUT_MS) };
+    };
+    for await (const { position, length, sums } of overlapped(windowsOf(sizeBytes), 2, withSums)) {
+      const ranges = await this.#place.missing(name, position, length, sums);
+      this.#progress.add(length - ranges.reduce((sum, range) => sum + range.length, 0), 0);
+      for (const range of ranges) {
+        await this.#throttle(range.length);
+        const start = range.position - position;
+        yield { ...range, name, sums: sums.subarray(sumAt(start), sumAt(start + range.length)) };
+      }
       this.#checkStopped();
     }
-    await this.#place.finish(file);
   }
 
-  /** The next piece is fetched while this one is written. */
-  async #fetchRanges(
-    rpc: Rpc,
-    name: string,
-    ranges: readonly MissingRange[],
-    sumsAt: (range: MissingRange) => Buffer,
-  ): Promise<number> {
-    let written: Promise<void> = Promise.resolve();
-    let fetchedBytes = 0;
-    for (const range of ranges) {
-      const bytes = await this.#fetchRange(rpc, name, range, sumsAt(range));
-      await written;
-      written = this.#place.write(name, range.position, bytes);
-      written.catch(() => undefined); // awaited below, or by the next round
-      fetchedBytes += bytes.length;
-      this.#progress.add(bytes.length, bytes.length);
-    }
-    await written;
-    return fetchedBytes;
-  }
-
-  async #fetchRange(rpc: Rpc, name: string, range: MissingRange, sums: Buffer): Promise<Buffer> {
-    await this.#throttle(range.length);
-    const bytes = await rpc.ask(READ, question(name, range.position, range.length), ASK_TIMEOUT_MS);
-    if (bytes.length === range.length && sumsOf(bytes).equals(sums)) return bytes;
+  async #fetchRange(rpc: Rpc, { name, position, length, sums }: WantedRange): Promise<Buffer> {
+    const bytes = await rpc.ask(READ, question(name, position, length), ASK_TIMEOUT_MS);
+    if (bytes.length === length && sumsOf(bytes).equals(sums)) return bytes;
     throw temporaryProblem(
       'SeedDamaged',
-      `Cannot seed this copy: ${name} arrived damaged at byte ${range.position}. Try again.`,
+      `Cannot seed this copy: ${name} arrived damaged at byte ${position}. Try again.`,
     );
   }
 

@@ -30,7 +30,7 @@ export type SnapshotManifest = Omit<SeedManifest, 'ends'>;
 /** A snapshot that stays as it is until it is released. */
 export interface SeedSnapshot {
   readonly manifest: SnapshotManifest;
-  /** Exactly `length` bytes; the range lies inside the file. */
+  /** Exactly `length` bytes, which are the caller's; the range lies inside the file. */
   read(name: string, position: number, length: number): Promise<Buffer>;
   release(): Promise<void>;
 }

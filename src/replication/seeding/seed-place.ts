@@ -11,11 +11,13 @@
  */
 
 import { decodeNote, encodeNote } from '../../base/checked-note.ts';
+import { discard } from '../../base/discard.ts';
 import { isProblem, Problem, temporaryProblem } from '../../base/problem.ts';
 import { type Disk, folderOf, joinName } from '../../log/disk.ts';
 import { LOG_FOLDER } from '../../log/folder.ts';
 import { noteTail, QUARANTINE } from '../divergent-tails.ts';
 import { replicationLimits } from '../limits.ts';
+import { forEachOverlapped } from '../overlapped.ts';
 import {
   DATABASE_FILE,
   SEED_BLOCK_BYTES,
@@ -31,8 +33,8 @@ export const SEEDING = 'seeding';
 const COMPLETE = 'seeding/complete';
 const PACKS = 'packs';
 
-/** A run of blocks that have to be fetched. */
-export interface MissingRange {
+/** A run of blocks. */
+export interface FileRange {
   readonly position: number;
   readonly length: number;
 }
@@ -86,14 +88,14 @@ export class SeedPlace {
   /**
    * What of this range of `name` is neither here nor in the copy's old file. `sums` are the source's, of its blocks.
    */
-  async missing(name: string, position: number, length: number, sums: Buffer): Promise<MissingRange[]> {
+  async missing(name: string, position: number, length: number, sums: Buffer): Promise<FileRange[]> {
     if (sums.length !== Math.ceil(length / SEED_BLOCK_BYTES) * SUM_BYTES) {
       throw new Problem('Malformed', `Cannot seed this copy: the checksums of ${name} are not those of the range`);
     }
     this.#sums.set(name, [...(this.#sums.get(name) ?? []), sums]);
     const here = await this.#blocks(joinName(SEEDING, name), position, length);
     const old = here.sums.equals(sums) ? here : await this.#oldBlocks(name, position, length);
-    const ranges: MissingRange[] = [];
+    const ranges: FileRange[] = [];
     for (let block = 0; block * SEED_BLOCK_BYTES < length; block++) {
       const sum = sumOfBlock(sums, block);
       if (sumOfBlock(here.sums, block).equals(sum)) continue;
@@ -103,6 +105,7 @@ export class SeedPlace {
       if (isInOldFile) await this.write(name, position + from, old.bytes.subarray(from, end));
       else addBlock(ranges, position + from, end - from);
     }
+    for (const { bytes } of [here, old]) discard(bytes);
     return ranges;
   }
 
@@ -143,13 +146,12 @@ export class SeedPlace {
   async verify(files: readonly SeedFile[], onWindow: () => void): Promise<void> {
     for (const { name, sizeBytes } of files) {
       const windows = this.#sums.get(name) ?? [];
-      for (let index = 0; index * replicationLimits.seedSumsBytes < sizeBytes; index++) {
-        const position = index * replicationLimits.seedSumsBytes;
-        const length = Math.min(replicationLimits.seedSumsBytes, sizeBytes - position);
-        const { sums } = await this.#blocks(joinName(SEEDING, name), position, length);
+      await forEachOverlapped(windowsOf(sizeBytes).entries(), 2, async ([index, { position, length }]) => {
+        const { bytes, sums } = await this.#blocks(joinName(SEEDING, name), position, length);
+        discard(bytes);
         if (windows[index]?.equals(sums) !== true) throw damagedAt(name, position);
         onWindow();
-      }
+      });
     }
   }
 
@@ -196,6 +198,15 @@ export class SeedPlace {
   }
 }
 
+/** The ranges of a file whose checksums are asked for together. */
+export function windowsOf(sizeBytes: number): FileRange[] {
+  const { seedSumsBytes } = replicationLimits;
+  return Array.from({ length: Math.ceil(sizeBytes / seedSumsBytes) }, (_, index) => {
+    const position = index * seedSumsBytes;
+    return { position, length: Math.min(seedSumsBytes, sizeBytes - position) };
+  });
+}
+
 /** Finishes an exchange that was decided. Call it before a copy is opened. Problem('SeedDamaged') */
 export async function finishSeed(disk: Disk): Promise<void> {
   const size = await disk.size(COMPLETE);
@@ -224,7 +235,7 @@ function parseExchange(bytes: Buffer): Exchange {
 }
 
 /** Adjoining blocks are fetched together, up to a chunk. */
-function addBlock(ranges: MissingRange[], position: number, length: number): void {
+function addBlock(ranges: FileRange[], position: number, length: number): void {
   const last = ranges.at(-1);
   const isNext = last !== undefined && last.position + last.length === position;
   if (isNext && last.length + length <= replicationLimits.seedChunkBytes) {

@@ -4,8 +4,10 @@
  * on. Only so many are given at once, because each one is another full read of the disk that the mail
  * needs; who comes later is told that it waits.
  */
+
 import { ByteReader } from '../../base/bytes.ts';
 import type { Clock } from '../../base/clock.ts';
+import { discard } from '../../base/discard.ts';
 import { Problem } from '../../base/problem.ts';
 import type { Channel } from '../../base/wire/network.ts';
 import { Rpc } from '../../base/wire/rpc.ts';
@@ -38,7 +40,12 @@ export class SeedSource {
           snapshot ??= this.#inTurn(rpc, copy, () => isClosed);
           return Buffer.from(JSON.stringify((await snapshot).manifest));
         },
-        [SUMS]: async (body) => sumsOf(await readRange(await snapshot, body, replicationLimits.seedSumsBytes)),
+        [SUMS]: async (body) => {
+          const bytes = await readRange(await snapshot, body, replicationLimits.seedSumsBytes);
+          const sums = sumsOf(bytes);
+          discard(bytes);
+          return sums;
+        },
         [READ]: async (body) => readRange(await snapshot, body, replicationLimits.seedChunkBytes),
       },
       onClose: () => {

@@ -1,13 +1,14 @@
 /** The files of a base, fetched whole or in part. A chunk that opens is the one that its name says. */
 
 import type { ByteProgress } from '../../../base/byte-progress.ts';
+import { discardOutput } from '../../../base/discard.ts';
 import { type Disk, joinName } from '../../../log/disk.ts';
 import type { Database } from '../../../store/database/database.ts';
 import { rethrowUnlessHarmless } from '../../backup/harmless-damage.ts';
 import { PackCheck } from '../../backup/pack-check.ts';
+import { forEachOverlapped, overlapped } from '../../overlapped.ts';
 import { type BaseFile, type BaseManifest, chunksOf } from '../base-manifest.ts';
 import { archiveLimits } from '../limits.ts';
-import { forEachOverlapped, overlapped } from '../overlapped.ts';
 import type { StreamReader } from './stream-reader.ts';
 
 export interface FileRange {
@@ -86,6 +87,7 @@ export class BaseFiles {
     for await (const bytes of this.#fetched(chunksOf(file))) {
       check.add(bytes);
       progress.add(bytes.length);
+      discardOutput(bytes);
     }
     check.finish();
   }
@@ -105,7 +107,9 @@ export class BaseFiles {
     return overlapped(chunks, archiveLimits.objectsAtOnce, async ({ file, index, name }) => {
       const bytes = await this.#reader.get(name);
       await disk.write(joinName(folder, file.name), index * this.#chunkBytes, bytes);
-      return { file, index, sizeBytes: bytes.length };
+      const sizeBytes = bytes.length;
+      discardOutput(bytes);
+      return { file, index, sizeBytes };
     });
   }
 }

@@ -6,10 +6,10 @@ import { LOG_FOLDER } from '../../../log/folder.ts';
 import { closedName, decodeHeader, emptyLogFile, follows, type LogFile, OPEN_NAME } from '../../../log/log-file.ts';
 import { decodeRecord, readFrame } from '../../../log/record.ts';
 import { acceptRecord } from '../../../log/scan.ts';
+import { overlapped } from '../../overlapped.ts';
 import { type BatchItem, decodeBatch } from '../batch.ts';
 import { archiveLimits } from '../limits.ts';
 import type { Step } from '../lineage.ts';
-import { overlapped } from '../overlapped.ts';
 import type { StreamReader } from './stream-reader.ts';
 
 export interface LogFetch {

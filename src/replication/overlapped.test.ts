@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { sleep } from '../../base/clock.ts';
-import { ManualClock } from '../../base/testing/manual-clock.ts';
+import { sleep } from '../base/clock.ts';
+import { ManualClock } from '../base/testing/manual-clock.ts';
 import { forEachOverlapped, overlapped } from './overlapped.ts';
 
 test('overlapped: calls that end out of order: give their results in order, with no more than allowed at once', async () => {
