@@ -2,8 +2,10 @@ import assert from 'node:assert/strict';
 import { mkdirSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { setTimeout as pause } from 'node:timers/promises';
 import { formatLsn } from '../../base/lsn.ts';
 import { SeededRandom } from '../../base/random.ts';
+import { HANG_LIMIT_MS } from '../../base/testing/hang-limit.ts';
 import { FLAG_SEEN } from '../../mail/flags.ts';
 import { UidSet } from '../../mail/uid-set.ts';
 import { archiveLimits } from '../../replication/archive/limits.ts';
@@ -216,8 +218,13 @@ test('archive: the bucket is emptied, or the log was cut during an outage: a new
   for (const round of [3, 4, 5, 6, 7]) await copy.work(round);
   await copy.files.commitMounted(copy.store);
   const digest = await copy.digestAt(copy.files.endLsn);
-  await copy.files.log.removeBelow(copy.files.endLsn - 1);
-  assert.ok(copy.files.log.firstReadableLsn > (copy.sender.archivedLsn ?? 0));
+  // A file can go only when the next one has its name, which it gets beside the writing.
+  const { log } = copy.files;
+  for (const deadlineMs = Date.now() + HANG_LIMIT_MS; log.firstReadableLsn <= (copy.sender.archivedLsn ?? 0); ) {
+    assert.ok(Date.now() < deadlineMs, 'the log is cut behind what is archived');
+    await pause(10);
+    await log.removeBelow(log.endLsn - 1);
+  }
   await copy.archive();
   assert.deepEqual([copy.names('bases').length, (await copy.fromArchive()).digest], [2, digest]);
 });
