@@ -3,7 +3,8 @@
  * when all is stopped. A host's process id is also kept in the host's own folder, from its start on, because a demo
  * that was killed leaves its hosts running and the next one must find them.
  */
-import { existsSync, readFileSync, rmSync } from 'node:fs';
+import { existsSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { isDeepStrictEqual } from 'node:util';
 import { z } from 'zod';
 import { clusterFiles, hostFiles } from '../../host/config/cluster-files.ts';
 import type { ClientPorts } from '../../host/config/config.ts';
@@ -29,7 +30,10 @@ export function describePorts(clients: ClientPorts): Pick<DemoDescription, 'port
 }
 
 export function writeDescription(folder: string, description: DemoDescription): void {
-  replaceFile(clusterFiles.demo(folder), `${JSON.stringify(description, null, 2)}\n`);
+  const path = clusterFiles.demo(folder);
+  const own = `${path}.${process.pid}`;
+  writeFileSync(own, `${JSON.stringify(description, null, 2)}\n`, { mode: 0o600 });
+  renameSync(own, path);
 }
 
 export function removeDescription(folder: string): void {
@@ -38,15 +42,20 @@ export function removeDescription(folder: string): void {
 
 /**
  * After start-host: the host has another process group now, or is new. Nothing to do while there is no demo.json yet.
+ * Several hosts may be started at once, and each command replaces the whole file. So each takes the groups from the
+ * hosts' own folders, and looks again after it has written.
  */
-export function updateProcessGroup(folder: string, host: string, processGroup: number): void {
-  const path = clusterFiles.demo(folder);
-  if (!existsSync(path)) return;
-  const description = descriptionSchema.parse(JSON.parse(readFileSync(path, 'utf8')));
-  const started = { name: host, processGroup, data: clusterFiles.host(folder, host) };
-  const isListed = description.hosts.some(({ name }) => name === host);
-  const hosts = description.hosts.map((each) => (each.name === host ? started : each));
-  writeDescription(folder, { ...description, hosts: isListed ? hosts : [...hosts, started] });
+export function updateProcessGroup(folder: string, host: string): void {
+  for (const path = clusterFiles.demo(folder); existsSync(path); ) {
+    const description = descriptionSchema.parse(JSON.parse(readFileSync(path, 'utf8')));
+    const isListed = description.hosts.some(({ name }) => name === host);
+    const added = isListed ? [] : [{ name: host, processGroup: 0, data: clusterFiles.host(folder, host) }];
+    const hosts = [...description.hosts, ...added].map((each) => {
+      return { ...each, processGroup: readProcessGroup(each.data) ?? each.processGroup };
+    });
+    if (isDeepStrictEqual(hosts, description.hosts)) return;
+    writeDescription(folder, { ...description, hosts });
+  }
 }
 
 export function writeProcessGroup(dataFolder: string, processGroup: number): void {

@@ -221,21 +221,26 @@ test('demo processes: why a host stopped: its last error, or its last line', () 
   assert.equal(lastWords(dataFolder), 'Segmentation fault');
 });
 
-test('demo.json: a host that was started again: its new process group, the rest as it was', () => {
+test('demo.json: hosts that were started again, also at once: their new process groups, the rest as it was', () => {
   const hosts = ['a', 'b'].map((name, index) => ({ name, processGroup: index + 1, data: join(root, name) }));
   const users = [{ address: 'user1@example.test', password: 'demo' }];
-  updateProcessGroup(root, 'b', 7);
+  for (const { data, processGroup } of hosts) {
+    mkdirSync(data, { recursive: true });
+    writeProcessGroup(data, processGroup + 5);
+  }
+  updateProcessGroup(root, 'b');
+  // As after another command has replaced the file with what it had read before.
   writeDescription(root, { ports: { smtp: 2025 }, address: '127.0.0.1', users, hosts });
-  updateProcessGroup(root, 'b', 7);
+  updateProcessGroup(root, 'b');
   const description = JSON.parse(readFileSync(clusterFiles.demo(root), 'utf8'));
   assert.deepEqual(description, {
     ports: { smtp: 2025 },
     address: '127.0.0.1',
     users,
-    hosts: [hosts[0], { ...hosts[1], processGroup: 7 }],
+    hosts: hosts.map((host) => ({ ...host, processGroup: host.processGroup + 5 })),
   });
   removeDescription(root);
-  updateProcessGroup(root, 'b', 8);
+  updateProcessGroup(root, 'b');
   assert.equal(existsSync(clusterFiles.demo(root)), false);
 });
 

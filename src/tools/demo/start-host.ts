@@ -56,7 +56,7 @@ async function startAndWait(folder: string, host: string, dataFolder: string): P
   const child = spawnHost(host, dataFolder);
   child.unref();
   const group = child.pid ?? 0;
-  updateProcessGroup(folder, host, group);
+  updateProcessGroup(folder, host);
   const deadlineMs = machineClock.monotonicMs() + demoLimits.startTimeoutMs;
   while (!(await hostAnswers(folder, host))) {
     if (child.exitCode !== null || child.signalCode !== null) {
