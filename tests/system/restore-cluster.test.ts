@@ -299,7 +299,7 @@ test('restore-cluster: mailboxes moved between the backups of two storage groups
   const demo = await Demo.start({ users: 1 }, to);
   t.after(() => demo.stop());
   await untilCopiesHealthy(demo, 2);
-  const places = (await demo.cmdlet('Get-Mailbox')).map((row) => `${row['Identity']} ${row['StorageGroup']}`);
+  const places = (await demo.cmdlet('Get-Mailbox')).map((row) => [row['Identity'], row['StorageGroup']].join(' '));
   assert.deepEqual(places.sort(), [`${ANNA.address} mbx01\\Second`, `${user.address} mbx01\\Second`]);
   await append(demo, [3]);
   for (const account of [user, ANNA]) {
