@@ -15,7 +15,7 @@ import type { KnownCopies } from '../cluster/register/register-document.ts';
 import { StorageGroup } from '../store/storage-group.ts';
 import { ActiveCopy } from './active/active-copy.ts';
 import { EarlyFollowers } from './active/early-followers.ts';
-import { publishFirstHint, publishHint } from './active/hints.ts';
+import { publishHint } from './active/hints.ts';
 import { roleOf } from './archive/copy-role.ts';
 import { CopyFiles } from './copy-files.ts';
 import type { CopyOptions, CopySettings, Serving } from './copy-options.ts';
@@ -391,8 +391,6 @@ export class Copy implements CopyControl {
     // The register keeps the last lossy takeover; it counts once, for the first epoch that this log begins after it.
     const loss = grant.lossy !== null && grant.lossy.epoch > files.log.epoch ? grant.lossy : null;
     await beginEpoch(files, { ...this.#options, ...grant, loss });
-    if (grant.needsFirstHint)
-      await publishFirstHint(this.#options, grant.epoch, { lsn: files.log.durableLsn, generation: files.generation });
     const active = new ActiveCopy({
       ...this.#options,
       ...grant,

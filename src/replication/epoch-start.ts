@@ -10,6 +10,7 @@ import type { ActivationGrant } from '../cluster/copy-control.ts';
 import type { LossyTakeOver } from '../cluster/register/register-document.ts';
 import { gapSteps } from '../cluster/register/uid-gaps.ts';
 import { encodeFact } from '../store/facts.ts';
+import { type Publisher, publishFirstHint } from './active/hints.ts';
 import type { CopyFiles } from './copy-files.ts';
 import { QUARANTINE } from './divergent-tails.ts';
 import { type RepairParts, repairMoves } from './upkeep/move-repairs.ts';
@@ -42,10 +43,17 @@ export async function cutAtSwitchPoint(files: CopyFiles, { lossy }: ActivationGr
   await files.endAt(lsn, { folder: `${QUARANTINE}/before-epoch-${lossy.epoch}`, returns: true });
 }
 
-/** Resolves when its first records are durable and applied. */
-export async function beginEpoch(files: CopyFiles, start: Omit<EpochStart, 'log'> & RepairParts): Promise<void> {
+type Beginning = Omit<EpochStart, 'log'> & RepairParts & Publisher & Pick<ActivationGrant, 'needsFirstHint'>;
+
+/** Resolves when its first records are durable and applied. Problem('CannotActivate') */
+export async function beginEpoch(files: CopyFiles, start: Beginning): Promise<void> {
   const { kind, payload } = epochStart({ ...start, log: files.log });
   files.startEpoch(start.epoch, kind, payload);
+  if (start.needsFirstHint) {
+    // Before it is applied: if this fails, another copy may lead, and the database must not be ahead of that one (C9).
+    await files.log.durable(files.endLsn);
+    await publishFirstHint(start, start.epoch, { lsn: files.log.durableLsn, generation: files.generation });
+  }
   await files.applyAll();
   await repairMoves(files, start);
 }

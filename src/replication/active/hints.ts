@@ -6,7 +6,7 @@ import { messageOf, Problem } from '../../base/problem.ts';
 import type { LogPosition } from '../../cluster/register/register-document.ts';
 import type { CopyOptions } from '../copy-options.ts';
 
-type Publisher = Pick<CopyOptions, 'requests' | 'storageGroup' | 'logger'>;
+export type Publisher = Pick<CopyOptions, 'requests' | 'storageGroup' | 'logger'>;
 
 /** Rides on the next renewal of the lease, which nobody waits for here. */
 export function publishHint({ requests, storageGroup, logger }: Publisher, epoch: number, hint: LogPosition): void {
