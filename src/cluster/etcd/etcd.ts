@@ -1,0 +1,85 @@
+/**
+ * The port to etcd: the little of its API that the register needs. Keys are relative to the cluster's prefix, and keys
+ * and values are text. host/peers/etcd implements it over the JSON gateway, and the simulation in memory.
+ *
+ * A call that fails rejects with a Problem whose message names etcd, the member and the cause. Its code is
+ * 'EtcdNotAsked' only when the request has certainly not taken effect and never will (no connection, a refused
+ * certificate or login). After any other failure a write may have happened, or may happen later: etcd applies requests
+ * whose caller has timed out, and the one that exceeds its quota. No call repeats a write by itself. After a failure the
+ * next call goes to another member.
+ */
+import type { Cancel } from '../../base/clock.ts';
+
+/** The value undefined: there is no such key. */
+export type KeyValue = readonly [key: string, value: string | undefined];
+
+export interface StoredKey {
+  readonly key: string;
+  readonly value: string;
+  /** Of its last change (`mod_revision`). */
+  readonly revision: number;
+}
+
+/** One key, or all that begin with `prefix` and were changed after that revision. */
+export type Read = { readonly key: string } | { readonly prefix: string; readonly changedAfter: number };
+
+/** Atomic and linearizable. At most 100 keys are expected and 100 reads made; `writes` may be thousands. */
+export interface Transaction {
+  readonly expected: readonly KeyValue[];
+  /** Made if every key is as expected. No key stands twice. */
+  readonly writes: readonly KeyValue[];
+  /** Made after the writes. */
+  readonly reads: readonly Read[];
+  /** Made instead of both, if a key is not as expected. */
+  readonly otherwise: readonly Read[];
+}
+
+export interface TransactionResult {
+  readonly isAsExpected: boolean;
+  /** Of the whole store, after the transaction. */
+  readonly revision: number;
+  /** What the reads found, all in one list. */
+  readonly found: readonly StoredKey[];
+}
+
+export interface KeyWatcher {
+  /** From now on every change is told, as long as the watch works. One that has stopped working may be merely silent. */
+  onOpen(): void;
+  onChange(value: string | undefined, revision: number): void;
+  /** Nothing is told after it. It is not called for a watch that was cancelled. */
+  onEnd(reason: string): void;
+}
+
+/** Of one member, which may lag. */
+export interface MemberStatus {
+  readonly revision: number;
+  /** Entries that its Raft log has committed. `etcdctl snapshot restore` begins a new log. */
+  readonly raftIndex: number;
+}
+
+export interface Etcd {
+  transact(transaction: Transaction, timeoutMs: number): Promise<TransactionResult>;
+  /** The watcher is never called before this returns. */
+  watch(key: string, watcher: KeyWatcher): Cancel;
+  /** undefined: this user may not ask. */
+  status(timeoutMs: number): Promise<MemberStatus | undefined>;
+  /** Drops the history before `revision`, of the whole store. It is no failure if somebody has done so already. */
+  compact(revision: number, timeoutMs: number): Promise<void>;
+  /** Ends its watches and connections. */
+  close(): void;
+}
+
+/** Where the register is. Secrets are in files, at the same path on every host: these settings are stored in the open. */
+export interface EtcdSettings {
+  /** Client URLs of its members, such as https://etcd1.example.org:2379. */
+  readonly endpoints: readonly string[];
+  /** Ends with a slash. */
+  readonly prefix: string;
+  /** PEM: who has signed the members' certificates. Absent: an authority that the system trusts. */
+  readonly authorityFile?: string;
+  /** PEM: the client certificate and its key. */
+  readonly certificateFile?: string;
+  readonly keyFile?: string;
+  readonly user?: string;
+  readonly passwordFile?: string;
+}
