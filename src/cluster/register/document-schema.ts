@@ -245,6 +245,7 @@ const documentSchema = v.pipe(
     storageGroups: named(storageGroup, MAX_STORAGE_GROUPS),
     clusteredMailboxServers: named(clusteredMailboxServer, MAX_CLUSTERED_MAILBOX_SERVERS),
     evicted: optional(names),
+    maintenance: optional(named(fields({ sinceMs: count, comment, served: names }), MAX_NODES)),
     places: optional(named(place, MAX_NODES)),
     keys: optional(named(comment, MAX_NODES)),
     transport: optional(transport),

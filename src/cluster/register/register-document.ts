@@ -225,6 +225,15 @@ export interface RestoredRecord {
   readonly archive?: ArchiveRecord;
 }
 
+/** Of a node that an administrator has emptied (node-maintenance.ts). */
+export interface NodeMaintenance {
+  /** Milliseconds since 1970, for people. */
+  readonly sinceMs: number;
+  readonly comment: string;
+  /** The storage groups that were active there, and go back at its end. */
+  readonly served: readonly string[];
+}
+
 export interface RegisterDocument {
   readonly clusterId: string;
   readonly version: number;
@@ -235,6 +244,8 @@ export interface RegisterDocument {
   readonly clusteredMailboxServers: Readonly<Record<string, ClusteredMailboxServerRecord>>;
   /** Nodes that an administrator has evicted and not added again; absent: none. Who comes back learns it here. */
   readonly evicted?: readonly string[];
+  /** By node. Absent: none is in maintenance. From format level 7 on. */
+  readonly maintenance?: Readonly<Record<string, NodeMaintenance>>;
   /**
    * Nodes that were added since the cluster was formed: who missed the order learns here where they are. Absent: none.
    */

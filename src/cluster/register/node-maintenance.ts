@@ -1,0 +1,30 @@
+/**
+ * The mark of a node in maintenance (Start-NodeMaintenance). Nothing is put onto such a node by plan: no active copy by
+ * a move or a failback, no moving address, no new copy. It stays a node like any other where safety is concerned: it
+ * votes, its copies follow, and they take over when no other one does. A mark that forbade that would turn the next
+ * failure into an outage.
+ */
+import { hostOf } from '../copy-name.ts';
+import { next } from './changes.ts';
+import { member, type NodeMaintenance, type RegisterDocument } from './register-document.ts';
+
+/** `copy`: a copy's name, or a host's. */
+export function maintenanceOf(document: RegisterDocument, copy: string): NodeMaintenance | undefined {
+  return document.maintenance && member(document.maintenance, hostOf(copy));
+}
+
+/** `copy`: a copy's name, or a host's. */
+export function isInMaintenance(document: RegisterDocument, copy: string): boolean {
+  return maintenanceOf(document, copy) !== undefined;
+}
+
+export function markMaintenance(document: RegisterDocument, host: string, mark: NodeMaintenance): RegisterDocument {
+  return { ...next(document), maintenance: { ...document.maintenance, [host]: mark } };
+}
+
+/** undefined: it has no mark. */
+export function endMaintenance(document: RegisterDocument, host: string): RegisterDocument | undefined {
+  if (!isInMaintenance(document, host)) return undefined;
+  const { maintenance: { [host]: _ended, ...left } = {}, ...others } = document;
+  return { ...next(others), ...(Object.keys(left).length > 0 && { maintenance: left }) };
+}
