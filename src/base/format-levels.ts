@@ -90,6 +90,8 @@ export const neededLevel = {
   validityGaps: 7,
   /** Copies of an earlier version would send nothing, and keep no log for it. */
   archive: 7,
+  /** Racks and sites, and where new mailboxes go. Front ends of an earlier version choose by the address alone. */
+  placement: 7,
   /** Hosts of an earlier version would move storage groups and addresses back onto such a node. */
   nodeMaintenance: 7,
 };

@@ -55,6 +55,8 @@ export const directoryLimits = {
    */
   describedATurn: 64,
   namesATurn: 256,
+  /** The same with their sizes alone. */
+  sizesATurn: 2_000,
   /** The same of groups, each of which may have as many members. */
   groupsATurn: 4,
   maxCacheBytes: 256 * 1024 * 1024,

@@ -33,6 +33,7 @@ import { outgoingAnswers } from './outgoing-answers.ts';
 import { OutgoingWork } from './outgoing-work.ts';
 import { ownerAnswer } from './owner-answers.ts';
 import { peopleAnswers } from './people-answers.ts';
+import { placementAnswers } from './placement-answers.ts';
 import { returnAnswer } from './returned-mail.ts';
 import { ruleAnswers } from './rule-answers.ts';
 import { sendAsAnswers } from './send-as-answers.ts';
@@ -55,6 +56,7 @@ export const copyAnswers: readonly CopyAnswer[] = [
   ...mailAnswers,
   ...peopleAnswers,
   ...listingAnswers,
+  ...placementAnswers,
   ...groupAnswers,
   ...sendAsAnswers,
   ...accessAnswers,

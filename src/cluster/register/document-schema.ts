@@ -64,6 +64,7 @@ const grace = v.pipe(count, v.minValue(MIN_GRACE_MS, notGrace), v.maxValue(MAX_G
 const hour = v.pipe(count, v.maxValue(23));
 const position = fields({ lsn: count, generation: count });
 const switchPoint = fields({ epoch, lsn: count });
+const target = optional(v.pipe(count, v.minValue(1)));
 const domains = shortList(comment, MAX_ACCEPTED_DOMAINS_BYTES);
 
 const node = fields({
@@ -102,6 +103,7 @@ const groupFields = fields({
   mounted: truth,
   circularLogging: truth,
   automaticSeeding: optional(truth),
+  provisioning: optional(fields({ isExcluded: optional(truth), targetMailboxes: target, targetBytes: target })),
   ports: optional(named(count, MAX_NODES)),
   sharedStorage: truth,
   openedBy: optional(names),
@@ -245,6 +247,7 @@ const documentSchema = v.pipe(
     storageGroups: named(storageGroup, MAX_STORAGE_GROUPS),
     clusteredMailboxServers: named(clusteredMailboxServer, MAX_CLUSTERED_MAILBOX_SERVERS),
     evicted: optional(names),
+    locations: optional(named(fields(each(['site', 'rack'], optional(comment))), MAX_NODES)),
     maintenance: optional(named(fields({ sinceMs: count, comment, served: names }), MAX_NODES)),
     places: optional(named(place, MAX_NODES)),
     keys: optional(named(comment, MAX_NODES)),

@@ -137,6 +137,8 @@ export interface StorageGroupRecord {
   readonly circularLogging: boolean;
   /** A copy that was away for too long is reseeded by itself. Absent: yes. */
   readonly automaticSeeding?: boolean;
+  /** Absent: the defaults. From format level 7 on. */
+  readonly provisioning?: Provisioning;
   /** Copy to the administrator's comment. */
   readonly suspended: Readonly<Record<string, string>>;
   readonly lossy?: LossyTakeOver;
@@ -234,6 +236,19 @@ export interface NodeMaintenance {
   readonly served: readonly string[];
 }
 
+/** Where a host stands. A rack is one of its site: two sites may both have a rack `A`. */
+export interface HostLocation {
+  readonly site?: string;
+  readonly rack?: string;
+}
+
+/** How a storage group takes mailboxes for which nobody names one (placement/choose-storage-group.ts). */
+export interface Provisioning {
+  readonly isExcluded?: boolean;
+  readonly targetMailboxes?: number;
+  readonly targetBytes?: number;
+}
+
 export interface RegisterDocument {
   readonly clusterId: string;
   readonly version: number;
@@ -244,6 +259,8 @@ export interface RegisterDocument {
   readonly clusteredMailboxServers: Readonly<Record<string, ClusteredMailboxServerRecord>>;
   /** Nodes that an administrator has evicted and not added again; absent: none. Who comes back learns it here. */
   readonly evicted?: readonly string[];
+  /** By host. Absent: none names a rack or a site. From format level 7 on. */
+  readonly locations?: Readonly<Record<string, HostLocation>>;
   /** By node. Absent: none is in maintenance. From format level 7 on. */
   readonly maintenance?: Readonly<Record<string, NodeMaintenance>>;
   /**

@@ -58,6 +58,7 @@ export class MemoryStore implements CopyStore {
       byId: () => inOneStretch(this.#mailboxes),
       byAddress: () => inOneStretch(this.#mailboxes),
       among: (ids) => inOneStretch(ids.flatMap((id) => this.mailboxById(id) ?? [])),
+      sizes: () => inOneStretch(this.#mailboxes.map(({ id, address }) => ({ id, addressKey: address, usedBytes: 0 }))),
       count: () => this.#mailboxes.length,
       hasPasswordWithout: (part) => this.#mailboxes.some(({ credential }) => credential?.includes(part) === false),
     },
@@ -305,7 +306,7 @@ export class MemoryStore implements CopyStore {
   }
 }
 
-async function* inOneStretch(mailboxes: readonly Mailbox[]) {
+async function* inOneStretch<T>(mailboxes: readonly T[]) {
   yield { mailboxes, next: undefined };
 }
 

@@ -7,9 +7,16 @@ import type { ChangePort } from '../database/change-port.ts';
 import type { Mailbox } from '../mail-store.ts';
 import type { Queries } from '../queries.ts';
 
-export interface Stretch<Place> {
-  /** Without those that were removed. */
-  readonly mailboxes: readonly Mailbox[];
+export interface MailboxSize {
+  readonly id: number;
+  /** Null: it was removed. */
+  readonly addressKey: string | null;
+  readonly usedBytes: number;
+}
+
+export interface Stretch<Place, Item = Mailbox> {
+  /** Without those that were removed, unless the walk says otherwise. */
+  readonly mailboxes: readonly Item[];
   /** Behind which the next stretch begins; undefined: this is the last one. */
   readonly next: Place | undefined;
 }
@@ -21,6 +28,8 @@ export interface AllMailboxes {
   byAddress(after: string, rows: number): AsyncIterable<Stretch<string>>;
   /** Only these, in their order. */
   among(ids: readonly number[], rows: number): AsyncIterable<Stretch<number>>;
+  /** With those that were removed: they still take room. */
+  sizes(rows: number): AsyncIterable<Stretch<number, MailboxSize>>;
   /** Without groups. */
   count(): number;
   /** Whether one has an app password, or a credential in which `part` does not occur. */
@@ -36,6 +45,7 @@ export function allMailboxes(port: ChangePort): AllMailboxes {
         mailboxes: ids.slice(from, from + rows).flatMap((id) => queries.mailboxById(id) ?? []),
         next: from + rows < ids.length ? from + rows : undefined,
       })),
+    sizes: (rows) => walk(port, 0, (queries, after) => queries.mailboxRows.sizes(after, rows)),
     count: () => {
       const { mailboxRows, people } = port.present().queries;
       return mailboxRows.count() - people.groupIds().size;
@@ -44,11 +54,11 @@ export function allMailboxes(port: ChangePort): AllMailboxes {
   };
 }
 
-async function* walk<Place>(
+async function* walk<Place, Item>(
   port: ChangePort,
   first: Place,
-  read: (queries: Queries, after: Place) => Stretch<Place>,
-): AsyncGenerator<Stretch<Place>> {
+  read: (queries: Queries, after: Place) => Stretch<Place, Item>,
+): AsyncGenerator<Stretch<Place, Item>> {
   for (let stretch = read(port.present().queries, first); ; ) {
     yield stretch;
     const { next } = stretch;

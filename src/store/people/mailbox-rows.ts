@@ -3,7 +3,7 @@ import type { StatementSync } from 'node:sqlite';
 import type { Database, Prepared } from '../database/database.ts';
 import { type Row, wholeRow } from '../database/row-sum.ts';
 import type { Mailbox } from '../mail-store.ts';
-import type { Stretch } from './all-mailboxes.ts';
+import type { MailboxSize, Stretch } from './all-mailboxes.ts';
 
 /** Instead of its address, a removed mailbox has this and its GUID. No key of an address has capital letters. */
 export const REMOVED_KEY = 'REMOVED ';
@@ -14,6 +14,8 @@ const SQL = {
   byId: `SELECT ${wholeRow('mailbox')} FROM mailbox WHERE id > ? ORDER BY id LIMIT +?`,
   byAddress: `SELECT ${wholeRow('mailbox')} FROM mailbox WHERE address_key > ? ORDER BY address_key LIMIT +?`,
   count: `SELECT (SELECT count(*) FROM mailbox) - (SELECT count(*) FROM mailbox WHERE ${IS_REMOVED})`,
+  sizes: `SELECT id, address_key, size_bytes FROM mailbox LEFT JOIN mailbox_usage ON mailbox = id
+    WHERE id > ? ORDER BY id LIMIT +?`,
   credentialWithout: `SELECT 1 FROM mailbox WHERE instr(credential, ?) = 0 AND NOT ${IS_REMOVED} LIMIT 1`,
 };
 
@@ -38,6 +40,15 @@ export class MailboxRows {
   byAddress(afterKey: string, limit: number): Stretch<string> {
     const rows = this.#database.rows.all('mailbox', this.#sql.byAddress, afterKey, limit);
     return { mailboxes: inUse(rows), next: rows[limit - 1]?.[3] as string | undefined };
+  }
+
+  /** The rows are not checked: they give an estimate, and nothing is written from them. */
+  sizes(afterId: number, limit: number): Stretch<number, MailboxSize> {
+    const rows = this.#sql.sizes.all(afterId, limit) as unknown as readonly [number, string, number | null][];
+    const mailboxes = rows.map(([id, key, usedBytes]) => {
+      return { id, addressKey: key.startsWith(REMOVED_KEY) ? null : key, usedBytes: usedBytes ?? 0 };
+    });
+    return { mailboxes, next: rows[limit - 1]?.[0] };
   }
 
   /** With groups, and without those that were removed. */

@@ -1,0 +1,20 @@
+/** The figures by which places are chosen. */
+export const placementLimits = {
+  /**
+   * A storage group counts as full with so many mailboxes or bytes, unless it has targets of its own. Neither is a
+   * limit of the store: they bound how many people one fault touches, and a seed at 50 MiB/s to about an hour.
+   */
+  targetMailboxes: 2_000,
+  targetBytes: 200 * 1024 ** 3,
+  /** When all are full, a domain stays together until its storage group is fuller than the emptiest by this factor. */
+  overfullFactor: 1.25,
+  /** Nothing new goes onto a disk with less room, or with less than this share of what it is for. */
+  reserveBytes: 1024 ** 3,
+  reserveShare: 0.1,
+  /** What an empty storage group weighs beside a full one's 1: its process, its log and its syncs. */
+  emptyWeight: 0.25,
+  /** How much the other storage groups that its node serves count against a storage group. */
+  neighbourWeight: 0.25,
+  /** How much the storage groups that two nodes share already count against their sharing one more. */
+  partnerWeight: 2,
+};
