@@ -60,6 +60,8 @@ const peers: readonly Peer[] = [
   { command: 'pebble', debianPackages: ['pebble'] },
   { command: 'nsd', debianPackages: ['nsd'] },
   { command: 'haproxy', debianPackages: ['haproxy'] },
+  { command: 'etcd', debianPackages: ['etcd-server'] },
+  { command: 'etcdctl', debianPackages: ['etcd-client'] },
   { command: 'zsh', debianPackages: ['zsh'] },
   { command: 'fish', debianPackages: ['fish'] },
   { command: 'gcc', debianPackages: ['gcc', 'libc6-dev'] },

@@ -44,3 +44,13 @@ export function freePort(): Promise<number> {
     });
   });
 }
+
+/** On 127.0.0.1, for a server that is started again at the same ports: no outgoing connection takes them meanwhile. */
+export async function freeLowPorts(count: number): Promise<readonly number[]> {
+  for (let tries = 0; tries < MAX_TRIES; tries++) {
+    const first = LOWEST_BASE + Math.floor(Math.random() * (HIGHEST_BASE - LOWEST_BASE));
+    const ports = Array.from({ length: count }, (_, index) => first + index);
+    if ((await Promise.all(ports.map((port) => isFree('127.0.0.1', port)))).every(Boolean)) return ports;
+  }
+  throw new Error(`No ${count} free ports were found in ${MAX_TRIES} tries`);
+}

@@ -4,6 +4,11 @@ import { createSecureContext, getCACertificates, type SecureContext } from 'node
 let context: SecureContext | undefined;
 
 export function trustedAuthorities(): SecureContext {
-  context ??= createSecureContext({ ca: [...new Set([...getCACertificates(), ...getCACertificates('system')])] });
+  context ??= createSecureContext({ ca: knownAuthorities() });
   return context;
+}
+
+/** PEM. */
+export function knownAuthorities(): string[] {
+  return [...new Set([...getCACertificates(), ...getCACertificates('system')])];
 }

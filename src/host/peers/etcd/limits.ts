@@ -1,0 +1,22 @@
+/** Every bound towards etcd, with its unit. */
+export const etcdLimits = {
+  /** With the TLS handshake. A call may give up sooner; the connection then serves the next one. */
+  connectTimeoutMs: 5_000,
+  /** Below what load balancers allow, so that we close a connection and not they. */
+  idleConnectionMs: 25_000,
+  maxIdleConnections: 4,
+  /** TCP probes a connection that has been silent for so long, as that of a watch is. */
+  keepAliveMs: 10_000,
+  /** etcd hashes the password with bcrypt, which takes longer on a busy machine than most calls may. */
+  loginTimeoutMs: 15_000,
+  /** A refused password is not tried again for so long, and a token that may be stale is not replaced more often. */
+  loginPauseMs: 5_000,
+  /** For the read that comes before a watch, and again for the watch's confirmation. */
+  watchOpenTimeoutMs: 5_000,
+  /** etcd's default for --max-txn-ops. */
+  maxOperations: 128,
+  /** Of one reply, or one message of a watch. */
+  maxReplyBytes: 16 * 1024 * 1024,
+  /** Of a reply's text, in our own message. */
+  maxQuotedCharacters: 200,
+} as const;

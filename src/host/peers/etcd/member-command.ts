@@ -1,0 +1,35 @@
+/** How the demo and the tests start a member of etcd on this machine. Every address is named: etcd's own defaults are never used. */
+
+export interface LocalMember {
+  readonly name: string;
+  readonly dataFolder: string;
+  readonly clientUrl: string;
+  readonly peerUrl: string;
+}
+
+/** The options that `etcd` and `etcdctl snapshot restore` share. `all`: every member, this one too. */
+export function membershipWords(member: LocalMember, all: readonly LocalMember[]): readonly string[] {
+  return [
+    `--name=${member.name}`,
+    `--data-dir=${member.dataFolder}`,
+    `--initial-advertise-peer-urls=${member.peerUrl}`,
+    `--initial-cluster=${all.map(({ name, peerUrl }) => `${name}=${peerUrl}`).join(',')}`,
+  ];
+}
+
+export function memberWords(member: LocalMember, all: readonly LocalMember[]): readonly string[] {
+  return [
+    ...membershipWords(member, all),
+    `--listen-peer-urls=${member.peerUrl}`,
+    `--listen-client-urls=${member.clientUrl}`,
+    `--advertise-client-urls=${member.clientUrl}`,
+    '--logger=zap',
+  ];
+}
+
+/** Without the variables by which etcd and etcdctl take options that are meant for another etcd. */
+export function memberEnvironment(): NodeJS.ProcessEnv {
+  const others = Object.entries(process.env).filter(([name]) => !/^ETCD(CTL)?_/.test(name));
+  // etcd 3.4 starts on 64-bit ARM only when it is told so.
+  return { ...Object.fromEntries(others), ...(process.arch === 'arm64' && { ETCD_UNSUPPORTED_ARCH: 'arm64' }) };
+}
