@@ -4,6 +4,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
+import { hasProgram } from '../../scripts/peers.ts';
 import { HANG_LIMIT_MS } from '../../src/base/testing/hang-limit.ts';
 import type { EtcdSettings } from '../../src/cluster/etcd/etcd.ts';
 import {
@@ -199,9 +200,11 @@ export class EtcdCluster {
   async restore(snapshot: string): Promise<void> {
     await this.killAll();
     const places = this.members.map(({ place }) => place);
+    // From etcd 3.6 on, only etcdutl can do it.
+    const program = hasProgram('etcdutl') ? 'etcdutl' : 'etcdctl';
     for (const place of places) {
       rmSync(place.dataFolder, { recursive: true });
-      await this.control(['snapshot', 'restore', snapshot, ...membershipWords(place, places)]);
+      await this.#run(program, ['snapshot', 'restore', snapshot, ...membershipWords(place, places)]);
     }
     await this.startAll();
   }

@@ -53,7 +53,11 @@ export interface KeyWatcher {
 /** Of one member, which may lag. */
 export interface MemberStatus {
   readonly revision: number;
-  /** Entries that its Raft log has committed. `etcdctl snapshot restore` begins a new log. */
+  /**
+   * Entries that its Raft log has committed. `etcdctl snapshot restore` begins a new log. Entries that are not yet
+   * applied count too, so while anybody writes, `raftIndex - revision` is too high by those, and falls again. With the
+   * revision of a transaction that began after this answer, the difference is never too high.
+   */
   readonly raftIndex: number;
 }
 

@@ -163,7 +163,7 @@ export function failureOfConnection(error: unknown): MemberFailure {
     );
   return new MemberFailure(
     'silent',
-    `it has closed the connection (${quoted(messageOf(error))}). Check that it runs, the endpoint's http or https, and that member's log`,
+    `it has closed the connection (${quoted(messageOf(error))}). Check that it runs, the endpoint's http or https, and whether it accepts this host's client certificate`,
   );
 }
 
