@@ -92,6 +92,8 @@ export const neededLevel = {
   archive: 7,
   /** Racks and sites, and where new mailboxes go. Front ends of an earlier version choose by the address alone. */
   placement: 7,
+  /** Copies without a port of their own, behind their host's cluster port. */
+  sharedPort: 7,
   /** Hosts of an earlier version would move storage groups and addresses back onto such a node. */
   nodeMaintenance: 7,
 };

@@ -23,6 +23,7 @@ import { locateEndpoint } from '../host/network/endpoints.ts';
 import { httpPost } from '../host/network/http-post.ts';
 import { IpcChannel } from '../host/network/ipc-channel.ts';
 import { LocalSockets } from '../host/network/local-sockets.ts';
+import { receiveSockets } from '../host/network/socket-pipe.ts';
 import { TlsNetwork } from '../host/network/tls-network.ts';
 import { endProcess } from '../host/process/end-process.ts';
 import { tuneGarbageCollection } from '../host/process/garbage.ts';
@@ -61,6 +62,7 @@ async function serveCopy(args: CopyArguments): Promise<void> {
   };
   const link = openLink(config, () => network, logger, stop);
   const network = openNetwork(args, logger, stop);
+  receiveSockets((arrival) => network.take(arrival));
   const folder = await openFolder(args, root, logger);
   const common = { host: args.copy, storageGroup, network, clock: machineClock, logger };
   const settings = notedSettings(hostFiles.transport(args.dataFolder), defaultTransportSettings, machineClock);

@@ -164,7 +164,7 @@ function openHost(parts: HostParts): { start(): Promise<void>; stop(): Promise<v
   const served = { ...common, ...orders, frontEnds, onChanged: onSeen, clock: machineClock, logger };
   const admin: AdminService = new AdminService(served);
   const edited = openEdited(parts, hostList, admin);
-  const stopListening = listenForQuestions(parts, admin, { network, local });
+  const stopListening = listenForQuestions(parts, admin, copies, { network, local });
   const isMailboxHost = hostEntry(config, config.host).roles.includes('mailbox');
   const watches: Periodical[] = [];
   return {
@@ -228,15 +228,19 @@ function openEdited(parts: HostParts, hostList: HostList, admin: AdminService): 
   });
 }
 
-/** Of other hosts, of administrators and of machines that join; returns what ends it. */
+/** Of other hosts, of administrators and of machines that join, and for the copies; returns what ends it. */
 function listenForQuestions(
   parts: HostParts,
   admin: AdminService,
+  copies: HostCopies,
   { network, local }: Pick<ReturnType<typeof openRegister>, 'network' | 'local'>,
 ): () => void {
   const gate = gateBy(parts.config);
   const accept = (channel: Channel): void => serve(channel, admin, gate, voteHandler(gate, local));
-  const stopListening = network.listen(`${parts.config.host}/cluster`, accept, listenerForMachines(parts, admin));
+  const stopListening = network.listen(`${parts.config.host}/cluster`, accept, {
+    acceptGuest: listenerForMachines(parts, admin),
+    handOver: (serverName, arrival) => copies.handOver(serverName, arrival),
+  });
   const nearby = listenerForCommands(parts, admin);
   nearby?.start();
   return () => {

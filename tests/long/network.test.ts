@@ -8,6 +8,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { hostEntry, loadConfig } from '../../src/host/config/config.ts';
+import { ownCopyPorts } from '../../src/host/network/endpoints.ts';
 import { Demo, NODES, type Row } from '../support/demo.ts';
 import { fullCheck } from '../support/full-check.ts';
 import { faultsOf } from '../support/history-check.ts';
@@ -39,7 +40,7 @@ async function putProxiesBetween(demo: Demo): Promise<readonly NetworkProxy[]> {
   const proxies: NetworkProxy[] = [];
   for (const node of NODES) {
     const entry = hostEntry(loadConfig(demo.hostFolder(node)), node);
-    const tcpPorts = [entry.clusterPort, ...Object.values(entry.copyPorts)];
+    const tcpPorts = [entry.clusterPort, ...ownCopyPorts(entry)];
     const place = { address: PROXY[node], target: PRIVATE[node], tcpPorts, udpPort: entry.clusterPort };
     proxies.push(await NetworkProxy.open(place));
   }

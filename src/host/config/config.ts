@@ -42,8 +42,8 @@ const hostSchema = z.strictObject({
   address: z.string(),
   /** The cluster service: register, status, administration; mutual TLS. */
   clusterPort: port,
-  /** One port for each copy that this host has, by storage group (endpoints.ts). */
-  copyPorts: z.record(z.string(), port),
+  /** For each copy that this host has, by storage group: its port, or 0 for the cluster port (endpoints.ts). */
+  copyPorts: z.record(z.string(), writtenNumber(z.number().int().min(0).max(65535))),
   /** Of its certificate, as the register has it (base/wire/callers.ts); absent: every one of its name counts. */
   key: z.string().exactOptional(),
 });

@@ -1,4 +1,5 @@
 /** From the names of endpoints and copies to addresses, by the configuration. */
+import { createHash } from 'node:crypto';
 import type { EndpointName } from '../../base/wire/network.ts';
 import { copyName, hostOf, placeOf } from '../../cluster/copy-name.ts';
 import { addressOn, type ClusterNetwork, networksBetween } from '../../cluster/networks/cluster-network.ts';
@@ -10,6 +11,25 @@ export interface Place {
   readonly port: number;
   /** The cluster network that the address belongs to. */
   readonly network: string;
+  /** The port is another process's, which hands on the connections that ask for this name (client-hello.ts). */
+  readonly serverName?: string;
+}
+
+type Port = Pick<Place, 'port' | 'serverName'>;
+
+/** In `copyPorts`: the copy is reached through its host's cluster port. */
+export const NO_OWN_PORT = 0;
+
+/** RFC 6761 6.4: no caller uses such a name for the service itself. */
+const SERVER_NAME_END = '.holdfast.invalid';
+
+/** Names of storage groups have any letters and any length, and those in TLS have not. */
+export function serverNameOf(endpoint: EndpointName): string {
+  return `${createHash('sha256').update(endpoint).digest('hex').slice(0, 32)}${SERVER_NAME_END}`;
+}
+
+export function namesEndpoint(serverName: string): boolean {
+  return serverName.endsWith(SERVER_NAME_END);
 }
 
 /** Whether heartbeats call the way to a host over a network down. */
@@ -33,7 +53,7 @@ export function otherHubs({ host, hosts }: Pick<HostConfig, 'host' | 'hosts'>): 
   return hosts.filter(({ name, roles }) => name !== host && roles.includes('hub')).map(({ name }) => name);
 }
 
-/** Every copy of the storage group that has a port. */
+/** Every copy of the storage group that is listed in `copyPorts`. */
 export function copiesIn({ hosts }: Pick<HostConfig, 'hosts'>, storageGroup: string): readonly string[] {
   return hosts.flatMap(({ name, copyPorts }) =>
     Object.keys(copyPorts)
@@ -57,7 +77,8 @@ export function locateEndpoint(
   const host = config.hosts.find((entry) => entry.name === hostOf(copy));
   const port = host && portOf(host, copy, endpoint.slice(slash + 1));
   if (host === undefined || port === undefined) return [];
-  return host.name === config.host ? ownPlaces(config, host, port) : placesAt(config, host, port, isDown);
+  const at = port === NO_OWN_PORT ? { port: host.clusterPort, serverName: serverNameOf(endpoint) } : { port };
+  return host.name === config.host ? ownPlaces(config, host, at) : placesAt(config, host, at, isDown);
 }
 
 function portOf(host: HostEntry, copy: string, service: string): number | undefined {
@@ -68,25 +89,25 @@ function portOf(host: HostEntry, copy: string, service: string): number | undefi
   return Object.hasOwn(host.copyPorts, name) ? host.copyPorts[name] : undefined;
 }
 
-function placesAt(config: HostConfig, host: HostEntry, port: number, isDown: IsDown): readonly Place[] {
+function placesAt(config: HostConfig, host: HostEntry, at: Port, isDown: IsDown): readonly Place[] {
   const hosts = networkHosts(config);
   const from = hosts.find(({ name }) => name === config.host);
   const to = hosts.find(({ name }) => name === host.name);
   if (from === undefined || to === undefined) return [];
   return networksBetween(networksOf(config), from, to, (network) => isDown(host.name, network)).flatMap((network) => {
     const address = addressOn(network, host.name);
-    return address === undefined ? [] : [{ address, port, network: network.name }];
+    return address === undefined ? [] : [{ address, ...at, network: network.name }];
   });
 }
 
 /** Every address of this host, and the one that administrators know it by, if that is on no network. */
-function ownPlaces(config: HostConfig, host: HostEntry, port: number): readonly Place[] {
+function ownPlaces(config: HostConfig, host: HostEntry, at: Port): readonly Place[] {
   const places = networksOf(config).flatMap((network) => {
     const address = addressOn(network, host.name);
-    return address === undefined ? [] : [{ address, port, network: network.name }];
+    return address === undefined ? [] : [{ address, ...at, network: network.name }];
   });
   const isListed = places.some(({ address }) => address === host.address);
-  return isListed ? places : [...places, { address: host.address, port, network: '' }];
+  return isListed ? places : [...places, { address: host.address, ...at, network: '' }];
 }
 
 /** On which the processes of this host listen, beside its service. */
@@ -94,5 +115,10 @@ export function portsOf(config: HostConfig): readonly number[] {
   const own = config.hosts.filter(({ name }) => name === config.host);
   const queue = own.flatMap(({ roles, clusterPort }) => (roles.includes('hub') ? clusterPort + QUEUE_PORT_OFFSET : []));
   const clients = Object.values(config.clients ?? {}).filter((port) => typeof port === 'number');
-  return [...clients, ...queue, ...own.flatMap(({ copyPorts }) => Object.values(copyPorts))];
+  return [...clients, ...queue, ...own.flatMap(ownCopyPorts)];
+}
+
+/** On which copies of the host listen themselves. */
+export function ownCopyPorts({ copyPorts }: HostEntry): readonly number[] {
+  return Object.values(copyPorts).filter((port) => port !== NO_OWN_PORT);
 }

@@ -10,7 +10,7 @@ interface IpcEnd {
   readonly connected: boolean;
   send?(message: unknown, callback: (error: Error | null) => void): boolean;
   on(event: 'message', listener: (message: unknown) => void): unknown;
-  on(event: 'disconnect', listener: () => void): unknown;
+  on(event: 'disconnect' | 'close', listener: () => void): unknown;
 }
 
 export class IpcChannel implements Channel {
@@ -26,7 +26,9 @@ export class IpcChannel implements Channel {
     end.on('message', (message: unknown) => {
       if (message instanceof Uint8Array && !this.#closed) this.#frameHandler?.(asBuffer(message));
     });
-    end.on('disconnect', () => this.#onClose('the other process has ended'));
+    // Node tells of no `disconnect` while a socket is on its way (socket-pipe.ts).
+    for (const event of ['disconnect', 'close'] as const)
+      end.on(event, () => this.#onClose('the other process has ended'));
   }
 
   readonly unsentBytes = 0;

@@ -10,7 +10,8 @@ import { type Channel, networkLimits } from '../../base/wire/network.ts';
 import { type CertificateRequest, createAuthority, issueCertificate } from '../certificates/certificates.ts';
 import { type Identity, keyOfCertificate } from '../certificates/identity.ts';
 import { machineClock } from '../process/machine.ts';
-import type { Place } from './endpoints.ts';
+import { type Place, serverNameOf } from './endpoints.ts';
+import type { Arrival } from './socket-pipe.ts';
 import type { TlsChannel } from './tls-channel.ts';
 import { GUEST_PROTOCOL, TlsNetwork } from './tls-network.ts';
 
@@ -63,7 +64,7 @@ async function twoNetworks() {
     guests.push(channel);
     firstGuest.resolve(channel);
   };
-  undo.push(far.listen('far/cluster', (channel) => accepted.push(channel), onGuest));
+  undo.push(far.listen('far/cluster', (channel) => accepted.push(channel), { acceptGuest: onGuest }));
   return { places, port, accepted, guests, firstGuest: firstGuest.promise };
 }
 
@@ -348,4 +349,29 @@ test('network of TLS: a guest with a long question: is cut off before it takes m
   const guest = await Promise.race([firstGuest, failed]);
   assert.match(await new Promise<string>((closed) => guest.onClose(closed)), /limit is 65536/);
   socket.destroy();
+});
+
+test('network of TLS: an endpoint without a port: reached by its name through another one, while it listens', async () => {
+  const place = { address: '127.0.0.9', port: await freePort('127.0.0.9'), network: 'Public' };
+  const named = { ...place, serverName: serverNameOf('far/copy/Zweite Gruppe') };
+  const [service, copy] = [network(farIdentity, [place]), network(farIdentity, [named])];
+  const greet = (name: string) => (channel: Channel) => channel.onFrame(() => channel.send(Buffer.from(name)));
+  // As between two processes: what was read comes beside the socket.
+  const handOver = (_name: string, arrival: Arrival): void => {
+    arrival.socket.read();
+    copy.take(arrival);
+  };
+  undo.push(service.listen('far/cluster', greet('service'), { handOver }));
+  const stopCopy = copy.listen('far/copy/Zweite Gruppe', greet('copy'));
+  const whoIsAt = async (way: Place): Promise<string> => {
+    const channel = await network(nearIdentity, [way]).connect('far/any', 5_000);
+    channel.send(Buffer.from('who?'));
+    const name = await new Promise<Buffer>((resolve) => channel.onFrame(resolve));
+    channel.close('done');
+    return String(name);
+  };
+  assert.deepEqual([await whoIsAt(place), await whoIsAt(named)], ['service', 'copy']);
+  assert.equal(await whoIsAt({ ...place, serverName: 'far.example' }), 'service');
+  stopCopy();
+  await assert.rejects(whoIsAt(named), { code: 'Unreachable', message: /its host answers, but its process does not/ });
 });

@@ -7,20 +7,27 @@
  * A machine that wants to join has no certificate yet. Where an endpoint takes guests, it names their protocol in the
  * handshake (ALPN) and gets a channel of its own kind, which leads to nothing else.
  *
+ * An endpoint without a port of its own is named in the handshake. The service that has the port hands the connection
+ * to its process before anything is answered (client-hello.ts, socket-pipe.ts).
+ *
  * A frame is its length (u32, little endian) and its bytes. Length 0 is a heartbeat: a side that has sent nothing for a
  * while sends one, and a side that has heard nothing for longer closes, so that a machine whose plug was pulled is
  * noticed although no FIN ever comes.
  */
-import { createServer, type TLSSocket, connect as tlsConnect } from 'node:tls';
+import type { Server, Socket } from 'node:net';
+import { createSecureContext, createServer, type SecureContext, type TLSSocket, connect as tlsConnect } from 'node:tls';
 import { assert } from '../../base/assert.ts';
+import { asBuffer } from '../../base/bytes.ts';
 import type { Logger } from '../../base/logger.ts';
-import { messageOf, Problem, temporaryProblem } from '../../base/problem.ts';
+import { errorCode, messageOf, Problem, temporaryProblem } from '../../base/problem.ts';
 import type { Channel, ConnectOptions, EndpointName, Network } from '../../base/wire/network.ts';
 import { hostOf } from '../../cluster/copy-name.ts';
-import type { Place } from './endpoints.ts';
+import { createHelloReader, serverNameIn } from './client-hello.ts';
+import { namesEndpoint, type Place } from './endpoints.ts';
 import { firstToConnect } from './first-to-connect.ts';
 import { FrameDecoder } from './frame-decoder.ts';
 import { RefusalLog } from './refusal-log.ts';
+import type { Arrival } from './socket-pipe.ts';
 import { type Holder, keyOf, TlsChannel } from './tls-channel.ts';
 
 const HANDSHAKE_LIMIT_MS = 5_000;
@@ -33,6 +40,14 @@ export const GUEST_PROTOCOL = 'holdfast-join';
 const MAX_GUEST_FRAME_BYTES = 64 * 1024;
 
 type Accept = (channel: Channel) => void;
+
+/** Who else comes to an endpoint's port. */
+export interface OtherCallers {
+  /** Those without a certificate; absent: there are none. */
+  readonly acceptGuest?: Accept | undefined;
+  /** Those who name an endpoint of another process. The socket is the callee's to close. */
+  readonly handOver?: (serverName: string, arrival: Arrival) => void;
+}
 
 export interface TlsIdentity {
   /** PEM. */
@@ -72,6 +87,10 @@ export class TlsNetwork implements Network {
     { readonly endpoint: EndpointName; readonly networks: readonly string[] }
   >();
   readonly #listeners = new Set<Listener>();
+  /** For connections that are handed over, by server name and address. */
+  readonly #portless = new Map<string, (socket: Socket) => void>();
+  /** Made once: reading the keys costs more than a handshake. */
+  #callerContext: SecureContext | undefined;
 
   constructor(options: TlsNetworkOptions) {
     this.#options = options;
@@ -179,14 +198,12 @@ export class TlsNetwork implements Network {
     const expectedHost = hostAt(endpoint);
     return new Promise((resolve, reject) => {
       const { certificate, key, ca } = this.#options.identity;
+      this.#callerContext ??= createSecureContext({ cert: certificate, key, ca, minVersion: 'TLSv1.3' });
       const socket = tlsConnect({
         host: place.address,
         port: place.port,
-        cert: certificate,
-        key,
-        ca,
-        minVersion: 'TLSv1.3',
-        servername: '',
+        secureContext: this.#callerContext,
+        servername: place.serverName ?? '',
         checkServerIdentity: (_name, shown) =>
           holderOf(shown)?.host === expectedHost
             ? undefined
@@ -201,7 +218,7 @@ export class TlsNetwork implements Network {
         reject(unreachable(endpoint, state));
       };
       signal.addEventListener('abort', onAbort);
-      const onError = (error: Error): void => fail(messageOf(error));
+      const onError = (error: Error): void => fail(dialFault(place, error));
       socket.once('error', onError);
       socket.once('secureConnect', () => {
         const imposture = isAnyKey ? undefined : this.#impostureOf({ host: expectedHost }, keyOf(socket));
@@ -221,12 +238,11 @@ export class TlsNetwork implements Network {
     return channel;
   }
 
-  /** `acceptGuest`: for those without a certificate; absent: there are none. */
-  listen(endpoint: EndpointName, accept: Accept, acceptGuest?: Accept): () => void {
+  listen(endpoint: EndpointName, accept: Accept, others: OtherCallers = {}): () => void {
     assert(this.#options.locate(endpoint).length > 0, `Cannot listen on ${endpoint}: it is not in the configuration`);
     const listener = new Listener({
       places: () => this.#options.locate(endpoint),
-      open: (place) => this.#listenAt(endpoint, place, accept, acceptGuest),
+      open: (place) => this.#listenAt(endpoint, place, accept, others),
     });
     this.#listeners.add(listener);
     listener.settle();
@@ -236,7 +252,59 @@ export class TlsNetwork implements Network {
     };
   }
 
-  #listenAt(endpoint: EndpointName, place: Place, accept: Accept, acceptGuest: Accept | undefined): () => void {
+  /** A connection that the service has handed over. It is closed where nobody listens for it. */
+  take({ socket, hello, address }: Arrival): void {
+    const take = this.#portless.get(`${serverNameIn(asBuffer(hello))} ${address}`);
+    if (take === undefined) return void socket.destroy();
+    socket.unshift(hello);
+    take(socket);
+  }
+
+  #listenAt(endpoint: EndpointName, place: Place, accept: Accept, others: OtherCallers): () => void {
+    const sockets = new Set<Socket>();
+    const server = this.#serverFor(endpoint, place, accept, others);
+    server.on('secureConnection', (socket: TLSSocket) => {
+      sockets.add(socket);
+      socket.once('close', () => sockets.delete(socket));
+    });
+    const close =
+      place.serverName === undefined ? this.#bind(endpoint, place, server, others) : this.#await(place, server);
+    return () => {
+      close();
+      for (const socket of sockets) socket.destroy();
+    };
+  }
+
+  #await({ serverName, address }: Place, server: Server): () => void {
+    const key = `${serverName} ${address}`;
+    let open = 0;
+    this.#portless.set(key, (socket) => {
+      if (open >= MAX_CHANNELS_PER_ENDPOINT) return void socket.destroy();
+      open += 1;
+      socket.once('close', () => {
+        open -= 1;
+      });
+      server.emit('connection', socket);
+    });
+    return () => this.#portless.delete(key);
+  }
+
+  #bind(endpoint: EndpointName, place: Place, server: Server, { handOver }: OtherCallers): () => void {
+    const onHello = (socket: Socket, hello: Buffer): void => {
+      const name = serverNameIn(hello);
+      if (name !== undefined && namesEndpoint(name)) handOver?.(name, { socket, hello, address: place.address });
+      else if (bound.listening) server.emit('connection', socket);
+      else socket.destroy();
+    };
+    const onFault = (address: string, reason: string): void => this.#refusals.note(endpoint, address, reason);
+    const bound = handOver ? createHelloReader({ limitMs: HANDSHAKE_LIMIT_MS, onHello, onFault }) : server;
+    bound.maxConnections = MAX_CHANNELS_PER_ENDPOINT;
+    bound.on('error', (error) => this.#options.onListenError(endpoint, listenProblem(endpoint, place, error)));
+    bound.listen(place.port, place.address);
+    return () => bound.close();
+  }
+
+  #serverFor(endpoint: EndpointName, place: Place, accept: Accept, { acceptGuest }: OtherCallers): Server {
     const { certificate, key, ca } = this.#options.identity;
     const server = createServer({
       cert: certificate,
@@ -248,11 +316,7 @@ export class TlsNetwork implements Network {
       ...(acceptGuest === undefined ? {} : { ALPNProtocols: [GUEST_PROTOCOL] }),
       handshakeTimeout: HANDSHAKE_LIMIT_MS,
     });
-    const sockets = new Set<TLSSocket>();
-    server.maxConnections = MAX_CHANNELS_PER_ENDPOINT;
     server.on('secureConnection', (socket) => {
-      sockets.add(socket);
-      socket.once('close', () => sockets.delete(socket));
       if (acceptGuest !== undefined && socket.alpnProtocol === GUEST_PROTOCOL)
         return acceptGuest(new TlsChannel(socket, undefined, place.network, new FrameDecoder(MAX_GUEST_FRAME_BYTES)));
       const holder = this.#provenHolder(socket);
@@ -266,12 +330,7 @@ export class TlsNetwork implements Network {
       this.#refusals.note(endpoint, socket.remoteAddress ?? '', messageOf(error));
       socket.destroy();
     });
-    server.on('error', (error) => this.#options.onListenError(endpoint, listenProblem(endpoint, place, error)));
-    server.listen(place.port, place.address);
-    return () => {
-      server.close();
-      for (const socket of sockets) socket.destroy();
-    };
+    return server;
   }
 }
 
@@ -317,6 +376,12 @@ export function holderOf({
 
 function hostAt(endpoint: EndpointName): string {
   return hostOf(endpoint.slice(0, endpoint.indexOf('/')));
+}
+
+/** A service hangs up on whoever names a process that is not there. */
+function dialFault({ serverName }: Place, error: Error): string {
+  const isHungUp = serverName !== undefined && errorCode(error) === 'ECONNRESET';
+  return isHungUp ? 'its host answers, but its process does not' : messageOf(error);
 }
 
 function unreachable(endpoint: EndpointName, state: string): Problem {

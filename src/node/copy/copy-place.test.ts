@@ -4,6 +4,8 @@ import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
+import { HIGHEST_LEVEL, neededLevel } from '../../base/format-levels.ts';
+import { NO_OWN_PORT } from '../../host/network/endpoints.ts';
 import { demoSpecification } from '../../tools/demo/specification.ts';
 import { configurationsOf } from '../forming/cluster-specification.ts';
 import { prepareCopyPlace } from './copy-place.ts';
@@ -17,17 +19,34 @@ const configurations = configurationsOf(root, demoSpecification(13_000, { mode: 
 const config = { ...configurations[0]!, host: 'mbx01-node1' };
 
 function prepare(folder: string, others: readonly string[] = []) {
-  return prepareCopyPlace(config, dataFolder, { storageGroup, copy: 'mbx01-node1:local', folder, others });
+  return prepareCopyPlace(
+    config,
+    dataFolder,
+    { storageGroup, copy: 'mbx01-node1:local', folder, others },
+    HIGHEST_LEVEL,
+  );
 }
 
-test('a place for a second copy: new or empty: made, with the next free port, and told of when the disk is the same', async () => {
+test('a place for a second copy: new or empty: made, with no port of its own, and told of when the disk is the same', async () => {
   const folder = join(root, 'disk2', 'first');
-  const { copyPorts, address } = config.hosts[0]!;
-  const next = copyPorts[storageGroup]! + 1;
-  assert.deepEqual(await prepare(folder), { folder, port: next, isSameDisk: true, isShared: false });
+  assert.deepEqual(await prepare(folder), { folder, port: NO_OWN_PORT, isSameDisk: true, isShared: false });
+});
+
+test('a place for a copy: an upgraded cluster: the next free port until the level is raised; ports stay', async () => {
+  const { clusterPort, address } = config.hosts[0]!;
+  const [first, next] = [clusterPort + 1, clusterPort + 2];
+  const upgraded = {
+    ...config,
+    hosts: config.hosts.map((host) => ({ ...host, copyPorts: { [storageGroup]: first } })),
+  };
+  const portOf = async (name: string, level: number) =>
+    (await prepareCopyPlace(upgraded, dataFolder, { storageGroup: name, copy: config.host }, level)).port;
+  assert.equal(await portOf(storageGroup, neededLevel.sharedPort), first);
+  assert.equal(await portOf('Second', neededLevel.sharedPort), NO_OWN_PORT);
+  assert.equal(await portOf('Second', neededLevel.sharedPort - 1), next);
   const server = createServer();
   await new Promise<void>((done) => server.listen(next, address, done));
-  assert.equal((await prepare(folder)).port, next + 1);
+  assert.equal(await portOf('Second', neededLevel.sharedPort - 1), next + 1);
   await new Promise((done) => server.close(done));
 });
 
@@ -49,11 +68,16 @@ test('a place for a second copy: relative, not empty, a file, in or around what 
 test('a place on shared storage: the second host finds what the first one left; another folder by the same name is not shared', async () => {
   const folder = join(root, 'shared', 'first');
   const ask = (host: string, sharedToken: string) =>
-    prepareCopyPlace(config, join(root, host), { storageGroup, copy: host, folder, sharedToken });
+    prepareCopyPlace(config, join(root, host), { storageGroup, copy: host, folder, sharedToken }, HIGHEST_LEVEL);
   assert.equal((await ask('node1', 'one')).isShared, false);
   assert.equal((await ask('node2', 'one')).isShared, true);
   const askLater = (host: string, inUse: 'leave' | 'find') =>
-    prepareCopyPlace(config, join(root, host), { storageGroup, copy: host, folder, sharedToken: 'later', inUse });
+    prepareCopyPlace(
+      config,
+      join(root, host),
+      { storageGroup, copy: host, folder, sharedToken: 'later', inUse },
+      HIGHEST_LEVEL,
+    );
   writeFileSync(join(folder, 'mail.db'), '');
   assert.equal((await askLater('node4', 'find')).isShared, false);
   assert.equal((await askLater('node1', 'leave')).isShared, true);
@@ -70,7 +94,7 @@ test('a place on an attached file system: the first host has it and unmounts it,
 }, async () => {
   const folder = join(root, 'attached');
   const ask = (attached: { detach?: string }) =>
-    prepareCopyPlace(config, dataFolder, { storageGroup, copy: config.host, folder, attached });
+    prepareCopyPlace(config, dataFolder, { storageGroup, copy: config.host, folder, attached }, HIGHEST_LEVEL);
   const detach = 'mv "$HOLDFAST_FOLDER" "$HOLDFAST_FOLDER.away"';
   await assert.rejects(ask({ detach }), /Mount the file system there/);
   mkdirSync(folder);

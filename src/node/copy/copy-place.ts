@@ -1,6 +1,6 @@
 /**
  * Where a further copy of a storage group may lie on this host: on another disk, which only this host can see. Nothing
- * is taken for the copy that something else has: its folder is new or empty, and its port is free.
+ * is taken for the copy that something else has: its folder is new or empty, and a port of its own, where it needs one, is free.
  */
 import {
   existsSync,
@@ -14,6 +14,7 @@ import {
 } from 'node:fs';
 import { basename, dirname, isAbsolute, join, relative, resolve } from 'node:path';
 import type { storageMethods } from '../../admin/host-methods.ts';
+import { neededLevel } from '../../base/format-levels.ts';
 import { errorCode, messageOf, Problem } from '../../base/problem.ts';
 import type { AnswerOf, QuestionOf } from '../../base/wire/method.ts';
 import { hostFiles } from '../../host/config/cluster-files.ts';
@@ -21,7 +22,7 @@ import { type HostConfig, hostEntry } from '../../host/config/config.ts';
 import { markShared, SHARED_MARK } from '../../host/disk/database-location.ts';
 import { makeFolder } from '../../host/disk/folders.ts';
 import { remoteDiskOf } from '../../host/disk/remote-folder.ts';
-import { copyPortName } from '../../host/network/endpoints.ts';
+import { copyPortName, NO_OWN_PORT } from '../../host/network/endpoints.ts';
 import { isPortFree } from '../../host/network/own-address.ts';
 import { runStorageStep } from './attach-storage.ts';
 import { LOCK_TRIAL_NAME } from './storage-lock.ts';
@@ -39,29 +40,30 @@ const OWN_DISK =
 /** Ports above the present ones that are looked at. */
 const MAX_PORTS = 100;
 
-/** Problem('FolderUnfit' | 'PortInUse' | 'StorageCommandFailed') */
+/** `formatLevel`: the cluster's. Problem('FolderUnfit' | 'PortInUse' | 'StorageCommandFailed') */
 export async function prepareCopyPlace(
   config: HostConfig,
   dataFolder: string,
   order: CopyPlaceOrder,
+  formatLevel: number,
 ): Promise<CopyPlace> {
   const { folder: wanted, others = [], storageGroup, sharedToken, inUse } = order;
   const usual = hostFiles.copy(dataFolder, storageGroup);
   if (wanted === undefined || sharedToken !== undefined) makeFolder(usual);
   if (wanted !== undefined && order.attached !== undefined) {
-    const port = await portFor(config, order);
+    const port = await portFor(config, order, formatLevel);
     await prepareAttached(config.host, dataFolder, wanted, order);
     return { folder: wanted, port, isSameDisk: false, isShared: false };
   }
   if (wanted !== undefined && sharedToken !== undefined && inUse !== undefined) {
     const isShared = isInUse(wanted, sharedToken, inUse);
-    return { folder: wanted, port: await portFor(config, order), isSameDisk: false, isShared };
+    return { folder: wanted, port: await portFor(config, order, formatLevel), isSameDisk: false, isShared };
   }
   const isForAll = sharedToken !== undefined;
   const folder =
     wanted === undefined ? usual : emptyFolder(wanted, { storageGroup, isForAll }, [dataFolder, ...others]);
   const first = statSync(usual, { throwIfNoEntry: false });
-  const port = await portFor(config, order);
+  const port = await portFor(config, order, formatLevel);
   const isShared = sharedToken !== undefined && meetsOthers(folder, sharedToken);
   return { folder, port, isSameDisk: first?.dev === statSync(folder).dev, isShared };
 }
@@ -145,11 +147,12 @@ function isWithin(outer: string, inner: string): boolean {
   return way === '' || (!way.startsWith('..') && !isAbsolute(way));
 }
 
-/** The one that it had, or the first free one above those of the other copies. */
-async function portFor(config: HostConfig, { storageGroup, copy }: CopyPlaceOrder): Promise<number> {
+/** The one that it had. Or none; for hosts of earlier versions, the first free one above those of the other copies. */
+async function portFor(config: HostConfig, { storageGroup, copy }: CopyPlaceOrder, level: number): Promise<number> {
   const { address, clusterPort, copyPorts } = hostEntry(config, config.host);
   const known = copyPorts[copyPortName(storageGroup, copy)];
   if (known !== undefined) return known;
+  if (level >= neededLevel.sharedPort) return NO_OWN_PORT;
   const { address: _clients, ...clientPorts } = config.clients ?? { address: '' };
   const used = new Set<number>([clusterPort, ...Object.values(copyPorts), ...Object.values(clientPorts)]);
   const first = Math.max(clusterPort, ...Object.values(copyPorts)) + 1;

@@ -10,7 +10,7 @@ import type { CopyTraits, ReplicationMode, StandbyLag } from '../../cluster/regi
 import { clusterFiles } from '../../host/config/cluster-files.ts';
 import type { ClusterMarker } from '../../host/config/cluster-marker.ts';
 import type { ClientPorts, HostConfig } from '../../host/config/config.ts';
-import { copyPortName } from '../../host/network/endpoints.ts';
+import { copyPortName, NO_OWN_PORT } from '../../host/network/endpoints.ts';
 
 export interface HostSpecification {
   readonly name: string;
@@ -71,9 +71,8 @@ export interface ClusterSpecification {
   readonly networks?: NonNullable<HostConfig['networks']>;
 }
 
-/** Offsets of the cluster's own ports; the ports of further copies follow the first. */
+/** Offsets from the base port. The copies are reached through the cluster's. */
 const CLUSTER_PORT = 3343;
-const FIRST_COPY_PORT = 3344;
 const clientPortOffsets = {
   smtp: 25,
   lmtp: 24,
@@ -85,7 +84,7 @@ const clientPortOffsets = {
   apiTls: 443,
 } as const;
 
-export const HIGHEST_PORT_OFFSET = FIRST_COPY_PORT;
+export const HIGHEST_PORT_OFFSET = CLUSTER_PORT;
 
 /** Each host's configuration, for this folder and these ports. */
 export function configurationsOf(
@@ -100,10 +99,7 @@ export function configurationsOf(
     address: host.address,
     clusterPort: basePort + CLUSTER_PORT,
     copyPorts: Object.fromEntries(
-      copiesOn(host, specification).map(({ copy, storageGroup }, index) => [
-        copyPortName(storageGroup, copy),
-        basePort + FIRST_COPY_PORT + index,
-      ]),
+      copiesOn(host, specification).map(({ copy, storageGroup }) => [copyPortName(storageGroup, copy), NO_OWN_PORT]),
     ),
   }));
   return specification.hosts.map((host) => ({
@@ -127,7 +123,7 @@ interface FormedCopy {
   readonly traits?: CopyTraits;
 }
 
-/** The first copies first, so that they have the same ports everywhere. */
+/** The first copies first. */
 export function copiesOn(
   host: HostSpecification,
   { storageGroups, sharedStorage }: Pick<ClusterSpecification, 'storageGroups' | 'sharedStorage'>,

@@ -70,7 +70,7 @@ test('form: configurations: each host can read its own, with the ports of BASE',
     roles: ['mailbox'],
     address: '127.0.0.3',
     clusterPort: 5343,
-    copyPorts: { 'First Storage Group': 5344 },
+    copyPorts: { 'First Storage Group': 0 },
   });
 });
 

@@ -105,7 +105,7 @@ test('join listener: a machine that is reached: gets certificates for its own ke
   const request = await requestOf();
   const plan = planSchema.parse(await ask('plan', request));
   const place = { name: NEW, address: '127.0.9.3', addresses: {}, clusterPort: 44_343 };
-  assert.partialDeepStrictEqual(plan, { ...place, movesAddress: false, ports: [41_025, 41_993, 44_344] });
+  assert.partialDeepStrictEqual(plan, { ...place, movesAddress: false, ports: [41_025, 41_993] });
   assert.equal(Object.values(cluster.joining ?? {})[0]?.claimedBy, undefined, 'a plan changes nothing');
   const stopGreeting = await greetAt([plan.address], plan.clusterPort, request.greeting);
   const certified = certifiedSchema.parse(await ask('certify', request));

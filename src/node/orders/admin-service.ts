@@ -49,7 +49,6 @@ import { accessOf } from '../archive/archive-access.ts';
 import { archiveAnswers } from '../archive/archive-answers.ts';
 import { AuditLog } from '../audit/audit-log.ts';
 import { type Auditing, audited, auditedCommand, type CommandOrigin, loggedParts } from '../audit/audited-command.ts';
-import { prepareCopyPlace } from '../copy/copy-place.ts';
 import { StorageLocks } from '../copy/storage-lock.ts';
 import { DescriptionKeeper } from '../description/description-keeper.ts';
 import { describeHostAnswer, HostDescriptions } from '../description/host-descriptions.ts';
@@ -77,6 +76,7 @@ import { type CommandWay, callerIn } from './command-caller.ts';
 import { exportMessage } from './export-message-order.ts';
 import type { MailboxImports } from './import-orders.ts';
 import { OwnPasswords } from './own-passwords.ts';
+import { prepareCopy } from './prepare-order.ts';
 import type { MailboxRestores } from './restore-orders.ts';
 import { updateCopy } from './seed-order.ts';
 import { copySendingSettings } from './sending-settings-order.ts';
@@ -255,12 +255,12 @@ export class AdminService {
 
   #storageAnswers(): readonly HostAnswer[] {
     const options = this.#options;
-    const { cluster, copies, config } = options;
+    const { cluster, copies } = options;
     const storageLocks = new StorageLocks(options.clock);
     const copyIn = ({ storageGroup, copy }: QuestionOf<typeof storageMethods.logFiles>) =>
       copies.remote(storageGroup, copy);
     const resume = (storageGroup: string, copy: string) => this.#setSuspended(storageGroup, copy, null);
-    const seeding = { config, copies, resume, readRegister: () => this.#readRegister() };
+    const parts = { ...options, resume, readRegister: () => this.#readRegister() };
     return [
       answering(
         storageMethods.release,
@@ -273,8 +273,8 @@ export class AdminService {
       answering(storageMethods.resume, ({ storageGroup, host }) => resume(storageGroup, host)),
       answering(storageMethods.suspended, (notice) => copyIn(notice).setSuspended(notice.comment)),
       answering(storageMethods.activate, (order) => restoreCopy(options, order)),
-      answering(storageMethods.seed, (order, { onProgress }: Asked) => updateCopy(seeding, order, onProgress)),
-      answering(storageMethods.prepare, (order) => prepareCopyPlace(config, options.dataFolder, order)),
+      answering(storageMethods.seed, (order, { onProgress }: Asked) => updateCopy(parts, order, onProgress)),
+      answering(storageMethods.prepare, (order) => prepareCopy(parts, order)),
       answering(storageMethods.moveFiles, (order, { onProgress }: Asked) => options.copyMoves.run(order, onProgress)),
       answering(storageMethods.lockStorage, (order) => storageLocks.run(order)),
       answering(storageMethods.backUp, (order, { onProgress }: Asked) => backUpCopy(options, order, onProgress)),

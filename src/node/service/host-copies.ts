@@ -23,10 +23,12 @@ import {
   type StorageGroupRecord,
   traitsOf,
 } from '../../cluster/register/register-document.ts';
+import { copyEndpoint } from '../../copy-api/copy-protocol.ts';
 import { hostFiles } from '../../host/config/cluster-files.ts';
 import { type HostConfig, hostEntry } from '../../host/config/config.ts';
-import { copiesIn } from '../../host/network/endpoints.ts';
+import { copiesIn, serverNameOf } from '../../host/network/endpoints.ts';
 import { IpcChannel } from '../../host/network/ipc-channel.ts';
+import type { Arrival } from '../../host/network/socket-pipe.ts';
 import type { CopySettings } from '../../replication/copy-options.ts';
 import { runStorageStep } from '../copy/attach-storage.ts';
 import type { CopyArguments } from '../copy/copy-arguments.ts';
@@ -64,8 +66,10 @@ interface Entry extends OwnCopy {
   /** On shared storage; its process runs only while this host owns the files. */
   readonly shared?: SharedCopy;
   readonly stop: () => Promise<void>;
-  /** Of the process that runs now. */
-  kill: () => void;
+  /** By which callers ask for it at the cluster port. */
+  readonly serverName: string;
+  /** The one that runs now, or ran last. */
+  process: RoleProcess | undefined;
   remote: RemoteCopy | undefined;
   isEnding: boolean;
 }
@@ -81,7 +85,7 @@ export class HostCopies {
     this.#options = options;
   }
 
-  /** Those that have a port here; whether the register gives them to this host is another question. */
+  /** Those that its configuration lists; whether the register gives them to this host is another question. */
   get all(): readonly OwnCopy[] {
     const { config } = this.#options;
     const hosts = [hostEntry(config, config.host)];
@@ -150,13 +154,7 @@ export class HostCopies {
       onStarted: (child, watchdog) => this.#attach(entry, child, { watchdog, folder: this.#folderOf(own, group) }),
       onEnded: (hasHung) => this.#died(entry, hasHung, process.lastWords),
     });
-    const entry: Entry = {
-      ...own,
-      remote: undefined,
-      isEnding: false,
-      stop: () => process.stop(),
-      kill: () => process.kill(),
-    };
+    const entry: Entry = { ...newEntry(own), process, stop: () => process.stop() };
     this.#entries.set(keyOf(own), entry);
     process.start();
   }
@@ -178,14 +176,7 @@ export class HostCopies {
     const attached =
       group.attachment && new AttachedCopy({ ...options, run: (step) => this.#runStep(own, group, step) });
     const shared = attached ?? new SharedCopy(options);
-    const entry: Entry = {
-      ...own,
-      shared,
-      remote: undefined,
-      isEnding: false,
-      stop: () => shared.end(),
-      kill: () => undefined,
-    };
+    const entry: Entry = { ...newEntry(own), shared, stop: () => shared.end() };
     this.#entries.set(keyOf(own), entry);
     try {
       (await takeFolder({ folder: hostFiles.copy(dataFolder, storageGroup), dataFolder, clock, logger })).release();
@@ -217,9 +208,9 @@ export class HostCopies {
       requests: cluster,
       clock,
       logger,
-      onStarted: (remote, kill) => {
+      onStarted: (remote, process) => {
         entry.remote = remote;
-        entry.kill = kill;
+        entry.process = process;
       },
       onEnded: () => {
         entry.remote = undefined;
@@ -261,6 +252,13 @@ export class HostCopies {
     const channel = new IpcChannel(child, storageGroup);
     entry.remote = new RemoteCopy({ channel, clock, storageGroup, requests: cluster, ...watched });
     cluster.attach(storageGroup, entry.remote, copy);
+  }
+
+  /** A connection that came to the cluster port goes to the copy that it names. */
+  handOver(serverName: string, arrival: Arrival): void {
+    const { process } = this.#entries.values().find((entry) => entry.serverName === serverName) ?? {};
+    if (process === undefined) arrival.socket.destroy();
+    else process.handOver(arrival);
   }
 
   /** Each process keeps connections of its own, and has no heartbeats. */
@@ -372,7 +370,7 @@ export class HostCopies {
   /** As if it had crashed: a drill (Test-Failover). */
   kill(storageGroup: string): void {
     this.#options.logger.warn({ storageGroup }, 'the process of a copy is killed, for a test');
-    this.#entries.get(keyOf({ storageGroup, copy: this.#first }))?.kill();
+    this.#entries.get(keyOf({ storageGroup, copy: this.#first }))?.process?.kill();
   }
 
   get #first(): string {
@@ -387,6 +385,11 @@ export class HostCopies {
         this.#options.logger.error({ reason: messageOf(result.reason) }, 'a copy did not stop');
     }
   }
+}
+
+function newEntry(own: OwnCopy): Omit<Entry, 'stop'> {
+  const serverName = serverNameOf(copyEndpoint(own.copy, own.storageGroup));
+  return { ...own, serverName, process: undefined, remote: undefined, isEnding: false };
 }
 
 function hasOpened(remote: RemoteCopy | undefined): boolean {

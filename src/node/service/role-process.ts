@@ -9,6 +9,7 @@ import { messageOf } from '../../base/problem.ts';
 import { Watchdog } from '../../base/watchdog.ts';
 import { RestartPause } from '../../cluster/decisions/restart-pause.ts';
 import { defaultTiming } from '../../cluster/timing.ts';
+import { type Arrival, SocketSender } from '../../host/network/socket-pipe.ts';
 import { neverWaitForReader } from '../../host/process/pino-logger.ts';
 import { lastWordsIn } from '../../host/process/pulse.ts';
 import { mallocEnvironmentFor, nodeOptionsFor, type RoleMemory, roleMemory } from '../../host/process/role-memory.ts';
@@ -41,6 +42,7 @@ export interface RoleProcessOptions {
 export class RoleProcess {
   readonly #options: RoleProcessOptions;
   #child: ChildProcess | undefined;
+  #sockets: SocketSender | undefined;
   #isStopping = false;
   readonly #pause = new RestartPause();
   #limitsToEnd = 1;
@@ -66,6 +68,7 @@ export class RoleProcess {
       stdio: ['ignore', 'inherit', 'inherit', 'ipc'],
     });
     this.#child = child;
+    this.#sockets = new SocketSender(child);
     this.lastWords = undefined;
     neverWaitForReader();
     child.on('error', (error) =>
@@ -121,6 +124,12 @@ export class RoleProcess {
     this.#options.clock.after(pauseMs, () => {
       if (!this.#isStopping) this.start();
     });
+  }
+
+  /** A connection for it, which is closed while there is no process. */
+  handOver(arrival: Arrival): void {
+    if (this.#sockets === undefined) arrival.socket.destroy();
+    else this.#sockets.send(arrival);
   }
 
   kill(): void {

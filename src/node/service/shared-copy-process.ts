@@ -23,7 +23,7 @@ export interface SharedCopyProcessOptions {
   readonly requests: CopyRequests;
   readonly clock: Clock;
   readonly logger: Logger;
-  readonly onStarted: (remote: RemoteCopy, kill: () => void) => void;
+  readonly onStarted: (remote: RemoteCopy, process: RoleProcess) => void;
   /** Also when it was closed. */
   readonly onEnded: () => void;
   /** Nobody had asked for its end. */
@@ -44,7 +44,7 @@ export async function openSharedCopy(options: SharedCopyProcessOptions): Promise
     hangMs,
     onStarted: (child, watchdog) => {
       remote = new RemoteCopy({ ...options, channel: new IpcChannel(child, storageGroup), watchdog });
-      options.onStarted(remote, () => process.kill());
+      options.onStarted(remote, process);
       child.once('exit', () => {
         life.hasEnded = true;
         options.onEnded();

@@ -73,7 +73,7 @@ test('demo options: none: the defaults; all: as given', () => {
 test('demo options: wrong ones: one sentence that says what is right', () => {
   const wrong = (message: RegExp, ...words: string[]) =>
     assert.throws(() => parseDemoOptions(words), { code: 'ArgumentInvalid', message });
-  wrong(/--port is a whole number from 0 to 62191, not "62192"/, '--port', '62192');
+  wrong(/--port is a whole number from 0 to 62192, not "62193"/, '--port', '62193');
   wrong(/Option '--port' argument is ambiguous\. "holdfast demo --help"/, '--port', '-1');
   wrong(/--port is a whole number/, '--port=-1');
   wrong(/--users is a whole number from 0 to 10000/, '--users', 'many');
@@ -94,9 +94,9 @@ test('demo ports: every one is BASE plus the well-known one; one in use is named
     [named['SMTP'], named['IMAP'], named['API']],
     ['127.0.0.1:2025', '127.0.0.1:2143', '127.0.0.1:2080'],
   );
-  assert.equal(named['mbx01-node2, copy of First Storage Group, Public'], '127.0.0.3:5344');
-  assert.equal(named['mbx01-node2, copy of First Storage Group, Private'], '127.0.1.3:5344');
-  assert.equal(ports.length, 18);
+  assert.equal(named['mbx01-node2, cluster, Public'], '127.0.0.3:5343');
+  assert.equal(named['mbx01-node2, cluster, Private'], '127.0.1.3:5343');
+  assert.equal(ports.length, 14);
 
   const server = createServer();
   await new Promise<void>((done) => server.listen(0, '127.0.0.1', done));

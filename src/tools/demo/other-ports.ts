@@ -1,5 +1,6 @@
 /** A host's configuration with every port moved by the same number: what else stands in it has its own story by now. */
 import type { HostConfig } from '../../host/config/config.ts';
+import { NO_OWN_PORT } from '../../host/network/endpoints.ts';
 
 export function onOtherPorts(config: HostConfig, by: number): HostConfig {
   const hosts = config.hosts.map((host) => ({
@@ -13,5 +14,7 @@ export function onOtherPorts(config: HostConfig, by: number): HostConfig {
 }
 
 function movedPorts<P extends Readonly<Record<string, number>>>(ports: P, by: number): P {
-  return Object.fromEntries(Object.entries(ports).map(([name, port]) => [name, port + by])) as P;
+  return Object.fromEntries(
+    Object.entries(ports).map(([name, port]) => [name, port === NO_OWN_PORT ? port : port + by]),
+  ) as P;
 }

@@ -39,7 +39,8 @@ export function clientPortsAt({ address, ...byName }: ClientPorts): readonly Lis
 }
 
 function placesOf(config: HostConfig, endpoint: string, name: string): readonly ListenedPort[] {
-  return locateEndpoint(config, endpoint).map(({ address, port, network }) => ({
+  const own = locateEndpoint(config, endpoint).filter(({ serverName }) => serverName === undefined);
+  return own.map(({ address, port, network }) => ({
     name: network === '' ? name : `${name}, ${network}`,
     address,
     port,

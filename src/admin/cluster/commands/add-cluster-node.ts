@@ -41,7 +41,9 @@ export const addClusterNode = declareCommand({
         .describe('Its address on each network, as NETWORK=ADDRESS; required if holdfast.yaml lists networks.'),
       Roles: hostRoles.optional(),
       ClusterPort: port.describe('The port of its service. Default: that of the existing nodes.'),
-      CopyPort: port.describe('The port of its first copy; the others follow. Default: that of the existing nodes.'),
+      CopyPort: port.describe(
+        'Gives its copies ports of their own, from this one on. Default: as on the existing nodes.',
+      ),
       ...witnessParameters,
     }),
   permission: 'Server Administrator',

@@ -1,0 +1,65 @@
+/**
+ * A connection that came to the service's port goes to a role process as a socket, through the pipe between them. From
+ * then on the service has no part in it: it lives on while the service hangs.
+ *
+ * One goes at a time. Node holds back every later message until a socket has arrived, and word of a renewed lease must
+ * not wait behind a crowd of callers. The service closes its own end itself, because Node forgets that of a socket
+ * whose process has died meanwhile.
+ */
+import type { ChildProcess } from 'node:child_process';
+import { Socket } from 'node:net';
+
+/** For a process that takes none. The oldest goes first: its caller has given up long ago. */
+export const MAX_WAITING_SOCKETS = 256;
+/** Follows each socket, and is said back. It arrives also where the socket does not, for want of descriptors. */
+const RECEIPT = 'socket-receipt';
+
+export interface Arrival {
+  readonly socket: Socket;
+  /** What was read of it. */
+  readonly hello: Uint8Array;
+  /** This host's, at which it came in, as the configuration spells it. */
+  readonly address: string;
+}
+
+/** The service's end, for the life of one process. */
+export class SocketSender {
+  readonly #child: ChildProcess;
+  readonly #waiting: Arrival[] = [];
+  #underWay: Socket | undefined;
+
+  constructor(child: ChildProcess) {
+    this.#child = child;
+    child.on('message', (message) => message === RECEIPT && this.#sendNext());
+    child.once('close', () => {
+      for (const { socket } of this.#waiting.splice(0)) socket.destroy();
+      this.#sendNext();
+    });
+  }
+
+  /** The socket is closed here in any case. */
+  send(arrival: Arrival): void {
+    if (!this.#child.connected) return void arrival.socket.destroy();
+    if (this.#waiting.push(arrival) > MAX_WAITING_SOCKETS) this.#waiting.shift()?.socket.destroy();
+    if (this.#underWay === undefined) this.#sendNext();
+  }
+
+  #sendNext(): void {
+    this.#underWay?.destroy();
+    const next = this.#waiting.shift();
+    this.#underWay = next?.socket;
+    if (next === undefined) return;
+    const { socket, ...facts } = next;
+    // A pipe that fails belongs to a process that ends, and `close` follows.
+    this.#child.send(facts, socket, { keepOpen: true }, () => undefined);
+    this.#child.send(RECEIPT, () => undefined);
+  }
+}
+
+/** The role process's end. Messages that have waited go to those who listen in the same turn as the first. */
+export function receiveSockets(take: (arrival: Arrival) => void): void {
+  process.on('message', (message, socket) => {
+    if (socket instanceof Socket) take({ ...(message as Omit<Arrival, 'socket'>), socket });
+    else if (message === RECEIPT) process.send?.(RECEIPT, () => undefined); // the service may be gone
+  });
+}
