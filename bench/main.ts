@@ -63,6 +63,10 @@ const PARTS: Readonly<Record<string, Part>> = {
     what: 'messages/s for other domains, submitted and sent on; beside Postfix where it is installed',
     run: async (options) => (await import('./relay.ts')).benchRelay(options),
   },
+  rest: {
+    what: 'processor time, memory and syncs of a cluster that does nothing, and of each further storage group',
+    run: async (options) => (await import('./rest.ts')).benchRest(options),
+  },
   size: {
     what: 'what grows when a storage group has ten times the mail: 0.8 and 8 GB, on 50 GB of disk',
     run: async (options) => (await import('./size.ts')).benchSize(options),

@@ -42,6 +42,18 @@ export function residentBytes(pid: number): number {
   return Number(line?.[1] ?? 0) * KIB;
 }
 
+/** Resident, with each shared page divided among those who share it. */
+export function proportionalBytes(pid: number): number {
+  const line = /^Pss:\s+(\d+) kB/m.exec(read(`/proc/${pid}/smaps_rollup`));
+  return Number(line?.[1] ?? 0) * KIB;
+}
+
+/** Of the threads that it has now, to the nanosecond: ticks are too coarse for a process at rest. */
+export function scheduledSeconds(pid: number): number {
+  const counts = readFolder(`/proc/${pid}/task`).map((thread) => read(`/proc/${pid}/task/${thread}/schedstat`));
+  return counts.reduce((sum, line) => sum + Number(line.split(' ', 1)[0]) / 1e9, 0);
+}
+
 /** The most that was ever resident. */
 export function peakBytes(pid: number): number {
   const line = /VmHWM:\s+(\d+) kB/.exec(read(`/proc/${pid}/status`));
