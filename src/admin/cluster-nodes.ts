@@ -1,5 +1,5 @@
 /** What adding and evicting a node have in common: who the nodes are, who votes then, and the word to every host. */
-import { isProblem, temporaryProblem } from '../base/problem.ts';
+import { isProblem, Problem, temporaryProblem } from '../base/problem.ts';
 import type { AnswerOf, Method } from '../base/wire/method.ts';
 import { compose } from '../cluster/register/changes.ts';
 import type { RegisterDocument } from '../cluster/register/register-document.ts';
@@ -14,14 +14,27 @@ export interface NextWitness {
   readonly named: Witness | undefined;
 }
 
-/** As the command names it, as it votes now, or as the configuration has it for later. */
+/**
+ * As the command names it, as it votes now, or as the configuration has it for later. etcd is written down too: with any
+ * other witness the configuration would allow only so many nodes.
+ */
 export async function nextWitness(
   context: AdminContext,
   parameters: WitnessParameters,
   acceptors: readonly AcceptorReport[],
 ): Promise<NextWitness> {
   const named = await witnessFrom(context, parameters);
-  return { witness: named ?? votingWitness(acceptors) ?? context.configuration.witness, named };
+  const etcd = acceptors[0]?.etcd;
+  if (etcd !== undefined && named !== undefined) {
+    throw new Problem(
+      'WitnessNotNeeded',
+      'Cannot use a witness: the register is in etcd, with any number of nodes. Leave the witness out.',
+    );
+  }
+  if (etcd !== undefined) return { witness: { etcd }, named: { etcd } };
+  const { witness: written } = context.configuration;
+  const spare = written !== undefined && 'etcd' in written ? undefined : written;
+  return { witness: named ?? votingWitness(acceptors) ?? spare, named };
 }
 
 function votingWitness(acceptors: readonly AcceptorReport[]): Witness | undefined {
@@ -33,7 +46,7 @@ function votingWitness(acceptors: readonly AcceptorReport[]): Witness | undefine
 }
 
 /**
- * Who votes when these are the nodes; undefined when a quorum disk is the only vote, whoever the nodes are.
+ * Who votes when these are the nodes; undefined when a quorum disk or etcd is the only vote, whoever the nodes are.
  * Problem('QuorumInvalid')
  */
 export function nextPlaces(
@@ -41,7 +54,7 @@ export function nextPlaces(
   change: (nodes: readonly string[]) => readonly string[],
   { witness }: NextWitness,
 ): readonly AcceptorPlace[] | undefined {
-  if (acceptors.some(({ kind }) => kind === 'disk')) return undefined;
+  if (acceptors.some(({ kind }) => kind === 'disk' || kind === 'etcd')) return undefined;
   return placesOf({ nodes: change(nodesOf(acceptors)), witness });
 }
 

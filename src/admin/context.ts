@@ -7,6 +7,7 @@ import type { LessonCounts } from '../access/spam-teacher.ts';
 import type { TurnTimes } from '../base/turns.ts';
 import type { Method } from '../base/wire/method.ts';
 import type { CopyView } from '../cluster/copy-control.ts';
+import type { EtcdSettings } from '../cluster/etcd/etcd.ts';
 import type { LinkStatus } from '../cluster/heartbeat/heartbeats.ts';
 import type { ClusterNetwork, NetworkHost } from '../cluster/networks/cluster-network.ts';
 import type { RegisterDocument } from '../cluster/register/register-document.ts';
@@ -260,9 +261,10 @@ export interface ClusterConfiguration {
 /** One vote of the register. */
 export interface AcceptorReport {
   readonly name: string;
-  readonly kind: 'host' | 'process' | 'share' | 'disk';
-  /** Of a share or a quorum disk. */
+  readonly kind: 'host' | 'process' | 'share' | 'disk' | 'etcd';
+  /** Of a share or a quorum disk; of etcd, its URLs and the prefix. */
   readonly path: string | null;
+  readonly etcd?: EtcdSettings;
   /** Null = it answered with its state; otherwise why its vote does not count now. */
   readonly failure: string | null;
 }
@@ -318,6 +320,8 @@ export interface AdminContext {
    * 'VotesNotMoved' | 'VotesChanged' | 'NoQuorum')
    */
   changeAcceptors(places: readonly AcceptorPlace[]): Promise<void>;
+  /** As AcceptorSet's. */
+  restoreEtcd(kept: RegisterDocument | undefined): Promise<void>;
   /** Domains whose recipients are ours. */
   readonly acceptedDomains: readonly string[];
   /** Problem('NotActive') when nobody serves it. */

@@ -6,6 +6,8 @@ import * as v from 'valibot';
 import { commandHosts } from '../base/wire/callers.ts';
 import { BYTES, defineMethod } from '../base/wire/method.ts';
 import { count, unchecked } from '../base/wire/schemas.ts';
+import type { EtcdSettings } from '../cluster/etcd/etcd.ts';
+import { isEtcdSettings } from '../cluster/etcd/etcd-settings.ts';
 import type { LinkStatus } from '../cluster/heartbeat/heartbeats.ts';
 import type { NetworkChange } from '../cluster/networks/network-changes.ts';
 import type { SecurityKey } from '../cluster/register/administrators.ts';
@@ -22,7 +24,13 @@ const copy = { storageGroup: text, copy: v.optional(text) };
 const ofCopy = v.object(copy);
 const backupType = v.picklist(['Full', 'Incremental']);
 /** As the configuration names it from now on; absent leaves it. */
-const witness = v.optional(v.union([v.object({ share: text }), v.object({ host: text })]));
+const witness = v.optional(
+  v.union([
+    v.object({ share: text }),
+    v.object({ host: text }),
+    v.object({ etcd: v.custom<EtcdSettings>(isEtcdSettings) }),
+  ]),
+);
 /** `targetFolder` null: every message into the folder that it was in. */
 const mergeTarget = { address: text, targetFolder: v.nullable(text) };
 

@@ -90,6 +90,8 @@ export const neededLevel = {
   validityGaps: 7,
   /** Copies of an earlier version would send nothing, and keep no log for it. */
   archive: 7,
+  /** As a place of the register. */
+  etcd: 7,
   /** Racks and sites, and where new mailboxes go. Front ends of an earlier version choose by the address alone. */
   placement: 7,
   /** Copies without a port of their own, behind their host's cluster port. */

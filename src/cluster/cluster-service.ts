@@ -293,7 +293,7 @@ export class ClusterService implements CopyRequests {
   async #watch(): Promise<void> {
     this.#addresses?.tell();
     if (!this.#session.isJoined) await this.#session.join();
-    const peeked = await this.#register.peek({ timeoutMs: this.#timing.peekTimeoutMs });
+    const peeked = await this.#register.peek({ timeoutMs: this.#timing.peekTimeoutMs, watcher: this.#host });
     this.#hasMajority = peeked !== undefined;
     this.#onPeeked?.(peeked?.document);
     if (peeked === undefined || this.#session.isSuperseded) return;

@@ -21,7 +21,6 @@ import { RegisterNews } from '../cluster/register/register-news.ts';
 import type { Periodical } from '../cluster/run-periodically.ts';
 import type { ClusterServiceOptions } from '../cluster/service-options.ts';
 import { defaultTiming } from '../cluster/timing.ts';
-import { AcceptorSet } from '../cluster/votes/acceptor-set.ts';
 import { hostFiles } from '../host/config/cluster-files.ts';
 import { type HostConfig, hostEntry, loadWrittenConfig } from '../host/config/config.ts';
 import { lockFolder } from '../host/disk/folder-lock.ts';
@@ -53,9 +52,8 @@ import { HostLinks } from '../node/service/host-links.ts';
 import { openHostNetworks } from '../node/service/host-networks.ts';
 import { watchHostReach } from '../node/service/host-reach.ts';
 import { pruneTrackingLog } from '../node/tracking/host-tracking.ts';
-import { localVote, noticing, openVote, voteHandler } from '../node/votes/open-votes.ts';
-import { ShareVotes } from '../node/votes/share-votes.ts';
-import { VoteMemory } from '../node/votes/vote-memory.ts';
+import { openHostRegister } from '../node/votes/host-register.ts';
+import { voteHandler } from '../node/votes/open-votes.ts';
 import { programVersion } from '../tools/shell/command-line.ts';
 import { NearbyListener } from '../tools/shell/nearby-listener.ts';
 import { nearbySocket, ownBuild } from '../tools/shell/nearby-protocol.ts';
@@ -130,7 +128,10 @@ function stopEvicted(): void {
 function openHost(parts: HostParts): { start(): Promise<void>; stop(): Promise<void> } {
   const { config, dataFolder, logger } = parts;
   const onNews = (): void => frontEnds.clusterNews();
-  const { network, networks, onLost, onBack, links, local, shares, register } = openRegister(parts, onNews);
+  const { network, networks, onLost, onBack, links, local, shares, register, keptRegister } = openRegister(
+    parts,
+    onNews,
+  );
   const onPeeked = peeksTo(onNews, () => admin);
   const ways = { onEvicted: () => hostList.evictedByRegister(), onPeeked, addresses: () => addresses };
   const cluster = openClusterService(parts, register, ways);
@@ -161,7 +162,7 @@ function openHost(parts: HostParts): { start(): Promise<void>; stop(): Promise<v
     forgetOldTokens(document, register);
   };
   const orders = { ...mailboxOrders(common), notes, copyMoves: openCopyMoves(parts, copies, () => admin) };
-  const served = { ...common, ...orders, frontEnds, onChanged: onSeen, clock: machineClock, logger };
+  const served = { ...common, ...orders, keptRegister, frontEnds, onChanged: onSeen, clock: machineClock, logger };
   const admin: AdminService = new AdminService(served);
   const edited = openEdited(parts, hostList, admin);
   const stopListening = listenForQuestions(parts, admin, copies, { network, local });
@@ -192,6 +193,7 @@ function openHost(parts: HostParts): { start(): Promise<void>; stop(): Promise<v
       stopListening();
       networks.stop();
       shares.stop();
+      register.close();
     },
   };
 }
@@ -320,20 +322,16 @@ function openRegister({ config, dataFolder, identity, logger, fail }: HostParts,
   });
   onLost.push((peer, name) => network.closeOver(peer, name, `${name} is lost`));
   const links = new HostLinks({ network, clock: machineClock });
-  const local = localVote(config, dataFolder);
-  const shares = new ShareVotes({ clock: machineClock, logger });
-  const memory = new VoteMemory({ path: hostFiles.votes(dataFolder), config, logger });
-  const register = new AcceptorSet({
-    clusterId: config.cluster.id,
-    first: memory.known,
-    openVote: (place) => noticing(openVote(config, place, links, local, shares), onChange),
-    onLearned: (set) => memory.learn(set),
-    proposer: config.host,
+  const votes = openHostRegister({
+    config,
+    dataFolder,
+    links,
+    onChange,
     clock: machineClock,
     random: machineRandom,
     logger,
   });
-  return { network, networks, onLost, onBack, links, local, shares, register };
+  return { network, networks, onLost, onBack, links, ...votes };
 }
 
 function openClusterService(

@@ -2,7 +2,7 @@
  * What the commands on the set of votes have in common: the set as it is, and a witness as an administrator names it.
  */
 import { Problem } from '../../base/problem.ts';
-import type { AcceptorPlace, Witness } from '../../cluster/votes/acceptor-places.ts';
+import { type AcceptorPlace, pathOf, type Witness } from '../../cluster/votes/acceptor-places.ts';
 import type { AcceptorReport, AdminContext } from '../context.ts';
 import { quoted, sameName } from '../objects.ts';
 
@@ -41,5 +41,7 @@ async function witnessHost(context: AdminContext, host: string): Promise<string>
 }
 
 export function describePlaces(places: readonly AcceptorPlace[]): string {
-  return places.map((place) => ('path' in place ? `${place.name} (${place.path})` : place.name)).join(', ');
+  return places
+    .map((place) => (pathOf(place) === undefined ? place.name : `${place.name} (${pathOf(place)})`))
+    .join(', ');
 }

@@ -148,6 +148,7 @@ export class FakeCluster implements AdminContext {
   /** They do not say which format level they read. */
   readonly oldHosts = new Set<string>();
   clocksAheadMs: Readonly<Record<string, number>> = {};
+  restoredToEtcd: RegisterDocument | undefined;
   acceptorPlaces: readonly AcceptorPlace[] = [
     { kind: 'host', name: ACTIVE },
     { kind: 'host', name: PASSIVE },
@@ -302,6 +303,10 @@ export class FakeCluster implements AdminContext {
 
   async changeAcceptors(places: readonly AcceptorPlace[]): Promise<void> {
     this.acceptorPlaces = places;
+  }
+
+  async restoreEtcd(kept: RegisterDocument | undefined): Promise<void> {
+    this.restoredToEtcd = kept;
   }
 
   async admitAcceptor(name: string): Promise<void> {

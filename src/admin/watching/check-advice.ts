@@ -38,6 +38,7 @@ const advice: Readonly<Record<string, Advice>> = {
     'witness-gone',
     'Start the witness. Until then, a node failure stops service.',
   ),
+  EtcdQuorum: failures('etcd is unavailable', 'etcd-unavailable', 'Bring etcd back. Until then, no mailbox is served.'),
   CmsGroup: failures(
     'Mailboxes are unavailable',
     'README',

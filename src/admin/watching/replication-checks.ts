@@ -58,6 +58,7 @@ function witnessChecks(asked: string, acceptors: readonly AcceptorReport[]): rea
     [
       ['share', 'FileShareQuorum'],
       ['process', 'WitnessQuorum'],
+      ['etcd', 'EtcdQuorum'],
     ] as const
   ).flatMap(([kind, check]) => {
     const witnesses = acceptors.filter((acceptor) => acceptor.kind === kind);

@@ -54,7 +54,7 @@ export class LeaseRenewal {
     const { givenUp } = steppingDown;
     const hints = this.#hints.take();
     const served = [...this.#options.resources.values()].flatMap((resource) => resource.served ?? []);
-    const outcome = await session.change((document) => {
+    const renewed = (document: RegisterDocument): RegisterDocument | undefined => {
       if (!session.isCurrentIn(document)) return undefined;
       const claim = draws.next();
       return compose(document, [
@@ -63,7 +63,8 @@ export class LeaseRenewal {
         ...hints.changes(),
         ...served.map((each) => (current: RegisterDocument) => noteServed(current, each)),
       ]);
-    });
+    };
+    const outcome = await session.change(renewed, { isRenewal: true });
     const document = documentOf(outcome);
     hints.settle(document);
     if (document !== undefined) this.#forget(served);

@@ -69,9 +69,12 @@ export class NodeSession {
     this.#options.logger.info({ incarnation }, 'joined the cluster');
   }
 
-  async change(decide: (document: RegisterDocument) => RegisterDocument | undefined): Promise<ChangeOutcome> {
+  async change(
+    decide: (document: RegisterDocument) => RegisterDocument | undefined,
+    { isRenewal = false } = {},
+  ): Promise<ChangeOutcome> {
     const { register, timeoutMs } = this.#options;
-    const outcome = await register.change((document) => document && decide(document), { timeoutMs });
+    const outcome = await register.change((document) => document && decide(document), { timeoutMs, isRenewal });
     const document = documentOf(outcome);
     if (document !== undefined) this.#chosen(document);
     return outcome;

@@ -1,8 +1,12 @@
 /**
  * The port through which the cluster decides: one document, changed by compare-and-set, linearizable. CASPaxos over
- * acceptors implements it (caspaxos-register.ts); any store with a compare-and-set can.
+ * acceptors implements it (votes/caspaxos-register.ts), and so does etcd (etcd/etcd-register.ts).
+ * testing/register.port-suite.ts holds both to these rules.
+ *
+ * Leases and hints change several times a second, and in a large cluster nobody can follow all of them. So they have
+ * weaker rules than the rest. A change stands only if those that `decide` has read were still so. In a document that
+ * is returned they may be older ones, except those that `decide` has read and those that a watcher depends on.
  */
-import type { Ballot } from '../votes/acceptor.ts';
 import type { RegisterDocument } from './register-document.ts';
 
 /**
@@ -25,16 +29,33 @@ export type ChangeOutcome =
 
 export interface PeekedDocument {
   readonly document: RegisterDocument;
-  readonly ballot: Ballot;
+}
+
+export interface ChangeOptions {
+  readonly timeoutMs: number;
+  /**
+   * It need not wait for changes that were begun earlier. If it alters only leases and hints, it may have been decided
+   * on an older document, and the version may stay. The document that it returns is as new as any.
+   */
+  readonly isRenewal?: boolean;
+}
+
+export interface PeekOptions {
+  readonly timeoutMs: number;
+  /**
+   * This host looks several times a second, and may be answered from what a watch has brought: up to a second old. It
+   * depends on the leases of those who own its storage groups and addresses.
+   */
+  readonly watcher?: string;
 }
 
 export interface Register {
   /** Never rejects for the world's faults; a bug in `decide` rejects. */
-  change(decide: Decide, options: { timeoutMs: number }): Promise<ChangeOutcome>;
+  change(decide: Decide, options: ChangeOptions): Promise<ChangeOutcome>;
   /**
-   * What a majority has accepted, without a ballot, so that a watcher never duels with the renewals it watches. It may
+   * A read that takes no part in any decision, so that a watcher never duels with the renewals it watches. It may
    * show a change that was never chosen: good for watching and for status, never a ground to act on.
    * Undefined without a majority, or before the cluster is formed.
    */
-  peek(options: { timeoutMs: number }): Promise<PeekedDocument | undefined>;
+  peek(options: PeekOptions): Promise<PeekedDocument | undefined>;
 }

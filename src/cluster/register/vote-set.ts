@@ -15,8 +15,9 @@
  * voted is not taken for one that never has.
  */
 import { assert } from '../../base/assert.ts';
+import { areSameSettings, isEtcdSettings } from '../etcd/etcd-settings.ts';
 import { MAX_ACCEPTORS } from '../limits.ts';
-import type { AcceptorPlace } from '../votes/acceptor-places.ts';
+import { type AcceptorPlace, etcdAmong, pathOf } from '../votes/acceptor-places.ts';
 import { isPossibleName } from './possible-name.ts';
 import type { RegisterDocument } from './register-document.ts';
 
@@ -38,16 +39,20 @@ export interface VoteChange {
 }
 
 export function isSamePlace(left: AcceptorPlace, right: AcceptorPlace): boolean {
-  const pathOf = (place: AcceptorPlace): string | undefined => ('path' in place ? place.path : undefined);
+  if (left.kind === 'etcd' && right.kind === 'etcd') return left.since === right.since;
   return left.name === right.name && left.kind === right.kind && pathOf(left) === pathOf(right);
 }
 
+/** And they are reached in the same way. */
 export function areSamePlaces(left: readonly AcceptorPlace[], right: readonly AcceptorPlace[]): boolean {
-  return left.length === right.length && left.every((place) => right.some((other) => isSamePlace(other, place)));
+  const [one, other] = [etcdAmong(left), etcdAmong(right)];
+  if (one !== undefined && other !== undefined && !areSameSettings(one.etcd, other.etcd)) return false;
+  return left.length === right.length && left.every((place) => right.some((each) => isSamePlace(each, place)));
 }
 
+/** etcd is the only vote of its set: as a newcomer it leaves no majority without one. */
 export function isCloseTo(places: readonly AcceptorPlace[], present: readonly AcceptorPlace[]): boolean {
-  return majorityOf(places.length) + majorityOf(present.length) > present.length;
+  return etcdAmong(places) !== undefined || majorityOf(places.length) + majorityOf(present.length) > present.length;
 }
 
 /**
@@ -119,6 +124,7 @@ function arePlaces(value: unknown): boolean {
 
 function isPlace(value: unknown): boolean {
   if (!isFields(value) || !isPossibleName(value['name'])) return false;
+  if (value['kind'] === 'etcd') return isEtcdSettings(value['etcd']) && Number.isSafeInteger(value['since']);
   return placed.includes(value['kind']) ? isPath(value['path']) : running.includes(value['kind']);
 }
 

@@ -26,7 +26,7 @@ export function decodeAcceptorState(bytes: Buffer): AcceptorState {
   const body = bytes.subarray(HEAD_BYTES);
   if (bytes.toString('latin1', 0, HEAD_BYTES) !== headFor(body)) throw damaged('its checksum does not match');
   const value: unknown = JSON.parse(body.toString('utf8'));
-  if (!isState(value)) throw damaged('its fields are not those of a vote');
+  if (!isAcceptorState(value)) throw damaged('its fields are not those of a vote');
   const { identity, promised, accepted, set, invitations } = value;
   return { identity, promised, accepted, ...(set && { set }), ...(invitations && { invitations }) };
 }
@@ -42,7 +42,7 @@ function damaged(state: string): Problem {
   );
 }
 
-function isState(value: unknown): value is AcceptorState {
+export function isAcceptorState(value: unknown): value is AcceptorState {
   return (
     isFields(value) &&
     isIdentity(value['identity']) &&

@@ -5,14 +5,17 @@
  *   majority of nodes    3, 5, ... nodes; each has a vote on its own disk
  *   nodes and witness    2, 4, ... nodes, and a third place that settles a cut between halves: a share or a process
  *   quorum disk          one vote on storage that all nodes reach; who cannot reach it decides nothing
+ *   etcd                 one vote too, with a majority of its own behind it; for any number of nodes
  *
  * A witness beside an odd number of nodes would make the number even: it could be lost without anybody noticing, and
  * would help nobody. It is kept in the configuration and votes again when the number of nodes is even.
  */
 import { Problem } from '../../base/problem.ts';
+import type { EtcdSettings } from '../etcd/etcd.ts';
+import { settingsFault } from '../etcd/etcd-settings.ts';
 import { MAX_ACCEPTORS } from '../limits.ts';
 
-export type Witness = { readonly share: string } | { readonly host: string };
+export type Witness = { readonly share: string } | { readonly host: string } | { readonly etcd: EtcdSettings };
 
 /** What an administrator states. */
 export interface QuorumDescription {
@@ -25,19 +28,49 @@ export interface QuorumDescription {
 
 export type AcceptorPlace =
   | { readonly kind: 'host' | 'process'; readonly name: string }
-  | { readonly kind: 'share' | 'disk'; readonly name: string; readonly path: string };
+  | { readonly kind: 'share' | 'disk'; readonly name: string; readonly path: string }
+  | EtcdPlace;
+
+export interface EtcdPlace {
+  readonly kind: 'etcd';
+  readonly name: string;
+  readonly etcd: EtcdSettings;
+  /** The incarnation of the set with which the register came there. It tells two etcds apart, whatever their URLs. */
+  readonly since: number;
+}
+
+export function etcdAmong(places: readonly AcceptorPlace[]): EtcdPlace | undefined {
+  return places.find((place) => place.kind === 'etcd');
+}
+
+/** Of a share or a quorum disk; of etcd, its URLs and the prefix. */
+export function pathOf(place: AcceptorPlace): string | undefined {
+  if (place.kind === 'etcd') return `${place.etcd.endpoints.join(',')} ${place.etcd.prefix}`;
+  return 'path' in place ? place.path : undefined;
+}
+
+export function howToRegainQuorum(places: readonly AcceptorPlace[]): string {
+  return etcdAmong(places) === undefined
+    ? 'Start the hosts that are down, or bring the witness back'
+    : 'Bring etcd back; Get-ClusterQuorum says what is wrong with it';
+}
 
 /** The share's name among the votes, and the quorum disk's: no host may have it. */
 export const SHARE_NAME = 'witness';
 export const DISK_NAME = 'quorum';
+/** No host votes beside it, so a host may have this name. */
+export const ETCD_NAME = 'etcd';
 
 /** Problem('QuorumInvalid') */
 export function placesOf(quorum: QuorumDescription): readonly AcceptorPlace[] {
   const fault = faultOf(quorum);
   if (fault !== undefined) throw new Problem('QuorumInvalid', `Cannot form a quorum: ${fault}.`);
   if (quorum.quorumDisk !== undefined) return [{ kind: 'disk', name: DISK_NAME, path: quorum.quorumDisk }];
+  const { witness } = quorum;
+  if (witness !== undefined && 'etcd' in witness)
+    return [{ kind: 'etcd', name: ETCD_NAME, etcd: witness.etcd, since: 1 }];
   const nodes = quorum.nodes.map((name): AcceptorPlace => ({ kind: 'host', name }));
-  return quorum.witness === undefined || isOdd(nodes.length) ? nodes : [...nodes, witnessPlace(quorum.witness)];
+  return witness === undefined || isOdd(nodes.length) ? nodes : [...nodes, witnessPlace(witness)];
 }
 
 function faultOf({ nodes, witness, quorumDisk }: QuorumDescription): string | undefined {
@@ -51,6 +84,7 @@ function faultOf({ nodes, witness, quorumDisk }: QuorumDescription): string | un
       ? undefined
       : 'a quorum disk is the only vote, and there is a witness beside it. Take one of them away';
   }
+  if (witness !== undefined && 'etcd' in witness) return settingsFault(witness.etcd);
   if (witness === undefined && !isOdd(nodes.length)) {
     return `${nodes.length} nodes are an even number, and when they lose each other nobody has a majority. Add a witness, or one more node`;
   }
@@ -58,10 +92,12 @@ function faultOf({ nodes, witness, quorumDisk }: QuorumDescription): string | un
     return `${witness.host} is the witness and a node, and would vote twice. Take another host as the witness`;
   }
   const count = nodes.length + (isOdd(nodes.length) ? 0 : 1);
-  return count > MAX_ACCEPTORS ? `${count} votes are more than ${MAX_ACCEPTORS}. Take fewer nodes` : undefined;
+  return count > MAX_ACCEPTORS
+    ? `${count} votes are more than ${MAX_ACCEPTORS}. Take fewer nodes, or keep the register in etcd`
+    : undefined;
 }
 
-function witnessPlace(witness: Witness): AcceptorPlace {
+function witnessPlace(witness: Exclude<Witness, { etcd: EtcdSettings }>): AcceptorPlace {
   return 'share' in witness
     ? { kind: 'share', name: SHARE_NAME, path: witness.share }
     : { kind: 'process', name: witness.host };

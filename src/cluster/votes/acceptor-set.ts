@@ -10,13 +10,24 @@
  *
  * A change (vote-set.ts) is decided in the register and carried out (move-votes.ts) by whoever sees it first: the host
  * that was asked, or, if that died, any host that uses the register.
+ *
+ * A set that is etcd has a register of another kind (etcd/etcd-register.ts). It comes and goes like any other.
  */
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { isProblem, messageOf, Problem, temporaryProblem } from '../../base/problem.ts';
 import type { Random } from '../../base/random.ts';
+import { EtcdRegister } from '../etcd/etcd-register.ts';
+import { type EtcdAccess, EtcdVotes } from '../etcd/etcd-votes.ts';
 import { MAX_ACCEPTORS } from '../limits.ts';
-import type { ChangeOutcome, Decide, PeekedDocument, Register } from '../register/register.ts';
+import type {
+  ChangeOptions,
+  ChangeOutcome,
+  Decide,
+  PeekedDocument,
+  PeekOptions,
+  Register,
+} from '../register/register.ts';
 import type { RegisterDocument } from '../register/register-document.ts';
 import {
   areSamePlaces,
@@ -29,7 +40,14 @@ import {
 } from '../register/vote-set.ts';
 import { withinTime } from '../within-time.ts';
 import { type Acceptor, type AcceptorReply, type AskAcceptor, acceptorFrom } from './acceptor.ts';
-import type { AcceptorPlace } from './acceptor-places.ts';
+import {
+  type AcceptorPlace,
+  ETCD_NAME,
+  type EtcdPlace,
+  etcdAmong,
+  howToRegainQuorum,
+  pathOf,
+} from './acceptor-places.ts';
 import { CasPaxosRegister } from './caspaxos-register.ts';
 import { moveVotes } from './move-votes.ts';
 
@@ -52,7 +70,9 @@ export interface AcceptorSetOptions {
   readonly clusterId: string;
   /** As the cluster was formed, or as `onLearned` was told last. */
   readonly first: KnownSet;
-  readonly openVote: (place: AcceptorPlace) => Vote;
+  readonly openVote: (place: Exclude<AcceptorPlace, EtcdPlace>) => Vote;
+  /** Absent: etcd is never among its votes. */
+  readonly etcd?: EtcdAccess | undefined;
   readonly onLearned?: (set: KnownSet) => void;
   /** As for a register. */
   readonly proposer: string;
@@ -70,12 +90,14 @@ interface Present {
 export class AcceptorSet implements Register {
   readonly #options: AcceptorSetOptions;
   readonly #votes = new Map<string, Vote>();
+  readonly #etcd: EtcdVotes;
   #present: Present;
   #completing: Promise<void> | undefined;
   #completeAfterMs = Number.NEGATIVE_INFINITY;
 
   constructor(options: AcceptorSetOptions) {
     this.#options = options;
+    this.#etcd = new EtcdVotes(options.etcd, options.clock);
     this.#present = this.#openAt(options.first);
   }
 
@@ -88,7 +110,7 @@ export class AcceptorSet implements Register {
   }
 
   /** Once more when the set turned out to be a newer one, and nothing was written. */
-  async change(decide: Decide, options: { timeoutMs: number }): Promise<ChangeOutcome> {
+  async change(decide: Decide, options: ChangeOptions): Promise<ChangeOutcome> {
     const used = this.#present;
     const outcome = await used.register.change(decide, options);
     const last =
@@ -99,12 +121,14 @@ export class AcceptorSet implements Register {
     return last;
   }
 
-  async peek(options: { timeoutMs: number }): Promise<PeekedDocument | undefined> {
+  async peek(options: PeekOptions): Promise<PeekedDocument | undefined> {
     const used = this.#present;
     const peeked = await used.register.peek(options);
     if (peeked !== undefined) return peeked;
     // A host that serves nothing only looks: it must go on with a set that whoever decided it did not live to complete.
     this.#completeWhatWasBegun();
+    // Only etcd would tell that the register has left it, and it may have been switched off since.
+    if (etcdAmong(this.places) !== undefined) void this.#askAround(this.#etcd.nextToAsk());
     return used === this.#present ? undefined : this.#present.register.peek(options);
   }
 
@@ -125,14 +149,33 @@ export class AcceptorSet implements Register {
    * way, and may be given again. Problem('VotesSame' | 'CannotAdmit' | 'VotesNotMoved' |
    * 'AcceptorOutbid' | 'NoQuorum' | 'VotesChanged')
    */
-  async changePlaces(target: readonly AcceptorPlace[]): Promise<void> {
+  async changePlaces(wanted: readonly AcceptorPlace[]): Promise<void> {
     await this.#readDocument();
+    const target = await this.#etcd.placed(wanted, this.#present.set, this.#options.clusterId);
     if (areSamePlaces(target, this.places)) {
       throw new Problem('VotesSame', 'Cannot change the set of votes: it is so already. Nothing is to be done.');
     }
     for (let step = 0; step < MAX_ACCEPTORS && !areSamePlaces(target, this.places); step++) {
       await this.#changeTo(stepTowards(target, this.places), undefined);
     }
+  }
+
+  /**
+   * Writes the register into an etcd that has lost it or gone back. `kept`: the newest document that any node has
+   * (etcd/register-memory.ts). Problem('CannotAdmit' | 'VotesChanged' | 'EtcdTaken'), or of the port.
+   */
+  async restoreEtcd(kept: RegisterDocument | undefined): Promise<void> {
+    const { set } = this.#present;
+    // A move out of etcd may have been carried out, and no node has heard of it.
+    await this.#askAround(kept?.votes?.places.filter(({ kind }) => kind !== 'etcd') ?? []);
+    if (set !== this.#present.set) throw cannotAdmit(ETCD_NAME, 'the set of votes has changed. Look at it again');
+    this.#learn(await this.#etcd.restore(set, kept));
+  }
+
+  /** Ends what it watches. */
+  close(): void {
+    const { register } = this.#present;
+    if (register instanceof EtcdRegister) register.close();
   }
 
   // ── a change of the set ──────────────────────────────────────────────────────────────────────────────────────────
@@ -260,7 +303,21 @@ export class AcceptorSet implements Register {
 
   #openAt(set: KnownSet): Present {
     const acceptors = set.places.map((place) => this.#acceptor(place, set.incarnation));
-    return { set, acceptors, register: new CasPaxosRegister({ ...this.#options, acceptors }) };
+    const etcd = etcdAmong(set.places);
+    if (etcd === undefined) return { set, acceptors, register: new CasPaxosRegister({ ...this.#options, acceptors }) };
+    const identity = { clusterId: this.#options.clusterId, incarnation: set.incarnation };
+    const check = () => this.#acceptor(etcd, set.incarnation).peek();
+    return {
+      set,
+      acceptors,
+      register: new EtcdRegister({ ...this.#options, ...this.#etcd.at(etcd), identity, check }),
+    };
+  }
+
+  /** Whether one of them knows a newer set. One that does not answer says nothing of it. */
+  async #askAround(places: readonly AcceptorPlace[]): Promise<void> {
+    const { incarnation } = this.#present.set;
+    await Promise.allSettled(places.map((place) => this.#acceptor(place, incarnation).peek()));
   }
 
   #acceptor(place: AcceptorPlace, incarnation: number): Acceptor {
@@ -282,13 +339,15 @@ export class AcceptorSet implements Register {
     if (set.incarnation <= this.#present.set.incarnation) return;
     const names = set.places.map((place) => place.name).join(', ');
     this.#options.logger.info({ incarnation: set.incarnation, acceptors: names }, 'the set of acceptors has changed');
+    this.close();
     this.#present = this.#openAt(set);
     this.#options.onLearned?.(set);
   }
 
   /** One object for each place: it makes its requests take turns. */
   #voteAt(place: AcceptorPlace): Vote {
-    const key = JSON.stringify([place.kind, place.name, 'path' in place ? place.path : '']);
+    if (place.kind === 'etcd') return this.#etcd.at(place).vote;
+    const key = JSON.stringify([place.kind, place.name, pathOf(place)]);
     const vote = this.#votes.get(key) ?? this.#options.openVote(place);
     this.#votes.set(key, vote);
     return vote;
@@ -313,7 +372,7 @@ export class AcceptorSet implements Register {
     const said = 'reason' in outcome ? ` (${outcome.reason})` : '';
     throw temporaryProblem(
       'NoQuorum',
-      `Cannot change the set of votes: no majority of the present one answers${said}. Start the hosts that are down, or bring the witness back.`,
+      `Cannot change the set of votes: no majority of the present one answers${said}. ${howToRegainQuorum(this.places)}.`,
     );
   }
 

@@ -115,7 +115,7 @@ export class CasPaxosRegister implements Register {
       this.#clock,
     );
     const highest = round.hasMajority ? highestOf(round.yes) : undefined;
-    return highest && { document: this.#parse(highest.value).document, ballot: highest.ballot };
+    return highest && { document: this.#parse(highest.value).document };
   }
 
   async #change(call: Call): Promise<ChangeOutcome> {

@@ -39,6 +39,8 @@ export const hostFiles = {
   acceptor: (dataFolder: string) => join(dataFolder, 'acceptor'),
   /** Who votes on the register, as this host last learned it. */
   votes: (dataFolder: string) => join(dataFolder, 'votes.json'),
+  /** Where the register is in etcd: as this host last read it. */
+  register: (dataFolder: string) => join(dataFolder, 'register.json'),
   /** While its machine joins: the keys that it has made, and who it is to be. */
   joining: (dataFolder: string) => join(dataFolder, 'joining.json'),
   /** While the files of a copy go to another folder. */

@@ -138,7 +138,8 @@ function edited(
   if (index !== -1) document.deleteIn(['hosts', index]);
   for (const number of (config.networks ?? []).keys()) document.deleteIn(['networks', number, 'addresses', name]);
   add(config, document);
-  if (witness !== undefined && config.quorumDisk === undefined) document.set('witness', document.createNode(witness));
+  if (witness !== undefined && 'etcd' in witness) document.delete('quorumDisk');
+  if (witness !== undefined && !document.has('quorumDisk')) document.set('witness', document.createNode(witness));
   return readable(document, config, path);
 }
 

@@ -8,9 +8,12 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
 import { isMissing, isProblem, messageOf, Problem } from '../../base/problem.ts';
+import { DEFAULT_PREFIX } from '../../cluster/etcd/etcd-settings.ts';
+import { MAX_SETTING_LENGTH } from '../../cluster/etcd/limits.ts';
 import {
   MAX_HEARTBEAT_INTERVAL_MS,
   MAX_NETWORK_PRIORITY,
+  MAX_NODES,
   MAX_TOLERATED_HEARTBEATS,
   MIN_HEARTBEAT_INTERVAL_MS,
   MIN_TOLERATED_HEARTBEATS,
@@ -108,14 +111,33 @@ const alertsSchema = z
     error: 'none of mail, webhook and command is there',
   });
 
+const etcdSetting = z.string().min(1).max(MAX_SETTING_LENGTH);
+
+/** cluster/etcd/etcd-settings.ts checks the rest, with the quorum. */
+export const etcdSchema = z.strictObject({
+  endpoints: z.array(etcdSetting).readonly(),
+  prefix: etcdSetting.default(DEFAULT_PREFIX),
+  authorityFile: etcdSetting.exactOptional(),
+  certificateFile: etcdSetting.exactOptional(),
+  keyFile: etcdSetting.exactOptional(),
+  user: etcdSetting.exactOptional(),
+  passwordFile: etcdSetting.exactOptional(),
+});
+
 const configSchema = z.strictObject({
   format: z.literal(1),
   cluster: z.strictObject({ id: z.string().regex(/^[0-9a-f]{32}$/), name }),
   host: name,
-  hosts: z.array(hostSchema).min(1).max(16),
+  hosts: z.array(hostSchema).min(1).max(MAX_NODES),
   networks: z.array(networkSchema).min(1).max(8).optional(),
-  /** The vote beside the nodes': a file share, as this host reaches it, or a host that runs nothing but its vote. */
-  witness: z.union([z.strictObject({ share: z.string().min(1) }), z.strictObject({ host: name })]).optional(),
+  /** The vote beside the nodes': a file share, as this host reaches it, or a host that runs nothing but its vote. Or etcd, in place of all. */
+  witness: z
+    .union([
+      z.strictObject({ share: z.string().min(1) }),
+      z.strictObject({ host: name }),
+      z.strictObject({ etcd: etcdSchema }),
+    ])
+    .optional(),
   /** A directory on shared storage that is the only vote, then. */
   quorumDisk: z.string().min(1).optional(),
   clusteredMailboxServer: z.strictObject({ name, storageGroups: z.array(z.string()).min(1) }),

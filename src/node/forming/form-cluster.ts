@@ -24,10 +24,6 @@ import {
 } from '../../cluster/register/configuration-changes.ts';
 import { setKey } from '../../cluster/register/host-keys.ts';
 import type { RegisterDocument } from '../../cluster/register/register-document.ts';
-import type { Acceptor } from '../../cluster/votes/acceptor.ts';
-import { NO_BALLOT } from '../../cluster/votes/acceptor.ts';
-import type { AcceptorPlace } from '../../cluster/votes/acceptor-places.ts';
-import { CasPaxosRegister } from '../../cluster/votes/caspaxos-register.ts';
 import {
   type CertificateAuthority,
   type CertificateRequest,
@@ -43,16 +39,14 @@ import {
 } from '../../host/certificates/identity.ts';
 import { clusterFiles, hostFiles } from '../../host/config/cluster-files.ts';
 import { type ClusterMarker, readMarker, writeMarker } from '../../host/config/cluster-marker.ts';
-import { type HostConfig, parseConfig, placesIn } from '../../host/config/config.ts';
-import { FileAcceptor } from '../../host/disk/file-acceptor.ts';
+import { type HostConfig, parseConfig } from '../../host/config/config.ts';
 import { FOLDER_LOCK_NAME } from '../../host/disk/folder-lock.ts';
-import { ShareAcceptor } from '../../host/disk/share-acceptor.ts';
 import { replaceFile } from '../../host/disk/synced-files.ts';
-import { machineClock, machineRandom } from '../../host/process/machine.ts';
+import { machineClock } from '../../host/process/machine.ts';
 import { advisedSendingLimits } from '../../settings/transport-settings.ts';
 import { type ClusterSpecification, configurationsOf, copiesOn } from './cluster-specification.ts';
+import { makeRegister } from './first-register.ts';
 
-const REGISTER_TIMEOUT_MS = 10_000;
 const TOKEN_BYTES = 32;
 const CLUSTER_ID_BYTES = 16;
 
@@ -297,46 +291,10 @@ function writeConfigurationIn(dataFolder: string, config: HostConfig): void {
   replaceFile(path, text);
 }
 
-/** Every acceptor gets its first state, all of them or none count: the register is formed only through a majority. */
-async function makeRegister(
-  folder: string,
-  configurations: readonly HostConfig[],
-  first: RegisterDocument,
-): Promise<void> {
-  const [config] = configurations;
-  assert(config !== undefined, 'A cluster has hosts');
-  const { id } = config.cluster;
-  const acceptors = placesIn(config).map((place) => makeAcceptor(folder, place, id));
-  for (const acceptor of acceptors) await acceptor.initialise(NO_BALLOT, undefined);
-  const register = new CasPaxosRegister({
-    acceptors,
-    proposer: 'form-cluster',
-    clock: machineClock,
-    random: machineRandom,
-  });
-  const outcome = await register.change((document) => (document === undefined ? first : undefined), {
-    timeoutMs: REGISTER_TIMEOUT_MS,
-  });
-  if (outcome.kind === 'changed') return;
-  const reason = 'reason' in outcome ? outcome.reason : 'it holds a document already';
-  throw new Problem(
-    'RegisterNotFormed',
-    `Cannot form the cluster in ${folder}: the register was not written (${reason}). Try again, with --fresh.`,
-  );
-}
-
 /** Of the certificate that was made for the host. */
 function keyIn(dataFolder: string): string {
   const { certificate } = readIdentity(resolve(dataFolder, identityFolders.host));
   return keyOfCertificate(new X509Certificate(certificate));
-}
-
-function makeAcceptor(folder: string, place: AcceptorPlace, clusterId: string): Acceptor {
-  const { name } = place;
-  const identity = { clusterId, incarnation: 1 };
-  return 'path' in place
-    ? new ShareAcceptor({ name, identity, folder: place.path })
-    : new FileAcceptor({ name, identity, folder: hostFiles.acceptor(clusterFiles.host(folder, name)) });
 }
 
 function firstDocument(specification: ClusterSpecification, clusterId: string): RegisterDocument {

@@ -5,6 +5,7 @@
  * Where hosts are is believed at once: it decides nothing, and whoever went by an old address could ask nobody. So are
  * further networks, for which there is no command.
  */
+import { parametersOf } from '../../admin/cluster/etcd.ts';
 import type { AdminRequest } from '../../admin/registry.ts';
 import type { ClusterNetwork } from '../../cluster/networks/cluster-network.ts';
 import { addressOn } from '../../cluster/networks/cluster-network.ts';
@@ -200,6 +201,7 @@ function voteEdits(now: HostConfig, { witness, quorumDisk }: HostConfig): readon
 function votesIn({ witness, quorumDisk }: Pick<HostConfig, 'witness' | 'quorumDisk'>): AdminRequest['parameters'] {
   if (quorumDisk !== undefined) return { QuorumDisk: quorumDisk };
   if (witness === undefined) return { NodeMajority: true };
+  if ('etcd' in witness) return parametersOf(witness.etcd);
   return 'host' in witness ? { WitnessHost: witness.host } : { WitnessShare: witness.share };
 }
 

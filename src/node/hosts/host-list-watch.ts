@@ -15,6 +15,7 @@ import { hostsToLearn, withPorts } from '../../cluster/register/known-hosts.ts';
 import type { Register } from '../../cluster/register/register.ts';
 import { isEvicted, type RegisterDocument } from '../../cluster/register/register-document.ts';
 import { type Periodical, runPeriodically } from '../../cluster/run-periodically.ts';
+import { etcdAmong } from '../../cluster/votes/acceptor-places.ts';
 import { type HostConfig, rolesSchema } from '../../host/config/config.ts';
 import { canonicalDomain } from '../../mail/address.ts';
 import { takesCommands } from '../service/host-callers.ts';
@@ -111,6 +112,8 @@ export async function learnHosts(options: HostListWatchOptions): Promise<void> {
   // All are in line before an order can come between them.
   const changes = remove.map((host) => hostList.remove({ host }));
   const past = hostList.pastIn(peeked.document);
+  const etcd = etcdAmong(peeked.document.votes?.places ?? [])?.etcd;
+  const witness = etcd && { witness: { etcd } };
   for (const { name, place } of add) {
     // It says itself where it is (edited-config.ts), and the register may not know it yet.
     if ((name === config.host && hostList.hasMoved) || past.includes(name)) continue;
@@ -121,7 +124,7 @@ export async function learnHosts(options: HostListWatchOptions): Promise<void> {
     const addresses = { ...before?.addresses, ...place.addresses };
     const where = { name, address, clusterPort, copyPorts, roles: rolesSchema.parse(place.roles) };
     const entry = key === undefined ? where : { ...where, key };
-    changes.push(hostList.add({ entry, addresses, version: peeked.document.version }));
+    changes.push(hostList.add({ entry, addresses, version: peeked.document.version, ...witness }));
   }
   if (keys.length > 0) changes.push(hostList.noteKeys(new Map(keys.map(({ name, key }) => [name, key]))));
   await Promise.all(changes);

@@ -32,7 +32,7 @@ import { hostOf, isOn } from '../../cluster/copy-name.ts';
 import { askRegister, changeRegister } from '../../cluster/register/change-register.ts';
 import { recordMove, resumeCopy, suspendCopy } from '../../cluster/register/configuration-changes.ts';
 import { member, type RegisterDocument } from '../../cluster/register/register-document.ts';
-import type { AcceptorSet } from '../../cluster/votes/acceptor-set.ts';
+import { howToRegainQuorum } from '../../cluster/votes/acceptor-places.ts';
 import { cachedAmong } from '../../directory/cached-directory.ts';
 import { loginCredential } from '../../directory/login/login-credential.ts';
 import { hashPassword } from '../../directory/login/password-hash.ts';
@@ -67,7 +67,7 @@ import type { HostConditions } from '../service/host-conditions.ts';
 import { progressNoticeOf } from '../service/host-links.ts';
 import { evicted, onlyVotes } from '../service/host-problems.ts';
 import { trackingAnswers } from '../tracking/host-tracking.ts';
-import { reportVotes } from '../votes/vote-reports.ts';
+import { etcdAnswers, type VoteOrderOptions, voteOrders } from '../votes/vote-orders.ts';
 import { askActiveCopy } from './active-copy-question.ts';
 import { keepSecurityKey, restoreCopy } from './admin-orders.ts';
 import { backUpCopy } from './backup-orders.ts';
@@ -99,9 +99,8 @@ interface Asked {
 }
 type HostAnswer = Answering<Asked>;
 
-export interface AdminServiceOptions extends ClusterReportsOptions {
+export interface AdminServiceOptions extends ClusterReportsOptions, VoteOrderOptions {
   readonly dataFolder: string;
-  readonly register: AcceptorSet;
   readonly network: Network;
   readonly mailboxRestores: MailboxRestores;
   readonly mailboxImports: MailboxImports;
@@ -159,6 +158,7 @@ export class AdminService {
       ...this.audit.answers,
       ...trackingAnswers(dataFolder),
       describeHostAnswer(options),
+      ...etcdAnswers(options),
     ];
     this.#answers = [...this.#hostAnswers(), ...this.#storageAnswers(), ...archiveAnswers(options), ...further];
   }
@@ -337,9 +337,7 @@ export class AdminService {
       probe: (hosts, storageGroups) => this.#reports.probe(hosts, storageGroups),
       hostConditions: () => this.#options.conditions.all(),
       changeRegister: (change) => this.#changeRegister(change),
-      acceptorReports: () => reportVotes(this.#options.register, this.#options.clock),
-      admitAcceptor: (name) => this.#options.register.admit(name),
-      changeAcceptors: (places) => this.#options.register.changePlaces(places),
+      ...voteOrders(this.#options),
       askActiveCopy: async (storageGroup, method, question) =>
         askActiveCopy(this.#options, await this.#readRegister(), {
           storageGroup,
@@ -391,7 +389,7 @@ export class AdminService {
     const said = 'reason' in outcome && outcome.reason !== '' ? ` (${outcome.reason})` : '';
     throw temporaryProblem(
       'NoQuorum',
-      `Cannot read the cluster register: no majority of its acceptors answers. Start the hosts that are down, or bring the witness back.${said}`,
+      `Cannot read the cluster register: no majority of its acceptors answers. ${howToRegainQuorum(this.#options.register.places)}.${said}`,
     );
   }
 

@@ -10,7 +10,7 @@ import { evictionOf } from '../../cluster/register/known-hosts.ts';
 import { encodeRegisterValue, parseRegisterValue } from '../../cluster/register/register-value.ts';
 import type { AcceptorReply, AcceptorRequest } from '../../cluster/votes/acceptor.ts';
 import { parseAcceptorReply, parseAcceptorRequest } from '../../cluster/votes/acceptor-message.ts';
-import type { AcceptorPlace } from '../../cluster/votes/acceptor-places.ts';
+import type { AcceptorPlace, EtcdPlace } from '../../cluster/votes/acceptor-places.ts';
 import type { Vote } from '../../cluster/votes/acceptor-set.ts';
 import { hostFiles } from '../../host/config/cluster-files.ts';
 import { type HostConfig, hostEntry } from '../../host/config/config.ts';
@@ -36,7 +36,7 @@ export function localVote(config: HostConfig, dataFolder: string): FileAcceptor 
 
 export function openVote(
   config: HostConfig,
-  place: AcceptorPlace,
+  place: Exclude<AcceptorPlace, EtcdPlace>,
   links: HostLinks,
   local: FileAcceptor | undefined,
   shares: Pick<ShareVotes, 'ask'>,

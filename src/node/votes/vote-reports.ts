@@ -6,7 +6,7 @@ import type { AcceptorReport } from '../../admin/context.ts';
 import type { Clock } from '../../base/clock.ts';
 import { messageOf } from '../../base/problem.ts';
 import type { Acceptor } from '../../cluster/votes/acceptor.ts';
-import type { AcceptorPlace } from '../../cluster/votes/acceptor-places.ts';
+import { type AcceptorPlace, pathOf } from '../../cluster/votes/acceptor-places.ts';
 import type { AcceptorSet } from '../../cluster/votes/acceptor-set.ts';
 import { withinTime } from '../../cluster/within-time.ts';
 
@@ -28,13 +28,16 @@ export async function reportVotes(register: AcceptorSet, clock: Clock): Promise<
 
 async function reportVote(acceptor: Acceptor, place: AcceptorPlace | undefined, clock: Clock): Promise<AcceptorReport> {
   const { name } = acceptor;
-  const path = place !== undefined && 'path' in place ? place.path : null;
-  const report = { name, kind: place?.kind ?? 'host', path };
+  const path = (place && pathOf(place)) ?? null;
+  const report = { name, kind: place?.kind ?? 'host', path, ...(place?.kind === 'etcd' && { etcd: place.etcd }) };
   try {
     const answer = acceptor.peek({ writes: true });
     await withinTime(clock, clock.monotonicMs() + ANSWER_TIMEOUT_MS, `ask ${name}`, answer);
     return { ...report, failure: null };
   } catch (error) {
-    return { ...report, failure: path === null ? messageOf(error) : `${messageOf(error)} (${path})` };
+    return {
+      ...report,
+      failure: place === undefined || !('path' in place) ? messageOf(error) : `${messageOf(error)} (${path})`,
+    };
   }
 }

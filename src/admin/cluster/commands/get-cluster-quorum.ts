@@ -2,7 +2,13 @@
 import { z } from 'zod';
 import { declareCommand } from '../../command.ts';
 
-const kinds = { host: 'Node', process: 'Witness', share: 'FileShareWitness', disk: 'QuorumDisk' } as const;
+const kinds = {
+  host: 'Node',
+  process: 'Witness',
+  share: 'FileShareWitness',
+  disk: 'QuorumDisk',
+  etcd: 'Etcd',
+} as const;
 
 export const getClusterQuorum = declareCommand({
   name: 'Get-ClusterQuorum',
@@ -13,9 +19,17 @@ export const getClusterQuorum = declareCommand({
   positional: [],
   permission: 'View-Only Administrator',
   columns: [
-    { name: 'Name', type: 'text', description: 'The host name; witness for a share, quorum for a quorum disk.' },
-    { name: 'Kind', type: 'text', description: 'Node, Witness (a process), FileShareWitness or QuorumDisk.' },
-    { name: 'Path', type: 'text', description: 'The directory of a share or a quorum disk.' },
+    {
+      name: 'Name',
+      type: 'text',
+      description: 'The host name; witness for a share, quorum for a quorum disk, or etcd.',
+    },
+    { name: 'Kind', type: 'text', description: 'Node, Witness (a process), FileShareWitness, QuorumDisk or Etcd.' },
+    {
+      name: 'Path',
+      type: 'text',
+      description: 'The directory of a share or a quorum disk; the URLs and the prefix of etcd.',
+    },
     { name: 'Votes', type: 'boolean', description: 'Whether it responds, is writable, and its vote counts.' },
     { name: 'Error', type: 'text', description: 'Why not.' },
   ],

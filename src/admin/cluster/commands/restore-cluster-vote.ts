@@ -7,18 +7,22 @@ import { z } from 'zod';
 import { Problem } from '../../../base/problem.ts';
 import { declareCommand } from '../../command.ts';
 import { quoted, sameName } from '../../objects.ts';
-import { force, name } from '../../schemas.ts';
+import { flag, force, name } from '../../schemas.ts';
+import { restoreEtcd } from '../etcd.ts';
 import { learnShownKey } from '../shown-key.ts';
 
 export const restoreClusterVote = declareCommand({
   name: 'Restore-ClusterVote',
-  synopsis: 'Restores the quorum vote of a node or witness that lost its state.',
+  synopsis: 'Restores the quorum vote of a node, witness or etcd that lost its state.',
   description:
-    "For an acceptor that responds but has no state: a node or witness whose disk was replaced, or a witness share that was emptied. A majority must be reachable, and this host (or the share's directory) must be available and contain no old vote. Refused if the acceptor already has state. If the command is interrupted after the decision, the hosts complete it automatically. There is no downtime. To move the vote elsewhere, use Set-ClusterQuorum.",
+    "For an acceptor that responds but has no state: a node or witness whose disk was replaced, or a witness share that was emptied. A majority must be reachable, and this host (or the share's directory) must be available and contain no old vote. Refused if the acceptor already has state. If the command is interrupted after the decision, the hosts complete it automatically. There is no downtime. To move the vote elsewhere, use Set-ClusterQuorum. For an etcd that is empty or was restored from a snapshot, it writes the newest register that any node has kept; every node must respond.",
   parameters: () =>
     z.strictObject({
       Identity: name(
-        'The acceptor: the name of a mailbox host or of the witness process, or witness for a share. Test-ReplicationHealth names it.',
+        'The acceptor: the name of a mailbox host or of the witness process, witness for a share, or etcd. Test-ReplicationHealth names it.',
+      ),
+      AcceptDataLoss: flag(
+        'For etcd: goes on without nodes that do not respond. Mail that only they have may be lost.',
       ),
       Force: force,
     }),
@@ -27,8 +31,9 @@ export const restoreClusterVote = declareCommand({
   examples: [
     { line: 'Restore-ClusterVote witness', what: 'Restores the vote of a new, empty witness share.' },
     { line: 'Restore-ClusterVote mbx01-node2', what: 'Restores the vote of a node whose data folder was lost.' },
+    { line: 'Restore-ClusterVote etcd', what: 'Writes the register into etcd again, from what the nodes have kept.' },
   ],
-  handler: async (context, { Identity: identity }) => {
+  handler: async (context, { Identity: identity, AcceptDataLoss: acceptsLoss }) => {
     const reports = await context.acceptorReports();
     const acceptor = sameName(
       reports.map((report) => report.name),
@@ -44,6 +49,9 @@ export const restoreClusterVote = declareCommand({
         `Cannot restore the vote of ${acceptor}: it already has one. Nothing is to be done.`,
       );
     }
+    if (reports[0]?.kind === 'etcd') return await restoreEtcd(context, acceptsLoss);
+    if (acceptsLoss)
+      throw new Problem('ParameterInvalid', 'Cannot use -AcceptDataLoss: it is for etcd only. Leave it out.');
     // Of a node whose folder was recreated. Who does not answer gets no vote, and is told why.
     if (context.configuration.hosts.some(({ name: host }) => host === acceptor)) await learnShownKey(context, acceptor);
     await context.admitAcceptor(acceptor);

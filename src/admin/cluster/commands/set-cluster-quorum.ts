@@ -1,22 +1,23 @@
 /**
- * Set-ClusterQuorum: who votes, while everything runs: another witness, a quorum disk, or the nodes alone. The set of
+ * Set-ClusterQuorum: who votes, while everything runs: another witness, a quorum disk, etcd, or the nodes alone. The set of
  * votes moves as a whole (cluster/register/vote-set.ts); the old witness has no vote from then on, whatever becomes of
  * it.
  */
 import { z } from 'zod';
 import { Problem } from '../../../base/problem.ts';
-import { type AcceptorPlace, placesOf } from '../../../cluster/votes/acceptor-places.ts';
+import { type AcceptorPlace, etcdAmong, placesOf } from '../../../cluster/votes/acceptor-places.ts';
 import { declareCommand } from '../../command.ts';
 import type { AcceptorReport, AdminContext } from '../../context.ts';
 import { flag, force } from '../../schemas.ts';
+import { type EtcdParameters, etcdFrom, etcdParameters, mustReachEtcd } from '../etcd.ts';
 import { describePlaces, nodesOf, type WitnessParameters, witnessFrom } from '../quorum.ts';
 import { witnessParameters } from '../witness-parameters.ts';
 
 export const setClusterQuorum = declareCommand({
   name: 'Set-ClusterQuorum',
-  synopsis: 'Sets the quorum: another witness, a quorum disk, or node majority.',
+  synopsis: 'Sets the quorum: another witness, a quorum disk, etcd, or node majority.',
   description:
-    'A new witness (an empty directory that every host can reach, or a host with the witness role) replaces the current one, which may be permanently lost. A quorum disk (a directory on storage that every node can reach) becomes the only vote. With -NodeMajority, only an odd number of nodes vote. A majority of the current votes and all new ones must be reachable. No restart is needed. If the command is interrupted after the decision, the hosts complete it automatically. Get-ClusterQuorum shows the votes.',
+    'A new witness (an empty directory that every host can reach, or a host with the witness role) replaces the current one, which may be permanently lost. A quorum disk (a directory on storage that every node can reach) becomes the only vote. With -Etcd, the register moves into etcd, which suits more than a few nodes; the files that the other Etcd parameters name must be at the same path on every host. Given again, it changes the URLs or credentials. With -NodeMajority, only an odd number of nodes vote. A majority of the current votes and all new ones must be reachable. No restart is needed. If the command is interrupted after the decision, the hosts complete it automatically. Get-ClusterQuorum shows the votes.',
   parameters: () =>
     z.strictObject({
       ...witnessParameters,
@@ -25,6 +26,7 @@ export const setClusterQuorum = declareCommand({
         .regex(/^\/.{0,4000}$/, 'a path from the root, such as /mnt/quorum')
         .describe('A directory that becomes the only vote.')
         .optional(),
+      ...etcdParameters,
       NodeMajority: flag('Only the nodes vote; their number must be odd.'),
       Force: force,
     }),
@@ -32,7 +34,8 @@ export const setClusterQuorum = declareCommand({
   permission: 'Server Administrator',
   change: {
     asks: true,
-    describe: ({ WitnessShare: share, WitnessHost: host, QuorumDisk: disk, NodeMajority: nodes }) => {
+    describe: ({ WitnessShare: share, WitnessHost: host, QuorumDisk: disk, NodeMajority: nodes, Etcd: etcd }) => {
+      if (etcd !== undefined) return 'Keep the register in etcd';
       if (disk !== undefined) return `Make ${disk} the only vote`;
       return nodes ? 'Leave the votes to the nodes' : `Make ${share ?? host ?? 'nothing'} the witness`;
     },
@@ -44,15 +47,21 @@ export const setClusterQuorum = declareCommand({
     },
     { line: 'Set-ClusterQuorum -WitnessHost witness1', what: 'Uses a witness process instead of a share.' },
     { line: 'Set-ClusterQuorum -QuorumDisk /mnt/quorum', what: 'Makes one disk the only vote.' },
+    {
+      line: 'Set-ClusterQuorum -Etcd https://etcd1:2379,https://etcd2:2379,https://etcd3:2379 -EtcdUser holdfast -EtcdPasswordFile /etc/holdfast/etcd-password',
+      what: 'Moves the register into etcd.',
+    },
   ],
   handler: async (context, parameters) => {
     const places = await placesFor(context, parameters);
-    context.reportProgress(`The votes are now: ${describePlaces(places)}`);
+    const etcd = etcdAmong(places)?.etcd;
+    if (etcd !== undefined) await mustReachEtcd(context, etcd);
     await context.changeAcceptors(places);
+    context.reportProgress(`The votes are now: ${describePlaces(places)}`);
   },
 });
 
-interface QuorumParameters extends WitnessParameters {
+interface QuorumParameters extends WitnessParameters, EtcdParameters {
   readonly QuorumDisk?: string | undefined;
   readonly NodeMajority: boolean;
 }
@@ -61,11 +70,14 @@ interface QuorumParameters extends WitnessParameters {
 async function placesFor(context: AdminContext, parameters: QuorumParameters): Promise<readonly AcceptorPlace[]> {
   const { QuorumDisk: quorumDisk, NodeMajority: isNodesAlone } = parameters;
   const witness = await witnessFrom(context, parameters);
-  const given = [witness !== undefined, quorumDisk !== undefined, isNodesAlone].filter(Boolean).length;
+  const etcd = etcdFrom(parameters);
+  const given = [witness !== undefined, etcd !== undefined, quorumDisk !== undefined, isNodesAlone].filter(
+    Boolean,
+  ).length;
   if (given !== 1) {
     throw new Problem(
       'NothingToSet',
-      'Cannot change the quorum: give one of -WitnessShare, -WitnessHost, -QuorumDisk and -NodeMajority.',
+      'Cannot change the quorum: give one of -WitnessShare, -WitnessHost, -QuorumDisk, -Etcd and -NodeMajority.',
     );
   }
   const nodes = presentNodes(context, await context.acceptorReports());
@@ -75,10 +87,10 @@ async function placesFor(context: AdminContext, parameters: QuorumParameters): P
       `Cannot use a witness: ${nodes.length} nodes are an odd number, and it would not vote. Give -NodeMajority if they do not vote yet; else nothing is to be done.`,
     );
   }
-  return placesOf({ nodes, witness, quorumDisk });
+  return placesOf({ nodes, witness: etcd ? { etcd } : witness, quorumDisk });
 }
 
-/** Beside a quorum disk no node votes: then the configuration says who they are. */
+/** Beside a quorum disk or etcd no node votes: then the configuration says who they are. */
 function presentNodes(context: AdminContext, acceptors: readonly AcceptorReport[]): readonly string[] {
   const voting = nodesOf(acceptors);
   if (voting.length > 0) return voting;

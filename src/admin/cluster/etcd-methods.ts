@@ -1,0 +1,20 @@
+/** What a host is asked about etcd. node/votes/vote-orders.ts answers. */
+import * as v from 'valibot';
+import { neededLevel } from '../../base/format-levels.ts';
+import { commandHosts } from '../../base/wire/callers.ts';
+import { defineMethod } from '../../base/wire/method.ts';
+import { unchecked } from '../../base/wire/schemas.ts';
+import type { EtcdSettings } from '../../cluster/etcd/etcd.ts';
+import { isEtcdSettings } from '../../cluster/etcd/etcd-settings.ts';
+
+const order = { callers: commandHosts, timeoutMs: 15_000, level: neededLevel.etcd };
+
+export const etcdMethods = {
+  /** Fails, with the reason, unless this host may write there. */
+  check: defineMethod('check-etcd', { ...order, question: v.custom<EtcdSettings>(isEtcdSettings) }),
+  /** `document` null: it has never read one in etcd. `isInUse`: etcd works for this host right now. */
+  keptRegister: defineMethod('kept-register', {
+    ...order,
+    answer: v.object({ document: unchecked<unknown>(), isInUse: v.boolean() }),
+  }),
+};

@@ -1,0 +1,122 @@
+/** What the quorum commands do for etcd: its settings from parameters, the check before a move, and the restore. */
+import { z } from 'zod';
+import { neededLevel } from '../../base/format-levels.ts';
+import { isProblem, Problem, temporaryProblem } from '../../base/problem.ts';
+import type { EtcdSettings } from '../../cluster/etcd/etcd.ts';
+import { DEFAULT_PREFIX } from '../../cluster/etcd/etcd-settings.ts';
+import { MAX_ENDPOINTS, MAX_SETTING_LENGTH } from '../../cluster/etcd/limits.ts';
+import { newestKept } from '../../cluster/etcd/register-memory.ts';
+import { mustWriteLevel } from '../../cluster/register/format-level.ts';
+import { parseRegisterDocument, type RegisterDocument } from '../../cluster/register/register-document.ts';
+import type { AdminContext } from '../context.ts';
+import { etcdMethods } from './etcd-methods.ts';
+
+const setting = (description: string) => z.string().min(1).max(MAX_SETTING_LENGTH).describe(description).optional();
+
+export const etcdParameters = {
+  Etcd: z
+    .string()
+    .min(1)
+    .max(MAX_ENDPOINTS * MAX_SETTING_LENGTH)
+    .describe("The client URLs of etcd's members, separated by commas.")
+    .optional(),
+  EtcdPrefix: setting(`The prefix of this cluster's keys in etcd; default: ${DEFAULT_PREFIX}.`),
+  EtcdAuthorityFile: setting("A PEM file with the CA of etcd's certificates; default: the CAs of the system."),
+  EtcdCertificateFile: setting('A PEM file with a client certificate for etcd.'),
+  EtcdKeyFile: setting('A PEM file with the key of that certificate.'),
+  EtcdUser: setting('The user to log in to etcd as.'),
+  EtcdPasswordFile: setting("A file with that user's password."),
+};
+
+export type EtcdParameters = { readonly [Name in keyof typeof etcdParameters]?: string | undefined };
+
+const optionalFields = {
+  authorityFile: 'EtcdAuthorityFile',
+  certificateFile: 'EtcdCertificateFile',
+  keyFile: 'EtcdKeyFile',
+  user: 'EtcdUser',
+  passwordFile: 'EtcdPasswordFile',
+} as const;
+
+/** They are checked where they become a set of votes. Problem('QuorumInvalid') */
+export function etcdFrom(parameters: EtcdParameters): EtcdSettings | undefined {
+  const { Etcd: urls, EtcdPrefix: prefix } = parameters;
+  const given = Object.entries(optionalFields).filter(([, name]) => parameters[name] !== undefined);
+  if (urls === undefined && given.length === 0 && prefix === undefined) return undefined;
+  if (urls === undefined) throw new Problem('QuorumInvalid', 'Cannot use etcd: its URLs are missing. Give -Etcd.');
+  return {
+    endpoints: urls.split(/[\s,]+/).filter((url) => url !== ''),
+    prefix: (prefix ?? DEFAULT_PREFIX).replace(/\/?$/, '/'),
+    ...Object.fromEntries(given.map(([field, name]) => [field, parameters[name]])),
+  };
+}
+
+export function parametersOf(settings: EtcdSettings): Readonly<Record<string, string>> {
+  const given = Object.entries(optionalFields).flatMap(([field, name]) => {
+    const value = settings[field as keyof typeof optionalFields];
+    return value === undefined ? [] : [[name, value] as const];
+  });
+  return { Etcd: settings.endpoints.join(','), EtcdPrefix: settings.prefix, ...Object.fromEntries(given) };
+}
+
+/** A host that cannot use etcd would lose the register with the move. Problem('EtcdNotReached'), or of the level. */
+export async function mustReachEtcd(context: AdminContext, settings: EtcdSettings): Promise<void> {
+  mustWriteLevel(await context.register(), neededLevel.etcd, 'Cannot move the register to etcd');
+  for (const { host, reachable } of await context.hostReports()) {
+    if (!reachable) {
+      context.reportProgress(`Warning: ${host} does not respond. It needs access to etcd when it returns`);
+      continue;
+    }
+    try {
+      await context.askHost(host, etcdMethods.check, settings);
+    } catch (error) {
+      if (!isProblem(error)) throw error;
+      throw new Problem('EtcdNotReached', `Cannot move the register to etcd: ${host} cannot use it. ${error.message}`);
+    }
+  }
+}
+
+/**
+ * A node that does not answer may be the only one that knows the last decision, such as that its partner is no longer
+ * in sync. Problem('HostsSilent' | 'VoteCounts'), or of AcceptorSet.
+ */
+export async function restoreEtcd(context: AdminContext, acceptsLoss: boolean): Promise<void> {
+  const hosts = context.configuration.hosts;
+  const answers = await Promise.all(hosts.map(({ name }) => keptOn(context, name)));
+  const using = hosts.find((_, index) => answers[index]?.isInUse === true);
+  if (using !== undefined) {
+    throw new Problem(
+      'VoteCounts',
+      `Cannot restore the register in etcd: ${using.name} is using it. Check this host's access to etcd instead.`,
+    );
+  }
+  const unknown = hosts.filter(({ roles }, index) => roles.includes('mailbox') && answers[index] === undefined);
+  const names = unknown.map(({ name }) => name).join(', ');
+  if (names !== '' && !acceptsLoss) {
+    throw temporaryProblem(
+      'HostsSilent',
+      `Cannot restore the register in etcd: ${names} may know a later decision, and does not respond. Start it. If it is lost, and switched off, give -AcceptDataLoss.`,
+    );
+  }
+  if (names !== '') context.reportProgress(`Warning: a decision that only ${names} knows is lost`);
+  const kept = newestKept(answers.flatMap((answer) => answer?.document ?? []));
+  await context.restoreEtcd(kept);
+  context.reportProgress(`etcd has the register again, as of version ${kept?.version}`);
+}
+
+interface Kept {
+  readonly document: RegisterDocument | undefined;
+  readonly isInUse: boolean;
+}
+
+/** undefined: it does not answer. */
+async function keptOn(context: AdminContext, host: string): Promise<Kept | undefined> {
+  try {
+    const { document, isInUse } = await context.askHost(host, etcdMethods.keptRegister, undefined);
+    return { document: document === null ? undefined : parseRegisterDocument(document), isInUse };
+  } catch (error) {
+    if (!isProblem(error)) throw error;
+    context.reportProgress(`${host}: ${error.message}`);
+    return undefined;
+  }
+}

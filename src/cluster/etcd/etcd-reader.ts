@@ -1,0 +1,126 @@
+/**
+ * Keeps a host's cache (cached-keys.ts) up to date, and decides when etcd may be believed. Every transaction of the
+ * register passes through here. At first, after a failure and after a silence, etcd is checked before anything else is
+ * asked of it (etcd-vote.ts): it may have been replaced or restored meanwhile.
+ */
+import type { Clock } from '../../base/clock.ts';
+import { temporaryProblem } from '../../base/problem.ts';
+import type { AcceptorIdentity } from '../votes/acceptor.ts';
+import { withinTime } from '../within-time.ts';
+import { CachedKeys } from './cached-keys.ts';
+import type { Etcd, Read, StoredKey, Transaction, TransactionResult } from './etcd.ts';
+import { AFTER_OUTAGE_MS, OUTAGE_MS, REQUEST_TIMEOUT_MS } from './limits.ts';
+import { HEAD, LEASES, OWNER, ownerText, parseHead, REGISTER } from './register-keys.ts';
+import type { RegisterMemory } from './register-memory.ts';
+
+export interface EtcdReaderOptions {
+  readonly etcd: Etcd;
+  readonly identity: AcceptorIdentity;
+  /** Rejects, with the reason, unless etcd holds the register of `identity` and has not gone back. */
+  readonly check: () => Promise<unknown>;
+  readonly memory: RegisterMemory;
+  readonly clock: Clock;
+}
+
+export class EtcdReader {
+  readonly cache = new CachedKeys();
+  readonly #options: EtcdReaderOptions;
+  #isChecked = false;
+  #answeredMs: number | undefined;
+  #outageEndedMs = Number.NEGATIVE_INFINITY;
+
+  constructor(options: EtcdReaderOptions) {
+    this.#options = options;
+  }
+
+  /** It was checked, and has answered ever since. */
+  get isTrusted(): boolean {
+    return this.#isChecked && this.#options.clock.monotonicMs() - (this.#answeredMs ?? 0) < OUTAGE_MS;
+  }
+
+  get isJustBack(): boolean {
+    return this.#options.clock.monotonicMs() - this.#outageEndedMs < AFTER_OUTAGE_MS;
+  }
+
+  distrust(): void {
+    this.#isChecked = false;
+  }
+
+  /** Rejects as the port does. A lost comparison is no failure, not even that of the owner: the next read names it. */
+  async transact(transaction: Transaction, deadlineMs: number): Promise<TransactionResult> {
+    const { etcd, identity, clock } = this.#options;
+    const timeoutMs = Math.max(1, Math.min(REQUEST_TIMEOUT_MS, Math.ceil(deadlineMs - clock.monotonicMs())));
+    const expected = [[OWNER, ownerText(identity)] as const, ...transaction.expected];
+    try {
+      const result = await etcd.transact({ ...transaction, expected }, timeoutMs);
+      this.#answered();
+      return result;
+    } catch (error) {
+      this.distrust();
+      throw error;
+    }
+  }
+
+  /** Afterwards the whole cache is as etcd was within the call. Returns what `more` found, among other keys. */
+  async readAll(deadlineMs: number, more: readonly Read[] = []): Promise<readonly StoredKey[]> {
+    const changedAfter = this.cache.revision;
+    const read = await this.#read([{ prefix: REGISTER, changedAfter }, ...more], deadlineMs);
+    if (changedAfter === 0) this.cache.takeAll(read.found, read.revision);
+    else if (!this.cache.takeChanged(read.found, read.revision)) {
+      const all = await this.#read([{ prefix: REGISTER, changedAfter: 0 }, ...more], deadlineMs);
+      this.cache.takeAll(all.found, all.revision);
+      return all.found;
+    }
+    return read.found;
+  }
+
+  /** The same of the state and these hosts' leases alone. While nothing changes, its cost is the same in any cluster. */
+  async readState(deadlineMs: number, hosts: readonly string[]): Promise<void> {
+    const result = await this.#read(leaseReads(hosts), deadlineMs);
+    await this.takeState(result, hosts, deadlineMs);
+  }
+
+  /** Of a transaction that has read the head and the leases of `hosts`. */
+  async takeState(result: TransactionResult, hosts: readonly string[], deadlineMs: number): Promise<void> {
+    const isKnown = valueIn(result.found, HEAD) === this.cache.head || result.revision < this.cache.revision;
+    this.takeLeases(result, hosts);
+    if (!isKnown) await this.readAll(deadlineMs);
+  }
+
+  takeLeases({ found, revision }: TransactionResult, hosts: readonly string[]): void {
+    for (const host of hosts) this.cache.takeLease(host, valueIn(found, LEASES + host), revision);
+  }
+
+  /** With the head. */
+  async #read(reads: readonly Read[], deadlineMs: number): Promise<TransactionResult> {
+    const keptVersion = this.#options.memory.document?.version ?? 0;
+    if (!this.isTrusted) await this.#check(deadlineMs);
+    const transaction = { expected: [], writes: [], reads: [{ key: HEAD }, ...reads], otherwise: [] };
+    const result = await this.transact(transaction, deadlineMs);
+    const head = valueIn(result.found, HEAD);
+    if (result.isAsExpected && (head === undefined ? 0 : parseHead(head).version) >= keptVersion) return result;
+    await this.#check(deadlineMs);
+    throw temporaryProblem('EtcdChanged', 'Cannot use the register in etcd: it was changed just now. Try again.');
+  }
+
+  async #check(deadlineMs: number): Promise<void> {
+    this.distrust();
+    await withinTime(this.#options.clock, deadlineMs, 'ask etcd', this.#options.check());
+    this.#answered();
+    this.#isChecked = true;
+  }
+
+  #answered(): void {
+    const nowMs = this.#options.clock.monotonicMs();
+    if (nowMs - (this.#answeredMs ?? nowMs) >= OUTAGE_MS) this.#outageEndedMs = nowMs;
+    this.#answeredMs = nowMs;
+  }
+}
+
+export function leaseReads(hosts: readonly string[]): readonly Read[] {
+  return hosts.map((host) => ({ key: LEASES + host }));
+}
+
+export function valueIn(found: readonly StoredKey[], key: string): string | undefined {
+  return found.find((each) => each.key === key)?.value;
+}

@@ -1,0 +1,222 @@
+/**
+ * etcd as the only vote. So the register moves there and back as it does between any two sets of votes
+ * (votes/move-votes.ts), and a host that comes late learns from etcd where it has gone. It takes no ballots for single
+ * changes: those are transactions (etcd-register.ts). The key `vote` holds an acceptor's state, and what that has
+ * accepted lies spread over the register's keys.
+ *
+ * It also notices that etcd has gone back, in two ways. The version is below what this host has read before. Or etcd
+ * has more revisions than its Raft log accounts for: each revision takes an entry, and a restore from a snapshot keeps
+ * the revisions and begins a new log. The second needs no memory, so it also stops a host that was off. Whoever notices
+ * writes it down in etcd, and from then on no host's transaction passes.
+ */
+import * as v from 'valibot';
+import { assert } from '../../base/assert.ts';
+import { Problem, temporaryProblem } from '../../base/problem.ts';
+import { text } from '../../base/wire/schemas.ts';
+import { MAX_COMMENT_LENGTH } from '../limits.ts';
+import type { RegisterDocument } from '../register/register-document.ts';
+import { encodeRegisterValue, parseRegisterValue } from '../register/register-value.ts';
+import { isSamePlace, type VoteSet } from '../register/vote-set.ts';
+import {
+  type AcceptorIdentity,
+  type AcceptorReply,
+  type AcceptorRequest,
+  asksToWrite,
+  NO_BALLOT,
+} from '../votes/acceptor.ts';
+import { isAcceptorState } from '../votes/acceptor-codec.ts';
+import type { EtcdPlace } from '../votes/acceptor-places.ts';
+import { type AcceptorState, stepAcceptor } from '../votes/acceptor-state.ts';
+import { CachedKeys } from './cached-keys.ts';
+import type { Etcd, KeyValue, Read, TransactionResult } from './etcd.ts';
+import { valueIn } from './etcd-reader.ts';
+import { ADMINISTRATION_TIMEOUT_MS, MAX_VOTE_ATTEMPTS, REQUEST_TIMEOUT_MS } from './limits.ts';
+import { changedKeys, HEAD, OWNER, ownerText, parseHead, parseKey, REGISTER } from './register-keys.ts';
+import type { RegisterMemory } from './register-memory.ts';
+
+const VOTE = 'vote';
+/** Written to see that etcd still takes writes: a full one answers reads. */
+const PROBE = 'probe';
+const EVERYTHING: Read = { prefix: REGISTER, changedAfter: 0 };
+
+const recordSchema = v.object({
+  /** Its accepted value is empty. */
+  state: v.custom<AcceptorState>(isAcceptorState),
+  /** Of the place as which it has the register. */
+  since: v.number(),
+  /** Raft index less revision, when it was admitted. Absent: etcd did not tell. */
+  spareEntries: v.optional(v.number()),
+  /** Why it counts no more. */
+  fault: v.optional(text(MAX_COMMENT_LENGTH)),
+});
+
+type VoteRecord = v.InferOutput<typeof recordSchema>;
+
+interface Loaded {
+  readonly text: string | undefined;
+  readonly record: VoteRecord | undefined;
+  /** The most that etcd can have had when it was read, and the least. */
+  readonly spareEntries: { readonly now: number; readonly atLeast: number } | undefined;
+  readonly isBehind: boolean;
+}
+
+export class EtcdVote {
+  readonly name: string;
+  readonly etcd: Etcd;
+  readonly #place: EtcdPlace;
+  readonly #memory: Pick<RegisterMemory, 'document'>;
+
+  constructor(place: EtcdPlace, etcd: Etcd, memory: Pick<RegisterMemory, 'document'>) {
+    this.name = place.name;
+    this.etcd = etcd;
+    this.#place = place;
+    this.#memory = memory;
+  }
+
+  /** A peek shows no value. Problem('EtcdWentBack' | 'EtcdTaken' | 'EtcdDamaged' | 'AcceptorRace'), or of the port. */
+  async ask(request: AcceptorRequest): Promise<AcceptorReply> {
+    assert(request.kind !== 'accept', 'etcd is changed by transactions');
+    const isCheck = request.kind === 'peek' && !asksToWrite(request);
+    for (let attempt = 0; attempt < MAX_VOTE_ATTEMPTS; attempt++) {
+      const loaded = await this.#load(isCheck ? REQUEST_TIMEOUT_MS : ADMINISTRATION_TIMEOUT_MS);
+      const reply = await this.#step(loaded, request);
+      if (reply !== undefined) return reply;
+    }
+    throw temporaryProblem('AcceptorRace', 'Cannot change the vote of etcd: other hosts keep changing it. Try again.');
+  }
+
+  /** Whether the register of this identity is here, perhaps known by other URLs or credentials. */
+  async hasRegister(identity: AcceptorIdentity): Promise<boolean> {
+    const loaded = await this.#load(ADMINISTRATION_TIMEOUT_MS);
+    const { record } = loaded;
+    return isOf(record, identity) && isLive(record) && faultOf(loaded) === undefined;
+  }
+
+  /**
+   * Replaces whatever of this cluster is here by `document`, under the set that it names.
+   * Problem('EtcdTaken' | 'VotesChanged'), or of the port.
+   */
+  async rewrite(document: RegisterDocument & { readonly votes: VoteSet }): Promise<void> {
+    const identity = { clusterId: document.clusterId, incarnation: document.votes.incarnation };
+    const loaded = await this.#load(ADMINISTRATION_TIMEOUT_MS);
+    this.#mustBeOurs(loaded.record, identity);
+    const state = { identity, promised: NO_BALLOT, accepted: { ballot: NO_BALLOT, value: '' }, set: document.votes };
+    const isNewest = (loaded.record?.state.identity.incarnation ?? 0) < identity.incarnation;
+    if (isNewest && (await this.#admit(loaded, state, document))) return;
+    throw temporaryProblem('VotesChanged', 'Cannot restore the register in etcd: somebody else does so. Look again.');
+  }
+
+  /** undefined: somebody else was faster. */
+  async #step(loaded: Loaded, request: AcceptorRequest): Promise<AcceptorReply | undefined> {
+    const { record } = loaded;
+    this.#mustBeOurs(record, request.identity);
+    const { state, reply } = stepAcceptor(record?.state, request);
+    if (reply.kind === 'not-admitted' || state === undefined) return reply;
+    if (request.kind === 'invite') {
+      if (isOf(record, request.identity) && isLive(record)) throw this.#taken('a copy of the present register');
+      return (await this.#admit(loaded, state, undefined)) ? reply : undefined;
+    }
+    await this.#mustNotHaveGoneBack(loaded);
+    if (asksToWrite(request)) await this.#transact([], [[PROBE, '']]);
+    if (state === record?.state) return reply;
+    if (record === undefined || record.state.identity.incarnation === 0) {
+      const document = state.accepted && parseRegisterValue(state.accepted.value).document;
+      return (await this.#admit(loaded, state, document)) ? reply : undefined;
+    }
+    const stored = await this.#store(loaded, { ...record, state }, [], [EVERYTHING]);
+    if (!stored.isAsExpected) return undefined;
+    return reply.kind === 'promised' ? { ...reply, accepted: acceptedIn(stored, state) } : reply;
+  }
+
+  /** The status first: so the revision that is read is not older than the Raft index. */
+  async #load(timeoutMs: number): Promise<Loaded> {
+    const keptVersion = this.#memory.document?.version ?? 0;
+    const status = await this.etcd.status(timeoutMs);
+    const reads = [{ key: VOTE }, { key: HEAD }];
+    const { found, revision } = await this.etcd.transact({ expected: [], writes: [], reads, otherwise: [] }, timeoutMs);
+    const stored = found.find(({ key }) => key === VOTE);
+    const head = valueIn(found, HEAD);
+    // A member that lags has had fewer entries to spare.
+    const isTelling = status !== undefined && status.revision >= (stored?.revision ?? 0);
+    return {
+      text: stored?.value,
+      record: stored && parseKey(VOTE, stored.value, recordSchema),
+      spareEntries: status && {
+        now: isTelling ? status.raftIndex - status.revision : Number.POSITIVE_INFINITY,
+        atLeast: status.raftIndex - revision,
+      },
+      isBehind: (head === undefined ? 0 : parseHead(head).version) < keptVersion,
+    };
+  }
+
+  /** The vote begins with `document` and nothing else. */
+  async #admit(loaded: Loaded, state: AcceptorState, document: RegisterDocument | undefined): Promise<boolean> {
+    const written =
+      document === undefined ? [] : new CachedKeys().writesOf(changedKeys(undefined, document), document.version);
+    const { found } = await this.#transact([], [], [EVERYTHING]);
+    const writes = new Map<string, string | undefined>([
+      ...found.map(({ key }): KeyValue => [key, undefined]),
+      ...written,
+    ]);
+    const accepted = state.accepted && { ballot: state.accepted.ballot, value: '' };
+    const record = {
+      state: { ...state, accepted },
+      since: this.#place.since,
+      spareEntries: loaded.spareEntries?.atLeast,
+    };
+    return (await this.#store(loaded, record, [...writes])).isAsExpected;
+  }
+
+  #store(loaded: Loaded, record: VoteRecord, writes: readonly KeyValue[], reads: readonly Read[] = []) {
+    const owner = record.fault === undefined && isLive(record) ? ownerText(record.state.identity) : undefined;
+    return this.#transact([[VOTE, loaded.text]], [[VOTE, JSON.stringify(record)], [OWNER, owner], ...writes], reads);
+  }
+
+  #transact(expected: readonly KeyValue[], writes: readonly KeyValue[], reads: readonly Read[] = []) {
+    return this.etcd.transact({ expected, writes, reads, otherwise: [] }, ADMINISTRATION_TIMEOUT_MS);
+  }
+
+  async #mustNotHaveGoneBack(loaded: Loaded): Promise<void> {
+    const fault = faultOf(loaded);
+    if (fault === undefined || loaded.record === undefined) return;
+    if (loaded.record.fault === undefined) await this.#store(loaded, { ...loaded.record, fault }, []);
+    throw new Problem(
+      'EtcdWentBack',
+      `Cannot use the register in etcd: ${fault}, and may lack decisions. Start every node, then run Restore-ClusterVote etcd.`,
+    );
+  }
+
+  #mustBeOurs(record: VoteRecord | undefined, { clusterId }: AcceptorIdentity): void {
+    if (record !== undefined && record.state.identity.clusterId !== clusterId) throw this.#taken('another cluster');
+  }
+
+  #taken(by: string): Problem {
+    const state = `the prefix ${this.#place.etcd.prefix} holds ${by}`;
+    return new Problem('EtcdTaken', `Cannot use etcd: ${state}. Check the URLs, or choose another prefix.`);
+  }
+}
+
+function isOf(record: VoteRecord | undefined, identity: AcceptorIdentity): record is VoteRecord {
+  return record !== undefined && ownerText(record.state.identity) === ownerText(identity);
+}
+
+/** Neither merely invited, nor left behind. */
+function isLive({ state: { identity, set }, since }: VoteRecord): boolean {
+  const isThis = (place: VoteSet['places'][number]) => place.kind === 'etcd' && isSamePlace(place, { ...place, since });
+  return identity.incarnation > 0 && (set?.places.some(isThis) ?? true);
+}
+
+function faultOf({ record, spareEntries, isBehind }: Loaded): string | undefined {
+  if (record === undefined || record.fault !== undefined) return record?.fault;
+  if ((spareEntries?.now ?? Number.POSITIVE_INFINITY) < (record.spareEntries ?? Number.NEGATIVE_INFINITY))
+    return 'etcd was restored from a snapshot';
+  return isBehind && isLive(record) ? 'etcd has gone back to an earlier state' : undefined;
+}
+
+function acceptedIn({ found, revision }: TransactionResult, state: AcceptorState): AcceptorState['accepted'] {
+  const keys = new CachedKeys();
+  keys.takeAll(found, revision);
+  const { document } = keys;
+  const ballot = state.accepted?.ballot ?? NO_BALLOT;
+  return document && { ballot, value: encodeRegisterValue({ document, writes: {} }) };
+}

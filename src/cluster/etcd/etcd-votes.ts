@@ -1,0 +1,79 @@
+/** What a host's set of votes (votes/acceptor-set.ts) does only for etcd: connect, tell two apart, and restore one. */
+import { present } from '../../base/assert.ts';
+import type { Clock } from '../../base/clock.ts';
+import { Problem } from '../../base/problem.ts';
+import type { RegisterDocument } from '../register/register-document.ts';
+import type { VoteSet } from '../register/vote-set.ts';
+import { type AcceptorPlace, type EtcdPlace, etcdAmong } from '../votes/acceptor-places.ts';
+import type { Etcd, EtcdSettings } from './etcd.ts';
+import { EtcdVote } from './etcd-vote.ts';
+import { ASK_AROUND_EVERY_MS } from './limits.ts';
+import type { RegisterMemory } from './register-memory.ts';
+
+export interface EtcdAccess {
+  readonly connect: (settings: EtcdSettings) => Etcd;
+  readonly memory: RegisterMemory;
+  /** Those of the nodes, which would vote if the register had left etcd. */
+  readonly nodeVotes: () => readonly AcceptorPlace[];
+}
+
+type Known = Pick<VoteSet, 'incarnation' | 'places'>;
+
+export class EtcdVotes {
+  readonly #given: EtcdAccess | undefined;
+  readonly #clock: Clock;
+  /** By settings. A vote and its register share one, and so the knowledge of which member answers. */
+  readonly #connections = new Map<string, Etcd>();
+  #askedAround = { count: 0, atMs: Number.NEGATIVE_INFINITY };
+
+  constructor(access: EtcdAccess | undefined, clock: Clock) {
+    this.#given = access;
+    this.#clock = clock;
+  }
+
+  get #access(): EtcdAccess {
+    return present(this.#given, 'Whoever has etcd among his votes can connect to it');
+  }
+
+  at(place: EtcdPlace): { readonly etcd: Etcd; readonly memory: RegisterMemory; readonly vote: EtcdVote } {
+    const { connect, memory } = this.#access;
+    const key = JSON.stringify(place.etcd);
+    const etcd = this.#connections.get(key) ?? connect(place.etcd);
+    this.#connections.set(key, etcd);
+    return { etcd, memory, vote: new EtcdVote(place, etcd, memory) };
+  }
+
+  /** `wanted` with its etcd as a newcomer, unless that is the present one under other URLs or credentials. */
+  async placed(wanted: readonly AcceptorPlace[], set: Known, clusterId: string): Promise<readonly AcceptorPlace[]> {
+    const [place, before] = [etcdAmong(wanted), etcdAmong(set.places)];
+    if (place === undefined) return wanted;
+    const { incarnation } = set;
+    const isSame = before !== undefined && (await this.at(place).vote.hasRegister({ clusterId, incarnation }));
+    return [{ ...place, since: isSame ? before.since : incarnation + 1 }];
+  }
+
+  /** The set under which etcd has `kept` afterwards. Problem('CannotAdmit'), or of EtcdVote. */
+  async restore(set: Known, kept: RegisterDocument | undefined): Promise<VoteSet> {
+    const place = present(etcdAmong(set.places), 'Only etcd is restored from what the nodes have kept');
+    const decided = kept?.votes?.incarnation ?? 1;
+    if (kept === undefined || decided < place.since) {
+      throw new Problem(
+        'CannotAdmit',
+        'Cannot restore the register in etcd: no node that answers has kept it. Start the other nodes, or use holdfast restore-cluster.',
+      );
+    }
+    const incarnation = Math.max(set.incarnation, decided) + 1;
+    const votes = { incarnation, places: [place], previous: [place], awaited: {} };
+    await this.at(place).vote.rewrite({ ...kept, version: kept.version + 1, votes });
+    return votes;
+  }
+
+  /** One node's vote from time to time, each in its turn: while etcd is away, every host asks. */
+  nextToAsk(): readonly AcceptorPlace[] {
+    const [{ count, atMs }, nowMs] = [this.#askedAround, this.#clock.monotonicMs()];
+    if (nowMs - atMs < ASK_AROUND_EVERY_MS) return [];
+    this.#askedAround = { count: count + 1, atMs: nowMs };
+    const votes = this.#access.nodeVotes();
+    return votes.filter((_, index) => index === count % votes.length);
+  }
+}

@@ -1,0 +1,28 @@
+/** Every bound of the register in etcd. */
+
+/** Of one request, unless its caller has less time left. A member that hangs must leave time to ask another one. */
+export const REQUEST_TIMEOUT_MS = 500;
+/** Of what administrators do: it may carry the whole register, and be the first request, which logs in. */
+export const ADMINISTRATION_TIMEOUT_MS = 1_400;
+/** A watched key of which nothing was heard for so long is read. Between a renewal's interval and the grace. */
+export const WATCH_SILENCE_MS = 1_000;
+/** After so long without an answer, etcd is checked before it is believed: it may have been restored meanwhile. */
+export const OUTAGE_MS = 1_400;
+/** After an outage all leases have stood still. Their holders get this long to renew before anybody takes over. */
+export const AFTER_OUTAGE_MS = 750;
+/** A change waits this long at most for its host's disk to have the register too. */
+export const KEEP_WAIT_MS = 200;
+/** Between two attempts after a failure. */
+export const RETRY_PAUSE_MS = 50;
+/** Whoever writes a revision that is a multiple of this compacts etcd's history. */
+export const COMPACT_EVERY_REVISIONS = 10_000;
+/** About 30 MB. */
+export const KEPT_REVISIONS = 50_000;
+export const COMPACT_TIMEOUT_MS = 10_000;
+/** Of a change of the vote that others keep changing. */
+export const MAX_VOTE_ATTEMPTS = 8;
+export const MAX_ENDPOINTS = 9;
+/** Of a URL, a path, the prefix or a user's name, in UTF-16 units. */
+export const MAX_SETTING_LENGTH = 500;
+/** While etcd does not answer, a host asks a node this often whether the register has left it. */
+export const ASK_AROUND_EVERY_MS = 1_000;

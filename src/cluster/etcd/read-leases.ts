@@ -1,0 +1,28 @@
+/**
+ * Which lease keys a decision depends on. A transaction must compare each of them, and cannot compare all: among 64
+ * nodes one renews every 6 ms. Decisions are functions of the whole document and say nothing of what they read. So they
+ * are given a document that notes it, and no decision that is written later can forget to tell.
+ */
+import { hostOf } from '../copy-name.ts';
+import type { NodeRecord, RegisterDocument, StorageGroupRecord } from '../register/register-document.ts';
+
+/** An equal document. Reading a node's lease, or the hint of a storage group that it owns, adds its host to `read`. */
+export function notingLeases(document: RegisterDocument, read: Set<string>): RegisterDocument {
+  const notingNode = (host: string, node: NodeRecord): NodeRecord => ({
+    ...node,
+    get lease() {
+      read.add(host);
+      return node.lease;
+    },
+  });
+  const notingGroup = (group: StorageGroupRecord): StorageGroupRecord => ({
+    ...group,
+    get hint() {
+      if (group.active !== null) read.add(hostOf(group.active));
+      return group.hint;
+    },
+  });
+  const nodes = Object.entries(document.nodes).map(([host, node]) => [host, notingNode(host, node)]);
+  const groups = Object.entries(document.storageGroups).map(([name, group]) => [name, notingGroup(group)]);
+  return { ...document, nodes: Object.fromEntries(nodes), storageGroups: Object.fromEntries(groups) };
+}

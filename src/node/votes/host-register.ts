@@ -1,0 +1,59 @@
+/** The register as a host's service uses it: its set of votes, with the way to each kind of them. */
+import type { Clock } from '../../base/clock.ts';
+import type { Logger } from '../../base/logger.ts';
+import type { Random } from '../../base/random.ts';
+import type { RegisterMemory } from '../../cluster/etcd/register-memory.ts';
+import { AcceptorSet } from '../../cluster/votes/acceptor-set.ts';
+import { hostFiles } from '../../host/config/cluster-files.ts';
+import type { HostConfig } from '../../host/config/config.ts';
+import type { FileAcceptor } from '../../host/disk/file-acceptor.ts';
+import { EtcdGateway } from '../../host/peers/etcd/etcd-gateway.ts';
+import type { HostLinks } from '../service/host-links.ts';
+import { KeptRegister } from './kept-register.ts';
+import { localVote, noticing, openVote } from './open-votes.ts';
+import { ShareVotes } from './share-votes.ts';
+import { VoteMemory } from './vote-memory.ts';
+
+export interface HostRegisterOptions {
+  readonly config: HostConfig;
+  readonly dataFolder: string;
+  readonly links: HostLinks;
+  /** A vote has stopped answering, or answers again. */
+  readonly onChange: () => void;
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly logger: Logger;
+}
+
+export interface HostRegister {
+  readonly register: AcceptorSet;
+  readonly keptRegister: RegisterMemory;
+  readonly local: FileAcceptor | undefined;
+  readonly shares: ShareVotes;
+}
+
+export function openHostRegister(options: HostRegisterOptions): HostRegister {
+  const { config, dataFolder, links, onChange, clock, random, logger } = options;
+  const clusterId = config.cluster.id;
+  const local = localVote(config, dataFolder);
+  const shares = new ShareVotes({ clock, logger });
+  const memory = new VoteMemory({ path: hostFiles.votes(dataFolder), config, logger });
+  const keptRegister = new KeptRegister({ path: hostFiles.register(dataFolder), clusterId, logger });
+  const nodes = () => config.hosts.filter(({ roles }) => roles.includes('mailbox'));
+  const register = new AcceptorSet({
+    clusterId,
+    first: memory.known,
+    openVote: (place) => noticing(openVote(config, place, links, local, shares), onChange),
+    etcd: {
+      connect: (settings) => new EtcdGateway(settings),
+      memory: keptRegister,
+      nodeVotes: () => nodes().map(({ name }) => ({ kind: 'host', name })),
+    },
+    onLearned: (set) => memory.learn(set),
+    proposer: config.host,
+    clock,
+    random,
+    logger,
+  });
+  return { register, keptRegister, local, shares };
+}
