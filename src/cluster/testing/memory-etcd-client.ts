@@ -1,0 +1,142 @@
+/**
+ * One process's connection to a MemoryEtcd. Answers come by the process's own clock: they wait while it stands still,
+ * and never come once it has died.
+ */
+import type { Cancel, Clock } from '../../base/clock.ts';
+import { type Problem, temporaryProblem } from '../../base/problem.ts';
+import type { Etcd, KeyValue, KeyWatcher, MemberStatus, Transaction, TransactionResult } from '../etcd/etcd.ts';
+import type { MemoryEtcd } from './memory-etcd.ts';
+
+/** A late write is applied up to so long after its caller's timeout. etcd's own timeout is 7 s. */
+const LATE_MS = 4_000;
+const WATCH_OPEN_TIMEOUT_MS = 5_000;
+
+export class MemoryEtcdClient implements Etcd {
+  /** `bytes`: of keys and values, both ways, with what watches have told. */
+  readonly traffic = { requests: 0, bytes: 0 };
+  readonly #etcd: MemoryEtcd;
+  readonly #clock: Clock;
+  readonly #isCut: () => boolean;
+  readonly #watches = new Set<Cancel>();
+  #isClosed = false;
+
+  /** While `isCut`, whatever is sent either way is lost. */
+  constructor(etcd: MemoryEtcd, clock: Clock, isCut: () => boolean = () => false) {
+    this.#etcd = etcd;
+    this.#clock = clock;
+    this.#isCut = isCut;
+  }
+
+  async transact(transaction: Transaction, timeoutMs: number): Promise<TransactionResult> {
+    const { expected, writes, reads, otherwise } = transaction;
+    this.#count([...expected, ...writes]);
+    this.#count([...reads, ...otherwise].map((read) => ['key' in read ? read.key : read.prefix, undefined]));
+    const isLate = writes.length > 0 && this.#happens(this.#etcd.trouble.latePercent);
+    const lateMs = isLate ? timeoutMs + this.#etcd.random.below(LATE_MS) : 0;
+    const result = await this.#call<TransactionResult | 'full'>(timeoutMs, lateMs, (answer) => {
+      const applied = this.#etcd.apply(transaction);
+      if (!this.#happens(this.#etcd.trouble.lostAnswerPercent)) answer(applied);
+    });
+    if (result === 'full') throw failure('EtcdFailed', 'its space quota is exceeded');
+    this.#count(result.found.map(({ key, value }) => [key, value]));
+    return result;
+  }
+
+  status(timeoutMs: number): Promise<MemberStatus | undefined> {
+    return this.#call(timeoutMs, 0, (answer) => answer(this.#etcd.status()));
+  }
+
+  compact(revision: number, timeoutMs: number): Promise<void> {
+    return this.#call(timeoutMs, 0, (answer) => answer(this.#etcd.compact(revision)));
+  }
+
+  watch(key: string, watcher: KeyWatcher): Cancel {
+    let close: Cancel | undefined;
+    const cancel = (): void => {
+      this.#watches.delete(cancel);
+      close?.();
+    };
+    const tell = this.#inOrder(() => this.#watches.has(cancel));
+    const onEnd = (reason: string): void =>
+      tell(() => {
+        cancel();
+        watcher.onEnd(reason);
+      });
+    const onChange = (value: string | undefined, revision: number): void => {
+      // What was lost is never made up for: the watch is silent from here on.
+      if (this.#isCut()) return close?.();
+      this.#count([[key, value]]);
+      tell(() => watcher.onChange(value, revision));
+    };
+    this.#watches.add(cancel);
+    this.#call<void>(WATCH_OPEN_TIMEOUT_MS, 0, (answer) => {
+      if (this.#isCut()) return;
+      answer();
+      if (!this.#watches.has(cancel)) return;
+      close = this.#etcd.watch({ key, onChange, onEnd });
+      tell(() => watcher.onOpen());
+    }).catch((error: Problem) => onEnd(error.message));
+    return cancel;
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    for (const cancel of this.#watches) cancel();
+  }
+
+  #call<T>(timeoutMs: number, lateMs: number, work: (answer: (value: T) => void) => void): Promise<T> {
+    if (this.#isClosed) return Promise.reject(failure('EtcdNotAsked', 'this client is closed'));
+    const etcd = this.#etcd;
+    const { restarts } = etcd;
+    const { promise, resolve, reject } = Promise.withResolvers<T>();
+    const cancel = this.#clock.after(timeoutMs, () => reject(failure('EtcdFailed', 'it does not answer in time')));
+    const sendBack = (settle: () => void): void => {
+      if (this.#isCut()) return;
+      this.#clock.after(this.#wayMs(), () => {
+        cancel();
+        settle();
+      });
+    };
+    const decide = (): void => {
+      if (etcd.restarts !== restarts) sendBack(() => reject(failure('EtcdFailed', 'it has closed the connection')));
+      else etcd.whenDeciding(() => work((value) => sendBack(() => resolve(value))));
+    };
+    this.traffic.requests += 1;
+    if (etcd.trouble.outage === 'refuses') sendBack(() => reject(failure('EtcdNotAsked', 'it has no leader')));
+    else if (!this.#isCut()) etcd.time.after(this.#wayMs() + lateMs + this.#upTo(etcd.trouble.slowMs ?? 0), decide);
+    return promise;
+  }
+
+  /** A stream: what is told later does not overtake. */
+  #inOrder(isWanted: () => boolean): (news: () => void) => void {
+    const waiting: (() => void)[] = [];
+    return (news) => {
+      waiting.push(news);
+      this.#clock.after(this.#wayMs(), () => {
+        const first = waiting.shift();
+        if (isWanted()) first?.();
+      });
+    };
+  }
+
+  #wayMs(): number {
+    const { minMs, maxMs } = this.#etcd.latency;
+    return minMs + this.#upTo(maxMs - minMs);
+  }
+
+  #upTo(boundMs: number): number {
+    return boundMs === 0 ? 0 : (this.#etcd.random.below(1_000) * boundMs) / 1_000;
+  }
+
+  #happens(percent: number | undefined): boolean {
+    return percent !== undefined && this.#etcd.random.below(100) < percent;
+  }
+
+  #count(pairs: readonly KeyValue[]): void {
+    for (const [key, value] of pairs) this.traffic.bytes += key.length + (value?.length ?? 0);
+  }
+}
+
+function failure(code: 'EtcdFailed' | 'EtcdNotAsked', state: string): Problem {
+  return temporaryProblem(code, `Cannot use etcd in memory: ${state}.`);
+}
