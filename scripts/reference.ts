@@ -40,6 +40,12 @@ function propertyRows(command: Command): string[] {
   });
 }
 
+function boundNote({ confinedTo, unboundOnly }: Command): string[] {
+  const without =
+    unboundOnly === undefined ? '' : `, without ${unboundOnly.map((name) => code(`-${name}`)).join(', ')}`;
+  return confinedTo === undefined ? [] : [`Open to [domain administrators](../hosting.md)${without}.`];
+}
+
 function section(command: Command): string {
   const { name, synopsis, description, permission, change, aliases, columns, examples } = command;
   const changes = change === undefined ? [] : [`It changes something${change.asks ? ' and asks before' : ''}.`];
@@ -50,7 +56,7 @@ function section(command: Command): string {
     '',
     prose(`${synopsis} ${description}`),
     '',
-    ['Role:', `${permission}.`, ...changes, ...otherNames].join(' '),
+    ['Role:', `${permission}.`, ...boundNote(command), ...changes, ...otherNames].join(' '),
     '',
     '```',
     syntaxOf(command),

@@ -52,6 +52,12 @@ interface ChangeDeclaration<P> {
   readonly consequence?: (context: AdminContext, parameters: P) => Promise<string>;
 }
 
+/**
+ * How a command is kept to the domains of an administrator who is bound to some (hosting/confinement.ts).
+ * `domains`: it is shown a cluster that has no others. `caller`: it concerns his own account alone.
+ */
+export type Confinement = 'domains' | 'caller';
+
 export type ParameterShape = z.ZodObject<z.ZodRawShape>;
 
 export interface Command {
@@ -64,6 +70,10 @@ export interface Command {
   /** Other names of a parameter, for those who know them from Exchange. */
   readonly aliases: Readonly<Record<string, string>>;
   readonly permission: Permission;
+  /** Absent: it is closed to administrators who are bound to domains. */
+  readonly confinedTo?: Confinement;
+  /** Optional parameters that are closed to them all the same. */
+  readonly unboundOnly?: readonly string[];
   /** Set for commands that change something; they take -WhatIf and -Confirm. */
   readonly change: Change | undefined;
   readonly columns: readonly Column[];
@@ -104,6 +114,8 @@ export interface CommandDeclaration<Shape extends z.ZodRawShape> {
   readonly positional?: readonly (keyof Shape & string)[];
   readonly aliases?: Readonly<Record<string, keyof Shape & string>>;
   readonly permission: Permission;
+  readonly confinedTo?: Confinement;
+  readonly unboundOnly?: readonly string[];
   readonly change?: ChangeDeclaration<z.output<z.ZodObject<Shape>>>;
   /** Absent: it returns no objects. */
   readonly columns?: readonly Column[];

@@ -273,6 +273,8 @@ export interface AcceptorReport {
 export interface CommandCaller {
   /** Null: whoever has the token of the cluster, or its certificate for administrators. */
   readonly name: string | null;
+  /** Canonical: his role holds for these alone (hosting/confinement.ts). Absent: for the whole cluster. */
+  readonly domains?: readonly string[] | undefined;
   /** Of the session over HTTP; by its hash (sessions.ts). */
   readonly session?: string;
 }

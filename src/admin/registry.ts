@@ -1,7 +1,8 @@
 /**
  * The one registry of commands. `execute` is the only way in, for the shell as for HTTP: it finds the command, checks
- * the caller's role, validates the parameters by the command's schema, honours -WhatIf and runs the handler.
+ * the caller's role and domains, validates the parameters by the command's schema, honours -WhatIf and runs the handler.
  */
+
 import { z } from 'zod';
 import { assert } from '../base/assert.ts';
 import { Problem } from '../base/problem.ts';
@@ -10,8 +11,9 @@ import * as clusterCommands from './cluster/commands.ts';
 import type { Catalog, Command, Permission, Row } from './command.ts';
 import { getCommand } from './commands/get-command.ts';
 import { getHelp } from './commands/get-help.ts';
-import type { AdminContext } from './context.ts';
+import type { AdminContext, CommandCaller } from './context.ts';
 import * as domainCommands from './domains/commands.ts';
+import { commandsFor, contextFor } from './hosting/confinement.ts';
 import * as internetCommands from './internet/commands.ts';
 import * as mailflowCommands from './mailflow/commands.ts';
 import { nearestNames } from './nearest-names.ts';
@@ -80,6 +82,11 @@ export const registry: Catalog = new Registry([
   testReplicationHealth,
 ]);
 
+/** What the caller may hear of. */
+export function catalogFor(caller: CommandCaller): Catalog {
+  return caller.domains === undefined ? registry : new Registry(commandsFor(caller, registry.commands));
+}
+
 /** Every role that a caller with `permission` has: whoever may change may also look. */
 export function isAllowed(needed: Permission, held: Permission): boolean {
   return held === 'Server Administrator' || needed === 'View-Only Administrator' || needed === held;
@@ -89,9 +96,10 @@ export function isAllowed(needed: Permission, held: Permission): boolean {
  * Runs one command. Problem('RequestInvalid' | 'CommandUnknown' | 'PermissionDenied' | 'ParameterInvalid'), or what the
  * command's handler says.
  */
-export async function execute(context: AdminContext, request: unknown, held: Permission): Promise<AdminAnswer> {
+export async function execute(whole: AdminContext, request: unknown, held: Permission): Promise<AdminAnswer> {
   const { name, values } = readRequest(request);
   const command = registry.find(name);
+  const context = contextFor(whole, command, Object.keys(values));
   if (!isAllowed(command.permission, held)) {
     const state = `it needs the role ${command.permission}, and you have ${held}`;
     throw new Problem('PermissionDenied', `Cannot run ${command.name}: ${state}`);
@@ -100,7 +108,7 @@ export async function execute(context: AdminContext, request: unknown, held: Per
   const parameters = validate(command, given.values);
   if (whatIf) return { rows: [], whatIf: await whatWouldBeDone(context, command, parameters) };
   try {
-    return { rows: await command.handler(context, parameters, registry) };
+    return { rows: await command.handler(context, parameters, catalogFor(whole.caller)) };
   } catch (error) {
     throw isUnanswered(error) ? withNextStep(error, command.change !== undefined) : error;
   }
@@ -116,10 +124,10 @@ async function whatWouldBeDone(
   return consequence === undefined ? done : `${done}: ${consequence}`;
 }
 
-/** For the commands that need no cluster: they never look at their context. */
+/** For the commands that need no cluster: they look at nothing but the caller. */
 export async function executeLocally(request: AdminRequest): Promise<AdminAnswer> {
   assert(!registry.find(request.command).needsCluster, `${request.command} needs a cluster`);
-  return await execute(undefined as unknown as AdminContext, request, 'View-Only Administrator');
+  return await execute({ caller: { name: null } } as AdminContext, request, 'View-Only Administrator');
 }
 
 function readRequest(request: unknown): { name: string; values: Record<string, unknown> } {

@@ -84,6 +84,8 @@ export const neededLevel = {
   selfService: 7,
   /** The public name, load balancers, and certificates by ACME. */
   internet: 7,
+  /** Administrators who are bound to domains, and the limits of a domain. */
+  hosting: 7,
   /** Tokens for a witness, and for a node that gets copies. */
   joinKinds: 7,
   /** A takeover with a loss moves UIDVALIDITY on, as it does UIDs. */

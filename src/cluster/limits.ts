@@ -29,6 +29,10 @@ export const MAX_FAILOVER_TESTS = 5;
 /** They stand in the register with the hashes of their passwords, and each has at most so many keys. */
 export const MAX_ADMINISTRATORS = 50;
 export const MAX_SECURITY_KEYS = 5;
+/** Those who are bound to domains count apart, and each has at most so many. */
+export const MAX_DOMAIN_ADMINISTRATORS = 200;
+export const MAX_BOUND_DOMAINS = 20;
+export const MAX_LIMITED_DOMAINS = 500;
 /** The list of accepted domains as JSON: 500 names of 60 letters. It is written again with every renewal. */
 export const MAX_ACCEPTED_DOMAINS_BYTES = 32 * 1024;
 /** The register's value as text. Checked before it is parsed and before it is written. */

@@ -59,6 +59,10 @@ export const directoryLimits = {
   sizesATurn: 2_000,
   /** The same of groups, each of which may have as many members. */
   groupsATurn: 4,
+  /** Of one question: as many as a cluster accepts. */
+  maxDomains: 500,
+  /** Changes that wait at one copy for their domain's mailboxes to be counted. */
+  maxWaitingForRoom: 1_000,
   maxCacheBytes: 256 * 1024 * 1024,
   maxDisplayNameCharacters: 1_000,
   /** Deleted items that are listed or brought back at once. */

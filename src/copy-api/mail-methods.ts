@@ -1,8 +1,10 @@
 /** What hubs and front ends ask the active copy while they serve: deliveries, recipients, logins and accounts. */
+
 import * as v from 'valibot';
 import { BYTES, defineMethod } from '../base/wire/method.ts';
 import { mailAddress as address, count, list, text } from '../base/wire/schemas.ts';
 import { byCommands, byFrontEnds, byHubs, mailboxGuid } from './copy-protocol.ts';
+import { roomSchema } from './domain-room.ts';
 import { directoryLimits as limits } from './limits.ts';
 
 const credential = text(limits.maxCredentialCharacters);
@@ -136,7 +138,12 @@ export const mailMethods = {
   changeIdentity: defineMethod('change-identity', {
     ...byFrontEnds,
     level: 7,
-    question: v.strictObject({ change: v.picklist(['bind', 'release', 'rename']), address, identity }),
+    question: v.strictObject({
+      change: v.picklist(['bind', 'release', 'rename']),
+      address,
+      identity,
+      room: v.optional(roomSchema),
+    }),
   }),
   /** The next few. Null: the format level is too low. */
   unboundMailboxes: defineMethod('unbound-mailboxes', {

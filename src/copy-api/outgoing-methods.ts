@@ -1,10 +1,12 @@
 /** What hubs and administrators ask the active copy about mail that leaves. */
+
 import * as v from 'valibot';
 import { BYTES, type Checked, defineMethod } from '../base/wire/method.ts';
 import { count, list, text } from '../base/wire/schemas.ts';
 import { deliveryLimits } from '../mail/transit/delivery.ts';
 import { outgoingLimits } from '../mail/transit/outgoing.ts';
 import { byCommands, byHubs, byNodes } from './copy-protocol.ts';
+import { domainList } from './domain-room.ts';
 import { directoryLimits as limits } from './limits.ts';
 import { connectorSchema, signingKeySchema } from './settings-methods.ts';
 
@@ -15,8 +17,19 @@ const address = text(deliveryLimits.maxAddressBytes);
 const domain = address;
 const messageId = text(64);
 const ids = list(count, limits.maxHeldMessages);
+/** Only mail that was submitted with a login, by a sender in these domains. From format level 7 on. */
+const senders = v.optional(domainList);
 /** Both null: everything. */
-const selection = { domain: v.nullable(domain), messageId: v.nullable(messageId) };
+const selection = { domain: v.nullable(domain), messageId: v.nullable(messageId), senders };
+const queues = v.array(
+  v.object({
+    domain: v.string(),
+    messages: v.number(),
+    isHeld: v.boolean(),
+    nextAttemptMs: v.nullable(v.number()),
+    lastReply: v.string(),
+  }),
+);
 
 const workSchema = v.strictObject({
   id: count,
@@ -93,17 +106,13 @@ export const outgoingMethods = {
   }),
 
   /** By domain; held ones without mail too. `lastReply`: to its oldest message. */
-  queues: defineMethod('outgoing-queues', {
-    ...administering,
-    answer: v.array(
-      v.object({
-        domain: v.string(),
-        messages: v.number(),
-        isHeld: v.boolean(),
-        nextAttemptMs: v.nullable(v.number()),
-        lastReply: v.string(),
-      }),
-    ),
+  queues: defineMethod('outgoing-queues', { ...administering, answer: queues }),
+  /** The same of the mail of `senders`, and without queues that have none of it. */
+  queuesOfSenders: defineMethod('outgoing-queues-of-senders', {
+    ...byCommands,
+    level: 7,
+    question: domainList,
+    answer: queues,
   }),
   messages: defineMethod('outgoing-messages', {
     ...administering,

@@ -1,10 +1,12 @@
 /** What commands ask the active copy about mailboxes and groups: what they are, and what is set for them. */
+
 import * as v from 'valibot';
 import { defineMethod } from '../base/wire/method.ts';
 import { mailAddress as address, count, list, text } from '../base/wire/schemas.ts';
 import { limitSettings, mailboxSettings } from '../settings/mailbox-settings.ts';
 import { storedEntries } from '../settings/setting.ts';
 import { byCommands } from './copy-protocol.ts';
+import { domainList, roomSchema } from './domain-room.ts';
 import { directoryLimits as limits } from './limits.ts';
 
 const displayName = text(limits.maxDisplayNameCharacters);
@@ -12,6 +14,10 @@ const credential = v.nullable(text(limits.maxCredentialCharacters));
 const addresses = v.optional(list(address, limits.maxAddressesOfMailbox));
 const members = list(address, limits.maxMembersPerQuestion);
 const guids = list(text(64), limits.maxSendersOfMailbox);
+/** Of the domain that the mailbox will be in, if that has limits. From format level 7 on. */
+const room = v.optional(roomSchema);
+/** Of an administrator who is bound to domains: people of others count as not being here. From format level 7 on. */
+const domains = v.optional(domainList);
 const ofMailbox = v.strictObject({ address });
 /** Null: the storage group as a whole. */
 const ofMailboxOrAll = v.strictObject({ address: v.nullable(address) });
@@ -52,6 +58,7 @@ export const peopleMethods = {
       after: v.string(),
       limit: v.pipe(count, v.minValue(1), v.maxValue(limits.mailboxesAPage)),
       isBrief: v.boolean(),
+      domains,
     }),
     answer: v.object({ mailboxes: v.array(mailbox), next: v.nullable(v.string()), total: count }),
   }),
@@ -62,14 +69,15 @@ export const peopleMethods = {
     answer: v.array(mailbox),
   }),
   mailbox: defineMethod('describe-mailbox', { ...since7, question: ofMailbox, answer: mailbox }),
+  /** `quotaBytes`: with `room`, in place of the domain's default. */
   createMailbox: defineMethod('create-mailbox', {
     ...byCommands,
-    question: v.strictObject({ address, displayName, credential }),
+    question: v.strictObject({ address, displayName, credential, room, quotaBytes: v.optional(count) }),
     answer: mailbox,
   }),
   createSharedMailbox: defineMethod('create-shared-mailbox', {
     ...since7,
-    question: v.strictObject({ address, displayName }),
+    question: v.strictObject({ address, displayName, room }),
     answer: mailbox,
   }),
   setCredential: defineMethod('set-credential', { ...byCommands, question: v.strictObject({ address, credential }) }),
@@ -84,6 +92,7 @@ export const peopleMethods = {
         added: addresses,
         removed: addresses,
       }),
+      room,
     }),
   }),
   /** What is left out stays. `to` null: to nobody. `elsewhere`: `to`, when it is of another storage group. */
@@ -94,6 +103,7 @@ export const peopleMethods = {
       to: v.optional(v.nullable(address)),
       keepsCopy: v.optional(v.boolean()),
       elsewhere: v.optional(list(address, 1)),
+      domains,
     }),
   }),
   removeMailbox: defineMethod('remove-mailbox', { ...since6, question: ofMailbox }),
@@ -104,7 +114,7 @@ export const peopleMethods = {
   /** `address` null: as it was called. */
   connectMailbox: defineMethod('connect-mailbox', {
     ...since6,
-    question: v.strictObject({ guid: v.string(), address: v.nullable(address) }),
+    question: v.strictObject({ guid: v.string(), address: v.nullable(address), room }),
     answer: v.object({ address: v.string() }),
   }),
   lockAccount: defineMethod('lock-account', {
@@ -130,6 +140,7 @@ export const peopleMethods = {
     question: v.strictObject({
       ...ofMailboxOrAll.entries,
       limits: v.strictObject(storedEntries(limitSettings)),
+      room,
     }),
   }),
 
@@ -162,17 +173,17 @@ export const peopleMethods = {
   /** The GUIDs of the groups that have one of these addresses as a direct member. */
   groupsWith: defineMethod('groups-with', {
     ...since7,
-    question: v.strictObject({ members }),
+    question: v.strictObject({ members, domains }),
     answer: v.array(v.string()),
   }),
   /** `elsewhere`: those of the members that are of other storage groups. */
   createGroup: defineMethod('create-group', {
     ...since6,
-    question: v.strictObject({ address, displayName, members, elsewhere: v.optional(members) }),
+    question: v.strictObject({ address, displayName, members, elsewhere: v.optional(members), domains }),
   }),
   changeMembers: defineMethod('change-members', {
     ...since6,
-    question: v.strictObject({ address, added: members, removed: members, elsewhere: v.optional(members) }),
+    question: v.strictObject({ address, added: members, removed: members, elsewhere: v.optional(members), domains }),
   }),
   removeGroup: defineMethod('remove-group', { ...since6, question: ofMailbox }),
 };

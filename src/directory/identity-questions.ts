@@ -44,10 +44,11 @@ export async function changeIdentity(
   change: QuestionOf<typeof mailMethods.changeIdentity>['change'],
   { finder, address }: FoundMailbox,
   identity: string,
+  within: Pick<QuestionOf<typeof mailMethods.changeIdentity>, 'room'> = {},
 ): Promise<boolean> {
   const copy = finder.active();
   try {
-    if (copy !== undefined) await call(copy.rpc, mailMethods.changeIdentity, { change, address, identity });
+    if (copy !== undefined) await call(copy.rpc, mailMethods.changeIdentity, { change, address, identity, ...within });
     return copy !== undefined;
   } catch (error) {
     if (!isProblem(error)) throw error;

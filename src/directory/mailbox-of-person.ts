@@ -4,10 +4,10 @@
  * him from then on. Whoever has none gets one, with his first mail or his first login. It has no password of its own:
  * the directory goes on checking that. Below format level 7 nothing is bound, and addresses alone decide.
  */
+
 import { sha256 } from '../base/checksum.ts';
 import { isProblem, type Problem, temporaryProblem } from '../base/problem.ts';
 import { call } from '../base/wire/method.ts';
-import type { CopyFinder } from '../copy-api/copy-finder.ts';
 import { directoryLimits } from '../copy-api/limits.ts';
 import { peopleMethods } from '../copy-api/people-methods.ts';
 import { canonicalAddress, canonicalDomain, parseAddress } from '../mail/address.ts';
@@ -16,8 +16,9 @@ import { askForHolders, changeIdentity, type FoundHolder, type Holders } from '.
 import { askAllGroups, type KnownGroups } from './known-groups.ts';
 import { askForMailbox, type FoundMailbox, listing } from './locator.ts';
 import type { PeopleDirectory, Person } from './people-directory.ts';
+import { type LimitedDomains, roomInDomain } from './room-in-domain.ts';
 
-export interface MailboxOfPersonParts extends KnownGroups {
+export interface MailboxOfPersonParts extends KnownGroups, LimitedDomains {
   readonly purpose: 'mail' | 'login';
   /** He reads his mail somewhere else: he gets no new mailbox. */
   readonly isElsewhere?: boolean;
@@ -29,7 +30,7 @@ export interface MailboxOfPersonParts extends KnownGroups {
 
 /**
  * `wanted`: the address that led to the person. `unknown`: none of his addresses is in a domain of ours, or he is
- * elsewhere; `undecided`: no copy can say it now. Problem('DirectoryAmbiguous' | 'DirectoryAway')
+ * elsewhere; `undecided`: no copy can say it now. Problem('DirectoryAmbiguous' | 'DirectoryAway' | 'DomainFull')
  */
 export async function mailboxOfPerson(
   parts: MailboxOfPersonParts,
@@ -100,7 +101,8 @@ async function underHisName(
   if (!isWhole || address === undefined || holders.some((holder) => holder.identity === identity)) return own;
   if ((await ownerNow(parts.people, address)) !== identity) return own;
   const renamed = { finder: own.finder, address };
-  return (await changeIdentity('rename', renamed, identity)) ? renamed : own;
+  const within = await roomInDomain(parts, renamed);
+  return within !== 'undecided' && (await changeIdentity('rename', renamed, identity, within)) ? renamed : own;
 }
 
 /** Of somebody who has no mailbox bound to him. `holder`: the first that has one of his addresses. */
@@ -113,7 +115,7 @@ async function bindFirst(
   const { identity } = person;
   if (holder === undefined && parts.isElsewhere === true) return 'unknown';
   await mustBeHis(parts, person, holder?.address ?? primary, wanted);
-  const found = holder ?? (await makeMailbox(parts.finders, primary, person.displayName));
+  const found = holder ?? (await makeMailbox(parts, primary, person.displayName));
   if (found === 'undecided') return found;
   const mailbox = { finder: found.finder, address: found.address };
   if (identity === undefined || holder?.isLocal === true) return mailbox;
@@ -147,7 +149,7 @@ async function mailboxByAddress(
   }
   if (found === 'undecided' || parts.isElsewhere === true) return found;
   await mustBeHis(parts, person, primary, wanted);
-  return makeMailbox(parts.finders, primary, person.displayName);
+  return makeMailbox(parts, primary, person.displayName);
 }
 
 function addressesHere({ acceptedDomains }: MailboxOfPersonParts, { addresses }: Person): readonly string[] {
@@ -188,20 +190,22 @@ async function mustBeHis(
  * the answer of all storage groups before.
  */
 async function makeMailbox(
-  finders: readonly CopyFinder[],
+  parts: MailboxOfPersonParts,
   address: string,
   displayName: string,
 ): Promise<FoundMailbox | 'undecided'> {
-  const sorted = finders.toSorted((left, right) => (left.storageGroup < right.storageGroup ? -1 : 1));
+  const sorted = parts.finders.toSorted((left, right) => (left.storageGroup < right.storageGroup ? -1 : 1));
   const place = sha256(Buffer.from(canonicalAddress(address))).readUInt32BE() % Math.max(1, sorted.length);
   const finder = sorted[place];
   const copy = finder?.active();
   if (finder === undefined || copy === undefined) return 'undecided';
   const name = displayName.slice(0, directoryLimits.maxDisplayNameCharacters);
+  const within = await roomInDomain(parts, { finder, address });
+  if (within === 'undecided') return within;
   try {
-    await call(copy.rpc, peopleMethods.createMailbox, { address, displayName: name, credential: null });
+    await call(copy.rpc, peopleMethods.createMailbox, { address, displayName: name, credential: null, ...within });
   } catch (error) {
-    if (!isProblem(error)) throw error;
+    if (!isProblem(error) || error.code === 'DomainFull') throw error;
     if (error.code !== 'MailboxExists') return 'undecided';
   }
   return { finder, address };

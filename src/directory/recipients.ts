@@ -9,6 +9,7 @@
  *
  * What no mailbox takes may be an alias or a group of a directory of people, or somebody there who has no mailbox yet.
  */
+
 import type { Clock } from '../base/clock.ts';
 import type { Logger } from '../base/logger.ts';
 import { isProblem, messageOf } from '../base/problem.ts';
@@ -30,6 +31,7 @@ import { askForMailbox, type FoundMailbox, listedMailbox } from './locator.ts';
 import { placesOfPeople } from './mail-of-people.ts';
 import type { PeopleDirectory, Person } from './people-directory.ts';
 import { makePostmaster } from './postmaster-mailbox.ts';
+import type { LimitedDomains } from './room-in-domain.ts';
 import { RoomQuestion } from './room-question.ts';
 
 /** Where the list outlives a restart. `save` replaces the whole atomically; what it is, is no business of the port. */
@@ -56,7 +58,7 @@ export type RecipientAnswer =
 
 const OUTCOMES = { MailboxUnknown: 'unknown', MailboxFull: 'full', MailboxTooSmall: 'too-small' } as const;
 
-export interface RecipientDirectoryOptions extends Pick<KnownGroups, 'catchUp'> {
+export interface RecipientDirectoryOptions extends Pick<KnownGroups, 'catchUp'>, LimitedDomains {
   /** The first is the main one. Looked at each time: it changes in place (host/config/adopt-hosts.ts). */
   readonly acceptedDomains: readonly string[];
   /** Between a name and its tag; '' where there are no tags. */
@@ -213,9 +215,9 @@ export class RecipientDirectory {
   }
 
   async #mailboxesOf(people: PeopleDirectory, members: readonly Person[], wanted: string): Promise<RecipientAnswer> {
-    const { acceptedDomains } = this.#options;
+    const { acceptedDomains, domainLimits } = this.#options;
     const recall = (address: string): FoundMailbox | undefined => this.#recall(address);
-    const parts = { purpose: 'mail', people, ...this.#groups, acceptedDomains, recall } as const;
+    const parts = { purpose: 'mail', people, ...this.#groups, acceptedDomains, domainLimits, recall } as const;
     const places = await placesOfPeople(parts, members, wanted);
     if (places === 'undecided') return { outcome: places };
     if (places.length > maxRecipientsAt(this.#options.formatLevel?.() ?? 1)) {

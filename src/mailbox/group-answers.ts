@@ -4,6 +4,7 @@ import { Problem } from '../base/problem.ts';
 import { directoryLimits as limits } from '../copy-api/limits.ts';
 import { peopleMethods } from '../copy-api/people-methods.ts';
 import { canonicalAddress } from '../mail/address.ts';
+import { isInDomains } from '../mail/domains.ts';
 import type { Mailbox } from '../store/mail-store.ts';
 import { type CopyAnswer, type CopyStore, committed } from './committed.ts';
 import { shownNames } from './listed-mailboxes.ts';
@@ -29,9 +30,14 @@ export const groupAnswers: readonly CopyAnswer[] = [
     });
     return [...here, ...members.elsewhere.map((address) => ({ address, isElsewhere: true as const }))];
   }),
-  committed(peopleMethods.groupsWith, (store, { members }) => {
-    const ids = new Set(members.map((address) => store.mailboxByAddress(address)?.id));
+  committed(peopleMethods.groupsWith, (store, { members, domains }) => {
     const addresses = new Set(members.map(canonicalAddress));
+    const here = members.flatMap((address) => store.mailboxByAddress(address) ?? []);
+    // Which aliases somebody of another domain has is not told.
+    const known = here.filter(
+      ({ address }) => isInDomains(domains, address) || addresses.has(canonicalAddress(address)),
+    );
+    const ids = new Set(known.map(({ id }) => id));
     return [...store.people.groupIds()].flatMap((id) => {
       const { recipientIds = [], elsewhere = [] } = store.people.recipients(id) ?? {};
       const hasOne =
@@ -39,8 +45,8 @@ export const groupAnswers: readonly CopyAnswer[] = [
       return hasOne ? (store.mailboxById(id)?.guid ?? []) : [];
     });
   }),
-  committed(peopleMethods.createGroup, async (store, { members, elsewhere, ...group }) => {
-    await store.people.createGroup(group, members, elsewhere);
+  committed(peopleMethods.createGroup, async (store, { members, elsewhere, domains, ...group }) => {
+    await store.people.createGroup(group, members, elsewhere, domains);
   }),
   committed(peopleMethods.changeMembers, async (store, { address, elsewhere = [], ...change }) => {
     await store.people.changeMembers(groupNamed(store, address).id, { ...change, elsewhere });

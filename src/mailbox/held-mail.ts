@@ -12,10 +12,15 @@ export function isOfLockedAccount(
   id: number,
   { sender }: OutgoingMessage,
 ): boolean {
-  const login = LOGIN.exec(traceOf(store, id))?.[1];
+  const login = loginOf(store, id);
   // A trace has '?' for brackets in an address.
   const mailbox = login === undefined ? undefined : (store.mailboxByAddress(login) ?? store.mailboxByAddress(sender));
   return mailbox !== undefined && store.people.account(mailbox.id).lockedMs !== null;
+}
+
+/** Who submitted a message of the outbox; undefined: it came without a login. */
+export function loginOf(store: Pick<MailStore, 'outbox'>, id: number): string | undefined {
+  return LOGIN.exec(traceOf(store, id))?.[1];
 }
 
 /** A damaged message is told of when it is read for sending. */

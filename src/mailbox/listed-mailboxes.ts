@@ -2,13 +2,16 @@
  * Mailboxes as commands list and find them (copy-api/people-methods.ts). Whatever goes over all of them does so in
  * turns, and an answer has a bounded number: only a host of an earlier version gets all in one.
  */
+
 import type { AnswerOf, QuestionOf } from '../base/wire/method.ts';
 import { directoryLimits as limits } from '../copy-api/limits.ts';
 import { foldedName, namesOf } from '../copy-api/mailbox-names.ts';
 import { peopleMethods } from '../copy-api/people-methods.ts';
 import { addressKeys } from '../mail/address.ts';
+import { isInDomains } from '../mail/domains.ts';
 import type { Mailbox } from '../store/mail-store.ts';
 import { type CopyAnswer, type CopyStore, committed, mailboxAt } from './committed.ts';
+import { mailboxesOfDomains } from './within-room.ts';
 
 type ListedMailbox = AnswerOf<typeof peopleMethods.mailbox>;
 
@@ -24,15 +27,18 @@ export const describeAnswer = committed(peopleMethods.mailbox, (store, { address
   listed(store, mailboxAt(store, address)),
 );
 
-async function pageOf(store: CopyStore, { after, limit, isBrief }: QuestionOf<typeof peopleMethods.mailboxPage>) {
+async function pageOf(store: CopyStore, question: QuestionOf<typeof peopleMethods.mailboxPage>) {
+  const { after, limit, isBrief, domains } = question;
   const { all } = store.people;
-  const total = all.count();
+  const total =
+    domains === undefined ? all.count() : (await Array.fromAsync(mailboxesOfDomains(store, domains))).length;
   const groupIds = store.people.groupIds();
   const mailboxes: ListedMailbox[] = [];
   const rows = Math.min(limit, isBrief ? limits.namesATurn : limits.describedATurn);
   for await (const stretch of all.byAddress(after, rows)) {
     for (const mailbox of stretch.mailboxes)
-      if (!groupIds.has(mailbox.id)) mailboxes.push(isBrief ? briefly(store, mailbox) : listed(store, mailbox));
+      if (!groupIds.has(mailbox.id) && isInDomains(domains, mailbox.address))
+        mailboxes.push(isBrief ? briefly(store, mailbox) : listed(store, mailbox));
     if (mailboxes.length >= limit) return { mailboxes, next: stretch.next ?? null, total };
   }
   return { mailboxes, next: null, total };

@@ -1,4 +1,5 @@
 /** What the active copy answers to hubs and front ends while they serve (copy-api/mail-methods.ts). */
+
 import { sha256 } from '../base/checksum.ts';
 import { temporaryProblem } from '../base/problem.ts';
 import { type AnswerOf, answering } from '../base/wire/method.ts';
@@ -7,6 +8,7 @@ import { mailMethods } from '../copy-api/mail-methods.ts';
 import { BEFORE_KEYS, joinCredential, splitCredential } from '../directory/login-keys.ts';
 import type { Mailbox } from '../store/mail-store.ts';
 import { type CopyAnswer, type CopyStore, committed, type Served } from './committed.ts';
+import { admitRenamed } from './within-room.ts';
 
 export const mailAnswers: readonly CopyAnswer[] = [
   committed(mailMethods.resolve, (store, { addresses }) => ({
@@ -46,8 +48,10 @@ export const mailAnswers: readonly CopyAnswer[] = [
     own: (identity === null ? undefined : identities.addressOf(identity)) ?? null,
     holders: addresses.flatMap((each) => identities.holderOf(each) ?? []),
   })),
-  committed(mailMethods.changeIdentity, async ({ people }, { change, address, identity }) => {
-    await people.identities[change](address, identity);
+  committed(mailMethods.changeIdentity, async (store, { change, address, identity, room }) => {
+    const { identities } = store.people;
+    const renamed = room && store.mailboxByAddress(identities.addressOf(identity) ?? '');
+    await admitRenamed(store, renamed, { address, room }, () => identities[change](address, identity));
   }),
   committed(mailMethods.unboundMailboxes, async ({ people: { identities } }, { afterId }) => ({
     mailboxes: identities.isKept() ? await identities.unbound(afterId, directoryLimits.peopleAtOnce) : null,

@@ -28,6 +28,7 @@ export const outgoingAnswers: readonly CopyAnswer[] = [
   }),
   committed(outgoingMethods.results, (_, { id, results }, { outgoing }) => outgoing().results(id, results)),
   committed(outgoingMethods.queues, (_, __, { outgoing }) => outgoing().queues.queues()),
+  committed(outgoingMethods.queuesOfSenders, (_, senders, { outgoing }) => outgoing().queues.queues(senders)),
   committed(outgoingMethods.messages, (_, { limit, ...selection }, { outgoing }) =>
     outgoing().queues.messages(selection, limit),
   ),

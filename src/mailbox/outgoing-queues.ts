@@ -2,12 +2,15 @@
  * Mail that waits, as administrators see it: a queue for each domain. A queue that is held stays so through every
  * takeover; nothing in it is tried, and nothing is returned for it.
  */
+
 import { type Clock, sleep } from '../base/clock.ts';
 import type { AnswerOf } from '../base/wire/method.ts';
 import type { outgoingMethods } from '../copy-api/outgoing-methods.ts';
 import { canonicalDomain } from '../mail/address.ts';
+import { isInDomains } from '../mail/domains.ts';
 import { afterAttempt, domainOf, nextStepMs, type OutgoingMessage, retriedAt } from '../mail/transit/outgoing.ts';
 import type { Outbox } from '../store/outbox/outbox.ts';
+import { loginOf } from './held-mail.ts';
 import type { OutgoingIndex, OutgoingStep } from './outgoing-index.ts';
 
 /** Of the settings that hold a queue; the rest of the name is its domain. */
@@ -17,6 +20,11 @@ const HELD = 'held/';
 export interface Selection {
   readonly domain: string | null;
   readonly messageId: string | null;
+  /**
+   * Only what people of these domains have submitted. Anybody can give their address as the sender, and what is sent on
+   * would tell where somebody else's mail goes.
+   */
+  readonly senders?: readonly string[] | undefined;
 }
 
 export function heldDomains(outbox: Outbox): ReadonlySet<string> {
@@ -40,6 +48,8 @@ export class OutgoingQueues {
   readonly #index: OutgoingIndex;
   readonly #clock: Clock;
   readonly #beforeRemoval: (id: number) => void;
+  /** By id, as far as it was asked: it stands in the trace, which is read with the whole message. */
+  readonly #hasLogin = new Map<number, boolean>();
   /** How often something was to be tried at once. */
   retries = 0;
 
@@ -50,18 +60,18 @@ export class OutgoingQueues {
     this.#clock = clock;
   }
 
-  async queues(): Promise<AnswerOf<typeof outgoingMethods.queues>> {
-    await this.#readAll();
+  async queues(senders?: readonly string[]): Promise<AnswerOf<typeof outgoingMethods.queues>> {
+    const steps = await this.#stepsOf(senders);
     const held = heldDomains(this.#outbox);
     const found = new Map<string, { ids: number[]; dueMs: number }>();
-    for (const [id, { domains, dueMs }] of this.#index.steps) {
+    for (const [id, { domains, dueMs }] of steps) {
       for (const domain of domains) {
         const queue = found.get(domain) ?? { ids: [], dueMs };
         queue.ids.push(id);
         found.set(domain, { ids: queue.ids, dueMs: Math.min(queue.dueMs, dueMs) });
       }
     }
-    return [...new Set([...found.keys(), ...held])].sort().map((domain) => {
+    return [...new Set([...found.keys(), ...(senders === undefined ? held : [])])].sort().map((domain) => {
       const { ids = [], dueMs = null } = found.get(domain) ?? {};
       const oldest = this.#outbox.message(ids[0] ?? 0)?.recipients.find(({ address }) => domainOf(address) === domain);
       const isHeld = held.has(domain);
@@ -113,12 +123,24 @@ export class OutgoingQueues {
     return ids.length;
   }
 
-  async #select({ domain, messageId }: Selection): Promise<readonly number[]> {
-    await this.#readAll();
+  async #select({ domain, messageId, senders }: Selection): Promise<readonly number[]> {
     const isMeant = (step: OutgoingStep): boolean =>
       (domain === null || step.domains.includes(canonicalDomain(domain))) &&
       (messageId === null || step.messageId === messageId.toLowerCase());
-    return [...this.#index.steps].filter(([, step]) => isMeant(step)).map(([id]) => id);
+    return (await this.#stepsOf(senders)).filter(([, step]) => isMeant(step)).map(([id]) => id);
+  }
+
+  async #stepsOf(senders: Selection['senders']): Promise<readonly (readonly [number, OutgoingStep])[]> {
+    await this.#readAll();
+    const { steps } = this.#index;
+    if (senders === undefined) return [...steps];
+    for (const id of this.#hasLogin.keys()) if (!steps.has(id)) this.#hasLogin.delete(id);
+    const named = [...steps].filter(([, { sender }]) => isInDomains(senders, sender));
+    for (const [id] of named.filter(([each]) => !this.#hasLogin.has(each))) {
+      this.#hasLogin.set(id, loginOf({ outbox: this.#outbox }, id) !== undefined);
+      await sleep(this.#clock, 0);
+    }
+    return named.filter(([id]) => this.#hasLogin.get(id));
   }
 
   /** Others have their turn in between. */

@@ -2,7 +2,7 @@
 import type { Delivery, DeliveryResult } from '../mail/transit/delivery.ts';
 import { MAILBOX_MOVED, REJECTED } from '../mail/transit/delivery.ts';
 import type { AttemptResult, OutgoingMessage } from '../mail/transit/outgoing.ts';
-import { type RecipientOutcome, type Track, trackOutcomes } from '../mail/transit/tracking.ts';
+import { QUEUED_OUT, type RecipientOutcome, type Track, trackOutcomes } from '../mail/transit/tracking.ts';
 import type { Destination } from '../store/delivery/plan-delivery.ts';
 
 export function trackDelivery(
@@ -36,7 +36,7 @@ function outcomeOf(result: DeliveryResult, isOutgoing: boolean): readonly Recipi
       : [{ recipient, kind: 'DEFER', detail: result.message }];
   }
   if (result.outcome === 'duplicate') return [{ recipient, kind: 'DUPLICATE' }];
-  return isOutgoing ? [{ recipient, kind: 'QUEUE', detail: 'queued for another domain' }] : [];
+  return isOutgoing ? [{ recipient, kind: 'QUEUE', detail: QUEUED_OUT }] : [];
 }
 
 /** `after`: the message with these results applied. A deferral is a failure there when the message has expired. */

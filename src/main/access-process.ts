@@ -138,7 +138,7 @@ function startHttp(
     history: () => history.history,
     console: readPage('console'),
     administrators: new AdministratorLogins({
-      administrators: () => notedAdministrators(hostFiles.administrators(dataFolder)),
+      administrators: () => notedAdministrators(dataFolder),
       keys: new SecurityKeys({ acceptedDomains: () => config.acceptedDomains, ...machine }),
       keepKey,
       ...machine,

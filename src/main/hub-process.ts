@@ -68,6 +68,7 @@ export async function runHub(dataFolder: string): Promise<void> {
     storageGroups: await queues.openFirst(),
     catchUp: () => queues.catchUp(),
     acceptedDomains: config.acceptedDomains,
+    domainLimits: notedSettings(hostFiles.domainLimits(dataFolder), {}, machineClock),
     tagSeparator: config.tagSeparator,
     people: parts.people,
     postmaster: () => readPostmaster(hostFiles.postmaster(dataFolder)),

@@ -85,10 +85,11 @@ export function openRole(dataFolder: string, role: 'hub' | 'access'): RoleParts 
   const people = new OrganisationPeople({ finders, bindsIn, clock: machineClock, logger });
   people.start();
   const imap = notedSettings(hostFiles.imap(dataFolder), defaultImapSettings, machineClock);
+  const domainLimits = notedSettings(hostFiles.domainLimits(dataFolder), {}, machineClock);
   const authenticator = new Authenticator({
     finders,
     catchUp,
-    people: { directory: people, acceptedDomains: config.acceptedDomains },
+    people: { directory: people, acceptedDomains: config.acceptedDomains, domainLimits },
     get mainDomain() {
       return config.acceptedDomains[0];
     },

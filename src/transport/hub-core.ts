@@ -49,7 +49,10 @@ export interface HubStorageGroup {
 }
 
 export interface HubCoreOptions
-  extends Pick<RecipientDirectoryOptions, 'acceptedDomains' | 'tagSeparator' | 'postmaster' | 'people' | 'catchUp'> {
+  extends Pick<
+    RecipientDirectoryOptions,
+    'acceptedDomains' | 'domainLimits' | 'tagSeparator' | 'postmaster' | 'people' | 'catchUp'
+  > {
   /** To begin with. */
   readonly storageGroups: readonly HubStorageGroup[];
   readonly directoryCache: DirectoryCache;
@@ -280,6 +283,7 @@ function directoryOf(options: HubCoreOptions): RecipientDirectory {
     postmaster,
     people,
     catchUp: options.catchUp,
+    domainLimits: options.domainLimits,
     formatLevel: options.formatLevel,
     finders: storageGroups.map((group) => group.finder),
     cache: options.directoryCache,

@@ -13,6 +13,7 @@ export const getCommand = declareCommand({
     }),
   positional: ['Name'],
   permission: 'View-Only Administrator',
+  confinedTo: 'domains',
   columns: [
     { name: 'Name', type: 'text', description: 'Verb-Noun.' },
     { name: 'Synopsis', type: 'text', description: 'What it does, in a sentence.' },

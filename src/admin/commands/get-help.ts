@@ -14,6 +14,7 @@ export const getHelp = declareCommand({
     }),
   positional: ['Name'],
   permission: 'View-Only Administrator',
+  confinedTo: 'domains',
   columns: [
     { name: 'Name', type: 'text', description: 'The command.' },
     { name: 'Synopsis', type: 'text', description: 'What it does, in a sentence.' },

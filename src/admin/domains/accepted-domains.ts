@@ -112,6 +112,6 @@ export async function domainRows(context: AdminContext): Promise<readonly Row[]>
   return context.acceptedDomains.map((domain, index) => ({
     DomainName: domain,
     DomainType: relayed.includes(canonicalDomain(domain)) ? 'InternalRelay' : 'Authoritative',
-    Default: index === 0,
+    Default: index === 0 && context.caller.domains === undefined,
   }));
 }

@@ -27,6 +27,8 @@ const querySchema = v.object({
   messageId: v.optional(word),
   subject: v.optional(word),
   kind: v.optional(v.picklist(trackingKinds)),
+  /** Events are matched as their administrator sees them. Those of `ids` come whole: see `eventsWithin`. */
+  domains: v.optional(list(word, adminLimits.acceptedDomains)),
   startMs: v.optional(v.number()),
   endMs: v.optional(v.number()),
   limit: v.pipe(count, v.maxValue(adminLimits.maxLogEntries)),

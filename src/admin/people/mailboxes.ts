@@ -15,6 +15,7 @@ import type { ChangeOf } from '../../settings/setting.ts';
 import type { Column, Row } from '../command.ts';
 import type { AdminContext } from '../context.ts';
 import { askEach } from '../each-storage-group.ts';
+import { roomFor } from '../hosting/domain-use.ts';
 import { isoTime, type StorageGroup, storageGroupsOf } from '../objects.ts';
 import { printSize } from '../quantities.ts';
 import { settingColumns, shownSettings } from '../setting-parameters.ts';
@@ -31,8 +32,12 @@ export async function createMailbox(
   context: AdminContext,
   group: StorageGroup,
   mailbox: { address: string; displayName: string; credential: string | null },
+  /** That it is about to get: the limits of its domain are held against it. */
+  quotaBytes?: number | null,
 ): Promise<ListedMailbox> {
-  return await context.askActiveCopy(group.name, peopleMethods.createMailbox, mailbox);
+  const { room } = await roomFor(context, group, mailbox.address);
+  const within = room && { room, ...(typeof quotaBytes === 'number' && { quotaBytes }) };
+  return await context.askActiveCopy(group.name, peopleMethods.createMailbox, { ...mailbox, ...within });
 }
 
 export async function createSharedMailbox(
@@ -41,7 +46,8 @@ export async function createSharedMailbox(
   names: { address: string; displayName: string },
 ): Promise<ListedMailbox> {
   mustWriteLevel(await context.register(), neededLevel.mailboxAccess, `Cannot create ${names.address} as shared`);
-  return await context.askActiveCopy(group.name, peopleMethods.createSharedMailbox, names);
+  const within = await roomFor(context, group, names.address);
+  return await context.askActiveCopy(group.name, peopleMethods.createSharedMailbox, { ...names, ...within });
 }
 
 export async function setShared(context: AdminContext, found: FoundMailbox, isShared: boolean): Promise<void> {
@@ -74,7 +80,9 @@ export async function setLimits(
   if (Object.keys(request.limits).length === 0) {
     throw new Problem('NothingToSet', 'Cannot change limits: nothing was given. Give at least one limit.');
   }
-  await context.askActiveCopy(group.name, peopleMethods.setLimits, request);
+  const { address, limits } = request;
+  const within = address === null || limits.storageBytes === undefined ? {} : await roomFor(context, group, address);
+  await context.askActiveCopy(group.name, peopleMethods.setLimits, { ...request, ...within });
 }
 
 /** `credential`: the hash of a password; null: it has none. */

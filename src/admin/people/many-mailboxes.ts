@@ -2,11 +2,13 @@
  * Many mailboxes by one command. The whole list is looked at before anything is made. Who is there already stays as he
  * is, and gets the addresses that he lacks: so a list can be given again, after a failure or with new people in it.
  */
+
 import { isProblem, Problem } from '../../base/problem.ts';
 import { peopleMethods } from '../../copy-api/people-methods.ts';
 import { canonicalAddress, canonicalDomain } from '../../mail/address.ts';
 import type { AdminContext } from '../context.ts';
 import { askEach } from '../each-storage-group.ts';
+import { mustAllFit } from '../hosting/domain-use.ts';
 import { chooseStorageGroup, type StorageGroup, storageGroupsOf } from '../objects.ts';
 import { groupsIn } from './groups.ts';
 import {
@@ -40,8 +42,14 @@ export async function makeMailboxes(
   storageGroup: string | undefined,
 ): Promise<readonly FoundMailbox[]> {
   const { people, unused, notes } = readPeopleList(text, context.acceptedDomains);
+  if (context.caller.domains !== undefined && people.some((person) => person.storageGroup !== undefined))
+    refusePeople(['your role does not choose storage groups, so remove the column StorageGroup']);
   const plans = await planOf(context, people, storageGroup);
   const needed = plans.filter(({ known, added }) => known === undefined || added.length > 0);
+  await mustAllFit(
+    context,
+    plans.flatMap(({ known, person }) => (known === undefined ? person : [])),
+  );
   if (unused.length > 0) context.reportProgress(`Not used: the columns ${unused.join(', ')}`);
   for (const note of notes) context.reportProgress(`Warning: ${note}`);
   const kept = plans.filter(hasOtherLimits).map(({ person }) => person.address);
@@ -145,7 +153,7 @@ async function makeOne(
   { address, displayName, password, limits }: ListedPerson,
 ): Promise<ListedMailbox> {
   const credential = password === undefined ? null : await context.loginCredential(password);
-  const mailbox = await createMailbox(context, group, { address, displayName, credential });
+  const mailbox = await createMailbox(context, group, { address, displayName, credential }, limits?.storageBytes);
   if (limits !== undefined) await setLimits(context, group, { address, limits });
   return mailbox;
 }

@@ -1,9 +1,11 @@
 /** The questions to an active copy about how mailboxes are called, and about those that were removed. */
+
 import { Problem } from '../../base/problem.ts';
 import { peopleMethods } from '../../copy-api/people-methods.ts';
 import { canonicalDomain } from '../../mail/address.ts';
 import type { AdminContext } from '../context.ts';
 import { askEach } from '../each-storage-group.ts';
+import { roomFor } from '../hosting/domain-use.ts';
 import { type StorageGroup, storageGroupsOf } from '../objects.ts';
 import type { AddressChange } from './email-addresses.ts';
 import { addressesOf, type FoundMailbox, type ListedMailbox, mayLogIn } from './mailboxes.ts';
@@ -23,7 +25,8 @@ export async function renameMailbox(
   const known = new Set(addressesOf(mailbox));
   const wanted = [...(address === undefined ? [] : [address]), ...others, ...added].filter((each) => !known.has(each));
   await checkAddresses(context, group, wanted);
-  await context.askActiveCopy(group.name, peopleMethods.renameMailbox, { address: mailbox.address, change });
+  const within = address === undefined ? {} : await roomFor(context, group, address);
+  await context.askActiveCopy(group.name, peopleMethods.renameMailbox, { address: mailbox.address, change, ...within });
 }
 
 /** What is left out stays; `to` null takes it back. */

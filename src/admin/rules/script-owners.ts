@@ -1,9 +1,11 @@
 /** The scripts of a mailbox are changed in its storage group, those of the organisation in their home. */
+
 import { isProblem, Problem } from '../../base/problem.ts';
 import type { Method } from '../../base/wire/method.ts';
 import { ruleMethods } from '../../copy-api/rule-methods.ts';
 import type { ScriptSet } from '../../mail/sieve/script-set.ts';
 import type { AdminContext } from '../context.ts';
+import { notForDomains } from '../hosting/domain-view.ts';
 import { askOrganisation, changeOrganisation } from '../organisation.ts';
 import { findMailbox } from '../people/mailboxes.ts';
 import { name } from '../schemas.ts';
@@ -18,6 +20,7 @@ export function ownerText(mailbox: string | undefined): string {
 }
 
 export async function scriptsOf(context: AdminContext, identity: string | undefined): Promise<ScriptSet> {
+  mustNameMailbox(context, identity);
   if (identity === undefined) return (await askOrganisation(context, ruleMethods.scripts, { owner: null }))[0] ?? [];
   const { group, mailbox } = await findMailbox(context, identity);
   return await context.askActiveCopy(group.name, ruleMethods.scripts, { owner: mailbox.address });
@@ -29,6 +32,7 @@ export async function changeScript<Q extends { readonly owner: string | null }>(
   method: Method<Q, void>,
   questionOf: (owner: string | null) => NoInfer<Q>,
 ): Promise<void> {
+  mustNameMailbox(context, identity);
   try {
     if (identity === undefined) return await changeOrganisation(context, method, questionOf(null));
     const { group, mailbox } = await findMailbox(context, identity);
@@ -37,4 +41,9 @@ export async function changeScript<Q extends { readonly owner: string | null }>(
     if (!isProblem(error, 'ScriptInvalid')) throw error;
     throw new Problem('ScriptInvalid', `Cannot store the script: ${error.message}. Correct it and try again.`);
   }
+}
+
+function mustNameMailbox({ caller }: AdminContext, identity: string | undefined): void {
+  if (identity === undefined && caller.domains !== undefined)
+    throw notForDomains('Cannot use scripts without -Mailbox');
 }

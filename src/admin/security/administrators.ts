@@ -1,16 +1,23 @@
 /** Administrators as commands show and name them: Exchange's words outside, the register's inside. */
+
 import { z } from 'zod';
+import { neededLevel } from '../../base/format-levels.ts';
 import { isProblem, Problem } from '../../base/problem.ts';
+import { MAX_ADMINISTRATORS, MAX_BOUND_DOMAINS, MAX_DOMAIN_ADMINISTRATORS } from '../../cluster/limits.ts';
 import {
   type AdministratorRecord,
   type AdministratorRole,
   administratorCalled,
+  administratorsOf,
   isLastWithAll,
 } from '../../cluster/register/administrators.ts';
+import { mustWriteLevel } from '../../cluster/register/format-level.ts';
 import { isPossibleName } from '../../cluster/register/possible-name.ts';
 import type { RegisterDocument } from '../../cluster/register/register-document.ts';
+import { canonicalDomain } from '../../mail/address.ts';
 import type { Column, Permission, Row } from '../command.ts';
 import type { AdminContext } from '../context.ts';
+import { domainRefused, knownDomain } from '../domains/accepted-domains.ts';
 import { adminLimits } from '../limits.ts';
 import { isoTime, quoted } from '../objects.ts';
 import { name, password } from '../schemas.ts';
@@ -40,6 +47,32 @@ export const administratorRole = z
     'ServerAdmin: all commands. RecipientAdmin: mailbox, group and read-only commands. ViewOnlyAdmin: read-only commands.',
   );
 
+export const administratorDomains = z
+  .array(name('An accepted domain.'))
+  .min(1, 'it is empty. Give all to unbind')
+  .max(MAX_BOUND_DOMAINS, `at most ${MAX_BOUND_DOMAINS}`)
+  .describe(
+    'Binds the role to these accepted domains, comma-separated: their people, groups, tracking and queues, and nothing else. all: the whole cluster.',
+  );
+
+/** Canonical; undefined for `all`. Problem('DomainRefused' | 'FormatLevelTooLow') */
+export async function boundDomains(
+  context: AdminContext,
+  given: readonly string[],
+): Promise<readonly string[] | undefined> {
+  if (given.length === 1 && given[0]?.toLowerCase() === 'all') return undefined;
+  mustWriteLevel(await context.register(), neededLevel.hosting, 'Cannot bind an administrator to domains');
+  const unknown = given.find((domain) => knownDomain(context, domain) === undefined);
+  if (unknown === undefined) return [...new Set(given.map(canonicalDomain))];
+  throw domainRefused(unknown, 'bind an administrator to', 'it is not accepted. Add-AcceptedDomain adds it');
+}
+
+/** Why the register takes no further one of this kind. */
+export function tooMany({ domains }: Pick<AdministratorRecord, 'domains'>): string {
+  const state = domains === undefined ? `${MAX_ADMINISTRATORS}` : `${MAX_DOMAIN_ADMINISTRATORS} with domains`;
+  return `there are ${state} already. Remove-ExchangeAdministrator makes room.`;
+}
+
 export const administratorPassword = password
   .min(
     adminLimits.administratorPasswordCharacters,
@@ -50,15 +83,17 @@ export const administratorPassword = password
 export const administratorColumns: readonly Column[] = [
   { name: 'Identity', type: 'text', description: 'The login name.' },
   { name: 'Role', type: 'text', description: 'ServerAdmin, RecipientAdmin or ViewOnlyAdmin.' },
+  { name: 'Domains', type: 'list', description: 'The domains that the role is bound to; empty: the whole cluster.' },
   { name: 'SecurityKeys', type: 'list', description: 'The names of the keys used as a second factor.' },
   { name: 'LastKeyAdded', type: 'time', description: 'Empty without a key.' },
 ];
 
-export function administratorRow(identity: string, { role, keys = [] }: AdministratorRecord): Row {
+export function administratorRow(identity: string, { role, domains = [], keys = [] }: AdministratorRecord): Row {
   const lastMs = keys.length === 0 ? null : Math.max(...keys.map(({ addedMs }) => addedMs));
   return {
     Identity: identity,
     Role: exchangeRoles.find((each) => roleNamed[each] === role) ?? role,
+    Domains: domains,
     SecurityKeys: keys.map(({ title, site }) => `${title} (${site})`),
     LastKeyAdded: isoTime(lastMs),
   };
@@ -70,7 +105,7 @@ export function findAdministrator(
   wanted: string,
 ): { readonly identity: string; readonly record: AdministratorRecord } {
   const identity = administratorCalled(document, wanted);
-  const record = identity === undefined ? undefined : document.administrators?.[identity];
+  const record = identity === undefined ? undefined : administratorsOf(document)[identity];
   if (identity !== undefined && record !== undefined) return { identity, record };
   const state = `there is no administrator ${quoted(wanted)}`;
   throw new Problem(

@@ -13,12 +13,16 @@ const word = text(AUDIT_TEXT_CHARACTERS);
 /** Up to the year 9999: a file is named by the day. */
 const time = v.pipe(count, v.maxValue(Date.UTC(9999, 0)));
 
+const domains = v.optional(list(word, adminLimits.acceptedDomains));
+
 /** A command has one without `result` from before it runs, and one with it. */
 export const auditRecordSchema = v.object({
   id: word,
   atMs: time,
   host: word,
   caller: word,
+  /** Of a caller who was bound to them. */
+  domains,
   source: word,
   address: v.nullable(word),
   command: word,
@@ -34,6 +38,8 @@ const querySchema = v.object({
   commands: names,
   callers: names,
   objects: names,
+  /** Only commands of those who were bound to these, or to some of them. */
+  domains,
   startMs: v.optional(v.number()),
   endMs: v.optional(v.number()),
   limit: v.pipe(count, v.maxValue(adminLimits.maxLogEntries + 1)),

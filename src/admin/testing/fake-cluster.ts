@@ -290,7 +290,7 @@ export class FakeCluster implements AdminContext {
     this.takeoverMs = takeoverMs;
     this.failoverTests = failoverTests;
     this.joining = joining;
-    const described = /^(acceptedDomains|networks|internet|pop|manageSieve|selfService|archive)$/;
+    const described = /^(acceptedDomains|networks|internet|pop|manageSieve|selfService|archive|domain[A-Z].*)$/;
     this.described = Object.fromEntries(Object.entries(changed).filter(([key, value]) => value && described.test(key)));
     const { [GROUP]: group, ...others } = storageGroups;
     this.group = present(group, 'The storage group stays');
@@ -426,7 +426,8 @@ export class FakeCluster implements AdminContext {
   askActiveCopy<Q, A>(storageGroup: string, method: Method<Q, A>, question: Q): Promise<A> {
     return asOnTheWire(method, question, async (body) => {
       const { name } = method;
-      if (name !== 'named-mailboxes' && name !== 'mailbox-page') return this.answerCopy(storageGroup, name, body);
+      if (!/^(named-mailboxes|mailbox-page)$/.test(name) || 'domains' in body)
+        return this.answerCopy(storageGroup, name, body);
       // A story tells all mailboxes. They fit on one page, and whoever asks picks those that he has named.
       const mailboxes = (await this.answerCopy(storageGroup, 'list-mailboxes', {})) as readonly unknown[];
       return name === 'mailbox-page' ? { mailboxes, next: null, total: mailboxes.length } : mailboxes;

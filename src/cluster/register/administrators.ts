@@ -4,8 +4,11 @@
  *
  * Changes are functions of the document, as all others. Two people who remove each other at the same moment are one
  * after the other here, and the second one is refused.
+ *
+ * Those who are bound to domains stand in a field of their own. A version that knows nothing of domains would overlook
+ * the binding and give them the whole cluster; this way it does not know them at all.
  */
-import { MAX_ADMINISTRATORS, MAX_SECURITY_KEYS } from '../limits.ts';
+import { MAX_ADMINISTRATORS, MAX_DOMAIN_ADMINISTRATORS, MAX_SECURITY_KEYS } from '../limits.ts';
 import { member, type RegisterDocument } from './register-document.ts';
 
 /** `all`: whatever there is a command for. `people`: mailboxes and groups. */
@@ -27,6 +30,8 @@ export interface SecurityKey {
 
 export interface AdministratorRecord {
   readonly role: AdministratorRole;
+  /** Canonical. His role holds for these alone. Absent: for the whole cluster. */
+  readonly domains?: readonly string[] | undefined;
   /** PHC form, as of a mailbox. */
   readonly credential: string;
   /** That of the owner's hand when he set this password himself: its hash. It goes on; all others end. */
@@ -37,9 +42,16 @@ export interface AdministratorRecord {
 
 type Changed = RegisterDocument | undefined;
 
+type ByName = NonNullable<RegisterDocument['administrators']>;
+
+/** Bound or not. */
+export function administratorsOf(document: Pick<RegisterDocument, 'administrators' | 'domainAdministrators'>): ByName {
+  return { ...document.administrators, ...document.domainAdministrators };
+}
+
 /** The name as it was given first, whatever its letters' case is now. */
 export function administratorCalled(document: RegisterDocument, name: string): string | undefined {
-  return Object.keys(document.administrators ?? {}).find((each) => keyOf(each) === keyOf(name));
+  return Object.keys(administratorsOf(document)).find((each) => keyOf(each) === keyOf(name));
 }
 
 export function keyOf(name: string): string {
@@ -48,25 +60,23 @@ export function keyOf(name: string): string {
 
 /** undefined: there is one of this name, or there are as many as the register takes. */
 export function addAdministrator(document: RegisterDocument, name: string, record: AdministratorRecord): Changed {
-  const { administrators = {} } = document;
-  const isFull = Object.keys(administrators).length >= MAX_ADMINISTRATORS;
-  if (isFull || administratorCalled(document, name) !== undefined) return undefined;
-  return withAdministrators(document, { ...administrators, [name]: record });
+  if (administratorCalled(document, name) !== undefined) return undefined;
+  return withAdministrators(document, { ...administratorsOf(document), [name]: record });
 }
 
-/** What is not given stays. undefined: there is none of this name. */
+/** What is not given stays. undefined: there is none of this name, or no room for one of his new kind. */
 export function changeAdministrator(
   document: RegisterDocument,
   name: string,
   change: Partial<AdministratorRecord>,
 ): Changed {
-  const { administrators = {} } = document;
+  const administrators = administratorsOf(document);
   const before = member(administrators, name);
   return before && withAdministrators(document, { ...administrators, [name]: { ...before, ...change } });
 }
 
 export function removeAdministrator(document: RegisterDocument, name: string): Changed {
-  const { [name]: removed, ...others } = document.administrators ?? {};
+  const { [name]: removed, ...others } = administratorsOf(document);
   return removed && withAdministrators(document, others);
 }
 
@@ -81,16 +91,23 @@ export function addSecurityKey(
   document: RegisterDocument,
   { name, credential, key }: { readonly name: string; readonly credential: string; readonly key: SecurityKey },
 ): Changed {
-  const before = member(document.administrators ?? {}, name);
+  const before = member(administratorsOf(document), name);
   const { keys = [] } = before ?? {};
   if (before?.credential !== credential || keys.length >= MAX_SECURITY_KEYS) return undefined;
   if (keys.some(({ id }) => id === key.id)) return undefined;
   return changeAdministrator(document, name, { keys: [...keys, key] });
 }
 
-function withAdministrators(
-  document: RegisterDocument,
-  administrators: NonNullable<RegisterDocument['administrators']>,
-): RegisterDocument {
-  return { ...document, version: document.version + 1, administrators };
+/** undefined: they are too many. */
+function withAdministrators(before: RegisterDocument, all: ByName): Changed {
+  const { domainAdministrators: _, ...document } = before;
+  const free = Object.entries(all).filter(([, { domains }]) => domains === undefined);
+  const bound = Object.entries(all).filter(([, { domains }]) => domains !== undefined);
+  if (free.length > MAX_ADMINISTRATORS || bound.length > MAX_DOMAIN_ADMINISTRATORS) return undefined;
+  return {
+    ...document,
+    version: document.version + 1,
+    administrators: Object.fromEntries(free),
+    ...(bound.length > 0 && { domainAdministrators: Object.fromEntries(bound) }),
+  };
 }

@@ -3,7 +3,9 @@
  * their ports, and the settings of networks. A host's file is the cache of it for the start. What the register does not
  * say yet is as the files have it.
  */
+
 import { neededLevel } from '../../base/format-levels.ts';
+import type { DomainLimits } from '../../settings/domain-limits.ts';
 import { hostOf } from '../copy-name.ts';
 import { MAX_ACCEPTED_DOMAINS_BYTES } from '../limits.ts';
 import type { ClusterNetwork } from '../networks/cluster-network.ts';
@@ -25,6 +27,14 @@ export function domainsFit(domains: readonly string[]): boolean {
 export function setDomains(document: RegisterDocument, acceptedDomains: readonly string[]): Changed {
   if (JSON.stringify(acceptedDomains) === JSON.stringify(document.acceptedDomains)) return undefined;
   return { ...document, version: document.version + 1, acceptedDomains };
+}
+
+/** `domain`: canonical. `limits`: all that it has from now on. */
+export function setDomainLimits(document: RegisterDocument, domain: string, limits: DomainLimits): Changed {
+  const { [domain]: before = {}, ...others } = document.domainLimits ?? {};
+  if (JSON.stringify(before) === JSON.stringify(limits)) return undefined;
+  const domainLimits = Object.keys(limits).length === 0 ? others : { ...others, [domain]: limits };
+  return { ...document, version: document.version + 1, domainLimits };
 }
 
 /** `ports`: by host. Those of other hosts stay. */

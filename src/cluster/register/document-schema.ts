@@ -14,10 +14,13 @@ import { hubSettings, sendingLimitSettings, smtpConnectionSettings } from '../..
 import {
   MAX_ACCEPTED_DOMAINS_BYTES,
   MAX_ADMINISTRATORS,
+  MAX_BOUND_DOMAINS,
   MAX_CLUSTERED_MAILBOX_SERVERS,
   MAX_COMMENT_LENGTH,
+  MAX_DOMAIN_ADMINISTRATORS,
   MAX_EPOCH,
   MAX_FAILOVER_TESTS,
+  MAX_LIMITED_DOMAINS,
   MAX_NETWORK_PRIORITY,
   MAX_NODES,
   MAX_PAST_TAKEOVERS,
@@ -205,6 +208,13 @@ const administrator = fields({
   keys: optional(shortList(securityKey, MAX_SECURITY_KEYS)),
 });
 
+const domainAdministrator = v.intersect([administrator, fields({ domains: shortList(comment, MAX_BOUND_DOMAINS) })]);
+const domainLimits = v.pipe(
+  anObject,
+  v.check((all) => Object.keys(all).length <= MAX_LIMITED_DOMAINS, 'has too many members'),
+  v.record(v.string(), fields(each(['mailboxes', 'spaceBytes', 'defaultQuotaBytes'], optional(count)))),
+);
+
 const takeOver = fields({
   storageGroup: name,
   epoch,
@@ -262,6 +272,8 @@ const documentSchema = v.pipe(
     manageSieve: optional(fields(storedEntries(switchedSettings))),
     selfService: optional(fields(storedEntries(selfServiceSettings))),
     administrators: optional(named(administrator, MAX_ADMINISTRATORS)),
+    domainAdministrators: optional(named(domainAdministrator, MAX_DOMAIN_ADMINISTRATORS)),
+    domainLimits: optional(domainLimits),
     takeOvers: optional(shortList(takeOver, MAX_PAST_TAKEOVERS)),
     failoverTests: optional(shortList(failoverTest, MAX_FAILOVER_TESTS)),
     takeoverMs: optional(grace),

@@ -11,7 +11,9 @@
  *   in async one host alone is in inSync, unless the storage is shared: others may be close, but hold not everything
  *   every name is a possible key: none that every object already answers to ("__proto__", "constructor")
  */
+
 import { Problem } from '../../base/problem.ts';
+import type { LimitsByDomain } from '../../settings/domain-limits.ts';
 import type { imapSettings } from '../../settings/imap-settings.ts';
 import type { InternetSettings } from '../../settings/internet-settings.ts';
 import type { ValuesOf } from '../../settings/setting.ts';
@@ -293,6 +295,10 @@ export interface RegisterDocument {
   readonly clusterAddresses?: MovingAddresses;
   /** By the name that they log in with. Absent: none. */
   readonly administrators?: Readonly<Record<string, AdministratorRecord>>;
+  /** Those who are bound to domains (administrators.ts). Absent: none. From format level 7 on. */
+  readonly domainAdministrators?: Readonly<Record<string, AdministratorRecord>>;
+  /** Absent: no domain has any. From format level 7 on. */
+  readonly domainLimits?: LimitsByDomain;
   /** The last ones, the newest at the end. Absent: none. */
   readonly takeOvers?: readonly PastTakeOver[];
   /** The last tests of one, the newest at the end. Absent: none. */

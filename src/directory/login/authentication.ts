@@ -11,6 +11,7 @@
  *
  * Who has proved who he is may open another mailbox than his own, if he has full access to it (login-names.ts).
  */
+
 import { present } from '../../base/assert.ts';
 import { type Cancel, type Clock, sleep } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
@@ -27,6 +28,7 @@ import { askWhereItMayBe } from '../locator.ts';
 import { splitCredential } from '../login-keys.ts';
 import { mailboxOfPerson } from '../mailbox-of-person.ts';
 import type { PeopleDirectory } from '../people-directory.ts';
+import type { LimitedDomains } from '../room-in-domain.ts';
 import { AccountWatch, type HeldAccount } from './account-watch.ts';
 import { FailureDelays } from './failure-delays.ts';
 import { HashTurns } from './hash-turns.ts';
@@ -94,7 +96,10 @@ export interface AuthenticatorOptions extends KnownGroups {
   /** Of users who type their name without one. */
   readonly mainDomain?: string | undefined;
   /** Absent: everybody has his password here. */
-  readonly people?: { readonly directory: PeopleDirectory; readonly acceptedDomains: readonly string[] };
+  readonly people?: LimitedDomains & {
+    readonly directory: PeopleDirectory;
+    readonly acceptedDomains: readonly string[];
+  };
   /** The same at every front end of the cluster. Absent: this one remembers for itself. */
   readonly loginKey?: Buffer | undefined;
   /** Whether SCRAM is to be offered as soon as that is possible. Absent: no. */
@@ -287,7 +292,7 @@ export class Authenticator {
   ): Promise<LoginMailbox | undefined | 'unavailable'> {
     const { people, finders, catchUp } = this.#options;
     if (people === undefined) return undefined;
-    const { directory, acceptedDomains } = people;
+    const { directory, ...domains } = people;
     const names = { user: user.trim(), address };
     // Only the password tells, in every kind of directory, whether an account is disabled, expired or has a new one.
     const ask = async () =>
@@ -298,7 +303,7 @@ export class Authenticator {
       const { result: person } = checked;
       if (person === undefined || person === 'wrong') return undefined;
       // Without a password the directory has proved nothing, so no mailbox is made.
-      const parts = { people: directory, acceptedDomains, finders, catchUp, isElsewhere: password === undefined };
+      const parts = { people: directory, ...domains, finders, catchUp, isElsewhere: password === undefined };
       const place = await mailboxOfPerson({ ...parts, purpose: 'login' }, person, address);
       if (place === 'unknown') return undefined;
       const mailbox = place === 'undecided' ? 'unavailable' : await this.#ask(place.finder, place.address);

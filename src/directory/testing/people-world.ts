@@ -1,10 +1,12 @@
 /** Two real storage groups at format level 7, and a hub's view of them with some directory of people. */
+
 import { present } from '../../base/assert.ts';
 import { silentLogger } from '../../base/logger.ts';
 import { ManualClock, settle } from '../../base/testing/manual-clock.ts';
 import { MemoryNetwork } from '../../base/testing/memory-network.ts';
 import { directoryLimits } from '../../copy-api/limits.ts';
 import { Copies } from '../../mailbox/testing/copies.ts';
+import type { LimitsByDomain } from '../../settings/domain-limits.ts';
 import { MemoryJournal } from '../../store/testing/memory-journal.ts';
 import { makeWorld } from '../../store/testing/store-world.ts';
 import { bindMailboxes } from '../bind-mailboxes.ts';
@@ -13,7 +15,7 @@ import type { PeopleDirectory, Person } from '../people-directory.ts';
 import { RecipientDirectory } from '../recipients.ts';
 import { RememberedPeople } from '../remembered-people.ts';
 
-export async function peopleWorld(directory: PeopleDirectory, formatLevel = 7) {
+export async function peopleWorld(directory: PeopleDirectory, formatLevel = 7, limits: LimitsByDomain = {}) {
   const clock = new ManualClock();
   const network = new MemoryNetwork();
   const groups = ['First', 'Second'].map((name, index) => {
@@ -23,7 +25,12 @@ export async function peopleWorld(directory: PeopleDirectory, formatLevel = 7) {
     return { name, copies, world, finder: copies.finder() };
   });
   const people = new RememberedPeople(directory, clock);
-  const parts = { people, acceptedDomains: ['example.test'], finders: groups.map(({ finder }) => finder) };
+  const parts = {
+    people,
+    acceptedDomains: ['example.test', ...Object.keys(limits)],
+    domainLimits: () => limits,
+    finders: groups.map(({ finder }) => finder),
+  };
   const cache = { load: async () => undefined, save: async () => undefined };
   const recipients = new RecipientDirectory({ ...parts, cache, clock, logger: silentLogger });
   await settle();

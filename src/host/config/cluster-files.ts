@@ -86,6 +86,10 @@ export const hostFiles = {
   formatLevel: (dataFolder: string) => join(dataFolder, 'format-level.json'),
   /** Who logs in to the HTTP interface by name. */
   administrators: (dataFolder: string) => join(dataFolder, 'administrators.json'),
+  /** Those of them who are bound to domains. Earlier versions must not find them among the others. */
+  domainAdministrators: (dataFolder: string) => join(dataFolder, 'domain-administrators.json'),
+  /** For mailboxes that the directory makes. */
+  domainLimits: (dataFolder: string) => join(dataFolder, 'domain-limits.json'),
   /** How each storage group commits, as last told. */
   modes: (dataFolder: string) => join(dataFolder, 'modes.json'),
   /** What the console plots. */

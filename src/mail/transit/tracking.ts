@@ -19,6 +19,9 @@ export const trackingKinds = [
   'DSN',
 ] as const;
 
+/** The detail of QUEUE for a recipient on another server. */
+export const QUEUED_OUT = 'queued for another domain';
+
 export interface TrackingEvent {
   readonly id: string;
   readonly kind: (typeof trackingKinds)[number];

@@ -147,7 +147,8 @@ function recordIn(line: string): readonly AuditRecord[] {
   }
 }
 
-function matches(record: AuditRecord, { commands, callers, objects, startMs, endMs }: AuditQuery): boolean {
+function matches(record: AuditRecord, { commands, callers, objects, domains, startMs, endMs }: AuditQuery): boolean {
+  if (domains !== undefined && record.domains?.every((domain) => domains.includes(domain)) !== true) return false;
   const isAmong = (names: readonly string[] | undefined, name: string): boolean =>
     names?.some((each) => each.toLowerCase() === name.toLowerCase()) ?? true;
   const given = Object.values(record.parameters).join('\n').toLowerCase();

@@ -11,7 +11,7 @@ import type { Clock } from '../../base/clock.ts';
 import { isProblem, messageOf } from '../../base/problem.ts';
 import type { AuditLog } from './audit-log.ts';
 
-export type CommandOrigin = Pick<AuditRecord, 'caller' | 'source' | 'address'>;
+export type CommandOrigin = Pick<AuditRecord, 'caller' | 'domains' | 'source' | 'address'>;
 
 /** Beside those that are declared so. Shell commands often have a password among their words. */
 const SECRET = /credential|command$/i;
@@ -56,7 +56,8 @@ export function auditedCommand<T>(auditing: Auditing, request: unknown, run: () 
   const { command, given } = readRequest(request) ?? {};
   if (command?.change === undefined || given?.['WhatIf'] === true) return run();
   const { parameters } = loggedParts(request);
-  const share = auditing.isDenied?.(command) === true ? 0.5 : 1;
+  // Nor can a customer push the cluster's own changes out.
+  const share = auditing.isDenied?.(command) === true || auditing.origin.domains !== undefined ? 0.5 : 1;
   return audited(auditing, { command: command.name, parameters, objectName: command.positional[0], share }, run);
 }
 
@@ -104,6 +105,7 @@ function recordOf({ host, clock, origin }: Auditing, { command, objectName = '',
     atMs: Math.floor(clock.wallMs()),
     host,
     caller: cut(origin.caller),
+    ...(origin.domains && { domains: origin.domains }),
     source: cut(origin.source),
     address: origin.address && cut(origin.address),
     command,

@@ -29,14 +29,17 @@ export function callerIn(body: unknown, way: CommandWay): CalledCommand {
     return { request: body, caller: { name: null, permission: 'Server Administrator' }, origin };
   }
   const { caller, ...request } = body;
-  const { name, permission, session, address, isBrowser } = (caller ?? {}) as Record<keyof ApiCaller, unknown>;
+  const { name, permission, domains, session, address, isBrowser } = (caller ?? {}) as Record<keyof ApiCaller, unknown>;
   const held: Permission = permissions.find((each) => each === permission) ?? 'View-Only Administrator';
   const named = typeof name === 'string' ? name : null;
+  // What cannot be read binds him to no domain at all.
+  const bound = domains === undefined ? {} : { domains: Array.isArray(domains) ? domains.map(String) : [] };
   return {
     request,
-    caller: { name: named, permission: held, ...(typeof session === 'string' && { session }) },
+    caller: { name: named, permission: held, ...bound, ...(typeof session === 'string' && { session }) },
     origin: {
       caller: named ?? '(token)',
+      ...bound,
       source: isBrowser === true ? 'Console' : 'HTTP',
       address: typeof address === 'string' ? address : null,
     },

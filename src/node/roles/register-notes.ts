@@ -3,10 +3,12 @@
  * host's service notes them in small files whenever it looks there. So they hold also while too few votes answer, and
  * after a restart. The files are ours, and whole or not there.
  */
+
 import { existsSync, readFileSync } from 'node:fs';
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { messageOf } from '../../base/problem.ts';
+import { administratorsOf } from '../../cluster/register/administrators.ts';
 import { formatLevelOf } from '../../cluster/register/format-level.ts';
 import type { RegisterDocument } from '../../cluster/register/register-document.ts';
 import { hostFiles } from '../../host/config/cluster-files.ts';
@@ -57,9 +59,11 @@ export class RegisterNotes {
     if (named?.postmaster !== readPostmaster(postmaster))
       await replaceFileOnPool(postmaster, `${named?.postmaster ?? ''}\n`);
     const { transport = {}, imap = {}, pop = {}, manageSieve = {}, internet = {}, administrators = {} } = document;
-    const { selfService = {}, archive = {} } = document;
+    const { selfService = {}, archive = {}, domainAdministrators = {}, domainLimits = {} } = document;
     const formatLevel = { level: formatLevelOf(document) };
-    const notes = { transport, formatLevel, imap, pop, manageSieve, selfService, internet, administrators, archive };
+    const settings = { transport, formatLevel, imap, pop, manageSieve, selfService, internet, archive, domainLimits };
+    // In this order a binding holds from the first file on.
+    const notes = { ...settings, domainAdministrators, administrators };
     for (const name of Object.keys(notes) as (keyof typeof notes)[]) {
       const [path, text] = [hostFiles[name](dataFolder), `${JSON.stringify(notes[name])}\n`];
       if (text !== readText(path)) await replaceFileOnPool(path, text);
@@ -76,9 +80,13 @@ export function readPostmaster(path: string): string | undefined {
   return readText(path, '').trim() || undefined;
 }
 
-/** It is small, and read with each request of somebody who came by name. */
-export function notedAdministrators(path: string): Administrators {
-  return JSON.parse(readText(path)) as Administrators;
+/** They are small, and read with each request of somebody who came by name. */
+export function notedAdministrators(dataFolder: string): Administrators {
+  const read = (path: string) => JSON.parse(readText(path)) as Administrators;
+  return administratorsOf({
+    administrators: read(hostFiles.administrators(dataFolder)),
+    domainAdministrators: read(hostFiles.domainAdministrators(dataFolder)),
+  });
 }
 
 /** By reader, on the monotonic clock: until when this process goes by what it has read. */

@@ -3,9 +3,11 @@
  * scanned. Parsing each line would take several seconds for a million: a regular expression on the raw bytes finds the
  * lines that may match, and only these are parsed and compared exactly.
  */
+
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { domainToASCII } from 'node:url';
+import { eventWithin } from '../../admin/hosting/confined-tracking.ts';
 import type { FoundEvents, LoggedEvent, TrackingQuery } from '../../admin/mailflow/tracking-methods.ts';
 import { isMissing } from '../../base/problem.ts';
 import { canonicalAddress, canonicalDomain } from '../../mail/address.ts';
@@ -24,7 +26,7 @@ interface Condition {
 /** The newest `limit` events that match, newest first. */
 export async function searchTracking(folder: string, query: TrackingQuery): Promise<FoundEvents> {
   const { startMs = 0, endMs = Number.POSITIVE_INFINITY, limit } = query;
-  const conditions = conditionsOf(query);
+  const conditions = conditionsWithin(query);
   let found: readonly LoggedEvent[] = [];
   for (const file of await trackingFiles(folder)) {
     const oldestMs = found[limit]?.atMs ?? startMs;
@@ -84,6 +86,23 @@ function parsed(line: string): LoggedEvent | undefined {
   } catch {
     return undefined;
   }
+}
+
+/** Or a search for somebody else's address would tell that he had the same message. */
+function conditionsWithin(query: TrackingQuery): readonly Condition[] {
+  const { domains, ids } = query;
+  const conditions = conditionsOf(query);
+  if (domains === undefined || ids !== undefined) return conditions;
+  const { pattern } = withAddress(
+    '',
+    domains.map((domain) => `@${domain}`),
+    () => [],
+  );
+  const passes = (event: LoggedEvent): boolean => {
+    const seen = eventWithin(domains, event);
+    return seen !== undefined && conditions.every((condition) => condition.passes(seen));
+  };
+  return [...conditions.map((condition) => ({ ...condition, passes: () => true })), { pattern, passes }];
 }
 
 /** The most selective one first. */

@@ -39,6 +39,7 @@ export interface ForwardingChange {
   readonly to?: string | null;
   /** As of MembersChange. */
   readonly elsewhere?: readonly string[];
+  readonly domains?: readonly string[] | undefined;
   readonly keepsCopy?: boolean;
 }
 
@@ -53,6 +54,11 @@ export interface MembersChange {
   readonly removed: readonly string[];
   /** Those of `added` that another storage group has: no store can tell by itself. */
   readonly elsewhere?: readonly string[];
+  /**
+   * Of an administrator who is bound to them. Somebody of another domain is kept by the address that was given, as if he
+   * were far away: so no answer tells whether he exists, or what else he is called.
+   */
+  readonly domains?: readonly string[] | undefined;
 }
 
 export interface RemovedMailbox extends Mailbox {
@@ -114,7 +120,12 @@ export interface People {
   isGroup(id: number): boolean;
   groupIds(): ReadonlySet<number>;
   /** Problem('MailboxExists' | 'AddressInvalid' | …) as for its members; then there is no group. */
-  createGroup(group: NewGroup, members: readonly string[], elsewhere?: readonly string[]): Promise<Mailbox>;
+  createGroup(
+    group: NewGroup,
+    members: readonly string[],
+    elsewhere?: readonly string[],
+    domains?: readonly string[],
+  ): Promise<Mailbox>;
   /**
    * Problem('GroupNotFound' | 'RecipientNotFound' | 'MemberExists' | 'MemberUnknown' | 'MailLoop' | 'GroupTooLarge')
    */
@@ -264,12 +275,22 @@ export class StoredPeople implements People {
     return this.#queries.people.groupIds();
   }
 
-  async createGroup(group: NewGroup, members: readonly string[], elsewhere?: readonly string[]): Promise<Mailbox> {
+  async createGroup(
+    group: NewGroup,
+    members: readonly string[],
+    elsewhere?: readonly string[],
+    domains?: readonly string[],
+  ): Promise<Mailbox> {
     return this.#port.change((state) => {
       const fact = planGroup(state, this.#random, group);
       // As it will be: its members are looked at before there is a record.
       const made = { id: fact.id, address: group.address };
-      const recipients = planMembers(state, made, { added: members, removed: [], ...(elsewhere && { elsewhere }) });
+      const recipients = planMembers(state, made, {
+        added: members,
+        removed: [],
+        domains,
+        ...(elsewhere && { elsewhere }),
+      });
       this.#port.record(members.length === 0 ? [fact] : [fact, ...recipients]);
       return present(state.queries.mailboxById(fact.id), 'The group was just made');
     });

@@ -2,10 +2,12 @@
  * Decides who gets the mail to a mailbox or a group from now on (further-recipients.ts). A circle is refused when it is
  * closed, so no message ever goes in one.
  */
+
 import { neededLevel } from '../../base/format-levels.ts';
 import { Problem } from '../../base/problem.ts';
 import type { Random } from '../../base/random.ts';
 import { canonicalAddress, parseAddress } from '../../mail/address.ts';
+import { isInDomains } from '../../mail/domains.ts';
 import { type FurtherRecipients, leadsTo, NO_RECIPIENTS, recipientsOf } from '../delivery/further-recipients.ts';
 import type { Fact, FactOf } from '../facts.ts';
 import { EARLIER_GROUP_PEOPLE, MAX_GROUP_PEOPLE } from '../limits.ts';
@@ -58,7 +60,7 @@ export function planMembers(
 ): readonly Fact[] {
   const before = present.queries.people.recipientsOf(group.id) ?? NO_RECIPIENTS;
   const members = [...known(present, before.recipientIds), ...before.elsewhere];
-  const gone = new Set(removed.map((address) => memberNamed(present, members, address)));
+  const gone = new Set(removed.map((address) => memberNamed(present, members, address, change)));
   const left = members.filter((member) => !gone.has(member));
   const came = added.map((address) => placeOf(present, address, change));
   const all = new Set(left);
@@ -122,10 +124,10 @@ function known({ queries }: Present, ids: readonly number[]): readonly number[] 
   return ids.filter((id) => removed.has(id) || queries.mailboxById(id) !== undefined);
 }
 
-function memberNamed(present: Present, members: readonly Place[], address: string): Place {
-  const id = present.queries.mailboxByAddress(address)?.id;
-  if (id !== undefined && members.includes(id)) return id;
-  const key = canonicalAddress(address);
+function memberNamed(present: Present, members: readonly Place[], address: string, { domains }: Naming): Place {
+  const [here, key] = [present.queries.mailboxByAddress(address), canonicalAddress(address)];
+  const isKnown = here !== undefined && (isInDomains(domains, here.address) || canonicalAddress(here.address) === key);
+  if (isKnown && members.includes(here.id)) return here.id;
   const elsewhere = members.find((member) => !isHere(member) && canonicalAddress(member) === key);
   if (elsewhere !== undefined) return elsewhere;
   throw new Problem('MemberUnknown', `Cannot take ${address} out of the group: it is no member.`);
@@ -134,6 +136,7 @@ function memberNamed(present: Present, members: readonly Place[], address: strin
 /** An id of this storage group, or an address of another one. */
 type Place = number | string;
 
+type Naming = Pick<MembersChange, 'elsewhere' | 'domains'>;
 type Taking = Pick<FurtherRecipients, 'recipientIds' | 'elsewhere'>;
 
 function isHere(place: Place): place is number {
@@ -144,13 +147,13 @@ function sorted(places: readonly Place[]): Taking {
   return { recipientIds: places.filter(isHere), elsewhere: places.filter((place) => !isHere(place)) };
 }
 
-function found(present: Present, addresses: readonly string[], change: Pick<MembersChange, 'elsewhere'>): Taking {
+function found(present: Present, addresses: readonly string[], change: Naming): Taking {
   return sorted(addresses.map((address) => placeOf(present, address, change)));
 }
 
-function placeOf({ queries }: Present, address: string, { elsewhere = [] }: Pick<MembersChange, 'elsewhere'>): Place {
+function placeOf({ queries }: Present, address: string, { elsewhere = [], domains }: Naming): Place {
   const here = queries.mailboxByAddress(address);
-  if (here !== undefined) return here.id;
+  if (here !== undefined && isInDomains(domains, address) && isInDomains(domains, here.address)) return here.id;
   if (elsewhere.includes(address)) return address;
   throw new Problem('RecipientNotFound', `Cannot send mail on to ${address}: there is no such mailbox or group.`);
 }

@@ -70,14 +70,34 @@ const menu: MenuSections = {
   ],
 };
 
-/** An unknown address shows the overview. `page`: the entry of the menu to highlight. */
-export function pageAt({ page, detail }: Place): { readonly page: string; readonly Page: Page } {
+/** Those that work for an administrator who is bound to domains. The server refuses what the others ask for. */
+const forDomains = new Set([
+  'mailboxes',
+  'deleted',
+  'groups',
+  'domains',
+  'tracking',
+  'queues',
+  'audit',
+  'commands',
+  'account',
+]);
+
+const menuForDomains: MenuSections = Object.fromEntries(
+  Object.entries(menu)
+    .map(([title, entries]) => [title, entries.filter(([page]) => forDomains.has(page))] as const)
+    .filter(([, entries]) => entries.length > 0),
+);
+
+/** An unknown address shows the overview, or the users. `page`: the entry of the menu to highlight. */
+export function pageAt({ page, detail }: Place, isBound: boolean): { readonly page: string; readonly Page: Page } {
+  if (isBound && !forDomains.has(page)) return { page: 'mailboxes', Page: UsersPage };
   const found = Object.hasOwn(pages, page) ? pages[page] : undefined;
   if (found === undefined) return { page: 'overview', Page: OverviewPage };
   const [list, one = list] = found;
   return { page: page === 'deleted' ? 'mailboxes' : page, Page: detail === '' ? list : one };
 }
 
-export function Navigation({ page, address }: { page: string; address: string }) {
-  return <Menu sections={menu} page={page} address={address} />;
+export function Navigation({ page, address, isBound }: { page: string; address: string; isBound: boolean }) {
+  return <Menu sections={isBound ? menuForDomains : menu} page={page} address={address} />;
 }

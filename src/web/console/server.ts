@@ -44,6 +44,8 @@ export interface Answer {
 export interface Account {
   readonly name: string | null;
   readonly permission: Permission;
+  /** To which the role is bound. Absent: it holds for the whole cluster. */
+  readonly domains?: readonly string[];
   readonly keys: readonly { readonly title: string; readonly site: string; readonly addedMs: number }[];
 }
 

@@ -25,16 +25,19 @@ interface ShellProps {
 
 export function Shell({ server, name, isLoggedIn, onLeave }: ShellProps) {
   const isSeen = useIsSeen();
-  const { picture, happenings, fault } = usePictures(server, isLoggedIn && isSeen);
   const { address, count } = useAddress();
   const place = placeIn(address);
   const main = useLostFocus<HTMLElement>(isLoggedIn);
   const [task, start] = useState<Task>();
   const [revision, setRevision] = useState(0);
-  const commands = useRetried(isLoggedIn ? () => server.commands() : undefined, [server]);
   // Asked again for every page, because another administrator can change the role at any time.
   const account = useRetried(isLoggedIn && name !== '' ? () => server.account() : undefined, [server, address]);
   const role = name === '' ? 'Server Administrator' : account?.permission;
+  const domains = account?.domains;
+  const isBound = domains !== undefined;
+  const commands = useRetried(isLoggedIn ? () => server.commands() : undefined, [server, isBound]);
+  const watched = usePictures(server, isLoggedIn && isSeen && role !== undefined && !isBound);
+  const { picture, happenings, fault } = isBound ? { picture: undefined, happenings: [], fault: '' } : watched;
   const refresh = (): void => setRevision((now) => now + 1);
   const session: Session | undefined = commands && role && { server, commands, role, revision, refresh, start };
   const level = fault === '' ? picture?.headline.level : 'bad';
@@ -42,11 +45,11 @@ export function Shell({ server, name, isLoggedIn, onLeave }: ShellProps) {
     // A hidden tab gets no updates, so a warning in its title could be out of date.
     document.title = !isSeen || level === undefined || level === 'good' ? 'Holdfast' : `${marks[level]} Holdfast`;
   }, [level, isSeen]);
-  const { page, Page } = pageAt(place);
+  const { page, Page } = pageAt(place, isBound);
   return (
     <div class="shell">
-      <Header name={name} seenBy={fault === '' ? picture?.seenBy : undefined} onLeave={onLeave} />
-      <Navigation page={page} address={address} />
+      <Header name={name} domains={domains} seenBy={fault === '' ? picture?.seenBy : undefined} onLeave={onLeave} />
+      {role !== undefined && <Navigation page={page} address={address} isBound={isBound} />}
       <main tabIndex={-1} ref={main}>
         <Fault text={fault && `${fault}${picture ? ` Last update: ${time(picture.atMs)}.` : ''}`} />
         {session === undefined ? (
@@ -62,14 +65,22 @@ export function Shell({ server, name, isLoggedIn, onLeave }: ShellProps) {
   );
 }
 
-function Header({ name, seenBy, onLeave }: { name: string; seenBy: string | undefined; onLeave: () => void }) {
+interface HeaderProps extends Pick<ShellProps, 'name' | 'onLeave'> {
+  /** Whoever is bound to them does not watch the cluster. */
+  readonly domains: readonly string[] | undefined;
+  readonly seenBy: string | undefined;
+}
+
+function Header({ name, domains, seenBy, onLeave }: HeaderProps) {
+  const connection = seenBy === undefined ? 'Not connected' : `Connected to ${seenBy}`;
+  const own = domains && (domains.length === 1 ? domains[0] : `${domains.length} domains`);
   return (
     <header>
       <a class="brand" href="#overview">
         <Logo /> Holdfast
       </a>
-      <p class={seenBy === undefined ? 'live lost' : 'live'}>
-        <span>{seenBy === undefined ? 'Not connected' : `Connected to ${seenBy}`}</span>
+      <p class={(own ?? seenBy) === undefined ? 'live lost' : 'live'}>
+        <span>{own ?? connection}</span>
       </p>
       <a class="me" href="#account" aria-label={`My account${name === '' ? '' : `: ${name}`}`}>
         <Icon name="user" /> <span>{name === '' ? 'My account' : name}</span>

@@ -11,6 +11,7 @@
  *
  * One app for each port: with a certificate it speaks TLS, without one plain HTTP.
  */
+
 import { createServer, type RequestListener, type Server } from 'node:http';
 import { createServer as createTlsServer } from 'node:https';
 import type { Socket } from 'node:net';
@@ -18,10 +19,11 @@ import type { SecureContext, SecureContextOptions } from 'node:tls';
 import { callbackify } from 'node:util';
 import fastify, { type FastifyInstance, type FastifyReply, type FastifyRequest } from 'fastify';
 import type { Command } from '../../admin/command.ts';
+import { notForDomains } from '../../admin/hosting/domain-view.ts';
 import { publicPorts } from '../../admin/internet/public-services.ts';
 import { adminLimits } from '../../admin/limits.ts';
 import { parametersSchema } from '../../admin/parameters.ts';
-import { type AdminAnswer, registry } from '../../admin/registry.ts';
+import { type AdminAnswer, catalogFor, registry } from '../../admin/registry.ts';
 import { isApiToken } from '../../admin/security/api-token.ts';
 import type { ClusterPicture } from '../../admin/watching/cluster-picture.ts';
 import type { History } from '../../admin/watching/history.ts';
@@ -36,7 +38,7 @@ import { openApiDocument } from './open-api.ts';
 import { foreignRequest, type OwnHost } from './own-host.ts';
 import { type PageFiles, sendPage } from './pages.ts';
 import { addPublicRoutes, isPublic, type PublicSite } from './public/public-routes.ts';
-import { addSessionRoutes, type LoginService, loginPaths } from './session-routes.ts';
+import { addSessionRoutes, forDomains, type LoginService, loginPaths } from './session-routes.ts';
 import type { ApiCaller } from './sessions.ts';
 
 export interface AdminApiOptions {
@@ -114,7 +116,7 @@ export function createAdminApi(options: AdminApiOptions): FastifyInstance {
     if (isPublic(request)) return done();
     const caller = isOpen(request) ? undefined : callerBy(secretIn(request), options);
     if (caller !== undefined) callers.set(request, caller);
-    const problem = foreignRequest(request.headers, own) ?? (isOpen(request) || caller ? undefined : unauthorized());
+    const problem = foreignRequest(request.headers, own) ?? (isOpen(request) ? undefined : refusalOf(request, caller));
     if (problem === undefined && caller !== undefined) bounds.trusted(keyOf(request.raw.socket));
     done(problem);
   });
@@ -215,16 +217,18 @@ function addRoutes(
     picture: options.picture,
     live: options.live,
     history: options.history,
-    isStill: (request) => callerBy(secretIn(request), options) !== undefined,
+    isStill: (request) => refusalOf(request, callerBy(secretIn(request), options)) === undefined,
   });
   if (options.administrators !== undefined)
     addSessionRoutes(app, options.administrators, { callerOf, shownBy: secretIn });
   app.get('/account', async (request, reply) => reply.redirect(selfServiceUrl(options.site, request)));
   app.get('/health', async () => ({ status: 'ok' }));
   app.get('/metrics', async (_request, reply) => reply.type(METRICS_TYPE).send(metricsPage(await options.picture())));
-  app.get('/openapi.json', async () => openApiDocument(registry.commands));
-  app.get('/api/v1/commands', async () => registry.commands.map(describeCommand));
-  app.post('/api/v1/commands/:name', { bodyLimit: adminLimits.commandBytes }, async (request, reply) => {
+  app.get('/openapi.json', forDomains, async (request) => openApiDocument(catalogFor(callerOf(request)).commands));
+  app.get('/api/v1/commands', forDomains, async (request) =>
+    catalogFor(callerOf(request)).commands.map(describeCommand),
+  );
+  app.post('/api/v1/commands/:name', { ...forDomains, bodyLimit: adminLimits.commandBytes }, async (request, reply) => {
     const { name, change } = registry.find((request.params as { name: string }).name);
     const parameters = bodyOf(request.body);
     const caller = { ...callerOf(request), address: request.ip, isBrowser: request.headers.origin !== undefined };
@@ -290,6 +294,13 @@ function callerBy(
   return isApiToken(secret, tokenSha256)
     ? { name: null, permission: 'Server Administrator' }
     : administrators?.callerOf(secret);
+}
+
+/** Undefined: he may use the route. */
+function refusalOf({ routeOptions, is404 }: FastifyRequest, caller: ApiCaller | undefined): Problem | undefined {
+  if (caller === undefined) return unauthorized();
+  const isAllowed = caller.domains === undefined || is404 || 'isForDomains' in routeOptions.config;
+  return isAllowed ? undefined : notForDomains('Cannot answer');
 }
 
 function unauthorized(): Problem {

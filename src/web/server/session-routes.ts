@@ -51,6 +51,9 @@ export interface LoginService {
 /** Those that need no token: who calls them is about to show who he is. */
 export const loginPaths: readonly string[] = ['/api/v1/session', '/api/v1/session/key'];
 
+/** Of a route that tells nothing of other domains. Every other one is closed to whoever is bound to some (http.ts). */
+export const forDomains = { config: { isForDomains: true } };
+
 const text = z.string().max(adminLimits.passwordCharacters);
 const response = z.record(z.string(), z.unknown());
 const loginSchema = z.strictObject({ name: text, password: text });
@@ -76,16 +79,16 @@ export function addSessionRoutes(
   };
   app.post('/api/v1/session', async (request) => logins.logIn(read(loginSchema, request), placeOf(request)));
   app.post('/api/v1/session/key', async (request) => logins.answerKey(read(answerSchema, request), placeOf(request)));
-  app.get('/api/v1/session', async (request) => {
-    const { name, permission } = callerOf(request);
-    return { name, permission, keys: name === null ? [] : logins.keysOf(name) };
+  app.get('/api/v1/session', forDomains, async (request) => {
+    const { name, permission, domains } = callerOf(request);
+    return { name, permission, domains, keys: name === null ? [] : logins.keysOf(name) };
   });
-  app.delete('/api/v1/session', async (request) => {
+  app.delete('/api/v1/session', forDomains, async (request) => {
     logins.logOut(shownBy(request));
     return {};
   });
-  app.post('/api/v1/session/new-key', async (request) => logins.newKey(nameOf(request), placeOf(request)));
-  app.put('/api/v1/session/new-key', async (request) => {
+  app.post('/api/v1/session/new-key', forDomains, async (request) => logins.newKey(nameOf(request), placeOf(request)));
+  app.put('/api/v1/session/new-key', forDomains, async (request) => {
     nameOf(request);
     await logins.addKey(read(newKeySchema, request), placeOf(request));
     return {};

@@ -85,7 +85,12 @@ export class Sessions {
     const record = member(this.#options.administrators(), known.name);
     const isGood = record?.credential === known.credential || record?.keptSession === key;
     if (record !== undefined && isGood && this.#options.clock.monotonicMs() < known.endsMs)
-      return { name: known.name, permission: permissionOf[record.role], session: key };
+      return {
+        name: known.name,
+        permission: permissionOf[record.role],
+        session: key,
+        ...(record.domains && { domains: record.domains }),
+      };
     this.#sessions.delete(key);
     return undefined;
   }

@@ -1,5 +1,8 @@
 /** Remove-AcceptedDomain: mail to a domain is not taken any more. Nobody may have an address in it. */
+
 import { z } from 'zod';
+import { setDomainLimits } from '../../../cluster/register/description.ts';
+import { canonicalDomain } from '../../../mail/address.ts';
 import { declareCommand } from '../../command.ts';
 import type { AdminContext } from '../../context.ts';
 import { setDomainType } from '../../mailflow/relay-domains.ts';
@@ -21,7 +24,7 @@ export const removeAcceptedDomain = declareCommand({
   name: 'Remove-AcceptedDomain',
   synopsis: 'Stops accepting mail for a domain.',
   description:
-    'Mail to the domain is then sent out or rejected, as for any external domain. No mailbox or distribution group may still have an address in it. The default domain cannot be removed. A host that is down applies the change when it returns; below format level 5, all hosts must be reachable.',
+    'Mail to the domain is then sent out or rejected, as for any external domain. No mailbox or distribution group may still have an address in it, and no administrator may be bound to it. The default domain cannot be removed. A host that is down applies the change when it returns; below format level 5, all hosts must be reachable.',
   parameters: () => z.strictObject({ Identity: acceptedDomain }),
   aliases: { DomainName: 'Identity' },
   permission: 'Server Administrator',
@@ -34,6 +37,7 @@ export const removeAcceptedDomain = declareCommand({
     // Another host may still have it: an earlier command may have been interrupted.
     await changeDomains(context, described, { what: 'remove', domain: domain ?? wanted });
     await setDomainType(context, domain ?? wanted, 'Authoritative');
+    await context.changeRegister((document) => setDomainLimits(document, canonicalDomain(wanted), {}));
     if (domain === undefined) context.reportProgress(`${wanted} was not an accepted domain here`);
   },
 });
@@ -44,7 +48,18 @@ async function mustBeUnused(context: AdminContext, domain: string): Promise<void
     const next = 'It is the first of acceptedDomains in the holdfast.yaml of every host';
     throw domainRefused(domain, 'remove', `it is the default for logins and addresses without a domain. ${next}`);
   }
-  const groups = storageGroupsOf(await context.register());
+  const document = await context.register();
+  // He would have it again if it were added for somebody else.
+  const [bound] = Object.entries(document.domainAdministrators ?? {}).filter(([, { domains }]) =>
+    domains?.includes(canonicalDomain(domain)),
+  );
+  if (bound !== undefined)
+    throw domainRefused(
+      domain,
+      'remove',
+      `the administrator ${bound[0]} is bound to it. Remove that account, or change it with Set-ExchangeAdministrator -Domains`,
+    );
+  const groups = storageGroupsOf(document);
   const people = [...(await mailboxNamesIn(context, groups)), ...(await groupsIn(context, groups))];
   const used = people.flatMap(({ mailbox }) => addressesOf(mailbox)).filter((address) => isIn(domain, address));
   if (used.length === 0) return;

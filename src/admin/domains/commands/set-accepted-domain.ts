@@ -1,28 +1,50 @@
-/** Set-AcceptedDomain: whether a domain is shared with another server. */
+/** Set-AcceptedDomain: whether a domain is shared with another server, and what it may have. */
+
 import { z } from 'zod';
+import { Problem } from '../../../base/problem.ts';
 import { declareCommand } from '../../command.ts';
 import { domainType, mustAllowType, setDomainType } from '../../mailflow/relay-domains.ts';
+import { givenSettings, settingParameters } from '../../setting-parameters.ts';
 import { acceptedDomain, domainRefused, knownDomain } from '../accepted-domains.ts';
+import { changeLimits, domainLimitSettings } from '../domain-limits.ts';
 
 export const setAcceptedDomain = declareCommand({
   name: 'Set-AcceptedDomain',
-  synopsis: 'Sets whether mail to unknown addresses in a domain is rejected or relayed.',
+  synopsis: "Sets a domain's limits of mailboxes and space, and whether mail to unknown addresses is relayed.",
   description:
-    "In an InternalRelay domain, mail to an unknown address is relayed through the domain's send connector, so users can be migrated one by one. In an Authoritative domain it is rejected. The hubs apply the change within seconds. InternalRelay needs format level 7.",
-  parameters: () => z.strictObject({ Identity: acceptedDomain, DomainType: domainType }),
+    "In an InternalRelay domain, mail to an unknown address is relayed through the domain's send connector, so users can be migrated one by one. In an Authoritative domain it is rejected. The hubs apply the change within seconds. With MaxSpace, every mailbox of the domain gets a quota of its own: the one that it has, or else DefaultMailboxQuota. InternalRelay and limits need format level 7.",
+  parameters: () =>
+    z.strictObject({
+      Identity: acceptedDomain,
+      DomainType: domainType.optional(),
+      ...settingParameters(domainLimitSettings),
+    }),
   aliases: { DomainName: 'Identity' },
   permission: 'Server Administrator',
-  change: { asks: false, describe: ({ Identity: domain, DomainType: type }) => `Make ${domain} ${type}` },
+  change: {
+    asks: false,
+    describe: ({ Identity: domain, DomainType: type }) =>
+      type === undefined ? `Set the limits of ${domain}` : `Make ${domain} ${type}`,
+  },
   examples: [
     {
       line: 'Set-AcceptedDomain example.org -DomainType InternalRelay',
       what: 'Shares the domain with the old server.',
     },
+    {
+      line: 'Set-AcceptedDomain example.org -MaxMailboxes 25 -MaxSpace 100GB -DefaultMailboxQuota 2GB',
+      what: 'Limits what a customer may have.',
+    },
   ],
-  handler: async (context, { Identity: wanted, DomainType: type }) => {
+  handler: async (context, { Identity: wanted, DomainType: type, ...given }) => {
+    const limits = givenSettings(domainLimitSettings, given);
+    const hasLimits = Object.keys(limits).length > 0;
+    if (type === undefined && !hasLimits)
+      throw new Problem('ParameterInvalid', `Cannot change ${wanted}: nothing was given. Give -DomainType or a limit.`);
     const domain = knownDomain(context, wanted);
     if (domain === undefined) throw domainRefused(wanted, 'change', 'it is not accepted. Add-AcceptedDomain adds it');
-    await mustAllowType(context, domain, type);
-    await setDomainType(context, domain, type);
+    if (type !== undefined) await mustAllowType(context, domain, type);
+    if (hasLimits) await changeLimits(context, domain, limits);
+    if (type !== undefined) await setDomainType(context, domain, type);
   },
 });

@@ -13,6 +13,7 @@ export const getDkimKey = declareCommand({
   positional: ['Domain'],
   aliases: { DomainName: 'Domain', Identity: 'Domain' },
   permission: 'View-Only Administrator',
+  confinedTo: 'domains',
   columns: keyColumns,
   table: ['Domain', 'Selector', 'Algorithm', 'Signing', 'Published', 'Signs'],
   examples: [

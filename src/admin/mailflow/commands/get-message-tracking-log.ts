@@ -2,12 +2,14 @@
  * Get-MessageTrackingLog: what became of a message. Only the hub that received it knows its subject, and other hosts
  * know where it went. So all hosts are asked twice: which messages match, then for all events of these.
  */
+
 import { z } from 'zod';
 import { commandHosts } from '../../../base/wire/callers.ts';
 import { acceptedMsOf, trackingKinds } from '../../../mail/transit/tracking.ts';
 import { declareCommand, type Row } from '../../command.ts';
 import type { AdminContext } from '../../context.ts';
 import { askEachHost, reachableWith } from '../../each-host.ts';
+import { eventsWithin } from '../../hosting/confined-tracking.ts';
 import { adminLimits } from '../../limits.ts';
 import { isoTime } from '../../objects.ts';
 import { lineOfText, name, plainAddress } from '../../schemas.ts';
@@ -46,6 +48,7 @@ export const getMessageTrackingLog = declareCommand({
       ResultSize: logResultSize,
     }),
   permission: 'View-Only Administrator',
+  confinedTo: 'domains',
   columns: [
     { name: 'Timestamp', type: 'time', description: 'When it happened, by the clock of that host.' },
     { name: 'Server', type: 'text', description: 'The host that recorded it.' },
@@ -76,14 +79,18 @@ export const getMessageTrackingLog = declareCommand({
   handler: async (context, given) => {
     const { MessageId: messageId, MessageSubject: subject, EventId: kind, ResultSize: limit } = given;
     const sender = given.Sender === undefined ? undefined : searchedAddress(given.Sender);
-    const wanted = { sender, recipients: given.Recipients?.map(searchedAddress), messageId, subject, kind };
+    const wanted = { sender, recipients: given.Recipients?.map(searchedAddress), messageId, subject };
+    const { domains } = context.caller;
+    // Whether the event of an attempt is his, only other hosts know. So he searches all his messages for that kind.
+    const scope = domains === undefined || kind === undefined ? { kind, limit } : { limit: adminLimits.maxLogEntries };
     const asked = await reachableWith(context, commandHosts, 'the tracking log');
-    const matching = await search(context, asked, { ...wanted, ...periodOf(given.Start, given.End), limit });
+    const matching = await search(context, asked, { ...wanted, ...periodOf(given.Start, given.End), ...scope });
     const ids = [...new Set(matching.events.map(({ id }) => id))];
     if (ids.length === 0) return [];
     const startMs = Math.min(...ids.map(acceptedMsOf)) - CLOCK_MARGIN_MS;
     const all = await search(context, matching.asked, { ids, startMs, limit: adminLimits.maxLogEntries });
-    const rows = rowsOf(all.events.toReversed()).filter((row) => kind === undefined || row['EventId'] === kind);
+    const events = domains === undefined ? all.events : eventsWithin(domains, all.events);
+    const rows = rowsOf(events.toReversed()).filter((row) => kind === undefined || row['EventId'] === kind);
     if (matching.isCut || all.isCut || rows.length > limit) context.reportProgress(olderNotShown(limit));
     return rows.slice(-limit);
   },
@@ -125,7 +132,7 @@ function rowOf(event: HostEvent, reception: HostEvent | undefined): Row {
     Recipients: event.recipients.filter((recipient) => recipient !== ''),
     MessageSubject: reception?.subject ?? null,
     MessageId: reception?.messageId ?? null,
-    ClientIp: event.client ?? null,
+    ClientIp: event.client || null,
     Login: event.login ?? null,
     Folder: event.folder ?? null,
     Verdict: event.verdict ?? null,

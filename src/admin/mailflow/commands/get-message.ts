@@ -28,6 +28,7 @@ export const getMessage = declareCommand({
         .describe('The maximum number of messages.'),
     }),
   permission: 'Server Administrator',
+  confinedTo: 'domains',
   columns: messageColumns,
   table: ['Identity', 'FromAddress', 'Recipients', 'NextRetryTime', 'LastError'],
   examples: [

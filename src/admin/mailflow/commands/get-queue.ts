@@ -12,10 +12,12 @@ export const getQueue = declareCommand({
     'Shows a queue for each domain that has unsent mail or is suspended: how much is queued, why, and until when. Mail for local users is queued only while no copy accepts it or a mailbox is full; its hub then has a queue for the storage group.',
   parameters: () => z.strictObject({ Identity: queueIdentity.optional() }),
   permission: 'View-Only Administrator',
+  confinedTo: 'domains',
   columns: queueColumns,
   examples: [{ line: 'Get-Queue', what: 'Lists them.' }],
   handler: async (context, { Identity: identity }) => {
-    const waiting = await waitingMail(context);
+    // Hubs count by storage group, whoever the mail is for.
+    const waiting = context.caller.domains === undefined ? await waitingMail(context) : [];
     const leaving = await unlessNoneServes(context, waiting, async () => (await listQueues(context)).map(queueRow));
     const isMeant = (row: Row): boolean =>
       identity === undefined || canonicalDomain(String(row['Identity'])) === canonicalDomain(identity);

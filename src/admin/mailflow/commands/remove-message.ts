@@ -14,6 +14,7 @@ export const removeMessage = declareCommand({
       WithNDR: z.boolean().default(true).describe('Whether the sender gets a bounce (NDR).'),
     }),
   permission: 'Server Administrator',
+  confinedTo: 'domains',
   change: { asks: true, describe: ({ Identity: identity }) => `Remove message ${identity}` },
   examples: [
     {

@@ -10,6 +10,7 @@ export const retryQueue = declareCommand({
     'Retries all mail for a domain within a second, instead of at the scheduled time. Without a domain, retries all queues.',
   parameters: () => z.strictObject({ Identity: queueIdentity.optional() }),
   permission: 'Server Administrator',
+  confinedTo: 'domains',
   change: { asks: false, describe: ({ Identity: identity }) => `Retry mail for ${identity ?? 'all domains'} now` },
   examples: [{ line: 'Retry-Queue example.org', what: 'Retries now, for example when their server is back.' }],
   handler: async (context, { Identity: domain = null }) => {

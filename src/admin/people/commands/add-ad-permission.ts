@@ -12,6 +12,7 @@ export const addAdPermission = declareCommand({
     z.strictObject({ Identity: permissionIdentity, User: permissionUser, ExtendedRights: extendedRights }),
   positional: ['Identity', 'User'],
   permission: 'Server Administrator',
+  confinedTo: 'domains',
   change: {
     asks: false,
     describe: ({ Identity: identity, User: user }) => `Let ${user} send as ${identity}`,

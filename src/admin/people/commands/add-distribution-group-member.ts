@@ -18,6 +18,7 @@ export const addDistributionGroupMember = declareCommand({
   positional: ['Identity', 'Member'],
   aliases: { Members: 'Member' },
   permission: 'Recipient Administrator',
+  confinedTo: 'domains',
   change: {
     asks: false,
     describe: ({ Identity: identity, Member: members }) => `Add ${members.join(', ')} to ${identity}`,

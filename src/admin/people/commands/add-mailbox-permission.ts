@@ -16,6 +16,7 @@ export const addMailboxPermission = declareCommand({
     }),
   positional: ['Identity', 'User'],
   permission: 'Recipient Administrator',
+  confinedTo: 'domains',
   change: { asks: false, describe: ({ Identity: identity, User: user }) => `Let ${user} open ${identity}` },
   columns: accessColumns,
   table: ['User', 'SendAs', 'LoginName', 'InFolderList'],

@@ -1,9 +1,11 @@
 /** Connect-Mailbox: brings a removed mailbox back, as it was called or under another address. */
+
 import { z } from 'zod';
 import { Problem } from '../../../base/problem.ts';
 import { peopleMethods } from '../../../copy-api/people-methods.ts';
 import { declareCommand } from '../../command.ts';
 import { listAll } from '../../each-storage-group.ts';
+import { roomFor } from '../../hosting/domain-use.ts';
 import { mailAddress, name } from '../../schemas.ts';
 import { findMailbox, mailboxColumns, mailboxRow, selectNamed } from '../mailboxes.ts';
 import { checkAddresses, type FoundRemoved, removedMailboxesIn } from '../people.ts';
@@ -20,6 +22,7 @@ export const connectMailbox = declareCommand({
     }),
   aliases: { PrimarySmtpAddress: 'User' },
   permission: 'Recipient Administrator',
+  confinedTo: 'domains',
   change: { asks: false, describe: ({ Identity: identity }) => `Restore mailbox ${identity}` },
   columns: mailboxColumns,
   table: ['Name', 'PrimarySmtpAddress', 'ServerName', 'StorageGroup'],
@@ -34,7 +37,8 @@ export const connectMailbox = declareCommand({
     const removed = await listAll(context, removedMailboxesIn, identity.includes('@'));
     const { group, mailbox } = onlyOne(selectNamed(removed, identity), identity);
     await checkAddresses(context, group, [address ?? mailbox.address]);
-    await context.askActiveCopy(group.name, peopleMethods.connectMailbox, { guid: mailbox.guid, address });
+    const within = await roomFor(context, group, address ?? mailbox.address);
+    await context.askActiveCopy(group.name, peopleMethods.connectMailbox, { guid: mailbox.guid, address, ...within });
     const found = await findMailbox(context, mailbox.guid);
     return [mailboxRow(found.group, found.mailbox)];
   },

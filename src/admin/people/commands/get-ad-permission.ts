@@ -9,6 +9,7 @@ export const getAdPermission = declareCommand({
   description: 'Lists who, besides the owner, may put the addresses of this mailbox or group in From.',
   parameters: () => z.strictObject({ Identity: permissionIdentity }),
   permission: 'View-Only Administrator',
+  confinedTo: 'domains',
   columns: permissionColumns,
   examples: [{ line: 'Get-ADPermission sales@example.test', what: 'Lists who may send as sales.' }],
   handler: (context, { Identity: identity }) => permissionRows(context, identity),

@@ -10,6 +10,7 @@ export const getAppPassword = declareCommand({
   description: 'Lists their names. The passwords themselves are not stored and cannot be shown.',
   parameters: () => z.strictObject({ Identity: appPasswordOwner }),
   permission: 'View-Only Administrator',
+  confinedTo: 'domains',
   columns: appPasswordColumns,
   examples: [{ line: 'Get-AppPassword anna@example.test', what: "Lists Anna's app passwords." }],
   handler: async (context, { Identity: identity }) => {

@@ -16,6 +16,7 @@ export const getDistributionGroupMember = declareCommand({
   description: 'Shows the mailboxes and groups that are members, in the order in which they were added.',
   parameters: () => z.strictObject({ Identity: groupIdentity }),
   permission: 'View-Only Administrator',
+  confinedTo: 'domains',
   columns: [
     { name: 'Name', type: 'text', description: 'The display name, or the address where there is none.' },
     { name: 'PrimarySmtpAddress', type: 'text', description: 'The mail address.' },

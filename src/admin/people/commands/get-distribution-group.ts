@@ -29,6 +29,7 @@ export const getDistributionGroup = declareCommand({
         .describe('How many groups are shown at most.'),
     }),
   permission: 'View-Only Administrator',
+  confinedTo: 'domains',
   columns: [...groupColumns, { name: 'ResultCount', type: 'number', description: 'How many groups match in all.' }],
   table: ['Name', 'PrimarySmtpAddress', 'MemberCount'],
   examples: [

@@ -9,6 +9,7 @@ export const getMailboxPermission = declareCommand({
   description: 'Lists the users who may open the mailbox with their own passwords, and the login name of each.',
   parameters: () => z.strictObject({ Identity: openedMailbox }),
   permission: 'View-Only Administrator',
+  confinedTo: 'domains',
   columns: accessColumns,
   table: ['User', 'SendAs', 'LoginName', 'InFolderList'],
   examples: [{ line: 'Get-MailboxPermission info@example.test', what: 'Lists who may open info@example.test.' }],

@@ -47,6 +47,7 @@ export const getMailboxStatistics = declareCommand({
         .describe('The maximum number of mailboxes.'),
     }),
   permission: 'View-Only Administrator',
+  confinedTo: 'domains',
   columns: [
     ...shared,
     { name: 'TotalItemBytes', type: 'number', description: 'TotalItemSize as a number.' },

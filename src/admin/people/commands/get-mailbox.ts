@@ -38,6 +38,8 @@ export const getMailbox = declareCommand({
         .describe('The maximum number of mailboxes.'),
     }),
   permission: 'View-Only Administrator',
+  confinedTo: 'domains',
+  unboundOnly: ['Server', 'StorageGroup'],
   columns: mailboxColumns,
   table: ['Name', 'PrimarySmtpAddress', 'ServerName', 'StorageGroup'],
   examples: [

@@ -13,6 +13,7 @@ export const getPasskey = declareCommand({
   parameters: () =>
     z.strictObject({ Identity: name('The mailbox: its mail address, local part, display name or GUID.') }),
   permission: 'View-Only Administrator',
+  confinedTo: 'domains',
   columns: [
     { name: 'Identity', type: 'text', description: 'The mailbox.' },
     { name: 'Name', type: 'text', description: 'The name that the user gave it.' },

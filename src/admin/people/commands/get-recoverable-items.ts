@@ -24,6 +24,7 @@ export const getRecoverableItems = declareCommand({
         .describe('The maximum number of items.'),
     }),
   permission: 'Server Administrator',
+  confinedTo: 'domains',
   columns: [
     { name: 'Identity', type: 'text', description: 'The value for Restore-RecoverableItems -Item.' },
     { name: 'Folder', type: 'text', description: 'The original folder.' },

@@ -18,6 +18,7 @@ export const newAppPassword = declareCommand({
     z.strictObject({ Identity: appPasswordOwner, Name: name('The device or program that will use it.') }),
   positional: ['Identity', 'Name'],
   permission: 'Recipient Administrator',
+  confinedTo: 'domains',
   change: {
     asks: false,
     describe: ({ Identity: identity, Name: device }) => `Create the app password ${device} for ${identity}`,

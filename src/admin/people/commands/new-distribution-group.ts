@@ -25,6 +25,8 @@ export const newDistributionGroup = declareCommand({
     }),
   aliases: { Name: 'DisplayName', PrimarySmtpAddress: 'Identity' },
   permission: 'Recipient Administrator',
+  confinedTo: 'domains',
+  unboundOnly: ['StorageGroup'],
   change: { asks: false, describe: ({ Identity: address }) => `Make group ${address}` },
   columns: groupColumns,
   table: ['Name', 'PrimarySmtpAddress', 'MemberCount'],

@@ -30,6 +30,8 @@ export const newMailbox = declareCommand({
     }),
   aliases: { Name: 'DisplayName', PrimarySmtpAddress: 'Identity', UserPrincipalName: 'Identity' },
   permission: 'Recipient Administrator',
+  confinedTo: 'domains',
+  unboundOnly: ['StorageGroup'],
   change: {
     asks: false,
     describe: ({ Identity: address, FromCsv: list }) =>

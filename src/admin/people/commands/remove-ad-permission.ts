@@ -11,6 +11,7 @@ export const removeAdPermission = declareCommand({
     z.strictObject({ Identity: permissionIdentity, User: permissionUser, ExtendedRights: extendedRights }),
   positional: ['Identity', 'User'],
   permission: 'Server Administrator',
+  confinedTo: 'domains',
   change: {
     asks: true,
     describe: ({ Identity: identity, User: user }) => `Let ${user} no longer send as ${identity}`,

@@ -19,6 +19,7 @@ export const removeAppPassword = declareCommand({
     }),
   positional: ['Identity', 'Name'],
   permission: 'Recipient Administrator',
+  confinedTo: 'domains',
   change: {
     asks: true,
     describe: ({ Identity: identity, Name: device }) =>

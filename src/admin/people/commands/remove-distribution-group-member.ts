@@ -17,6 +17,7 @@ export const removeDistributionGroupMember = declareCommand({
   positional: ['Identity', 'Member'],
   aliases: { Members: 'Member' },
   permission: 'Recipient Administrator',
+  confinedTo: 'domains',
   change: {
     asks: true,
     describe: ({ Identity: identity, Member: members }) => `Remove ${members.join(', ')} from ${identity}`,

@@ -12,6 +12,7 @@ export const removeDistributionGroup = declareCommand({
     'Permanently removes a group and its member list. Members keep the mail that they have received. Its address can be reused.',
   parameters: () => z.strictObject({ Identity: groupIdentity }),
   permission: 'Recipient Administrator',
+  confinedTo: 'domains',
   change: { asks: true, describe: ({ Identity: identity }) => `Remove group ${identity}` },
   examples: [{ line: 'Remove-DistributionGroup sales@example.test', what: 'Removes the group after confirmation.' }],
   handler: async (context, { Identity: identity }) => {

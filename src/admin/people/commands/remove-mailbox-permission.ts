@@ -16,6 +16,7 @@ export const removeMailboxPermission = declareCommand({
     }),
   positional: ['Identity', 'User'],
   permission: 'Recipient Administrator',
+  confinedTo: 'domains',
   change: { asks: true, describe: ({ Identity: identity, User: user }) => `Let ${user} no longer open ${identity}` },
   examples: [
     {

@@ -15,6 +15,7 @@ export const removeMailbox = declareCommand({
       Identity: name('The mailbox: its mail address, local part, display name or GUID.'),
     }),
   permission: 'Recipient Administrator',
+  confinedTo: 'domains',
   change: { asks: true, describe: ({ Identity: identity }) => `Remove mailbox ${identity}` },
   examples: [
     { line: 'Remove-Mailbox anna@example.test', what: 'Removes the mailbox after confirmation.' },

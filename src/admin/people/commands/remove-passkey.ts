@@ -18,6 +18,7 @@ export const removePasskey = declareCommand({
     }),
   positional: ['Identity', 'Name'],
   permission: 'Recipient Administrator',
+  confinedTo: 'domains',
   change: {
     asks: true,
     describe: ({ Identity: identity, Name: passkey }) =>

@@ -23,6 +23,7 @@ export const restoreRecoverableItems = declareCommand({
       TargetFolder: name('The folder to restore to; it is created if necessary.').optional(),
     }),
   permission: 'Recipient Administrator',
+  confinedTo: 'domains',
   change: { asks: false, describe: ({ Identity: identity }) => `Recover deleted items of ${identity}` },
   columns: [{ name: 'Restored', type: 'number', description: 'How many were restored.' }],
   examples: [

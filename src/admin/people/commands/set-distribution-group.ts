@@ -13,6 +13,7 @@ export const setDistributionGroup = declareCommand({
   description: 'Omitted settings are unchanged. Mail to any of its addresses reaches the members.',
   parameters: () => z.strictObject({ Identity: groupIdentity, ...nameParameters }),
   permission: 'Recipient Administrator',
+  confinedTo: 'domains',
   change: { asks: false, describe: ({ Identity: identity }) => `Change the names of group ${identity}` },
   examples: [
     {

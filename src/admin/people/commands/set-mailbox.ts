@@ -52,6 +52,8 @@ export const setMailbox = declareCommand({
       ),
     }),
   permission: 'Recipient Administrator',
+  confinedTo: 'domains',
+  unboundOnly: ['RetainDeletedItemsFor', 'ExternalRecipientsPerHour', 'ExternalRecipientsPerDay', 'ExternalRedirect'],
   change: { asks: false, describe: ({ Identity: identity }) => `Change the settings of mailbox ${identity}` },
   examples: [
     {

@@ -14,6 +14,7 @@ export const getMailboxAutoReplyConfiguration = declareCommand({
   parameters: () =>
     z.strictObject({ Identity: name('The mailbox: its mail address, local part, display name or GUID.') }),
   permission: 'View-Only Administrator',
+  confinedTo: 'domains',
   columns: [
     { name: 'Identity', type: 'text', description: 'The address of the mailbox.' },
     { name: 'AutoReplyState', type: 'text', description: 'Disabled, Enabled, or Scheduled: between the two times.' },

@@ -11,6 +11,7 @@ export const getSieveScript = declareCommand({
   description: 'Lists the scripts. With a name, the shell prints the text of that script.',
   parameters: () => z.strictObject({ Identity: scriptName.optional(), Mailbox: scriptOwner }),
   permission: 'Recipient Administrator',
+  confinedTo: 'domains',
   columns: [
     { name: 'Name', type: 'text', description: 'The name of the script.' },
     { name: 'Active', type: 'boolean', description: 'Whether it runs. Other scripts run only when included.' },

@@ -10,6 +10,7 @@ export const removeSieveScript = declareCommand({
   description: 'A script that includes the removed one fails from then on, unless it includes it with :optional.',
   parameters: () => z.strictObject({ Identity: scriptName, Mailbox: scriptOwner }),
   permission: 'Server Administrator',
+  confinedTo: 'domains',
   change: {
     asks: true,
     describe: ({ Identity: name, Mailbox: mailbox }) => `Remove the script ${name} of ${ownerText(mailbox)}`,

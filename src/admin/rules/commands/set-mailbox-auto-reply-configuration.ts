@@ -32,6 +32,7 @@ export const setMailboxAutoReplyConfiguration = declareCommand({
       ExternalAudience: z.enum(['All', 'None']).describe('Which other senders get a reply; initially All.').optional(),
     }),
   permission: 'Recipient Administrator',
+  confinedTo: 'domains',
   change: { asks: false, describe: ({ Identity: identity }) => `Change the automatic replies of ${identity}` },
   examples: [
     {

@@ -19,6 +19,7 @@ export const setSieveScript = declareCommand({
       Active: z.boolean().describe('true makes it the active script; false deactivates it.').optional(),
     }),
   permission: 'Server Administrator',
+  confinedTo: 'domains',
   change: {
     asks: false,
     describe: ({ Identity: name, Mailbox: mailbox }) => `Change the script ${name} of ${ownerText(mailbox)}`,

@@ -1,18 +1,20 @@
 /** Add-ExchangeAdministrator: somebody who logs in to the console and to HTTP by name and password. */
 import { z } from 'zod';
 import { Problem } from '../../../base/problem.ts';
-import { MAX_ADMINISTRATORS } from '../../../cluster/limits.ts';
 import { addAdministrator, administratorCalled } from '../../../cluster/register/administrators.ts';
 import { declareCommand } from '../../command.ts';
 import { quoted } from '../../objects.ts';
 import {
   administratorColumns,
+  administratorDomains,
   administratorIdentity,
   administratorPassword,
   administratorRole,
   administratorRow,
+  boundDomains,
   findAdministrator,
   roleNamed,
+  tooMany,
 } from '../administrators.ts';
 
 export const addExchangeAdministrator = declareCommand({
@@ -24,6 +26,7 @@ export const addExchangeAdministrator = declareCommand({
     z.strictObject({
       Identity: administratorIdentity,
       Role: administratorRole,
+      Domains: administratorDomains.optional(),
       // -WhatIf is answered before it is asked for.
       Password: administratorPassword.optional(),
     }),
@@ -31,10 +34,11 @@ export const addExchangeAdministrator = declareCommand({
   permission: 'Server Administrator',
   change: {
     asks: false,
-    describe: ({ Identity: identity, Role: role }) => `Create the administrator ${identity}, with the role ${role}`,
+    describe: ({ Identity: identity, Role: role, Domains: domains }) =>
+      `Create the administrator ${identity}, with the role ${role}${domains ? ` for ${domains.join(', ')}` : ''}`,
   },
   columns: administratorColumns,
-  table: ['Identity', 'Role'],
+  table: ['Identity', 'Role', 'Domains'],
   examples: [
     {
       line: 'Add-ExchangeAdministrator anna -Role ServerAdmin -Password',
@@ -44,8 +48,12 @@ export const addExchangeAdministrator = declareCommand({
       line: 'Add-ExchangeAdministrator desk -Role RecipientAdmin -Password < password.txt',
       what: 'Reads the password from a file, and lets the help desk manage mailboxes and groups.',
     },
+    {
+      line: 'Add-ExchangeAdministrator carla -Role ServerAdmin -Domains example.org -Password',
+      what: 'Lets a customer manage her own domain, and see no other.',
+    },
   ],
-  handler: async (context, { Identity: identity, Role: role, Password: secret }) => {
+  handler: async (context, { Identity: identity, Role: role, Domains: given = ['all'], Password: secret }) => {
     if (secret === undefined) {
       const next = 'Give -Password without a value to be prompted for it';
       throw new Problem(
@@ -53,7 +61,12 @@ export const addExchangeAdministrator = declareCommand({
         `Cannot create the administrator ${quoted(identity)}: a password is required. ${next}.`,
       );
     }
-    const record = { role: roleNamed[role], credential: await context.hashPassword(secret) };
+    const domains = await boundDomains(context, given);
+    const record = {
+      role: roleNamed[role],
+      ...(domains && { domains }),
+      credential: await context.hashPassword(secret),
+    };
     const isMade = await context.changeRegister((document) => addAdministrator(document, identity, record));
     const document = await context.register();
     if (isMade) {
@@ -61,8 +74,7 @@ export const addExchangeAdministrator = declareCommand({
       return [administratorRow(made.identity, made.record)];
     }
     const isThere = administratorCalled(document, identity) !== undefined;
-    const state = isThere ? 'there is one of this name' : `there are ${MAX_ADMINISTRATORS} already`;
-    const next = isThere ? 'Set-ExchangeAdministrator changes it.' : 'Remove-ExchangeAdministrator makes room.';
-    throw new Problem('AdministratorExists', `Cannot create the administrator ${quoted(identity)}: ${state}. ${next}`);
+    const state = isThere ? 'there is one of this name. Set-ExchangeAdministrator changes it.' : tooMany(record);
+    throw new Problem('AdministratorExists', `Cannot create the administrator ${quoted(identity)}: ${state}`);
   },
 });

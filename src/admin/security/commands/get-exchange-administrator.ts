@@ -1,5 +1,7 @@
 /** Get-ExchangeAdministrator: who may log in by name, and what he may do. */
+
 import { z } from 'zod';
+import { administratorsOf } from '../../../cluster/register/administrators.ts';
 import { declareCommand } from '../../command.ts';
 import { administratorColumns, administratorIdentity, administratorRow, findAdministrator } from '../administrators.ts';
 
@@ -11,7 +13,7 @@ export const getExchangeAdministrator = declareCommand({
   parameters: () => z.strictObject({ Identity: administratorIdentity.optional() }),
   permission: 'View-Only Administrator',
   columns: administratorColumns,
-  table: ['Identity', 'Role', 'SecurityKeys'],
+  table: ['Identity', 'Role', 'Domains', 'SecurityKeys'],
   examples: [{ line: 'Get-ExchangeAdministrator', what: 'Lists all.' }],
   handler: async (context, { Identity: wanted }) => {
     const document = await context.register();
@@ -19,8 +21,6 @@ export const getExchangeAdministrator = declareCommand({
       const { identity, record } = findAdministrator(document, wanted);
       return [administratorRow(identity, record)];
     }
-    return Object.entries(document.administrators ?? {}).map(([identity, record]) =>
-      administratorRow(identity, record),
-    );
+    return Object.entries(administratorsOf(document)).map(([identity, record]) => administratorRow(identity, record));
   },
 });

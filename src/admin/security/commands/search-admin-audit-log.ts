@@ -27,6 +27,7 @@ export const searchAdminAuditLog = declareCommand({
       ResultSize: logResultSize,
     }),
   permission: 'View-Only Administrator',
+  confinedTo: 'domains',
   columns: [
     { name: 'RunDate', type: 'time', description: 'When the command started.' },
     { name: 'Caller', type: 'text', description: 'The administrator, the login name in a shell, or (token).' },

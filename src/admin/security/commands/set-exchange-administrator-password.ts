@@ -27,6 +27,7 @@ export const setExchangeAdministratorPassword = declareCommand({
       NewPassword: administratorPassword.optional(),
     }),
   permission: 'View-Only Administrator',
+  confinedTo: 'caller',
   change: {
     asks: false,
     describe: ({ Identity: identity }) => `Give ${identity ?? 'you'} another password`,

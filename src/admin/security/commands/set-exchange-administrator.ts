@@ -5,24 +5,28 @@ import { type AdministratorRecord, changeAdministrator } from '../../../cluster/
 import { declareCommand } from '../../command.ts';
 import { flag, force } from '../../schemas.ts';
 import {
+  administratorDomains,
   administratorIdentity,
   administratorPassword,
   administratorRole,
+  boundDomains,
   changeAdministrators,
   findAdministrator,
   refuseLast,
   roleNamed,
+  tooMany,
 } from '../administrators.ts';
 
 export const setExchangeAdministrator = declareCommand({
   name: 'Set-ExchangeAdministrator',
-  synopsis: "Changes an administrator's role, or resets the password or security keys.",
+  synopsis: "Changes an administrator's role or domains, or resets the password or security keys.",
   description:
     'Omitted settings are unchanged. A new password ends all sessions started with the old one. Demoting the last ServerAdmin requires -Force.',
   parameters: () =>
     z.strictObject({
       Identity: administratorIdentity,
       Role: administratorRole.optional(),
+      Domains: administratorDomains.optional(),
       Password: administratorPassword.optional(),
       ForgetSecurityKeys: flag('Removes the security keys, so that the password alone is enough: for a lost key.'),
       Force: force,
@@ -30,9 +34,10 @@ export const setExchangeAdministrator = declareCommand({
   permission: 'Server Administrator',
   change: {
     asks: false,
-    describe: ({ Identity: identity, Role: role, Password: secret, ForgetSecurityKeys: forgets }) => {
+    describe: ({ Identity: identity, Role: role, Domains: domains, Password: secret, ForgetSecurityKeys: forgets }) => {
       const changes = [
         ...(role === undefined ? [] : [`the role ${role}`]),
+        ...(domains === undefined ? [] : [`the domains ${domains.join(', ')}`]),
         ...(secret === undefined ? [] : ['another password']),
         ...(forgets ? ['no security keys'] : []),
       ];
@@ -45,21 +50,26 @@ export const setExchangeAdministrator = declareCommand({
   ],
   handler: async (context, parameters) => {
     const { Identity: wanted, Role: role, Password: secret, ForgetSecurityKeys: forgets, Force: isForced } = parameters;
-    if (role === undefined && secret === undefined && !forgets) {
+    const { Domains: given } = parameters;
+    if (role === undefined && given === undefined && secret === undefined && !forgets) {
       throw new Problem(
         'ParameterInvalid',
-        'Cannot run Set-ExchangeAdministrator: nothing was given. Give -Role, -Password or -ForgetSecurityKeys.',
+        'Cannot run Set-ExchangeAdministrator: nothing was given. Give -Role, -Domains, -Password or -ForgetSecurityKeys.',
       );
     }
     const change: Partial<AdministratorRecord> = {
       ...(role === undefined ? {} : { role: roleNamed[role] }),
+      ...(given === undefined ? {} : { domains: await boundDomains(context, given) }),
       ...(secret === undefined ? {} : { credential: await context.hashPassword(secret), keptSession: undefined }),
       ...(forgets ? { keys: [] } : {}),
     };
     await changeAdministrators(context, (document) => {
       const { identity } = findAdministrator(document, wanted);
-      if (role !== undefined && role !== 'ServerAdmin') refuseLast(document, identity, isForced);
-      return changeAdministrator(document, identity, change);
+      if ((role ?? 'ServerAdmin') !== 'ServerAdmin' || change.domains !== undefined)
+        refuseLast(document, identity, isForced);
+      const changed = changeAdministrator(document, identity, change);
+      if (changed !== undefined) return changed;
+      throw new Problem('AdministratorExists', `Cannot change the administrator ${identity}: ${tooMany(change)}`);
     });
   },
 });

@@ -27,7 +27,13 @@ export function AccountPage() {
       {account !== undefined && account.name !== null && (
         <>
           <Panel title="Login" actions={<TaskButton task={changeOwnPassword()} kind="small" />}>
-            <Facts facts={{ Name: account.name, Role: account.permission }} />
+            <Facts
+              facts={{
+                Name: account.name,
+                Role: account.permission,
+                ...(account.domains && { Domains: account.domains.join(', ') }),
+              }}
+            />
           </Panel>
           <Keys keys={account.keys} onChange={load} />
         </>

@@ -21,6 +21,7 @@ export function AdministratorsPage() {
         columns={[
           'Identity',
           { name: 'Role', cell: (row) => titles[textOf(row['Role'])] },
+          { name: 'Domains', cell: (row) => textOf(row['Domains']) || 'All' },
           { name: 'SecurityKeys', cell: (row) => textOf(row['SecurityKeys']) || 'None' },
         ]}
         tasks={(row) => [editAdministrator(row), removeAdministrator(row)]}

@@ -1,4 +1,5 @@
 /** Accepted domains: the list, and one domain with the DNS records to publish and what DNS says about each now. */
+
 import type { Row } from '../../../admin/command.ts';
 import { CommandLine, Copyable, CopyButton } from '../../parts/copy.tsx';
 import { Fault, Loading, PageHead, Panel } from '../../parts/layout.tsx';
@@ -10,6 +11,7 @@ import { type PageProps, RefreshButton, SettingsPanel, TaskButton } from '../par
 import { Badge, Fact, type Level } from '../parts/status.tsx';
 import { linked, Table } from '../parts/table.tsx';
 import { useQuery } from '../query.ts';
+import { mayRun, useSession } from '../session.ts';
 import * as tasks from '../tasks/domains.ts';
 
 /** Often enough to watch a change arrive, while the administrator edits the zone in another window. */
@@ -27,7 +29,7 @@ export function DomainsPage() {
   const types: Readonly<Record<string, string>> = tasks.domainTypes;
   return (
     <>
-      <PageHead title="Domains" about="The domains that this cluster accepts mail for.">
+      <PageHead title="Domains" about="The domains that mail is accepted for.">
         <TaskButton task={tasks.addDomain()} kind="primary" icon="plus" />
       </PageHead>
       <List
@@ -36,6 +38,16 @@ export function DomainsPage() {
         columns={[
           linked('DomainName', 'domains', 'DomainName'),
           { name: 'DomainType', cell: (domain) => types[textOf(domain['DomainType'])] },
+          {
+            name: 'MailboxCount',
+            label: 'Mailboxes',
+            cell: (domain) => ofLimit(domain, 'MailboxCount', 'MaxMailboxes'),
+          },
+          {
+            name: 'AssignedSpace',
+            label: 'Assigned space',
+            cell: (domain) => ofLimit(domain, 'AssignedSpace', 'MaxSpace'),
+          },
           { name: 'Default', cell: (domain) => domain['Default'] === true && <Badge text="Default" /> },
         ]}
       />
@@ -43,9 +55,30 @@ export function DomainsPage() {
   );
 }
 
+/** Only domains with limits are counted. */
+function ofLimit(domain: Row, used: string, limit: string) {
+  const [use, most] = [textOf(domain[used]), textOf(domain[limit])];
+  return (
+    <>
+      {use} <span class="quiet">{most === 'unlimited' ? 'no limit' : `of ${most}`}</span>
+    </>
+  );
+}
+
+function Limits({ domain }: { domain: Row }) {
+  const use = {
+    Mailboxes: textOf(domain['MailboxCount']),
+    'Assigned as quotas': textOf(domain['AssignedSpace']),
+    'Used by messages': textOf(domain['TotalItemSize']),
+  };
+  const before = domain['MailboxCount'] === null ? {} : use;
+  return <SettingsPanel title="Limits" task={tasks.editDomainLimits(domain)} before={before} />;
+}
+
 export function DomainPage({ detail }: PageProps) {
   const query = useQuery('Get-AcceptedDomain', { Identity: detail });
-  const internet = useQuery('Get-InternetConfig');
+  const hasRecords = mayRun(useSession(), 'Get-InternetConfig');
+  const internet = useQuery('Get-InternetConfig', {}, { isOff: !hasRecords });
   const shown = query.answer?.rows[0];
   return (
     <>
@@ -56,10 +89,13 @@ export function DomainPage({ detail }: PageProps) {
       <Loaded query={query}>
         {(domain) => (
           <>
-            <Loaded query={internet}>
-              {({ Fqdn: name }) => (name === null ? <NoHostName /> : <Records name={textOf(domain['DomainName'])} />)}
-            </Loaded>
+            {hasRecords && (
+              <Loaded query={internet}>
+                {({ Fqdn: name }) => (name === null ? <NoHostName /> : <Records name={textOf(domain['DomainName'])} />)}
+              </Loaded>
+            )}
             <DkimKeys domain={domain} />
+            <Limits domain={domain} />
             <SettingsPanel title="Settings" task={tasks.editDomain(domain)} />
           </>
         )}

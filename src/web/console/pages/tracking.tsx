@@ -1,4 +1,5 @@
 /** Message tracking: what happened to a message, on every host. Each message unfolds into its events. */
+
 import { useState } from 'preact/hooks';
 import type { Row } from '../../../admin/command.ts';
 import { Fault, Loading, PageHead } from '../../parts/layout.tsx';
@@ -11,6 +12,7 @@ import { Badge } from '../parts/status.tsx';
 import { Table } from '../parts/table.tsx';
 import { useQuery } from '../query.ts';
 import type { Answer } from '../server.ts';
+import { mayRun, useSession } from '../session.ts';
 import { editTrackingLog } from '../tasks/mail-flow.ts';
 import { events, messagesIn, type TrackedMessage } from '../tracked.ts';
 
@@ -32,7 +34,8 @@ const details = { Detail: '', Folder: 'Folder: ', Verdict: 'Checks: ', Login: 'L
 export function TrackingPage(props: PageProps) {
   const { form, query } = useLogSearch(log, props);
   const { answer, fault } = query;
-  const config = useQuery('Get-TransportConfig').answer?.rows[0];
+  const isOff = !mayRun(useSession(), 'Get-TransportConfig');
+  const config = useQuery('Get-TransportConfig', {}, { isOff }).answer?.rows[0];
   return (
     <>
       <PageHead title="Message tracking" about="Find out what happened to a message.">

@@ -78,6 +78,7 @@ function Account({ user }: { user: Row }) {
   const statistics = answer?.rows[0];
   const from = textOf(statistics?.['LastLogonAddress']);
   const storageGroup = textOf(user['StorageGroup']);
+  const hasStorage = mayRun(useSession(), 'Get-StorageGroup');
   return (
     <Panel title="Account" actions={<TaskButton task={renameUser(user)} kind="small" />}>
       <Fault text={fault} />
@@ -89,7 +90,7 @@ function Account({ user }: { user: Row }) {
           Size: statistics && <Usage user={statistics} />,
           Messages: textOf(user['ItemCount']),
           'Last login': statistics && `${lastLogin(statistics)}${from && ` from ${from}`}`,
-          'Storage group': <a href={addressOf('storage', storageGroup)}>{storageGroup}</a>,
+          ...(hasStorage && { 'Storage group': <a href={addressOf('storage', storageGroup)}>{storageGroup}</a> }),
           Created: shownValue(user['WhenCreated'], 'time'),
         }}
       />

@@ -7,7 +7,7 @@ import { Facts, Panel } from '../../parts/layout.tsx';
 import type { Happening } from '../happenings.ts';
 import { labelOf, shownValue } from '../labels.ts';
 import type { Place } from '../place.ts';
-import { commandCalled, mayRun, useSession } from '../session.ts';
+import { allowedTask, commandCalled, mayRun, useSession } from '../session.ts';
 import type { Task } from '../task.ts';
 import { timeSpan } from '../words.ts';
 
@@ -62,7 +62,7 @@ export function TaskButton({ task, kind, icon }: ButtonProps) {
       type="button"
       class={`${kind ?? ''} ${isDestructive ? 'danger' : ''}`}
       aria-label={name}
-      onClick={() => session.start(task)}
+      onClick={() => session.start(allowedTask(session, task))}
     >
       {icon && <Icon name={icon} />}
       {label}

@@ -116,10 +116,16 @@ const role: FieldSpec = {
 };
 const password: FieldSpec = { name: 'Password', generates: true, help: 'At least 12 characters.' };
 
+const domains: FieldSpec = {
+  name: 'Domains',
+  help: 'For a customer: the role then holds for these domains only. Leave it empty for the whole cluster.',
+  cleared: 'all',
+};
+
 export const newAdministrator = (): Task => ({
   label: 'New administrator',
   command: 'Add-ExchangeAdministrator',
-  fields: [{ name: 'Identity', label: 'Login name' }, role, { ...password, isRequired: true }],
+  fields: [{ name: 'Identity', label: 'Login name' }, role, domains, { ...password, isRequired: true }],
   submit: 'Create',
   done: 'Administrator created.',
 });
@@ -129,7 +135,12 @@ export const editAdministrator = (administrator: Row): Task => ({
   title: 'Edit administrator',
   command: 'Set-ExchangeAdministrator',
   ...onObject(administrator),
-  fields: [role, { ...password, label: 'New password' }, { name: 'ForgetSecurityKeys', label: 'Remove security keys' }],
+  fields: [
+    role,
+    domains,
+    { ...password, label: 'New password' },
+    { name: 'ForgetSecurityKeys', label: 'Remove security keys' },
+  ],
   current: administrator,
   done: 'Administrator saved.',
 });

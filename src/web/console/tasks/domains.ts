@@ -31,6 +31,17 @@ export const editDomain = (domain: Row): Task => ({
   done: 'Domain saved.',
 });
 
+export const editDomainLimits = (domain: Row): Task => ({
+  ...editDomain(domain),
+  title: 'Edit limits',
+  fields: [
+    { name: 'MaxMailboxes', label: 'Maximum mailboxes', cleared: 'unlimited' },
+    { name: 'MaxSpace', label: 'Maximum space', cleared: 'unlimited' },
+    { name: 'DefaultMailboxQuota', label: 'Quota of new mailboxes', cleared: 'default' },
+  ],
+  done: 'Limits saved.',
+});
+
 export const removeDomain = (domain: Row): Task => ({
   label: 'Remove domain',
   subject: textOf(domain['DomainName']),

@@ -1,0 +1,87 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { hostingWorld } from '../hosting/testing/hosting-world.ts';
+import { GROUP } from '../testing/fake-cluster.ts';
+
+const FULL = { code: 'DomainFull' };
+
+function story() {
+  const world = hostingWorld();
+  const { hoster } = world;
+  return {
+    ...world,
+    limit: (limits: object) => hoster('Set-AcceptedDomain', { Identity: 'own.test', ...limits }),
+    make: (Identity: string, more = {}) => hoster('New-Mailbox', { Identity, StorageGroup: GROUP, ...more }),
+    setQuota: (Identity: string, quota: string) => hoster('Set-Mailbox', { Identity, ProhibitSendReceiveQuota: quota }),
+    quotaOf: async (Identity: string) => (await hoster('Get-Mailbox', { Identity }))[0]?.['ProhibitSendReceiveQuota'],
+    shown: async () => (await hoster('Get-AcceptedDomain', { Identity: 'own.test' }))[0],
+  };
+}
+
+test('limits of a domain: full over two storage groups: no mailbox is made, listed, restored or renamed into it', async () => {
+  const { hoster, limit, make, shown } = story();
+  await make('gone@own.test');
+  await hoster('Remove-Mailbox', { Identity: 'gone@own.test' });
+  await limit({ MaxMailboxes: '2' });
+  await make('a@own.test', { StorageGroup: 'Second' });
+  await assert.rejects(hoster('New-Mailbox', { FromCsv: 'Email\nb@own.test\nc@own.test', StorageGroup: GROUP }), FULL);
+  assert.partialDeepStrictEqual(await shown(), { MailboxCount: 1, MaxMailboxes: '2', MaxSpace: 'unlimited' });
+  await make('b@own.test');
+  await assert.rejects(make('c@own.test'), /own.test may have 2 mailboxes, and has 2/);
+  await assert.rejects(make('c@own.test', { Shared: true }), FULL);
+  await assert.rejects(make('b@own.test'), { code: 'MailboxExists' });
+  await assert.rejects(hoster('Connect-Mailbox', { Identity: 'gone@own.test' }), FULL);
+  await make('x@rival.test');
+  await assert.rejects(hoster('Set-Mailbox', { Identity: 'x@rival.test', PrimarySmtpAddress: 'x@own.test' }), FULL);
+  await hoster('Set-Mailbox', { Identity: 'b@own.test', PrimarySmtpAddress: 'bo@own.test' });
+  await hoster('New-DistributionGroup', { Identity: 'all@own.test', StorageGroup: GROUP });
+  await limit({ MaxMailboxes: 'unlimited' });
+  await make('c@own.test');
+  assert.equal((await shown())?.['MailboxCount'], null);
+});
+
+test('limits of a domain: many commands at once for its last place: one gets it', async () => {
+  const { limit, make } = story();
+  await limit({ MaxMailboxes: '1' });
+  const results = await Promise.allSettled(['a', 'b', 'c', 'd'].map((name) => make(`${name}@own.test`)));
+  assert.equal(results.filter(({ status }) => status === 'fulfilled').length, 1);
+});
+
+test('limits of a domain: space: every mailbox has a quota of its own, and their sum does not grow beyond it', async () => {
+  const { hoster, limit, make, setQuota, quotaOf, shown } = story();
+  await hoster('Set-MailboxDatabase', { Identity: 'Second', ProhibitSendReceiveQuota: '3GB' });
+  await make('a@own.test');
+  await make('b@own.test', { StorageGroup: 'Second' });
+  await assert.rejects(limit({ MaxSpace: '6GB' }), /Give -DefaultMailboxQuota too/);
+  await limit({ MaxSpace: '6GB', DefaultMailboxQuota: '1GB' });
+  await hoster('Set-MailboxDatabase', { Identity: 'Second', ProhibitSendReceiveQuota: '50GB' });
+  await make('c@own.test');
+  assert.deepEqual(await Promise.all(['a', 'b', 'c'].map(quotaOf)), ['1GB', '3GB', '1GB']);
+  await assert.rejects(setQuota('a', '3GB'), /has 1024MB of its space left, and this needs 2048MB/);
+  await assert.rejects(setQuota('a', 'unlimited'), /Give the mailbox a quota/);
+  await setQuota('a', '1536MB');
+  await assert.rejects(make('d@own.test'), FULL);
+  const list = (quota: string) =>
+    hoster('New-Mailbox', { FromCsv: `Email,Quota\nd@own.test,${quota}`, StorageGroup: GROUP });
+  await assert.rejects(list('unlimited'), FULL);
+  await list('512 MB');
+  assert.partialDeepStrictEqual(await shown(), { MailboxCount: 4, AssignedSpace: '6GB', TotalItemSize: '0B' });
+  await setQuota('b', 'default');
+  assert.equal(await quotaOf('b'), '1GB');
+});
+
+test('limits of a domain: lowered below what it has: a warning, and it can shrink and not grow', async () => {
+  const { cluster, limit, make, setQuota } = story();
+  await limit({ DefaultMailboxQuota: '5GB' });
+  await make('a@own.test');
+  await limit({ MaxSpace: '1GB' });
+  assert.match(cluster.progress.join(), /Warning: own.test has more than its limits allow/);
+  await setQuota('a', '4GB');
+  await assert.rejects(setQuota('a', '5GB'), FULL);
+});
+
+test('limits of a domain: below format level 7: refused', async () => {
+  const { cluster, limit } = story();
+  cluster.formatLevel = 6;
+  await assert.rejects(limit({ MaxMailboxes: '2' }), { code: 'FormatLevelTooLow' });
+});

@@ -1,0 +1,213 @@
+/**
+ * Every question that a command may ask a copy or a host for an administrator who is bound to domains, each with what
+ * keeps it to them (confinement.ts). One that is not listed is refused.
+ */
+import { isProblem, Problem } from '../../base/problem.ts';
+import type { Method } from '../../base/wire/method.ts';
+import { accessMethods } from '../../copy-api/access-methods.ts';
+import { domainUseMethod } from '../../copy-api/domain-room.ts';
+import { mailMethods } from '../../copy-api/mail-methods.ts';
+import { messageMethods } from '../../copy-api/message-methods.ts';
+import { outgoingMethods } from '../../copy-api/outgoing-methods.ts';
+import { peopleMethods } from '../../copy-api/people-methods.ts';
+import { ruleMethods } from '../../copy-api/rule-methods.ts';
+import { settingsMethods } from '../../copy-api/settings-methods.ts';
+import { isInDomains } from '../../mail/domains.ts';
+import { hostMethods } from '../host-methods.ts';
+import { trackingMethods } from '../mailflow/tracking-methods.ts';
+import { lastLoginsMethod } from '../people/login-methods.ts';
+import { auditMethods } from '../security/audit-methods.ts';
+import { type DomainView, notForDomains, ownAmong, ownGuids, withoutOthers } from './domain-view.ts';
+
+/** Asks the copy or the host that the command meant, unconfined. */
+type Ask = <Q, A>(method: Method<Q, A>, question: NoInfer<Q>) => Promise<A>;
+type Way<Q, A> = (question: Q, ask: Ask, view: DomainView) => Promise<A>;
+type Rule = readonly [Method, Way<unknown, unknown>];
+
+function rule<Q, A>(method: Method<Q, A>, way: Way<Q, NoInfer<A>>): Rule {
+  return [method, way as Way<unknown, unknown>];
+}
+
+/** Null stands for a whole storage group, or the organisation. Problem('PermissionDenied') */
+function mustBeOwn({ domains }: DomainView, ...addresses: readonly (string | null)[]): void {
+  if (!addresses.every((address) => isInDomains(domains, address ?? '')))
+    throw notForDomains('Cannot go on with the command');
+}
+
+/** About the one mailbox or group at `address`, and nothing else. */
+function ofOwn<Q extends { readonly address: string | null }, A>(method: Method<Q, A>): Rule {
+  return rule(method, (question, ask, view) => {
+    mustBeOwn(view, question.address);
+    return ask(method, question);
+  });
+}
+
+function ofOwner<Q extends { readonly owner: string | null }, A>(method: Method<Q, A>): Rule {
+  return rule(method, (question, ask, view) => {
+    mustBeOwn(view, question.owner);
+    return ask(method, question);
+  });
+}
+
+/** Whoever answers keeps to the `domains` of the question. */
+function withDomains<Q extends { readonly domains?: readonly string[] | undefined }, A>(method: Method<Q, A>): Rule {
+  return rule(method, (question, ask, view) => {
+    if ('address' in question) mustBeOwn(view, String(question.address));
+    return ask(method, { ...question, domains: view.domains });
+  });
+}
+
+/** Commands decide by the answer, and show nothing of it. */
+function unshown<Q, A>(method: Method<Q, A>): Rule {
+  return rule(method, (question, ask) => ask(method, question));
+}
+
+const people = peopleMethods;
+
+const listRules: readonly Rule[] = [
+  rule(people.mailboxPage, async (question, ask, view) => {
+    const page = await ask(people.mailboxPage, { ...question, domains: view.domains });
+    return { ...page, mailboxes: ownAmong(view, page.mailboxes) };
+  }),
+  rule(people.namedMailboxes, async (names, ask, view) => ownAmong(view, await ask(people.namedMailboxes, names))),
+  rule(people.removedMailboxes, async (_, ask, view) => ownAmong(view, await ask(people.removedMailboxes, undefined))),
+  rule(people.groups, async (_, ask, view) => ownAmong(view, await ask(people.groups, undefined))),
+  // Only GUIDs, by which his own groups are picked.
+  withDomains(people.groupsWith),
+  // He sees where the mail of his group goes, as he does of any external member.
+  rule(people.groupMembers, async (question, ask, view) => {
+    mustBeOwn(view, question.address);
+    return (await ask(people.groupMembers, question)).map((member) =>
+      isInDomains(view.domains, member.address) ? member : { address: member.address, isElsewhere: true as const },
+    );
+  }),
+  rule(domainUseMethod, (domains, ask, view) => {
+    mustBeOwn(view, ...domains.map((domain) => `@${domain}`));
+    return ask(domainUseMethod, domains);
+  }),
+  rule(settingsMethods.dkimKeys, async (_, ask, { domains }) =>
+    (await ask(settingsMethods.dkimKeys, undefined)).filter(({ domain }) => domains.includes(domain)),
+  ),
+];
+
+/** What the cluster's administrator has granted to others, or given in other domains, is not shown, and stays. */
+const sharedRules: readonly Rule[] = [
+  rule(people.renameMailbox, async (question, ask, view) => {
+    const { address, change } = question;
+    const { address: next = address, others, added = [], removed = [] } = change;
+    const unknown = removed.find((each) => !isInDomains(view.domains, each));
+    if (unknown !== undefined)
+      throw new Problem('AddressUnknown', `Cannot take ${unknown} away: the mailbox does not have it.`);
+    mustBeOwn(view, address, next, ...added, ...(others ?? []));
+    if (others === undefined) return await ask(people.renameMailbox, question);
+    const all = [...(await ask(people.namedMailboxes, { names: [address] })), ...(await ask(people.groups, undefined))];
+    const { otherAddresses = [] } = all.find((each) => each.address === address) ?? {};
+    const hidden = otherAddresses.filter((each) => !isInDomains(view.domains, each));
+    await ask(people.renameMailbox, { ...question, change: { ...change, others: [...others, ...hidden] } });
+  }),
+  rule(people.connectMailbox, async (question, ask, view) => {
+    const removed = (await ask(people.removedMailboxes, undefined)).find(({ guid }) => guid === question.guid);
+    mustBeOwn(view, removed?.address ?? null, question.address ?? removed?.address ?? null);
+    return await ask(people.connectMailbox, question);
+  }),
+  rule(people.senders, async (question, ask, view) => {
+    mustBeOwn(view, question.address);
+    const { found } = await ask(people.senders, question);
+    return { found: found && { ...found, senders: await ownGuids(view, found.senders) } };
+  }),
+  rule(people.setSenders, async ({ address, senders }, ask, view) => {
+    mustBeOwn(view, address);
+    const before = (await ask(people.senders, { address })).found?.senders ?? [];
+    const own = await ownGuids(view, [...new Set([...before, ...senders])]);
+    const next = [...before.filter((guid) => !own.includes(guid)), ...senders.filter((guid) => own.includes(guid))];
+    await ask(people.setSenders, { address, senders: next });
+  }),
+  rule(accessMethods.delegates, async (question, ask, view) => {
+    mustBeOwn(view, question.address);
+    return await ownGuids(view, await ask(accessMethods.delegates, question));
+  }),
+];
+
+const { queues, queuesOfSenders, messages, change } = outgoingMethods;
+
+const copyRules = new Map<Method, Rule[1]>([
+  ...listRules,
+  ...sharedRules,
+  ofOwn(people.createMailbox),
+  ofOwn(people.createSharedMailbox),
+  ofOwn(people.setCredential),
+  ofOwn(people.removeMailbox),
+  ofOwn(people.lockAccount),
+  ofOwn(people.unbindMailbox),
+  ofOwn(people.setLimits),
+  ofOwn(people.removeGroup),
+  ofOwn(mailMethods.credential),
+  ofOwn(messageMethods.deletedItems),
+  ofOwn(messageMethods.restoreItems),
+  ofOwn(accessMethods.setShared),
+  ofOwn(accessMethods.setDelegate),
+  ofOwn(accessMethods.appPasswords),
+  ofOwn(accessMethods.addAppPassword),
+  ofOwn(accessMethods.removeAppPassword),
+  ofOwn(accessMethods.passkeys),
+  ofOwn(accessMethods.removePasskey),
+  ofOwn(ruleMethods.simpleRules),
+  ofOwn(ruleMethods.setSimpleRules),
+  ofOwner(ruleMethods.scripts),
+  ofOwner(ruleMethods.setScript),
+  ofOwner(ruleMethods.removeScript),
+  withDomains(people.forwardMailbox),
+  withDomains(people.createGroup),
+  withDomains(people.changeMembers),
+  rule(queues, (_, ask, { domains }) => ask(queuesOfSenders, domains)),
+  rule(messages, (question, ask, { domains }) => ask(messages, { ...question, senders: domains })),
+  rule(change, (question, ask, { domains }) => ask(change, { ...question, senders: domains })),
+  unshown(settingsMethods.version),
+  unshown(settingsMethods.sendConnectors),
+  unshown(settingsMethods.peopleSettings),
+]);
+
+const hostRules = new Map<Method, Rule[1]>([
+  withDomains(auditMethods.search),
+  withDomains(trackingMethods.search),
+  rule(hostMethods.cachedAddresses, (question, ask, view) => {
+    mustBeOwn(view, ...question.addresses);
+    return ask(hostMethods.cachedAddresses, question);
+  }),
+  rule(lastLoginsMethod, async (addresses, ask, view) => {
+    mustBeOwn(view, ...addresses);
+    const logins = await ask(lastLoginsMethod, addresses);
+    return logins.map((login) =>
+      login?.delegate === undefined || isInDomains(view.domains, login.delegate) ? login : null,
+    );
+  }),
+]);
+
+/** As AdminContext.askActiveCopy. Problem('PermissionDenied') */
+export function askCopyWithin<Q, A>(
+  view: DomainView,
+  storageGroup: string,
+  method: Method<Q, A>,
+  question: Q,
+): Promise<A> {
+  const ask: Ask = (asked, body) => view.whole.askActiveCopy(storageGroup, asked, body);
+  return follow(copyRules.get(method), question, ask, view) as Promise<A>;
+}
+
+/** As AdminContext.askHost. Problem('PermissionDenied') */
+export function askHostWithin<Q, A>(view: DomainView, host: string, method: Method<Q, A>, question: Q): Promise<A> {
+  const ask: Ask = (asked, body) => view.whole.askHost(host, asked, body);
+  return follow(hostRules.get(method), question, ask, view) as Promise<A>;
+}
+
+/** A copy that refuses an address says who has it, and that may be somebody of another domain. */
+async function follow(way: Rule[1] | undefined, question: unknown, ask: Ask, view: DomainView): Promise<unknown> {
+  if (way === undefined) throw notForDomains('Cannot go on with the command');
+  try {
+    return await way(question, ask, view);
+  } catch (error) {
+    if (!isProblem(error)) throw error;
+    const message = withoutOthers(view.domains, error.message, JSON.stringify(question));
+    throw new Problem(error.code, message, { temporary: error.temporary, cause: error });
+  }
+}

@@ -1,0 +1,53 @@
+/**
+ * The tracking log for an administrator who is bound to domains. One message may be for several customers, and may be
+ * sent on by any of them, so he sees no message whole. He sees what its sender was told, if that is a user of his, and
+ * what happened to his own recipients. A user is known by his login: a sender's address can be forged.
+ */
+import { canonicalAddress } from '../../mail/address.ts';
+import { isInDomains } from '../../mail/domains.ts';
+import { QUEUED_OUT, type TrackingEvent } from '../../mail/transit/tracking.ts';
+import { withoutOthers } from './domain-view.ts';
+
+const VIA = /^addressed to (\S+)$/;
+/** What befalls mail in the outbox. */
+const LEAVING: readonly TrackingEvent['kind'][] = ['SEND', 'DEFER', 'FAIL', 'DSN'];
+
+/** As far as one event tells by itself; hosts search in this. Undefined: it is none of his business. */
+export function eventWithin<E extends TrackingEvent>(domains: readonly string[], event: E): E | undefined {
+  const isOwn = (address = ''): boolean => isInDomains(domains, address);
+  if (isOwn(event.login)) return event;
+  const recipients = event.recipients.filter((recipient) => isOwn(recipient));
+  if (recipients.length === 0) {
+    const via = VIA.exec(event.detail ?? '')?.[1] ?? '';
+    // Where to is not told: a member of his group may be another customer, who forwards it.
+    return event.kind === 'REDIRECT' && isOwn(via) ? { ...event, recipients: [via], detail: 'sent on' } : undefined;
+  }
+  const detail = event.detail && withoutOthers(domains, event.detail, event.sender);
+  return { ...event, recipients, detail, ...(event.login !== undefined && { login: undefined, client: '' }) };
+}
+
+/** Of all events of some messages, from all hosts. */
+export function eventsWithin<E extends TrackingEvent>(domains: readonly string[], events: readonly E[]): readonly E[] {
+  const byMessage = Map.groupBy(events, ({ id }) => id);
+  const leaving = new Map([...byMessage].map(([id, all]) => [id, leavingRecipients(domains, all)]));
+  return events.flatMap((event) => {
+    const named = leaving.get(event.id) ?? new Set();
+    const sent = event.recipients.filter((recipient) => named.has(canonicalAddress(recipient)));
+    const isLeaving = LEAVING.includes(event.kind) || isQueuedOut(event);
+    if (!isLeaving || sent.length === 0 || event.client !== undefined) return eventWithin(domains, event) ?? [];
+    return { ...event, recipients: [...sent, ...event.recipients.filter((each) => isInDomains(domains, each))] };
+  });
+}
+
+/** Whom a user of his has named, and who is on another server. */
+function leavingRecipients(domains: readonly string[], events: readonly TrackingEvent[]): ReadonlySet<string> {
+  const of = (some: readonly TrackingEvent[]) =>
+    new Set(some.flatMap(({ recipients }) => recipients.map(canonicalAddress)));
+  const named = of(events.filter(({ login = '' }) => isInDomains(domains, login)));
+  const queued = of(events.filter(isQueuedOut));
+  return new Set([...named.intersection(queued)].filter((address) => !isInDomains(domains, address)));
+}
+
+function isQueuedOut({ kind, detail }: TrackingEvent): boolean {
+  return kind === 'QUEUE' && detail === QUEUED_OUT;
+}

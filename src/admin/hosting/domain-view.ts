@@ -1,0 +1,65 @@
+/** What of mailboxes and of sentences an administrator sees who is bound to domains (confinement.ts). */
+import { Problem } from '../../base/problem.ts';
+import { directoryLimits } from '../../copy-api/limits.ts';
+import { peopleMethods } from '../../copy-api/people-methods.ts';
+import { canonicalAddress } from '../../mail/address.ts';
+import { isInDomains } from '../../mail/domains.ts';
+import type { AdminContext } from '../context.ts';
+import { askEach } from '../each-storage-group.ts';
+import { storageGroupsOf } from '../objects.ts';
+
+export interface DomainView {
+  /** With all domains. No command gets it. */
+  readonly whole: AdminContext;
+  /** His, canonical. */
+  readonly domains: readonly string[];
+}
+
+export function notForDomains(cannot: string): Problem {
+  return new Problem(
+    'PermissionDenied',
+    `${cannot}: that concerns the whole cluster, and your role is bound to domains. Ask the cluster's administrator.`,
+  );
+}
+
+interface Addressed {
+  readonly address: string;
+  readonly otherAddresses?: readonly string[] | undefined;
+}
+
+/** A mailbox or a group belongs to the domain of its primary address. Its aliases in other domains are left out. */
+export function ownAmong<T extends Addressed>({ domains }: DomainView, all: readonly T[]): T[] {
+  const isOwn = (address: string): boolean => isInDomains(domains, address);
+  return all
+    .filter(({ address }) => isOwn(address))
+    .map((each) => (each.otherAddresses ? { ...each, otherAddresses: each.otherAddresses.filter(isOwn) } : each));
+}
+
+/** Those of his mailboxes, removed ones included. Problem('NotActive' | …) while a silent storage group may have one. */
+export async function ownGuids(view: DomainView, guids: readonly string[]): Promise<readonly string[]> {
+  if (guids.length === 0) return [];
+  const { whole } = view;
+  const { answers, silent } = await askEach(storageGroupsOf(await whole.register()), async ({ name }) => {
+    const found: (Addressed & { guid: string })[] = [
+      ...(await whole.askActiveCopy(name, peopleMethods.removedMailboxes, undefined)),
+    ];
+    for (let from = 0; from < guids.length; from += directoryLimits.describedATurn) {
+      const names = guids.slice(from, from + directoryLimits.describedATurn);
+      found.push(...(await whole.askActiveCopy(name, peopleMethods.namedMailboxes, { names })));
+    }
+    return found;
+  });
+  const addresses = new Map(answers.flat().map(({ guid, address }) => [guid, address]));
+  if (silent[0] !== undefined && !guids.every((guid) => addresses.has(guid))) throw silent[0].problem;
+  return guids.filter((guid) => isInDomains(view.domains, addresses.get(guid) ?? ''));
+}
+
+/** It begins at a word's first letter, so a long word is scanned once. */
+const ADDRESS = /(?<![^\s<>()",;:])[^\s<>()",;:@]+@[\p{L}\p{M}\p{N}.-]*[\p{L}\p{M}\p{N}]/gu;
+
+/** `text` without the addresses that are neither in his domains nor among those of `known`, which he wrote himself. */
+export function withoutOthers(domains: readonly string[], text: string, known = ''): string {
+  const given = new Set(known.match(ADDRESS)?.map(canonicalAddress));
+  const isKnown = (address: string): boolean => isInDomains(domains, address) || given.has(canonicalAddress(address));
+  return text.replace(ADDRESS, (address) => (isKnown(address) ? address : '(outside your domains)'));
+}

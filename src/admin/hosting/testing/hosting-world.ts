@@ -1,0 +1,33 @@
+/** The commands on two true stores, for the cluster's administrator and for one who is bound to own.test. */
+import { present } from '../../../base/assert.ts';
+import { encodeBody } from '../../../base/wire/method.ts';
+import { handlersOver } from '../../../mailbox/testing/handlers.ts';
+import { MemoryJournal } from '../../../store/testing/memory-journal.ts';
+import { makeWorld } from '../../../store/testing/store-world.ts';
+import { execute } from '../../registry.ts';
+import { FakeCluster, GROUP } from '../../testing/fake-cluster.ts';
+
+export function hostingWorld() {
+  const cluster = new FakeCluster();
+  cluster.formatLevel = 7;
+  cluster.acceptedDomains = ['example.test', 'own.test', 'rival.test'];
+  cluster.described = { acceptedDomains: cluster.acceptedDomains };
+  cluster.others = { Second: cluster.group };
+  cluster.server = { ...cluster.server, storageGroups: [GROUP, 'Second'] };
+  const [first, second] = [1, 2].map(
+    (seed) => makeWorld({ seed, journal: new MemoryJournal({ formatLevel: 7 }) }).store,
+  );
+  const stores = { first: present(first, 'the first'), second: present(second, 'the second') };
+  const handlers = { first: handlersOver(stores.first), second: handlersOver(stores.second) };
+  cluster.answerCopy = async (group, method, body) =>
+    JSON.parse(
+      String(await handlers[group === GROUP ? 'first' : 'second'][method]?.(encodeBody(body), 'node1')) || '{}',
+    );
+  const as =
+    (domains?: readonly string[]) =>
+    async (command: string, parameters: Record<string, unknown> = {}) => {
+      cluster.caller = { name: null, domains };
+      return (await execute(cluster, { command, parameters }, 'Server Administrator')).rows;
+    };
+  return { cluster, ...stores, hoster: as(), customer: as(['own.test']) };
+}
