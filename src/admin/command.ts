@@ -37,8 +37,8 @@ export interface Change {
   /** What would be done, for -WhatIf and for the question; `Suspend replication of mbx01\First Storage Group`. */
   readonly describe: (parameters: Readonly<Record<string, unknown>>) => string;
   /**
-   * What may be lost, from the facts of this moment: said by -WhatIf, and asked about in a second question. Only for
-   * commands that take -Force and refuse without it.
+   * What may be lost or would be moved, from the facts of this moment: said by -WhatIf, and asked about in a second
+   * question. Only for commands that take -Force, which a yes stands for.
    */
   readonly consequence:
     | ((context: AdminContext, parameters: Readonly<Record<string, unknown>>) => Promise<string>)

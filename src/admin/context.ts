@@ -222,6 +222,10 @@ export interface HostCondition {
   readonly addressFault?: string;
   /** A line for its log has been waiting for the disk for seconds. */
   readonly isLogHung?: boolean;
+  /** Load balancers are to lead nobody here. */
+  readonly isInMaintenance?: boolean;
+  /** Mailboxes that have left for a storage group that is active here, and cannot arrive: each with the reason. */
+  readonly stuckMoves?: readonly string[];
   readonly internet?: InternetReport;
   /** Of a node, while there is an archive. */
   readonly description?: DescriptionReport | undefined;

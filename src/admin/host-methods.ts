@@ -92,6 +92,12 @@ export const hostMethods = {
     ...slowOrder,
     question: v.object({ clusteredMailboxServer: text, target: text, comment: text }),
   }),
+  /** Of one storage group that is active on this host. `target` serves it when this answers. */
+  handOffGroup: defineMethod('hand-off-group', {
+    ...slowOrder,
+    level: 7,
+    question: v.object({ storageGroup: text, target: text }),
+  }),
   /** `lastsMs`: how long it goes on after both clients were served. */
   runDrill: defineMethod('run-drill', {
     ...longOrder,

@@ -7,6 +7,14 @@ export const adminLimits = {
   clockDifferenceMs: 5_000,
   /** A command waits so long until hosts do what it has written into the register. */
   obeyedWithinMs: 30_000,
+  /** Of a command that moves many things, for one of them. A failover lies between two. */
+  moveAttempts: 4,
+  /** Before the second attempt to move a mailbox; twice as long before the third. */
+  movePauseMs: 1_000,
+  /** After so many, no further mailbox begins to move. */
+  failedMovesInRow: 3,
+  /** At a time. A host carries out no more than the most (transfer/mailbox-moves.ts). */
+  mailboxMoves: { usual: 2, most: 4 },
   /** Certificates that end sooner are told of: who renews them by hand needs the time. */
   certificateNoticeMs: 30 * 24 * 60 * 60_000,
   /** For how long an archive can go back. */

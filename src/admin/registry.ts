@@ -7,6 +7,7 @@ import { z } from 'zod';
 import { assert } from '../base/assert.ts';
 import { Problem } from '../base/problem.ts';
 import * as archiveCommands from './archive/commands.ts';
+import * as balancingCommands from './balancing/commands.ts';
 import * as clusterCommands from './cluster/commands.ts';
 import type { Catalog, Command, Permission, Row } from './command.ts';
 import { getCommand } from './commands/get-command.ts';
@@ -76,6 +77,7 @@ export const registry: Catalog = new Registry([
   ...Object.values(storageCommands),
   ...Object.values(archiveCommands),
   ...Object.values(clusterCommands),
+  ...Object.values(balancingCommands),
   ...Object.values(securityCommands),
   getCommand,
   getHelp,

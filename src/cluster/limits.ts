@@ -65,3 +65,7 @@ export const MAX_EPOCH = 2 ** 21 - 1;
 export const DETACH_RETRY_MS = 2_000;
 /** An owner that steps down has so much longer to unmount before it is fenced. */
 export const DETACH_PATIENCE_MS = 10_000;
+/**
+ * A node in maintenance hands on what it still serves after this time. Until then Start-NodeMaintenance chooses where.
+ */
+export const LEAVE_MAINTENANCE_AFTER_MS = 60_000;

@@ -2,7 +2,9 @@
  * Get-ClusteredMailboxServerStatus: what administrators see of a clustered mailbox
  * server. The register names who is active.
  */
+
 import { isOn } from './copy-name.ts';
+import { isInMaintenance } from './register/node-maintenance.ts';
 import { member, type RegisterDocument, type StorageGroupRecord } from './register/register-document.ts';
 
 export type ServerState = 'Online' | 'Partially Online' | 'Online Pending' | 'Offline' | 'Offline Pending' | 'Failed';
@@ -59,6 +61,7 @@ function machinesOf(facts: ServerFacts, machines: readonly string[], names: read
       const labels = [
         ...(groups.some((group) => isOn(group.active, machine)) ? ['Active'] : []),
         ...(machine === owner ? ['Quorum Owner'] : []),
+        ...(isInMaintenance(facts.document, machine) ? ['Maintenance'] : []),
       ];
       return labels.length === 0 ? machine : `${machine} <${labels.join(', ')}>`;
     });

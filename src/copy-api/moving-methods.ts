@@ -5,7 +5,7 @@
 import * as v from 'valibot';
 import { BYTES, defineMethod } from '../base/wire/method.ts';
 import { count } from '../base/wire/schemas.ts';
-import { byNodes, mailboxGuid } from './copy-protocol.ts';
+import { byCommands, byNodes, mailboxGuid } from './copy-protocol.ts';
 
 const text = v.string();
 const optionalCount = v.nullable(count);
@@ -76,10 +76,25 @@ const deliveries = v.strictObject({
 });
 
 const moving = { ...byNodes, level: 6 };
+const looking = { ...byCommands, level: 7 };
 /** A page of mailbox/mailbox-moving.ts. */
 const takingPage = { ...moving, question: BYTES, answer: v.strictObject({ throughUid: count }) };
 
 export const movingMethods = {
+  /** Mailboxes on their way here, also those whose move was given up. `from`: the storage group that they leave. */
+  arrivingMailboxes: defineMethod('arriving-mailboxes', {
+    ...looking,
+    answer: v.array(v.object({ guid: text, address: text, from: text })),
+  }),
+  /** The storage group for which it has left this one. Null: it is in use here, was removed, or never was here. */
+  departure: defineMethod('mailbox-departure', {
+    ...looking,
+    question: v.strictObject({ guid: text }),
+    answer: v.object({ leftFor: v.nullable(text) }),
+  }),
+  /** GUIDs of the mailboxes that share folders with others, which works within one storage group only. */
+  tiedMailboxes: defineMethod('tied-mailboxes', { ...looking, answer: v.array(text) }),
+
   describeMailbox: defineMethod('describe-mailbox', {
     ...moving,
     question: v.strictObject({ guid: text }),

@@ -23,6 +23,10 @@ const undatedPage = b.struct(pageFields);
 const page = b.struct({ ...pageFields, saveDates: b.added(b.list(b.optional(b.varint, undefined)), []) });
 
 export const movingAnswers: readonly CopyAnswer[] = [
+  committed(movingMethods.arrivingMailboxes, ({ arriving }) => arriving.all()),
+  committed(movingMethods.departure, ({ departing }, { guid }) => ({ leftFor: departing.leftFor(guid) })),
+  committed(movingMethods.tiedMailboxes, ({ departing }) => departing.tied()),
+
   committed(movingMethods.describeMailbox, ({ departing }, { guid }) => departing.describe(guid)),
   committed(movingMethods.giveMessages, ({ departing }, { afterUid, sinceModseq, newFrom, ...from }) =>
     encodeMessages(from, departing.messages({ folderId: from.id, afterUid, sinceModseq, newFrom })),

@@ -117,6 +117,7 @@ function peeksTo(onNews: () => void, admin: () => AdminService): (document: Regi
     if (document === undefined) return;
     void admin().organisation.seen(document);
     admin().description.seen(document);
+    void admin().arrivals.seen(document);
   };
 }
 
@@ -150,7 +151,8 @@ function openHost(parts: HostParts): { start(): Promise<void>; stop(): Promise<v
   const configFaults = (): readonly string[] => [...edited.faults(), ...hostList.unlearned];
   const reports = { internet: () => admin.internet.report, description: () => admin.description.report };
   const asked = { roles: frontEnds.processes, addressFault: () => addresses.fault, configFaults, ...reports };
-  const conditions = new HostConditions({ config, dataFolder, links, ...asked, clock: machineClock });
+  const balancing = () => admin.balancing;
+  const conditions = new HostConditions({ config, dataFolder, links, ...asked, balancing, clock: machineClock });
   const common = { config, dataFolder, register, cluster, copies, links, network, networks, hostList, conditions };
   const notes = new RegisterNotes(dataFolder, machineClock, logger);
   const onSeen = (document: RegisterDocument): void => {

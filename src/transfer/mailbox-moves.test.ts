@@ -1,9 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { neededLevel } from '../base/format-levels.ts';
+import { silentLogger } from '../base/logger.ts';
 import { isProblem, Problem } from '../base/problem.ts';
 import { ManualClock, settle } from '../base/testing/manual-clock.ts';
 import { call, type Method } from '../base/wire/method.ts';
+import { documentOf, groupRecord } from '../cluster/testing/documents.ts';
 import { movingMethods } from '../copy-api/moving-methods.ts';
 import { FLAG_DELETED } from '../mail/flags.ts';
 import { MAX_UID } from '../mail/limits.ts';
@@ -11,6 +13,7 @@ import { handlersOver } from '../mailbox/testing/handlers.ts';
 import type { StorageGroup } from '../store/storage-group.ts';
 import { MemoryJournal } from '../store/testing/memory-journal.ts';
 import { makeMailbox, makeWorld, newDelivery, newMessage } from '../store/testing/store-world.ts';
+import { ArrivalKeeper } from './arrival-keeper.ts';
 import { MailboxMove } from './mailbox-moves.ts';
 
 const ANNA = 'anna@example.test';
@@ -50,7 +53,19 @@ async function story(onAsked: Asked = () => undefined, messages = 700, largeByte
   const port = { askSource: askOf(here), askTarget: askOf(there), passSource, clock };
   const told: string[] = [];
   const run = () => new MailboxMove(order, port).run((line) => told.push(line));
-  return { here, there, mailbox, inbox, run, clock, told };
+  const keeper = new ArrivalKeeper({
+    host: 'A',
+    ask: (storageGroup, method, question) => askOf(storageGroup === 'First' ? here : there)(method, question),
+    mailboxMoves: { run: (given) => new MailboxMove(given, port).run(() => undefined) },
+    clock,
+    logger: silentLogger,
+  });
+  /** As the service of the host does that serves the target. */
+  const look = (epoch: number) => {
+    const storageGroups = { First: groupRecord({ active: 'B' }), Second: groupRecord({ epoch }) };
+    return keeper.seen({ ...documentOf(), formatLevel: neededLevel.nodeMaintenance, storageGroups });
+  };
+  return { here, there, mailbox, inbox, run, clock, told, keeper, look };
 }
 
 function textsIn(store: StorageGroup): readonly string[] {
@@ -160,4 +175,71 @@ test('move mailbox: its settings go along', async () => {
   await here.settings.set(mailbox.id, { recipientsPerDay: 7 });
   await run();
   assert.deepEqual(there.settings.of(there.mailboxByAddress(ANNA)?.id ?? 0), { recipientsPerDay: 7 });
+});
+
+/** Kills whoever asks this, for as long as `isOn`. */
+function killerAt(method: { readonly name: string }) {
+  const killer = {
+    isOn: true,
+    onAsked: (_store: StorageGroup, asked: string): void => {
+      if (killer.isOn && asked === method.name) throw new Problem('TimedOut', 'Cannot go on: killed');
+    },
+  };
+  return killer;
+}
+
+test('interrupted move: the mailbox has left and not arrived: the node that serves the target finishes it unasked', async () => {
+  const killer = killerAt(movingMethods.arriveMailbox);
+  const { here, there, run, keeper, look } = await story(killer.onAsked, 130, 1_000);
+  const before = textsIn(here);
+  await assert.rejects(run(), { code: 'TimedOut' });
+  assert.deepEqual([textsIn(here), textsIn(there)], [[], []]);
+  await look(1);
+  assert.match(keeper.stuck.join(), /^anna@example.test has left First and has not arrived in Second: .*killed/);
+  killer.isOn = false;
+  await look(2);
+  assert.deepEqual([textsIn(here), textsIn(there), keeper.stuck], [[], before, []]);
+});
+
+test('interrupted move: the mailbox has not left yet: it stays where it is', async () => {
+  const killer = killerAt(movingMethods.leaveMailbox);
+  const { here, there, run, keeper, look } = await story(killer.onAsked, 130, 1_000);
+  await assert.rejects(run(), { code: 'TimedOut' });
+  killer.isOn = false;
+  await look(1);
+  assert.deepEqual([textsIn(here).length, textsIn(there), keeper.stuck], [32, [], []]);
+});
+
+test('interrupted move: the mailbox was connected again where it was, and removed later: it does not come back', async () => {
+  const killer = killerAt(movingMethods.arriveMailbox);
+  const { here, there, mailbox, run, look } = await story(killer.onAsked, 130, 1_000);
+  await assert.rejects(run(), { code: 'TimedOut' });
+  killer.isOn = false;
+  await here.people.bringBack(mailbox.id, null);
+  await here.people.remove(mailbox.id);
+  await look(1);
+  assert.equal(there.mailboxByAddress(ANNA), undefined);
+});
+
+test('interrupted move: another host finishes it just before the one that began it: it is in use at the target alone', async () => {
+  let isOvertaken = false;
+  const told = await story(
+    async (store, method): Promise<void> => {
+      const hasLeft = told.here.mailboxByAddress(ANNA) === undefined;
+      if (isOvertaken || !hasLeft || store !== told.there || method !== movingMethods.prepareMailbox.name) return;
+      isOvertaken = true;
+      await told.look(1);
+    },
+    130,
+    1_000,
+  );
+  await told.run();
+  assert.deepEqual([isOvertaken, textsIn(told.here).length, textsIn(told.there).length], [true, 0, 32]);
+});
+
+test('tied mailboxes: the owner of a shared folder and who may open it, and nobody else', async () => {
+  const { here, mailbox, inbox } = await story(undefined, 130, 1_000);
+  const [{ mailbox: bo }] = [await makeMailbox(here, BO), await makeMailbox(here, CY)];
+  await here.settings.setRights(inbox.id, { granteeId: bo.id, rights: 'lr' });
+  assert.deepEqual(here.departing.tied(), [mailbox.guid, bo.guid]);
 });

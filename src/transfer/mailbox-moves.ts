@@ -2,7 +2,8 @@
  * Move-Mailbox as a host's service carries it out, where the storage group is active that the mailbox comes to. It is
  * copied while it is in use, again and again what has changed since, until nothing has; then it leaves the one storage
  * group by one record and is in use in the other by the next. One that changes all the time leaves as soon as little is
- * left to copy, which is done while nobody serves it. Whoever is killed in between has only to be told again.
+ * left to copy, which is done while nobody serves it. Whoever is killed in between has only to be told again,
+ * which arrival-keeper.ts does.
  */
 import type { transferMethods } from '../admin/host-methods.ts';
 import { type Clock, sleep } from '../base/clock.ts';
@@ -251,6 +252,8 @@ export class MailboxMove {
       await this.#askTarget(movingMethods.arriveMailbox, description);
     } catch (error) {
       if (!isProblem(error) || mayHelp(error)) throw error;
+      // Another host has finished the same move meanwhile.
+      if (await this.#isThere()) return;
       const question = { guid: this.#order.guid, address: null };
       await this.#askSource(peopleMethods.connectMailbox, question);
       throw error;

@@ -1,4 +1,5 @@
 /** Every decision of the cluster as a story: what happens, and what it decides. */
+
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import {
@@ -8,6 +9,7 @@ import {
   startServer,
   stopServer,
 } from '../../src/cluster/register/configuration-changes.ts';
+import { markMaintenance } from '../../src/cluster/register/node-maintenance.ts';
 import { type RegisterDocument, serverOf } from '../../src/cluster/register/register-document.ts';
 import { defaultTiming } from '../../src/cluster/timing.ts';
 import { type Stage, scenario } from '../../src/sim/scenario.ts';
@@ -126,6 +128,24 @@ test('failback: immediate, and the preferred node flaps: nothing moves until it 
         await stage.well();
       }
       assert.equal(stage.active, other);
+    },
+    { timing: quick },
+  );
+});
+
+test('maintenance: the only other node dies: the node in maintenance serves, and hands on by itself when that one is back', async () => {
+  await scenario(
+    async (stage) => {
+      const { active, passive } = stage;
+      await order(stage, (document) =>
+        markMaintenance(document, passive.name, { sinceMs: 0, comment: '', served: [] }),
+      );
+      await stage.deliver(3);
+      await failOver(stage);
+      await stage.stays('not at once', () => stage.cluster.serving === passive, 40_000);
+      await stage.servesOn(active, 30_000);
+      await stage.deliver(3);
+      assert.equal(lastMove(stage).startsWith('failback'), false);
     },
     { timing: quick },
   );

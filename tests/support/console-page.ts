@@ -2,6 +2,7 @@
  * The console in front of a cluster of facts, and a real browser to look at it: for the tests of the console, and for
  * the pictures of it in docs/images.
  */
+
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
@@ -15,6 +16,7 @@ import { type Browser, chromium, type Locator, type Page } from 'playwright-core
 import { execute } from '../../src/admin/registry.ts';
 import type { FakeCluster } from '../../src/admin/testing/fake-cluster.ts';
 import { withWarnings } from '../../src/admin/warnings.ts';
+import type { ClusterPicture } from '../../src/admin/watching/cluster-picture.ts';
 import { ClusterWatch } from '../../src/admin/watching/cluster-watch.ts';
 import { type History, noHistory, withReading } from '../../src/admin/watching/history.ts';
 import { LivePictures } from '../../src/admin/watching/live-pictures.ts';
@@ -61,6 +63,8 @@ export interface ServedConsole {
 interface ConsoleParts {
   readonly administrators?: NonNullable<AdminApiOptions['administrators']>;
   readonly history?: History;
+  /** Makes another picture of the true one. */
+  readonly redraw?: (picture: ClusterPicture) => ClusterPicture;
 }
 
 let built: ReturnType<typeof readPage>;
@@ -78,10 +82,10 @@ function consoleFiles(): typeof built {
 /** On loopback, by its address and as localhost. */
 export async function serveConsole(
   cluster: FakeCluster,
-  { administrators, history = knownHistory }: ConsoleParts = {},
+  { administrators, history = knownHistory, redraw = (same) => same }: ConsoleParts = {},
 ): Promise<ServedConsole> {
   const watch = new ClusterWatch({ context: () => cluster, clock: machineClock, logger: silentLogger });
-  const picture = () => watch.picture();
+  const picture = async () => redraw(await watch.picture());
   const live = new LivePictures({ picture, clock: machineClock });
   const port = await freePort();
   const app = createAdminApi({

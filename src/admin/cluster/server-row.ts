@@ -18,7 +18,7 @@ export const serverColumns: readonly Column[] = [
   {
     name: 'OperationalMachines',
     type: 'list',
-    description: 'Its reachable machines, marked <Active> and <Quorum Owner> where applicable.',
+    description: 'Its reachable machines, marked <Active>, <Quorum Owner> and <Maintenance> where applicable.',
   },
   {
     name: 'Addresses',

@@ -17,7 +17,6 @@ import {
 import type { AcceptorPlace, Witness } from '../../cluster/votes/acceptor-places.ts';
 import { NO_RULES } from '../../mail/sieve/simple-rules.ts';
 import type { LogMarks } from '../../replication/upkeep/log-marks.ts';
-import type { SwitchedProtocol } from '../../settings/switched-protocols.ts';
 import { type ClusterFacts, gatherFacts } from '../cluster-facts.ts';
 import type {
   AcceptorReport,
@@ -220,7 +219,7 @@ export class FakeCluster implements AdminContext {
   failoverTests: RegisterDocument['failoverTests'];
   takeoverMs: number | undefined;
   joining: RegisterDocument['joining'];
-  described: Pick<RegisterDocument, 'acceptedDomains' | 'networks' | 'internet' | 'archive' | SwitchedProtocol> = {};
+  described: Partial<RegisterDocument> = {};
   readonly admitted: string[] = [];
   witness: Witness | undefined = { share: '/mnt/witness' };
   views: Record<string, CopyView> = { [ACTIVE]: { ...passiveView, state: 'active' }, [PASSIVE]: passiveView };
@@ -290,7 +289,7 @@ export class FakeCluster implements AdminContext {
     this.takeoverMs = takeoverMs;
     this.failoverTests = failoverTests;
     this.joining = joining;
-    const described = /^(acceptedDomains|networks|internet|pop|manageSieve|selfService|archive|domain[A-Z].*)$/;
+    const described = /^(accepted.*|networks|internet|pop|manageSieve|selfService|archive|maintenance|domain[A-Z].*)$/;
     this.described = Object.fromEntries(Object.entries(changed).filter(([key, value]) => value && described.test(key)));
     const { [GROUP]: group, ...others } = storageGroups;
     this.group = present(group, 'The storage group stays');

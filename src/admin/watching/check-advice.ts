@@ -56,6 +56,16 @@ const advice: Readonly<Record<string, Advice>> = {
   ),
   PassiveNodeUp: failures('A host does not answer', 'passive-node-dead', 'Start that host.'),
   ReplayService: failures('A host does not answer', 'passive-node-dead', 'Start that host.'),
+  NodeMaintenance: {
+    title: 'A node is in maintenance',
+    next: 'When the work is done and the node runs, Stop-NodeMaintenance returns it to service.',
+    page: 'docs/node-maintenance.md',
+  },
+  MailboxMoves: {
+    title: 'A mailbox is stuck between two storage groups',
+    next: 'Its user cannot log in, and its mail waits. The move is retried automatically: correct the cause.',
+    page: 'docs/storage-groups.md',
+  },
   SGCopySuspended: failures(
     'A copy is suspended',
     'copy-not-healthy',

@@ -38,6 +38,8 @@ export interface Trouble {
   readonly details: readonly string[];
   /** Where it is, for the command that `next` names. */
   readonly places: readonly Place[];
+  /** The node in maintenance, if that is the trouble. */
+  readonly node?: string;
 }
 
 export interface Place {
@@ -114,6 +116,8 @@ export interface HostPicture {
   readonly name: string;
   readonly roles: readonly string[];
   readonly isReachable: boolean;
+  /** Absent: it is in service. */
+  readonly maintenance?: { readonly sinceMs: number; readonly comment: string };
   readonly clockAheadMs: number | null;
   readonly freeBytes: number | null;
   readonly freeMemoryBytes: number | null;

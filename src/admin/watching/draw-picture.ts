@@ -1,6 +1,8 @@
 /** From the facts of one moment to the picture of the cluster. Pure. */
+
 import { hostOf } from '../../cluster/copy-name.ts';
 import { networkStatus } from '../../cluster/networks/network-status.ts';
+import { maintenanceOf } from '../../cluster/register/node-maintenance.ts';
 import { member, traitsOf } from '../../cluster/register/register-document.ts';
 import { takeOverStories } from '../cluster/past-takeovers.ts';
 import { type ServiceFacts, serverStatusOf, serviceStateOf } from '../cluster/service-state.ts';
@@ -158,10 +160,12 @@ function lastLogOf(report: CopyReport | undefined): number | null {
 function drawHost({ conditions, cluster }: PictureFacts, report: HostReport): HostPicture {
   const { host: name, roles, reachable, clockAheadMs } = report;
   const condition = conditions.find((each) => each.host === name);
+  const mark = cluster && maintenanceOf(cluster.document, name);
   return {
     name,
     roles,
     isReachable: reachable,
+    ...(mark && { maintenance: { sinceMs: mark.sinceMs, comment: mark.comment } }),
     clockAheadMs: clockAheadMs === undefined ? null : Math.round(clockAheadMs / CLOCK_STEP_MS) * CLOCK_STEP_MS,
     freeBytes: roughly(condition?.freeBytes ?? null),
     freeMemoryBytes: roughly(condition?.freeMemoryBytes ?? null, MEMORY_STEP_BYTES),

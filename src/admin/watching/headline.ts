@@ -4,6 +4,8 @@
  */
 import type { ClusterPicture, Headline } from './cluster-picture.ts';
 
+const MOST_NAMED = 3;
+
 export function headlineOf({
   groups,
   checks,
@@ -23,6 +25,8 @@ export function headlineOf({
   const offline = groups.filter(({ state }) => state === 'offline');
   if (offline.length > 0) return { level: 'weak', text: `${listed(offline)} was taken offline by an administrator.` };
   if (troubles.length === 0) return { level: 'good', text: `All is well. ${promise(frontEnds.length)}` };
+  if (troubles.every(({ node }) => node !== undefined))
+    return { level: 'weak', text: `Mail is served. In maintenance: ${troubles.map(({ node }) => node).join(', ')}.` };
   const count = troubles.length === 1 ? 'One problem needs' : `${troubles.length} problems need`;
   return { level: 'weak', text: `Mail is served. ${count} attention.` };
 }
@@ -33,5 +37,9 @@ function promise(frontEnds: number): string {
 }
 
 function listed(groups: readonly { readonly shownName: string }[]): string {
-  return groups.map(({ shownName }) => shownName).join(', ');
+  const more = groups.length > MOST_NAMED ? ` and ${groups.length - MOST_NAMED} more` : '';
+  return `${groups
+    .slice(0, MOST_NAMED)
+    .map(({ shownName }) => shownName)
+    .join(', ')}${more}`;
 }

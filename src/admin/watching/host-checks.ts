@@ -34,6 +34,7 @@ export function hostChecks(
       ...(roles.includes('hub') ? queueChecks(condition) : []),
       ...configurationChecks(condition),
       ...internetChecks(condition),
+      ...moveChecks(condition),
       ...(condition.isLogHung === true ? [{ server, check: 'HostLog', error: LOG_HUNG }] : []),
     ];
   });
@@ -66,6 +67,10 @@ function internetChecks({ host: server, internet = {} }: HostCondition): readonl
   });
 }
 
+function moveChecks({ host: server, stuckMoves = [] }: HostCondition): readonly CheckResult[] {
+  return stuckMoves.length === 0 ? [] : [{ server, check: 'MailboxMoves', error: joined(stuckMoves) }];
+}
+
 function queueChecks({ host: server, freeBytes, doors: frontEnds }: HostCondition): readonly CheckResult[] {
   const space = { server, check: 'QueueDiskSpace', error: lowRoom(freeBytes) };
   const traffic = frontEnds.find(({ role }) => role === 'hub')?.traffic;
@@ -95,11 +100,14 @@ function frontEndFaults(report: FrontEndReport, served: ReadonlySet<string>): re
 
 /**
  * For a load balancer: every front end greets, and finds an active copy. One is enough: a storage group that is down
- * everywhere must not take every host out of service.
+ * everywhere must not take every host out of service. A node in maintenance says no, before it is switched off.
  */
-export function isServingMail({ doors }: HostCondition, storageGroups: readonly string[]): boolean {
-  return doors.every(
-    ({ faults, lost }) => faults.length === 0 && lost !== null && storageGroups.some((name) => !lost.includes(name)),
+export function isServingMail({ doors, isInMaintenance }: HostCondition, storageGroups: readonly string[]): boolean {
+  return (
+    isInMaintenance !== true &&
+    doors.every(
+      ({ faults, lost }) => faults.length === 0 && lost !== null && storageGroups.some((name) => !lost.includes(name)),
+    )
   );
 }
 

@@ -189,6 +189,12 @@ const metrics: readonly Metric[] = [
     samples: ofHosts(({ isReachable }) => Number(isReachable)),
   },
   {
+    name: 'holdfast_host_in_maintenance',
+    type: 'gauge',
+    help: '1 between Start-NodeMaintenance and Stop-NodeMaintenance.',
+    samples: ofHosts(({ maintenance }) => Number(maintenance !== undefined)),
+  },
+  {
     name: 'holdfast_host_disk_free_bytes',
     type: 'gauge',
     help: 'Room on the disk of the data folder, where the queue of a hub lies.',

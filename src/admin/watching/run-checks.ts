@@ -1,5 +1,7 @@
 /** Every check that there is, on the facts of this moment. */
+
 import { isProblem } from '../../base/problem.ts';
+import { maintenanceChecks } from '../balancing/nodes-in-maintenance.ts';
 import { gatherServiceFacts } from '../cluster/service-state.ts';
 import { servedGroups } from '../cluster-facts.ts';
 import type { AcceptorReport, AdminContext, HostCondition } from '../context.ts';
@@ -32,6 +34,7 @@ export async function runChecks(context: AdminContext, looked?: Looked): Promise
       ...quorumChecks(context.hostName, hosts, acceptors, undefined, context.networks),
       ...serverChecks(facts),
       ...machineChecks(facts),
+      ...maintenanceChecks(facts.document),
       ...hostChecks(hosts, conditions, servedGroups(facts)),
       ...(await postmasterChecks(context, facts)),
       ...(await sendingLimitChecks(context, facts)),

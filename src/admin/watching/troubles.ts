@@ -1,6 +1,7 @@
 /**
  * One failure makes many checks fail. People want to read what has happened, once, and what to do: a host that does not
- * answer comes first and takes with it what follows from it; the rest is told by kind.
+ * answer comes first and takes with it what follows from it; the rest is told by kind. A node in maintenance is one
+ * trouble from beginning to end, whether it runs or not, so that switching it off wakes nobody.
  */
 import { isFrontEnd } from '../../cluster/addresses/front-end-state.ts';
 import { hostOf } from '../../cluster/copy-name.ts';
@@ -9,8 +10,10 @@ import { adviceFor } from './check-advice.ts';
 import type { CheckPicture, Place, Trouble } from './cluster-picture.ts';
 
 export function troublesOf(hosts: readonly HostReport[], checks: readonly CheckPicture[]): readonly Trouble[] {
-  const dead = hosts.filter(({ reachable }) => !reachable);
   let open = checks.filter(({ error }) => error !== null);
+  const marks = open.filter(({ check }) => check === 'NodeMaintenance');
+  open = open.filter((check) => !marks.includes(check));
+  const dead = hosts.filter(({ host, reachable }) => !reachable && !marks.some(({ server }) => server === host));
   const troubles: Trouble[] = dead.map((host) => {
     const caused = open.filter((check) => followsFrom(host, check));
     open = open.filter((check) => !caused.includes(check));
@@ -22,6 +25,19 @@ export function troublesOf(hosts: readonly HostReport[], checks: readonly CheckP
       places: [],
     };
   });
+  for (const mark of marks) {
+    const host = hosts.find((each) => each.host === mark.server && !each.reachable);
+    const caused = open.filter((check) => host !== undefined && !unserved.has(check.check) && followsFrom(host, check));
+    open = open.filter((check) => !caused.includes(check));
+    const details = [mark, ...caused].map(detailOf);
+    troubles.push({
+      ...adviceFor(mark.check),
+      title: `${mark.server} is in maintenance`,
+      details,
+      places: placesOf(mark),
+      node: mark.server,
+    });
+  }
   const byTitle = Map.groupBy(open, ({ check }) => adviceFor(check).title);
   for (const same of byTitle.values()) {
     const [first] = same;
@@ -39,11 +55,14 @@ const afterNode: ReadonlySet<string> = new Set([
   'SGInitializing',
 ]);
 
+/** Maintenance explains none of these. */
+const unserved: ReadonlySet<string> = new Set(['CmsGroup', 'DBMountedFailover']);
+
 /** A vote that is lost beside it is told apart: then the next failure stops everything. */
 function followsFrom({ host, roles }: HostReport, { server, check, error }: CheckPicture): boolean {
   if (check === 'QuorumGroup') return false;
   if (afterNode.has(check)) return roles.includes('mailbox');
-  return hostOf(server) === host || (error ?? '').includes(host);
+  return hostOf(server) === host || (error ?? '').split(/[^\w-]+/).includes(host);
 }
 
 function pageOf(host: HostReport): string {

@@ -3,10 +3,12 @@
  * whose lease is that of its node. Every front end leads to every storage group, so it need not be the host that
  * serves; that one is preferred, because the way is shorter. Whoever should have them takes them, and nobody is asked
  * to let go: a host that is dead or cut off could not answer. The one before sees it in the register, or its lease
- * ends.
+ * ends. A node in maintenance has them only while clients reach no other one as well.
  */
+
 import { hostOf } from '../copy-name.ts';
 import type { LeaseMark } from '../lease.ts';
+import { isInMaintenance } from '../register/node-maintenance.ts';
 import { member, type RegisterDocument } from '../register/register-document.ts';
 import type { ClusterTiming } from '../timing.ts';
 import { type AddressOwner, addressOwner } from './address-owners.ts';
@@ -47,7 +49,8 @@ export function decideTaking(facts: HolderFacts, timing: ClusterTiming): Taking 
   const others = [leading, ...machines.filter((machine) => machine !== leading)].filter(
     (each) => each === host || (each !== undefined && each !== holder && frontEndOf(document, each) !== 'closed'),
   );
-  const courtesyMs = others.indexOf(host) * 2 * timing.watchMs;
+  const isLate = (each = ''): number => Number(isInMaintenance(document, each));
+  const courtesyMs = others.toSorted((one, other) => isLate(one) - isLate(other)).indexOf(host) * 2 * timing.watchMs;
   if (holder === undefined) return stoodStillMs >= courtesyMs ? { reason: 'nobody has it', patienceMs: 0 } : undefined;
   if (stoodStillMs >= timing.graceMs + courtesyMs) return { reason: `${holder} is gone`, patienceMs: 0 };
   const theirs = frontEndOf(document, holder);
@@ -55,7 +58,9 @@ export function decideTaking(facts: HolderFacts, timing: ClusterTiming): Taking 
     const patienceMs = theirs === 'closed' ? CLOSED_PATIENCE_MS : DOUBT_PATIENCE_MS;
     return { reason: `clients cannot reach ${holder}`, patienceMs: patienceMs + courtesyMs };
   }
-  if (leading !== host || isBetterFrontEnd(theirs, frontEnd)) return undefined;
+  if (isBetterFrontEnd(theirs, frontEnd) || isLate(host) > isLate(holder)) return undefined;
+  if (isLate(holder) > isLate(host)) return { reason: `${holder} is in maintenance`, patienceMs: courtesyMs };
+  if (leading !== host) return undefined;
   return { reason: 'the mail is served here', patienceMs: 0 };
 }
 

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { markMaintenance } from '../register/node-maintenance.ts';
 import type { RegisterDocument } from '../register/register-document.ts';
 import { ClusterWorld, GROUP } from '../testing/cluster-world.ts';
 import { setAddresses } from './address-changes.ts';
@@ -87,4 +88,16 @@ test('address: the host that has it stops in good order: the other one serves an
   assert(afterMs <= 400, `after ${afterMs} ms`);
   await world.clock.until(stopped);
   assert(!isHeldBy(world, 'A'));
+});
+
+test('address: its holder goes into maintenance: it leaves and stays away, until the other node dies', async () => {
+  const world = await worldWithAddress();
+  await world.administer(
+    (document) => document && markMaintenance(document, 'A', { sinceMs: 0, comment: '', served: [] }),
+  );
+  await world.passUntil(() => isHeldBy(world, 'B') && !isHeldBy(world, 'A'), 1_500);
+  await world.pass(5_000);
+  assert(world.copy('A').isServing && isHeldBy(world, 'B') && !isHeldBy(world, 'A'));
+  world.kill('B');
+  await world.passUntil(() => isHeldBy(world, 'A'), 3_000);
 });

@@ -9,11 +9,18 @@
  *
  * Preferred is who stands first among `copies`. What an administrator moved stays where it was moved to. It is always a
  * move that loses nothing: only a copy in sync is a target, so in async nothing moves back by itself.
+ *
+ * A node in maintenance is no target. What it serves all the same, because no other copy could take over or because
+ * Start-NodeMaintenance was interrupted, leaves it whatever the policy says.
  */
+
 import { hostOf } from '../copy-name.ts';
+import { LEAVE_MAINTENANCE_AFTER_MS } from '../limits.ts';
+import { isInMaintenance } from '../register/node-maintenance.ts';
 import {
   activatesItself,
   type FailbackPolicy,
+  isWanted,
   member,
   type RegisterDocument,
   type StorageGroupRecord,
@@ -41,12 +48,13 @@ export function decideFailback(facts: FailbackFacts, policy: { readonly failback
   const group = member(facts.document.storageGroups, facts.storageGroup);
   if (group === undefined || group.active !== facts.copy) return stay('it is not active here');
   const server = serverOf(facts.document, facts.storageGroup)?.record;
+  if (isInMaintenance(facts.document, facts.copy)) return decideLeaving(facts, group);
   const failback = server?.failback ?? { policy: 'prevent' };
   if (server === undefined || failback.policy === 'prevent') return stay('failback is prevented');
   if (!group.mounted || server.stopped !== undefined) return stay('it is not meant to be served');
   if (server.lastMove?.to === hostOf(facts.copy)) return stay('an administrator moved it here');
   if (!isWithin(failback, facts.wallMs)) return stay('it is not the time of the day for it');
-  const target = preferredInSync(group, facts.copy);
+  const [target] = fitAmong(facts.document, group, group.copies.slice(0, group.copies.indexOf(facts.copy)));
   if (target === undefined) return stay('no copy that is preferred is in sync');
   const waitedMs = facts.inSyncForMs(target);
   return waitedMs < policy.failbackAfterMs
@@ -58,12 +66,27 @@ function stay(reason: string): FailbackDecision {
   return { kind: 'stay', reason };
 }
 
-function preferredInSync(group: StorageGroupRecord, active: string): string | undefined {
-  return group.copies
-    .slice(0, Math.max(0, group.copies.indexOf(active)))
-    .find(
-      (copy) => group.inSync.includes(copy) && !Object.hasOwn(group.suspended, copy) && activatesItself(group, copy),
-    );
+/** Not to a node that clients cannot reach: it would hand the storage group back (ownership/reach.ts). */
+function decideLeaving(
+  { document, storageGroup, inSyncForMs }: FailbackFacts,
+  group: StorageGroupRecord,
+): FailbackDecision {
+  if (!isWanted(document, storageGroup)) return stay('it is not meant to be served');
+  const target = fitAmong(document, group, group.copies).find(
+    (copy) =>
+      member(document.nodes, hostOf(copy))?.door === undefined && inSyncForMs(copy) >= LEAVE_MAINTENANCE_AFTER_MS,
+  );
+  return target === undefined ? stay('no other node has been in sync for long enough') : { kind: 'move', target };
+}
+
+function fitAmong(document: RegisterDocument, group: StorageGroupRecord, copies: readonly string[]): readonly string[] {
+  return copies.filter(
+    (copy) =>
+      group.inSync.includes(copy) &&
+      !Object.hasOwn(group.suspended, copy) &&
+      activatesItself(group, copy) &&
+      !isInMaintenance(document, copy),
+  );
 }
 
 /** From one hour up to, and without, the other; over midnight when the first is the later one. */

@@ -4,7 +4,9 @@
  * the move loses nothing and is over at once. All objections are returned, not just the first: an administrator who has
  * to mend three things wants to know of three.
  */
+
 import type { SummaryCopyStatus } from '../copy-status.ts';
+import { isInMaintenance } from '../register/node-maintenance.ts';
 import { member, type RegisterDocument } from '../register/register-document.ts';
 
 export interface HandOffFacts {
@@ -33,6 +35,8 @@ export function decideHandOff(facts: HandOffFacts): HandOffDecision {
   if (!server.redundantMachines.includes(facts.target)) {
     return { kind: 'refused', objections: [`${facts.target} is not one of its redundant machines`] };
   }
+  if (isInMaintenance(facts.document, facts.target))
+    return { kind: 'refused', objections: [`${facts.target} is in maintenance, until Stop-NodeMaintenance`] };
   const moves: PlannedMove[] = [];
   const objections: string[] = [];
   for (const storageGroup of server.storageGroups) {

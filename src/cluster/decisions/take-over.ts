@@ -11,8 +11,10 @@
  * Everything else waits, with the reason in words. Several hosts that may: the later ones in the order of preference
  * hold back a little, so that they do not duel. Only a courtesy: the register's compare decides.
  */
+
 import type { CopyView } from '../copy-control.ts';
 import { DETACH_PATIENCE_MS } from '../limits.ts';
+import { isInMaintenance } from '../register/node-maintenance.ts';
 import {
   activatesItself,
   hasHeir,
@@ -73,6 +75,8 @@ const FENCE_TURN_MS = 15_000;
  * log that looks too short for it is long enough as soon as the copy speaks again.
  */
 const VIEW_AGE_MS = 500;
+/** Hosts look at the register at different moments, so one look's head start does not decide who is first. */
+const MAINTENANCE_COURTESY_LOOKS = 4;
 
 export function decideTakeOver(facts: TakeOverFacts, timing: ClusterTiming): TakeOverDecision {
   const decision = decideOwnership(facts, timing);
@@ -82,7 +86,7 @@ export function decideTakeOver(facts: TakeOverFacts, timing: ClusterTiming): Tak
   if (other === undefined) return decision;
   // Whoever steps down closes the files, and says so within moments. And one host that switches it off is enough.
   const detachMs = group.attachment === undefined ? 0 : DETACH_PATIENCE_MS;
-  const patienceMs = timing.graceMs + detachMs + rankOf(facts.copy, group) * FENCE_TURN_MS;
+  const patienceMs = timing.graceMs + detachMs + rankOf(facts, group) * FENCE_TURN_MS;
   if (facts.stoodStillMs < patienceMs)
     return { kind: 'wait', reason: `waiting until ${other} closes the files or is fenced` };
   return { kind: 'fence', copy: other };
@@ -176,13 +180,17 @@ function isUnready(obstacle: MayNotMount): boolean {
 
 function isFree(facts: TakeOverFacts, group: StorageGroupRecord, timing: ClusterTiming): boolean {
   const graceMs = group.active === null ? 0 : timing.graceMs;
-  return facts.stoodStillMs >= graceMs + rankOf(facts.copy, group) * timing.watchMs;
+  const rank = rankOf(facts, group);
+  const furtherLooks = rank > 0 && isInMaintenance(facts.document, facts.copy) ? MAINTENANCE_COURTESY_LOOKS : 0;
+  return facts.stoodStillMs >= graceMs + (rank + furtherLooks) * timing.watchMs;
 }
 
-/** How many others, better placed, could take it as well. */
-function rankOf(copy: string, group: StorageGroupRecord): number {
+/** How many others, better placed, could take it as well. A node in maintenance comes last. */
+function rankOf({ copy, document }: TakeOverFacts, group: StorageGroupRecord): number {
   const candidates = group.mode === 'async' ? group.copies : group.copies.filter((each) => group.inSync.includes(each));
-  return Math.max(0, candidates.filter((each) => mayTryNow(each, group)).indexOf(copy));
+  const isLate = (each: string): number => Number(isInMaintenance(document, each));
+  const trying = candidates.filter((each) => mayTryNow(each, group)).sort((one, other) => isLate(one) - isLate(other));
+  return Math.max(0, trying.indexOf(copy));
 }
 
 function mayTryNow(copy: string, group: StorageGroupRecord): boolean {

@@ -1,13 +1,15 @@
 /**
  * What a host does for the storage groups that it leads, at every look at the register: gives one up whose copy hangs
- * while another copy could serve, and moves one back to the node that is preferred.
+ * while another copy could serve, and moves one back to the node that is preferred, or off a node in maintenance.
  */
+
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { hostOf } from '../copy-name.ts';
 import { decideFailback, InSyncWatch } from '../decisions/failback.ts';
 import { decideHang } from '../decisions/hang.ts';
 import { recordMove } from '../register/configuration-changes.ts';
+import { isInMaintenance } from '../register/node-maintenance.ts';
 import type { ChangeOutcome } from '../register/register.ts';
 import { member, type RegisterDocument, serverOf } from '../register/register-document.ts';
 import type { ClusterTiming } from '../timing.ts';
@@ -26,6 +28,8 @@ export interface ActiveCareOptions {
 
 interface Watches {
   readonly epoch: number;
+  /** The time in sync is counted again when maintenance begins. */
+  readonly isLeaving: boolean;
   readonly inSync: InSyncWatch;
 }
 
@@ -47,7 +51,7 @@ export class ActiveCare {
     if (decideHang(view, group, resource.copy) === 'give-up')
       return steppingDown.giveUpFailed(resource, resource.active.epoch, view.failedMessage ?? '');
     if (resource.isBusy) return undefined;
-    const watches = this.#watchesOf(resource, resource.active.epoch);
+    const watches = this.#watchesOf(resource, resource.active.epoch, isInMaintenance(document, resource.copy));
     watches.inSync.observe(group.inSync, nowMs);
     const inSyncForMs = (other: string): number => watches.inSync.forMs(other, nowMs);
     const facts = {
@@ -61,10 +65,10 @@ export class ActiveCare {
     return decision.kind === 'move' ? this.#failBack(resource, document, decision.target) : undefined;
   }
 
-  #watchesOf(resource: CopyResource, epoch: number): Watches {
+  #watchesOf(resource: CopyResource, epoch: number, isLeaving: boolean): Watches {
     const known = this.#watches.get(resource);
-    if (known?.epoch === epoch) return known;
-    const fresh = { epoch, inSync: new InSyncWatch() };
+    if (known?.epoch === epoch && known.isLeaving === isLeaving) return known;
+    const fresh = { epoch, isLeaving, inSync: new InSyncWatch() };
     this.#watches.set(resource, fresh);
     return fresh;
   }
@@ -72,7 +76,11 @@ export class ActiveCare {
   async #failBack(resource: CopyResource, document: RegisterDocument, target: string): Promise<void> {
     const { host, clock, logger, handOff, change } = this.#options;
     const { storageGroup } = resource;
-    logger.info({ storageGroup, target }, 'moving back to the preferred node');
+    const isLeaving = isInMaintenance(document, host);
+    logger.info(
+      { storageGroup, target },
+      isLeaving ? 'moving off this node, which is in maintenance' : 'moving back to the preferred node',
+    );
     const answer = await handOff(storageGroup, target);
     const server = serverOf(document, storageGroup)?.name;
     if (answer.kind !== 'moved' || server === undefined) {
@@ -80,6 +88,7 @@ export class ActiveCare {
       this.#watches.delete(resource);
       return;
     }
+    if (isLeaving) return;
     const move = { from: host, to: hostOf(target), comment: 'failback', atMs: Math.floor(clock.wallMs()) };
     await change((current) => recordMove(current, server, move));
   }

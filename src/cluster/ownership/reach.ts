@@ -4,9 +4,11 @@
  * the one that serves, the storage group moves there. What nobody could do better stays. It is always a move that loses
  * nothing: the target gets everything first, and both copies reach each other.
  */
+
 import { type FrontEndState, isBetterFrontEnd } from '../addresses/front-end-state.ts';
 import type { CopyView } from '../copy-control.ts';
 import { hostOf } from '../copy-name.ts';
+import { isInMaintenance } from '../register/node-maintenance.ts';
 import { activatesItself, member, type RegisterDocument } from '../register/register-document.ts';
 
 /**
@@ -26,19 +28,22 @@ export function reachOf(
   return states.reduce<FrontEndState>((best, state) => (isBetterFrontEnd(state, best) ? state : best), 'closed');
 }
 
-/** Copies that could serve instead, in the order of preference. */
+/** Copies that could serve instead, in the order of preference. A node in maintenance is better than no way in. */
 export function heirsOf(document: RegisterDocument, storageGroup: string): readonly string[] {
   const group = member(document.storageGroups, storageGroup);
   if (group === undefined || !group.mounted) return [];
   const { active, copies, inSync, mode, suspended } = group;
-  return copies.filter(
-    (copy) =>
-      copy !== active &&
-      hostOf(copy) !== hostOf(active ?? copy) &&
-      (inSync.includes(copy) || mode === 'async') &&
-      !Object.hasOwn(suspended, copy) &&
-      activatesItself(group, copy),
-  );
+  const isLate = (copy: string): number => Number(isInMaintenance(document, copy));
+  return copies
+    .toSorted((one, other) => isLate(one) - isLate(other))
+    .filter(
+      (copy) =>
+        copy !== active &&
+        hostOf(copy) !== hostOf(active ?? copy) &&
+        (inSync.includes(copy) || mode === 'async') &&
+        !Object.hasOwn(suspended, copy) &&
+        activatesItself(group, copy),
+    );
 }
 
 /** Of an heir that is not in sync. A move waits for the rest of the log, and nobody is served meanwhile. */

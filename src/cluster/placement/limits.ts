@@ -18,3 +18,11 @@ export const placementLimits = {
   /** How much the storage groups that two nodes share already count against their sharing one more. */
   partnerWeight: 2,
 };
+
+/** Of Optimize-Cluster: by how much two storage groups differ, as a share of what the average one holds. */
+export const spreadLimits = {
+  /** Beyond this, mailboxes begin to move. */
+  unevenShare: 0.3,
+  /** They stop within this. */
+  evenShare: 0.1,
+};

@@ -1,7 +1,9 @@
 /** Changes of the register that administrators make. Same shape as changes.ts: undefined when the condition fails. */
+
 import { hostOf } from '../copy-name.ts';
 import { MAX_NODES } from '../limits.ts';
 import { next, withGroup } from './changes.ts';
+import { endMaintenance } from './node-maintenance.ts';
 import {
   type ClusteredMailboxServerRecord,
   type CopyTraits,
@@ -90,6 +92,15 @@ export function addCopy(
           suspended: comment === undefined ? group.suspended : { ...group.suspended, [copy]: comment },
           ...(traits === undefined ? {} : { traits: { ...group.traits, [copy]: traits } }),
         },
+  );
+}
+
+/** A failback leads there from now on. */
+export function preferCopy(document: RegisterDocument, storageGroup: string, copy: string): Changed {
+  return changeGroup(document, storageGroup, (group) =>
+    group.copies.indexOf(copy) > 0
+      ? { ...group, copies: [copy, ...group.copies.filter((other) => other !== copy)] }
+      : undefined,
   );
 }
 
@@ -304,12 +315,13 @@ export function removeMachine(document: RegisterDocument, server: string, host: 
  * Its copies and its vote are gone before. It learns it from here, should it come back, and so does who still lists it.
  */
 export function evictNode(document: RegisterDocument, host: string): Changed {
-  const { evicted = [], places = {}, keys = {}, ...others } = document;
+  const { evicted = [], places = {}, keys = {}, ...others } = endMaintenance(document, host) ?? document;
   if (evicted.includes(host)) return undefined;
   const { [host]: _place, ...leftPlaces } = places;
   const { [host]: _key, ...leftKeys } = keys;
   return {
-    ...next(others),
+    ...others,
+    version: document.version + 1,
     evicted: [...evicted, host].slice(-MAX_NODES),
     ...(Object.keys(leftPlaces).length === 0 ? {} : { places: leftPlaces }),
     ...(Object.keys(leftKeys).length === 0 ? {} : { keys: leftKeys }),

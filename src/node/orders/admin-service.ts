@@ -3,9 +3,10 @@
  * commands work through (admin/context.ts): facts are gathered from the register and from every host, orders go to the
  * host that can carry them out.
  */
+
 import { gatherFacts } from '../../admin/cluster-facts.ts';
 import type { Command } from '../../admin/command.ts';
-import type { AdminContext, CopyReport } from '../../admin/context.ts';
+import type { AdminContext, CopyReport, HostCondition } from '../../admin/context.ts';
 import {
   descriptionMethods,
   hostMethods,
@@ -22,7 +23,7 @@ import { present } from '../../base/assert.ts';
 import { sleep } from '../../base/clock.ts';
 import { HIGHEST_LEVEL } from '../../base/format-levels.ts';
 import { lookUntil } from '../../base/look-until.ts';
-import { isProblem, Problem, temporaryProblem } from '../../base/problem.ts';
+import { isProblem, temporaryProblem } from '../../base/problem.ts';
 import type { Gate } from '../../base/wire/callers.ts';
 import type { Method } from '../../base/wire/method.ts';
 import { type Answering, answering, handlersOf, type QuestionOf } from '../../base/wire/method.ts';
@@ -30,8 +31,9 @@ import type { Network } from '../../base/wire/network.ts';
 import type { RpcHandler } from '../../base/wire/rpc.ts';
 import { hostOf, isOn } from '../../cluster/copy-name.ts';
 import { askRegister, changeRegister } from '../../cluster/register/change-register.ts';
-import { recordMove, resumeCopy, suspendCopy } from '../../cluster/register/configuration-changes.ts';
-import { member, type RegisterDocument } from '../../cluster/register/register-document.ts';
+import { resumeCopy, suspendCopy } from '../../cluster/register/configuration-changes.ts';
+import { isInMaintenance } from '../../cluster/register/node-maintenance.ts';
+import type { RegisterDocument } from '../../cluster/register/register-document.ts';
 import { howToRegainQuorum } from '../../cluster/votes/acceptor-places.ts';
 import { cachedAmong } from '../../directory/cached-directory.ts';
 import { loginCredential } from '../../directory/login/login-credential.ts';
@@ -43,6 +45,7 @@ import { FileDirectoryCache } from '../../host/disk/directory-cache.ts';
 import { addressFault } from '../../host/network/address-fitness.ts';
 import { askDirectory } from '../../host/peers/ldap/directory-question.ts';
 import { machineRandom } from '../../host/process/machine.ts';
+import { ArrivalKeeper } from '../../transfer/arrival-keeper.ts';
 import type { MailboxMoves } from '../../transfer/mailbox-moves.ts';
 import type { ApiCaller } from '../../web/server/sessions.ts';
 import { accessOf } from '../archive/archive-access.ts';
@@ -74,6 +77,7 @@ import { backUpCopy } from './backup-orders.ts';
 import { ClusterReports, type ClusterReportsOptions, REPORT_TIMEOUT_MS } from './cluster-reports.ts';
 import { type CommandWay, callerIn } from './command-caller.ts';
 import { exportMessage } from './export-message-order.ts';
+import { HandOffs } from './hand-offs.ts';
 import type { MailboxImports } from './import-orders.ts';
 import { OwnPasswords } from './own-passwords.ts';
 import { prepareCopy } from './prepare-order.ts';
@@ -85,7 +89,6 @@ const REGISTER_TIMEOUT_MS = 3_000;
 const COPY_TIMEOUT_MS = 10_000;
 const HOST_START_LIMIT_MS = 30_000;
 const REGISTER_WAIT = { limitMs: 90_000, pauseMs: 200 };
-const MOVED_WAIT = { limitMs: 15_000, pauseMs: 25 };
 const OBEYED_WAIT = { limitMs: adminLimits.obeyedWithinMs, pauseMs: 100 };
 
 /** Of the other end of a channel, as far as it is known. */
@@ -118,6 +121,7 @@ export class AdminService {
   readonly internet: InternetKeeper;
   readonly description: DescriptionKeeper;
   readonly audit: AuditLog;
+  readonly arrivals: ArrivalKeeper;
   readonly #options: AdminServiceOptions;
   readonly #probes: AdminContext['internet'];
   readonly #watch: ClusterWatch;
@@ -131,13 +135,14 @@ export class AdminService {
     this.#reports = new ClusterReports(options);
     this.#passwords = new OwnPasswords({ ...options, random: machineRandom });
     this.#watch = new ClusterWatch({ ...options, context: () => this.#watchingContext() });
+    const ask: AdminContext['askActiveCopy'] = async (storageGroup, method, question) =>
+      askActiveCopy(options, await this.#watchingContext().register(), { storageGroup, method, question });
+    const keeping = { ...options, host: options.config.host, ask };
     this.organisation = new OrganisationKeeper({
-      ...options,
-      host: options.config.host,
-      ask: async (storageGroup, method, question) =>
-        askActiveCopy(options, await this.#watchingContext().register(), { storageGroup, method, question }),
+      ...keeping,
       changeRegister: (change) => this.#changeRegister(change),
     });
+    this.arrivals = new ArrivalKeeper(keeping);
     const { config, dataFolder, links } = options;
     this.#probes = machineProbes(config, options.logger);
     this.internet = new InternetKeeper({ ...options, context: (onProgress) => this.#watchingContext(onProgress) });
@@ -153,7 +158,10 @@ export class AdminService {
       others: () => otherCommandHosts(config),
       ask: (host, method, question) => links.ask(host, method, question),
     });
+    const handOffs = new HandOffs(options, this.#reports);
     const further = [
+      answering(hostMethods.handOff, async (order) => handOffs.server(await this.#readRegister(), order)),
+      answering(hostMethods.handOffGroup, (order) => handOffs.storageGroup(order)),
       ...this.internet.answers,
       ...this.audit.answers,
       ...trackingAnswers(dataFolder),
@@ -161,6 +169,16 @@ export class AdminService {
       ...etcdAnswers(options),
     ];
     this.#answers = [...this.#hostAnswers(), ...this.#storageAnswers(), ...archiveAnswers(options), ...further];
+  }
+
+  /** For the condition of this host. */
+  get balancing(): Pick<HostCondition, 'isInMaintenance' | 'stuckMoves'> {
+    const { cluster, config } = this.#options;
+    const { document } = cluster.status();
+    return {
+      isInMaintenance: document !== undefined && isInMaintenance(document, config.host),
+      stuckMoves: this.arrivals.stuck,
+    };
   }
 
   reportInternalError(method: string, error: unknown): void {
@@ -206,7 +224,6 @@ export class AdminService {
       answering(hostMethods.copyReports, () => this.#reports.local()),
       answering(hostMethods.condition, () => options.conditions.own()),
       answering(hostMethods.probe, (storageGroups) => this.#reports.localProbe(storageGroups)),
-      answering(hostMethods.handOff, (request) => this.#handOff(request)),
       answering(hostMethods.runDrill, (wish, { onProgress }: Asked) => runDrill(config, wish, onProgress)),
       answering(hostMethods.checkAddresses, async (question) => ({
         fault: (await addressFault({ ...question, host: config.host })) ?? null,
@@ -444,48 +461,6 @@ export class AdminService {
         'a copy learns later that it was suspended or resumed',
       );
     }
-  }
-
-  async #handOff(request: QuestionOf<typeof hostMethods.handOff>): Promise<void> {
-    const { cluster, config, links, register, clock, logger } = this.#options;
-    const startedMs = clock.monotonicMs();
-    const document = await this.#readRegister();
-    const server = member(document.clusteredMailboxServers, request.clusteredMailboxServer);
-    const groups = (server?.storageGroups ?? []).filter((name) =>
-      isOn(member(document.storageGroups, name)?.active, config.host),
-    );
-    for (const storageGroup of groups) {
-      const answer = await cluster.handOff(storageGroup, request.target);
-      if (answer.kind !== 'moved') {
-        throw temporaryProblem(
-          'MoveFailed',
-          `Cannot move ${storageGroup} to ${request.target}: ${answer.reason}. Get-ClusteredMailboxServerStatus says where it is now.`,
-        );
-      }
-      if (isOn(request.target, config.host)) cluster.nudge();
-      else await links.ask(hostOf(request.target), hostMethods.nudge, undefined);
-      await this.#untilActive(storageGroup, request.target);
-    }
-    const move = { from: config.host, to: request.target, comment: request.comment, atMs: Math.floor(clock.wallMs()) };
-    await register.change((current) => current && recordMove(current, request.clusteredMailboxServer, move), {
-      timeoutMs: REGISTER_TIMEOUT_MS,
-    });
-    logger.info(
-      { ...move, elapsedMs: Math.round(clock.monotonicMs() - startedMs), event: 100 },
-      'a clustered mailbox server was moved',
-    );
-  }
-
-  async #untilActive(storageGroup: string, copy: string): Promise<void> {
-    const isActive = async (): Promise<boolean> => {
-      const reports = await this.#reports.ofCopiesOn(hostOf(copy));
-      return reports.find((each) => each.storageGroup === storageGroup && each.host === copy)?.view?.state === 'active';
-    };
-    if (await lookUntil(this.#options.clock, MOVED_WAIT, isActive)) return;
-    throw new Problem(
-      'MoveUnfinished',
-      `Cannot confirm that ${storageGroup} serves on ${copy} yet: it was moved, but is not active after ${MOVED_WAIT.limitMs} ms. See Get-StorageGroupCopyStatus.`,
-    );
   }
 }
 

@@ -16,7 +16,15 @@ import type { RestoredLog, RestoredLogs } from './restored-epoch.ts';
 
 /** Without what belongs to the old machines, and what kept mail from being served. */
 export function forNewMachines(described: RegisterDocument, clusterId: string): RegisterDocument {
-  const { evicted: _gone, places: _places, keys: _keys, votes: _votes, archive: _archive, ...kept } = described;
+  const {
+    evicted: _gone,
+    places: _places,
+    keys: _keys,
+    votes: _votes,
+    archive: _archive,
+    maintenance: _marks,
+    ...kept
+  } = described;
   return {
     ...kept,
     clusterId,

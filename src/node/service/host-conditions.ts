@@ -37,6 +37,7 @@ export interface HostConditionsOptions {
   readonly configFaults: () => readonly string[];
   readonly internet: () => InternetReport;
   readonly description: () => HostCondition['description'];
+  readonly balancing: () => Pick<HostCondition, 'isInMaintenance' | 'stuckMoves'>;
   readonly clock: Clock;
 }
 
@@ -95,6 +96,7 @@ export class HostConditions {
       configFaults: this.#options.configFaults(),
       internet: this.#options.internet(),
       description: this.#options.description(),
+      ...this.#options.balancing(),
       turns: this.#turns.report(),
       isLogHung: logWaitedMs() > defaultTiming.hangMs,
     };

@@ -37,6 +37,8 @@ const SQL = {
         WHERE r.grantee IN (0, ?1) AND f.mailbox <> ?1 AND instr(r.rights, 'l') > 0 ORDER BY f.mailbox, f.name`,
   sharedBetween: `SELECT count(*) FROM (SELECT folder FROM folder_right WHERE grantee = ?1 AND grantee <> 0
         UNION SELECT r.folder FROM folder f JOIN folder_right r ON r.folder = f.id WHERE f.mailbox = ?1 AND r.grantee <> 0)`,
+  sharing: `SELECT grantee FROM folder_right WHERE grantee <> 0
+        UNION SELECT f.mailbox FROM folder_right r CROSS JOIN folder f ON f.id = r.folder WHERE r.grantee <> 0`,
   itemsOf: `SELECT ${DELETED_ITEM} FROM retained WHERE folder = ? AND uid BETWEEN ? AND ? ORDER BY uid`,
   itemCounts:
     'SELECT folder, max(folder_name), count(*) FROM retained WHERE mailbox = ? GROUP BY folder ORDER BY folder',
@@ -95,6 +97,11 @@ export class KeepingQueries {
   /** In which this mailbox has rights of another one's, or another one has some of this one's. */
   foldersSharedBetween(mailboxId: number): number {
     return (this.#sql.sharedBetween.get(mailboxId) as unknown as readonly [number])[0];
+  }
+
+  /** Ids of those for which `foldersSharedBetween` is not 0. */
+  sharingMailboxes(): number[] {
+    return (this.#sql.sharing.all() as unknown as readonly (readonly [number])[]).map(([id]) => id);
   }
 
   /** Deleted items that were in this folder, by UID. */

@@ -37,6 +37,16 @@ export class ArrivingMailboxes {
     this.#port = port;
   }
 
+  /** Those that are not whole yet. `from`: the storage group that each leaves. */
+  all(): readonly { readonly guid: string; readonly address: string; readonly from: string }[] {
+    const { queries } = this.#port.present();
+    if (!queries.people.expectsAny()) return [];
+    return queries.removedMailboxes().flatMap(({ id, guid, address }) => {
+      const { isArriving, storageGroup: from } = queries.people.moveOf(id);
+      return isArriving && from !== undefined ? { guid, address, from } : [];
+    });
+  }
+
   /**
    * Its folders are there, without those that were deleted meanwhile. Returns by the ids that it gave them from which
    * UID on each lacks messages. Problem('AddressTaken' | 'MailboxExists' |
@@ -163,6 +173,11 @@ export class ArrivingMailboxes {
       if (!facts.some(({ type }) => type === 'MailboxPurged')) return false;
       this.#port.record(this.#beginning(this.#port.present(), mailbox, from));
       return true;
+    }
+    // An earlier move here was given up, and the mailbox has gone elsewhere since.
+    if (state.queries.people.moveOf(id).storageGroup !== from) {
+      this.#port.record([peopleNote(id, { [MOVED_TO]: from })]);
+      return false;
     }
     const wanted = new Set(folders.map(({ uidValidity }) => uidValidity));
     const gone = state.queries.folders(id).find(({ uidValidity }) => !wanted.has(uidValidity));

@@ -104,6 +104,21 @@ export class DepartingMailboxes {
     return { mailbox, digest: digestOf(mailbox), leftFor: found.isRemoved ? (leftFor ?? null) : null };
   }
 
+  /** Null: it is in use here, or was removed by an administrator, or is only arriving. */
+  leftFor(guid: string): string | null {
+    const { queries } = this.#port.present();
+    const found = queries.mailboxByGuid(guid);
+    if (found?.isRemoved !== true) return null;
+    const { storageGroup = null, isArriving } = queries.people.moveOf(found.mailbox.id);
+    return isArriving ? null : storageGroup;
+  }
+
+  /** GUIDs of those whose move would end a sharing of folders. */
+  tied(): readonly string[] {
+    const { queries, keeping } = this.#port.present();
+    return keeping.sharingMailboxes().flatMap((id) => queries.mailboxById(id)?.guid ?? []);
+  }
+
   messages({ folderId, afterUid, sinceModseq, newFrom }: MessagesWanted): MovedMessages {
     const { queries } = this.#port.present();
     const rows = queries.changedMessages(folderId, { afterUid, sinceModseq, newFrom }, PAGE_MESSAGES);

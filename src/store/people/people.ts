@@ -17,7 +17,7 @@ import type { AddressChange } from './address-changes.ts';
 import { type AllMailboxes, allMailboxes } from './all-mailboxes.ts';
 import { type Identities, StoredIdentities } from './identities.ts';
 import { type MailboxAccess, StoredAccess } from './mailbox-access.ts';
-import { sendersNote } from './people-notes.ts';
+import { MOVED_TO, peopleNote, sendersNote } from './people-notes.ts';
 import { limitedAddresses, planEndOfSessions, planLock, planSending, type SendingVerdict } from './plan-account.ts';
 import { planNames, planReturnOfMailbox } from './plan-people.ts';
 import { planForwarding, planGroup, planMembers } from './plan-recipients.ts';
@@ -201,9 +201,12 @@ export class StoredPeople implements People {
   remove(mailboxId: number): Promise<void> {
     return this.#port.change((state) => {
       mailboxOrProblem(state, mailboxId);
+      const hasLeft = state.queries.people.moveOf(mailboxId).storageGroup !== undefined;
       this.#port.record([
         ...planEndOfSessions(state, mailboxId),
         { type: 'MailboxRemoved', mailboxId, removedMs: state.wallMs },
+        // One that had left and was connected again would look as if it were on its way.
+        ...(hasLeft ? [peopleNote(mailboxId, { [MOVED_TO]: null })] : []),
       ]);
     });
   }

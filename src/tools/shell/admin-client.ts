@@ -26,8 +26,9 @@ const CONNECT_TIMEOUT_MS = 1_500;
 const ANSWER_TIMEOUT_MS = 120_000;
 /** At most, by the monotonic clock. */
 const TIMERS_ARE_EARLY_MS = 100;
-/** They take as long as the database, or the mail, is large. */
-const LONG_COMMANDS = /^((update|enable|backup|optimize|restore|import|export)-|move-(mailbox|\w+path)$)/i;
+/** They take as long as the database, the mail or the cluster is large. */
+const LONG_COMMANDS =
+  /^((update|enable|backup|optimize|restore|import|export)-|move-(mailbox|\w+path)$|\w+-nodemaintenance$)/i;
 /** As long as a list is. */
 const LISTS = 'FromCsv';
 const SEED_TIMEOUT_MS = 24 * 60 * 60 * 1000;

@@ -39,3 +39,8 @@ test('command output: a pipe, or a terminal that cannot draw: the lines as they 
   for (const text of [printed({}), printed({ isTTY: true }, LINES, 'dumb')])
     assert.equal(text, `${LINES.join('')}table`);
 });
+
+test('command output: mailboxes are counted: a bar too', () => {
+  const [bar] = screen(printed({ isTTY: true }, ['3 of 10 mailboxes, 00:01:10 left\n']));
+  assert.equal(bar, '[###.......] 3 of 10 mailboxes, 00:01:10 left');
+});

@@ -1,7 +1,7 @@
 /**
  * What a command prints. Hosts tell their progress in lines, whoever asks; on a terminal those that count messages
- * (transfer/import/progress-line.ts) become a bar that is drawn in its place. Every command loads this: it imports
- * nothing.
+ * (transfer/import/progress-line.ts) or mailboxes become a bar that is drawn in its place. Every command loads this: it
+ * imports nothing.
  */
 
 export interface OutputStream {
@@ -10,7 +10,7 @@ export interface OutputStream {
   write(text: string): unknown;
 }
 
-const COUNTED = /^(\S+: )?((\d+) of (\d+) messages(?: read)?(?:, .* left)?)\n$/;
+const COUNTED = /^(\S+: )?((\d+) of (\d+) (?:messages(?: read)?|mailboxes)(?:, .* left)?)\n$/;
 const CLEAR_LINE = '\r\x1b[K';
 const USUAL_COLUMNS = 80;
 const MIN_BAR_COLUMNS = 10;

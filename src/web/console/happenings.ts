@@ -1,5 +1,7 @@
 /** What has happened between two pictures of the cluster, in sentences: so a takeover can be followed as it goes. */
+
 import type { ClusterPicture, GroupPicture } from '../../admin/watching/cluster-picture.ts';
+import { someOf } from './words.ts';
 
 export interface Happening {
   readonly atMs: number;
@@ -11,40 +13,59 @@ export interface Happening {
 export const MAX_HAPPENINGS = 100;
 
 export function happeningsBetween(before: ClusterPicture, after: ClusterPicture): readonly Happening[] {
-  const said: Omit<Happening, 'atMs'>[] = [...aboutHosts(before, after)];
-  for (const group of after.groups) {
+  const news = after.groups.flatMap((group) => {
     const earlier = before.groups.find(({ name }) => name === group.name);
-    if (earlier !== undefined) said.push(...aboutGroup(earlier, group));
+    return earlier === undefined ? [] : aboutGroup(earlier, group).map((told) => ({ name: group.shownName, told }));
+  });
+  // A machine that dies takes many storage groups with it: the same news of several is one line.
+  const sameNews = new Map<string, { told: Told; names: string[] }>();
+  for (const { name, told } of news) {
+    const { text } = told('', false);
+    sameNews.set(text, { told, names: [...(sameNews.get(text)?.names ?? []), name] });
   }
-  return said.map((each) => ({ atMs: after.atMs, ...each }));
+  const ofGroups = [...sameNews.values()].map(({ told, names }) => told(someOf(names), names.length > 1));
+  return [...aboutHosts(before, after), ...ofGroups].map((each) => ({ atMs: after.atMs, ...each }));
 }
 
-function aboutHosts(before: ClusterPicture, after: ClusterPicture): readonly Omit<Happening, 'atMs'>[] {
-  return after.hosts.flatMap(({ name, isReachable }) => {
+type Said = Omit<Happening, 'atMs'>;
+type Told = (names: string, areSeveral: boolean) => Said;
+
+function aboutHosts(before: ClusterPicture, after: ClusterPicture): readonly Said[] {
+  return after.hosts.flatMap(({ name, isReachable, maintenance }) => {
     const earlier = before.hosts.find((host) => host.name === name);
     if (earlier === undefined) return [good(`${name} joined the cluster.`)];
-    if (earlier.isReachable === isReachable) return [];
-    return [isReachable ? good(`${name} is responding again.`) : bad(`${name} stopped responding.`)];
+    const said: Said[] = [];
+    if (earlier.isReachable !== isReachable)
+      said.push(isReachable ? good(`${name} is responding again.`) : bad(`${name} stopped responding.`));
+    // Without the register nobody knows of maintenance.
+    const isKnown = before.registerFault === null && after.registerFault === null;
+    if (isKnown && (earlier.maintenance === undefined) !== (maintenance === undefined))
+      said.push(maintenance === undefined ? good(`${name} is in service again.`) : weak(`${name} is in maintenance.`));
+    return said;
   });
 }
 
-function aboutGroup(before: GroupPicture, after: GroupPicture): readonly Omit<Happening, 'atMs'>[] {
-  const { shownName: name } = after;
+function aboutGroup(before: GroupPicture, after: GroupPicture): readonly Told[] {
   const [was, is] = [activeOf(before), activeOf(after)];
-  const said: Omit<Happening, 'atMs'>[] = [];
-  if (is !== undefined && is !== was) said.push(good(`${name} is now active on ${is}.`));
-  if (is === undefined && was !== undefined)
-    said.push(after.state === 'offline' ? weak(`${name} was taken offline.`) : bad(`${name} has no active copy.`));
-  for (const copy of after.copies) {
-    const earlier = before.copies.find((each) => each.name === copy.name);
-    if (earlier === undefined || earlier.isInSync === copy.isInSync) continue;
-    said.push(
-      copy.isInSync
-        ? good(`The copy of ${name} on ${copy.name} is in sync.`)
-        : weak(`The copy of ${name} on ${copy.name} is out of sync.`),
+  const told: Told[] = [];
+  if (is !== undefined && is !== was)
+    told.push((names, many) => good(`${names} ${many ? 'are' : 'is'} now active on ${is}.`));
+  if (is === undefined && was !== undefined) {
+    told.push((names, many) =>
+      after.state === 'offline'
+        ? weak(`${names} ${many ? 'were' : 'was'} taken offline.`)
+        : bad(`${names} ${many ? 'have' : 'has'} no active copy.`),
     );
   }
-  return said;
+  for (const { name, isInSync } of after.copies) {
+    const earlier = before.copies.find((each) => each.name === name);
+    if (earlier === undefined || earlier.isInSync === isInSync) continue;
+    told.push((names, many) => {
+      const copies = many ? `The copies of ${names} on ${name} are` : `The copy of ${names} on ${name} is`;
+      return isInSync ? good(`${copies} in sync.`) : weak(`${copies} out of sync.`);
+    });
+  }
+  return told;
 }
 
 function activeOf({ copies }: GroupPicture): string | undefined {

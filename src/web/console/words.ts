@@ -20,6 +20,14 @@ export function timeSpan(text: string): string | undefined {
   return amounts && (parts.join(' ') || '0');
 }
 
+const MOST_NAMED = 3;
+
+/** `a, b, c and 9 more` */
+export function someOf(names: readonly string[]): string {
+  const more = names.length > MOST_NAMED ? ` and ${names.length - MOST_NAMED} more` : '';
+  return `${names.slice(0, MOST_NAMED).join(', ')}${more}`;
+}
+
 export function time(ms: number): string {
   return new Date(ms).toLocaleTimeString();
 }

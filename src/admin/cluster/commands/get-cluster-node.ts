@@ -3,28 +3,36 @@
  * take over, does its vote count, where is it. A node that was evicted is shown until it is added again,
  * so that nobody wonders why it stays away.
  */
+
 import { z } from 'zod';
 import { isOn } from '../../../cluster/copy-name.ts';
 import { addressOn } from '../../../cluster/networks/cluster-network.ts';
+import { isInMaintenance, maintenanceOf } from '../../../cluster/register/node-maintenance.ts';
 import { isEvicted, member, type RegisterDocument } from '../../../cluster/register/register-document.ts';
 import { type ClusterFacts, gatherFacts, isServing } from '../../cluster-facts.ts';
 import { declareCommand, type Row } from '../../command.ts';
 import type { AcceptorReport, AdminContext } from '../../context.ts';
-import { hostNotFound, sameName, storageGroupsOf } from '../../objects.ts';
+import { hostNotFound, isoTime, sameName, storageGroupsOf } from '../../objects.ts';
 import { name } from '../../schemas.ts';
 
-type NodeState = 'Up' | 'Paused' | 'Joining' | 'Down' | 'Evicted';
+type NodeState = 'Up' | 'Maintenance' | 'Paused' | 'Joining' | 'Down' | 'Evicted';
 
 export const getClusterNode = declareCommand({
   name: 'Get-ClusterNode',
   synopsis: 'Shows the cluster nodes: state, vote, addresses and version.',
   description:
-    'One row for each host with the mailbox role, including evicted ones that were not added again. Up: its service is running. Paused: it is running, but all its copies are suspended, so it cannot take over. Joining: it responds, but has not joined the register yet. Down: it does not respond. Evicted: removed with Remove-ClusterNode.',
+    'One row for each host with the mailbox role, including evicted ones that were not added again. Up: its service is running. Maintenance: it is running, and Start-NodeMaintenance has emptied it. Paused: it is running, but all its copies are suspended, so it cannot take over. Joining: it responds, but has not joined the register yet. Down: it does not respond. Evicted: removed with Remove-ClusterNode.',
   parameters: () => z.strictObject({ Identity: name('Only this node.').optional() }),
   permission: 'View-Only Administrator',
   columns: [
     { name: 'Name', type: 'text', description: 'The host name.' },
-    { name: 'State', type: 'text', description: 'Up, Paused, Joining, Down or Evicted.' },
+    { name: 'State', type: 'text', description: 'Up, Maintenance, Paused, Joining, Down or Evicted.' },
+    {
+      name: 'MaintenanceSince',
+      type: 'time',
+      description: 'When its maintenance began, also while it is Down; null if it is in service.',
+    },
+    { name: 'MaintenanceComment', type: 'text', description: 'The reason given to Start-NodeMaintenance.' },
     { name: 'Vote', type: 'text', description: 'Counts, None, or why it does not count now.' },
     { name: 'Incarnation', type: 'number', description: 'How many times its service has joined; 0 if never.' },
     { name: 'Addresses', type: 'list', description: 'Its address on each network.' },
@@ -63,10 +71,13 @@ function nodeRow(host: string, context: AdminContext, facts: ClusterFacts, accep
   const copies = storageGroupsOf(document).filter(({ record }) => record.copies.some((copy) => isOn(copy, host)));
   const isActive = (group: (typeof copies)[number]): boolean =>
     isOn(group.record.active, host) && isServing(facts, group);
+  const mark = maintenanceOf(facts.document, host);
   const entry = context.configuration.hosts.find((each) => each.name === host);
   return {
     Name: host,
     State: stateOf(host, facts),
+    MaintenanceSince: isoTime(mark?.sinceMs ?? null),
+    MaintenanceComment: mark?.comment ?? null,
     Vote: voteOf(acceptors.find((each) => each.kind === 'host' && each.name === host)),
     Incarnation: node?.incarnation ?? 0,
     Addresses: addressesOf(host, facts, entry?.address),
@@ -82,6 +93,7 @@ function stateOf(host: string, { document, hosts }: ClusterFacts): NodeState {
   if (isEvicted(document, host)) return 'Evicted';
   if (!hosts.some((report) => report.host === host && report.reachable)) return 'Down';
   if (member(document.nodes, host) === undefined) return 'Joining';
+  if (isInMaintenance(document, host)) return 'Maintenance';
   return isPaused(document, host) ? 'Paused' : 'Up';
 }
 

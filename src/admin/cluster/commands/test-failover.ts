@@ -12,6 +12,7 @@ import {
   type FailoverTestEvent,
   keepFailoverTest,
 } from '../../../cluster/register/failover-tests.ts';
+import { isInMaintenance } from '../../../cluster/register/node-maintenance.ts';
 import { peopleMethods } from '../../../copy-api/people-methods.ts';
 import { type ClusterFacts, gatherFacts, isServing } from '../../cluster-facts.ts';
 import { declareCommand } from '../../command.ts';
@@ -68,7 +69,10 @@ export const testFailover = declareCommand({
     const [group] = storageGroupsOf(document).filter(({ server: name }) => name === server.name);
     const first = hostOf(group?.record.active ?? '');
     const others = server.record.redundantMachines.filter((machine) => machine !== first);
-    const target = wanted === undefined ? others[0] : sameName(others, wanted);
+    const target =
+      wanted === undefined
+        ? (others.find((other) => !isInMaintenance(document, other)) ?? others[0])
+        : sameName(others, wanted);
     if (group === undefined || first === '' || target === undefined) throw cannot(server.name, first, wanted);
     const drill = { server: server.name, group: group.name, ...(await prepareMailbox(context, group)) };
     const events: FailoverTestEvent[] = [];

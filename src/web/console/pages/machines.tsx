@@ -1,30 +1,69 @@
-/** A card for each machine, with its copies, front ends and vote, and one for each witness that is not a machine. */
+/**
+ * A card for each machine, with its copies, front ends and vote, and one for each vote that is not a machine's. In a
+ * large cluster a card counts what is well and names what is not, so that the eye finds the one machine that needs it.
+ */
 import type { FrontEndReport } from '../../../admin/context.ts';
 import type { ClusterPicture, CopyPicture, HostPicture } from '../../../admin/watching/cluster-picture.ts';
 import { size } from '../../parts/sizes.ts';
+import { type HeldCopy, isWell, unwellCopies, wellCopies } from '../copy-summary.ts';
 import { FormLink } from '../parts/advice.tsx';
+import { TaskButton } from '../parts/page.tsx';
 import { Badge, Fact } from '../parts/status.tsx';
+import { startMaintenance, stopMaintenance } from '../tasks/cluster.ts';
 import { copyStory, workOf } from '../words.ts';
 
+/** On one card; and cards beside the other panels. */
+const MOST_COPIES_SHOWN = 4;
+const MOST_MACHINES_BESIDE = 6;
+
+const otherVotes: Readonly<Record<string, string>> = { share: 'File share', disk: 'Quorum disk', etcd: 'Register' };
+
+export function isLarge(picture: ClusterPicture): boolean {
+  const { hosts } = picture;
+  return (
+    hosts.length > MOST_MACHINES_BESIDE || hosts.some((host) => copiesOn(host, picture).length > MOST_COPIES_SHOWN)
+  );
+}
+
+function copiesOn(host: HostPicture, { groups }: ClusterPicture): readonly HeldCopy[] {
+  return groups.flatMap(({ shownName: group, copies }) =>
+    copies.filter((copy) => copy.host === host.name).map((copy) => ({ group, copy })),
+  );
+}
+
 export function Machines({ picture }: { picture: ClusterPicture }) {
+  const isBrief = isLarge(picture);
   return (
     <ul class="machines">
       {picture.hosts.map((host) => (
-        <Machine key={host.name} host={host} picture={picture} />
+        <Machine key={host.name} host={host} picture={picture} isBrief={isBrief} />
       ))}
       {picture.votes
-        .filter(({ kind }) => kind === 'share' || kind === 'disk')
-        .map(({ name, kind, failure }) => (
-          <li key={name} class={failure === null ? '' : 'bad'}>
-            <div class="beside">
-              <h3>{name}</h3>
-              <Badge text={kind === 'share' ? 'File share' : 'Quorum disk'} />
-            </div>
-            <Vote failure={failure} />
-            {failure !== null && <p class="reason">{failure}</p>}
-          </li>
+        .filter(({ kind }) => Object.hasOwn(otherVotes, kind))
+        .map((vote) => (
+          <OtherVote key={vote.name} vote={vote} />
         ))}
     </ul>
+  );
+}
+
+/** etcd is no vote among others: it has the whole register, and its own quorum. */
+function OtherVote({
+  vote: { name, kind, failure },
+}: {
+  vote: { name: string; kind: string; failure: string | null };
+}) {
+  const etcd = failure === null ? <Fact level="good" text="Has quorum" /> : <Fact level="bad" text="Unavailable" />;
+  return (
+    <li class={failure === null ? '' : 'bad'}>
+      <div class="beside">
+        <h3>{name}</h3>
+        <Badge text={otherVotes[kind] ?? kind} />
+      </div>
+      {kind === 'etcd' ? etcd : <Vote failure={failure} />}
+      {kind === 'etcd' && <p class="quiet">Stores the cluster's decisions. The nodes do not vote.</p>}
+      {failure !== null && <p class="reason">{failure}</p>}
+    </li>
   );
 }
 
@@ -32,27 +71,68 @@ function Vote({ failure }: { failure: string | null }) {
   return failure === null ? <Fact level="good" text="Voting" /> : <Fact level="bad" text="Not voting" />;
 }
 
-function Machine({ host, picture }: { host: HostPicture; picture: ClusterPicture }) {
-  const vote = picture.votes.find(({ name, kind }) => name === host.name && (kind === 'host' || kind === 'process'));
-  const hasCopy = picture.groups.some(({ copies }) => copies.some((copy) => copy.host === host.name));
+function Machine({ host, picture, isBrief }: { host: HostPicture; picture: ClusterPicture; isBrief: boolean }) {
+  const { name, isReachable, maintenance, roles } = host;
+  const vote = picture.votes.find((each) => each.name === name && (each.kind === 'host' || each.kind === 'process'));
+  const held = copiesOn(host, picture);
+  const nodes = picture.hosts.filter((each) => each.roles.includes('mailbox'));
+  const mayLeave = isReachable && nodes.length > 1 && nodes.includes(host) && maintenance === undefined;
+  const start = mayLeave && <TaskButton kind="small" task={startMaintenance(name)} />;
+  const hasFault = !isReachable || (isBrief && held.some(({ copy }) => !isWell(copy)));
   return (
-    <li class={host.isReachable ? '' : 'bad'}>
+    <li class={maintenance !== undefined ? 'weak' : hasFault ? 'bad' : ''}>
       <div class="beside">
-        <h3>{host.name}</h3>
-        {host.isReachable ? <Badge level="good" text="Up" /> : <Badge level="bad" text="Down" />}
+        <h3>{name}</h3>
+        <MachineState host={host} />
       </div>
-      {picture.groups.map((group) =>
-        group.copies
-          .filter((copy) => copy.host === host.name)
-          .map((copy) => <Copy key={`${group.name} ${copy.name}`} group={group.shownName} copy={copy} />),
+      {maintenance !== undefined && (
+        <Fact level="weak" text={['In maintenance', maintenance.comment].filter(Boolean).join(': ')} />
       )}
-      {host.isReachable && host.roles.includes('mailbox') && !hasCopy && <NoCopy host={host} picture={picture} />}
+      {isBrief ? <CopySummary held={held} /> : <Copies held={held} />}
+      {isReachable && roles.includes('mailbox') && held.length === 0 && <NoCopy host={host} picture={picture} />}
       {host.doors.map((report) => (
         <FrontEnd key={report.role} report={report} />
       ))}
       {vote !== undefined && <Vote failure={vote.failure} />}
       {host.freeBytes !== null && <p class="quiet">{size(host.freeBytes)} free</p>}
+      {isBrief && held.length > 0 ? (
+        <details>
+          <summary>All copies</summary>
+          <Copies held={held} />
+          {start}
+        </details>
+      ) : (
+        start
+      )}
+      {maintenance !== undefined && <TaskButton kind="small" task={stopMaintenance(name)} />}
     </li>
+  );
+}
+
+function MachineState({ host: { isReachable, maintenance } }: { host: HostPicture }) {
+  if (isReachable) return <Badge level="good" text="Up" />;
+  return <Badge level={maintenance === undefined ? 'bad' : 'weak'} text="Down" />;
+}
+
+function Copies({ held }: { held: readonly HeldCopy[] }) {
+  return (
+    <>
+      {held.map(({ group, copy }) => (
+        <Copy key={`${group} ${copy.name}`} group={group} copy={copy} />
+      ))}
+    </>
+  );
+}
+
+function CopySummary({ held }: { held: readonly HeldCopy[] }) {
+  const well = wellCopies(held);
+  return (
+    <>
+      {well !== undefined && <Fact level="good" text={well} />}
+      {unwellCopies(held).map((text) => (
+        <Fact key={text} level="bad" text={text} />
+      ))}
+    </>
   );
 }
 
@@ -67,6 +147,11 @@ function NoCopy({ host, picture: { groups } }: { host: HostPicture; picture: Clu
       <FormLink command="Enable-StorageGroupCopy" typed={typed}>
         Add copy
       </FormLink>
+      {!isOnly && (
+        <FormLink command="Optimize-Cluster" typed={{}}>
+          Balance the cluster
+        </FormLink>
+      )}
     </>
   );
 }
@@ -86,7 +171,7 @@ function Copy({ group, copy }: { group: string; copy: CopyPicture }) {
     <div class={status === 'Active' ? 'copy serves' : 'copy'}>
       <strong>{group}</strong>
       {name !== host && <p class="quiet">{name}</p>}
-      <Fact level={status === 'Active' || status === 'Healthy' ? 'good' : 'bad'} text={copyStory(copy)} />
+      <Fact level={isWell(copy) ? 'good' : 'bad'} text={copyStory(copy)} />
       {seedPercent !== null && <progress max={100} value={seedPercent} aria-label={`Seeding the copy on ${name}`} />}
       {workOf(copy).map(({ text, share }) => (
         <div key={text}>

@@ -12,7 +12,7 @@ import { addToGroup } from '../tasks/groups.ts';
 import { addAlias, changeQuota, forwardMail, lockUser, newUser, resetPassword } from '../tasks/users.ts';
 import { time } from '../words.ts';
 import { AddMachine } from './add-machine.tsx';
-import { Machines } from './machines.tsx';
+import { isLarge, Machines } from './machines.tsx';
 import { Setup } from './setup.tsx';
 import { storageGroupsIn } from './users.tsx';
 
@@ -27,12 +27,10 @@ export function OverviewPage({ picture, happenings }: PageProps) {
           <Headline picture={picture} />
           {picture.troubles.length > 0 && <Troubles troubles={picture.troubles} />}
           <CommonTasks picture={picture} />
+          {isLarge(picture) && <MachinesPanel picture={picture} />}
           <div class="columns uneven">
             <div>
-              <Panel title="Machines">
-                <Machines picture={picture} />
-                <AddMachine />
-              </Panel>
+              {!isLarge(picture) && <MachinesPanel picture={picture} />}
               <Networks picture={picture} />
             </div>
             <div>
@@ -47,16 +45,33 @@ export function OverviewPage({ picture, happenings }: PageProps) {
   );
 }
 
+function MachinesPanel({ picture }: { picture: ClusterPicture }) {
+  return (
+    <Panel title="Machines">
+      <Machines picture={picture} />
+      <AddMachine />
+    </Panel>
+  );
+}
+
+/** Storage groups that need help. The page Storage has all. */
+const MOST_BLOCKED_SHOWN = 3;
+
 function Headline({ picture: { headline, registerFault, groups } }: { picture: ClusterPicture }) {
+  const failed = groups.filter(({ blocked }) => blocked !== null);
   return (
     <div class={`headline ${headline.level}`}>
       <Mark level={headline.level} />
       <div>
         <p role="status">{headline.text}</p>
         {registerFault !== null && <p>{registerFault}</p>}
-        {groups.map(
-          ({ shownName: name, identity, blocked }) =>
-            blocked !== null && <Advice key={name} text={`${name}: ${blocked}`} forms={[{ Identity: identity }]} />,
+        {failed.slice(0, MOST_BLOCKED_SHOWN).map(({ shownName: name, identity, blocked }) => (
+          <Advice key={name} text={`${name}: ${blocked}`} forms={[{ Identity: identity }]} />
+        ))}
+        {failed.length > MOST_BLOCKED_SHOWN && (
+          <p>
+            <a href="#storage">{failed.length - MOST_BLOCKED_SHOWN} more on the page Storage</a>
+          </p>
         )}
       </div>
     </div>
@@ -88,10 +103,10 @@ function Troubles({ troubles }: { troubles: readonly Trouble[] }) {
   return (
     <Panel title="Needs attention">
       <ul class="troubles">
-        {troubles.map(({ title, next, page, details, places }) => (
+        {troubles.map(({ title, next, page, details, places, node }) => (
           <li key={title}>
             <h3>{title}</h3>
-            <Advice text={next} forms={places.map(typedFor)} />
+            <Advice text={next} forms={node === undefined ? places.map(typedFor) : [{ Identity: node }]} />
             <details>
               <summary>Details</summary>
               {details.map((detail) => (

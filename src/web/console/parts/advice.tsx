@@ -3,6 +3,7 @@ import { addressOf, type Typed } from '../place.ts';
 import { mayRun, useSession } from '../session.ts';
 
 const COMMAND = /\b([A-Z][a-z]+-[A-Z][A-Za-z]+)\b/;
+const MOST_BUTTONS = 4;
 
 /** `text`, and when it names a command, a button for each of `forms`. A form ignores parameters that it lacks. */
 export function Advice({ text, forms }: { text: string; forms: readonly Typed[] }) {
@@ -19,11 +20,12 @@ export function Advice({ text, forms }: { text: string; forms: readonly Typed[] 
       )}
       {command !== undefined && command !== 'Test-Domain' && (
         <p class="actions">
-          {forms.map((typed) => (
+          {forms.slice(0, MOST_BUTTONS).map((typed) => (
             <FormLink key={JSON.stringify(typed)} command={command} typed={typed}>
               {forms.length > 1 ? `${command} (${[...new Set(Object.values(typed))].join(', ')})` : command}
             </FormLink>
           ))}
+          {forms.length > MOST_BUTTONS && <span class="quiet">and {forms.length - MOST_BUTTONS} more</span>}
         </p>
       )}
     </>

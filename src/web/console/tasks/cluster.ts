@@ -165,3 +165,24 @@ export const changeOwnPassword = (): Task => ({
   ],
   done: 'Password changed.',
 });
+
+export const startMaintenance = (node: string): Task => ({
+  label: 'Start maintenance',
+  subject: node,
+  intro: 'Moves its active copies and floating addresses to other nodes, so that it can be switched off.',
+  command: 'Start-NodeMaintenance',
+  fixed: { Identity: node },
+  fields: [{ name: 'Comment' }],
+  submit: 'Start maintenance',
+  done: 'The node may be switched off.',
+});
+
+export const stopMaintenance = (node: string): Task => ({
+  label: 'End maintenance',
+  subject: node,
+  intro: 'Waits for its copies to catch up, and moves its storage groups back.',
+  command: 'Stop-NodeMaintenance',
+  fixed: { Identity: node },
+  submit: 'End maintenance',
+  done: 'The node is in service.',
+});

@@ -1,0 +1,94 @@
+/**
+ * Planned moves of single storage groups, one after the other. A node may die in the middle of them, and a failover may
+ * do half of the work. So a plan is not followed to its end: after a move that has failed, a new one is made from the
+ * facts of that moment.
+ */
+import { isProblem, type Problem } from '../../base/problem.ts';
+import { hostOf } from '../../cluster/copy-name.ts';
+import { type CopyStanding, servedGroupsOf } from '../../cluster/decisions/maintenance.ts';
+import type { ActiveMove, ServedGroup } from '../../cluster/placement/active-spread.ts';
+import { isWanted } from '../../cluster/register/register-document.ts';
+import { blockedReason } from '../cluster/service-state.ts';
+import {
+  type ClusterFacts,
+  copyStatusAt,
+  gatherFacts,
+  isServing,
+  reachableHosts,
+  servedGroups,
+} from '../cluster-facts.ts';
+import type { Column, Row } from '../command.ts';
+import type { AdminContext } from '../context.ts';
+import { hostMethods } from '../host-methods.ts';
+import { adminLimits } from '../limits.ts';
+import { shownNameOf, storageGroupsOf } from '../objects.ts';
+
+export const moveColumns: readonly Column[] = [
+  { name: 'Identity', type: 'text', description: 'The storage group that was moved.' },
+  { name: 'From', type: 'text', description: 'The node where it was active.' },
+  { name: 'To', type: 'text', description: 'The node where it is active now.' },
+];
+
+export function standingOf(facts: ClusterFacts): CopyStanding {
+  return {
+    document: facts.document,
+    reachable: reachableHosts(facts),
+    statusOf: (storageGroup, copy) => copyStatusAt(facts, storageGroup, copy),
+  };
+}
+
+/** Those that serve now: only they can hand over. */
+export function movableGroups(facts: ClusterFacts): readonly ServedGroup[] {
+  const served = servedGroups(facts);
+  return servedGroupsOf(standingOf(facts)).filter(({ name }) => served.has(name));
+}
+
+export interface MovesDone {
+  readonly rows: readonly Row[];
+  /** Of the last move, if it has failed and there is no further attempt. */
+  readonly failure: Problem | undefined;
+}
+
+/** `onMoved`: after each move that has succeeded. Problem('NoQuorum') */
+export async function moveActiveCopies(
+  context: AdminContext,
+  planOf: (facts: ClusterFacts) => readonly ActiveMove[],
+  onMoved: (move: ActiveMove) => Promise<unknown> = async () => undefined,
+): Promise<MovesDone> {
+  const rows: Row[] = [];
+  for (let attempt = 1; ; attempt++) {
+    const facts = await gatherFacts(context);
+    try {
+      for (const move of planOf(facts)) {
+        const { storageGroup, from, to } = move;
+        await context.askHost(from, hostMethods.handOffGroup, { storageGroup, target: to });
+        const shown = shownNameOf(facts.document, storageGroup);
+        context.reportProgress(`${shown} is active on ${to}`);
+        rows.push({ Identity: shown, From: from, To: to });
+        await onMoved(move);
+      }
+      return { rows, failure: undefined };
+    } catch (error) {
+      if (!isProblem(error)) throw error;
+      if (attempt >= adminLimits.moveAttempts) return { rows, failure: error };
+      context.reportProgress(`A move has failed, and the rest is planned again. ${error.message}`);
+      await untilFailedOver(context);
+    }
+  }
+}
+
+/** Until every storage group is served that can be without help, and every copy has found its active one again. */
+export async function untilFailedOver(context: AdminContext): Promise<void> {
+  await context.untilFacts((facts) =>
+    storageGroupsOf(facts.document).every((group) => {
+      if (!isWanted(facts.document, group.name)) return true;
+      if (!isServing(facts, group)) return blockedReason(facts, group) !== undefined;
+      const passive = group.record.copies.filter(
+        (copy) => copy !== group.record.active && reachableHosts(facts).has(hostOf(copy)),
+      );
+      return passive.every((copy) => !SETTLING.has(copyStatusAt(facts, group.name, copy)));
+    }),
+  );
+}
+
+const SETTLING: ReadonlySet<string> = new Set(['Initializing', 'Resynchronizing', 'Copying']);

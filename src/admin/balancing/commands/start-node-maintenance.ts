@@ -1,0 +1,148 @@
+/**
+ * Start-NodeMaintenance: empties a node, so that it can be switched off unnoticed. The mark comes first, in the same
+ * change of the register that judges it: of two administrators who each take one node of a pair, one is refused. With
+ * the mark nothing comes back while the rest leaves, and what an interrupted command has left, leaves by itself.
+ */
+import { z } from 'zod';
+import { neededLevel } from '../../../base/format-levels.ts';
+import { Problem, temporaryProblem } from '../../../base/problem.ts';
+import { addressOwners } from '../../../cluster/addresses/address-owners.ts';
+import { judgeMaintenance, type MaintenanceFacts, servedGroupsOf } from '../../../cluster/decisions/maintenance.ts';
+import { planEmptying } from '../../../cluster/placement/active-spread.ts';
+import { mustWriteLevel } from '../../../cluster/register/format-level.ts';
+import { maintenanceOf, markMaintenance } from '../../../cluster/register/node-maintenance.ts';
+import type { RegisterDocument } from '../../../cluster/register/register-document.ts';
+import { type ClusterFacts, gatherFacts } from '../../cluster-facts.ts';
+import { declareCommand } from '../../command.ts';
+import type { AdminContext, QueueTraffic } from '../../context.ts';
+import { shownNameOf } from '../../objects.ts';
+import { comment, flag, name } from '../../schemas.ts';
+import { movableGroups, moveActiveCopies, moveColumns, standingOf, untilFailedOver } from '../active-moves.ts';
+import { nodeCalled } from '../nodes-in-maintenance.ts';
+
+export const startNodeMaintenance = declareCommand({
+  name: 'Start-NodeMaintenance',
+  synopsis: 'Empties a node, so that it can be updated, restarted or switched off.',
+  description:
+    'Moves its active copies and floating addresses to other nodes, and keeps failbacks, moves and new copies away from it until Stop-NodeMaintenance. While it runs, it still votes and replicates, and takes over if no other node can. Refused if a storage group would have no healthy copy left, or the votes no quorum. If mail would be on one disk only while the node is off, as in every pair, or if it is the last front end, -Force is required; on a terminal you confirm instead. If the command is interrupted, run it again.',
+  parameters: () =>
+    z.strictObject({
+      Identity: name('The node.'),
+      Comment: comment('The reason; status and alerts show it.').optional(),
+      Force: flag('Accepts that mail is on one disk, or without a front end, while the node is off.'),
+    }),
+  permission: 'Server Administrator',
+  change: {
+    asks: false,
+    describe: ({ Identity: identity }) => `Start maintenance of ${identity}`,
+    consequence: async (context, { Identity: identity }) => {
+      const facts = await factsAbout(context, nodeCalled(context, identity));
+      const count = servedBy(facts, facts.host).length;
+      return [`${count} active ${count === 1 ? 'copy moves' : 'copies move'} to other nodes`, ...risksOf(facts)].join(
+        '; ',
+      );
+    },
+  },
+  columns: moveColumns,
+  examples: [
+    { line: "Start-NodeMaintenance mbx01-node3 -Comment 'new kernel'", what: 'Empties the node.' },
+    { line: 'Start-NodeMaintenance mbx01-node1 -Force', what: 'Empties one node of a pair.' },
+  ],
+  handler: async (context, { Identity: identity, Comment: reason, Force: acceptsRisks }) => {
+    const host = nodeCalled(context, identity);
+    const facts = await factsAbout(context, host);
+    await context.changeRegister((document) => marked({ ...facts, document }, reason, acceptsRisks));
+    for (const risk of risksOf(facts)) context.reportProgress(`Warning: ${risk}`);
+    const { rows, failure } = await moveActiveCopies(context, (now) =>
+      planEmptying(movableGroups(now), new Set([host])),
+    );
+    if (!facts.reachable.has(host)) await untilFailedOver(context);
+    mustBeEmpty(await gatherFacts(context), host, failure);
+    await untilFrontEndsIdle(context, host);
+    context.reportProgress(`${host} is in maintenance, and may be switched off`);
+    return rows;
+  },
+});
+
+/** Problem('FormatLevelTooLow' | 'NoQuorum') */
+async function factsAbout(context: AdminContext, host: string): Promise<MaintenanceFacts> {
+  const [facts, votes, queues] = await Promise.all([
+    gatherFacts(context),
+    context.acceptorReports(),
+    queuesOf(context, host),
+  ]);
+  mustWriteLevel(
+    facts.document,
+    neededLevel.nodeMaintenance,
+    cannot(host),
+    'Until then, Move-ClusteredMailboxServer empties a node.',
+  );
+  return {
+    ...standingOf(facts),
+    host,
+    hosts: facts.hosts,
+    votes: votes.map((vote) => ({ host: vote.kind === 'host' ? vote.name : undefined, counts: vote.failure === null })),
+    exposedMessages: queues.reduce((sum, { exposedMessages = 0 }) => sum + exposedMessages, 0),
+  };
+}
+
+async function queuesOf(context: AdminContext, host: string): Promise<readonly QueueTraffic[]> {
+  const condition = (await context.hostConditions()).find((each) => each.host === host);
+  return condition?.doors.flatMap(({ traffic }) => traffic?.queues ?? []) ?? [];
+}
+
+/** Problem('MaintenanceRefused') */
+function risksOf(facts: MaintenanceFacts): readonly string[] {
+  const { objections, risks } = judgeMaintenance(facts);
+  if (objections.length === 0) return risks;
+  throw new Problem(
+    'MaintenanceRefused',
+    `${cannot(facts.host)}: ${objections.join('; ')}. Repair what Test-ReplicationHealth names, or end the maintenance of other nodes. A storage group that may be offline can be dismounted first.`,
+  );
+}
+
+/**
+ * Given again, it keeps the first time and what the node served then. Problem('MaintenanceRefused' | 'RiskNotAccepted')
+ */
+function marked(facts: MaintenanceFacts, reason: string | undefined, acceptsRisks: boolean): RegisterDocument {
+  const { document, host } = facts;
+  const risks = risksOf(facts);
+  if (risks.length > 0 && !acceptsRisks) {
+    const state = `without confirmation: ${risks.join('; ')}`;
+    throw new Problem('RiskNotAccepted', `${cannot(host)} ${state}. Give -Force to accept that.`);
+  }
+  const before = maintenanceOf(document, host) ?? { sinceMs: Date.now(), comment: '', served: servedBy(facts, host) };
+  return markMaintenance(document, host, { ...before, comment: reason ?? before.comment });
+}
+
+function servedBy(facts: Parameters<typeof servedGroupsOf>[0], host: string): readonly string[] {
+  return servedGroupsOf(facts).flatMap((group) => (group.active === host ? group.name : []));
+}
+
+/** Problem('NodeNotEmpty') */
+function mustBeEmpty(facts: ClusterFacts, host: string, failure: Problem | undefined): void {
+  const left = servedBy(standingOf(facts), host).map((group) => shownNameOf(facts.document, group));
+  if (left.length === 0) return;
+  const why = failure?.message ?? 'Get-StorageGroupCopyStatus says why no other copy can take over.';
+  throw temporaryProblem(
+    'NodeNotEmpty',
+    `Cannot empty ${host}: it still has the active copy of ${left.join(', ')}. Do not switch it off. It stays in maintenance: run the command again, or Stop-NodeMaintenance. ${why}`,
+  );
+}
+
+/** Other nodes take the addresses by themselves, and the hub delivers by itself. What they leave is a warning. */
+async function untilFrontEndsIdle(context: AdminContext, host: string): Promise<void> {
+  const holdsAddress = (document: RegisterDocument): boolean =>
+    addressOwners(document).some(([, { addressHolder }]) => addressHolder === host);
+  if (!(await context.untilFacts(({ document }) => !holdsAddress(document))))
+    context.reportProgress(`Warning: ${host} still has a floating address, because clients can reach no other node`);
+  const waiting = (await queuesOf(context, host)).reduce((sum, { messages }) => sum + messages, 0);
+  if (waiting === 0) return;
+  context.reportProgress(
+    `Warning: the hub on ${host} has queued mail (messages: ${waiting}). Get-Queue shows when it is delivered, and whether another hub has it`,
+  );
+}
+
+function cannot(host: string): string {
+  return `Cannot start maintenance of ${host}`;
+}

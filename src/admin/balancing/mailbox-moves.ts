@@ -1,0 +1,74 @@
+/**
+ * Many moves of mailboxes, a few at a time. One that a failover interrupts is ordered again, from the host that serves
+ * its target then: that also finishes a move whose mailbox had left already. One that cannot move holds up no other.
+ * But when several fail in a row, something is broken, and no further mailbox is put on its way.
+ */
+import { setTimeout as pause } from 'node:timers/promises';
+import { isProblem, type Problem } from '../../base/problem.ts';
+import type { MailboxMove } from '../../cluster/placement/mailbox-spread.ts';
+import type { AdminContext } from '../context.ts';
+import { transferMethods } from '../host-methods.ts';
+import { adminLimits } from '../limits.ts';
+import { copyHost, findStorageGroup } from '../objects.ts';
+import { printDuration } from '../quantities.ts';
+import { isUnanswered } from '../unanswered.ts';
+import { untilFailedOver } from './active-moves.ts';
+
+export interface MailboxesMoved {
+  readonly moved: readonly MailboxMove[];
+  readonly failures: readonly Problem[];
+}
+
+export async function moveMailboxes(
+  context: AdminContext,
+  moves: readonly MailboxMove[],
+  atOnce: number,
+): Promise<MailboxesMoved> {
+  const waiting = moves.values();
+  const moved: MailboxMove[] = [];
+  const failures: Problem[] = [];
+  const tell = progressOf(context, moves.length);
+  let failedInRow = 0;
+  const work = async (): Promise<void> => {
+    for (const move of waiting) {
+      const failure = await failureOf(context, move);
+      failedInRow = failure === undefined ? 0 : failedInRow + 1;
+      if (failure === undefined) moved.push(move);
+      else failures.push(failure);
+      if (failure !== undefined)
+        context.reportProgress(`Warning: ${move.mailbox.address} is not moved. ${failure.message}`);
+      tell(moved.length + failures.length);
+      if (failedInRow >= adminLimits.failedMovesInRow) return;
+    }
+  };
+  if (moves.length > 0) tell(0);
+  await Promise.all(Array.from({ length: atOnce }, work));
+  return { moved, failures };
+}
+
+/** Undefined: it has moved. */
+async function failureOf(context: AdminContext, { mailbox, from, to }: MailboxMove): Promise<Problem | undefined> {
+  for (let attempt = 1; ; attempt++) {
+    try {
+      if (attempt > 1) await untilFailedOver(context);
+      const host = copyHost(findStorageGroup(await context.register(), to), undefined, 'move to');
+      await context.askHost(host, transferMethods.moveMailbox, { guid: mailbox.guid, from, to, endsTies: false });
+      return undefined;
+    } catch (error) {
+      if (!isProblem(error)) throw error;
+      const mayPass = error.temporary || error.code === 'CopyNotFound' || isUnanswered(error);
+      if (!mayPass || attempt >= adminLimits.moveAttempts) return error;
+      await pause(attempt * adminLimits.movePauseMs);
+    }
+  }
+}
+
+/** In the form that shell and console draw as a bar. */
+function progressOf(context: AdminContext, total: number): (done: number) => void {
+  const startedMs = performance.now();
+  return (done) => {
+    const leftMs = ((performance.now() - startedMs) * (total - done)) / done;
+    const left = done === 0 || done === total ? '' : `, ${printDuration(Math.ceil(leftMs))} left`;
+    context.reportProgress(`${done} of ${total} mailboxes${left}`);
+  };
+}

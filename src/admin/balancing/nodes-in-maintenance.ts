@@ -1,0 +1,27 @@
+/** What the commands on maintenance have in common, and the check that keeps such a node from being forgotten. */
+import { Problem } from '../../base/problem.ts';
+import type { NodeMaintenance, RegisterDocument } from '../../cluster/register/register-document.ts';
+import type { AdminContext } from '../context.ts';
+import { hostNotFound, sameName } from '../objects.ts';
+import type { CheckResult } from '../watching/replication-checks.ts';
+
+/** Problem('HostNotFound' | 'HostIsNoNode') */
+export function nodeCalled({ configuration: { hosts } }: AdminContext, identity: string): string {
+  const names = hosts.map(({ name }) => name);
+  const name = sameName(names, identity);
+  if (name === undefined) throw hostNotFound(identity, names);
+  if (hosts.some((host) => host.name === name && host.roles.includes('mailbox'))) return name;
+  throw new Problem(
+    'HostIsNoNode',
+    `Cannot change the maintenance of ${name}: it does not have the role mailbox, so nothing is active on it. Stop and start its service as needed.`,
+  );
+}
+
+export function maintenanceChecks({ maintenance = {} }: RegisterDocument): readonly CheckResult[] {
+  return Object.entries(maintenance).map(([server, mark]) => ({ server, check: 'NodeMaintenance', error: told(mark) }));
+}
+
+function told({ sinceMs, comment }: NodeMaintenance): string {
+  const since = new Date(sinceMs).toISOString().replace(/\.\d+Z$/, 'Z');
+  return `in maintenance since ${since}${comment === '' ? '' : `: ${comment}`}`;
+}

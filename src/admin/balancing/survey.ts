@@ -1,0 +1,57 @@
+/**
+ * What the plan of Optimize-Cluster is made from: room and load, who could serve what, and the size of every mailbox.
+ */
+import { isProblem } from '../../base/problem.ts';
+import { type GroupContents, type Survey, whyLeftOut } from '../../cluster/placement/optimization.ts';
+import { movingMethods } from '../../copy-api/moving-methods.ts';
+import { peopleMethods } from '../../copy-api/people-methods.ts';
+import { canonicalDomain } from '../../mail/address.ts';
+import { gatherFacts } from '../cluster-facts.ts';
+import type { AdminContext } from '../context.ts';
+import { type StorageGroup, storageGroupsOf } from '../objects.ts';
+import { firstMailboxes } from '../people/mailbox-lists.ts';
+import { measureCluster } from '../placement/measure.ts';
+import { movableGroups } from './active-moves.ts';
+
+export interface Surveyed extends Survey {
+  /** Storage groups whose mailboxes stay as they are, each with the reason, in words. */
+  readonly leftOut: readonly string[];
+}
+
+/** One storage group after the other: each question looks at the register, which must stay free for leases. */
+export async function surveyCluster(context: AdminContext, withMailboxes: boolean): Promise<Surveyed> {
+  const facts = await gatherFacts(context);
+  const { document } = facts;
+  const served = movableGroups(facts);
+  const contents = new Map<string, GroupContents>();
+  const leftOut: string[] = [];
+  if (!withMailboxes) return { document, measures: { nodes: new Map(), groups: new Map() }, served, contents, leftOut };
+  const { measures } = await measureCluster(context);
+  for (const group of storageGroupsOf(document)) {
+    const isServed = served.some(({ name }) => name === group.name);
+    const found =
+      whyLeftOut(document, group.record) ?? (isServed ? await contentsOf(context, group) : 'it is not served');
+    if (typeof found === 'string') leftOut.push(`${group.shownName}: ${found}`);
+    else contents.set(group.name, found);
+  }
+  return { document, measures, served, contents, leftOut };
+}
+
+/** Or why it does not answer. */
+async function contentsOf(context: AdminContext, group: StorageGroup): Promise<GroupContents | string> {
+  try {
+    const limits = await context.askActiveCopy(group.name, peopleMethods.limits, { address: null });
+    const tied = new Set(await context.askActiveCopy(group.name, movingMethods.tiedMailboxes, undefined));
+    const mailboxes = (await firstMailboxes(context, group)).mailboxes.map(({ guid, address, quota }) => ({
+      guid,
+      address,
+      domain: canonicalDomain(address.slice(address.lastIndexOf('@') + 1)),
+      sizeBytes: quota?.usedBytes ?? 0,
+      isTied: tied.has(guid),
+    }));
+    return { mailboxes, defaults: JSON.stringify(limits) };
+  } catch (error) {
+    if (!isProblem(error)) throw error;
+    return error.message;
+  }
+}

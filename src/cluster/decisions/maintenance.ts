@@ -1,0 +1,118 @@
+/**
+ * What it would mean if a node were switched off now, beside those that are in maintenance or down already. What would
+ * stop mail is an objection, and no flag overrides it. What only weakens the cluster is a risk, which an administrator
+ * may accept. A pair always has one, so its scripts always accept: that must not let them switch off both nodes.
+ */
+
+import { hostOf, isOn } from '../copy-name.ts';
+import type { SummaryCopyStatus } from '../copy-status.ts';
+import type { ServedGroup } from '../placement/active-spread.ts';
+import { isInMaintenance } from '../register/node-maintenance.ts';
+import {
+  activatesItself,
+  isWanted,
+  type RegisterDocument,
+  type StorageGroupRecord,
+  traitsOf,
+} from '../register/register-document.ts';
+
+export interface CopyStanding {
+  readonly document: RegisterDocument;
+  /** Hosts that answer. */
+  readonly reachable: ReadonlySet<string>;
+  readonly statusOf: (storageGroup: string, copy: string) => SummaryCopyStatus;
+}
+
+export interface MaintenanceFacts extends CopyStanding {
+  readonly host: string;
+  /** `host`: the one whose machine has the vote; undefined for a share, a disk or etcd. */
+  readonly votes: readonly { readonly host: string | undefined; readonly counts: boolean }[];
+  readonly hosts: readonly { readonly host: string; readonly roles: readonly string[] }[];
+  /** Accepted by its hub, not delivered yet, and on no other disk. */
+  readonly exposedMessages: number;
+}
+
+export interface MaintenanceVerdict {
+  readonly objections: readonly string[];
+  readonly risks: readonly string[];
+}
+
+const MOST_NAMED = 5;
+
+export function judgeMaintenance(facts: MaintenanceFacts): MaintenanceVerdict {
+  const { document, host, exposedMessages } = facts;
+  const fates = Map.groupBy(Object.entries(document.storageGroups), ([name, group]) => fateOf(facts, name, group));
+  const told = (fate: Fate, words: (names: string) => string): readonly string[] => {
+    const names = fates.get(fate)?.map(([name, { renamedTo }]) => renamedTo ?? name);
+    return names === undefined ? [] : [words(listed(names))];
+  };
+  const queued = `its hub has queued mail that is on no other disk (messages: ${exposedMessages})`;
+  return {
+    objections: [
+      ...told('unserved', (names) => `no other node has a healthy copy of ${names}`),
+      ...told('refusing', (names) => `${names} would accept no mail, because sync-strict needs two copies`),
+      ...(losesQuorum(facts) ? ['the other votes are no quorum without it'] : []),
+    ],
+    risks: [
+      ...told('one-disk', (names) => `while ${host} is off, new mail in ${names} is on one disk only`),
+      ...(exposedMessages > 0 ? [queued] : []),
+      ...lastRoles(facts).map((role) => `no other host with the role ${role} is in service`),
+    ],
+  };
+}
+
+type Fate = 'safe' | 'one-disk' | 'refusing' | 'unserved';
+
+function fateOf(facts: MaintenanceFacts, name: string, group: StorageGroupRecord): Fate {
+  const { document, host } = facts;
+  const good = goodCopies(facts, name, group);
+  const left = good.filter((copy) => !isOn(copy, host) && !isInMaintenance(document, copy));
+  const isNeeded = isOn(group.active, host) || good.some((copy) => isOn(copy, host));
+  if (!isNeeded || !isWanted(document, name)) return 'safe';
+  if (!left.some((copy) => copy === group.active || activatesItself(group, copy))) return 'unserved';
+  if (group.sharedStorage || left.length > 1) return 'safe';
+  return group.mode === 'sync-strict' ? 'refusing' : 'one-disk';
+}
+
+/** Those that answer and get every change, the active one among them. */
+function goodCopies(facts: CopyStanding, name: string, group: StorageGroupRecord): readonly string[] {
+  return group.copies.filter((copy) => {
+    if (!facts.reachable.has(hostOf(copy)) || traitsOf(group, copy).standby !== undefined) return false;
+    return group.sharedStorage || copy === group.active || facts.statusOf(name, copy) === 'Healthy';
+  });
+}
+
+/** The storage groups that are to be served and have an owner, each with the nodes that it could be moved to. */
+export function servedGroupsOf(facts: CopyStanding): readonly ServedGroup[] {
+  const { document } = facts;
+  return Object.entries(document.storageGroups).flatMap(([name, group]) => {
+    if (group.active === null || !isWanted(document, name)) return [];
+    const active = hostOf(group.active);
+    const heirs = goodCopies(facts, name, group).filter(
+      (copy) =>
+        copy === hostOf(copy) && copy !== active && activatesItself(group, copy) && !isInMaintenance(document, copy),
+    );
+    return { name, active, heirs };
+  });
+}
+
+function losesQuorum({ document, host, votes }: MaintenanceFacts): boolean {
+  const working = votes.filter(({ counts }) => counts);
+  if (!working.some((vote) => vote.host === host)) return false;
+  const left = working.filter((vote) => vote.host !== host && !isInMaintenance(document, vote.host ?? ''));
+  return left.length <= votes.length / 2;
+}
+
+function lastRoles({ document, host, hosts, reachable }: MaintenanceFacts): readonly string[] {
+  return ['hub', 'access'].filter((role) => {
+    const having = hosts.filter(({ roles }) => roles.includes(role)).map((each) => each.host);
+    const isOther = (other: string): boolean =>
+      other !== host && reachable.has(other) && !isInMaintenance(document, other);
+    return having.includes(host) && !having.some(isOther);
+  });
+}
+
+function listed(names: readonly string[]): string {
+  const more = names.length > MOST_NAMED ? ` and ${names.length - MOST_NAMED} more` : '';
+  return `${names.slice(0, MOST_NAMED).join(', ')}${more}`;
+}

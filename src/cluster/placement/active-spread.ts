@@ -1,0 +1,101 @@
+/**
+ * Which copy of each storage group should be the active one, so that all nodes serve equally many. A storage group can
+ * go only where it has a copy, so the busiest node may be relieved only by a chain: it gives one to a neighbour, which
+ * gives another one on. Chains are searched breadth first until none is left that helps. Then no assignment is more
+ * even (Harvey, Ladner, Lovász, Tamir: "Semi-matchings for bipartite graphs and load balancing"), and a second plan is
+ * empty. They are counted and not weighed: mailboxes are spread over storage groups by weight (mailbox-spread.ts), and
+ * a count does not change from minute to minute.
+ */
+
+export interface ServedGroup {
+  readonly name: string;
+  /** The node that serves it. */
+  readonly active: string;
+  /** Nodes that could take it now and are not in maintenance, in the order of preference. */
+  readonly heirs: readonly string[];
+}
+
+export interface ActiveMove {
+  readonly storageGroup: string;
+  readonly from: string;
+  readonly to: string;
+}
+
+/** Only what `leaving` nodes serve, each to the heir that serves the fewest. One without an heir stays. */
+export function planEmptying(groups: readonly ServedGroup[], leaving: ReadonlySet<string>): readonly ActiveMove[] {
+  const assignment = new Assignment(groups);
+  assignment.empty(leaving);
+  return assignment.moves();
+}
+
+/** Empties the `leaving` nodes too. Each storage group moves once at most. */
+export function planSpreading(groups: readonly ServedGroup[], leaving: ReadonlySet<string>): readonly ActiveMove[] {
+  const assignment = new Assignment(groups);
+  assignment.empty(leaving);
+  for (let chain = assignment.nextChain(leaving); chain !== undefined; chain = assignment.nextChain(leaving))
+    for (const { group, to } of chain) assignment.put(group, to);
+  return assignment.moves();
+}
+
+interface Link {
+  readonly group: ServedGroup;
+  readonly to: string;
+}
+
+class Assignment {
+  readonly #nodeOf = new Map<ServedGroup, string>();
+  readonly #groupsOf = new Map<string, Set<ServedGroup>>();
+
+  constructor(groups: readonly ServedGroup[]) {
+    for (const group of groups) this.put(group, group.active);
+  }
+
+  put(group: ServedGroup, node: string): void {
+    this.#groupsOf.get(this.#nodeOf.get(group) ?? node)?.delete(group);
+    this.#nodeOf.set(group, node);
+    this.#groupsOf.set(node, (this.#groupsOf.get(node) ?? new Set<ServedGroup>()).add(group));
+  }
+
+  /** Who has the least choice chooses first. */
+  empty(leaving: ReadonlySet<string>): void {
+    const going = [...this.#nodeOf.keys()].filter(({ active }) => leaving.has(active));
+    for (const group of going.toSorted((one, other) => one.heirs.length - other.heirs.length)) {
+      const [heir] = choicesOf(group, leaving).toSorted((one, other) => this.#count(one) - this.#count(other));
+      if (heir !== undefined) this.put(group, heir);
+    }
+  }
+
+  nextChain(leaving: ReadonlySet<string>): readonly Link[] | undefined {
+    for (const node of [...this.#groupsOf.keys()].sort((one, other) => this.#count(other) - this.#count(one))) {
+      const chain = this.#chainFrom(node, leaving);
+      if (chain !== undefined) return chain;
+    }
+    return undefined;
+  }
+
+  moves(): readonly ActiveMove[] {
+    return [...this.#nodeOf].flatMap(([{ name, active }, to]) =>
+      to === active ? [] : { storageGroup: name, from: active, to },
+    );
+  }
+
+  /** The shortest one to the idlest node within reach, if that serves at least two fewer. */
+  #chainFrom(start: string, leaving: ReadonlySet<string>): readonly Link[] | undefined {
+    const chains = new Map<string, readonly Link[]>([[start, []]]);
+    let idlest = start;
+    for (const [node, chain] of chains) {
+      if (this.#count(node) < this.#count(idlest)) idlest = node;
+      for (const group of this.#groupsOf.get(node) ?? [])
+        for (const to of choicesOf(group, leaving)) if (!chains.has(to)) chains.set(to, [...chain, { group, to }]);
+    }
+    return this.#count(start) - this.#count(idlest) > 1 ? chains.get(idlest) : undefined;
+  }
+
+  #count(node: string): number {
+    return this.#groupsOf.get(node)?.size ?? 0;
+  }
+}
+
+function choicesOf({ active, heirs }: ServedGroup, leaving: ReadonlySet<string>): readonly string[] {
+  return [active, ...heirs].filter((node) => !leaving.has(node));
+}

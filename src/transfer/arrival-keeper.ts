@@ -1,0 +1,127 @@
+/**
+ * Finishes moves of mailboxes that were interrupted between leaving and arriving: such a mailbox is in use nowhere.
+ * The host that moves it is the one where the target is active, so a death there is followed by a new epoch of the
+ * target. Each node looks at the storage groups that it serves when they begin one, and seldom otherwise.
+ *
+ * A move is finished only if both sides name each other: the target expects the mailbox from the source, and the source
+ * has let it go to the target. One that had not left yet is in use where it was, and stays there.
+ */
+import type { Clock } from '../base/clock.ts';
+import { neededLevel } from '../base/format-levels.ts';
+import type { Logger } from '../base/logger.ts';
+import { isProblem, messageOf } from '../base/problem.ts';
+import type { AnswerOf, Method } from '../base/wire/method.ts';
+import { isOn } from '../cluster/copy-name.ts';
+import { formatLevelOf } from '../cluster/register/format-level.ts';
+import { isWanted, member, type RegisterDocument } from '../cluster/register/register-document.ts';
+import { movingMethods } from '../copy-api/moving-methods.ts';
+import type { MailboxMoves } from './mailbox-moves.ts';
+
+const FIRST_RETRY_MS = 500;
+/** While a mailbox is on its way. One whose move was given up looks so for weeks. */
+const LONGEST_RETRY_MS = 30_000;
+/** While none is: a host that began a move just before this one took over may have died since. */
+const LOOK_MS = 120_000;
+
+export interface ArrivalKeeperOptions {
+  readonly host: string;
+  /** Of the active copy. */
+  readonly ask: <Q, A>(storageGroup: string, method: Method<Q, A>, question: NoInfer<Q>) => Promise<A>;
+  readonly mailboxMoves: Pick<MailboxMoves, 'run'>;
+  readonly clock: Pick<Clock, 'monotonicMs'>;
+  readonly logger: Logger;
+}
+
+type Arriving = AnswerOf<typeof movingMethods.arrivingMailboxes>[number];
+
+export class ArrivalKeeper {
+  readonly #options: ArrivalKeeperOptions;
+  /** By GUID: why a mailbox that has left has not arrived. */
+  readonly #stuck = new Map<string, string>();
+  /** The epochs at the last look that is begun. */
+  #lookedAt = '';
+  #dueMs = 0;
+  #retryMs = FIRST_RETRY_MS;
+  #isLooking = false;
+
+  constructor(options: ArrivalKeeperOptions) {
+    this.#options = options;
+  }
+
+  /** For the health check, in words. */
+  get stuck(): readonly string[] {
+    return [...this.#stuck.values()];
+  }
+
+  /** For each look at the register. Never rejects. */
+  async seen(document: RegisterDocument): Promise<void> {
+    const { host, clock, logger } = this.#options;
+    const groups = Object.entries(document.storageGroups);
+    if (this.#isLooking || groups.length < 2 || formatLevelOf(document) < neededLevel.nodeMaintenance) return;
+    const own = groups.filter(([name, { active }]) => isOn(active, host) && isWanted(document, name));
+    const epochs = own.map(([name, { epoch }]) => `${epoch} ${name}`).join('\n');
+    if (epochs === this.#lookedAt && clock.monotonicMs() < this.#dueMs) return;
+    if (epochs !== this.#lookedAt) this.#retryMs = FIRST_RETRY_MS;
+    this.#lookedAt = epochs;
+    this.#isLooking = true;
+    const isQuiet = await this.#look(
+      document,
+      own.map(([name]) => name),
+    ).catch((error: unknown) => {
+      logger.error({ error: messageOf(error) }, 'moves of mailboxes: internal error');
+      return false;
+    });
+    this.#isLooking = false;
+    this.#dueMs = clock.monotonicMs() + (isQuiet ? LOOK_MS : this.#retryMs);
+    this.#retryMs = isQuiet ? FIRST_RETRY_MS : Math.min(2 * this.#retryMs, LONGEST_RETRY_MS);
+  }
+
+  /** True when all have answered, and nothing is on its way to them. */
+  async #look(document: RegisterDocument, own: readonly string[]): Promise<boolean> {
+    const open = new Set<string>();
+    let haveAllAnswered = true;
+    for (const to of own) {
+      const arriving = await unlessRefused(this.#options.ask(to, movingMethods.arrivingMailboxes, undefined));
+      haveAllAnswered &&= arriving !== undefined;
+      for (const mailbox of arriving ?? []) {
+        const hasSource = member(document.storageGroups, mailbox.from) !== undefined;
+        if (hasSource && !(await this.#finish(mailbox, to))) open.add(mailbox.guid);
+      }
+    }
+    if (haveAllAnswered) for (const guid of this.#stuck.keys()) if (!open.has(guid)) this.#stuck.delete(guid);
+    return haveAllAnswered && open.size === 0;
+  }
+
+  /** True when it has arrived. */
+  async #finish({ guid, address, from }: Arriving, to: string): Promise<boolean> {
+    const { ask, mailboxMoves, logger } = this.#options;
+    const departure = await unlessRefused(ask(from, movingMethods.departure, { guid }));
+    if (departure?.leftFor !== to) {
+      if (departure !== undefined) this.#stuck.delete(guid);
+      return false;
+    }
+    try {
+      // It may have arrived since it was listed, and gone on. The source would not know that.
+      if (!(await ask(to, movingMethods.arrivingMailboxes, undefined)).some((each) => each.guid === guid)) return true;
+      await mailboxMoves.run({ guid, from, to, endsTies: false }, () => undefined);
+      logger.info({ address, from, to }, 'an interrupted move of a mailbox is finished');
+      return true;
+    } catch (error) {
+      if (!isProblem(error)) throw error;
+      if (error.code === 'MoveBusy') return false;
+      logger.warn({ address, from, to, reason: error.message }, 'an interrupted move of a mailbox is not finished');
+      this.#stuck.set(guid, `${address} has left ${from} and has not arrived in ${to}: ${error.message}`);
+      return false;
+    }
+  }
+}
+
+/** A storage group that does not answer has its own checks, and is asked again. */
+async function unlessRefused<T>(answer: Promise<T>): Promise<T | undefined> {
+  try {
+    return await answer;
+  } catch (error) {
+    if (!isProblem(error)) throw error;
+    return undefined;
+  }
+}

@@ -1,0 +1,32 @@
+/**
+ * The copies of one machine in a few lines, for a cluster that has too many to show each. What is well is counted. What
+ * is not is told once for each state, with some names.
+ */
+import type { CopyPicture } from '../../admin/watching/cluster-picture.ts';
+import { copyStory, someOf } from './words.ts';
+
+export interface HeldCopy {
+  /** The storage group, as people call it. */
+  readonly group: string;
+  readonly copy: CopyPicture;
+}
+
+export function isWell({ status }: CopyPicture): boolean {
+  return status === 'Active' || status === 'Healthy';
+}
+
+/** `7 active, 6 passive`; undefined when none is well. */
+export function wellCopies(held: readonly HeldCopy[]): string | undefined {
+  const count = (status: CopyPicture['status']): number => held.filter(({ copy }) => copy.status === status).length;
+  return held.some(({ copy }) => isWell(copy)) ? `${count('Active')} active, ${count('Healthy')} passive` : undefined;
+}
+
+/** `Failed: Sales, Legal`. One copy is told with its figures. */
+export function unwellCopies(held: readonly HeldCopy[]): readonly string[] {
+  const unwell = held.filter(({ copy }) => !isWell(copy));
+  return [...new Set(unwell.map(({ copy }) => copy.status))].map((status) => {
+    const same = unwell.filter(({ copy }) => copy.status === status);
+    const story = copyStory(same[0]!.copy);
+    return `${same.length > 1 ? story.replace(/[,:].*/, '') : story}: ${someOf(same.map(({ group }) => group))}`;
+  });
+}
