@@ -119,6 +119,14 @@ export const hostMethods = {
     question: v.object({ storageGroup: text, addresses: texts }),
     answer: v.nullable(texts),
   }),
+  /** The storage group for a person of the directory who has no mailbox. Null: his address decides. */
+  placeMailbox: defineMethod('place-mailbox', {
+    callers: ['hub', 'access'],
+    timeoutMs: directoryLimits.placeTimeoutMs,
+    level: 7,
+    question: v.object({ address: text }),
+    answer: v.nullable(text),
+  }),
   /** As of node/organisation/organisation-keeper.ts, for all storage groups. */
   settleOrganisation: defineMethod('settle-organisation', {
     ...slowOrder,

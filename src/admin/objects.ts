@@ -139,18 +139,6 @@ export function isoTime(timeMs: number | null): string | null {
   return timeMs === null ? null : new Date(timeMs).toISOString();
 }
 
-/** For something new: the one that is named, or the only one. Problem('ParameterInvalid') */
-export function chooseStorageGroup(document: RegisterDocument, identity: string | undefined): StorageGroup {
-  if (identity !== undefined) return findStorageGroup(document, identity);
-  const groups = storageGroupsOf(document);
-  if (groups.length === 1 && groups[0] !== undefined) return groups[0];
-  const names = groups.map((group) => group.identity).join(', ');
-  throw new Problem(
-    'ParameterInvalid',
-    `Cannot choose a storage group: there are several (${names}). Say which with -StorageGroup.`,
-  );
-}
-
 /** The host that was asked, unless another one is named. Problem('ServerNotFound') */
 export async function hostNamed(
   context: { readonly hostName: string; hostReports(): Promise<readonly { readonly host: string }[]> },

@@ -57,6 +57,12 @@ export const directoryLimits = {
   namesATurn: 256,
   /** The same with their sizes alone. */
   sizesATurn: 2_000,
+  /** Storage groups that were chosen for new addresses: in one question, kept at most, and for how long. */
+  claimsAtOnce: 100,
+  maxPlaceClaims: 50_000,
+  placeClaimMs: 10 * 60_000,
+  /** A front end waits so long for its host's choice. */
+  placeTimeoutMs: 10_000,
   /** The same of groups, each of which may have as many members. */
   groupsATurn: 4,
   /** Of one question: as many as a cluster accepts. */
@@ -67,6 +73,7 @@ export const directoryLimits = {
   maxDisplayNameCharacters: 1_000,
   /** Deleted items that are listed or brought back at once. */
   maxItemsPerQuestion: 10_000,
+  maxStorageGroupCharacters: 128,
   maxFolderNameCharacters: 1_000,
   /** Messages of a mailbox that are told at once, and that are taken in at once. */
   maxContentsPerQuestion: 5_000,

@@ -14,6 +14,11 @@ export interface KnownGroups {
   readonly finders: readonly CopyFinder[];
   /** True when `finders` has every storage group that there was at the call. Absent: there are never others. */
   readonly catchUp?: (() => Promise<boolean>) | undefined;
+  /**
+   * The storage group for a new mailbox, the same for all who ask at the same time. Null or absent: its address
+   * decides. Rejects with a Problem.
+   */
+  readonly place?: ((address: string) => Promise<string | null>) | undefined;
 }
 
 /** What `ask` says, asked once more if it found nobody and a storage group was missing. */
@@ -29,7 +34,7 @@ export async function askAllGroups<T>(
   return finders.every((finder) => asked.includes(finder)) ? answer : await ask();
 }
 
-export interface GroupFindersOptions {
+export interface GroupFindersOptions extends Pick<KnownGroups, 'place'> {
   /** By storage group: its copies, as the host knows them now. */
   readonly read: () => ReadonlyMap<string, readonly string[]>;
   /** The storage groups that the cluster has now; the host knows them afterwards, if it can. Rejects with a Problem. */
@@ -48,6 +53,7 @@ export interface GroupListener {
 /** The finders of one process. */
 export class GroupFinders implements KnownGroups {
   readonly finders: CopyFinder[] = [];
+  readonly place: KnownGroups['place'];
   readonly #options: GroupFindersOptions;
   readonly #listeners: GroupListener[] = [];
   /** Has not begun yet, so its answer is good for all who come until then. */
@@ -57,6 +63,7 @@ export class GroupFinders implements KnownGroups {
 
   constructor(options: GroupFindersOptions) {
     this.#options = options;
+    this.place = options.place;
     this.reread();
   }
 

@@ -4,8 +4,6 @@
  * him from then on. Whoever has none gets one, with his first mail or his first login. It has no password of its own:
  * the directory goes on checking that. Below format level 7 nothing is bound, and addresses alone decide.
  */
-
-import { sha256 } from '../base/checksum.ts';
 import { isProblem, type Problem, temporaryProblem } from '../base/problem.ts';
 import { call } from '../base/wire/method.ts';
 import { directoryLimits } from '../copy-api/limits.ts';
@@ -16,6 +14,7 @@ import { askForHolders, changeIdentity, type FoundHolder, type Holders } from '.
 import { askAllGroups, type KnownGroups } from './known-groups.ts';
 import { askForMailbox, type FoundMailbox, listing } from './locator.ts';
 import type { PeopleDirectory, Person } from './people-directory.ts';
+import { placeOfNew } from './place-of-new.ts';
 import { type LimitedDomains, roomInDomain } from './room-in-domain.ts';
 
 export interface MailboxOfPersonParts extends KnownGroups, LimitedDomains {
@@ -194,11 +193,12 @@ async function makeMailbox(
   address: string,
   displayName: string,
 ): Promise<FoundMailbox | 'undecided'> {
-  const sorted = parts.finders.toSorted((left, right) => (left.storageGroup < right.storageGroup ? -1 : 1));
-  const place = sha256(Buffer.from(canonicalAddress(address))).readUInt32BE() % Math.max(1, sorted.length);
-  const finder = sorted[place];
-  const copy = finder?.active();
-  if (finder === undefined || copy === undefined) return 'undecided';
+  const place = await placeOfNew(parts, address);
+  if (place === 'undecided') return place;
+  if (place.isMade) return place.mailbox;
+  const { finder } = place.mailbox;
+  const copy = finder.active();
+  if (copy === undefined) return 'undecided';
   const name = displayName.slice(0, directoryLimits.maxDisplayNameCharacters);
   const within = await roomInDomain(parts, { finder, address });
   if (within === 'undecided') return within;

@@ -58,7 +58,7 @@ export type RecipientAnswer =
 
 const OUTCOMES = { MailboxUnknown: 'unknown', MailboxFull: 'full', MailboxTooSmall: 'too-small' } as const;
 
-export interface RecipientDirectoryOptions extends Pick<KnownGroups, 'catchUp'>, LimitedDomains {
+export interface RecipientDirectoryOptions extends Pick<KnownGroups, 'catchUp' | 'place'>, LimitedDomains {
   /** The first is the main one. Looked at each time: it changes in place (host/config/adopt-hosts.ts). */
   readonly acceptedDomains: readonly string[];
   /** Between a name and its tag; '' where there are no tags. */
@@ -164,7 +164,7 @@ export class RecipientDirectory {
   }
 
   get #groups(): KnownGroups {
-    return { finders: this.#finders, catchUp: this.#options.catchUp };
+    return { finders: this.#finders, catchUp: this.#options.catchUp, place: this.#options.place };
   }
 
   async #find(recipient: string): Promise<RecipientAnswer> {

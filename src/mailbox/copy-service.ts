@@ -15,6 +15,7 @@ import { Rpc } from '../base/wire/rpc.ts';
 import { type CopyState, copyNotices, loginSeenSchema } from '../copy-api/copy-protocol.ts';
 import { mailMethods } from '../copy-api/mail-methods.ts';
 import { piecesFrom } from '../copy-api/message-pieces.ts';
+import { placementMethods } from '../copy-api/placement-methods.ts';
 import { type Delivery, decodeDelivery, encodeDeliveryResults } from '../mail/transit/delivery.ts';
 import { readAnnouncement } from '../mail/transit/large-delivery.ts';
 import type { MailSite } from '../mail/transit/site.ts';
@@ -33,6 +34,7 @@ import { outgoingAnswers } from './outgoing-answers.ts';
 import { OutgoingWork } from './outgoing-work.ts';
 import { ownerAnswer } from './owner-answers.ts';
 import { peopleAnswers } from './people-answers.ts';
+import { PlaceClaims } from './place-claims.ts';
 import { placementAnswers } from './placement-answers.ts';
 import { returnAnswer } from './returned-mail.ts';
 import { ruleAnswers } from './rule-answers.ts';
@@ -84,12 +86,14 @@ export class CopyService {
   readonly #clients = new Set<Rpc>();
   /** Those of them that are told of changed addresses. */
   readonly #followers = new WeakSet<Rpc>();
+  readonly #claims: PlaceClaims;
   #store: CopyStore | undefined;
   #outgoing: OutgoingWork | undefined;
   #state: CopyState;
 
   constructor(options: CopyServiceOptions) {
     this.#options = options;
+    this.#claims = new PlaceClaims(options.clock);
     const { storageGroup, host } = options;
     this.#state = { storageGroup, host, active: false, epoch: 0, lossy: false, mode: 'sync' };
   }
@@ -116,10 +120,11 @@ export class CopyService {
       this.#followers.add(rpc);
       return listAddresses(store, known);
     });
+    const claim = committed(placementMethods.claimPlaces, (_store, wishes) => this.#claims.claim(wishes));
     const rpc: Rpc = new Rpc(channel, {
       clock,
       handlers: {
-        ...handlersOf([...copyAnswers, announce, follow, this.#room(() => rpc)], gate, (caller) =>
+        ...handlersOf([...copyAnswers, announce, follow, claim, this.#room(() => rpc)], gate, (caller) =>
           this.#served(caller),
         ),
         // Also while it is passive.

@@ -118,6 +118,7 @@ function peeksTo(onNews: () => void, admin: () => AdminService): (document: Regi
     void admin().organisation.seen(document);
     admin().description.seen(document);
     void admin().arrivals.seen(document);
+    admin().placement.copies.seen(document);
   };
 }
 
@@ -177,7 +178,7 @@ function openHost(parts: HostParts): { start(): Promise<void>; stop(): Promise<v
         cluster.start();
         copies.start();
         addresses.start();
-        watches.push(admin.description.start());
+        watches.push(admin.description.start(), admin.placement.copies.start());
         watches.push(watchHostReach({ config, cluster, copies, links, clock: machineClock, logger }));
       }
       frontEnds.start();

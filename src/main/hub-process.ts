@@ -67,6 +67,7 @@ export async function runHub(dataFolder: string): Promise<void> {
   const hub = await startHub({
     storageGroups: await queues.openFirst(),
     catchUp: () => queues.catchUp(),
+    place: parts.groups.place,
     acceptedDomains: config.acceptedDomains,
     domainLimits: notedSettings(hostFiles.domainLimits(dataFolder), {}, machineClock),
     tagSeparator: config.tagSeparator,

@@ -1,6 +1,6 @@
 /** The parts that the hub's and the access role's processes have in common, made from the host's configuration. */
 import { join } from 'node:path';
-import { descriptionMethods } from '../admin/host-methods.ts';
+import { descriptionMethods, hostMethods } from '../admin/host-methods.ts';
 import { assert } from '../base/assert.ts';
 import type { Logger } from '../base/logger.ts';
 import { temporaryProblem } from '../base/problem.ts';
@@ -88,6 +88,7 @@ export function openRole(dataFolder: string, role: 'hub' | 'access'): RoleParts 
   const domainLimits = notedSettings(hostFiles.domainLimits(dataFolder), {}, machineClock);
   const authenticator = new Authenticator({
     finders,
+    place: groups.place,
     catchUp,
     people: { directory: people, acceptedDomains: config.acceptedDomains, domainLimits },
     get mainDomain() {
@@ -160,6 +161,7 @@ function findGroups(
       const message = `Cannot take up every storage group and domain on ${config.host}. See Test-ReplicationHealth.`;
       throw temporaryProblem('HostBehind', message);
     },
+    place: (address) => links.ask(config.host, hostMethods.placeMailbox, { address }),
     open: (storageGroup, hosts) => new CopyFinder({ network: copies, clock, logger, storageGroup, hosts }),
     clock,
     logger,

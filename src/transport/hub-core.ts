@@ -51,7 +51,7 @@ export interface HubStorageGroup {
 export interface HubCoreOptions
   extends Pick<
     RecipientDirectoryOptions,
-    'acceptedDomains' | 'domainLimits' | 'tagSeparator' | 'postmaster' | 'people' | 'catchUp'
+    'acceptedDomains' | 'domainLimits' | 'tagSeparator' | 'postmaster' | 'people' | 'catchUp' | 'place'
   > {
   /** To begin with. */
   readonly storageGroups: readonly HubStorageGroup[];
@@ -286,6 +286,7 @@ function directoryOf(options: HubCoreOptions): RecipientDirectory {
     domainLimits: options.domainLimits,
     formatLevel: options.formatLevel,
     finders: storageGroups.map((group) => group.finder),
+    place: options.place,
     cache: options.directoryCache,
     clock,
     logger,

@@ -19,6 +19,7 @@ export { removeClusteredMailboxServer } from './commands/remove-clustered-mailbo
 export { restoreClusterVote } from './commands/restore-cluster-vote.ts';
 export { setCluster } from './commands/set-cluster.ts';
 export { setClusterNetwork } from './commands/set-cluster-network.ts';
+export { setClusterNode } from './commands/set-cluster-node.ts';
 export { setClusterQuorum } from './commands/set-cluster-quorum.ts';
 export { setClusterVersion } from './commands/set-cluster-version.ts';
 export { setClusteredMailboxServer } from './commands/set-clustered-mailbox-server.ts';

@@ -10,6 +10,7 @@ import { mailMethods } from '../../copy-api/mail-methods.ts';
 import { messageMethods } from '../../copy-api/message-methods.ts';
 import { outgoingMethods } from '../../copy-api/outgoing-methods.ts';
 import { peopleMethods } from '../../copy-api/people-methods.ts';
+import { placementMethods } from '../../copy-api/placement-methods.ts';
 import { ruleMethods } from '../../copy-api/rule-methods.ts';
 import { settingsMethods } from '../../copy-api/settings-methods.ts';
 import { isInDomains } from '../../mail/domains.ts';
@@ -162,6 +163,11 @@ const copyRules = new Map<Method, Rule[1]>([
   rule(queues, (_, ask, { domains }) => ask(queuesOfSenders, domains)),
   rule(messages, (question, ask, { domains }) => ask(messages, { ...question, senders: domains })),
   rule(change, (question, ask, { domains }) => ask(change, { ...question, senders: domains })),
+  rule(placementMethods.claimPlaces, (wishes, ask, view) => {
+    mustBeOwn(view, ...wishes.map(({ address }) => address));
+    return ask(placementMethods.claimPlaces, wishes);
+  }),
+  unshown(placementMethods.census),
   unshown(settingsMethods.version),
   unshown(settingsMethods.sendConnectors),
   unshown(settingsMethods.peopleSettings),

@@ -12,7 +12,7 @@
 import type { RegisterDocument } from '../../cluster/register/register-document.ts';
 import { canonicalDomain } from '../../mail/address.ts';
 import type { Command } from '../command.ts';
-import type { AdminContext, CommandCaller } from '../context.ts';
+import type { AdminContext, CommandCaller, CopyReport } from '../context.ts';
 import { askCopyWithin, askHostWithin } from './confined-questions.ts';
 import { notForDomains } from './domain-view.ts';
 
@@ -51,6 +51,7 @@ function confinedContext(whole: AdminContext, domains: readonly string[]): Admin
     internet: whole.internet,
     register: async () => confinedRegister(await whole.register(), domains),
     hostReports: () => whole.hostReports(),
+    copyReports: async () => (await whole.copyReports()).map(confinedReport),
     askActiveCopy: (storageGroup, method, question) => askCopyWithin(view, storageGroup, method, question),
     askHost: (host, method, question) => askHostWithin(view, host, method, question),
     reportProgress: (line) => whole.reportProgress(line),
@@ -62,6 +63,13 @@ function confinedContext(whole: AdminContext, domains: readonly string[]): Admin
       throw notForDomains('Cannot go on with the command');
     },
   }) as AdminContext;
+}
+
+/** Whether it serves and has room, by which his mailboxes are placed. */
+function confinedReport({ storageGroup, host, view, upkeep }: CopyReport): CopyReport {
+  const backups = { latestFullMs: null, latestIncrementalMs: null };
+  const room = upkeep?.room && { backups, contentIndex: null, room: upkeep.room };
+  return { storageGroup, host, view: view && { ...view, failedMessage: null }, logs: null, upkeep: room ?? null };
 }
 
 /** Where mailboxes are and how they may be changed, without administrators, addresses or other domains. */

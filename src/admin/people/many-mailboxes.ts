@@ -4,12 +4,14 @@
  */
 
 import { isProblem, Problem } from '../../base/problem.ts';
+import { directoryLimits } from '../../copy-api/limits.ts';
 import { peopleMethods } from '../../copy-api/people-methods.ts';
 import { canonicalAddress, canonicalDomain } from '../../mail/address.ts';
 import type { AdminContext } from '../context.ts';
 import { askEach } from '../each-storage-group.ts';
 import { mustAllFit } from '../hosting/domain-use.ts';
-import { chooseStorageGroup, type StorageGroup, storageGroupsOf } from '../objects.ts';
+import { findStorageGroup, type StorageGroup, storageGroupsOf } from '../objects.ts';
+import { claimIfPossible, type Place, planPlaces } from '../placement/place-mailboxes.ts';
 import { groupsIn } from './groups.ts';
 import {
   addressesOf,
@@ -24,11 +26,9 @@ import { refuseCached } from './silent-addresses.ts';
 
 /** Hashes of passwords take a processor each. */
 const AT_ONCE = 4;
-const TOLD_EVERY = 100;
 
-interface Plan {
+interface Plan extends Place {
   readonly person: ListedPerson;
-  readonly group: StorageGroup;
   /** Who is there already. */
   readonly known: ListedMailbox | undefined;
   /** Further addresses that are missing. */
@@ -59,9 +59,11 @@ export async function makeMailboxes(
   }
   const made: FoundMailbox[] = [];
   try {
-    for (let start = 0; start < needed.length; start += AT_ONCE) {
-      made.push(...(await Promise.all(needed.slice(start, start + AT_ONCE).map((plan) => carryOut(context, plan)))));
-      if (start > 0 && start % TOLD_EVERY === 0) context.reportProgress(`${made.length} of ${needed.length} mailboxes`);
+    for (let first = 0; first < needed.length; first += directoryLimits.claimsAtOnce) {
+      if (first > 0) context.reportProgress(`${made.length} of ${needed.length} mailboxes`);
+      const some = await claimIfPossible(context, needed.slice(first, first + directoryLimits.claimsAtOnce));
+      for (let start = 0; start < some.length; start += AT_ONCE)
+        made.push(...(await Promise.all(some.slice(start, start + AT_ONCE).map((plan) => carryOut(context, plan)))));
     }
   } catch (error) {
     if (!isProblem(error)) throw error;
@@ -89,7 +91,7 @@ async function planOf(
   const owners = ownersOf([...answers.flatMap(({ mailboxes }) => mailboxes), ...distributionGroups]);
   const accepted = new Set(context.acceptedDomains.map(canonicalDomain));
   const faults: string[] = [];
-  const plans = people.flatMap((person): Plan[] => {
+  const plans = people.flatMap((person) => {
     const { address, others, line } = person;
     const owner = owners.get(canonicalAddress(address));
     const isGroup = distributionGroups.some((group) => group === owner);
@@ -97,9 +99,10 @@ async function planOf(
       foreignOf([address, ...others], accepted) ?? (isGroup ? `${address} is a group` : takenOf(others, owners, owner));
     if (fault !== undefined) faults.push(`line ${line}: ${fault}`);
     try {
-      const group = owner?.group ?? chooseStorageGroup(document, person.storageGroup ?? storageGroup);
+      const named = person.storageGroup ?? storageGroup;
+      const group = owner?.group ?? (named === undefined ? undefined : findStorageGroup(document, named));
       const added = others.filter((other) => !owners.has(canonicalAddress(other)));
-      return [{ person, group, known: owner?.mailbox, added }];
+      return [{ person, address, group, known: owner?.mailbox, added }];
     } catch (error) {
       if (!isProblem(error)) throw error;
       faults.push(`line ${line}: ${error.message.replace(/\.$/, '')}`);
@@ -107,7 +110,9 @@ async function planOf(
     }
   });
   refusePeople(faults);
-  return plans;
+  const fresh = plans.filter(({ known }) => known === undefined);
+  const places = new Map((await planPlaces(context, document, fresh)).map((place, index) => [fresh[index], place]));
+  return plans.map((plan) => ({ ...plan, ...(places.get(plan) ?? { group: plan.group!, isChosen: false }) }));
 }
 
 function hasOtherLimits({ person: { limits }, known }: Plan): boolean {

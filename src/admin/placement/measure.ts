@@ -1,10 +1,12 @@
 /** Room and load of nodes and storage groups, once for a command: what the choices of cluster/placement go by. */
+import { Turnstile } from '../../base/turnstile.ts';
 import type { GroupMeasure, Measures } from '../../cluster/placement/measures.ts';
 import type { RegisterDocument } from '../../cluster/register/register-document.ts';
 import { placementMethods } from '../../copy-api/placement-methods.ts';
 import type { AdminContext, CopyReport } from '../context.ts';
 import { askEach } from '../each-storage-group.ts';
 import { type StorageGroup, storageGroupsOf } from '../objects.ts';
+import { placingLimits } from './limits.ts';
 
 export interface Measured {
   readonly document: RegisterDocument;
@@ -13,26 +15,34 @@ export interface Measured {
 
 /** One question to each storage group and three to each host. Who does not answer is left out. Problem('NoQuorum') */
 export async function measureCluster(context: AdminContext): Promise<Measured> {
-  const [document, hosts, conditions, copies] = await Promise.all([
-    context.register(),
+  const [{ document, measures }, hosts, conditions] = await Promise.all([
+    measureGroups(context),
     context.hostReports(),
     context.hostConditions(),
-    context.copyReports(),
   ]);
   const nodes = hosts
     .filter(({ reachable, roles }) => reachable && roles.includes('mailbox'))
     .map(
       ({ host }) => [host, { freeBytes: conditions.find((each) => each.host === host)?.freeBytes ?? null }] as const,
     );
+  return { document, measures: { ...measures, nodes: new Map(nodes) } };
+}
+
+/** The same without nodes, which is enough to place mailboxes. */
+export async function measureGroups(context: AdminContext): Promise<Measured> {
+  const [document, copies] = await Promise.all([context.register(), context.copyReports()]);
   const reports = Map.groupBy(copies, ({ storageGroup }) => storageGroup);
   const isActive = ({ name }: StorageGroup) => reports.get(name)?.some(({ view }) => view?.state === 'active') === true;
+  const turns = new Turnstile({ maxInside: placingLimits.groupsAtOnce, maxInsideBytes: Number.POSITIVE_INFINITY });
   const { answers } = await askEach(storageGroupsOf(document).filter(isActive), async ({ name }) => {
-    const { mailboxes, usedBytes, domains } = await context.askActiveCopy(name, placementMethods.census, undefined);
+    const { mailboxes, usedBytes, domains } = await turns.pass(0, () =>
+      context.askActiveCopy(name, placementMethods.census, undefined),
+    );
     const freeBytes = leastRoom(reports.get(name) ?? []);
     const measure: GroupMeasure = { mailboxes, sizeBytes: usedBytes, freeBytes, domains: new Map(domains) };
     return [name, measure] as const;
   });
-  return { document, measures: { nodes: new Map(nodes), groups: new Map(answers) } };
+  return { document, measures: { nodes: new Map(), groups: new Map(answers) } };
 }
 
 function leastRoom(reports: readonly CopyReport[]): number | null {

@@ -2,6 +2,7 @@
 import { hostOf } from '../../cluster/copy-name.ts';
 import { HEALTHY_COPY_QUEUE } from '../../cluster/copy-status.ts';
 import { checkNetworks } from '../../cluster/networks/check-networks.ts';
+import { unplacedCopies } from '../../cluster/placement/wanted-copies.ts';
 import { traitsOf } from '../../cluster/register/register-document.ts';
 import { type ServiceFacts, serverStatusOf, serviceStateOf } from '../cluster/service-state.ts';
 import { type ClusterFacts, copyFactsAt, passiveHosts, reachableHosts, reportOf, viewOf } from '../cluster-facts.ts';
@@ -120,6 +121,8 @@ function redundancyFault(facts: ClusterFacts, group: StorageGroup): string | und
     const able = copies.filter((copy) => reachable.has(hostOf(copy)));
     return able.length > 1 ? undefined : `no host but ${able.join(', ') || 'none'} could serve it`;
   }
+  if (unplacedCopies(group.record) > 0)
+    return `it is to have ${group.record.wantedCopies} copies, and waits for a node that is up, has space and is not in maintenance`;
   if (copies.length < 2) return 'it has one copy only';
   if (mode === 'async') {
     const healthy = passiveHosts(group).some((host) => viewOf(facts, group.name, host)?.mayTakeOver ?? false);

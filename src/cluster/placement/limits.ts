@@ -1,11 +1,10 @@
 /** The figures by which places are chosen. */
+import { provisioningSettings } from '../../settings/provisioning-settings.ts';
+
 export const placementLimits = {
-  /**
-   * A storage group counts as full with so many mailboxes or bytes, unless it has targets of its own. Neither is a
-   * limit of the store: they bound how many people one fault touches, and a seed at 50 MiB/s to about an hour.
-   */
-  targetMailboxes: 2_000,
-  targetBytes: 200 * 1024 ** 3,
+  /** Of a storage group without targets of its own. */
+  targetMailboxes: provisioningSettings.targetMailboxes.byDefault,
+  targetBytes: provisioningSettings.targetBytes.byDefault,
   /** When all are full, a domain stays together until its storage group is fuller than the emptiest by this factor. */
   overfullFactor: 1.25,
   /** Nothing new goes onto a disk with less room, or with less than this share of what it is for. */

@@ -81,6 +81,7 @@ const node = fields({
 const copyTraits = fields({
   ...each(['folder', 'movingTo'], optional(comment)),
   isManual: optional(truth),
+  isFilling: optional(truth),
   standby: optional(fields({ replayLagMs: count, truncationLagMs: count })),
 });
 
@@ -102,6 +103,7 @@ const groupFields = fields({
   active: nullable(name),
   inSync: names,
   copies: names,
+  wantedCopies: optional(count),
   traits: optional(named(copyTraits, MAX_NODES)),
   mounted: truth,
   circularLogging: truth,

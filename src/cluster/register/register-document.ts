@@ -104,6 +104,8 @@ export interface CopyTraits {
   readonly isManual?: boolean;
   /** Of a standby copy: no commit waits for it, it is never in sync, and it leads by an administrator's word only. */
   readonly standby?: StandbyLag;
+  /** The cluster has added it, and it has not caught up yet (placement/wanted-copies.ts). From format level 7 on. */
+  readonly isFilling?: boolean;
 }
 
 /** Copies are named here as copy-name.ts says. */
@@ -122,6 +124,8 @@ export interface StorageGroupRecord {
   readonly mode: ReplicationMode;
   /** In the order of preference. */
   readonly copies: readonly string[];
+  /** While it has fewer: the cluster adds the others (placement/wanted-copies.ts). From format level 7 on. */
+  readonly wantedCopies?: number;
   /** By copy. Absent: none has any. From format level 3 on. */
   readonly traits?: Readonly<Record<string, CopyTraits>>;
   /** By host: where its copy listens. Absent: as the hosts' files say. From format level 5 on. */
@@ -244,7 +248,7 @@ export interface HostLocation {
   readonly rack?: string;
 }
 
-/** How a storage group takes mailboxes for which nobody names one (placement/choose-storage-group.ts). */
+/** How a storage group takes mailboxes for which nobody names one (placement/choose-storage-groups.ts). */
 export interface Provisioning {
   readonly isExcluded?: boolean;
   readonly targetMailboxes?: number;

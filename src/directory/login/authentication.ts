@@ -304,7 +304,7 @@ export class Authenticator {
       if (person === undefined || person === 'wrong') return undefined;
       // Without a password the directory has proved nothing, so no mailbox is made.
       const parts = { people: directory, ...domains, finders, catchUp, isElsewhere: password === undefined };
-      const place = await mailboxOfPerson({ ...parts, purpose: 'login' }, person, address);
+      const place = await mailboxOfPerson({ ...parts, place: this.#options.place, purpose: 'login' }, person, address);
       if (place === 'unknown') return undefined;
       const mailbox = place === 'undecided' ? 'unavailable' : await this.#ask(place.finder, place.address);
       if (typeof mailbox !== 'object') return mailbox;

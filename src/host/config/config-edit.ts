@@ -7,6 +7,7 @@ import { Document, parseDocument, visit } from 'yaml';
 import { Problem } from '../../base/problem.ts';
 import type { ClusterNetwork } from '../../cluster/networks/cluster-network.ts';
 import { changeNetworks, type NetworkChange } from '../../cluster/networks/network-changes.ts';
+import type { HostLocation } from '../../cluster/register/register-document.ts';
 import type { Witness } from '../../cluster/votes/acceptor-places.ts';
 import { type HostConfig, type HostEntry, networkFaults, parseConfig, parseWrittenConfig } from './config.ts';
 
@@ -63,6 +64,15 @@ export function textWithKeys(text: string, path: string, keys: ReadonlyMap<strin
     const key = keys.get(name);
     if (key !== undefined) document.setIn(['hosts', index, 'key'], key);
   }
+  return readable(document, config, path);
+}
+
+/** Problem('ConfigInvalid') */
+export function textWithLocation(text: string, path: string, location: HostLocation): string {
+  const config = parseWrittenConfig(text, path);
+  const document = editable(text, config);
+  if (Object.keys(location).length === 0) document.delete('location');
+  else document.set('location', document.createNode(location));
   return readable(document, config, path);
 }
 

@@ -25,6 +25,7 @@ import {
   type NetworkHost,
   onlyNetwork,
 } from '../../cluster/networks/cluster-network.ts';
+import { LOCATION_NAME, LOCATION_NAME_RULE, NO_LOCATION } from '../../cluster/placement/placement-changes.ts';
 import { type AcceptorPlace, placesOf } from '../../cluster/votes/acceptor-places.ts';
 import { CONFIG_FILE_NAME } from './config-file-name.ts';
 import { fieldFault } from './field-fault.ts';
@@ -49,6 +50,19 @@ const hostSchema = z.strictObject({
   copyPorts: z.record(z.string(), writtenNumber(z.number().int().min(0).max(65535))),
   /** Of its certificate, as the register has it (base/wire/callers.ts); absent: every one of its name counts. */
   key: z.string().exactOptional(),
+});
+
+const locationName = z.preprocess(
+  (value) => (typeof value === 'number' ? String(value) : value),
+  z
+    .string()
+    .trim()
+    .regex(LOCATION_NAME, LOCATION_NAME_RULE)
+    .refine((text) => text.toLowerCase() !== NO_LOCATION, 'leave it out for none'),
+);
+export const locationSchema = z.strictObject({
+  site: locationName.exactOptional(),
+  rack: locationName.exactOptional(),
 });
 
 const heartbeatSchema = z
@@ -128,6 +142,8 @@ const configSchema = z.strictObject({
   format: z.literal(1),
   cluster: z.strictObject({ id: z.string().regex(/^[0-9a-f]{32}$/), name }),
   host: name,
+  /** Of this node, as the register has it (Set-ClusterNode). */
+  location: locationSchema.optional(),
   hosts: z.array(hostSchema).min(1).max(MAX_NODES),
   networks: z.array(networkSchema).min(1).max(8).optional(),
   /** The vote beside the nodes': a file share, as this host reaches it, or a host that runs nothing but its vote. Or etcd, in place of all. */

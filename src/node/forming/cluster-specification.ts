@@ -6,7 +6,12 @@ import { join } from 'node:path';
 import { assert } from '../../base/assert.ts';
 import { isFrontEnd } from '../../cluster/addresses/front-end-state.ts';
 import { copyName, LOCAL_PLACE } from '../../cluster/copy-name.ts';
-import type { CopyTraits, ReplicationMode, StandbyLag } from '../../cluster/register/register-document.ts';
+import type {
+  CopyTraits,
+  HostLocation,
+  ReplicationMode,
+  StandbyLag,
+} from '../../cluster/register/register-document.ts';
 import { clusterFiles } from '../../host/config/cluster-files.ts';
 import type { ClusterMarker } from '../../host/config/cluster-marker.ts';
 import type { ClientPorts, HostConfig } from '../../host/config/config.ts';
@@ -16,6 +21,7 @@ export interface HostSpecification {
   readonly name: string;
   readonly roles: readonly HostConfig['hosts'][number]['roles'][number][];
   readonly address: string;
+  readonly location?: HostLocation;
   /** Its copies are standby ones. */
   readonly standby?: StandbyLag;
   /** A folder on another disk of it, for a second copy of each storage group. */

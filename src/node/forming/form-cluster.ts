@@ -14,6 +14,7 @@ import { Problem } from '../../base/problem.ts';
 import { setAddresses } from '../../cluster/addresses/address-changes.ts';
 import { HEARTBEAT_KEY_BYTES } from '../../cluster/heartbeat/datagram.ts';
 import { checkNetworks, type NetworkFindings } from '../../cluster/networks/check-networks.ts';
+import { setLocation } from '../../cluster/placement/placement-changes.ts';
 import { compose, formCluster } from '../../cluster/register/changes.ts';
 import {
   addServer,
@@ -316,6 +317,7 @@ function firstDocument(specification: ClusterSpecification, clusterId: string): 
     ...copies.flatMap(({ storageGroup, copy, traits }) =>
       traits === undefined ? [] : [(current: RegisterDocument) => setTraits(current, storageGroup, copy, traits)],
     ),
+    ...hosts.map((host) => (current: RegisterDocument) => setLocation(current, host.name, host.location ?? {})),
     (current) => addServer(current, { name: server, storageGroups, redundantMachines }),
     (current) => (postmaster === undefined ? undefined : setPostmaster(current, server, postmaster)),
     (current) => (addresses.length === 0 ? undefined : setAddresses(current, server, { addresses, command })),

@@ -62,7 +62,7 @@ function withoutKey({ key: _key, ...host }: HostEntry): HostEntry {
 
 /** One that the cluster knows already is made as it is known there: its folder was lost. */
 function withNode(known: HostConfig, node: NewNode): HostConfig {
-  const { clients: _clients, ...config } = structuredClone(known);
+  const { clients: _clients, location: _location, ...config } = structuredClone(known);
   const { name, address, addresses, roles } = node;
   const { hosts } = config;
   // Its key is a new one, too, and it must not refuse itself.

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { configurationsOf } from './cluster-specification.ts';
-import { formClusterIn } from './form-cluster.ts';
+import { formClusterIn, foundingOf } from './form-cluster.ts';
 import { readPlan } from './plan-file.ts';
 
 const root = mkdtempSync(join(tmpdir(), 'holdfast-plan-'));
@@ -127,4 +127,13 @@ test('plan: a quorum disk: every host names it, and it has the vote; missing, re
   assert.throws(() => withDisk(join(disk, 'none')), /quorumDisk: .* is not a directory here/);
   assert.throws(() => withDisk('quorum'), /an absolute path/);
   assert.throws(() => planOf(`${clean}quorumDisk: ${disk}`), /Leave one of the two out/);
+});
+
+test('plan: nodes with a site and a rack: the register has them; a hub has none', () => {
+  const located = (host: string, location: string) =>
+    planOf(clean.replace(`name: ${host},`, `name: ${host}, location: ${location},`));
+  const { document } = foundingOf(root, located('node2', '{ site: Berlin, rack: 12 }'));
+  assert.deepEqual(document.locations, { node2: { site: 'Berlin', rack: '12' } });
+  assert.throws(() => located('hub1', '{ rack: A }'), /hub1 has a location, and only nodes have one/);
+  assert.throws(() => located('node1', '{ rack: none }'), /leave it out for none/);
 });

@@ -11,7 +11,7 @@ import { lagOf, lagText } from '../../admin/storage/standby-lag.ts';
 import { present } from '../../base/assert.ts';
 import { messageOf, Problem } from '../../base/problem.ts';
 import { parseMovingAddress } from '../../cluster/addresses/moving-address.ts';
-import { hostNameSchema, networkSchema, rolesSchema } from '../../host/config/config.ts';
+import { hostNameSchema, locationSchema, networkSchema, rolesSchema } from '../../host/config/config.ts';
 import { fieldFault } from '../../host/config/field-fault.ts';
 import { writtenNumber, writtenTruth, writtenWord } from '../../host/config/written-values.ts';
 import { parseYaml, textOf } from '../../host/config/yaml-text.ts';
@@ -52,6 +52,7 @@ const planSchema = z.strictObject({
         name: hostNameSchema,
         roles: rolesSchema.refine((roles) => roles.length > 0, 'at least one role'),
         address: addressOfMachine('Where the others find it.'),
+        location: locationSchema.exactOptional(),
         /** Its copies are standby ones, so late. */
         standby: z
           .strictObject({ replayLag: lagSchema.default('1d'), truncationLag: lagSchema.default('0') })
@@ -101,6 +102,8 @@ export function readPlan(path: string): ClusterSpecification {
   const { cluster, witness, networks, address: addresses, ...same } = plan;
   const hosts = plan.hosts.map((host) => specificationOf(host));
   mustServe(hosts, path);
+  const located = hosts.find(({ location, roles }) => location !== undefined && !roles.includes('mailbox'));
+  if (located !== undefined) throw invalid(path, `hosts: ${located.name} has a location, and only nodes have one`);
   if (plan.sharedStorage !== undefined) mustShare(hosts, path);
   const fault = plannedFault({ hosts, networks: networks ?? [], moving: addresses ?? [] });
   if (fault !== undefined) throw invalid(path, fault);

@@ -9,6 +9,7 @@ import { parametersOf } from '../../admin/cluster/etcd.ts';
 import type { AdminRequest } from '../../admin/registry.ts';
 import type { ClusterNetwork } from '../../cluster/networks/cluster-network.ts';
 import { addressOn } from '../../cluster/networks/cluster-network.ts';
+import { isSameLocation, NO_LOCATION } from '../../cluster/placement/placement-changes.ts';
 import type { HostPlace, RegisterDocument } from '../../cluster/register/register-document.ts';
 import { member } from '../../cluster/register/register-document.ts';
 import { type HostConfig, type HostEntry, hostEntry, networkFaults } from '../../host/config/config.ts';
@@ -37,7 +38,15 @@ export function startOf(agreed: HostConfig, written: HostConfig): Start {
   const { clusteredMailboxServer, witness, quorumDisk } = agreed;
   const hosts = [...written.hosts.map((entry) => withAgreedPorts(agreed, entry)), ...kept];
   const acceptedDomains = withMainDomain(agreed.acceptedDomains, written.acceptedDomains[0]);
-  const common = { ...written, hosts, acceptedDomains, clusteredMailboxServer, witness, quorumDisk };
+  const common = {
+    ...written,
+    location: agreed.location,
+    hosts,
+    acceptedDomains,
+    clusteredMailboxServer,
+    witness,
+    quorumDisk,
+  };
   const possible = [withAgreedSettings(agreed, written, kept), written.networks].map((networks) => ({
     ...common,
     networks,
@@ -55,6 +64,7 @@ export function editsOf(now: HostConfig, written: HostConfig): readonly ConfigEd
     ...(networkFaults(written).length > 0 ? [] : networkEdits(now.networks ?? [], written.networks ?? [])),
     ...storageGroupEdits(now, written),
     ...serverEdits(now, written),
+    ...locationEdits(now, written),
     ...voteEdits(now, written),
   ];
 }
@@ -190,6 +200,12 @@ function serverEdits(now: HostConfig, written: HostConfig): readonly ConfigEdit[
       agree: (config) => ({ ...config, clusteredMailboxServer: { ...config.clusteredMailboxServer, name } }),
     },
   ];
+}
+
+function locationEdits(now: HostConfig, { host, location }: HostConfig): readonly ConfigEdit[] {
+  if (isSameLocation(now.location, location)) return [];
+  const { site = NO_LOCATION, rack = NO_LOCATION } = location ?? {};
+  return [edit('Set-ClusterNode', { Identity: host, Site: site, Rack: rack })];
 }
 
 function voteEdits(now: HostConfig, { witness, quorumDisk }: HostConfig): readonly ConfigEdit[] {

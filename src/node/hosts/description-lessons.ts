@@ -4,10 +4,16 @@
  */
 import { isDeepStrictEqual } from 'node:util';
 import { hostOf } from '../../cluster/copy-name.ts';
+import { isSameLocation, locationOf } from '../../cluster/placement/placement-changes.ts';
 import { describesCluster, networksToLearn, portsOf } from '../../cluster/register/description.ts';
 import { member, type RegisterDocument } from '../../cluster/register/register-document.ts';
 import { type HostConfig, parseWrittenConfig } from '../../host/config/config.ts';
-import { textWithDomains, textWithNetworks, textWithStorageGroups } from '../../host/config/config-edit.ts';
+import {
+  textWithDomains,
+  textWithLocation,
+  textWithNetworks,
+  textWithStorageGroups,
+} from '../../host/config/config-edit.ts';
 import { canonicalDomain } from '../../mail/address.ts';
 
 export interface Lesson {
@@ -23,6 +29,7 @@ export function lessonsOf(document: RegisterDocument, config: HostConfig, moved:
     ...domainLessons(document, config),
     ...storageGroupLessons(document, config, [config.host, ...moved]),
     ...networkLessons(document, config),
+    ...locationLessons(document, config),
   ];
 }
 
@@ -69,6 +76,13 @@ function networkLessons(document: RegisterDocument, { networks = [] }: HostConfi
   const changes = networksToLearn(document, networks);
   if (changes.length === 0) return [];
   return [{ what: 'settings of networks', change: (text, path) => textWithNetworks(text, path, ...changes) }];
+}
+
+function locationLessons(document: RegisterDocument, config: HostConfig): readonly Lesson[] {
+  const { site, rack } = locationOf(document, config.host);
+  const location = { ...(site !== undefined && { site }), ...(rack !== undefined && { rack }) };
+  if (isSameLocation(location, config.location)) return [];
+  return [{ what: 'site and rack', change: (text, path) => textWithLocation(text, path, location) }];
 }
 
 export function without(names: readonly string[], others: readonly string[], keyOf = (name: string) => name): string[] {

@@ -25,7 +25,9 @@ export async function startConfig(
 ): Promise<Start & { readonly moved: readonly string[] }> {
   const written = loadWrittenConfig(dataFolder);
   const agreed = readAgreed(dataFolder, written);
-  const start = agreed === undefined ? { config: loadConfig(dataFolder), refused: [] } : await started(agreed, written);
+  // A location that was written before the first start is an edit too: the register has not heard of it.
+  const first = (): Start => ({ config: { ...loadConfig(dataFolder), location: undefined }, refused: [] });
+  const start = agreed === undefined ? first() : await started(agreed, written);
   const open = editsOf(start.config, written).map(({ line }) => line);
   try {
     await writeAgreed(dataFolder, {

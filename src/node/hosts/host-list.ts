@@ -230,6 +230,7 @@ export class HostList {
     adoptHosts(config, next);
     config.witness = next.witness;
     config.quorumDisk = next.quorumDisk;
+    config.location = next.location;
     config.clusteredMailboxServer.name = next.clusteredMailboxServer.name;
     const { hosts, networks = [] } = config;
     const names = { hosts: hosts.map(({ name }) => name), networks: networks.map(({ name }) => name) };

@@ -78,6 +78,7 @@ import { ClusterReports, type ClusterReportsOptions, REPORT_TIMEOUT_MS } from '.
 import { type CommandWay, callerIn } from './command-caller.ts';
 import { exportMessage } from './export-message-order.ts';
 import { HandOffs } from './hand-offs.ts';
+import { HostPlacement } from './host-placement.ts';
 import type { MailboxImports } from './import-orders.ts';
 import { OwnPasswords } from './own-passwords.ts';
 import { prepareCopy } from './prepare-order.ts';
@@ -122,6 +123,7 @@ export class AdminService {
   readonly description: DescriptionKeeper;
   readonly audit: AuditLog;
   readonly arrivals: ArrivalKeeper;
+  readonly placement: HostPlacement;
   readonly #options: AdminServiceOptions;
   readonly #probes: AdminContext['internet'];
   readonly #watch: ClusterWatch;
@@ -162,6 +164,9 @@ export class AdminService {
     const further = [
       answering(hostMethods.handOff, async (order) => handOffs.server(await this.#readRegister(), order)),
       answering(hostMethods.handOffGroup, (order) => handOffs.storageGroup(order)),
+    this.placement = new HostPlacement({ ...options, context: () => this.#watchingContext() });
+    const further = [
+      this.placement.answer,
       ...this.internet.answers,
       ...this.audit.answers,
       ...trackingAnswers(dataFolder),

@@ -86,12 +86,13 @@ export function withoutFloatingAddresses({ clusterAddresses: _own, ...document }
 
 /** The copies and addresses of `planned`, which has the same storage groups in one server; all else stays. */
 export function asPlanned(described: RegisterDocument, planned: RegisterDocument): RegisterDocument {
-  const { networks: _settings, ...document } = withoutFloatingAddresses(described);
+  const { networks: _settings, locations: _locations, ...document } = withoutFloatingAddresses(described);
   const [main, plannedServer] = present(Object.entries(planned.clusteredMailboxServers)[0], 'A plan has a server');
   const { redundantMachines, addresses, addressCommand } = plannedServer;
   const floating = { ...(addresses && { addresses }), ...(addressCommand && { addressCommand }) };
   return {
     ...document,
+    ...(planned.locations && { locations: planned.locations }),
     storageGroups: mapValues(document.storageGroups, (group, name) =>
       withCopiesOf(present(member(planned.storageGroups, name), 'The plan was given every storage group'), group),
     ),
@@ -105,7 +106,7 @@ export function asPlanned(described: RegisterDocument, planned: RegisterDocument
 
 /** With one copy, sync-strict would never commit. */
 function withCopiesOf(planned: StorageGroupRecord, group: StorageGroupRecord): StorageGroupRecord {
-  const { traits: _traits, fenceCommand: _fence, attachment: _attachment, ...settings } = group;
+  const { traits: _traits, fenceCommand: _fence, attachment: _attachment, wantedCopies: _wanted, ...settings } = group;
   const { copies, traits, sharedStorage, fenceCommand } = planned;
   const isAlone = copies.filter((copy) => member(traits ?? {}, copy)?.standby === undefined).length < 2;
   const mode = isAlone && group.mode === 'sync-strict' ? 'sync' : group.mode;

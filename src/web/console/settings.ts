@@ -26,6 +26,7 @@ export const settingsSources: Readonly<Record<string, SettingsSource>> = {
   'Set-Archive': { command: 'Get-Archive', columns: ['Keep', 'Endpoint', 'Region', 'AccessKeyId'] },
   'Set-Cluster': { command: 'Get-Cluster', columns: ['TakeoverTime', 'Addresses'] },
   'Set-ClusterNetwork': { command: 'Get-ClusterNetwork', key: 'Name', columns: ['Role', 'Priority', 'Heartbeat'] },
+  'Set-ClusterNode': { command: 'Get-ClusterNode', chosenBy, columns: ['Site', 'Rack'] },
   'Set-ClusterQuorum': { command: 'Get-ClusterQuorum', key: 'Name', columns: ['Kind', 'Path'] },
   'Set-ClusterVersion': { command: 'Get-Cluster', columns: ['FormatLevel'] },
   'Set-ClusteredMailboxServer': { command: 'Get-ClusteredMailboxServerStatus', chosenBy, columns: ['Addresses'] },
@@ -69,7 +70,11 @@ export const settingsSources: Readonly<Record<string, SettingsSource>> = {
       'ExternalAudience',
     ],
   },
-  'Set-MailboxDatabase': { command: 'Get-MailboxDatabase', chosenBy, columns: quotas },
+  'Set-MailboxDatabase': {
+    command: 'Get-MailboxDatabase',
+    chosenBy,
+    columns: [...quotas, 'IsExcludedFromProvisioning', 'TargetMailboxCount', 'TargetSize'],
+  },
   'Set-MailboxServer': {
     command: 'Get-MailboxServer',
     chosenBy,

@@ -17,6 +17,8 @@ export interface FieldSpec {
   readonly isRequired?: boolean;
   /** Labels by value. */
   readonly choices?: Typed;
+  /** What it means to choose none of them. */
+  readonly unset?: string;
   /** What is looked up on the server while the administrator types. */
   readonly suggests?: 'users' | 'groups';
   /** What is sent when the field is cleared, such as `none`. */

@@ -7,6 +7,7 @@
 import { z } from 'zod';
 import { isOn } from '../../../cluster/copy-name.ts';
 import { addressOn } from '../../../cluster/networks/cluster-network.ts';
+import { locationOf } from '../../../cluster/placement/placement-changes.ts';
 import { isInMaintenance, maintenanceOf } from '../../../cluster/register/node-maintenance.ts';
 import { isEvicted, member, type RegisterDocument } from '../../../cluster/register/register-document.ts';
 import { type ClusterFacts, gatherFacts, isServing } from '../../cluster-facts.ts';
@@ -36,6 +37,8 @@ export const getClusterNode = declareCommand({
     { name: 'Vote', type: 'text', description: 'Counts, None, or why it does not count now.' },
     { name: 'Incarnation', type: 'number', description: 'How many times its service has joined; 0 if never.' },
     { name: 'Addresses', type: 'list', description: 'Its address on each network.' },
+    { name: 'Site', type: 'text', description: 'Its site, as set by Set-ClusterNode.' },
+    { name: 'Rack', type: 'text', description: 'Its rack within the site.' },
     { name: 'ClusterPort', type: 'number', description: 'The port of its service.' },
     { name: 'ActiveCopies', type: 'list', description: 'Storage groups that are active on it.' },
     { name: 'PassiveCopies', type: 'list', description: 'Storage groups of which it has another copy.' },
@@ -81,6 +84,8 @@ function nodeRow(host: string, context: AdminContext, facts: ClusterFacts, accep
     Vote: voteOf(acceptors.find((each) => each.kind === 'host' && each.name === host)),
     Incarnation: node?.incarnation ?? 0,
     Addresses: addressesOf(host, facts, entry?.address),
+    Site: locationOf(document, host).site ?? null,
+    Rack: locationOf(document, host).rack ?? null,
     ClusterPort: entry?.clusterPort ?? null,
     ActiveCopies: copies.filter(isActive).map(({ identity }) => identity),
     PassiveCopies: copies.filter((group) => !isActive(group)).map(({ identity }) => identity),

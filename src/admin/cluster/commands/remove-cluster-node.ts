@@ -6,6 +6,8 @@
 import { z } from 'zod';
 import { Problem, temporaryProblem } from '../../../base/problem.ts';
 import { isOn } from '../../../cluster/copy-name.ts';
+import { setLocation } from '../../../cluster/placement/placement-changes.ts';
+import { keepCopies } from '../../../cluster/placement/wanted-copies.ts';
 import { evictNode, removeCopy, removeMachine } from '../../../cluster/register/configuration-changes.ts';
 import type { Witness } from '../../../cluster/votes/acceptor-places.ts';
 import { gatherFacts, isServing } from '../../cluster-facts.ts';
@@ -22,18 +24,20 @@ import type { AcceptorReport, AdminContext } from '../../context.ts';
 import { descriptionMethods } from '../../host-methods.ts';
 import { waitingMail } from '../../mailflow/waiting-mail.ts';
 import { hostNotFound, sameName, storageGroupsOf } from '../../objects.ts';
-import { force, name } from '../../schemas.ts';
+import { replacementLines } from '../../placement/place-copies.ts';
+import { flag, force, name } from '../../schemas.ts';
 import { witnessParameters } from '../witness-parameters.ts';
 
 export const removeClusterNode = declareCommand({
   name: 'Remove-ClusterNode',
   synopsis: 'Evicts a host from the cluster.',
   description:
-    "Removes the node's copies, then its vote, then its entry in every holdfast.yaml, without downtime; the node itself may be down. If an even number of nodes remains, a witness votes again: the configured one, -WitnessShare or -WitnessHost. You cannot evict an active node, one with the last in-sync copy, or the last front end for users or mail. No files are deleted on it; its service stops and will not start on that folder again. A node that is down finds out when it returns. If the command is interrupted, run it again.",
+    "Removes the node's copies, then its vote, then its entry in every holdfast.yaml, without downtime; the node itself may be down. Its copies are replaced in the background, where another node has no copy of that storage group yet. If an even number of nodes remains, a witness votes again: the configured one, -WitnessShare or -WitnessHost. You cannot evict an active node, one with the last in-sync copy, or the last front end for users or mail. No files are deleted on it; its service stops and will not start on that folder again. A node that is down finds out when it returns. If the command is interrupted, run it again.",
   parameters: () =>
     z.strictObject({
       Identity: name('The name of the host.'),
       ...witnessParameters,
+      NoReplacement: flag('Its copies are not replaced on other nodes.'),
       Force: force,
     }),
   permission: 'Server Administrator',
@@ -52,6 +56,7 @@ export const removeClusterNode = declareCommand({
     const serving = await mustBeDispensable(context, host);
     const next = withoutHost(await nextWitness(context, parameters, acceptors), host);
     const places = nextPlaces(acceptors, (nodes) => nodes.filter((node) => node !== host), next);
+    const before = await context.register();
     await changeAll(context, (document) => [
       ...Object.entries(document.storageGroups).flatMap(([group, { copies }]) =>
         copies
@@ -61,11 +66,16 @@ export const removeClusterNode = declareCommand({
       ...Object.keys(document.clusteredMailboxServers).map(
         (server) => (each: typeof document) => removeMachine(each, server, host),
       ),
+      (each) => keepCopies(each, document, !parameters.NoReplacement),
     ]);
     await mustHaveNoCopy(context, host);
     context.reportProgress(`${host} no longer has a copy; its files there are kept`);
+    for (const line of replacementLines(before, await context.register(), host)) context.reportProgress(line);
     await changeVotes(context, places);
-    await context.changeRegister((document) => evictNode(document, host));
+    await changeAll(context, () => [
+      (each) => evictNode(each, host),
+      (each) => setLocation(each, host, { site: null, rack: null }),
+    ]);
     await forget(context, host, next.named);
     context.reportProgress(`${host} is evicted`);
   },

@@ -64,6 +64,9 @@ test('mailbox limits: Set-MailboxDatabase and Get-MailboxDatabase: the defaults 
     ProhibitSendReceiveQuota: '1536MB',
     MessageLimit: '10',
     RetainDeletedItemsFor: 0,
+    IsExcludedFromProvisioning: false,
+    TargetMailboxCount: '2000',
+    TargetSize: '200GB',
   });
 });
 

@@ -3,7 +3,7 @@ import { z } from 'zod';
 import { peopleMethods } from '../../../copy-api/people-methods.ts';
 import { declareCommand } from '../../command.ts';
 import { adminLimits } from '../../limits.ts';
-import { chooseStorageGroup } from '../../objects.ts';
+import { placeRecipient } from '../../placement/place-mailboxes.ts';
 import { lineOfText, mailAddress, memberList, name } from '../../schemas.ts';
 import { recipientsNamed } from '../further-recipients.ts';
 import { findGroup, groupColumns, groupRow } from '../groups.ts';
@@ -20,7 +20,7 @@ export const newDistributionGroup = declareCommand({
       DisplayName: lineOfText(adminLimits.nameCharacters).default('').describe('The name that users see.'),
       Members: memberList.default([]).describe('Mailboxes, groups and external addresses, comma-separated.'),
       StorageGroup: name(
-        'The storage group that stores it, as server\\name or by name; required only if there are several. Members can be in any.',
+        'The storage group that stores it, as server\\name or by name. Members can be in any. Default: the one with most mailboxes of its domain.',
       ).optional(),
     }),
   aliases: { Name: 'DisplayName', PrimarySmtpAddress: 'Identity' },
@@ -37,7 +37,7 @@ export const newDistributionGroup = declareCommand({
     },
   ],
   handler: async (context, { Identity: address, DisplayName: displayName, ...given }) => {
-    const group = chooseStorageGroup(await context.register(), given.StorageGroup);
+    const group = await placeRecipient(context, { address, staysWithDomain: true }, given.StorageGroup);
     await checkAddresses(context, group, [address]);
     const { addresses: members, ...places } = await recipientsNamed(context, { group, address }, given.Members);
     await context.askActiveCopy(group.name, peopleMethods.createGroup, { address, displayName, members, ...places });

@@ -3,7 +3,7 @@ import { z } from 'zod';
 import { Problem } from '../../../base/problem.ts';
 import { declareCommand } from '../../command.ts';
 import { adminLimits } from '../../limits.ts';
-import { chooseStorageGroup } from '../../objects.ts';
+import { placeRecipient } from '../../placement/place-mailboxes.ts';
 import { fileText, flag, lineOfText, mailAddress, name, password } from '../../schemas.ts';
 import { createMailbox, createSharedMailbox, mailboxColumns, mailboxRow } from '../mailboxes.ts';
 import { makeMailboxes } from '../many-mailboxes.ts';
@@ -25,7 +25,7 @@ export const newMailbox = declareCommand({
         'A CSV file of users from a spreadsheet, Active Directory, Exchange, Microsoft 365 or Google Workspace, with a header row: EmailAddress, DisplayName (or FirstName and LastName), Password, OtherAddresses, Quota, StorageGroup.',
       ).optional(),
       StorageGroup: name(
-        'The storage group, as server\\name or by name; required only if there are several.',
+        'The storage group, as server\\name or by name. Default: chosen by space and load, keeping a domain together.',
       ).optional(),
     }),
   aliases: { Name: 'DisplayName', PrimarySmtpAddress: 'Identity', UserPrincipalName: 'Identity' },
@@ -59,7 +59,11 @@ export const newMailbox = declareCommand({
     if (address === undefined) throw oneOrMany();
     if (parameters.Shared && secret !== undefined)
       throw new Problem('ParameterInvalid', `Cannot create ${address}: a shared mailbox has no password. Omit it.`);
-    const group = chooseStorageGroup(await context.register(), parameters.StorageGroup);
+    const group = await placeRecipient(
+      context,
+      { address, staysWithDomain: parameters.Shared },
+      parameters.StorageGroup,
+    );
     await checkAddresses(context, group, [address]);
     if (parameters.Shared)
       return [mailboxRow(group, await createSharedMailbox(context, group, { address, displayName }))];

@@ -1,7 +1,10 @@
 /** Disable-StorageGroupCopy: takes a passive copy out of the cluster, and never the last one that holds everything. */
 import { z } from 'zod';
 import { Problem } from '../../../base/problem.ts';
+import { keepCopies } from '../../../cluster/placement/wanted-copies.ts';
+import { compose } from '../../../cluster/register/changes.ts';
 import { removeCopy } from '../../../cluster/register/configuration-changes.ts';
+import type { RegisterDocument } from '../../../cluster/register/register-document.ts';
 import { gatherFacts, isServing } from '../../cluster-facts.ts';
 import { declareCommand } from '../../command.ts';
 import { force, name, storageGroupIdentity } from '../../schemas.ts';
@@ -43,7 +46,11 @@ export const disableStorageGroupCopy = declareCommand({
     }
     const { epoch } = group.record;
     const serving = isServing(facts, group) ? epoch : undefined;
-    if (await context.changeRegister((document) => removeCopy(document, group.name, host, serving))) {
+    const remove = (document: RegisterDocument) => {
+      const removed = removeCopy(document, group.name, host, serving);
+      return removed && compose(document, [() => removed, (each) => keepCopies(each, document, false)]);
+    };
+    if (await context.changeRegister(remove)) {
       context.reportProgress(`${host} no longer has a copy of ${group.identity}; its files there are kept`);
       return;
     }

@@ -1,5 +1,6 @@
 /** Get-StorageGroup: what the cluster has decided about each storage group. */
 import { z } from 'zod';
+import { missingCopies } from '../../../cluster/placement/wanted-copies.ts';
 import { knownCopies, traitsOf } from '../../../cluster/register/register-document.ts';
 import { type ClusterFacts, gatherFacts, reportOf } from '../../cluster-facts.ts';
 import { declareCommand, type Row } from '../../command.ts';
@@ -39,6 +40,7 @@ export const getStorageGroup = declareCommand({
       type: 'list',
       description: 'Copies with a deliberate replay lag; commits do not wait for them.',
     },
+    { name: 'MissingCopies', type: 'number', description: 'Copies that the cluster still has to add or seed.' },
     { name: 'InSyncCopies', type: 'list', description: 'Copies that have every acknowledged change.' },
     {
       name: 'ExposedChanges',
@@ -105,6 +107,7 @@ function rowOf(facts: ClusterFacts, { identity, name: groupName, shownName, serv
     ActiveCopy: record.active,
     Copies: record.copies,
     StandbyCopies: knownCopies(record).standby,
+    MissingCopies: missingCopies(record),
     InSyncCopies: record.inSync,
     ExposedChanges: report?.upkeep?.exposedChanges ?? null,
     SuspendedCopies: Object.keys(record.suspended),

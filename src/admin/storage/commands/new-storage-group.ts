@@ -1,5 +1,5 @@
 /**
- * New-StorageGroup: one more log and database, with a copy on every machine of its server, made while everything runs.
+ * New-StorageGroup: one more log and database, with copies on machines of its server, made while everything runs.
  */
 import { z } from 'zod';
 import { Problem } from '../../../base/problem.ts';
@@ -7,6 +7,7 @@ import { assignStorageGroup } from '../../../cluster/register/configuration-chan
 import type { RegisterDocument } from '../../../cluster/register/register-document.ts';
 import { declareCommand } from '../../command.ts';
 import { type ClusteredMailboxServer, findServer } from '../../objects.ts';
+import { copyCount, nodesForNewGroup } from '../../placement/place-copies.ts';
 import { name } from '../../schemas.ts';
 import { sharedStorageOf, sharedStorageParameters } from '../shared-storage.ts';
 import { machinesNamed, makeStorageGroup, newStorageGroupName, refuseTaken } from '../storage-group-list.ts';
@@ -15,7 +16,7 @@ export const newStorageGroup = declareCommand({
   name: 'New-StorageGroup',
   synopsis: 'Creates a storage group.',
   description:
-    'Creates a storage group with a copy on each redundant machine of its server, without downtime. It is active on the first machine; -Machines sets which machines get a copy and in which order, to spread the load. Its machines must be reachable; below format level 5, all hosts must be. No mail client or sender is disconnected. Add mailboxes with New-Mailbox -StorageGroup. If the command is interrupted, run it again.',
+    'Creates a storage group with a copy on each redundant machine of its server, without downtime. It is active on the first machine; -Machines sets which machines get a copy and in which order. With -Copies the cluster chooses that many of them by space and load, in different sites and racks (Set-ClusterNode). Its machines must be reachable; below format level 5, all hosts must be. No mail client or sender is disconnected. It takes new mailboxes from then on. If the command is interrupted, run it again.',
   parameters: () =>
     z.strictObject({
       Identity: newStorageGroupName('Its name.'),
@@ -26,6 +27,7 @@ export const newStorageGroup = declareCommand({
         .max(16)
         .describe('The machines that get a copy; the first is active. Default: all redundant machines.')
         .optional(),
+      Copies: copyCount('The number of copies, including the active one. The cluster chooses their machines.'),
       ReplicationMode: z
         .enum(['sync', 'sync-strict', 'async'])
         .default('sync')
@@ -36,6 +38,7 @@ export const newStorageGroup = declareCommand({
   permission: 'Server Administrator',
   change: { asks: false, describe: ({ Identity: identity }) => `Create storage group ${identity}` },
   examples: [
+    { line: 'New-StorageGroup Sales -Copies 2', what: 'Creates one on two lightly loaded nodes in different racks.' },
     {
       line: "New-StorageGroup 'Second Storage Group' -Machines mbx01-node2,mbx01-node1",
       what: 'Creates one that is active on the second node, to spread the load.',
@@ -46,9 +49,17 @@ export const newStorageGroup = declareCommand({
     const document = await context.register();
     await refuseTaken(context, document, storageGroup);
     const server = serverFor(document, parameters.Server);
-    const copies =
+    const among =
       parameters.Machines === undefined ? server.record.redundantMachines : machinesNamed(context, parameters.Machines);
     const shared = sharedStorageOf(document, storageGroup, parameters);
+    const { Copies: count } = parameters;
+    if (count !== undefined && shared !== undefined)
+      throw new Problem(
+        'ParameterInvalid',
+        `Cannot create storage group ${storageGroup}: shared storage has no copies. Omit -Copies; -Machines names the hosts that reach it.`,
+      );
+    const copies = count === undefined ? among : await nodesForNewGroup(context, storageGroup, { count, among });
+    if (count !== undefined) context.reportProgress(`${storageGroup} gets its copies on ${copies.join(', ')}`);
     await makeStorageGroup(context, { name: storageGroup, copies, mode, shared }, [
       (each) => assignStorageGroup(each, server.name, storageGroup),
     ]);

@@ -1,11 +1,14 @@
-/** Set-MailboxDatabase: what holds for the mailboxes of a storage group that have no limits of their own. */
+/** Set-MailboxDatabase: the limits of a storage group's mailboxes that have none of their own, and how many it gets. */
 import { z } from 'zod';
+import { Problem } from '../../../base/problem.ts';
+import { setProvisioning } from '../../../cluster/placement/placement-changes.ts';
 import { limitSettings } from '../../../settings/mailbox-settings.ts';
+import { provisioningSettings } from '../../../settings/provisioning-settings.ts';
 import { declareCommand } from '../../command.ts';
 import { findStorageGroup } from '../../objects.ts';
 import { setLimits } from '../../people/mailboxes.ts';
 import { storageGroupIdentity } from '../../schemas.ts';
-import { givenSettings, settingParameters } from '../../setting-parameters.ts';
+import { allowedSettings, givenSettings, settingParameters } from '../../setting-parameters.ts';
 
 /** Exchange has another name for one of them here. */
 const defaults = {
@@ -19,13 +22,14 @@ const defaults = {
 
 export const setMailboxDatabase = declareCommand({
   name: 'Set-MailboxDatabase',
-  synopsis: "Sets the default quotas and retention of a storage group's mailboxes.",
+  synopsis: "Sets a storage group's default quotas and retention, and how it takes new mailboxes.",
   description:
-    'Sets the quotas and deleted item retention for those mailboxes of a storage group that have none of their own (Set-Mailbox). The change is replicated to every copy through the log. Omitted settings are unchanged; default resets a setting to no quota, or 14 days.',
+    'Sets the quotas and deleted item retention for those mailboxes of a storage group that have none of their own (Set-Mailbox). The change is replicated to every copy through the log. Omitted settings are unchanged; default resets a setting to no quota, or 14 days. The targets and -IsExcludedFromProvisioning only steer the automatic placement of new mailboxes.',
   parameters: () =>
     z.strictObject({
       Identity: storageGroupIdentity,
       ...settingParameters(defaults),
+      ...settingParameters(provisioningSettings),
     }),
   permission: 'Server Administrator',
   change: { asks: false, describe: ({ Identity: identity }) => `Set the limits of the mailboxes of ${identity}` },
@@ -34,9 +38,26 @@ export const setMailboxDatabase = declareCommand({
       line: "Set-MailboxDatabase 'mbx01\\First Storage Group' -ProhibitSendReceiveQuota 2GB -DeletedItemRetention 30",
       what: 'Sets a 2 GB quota for all users, and keeps deleted items for 30 days.',
     },
+    {
+      line: 'Set-MailboxDatabase Board -IsExcludedFromProvisioning:true',
+      what: 'Reserves a storage group for chosen users.',
+    },
   ],
   handler: async (context, { Identity: identity, ...given }) => {
-    const group = findStorageGroup(await context.register(), identity);
-    await setLimits(context, group, { address: null, limits: givenSettings(defaults, given) });
+    const document = await context.register();
+    const group = findStorageGroup(document, identity);
+    const cannot = `Cannot change how ${group.identity} takes new mailboxes`;
+    const [limits, wanted] = [givenSettings(defaults, given), givenSettings(provisioningSettings, given)];
+    const provisioning = allowedSettings(document, provisioningSettings, wanted, cannot);
+    if (provisioning.targetMailboxes === 0 || provisioning.targetBytes === 0)
+      throw new Problem(
+        'ParameterInvalid',
+        `${cannot}: a target is above 0. -IsExcludedFromProvisioning:true closes it.`,
+      );
+    // The register's part needs no active copy.
+    if (Object.keys(limits).length > 0 || Object.keys(wanted).length === 0)
+      await setLimits(context, group, { address: null, limits });
+    if (Object.keys(provisioning).length > 0)
+      await context.changeRegister((current) => setProvisioning(current, group.name, provisioning));
   },
 });

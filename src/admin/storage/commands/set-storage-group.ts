@@ -1,6 +1,7 @@
 /** Set-StorageGroup: its name, when a change of it counts as done, and when its log files go. */
 import { z } from 'zod';
 import { Problem, temporaryProblem } from '../../../base/problem.ts';
+import { wantCopies } from '../../../cluster/placement/wanted-copies.ts';
 import { compose } from '../../../cluster/register/changes.ts';
 import {
   renameStorageGroup,
@@ -14,6 +15,7 @@ import { member, traitsOf } from '../../../cluster/register/register-document.ts
 import { declareCommand } from '../../command.ts';
 import type { AdminContext } from '../../context.ts';
 import { findStorageGroup, isCalled, type StorageGroup, storageGroupsOf } from '../../objects.ts';
+import { copyCount, mustAllowCopies } from '../../placement/place-copies.ts';
 import { attachCommand, detachCommand, fenceCommand, fenceOf, force, storageGroupIdentity } from '../../schemas.ts';
 import { untilServed } from '../../until-obeyed.ts';
 import { newStorageGroupName, refused } from '../storage-group-list.ts';
@@ -21,7 +23,7 @@ import { mustKeepLocks } from '../storage-locks.ts';
 
 export const setStorageGroup = declareCommand({
   name: 'Set-StorageGroup',
-  synopsis: 'Sets the name, replication mode and logging of a storage group.',
+  synopsis: 'Sets the name, replication mode, logging and number of copies of a storage group.',
   description:
     'Sets when a change counts as committed: sync (on every in-sync copy), sync-strict (as sync, and never on only one copy) or async (on the active copy). A mode change starts a new epoch, which briefly disconnects clients. Switching to async reduces the in-sync set to the active copy. Circular logging can be turned on or off at any time, and reaches the copies within two seconds; without it, log files are kept until they are backed up, so watch the disk space. A copy that was offline for longer than its log files are retained is reseeded automatically when it returns; with automatic seeding off, it waits for Update-StorageGroupCopy.',
   parameters: () =>
@@ -39,6 +41,9 @@ export const setStorageGroup = declareCommand({
         .boolean()
         .describe('Whether a copy that was offline too long is reseeded automatically.')
         .optional(),
+      Copies: copyCount(
+        'The number of copies, including the active one. The cluster adds the missing ones in the background; the present number cancels those that have no node yet.',
+      ),
       FenceCommand: fenceCommand.optional(),
       AttachCommand: attachCommand.optional(),
       DetachCommand: detachCommand.optional(),
@@ -55,6 +60,7 @@ export const setStorageGroup = declareCommand({
         ...(mode === undefined ? [] : [`mode ${mode} (its clients are briefly disconnected)`]),
         ...(circular === undefined ? [] : [`circular logging ${circular ? 'on' : 'off'}`]),
         ...(seeding === undefined ? [] : [`automatic seeding ${seeding ? 'on' : 'off'}`]),
+        ...(parameters.Copies === undefined ? [] : [`${parameters.Copies} copies`]),
         ...(fence === undefined ? [] : [`fence command ${fence}`]),
         ...(parameters.AttachCommand === undefined ? [] : [`attach command ${parameters.AttachCommand}`]),
         ...(parameters.DetachCommand === undefined ? [] : [`detach command ${parameters.DetachCommand}`]),
@@ -75,18 +81,20 @@ export const setStorageGroup = declareCommand({
   handler: async (context, parameters) => {
     const { ReplicationMode: mode, CircularLoggingEnabled: circular, AutomaticSeedingEnabled: seeding } = parameters;
     const { FenceCommand: fence, AttachCommand: attach, DetachCommand: detach, Name: newName } = parameters;
+    const { Copies: copies } = parameters;
     const before = await context.register();
     const group = findStorageGroup(before, parameters.Identity);
     const cannot = `Cannot change ${group.identity}`;
-    if ([mode, circular, seeding, fence, attach, detach, newName].every((given) => given === undefined)) {
+    if ([mode, circular, seeding, fence, attach, detach, newName, copies].every((given) => given === undefined)) {
       throw new Problem(
         'NothingToSet',
-        `${cannot}: nothing was given. Give -Name, -ReplicationMode, -CircularLoggingEnabled, -AutomaticSeedingEnabled, -AttachCommand, -DetachCommand or -FenceCommand.`,
+        `${cannot}: nothing was given. Give -Name, -ReplicationMode, -CircularLoggingEnabled, -AutomaticSeedingEnabled, -Copies, -AttachCommand, -DetachCommand or -FenceCommand.`,
       );
     }
     if (fence !== undefined && !group.record.sharedStorage) {
       throw new Problem('NotShared', `${cannot}: -FenceCommand is for shared storage, and its copies share nothing.`);
     }
+    if (copies !== undefined) mustAllowCopies(before, group, copies);
     if ((attach ?? detach) !== undefined) mustBeAttached(group);
     if (fence !== undefined && fenceOf(fence) === null) await mustDoWithoutFence(context, group);
     let isRefused = false;
@@ -102,6 +110,7 @@ export const setStorageGroup = declareCommand({
         (current) => (mode === undefined ? undefined : setMode(current, group.name, mode)),
         (current) => (circular === undefined ? undefined : setCircularLogging(current, group.name, circular)),
         (current) => (seeding === undefined ? undefined : setAutomaticSeeding(current, group.name, seeding)),
+        (current) => (copies === undefined ? undefined : wantCopies(current, group.name, copies)),
         (current) => (fence === undefined ? undefined : setFenceCommand(current, group.name, fenceOf(fence))),
         (current) => (attach === undefined ? undefined : setAttachment(current, group.name, 'attach', attach)),
         (current) => (detach === undefined ? undefined : setAttachment(current, group.name, 'detach', detach)),

@@ -109,7 +109,7 @@ function fieldOf(task: Task, command: Command, field: FieldSpec, typed: string |
     return { ...field, label, isRequired, property: shown, value: typed ?? '' };
   }
   const first = current === '' && typeof property.default === 'string' ? property.default : current;
-  const unset = first === '' && task.initial?.[name] === undefined ? 'Select…' : undefined;
+  const unset = first === '' && task.initial?.[name] === undefined ? (field.unset ?? 'Select…') : undefined;
   return { ...field, label, isRequired, property, unset, value: typed ?? first };
 }
 

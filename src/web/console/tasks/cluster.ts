@@ -13,6 +13,7 @@ export const newStorageGroup = (servers: readonly string[]): Task => ({
   fields: [
     { name: 'Identity', label: 'Name' },
     ...(servers.length > 1 ? [{ name: 'Server', choices: choicesOf(servers), isRequired: true }] : []),
+    { name: 'Copies', help: 'The machines are chosen automatically. Leave it empty for a copy on each.' },
     { name: 'ReplicationMode', choices: modes },
   ],
   submit: 'Create',

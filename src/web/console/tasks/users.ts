@@ -30,7 +30,7 @@ function setMailbox(user: Row | undefined, fields: readonly FieldSpec[] = []) {
 
 /** Asked only when there is a choice. */
 export function storageGroupFields(identities: readonly string[]): readonly FieldSpec[] {
-  return identities.length > 1 ? [{ name: 'StorageGroup', choices: choicesOf(identities), isRequired: true }] : [];
+  return identities.length > 1 ? [{ name: 'StorageGroup', choices: choicesOf(identities), unset: 'Automatic' }] : [];
 }
 
 export const newUser = (storageGroups: readonly string[]): Task => ({

@@ -1,0 +1,83 @@
+/**
+ * A host's answer to its front ends when a person of the directory needs a mailbox. The first mail to a group may make
+ * thousands, so measures are shared for some seconds, and each choice is added to them.
+ */
+
+import type { Clock } from '../../base/clock.ts';
+import { neededLevel } from '../../base/format-levels.ts';
+import type { Logger } from '../../base/logger.ts';
+import { messageOf, temporaryProblem } from '../../base/problem.ts';
+import { Turnstile } from '../../base/turnstile.ts';
+import { isOpenToMailboxes } from '../../cluster/placement/choose-storage-groups.ts';
+import type { Measures } from '../../cluster/placement/measures.ts';
+import { formatLevelOf } from '../../cluster/register/format-level.ts';
+import type { RegisterDocument } from '../../cluster/register/register-document.ts';
+import type { AdminContext } from '../context.ts';
+import { placingLimits as limits } from './limits.ts';
+import { measureGroups } from './measure.ts';
+import { choosePlaces, claimPlaces } from './place-mailboxes.ts';
+
+export class DirectoryPlaces {
+  readonly #context: () => AdminContext;
+  readonly #clock: Clock;
+  readonly #logger: Logger;
+  /** What was logged last: senders and clients come again and again. */
+  #fault = '';
+  /** Each takes a turn at the register, where renewals of leases must not wait behind hundreds. */
+  readonly #turns = new Turnstile({ maxInside: limits.peopleAtOnce, maxInsideBytes: Number.POSITIVE_INFINITY });
+  #shared: { readonly untilMs: number; readonly measured: Promise<{ measures: Measures }> } | undefined;
+
+  constructor(options: { readonly context: () => AdminContext; readonly clock: Clock; readonly logger: Logger }) {
+    this.#context = options.context;
+    this.#clock = options.clock;
+    this.#logger = options.logger;
+  }
+
+  /**
+   * Null: the address alone decides, as front ends of an earlier version have it.
+   * Problem('NoStorageGroupOpen' | 'NotActive' | 'NoQuorum' | …)
+   */
+  async place(address: string): Promise<string | null> {
+    try {
+      const storageGroup = await this.#turns.pass(0, () => this.#choose(address));
+      this.#fault = '';
+      return storageGroup;
+    } catch (error) {
+      const reason = messageOf(error);
+      if (reason !== this.#fault)
+        this.#logger.warn({ address, reason }, 'a person of the directory gets no mailbox yet');
+      this.#fault = reason;
+      throw error;
+    }
+  }
+
+  async #choose(address: string): Promise<string | null> {
+    const context = this.#context();
+    const document = await context.register();
+    if (formatLevelOf(document) < neededLevel.placement) return null;
+    const [only = '', other] = Object.keys(document.storageGroups);
+    if (other === undefined && isOpenToMailboxes(document, only)) return only;
+    const tally = await this.#measured(context, document);
+    const { places, measures } = choosePlaces({ document, measures: tally.measures }, [{ address }]);
+    tally.measures = measures;
+    const [claimed] = await claimPlaces(context, places);
+    return claimed!.group.name;
+  }
+
+  /** Of all storage groups: mail can wait for a failover, and a domain should not be split by one. */
+  async #measured(context: AdminContext, document: RegisterDocument): Promise<{ measures: Measures }> {
+    const nowMs = this.#clock.monotonicMs();
+    if (this.#shared === undefined || this.#shared.untilMs <= nowMs)
+      this.#shared = { untilMs: nowMs + limits.measuresLastMs, measured: measureGroups(context) };
+    const shared = this.#shared;
+    try {
+      const tally = await shared.measured;
+      const silent = Object.keys(document.storageGroups).find((name) => !tally.measures.groups.has(name));
+      if (silent === undefined) return tally;
+      throw temporaryProblem('NotActive', `Cannot choose a storage group: ${silent} does not answer. Try again later.`);
+    } catch (error) {
+      if (this.#shared === shared) this.#shared = undefined;
+      throw error;
+    }
+  }
+}

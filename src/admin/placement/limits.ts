@@ -1,0 +1,21 @@
+/** The bounds of measuring, placing mailboxes and making copies. */
+export const placingLimits = {
+  /** Storage groups that are measured at once: each question takes a turn at the register. */
+  groupsAtOnce: 32,
+  /** People of the directory for whom one host chooses at once, and how long they share one measurement. */
+  peopleAtOnce: 4,
+  measuresLastMs: 10_000,
+  /** Between two looks for copies that are owed. It costs nothing while there are none. */
+  lookMs: 3_000,
+  /** After no node was fit for one. */
+  noNodePauseMs: 30_000,
+  /** In the whole cluster. A node sends one and receives one at most. */
+  seedsAtOnce: 8,
+  /** As for automatic reseeds: mail goes over the same disks and links. */
+  seedBytesPerSecond: 50 * 1024 * 1024,
+  /** After a seed has failed; it doubles. */
+  firstRetryMs: 5_000,
+  longestRetryMs: 10 * 60_000,
+  /** A node that is silent for longer loses a copy that was not seeded yet to another one. Enough for a reboot. */
+  patienceMs: 10 * 60_000,
+};

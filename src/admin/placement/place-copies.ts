@@ -1,0 +1,90 @@
+/** What commands have to do with the number of copies: nodes for a new storage group, and copies that are owed. */
+import { z } from 'zod';
+import { neededLevel } from '../../base/format-levels.ts';
+import { Problem } from '../../base/problem.ts';
+import { isOn } from '../../cluster/copy-name.ts';
+import { chooseNodes, type NodeChoice } from '../../cluster/placement/choose-nodes.ts';
+import { sharedBy } from '../../cluster/placement/measures.ts';
+import { countedCopies, plannedCopies, spareNodes, unplacedCopies } from '../../cluster/placement/wanted-copies.ts';
+import { formatLevelOf, mustWriteLevel } from '../../cluster/register/format-level.ts';
+import type { RegisterDocument } from '../../cluster/register/register-document.ts';
+import type { AdminContext } from '../context.ts';
+import { type StorageGroup, storageGroupsOf } from '../objects.ts';
+import { measureCluster } from './measure.ts';
+
+const MOST_COPIES = 16;
+
+export function copyCount(description: string) {
+  const count = z.int('a whole number is expected').min(1, 'at least 1').max(MOST_COPIES, `at most ${MOST_COPIES}`);
+  return count.describe(description).optional();
+}
+
+/** The first one is to serve. Problem('TooFewNodes') */
+export async function nodesForNewGroup(
+  context: AdminContext,
+  storageGroup: string,
+  { count, among }: { readonly count: number; readonly among: readonly string[] },
+): Promise<readonly string[]> {
+  const cannot = `Cannot create storage group ${storageGroup} with ${count} copies`;
+  if (among.length < count) throw tooFewNodes(cannot, among.length);
+  const { document, measures } = await measureCluster(context);
+  const choice = chooseNodes(document, measures, { count, among, beside: [], sizeBytes: 0 });
+  const { nodes } = choice;
+  if (nodes.length < count) {
+    const next = 'Fix that, or ask for fewer and add the others later with Set-StorageGroup -Copies';
+    throw new Problem('TooFewNodes', `${cannot}: ${describeUnfit(choice)}. ${next}.`, { temporary: true });
+  }
+  const neighbours = nodes.filter((one) => nodes.some((other) => other !== one && sharedBy(document, one, other).rack));
+  if (neighbours.length > 0) {
+    const state = `each of ${neighbours.join(', ')} shares its rack with another copy`;
+    context.reportProgress(`Warning: there are fewer racks with a usable node than copies, so ${state}`);
+  }
+  return nodes;
+}
+
+export function describeUnfit({ unfit }: NodeChoice): string {
+  return [...unfit].map(([node, reason]) => `${node} ${reason}`).join(', ');
+}
+
+/** For Set-StorageGroup -Copies. Problem('FormatLevelTooLow' | 'CopyRefused' | 'TooFewNodes') */
+export function mustAllowCopies(
+  document: RegisterDocument,
+  { name, identity, record }: StorageGroup,
+  count: number,
+): void {
+  const cannot = `Cannot give ${identity} ${count} ${count === 1 ? 'copy' : 'copies'}`;
+  mustWriteLevel(document, neededLevel.placement, cannot, 'Until then, use Enable-StorageGroupCopy.');
+  if (record.sharedStorage)
+    throw new Problem(
+      'CopyRefused',
+      `${cannot}: its files are on shared storage. Enable-StorageGroupCopy adds a host.`,
+    );
+  const present = countedCopies(record).length;
+  if (count < present)
+    throw new Problem('CopyRefused', `${cannot}: it has ${present}. Remove one with Disable-StorageGroupCopy.`);
+  const possible = present + spareNodes(document, name).length;
+  if (count > possible) throw tooFewNodes(cannot, possible);
+}
+
+/** What becomes of the copies that `host` had in `before`, one line for each fate. */
+export function replacementLines(before: RegisterDocument, after: RegisterDocument, host: string): readonly string[] {
+  const fateOf = ({ name, record }: StorageGroup): string => {
+    const now = after.storageGroups[name];
+    const isReplaced = now !== undefined && unplacedCopies(now) > 0 && plannedCopies(now) >= plannedCopies(record);
+    if (!countedCopies(record).includes(host)) return 'Not replaced, as a standby copy';
+    if (isReplaced) return 'Replaced on other nodes in the background (see Get-StorageGroupCopyStatus)';
+    if (spareNodes(after, name).length === 0) return 'Not replaced, as every other node has a copy';
+    return formatLevelOf(after) < neededLevel.placement ? 'Not replaced below format level 7' : 'Not replaced';
+  };
+  const lost = storageGroupsOf(before).filter(
+    ({ record }) => !record.sharedStorage && record.copies.some((copy) => isOn(copy, host)),
+  );
+  return [...Map.groupBy(lost, fateOf)].map(
+    ([fate, groups]) => `${fate}: ${groups.map(({ identity }) => identity).join(', ')}`,
+  );
+}
+
+function tooFewNodes(cannot: string, nodes: number): Problem {
+  const state = `each needs a node of its own, and there ${nodes === 1 ? 'is only 1' : `are only ${nodes}`}`;
+  return new Problem('TooFewNodes', `${cannot}: ${state}. Ask for fewer, or add a node first (New-ClusterToken).`);
+}

@@ -1,0 +1,129 @@
+/**
+ * The storage groups for new mailboxes. Rights work only within one, and a message to several people in one is stored
+ * once, so a domain's people go where most of them are, while that storage group is below its targets. Whoever does not
+ * fit goes to the one that is emptiest, has the most room and whose node has the least else to serve.
+ *
+ * Targets steer and never refuse: a mailbox that is not made is mail that is not taken.
+ */
+import { hostOf } from '../copy-name.ts';
+import type { RegisterDocument } from '../register/register-document.ts';
+import { placementLimits as limits } from './limits.ts';
+import { type GroupMeasure, hasRoom, type Measures, nodeLoads, targetsOf, weightOf } from './measures.ts';
+
+export interface MailboxWish {
+  /** Canonical. */
+  readonly domain: string;
+  /** A shared mailbox is of use only beside its people, so it goes to them whatever the targets say. */
+  readonly staysWithDomain?: boolean;
+  /** Somebody has named it. The others of the domain follow. */
+  readonly storageGroup?: string | undefined;
+}
+
+export interface GroupChoice {
+  /** One for each wish. */
+  readonly storageGroups: readonly string[];
+  /** As they will be with these mailboxes. */
+  readonly measures: Measures;
+  /** `targets`: some go beyond the targets, as all have reached theirs. `room`: every disk is short of room. */
+  readonly shortOf: 'targets' | 'room' | undefined;
+}
+
+interface Candidate {
+  readonly name: string;
+  readonly measure: GroupMeasure;
+  readonly targetMailboxes: number;
+  /** 1 at the nearer of its targets. */
+  readonly fullness: number;
+}
+
+/**
+ * Undefined: one of them needs a choice, and no storage group is measured and open to it. People are placed in runs, so
+ * the time goes with domains times storage groups, not with people.
+ */
+export function chooseStorageGroups(
+  document: RegisterDocument,
+  before: Measures,
+  wishes: readonly MailboxWish[],
+): GroupChoice | undefined {
+  const measures = { nodes: before.nodes, groups: new Map(before.groups) };
+  const storageGroups = wishes.map(({ storageGroup = '' }) => storageGroup);
+  for (const { storageGroup, domain } of wishes)
+    if (storageGroup !== undefined) tally(measures.groups, storageGroup, domain, 1);
+  const { names, isTight } = openGroups(document, measures);
+  let shortOf: GroupChoice['shortOf'];
+  for (const indexes of runsOf(wishes)) {
+    if (names.length === 0) return undefined;
+    const wish = wishes[indexes[0]!]!;
+    for (let done = 0; done < indexes.length; ) {
+      const { name, places, isOverfull } = chooseOne(document, measures, names, wish, indexes.length - done);
+      const taken = indexes.slice(done, done + places);
+      for (const index of taken) storageGroups[index] = name;
+      tally(measures.groups, name, wish.domain, taken.length);
+      done += taken.length;
+      shortOf = isTight ? 'room' : isOverfull ? 'targets' : shortOf;
+    }
+  }
+  return { storageGroups, measures, shortOf };
+}
+
+export function isOpenToMailboxes({ storageGroups }: RegisterDocument, name: string): boolean {
+  return Object.hasOwn(storageGroups, name) && storageGroups[name]?.provisioning?.isExcluded !== true;
+}
+
+/** Without any that has its reserve, those with the most room. */
+function openGroups(document: RegisterDocument, { groups }: Measures) {
+  const open = [...groups].filter(
+    ([name]) => isOpenToMailboxes(document, name) && document.storageGroups[name]?.mounted,
+  );
+  const roomy = open.filter(([, { freeBytes, sizeBytes }]) => hasRoom(freeBytes, sizeBytes));
+  const mostBytes = Math.max(...open.map(([, { freeBytes }]) => freeBytes ?? 0));
+  const usable = roomy.length > 0 ? roomy : open.filter(([, { freeBytes }]) => (freeBytes ?? 0) >= mostBytes / 2);
+  return { names: usable.map(([name]) => name), isTight: roomy.length === 0 };
+}
+
+/** The indexes of wishes that are alike. The largest come first: small ones fit into what is left. */
+function runsOf(wishes: readonly MailboxWish[]): readonly (readonly number[])[] {
+  const open = [...wishes.keys()].filter((index) => wishes[index]!.storageGroup === undefined);
+  const runs = Map.groupBy(open, (index) => `${wishes[index]!.staysWithDomain === true} ${wishes[index]!.domain}`);
+  return [...runs.values()].sort((one, other) => other.length - one.length);
+}
+
+/** For the next of `count` people. `places`: how many it takes, one at least. */
+function chooseOne(
+  document: RegisterDocument,
+  measures: Measures,
+  names: readonly string[],
+  wish: MailboxWish,
+  count: number,
+) {
+  const candidates = names.map((name) => candidateOf(document, name, measures.groups.get(name)!));
+  const least = Math.min(...candidates.map(({ fullness }) => fullness));
+  const ceiling = least < 1 ? 1 : least * limits.overfullFactor;
+  const loads = nodeLoads(document, measures);
+  const ranked = candidates
+    .map(({ name, measure, targetMailboxes, fullness }) => {
+      const people = measure.domains.get(wish.domain) ?? 0;
+      const left = fullness < ceiling ? Math.max(1, Math.ceil(ceiling * targetMailboxes) - measure.mailboxes) : 0;
+      const places = wish.staysWithDomain === true && people > 0 ? count : Math.min(left, count);
+      const served = loads.get(hostOf(document.storageGroups[name]?.active ?? ''))?.served ?? 0;
+      const { sizeBytes, freeBytes } = measure;
+      const ofDisk = freeBytes === null ? 0 : sizeBytes / (sizeBytes + freeBytes + 1);
+      const cost = Math.max(fullness, ofDisk) + limits.neighbourWeight * (served - weightOf(measure));
+      return { name, people, places, cost, isOverfull: least >= 1 };
+    })
+    .filter(({ places }) => places > 0);
+  return ranked.sort((a, b) => b.people - a.people || b.places - a.places || a.cost - b.cost)[0]!;
+}
+
+function candidateOf(document: RegisterDocument, name: string, measure: GroupMeasure): Candidate {
+  const { targetMailboxes, targetBytes } = targetsOf(document.storageGroups[name]!);
+  const fullness = Math.max(measure.mailboxes / targetMailboxes, measure.sizeBytes / targetBytes);
+  return { name, measure, targetMailboxes, fullness };
+}
+
+function tally(groups: Map<string, GroupMeasure>, name: string, domain: string, count: number): void {
+  const measure = groups.get(name);
+  if (measure === undefined) return;
+  const domains = new Map(measure.domains).set(domain, (measure.domains.get(domain) ?? 0) + count);
+  groups.set(name, { ...measure, mailboxes: measure.mailboxes + count, domains });
+}

@@ -1,0 +1,146 @@
+/**
+ * Copies that the cluster owes a storage group. The register says how many it is to have, written in the same change
+ * that takes an evicted node's copy away, so no interruption loses the debt. Whoever pays it (admin/placement/
+ * copy-maker.ts) keeps nothing of his own, and anybody can go on where he stopped.
+ *
+ * Nothing here removes a copy that has ever counted. The only one that may go is a new one before its seed is done.
+ */
+import { neededLevel } from '../../base/format-levels.ts';
+import { hostOf, placeOf } from '../copy-name.ts';
+import { compose, withGroup } from '../register/changes.ts';
+import { addCopy, removeCopy } from '../register/configuration-changes.ts';
+import { formatLevelOf } from '../register/format-level.ts';
+import {
+  member,
+  type RegisterDocument,
+  type StorageGroupRecord,
+  serverOf,
+  traitsOf,
+} from '../register/register-document.ts';
+import { chooseNodes, type NodeChoice } from './choose-nodes.ts';
+import type { Measures } from './measures.ts';
+
+type Changed = RegisterDocument | undefined;
+
+/** The comment with which such a copy is suspended. With another one an administrator has taken it in hand. */
+export const AWAITS_SEED = 'The cluster has added it, and seeds it automatically';
+
+/** Those that `wantedCopies` counts: one for each node, without standby copies. */
+export function countedCopies(group: StorageGroupRecord): readonly string[] {
+  return group.copies.filter((copy) => {
+    const { standby, isFilling = false } = traitsOf(group, copy);
+    return placeOf(copy) === undefined && (standby === undefined || isFilling);
+  });
+}
+
+export function fillingCopies(group: StorageGroupRecord): readonly string[] {
+  return group.copies.filter((copy) => traitsOf(group, copy).isFilling === true);
+}
+
+/** For which no node is chosen yet. */
+export function unplacedCopies(group: StorageGroupRecord): number {
+  return group.wantedCopies === undefined ? 0 : Math.max(0, group.wantedCopies - countedCopies(group).length);
+}
+
+/** Those that have no node yet, and those that are not complete. */
+export function missingCopies(group: StorageGroupRecord): number {
+  return unplacedCopies(group) + fillingCopies(group).length;
+}
+
+export function awaitsSeed(group: StorageGroupRecord, copy: string): boolean {
+  return traitsOf(group, copy).isFilling === true && member(group.suspended, copy) === AWAITS_SEED;
+}
+
+/** The machines of its server that have no copy of it, whether they are fit for one now or not. */
+export function spareNodes(document: RegisterDocument, storageGroup: string): readonly string[] {
+  const hosts = member(document.storageGroups, storageGroup)?.copies.map(hostOf) ?? [];
+  return (serverOf(document, storageGroup)?.record.redundantMachines ?? []).filter((node) => !hosts.includes(node));
+}
+
+/**
+ * Never more than there are nodes for: a debt that waited for a node to come would put mail, months later, onto a
+ * machine that was added for something else. One that is paid is not kept.
+ */
+export function wantCopies(document: RegisterDocument, storageGroup: string, count: number): Changed {
+  const group = member(document.storageGroups, storageGroup);
+  if (group === undefined || group.sharedStorage) return undefined;
+  const { wantedCopies: before, ...rest } = group;
+  const present = countedCopies(group).length;
+  const possible = Math.min(count, present + spareNodes(document, storageGroup).length);
+  const wantedCopies = possible > present ? possible : undefined;
+  if (wantedCopies === before) return undefined;
+  return withGroup(document, storageGroup, { ...rest, ...(wantedCopies !== undefined && { wantedCopies }) });
+}
+
+/** How many it has or is to get. */
+export function plannedCopies(group: StorageGroupRecord): number {
+  return countedCopies(group).length + unplacedCopies(group);
+}
+
+/** After a node's copies have gone from `before`. Without `replaces`, only what was owed already stays so. */
+export function keepCopies(document: RegisterDocument, before: RegisterDocument, replaces: boolean): Changed {
+  if (formatLevelOf(document) < neededLevel.placement) return undefined;
+  const changes = Object.entries(before.storageGroups).map(([name, group]) => (each: RegisterDocument) => {
+    const left = countedCopies(member(each.storageGroups, name) ?? group).length;
+    return wantCopies(each, name, replaces ? plannedCopies(group) : left + unplacedCopies(group));
+  });
+  return compose(document, changes);
+}
+
+/** `without`: a copy that is about to go. */
+export function chooseNextNode(
+  document: RegisterDocument,
+  measures: Measures,
+  storageGroup: string,
+  without?: string,
+): NodeChoice {
+  const beside = countedCopies(document.storageGroups[storageGroup]!).filter((copy) => copy !== without);
+  const sizeBytes = measures.groups.get(storageGroup)?.sizeBytes ?? 0;
+  return chooseNodes(document, withoutPromisedRoom(document, measures), {
+    count: 1,
+    among: spareNodes(document, storageGroup),
+    beside,
+    sizeBytes,
+  });
+}
+
+/** In sync-strict every commit would wait for it. So it is a standby copy without a lag until it has caught up. */
+export function addWantedCopy(document: RegisterDocument, storageGroup: string, node: string): Changed {
+  const group = member(document.storageGroups, storageGroup);
+  if (group === undefined || unplacedCopies(group) === 0) return undefined;
+  if (!spareNodes(document, storageGroup).includes(node)) return undefined;
+  const standby = group.mode === 'sync-strict' && { standby: { replayLagMs: 0, truncationLagMs: 0 } };
+  const added = addCopy(document, storageGroup, node, AWAITS_SEED, { isFilling: true, ...standby });
+  return added && compose(document, [() => added, (each) => wantCopies(each, storageGroup, plannedCopies(group))]);
+}
+
+/** It has caught up, and is a copy like any other from now on. */
+export function endFilling(document: RegisterDocument, storageGroup: string, copy: string): Changed {
+  const group = member(document.storageGroups, storageGroup);
+  if (group === undefined || !fillingCopies(group).includes(copy) || Object.hasOwn(group.suspended, copy))
+    return undefined;
+  const { traits: { [copy]: own, ...others } = {}, ...rest } = group;
+  const { isFilling: _filling, standby: _standby, ...lasting } = own ?? {};
+  const traits = Object.keys(lasting).length === 0 ? others : { ...others, [copy]: lasting };
+  return withGroup(document, storageGroup, { ...rest, ...(Object.keys(traits).length > 0 && { traits }) });
+}
+
+/** Its node fell silent before the seed was done. The copy is owed again. */
+export function giveUpFilling(document: RegisterDocument, storageGroup: string, copy: string): Changed {
+  const group = member(document.storageGroups, storageGroup);
+  if (group === undefined || !awaitsSeed(group, copy)) return undefined;
+  const removed = removeCopy(document, storageGroup, copy, undefined);
+  return removed && compose(document, [() => removed, (each) => wantCopies(each, storageGroup, plannedCopies(group))]);
+}
+
+/** A disk does not show yet what the seeds to it will take. One that is under way counts twice in part. */
+function withoutPromisedRoom(document: RegisterDocument, { nodes, groups }: Measures): Measures {
+  const left = new Map(nodes);
+  for (const [name, group] of Object.entries(document.storageGroups)) {
+    for (const node of fillingCopies(group).filter((copy) => awaitsSeed(group, copy))) {
+      const freeBytes = left.get(node)?.freeBytes ?? null;
+      if (freeBytes !== null) left.set(node, { freeBytes: freeBytes - (groups.get(name)?.sizeBytes ?? 0) });
+    }
+  }
+  return { nodes: left, groups };
+}

@@ -1,0 +1,39 @@
+/**
+ * Two hubs, or a command and its repetition, may make the same mailbox at once. Each has measured for itself, so they
+ * could choose different storage groups, and the address would have two owners. So all tell their choice to one active
+ * copy, and take the first that it has heard. Then they meet in one storage group, where the second finds it made.
+ *
+ * A claim only has to last until the mailbox is there, so it is kept in memory and not logged.
+ */
+import type { Clock } from '../base/clock.ts';
+import type { QuestionOf } from '../base/wire/method.ts';
+import { directoryLimits as limits } from '../copy-api/limits.ts';
+import type { placementMethods } from '../copy-api/placement-methods.ts';
+import { canonicalAddress } from '../mail/address.ts';
+
+export class PlaceClaims {
+  readonly #clock: Clock;
+  /** By canonical address, the oldest first. */
+  readonly #claims = new Map<string, { readonly storageGroup: string; readonly untilMs: number }>();
+
+  constructor(clock: Clock) {
+    this.#clock = clock;
+  }
+
+  /** The storage group that holds for each. */
+  claim(wishes: QuestionOf<typeof placementMethods.claimPlaces>): string[] {
+    const nowMs = this.#clock.monotonicMs();
+    for (const [key, { untilMs }] of this.#claims) {
+      if (untilMs > nowMs && this.#claims.size <= limits.maxPlaceClaims) break;
+      this.#claims.delete(key);
+    }
+    return wishes.map(({ address, storageGroup, over }) => {
+      const key = canonicalAddress(address);
+      const earlier = this.#claims.get(key)?.storageGroup;
+      if (earlier !== undefined && earlier !== over) return earlier;
+      this.#claims.delete(key);
+      this.#claims.set(key, { storageGroup, untilMs: nowMs + limits.placeClaimMs });
+      return storageGroup;
+    });
+  }
+}

@@ -1,0 +1,31 @@
+/** How a storage group takes mailboxes for which nobody names one (Set-MailboxDatabase). They stand in the register. */
+import { neededLevel } from '../base/format-levels.ts';
+import type { Settings } from './setting.ts';
+
+/**
+ * The targets are no limits of the store. They bound how many people one fault touches, and a seed at 50 MiB/s to about
+ * an hour.
+ */
+export const provisioningSettings = {
+  isExcluded: {
+    name: 'IsExcludedFromProvisioning',
+    kind: 'truth',
+    level: neededLevel.placement,
+    byDefault: false,
+    description: 'Whether it gets new mailboxes only when -StorageGroup names it.',
+  },
+  targetMailboxes: {
+    name: 'TargetMailboxCount',
+    kind: 'countLimit',
+    level: neededLevel.placement,
+    byDefault: 2_000,
+    description: 'The number of mailboxes at which automatic placement treats it as full; 2000 by default.',
+  },
+  targetBytes: {
+    name: 'TargetSize',
+    kind: 'sizeLimit',
+    level: neededLevel.placement,
+    byDefault: 200 * 1024 ** 3,
+    description: 'The total mailbox size at which automatic placement treats it as full; 200 GB by default.',
+  },
+} as const satisfies Settings;
