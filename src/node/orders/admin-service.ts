@@ -161,11 +161,10 @@ export class AdminService {
       ask: (host, method, question) => links.ask(host, method, question),
     });
     const handOffs = new HandOffs(options, this.#reports);
+    this.placement = new HostPlacement({ ...options, context: () => this.#watchingContext() });
     const further = [
       answering(hostMethods.handOff, async (order) => handOffs.server(await this.#readRegister(), order)),
       answering(hostMethods.handOffGroup, (order) => handOffs.storageGroup(order)),
-    this.placement = new HostPlacement({ ...options, context: () => this.#watchingContext() });
-    const further = [
       this.placement.answer,
       ...this.internet.answers,
       ...this.audit.answers,
