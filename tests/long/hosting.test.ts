@@ -2,6 +2,7 @@
  * The administrator of one domain tries every command and every route of real hosts. Both lists come from the program,
  * so what is added later is tried too. He must find no trace of the other domain, and change nothing of it.
  */
+
 import assert from 'node:assert/strict';
 import { channel } from 'node:diagnostics_channel';
 import { after, before, test } from 'node:test';
@@ -10,9 +11,13 @@ import type { Command } from '../../src/admin/command.ts';
 import { commandsFor } from '../../src/admin/hosting/confinement.ts';
 import { parametersOf } from '../../src/admin/parameters.ts';
 import { registry } from '../../src/admin/registry.ts';
+import { HANG_LIMIT_MS } from '../../src/base/testing/hang-limit.ts';
+import { DnsServer } from '../../src/host/peers/mailauth/testing/dns-server.ts';
 import { MailSink } from '../../src/transport/testing/mail-sink.ts';
 import { type AdminApiOptions, createAdminApi } from '../../src/web/server/http.ts';
+import { barriers, openBrowser } from '../support/console-page.ts';
 import { Demo, type Row } from '../support/demo.ts';
+import { skipWithout } from '../support/skip-without.ts';
 import { submitMail } from '../support/submit-mail.ts';
 import {
   Administrator,
@@ -29,6 +34,7 @@ import {
 import { waitFor } from '../support/wait.ts';
 
 const sink = new MailSink();
+const dns = new DnsServer();
 const open = commandsFor({ name: 'carla', domains: ['own.test'] }, registry.commands);
 const reading = open.filter(({ change }) => change === undefined);
 const changing = open.filter(({ change }) => change !== undefined);
@@ -41,19 +47,20 @@ let ids: readonly string[];
 before(async () => {
   demo = await Demo.start({ users: 1 });
   await demo.waitUntilHealthy();
+  await demo.cmdlet('Set-InternetConfig', { DnsServers: [await dns.start()] });
   await setUpCustomers(demo, sink);
   carla = await new Administrator(demo).logIn('carla');
   untouched = await rivalState();
   const rivals = [...(await demo.cmdlet('Get-Mailbox', { Identity: BOSS })), ...(await demo.cmdlet('Get-Message'))];
   ids = rivals.filter(isRivals).map((row) => String(row['Guid'] ?? row['Identity']));
 });
-after(() => Promise.all([demo.stop(), sink.stop()]));
+after(() => Promise.all([demo.stop(), sink.stop()]).finally(() => dns.stop()));
 
 function isRivals(row: Row): boolean {
   return /rival/i.test(JSON.stringify(row));
 }
 
-/** As the cluster's administrator sees it. When its mail is tried next, time changes too. */
+/** As the cluster's administrator sees it. Time changes the next retry, and the queues count her mail too. */
 async function rivalState(): Promise<string> {
   const lists = [
     'Get-Mailbox',
@@ -74,7 +81,11 @@ async function rivalState(): Promise<string> {
   const rows: Row[] = [];
   for (const [name, parameters] of asked) rows.push(...(await demo.cmdlet(name, parameters)));
   const theirs = rows.filter((row) => isRivals(row) && !String(row['Identity']).endsWith('@own.test'));
-  return JSON.stringify(theirs, (key, value: unknown) => (key === 'NextRetryTime' ? undefined : value), 1);
+  return JSON.stringify(
+    theirs,
+    (key, value: unknown) => (/^(NextRetryTime|MessageCount)$/.test(key) ? undefined : value),
+    1,
+  );
 }
 
 function assertNoTrace(text: string, what: string): void {
@@ -124,6 +135,53 @@ test('hosting: all that she can read, of everything and of her own people: no tr
   assert.deepEqual(await column('Get-MessageTrackingLog', 'Recipients', { EventId: 'DEFER' }), ['slow@far.test']);
 });
 
+test('hosting: her console: every page of the menu and the first object on it: nothing is refused', {
+  skip: skipWithout(['chromium']),
+}, async (t) => {
+  const browser = await openBrowser();
+  t.after(() => browser.close());
+  const page = await browser.newPage();
+  page.setDefaultTimeout(HANG_LIMIT_MS);
+  const asked = new Set<string>();
+  page.on('request', (request) => asked.add(new URL(request.url()).pathname));
+  await page.goto(`http://127.0.0.1:${demo.description.ports.api}/#storage`);
+  await page.getByLabel('Name', { exact: true }).fill('carla');
+  await page.getByLabel('Password', { exact: true }).fill(PASSWORD);
+  await page.keyboard.press('Enter');
+  await page.getByRole('heading', { name: 'Users' }).waitFor();
+  const menu = await page.locator('nav a').allInnerTexts();
+  assert.deepEqual(
+    menu.map((title) => title.trim()),
+    ['Users', 'Groups', 'Domains', 'Message tracking', 'Queues', 'Audit log', 'Commands'],
+  );
+  const pages = {
+    [`mailboxes/${ANNA}`]: 'No other user may open this mailbox.',
+    [`groups/${TEAM}`]: ANNA,
+    domains: 'of 500GB',
+    'domains/own.test': 'Assigned as quotas',
+    tracking: 'our offer',
+    queues: 'far.test',
+    'queues/far.test': ANNA,
+    audit: 'No changes match this filter.',
+    commands: 'Get-Mailbox',
+    account: 'own.test',
+    mailboxes: BO,
+  };
+  for (const [address, text] of Object.entries(pages)) {
+    await page.evaluate(`location.hash = '#${address}'`);
+    await page.locator('main').getByText(text).first().waitFor();
+    assertNoTrace(await page.locator('body').ariaSnapshot(), address);
+  }
+  assert.deepEqual(await barriers(page), []);
+  const allowed = ['session', 'commands', ...open.map(({ name }) => `commands/${name}`)].map(
+    (path) => `/api/v1/${path}`,
+  );
+  assert.deepEqual(
+    [...asked].filter((path) => path.startsWith('/api/') && !allowed.includes(path)),
+    [],
+  );
+});
+
 test('hosting: commands and parameters that are not declared for domains: refused, with -WhatIf too', async () => {
   for (const { name, confinedTo, unboundOnly = [] } of registry.commands) {
     const tries = confinedTo === undefined ? [{}, { WhatIf: true }] : unboundOnly.map((closed) => ({ [closed]: '1' }));
@@ -167,8 +225,10 @@ test('hosting: a name of the other domain in any parameter: the answer is that f
             : { ...ownParameters(command), [name]: kind === 'list' ? [value] : value };
         return plain(await carla.run(command.name, given));
       };
-      for (const [real, missing] of twins)
+      const compare = async ([real, missing]: readonly string[]) =>
         assert.equal(await answerTo(real), await answerTo(missing), `${command.name} -${name} ${real}`);
+      // A host runs four searches of its logs at once.
+      for (let from = 0; from < twins.length; from += 4) await Promise.all(twins.slice(from, from + 4).map(compare));
     }
   }
 });

@@ -80,6 +80,10 @@ export async function setUpCustomers(demo: Demo, sink: MailSink): Promise<void> 
   });
 }
 
+function placeOf(address: string): string {
+  return address === BO || address === 'anna@rival.test' ? 'Second' : STORAGE_GROUP;
+}
+
 async function setUpPeople(demo: Demo, sinkPort: number): Promise<void> {
   const run = (command: string, parameters: Row) => demo.cmdlet(command, parameters);
   await run('New-SendConnector', { Name: 'rival way', AddressSpaces: ['*'], SmartHosts: [`127.0.0.1:${sinkPort}`] });
@@ -93,9 +97,10 @@ async function setUpPeople(demo: Demo, sinkPort: number): Promise<void> {
     });
     await run('New-DkimKey', { Domain: DomainName, Algorithm: 'ed25519' });
   }
+  await run('New-StorageGroup', { Identity: 'Second' });
   const people = { [ANNA]: 'Anna', [BO]: 'Bo', 'anna@rival.test': 'Anna', [BOSS]: 'Rival Boss', [GONE]: 'Rival Gone' };
   for (const [Identity, DisplayName] of Object.entries(people))
-    await run('New-Mailbox', { Identity, DisplayName, Password: PASSWORD, StorageGroup: STORAGE_GROUP });
+    await run('New-Mailbox', { Identity, DisplayName, Password: PASSWORD, StorageGroup: placeOf(Identity) });
   await run('Remove-Mailbox', { Identity: GONE });
   await run('Set-Mailbox', {
     Identity: BOSS,

@@ -3,6 +3,7 @@
 import type { Row } from '../../../admin/command.ts';
 import { CommandLine, Copyable, CopyButton } from '../../parts/copy.tsx';
 import { Fault, Loading, PageHead, Panel } from '../../parts/layout.tsx';
+import { binarySize } from '../../parts/sizes.ts';
 import { commandLine } from '../command-line.ts';
 import { textOf } from '../labels.ts';
 import { List } from '../parts/list.tsx';
@@ -60,16 +61,21 @@ function ofLimit(domain: Row, used: string, limit: string) {
   const [use, most] = [textOf(domain[used]), textOf(domain[limit])];
   return (
     <>
-      {use} <span class="quiet">{most === 'unlimited' ? 'no limit' : `of ${most}`}</span>
+      {rounded(use)} <span class="quiet">{most === 'unlimited' ? 'no limit' : `of ${most}`}</span>
     </>
   );
+}
+
+/** Commands print a size exactly, so an odd one comes in bytes. */
+function rounded(size: string): string {
+  return size.replace(/^(\d+)B$/, (_, bytes: string) => binarySize(Number(bytes)));
 }
 
 function Limits({ domain }: { domain: Row }) {
   const use = {
     Mailboxes: textOf(domain['MailboxCount']),
-    'Assigned as quotas': textOf(domain['AssignedSpace']),
-    'Used by messages': textOf(domain['TotalItemSize']),
+    'Assigned as quotas': rounded(textOf(domain['AssignedSpace'])),
+    'Used by messages': rounded(textOf(domain['TotalItemSize'])),
   };
   const before = domain['MailboxCount'] === null ? {} : use;
   return <SettingsPanel title="Limits" task={tasks.editDomainLimits(domain)} before={before} />;
