@@ -53,7 +53,7 @@ interface ChangeDeclaration<P> {
 }
 
 /**
- * How a command is kept to the domains of an administrator who is bound to some (hosting/confinement.ts).
+ * How a command is kept to the domains of an administrator who is bound to some (confinement/confinement.ts).
  * `domains`: it is shown a cluster that has no others. `caller`: it concerns his own account alone.
  */
 export type Confinement = 'domains' | 'caller';

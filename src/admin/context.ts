@@ -277,7 +277,7 @@ export interface AcceptorReport {
 export interface CommandCaller {
   /** Null: whoever has the token of the cluster, or its certificate for administrators. */
   readonly name: string | null;
-  /** Canonical: his role holds for these alone (hosting/confinement.ts). Absent: for the whole cluster. */
+  /** Canonical: his role holds for these alone (confinement/confinement.ts). Absent: for the whole cluster. */
   readonly domains?: readonly string[] | undefined;
   /** Of the session over HTTP; by its hash (sessions.ts). */
   readonly session?: string;

@@ -1,6 +1,6 @@
 /**
  * The one registry of commands. `execute` is the only way in, for the shell as for HTTP: it finds the command, checks
- * the caller's role and domains, validates the parameters by the command's schema, honours -WhatIf and runs the handler.
+ * the caller's role and domains, validates the parameters by its schema, honours -WhatIf and runs the handler.
  */
 
 import { z } from 'zod';
@@ -12,9 +12,9 @@ import * as clusterCommands from './cluster/commands.ts';
 import type { Catalog, Command, Permission, Row } from './command.ts';
 import { getCommand } from './commands/get-command.ts';
 import { getHelp } from './commands/get-help.ts';
+import { commandsFor, contextFor } from './confinement/confinement.ts';
 import type { AdminContext, CommandCaller } from './context.ts';
 import * as domainCommands from './domains/commands.ts';
-import { commandsFor, contextFor } from './hosting/confinement.ts';
 import * as internetCommands from './internet/commands.ts';
 import * as mailflowCommands from './mailflow/commands.ts';
 import { nearestNames } from './nearest-names.ts';

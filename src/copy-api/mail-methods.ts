@@ -4,7 +4,7 @@ import * as v from 'valibot';
 import { BYTES, defineMethod } from '../base/wire/method.ts';
 import { mailAddress as address, count, list, text } from '../base/wire/schemas.ts';
 import { byCommands, byFrontEnds, byHubs, mailboxGuid } from './copy-protocol.ts';
-import { roomSchema } from './domain-room.ts';
+import { roomSchema } from './domain-methods.ts';
 import { directoryLimits as limits } from './limits.ts';
 
 const credential = text(limits.maxCredentialCharacters);

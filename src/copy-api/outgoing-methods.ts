@@ -6,7 +6,7 @@ import { count, list, text } from '../base/wire/schemas.ts';
 import { deliveryLimits } from '../mail/transit/delivery.ts';
 import { outgoingLimits } from '../mail/transit/outgoing.ts';
 import { byCommands, byHubs, byNodes } from './copy-protocol.ts';
-import { domainList } from './domain-room.ts';
+import { domainList } from './domain-methods.ts';
 import { directoryLimits as limits } from './limits.ts';
 import { connectorSchema, signingKeySchema } from './settings-methods.ts';
 

@@ -6,7 +6,7 @@ import { mailAddress as address, count, list, text } from '../base/wire/schemas.
 import { limitSettings, mailboxSettings } from '../settings/mailbox-settings.ts';
 import { storedEntries } from '../settings/setting.ts';
 import { byCommands } from './copy-protocol.ts';
-import { domainList, roomSchema } from './domain-room.ts';
+import { domainList, roomSchema } from './domain-methods.ts';
 import { directoryLimits as limits } from './limits.ts';
 
 const displayName = text(limits.maxDisplayNameCharacters);

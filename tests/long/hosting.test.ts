@@ -8,7 +8,7 @@ import { channel } from 'node:diagnostics_channel';
 import { after, before, test } from 'node:test';
 import type { FastifyInstance } from 'fastify';
 import type { Command } from '../../src/admin/command.ts';
-import { commandsFor } from '../../src/admin/hosting/confinement.ts';
+import { commandsFor } from '../../src/admin/confinement/confinement.ts';
 import { parametersOf } from '../../src/admin/parameters.ts';
 import { registry } from '../../src/admin/registry.ts';
 import { HANG_LIMIT_MS } from '../../src/base/testing/hang-limit.ts';

@@ -1,6 +1,6 @@
 /**
- * A demo with two customers in the same storage groups. Carla administers own.test. All that is rival.test's has the word
- * "rival" in it, or is an id, so a trace of it can be looked for.
+ * A demo with two customers in the same storage groups. Carla administers own.test. All that is rival.test's has the
+ * word "rival" in it, or is an id, so a trace of it can be looked for.
  */
 import assert from 'node:assert/strict';
 import type { MailSink } from '../../src/transport/testing/mail-sink.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { hostingWorld } from '../hosting/testing/hosting-world.ts';
 import { GROUP } from '../testing/fake-cluster.ts';
+import { hostingWorld } from '../testing/hosting-world.ts';
 
 const FULL = { code: 'DomainFull' };
 

@@ -2,7 +2,7 @@
 import { neededLevel } from '../../base/format-levels.ts';
 import { setDomainLimits } from '../../cluster/register/description.ts';
 import { mustWriteLevel } from '../../cluster/register/format-level.ts';
-import { type DomainUse, totalUse } from '../../copy-api/domain-room.ts';
+import { type DomainUse, totalUse } from '../../copy-api/domain-methods.ts';
 import { peopleMethods } from '../../copy-api/people-methods.ts';
 import { canonicalDomain } from '../../mail/address.ts';
 import { type DomainLimits, limitsOfDomain } from '../../settings/domain-limits.ts';
@@ -41,7 +41,7 @@ export const domainLimitSettings = {
 
 type LimitsChange = ChangeOf<typeof domainLimitSettings>;
 
-/** It can be run again, and then completes what was left. Problem('FormatLevelTooLow' | 'DomainRefused' | 'NotActive') */
+/** Run again, it completes what was left. Problem('FormatLevelTooLow' | 'DomainRefused' | 'NotActive') */
 export async function changeLimits(context: AdminContext, written: string, change: LimitsChange): Promise<void> {
   const [document, domain] = [await context.register(), canonicalDomain(written)];
   mustWriteLevel(document, neededLevel.hosting, `Cannot set the limits of ${written}`);

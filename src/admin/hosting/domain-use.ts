@@ -1,5 +1,5 @@
-/** What the domains with limits have, as commands ask for it before they let one grow (copy-api/domain-room.ts). */
-import { type DomainRoom, type DomainUse, domainUseMethod, mustFit, totalUse } from '../../copy-api/domain-room.ts';
+/** What the domains with limits have, as commands ask for it before they let one grow (copy-api/domain-methods.ts). */
+import { type DomainRoom, type DomainUse, domainUseMethod, mustFit, totalUse } from '../../copy-api/domain-methods.ts';
 import { domainOf } from '../../mail/transit/outgoing.ts';
 import { limitsOfDomain } from '../../settings/domain-limits.ts';
 import { UNLIMITED } from '../../settings/setting.ts';

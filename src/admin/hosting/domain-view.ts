@@ -1,4 +1,4 @@
-/** What of mailboxes and of sentences an administrator sees who is bound to domains (confinement.ts). */
+/** What of mailboxes and of sentences an administrator sees who is bound to domains (admin/confinement). */
 import { Problem } from '../../base/problem.ts';
 import { directoryLimits } from '../../copy-api/limits.ts';
 import { peopleMethods } from '../../copy-api/people-methods.ts';
@@ -35,7 +35,7 @@ export function ownAmong<T extends Addressed>({ domains }: DomainView, all: read
     .map((each) => (each.otherAddresses ? { ...each, otherAddresses: each.otherAddresses.filter(isOwn) } : each));
 }
 
-/** Those of his mailboxes, removed ones included. Problem('NotActive' | …) while a silent storage group may have one. */
+/** Those of his mailboxes, removed ones included. Problem('NotActive' | …) while a silent copy may have one. */
 export async function ownGuids(view: DomainView, guids: readonly string[]): Promise<readonly string[]> {
   if (guids.length === 0) return [];
   const { whole } = view;

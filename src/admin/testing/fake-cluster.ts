@@ -425,8 +425,7 @@ export class FakeCluster implements AdminContext {
   askActiveCopy<Q, A>(storageGroup: string, method: Method<Q, A>, question: Q): Promise<A> {
     return asOnTheWire(method, question, async (body) => {
       const { name } = method;
-      if (!/^(named-mailboxes|mailbox-page)$/.test(name) || 'domains' in body)
-        return this.answerCopy(storageGroup, name, body);
+      if (!/^(named-mailboxes|mailbox-page)$/.test(name)) return this.answerCopy(storageGroup, name, body);
       // A story tells all mailboxes. They fit on one page, and whoever asks picks those that he has named.
       const mailboxes = (await this.answerCopy(storageGroup, 'list-mailboxes', {})) as readonly unknown[];
       return name === 'mailbox-page' ? { mailboxes, next: null, total: mailboxes.length } : mailboxes;

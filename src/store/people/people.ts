@@ -55,8 +55,8 @@ export interface MembersChange {
   /** Those of `added` that another storage group has: no store can tell by itself. */
   readonly elsewhere?: readonly string[];
   /**
-   * Of an administrator who is bound to them. Somebody of another domain is kept by the address that was given, as if he
-   * were far away: so no answer tells whether he exists, or what else he is called.
+   * Of an administrator who is bound to them. Somebody of another domain is kept by the address that was given, as if
+   * he were far away: so no answer tells whether he exists, or what else he is called.
    */
   readonly domains?: readonly string[] | undefined;
 }

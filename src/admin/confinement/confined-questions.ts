@@ -5,7 +5,7 @@
 import { isProblem, Problem } from '../../base/problem.ts';
 import type { Method } from '../../base/wire/method.ts';
 import { accessMethods } from '../../copy-api/access-methods.ts';
-import { domainUseMethod } from '../../copy-api/domain-room.ts';
+import { domainUseMethod } from '../../copy-api/domain-methods.ts';
 import { mailMethods } from '../../copy-api/mail-methods.ts';
 import { messageMethods } from '../../copy-api/message-methods.ts';
 import { outgoingMethods } from '../../copy-api/outgoing-methods.ts';
@@ -15,10 +15,10 @@ import { ruleMethods } from '../../copy-api/rule-methods.ts';
 import { settingsMethods } from '../../copy-api/settings-methods.ts';
 import { isInDomains } from '../../mail/domains.ts';
 import { hostMethods } from '../host-methods.ts';
+import { type DomainView, notForDomains, ownAmong, ownGuids, withoutOthers } from '../hosting/domain-view.ts';
 import { trackingMethods } from '../mailflow/tracking-methods.ts';
 import { lastLoginsMethod } from '../people/login-methods.ts';
 import { auditMethods } from '../security/audit-methods.ts';
-import { type DomainView, notForDomains, ownAmong, ownGuids, withoutOthers } from './domain-view.ts';
 
 /** Asks the copy or the host that the command meant, unconfined. */
 type Ask = <Q, A>(method: Method<Q, A>, question: NoInfer<Q>) => Promise<A>;

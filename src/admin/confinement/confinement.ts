@@ -13,8 +13,8 @@ import type { RegisterDocument } from '../../cluster/register/register-document.
 import { canonicalDomain } from '../../mail/address.ts';
 import type { Command } from '../command.ts';
 import type { AdminContext, CommandCaller, CopyReport } from '../context.ts';
+import { notForDomains } from '../hosting/domain-view.ts';
 import { askCopyWithin, askHostWithin } from './confined-questions.ts';
-import { notForDomains } from './domain-view.ts';
 
 /** Those that the caller's binding leaves him, with the parameters that it leaves him. */
 export function commandsFor({ domains }: CommandCaller, commands: readonly Command[]): readonly Command[] {

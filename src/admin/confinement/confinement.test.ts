@@ -3,8 +3,8 @@ import { test } from 'node:test';
 import { peopleMethods } from '../../copy-api/people-methods.ts';
 import { registry } from '../registry.ts';
 import { GROUP } from '../testing/fake-cluster.ts';
+import { hostingWorld } from '../testing/hosting-world.ts';
 import { contextFor } from './confinement.ts';
-import { hostingWorld } from './testing/hosting-world.ts';
 
 const DENIED = { code: 'PermissionDenied' };
 

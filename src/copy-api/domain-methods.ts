@@ -16,8 +16,8 @@ import { directoryLimits } from './limits.ts';
 export const domainList = list(mailAddress, directoryLimits.maxDomains);
 
 /**
- * Of the mailboxes in use whose primary address is in the domain. `spaceBytes`: their quotas; one without a quota counts
- * with what it holds.
+ * Of the mailboxes in use whose primary address is in the domain. `spaceBytes`: their quotas; one without a quota
+ * counts with what it holds.
  */
 const useSchema = v.object({ mailboxes: count, spaceBytes: v.number(), usedBytes: count });
 export type DomainUse = Checked<typeof useSchema>;

@@ -1,11 +1,11 @@
 /** The commands on two true stores, for the cluster's administrator and for one who is bound to own.test. */
-import { present } from '../../../base/assert.ts';
-import { encodeBody } from '../../../base/wire/method.ts';
-import { handlersOver } from '../../../mailbox/testing/handlers.ts';
-import { MemoryJournal } from '../../../store/testing/memory-journal.ts';
-import { makeWorld } from '../../../store/testing/store-world.ts';
-import { execute } from '../../registry.ts';
-import { FakeCluster, GROUP } from '../../testing/fake-cluster.ts';
+import { present } from '../../base/assert.ts';
+import { encodeBody } from '../../base/wire/method.ts';
+import { handlersOver } from '../../mailbox/testing/handlers.ts';
+import { MemoryJournal } from '../../store/testing/memory-journal.ts';
+import { makeWorld } from '../../store/testing/store-world.ts';
+import { execute } from '../registry.ts';
+import { FakeCluster, GROUP } from './fake-cluster.ts';
 
 export function hostingWorld() {
   const cluster = new FakeCluster();
