@@ -216,6 +216,8 @@ export interface HostCondition {
   readonly doors: readonly FrontEndReport[];
   /** What its holdfast.yaml says, and the cluster does not, each with the reason. Absent: an earlier version. */
   readonly configFaults?: readonly string[];
+  /** Why this host cannot use etcd, where the register is there. */
+  readonly etcdFault?: string;
   /** Of the service. Absent: an earlier version does not say it. */
   readonly turns?: TurnTimes;
   /** Why it does not have an address of a server that it should have, or not alone (Set-ClusteredMailboxServer). */

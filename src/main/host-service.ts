@@ -54,6 +54,7 @@ import { watchHostReach } from '../node/service/host-reach.ts';
 import { pruneTrackingLog } from '../node/tracking/host-tracking.ts';
 import { openHostRegister } from '../node/votes/host-register.ts';
 import { voteHandler } from '../node/votes/open-votes.ts';
+import { etcdFault } from '../node/votes/vote-reports.ts';
 import { programVersion } from '../tools/shell/command-line.ts';
 import { NearbyListener } from '../tools/shell/nearby-listener.ts';
 import { nearbySocket, ownBuild } from '../tools/shell/nearby-protocol.ts';
@@ -150,7 +151,11 @@ function openHost(parts: HostParts): { start(): Promise<void>; stop(): Promise<v
   };
   const hostList = new HostList({ ...parts, onChanged, onEvicted: stopEvicted });
   const configFaults = (): readonly string[] => [...edited.faults(), ...hostList.unlearned];
-  const reports = { internet: () => admin.internet.report, description: () => admin.description.report };
+  const reports = {
+    etcdFault: () => etcdFault(register),
+    internet: () => admin.internet.report,
+    description: () => admin.description.report,
+  };
   const asked = { roles: frontEnds.processes, addressFault: () => addresses.fault, configFaults, ...reports };
   const balancing = () => admin.balancing;
   const conditions = new HostConditions({ config, dataFolder, links, ...asked, balancing, clock: machineClock });

@@ -60,6 +60,10 @@ export class Daemon {
     if (hasEnded()) throw new Error(`${words[0]} has ended: ${this.#output}`);
   }
 
+  get processId(): number | undefined {
+    return this.#child?.pid;
+  }
+
   signal(signal: NodeJS.Signals): void {
     if (this.#child?.pid !== undefined) process.kill(-this.#child.pid, signal);
   }

@@ -196,6 +196,13 @@ export class Demo {
     );
   }
 
+  /** Of a host that runs: the id of its service. */
+  processGroup(host: string): number {
+    const group = runningGroup(this.hostFolder(host));
+    if (group === undefined) throw new Error(`${host} does not run`);
+    return group;
+  }
+
   isRunning(host: string): boolean {
     return runningGroup(this.hostFolder(host)) !== undefined;
   }

@@ -15,6 +15,7 @@ import {
 } from '../../src/host/peers/etcd/member-command.ts';
 import { Daemon, LOOPBACK, type Owner } from './daemon.ts';
 import { freeLowPorts } from './free-ports.ts';
+import { NetworkProxy } from './network-proxy.ts';
 import { skipWithout } from './skip-without.ts';
 import { waitFor } from './wait.ts';
 
@@ -23,6 +24,8 @@ export const withoutEtcd = skipWithout(['etcd', 'etcdctl', 'openssl']);
 const PREFIX = '/holdfast/';
 const USER = 'holdfast';
 const PASSWORD = 'pass word';
+/** Where members listen behind proxies. */
+const HIDDEN_ADDRESS = '127.0.9.1';
 const ROOT_LOGIN = '--user=root:root';
 
 export interface EtcdOptions {
@@ -32,6 +35,8 @@ export interface EtcdOptions {
   readonly hasCertificates?: boolean;
   /** Authentication is enabled, and the user may read and write below the prefix. */
   readonly hasLogin?: boolean;
+  /** Everybody reaches the members through proxies, so that `cut` works. */
+  readonly isBehindProxies?: boolean;
   /** Further options of each member. */
   readonly words?: readonly string[];
 }
@@ -49,6 +54,10 @@ export class EtcdMember {
 
   get output(): string {
     return this.#daemon.output;
+  }
+
+  get processId(): number {
+    return this.#daemon.processId ?? 0;
   }
 
   /** Resolves when it listens. It serves once it has found a majority: see `EtcdCluster.untilHealthy`. */
@@ -80,11 +89,15 @@ export class EtcdCluster {
   /** For a client that may use it. */
   readonly settings: EtcdSettings;
   #login: readonly string[] = [];
+  /** By member: the one at its URL for other members. */
+  readonly #peerProxies = new Map<EtcdMember, NetworkProxy>();
+  readonly #proxies: NetworkProxy[] = [];
 
   /** Resolves when every member serves. All is gone after `t`. */
   static async start(t: Owner, options: EtcdOptions = {}): Promise<EtcdCluster> {
     const cluster = new EtcdCluster(t, options, await freeLowPorts(2 * (options.members ?? 1)));
     if (options.hasCertificates) await cluster.#makeCertificates();
+    if (options.isBehindProxies) await cluster.#openProxies();
     await cluster.startAll();
     if (options.hasLogin) await cluster.enableLogin();
     return cluster;
@@ -92,7 +105,7 @@ export class EtcdCluster {
 
   private constructor(
     t: Owner,
-    { members = 1, hasCertificates, hasLogin, words = [] }: EtcdOptions,
+    { members = 1, hasCertificates, hasLogin, isBehindProxies, words = [] }: EtcdOptions,
     ports: readonly number[],
   ) {
     const file = (name: string): string => join(this.folder, name);
@@ -109,7 +122,10 @@ export class EtcdCluster {
       '--client-cert-auth',
     ];
     const further = ['--bcrypt-cost=4', ...(hasCertificates ? tls : []), ...words];
-    this.members = places.map((place) => new EtcdMember(t, place, [...memberWords(place, places), ...further]));
+    const hidden = (word: string): string =>
+      isBehindProxies && word.startsWith('--listen-') ? word.replace('127.0.0.1', HIDDEN_ADDRESS) : word;
+    const wordsOf = (place: LocalMember) => [...memberWords(place, places).map(hidden), ...further];
+    this.members = places.map((place) => new EtcdMember(t, place, wordsOf(place)));
     this.settings = {
       endpoints: places.map(({ clientUrl }) => clientUrl),
       prefix: PREFIX,
@@ -122,6 +138,7 @@ export class EtcdCluster {
     };
     t.after(async () => {
       await this.killAll();
+      for (const proxy of this.#proxies) proxy.close();
       rmSync(this.folder, { recursive: true, force: true });
     });
   }
@@ -130,6 +147,26 @@ export class EtcdCluster {
     const member = this.members[index];
     if (member === undefined) throw new Error(`etcd has no member ${index}`);
     return member;
+  }
+
+  /** A member from the other members, while clients still reach it. Or a client's process from all members. */
+  cut(whom: EtcdMember | number): void {
+    for (const proxy of this.#proxies) proxy.cutProcess(typeof whom === 'number' ? whom : whom.processId);
+    if (typeof whom !== 'number') this.#peerProxies.get(whom)?.cut();
+  }
+
+  heal(): void {
+    for (const proxy of this.#proxies) proxy.heal();
+  }
+
+  async #openProxies(): Promise<void> {
+    const open = (url: string) =>
+      NetworkProxy.open({ address: '127.0.0.1', target: HIDDEN_ADDRESS, tcpPorts: [Number(new URL(url).port)] });
+    for (const member of this.members) {
+      const [forClients, forPeers] = [await open(member.place.clientUrl), await open(member.place.peerUrl)];
+      this.#proxies.push(forClients, forPeers);
+      this.#peerProxies.set(member, forPeers);
+    }
   }
 
   async startAll(): Promise<void> {

@@ -4,6 +4,7 @@
  */
 import { createSocket, type Socket as UdpSocket } from 'node:dgram';
 import { connect, createServer, type Server, type Socket } from 'node:net';
+import { portsOfProcess } from './tcp-connections.ts';
 
 export interface ProxyPlace {
   /** Where it stands. */
@@ -11,7 +12,7 @@ export interface ProxyPlace {
   /** The host behind it. */
   readonly target: string;
   readonly tcpPorts: readonly number[];
-  readonly udpPort: number;
+  readonly udpPort?: number;
 }
 
 export class NetworkProxy {
@@ -19,7 +20,10 @@ export class NetworkProxy {
   readonly #servers: Server[] = [];
   readonly #sockets = new Set<Socket>();
   #udp: UdpSocket | undefined;
+  /** By the socket that a client has connected to: the one to the host. */
+  readonly #passed = new Map<Socket, Socket>();
   #isCut = false;
+  #cutProcess: number | undefined;
   /** Connections that were passed on. */
   connections = 0;
 
@@ -30,7 +34,7 @@ export class NetworkProxy {
   static async open(place: ProxyPlace): Promise<NetworkProxy> {
     const proxy = new NetworkProxy(place);
     for (const port of place.tcpPorts) await proxy.#listen(port);
-    await proxy.#openUdp();
+    if (place.udpPort !== undefined) await proxy.#openUdp(place.udpPort);
     return proxy;
   }
 
@@ -39,10 +43,20 @@ export class NetworkProxy {
     for (const socket of this.#sockets) socket.pause();
   }
 
+  /** For the TCP connections of that process alone. */
+  cutProcess(id: number): void {
+    this.#cutProcess = id;
+    const ports = portsOfProcess(id);
+    for (const [near, far] of this.#passed) {
+      if (ports.has(near.remotePort ?? 0)) for (const socket of [near, far]) socket.unpipe().pause();
+    }
+  }
+
   /** What was connected while it was cut breaks: its packets are long gone. */
   heal(): void {
+    for (const socket of this.#sockets) if (this.#isCut || socket.isPaused()) socket.destroy();
     this.#isCut = false;
-    for (const socket of this.#sockets) socket.destroy();
+    this.#cutProcess = undefined;
   }
 
   close(): void {
@@ -62,10 +76,13 @@ export class NetworkProxy {
 
   #accept(near: Socket, port: number): void {
     this.#keep(near);
-    if (this.#isCut) return void near.pause();
+    const isOfCutProcess = this.#cutProcess !== undefined && portsOfProcess(this.#cutProcess).has(near.remotePort ?? 0);
+    if (this.#isCut || isOfCutProcess) return void near.pause();
     this.connections += 1;
     const far = connect(port, this.#place.target);
     this.#keep(far);
+    this.#passed.set(near, far);
+    near.once('close', () => this.#passed.delete(near));
     near.pipe(far);
     far.pipe(near);
     near.once('close', () => far.destroy());
@@ -78,8 +95,8 @@ export class NetworkProxy {
     socket.once('close', () => this.#sockets.delete(socket));
   }
 
-  #openUdp(): Promise<void> {
-    const { address, target, udpPort } = this.#place;
+  #openUdp(udpPort: number): Promise<void> {
+    const { address, target } = this.#place;
     const udp = createSocket('udp4');
     this.#udp = udp;
     udp.on('message', (bytes) => {

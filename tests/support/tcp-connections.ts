@@ -1,5 +1,5 @@
 /** The TCP connections of this machine, as the kernel lists them: who really talks to whom over which address. */
-import { readFileSync } from 'node:fs';
+import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
 
 const ESTABLISHED = '01';
 
@@ -10,6 +10,23 @@ export function connectionsTo(address: string): number {
     const [, , remote = '', state] = line.trim().split(/\s+/);
     return state === ESTABLISHED && addressOf(remote) === address;
   }).length;
+}
+
+/** The local ports of a process's IPv4 sockets. */
+export function portsOfProcess(id: number): ReadonlySet<number> {
+  const sockets = new Set(readdirSync(`/proc/${id}/fd`).map((name) => linkOf(`/proc/${id}/fd/${name}`)));
+  const lines = readFileSync('/proc/net/tcp', 'latin1').split('\n').slice(1);
+  const own = lines.map((line) => line.trim().split(/\s+/)).filter((fields) => sockets.has(`socket:[${fields[9]}]`));
+  return new Set(own.map(([, local = '']) => Number.parseInt(local.slice(9), 16)));
+}
+
+/** undefined: it was closed meanwhile. */
+function linkOf(path: string): string | undefined {
+  try {
+    return readlinkSync(path);
+  } catch {
+    return undefined;
+  }
 }
 
 /** `0202007F:14E0` is 127.0.2.2: the bytes stand in the machine's order. */

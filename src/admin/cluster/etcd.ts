@@ -90,12 +90,14 @@ export async function restoreEtcd(context: AdminContext, acceptsLoss: boolean): 
       `Cannot restore the register in etcd: ${using.name} is using it. Check this host's access to etcd instead.`,
     );
   }
-  const unknown = hosts.filter(({ roles }, index) => roles.includes('mailbox') && answers[index] === undefined);
+  const unknown = hosts.filter(
+    ({ roles }, index) => roles.includes('mailbox') && answers[index]?.document === undefined,
+  );
   const names = unknown.map(({ name }) => name).join(', ');
   if (names !== '' && !acceptsLoss) {
     throw temporaryProblem(
       'HostsSilent',
-      `Cannot restore the register in etcd: ${names} may know a later decision, and does not respond. Start it. If it is lost, and switched off, give -AcceptDataLoss.`,
+      `Cannot restore the register in etcd: ${names} may know a later decision, and does not respond or has no register.json. Start it. If it is lost and switched off, or has lost that file, give -AcceptDataLoss.`,
     );
   }
   if (names !== '') context.reportProgress(`Warning: a decision that only ${names} knows is lost`);

@@ -14,7 +14,7 @@ import {
   type RegisterDocument,
   type StorageGroupRecord,
 } from '../../cluster/register/register-document.ts';
-import type { AcceptorPlace, Witness } from '../../cluster/votes/acceptor-places.ts';
+import { type AcceptorPlace, pathOf, type Witness } from '../../cluster/votes/acceptor-places.ts';
 import { NO_RULES } from '../../mail/sieve/simple-rules.ts';
 import type { LogMarks } from '../../replication/upkeep/log-marks.ts';
 import { type ClusterFacts, gatherFacts } from '../cluster-facts.ts';
@@ -409,7 +409,8 @@ export class FakeCluster implements AdminContext {
     return this.acceptorPlaces.map((place) => ({
       name: place.name,
       kind: place.kind,
-      path: 'path' in place ? place.path : null,
+      path: pathOf(place) ?? null,
+      ...(place.kind === 'etcd' && { etcd: place.etcd }),
       failure: this.acceptorFailures.get(place.name) ?? null,
     }));
   }

@@ -39,6 +39,11 @@ const advice: Readonly<Record<string, Advice>> = {
     'Start the witness. Until then, a node failure stops service.',
   ),
   EtcdQuorum: failures('etcd is unavailable', 'etcd-unavailable', 'Bring etcd back. Until then, no mailbox is served.'),
+  EtcdAccess: failures(
+    'A host cannot use etcd',
+    'etcd-unavailable',
+    'Repair its network or credentials. Until then, it cannot take over.',
+  ),
   CmsGroup: failures(
     'Mailboxes are unavailable',
     'README',

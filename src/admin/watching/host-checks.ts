@@ -33,6 +33,7 @@ export function hostChecks(
       { server, check: 'Certificates', error: joined(condition.certificates.flatMap(certificateError(condition))) },
       ...(roles.includes('hub') ? queueChecks(condition) : []),
       ...configurationChecks(condition),
+      ...(condition.etcdFault === undefined ? [] : [{ server, check: 'EtcdAccess', error: condition.etcdFault }]),
       ...internetChecks(condition),
       ...moveChecks(condition),
       ...(condition.isLogHung === true ? [{ server, check: 'HostLog', error: LOG_HUNG }] : []),

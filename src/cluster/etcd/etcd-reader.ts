@@ -9,7 +9,7 @@ import type { AcceptorIdentity } from '../votes/acceptor.ts';
 import { withinTime } from '../within-time.ts';
 import { CachedKeys } from './cached-keys.ts';
 import type { Etcd, Read, StoredKey, Transaction, TransactionResult } from './etcd.ts';
-import { AFTER_OUTAGE_MS, OUTAGE_MS, REQUEST_TIMEOUT_MS } from './limits.ts';
+import { AFTER_OUTAGE_MS, LONG_TIMEOUT_MS, OUTAGE_MS, REQUEST_TIMEOUT_MS } from './limits.ts';
 import { HEAD, LEASES, OWNER, ownerText, parseHead, REGISTER } from './register-keys.ts';
 import type { RegisterMemory } from './register-memory.ts';
 
@@ -26,6 +26,8 @@ export class EtcdReader {
   readonly cache = new CachedKeys();
   readonly #options: EtcdReaderOptions;
   #isChecked = false;
+  #checking: Promise<void> | undefined;
+  #timeoutMs = REQUEST_TIMEOUT_MS;
   #answeredMs: number | undefined;
   #outageEndedMs = Number.NEGATIVE_INFINITY;
 
@@ -49,7 +51,8 @@ export class EtcdReader {
   /** Rejects as the port does. A lost comparison is no failure, not even that of the owner: the next read names it. */
   async transact(transaction: Transaction, deadlineMs: number): Promise<TransactionResult> {
     const { etcd, identity, clock } = this.#options;
-    const timeoutMs = Math.max(1, Math.min(REQUEST_TIMEOUT_MS, Math.ceil(deadlineMs - clock.monotonicMs())));
+    const sentMs = clock.monotonicMs();
+    const timeoutMs = Math.max(1, Math.ceil(Math.min(this.#timeoutMs, deadlineMs - sentMs)));
     const expected = [[OWNER, ownerText(identity)] as const, ...transaction.expected];
     try {
       const result = await etcd.transact({ ...transaction, expected }, timeoutMs);
@@ -58,6 +61,8 @@ export class EtcdReader {
     } catch (error) {
       this.distrust();
       throw error;
+    } finally {
+      this.#timeoutMs = nextTimeoutMs(this.#timeoutMs, clock.monotonicMs() - sentMs);
     }
   }
 
@@ -105,9 +110,17 @@ export class EtcdReader {
 
   async #check(deadlineMs: number): Promise<void> {
     this.distrust();
-    await withinTime(this.#options.clock, deadlineMs, 'ask etcd', this.#options.check());
-    this.#answered();
-    this.#isChecked = true;
+    // It outlasts a caller who has no time left, and serves the next one.
+    this.#checking ??= this.#options
+      .check()
+      .then(() => {
+        this.#answered();
+        this.#isChecked = true;
+      })
+      .finally(() => {
+        this.#checking = undefined;
+      });
+    await withinTime(this.#options.clock, deadlineMs, 'ask etcd', this.#checking);
   }
 
   #answered(): void {
@@ -115,6 +128,11 @@ export class EtcdReader {
     if (nowMs - (this.#answeredMs ?? nowMs) >= OUTAGE_MS) this.#outageEndedMs = nowMs;
     this.#answeredMs = nowMs;
   }
+}
+
+/** It grows at once with a slow answer, and shrinks slowly. A fixed one would turn a slow etcd into none. */
+function nextTimeoutMs(timeoutMs: number, tookMs: number): number {
+  return Math.min(LONG_TIMEOUT_MS, Math.max(REQUEST_TIMEOUT_MS, 2 * tookMs, 0.9 * timeoutMs));
 }
 
 export function leaseReads(hosts: readonly string[]): readonly Read[] {

@@ -120,6 +120,10 @@ export class EtcdRegister implements Register {
     return document === undefined || (watcher !== undefined && this.#reader.isJustBack) ? undefined : { document };
   }
 
+  get hasWorked(): boolean {
+    return this.#reader.cache.document !== undefined;
+  }
+
   /** The register is elsewhere now: ends its watches, and lets no change wait for its deadline. */
   close(): void {
     this.#isClosed = true;

@@ -30,7 +30,7 @@ import { type AcceptorState, stepAcceptor } from '../votes/acceptor-state.ts';
 import { CachedKeys } from './cached-keys.ts';
 import type { Etcd, KeyValue, Read, TransactionResult } from './etcd.ts';
 import { valueIn } from './etcd-reader.ts';
-import { ADMINISTRATION_TIMEOUT_MS, MAX_VOTE_ATTEMPTS, REQUEST_TIMEOUT_MS } from './limits.ts';
+import { LONG_TIMEOUT_MS, MAX_VOTE_ATTEMPTS, REQUEST_TIMEOUT_MS } from './limits.ts';
 import { changedKeys, HEAD, OWNER, ownerText, parseHead, parseKey, REGISTER } from './register-keys.ts';
 import type { RegisterMemory } from './register-memory.ts';
 
@@ -65,6 +65,7 @@ export class EtcdVote {
   readonly etcd: Etcd;
   readonly #place: EtcdPlace;
   readonly #memory: Pick<RegisterMemory, 'document'>;
+  #failedChecks = 0;
 
   constructor(place: EtcdPlace, etcd: Etcd, memory: Pick<RegisterMemory, 'document'>) {
     this.name = place.name;
@@ -78,7 +79,7 @@ export class EtcdVote {
     assert(request.kind !== 'accept', 'etcd is changed by transactions');
     const isCheck = request.kind === 'peek' && !asksToWrite(request);
     for (let attempt = 0; attempt < MAX_VOTE_ATTEMPTS; attempt++) {
-      const loaded = await this.#load(isCheck ? REQUEST_TIMEOUT_MS : ADMINISTRATION_TIMEOUT_MS);
+      const loaded = await (isCheck ? this.#loadQuickly() : this.#load(LONG_TIMEOUT_MS));
       const reply = await this.#step(loaded, request);
       if (reply !== undefined) return reply;
     }
@@ -87,7 +88,7 @@ export class EtcdVote {
 
   /** Whether the register of this identity is here, perhaps known by other URLs or credentials. */
   async hasRegister(identity: AcceptorIdentity): Promise<boolean> {
-    const loaded = await this.#load(ADMINISTRATION_TIMEOUT_MS);
+    const loaded = await this.#load(LONG_TIMEOUT_MS);
     const { record } = loaded;
     return isOf(record, identity) && isLive(record) && faultOf(loaded) === undefined;
   }
@@ -98,7 +99,7 @@ export class EtcdVote {
    */
   async rewrite(document: RegisterDocument & { readonly votes: VoteSet }): Promise<void> {
     const identity = { clusterId: document.clusterId, incarnation: document.votes.incarnation };
-    const loaded = await this.#load(ADMINISTRATION_TIMEOUT_MS);
+    const loaded = await this.#load(LONG_TIMEOUT_MS);
     this.#mustBeOurs(loaded.record, identity);
     const state = { identity, promised: NO_BALLOT, accepted: { ballot: NO_BALLOT, value: '' }, set: document.votes };
     const isNewest = (loaded.record?.state.identity.incarnation ?? 0) < identity.incarnation;
@@ -126,6 +127,18 @@ export class EtcdVote {
     const stored = await this.#store(loaded, { ...record, state }, [], [EVERYTHING]);
     if (!stored.isAsExpected) return undefined;
     return reply.kind === 'promised' ? { ...reply, accepted: acceptedIn(stored, state) } : reply;
+  }
+
+  /** One member that hangs must not hold a check up. After two failures it is more likely that all are slow. */
+  async #loadQuickly(): Promise<Loaded> {
+    try {
+      const loaded = await this.#load(this.#failedChecks < 2 ? REQUEST_TIMEOUT_MS : LONG_TIMEOUT_MS);
+      this.#failedChecks = 0;
+      return loaded;
+    } catch (error) {
+      this.#failedChecks++;
+      throw error;
+    }
   }
 
   /** The status first: so the revision that is read is not older than the Raft index. */
@@ -173,7 +186,7 @@ export class EtcdVote {
   }
 
   #transact(expected: readonly KeyValue[], writes: readonly KeyValue[], reads: readonly Read[] = []) {
-    return this.etcd.transact({ expected, writes, reads, otherwise: [] }, ADMINISTRATION_TIMEOUT_MS);
+    return this.etcd.transact({ expected, writes, reads, otherwise: [] }, LONG_TIMEOUT_MS);
   }
 
   async #mustNotHaveGoneBack(loaded: Loaded): Promise<void> {

@@ -22,8 +22,8 @@ type Known = Pick<VoteSet, 'incarnation' | 'places'>;
 export class EtcdVotes {
   readonly #given: EtcdAccess | undefined;
   readonly #clock: Clock;
-  /** By settings. A vote and its register share one, and so the knowledge of which member answers. */
-  readonly #connections = new Map<string, Etcd>();
+  /** By place. A vote and its register share one client, and so the knowledge of which member answers. */
+  readonly #votes = new Map<string, EtcdVote>();
   #askedAround = { count: 0, atMs: Number.NEGATIVE_INFINITY };
 
   constructor(access: EtcdAccess | undefined, clock: Clock) {
@@ -37,10 +37,10 @@ export class EtcdVotes {
 
   at(place: EtcdPlace): { readonly etcd: Etcd; readonly memory: RegisterMemory; readonly vote: EtcdVote } {
     const { connect, memory } = this.#access;
-    const key = JSON.stringify(place.etcd);
-    const etcd = this.#connections.get(key) ?? connect(place.etcd);
-    this.#connections.set(key, etcd);
-    return { etcd, memory, vote: new EtcdVote(place, etcd, memory) };
+    const key = JSON.stringify(place);
+    const vote = this.#votes.get(key) ?? new EtcdVote(place, connect(place.etcd), memory);
+    this.#votes.set(key, vote);
+    return { etcd: vote.etcd, memory, vote };
   }
 
   /** `wanted` with its etcd as a newcomer, unless that is the present one under other URLs or credentials. */

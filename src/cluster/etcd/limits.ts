@@ -1,9 +1,9 @@
 /** Every bound of the register in etcd. */
 
-/** Of one request, unless its caller has less time left. A member that hangs must leave time to ask another one. */
+/** Of one request, while etcd is quick. A member that hangs must leave time to ask another one before a lease ends. */
 export const REQUEST_TIMEOUT_MS = 500;
-/** Of what administrators do: it may carry the whole register, and be the first request, which logs in. */
-export const ADMINISTRATION_TIMEOUT_MS = 1_400;
+/** Once requests have timed out: all members may be slow. And of administrators, who may write the whole register. */
+export const LONG_TIMEOUT_MS = 1_400;
 /** A watched key of which nothing was heard for so long is read. Between a renewal's interval and the grace. */
 export const WATCH_SILENCE_MS = 1_000;
 /** After so long without an answer, etcd is checked before it is believed: it may have been restored meanwhile. */

@@ -151,9 +151,12 @@ export function changedKeys(before: RegisterDocument | undefined, after: Registe
   }
   for (const [group, was, is] of differences(before?.storageGroups ?? {}, after.storageGroups)) {
     const owner = is && ownerOf(after, is);
-    if (owner !== undefined && was?.hint.lsn !== is?.hint.lsn) hosts.add(owner);
+    if (owner !== undefined && hintText(was) !== hintText(is)) hosts.add(owner);
     if (owner === undefined || !isOnlyFurther(was, is)) note(GROUPS + group, was, is);
   }
+  // Its lease key goes with a node.
+  for (const host of [...hosts].filter((each) => !Object.hasOwn(after.nodes, each)))
+    for (const [group, record] of ownedBy(after, host)) state.set(GROUPS + group, JSON.stringify(record));
   return { state, leases: new Map([...hosts].map((host) => [host, leaseText(after, host)])) };
 }
 
@@ -181,6 +184,14 @@ function ownerOf(document: RegisterDocument, { active }: StorageGroupRecord): st
   return active !== null && Object.hasOwn(document.nodes, hostOf(active)) ? hostOf(active) : undefined;
 }
 
+function hintText(group: StorageGroupRecord | undefined): string {
+  return JSON.stringify([group?.active, group?.epoch, group?.hint]);
+}
+
+function ownedBy(document: RegisterDocument, host: string): readonly [string, StorageGroupRecord][] {
+  return Object.entries(document.storageGroups).filter(([, group]) => isOn(group.active, host));
+}
+
 function isOnlyFurther(was: StorageGroupRecord | undefined, is: StorageGroupRecord | undefined): boolean {
   if (was === undefined || is === undefined || is.hint.lsn <= was.hint.lsn) return false;
   return JSON.stringify(was) === JSON.stringify({ ...is, hint: was.hint });
@@ -189,7 +200,6 @@ function isOnlyFurther(was: StorageGroupRecord | undefined, is: StorageGroupReco
 function leaseText(document: RegisterDocument, host: string): string | undefined {
   const node = member(document.nodes, host);
   if (node === undefined) return undefined;
-  const owned = Object.entries(document.storageGroups).filter(([, group]) => isOn(group.active, host));
-  const hints = owned.map(([group, { epoch, hint }]) => [group, epoch, hint.lsn, hint.generation]);
+  const hints = ownedBy(document, host).map(([group, { epoch, hint }]) => [group, epoch, hint.lsn, hint.generation]);
   return JSON.stringify({ incarnation: node.incarnation, lease: node.lease, hints });
 }

@@ -278,8 +278,9 @@ export class AcceptorSet implements Register {
   }
 
   #completeWhatWasBegun(): void {
-    const { set } = this.#present;
-    if (isWhole(set)) this.#startCompleting(set, false);
+    const { set, register } = this.#present;
+    // An etcd that has worked has arrived, and is not helped by more requests while it struggles.
+    if (isWhole(set) && !(register instanceof EtcdRegister && register.hasWorked)) this.#startCompleting(set, false);
   }
 
   #startCompleting(set: VoteSet, isInForce: boolean): void {

@@ -35,6 +35,7 @@ export interface HostConditionsOptions {
   readonly addressFault: () => string | undefined;
   /** What of holdfast.yaml the cluster has refused, or not taken over yet. */
   readonly configFaults: () => readonly string[];
+  readonly etcdFault: () => Promise<string | undefined>;
   readonly internet: () => InternetReport;
   readonly description: () => HostCondition['description'];
   readonly balancing: () => Pick<HostCondition, 'isInMaintenance' | 'stuckMoves'>;
@@ -79,8 +80,9 @@ export class HostConditions {
 
   async #look(): Promise<HostCondition> {
     const { config, dataFolder, roles, clock } = this.#options;
-    const [freeBytes, ...frontEnds] = await Promise.all([
+    const [freeBytes, etcdFault, ...frontEnds] = await Promise.all([
       freeBytesIn(dataFolder).catch(() => null),
+      this.#options.etcdFault(),
       ...roles.map((role) => lookAtFrontEnd(role, config.clients)),
     ]);
     const wallMs = clock.wallMs();
@@ -94,6 +96,7 @@ export class HostConditions {
       certificates,
       doors: frontEnds,
       configFaults: this.#options.configFaults(),
+      ...(etcdFault !== undefined && { etcdFault }),
       internet: this.#options.internet(),
       description: this.#options.description(),
       ...this.#options.balancing(),

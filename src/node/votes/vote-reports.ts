@@ -6,7 +6,7 @@ import type { AcceptorReport } from '../../admin/context.ts';
 import type { Clock } from '../../base/clock.ts';
 import { messageOf } from '../../base/problem.ts';
 import type { Acceptor } from '../../cluster/votes/acceptor.ts';
-import { type AcceptorPlace, pathOf } from '../../cluster/votes/acceptor-places.ts';
+import { type AcceptorPlace, etcdAmong, pathOf } from '../../cluster/votes/acceptor-places.ts';
 import type { AcceptorSet } from '../../cluster/votes/acceptor-set.ts';
 import { withinTime } from '../../cluster/within-time.ts';
 
@@ -24,6 +24,12 @@ export async function reportVotes(register: AcceptorSet, clock: Clock): Promise<
       ),
     ),
   );
+}
+
+/** Why this host cannot read in etcd. The others may reach it well, and nothing else would show that. */
+export async function etcdFault({ places, acceptors }: AcceptorSet): Promise<string | undefined> {
+  if (etcdAmong(places) === undefined) return undefined;
+  return await acceptors[0]?.peek().then(() => undefined, messageOf);
 }
 
 async function reportVote(acceptor: Acceptor, place: AcceptorPlace | undefined, clock: Clock): Promise<AcceptorReport> {

@@ -110,20 +110,15 @@ export class AdminClient {
   /** What the command answers, or its Problem. Problem('ClusterUnreachable') when no host answers. */
   async run(request: AdminRequest): Promise<AdminAnswer> {
     const connection = await this.#connect();
-    const timeoutMs = answerTimeoutMs(request);
-    const lateMs = machineClock.monotonicMs() + timeoutMs - TIMERS_ARE_EARLY_MS;
     try {
-      connection.notify(USER_NOTICE, Buffer.from(loginName()));
-      const answer = await connection.ask('admin', Buffer.from(JSON.stringify(request)), timeoutMs);
-      return understand(answer);
+      return await ask(connection, request);
     } catch (error) {
-      if (!isProblem(error) || !['ChannelClosed', 'TimedOut'].includes(error.code)) throw error;
-      if (connection.isClosed || machineClock.monotonicMs() >= lateMs)
-        throw outcomeUnknown(request.command, connection.channel.remoteHost, error);
-      // This host has answered: it names another one that has not.
-      throw new Problem('OutcomeUnknown', error.message, { temporary: true, cause: error });
-    } finally {
-      connection.channel.close('done');
+      // That host alone may be cut off from the votes, or from etcd. What only reads can be asked again.
+      if (!isProblem(error, 'NoQuorum') || !/^get-/i.test(request.command)) throw error;
+      const asked = connection.channel.remoteHost;
+      const others = this.#access.hosts.filter((host) => host.name !== asked && !onlyVotes(host));
+      const other = await this.#connect(others).catch(() => Promise.reject(error));
+      return await ask(other, request);
     }
   }
 
@@ -138,9 +133,9 @@ export class AdminClient {
     }
   }
 
-  async #connect(): Promise<Rpc> {
+  async #connect(hosts = this.#access.hosts): Promise<Rpc> {
     const faults: string[] = [];
-    for (const host of commandHostsFirst(this.#access.hosts)) {
+    for (const host of commandHostsFirst(hosts)) {
       try {
         const channel = await this.#network.connect(`${host.name}/cluster`, CONNECT_TIMEOUT_MS);
         const notices = { [PROGRESS_NOTICE]: (body: Buffer) => this.#onProgress(body.toString('utf8')) };
@@ -157,10 +152,31 @@ export class AdminClient {
   }
 }
 
+async function ask(connection: Rpc, request: AdminRequest): Promise<AdminAnswer> {
+  const timeoutMs = answerTimeoutMs(request);
+  const lateMs = machineClock.monotonicMs() + timeoutMs - TIMERS_ARE_EARLY_MS;
+  try {
+    connection.notify(USER_NOTICE, Buffer.from(loginName()));
+    const answer = await connection.ask('admin', Buffer.from(JSON.stringify(request)), timeoutMs);
+    return understand(answer);
+  } catch (error) {
+    if (!isProblem(error) || !['ChannelClosed', 'TimedOut'].includes(error.code)) throw error;
+    if (connection.isClosed || machineClock.monotonicMs() >= lateMs)
+      throw outcomeUnknown(request.command, connection.channel.remoteHost, error);
+    // This host has answered: it names another one that has not.
+    throw new Problem('OutcomeUnknown', error.message, { temporary: true, cause: error });
+  } finally {
+    connection.channel.close('done');
+  }
+}
+
 /** One that runs nothing but its vote carries out no commands: it can only say so. */
 function commandHostsFirst(hosts: readonly HostEntry[]): readonly HostEntry[] {
-  const onlyVotes = ({ roles }: HostEntry): boolean => roles.every((role) => role === 'witness');
   return [...hosts.filter((host) => !onlyVotes(host)), ...hosts.filter(onlyVotes)];
+}
+
+function onlyVotes({ roles }: HostEntry): boolean {
+  return roles.every((role) => role === 'witness');
 }
 
 /** Whether the cluster service of one host accepts connections; by its own folder, for others may not know it yet. */
