@@ -1,4 +1,4 @@
-/** Four nodes in two racks, under load: storage groups and mailboxes find their places, and a lost node's copies new ones. */
+/** Four nodes in two racks, under load: storage groups, mailboxes and a lost node's copies find their places. */
 import assert from 'node:assert/strict';
 import { appendFileSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,6 +1,7 @@
 /**
  * Storage groups for new mailboxes, for commands and for the directory: measured once, chosen by
- * cluster/placement/choose-storage-groups.ts, and claimed just before the mailboxes are made (mailbox/place-claims.ts).
+ * cluster/placement/choose-storage-groups.ts, and claimed just before the mailboxes are made
+ * (copy-api/place-claims.ts).
  */
 import { Problem } from '../../base/problem.ts';
 import {
@@ -93,7 +94,8 @@ export async function claimIfPossible<P extends Place>(
 
 /**
  * The same, each with the storage group that was chosen for its address first. That holds also when it does not answer
- * now: the mailbox may be there already. At most `directoryLimits.claimsAtOnce`. Problem('NotActive' | 'Unreachable' | …)
+ * now: the mailbox may be there already. At most `directoryLimits.claimsAtOnce`.
+ * Problem('NotActive' | 'Unreachable' | …)
  */
 export async function claimPlaces<P extends Place>(context: AdminContext, places: readonly P[]): Promise<readonly P[]> {
   const chosen = places.filter(({ isChosen }) => isChosen);

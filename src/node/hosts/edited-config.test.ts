@@ -3,10 +3,11 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
+import { HIGHEST_LEVEL } from '../../base/format-levels.ts';
 import { silentLogger } from '../../base/logger.ts';
 import { Problem } from '../../base/problem.ts';
 import type { RegisterDocument } from '../../cluster/register/register-document.ts';
-import { documentOf } from '../../cluster/testing/documents.ts';
+import { documentOf, groupRecord } from '../../cluster/testing/documents.ts';
 import { clusterFiles, hostFiles } from '../../host/config/cluster-files.ts';
 import { hostEntry, loadConfig } from '../../host/config/config.ts';
 import { machineClock } from '../../host/process/machine.ts';
@@ -14,6 +15,7 @@ import { demoSpecification } from '../../tools/demo/specification.ts';
 import { findCluster } from '../../tools/shell/admin-client.ts';
 import { formClusterIn } from '../forming/form-cluster.ts';
 import { loadAgreedConfig } from './agreed-config.ts';
+import { editsOf } from './config-edits.ts';
 import { EditedConfig, startConfig } from './edited-config.ts';
 import { HostList } from './host-list.ts';
 
@@ -151,4 +153,29 @@ test('edited configuration: a storage group that file and register have, and the
   const { edited } = await started({ [name]: new Problem('StorageGroupRefused', 'Cannot make it: it is there.') });
   await edited.takeOver();
   assert.deepEqual(loadAgreedConfig(dataFolder).clusteredMailboxServer.storageGroups, ['First Storage Group', name]);
+});
+
+test('edited configuration: a rack is written before the first start: it becomes a command, and a later one changes the file', async () => {
+  const folder = clusterFiles.host(root, 'mbx01-node2');
+  const path = hostFiles.config(folder);
+  writeFileSync(path, `${readFileSync(path, 'utf8')}location: { rack: 12 }\n`);
+  const { config } = await startConfig(folder, silentLogger);
+  const lines = (): string[] => editsOf(config, loadConfig(folder)).map(({ line }) => line);
+  assert.deepEqual(lines(), ['Set-ClusterNode mbx01-node2 -Site none -Rack 12']);
+  const hostList = new HostList({
+    config,
+    dataFolder: folder,
+    logger: silentLogger,
+    onChanged: () => undefined,
+    onEvicted: assert.fail,
+  });
+  const document = {
+    ...documentOf(),
+    formatLevel: HIGHEST_LEVEL,
+    storageGroups: { 'First Storage Group': groupRecord() },
+  };
+  await hostList.learn(document);
+  assert.equal(lines().length, 1, 'a look at the register does not undo the edit');
+  await hostList.learn({ ...document, locations: { 'mbx01-node2': { site: 'Berlin' } } });
+  assert.deepEqual([loadConfig(folder).location, lines()], [{ site: 'Berlin' }, []]);
 });

@@ -62,6 +62,7 @@ import { InternetKeeper } from '../internet/internet-keeper.ts';
 import { machineProbes } from '../internet/machine-probes.ts';
 import { clusterAuthority } from '../joining/cluster-authority.ts';
 import { OrganisationKeeper } from '../organisation/organisation-keeper.ts';
+import { HostPlacement } from '../placement/host-placement.ts';
 import type { RegisterNotes } from '../roles/register-notes.ts';
 import { sealSetting } from '../roles/sealed-setting.ts';
 import type { CopyMoves } from '../service/copy-moves.ts';
@@ -78,7 +79,6 @@ import { ClusterReports, type ClusterReportsOptions, REPORT_TIMEOUT_MS } from '.
 import { type CommandWay, callerIn } from './command-caller.ts';
 import { exportMessage } from './export-message-order.ts';
 import { HandOffs } from './hand-offs.ts';
-import { HostPlacement } from './host-placement.ts';
 import type { MailboxImports } from './import-orders.ts';
 import { OwnPasswords } from './own-passwords.ts';
 import { prepareCopy } from './prepare-order.ts';

@@ -5,8 +5,8 @@ import { ManualClock } from '../../../base/testing/manual-clock.ts';
 import { resumeCopy } from '../../../cluster/register/configuration-changes.ts';
 import { parseRegisterDocument, type RegisterDocument } from '../../../cluster/register/register-document.ts';
 import { PlacedCluster } from '../../../cluster/testing/placed-cluster.ts';
+import { PlaceClaims } from '../../../copy-api/place-claims.ts';
 import { domainOf } from '../../../mail/transit/outgoing.ts';
-import { PlaceClaims } from '../../../mailbox/place-claims.ts';
 import type { CopyReport } from '../../context.ts';
 import { execute } from '../../registry.ts';
 import { FakeCluster, passiveView } from '../../testing/fake-cluster.ts';
@@ -39,6 +39,22 @@ export class PlacingCluster extends FakeCluster {
 
   async run(command: string, parameters: Record<string, unknown> = {}) {
     return (await execute(this, { command, parameters }, 'Server Administrator')).rows;
+  }
+
+  /** One letter for each node, from n0 on. */
+  async inRacks(racks: string): Promise<this> {
+    for (const [index, rack] of racks.split('').entries())
+      await this.run('Set-ClusterNode', { Identity: `N${index}`, Rack: rack });
+    return this;
+  }
+
+  async evict(node: string, more: object = {}): Promise<void> {
+    await this.run('Remove-ClusterNode', { Identity: node, ...more });
+    this.silentHosts.add(node);
+  }
+
+  groupOf(name = 'First') {
+    return this.#document.storageGroups[name]!;
   }
 
   override document(): RegisterDocument {

@@ -7,9 +7,9 @@
  */
 import type { Clock } from '../base/clock.ts';
 import type { QuestionOf } from '../base/wire/method.ts';
-import { directoryLimits as limits } from '../copy-api/limits.ts';
-import type { placementMethods } from '../copy-api/placement-methods.ts';
 import { canonicalAddress } from '../mail/address.ts';
+import { directoryLimits as limits } from './limits.ts';
+import type { placementMethods } from './placement-methods.ts';
 
 export class PlaceClaims {
   readonly #clock: Clock;

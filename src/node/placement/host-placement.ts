@@ -1,8 +1,8 @@
 /** A host's part in placement: it answers its front ends, and as a node it may make the copies that are owed. */
 import { hostMethods } from '../../admin/host-methods.ts';
-import { CopyMaker, type CopyMakerOptions } from '../../admin/placement/copy-maker.ts';
 import { DirectoryPlaces } from '../../admin/placement/directory-places.ts';
 import { type Answering, answering } from '../../base/wire/method.ts';
+import { CopyMaker, type CopyMakerOptions } from './copy-maker.ts';
 
 export class HostPlacement {
   readonly copies: CopyMaker;

@@ -4,6 +4,22 @@
  * the work, so choices see each other and seeds are spread. Two at once, in a partition, waste a seed at worst: every
  * step is a conditional change of the register. Nothing is asked of anybody while nothing is owed.
  */
+
+import {
+  type ClusterFacts,
+  copyStatusAt,
+  gatherFacts,
+  isServing,
+  reachableHosts,
+  viewOf,
+} from '../../admin/cluster-facts.ts';
+import type { AdminContext } from '../../admin/context.ts';
+import { type StorageGroup, storageGroupsOf } from '../../admin/objects.ts';
+import { placingLimits as limits } from '../../admin/placement/limits.ts';
+import { measureCluster } from '../../admin/placement/measure.ts';
+import { describeUnfit } from '../../admin/placement/place-copies.ts';
+import { orderSeed } from '../../admin/storage/seed-order.ts';
+import { prepareHost } from '../../admin/storage/storage-group-list.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { isProblem, messageOf } from '../../base/problem.ts';
@@ -21,14 +37,6 @@ import {
 } from '../../cluster/placement/wanted-copies.ts';
 import { member, type RegisterDocument } from '../../cluster/register/register-document.ts';
 import { type Periodical, runPeriodically } from '../../cluster/run-periodically.ts';
-import { type ClusterFacts, copyStatusAt, gatherFacts, isServing, reachableHosts, viewOf } from '../cluster-facts.ts';
-import type { AdminContext } from '../context.ts';
-import { type StorageGroup, storageGroupsOf } from '../objects.ts';
-import { orderSeed } from '../storage/seed-order.ts';
-import { prepareHost } from '../storage/storage-group-list.ts';
-import { placingLimits as limits } from './limits.ts';
-import { measureCluster } from './measure.ts';
-import { describeUnfit } from './place-copies.ts';
 
 export interface CopyMakerOptions {
   readonly context: () => AdminContext;
