@@ -3,6 +3,8 @@
  * downloaded and unpacked into the checkout, where with-peers.sh shows them to the tests. Nothing is installed, no
  * script of a package runs, and root is not needed. SeaweedFS, which Debian lacks, comes from conda-forge where there
  * is micromamba. It prints what is still missing and how to get it.
+ *
+ * `peers.ts etcd` is for the demo: it brings that program alone, and prints its path.
  */
 import { spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
@@ -12,6 +14,7 @@ import {
   existsSync,
   globSync,
   mkdirSync,
+  mkdtempSync,
   readFileSync,
   renameSync,
   rmSync,
@@ -27,6 +30,7 @@ const FORGE_FOLDER = fileURLToPath(new URL('../node_modules/.cache/holdfast/cond
 const SEAWEED_VERSION = '4.18';
 /** It is one file that needs no others, so the tests run it from here. */
 const SEAWEED_FOLDER = join(FORGE_FOLDER, `seaweedfs-${SEAWEED_VERSION}`);
+const ETCD_FOLDER = fileURLToPath(new URL('../node_modules/.cache/holdfast/etcd', import.meta.url));
 const INSTALLED_PACKAGES = '/var/lib/dpkg/status';
 const STEP_LIMIT_MS = 5 * 60_000;
 
@@ -153,17 +157,24 @@ function obstacleTo(packages: readonly string[]): string | undefined {
   return spawnSync(WITH_PEERS, ['--can']).status === 0 ? undefined : 'this machine allows no mount namespace';
 }
 
-/** micromamba keeps its cache, and the list of environments that belongs in the home folder, in `work`. */
+/**
+ * Returns the folder with its programs. micromamba keeps its cache, and the list of environments that belongs in the
+ * home folder, in `work`.
+ */
+function downloadFromForge(wanted: string, work: string): string {
+  mkdirSync(work, { recursive: true });
+  const places = ['--root-prefix', join(work, 'root'), '--prefix', join(work, 'environment')];
+  const source = ['--override-channels', '--channel', 'conda-forge', wanted];
+  const env = { ...process.env, HOME: work, XDG_CACHE_HOME: work, CONDA_PKGS_DIRS: join(work, 'packages') };
+  run('micromamba', ['create', '--yes', '--quiet', ...places, ...source], env);
+  return join(work, 'environment/bin');
+}
+
 function downloadSeaweed(): void {
   console.error('Unpacking seaweedfs below node_modules; this happens once.');
   rmSync(FORGE_FOLDER, { recursive: true, force: true });
   const work = join(FORGE_FOLDER, 'work');
-  mkdirSync(work, { recursive: true });
-  const places = ['--root-prefix', join(work, 'root'), '--prefix', join(work, 'environment')];
-  const source = ['--override-channels', '--channel', 'conda-forge', `seaweedfs=${SEAWEED_VERSION}`];
-  const env = { ...process.env, HOME: work, XDG_CACHE_HOME: work, CONDA_PKGS_DIRS: join(work, 'packages') };
-  run('micromamba', ['create', '--yes', '--quiet', ...places, ...source], env);
-  renameSync(join(work, 'environment/bin'), SEAWEED_FOLDER);
+  renameSync(downloadFromForge(`seaweedfs=${SEAWEED_VERSION}`, work), SEAWEED_FOLDER);
   rmSync(work, { recursive: true });
 }
 
@@ -200,4 +211,33 @@ function main(): boolean {
   return provided.every(Boolean) || process.env['CI'] !== 'true';
 }
 
-if (import.meta.main) process.exitCode = main() ? 0 : 1;
+/** It is one file that needs no others. Two demos may ask at once, so each works in a folder of its own. */
+function downloadEtcd(): string {
+  console.error('Unpacking etcd below node_modules; this happens once.');
+  mkdirSync(ETCD_FOLDER, { recursive: true });
+  const work = mkdtempSync(join(ETCD_FOLDER, 'work-'));
+  const fromDebian = (): string => {
+    unpack(download(['etcd-server'], work), join(work, 'root'));
+    return join(work, 'root/usr/bin');
+  };
+  try {
+    const isDebian = existsSync(INSTALLED_PACKAGES) && hasProgram('apt-get');
+    if (!isDebian && !hasProgram('micromamba')) throw new Error('there is neither apt-get nor micromamba');
+    renameSync(join(isDebian ? fromDebian() : downloadFromForge('etcd>=3.4', work), 'etcd'), join(ETCD_FOLDER, 'etcd'));
+    return join(ETCD_FOLDER, 'etcd');
+  } finally {
+    rmSync(work, { recursive: true });
+  }
+}
+
+function printEtcd(): boolean {
+  try {
+    console.log([join(FOLDER, 'root/usr/bin/etcd'), join(ETCD_FOLDER, 'etcd')].find(isExecutable) ?? downloadEtcd());
+    return true;
+  } catch (error) {
+    console.error(`Cannot provide etcd: ${error instanceof Error ? error.message : String(error)}.`);
+    return false;
+  }
+}
+
+if (import.meta.main) process.exitCode = (process.argv[2] === 'etcd' ? printEtcd() : main()) ? 0 : 1;

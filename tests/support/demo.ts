@@ -26,8 +26,10 @@ export interface DemoStart {
   readonly users?: number;
   readonly mail?: boolean;
   readonly mode?: 'sync' | 'sync-strict' | 'async';
-  readonly witness?: 'share' | 'process' | 'disk';
+  readonly witness?: 'share' | 'process' | 'disk' | 'etcd';
   readonly nodes?: number;
+  readonly storageGroups?: number;
+  readonly copies?: number;
   /** Without it people come in at the hub only: most stories need no more, and begin sooner. */
   readonly frontEnds?: 'all';
   readonly topology?: 'ccr' | 'lcr' | 'scc' | 'scr';
@@ -57,6 +59,7 @@ interface Description {
   readonly address: string;
   readonly users: readonly Account[];
   readonly hosts: readonly { readonly name: string; readonly processGroup: number; readonly data: string }[];
+  readonly etcd?: { readonly endpoint: string; readonly processGroup: number };
 }
 
 export class Demo {
@@ -75,6 +78,8 @@ export class Demo {
     if (mode !== undefined) options.push('--mode', mode);
     if (witness !== undefined) options.push('--witness', witness);
     if (nodes !== undefined) options.push('--nodes', `${nodes}`);
+    if (start.storageGroups !== undefined) options.push('--groups', `${start.storageGroups}`);
+    if (start.copies !== undefined) options.push('--copies', `${start.copies}`);
     if (topology !== undefined) options.push('--topology', topology);
     // An installation of an earlier version does not know the option.
     if (start.frontEnds === undefined && start.program === undefined) options.push('--doors', 'hub');

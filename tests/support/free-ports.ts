@@ -1,6 +1,7 @@
 /** Ports that nobody listens on. */
 import { createServer } from 'node:net';
 import { configurationsOf } from '../../src/node/forming/cluster-specification.ts';
+import { etcdPortFrom, etcdPorts } from '../../src/tools/demo/demo-etcd.ts';
 import { portsOf, withAllPorts } from '../../src/tools/demo/ports.ts';
 import { demoSpecification } from '../../src/tools/demo/specification.ts';
 
@@ -20,7 +21,9 @@ export async function freePortBase(): Promise<number> {
         '',
       ).map(withAllPorts),
     );
-    const free = await Promise.all(places.map(({ address, port }) => isFree(address, port)));
+    const free = await Promise.all(
+      [...places, ...etcdPorts(etcdPortFrom(base))].map(({ address, port }) => isFree(address, port)),
+    );
     if (free.every(Boolean)) return base;
   }
   throw new Error(`No base with free ports was found in ${MAX_TRIES} tries`);

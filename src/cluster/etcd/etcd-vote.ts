@@ -34,7 +34,7 @@ import { LONG_TIMEOUT_MS, MAX_VOTE_ATTEMPTS, REQUEST_TIMEOUT_MS } from './limits
 import { changedKeys, HEAD, OWNER, ownerText, parseHead, parseKey, REGISTER } from './register-keys.ts';
 import type { RegisterMemory } from './register-memory.ts';
 
-const VOTE = 'vote';
+export const VOTE = 'vote';
 /** Written to see that etcd still takes writes: a full one answers reads. */
 const PROBE = 'probe';
 const EVERYTHING: Read = { prefix: REGISTER, changedAfter: 0 };

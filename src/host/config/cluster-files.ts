@@ -8,6 +8,7 @@
  *   DIR/ca/                    the cluster's own authority
  *   DIR/witness/               the file share witness
  *   DIR/quorum/                or the directory that is the only vote
+ *   DIR/etcd/                  or the data and log of the etcd that the demo runs
  *   DIR/second-disk/           stands for another disk, where the demo has a second copy on one host
  *   DIR/shared-storage/        stands for storage that all nodes reach, where the demo has one set of files
  *   DIR/unfinished.restore/    while restore-cluster works: the storage groups that it has fetched
@@ -24,6 +25,7 @@ export const clusterFiles = {
   authority: (folder: string) => join(folder, 'ca'),
   witness: (folder: string) => join(folder, 'witness'),
   quorumDisk: (folder: string) => join(folder, 'quorum'),
+  etcd: (folder: string) => join(folder, 'etcd'),
   secondDisk: (folder: string) => join(folder, 'second-disk'),
   sharedStorage: (folder: string) => join(folder, 'shared-storage'),
   restoring: (folder: string) => join(folder, 'unfinished.restore'),

@@ -5,6 +5,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { z } from 'zod';
 import { messageOf, Problem } from '../../base/problem.ts';
+import { MAX_NODES } from '../../cluster/limits.ts';
 import { replaceFile } from '../disk/synced-files.ts';
 import { clusterFiles } from './cluster-files.ts';
 
@@ -16,12 +17,14 @@ const markerSchema = z.strictObject({
   formed: z.boolean(),
   mode: z.enum(['sync', 'sync-strict', 'async']),
   /** Clusters formed before there was a choice have a share. */
-  witness: z.enum(['share', 'process', 'none', 'disk']).default('share'),
+  witness: z.enum(['share', 'process', 'none', 'disk', 'etcd']).default('share'),
+  /** Of the etcd that a demo runs beside its hosts. */
+  etcdPort: z.int().min(1).max(65_534).exactOptional(),
   basePort: z.int().min(0).max(65_535),
   hosts: z
     .array(z.string().regex(/^[A-Za-z0-9][A-Za-z0-9-]{0,62}$/))
     .min(1)
-    .max(16),
+    .max(MAX_NODES),
 });
 
 export type ClusterMarker = z.infer<typeof markerSchema>;

@@ -2,20 +2,16 @@
  * What a cluster is to be, and what follows from that for each host: its configuration, its copies and its ports.
  * Nothing here touches a disk, so a plan can be checked before anything is made (form-cluster.ts).
  */
-import { join } from 'node:path';
-import { assert } from '../../base/assert.ts';
+import { assert, present } from '../../base/assert.ts';
 import { isFrontEnd } from '../../cluster/addresses/front-end-state.ts';
-import { copyName, LOCAL_PLACE } from '../../cluster/copy-name.ts';
-import type {
-  CopyTraits,
-  HostLocation,
-  ReplicationMode,
-  StandbyLag,
-} from '../../cluster/register/register-document.ts';
+import { isOn } from '../../cluster/copy-name.ts';
+import type { EtcdSettings } from '../../cluster/etcd/etcd.ts';
+import type { HostLocation, ReplicationMode, StandbyLag } from '../../cluster/register/register-document.ts';
 import { clusterFiles } from '../../host/config/cluster-files.ts';
 import type { ClusterMarker } from '../../host/config/cluster-marker.ts';
 import type { ClientPorts, HostConfig } from '../../host/config/config.ts';
 import { copyPortName, NO_OWN_PORT } from '../../host/network/endpoints.ts';
+import { firstCopies } from './first-copies.ts';
 
 export interface HostSpecification {
   readonly name: string;
@@ -59,7 +55,7 @@ export interface ClusterSpecification {
   readonly allowPlaintextApi?: boolean;
   /**
    * The vote beside the nodes': a directory of the cluster's folder, or the host that has the role witness. With `disk`
-   * a directory is the only vote.
+   * a directory is the only vote, and with `etcd` the register is there.
    */
   readonly witness: ClusterMarker['witness'];
   /**
@@ -69,9 +65,12 @@ export interface ClusterSpecification {
   readonly witnessShare?: string;
   /** The same of a `disk`. */
   readonly quorumDisk?: string;
+  readonly etcd?: EtcdSettings;
   /** One set of files for each storage group, which all mailbox hosts reach by this path, instead of copies. */
   readonly sharedStorage?: SharedStoragePlan;
-  /** The mailbox hosts have a copy of every storage group, in this order of preference. */
+  /** On how many nodes each storage group has a copy, standby ones aside; absent: on all. */
+  readonly copies?: number;
+  /** The mailbox hosts in their order of preference. */
   readonly hosts: readonly HostSpecification[];
   /** Without it there is one mixed network, on the hosts' addresses. */
   readonly networks?: NonNullable<HostConfig['networks']>;
@@ -99,13 +98,16 @@ export function configurationsOf(
   clusterId: string,
 ): readonly HostConfig[] {
   const { basePort, storageGroups } = specification;
+  const copies = firstCopies(specification);
   const hosts = specification.hosts.map((host) => ({
     name: host.name,
     roles: [...host.roles],
     address: host.address,
     clusterPort: basePort + CLUSTER_PORT,
     copyPorts: Object.fromEntries(
-      copiesOn(host, specification).map(({ copy, storageGroup }) => [copyPortName(storageGroup, copy), NO_OWN_PORT]),
+      copies
+        .filter(({ copy }) => isOn(copy, host.name))
+        .map(({ copy, storageGroup }) => [copyPortName(storageGroup, copy), NO_OWN_PORT]),
     ),
   }));
   return specification.hosts.map((host) => ({
@@ -123,42 +125,12 @@ export function configurationsOf(
   }));
 }
 
-interface FormedCopy {
-  readonly storageGroup: string;
-  readonly copy: string;
-  readonly traits?: CopyTraits;
-}
-
-/** The first copies first. */
-export function copiesOn(
-  host: HostSpecification,
-  { storageGroups, sharedStorage }: Pick<ClusterSpecification, 'storageGroups' | 'sharedStorage'>,
-): readonly FormedCopy[] {
-  const { name, roles, standby, secondDisk } = host;
-  if (!roles.includes('mailbox')) return [];
-  if (sharedStorage !== undefined) {
-    const { folder } = sharedStorage;
-    return storageGroups.map((group) => ({ storageGroup: group, copy: name, traits: { folder: join(folder, group) } }));
-  }
-  const first = storageGroups.map((storageGroup) => ({
-    storageGroup,
-    copy: name,
-    ...(standby === undefined ? {} : { traits: { standby } }),
-  }));
-  if (secondDisk === undefined) return first;
-  const second = storageGroups.map((storageGroup) => ({
-    storageGroup,
-    copy: copyName(name, LOCAL_PLACE),
-    traits: { folder: join(secondDisk, storageGroup), isManual: true },
-  }));
-  return [...first, ...second];
-}
-
 function witnessOf(
   folder: string,
-  { witness, witnessShare, quorumDisk, hosts }: ClusterSpecification,
+  { witness, witnessShare, quorumDisk, etcd, hosts }: ClusterSpecification,
 ): Pick<HostConfig, 'witness' | 'quorumDisk'> {
   if (witness === 'none') return {};
+  if (witness === 'etcd') return { witness: { etcd: present(etcd, 'The settings of etcd are given') } };
   if (witness === 'disk') return { quorumDisk: quorumDisk ?? clusterFiles.quorumDisk(folder) };
   if (witness === 'share') return { witness: { share: witnessShare ?? clusterFiles.witness(folder) } };
   const host = hosts.find(({ roles }) => roles.includes('witness'))?.name;

@@ -1,7 +1,7 @@
 /** The register of a new cluster: every vote gets its first state, and then the first document is decided as any other. */
 import { present } from '../../base/assert.ts';
 import { silentLogger } from '../../base/logger.ts';
-import { Problem } from '../../base/problem.ts';
+import { isProblem, Problem } from '../../base/problem.ts';
 import { EtcdRegister } from '../../cluster/etcd/etcd-register.ts';
 import { EtcdVote } from '../../cluster/etcd/etcd-vote.ts';
 import type { Register } from '../../cluster/register/register.ts';
@@ -17,6 +17,8 @@ import { EtcdGateway } from '../../host/peers/etcd/etcd-gateway.ts';
 import { machineClock, machineRandom } from '../../host/process/machine.ts';
 
 const REGISTER_TIMEOUT_MS = 10_000;
+/** Beyond one for each member of etcd. */
+const SPARE_TRIES = 2;
 const asProposer = { proposer: 'form-cluster', clock: machineClock, random: machineRandom };
 
 /** Problem('RegisterNotFormed'), or of a vote. */
@@ -54,11 +56,21 @@ async function makeInEtcd(
   const vote = new EtcdVote(place, etcd, memory);
   const acceptor = acceptorFrom(place.name, identity, (request) => vote.ask(request));
   try {
-    await acceptor.initialise(NO_BALLOT, undefined);
+    await initialise(acceptor, place.etcd.endpoints.length + SPARE_TRIES);
     const parts = { etcd, identity, memory, check: () => acceptor.peek(), logger: silentLogger };
     await decideFirst(folder, new EtcdRegister({ ...asProposer, ...parts }), first);
   } finally {
     etcd.close();
+  }
+}
+
+/** It may be repeated: a member may hang, or the first request be slow because it logs in. */
+async function initialise(acceptor: Acceptor, tries: number): Promise<void> {
+  try {
+    await acceptor.initialise(NO_BALLOT, undefined);
+  } catch (error) {
+    if (tries === 1 || !isProblem(error) || !error.temporary) throw error;
+    await initialise(acceptor, tries - 1);
   }
 }
 

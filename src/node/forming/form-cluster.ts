@@ -45,7 +45,8 @@ import { FOLDER_LOCK_NAME } from '../../host/disk/folder-lock.ts';
 import { replaceFile } from '../../host/disk/synced-files.ts';
 import { machineClock } from '../../host/process/machine.ts';
 import { advisedSendingLimits } from '../../settings/transport-settings.ts';
-import { type ClusterSpecification, configurationsOf, copiesOn } from './cluster-specification.ts';
+import { type ClusterSpecification, configurationsOf } from './cluster-specification.ts';
+import { firstCopies } from './first-copies.ts';
 import { makeRegister } from './first-register.ts';
 
 const TOKEN_BYTES = 32;
@@ -78,8 +79,8 @@ export function forgetCluster(folder: string, marker: ClusterMarker): void {
 
 /** The mark goes last, so that an interruption leaves a folder that is still known to be ours. */
 function removeOwnFiles(folder: string, marker: ClusterMarker): void {
-  const { demo, administrator, authority, witness, quorumDisk, secondDisk, sharedStorage } = clusterFiles;
-  const own = [demo, administrator, authority, witness, quorumDisk, secondDisk, sharedStorage];
+  const { demo, administrator, authority, witness, quorumDisk, etcd, secondDisk, sharedStorage } = clusterFiles;
+  const own = [demo, administrator, authority, witness, quorumDisk, etcd, secondDisk, sharedStorage];
   const paths = [...own.map((path) => path(folder)), ...marker.hosts.map((host) => clusterFiles.host(folder, host))];
   for (const path of paths) rmSync(path, { recursive: true, force: true });
   rmSync(clusterFiles.marker(folder), { force: true });
@@ -302,7 +303,7 @@ function firstDocument(specification: ClusterSpecification, clusterId: string): 
   const formed = present(formCluster(clusterId)(undefined), 'There is no document yet');
   const { hosts, server, mode, storageGroups, postmaster, sharedStorage } = specification;
   const { addresses = [], addressCommand: command } = specification;
-  const copies = hosts.flatMap((host) => copiesOn(host, specification));
+  const copies = firstCopies(specification);
   const machines = hosts.filter((host) => host.roles.includes('mailbox') && host.standby === undefined);
   const redundantMachines = machines.map((host) => host.name);
   const decided = compose(formed, [

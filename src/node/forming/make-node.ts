@@ -11,6 +11,7 @@ import { hostFiles } from '../../host/config/cluster-files.ts';
 import { type HostConfig, type HostEntry, hostEntry } from '../../host/config/config.ts';
 import { clientPortsOf } from './cluster-specification.ts';
 import { issuedBy, makeHostFolder } from './form-cluster.ts';
+import { etcdIn, presentEtcd, withEtcd } from './reach-etcd.ts';
 
 export interface NewNode {
   readonly name: string;
@@ -34,7 +35,8 @@ export interface NodeOrigin {
 export async function makeNodeFolder(dataFolder: string, node: NewNode, origin: NodeOrigin): Promise<void> {
   const token = hostFiles.apiTokenSha256(origin.knownFolder);
   const tokenSha256 = existsSync(token) ? readFileSync(token, 'utf8').trim() : undefined;
-  await makeHostFolder(dataFolder, nodeConfiguration(origin.known, node), issuedBy(origin.authority), tokenSha256);
+  const config = nodeConfiguration(withEtcd(origin.known, presentEtcd(origin.knownFolder)), node);
+  await makeHostFolder(dataFolder, config, issuedBy(origin.authority), tokenSha256);
   for (const file of [hostFiles.heartbeatKey, hostFiles.votes])
     copyFileSync(file(origin.knownFolder), file(dataFolder));
 }
@@ -42,7 +44,8 @@ export async function makeNodeFolder(dataFolder: string, node: NewNode, origin: 
 /** Like that of a host which knows the cluster as it is now. Problem('NoNodeToBeLike') */
 export function nodeConfiguration(known: HostConfig, node: NewNode): HostConfig {
   const config = withFrontEnd(withNode(known, node), known);
-  return node.isWitness && known.quorumDisk === undefined ? { ...config, witness: { host: node.name } } : config;
+  const hasOneVote = known.quorumDisk !== undefined || etcdIn(known) !== undefined;
+  return node.isWitness && !hasOneVote ? { ...config, witness: { host: node.name } } : config;
 }
 
 /** People come in by the same ports as at the host that it is made from. */

@@ -137,3 +137,57 @@ test('plan: nodes with a site and a rack: the register has them; a hub has none'
   assert.throws(() => located('hub1', '{ rack: A }'), /hub1 has a location, and only nodes have one/);
   assert.throws(() => located('node1', '{ rack: none }'), /leave it out for none/);
 });
+
+function planWith(nodes: number, rest: string): string {
+  const hosts = Array.from(
+    { length: nodes },
+    (_, index) => `{ name: n${index}, roles: [mailbox], address: 192.0.2.${index + 1} }`,
+  );
+  return `cluster: corp\nserver: mbx01\nacceptedDomains: [example.test]\nhosts: [${hosts.join(', ')}]\n${rest}`;
+}
+
+const inEtcd = 'witness: { etcd: { endpoints: ["https://etcd1.example.test:2379"] } }\n';
+
+test('plan: 64 nodes in etcd, with two storage groups each: all serve and hold as many, with different partners', () => {
+  const names = Array.from({ length: 128 }, (_, index) => `g${index}`);
+  const { document, configurations } = foundingOf(
+    root,
+    planOf(planWith(64, `${inEtcd}copies: 2\nstorageGroups: [${names}]`)),
+  );
+  const groups = Object.values(document.storageGroups);
+  for (const { host, hosts, witness } of configurations) {
+    const served = groups.filter(({ active }) => active === host);
+    assert.equal(new Set(served.map(({ copies }) => copies[1])).size, 2);
+    assert.equal(Object.keys(hosts.find(({ name }) => name === host)?.copyPorts ?? {}).length, 4);
+    assert.deepEqual(witness, { etcd: { endpoints: ['https://etcd1.example.test:2379'], prefix: '/holdfast/' } });
+  }
+  assert.ok(groups.every(({ copies }) => copies.length === 2));
+});
+
+test('plan: etcd or copies that cannot be: refused with the field and what to do', () => {
+  const refused: readonly (readonly [text: string, message: RegExp])[] = [
+    [planWith(2, 'witness: etcd'), /witness: write \{ etcd: \{ endpoints: /],
+    [planWith(2, inEtcd.replace('endpoints', 'endpoint')), /etcd\.endpoints: it is missing/],
+    [planWith(2, inEtcd.replace('https://', '')), /witness\.etcd: URL 1 of etcd is not like/],
+    [planWith(2, inEtcd.replace(']', '], user: mail')), /needs a user and a password file/],
+    [planWith(2, `${inEtcd}quorumDisk: ${root}`), /Leave one of the two out/],
+    [planWith(65, inEtcd), /hosts: at most 64/],
+    [planWith(17, inEtcd), /each storage group would have 17 copies\. Write copies: 2/],
+    [planWith(2, `${inEtcd}copies: 3`), /3 copies need as many nodes, and there are 2/],
+    [planWith(2, `${inEtcd}copies: 2\nsharedStorage: { folder: /mnt/mail }`), /copies: with sharedStorage/],
+  ];
+  for (const [text, message] of refused) assert.throws(() => planOf(text), { code: 'PlanInvalid', message });
+});
+
+test('plan: two copies, and nodes in two racks: each storage group is in both, and all nodes hold as many', () => {
+  const racked = planWith(4, `${inEtcd}copies: 2\nstorageGroups: [a, b, c, d, e, f, g, h]`).replace(
+    /name: n(\d),/g,
+    (host, number) => `${host} location: { rack: r${number >> 1} },`,
+  );
+  const copies = Object.values(foundingOf(root, planOf(racked)).document.storageGroups).map((group) => group.copies);
+  assert.ok(copies.every((two) => two.filter((node) => node < 'n2').length === 1));
+  assert.deepEqual(
+    Object.values(Object.groupBy(copies.flat(), String)).map((held) => held?.length),
+    [4, 4, 4, 4],
+  );
+});

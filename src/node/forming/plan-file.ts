@@ -11,7 +11,9 @@ import { lagOf, lagText } from '../../admin/storage/standby-lag.ts';
 import { present } from '../../base/assert.ts';
 import { messageOf, Problem } from '../../base/problem.ts';
 import { parseMovingAddress } from '../../cluster/addresses/moving-address.ts';
-import { hostNameSchema, locationSchema, networkSchema, rolesSchema } from '../../host/config/config.ts';
+import { settingsFault } from '../../cluster/etcd/etcd-settings.ts';
+import { MAX_NODES, MAX_STORAGE_GROUPS } from '../../cluster/limits.ts';
+import { etcdSchema, hostNameSchema, locationSchema, networkSchema, rolesSchema } from '../../host/config/config.ts';
 import { fieldFault } from '../../host/config/field-fault.ts';
 import { writtenNumber, writtenTruth, writtenWord } from '../../host/config/written-values.ts';
 import { parseYaml, textOf } from '../../host/config/yaml-text.ts';
@@ -20,6 +22,9 @@ import { plannedFault } from './plan-addresses.ts';
 
 /** So that every port stays one. */
 const HIGHEST_BASE_PORT = 60_000;
+
+/** Every commit waits for all of them. */
+const MAX_COPIES = 16;
 
 const lagSchema = z.preprocess((value) => (typeof value === 'number' ? String(value) : value), lagText());
 
@@ -33,7 +38,9 @@ const movingAddress = z
 const planSchema = z.strictObject({
   cluster: hostNameSchema,
   server: hostNameSchema,
-  storageGroups: z.array(z.string().min(1).max(64)).min(1).max(16).default(['First Storage Group']),
+  storageGroups: z.array(z.string().min(1).max(64)).min(1).max(MAX_STORAGE_GROUPS).default(['First Storage Group']),
+  /** On how many nodes each of them has a copy; absent: on all. */
+  copies: writtenNumber(z.int().min(1).max(MAX_COPIES)).exactOptional(),
   mode: writtenWord(z.enum(['sync', 'sync-strict', 'async'])).default('sync'),
   acceptedDomains: z.array(acceptedDomain).min(1),
   /** Of the server: they move to the node where people reach the mail. */
@@ -62,7 +69,7 @@ const planSchema = z.strictObject({
       }),
     )
     .min(1)
-    .max(16),
+    .max(MAX_NODES),
   /** Every mailbox host reaches this directory by this path; in place of copies. */
   sharedStorage: z
     .strictObject({
@@ -73,12 +80,19 @@ const planSchema = z.strictObject({
   networks: z.array(networkSchema).min(1).max(8).optional(),
   /**
    * A directory that every host reaches by this path, or a host with the role
-   * witness; none with an odd number of nodes.
+   * witness; none with an odd number of nodes. Or etcd, with any number.
    */
   witness: z
-    .union([z.strictObject({ share: z.string().startsWith('/') }), z.strictObject({ host: hostNameSchema })], {
-      error: ({ input }) => witnessFault(input),
-    })
+    .union(
+      [
+        z.strictObject({ share: z.string().startsWith('/') }),
+        z.strictObject({ host: hostNameSchema }),
+        z.strictObject({ etcd: etcdSchema }),
+      ],
+      {
+        error: ({ input }) => witnessFault(input),
+      },
+    )
     .optional(),
   /** A directory that every host reaches by this path; it alone votes. In place of a witness. */
   quorumDisk: z.string().startsWith('/', 'an absolute path, such as /mnt/quorum').exactOptional(),
@@ -92,6 +106,11 @@ const planSchema = z.strictObject({
 });
 
 function witnessFault(written: unknown): string {
+  if (typeof written === 'object' && written !== null && 'etcd' in written) {
+    const { error } = z.strictObject({ etcd: etcdSchema }).safeParse(written);
+    if (error !== undefined) return fieldFault(error);
+  }
+  if (written === 'etcd') return 'write { etcd: { endpoints: [https://etcd1.example.org:2379] } }';
   if (typeof written === 'string' && written.startsWith('/')) return `write { share: ${written} }`;
   return `write { host: ${typeof written === 'string' ? written : 'NAME'} }, or { share: PATH } for a directory`;
 }
@@ -105,7 +124,8 @@ export function readPlan(path: string): ClusterSpecification {
   const located = hosts.find(({ location, roles }) => location !== undefined && !roles.includes('mailbox'));
   if (located !== undefined) throw invalid(path, `hosts: ${located.name} has a location, and only nodes have one`);
   if (plan.sharedStorage !== undefined) mustShare(hosts, path);
-  const fault = plannedFault({ hosts, networks: networks ?? [], moving: addresses ?? [] });
+  const fault =
+    copiesFault({ ...plan, hosts }) ?? plannedFault({ hosts, networks: networks ?? [], moving: addresses ?? [] });
   if (fault !== undefined) throw invalid(path, fault);
   const specification = {
     ...same,
@@ -121,12 +141,36 @@ export function readPlan(path: string): ClusterSpecification {
     return { ...specification, witness: 'disk' };
   }
   if (witness === undefined) return { ...specification, witness: 'none' };
+  if ('etcd' in witness) {
+    const unfit = settingsFault(witness.etcd);
+    if (unfit !== undefined) throw invalid(path, `witness.etcd: ${unfit}`);
+    return { ...specification, witness: 'etcd', etcd: witness.etcd };
+  }
   if ('host' in witness) {
     mustBeWitness(hosts, witness.host, path);
     return { ...specification, witness: 'process' };
   }
   mustBeDirectory('witness.share', witness.share, path);
   return { ...specification, witness: 'share', witnessShare: witness.share };
+}
+
+function copiesFault({
+  hosts,
+  copies,
+  sharedStorage,
+}: Pick<ClusterSpecification, 'hosts' | 'copies' | 'sharedStorage'>): string | undefined {
+  const nodes = hosts.filter(({ roles, standby }) => roles.includes('mailbox') && standby === undefined).length;
+  if (sharedStorage !== undefined)
+    return copies === undefined
+      ? undefined
+      : 'copies: with sharedStorage there is one set of files. Leave one of the two out';
+  if (copies === undefined)
+    return nodes > MAX_COPIES
+      ? `copies: without it, each storage group would have ${nodes} copies. Write copies: 2, or 3`
+      : undefined;
+  return copies > nodes
+    ? `copies: ${copies} copies need as many nodes, and there are ${nodes}. Lower it, or add nodes`
+    : undefined;
 }
 
 /** The first vote is written there when the cluster is formed. */

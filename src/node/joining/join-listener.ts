@@ -7,7 +7,7 @@
  */
 import { nodesOf } from '../../admin/cluster/quorum.ts';
 import { nextPlaces, nextWitness } from '../../admin/cluster-nodes.ts';
-import type { AdminContext } from '../../admin/context.ts';
+import type { AcceptorReport, AdminContext } from '../../admin/context.ts';
 import { joinTokenId, openAuthority } from '../../admin/security/sealed-authority.ts';
 import { type Clock, sleep } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
@@ -27,6 +27,7 @@ import { provenKey } from '../../host/certificates/certificates.ts';
 import { type HostConfig, hostEntry, hostNameSchema } from '../../host/config/config.ts';
 import { portsOf } from '../../host/network/endpoints.ts';
 import { type NewNode, nodeConfiguration } from '../forming/make-node.ts';
+import { withEtcd } from '../forming/reach-etcd.ts';
 import type { CommandWay } from '../orders/command-caller.ts';
 import { certifyHost } from './certify-host.ts';
 import { clusterAuthority } from './cluster-authority.ts';
@@ -154,7 +155,14 @@ export class JoinListener {
     this.#refuseKnown(guest);
     const place = this.#placeOf(guest);
     const { kind } = guest.record;
-    if (kind !== 'witness') await mustHaveMajority(context, place.name, kind === 'with-copies');
+    const acceptors = await context.acceptorReports();
+    const etcd = acceptors[0]?.etcd;
+    if (kind !== 'witness') await mustHaveMajority(context, acceptors, place.name, kind === 'with-copies');
+    else if (etcd !== undefined)
+      throw new Problem(
+        'WitnessNotNeeded',
+        'Cannot join as a witness: the register is in etcd, which needs none. Use a token without -Witness.',
+      );
     const config = nodeConfiguration(this.#options.config, { ...place, ...rolesOf(guest) });
     const owners = addressOwners(await context.register()).map(([, owner]) => owner);
     const movesAddress = kind !== 'witness' && owners.some((each) => each.addresses?.length && !each.addressCommand);
@@ -164,6 +172,7 @@ export class JoinListener {
       kind,
       ports: portsOf(config),
       movesAddress,
+      etcd,
     };
   }
 
@@ -185,7 +194,7 @@ export class JoinListener {
 
   async #certify(guest: Guest, context: AdminContext): Promise<object> {
     const { config, dataFolder, clock, logger } = this.#options;
-    const { name, address, addresses, clusterPort } = await this.#plan(guest, context);
+    const { name, address, addresses, clusterPort, etcd } = await this.#plan(guest, context);
     const node = { name, address, addresses, ...rolesOf(guest) };
     const key = openAuthority(guest.secret, guest.record.authority);
     if (key === undefined) throw joined(name);
@@ -196,7 +205,7 @@ export class JoinListener {
     const owners = addressOwners(await context.register());
     const moving = owners.flatMap(([, { addresses = [] }]) => addresses).map((each) => each.replace(/\/.*$/, ''));
     return await certifyHost({
-      known: { config, dataFolder },
+      known: { config: withEtcd(config, etcd), dataFolder },
       authority: { certificate, key },
       node,
       administers: guest.record.kind === 'with-copies',
@@ -281,8 +290,12 @@ function nameOf({ name, machineName }: JoinRequest, { host }: JoinRecord): strin
 }
 
 /** Before anything is changed. Problem('QuorumInvalid'), or Problem('WitnessMissing') for a machine that may wait. */
-async function mustHaveMajority(context: AdminContext, name: string, mayWait: boolean): Promise<void> {
-  const acceptors = await context.acceptorReports();
+async function mustHaveMajority(
+  context: AdminContext,
+  acceptors: readonly AcceptorReport[],
+  name: string,
+  mayWait: boolean,
+): Promise<void> {
   const next = await nextWitness(context, {}, acceptors);
   try {
     nextPlaces(acceptors, (nodes) => [...new Set([...nodes, name])], next);

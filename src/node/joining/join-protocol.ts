@@ -11,7 +11,7 @@
 import { z } from 'zod';
 import { HEARTBEAT_KEY_BYTES } from '../../cluster/heartbeat/datagram.ts';
 import { JOIN_SECRET_BYTES } from '../../cluster/joining/join-token.ts';
-import { hostNameSchema } from '../../host/config/config.ts';
+import { etcdSchema, hostNameSchema } from '../../host/config/config.ts';
 
 export const joinLimits = {
   /** Machines that join, or say so, at once. */
@@ -68,6 +68,8 @@ export const planSchema = z.object({
   kind,
   ports: z.array(z.number()).readonly().optional(),
   movesAddress: z.boolean().optional(),
+  /** The register is there, so the machine must reach it. */
+  etcd: etcdSchema.optional(),
 });
 
 export type JoinPlan = z.infer<typeof planSchema>;

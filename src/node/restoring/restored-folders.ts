@@ -1,12 +1,12 @@
 /**
  * Makes the folders of a restored cluster: as forming does, and then the fetched storage groups and the certificates
- * for mail programs are put in. Outside the cluster's folder nothing is written but the witness's first vote. A copy
+ * for mail programs are put in. Outside the cluster's folder nothing is written but the first vote of a witness or etcd. A copy
  * that lies elsewhere is left for the administrator to move: the old files may still be there.
  */
 import { X509Certificate } from 'node:crypto';
 import { existsSync, mkdirSync, readdirSync, renameSync, rmSync, statSync } from 'node:fs';
 import { dirname, join, sep } from 'node:path';
-import { Problem } from '../../base/problem.ts';
+import { isProblem, Problem } from '../../base/problem.ts';
 import { hostOf } from '../../cluster/copy-name.ts';
 import { member, type StorageGroupRecord, traitsOf } from '../../cluster/register/register-document.ts';
 import type { CertificateAuthority } from '../../host/certificates/certificates.ts';
@@ -18,6 +18,7 @@ import { replaceFile, syncPath } from '../../host/disk/synced-files.ts';
 import { LACK_FILE } from '../../replication/upkeep/lack-note.ts';
 import type { ClusterDescription } from '../description/cluster-description.ts';
 import { type Founding, foundCluster } from '../forming/form-cluster.ts';
+import { etcdIn, isPrefixTaken } from '../forming/reach-etcd.ts';
 import { firstOwner } from './restored-register.ts';
 import { writerOf } from './restored-site.ts';
 
@@ -66,6 +67,23 @@ export function mustReachVotes(folder: string, { configurations }: Founding): vo
     'WitnessMissing',
     `Cannot restore the cluster: its vote in ${path} has no directory here. ${next}.`,
   );
+}
+
+/**
+ * Before anything is fetched. The old cluster's register may have outlived it in etcd: the new one then goes below its
+ * prefix, where the same user may write. Problem('WitnessMissing')
+ */
+export async function withFreePrefix<F extends Founding>(founding: F): Promise<F> {
+  const before = etcdIn(founding.configurations[0] ?? {});
+  if (before === undefined) return founding;
+  const isTaken = await isPrefixTaken(before).catch((error: unknown) => {
+    if (!isProblem(error)) throw error;
+    const state = `its register is to be in etcd. ${error.message} Or name another witness with --plan`;
+    throw new Problem('WitnessMissing', `Cannot restore the cluster: ${state}.`, { cause: error });
+  });
+  if (!isTaken) return founding;
+  const etcd = { ...before, prefix: `${before.prefix}restored-${founding.marker.clusterId}/` };
+  return { ...founding, configurations: founding.configurations.map((config) => ({ ...config, witness: { etcd } })) };
 }
 
 /** The old cluster's vote may have outlived it, and its hosts may come back for it: the new one goes beside it. */

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { RegisterDocument } from '../../cluster/register/register-document.ts';
+import type { AcceptorPlace } from '../../cluster/votes/acceptor-places.ts';
 import { demoSpecification, STORAGE_GROUP } from '../../tools/demo/specification.ts';
 import { type ClusterDescription, lastingPart } from '../description/cluster-description.ts';
 import type { ClusterSpecification } from '../forming/cluster-specification.ts';
@@ -54,4 +55,23 @@ test('restored site: a plan with one machine: has its places, the old names and 
   const { redundantMachines, addresses, postmaster } = document.clusteredMailboxServers['mbx01'] ?? {};
   assert.deepEqual([redundantMachines, addresses, postmaster], [['alone'], undefined, 'user1@example.test']);
   assert.deepEqual([configurations[0]?.acceptedDomains, configurations[0]?.alerts], [['example.test'], alerts]);
+});
+
+test('restored site: the register was in etcd: it is there again, but not for a drill, nor when it had left', () => {
+  const etcd = { endpoints: ['https://etcd1.example.test:2379'], prefix: '/mail/' };
+  const votesAt = (...places: AcceptorPlace[]) => ({
+    votes: { incarnation: 2, places, previous: places, awaited: {} },
+  });
+  const movedThere = described(PAIR, votesAt({ kind: 'etcd', name: 'etcd', etcd, since: 2 }));
+  const formedThere = { ...demoSpecification(0, { mode: 'sync', nodes: 3 }), witness: 'etcd', etcd } as const;
+  for (const description of [movedThere, described(formedThere)]) {
+    const site = restoredSite(description, wish);
+    assert.equal(site.marker.witness, 'etcd');
+    for (const { witness } of site.configurations) assert.deepEqual(witness, { etcd });
+    const drill = restoredSite(description, { ...wish, isDrill: true });
+    assert.deepEqual([drill.marker.witness, drill.configurations[0]?.quorumDisk], ['disk', '/new/quorum']);
+    assert.doesNotMatch(JSON.stringify(drill), /etcd/);
+  }
+  const left = votesAt(...[1, 2, 3].map((number) => ({ kind: 'host', name: `mbx01-node${number}` }) as const));
+  assert.doesNotMatch(JSON.stringify(restoredSite(described(formedThere, left), wish)), /etcd/);
 });

@@ -15,6 +15,7 @@ import type { HostDescription } from '../description/host-descriptions.ts';
 import { basePortOf, type ClusterSpecification } from '../forming/cluster-specification.ts';
 import { type Founding, foundingOf, newClusterId } from '../forming/form-cluster.ts';
 import { nodeConfiguration } from '../forming/make-node.ts';
+import { etcdIn } from '../forming/reach-etcd.ts';
 import { lessonsOf } from '../hosts/description-lessons.ts';
 import { asPlanned, forDrill, forNewMachines, withoutFloatingAddresses } from './restored-register.ts';
 
@@ -54,6 +55,10 @@ export function restoredSite(description: ClusterDescription, wish: SiteWish): R
   };
 }
 
+export function wasInEtcd(description: ClusterDescription): boolean {
+  return etcdIn(votesOf(description.register, writerOf(description).config)) !== undefined;
+}
+
 /** The register may be a moment ahead of the host that described it. */
 function commonConfig(description: ClusterDescription): HostConfig {
   const { config } = writerOf(description);
@@ -85,14 +90,15 @@ function sameSite(description: ClusterDescription, known: HostConfig, { folder, 
   const isDemo = writerOf(description).isDemo === true;
   const cluster = { id: newClusterId(), name: known.cluster.name };
   const described = forNewMachines(description.register, cluster.id);
-  const votes = votesOf(description.register, known);
+  const isInside = isDemo || isDrill;
+  const before = votesOf(description.register, known);
+  const votes = isInside ? votesInside(before, folder) : before;
   const { hosts, networks, clusteredMailboxServer, acceptedDomains } = known;
   const common = { cluster, hosts, networks, clusteredMailboxServer, acceptedDomains };
-  const isInside = isDemo || isDrill;
   const configurations = hosts.map(({ name, address }) => ({
     ...(member(description.hosts, name)?.config ?? nodeConfiguration(known, { name, address, addresses: {} })),
     ...common,
-    ...(isInside ? votesInside(votes, folder) : votes),
+    ...votes,
   }));
   const storageGroups = mapValues(described.storageGroups, (group, name) =>
     isInside ? groupInside(group, name, folder) : group,
@@ -105,14 +111,18 @@ function sameSite(description: ClusterDescription, known: HostConfig, { folder, 
 function votesOf({ votes }: RegisterDocument, { witness, quorumDisk }: HostConfig): Votes {
   if (votes === undefined) return { witness, quorumDisk };
   const place = votes.places.find(({ kind }) => kind !== 'host');
-  if (place === undefined) return { witness, quorumDisk: undefined };
+  if (place === undefined)
+    return { witness: etcdIn({ witness }) === undefined ? witness : undefined, quorumDisk: undefined };
+  if (place.kind === 'etcd') return { witness: { etcd: place.etcd }, quorumDisk: undefined };
   if (!('path' in place)) return { witness: { host: place.name }, quorumDisk: undefined };
   return place.kind === 'disk'
     ? { witness: undefined, quorumDisk: place.path }
     : { witness: { share: place.path }, quorumDisk: undefined };
 }
 
+/** In place of etcd a quorum disk, which goes with any number of nodes too. */
 function votesInside({ witness, quorumDisk }: Votes, folder: string): Votes {
+  if (etcdIn({ witness }) !== undefined) return { witness: undefined, quorumDisk: clusterFiles.quorumDisk(folder) };
   return {
     witness: witness !== undefined && 'share' in witness ? { share: clusterFiles.witness(folder) } : witness,
     quorumDisk: quorumDisk && clusterFiles.quorumDisk(folder),
@@ -135,7 +145,8 @@ function groupInside(
 
 function markerOf(config: HostConfig, { storageGroups }: RegisterDocument): ClusterMarker {
   const { cluster, hosts, witness, quorumDisk } = config;
-  const ofWitness = witness === undefined ? 'none' : 'share' in witness ? 'share' : 'process';
+  const ofWitness =
+    witness === undefined ? 'none' : 'share' in witness ? 'share' : 'host' in witness ? 'process' : 'etcd';
   return {
     format: 1,
     what: 'holdfast cluster',

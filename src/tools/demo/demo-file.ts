@@ -15,6 +15,7 @@ export interface DemoDescription {
   readonly address: string;
   readonly users: readonly { readonly address: string; readonly password: string }[];
   readonly hosts: readonly { readonly name: string; readonly processGroup: number; readonly data: string }[];
+  readonly etcd?: { readonly endpoint: string; readonly processGroup: number };
 }
 
 const descriptionSchema = z.object({
@@ -22,6 +23,7 @@ const descriptionSchema = z.object({
   address: z.string(),
   users: z.array(z.object({ address: z.string(), password: z.string() })),
   hosts: z.array(z.object({ name: z.string(), processGroup: z.number(), data: z.string() })),
+  etcd: z.object({ endpoint: z.string(), processGroup: z.number() }).exactOptional(),
 });
 
 export function describePorts(clients: ClientPorts): Pick<DemoDescription, 'ports' | 'address'> {
@@ -43,18 +45,22 @@ export function removeDescription(folder: string): void {
 /**
  * After start-host: the host has another process group now, or is new. Nothing to do while there is no demo.json yet.
  * Several hosts may be started at once, and each command replaces the whole file. So each takes the groups from the
- * hosts' own folders, and looks again after it has written.
+ * hosts' own folders, and looks again after it has written. `host` is undefined when etcd was started.
  */
-export function updateProcessGroup(folder: string, host: string): void {
+export function updateProcessGroup(folder: string, host: string | undefined): void {
   for (const path = clusterFiles.demo(folder); existsSync(path); ) {
     const description = descriptionSchema.parse(JSON.parse(readFileSync(path, 'utf8')));
     const isListed = description.hosts.some(({ name }) => name === host);
-    const added = isListed ? [] : [{ name: host, processGroup: 0, data: clusterFiles.host(folder, host) }];
+    const added =
+      isListed || host === undefined ? [] : [{ name: host, processGroup: 0, data: clusterFiles.host(folder, host) }];
     const hosts = [...description.hosts, ...added].map((each) => {
       return { ...each, processGroup: readProcessGroup(each.data) ?? each.processGroup };
     });
-    if (isDeepStrictEqual(hosts, description.hosts)) return;
-    writeDescription(folder, { ...description, hosts });
+    const { etcd } = description;
+    const processGroup = readProcessGroup(clusterFiles.etcd(folder)) ?? 0;
+    const now = { ...description, hosts, ...(etcd && { etcd: { ...etcd, processGroup } }) };
+    if (isDeepStrictEqual(now, description)) return;
+    writeDescription(folder, now);
   }
 }
 

@@ -18,7 +18,7 @@ import { checkPorts, firstFreeBase, portsOf } from './ports.ts';
 import { isServiceRunning, lastWords, runningGroup, signalHost } from './processes.ts';
 import { ProgressBar } from './progress-bar.ts';
 import { waitUntilReady } from './readiness.ts';
-import { demoSpecification } from './specification.ts';
+import { demoSpecification, MAX_NODES } from './specification.ts';
 import { shellWord, summaryText } from './summary.ts';
 
 const root = mkdtempSync(join(tmpdir(), 'holdfast-demo-'));
@@ -31,6 +31,8 @@ test('demo options: none: the defaults; all: as given', () => {
     mode: undefined,
     witness: undefined,
     nodes: undefined,
+    storageGroups: undefined,
+    copies: undefined,
     topology: undefined,
     frontEnds: undefined,
     users: 10,
@@ -49,6 +51,8 @@ test('demo options: none: the defaults; all: as given', () => {
     '--witness',
     'process',
     '--nodes=4',
+    '--groups=8',
+    '--copies=2',
     '--topology=lcr',
     '--doors=hub',
     '--fresh',
@@ -60,6 +64,8 @@ test('demo options: none: the defaults; all: as given', () => {
     mode: 'async',
     witness: 'process',
     nodes: 4,
+    storageGroups: 8,
+    copies: 2,
     topology: 'lcr',
     frontEnds: 'hub',
     users: 3,
@@ -78,8 +84,8 @@ test('demo options: wrong ones: one sentence that says what is right', () => {
   wrong(/--port is a whole number/, '--port=-1');
   wrong(/--users is a whole number from 0 to 10000/, '--users', 'many');
   wrong(/--mode is sync, sync-strict, async, not "fast"/, '--mode', 'fast');
-  wrong(/--witness is share, process, disk, not "moon"/, '--witness', 'moon');
-  wrong(/--nodes is a whole number from 1 to 9, not "10"/, '--nodes', '10');
+  wrong(/--witness is share, process, disk, etcd, not "moon"/, '--witness', 'moon');
+  wrong(/--nodes is a whole number from 1 to 16, not "17"/, '--nodes', '17');
   wrong(/--data names no folder/, '--data', '');
   wrong(/Unknown option '--speed'/, '--speed');
   wrong(/Cannot start the demo/, 'again');
@@ -321,4 +327,15 @@ test('demo patience: many at a time: all of them once, never more than the bound
     done.push(item);
   });
   assert.deepEqual([most, done.toSorted((left, right) => left - right)], [3, [1, 2, 3, 4, 5, 6, 7]]);
+});
+
+test('demo nodes: the most that there may be: each has an address of its own, and none the floating one', () => {
+  const { hosts, addresses = [] } = demoSpecification(0, {
+    mode: 'sync',
+    witness: 'process',
+    nodes: MAX_NODES,
+    hasNodeFrontEnds: true,
+  });
+  const all = [...hosts.map(({ address }) => address), ...addresses];
+  assert.equal(new Set(all).size, all.length);
 });

@@ -6,14 +6,16 @@
 import { readFileSync } from 'node:fs';
 import { Problem } from '../../base/problem.ts';
 import { hostOf } from '../../cluster/copy-name.ts';
+import { MAX_ACCEPTORS } from '../../cluster/limits.ts';
 import { clusterFiles } from '../../host/config/cluster-files.ts';
-import { type ClusterMarker, writeMarker } from '../../host/config/cluster-marker.ts';
+import { type ClusterMarker, readMarker, writeMarker } from '../../host/config/cluster-marker.ts';
 import { type ClientPorts, type HostConfig, hostEntry, loadConfig } from '../../host/config/config.ts';
 import { type FolderLock, lockFolder } from '../../host/disk/folder-lock.ts';
 import { type ClusterSpecification, configurationsOf } from '../../node/forming/cluster-specification.ts';
 import {
   forgetCluster,
-  formClusterIn,
+  foundCluster,
+  foundingOf,
   inspectFolder,
   networkFindings,
   writeConfiguration,
@@ -23,7 +25,8 @@ import { AdminClient, findCluster } from '../shell/admin-client.ts';
 import { explainSystemError } from '../shell/error-line.ts';
 import { addHost } from './add-host.ts';
 import { findCorpus } from './corpus.ts';
-import { describePorts, removeDescription, writeDescription } from './demo-file.ts';
+import { etcdEndpoint, etcdPortFrom, etcdPorts, findEtcd } from './demo-etcd.ts';
+import { describePorts, readProcessGroup, removeDescription, writeDescription } from './demo-file.ts';
 import { setFence } from './fence.ts';
 import { firstGroup } from './first-group.ts';
 import { DemoHosts } from './hosts.ts';
@@ -32,13 +35,21 @@ import { demoLimits } from './limits.ts';
 import { makeLocalCopy } from './local-copy.ts';
 import { DEFAULT_BASE_PORT, type DemoOptions, demoUsage, parseDemoOptions } from './options.ts';
 import { onOtherPorts } from './other-ports.ts';
-import { checkPorts, clientPortsAt, firstFreeBase, holdBlock, portsOf, withAllPorts } from './ports.ts';
+import {
+  checkPorts,
+  clientPortsAt,
+  firstFreeBase,
+  holdBlock,
+  type ListenedPort,
+  portsOf,
+  withAllPorts,
+} from './ports.ts';
 import { runningGroup } from './processes.ts';
 import { ProgressBar } from './progress-bar.ts';
 import { waitUntilReady } from './readiness.ts';
 import { sendMail } from './send-mail.ts';
-import { demoSpecification, HUB_NAME, PASSWORD } from './specification.ts';
-import { startHost } from './start-host.ts';
+import { DEFAULT_NODES, demoSpecification, HUB_NAME, PASSWORD } from './specification.ts';
+import { machinesOf, startHost } from './start-host.ts';
 import { type Summary, summaryText } from './summary.ts';
 import { makeUsers } from './users.ts';
 
@@ -67,7 +78,9 @@ async function withPorts(options: DemoOptions): Promise<DemoOptions> {
     if (options.basePort === undefined) await holdBlock(marker.basePort);
     return options;
   }
-  const portsFrom = (base: number) => portsOf(newConfigurations({ ...options, basePort: base }));
+  refuseUnfitShape(options);
+  if (options.witness === 'etcd') findEtcd();
+  const portsFrom = (base: number) => newPorts({ ...options, basePort: base });
   if (options.basePort !== undefined) {
     await checkPorts(portsFrom(options.basePort));
     return options;
@@ -80,6 +93,17 @@ async function withPorts(options: DemoOptions): Promise<DemoOptions> {
     process.stdout.write(`${address}:${port} (${name}) is in use, so ports begin at ${basePort}.\n`);
   }
   return { ...options, basePort };
+}
+
+/** Problem('ArgumentInvalid') */
+function refuseUnfitShape({ witness, topology = 'ccr', nodes = DEFAULT_NODES, copies }: DemoOptions): void {
+  const refuse = (fault: string): never => {
+    throw new Problem('ArgumentInvalid', `Cannot start the demo: ${fault}.`);
+  };
+  if (nodes > MAX_ACCEPTORS && witness !== 'etcd') refuse(`more than ${MAX_ACCEPTORS} nodes need --witness etcd`);
+  if (copies === undefined) return;
+  if (topology !== 'ccr') refuse(`--copies does not go with --topology ${topology}`);
+  if (copies > nodes) refuse(`${copies} copies need as many nodes. Add --nodes ${copies}`);
 }
 
 /** What the system refuses here is the folder's fault, and so a Problem. */
@@ -101,14 +125,13 @@ function takeLock(folder: string): FolderLock {
 
 async function runLocked(options: DemoOptions): Promise<void> {
   const corpus = options.mail ? findCorpus() : undefined;
-  const configurations = await prepare(options);
-  const hosts = new DemoHosts(
-    options.folder,
-    configurations.map((each) => each.host),
-  );
+  const marker = inspectFolder(options.folder);
+  if (marker !== undefined) refuseRunningHosts(options.folder, marker);
+  const hosts = new DemoHosts(options.folder);
   hosts.listenToSignals();
   try {
-    hosts.startAll();
+    const configurations = await prepare(options, marker, hosts);
+    hosts.startAll(configurations.map((each) => each.host));
     const users = await bringUp(options, configurations, hosts);
     if (corpus !== undefined) {
       const bar = new ProgressBar(process.stderr, 'Sending mail', corpus.files.length);
@@ -128,46 +151,72 @@ async function runLocked(options: DemoOptions): Promise<void> {
 
 /**
  * The folder, ready to be started: the old cluster as it was, or a new one.
- * Ports are looked at before anything is made.
+ * Ports are looked at before anything is made. If it has an etcd, that runs afterwards.
  */
-async function prepare(options: DemoOptions): Promise<readonly HostConfig[]> {
+async function prepare(
+  options: DemoOptions,
+  marker: ClusterMarker | undefined,
+  hosts: DemoHosts,
+): Promise<readonly HostConfig[]> {
   const { folder } = options;
-  const marker = inspectFolder(folder);
-  if (marker !== undefined) refuseRunningHosts(folder, marker);
   const isNew = marker === undefined || !marker.formed || options.fresh;
   const plan = isNew ? undefined : planFor(folder, marker, options);
   if (plan !== undefined) {
-    await checkPorts(portsOf(plan.configurations));
+    const { etcdPort } = plan.marker;
+    await checkPorts([...portsOf(plan.configurations), ...etcdPorts(etcdPort)]);
+    if (etcdPort !== undefined) await hosts.startEtcd(findEtcd(), etcdPort);
     for (const configuration of plan.configurations) writeConfiguration(folder, configuration);
     writeMarker(folder, plan.marker);
     removeDescription(folder);
     return plan.configurations;
   }
   const specification = newSpecification(options);
-  await checkPorts(portsOf(newConfigurations(options)));
+  await checkPorts(newPorts(options));
   if (marker !== undefined) forgetCluster(folder, marker);
   process.stdout.write(`Forming a cluster in ${folder}\n`);
   for (const warning of networkFindings(specification).warnings) process.stdout.write(`Warning: ${warning}\n`);
-  const { clusterId } = await form(folder, specification);
+  const { clusterId } = await form(folder, specification, hosts);
   return configurationsOf(folder, specification, clusterId);
 }
 
 function newSpecification(options: DemoOptions): ClusterSpecification {
   const { mode = 'sync', witness, topology, frontEnds, nodes = topology === 'lcr' ? 1 : undefined } = options;
-  const shape = { mode, witness, nodes, hasStandby: topology === 'scr', hasNodeFrontEnds: frontEnds !== 'hub' };
+  const { storageGroups, copies } = options;
+  const shape = {
+    mode,
+    witness,
+    nodes,
+    storageGroups,
+    copies,
+    hasStandby: topology === 'scr',
+    hasNodeFrontEnds: frontEnds !== 'hub',
+  };
   const specification = demoSpecification(options.basePort ?? DEFAULT_BASE_PORT, shape);
   if (topology !== 'scc') return specification;
   return { ...specification, sharedStorage: { folder: clusterFiles.sharedStorage(options.folder) } };
 }
 
-/** As they will be, with every port that is opened, but for the cluster's id, which forming makes. */
-function newConfigurations(options: DemoOptions): readonly HostConfig[] {
-  return configurationsOf(options.folder, newSpecification(options), '').map(withAllPorts);
+/** Every port that a new demo opens. */
+function newPorts(options: DemoOptions): readonly ListenedPort[] {
+  const specification = newSpecification(options);
+  const configurations = configurationsOf(options.folder, specification, '').map(withAllPorts);
+  return [...portsOf(configurations), ...etcdPorts(newEtcdPort(specification))];
 }
 
-async function form(folder: string, specification: ClusterSpecification): Promise<ClusterMarker> {
+function newEtcdPort({ witness, basePort }: ClusterSpecification): number | undefined {
+  return witness === 'etcd' ? etcdPortFrom(basePort) : undefined;
+}
+
+async function form(folder: string, specification: ClusterSpecification, hosts: DemoHosts): Promise<ClusterMarker> {
   try {
-    return await formClusterIn(folder, specification);
+    const founding = foundingOf(folder, specification);
+    const etcdPort = newEtcdPort(specification);
+    if (etcdPort === undefined) return await foundCluster(folder, founding);
+    // The folder is marked as ours before etcd writes into it.
+    const marker = { ...founding.marker, etcdPort };
+    writeMarker(folder, marker);
+    await hosts.startEtcd(findEtcd(), etcdPort);
+    return await foundCluster(folder, { ...founding, marker });
   } catch (error) {
     throw explainSystemError(`form the cluster in ${folder}`, error);
   }
@@ -175,7 +224,7 @@ async function form(folder: string, specification: ClusterSpecification): Promis
 
 /** A demo that was killed leaves its hosts; two services on one folder would each believe that it is theirs. */
 function refuseRunningHosts(folder: string, marker: ClusterMarker): void {
-  const groups = marker.hosts.flatMap((host) => runningGroup(clusterFiles.host(folder, host)) ?? []);
+  const groups = machinesOf(marker).flatMap((host) => runningGroup(clusterFiles.host(folder, host)) ?? []);
   if (groups.length === 0) return;
   const kill = `kill -- ${groups.map((group) => `-${group}`).join(' ')}`;
   throw new Problem(
@@ -203,9 +252,11 @@ function planFor(folder: string, marker: ClusterMarker, options: DemoOptions): P
   if (options.witness !== undefined && options.witness !== marker.witness) {
     throw new Problem(
       'WitnessDiffers',
-      `Cannot start the demo with a witness that is a ${options.witness}: the cluster in ${folder} was formed with a ${marker.witness}. Leave --witness out, or form it again with --fresh.`,
+      `Cannot start the demo with --witness ${options.witness}: the cluster in ${folder} was formed with ${marker.witness}. Leave --witness out, or form it again with --fresh.`,
     );
   }
+  if (options.storageGroups !== undefined || options.copies !== undefined)
+    process.stdout.write(`The cluster in ${folder} keeps its storage groups: --groups and --copies need --fresh.\n`);
   const found = presentHosts(folder, marker);
   const nodes = found.filter((config) => hostEntry(config, config.host).roles.includes('mailbox')).length;
   if (options.nodes !== undefined && options.nodes !== nodes) {
@@ -253,7 +304,9 @@ async function bringUp(
   if (options.topology === 'lcr') await makeLocalCopy(client, folder);
   await setFence(client, folder);
   const running = hosts.running();
+  const etcd = runningEtcd(folder);
   writeDescription(folder, {
+    ...etcd,
     ...describePorts(clients),
     users: users.map((address) => ({ address, password: PASSWORD })),
     hosts: running,
@@ -272,12 +325,19 @@ async function bringUp(
       users,
       folder,
       hosts: listed,
+      ...etcd,
       ...copies,
       token,
     }),
   );
   for (const remark of remarks) process.stdout.write(`${remark}\n`);
   return users;
+}
+
+function runningEtcd(folder: string): Pick<Summary, 'etcd'> {
+  const port = readMarker(folder)?.etcdPort;
+  if (port === undefined) return {};
+  return { etcd: { endpoint: etcdEndpoint(port), processGroup: readProcessGroup(clusterFiles.etcd(folder)) ?? 0 } };
 }
 
 /** The hub's, whose address is the one that people know. */

@@ -1,13 +1,17 @@
 /**
  * The demo's hosts from their start to their stop: also those that start-host, another process, has started meanwhile.
  */
+import type { ChildProcess } from 'node:child_process';
 import { constants } from 'node:os';
 import { sleep } from '../../base/clock.ts';
+import { lookUntil } from '../../base/look-until.ts';
 import { Problem } from '../../base/problem.ts';
+import { ETCD_NAME } from '../../cluster/votes/acceptor-places.ts';
 import { clusterFiles, hostFiles } from '../../host/config/cluster-files.ts';
 import { readMarker } from '../../host/config/cluster-marker.ts';
 import { PROGRAM_NAME } from '../../host/config/own-name.ts';
 import { machineClock } from '../../host/process/machine.ts';
+import { etcdAnswers, spawnEtcd } from './demo-etcd.ts';
 import { readProcessGroup } from './demo-file.ts';
 import { demoLimits } from './limits.ts';
 import { lastWords, runningGroup, signalHost, spawnHost } from './processes.ts';
@@ -21,21 +25,27 @@ export interface RunningHost {
 
 export class DemoHosts {
   readonly #folder: string;
-  readonly #startNames: readonly string[];
+  #startNames: readonly string[] = [];
+  #etcdChild: ChildProcess | undefined;
   /** Hosts that were seen running, with the group that was seen. */
   readonly #seen = new Map<string, number>();
   /** How children of ours ended, by process group. */
   readonly #ends = new Map<number, string>();
   #stopRequests = 0;
 
-  constructor(folder: string, names: readonly string[]) {
+  constructor(folder: string) {
     this.#folder = folder;
-    this.#startNames = names;
   }
 
   /** Also those that add-host has made meanwhile. */
   get #names(): readonly string[] {
+    // Until we have started ours, those that run are an earlier demo's.
+    if (this.#startNames.length === 0) return [];
     return [...new Set([...this.#startNames, ...(readMarker(this.#folder)?.hosts ?? [])])];
+  }
+
+  get #etcd(): readonly string[] {
+    return this.#etcdChild === undefined ? [] : [ETCD_NAME];
   }
 
   /** True from the first Ctrl-C on. */
@@ -48,21 +58,39 @@ export class DemoHosts {
     for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) {
       process.on(signal, () => {
         this.#stopRequests += 1;
-        if (this.#stopRequests === 2) this.#signalAll('SIGKILL');
+        if (this.#stopRequests === 2) this.#signal([...this.#names, ...this.#etcd], 'SIGKILL');
       });
     }
   }
 
-  startAll(): void {
-    for (const name of this.#startNames) {
+  /** Resolves when it answers. Problem('HostStopped' | 'HostSilent' | 'Interrupted') */
+  async startEtcd(program: string, port: number): Promise<void> {
+    this.#etcdChild = spawnEtcd(program, this.#folder, port);
+    this.#follow(ETCD_NAME, this.#etcdChild);
+    const bounds = { limitMs: demoLimits.startTimeoutMs, pauseMs: demoLimits.startPollMs };
+    const isUp = (): Promise<boolean> => {
+      this.checkStart();
+      return etcdAnswers(port);
+    };
+    if (await lookUntil(machineClock, bounds, isUp)) return;
+    const log = hostFiles.log(this.#dataFolder(ETCD_NAME));
+    throw new Problem('HostSilent', `Cannot start the demo: etcd does not answer. Its log is ${log}.`);
+  }
+
+  startAll(names: readonly string[]): void {
+    this.#startNames = names;
+    for (const name of names) {
       if (this.isStopping) return;
-      const child = spawnHost(name, this.#dataFolder(name));
-      const group = child.pid ?? 0;
-      this.#seen.set(name, group);
-      child.once('exit', (code, signal) => {
-        this.#ends.set(group, signal === null ? `exit code ${code}` : `signal ${constants.signals[signal]}`);
-      });
+      this.#follow(name, spawnHost(name, this.#dataFolder(name)));
     }
+  }
+
+  #follow(name: string, child: ChildProcess): void {
+    const group = child.pid ?? 0;
+    this.#seen.set(name, group);
+    child.once('exit', (code, signal) => {
+      this.#ends.set(group, signal === null ? `exit code ${code}` : `signal ${constants.signals[signal]}`);
+    });
   }
 
   /** While the cluster starts, a host that ends makes waiting vain. Problem('HostStopped' | 'Interrupted') */
@@ -89,7 +117,7 @@ export class DemoHosts {
   /** Tells of hosts that stop, until Ctrl-C. */
   async watchUntilStopped(): Promise<void> {
     while (!this.isStopping) {
-      for (const name of this.#names) this.#look(name);
+      for (const name of [...this.#names, ...this.#etcd]) this.#look(name);
       await this.#pause();
     }
   }
@@ -125,21 +153,29 @@ export class DemoHosts {
     while (!this.isStopping && machineClock.monotonicMs() < endMs) await sleep(machineClock, demoLimits.stopPollMs);
   }
 
-  /** SIGTERM to each service, which stops its own processes; what does not stop in time is killed. */
+  /** etcd goes last: hosts that stop write to the register. */
   async stopAll(): Promise<void> {
-    this.#signalAll('SIGTERM');
+    await this.#stop(this.#names);
+    await this.#stop(this.#etcd);
+    // A forming that has failed has removed the folder by which it is found.
+    this.#etcdChild?.kill('SIGKILL');
+  }
+
+  /** SIGTERM to each service, which stops its own processes; what does not stop in time is killed. */
+  async #stop(names: readonly string[]): Promise<void> {
+    this.#signal(names, 'SIGTERM');
     const deadlineMs = machineClock.monotonicMs() + demoLimits.stopTimeoutMs;
-    while (this.#groups().length > 0 && machineClock.monotonicMs() < deadlineMs)
+    while (this.#groups(names).length > 0 && machineClock.monotonicMs() < deadlineMs)
       await sleep(machineClock, demoLimits.stopPollMs);
-    this.#signalAll('SIGKILL');
+    this.#signal(names, 'SIGKILL');
   }
 
-  #groups(): readonly number[] {
-    return this.#names.flatMap((name) => runningGroup(this.#dataFolder(name)) ?? []);
+  #groups(names: readonly string[]): readonly number[] {
+    return names.flatMap((name) => runningGroup(this.#dataFolder(name)) ?? []);
   }
 
-  #signalAll(signal: 'SIGTERM' | 'SIGKILL'): void {
-    for (const group of this.#groups()) signalHost(group, signal);
+  #signal(names: readonly string[], signal: 'SIGTERM' | 'SIGKILL'): void {
+    for (const group of this.#groups(names)) signalHost(group, signal);
   }
 
   #dataFolder(name: string): string {

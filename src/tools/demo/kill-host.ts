@@ -6,12 +6,12 @@ import { machineClock } from '../../host/process/machine.ts';
 import { demoLimits } from './limits.ts';
 import { parseHostOptions } from './options.ts';
 import { runningGroup, signalHost } from './processes.ts';
-import { formedDemo } from './start-host.ts';
+import { formedDemo, machinesOf } from './start-host.ts';
 
 /** One that does not run is no error. Problem('HostUnknown' | 'HostRuns') */
 export async function killHost(words: readonly string[]): Promise<void> {
   const { folder, host } = parseHostOptions('kill', words);
-  const { hosts } = formedDemo(folder);
+  const hosts = machinesOf(formedDemo(folder));
   if (!hosts.includes(host))
     throw new Problem('HostUnknown', `Cannot kill ${host}: there is no such host. Hosts: ${hosts.join(', ')}.`);
   const dataFolder = clusterFiles.host(folder, host);

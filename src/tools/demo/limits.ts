@@ -1,6 +1,7 @@
 /** The bounds of the demo, in one place. */
 export const demoLimits = {
   maxUsers: 10_000,
+  maxStorageGroups: 100,
   /** Blocks of ports that a new demo looks at, and how far they are apart: none has a port of another one. */
   portBlocks: 20,
   portBlockSize: 1_000,
@@ -9,6 +10,7 @@ export const demoLimits = {
    */
   startTimeoutMs: 15 * 60_000,
   startPollMs: 150,
+  etcdAnswerTimeoutMs: 5_000,
   /** How often a demo that takes long to start says what it waits for. */
   startReportMs: 15_000,
   /** How long hosts may take to stop before they are killed. */

@@ -8,7 +8,7 @@ import { HIGHEST_PORT_OFFSET } from '../../node/forming/cluster-specification.ts
 import { demoLimits } from './limits.ts';
 import { MAX_NODES } from './specification.ts';
 
-export type WitnessKind = 'share' | 'process' | 'disk';
+export type WitnessKind = 'share' | 'process' | 'disk' | 'etcd';
 /** Copies on hosts of their own, on two disks of one, one set of files for all, or a copy that is late on purpose. */
 export type Topology = 'ccr' | 'lcr' | 'scc' | 'scr';
 
@@ -23,6 +23,8 @@ export interface DemoOptions {
   readonly mode: ReplicationMode | undefined;
   readonly witness: WitnessKind | undefined;
   readonly nodes: number | undefined;
+  readonly storageGroups: number | undefined;
+  readonly copies: number | undefined;
   readonly topology: Topology | undefined;
   readonly frontEnds: FrontEnds | undefined;
   readonly users: number;
@@ -30,14 +32,14 @@ export interface DemoOptions {
   readonly mail: boolean;
 }
 
-export const demoUsage = `Usage\n  holdfast demo [options]               forms a cluster on this machine and starts it\n  holdfast demo start-host NAME [--data DIR]\n                                        restarts a killed host\n  holdfast demo kill-host NAME [--data DIR]\n                                        kills a host, as in a power failure\n  holdfast demo add-host NAME [--data DIR]\n                                        creates the folder of another node, and prints how to add it\n\nOptions\n  --data DIR      the data folder (default: ${DEFAULT_DATA_FOLDER})\n  --port BASE     every port is BASE plus the well-known one (default: 2000, so IMAP is 2143)\n  --users N       user1@example.test and so on, password demo (default: 10)\n  --mode MODE     sync, sync-strict or async (default: sync)\n  --topology KIND ccr (copies on nodes of their own), lcr (one node with a copy on each of two disks),\n                  scc (one set of files, shared by all nodes) or scr (one node serves, another has a\n                  standby copy that is two minutes behind) (default: ccr)\n  --nodes N       mailbox nodes, each with a copy (default: 2, with lcr 1); an odd number needs no witness\n  --doors WHERE   all (front ends on every node and on hub1) or hub (only on hub1; starts sooner) (default: all)\n  --witness KIND  share (a directory) or process (a host that only votes); disk is a directory that is the only vote\n                  (default: share)\n  --fresh         deletes the old data\n  --mail          sends it 6,046 real messages over SMTP\n`;
+export const demoUsage = `Usage\n  holdfast demo [options]               forms a cluster on this machine and starts it\n  holdfast demo start-host NAME [--data DIR]\n                                        restarts a killed host, or etcd\n  holdfast demo kill-host NAME [--data DIR]\n                                        kills a host, as in a power failure\n  holdfast demo add-host NAME [--data DIR]\n                                        creates the folder of another node, and prints how to add it\n\nOptions\n  --data DIR      the data folder (default: ${DEFAULT_DATA_FOLDER})\n  --port BASE     every port is BASE plus the well-known one (default: 2000, so IMAP is 2143)\n  --users N       user1@example.test and so on, password demo (default: 10)\n  --mode MODE     sync, sync-strict or async (default: sync)\n  --topology KIND ccr (copies on nodes of their own), lcr (one node with a copy on each of two disks),\n                  scc (one set of files, shared by all nodes) or scr (one node serves, another has a\n                  standby copy that is two minutes behind) (default: ccr)\n  --nodes N       mailbox nodes (default: 2, with lcr 1); an odd number needs no witness, more than 9 need etcd\n  --groups N      storage groups; the users are spread over them (default: 1)\n  --copies N      nodes with a copy of each storage group, with ccr (default: all)\n  --doors WHERE   all (front ends on every node and on hub1) or hub (only on hub1; starts sooner) (default: all)\n  --witness KIND  share (a directory) or process (a host that only votes); disk is a directory that is the only vote;\n                  etcd keeps the register in an etcd that runs beside the hosts (default: share)\n  --fresh         deletes the old data\n  --mail          sends it 6,046 real messages over SMTP\n`;
 
 const DEFAULT_USERS = 10;
 export const DEFAULT_BASE_PORT = 2_000;
 const modes: readonly ReplicationMode[] = ['sync', 'sync-strict', 'async'];
 const frontEndPlaces: readonly FrontEnds[] = ['all', 'hub'];
 const topologies: readonly Topology[] = ['ccr', 'lcr', 'scc', 'scr'];
-const witnessKinds: readonly WitnessKind[] = ['share', 'process', 'disk'];
+const witnessKinds: readonly WitnessKind[] = ['share', 'process', 'disk', 'etcd'];
 
 /** Problem('ArgumentInvalid') */
 export function parseDemoOptions(words: readonly string[]): DemoOptions {
@@ -48,18 +50,24 @@ export function parseDemoOptions(words: readonly string[]): DemoOptions {
     mode: { type: 'string' },
     witness: { type: 'string' },
     nodes: { type: 'string' },
+    groups: { type: 'string' },
+    copies: { type: 'string' },
     topology: { type: 'string' },
     doors: { type: 'string' },
     fresh: { type: 'boolean' },
     mail: { type: 'boolean' },
   });
+  const count = (name: string, most: number): number | undefined =>
+    values[name] === undefined ? undefined : wholeNumber(`--${name}`, values[name], 1, most);
   return {
     folder: folderOf(values['data']),
     basePort:
       values['port'] === undefined ? undefined : wholeNumber('--port', values['port'], 0, 65_535 - HIGHEST_PORT_OFFSET),
     mode: oneOf('--mode', modes, values['mode']),
     witness: oneOf('--witness', witnessKinds, values['witness']),
-    nodes: values['nodes'] === undefined ? undefined : wholeNumber('--nodes', values['nodes'], 1, MAX_NODES),
+    nodes: count('nodes', MAX_NODES),
+    storageGroups: count('groups', demoLimits.maxStorageGroups),
+    copies: count('copies', MAX_NODES),
     topology: oneOf('--topology', topologies, values['topology']),
     frontEnds: oneOf('--doors', frontEndPlaces, values['doors']),
     users:

@@ -14,10 +14,21 @@ const PROGRAM = fileURLToPath(new URL('../../main.ts', import.meta.url));
 
 /** Starts the service of the host whose data folder (absolute) is given; its output goes to the host's log. */
 export function spawnHost(host: string, dataFolder: string): ChildProcess {
+  return spawnGroup(host, dataFolder, [process.execPath, PROGRAM, 'host', '--data', dataFolder]);
+}
+
+/** The same of any program. Its words must name `dataFolder`: by that it is known again. */
+export function spawnGroup(
+  host: string,
+  dataFolder: string,
+  [program = '', ...words]: readonly string[],
+  env = process.env,
+): ChildProcess {
   mkdirSync(hostFiles.logFolder(dataFolder), { recursive: true, mode: 0o700 });
   const log = openSync(hostFiles.log(dataFolder), 'a', 0o600);
   try {
-    const child = spawn(process.execPath, [PROGRAM, 'host', '--data', dataFolder], {
+    const child = spawn(program, words, {
+      env,
       cwd: dataFolder,
       detached: true,
       stdio: ['ignore', log, log],

@@ -6,14 +6,15 @@
  */
 import { defaultHeartbeat } from '../../cluster/networks/cluster-network.ts';
 import type { ClusterSpecification } from '../../node/forming/cluster-specification.ts';
+import { demoEtcdSettings, etcdPortFrom } from './demo-etcd.ts';
 
 export const MAIL_DOMAIN = 'example.test';
 export const PASSWORD = 'demo';
 export const SERVER_NAME = 'mbx01';
 export const STORAGE_GROUP = 'First Storage Group';
 export const DEFAULT_NODES = 2;
-/** As many as votes are of use for. */
-export const MAX_NODES = 9;
+/** With the register in etcd. More would need more memory than most machines have. */
+export const MAX_NODES = 16;
 
 /** Of the server: it is listened on by the node where people reach the mail. */
 export const SERVER_ADDRESS = '127.0.0.10';
@@ -26,6 +27,8 @@ export interface DemoShape {
   readonly mode: ClusterSpecification['mode'];
   readonly witness?: ClusterSpecification['witness'] | undefined;
   readonly nodes?: number | undefined;
+  readonly storageGroups?: number | undefined;
+  readonly copies?: number | undefined;
   /** The last node has standby copies. */
   readonly hasStandby?: boolean;
   /** People come in at the nodes too, and not at the hub alone. */
@@ -35,14 +38,15 @@ export interface DemoShape {
 const STANDBY_LAG = { replayLagMs: 120_000, truncationLagMs: 0 };
 
 export function demoSpecification(basePort: number, shape: DemoShape): ClusterSpecification {
-  const { mode, witness = 'share' } = shape;
+  const { mode, witness = 'share', storageGroups = 1, copies } = shape;
   const nodes = Array.from({ length: shape.nodes ?? DEFAULT_NODES }, (_, index) => demoNode(index + 1));
   const nodeRoles = shape.hasNodeFrontEnds === true ? (['mailbox', 'hub', 'access'] as const) : (['mailbox'] as const);
   const others = [HUB, ...(witness === 'process' ? [WITNESS_HOST] : [])];
   return {
     clusterName: 'demo',
     server: SERVER_NAME,
-    storageGroups: [STORAGE_GROUP],
+    storageGroups: Array.from({ length: storageGroups }, (_, index) => storageGroupName(index + 1)),
+    ...(copies !== undefined && { copies }),
     mode,
     basePort,
     acceptedDomains: [MAIL_DOMAIN],
@@ -51,6 +55,7 @@ export function demoSpecification(basePort: number, shape: DemoShape): ClusterSp
     allowPlaintextLogin: true,
     pop3: true,
     witness,
+    ...(witness === 'etcd' && { etcd: demoEtcdSettings(etcdPortFrom(basePort)) }),
     hosts: [
       ...nodes.map(({ name, address }, index) => ({
         name,
@@ -74,21 +79,26 @@ export function demoSpecification(basePort: number, shape: DemoShape): ClusterSp
   };
 }
 
+/** `number`: from 1 on. */
+export function storageGroupName(number: number): string {
+  return number === 1 ? STORAGE_GROUP : `Storage Group ${number}`;
+}
+
 export interface DemoNode {
   readonly name: string;
   readonly address: string;
   readonly privateAddress: string;
 }
 
-/** `number`: from 1 on. 127.0.0.4 is the witness's. */
+/** `number`: from 1 on. 127.0.0.4 is the witness's, and 127.0.0.10 the server's. */
 export function demoNode(number: number): DemoNode {
-  const last = number < 3 ? number + 1 : number + 2;
+  const last = number + (number < 3 ? 1 : number < 8 ? 2 : 3);
   return { name: `mbx01-node${number}`, address: `127.0.0.${last}`, privateAddress: `127.0.1.${last}` };
 }
 
 /** The node that is called so; undefined where the demo would not call one so. */
 export function demoNodeCalled(name: string): DemoNode | undefined {
-  const number = Number(/^mbx01-node([1-9])$/.exec(name)?.[1]);
+  const number = Number(/^mbx01-node([1-9]\d?)$/.exec(name)?.[1]);
   return number <= MAX_NODES ? demoNode(number) : undefined;
 }
 

@@ -1,12 +1,14 @@
 /** `holdfast demo start-host NAME`: power for a machine that was killed. Whoever started the demo keeps watching it. */
 import { sleep } from '../../base/clock.ts';
 import { Problem } from '../../base/problem.ts';
+import { ETCD_NAME } from '../../cluster/votes/acceptor-places.ts';
 import { clusterFiles } from '../../host/config/cluster-files.ts';
 import { type ClusterMarker, readMarker } from '../../host/config/cluster-marker.ts';
 import { loadConfig } from '../../host/config/config.ts';
 import { START_COMMAND } from '../../host/config/own-name.ts';
 import { machineClock } from '../../host/process/machine.ts';
 import { hostAnswers } from '../shell/admin-client.ts';
+import { etcdAnswers, findEtcd, spawnEtcd } from './demo-etcd.ts';
 import { updateProcessGroup } from './demo-file.ts';
 import { demoLimits } from './limits.ts';
 import { parseHostOptions } from './options.ts';
@@ -14,12 +16,14 @@ import { isServiceRunning, lastWords, runningGroup, spawnHost } from './processe
 
 export async function startHost(words: readonly string[]): Promise<void> {
   const { folder, host } = parseHostOptions('start', words);
-  const { hosts } = formedDemo(folder);
+  const marker = formedDemo(folder);
+  const hosts = machinesOf(marker);
   if (!hosts.includes(host)) {
     throw new Problem('HostUnknown', `Cannot start ${host}: there is no such host. Hosts: ${hosts.join(', ')}.`);
   }
   const dataFolder = clusterFiles.host(folder, host);
-  loadConfig(dataFolder);
+  const etcdPort = host === ETCD_NAME ? marker.etcdPort : undefined;
+  if (etcdPort === undefined) loadConfig(dataFolder);
   const running = await remainingGroup(dataFolder);
   if (running !== undefined) {
     throw new Problem(
@@ -27,7 +31,7 @@ export async function startHost(words: readonly string[]): Promise<void> {
       `Cannot start ${host}: it runs already (process group ${running}). Kill it first: kill -9 -- -${running}`,
     );
   }
-  const group = await startAndWait(folder, host, dataFolder);
+  const group = await startAndWait(folder, host, etcdPort);
   process.stdout.write(`${host} runs again (process group ${group}).\n`);
 }
 
@@ -52,13 +56,20 @@ export function formedDemo(folder: string): ClusterMarker {
   );
 }
 
-async function startAndWait(folder: string, host: string, dataFolder: string): Promise<number> {
-  const child = spawnHost(host, dataFolder);
+/** Its hosts, and its etcd if it has one: each has a folder of this name and a process group. */
+export function machinesOf({ hosts, etcdPort }: ClusterMarker): readonly string[] {
+  return etcdPort === undefined ? hosts : [...hosts, ETCD_NAME];
+}
+
+/** `etcdPort`: it is etcd that is started. */
+async function startAndWait(folder: string, host: string, etcdPort: number | undefined): Promise<number> {
+  const dataFolder = clusterFiles.host(folder, host);
+  const child = etcdPort === undefined ? spawnHost(host, dataFolder) : spawnEtcd(findEtcd(), folder, etcdPort);
   child.unref();
   const group = child.pid ?? 0;
-  updateProcessGroup(folder, host);
+  updateProcessGroup(folder, etcdPort === undefined ? host : undefined);
   const deadlineMs = machineClock.monotonicMs() + demoLimits.startTimeoutMs;
-  while (!(await hostAnswers(folder, host))) {
+  while (!(await (etcdPort === undefined ? hostAnswers(folder, host) : etcdAnswers(etcdPort)))) {
     if (child.exitCode !== null || child.signalCode !== null) {
       throw new Problem(
         'HostStopped',

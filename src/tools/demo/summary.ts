@@ -16,6 +16,7 @@ export interface Summary {
   readonly users: readonly string[];
   readonly folder: string;
   readonly hosts: readonly { readonly name: string; readonly address: string; readonly processGroup: number }[];
+  readonly etcd?: { readonly endpoint: string; readonly processGroup: number };
   readonly activeHost: string;
   /** The first passive copy; empty without one. */
   readonly passiveCopy: string;
@@ -32,6 +33,7 @@ export function summaryText(summary: Summary): string {
     ...serviceRows(summary.clients),
     ...otherFrontEndRows(summary),
     ...hostRows(summary),
+    ...registerRows(summary),
     ...loginRows(summary),
     ...nextRows(summary),
   ];
@@ -85,6 +87,10 @@ function hostRows({ hosts, activeHost }: Summary): readonly TableRow[] {
     host.name,
     `${host.address}, process group ${host.processGroup}${host.name === activeHost ? ', active' : ''}`,
   ]);
+}
+
+function registerRows({ etcd }: Summary): readonly TableRow[] {
+  return etcd === undefined ? [] : [['Register', 'etcd', `${etcd.endpoint}, process group ${etcd.processGroup}`]];
 }
 
 function loginRows({ users, folder }: Summary): readonly TableRow[] {

@@ -4,7 +4,7 @@ import type { AdminClient } from '../shell/admin-client.ts';
 import { firstGroup } from './first-group.ts';
 import { demoLimits } from './limits.ts';
 import { forEachAtATime, untilDone } from './patience.ts';
-import { PASSWORD, userAddress } from './specification.ts';
+import { PASSWORD, storageGroupName, userAddress } from './specification.ts';
 
 const RETRY = { withinMs: demoLimits.mailRetryMs, pauseMs: demoLimits.mailRetryPauseMs };
 
@@ -13,9 +13,17 @@ export async function makeUsers(client: AdminClient, count: number): Promise<rea
   const wanted = Array.from({ length: count }, (_, index) => userAddress(index + 1));
   const existing = await existingAddresses(client);
   const missing = wanted.filter((address) => !existing.has(address));
-  const storageGroup = String((await firstGroup(client))['Identity']);
-  await forEachAtATime(missing, demoLimits.usersAtATime, (address) => makeUser(client, address, storageGroup));
+  const groups = await ownGroups(client);
+  const groupOf = (address: string): string => groups[wanted.indexOf(address) % groups.length] ?? '';
+  await forEachAtATime(missing, demoLimits.usersAtATime, (address) => makeUser(client, address, groupOf(address)));
   return wanted;
+}
+
+/** The first one, and those that --groups has made. */
+async function ownGroups(client: AdminClient): Promise<readonly string[]> {
+  const { rows } = await client.run({ command: 'Get-StorageGroup', parameters: {} });
+  const further = rows.flatMap((_, index) => rows.filter((row) => row['Name'] === storageGroupName(index + 2)));
+  return [await firstGroup(client), ...further].map((row) => String(row['Identity']));
 }
 
 async function existingAddresses(client: AdminClient): Promise<ReadonlySet<string>> {

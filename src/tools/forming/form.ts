@@ -1,7 +1,7 @@
 /**
  * `holdfast form-cluster --plan FILE --to DIR`: forms a cluster from a plan: its authority, and for
  * each host a folder with everything that it begins with, to be carried to its machine. Nothing is
- * started, and nothing is asked of any machine.
+ * started, and nothing is asked of any machine but etcd, if the register is to be there.
  */
 import { join, resolve } from 'node:path';
 import { stringify } from 'yaml';
@@ -13,6 +13,7 @@ import { lockFolder } from '../../host/disk/folder-lock.ts';
 import { type ClusterSpecification, configurationsOf } from '../../node/forming/cluster-specification.ts';
 import { formClusterIn, inspectFolder, networkFindings } from '../../node/forming/form-cluster.ts';
 import { readPlan } from '../../node/forming/plan-file.ts';
+import { etcdSteps } from '../../node/forming/reach-etcd.ts';
 import { explainSystemError } from '../shell/error-line.ts';
 import { parseWords } from './words.ts';
 
@@ -69,6 +70,7 @@ function nextSteps(folder: string, specification: ClusterSpecification): readonl
     `The cluster ${clusterName} is formed in ${folder}. What is left to do:`,
     ...hosts.map(({ name, address }) => `  carry ${clusterFiles.host(folder, name)} to ${name} (${address})`),
     ...places.map(({ name, place }) => `  make the folder ${place} on ${name}, on its second disk`),
+    ...etcdSteps(specification.etcd).map((step) => `  ${step}`),
     `  start each host there, as the user that owns its folder: ${PROGRAM_NAME} host --data FOLDER`,
     `  move ${clusterFiles.administrator(folder)} to where you run commands, beside or into a host's folder`,
     `  keep ${clusterFiles.authority(folder)} where only you can read it: whoever has it can add hosts to this cluster`,

@@ -12,6 +12,7 @@ import { readIdentity } from '../../host/certificates/identity.ts';
 import { type HostConfig, hostEntry, hostNameSchema, loadConfig, rolesSchema } from '../../host/config/config.ts';
 import { PROGRAM_NAME } from '../../host/config/own-name.ts';
 import { makeNodeFolder, type NewNode } from '../../node/forming/make-node.ts';
+import { etcdIn } from '../../node/forming/reach-etcd.ts';
 import { explainSystemError } from '../shell/error-line.ts';
 import { invalid, parseWords } from './words.ts';
 
@@ -104,7 +105,7 @@ function stepsBack(known: HostConfig, node: NewNode, dataFolder: string): readon
   const { name } = node;
   const entry = hostEntry(known, name);
   const hasCopies = entry.roles.includes('mailbox');
-  const hasVote = hasCopies || entry.roles.includes('witness');
+  const hasVote = (hasCopies || entry.roles.includes('witness')) && etcdIn(loadConfig(dataFolder)) === undefined;
   const addresses = Object.fromEntries(
     (known.networks ?? []).flatMap((network) => {
       const there = network.addresses[name];

@@ -8,13 +8,15 @@ import { existsSync } from 'node:fs';
 import { hostname } from 'node:os';
 import type { z } from 'zod';
 import { sleep } from '../../base/clock.ts';
-import { isProblem } from '../../base/problem.ts';
+import { isProblem, Problem } from '../../base/problem.ts';
+import type { EtcdSettings } from '../../cluster/etcd/etcd.ts';
 import { type JoinToken, parseJoinToken } from '../../cluster/joining/join-token.ts';
 import { type HostConfig, hostEntry, loadConfig } from '../../host/config/config.ts';
 import { lockFolder } from '../../host/disk/folder-lock.ts';
 import { removeFolder } from '../../host/disk/folders.ts';
 import { cardAddresses } from '../../host/network/network-cards.ts';
 import { machineClock } from '../../host/process/machine.ts';
+import { isPrefixTaken } from '../../node/forming/reach-etcd.ts';
 import {
   addedSchema,
   type CertifiedHost,
@@ -135,7 +137,21 @@ async function checkMachine({ dataFolder, print }: Joining, plan: JoinPlan): Pro
   const { name, address, kind, ports = [], movesAddress = false } = plan;
   const obstacles = await obstaclesTo({ dataFolder, address, ports, movesAddress });
   if (kind !== undefined) refuseObstacles(`Cannot join as ${name}`, obstacles);
+  if (plan.etcd !== undefined) await mustReachEtcd(name, plan.etcd);
   for (const obstacle of obstacles) print(`Warning: ${obstacle}`);
+}
+
+/** Its files with credentials are the administrator's to bring. Problem('MachineUnfit') */
+async function mustReachEtcd(name: string, etcd: EtcdSettings): Promise<void> {
+  try {
+    await isPrefixTaken(etcd);
+  } catch (error) {
+    if (!isProblem(error)) throw error;
+    throw new Problem(
+      'MachineUnfit',
+      `Cannot join as ${name}: the register is in etcd. ${error.message} Nothing was changed.`,
+    );
+  }
 }
 
 /**

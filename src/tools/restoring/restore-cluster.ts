@@ -12,7 +12,12 @@ import { FOLDER_LOCK_NAME, lockFolder } from '../../host/disk/folder-lock.ts';
 import { forgetCluster } from '../../node/forming/form-cluster.ts';
 import { readPlan } from '../../node/forming/plan-file.ts';
 import { restoredEpoch } from '../../node/restoring/restored-epoch.ts';
-import { makeRestoredFolders, mustReachVotes, oldAuthority } from '../../node/restoring/restored-folders.ts';
+import {
+  makeRestoredFolders,
+  mustReachVotes,
+  oldAuthority,
+  withFreePrefix,
+} from '../../node/restoring/restored-folders.ts';
 import { withBeginning } from '../../node/restoring/restored-register.ts';
 import { restoredSite } from '../../node/restoring/restored-site.ts';
 import { parseRestorePoint } from '../../transfer/restore/restore-point.ts';
@@ -57,7 +62,7 @@ async function restoreCluster(given: Given, print: Print): Promise<void> {
   const source = await openSource(given, wish);
   const { description } = source;
   const authority = given.authority === undefined ? undefined : oldAuthority(resolve(given.authority), description);
-  const site = { ...restoredSite(description, { folder, plan, isDrill }), authority };
+  const site = await withFreePrefix({ ...restoredSite(description, { folder, plan, isDrill }), authority });
   mustReachVotes(folder, site);
   print(`Restoring ${site.marker.clusterName} as described at ${isoTime(description.takenMs)}, from ${source.origin}`);
   const lock = lockFolder(folder);

@@ -1,8 +1,9 @@
 /** The last words of `restore-cluster`: how far each storage group came, what is different now, and what to do next. */
 import { clusterFiles } from '../../host/config/cluster-files.ts';
 import { PROGRAM_NAME, START_COMMAND } from '../../host/config/own-name.ts';
+import { etcdIn, etcdSteps } from '../../node/forming/reach-etcd.ts';
 import { givenCertificate } from '../../node/restoring/restored-folders.ts';
-import type { RestoredSite } from '../../node/restoring/restored-site.ts';
+import { type RestoredSite, wasInEtcd } from '../../node/restoring/restored-site.ts';
 import type { MoveRepair } from '../../store/moving/torn-moves.ts';
 import type { FetchedGroup, RestoreSource } from './restore-source.ts';
 
@@ -37,11 +38,20 @@ export function restoreReport(restore: Restore, { groups, moves, copySteps }: Ou
       `  ${name}: ${reached}`,
       ...(shortfall === null ? [] : [`    INCOMPLETE: ${shortfall}`]),
     ]),
+    ...registerLines(restore),
     ...warnings.map((warning) => `Warning: ${warning}`),
     'What is left to do:',
     ...[...steps, ...clientSteps(restore)].map((step) => `  ${step}`),
     archiveLine(restore),
   ];
+}
+
+function registerLines({ source, site }: Restore): readonly string[] {
+  const [config] = site.configurations;
+  const etcd = etcdIn(config ?? {});
+  if (etcd !== undefined) return [`Its register is in etcd, below ${etcd.prefix}.`];
+  if (config?.quorumDisk === undefined || !wasInEtcd(source.description)) return [];
+  return [`Its register is in ${config.quorumDisk}, and not in etcd. Set-ClusterQuorum -Etcd moves it.`];
 }
 
 function differences({ source, site }: Restore): readonly string[] {
@@ -75,6 +85,7 @@ function hostSteps({ folder, site, isDrill }: Restore, copySteps: readonly strin
     ...(isDrill ? [] : ['make sure that no host of the old cluster runs, or starts again']),
     ...copySteps,
     ...carry,
+    ...etcdSteps(etcdIn(site.configurations[0] ?? {})),
     `start each host there, as the user that owns its folder: ${PROGRAM_NAME} host --data FOLDER`,
     `move ${clusterFiles.administrator(folder)} to where you run commands, beside or into a host's folder`,
     `keep ${clusterFiles.authority(folder)} where only you can read it: whoever has it can add hosts to this cluster`,

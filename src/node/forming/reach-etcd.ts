@@ -1,0 +1,59 @@
+/** etcd as the tools see it that make hosts: whether it has the register, and whether this machine can use it. */
+import { readFileSync } from 'node:fs';
+import { decodeNote } from '../../base/checked-note.ts';
+import { isProblem } from '../../base/problem.ts';
+import type { EtcdSettings } from '../../cluster/etcd/etcd.ts';
+import { VOTE } from '../../cluster/etcd/etcd-vote.ts';
+import { etcdAmong } from '../../cluster/votes/acceptor-places.ts';
+import { hostFiles } from '../../host/config/cluster-files.ts';
+import type { HostConfig } from '../../host/config/config.ts';
+import { EtcdGateway } from '../../host/peers/etcd/etcd-gateway.ts';
+import { decodeVotes } from '../votes/vote-memory.ts';
+
+const ANSWER_TIMEOUT_MS = 10_000;
+
+export function etcdIn({ witness }: Pick<HostConfig, 'witness'>): EtcdSettings | undefined {
+  return witness !== undefined && 'etcd' in witness ? witness.etcd : undefined;
+}
+
+/** As the host in `dataFolder` last learned it; undefined: the register is not in etcd. */
+export function presentEtcd(dataFolder: string): EtcdSettings | undefined {
+  const bytes = readFileSync(hostFiles.votes(dataFolder));
+  // A host whose note is damaged says so in its log, and goes by its configuration.
+  return decodeNote(bytes) === undefined ? undefined : etcdAmong(decodeVotes(bytes).set.places)?.etcd;
+}
+
+/** For a new host. Set-ClusterQuorum changes no file, and the witness of the time before may not allow another node. */
+export function withEtcd(config: HostConfig, etcd: EtcdSettings | undefined): HostConfig {
+  if (etcd === undefined) return config;
+  const { quorumDisk: _disk, ...others } = config;
+  return { ...others, witness: { etcd } };
+}
+
+/** For the list of what is left to do when the hosts' folders are made. */
+export function etcdSteps(settings: EtcdSettings | undefined): readonly string[] {
+  const { authorityFile, certificateFile, keyFile, passwordFile } = settings ?? {};
+  const files = [...new Set([authorityFile, certificateFile, keyFile, passwordFile])].filter(
+    (file) => file !== undefined,
+  );
+  return files.length === 0
+    ? []
+    : [`put ${files.join(', ')} on every host, readable for its service: it needs them for etcd`];
+}
+
+/** Whether a cluster has its register below the prefix, or once had. Rejects as the port does, when no member answers. */
+export async function isPrefixTaken(settings: EtcdSettings): Promise<boolean> {
+  const etcd = new EtcdGateway(settings);
+  const read = { expected: [], writes: [], reads: [{ key: VOTE }], otherwise: [] };
+  try {
+    for (let tries = 1; ; tries++) {
+      try {
+        return (await etcd.transact(read, ANSWER_TIMEOUT_MS)).found.length > 0;
+      } catch (error) {
+        if (!isProblem(error) || tries >= settings.endpoints.length) throw error;
+      }
+    }
+  } finally {
+    etcd.close();
+  }
+}
