@@ -10,6 +10,7 @@ import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { fileURLToPath } from 'node:url';
 import type { Row } from '../src/admin/command.ts';
+import { present } from '../src/base/assert.ts';
 import { clusterFiles, hostFiles } from '../src/host/config/cluster-files.ts';
 import { loadConfig } from '../src/host/config/config.ts';
 import type { DemoDescription } from '../src/tools/demo/demo-file.ts';
@@ -20,7 +21,7 @@ const COMMAND = fileURLToPath(new URL('../bin/holdfast', import.meta.url));
 const FIRST_BASE_PORT = 20_000;
 const BASE_PORTS = 40;
 const BASE_PORT_STEP = 1_000;
-const START_LIMIT_MS = 120_000;
+const START_LIMIT_MS = 600_000;
 const STOP_LIMIT_MS = 30_000;
 const SETTLE_LIMIT_MS = 120_000;
 const POLL_MS = 100;
@@ -49,6 +50,7 @@ export class DemoCluster {
     users: number,
     frontEnds: 'hub' | 'all' = 'hub',
     mode = 'sync',
+    further: readonly string[] = [],
   ): Promise<DemoCluster> {
     const folder = mkdtempSync(join(parent, 'cluster-'));
     const first = Math.floor(Math.random() * BASE_PORTS);
@@ -64,6 +66,7 @@ export class DemoCluster {
         frontEnds,
         '--mode',
         mode,
+        ...further,
       ]);
       if (demo !== undefined) return new DemoCluster(folder, demo, mode);
       if (!/port \d+ is in use/.test(output) || attempt === BASE_PORTS) throw new Error(output.trim());
@@ -102,21 +105,22 @@ export class DemoCluster {
 
   async state(): Promise<GroupState> {
     const [row = {}] = await this.rowsOf('Get-StorageGroup');
-    return {
-      identity: String(row['Identity']),
-      activeHost: String(row['ActiveCopy'] ?? ''),
-      inSync: row['InSyncCopies'] as readonly string[],
-      copies: row['Copies'] as readonly string[],
-    };
+    return stateOf(row);
   }
 
   /** Until both copies hold everything again. In async mode none is said to: there, until one serves. */
   async settled(): Promise<GroupState> {
+    return present((await this.allSettled())[0], 'A cluster has a storage group');
+  }
+
+  /** The same of every storage group. */
+  async allSettled(): Promise<readonly GroupState[]> {
     const deadline = performance.now() + SETTLE_LIMIT_MS;
     for (;;) {
-      const state = await this.state();
-      const isWhole = this.#mode === 'async' || state.inSync.length === state.copies.length;
-      if (state.activeHost !== '' && isWhole) return state;
+      const states = (await this.rowsOf('Get-StorageGroup')).map(stateOf);
+      const isWhole = ({ inSync, copies }: GroupState) => this.#mode === 'async' || inSync.length === copies.length;
+      const state = states.find((each) => each.activeHost === '' || !isWhole(each));
+      if (state === undefined) return states;
       if (performance.now() > deadline) throw new Error(`In sync is still only ${state.inSync.join(', ')}`);
       await pause(POLL_MS);
     }
@@ -157,6 +161,15 @@ export class DemoCluster {
     await end(this.#demo);
     rmSync(this.folder, { recursive: true, force: true });
   }
+}
+
+function stateOf(row: Row): GroupState {
+  return {
+    identity: String(row['Identity']),
+    activeHost: String(row['ActiveCopy'] ?? ''),
+    inSync: row['InSyncCopies'] as readonly string[],
+    copies: row['Copies'] as readonly string[],
+  };
 }
 
 export async function runHoldfast(words: readonly string[]): Promise<void> {

@@ -31,6 +31,10 @@ interface Part {
  * Each loads its own modules only: everything that is in the heap is marked again and again while buffers come and go.
  */
 const PARTS: Readonly<Record<string, Part>> = {
+  cluster: {
+    what: 'what a message, a login, a takeover and the register cost with 2, 4 and 8 nodes',
+    run: async (options) => (await import('./cluster.ts')).benchCluster(options),
+  },
   console: {
     what: 'processor time that an open page of the console costs a cluster at rest',
     run: async (options) => (await import('./console.ts')).benchConsole(options),
@@ -94,7 +98,7 @@ Options
   --peer        gives Dovecot the same work (imap, delivery); as root, after "npm run peers"
   --busy        other programs want all cores meanwhile (fairness)
   --mode MODE   sync, sync-strict or async (fairness; default: sync)
-  --only TEXT   only the rows whose names contain TEXT (imap, fairness, delivery with --peer)
+  --only TEXT   only the rows whose names contain TEXT (cluster, imap, fairness, delivery with --peer)
   --data DIR    measures the disk on which DIR lies (default: the system's temporary folder)
 `;
 

@@ -75,6 +75,12 @@ export function processorTimes(pid: number): ProcessorTimes {
   return times;
 }
 
+/** Of all its threads, also those that have ended. */
+export function processorSeconds(pid: number): number {
+  const fields = fieldsOf(read(`/proc/${pid}/stat`));
+  return (Number(fields[11] ?? 0) + Number(fields[12] ?? 0)) / TICKS_PER_SECOND;
+}
+
 /** What all processors of the machine have worked since its start, for whomever; also what a hypervisor took away. */
 export function busySeconds(): number {
   const [user = 0, nice = 0, system = 0, , , irq = 0, softIrq = 0] = machineTicks();

@@ -1,0 +1,59 @@
+/** The kinds of work whose cost must not depend on the size of the cluster, each offered at a steady rate. */
+import { SmtpClient } from '../tests/support/smtp-client.ts';
+import { type DemoCluster, pause } from './demo-cluster.ts';
+import { ImapProbe } from './imap-probe.ts';
+import { Load } from './load.ts';
+
+export interface Work {
+  readonly name: string;
+  readonly perGroupAndSecond: number;
+  /** `rate`: each second. Resolves with how many were done. */
+  offer(cluster: DemoCluster, rate: number, durationMs: number): Promise<number>;
+}
+
+const LOGIN_LIMIT_MS = 60_000;
+
+export const clusterWork: readonly Work[] = [
+  { name: 'message', perGroupAndSecond: 8, offer: deliver },
+  { name: 'login', perGroupAndSecond: 0.75, offer: logIn },
+  { name: 'unknown recipient', perGroupAndSecond: 5, offer: writeToNobody },
+];
+
+async function deliver(cluster: DemoCluster, rate: number, measureMs: number): Promise<number> {
+  const { address, users } = cluster.description;
+  const recipients = users.map((user) => user.address);
+  const task = { address, port: cluster.port('lmtp'), connections: 8, messageBytes: 5_000, recipients };
+  const { acknowledged, failed, firstFailure } = await new Load({ ...task, warmUpMs: 0, measureMs, rate }).result();
+  if (failed > 0) process.stdout.write(`${failed} messages failed, the first: ${firstFailure}\n`);
+  return acknowledged;
+}
+
+/** With the selection of the inbox. */
+function logIn(cluster: DemoCluster, rate: number, durationMs: number): Promise<number> {
+  const { address, users } = cluster.description;
+  const port = cluster.port('imap');
+  return atRate(rate, durationMs, (number) => {
+    const { address: user = '', password = '' } = users[number % users.length] ?? {};
+    return new ImapProbe({ address, port, user, password }).firstServed(LOGIN_LIMIT_MS);
+  });
+}
+
+/** Each by a connection of its own. */
+function writeToNobody(cluster: DemoCluster, rate: number, durationMs: number): Promise<number> {
+  const target = { address: cluster.description.address, port: cluster.port('lmtp'), protocol: 'lmtp' } as const;
+  return atRate(rate, durationMs, async (number) => {
+    const client = new SmtpClient(target);
+    await client.send({ sender: 'load@example.org', recipients: [`nobody${number}@example.test`] }, Buffer.alloc(0));
+    client.close();
+    if (!client.lastRefusal.startsWith('550'))
+      process.stdout.write(`An unknown recipient got: ${client.lastRefusal}\n`);
+  });
+}
+
+async function atRate(rate: number, durationMs: number, act: (number: number) => Promise<void>): Promise<number> {
+  const count = Math.ceil((rate * durationMs) / 1_000);
+  await Promise.all(
+    Array.from({ length: count }, (_, number) => pause((1_000 * number) / rate).then(() => act(number))),
+  );
+  return count;
+}

@@ -1,0 +1,192 @@
+/**
+ * What grows with a cluster. A pair with a witness, and then 2, 4 and 8 nodes with the register in etcd, each with two
+ * storage groups of two copies for each node, behind one front end. Every storage group gets the same work in all of
+ * them, so a larger cluster has more people, and its processes are as warm and gather as much as a small one's.
+ *
+ * Processor time is that of all processes, etcd too, less what they take at rest. Bytes and requests are etcd's own
+ * counts.
+ */
+
+import { clusterWork, type Work } from './cluster-work.ts';
+import { DemoCluster, pause } from './demo-cluster.ts';
+import { ImapProbe } from './imap-probe.ts';
+import type { PartOptions } from './part.ts';
+import { processorSeconds } from './processes.ts';
+import { oneDecimal, printTable, twoDecimals, whole } from './table.ts';
+import { atMost, printTargets, type Target } from './targets.ts';
+
+interface Shape {
+  readonly name: string;
+  readonly nodes: number;
+  readonly witness: 'share' | 'etcd';
+}
+
+/** Each second, for each host. */
+interface Traffic {
+  readonly requests: number;
+  readonly bytes: number;
+}
+
+interface Measured {
+  readonly shape: Shape;
+  readonly restCores: number;
+  readonly traffic: Traffic | undefined;
+  /** In the order of `clusterWork`. */
+  readonly costsMs: readonly number[];
+  /** The longest of the rounds. */
+  readonly takeoverMs: number;
+}
+
+const SHAPES: readonly Shape[] = [
+  { name: 'pair, witness', nodes: 2, witness: 'share' },
+  ...[2, 4, 8].map((nodes): Shape => ({ name: `${nodes} nodes, etcd`, nodes, witness: 'etcd' })),
+];
+const GROUPS_PER_NODE = 2;
+const USERS_PER_GROUP = 2;
+const TIMES = { warmUpMs: 20_000, measureMs: 20_000, rounds: 3 };
+const QUICK_TIMES = { warmUpMs: 3_000, measureMs: 6_000, rounds: 1 };
+const SERVED_LIMIT_MS = 60_000;
+
+type Times = typeof TIMES;
+
+export async function benchCluster({ folder, isQuick, only }: PartOptions): Promise<void> {
+  const all: Measured[] = [];
+  for (const shape of SHAPES.filter(({ name }) => name.includes(only.toLowerCase()))) {
+    const groups = GROUPS_PER_NODE * shape.nodes;
+    const words = Object.entries({ witness: shape.witness, nodes: shape.nodes, groups, copies: 2 }).map(
+      ([name, value]) => `--${name}=${value}`,
+    );
+    const cluster = await DemoCluster.start(folder, USERS_PER_GROUP * groups, 'hub', 'sync', words);
+    try {
+      all.push(await measure(cluster, shape, isQuick ? QUICK_TIMES : TIMES));
+    } finally {
+      await cluster.stop();
+    }
+  }
+  print(all);
+  printTargets(targetsOf(all));
+}
+
+async function measure(cluster: DemoCluster, shape: Shape, times: Times): Promise<Measured> {
+  const offer = (work: Work, durationMs: number) =>
+    work.offer(cluster, work.perGroupAndSecond * GROUPS_PER_NODE * shape.nodes, durationMs);
+  await cluster.allSettled();
+  await Promise.all(clusterWork.map((work) => offer(work, times.warmUpMs)));
+  await pause(times.warmUpMs);
+  const before = await etcdCounts(cluster);
+  const rest = await timed(cluster, () => pause(times.measureMs));
+  const after = await etcdCounts(cluster);
+  const restCores = rest.usedSeconds / rest.seconds;
+  const costsMs: number[] = [];
+  for (const work of clusterWork) {
+    const { usedSeconds, seconds, result: count } = await timed(cluster, () => offer(work, times.measureMs));
+    costsMs.push((1_000 * (usedSeconds - restCores * seconds)) / count);
+  }
+  const takeoversMs: number[] = [];
+  while (takeoversMs.length < times.rounds) takeoversMs.push(await killBusiest(cluster));
+  const hostSeconds = cluster.description.hosts.length * rest.seconds;
+  const traffic = before &&
+    after && {
+      requests: (after.requests - before.requests) / hostSeconds,
+      bytes: (after.bytes - before.bytes) / hostSeconds,
+    };
+  return { shape, restCores, traffic, costsMs, takeoverMs: Math.max(...takeoversMs) };
+}
+
+async function timed<T>(cluster: DemoCluster, work: () => Promise<T>) {
+  const { etcd } = cluster.description;
+  const pids = [...cluster.processes().map(({ pid }) => pid), ...(etcd === undefined ? [] : [etcd.processGroup])];
+  const used = (): number => pids.reduce((sum, pid) => sum + processorSeconds(pid), 0);
+  const [before, startMs] = [used(), performance.now()];
+  const result = await work();
+  return { result, usedSeconds: used() - before, seconds: (performance.now() - startMs) / 1_000 };
+}
+
+/** Since etcd's start. */
+async function etcdCounts({ description: { etcd } }: DemoCluster): Promise<Traffic | undefined> {
+  if (etcd === undefined) return undefined;
+  const lines = (await (await fetch(`${etcd.endpoint}/metrics`)).text()).split('\n');
+  const sumOf = (name: RegExp): number =>
+    lines.filter((line) => name.test(line)).reduce((sum, line) => sum + Number(line.split(' ').at(-1)), 0);
+  return {
+    requests: sumOf(/^grpc_server_started_total/),
+    bytes: sumOf(/^etcd_network_client_grpc_(sent|received)_bytes_total/),
+  };
+}
+
+/** Of the node that serves most: from its kill until a new client is served in each of its storage groups. */
+async function killBusiest(cluster: DemoCluster): Promise<number> {
+  const byHost = Map.groupBy(await cluster.allSettled(), ({ activeHost }) => activeHost);
+  const [host = '', groups = []] = [...byHost].sort(([, one], [, other]) => other.length - one.length)[0] ?? [];
+  const mailboxes = await cluster.rowsOf('Get-Mailbox');
+  const { address, users } = cluster.description;
+  const probes = groups.map(({ identity }) => {
+    const mailbox = mailboxes.find(
+      (row) => identity.split('\\').at(-1) === String(row['StorageGroup']).split('\\').at(-1),
+    );
+    return new ImapProbe({
+      address,
+      port: cluster.port('imap'),
+      user: String(mailbox?.['PrimarySmtpAddress']),
+      password: users[0]?.password ?? '',
+    });
+  });
+  const killedMs = performance.now();
+  process.kill(-cluster.processGroup(host), 'SIGKILL');
+  await Promise.all(probes.map((probe) => probe.firstServed(SERVED_LIMIT_MS)));
+  const tookMs = performance.now() - killedMs;
+  await cluster.startHost(host);
+  return tookMs;
+}
+
+function print(all: readonly Measured[]): void {
+  const head = [
+    'cluster',
+    'cores at rest',
+    ...clusterWork.map(({ name }) => `${name} ms`),
+    'takeover ms',
+    'requests/s',
+    'bytes/s',
+  ];
+  const rows = all.map(({ shape, restCores, costsMs, takeoverMs, traffic }) => [
+    shape.name,
+    twoDecimals(restCores),
+    ...costsMs.map(twoDecimals),
+    whole(takeoverMs),
+    oneDecimal(traffic?.requests ?? Number.NaN),
+    whole(traffic?.bytes ?? Number.NaN),
+  ]);
+  printTable(
+    "cluster: processor time for one piece of work; the register's traffic at rest, for each host",
+    head,
+    rows,
+  );
+}
+
+/** The largest cluster beside the smallest. */
+function targetsOf(all: readonly Measured[]): readonly Target[] {
+  const [first, last] = [all[0], all.at(-1)];
+  if (first === undefined || last === undefined) return [];
+  const takeover = atMost(
+    "a dead node's storage groups are served",
+    5_000,
+    Math.max(...all.map((each) => each.takeoverMs)),
+    'ms',
+  );
+  if (first === last) return [takeover];
+  const share = (what: string, large = Number.NaN, small = Number.NaN): Target =>
+    atMost(what, 120, (100 * large) / small, '%');
+  const costs = clusterWork.map(({ name }, index) =>
+    share(`${name}: ${last.shape.name} / ${first.shape.name}`, last.costsMs[index], first.costsMs[index]),
+  );
+  const smallest = all.find(({ traffic }) => traffic !== undefined);
+  if (smallest === undefined || smallest === last) return [...costs, takeover];
+  const traffic = (['requests', 'bytes'] as const).map((kind) =>
+    share(
+      `${kind} of a host: ${last.shape.name} / ${smallest.shape.name}`,
+      last.traffic?.[kind],
+      smallest.traffic?.[kind],
+    ),
+  );
+  return [...costs, takeover, ...traffic];
+}
