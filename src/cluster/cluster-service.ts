@@ -399,7 +399,7 @@ export class ClusterService implements CopyRequests {
     const isGivenUp = this.#steppingDown.isGivenUp(resource.storageGroup, group.epoch);
     if (resource.isDetached || isGivenUp || this.#isStopped || this.#session.isSuperseded) return;
     const { epoch, inSync, mode, lossy = null } = group;
-    const needsFirstHint = (mode !== 'async' || group.hint.lsn === 0) && inSync.length === 1 && !group.sharedStorage;
+    const needsFirstHint = inSync.length === 1 && !group.sharedStorage;
     resource.active = {
       ...knownCopies(group),
       epoch,

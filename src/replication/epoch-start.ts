@@ -50,9 +50,14 @@ export async function beginEpoch(files: CopyFiles, start: Beginning): Promise<vo
   const { kind, payload } = epochStart({ ...start, log: files.log });
   files.startEpoch(start.epoch, kind, payload);
   if (start.needsFirstHint) {
-    // Before it is applied: if this fails, another copy may lead, and the database must not be ahead of that one (C9).
     await files.log.durable(files.endLsn);
-    await publishFirstHint(start, start.epoch, { lsn: files.log.durableLsn, generation: files.generation });
+    try {
+      await publishFirstHint(start, start.epoch, { lsn: files.log.durableLsn, generation: files.generation });
+    } catch (error) {
+      // A passive copy commits what it has applied. Here that may be records which the next leader lacks (C9).
+      await files.returnToCommitted();
+      throw error;
+    }
   }
   await files.applyAll();
   await repairMoves(files, start);

@@ -1,6 +1,8 @@
 /** A copy takes over with a loss, and whole epochs have gone by without it (C9, C14). */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import type { CopyRequests } from '../../src/cluster/copy-control.ts';
+import { altered } from '../../src/sim/planted-bugs/planted-bug.ts';
 import { MAX_SWITCH_POINTS, MAX_UID_GAPS } from '../../src/cluster/limits.ts';
 import { replicationLimits } from '../../src/replication/limits.ts';
 import { HeldDatabases } from '../../src/sim/checkers/held-databases.ts';
@@ -140,5 +142,36 @@ test('C9: async, a copy has led alone for longer than its database waits, and th
       await stage.seed(active, passive);
     },
     { mode: 'async', fileSizeBytes: 16 * 1024 },
+  );
+});
+
+test('async: an owner fails to begin its next epochs, and the other copy takes over: its database has stayed behind (C9)', async () => {
+  let hearsHints = true;
+  const wrapRequests = (requests: CopyRequests): CopyRequests =>
+    altered(requests, {
+      publishHint: (...hint) => (hearsHints ? requests.publishHint(...hint) : Promise.resolve('unknown')),
+    });
+  await scenario(
+    async (stage) => {
+      const { active: first, passive: second, cluster } = stage;
+      await stage.deliver(1);
+      await stage.catchesUp(second, 5_000);
+      second.losePower();
+      await stage.deliver(1);
+      const { epoch = 0 } = cluster.group ?? {};
+      hearsHints = false;
+      first.killCopy('by hand');
+      await stage.becomes('it has tried thrice', () => (cluster.group?.epoch ?? 0) >= epoch + 3, 60_000);
+      await stage.sleep(10_000);
+      first.losePower();
+      hearsHints = true;
+      second.start();
+      await stage.servesOn(second, 20_000);
+      first.start();
+      await stage.well();
+      await stage.sleep(20_000);
+      assert.equal((await stage.look()).messages.length, 2);
+    },
+    { mode: 'async', ports: { wrapRequests } },
   );
 });
