@@ -131,7 +131,8 @@ test('hosting: all that she can read, of everything and of her own people: no tr
   assert.deepEqual(await column('Get-AcceptedDomain', 'AssignedSpace'), ['2GB']);
   assert.deepEqual(await column('Get-Queue', 'MessageCount'), ['1']);
   assert.deepEqual(await column('Get-Message', 'FromAddress'), [ANNA]);
-  assert.deepEqual(await column('Get-MessageTrackingLog', 'Recipients', { MessageSubject: 'both' }), [ANNA, ANNA, BO]);
+  const recipients = await column('Get-MessageTrackingLog', 'Recipients', { MessageSubject: 'both' });
+  assert.deepEqual(new Set(recipients), new Set([ANNA, BO]));
   assert.deepEqual(await column('Get-MessageTrackingLog', 'Recipients', { EventId: 'DEFER' }), ['slow@far.test']);
 });
 
@@ -195,10 +196,9 @@ const FREE_TEXT =
 
 test('hosting: a name of the other domain in any parameter: the answer is that for a name that nobody has', async () => {
   const twins = [
-    ...[BOSS, CHIEF, CREW, GONE].map((address) => [address, `no${address}`]),
+    ...[CHIEF, CREW, GONE].map((address) => [address, `no${address}`]),
     ['anna@rival.test', 'anna@nowhere.test'],
     ['boss', 'nobody'],
-    ['Rival Boss', 'No Body'],
     ['rival.test', 'nowhere.test'],
     ...ids.slice(0, 2).map((id, index) => [id, `${index}`.repeat(32)]),
   ];

@@ -47,8 +47,9 @@ export class Administrator {
     return { status: response.status, text: await response.text() };
   }
 
+  /** Without the signs of life that a slow machine adds. */
   async run(command: string, parameters: Row = {}): Promise<string> {
-    return (await this.ask('POST', `/api/v1/commands/${command}`, parameters)).text;
+    return (await this.ask('POST', `/api/v1/commands/${command}`, parameters)).text.replaceAll(': still at it\n\n', '');
   }
 
   async rows(command: string, parameters: Row = {}): Promise<readonly Row[]> {
