@@ -2,8 +2,11 @@
  * Questions that go to every storage group. One that is dismounted, or between two owners, keeps nobody from looking at
  * the others, nor from changing what they have.
  */
+
 import { isProblem, type Problem } from '../base/problem.ts';
+import { Turnstile } from '../base/turnstile.ts';
 import type { AdminContext } from './context.ts';
+import { adminLimits } from './limits.ts';
 import { type StorageGroup, storageGroupsOf } from './objects.ts';
 
 export interface Answers<T> {
@@ -18,7 +21,8 @@ export async function askEach<T>(
 ): Promise<Answers<T>> {
   const answers: T[] = [];
   const silent: { group: StorageGroup; problem: Problem }[] = [];
-  const asked = await Promise.allSettled(groups.map(ask));
+  const turns = new Turnstile({ maxInside: adminLimits.groupsAtOnce, maxInsideBytes: Number.POSITIVE_INFINITY });
+  const asked = await Promise.allSettled(groups.map((group) => turns.pass(0, () => ask(group))));
   for (const [index, result] of asked.entries()) {
     const group = groups[index];
     if (result.status === 'fulfilled') answers.push(result.value);

@@ -34,6 +34,8 @@ export const adminLimits = {
   backupGraceMs: 24 * 60 * 60_000,
   /** Exchange 2010 and later bound the suspend comment so; the move comment has the same bound here. */
   commentCharacters: 512,
+  /** Storage groups that are asked at once: each question takes a turn at the register, whose line is bounded. */
+  groupsAtOnce: 64,
   /** Of one clustered mailbox server. */
   movingAddresses: 8,
   /** All are looked through for every recipient. */

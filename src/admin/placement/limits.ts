@@ -1,7 +1,5 @@
-/** The bounds of measuring, placing mailboxes and making copies. */
+/** The bounds of placing mailboxes and making copies. */
 export const placingLimits = {
-  /** Storage groups that are measured at once: each question takes a turn at the register. */
-  groupsAtOnce: 32,
   /** People of the directory for whom one host chooses at once, and how long they share one measurement. */
   peopleAtOnce: 4,
   measuresLastMs: 10_000,

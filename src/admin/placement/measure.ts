@@ -1,12 +1,10 @@
 /** Room and load of nodes and storage groups, once for a command: what the choices of cluster/placement go by. */
-import { Turnstile } from '../../base/turnstile.ts';
 import type { GroupMeasure, Measures } from '../../cluster/placement/measures.ts';
 import type { RegisterDocument } from '../../cluster/register/register-document.ts';
 import { placementMethods } from '../../copy-api/placement-methods.ts';
 import type { AdminContext, CopyReport } from '../context.ts';
 import { askEach } from '../each-storage-group.ts';
 import { type StorageGroup, storageGroupsOf } from '../objects.ts';
-import { placingLimits } from './limits.ts';
 
 export interface Measured {
   readonly document: RegisterDocument;
@@ -33,11 +31,8 @@ export async function measureGroups(context: AdminContext): Promise<Measured> {
   const [document, copies] = await Promise.all([context.register(), context.copyReports()]);
   const reports = Map.groupBy(copies, ({ storageGroup }) => storageGroup);
   const isActive = ({ name }: StorageGroup) => reports.get(name)?.some(({ view }) => view?.state === 'active') === true;
-  const turns = new Turnstile({ maxInside: placingLimits.groupsAtOnce, maxInsideBytes: Number.POSITIVE_INFINITY });
   const { answers } = await askEach(storageGroupsOf(document).filter(isActive), async ({ name }) => {
-    const { mailboxes, usedBytes, domains } = await turns.pass(0, () =>
-      context.askActiveCopy(name, placementMethods.census, undefined),
-    );
+    const { mailboxes, usedBytes, domains } = await context.askActiveCopy(name, placementMethods.census, undefined);
     const freeBytes = leastRoom(reports.get(name) ?? []);
     const measure: GroupMeasure = { mailboxes, sizeBytes: usedBytes, freeBytes, domains: new Map(domains) };
     return [name, measure] as const;

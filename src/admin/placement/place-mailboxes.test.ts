@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { silentLogger } from '../../base/logger.ts';
+import { MAX_WAITING_CHANGES } from '../../cluster/limits.ts';
 import { DirectoryPlaces } from './directory-places.ts';
 import { placingLimits } from './limits.ts';
 import { PlacingCluster } from './testing/placing-cluster.ts';
@@ -115,4 +116,22 @@ test('New-Mailbox: by the administrator of a domain: placed like any other, and 
   cluster.caller = { name: null };
   await placeOf(cluster, 'anna@a.test');
   assert.match(cluster.progress.join(), /Warning: every storage group has reached its TargetMailboxCount/);
+});
+
+test('New-Mailbox: 500 storage groups: all are asked, and never more at once than may wait for the register', async () => {
+  const cluster = new PlacingCluster(
+    Object.fromEntries(Array.from({ length: 500 }, (_, index) => [`g${index}`, ['n0']])),
+  );
+  cluster.addresses.set('g499', ['old@a.test']);
+  const answerCopy = cluster.answerCopy.bind(cluster);
+  const open = { now: 0, most: 0 };
+  cluster.answerCopy = async (...given) => {
+    open.now += 1;
+    open.most = Math.max(open.most, open.now);
+    const answer = await answerCopy(...given);
+    open.now -= 1;
+    return answer;
+  };
+  assert.equal(await placeOf(cluster, 'anna@a.test'), 'g499');
+  assert.ok(open.most < MAX_WAITING_CHANGES, `${open.most} at once`);
 });
