@@ -7,6 +7,7 @@
  *   --failed     also every seed that has ever failed
  *   --minutes N  takes no further seed after that long
  *   --only N,N   of the planned faults, only these; a failing seed is shrunk and names the few that it takes
+ *   --register etcd|votes   that one for every seed; otherwise a third draw etcd, and planted bugs have votes or their own
  *   --pairs      lists every pair of overlapping faults
  *   --coverage   fails unless the seeds went through every branch of the cluster's decisions
  *   --planted    runs the planted bugs instead: each must be found within its budget, by a seed that is clean without
@@ -17,11 +18,12 @@
 import { availableParallelism } from 'node:os';
 import { parseArgs } from 'node:util';
 import { isMainThread, type MessagePort, parentPort, Worker, workerData } from 'node:worker_threads';
-import { failedSeeds } from '../src/sim/failed-seeds.ts';
+import { failedOnEtcd, failedSeeds } from '../src/sim/failed-seeds.ts';
 import { foldStory } from '../src/sim/fold-story.ts';
 import { plantedBugs } from '../src/sim/planted-bugs/all.ts';
 import { type PlantedBug, withoutBug } from '../src/sim/planted-bugs/planted-bug.ts';
 import { runSeed, type SeedResult } from '../src/sim/run-seed.ts';
+import type { RegisterKind } from '../src/sim/seed-world.ts';
 import { shrinkSeed } from '../src/sim/shrink-seed.ts';
 import { columns } from './columns.ts';
 import { DecisionCoverage, DecisionTally, type FileCoverage } from './decision-coverage.ts';
@@ -34,6 +36,7 @@ interface Task {
   /** The world of the bug, and not the bug. */
   readonly isSound: boolean;
   readonly only: readonly number[] | undefined;
+  readonly register: RegisterKind | undefined;
 }
 
 /**
@@ -73,21 +76,23 @@ async function main(): Promise<boolean> {
       exhaustive: { type: 'boolean' },
       states: { type: 'string' },
       only: { type: 'string' },
+      register: { type: 'string' },
       pairs: { type: 'boolean' },
       coverage: { type: 'boolean' },
     },
   });
-  if (values.planted === true) return runPlanted(chosenBugs(values.bug));
+  const register = registerKind(values.register);
+  if (values.planted === true) return runPlanted(chosenBugs(values.bug, register), register);
   if (values.exhaustive === true) return runExhaustive(wholeNumber('--states', values.states, DEFAULT_MAX_STATES));
   const smoke = values.smoke === true;
   const count = wholeNumber('--seeds', values.seeds, smoke ? SMOKE_SEEDS : DEFAULT_SEEDS);
   const first = wholeNumber('--from', values.from, 1);
   const only = values.only?.split(',').map((number) => wholeNumber('--only', number, 0));
   const seeds = [
-    ...(values.failed === true ? failedSeeds : []),
+    ...(values.failed === true ? [...failedSeeds, ...failedOnEtcd] : []),
     ...Array.from({ length: count }, (_, at) => first + at),
   ];
-  const tasks = seeds.map((seed) => seedTask(seed, { only }));
+  const tasks = seeds.map((seed) => seedTask(seed, { only, register }));
   const limitMs = smoke ? SMOKE_LIMIT_MS : wholeNumber('--minutes', values.minutes, Number.POSITIVE_INFINITY) * 60_000;
   const startedMs = performance.now();
   const isLate = (): boolean => performance.now() - startedMs > limitMs;
@@ -110,20 +115,28 @@ async function main(): Promise<boolean> {
 }
 
 function seedTask(seed: number, options: Partial<Omit<Task, 'kind' | 'seed'>>): Task {
-  return { kind: 'seed', seed, bug: options.bug, isSound: options.isSound ?? false, only: options.only };
+  const { bug, isSound = false, only, register } = options;
+  return { kind: 'seed', seed, bug, isSound, only, register };
 }
 
-function chosenBugs(name: string | undefined): readonly PlantedBug[] {
-  const chosen = plantedBugs.filter((bug) => name === undefined || bug.name === name);
-  if (chosen.length === 0) throw new Error(`--bug takes a name of docs/planted-bugs.md, not ${name}`);
+function registerKind(text: string | undefined): RegisterKind | undefined {
+  if (text === undefined || text === 'etcd' || text === 'votes') return text;
+  throw new Error(`--register takes etcd or votes, not ${text}`);
+}
+
+function chosenBugs(name: string | undefined, register: RegisterKind | undefined): readonly PlantedBug[] {
+  const possible = plantedBugs.filter((bug) => register === undefined || (bug.register ?? register) === register);
+  const chosen = possible.filter((bug) => name === undefined || bug.name === name);
+  if (chosen.length === 0)
+    throw new Error(`--bug takes a name of docs/planted-bugs.md that the register can have, not ${name}`);
   return chosen;
 }
 
 /** Every bug is looked for, seed by seed, until it is found or its budget is used up. */
-async function runPlanted(bugs: readonly PlantedBug[]): Promise<boolean> {
+async function runPlanted(bugs: readonly PlantedBug[], register: RegisterKind | undefined): Promise<boolean> {
   const found = new Map<string, SeedResult>();
   const tasks = bugs.flatMap(({ name, budgetSeeds }) =>
-    Array.from({ length: budgetSeeds }, (_, index) => seedTask(index + 1, { bug: name })),
+    Array.from({ length: budgetSeeds }, (_, index) => seedTask(index + 1, { bug: name, register })),
   );
   const isFound = (task: Task): boolean => found.has(task.bug ?? '');
   await runAll(tasks, {
@@ -151,7 +164,7 @@ async function runWithoutBugs(
   found: ReadonlyMap<string, SeedResult>,
 ): Promise<Map<string, NonNullable<SeedResult['violation']>>> {
   const unsound = new Map<string, NonNullable<SeedResult['violation']>>();
-  const tasks = [...found].map(([bug, { seed }]) => seedTask(seed, { bug, isSound: true }));
+  const tasks = [...found].map(([bug, { seed, register }]) => seedTask(seed, { bug, register, isSound: true }));
   await runAll(tasks, {
     onResult: ({ bug = '', seed }, { violation }) => {
       if (violation === undefined) return;
@@ -229,7 +242,9 @@ async function tellFailure(result: SeedResult, isWhole: boolean): Promise<void> 
   tellStory(shrunk, isWhole);
   const only = shrunk.faultNumbers.length < result.faultNumbers.length ? ` --only ${shrunk.faultNumbers.join()}` : '';
   console.log(`It takes ${shrunk.faultNumbers.length} of ${result.faultNumbers.length} faults.`);
-  console.log(`Tell it again: npm run sim -- --from ${result.seed} --seeds 1 --story${only}\n`);
+  console.log(
+    `Tell it again: npm run sim -- --from ${result.seed} --seeds 1 --register ${result.register} --story${only}\n`,
+  );
 }
 
 function tellStory(result: SeedResult, isWhole: boolean): void {
@@ -238,8 +253,8 @@ function tellStory(result: SeedResult, isWhole: boolean): void {
   console.log((isWhole ? story : story.slice(-STORY_LINES)).join('\n'));
 }
 
-function headline({ seed, violation }: SeedResult): string {
-  return `Seed ${seed}: ${violation?.message ?? 'all promises kept'}`;
+function headline({ seed, register, violation }: SeedResult): string {
+  return `Seed ${seed} (${register}): ${violation?.message ?? 'all promises kept'}`;
 }
 
 function summary(results: readonly SeedResult[], tookMs: number, withPairs: boolean): string {
@@ -253,6 +268,7 @@ function summary(results: readonly SeedResult[], tookMs: number, withPairs: bool
   const cores = (outcome: string): number => results.filter(({ core }) => core === outcome).length;
   const rows: string[][] = [
     ['seeds', String(results.length)],
+    ['with etcd', String(results.filter(({ register }) => register === 'etcd').length)],
     ['failed', String(results.filter(({ violation }) => violation !== undefined).length)],
     ['simulated hours', (simulatedMs / 3_600_000).toFixed(2)],
     ['simulated / real time', (simulatedMs / tookMs).toFixed(0)],
@@ -294,7 +310,7 @@ function serveOrders(port: MessagePort, isCounting: boolean): void {
     const bug = plantedBugs.find(({ name }) => name === order.bug);
     const planted = bug && (order.isSound ? withoutBug(bug) : bug);
     const options = { ...(planted && { bug: planted }), ...(order.only && { only: order.only }) };
-    return { kind: 'result', result: await runSeed(order.seed, options) };
+    return { kind: 'result', result: await runSeed(order.seed, { ...options, register: order.register }) };
   };
   port.on('message', (order: Order) => {
     answer(order).then(

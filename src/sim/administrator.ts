@@ -14,11 +14,21 @@ const ORDER_TIMEOUT_MS = 3_000;
 const CHANGE_TIMEOUT_MS = 1_000;
 const RETRY_MS = 400;
 
+interface AdministratorOptions {
+  readonly register: Register;
+  readonly clock: Clock;
+  readonly story: Story;
+  readonly storageGroup: string;
+  /** After a failure he peeks, as every host does all the time: that finds a register which has left a lost etcd. */
+  readonly looksAround: boolean;
+}
+
 export class Administrator {
   readonly #register: Register;
   readonly #clock: Clock;
   readonly #story: Story;
   readonly #storageGroup: string;
+  readonly #looksAround: boolean;
   /** Copies that somebody wanted to lead. */
   readonly #wantedActive = new Set<string>();
   /** One after the other: what is undone was done before. */
@@ -26,7 +36,8 @@ export class Administrator {
   #wanted = 0;
   #lastInsisted: Promise<void> = Promise.resolve();
 
-  constructor(options: { register: Register; clock: Clock; story: Story; storageGroup: string }) {
+  constructor(options: AdministratorOptions) {
+    this.#looksAround = options.looksAround;
     this.#register = options.register;
     this.#clock = options.clock;
     this.#story = options.story;
@@ -99,6 +110,7 @@ export class Administrator {
           timeoutMs: CHANGE_TIMEOUT_MS,
         });
         if (outcome.kind === 'changed' || outcome.kind === 'unchanged') break;
+        if (this.#looksAround) await this.#register.peek({ timeoutMs: CHANGE_TIMEOUT_MS });
         await sleep(this.#clock, RETRY_MS);
       }
       this.#story.tell('admin', what);

@@ -37,6 +37,8 @@ export interface ClusterOptions {
   readonly software?: SimulatedSoftware;
   /** The set of votes may change; otherwise it is what it was for ever. */
   readonly movesVotes?: boolean;
+  /** There is an etcd: the register begins in it, or it is empty until the register is moved there. */
+  readonly etcd?: 'has the register' | 'is empty';
   /** Without them there is no archive. */
   readonly archive?: ArchiveOptions;
   /** Where a planted bug stands, on every host. */

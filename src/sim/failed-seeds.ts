@@ -9,3 +9,6 @@ export const failedSeeds: readonly number[] = [
   9_104_800, 9_105_223, 9_203_440, 9_207_365, 9_304_962, 9_305_667, 9_403_761, 9_404_075, 9_404_659, 9_510_050,
   9_513_055, 9_520_123, 9_520_355, 9_601_585, 9_601_683, 9_601_971, 9_602_159, 9_602_716,
 ];
+
+/** The same of seeds whose register was in etcd. Those above keep their votes, whatever they would draw. */
+export const failedOnEtcd: readonly number[] = [];

@@ -7,6 +7,7 @@ import type { AcceptorIdentity } from '../cluster/votes/acceptor.ts';
 import type { Serving } from '../replication/copy-options.ts';
 import type { LogBounds } from '../replication/upkeep/log-keeping.ts';
 import type { CopyHome } from './copy-home.ts';
+import type { SimulatedEtcd } from './etcd/simulated-etcd.ts';
 import type { SimulatedArchive } from './machine/simulated-archive.ts';
 import type { SimulatedNetwork } from './machine/simulated-network.ts';
 import type { SimulatedTime } from './machine/simulated-time.ts';
@@ -36,6 +37,7 @@ export interface HostOptions {
   readonly votes: readonly string[];
   /** Instead of them, where the set changes. */
   readonly movingVotes: MovingVotes | undefined;
+  readonly etcd: SimulatedEtcd | undefined;
   readonly copies: readonly string[];
   /** The storage that all of them reach; undefined: each has a disk of its own. */
   readonly sharedHome: CopyHome | undefined;

@@ -1,11 +1,15 @@
-/** The register as a simulated host asks it: its own vote, and the others over the network. */
+/** The register as a simulated host asks it: its own vote and the others over the network, or etcd. */
 import type { Clock } from '../base/clock.ts';
 import type { Random } from '../base/random.ts';
 import type { Network } from '../base/wire/network.ts';
+import type { EtcdAccess } from '../cluster/etcd/etcd-votes.ts';
 import type { Register } from '../cluster/register/register.ts';
 import type { AcceptorSet } from '../cluster/votes/acceptor-set.ts';
 import { CasPaxosRegister } from '../cluster/votes/caspaxos-register.ts';
+import { KeptOnDisk } from './etcd/kept-on-disk.ts';
 import type { HostOptions } from './host-options.ts';
+import type { SimulatedDisk } from './machine/simulated-disk.ts';
+import type { SimulatedProcess } from './machine/simulated-process.ts';
 import { remoteVote, type SimulatedVote } from './simulated-vote.ts';
 
 export interface HostRegisterOptions {
@@ -14,6 +18,8 @@ export interface HostRegisterOptions {
   readonly clock: Clock;
   readonly random: Random;
   readonly own: SimulatedVote;
+  readonly disk: SimulatedDisk;
+  readonly process: SimulatedProcess;
 }
 
 /** `acceptorSet`: where the set of votes changes. */
@@ -28,7 +34,26 @@ export function openHostRegister(options: HostRegisterOptions): {
   );
   const acceptors = ports.wrapAcceptors?.(asked, name) ?? asked;
   const user = { name, network, clock, random: options.random, own };
-  const acceptorSet = host.movingVotes?.open({ ...user, logger: host.story.logger(name) });
+  const acceptorSet = host.movingVotes?.open({ ...user, logger: host.story.logger(name), etcd: etcdAccess(options) });
   const register = acceptorSet ?? new CasPaxosRegister({ ...user, acceptors, proposer: name });
   return { register: ports.wrapRegister?.(register, { host: name, clock }) ?? register, acceptorSet };
+}
+
+function etcdAccess({
+  host: { name, etcd, ports },
+  clock,
+  disk,
+  process,
+}: HostRegisterOptions): EtcdAccess | undefined {
+  if (etcd === undefined) return undefined;
+  const { wrapEtcd, wrapMemory } = ports;
+  const kept = new KeptOnDisk(disk, process);
+  const memory = wrapMemory?.(kept) ?? kept;
+  return etcd.access({
+    name,
+    machine: name,
+    clock,
+    memory,
+    wrap: wrapEtcd && ((used) => wrapEtcd(used, { host: name, clock })),
+  });
 }

@@ -2,16 +2,18 @@
  * The register of a simulated cluster whose set of votes changes (cluster/register/vote-set.ts): each process has a
  * set of its own making, as a host has, and what it learned last outlives it. And the register as nobody in
  * the cluster can see it: a value is chosen when a majority of the set under whose incarnation it was
- * accepted has accepted it, at whatever moments.
+ * accepted has accepted it, at whatever moments, or when etcd has it.
  */
 import type { Clock } from '../base/clock.ts';
 import type { Logger } from '../base/logger.ts';
 import type { Random } from '../base/random.ts';
 import type { Network } from '../base/wire/network.ts';
+import type { EtcdAccess } from '../cluster/etcd/etcd-votes.ts';
+import { newestKept } from '../cluster/etcd/register-memory.ts';
 import type { RegisterDocument } from '../cluster/register/register-document.ts';
 import { parseRegisterValue } from '../cluster/register/register-value.ts';
 import { majorityOf } from '../cluster/register/vote-set.ts';
-import { type AcceptorIdentity, type Ballot, compareBallots } from '../cluster/votes/acceptor.ts';
+import { type AcceptorIdentity, type Ballot, compareBallots, NO_BALLOT } from '../cluster/votes/acceptor.ts';
 import type { AcceptorPlace } from '../cluster/votes/acceptor-places.ts';
 import { AcceptorSet, type KnownSet } from '../cluster/votes/acceptor-set.ts';
 import type { AcceptorState } from '../cluster/votes/acceptor-state.ts';
@@ -25,6 +27,7 @@ export interface VotesUser {
   readonly logger: Logger;
   /** On its own disk. */
   readonly own?: SimulatedVote;
+  readonly etcd?: EtcdAccess | undefined;
 }
 
 type OnChosen = (before: RegisterDocument | undefined, after: RegisterDocument) => void;
@@ -40,6 +43,8 @@ export class MovingVotes {
   /** By incarnation and ballot: who has accepted that. */
   readonly #accepted = new Map<string, { readonly ballot: Ballot; readonly names: Set<string> }>();
   readonly #onChosen: OnChosen;
+  /** Under which etcd had the register last. What votes accept under an earlier one has come there with it. */
+  #etcdIncarnation = 0;
   #last: { readonly ballot: Ballot; readonly document: RegisterDocument } | undefined;
 
   constructor(identity: AcceptorIdentity, first: readonly AcceptorPlace[], onChosen: OnChosen) {
@@ -80,6 +85,7 @@ export class MovingVotes {
   noteStored(name: string, before: AcceptorState | undefined, { identity, accepted }: AcceptorState): void {
     // A newcomer begins with what others have accepted: that is no word of its own.
     if (accepted === undefined || before?.identity.incarnation !== identity.incarnation) return;
+    if (identity.incarnation < this.#etcdIncarnation) return;
     const { ballot } = accepted;
     if (before.accepted !== undefined && compareBallots(before.accepted.ballot, ballot) === 0) return;
     const key = `${identity.incarnation} ${ballot.counter} ${ballot.proposer}`;
@@ -91,10 +97,20 @@ export class MovingVotes {
       this.#choose(ballot, accepted.value);
   }
 
+  /** Leases are not kept through a loss of etcd. All else must be. */
+  noteWrittenInEtcd(document: RegisterDocument, incarnation: number, isAfterLoss: boolean): void {
+    const isRewritten = isAfterLoss || incarnation > this.#etcdIncarnation;
+    const before = this.#last?.document;
+    this.#etcdIncarnation = incarnation;
+    this.#note(NO_BALLOT, before && isRewritten ? newestKept([before]) : before, document);
+  }
+
   #choose(ballot: Ballot, value: string): void {
     if (this.#last !== undefined && compareBallots(ballot, this.#last.ballot) <= 0) return;
-    const before = this.#last?.document;
-    const { document } = parseRegisterValue(value);
+    this.#note(ballot, this.#last?.document, parseRegisterValue(value).document);
+  }
+
+  #note(ballot: Ballot, before: RegisterDocument | undefined, document: RegisterDocument): void {
     this.#last = { ballot, document };
     if (document.votes !== undefined) this.#places.set(document.votes.incarnation, namesOf(document.votes.places));
     for (const [key, older] of this.#accepted) if (compareBallots(older.ballot, ballot) < 0) this.#accepted.delete(key);

@@ -16,7 +16,9 @@ import { HeldDatabases } from './checkers/held-databases.ts';
 import { tailsAreSettled } from './checkers/quarantine-returns.ts';
 import { isCaughtUp } from './checkers/same-history.ts';
 import type { ClusterOptions } from './cluster-options.ts';
+import { drawRegister, planEtcd } from './etcd/plan-register.ts';
 import { FaultLog } from './fault-log.ts';
+import { planEtcdFaults } from './faults/etcd-faults.ts';
 import { SLOWEST_DISK_MS } from './faults/faults.ts';
 import {
   type FaultKind,
@@ -43,12 +45,13 @@ import { type CoreOutcome, drawCore, liveInCore } from './faults/smallest-core.t
 import { isOfVersions, planUpdate } from './faults/version-faults.ts';
 import { voteFaults } from './faults/vote-faults.ts';
 import type { PlantedBug } from './planted-bugs/planted-bug.ts';
-import { drawWorld, type SeedWorld } from './seed-world.ts';
+import { drawWorld, type RegisterKind, type SeedWorld } from './seed-world.ts';
 import { SimulatedCluster, Violation } from './simulated-cluster.ts';
 import { earlierSoftware } from './software.ts';
 
 export interface SeedResult {
   readonly seed: number;
+  readonly register: RegisterKind;
   readonly violation: { readonly invariant: string; readonly message: string } | undefined;
   readonly simulatedMs: number;
   readonly events: number;
@@ -69,6 +72,8 @@ export interface SeedResult {
 
 export interface SeedOptions {
   readonly bug?: PlantedBug;
+  /** Without it the seed draws one, and a planted bug has votes. */
+  readonly register?: RegisterKind | undefined;
   /** Of the planned faults, the numbers of those that happen; without it, all. */
   readonly only?: readonly number[];
 }
@@ -89,7 +94,8 @@ const NODES = ['node1', 'node2', 'node3'];
 export async function runSeed(seed: number, options: SeedOptions = {}): Promise<SeedResult> {
   const { bug } = options;
   const world = bug ?? drawWorld(seed);
-  const life = planLife(seed, world);
+  const register = bug?.register ?? options.register ?? (bug === undefined ? drawRegister(seed, world) : 'votes');
+  const life = planLife(seed, world, register);
   const update = world === undefined ? planUpdate(seed, life.pace.durationMs) : [];
   const isUpdate = update.length > 0 || world?.faults?.some(isOfVersions) === true;
   const planned = {
@@ -111,7 +117,7 @@ export async function runSeed(seed: number, options: SeedOptions = {}): Promise<
     ...(bug === undefined ? {} : { ports: bug.ports }),
     ...(hasArchive ? { archive: planArchive(seed, life) } : {}),
     ...(isUpdate ? { software: earlierSoftware } : {}),
-    ...(movesVotes(seed, world) ? { movesVotes: true } : {}),
+    ...(register === 'etcd' ? planEtcd(seed, world) : { movesVotes: movesVotes(seed, world) }),
   });
   if (truncation !== undefined) limitDisks(cluster);
   const random = new SeededRandom(cluster.random.below(0x1_0000_0000));
@@ -122,10 +128,7 @@ export async function runSeed(seed: number, options: SeedOptions = {}): Promise<
   const combined = withFaults(drawn, further);
   const absent = truncation === undefined ? combined : withLongAbsences(combined, seed, truncation);
   const ofCluster = life.slowness > 1 && cluster.mode === 'async' ? withAbsence(absent, seed) : absent;
-  const whole =
-    hasArchive && bug === undefined
-      ? withFaults(ofCluster, planArchiveFaults(seed, ofCluster.durationMs, { mode: cluster.mode, isTight }))
-      : ofCluster;
+  const whole = bug === undefined ? withFaultsOfStores(ofCluster, cluster, isTight) : ofCluster;
   const plan = options.only === undefined ? whole : { ...whole, faults: chosen(whole, options.only) };
   const held = new HeldDatabases(cluster);
   cluster.watch(...allCheckers(cluster), held);
@@ -141,6 +144,7 @@ export async function runSeed(seed: number, options: SeedOptions = {}): Promise<
   });
   return {
     seed,
+    register,
     violation,
     faults: log.counts,
     faultPairs: log.pairs,
@@ -149,6 +153,16 @@ export async function runSeed(seed: number, options: SeedOptions = {}): Promise<
     ...figuresOf(cluster),
     story: violation === undefined ? [] : cluster.story.lines,
   };
+}
+
+/** Of the archive's and of etcd, where there is one. */
+function withFaultsOfStores(plan: NemesisPlan, cluster: SimulatedCluster, isTight: boolean): NemesisPlan {
+  const { seed, mode, archive, etcd } = cluster;
+  const archived =
+    archive === undefined ? plan : withFaults(plan, planArchiveFaults(seed, plan.durationMs, { mode, isTight }));
+  return etcd === undefined
+    ? archived
+    : withFaults(archived, planEtcdFaults(seed, plan.durationMs, cluster.hasMovingVotes));
 }
 
 function figuresOf({ time, activations, history, story }: SimulatedCluster) {
@@ -218,7 +232,7 @@ function planFurther(
     ...planApart('disk frozen', durationMs, new SeededRandom(seed ^ 0xf2ee)),
     ...planApart("hub's disk hangs", durationMs, new SeededRandom(seed ^ 0x4bd1)),
     ...planRecovery(seed, { mode: cluster.mode, isStorm, durationMs }),
-    ...(cluster.hasMovingVotes ? planVotes(seed, cluster.hosts.length, durationMs) : []),
+    ...(cluster.hasMovingVotes && cluster.etcd === undefined ? planVotes(seed, cluster.hosts.length, durationMs) : []),
   ];
 }
 

@@ -11,6 +11,8 @@ import type { KeptLog } from './faults/plan-truncation.ts';
 
 export type Topology = Pick<ClusterOptions, 'nodes' | 'locals' | 'traits' | 'sharedStorage' | 'frontEnds' | 'networks'>;
 
+export type RegisterKind = 'votes' | 'etcd';
+
 export interface SeedWorld {
   /** What may happen, and the mode; without them a plan by chance, as for every seed. */
   readonly faults?: readonly FaultKind[];

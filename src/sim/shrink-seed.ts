@@ -19,7 +19,7 @@ export async function shrinkSeed(failed: SeedResult, options: { bug?: PlantedBug
     for (let from = 0; from < best.faultNumbers.length && runs < MAX_RUNS; from += size) {
       const only = best.faultNumbers.filter((_number, index) => index < from || index >= from + size);
       runs += 1;
-      const result = await runSeed(best.seed, { ...options, only });
+      const result = await runSeed(best.seed, { ...options, register: failed.register, only });
       if (result.violation?.invariant !== failed.violation?.invariant) continue;
       best = result;
       isShorter = true;

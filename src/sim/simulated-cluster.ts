@@ -3,15 +3,13 @@
  * All chance comes from one seed, all time from one queue, so the same seed tells the same story.
  */
 import { assert } from '../base/assert.ts';
+import type { Clock } from '../base/clock.ts';
 import { isProblem } from '../base/problem.ts';
 import { SeededRandom } from '../base/random.ts';
-import { setAddresses } from '../cluster/addresses/address-changes.ts';
 import { hostOf } from '../cluster/copy-name.ts';
 import { copyFacts, type SummaryCopyStatus, summaryCopyStatus } from '../cluster/copy-status.ts';
-import { formCluster } from '../cluster/register/changes.ts';
-import { addServer, addStorageGroup, setFenceCommand, setTraits } from '../cluster/register/configuration-changes.ts';
+import type { Register } from '../cluster/register/register.ts';
 import {
-  type CopyTraits,
   type RegisterDocument,
   type ReplicationMode,
   type StorageGroupRecord,
@@ -20,15 +18,19 @@ import {
 import { type ClusterTiming, defaultTiming } from '../cluster/timing.ts';
 import { NO_BALLOT } from '../cluster/votes/acceptor.ts';
 import type { AcceptorPlace } from '../cluster/votes/acceptor-places.ts';
+import type { AcceptorSet } from '../cluster/votes/acceptor-set.ts';
 import type { AcceptorState } from '../cluster/votes/acceptor-state.ts';
 import { CasPaxosRegister } from '../cluster/votes/caspaxos-register.ts';
 import { type ChannelPace, directoryLimits } from '../copy-api/limits.ts';
 import type { Serving } from '../replication/copy-options.ts';
 import { Administrator } from './administrator.ts';
 import { DOMAIN, SimulatedClient } from './client.ts';
-import type { ClusterOptions, SharedStorageOptions } from './cluster-options.ts';
+import type { ClusterOptions } from './cluster-options.ts';
 import { CopyHome } from './copy-home.ts';
-import { FrontEnds, SERVER_ADDRESS } from './front-ends/front-ends.ts';
+import { keptByAdministrator } from './etcd/kept-on-disk.ts';
+import { etcdPlace, SimulatedEtcd } from './etcd/simulated-etcd.ts';
+import { writeFirstRegister } from './first-register.ts';
+import { FrontEnds } from './front-ends/front-ends.ts';
 import { History } from './history.ts';
 import { PortDisk } from './machine/disk-ports.ts';
 import { SimulatedArchive } from './machine/simulated-archive.ts';
@@ -57,10 +59,6 @@ const IDENTITY = { clusterId: 'simulated', incarnation: 1 };
 
 type HostBasics = 'timing' | 'fileSizeBytes' | 'nodes' | 'locals';
 
-function withAddress(document: RegisterDocument | undefined): RegisterDocument | undefined {
-  return document && setAddresses(document, SERVER, { addresses: [SERVER_ADDRESS], command: undefined });
-}
-
 /** A promise of docs/guarantees.md or docs/invariants.md that was broken. */
 export class Violation extends Error {
   override name = 'Violation';
@@ -82,6 +80,8 @@ export interface Checker {
   answered?(host: SimulatedHost, epoch: number, lsn: number): void;
   /** A majority of the votes has a new value; `before` is the one that was seen before it. */
   chosen?(before: RegisterDocument | undefined, after: RegisterDocument): void;
+  /** One transaction has changed the register in etcd. */
+  writtenInEtcd?(before: RegisterDocument, after: RegisterDocument): void;
   /** A vote has stored another state than the one it had. */
   voted?(before: AcceptorState, after: AcceptorState): void;
   /** From time to time, while anything may happen. */
@@ -109,13 +109,13 @@ export class SimulatedCluster {
   readonly share = SHARE;
   readonly spareVote = SPARE_SHARE;
   readonly #movingVotes: MovingVotes | undefined;
-  /** Names of the acceptors. */
+  /** Names of the first acceptors. etcd stands where the share does. */
   readonly votes: readonly string[];
+  readonly etcd: SimulatedEtcd | undefined;
+  readonly beginsInEtcd: boolean;
   readonly mode: ReplicationMode;
   readonly timing: ClusterTiming;
-  readonly #circularLogging: boolean;
-  readonly #traits: Readonly<Record<string, CopyTraits>>;
-  readonly #shared: SharedStorageOptions | undefined;
+  readonly #options: ClusterOptions;
   readonly #checkers: Checker[] = [];
   readonly #broken = Promise.withResolvers<never>();
   /** Activations that were seen: the first one and every failover or move after it. */
@@ -129,21 +129,23 @@ export class SimulatedCluster {
     this.mode = options.mode ?? 'sync';
     this.timing = timing;
     const pace = options.channelPace ?? directoryLimits;
-    this.#circularLogging = options.circularLogging ?? false;
-    const { traits = {}, locals = [] } = options;
-    this.#traits = traits;
-    this.#shared = options.sharedStorage;
+    this.#options = options;
+    const { locals = [] } = options;
     const copies = [...nodes, ...locals];
     this.random = new SeededRandom(seed);
     this.time = new SimulatedTime(this.#chance());
     const names = options.networks ?? ['Public'];
     this.network = new SimulatedNetwork(this.time, this.#chance(), { names, nodes }, options.ports?.network);
     this.story = new Story(this.time);
-    this.power = new PowerSwitch(this.time, this.#shared?.fence);
+    this.power = new PowerSwitch(this.time, options.sharedStorage?.fence);
     this.archive = options.archive && new SimulatedArchive(this.time, seed, options.archive);
-    const acceptors = options.quorumDisk === true ? [] : nodes;
+    const etcd = { seed, time: this.time, network: this.network, share: SHARE, nodes };
+    this.etcd = options.etcd && new SimulatedEtcd({ ...etcd, onWritten: (...what) => this.#onWrittenInEtcd(...what) });
+    this.beginsInEtcd = options.etcd === 'has the register';
+    const acceptors = options.quorumDisk === true || this.beginsInEtcd ? [] : nodes;
     this.votes = acceptors.length % 2 === 0 ? [...acceptors, SHARE] : acceptors;
-    if (options.movesVotes === true) this.#movingVotes = new MovingVotes(IDENTITY, this.#firstPlaces(), this.#onChosen);
+    if (options.movesVotes === true || this.etcd !== undefined)
+      this.#movingVotes = new MovingVotes(IDENTITY, this.#firstPlaces(), this.#onChosen);
     this.hosts = this.#makeHosts({ ...options, timing, fileSizeBytes, nodes, locals });
     const share = this.#share(SHARE);
     if (this.#movingVotes !== undefined) this.#share(SPARE_SHARE);
@@ -182,12 +184,13 @@ export class SimulatedCluster {
       identity: IDENTITY,
       votes: this.votes,
       copies: [...nodes, ...locals],
-      sharedHome: this.#shared && this.#sharedHome(),
+      sharedHome: options.sharedStorage && this.#sharedHome(),
       fence: (name: string) => this.power.switchOff(this.host(name)),
       storageGroup: STORAGE_GROUP,
       ports: options.ports ?? {},
       software: options.software ?? presentSoftware,
       movingVotes: this.#movingVotes,
+      etcd: this.etcd,
       time: this.time,
       network: this.network,
       story: this.story,
@@ -216,6 +219,7 @@ export class SimulatedCluster {
     this.#check((checker) => checker.chosen?.(before, after));
 
   #firstPlaces(): readonly AcceptorPlace[] {
+    if (this.beginsInEtcd) return [etcdPlace];
     return this.votes.map((name) => ({ kind: name === SHARE ? 'process' : 'host', name }));
   }
 
@@ -272,11 +276,17 @@ export class SimulatedCluster {
     const proposer = 'settings';
     // Its own chances: whether somebody administers the cluster changes nothing of what else befalls it.
     const random = new SeededRandom(this.seed ^ 0xad);
-    const logger = this.story.logger('settings');
     const register =
-      this.#movingVotes?.open({ name: proposer, network, clock, random, logger }) ??
-      new CasPaxosRegister({ acceptors, proposer, clock, random });
-    return new Administrator({ register, clock, story: this.story, storageGroup: STORAGE_GROUP });
+      this.#openSet(proposer, process, clock, random) ?? new CasPaxosRegister({ acceptors, proposer, clock, random });
+    const looksAround = this.etcd !== undefined;
+    return new Administrator({ register, clock, story: this.story, storageGroup: STORAGE_GROUP, looksAround });
+  }
+
+  /** Of an administrator, where the set of votes changes. */
+  #openSet(name: string, process: SimulatedProcess, clock: Clock, random: SeededRandom): AcceptorSet | undefined {
+    const etcd = this.etcd?.access({ name, machine: CLIENTS, clock, memory: keptByAdministrator(this.hosts) });
+    const network = this.network.of(CLIENTS, process);
+    return this.#movingVotes?.open({ name, network, clock, random, logger: this.story.logger(name), etcd });
   }
 
   #chance(): SeededRandom {
@@ -310,45 +320,32 @@ export class SimulatedCluster {
 
   async #form(): Promise<void> {
     const process = new SimulatedProcess('administrator');
+    const register = await this.#admitFirstVotes(process);
+    const formatLevel = Math.min(...this.hosts.map(({ software }) => software.highest));
+    const names = { server: SERVER, storageGroup: STORAGE_GROUP, copies: this.hosts.map(({ name }) => name) };
+    await writeFirstRegister(register, { clusterId: IDENTITY.clusterId, formatLevel, ...names }, this.#options);
+    process.kill();
+  }
+
+  async #admitFirstVotes(process: SimulatedProcess): Promise<Register> {
     const clock = new MachineClock(this.time, { drift: 0, startMs: 0 }).of(process);
-    const disks = this.register.disks;
-    const acceptors = disks.map((disk, index) => {
+    const set = this.beginsInEtcd ? this.#openSet('administrator', process, clock, this.#chance()) : undefined;
+    const acceptors = this.register.disks.map((disk, index) => {
       const name = this.votes[index] ?? '';
       const onStored = this.#movingVotes && this.#onVoteStored(name);
       const vote = new SimulatedVote(new PortDisk({ disk, process, root: 'cluster' }), onStored && { onStored });
       return vote.as(name, IDENTITY);
     });
-    for (const acceptor of acceptors) await acceptor.initialise(NO_BALLOT, undefined);
-    const register = new CasPaxosRegister({ acceptors, proposer: 'administrator', clock, random: this.#chance() });
-    const names = this.hosts.map(({ name }) => name);
-    const steps = [
-      formCluster(IDENTITY.clusterId, Math.min(...this.hosts.map(({ software }) => software.highest))),
-      (document: RegisterDocument | undefined) =>
-        document &&
-        addStorageGroup(document, {
-          name: STORAGE_GROUP,
-          copies: names,
-          mode: this.mode,
-          sharedStorage: this.#shared !== undefined,
-          circularLogging: this.#circularLogging,
-        }),
-      ...(this.#shared === undefined || this.#shared.fence === 'none'
-        ? []
-        : [(document: RegisterDocument | undefined) => document && setFenceCommand(document, STORAGE_GROUP, 'off')]),
-      ...Object.entries(this.#traits).map(
-        ([copy, traits]) =>
-          (document: RegisterDocument | undefined) =>
-            document && setTraits(document, STORAGE_GROUP, copy, traits),
-      ),
-      (document: RegisterDocument | undefined) =>
-        document && addServer(document, { name: SERVER, storageGroups: [STORAGE_GROUP], redundantMachines: names }),
-      ...(this.frontEnds === undefined ? [] : [withAddress]),
-    ];
-    for (const step of steps) {
-      const outcome = await register.change(step, { timeoutMs: 1_000 });
-      assert(outcome.kind === 'changed', 'A cluster is formed while nothing is broken');
-    }
-    process.kill();
+    for (const acceptor of set?.acceptors ?? acceptors) await acceptor.initialise(NO_BALLOT, undefined);
+    return set ?? new CasPaxosRegister({ acceptors, proposer: 'administrator', clock, random: this.#chance() });
+  }
+
+  #onWrittenInEtcd(document: RegisterDocument, incarnation: number, isAfterLoss: boolean): void {
+    const before = this.register.chosen();
+    const isNext = before !== undefined && !isAfterLoss && before.votes?.incarnation === document.votes?.incarnation;
+    if (isNext) this.#check((checker) => checker.writtenInEtcd?.(before, document));
+    this.#movingVotes?.noteWrittenInEtcd(document, incarnation, isAfterLoss);
+    this.register.noteStored(this.time.nowMs);
   }
 
   #onVoteStored(name: string): VoteRules['onStored'] {
@@ -413,12 +410,12 @@ export class SimulatedCluster {
   }
 
   get hasMovingVotes(): boolean {
-    return this.#movingVotes !== undefined;
+    return this.#options.movesVotes === true;
   }
 
   /** Of shared storage: whoever has the files open can be cut off from them. */
   get fencesOff(): boolean {
-    return this.#shared?.fence === 'works';
+    return this.#options.sharedStorage?.fence === 'works';
   }
 
   isReadable(vote: string): boolean {

@@ -11,17 +11,22 @@ import type { MemoryEtcd } from './memory-etcd.ts';
 const LATE_MS = 4_000;
 const WATCH_OPEN_TIMEOUT_MS = 5_000;
 
+/** `isThere`: of the way to etcd, and not of the way back. */
+type OfWay<T> = (isThere: boolean) => T;
+
 export class MemoryEtcdClient implements Etcd {
   /** `bytes`: of keys and values, both ways, with what watches have told. */
   readonly traffic = { requests: 0, bytes: 0 };
   readonly #etcd: MemoryEtcd;
   readonly #clock: Clock;
-  readonly #isCut: () => boolean;
+  readonly #isCut: OfWay<boolean>;
+  readonly #slowMs: OfWay<number>;
   readonly #watches = new Set<Cancel>();
   #isClosed = false;
 
-  /** While `isCut`, whatever is sent either way is lost. */
-  constructor(etcd: MemoryEtcd, clock: Clock, isCut: () => boolean = () => false) {
+  /** While `isCut`, what is sent that way is lost. It takes up to `slowMs` longer. */
+  constructor(etcd: MemoryEtcd, clock: Clock, isCut: OfWay<boolean> = () => false, slowMs: OfWay<number> = () => 0) {
+    this.#slowMs = slowMs;
     this.#etcd = etcd;
     this.#clock = clock;
     this.#isCut = isCut;
@@ -64,16 +69,16 @@ export class MemoryEtcdClient implements Etcd {
       });
     const onChange = (value: string | undefined, revision: number): void => {
       // What was lost is never made up for: the watch is silent from here on.
-      if (this.#isCut()) return close?.();
+      if (this.#isCut(false)) return close?.();
       this.#count([[key, value]]);
       tell(() => watcher.onChange(value, revision));
     };
     this.#watches.add(cancel);
     this.#call<void>(WATCH_OPEN_TIMEOUT_MS, 0, (answer) => {
-      if (this.#isCut()) return;
+      if (this.#isCut(false)) return;
       answer();
       if (!this.#watches.has(cancel)) return;
-      close = this.#etcd.watch({ key, onChange, onEnd });
+      close = this.#etcd.watch({ key, onChange, onEnd: (reason) => this.#isCut(false) || onEnd(reason) });
       tell(() => watcher.onOpen());
     }).catch((error: Problem) => onEnd(error.message));
     return cancel;
@@ -91,8 +96,8 @@ export class MemoryEtcdClient implements Etcd {
     const { promise, resolve, reject } = Promise.withResolvers<T>();
     const cancel = this.#clock.after(timeoutMs, () => reject(failure('EtcdFailed', 'it does not answer in time')));
     const sendBack = (settle: () => void): void => {
-      if (this.#isCut()) return;
-      this.#clock.after(this.#wayMs(), () => {
+      if (this.#isCut(false)) return;
+      this.#clock.after(this.#wayMs(false), () => {
         cancel();
         settle();
       });
@@ -102,8 +107,9 @@ export class MemoryEtcdClient implements Etcd {
       else etcd.whenDeciding(() => work((value) => sendBack(() => resolve(value))));
     };
     this.traffic.requests += 1;
+    if (this.#isCut(true)) return promise;
     if (etcd.trouble.outage === 'refuses') sendBack(() => reject(failure('EtcdNotAsked', 'it has no leader')));
-    else if (!this.#isCut()) etcd.time.after(this.#wayMs() + lateMs + this.#upTo(etcd.trouble.slowMs ?? 0), decide);
+    else etcd.time.after(this.#wayMs(true) + lateMs + this.#upTo(etcd.trouble.slowMs ?? 0), decide);
     return promise;
   }
 
@@ -112,16 +118,16 @@ export class MemoryEtcdClient implements Etcd {
     const waiting: (() => void)[] = [];
     return (news) => {
       waiting.push(news);
-      this.#clock.after(this.#wayMs(), () => {
+      this.#clock.after(this.#wayMs(false), () => {
         const first = waiting.shift();
         if (isWanted()) first?.();
       });
     };
   }
 
-  #wayMs(): number {
+  #wayMs(isThere: boolean): number {
     const { minMs, maxMs } = this.#etcd.latency;
-    return minMs + this.#upTo(maxMs - minMs);
+    return minMs + this.#upTo(maxMs - minMs + this.#slowMs(isThere));
   }
 
   #upTo(boundMs: number): number {

@@ -68,6 +68,10 @@ export class MemoryEtcd {
     return this.#trouble;
   }
 
+  get isFull(): boolean {
+    return this.#space !== 'enough';
+  }
+
   get watchCount(): number {
     return this.#watches.size;
   }

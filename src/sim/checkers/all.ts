@@ -20,15 +20,17 @@ import { ReserveWaits } from './reserve-waits.ts';
 import { SameHistory } from './same-history.ts';
 import { ShownStays } from './shown-stays.ts';
 import { StandbyIsLate } from './standby-is-late.ts';
+import { TakeoversWait } from './takeovers-wait.ts';
 import { ToldIsDurable } from './told-is-durable.ts';
 import { VotesKeepPromises } from './votes-keep-promises.ts';
 
 export function allCheckers(cluster: SimulatedCluster): readonly Checker[] {
   return [
-    new RegisterHistory(),
+    new RegisterHistory(cluster.etcd !== undefined),
     new VotesKeepPromises(),
     new OneActive(),
     new LeaseCounts(cluster),
+    new TakeoversWait(cluster),
     new EpochsGrow(cluster),
     new CommittedInSet(cluster),
     new InSyncHoldsAll(cluster),

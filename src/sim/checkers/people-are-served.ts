@@ -80,7 +80,8 @@ export class PeopleAreServed implements Checker {
 
   /** Together with a majority of the votes. */
   #decides({ name, isUp, isPaused }: SimulatedHost): boolean {
-    const { votes, hosts, network } = this.#cluster;
+    const { votes, hosts, network, etcd } = this.#cluster;
+    if (etcd?.isWellFor(name) === false) return false;
     const answers = (vote: string): boolean => {
       const host = hosts.find((each) => each.name === vote);
       return (host === undefined || (host.isUp && !host.isPaused && !host.disk.isHung)) && network.reaches(name, vote);

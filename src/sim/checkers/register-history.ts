@@ -1,6 +1,7 @@
 /**
  * S1, S12: the register has one history. Its versions count up and none has two contents; an epoch has one owner and
- * never comes back; incarnations, and the renewals within one, count up too.
+ * never comes back; incarnations, and the renewals within one, count up too. In etcd a renewal leaves the version
+ * as it is.
  */
 import { isDeepStrictEqual } from 'node:util';
 import type { RegisterDocument, StorageGroupRecord } from '../../cluster/register/register-document.ts';
@@ -11,8 +12,14 @@ export class RegisterHistory implements Checker {
   /** Of each epoch of each storage group. */
   readonly #owners = new Map<string, string>();
 
+  readonly #hasEtcd: boolean;
+
+  constructor(hasEtcd: boolean) {
+    this.#hasEtcd = hasEtcd;
+  }
+
   chosen(before: RegisterDocument | undefined, after: RegisterDocument): void {
-    if (before !== undefined) compareVersions(before, after);
+    if (before !== undefined) compareVersions(before, after, this.#hasEtcd ? withoutRenewals : (each) => each);
     for (const [name, group] of Object.entries(after.storageGroups)) {
       this.#noteOwner(name, group);
       const epochBefore = before?.storageGroups[name]?.epoch ?? 0;
@@ -40,8 +47,18 @@ export class RegisterHistory implements Checker {
   }
 }
 
-function compareVersions(before: RegisterDocument, after: RegisterDocument): void {
-  const isSame = after.version === before.version && isDeepStrictEqual(before, after);
+function withoutRenewals(document: RegisterDocument): object {
+  const nodes = Object.entries(document.nodes).map(([name, node]) => [name, { ...node, lease: 0 }]);
+  const groups = Object.entries(document.storageGroups).map(([name, group]) => [name, { ...group, hint: 0 }]);
+  return { ...document, nodes, storageGroups: groups };
+}
+
+function compareVersions(
+  before: RegisterDocument,
+  after: RegisterDocument,
+  contentOf: (document: RegisterDocument) => object,
+): void {
+  const isSame = after.version === before.version && isDeepStrictEqual(contentOf(before), contentOf(after));
   if (after.version > before.version || isSame) return;
   throw new Violation('S12', `version ${before.version} of the register is followed by another ${after.version}`);
 }

@@ -8,6 +8,7 @@ import type { SimulatedCluster } from '../simulated-cluster.ts';
 import type { SimulatedHost } from '../simulated-host.ts';
 import type { SimulatedHub } from '../simulated-hub.ts';
 import { archiveFaults } from './archive-faults.ts';
+import { etcdFaults } from './etcd-faults.ts';
 import { oneOf } from './fault.ts';
 import { faults } from './faults.ts';
 import { frontEndFaults } from './front-end-faults.ts';
@@ -25,6 +26,7 @@ const allFaults = {
   ...frontEndFaults,
   ...hangFaults,
   ...archiveFaults,
+  ...etcdFaults,
 };
 
 export type FaultKind = keyof typeof allFaults;

@@ -6,7 +6,7 @@
 import { SeededRandom } from '../../base/random.ts';
 import type { ClusterTiming } from '../../cluster/timing.ts';
 import { type ChannelPace, directoryLimits } from '../../copy-api/limits.ts';
-import type { SeedWorld } from '../seed-world.ts';
+import type { RegisterKind, SeedWorld } from '../seed-world.ts';
 import { type NemesisPace, stormPace } from './nemesis.ts';
 
 export interface LifePlan {
@@ -27,11 +27,11 @@ const FAILBACK_AFTER_MS = 4_000;
 
 const LONG_FAULTS: NemesisPace = { durationMs: 80_000, meanPauseMs: 15_000, longestMs: [8_000, 30_000, 30_000] };
 
-/** A world of its own has storms only. */
-export function planLife(seed: number, world: SeedWorld | undefined): LifePlan {
+/** A world of its own has storms only. So has etcd, whose own times do not grow with the cluster's. */
+export function planLife(seed: number, world: SeedWorld | undefined, register: RegisterKind): LifePlan {
   const random = new SeededRandom(seed ^ 0x11fe);
   if (world?.hasLongFaults === true) return { slowness: 1, pace: LONG_FAULTS, longestMailPauseMs: 1_000 };
-  if (world !== undefined || random.below(LONG_LIVES) > 0) {
+  if (world !== undefined || random.below(LONG_LIVES) > 0 || register === 'etcd') {
     return { slowness: 1, pace: stormPace(random), longestMailPauseMs: 400 };
   }
   const durationMs = HOUR_MS + random.below(3 * HOUR_MS);

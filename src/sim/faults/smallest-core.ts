@@ -25,10 +25,22 @@ export type CoreOutcome = 'lived' | 'excused';
 
 /** undefined when the votes that would be left cannot decide anything: one of them has lost its disk. */
 export function drawCore(cluster: SimulatedCluster, random: Random): SmallestCore | undefined {
+  if (cluster.etcd !== undefined) return drawBesideEtcd(cluster, random);
   const outside = cluster.votes[random.below(cluster.votes.length)];
   const isReadable = (vote: string): boolean => vote === outside || cluster.isReadable(vote);
   if (outside === undefined || cluster.hasMovingVotes || !cluster.votes.every(isReadable)) return undefined;
   return { outside, hosts: cluster.hosts.filter(({ name }) => name !== outside) };
+}
+
+/** etcd and all nodes but one. A restore of etcd needs that one too. */
+function drawBesideEtcd(cluster: SimulatedCluster, random: Random): SmallestCore | undefined {
+  if (cluster.hasMovingVotes || !cluster.administrator.isDone) return undefined;
+  const outside = oneOf(random, cluster.hosts);
+  return { outside: outside.name, hosts: cluster.hosts.filter((host) => host !== outside) };
+}
+
+function machinesOf({ votes, hosts }: SimulatedCluster): readonly string[] {
+  return [...new Set([...votes, ...hosts.map(({ name }) => name)])];
 }
 
 /**
@@ -39,7 +51,7 @@ export async function liveInCore(
   cluster: SimulatedCluster,
   { core, random, limitMs }: { core: SmallestCore; random: Random; limitMs: number },
 ): Promise<CoreOutcome> {
-  const votes = cluster.votes.filter((vote) => vote !== core.outside);
+  const votes = machinesOf(cluster).filter((vote) => vote !== core.outside);
   cluster.story.tell('world', `only ${votes.join(' and ')} are mended`);
   cluster.network.healAll();
   cluster.power.attend(cluster.timing.graceMs);
@@ -55,7 +67,7 @@ export async function liveInCore(
 
 function leaveBroken(cluster: SimulatedCluster, outside: string, random: Random): void {
   const host = cluster.hosts.find(({ name }) => name === outside);
-  const ends = [...cluster.votes, cluster.hub.name, CLIENTS].filter((end) => end !== outside);
+  const ends = [...machinesOf(cluster), cluster.hub.name, CLIENTS].filter((end) => end !== outside);
   const cutOff = (): void => void cut(cluster, bothWays(outside, ends));
   if (host === undefined) return cutOff();
   host.isGivenUp = true;

@@ -12,7 +12,7 @@ import type { SimulatedHost } from '../simulated-host.ts';
 import { type Fault, nothing, oneOf, removesCopy } from './fault.ts';
 
 /** Longer than a change of the set takes with every vote slow. */
-const PATIENCE_MS = 8_000;
+export const PATIENCE_MS = 8_000;
 
 export const voteFaults = {
   'witness replaced': (cluster, random) => {
@@ -62,7 +62,7 @@ function witness(name: string): AcceptorPlace {
   return { kind: 'process', name };
 }
 
-function changeVotes(cluster: SimulatedCluster, random: Random, places: readonly AcceptorPlace[]): void {
+export function changeVotes(cluster: SimulatedCluster, random: Random, places: readonly AcceptorPlace[]): void {
   if (!cluster.hasMovingVotes) return;
   const names = places.map(({ name }) => name).join(', ');
   order(cluster, random, `the votes are ${names}`, (set) => set.changePlaces(places));

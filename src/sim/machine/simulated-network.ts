@@ -207,6 +207,10 @@ export class SimulatedNetwork {
     this.#slowMs.set(`${from}>${to}`, extraMs);
   }
 
+  slownessMs(from: string, to: string): number {
+    return this.#slowMs.get(`${from}>${to}`) ?? 0;
+  }
+
   /** What goes wrong with frames of this direction from now on; undefined: nothing. */
   disturb(from: string, to: string, noise: WireNoise | undefined): void {
     if (noise === undefined) this.#noises.delete(`${from}>${to}`);

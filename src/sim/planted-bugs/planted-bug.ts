@@ -8,6 +8,8 @@ import type { Watchdog } from '../../base/watchdog.ts';
 import type { Network } from '../../base/wire/network.ts';
 import type { AddressPort } from '../../cluster/addresses/address-keeper.ts';
 import type { CopyControl, CopyRequests } from '../../cluster/copy-control.ts';
+import type { Etcd } from '../../cluster/etcd/etcd.ts';
+import type { RegisterMemory } from '../../cluster/etcd/register-memory.ts';
 import type { FenceHost } from '../../cluster/ownership/fencing.ts';
 import type { Register } from '../../cluster/register/register.ts';
 import type { StandbyLag } from '../../cluster/register/register-document.ts';
@@ -20,7 +22,7 @@ import type { ReturnMail } from '../../replication/passive/quarantine.ts';
 import type { MailStore } from '../../store/mail-store.ts';
 import type { QueueLimits } from '../../transport/limits.ts';
 import type { DiskTraits, SimulatedDisk } from '../machine/simulated-disk.ts';
-import type { SeedWorld } from '../seed-world.ts';
+import type { RegisterKind, SeedWorld } from '../seed-world.ts';
 import type { SimulatedSoftware } from '../software.ts';
 
 /** What a port knows of where it stands. */
@@ -46,6 +48,9 @@ export interface BugPorts {
   /** The votes as the register of `host` asks them. */
   readonly wrapAcceptors?: (acceptors: readonly Acceptor[], host: string) => readonly Acceptor[];
   readonly wrapRegister?: (register: Register, place: PortPlace) => Register;
+  readonly wrapEtcd?: (etcd: Etcd, place: PortPlace) => Etcd;
+  /** What a host keeps of the register in etcd. */
+  readonly wrapMemory?: (memory: RegisterMemory) => RegisterMemory;
   readonly wrapRequests?: (requests: CopyRequests) => CopyRequests;
   readonly wrapControl?: (control: CopyControl, place: PortPlace) => CopyControl;
   /** By which a service judges the process of its copy. */
@@ -85,6 +90,8 @@ export interface PlantedBug extends SeedWorld {
   readonly breaks: string;
   /** Seeds, from 1 on, within which it must be found. */
   readonly budgetSeeds: number;
+  /** It is a bug of this register alone. Any other is looked for on votes, and on request in etcd. */
+  readonly register?: RegisterKind;
   /** Without it its world has none. */
   readonly hasArchive?: boolean;
   readonly ports: BugPorts;

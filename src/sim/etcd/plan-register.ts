@@ -1,0 +1,24 @@
+/** Which register a seed has. Each choice has a draw of its own, so that a seed on votes befalls the same as without them. */
+import { SeededRandom } from '../../base/random.ts';
+import type { ClusterOptions } from '../cluster-options.ts';
+import { failedOnEtcd, failedSeeds } from '../failed-seeds.ts';
+import { planLife } from '../faults/plan-life.ts';
+import type { RegisterKind, SeedWorld } from '../seed-world.ts';
+
+/** One seed of so many has an etcd. */
+const ETCD = 3;
+/** In one of so many of those the register moves between etcd and votes. */
+const MOVES = 3;
+
+/** A long life stays one. */
+export function drawRegister(seed: number, world: SeedWorld | undefined): RegisterKind {
+  if (failedOnEtcd.includes(seed)) return 'etcd';
+  if (failedSeeds.includes(seed) || planLife(seed, world, 'votes').slowness > 1) return 'votes';
+  return new SeededRandom(seed ^ 0xe7c0).below(ETCD) === 0 ? 'etcd' : 'votes';
+}
+
+export function planEtcd(seed: number, world: SeedWorld | undefined): Pick<ClusterOptions, 'etcd' | 'movesVotes'> {
+  const random = new SeededRandom(seed ^ 0xe7c1);
+  const isMoved = world === undefined ? random.below(MOVES) === 0 : world.faults?.includes('register moved') === true;
+  return { etcd: isMoved && random.below(2) === 0 ? 'is empty' : 'has the register', movesVotes: isMoved };
+}
