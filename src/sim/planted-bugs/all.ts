@@ -1,5 +1,6 @@
 /** Every planted bug. The table in docs/planted-bugs.md tells them; a test holds it against this list. */
 import { archiveBugs } from './archive.ts';
+import { etcdBugs } from './etcd.ts';
 import { frontEndBugs } from './front-ends.ts';
 import { furtherCopiesBugs } from './further-copies.ts';
 import { hangBugs } from './hangs.ts';
@@ -17,6 +18,7 @@ import { versionBugs } from './versions.ts';
 export const plantedBugs: readonly PlantedBug[] = [
   ...logAndDiskBugs,
   ...registerAndVotesBugs,
+  ...etcdBugs,
   ...leaseBugs,
   ...ownershipBugs,
   ...sharedStorageBugs,

@@ -1,0 +1,72 @@
+/** What is measured of a large simulated cluster, for its test and for `npm run bench -- cluster`. Times are simulated. */
+import { present } from '../../base/assert.ts';
+import { defaultTiming } from '../../cluster/timing.ts';
+import { ManyNodes, type ManyNodesOptions } from './many-nodes.ts';
+
+const LIMIT_MS = 60_000;
+/** Until watches are open, and the takeovers of the start are noted as served. */
+const CALM_MS = 600;
+/** A whole number of renewals and of hints. */
+const TRAFFIC_MS = 2_000;
+
+export interface NodeTraffic {
+  readonly requestsPerSecond: number;
+  /** Of keys and values, both ways, with what watches tell. */
+  readonly bytesPerSecond: number;
+}
+
+export interface ManyNodesFigures extends NodeTraffic {
+  /** Until every storage group is served, with both copies in sync. */
+  readonly coldStartMs: number;
+  /** From a node's death until all its storage groups are served again. */
+  readonly takeoverMs: number;
+  /** From the end of an outage of etcd until all are served again, and the copies that were activated for it. */
+  readonly afterOutageMs: number;
+  readonly activationsAfterOutage: number;
+}
+
+export function measureManyNodes(options: ManyNodesOptions, outageMs = 2_500): Promise<ManyNodesFigures> {
+  const world = new ManyNodes(options);
+  return world.run(async () => {
+    const coldStartMs = await startAndCalm(world);
+    const traffic = await trafficOf(world);
+    const outage = await surviveOutage(world, 'hangs', outageMs);
+    world.kill(present(world.nodes[0], 'A cluster has a node'));
+    return { coldStartMs, ...traffic, ...outage, takeoverMs: await world.untilServed(LIMIT_MS) };
+  });
+}
+
+/** The milliseconds until it had settled. */
+export async function startAndCalm(world: ManyNodes): Promise<number> {
+  await world.start();
+  const tookMs = await world.untilSettled(LIMIT_MS);
+  await world.time.sleep(CALM_MS);
+  return tookMs;
+}
+
+/** The mean of all nodes. */
+export async function trafficOf({ nodes, time }: ManyNodes): Promise<NodeTraffic> {
+  const sum = (name: 'requests' | 'bytes'): number => nodes.reduce((all, { client }) => all + client.traffic[name], 0);
+  const [requests, bytes] = [sum('requests'), sum('bytes')];
+  await time.sleep(TRAFFIC_MS);
+  const nodeSeconds = (nodes.length * TRAFFIC_MS) / 1_000;
+  return {
+    requestsPerSecond: (sum('requests') - requests) / nodeSeconds,
+    bytesPerSecond: (sum('bytes') - bytes) / nodeSeconds,
+  };
+}
+
+export async function surviveOutage(
+  world: ManyNodes,
+  outage: 'refuses' | 'hangs',
+  outageMs: number,
+): Promise<Pick<ManyNodesFigures, 'afterOutageMs' | 'activationsAfterOutage'>> {
+  const { activations, etcd, time } = world;
+  etcd.setTrouble({ outage });
+  await time.sleep(outageMs);
+  etcd.setTrouble({});
+  const afterOutageMs = await world.untilServed(LIMIT_MS);
+  // Whoever would take something over has done so by then.
+  await time.sleep(Math.max(0, defaultTiming.graceMs - afterOutageMs));
+  return { afterOutageMs, activationsAfterOutage: world.activations - activations };
+}

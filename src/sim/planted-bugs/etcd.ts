@@ -1,0 +1,149 @@
+/** Planted bugs of the register in etcd: what a transaction compares, and what a host believes. */
+import { isProblem, temporaryProblem } from '../../base/problem.ts';
+import type { Etcd, StoredKey, Transaction, TransactionResult } from '../../cluster/etcd/etcd.ts';
+import { HEAD, LEASES, OWNER } from '../../cluster/etcd/register-keys.ts';
+import type { ChangeOptions, Decide, Register } from '../../cluster/register/register.ts';
+import type { RegisterDocument } from '../../cluster/register/register-document.ts';
+import { altered, type PlantedBug } from './planted-bug.ts';
+
+/** Its writes do not compare these keys. */
+function withoutComparing(etcd: Etcd, isLeftOut: (key: string) => boolean): Etcd {
+  return altered(etcd, {
+    transact: (transaction, timeoutMs) =>
+      etcd.transact({ ...transaction, expected: transaction.expected.filter(([key]) => !isLeftOut(key)) }, timeoutMs),
+  });
+}
+
+/** A renewal answers with the storage groups as the host's last other change has seen them. */
+function renewingBlindly(register: Register): Register {
+  let seen: RegisterDocument | undefined;
+  return altered(register, {
+    change: async (decide: Decide, options: ChangeOptions) => {
+      const outcome = await register.change(decide, options);
+      if (outcome.kind !== 'changed') return outcome;
+      if (options.isRenewal !== true) seen = outcome.document;
+      const groups = Object.entries(outcome.document.storageGroups).map(([name, group]) => {
+        const { active, epoch } = seen?.storageGroups[name] ?? group;
+        return [name, { ...group, active, epoch }];
+      });
+      return { ...outcome, document: { ...outcome.document, storageGroups: Object.fromEntries(groups) } };
+    },
+  });
+}
+
+function withCertainFailures(etcd: Etcd): Etcd {
+  return altered(etcd, {
+    transact: (transaction, timeoutMs) =>
+      etcd.transact(transaction, timeoutMs).catch((error: unknown) => {
+        throw isProblem(error) ? temporaryProblem('EtcdNotAsked', error.message) : error;
+      }),
+  });
+}
+
+/** Whoever only looks at the head and at leases is told what it has heard of them last. */
+function believingWatches(etcd: Etcd): Etcd {
+  const heard = new Map<string, StoredKey | undefined>();
+  let revision = 0;
+  const remembered = ({ writes, reads }: Transaction): TransactionResult | undefined => {
+    const keys = reads.flatMap((read) => ('key' in read && heard.has(read.key) ? read.key : []));
+    if (writes.length > 0 || keys.length < reads.length) return undefined;
+    return { isAsExpected: true, revision, found: keys.flatMap((key) => heard.get(key) ?? []) };
+  };
+  return altered(etcd, {
+    transact: async (transaction, timeoutMs) => {
+      const result = remembered(transaction) ?? (await etcd.transact(transaction, timeoutMs));
+      revision = Math.max(revision, result.revision);
+      for (const stored of result.found)
+        if (stored.key === HEAD || stored.key.startsWith(LEASES)) heard.set(stored.key, stored);
+      return result;
+    },
+    watch: (key, watcher) =>
+      etcd.watch(key, {
+        ...watcher,
+        onChange: (value, at) => {
+          revision = Math.max(revision, at);
+          heard.set(key, value === undefined ? undefined : { key, value, revision: at });
+          watcher.onChange(value, at);
+        },
+      }),
+  });
+}
+
+const inEtcd = { register: 'etcd', mode: 'sync' } as const;
+
+export const etcdBugs: readonly PlantedBug[] = [
+  {
+    ...inEtcd,
+    name: 'lease key not compared',
+    what: "a takeover in etcd does not compare the owner's lease key",
+    breaks: 'C4',
+    budgetSeeds: 60,
+    faults: ['etcd writes late'],
+    ports: {
+      wrapEtcd: (etcd, { host }) => withoutComparing(etcd, (key) => key.startsWith(LEASES) && key !== LEASES + host),
+    },
+  },
+  {
+    ...inEtcd,
+    name: 'head not compared',
+    what: 'a change in etcd does not compare the head, so two get the same version',
+    breaks: 'S12',
+    budgetSeeds: 20,
+    faults: ['power loss of all', 'etcd slow', 'etcd writes late'],
+    ports: { wrapEtcd: (etcd) => withoutComparing(etcd, (key) => key === HEAD) },
+  },
+  {
+    ...inEtcd,
+    name: 'renewal does not read the head',
+    what: 'an owner renews its own key in etcd, and does not see that its storage group was taken over',
+    breaks: 'S5',
+    budgetSeeds: 20,
+    faults: ['stop', 'cut off from etcd'],
+    ports: { wrapRegister: renewingBlindly },
+  },
+  {
+    ...inEtcd,
+    name: 'timeout taken for a failure',
+    what: 'a write that etcd has not answered counts as not made',
+    breaks: 'C4',
+    budgetSeeds: 60,
+    faults: ['etcd writes late', 'move'],
+    ports: { wrapEtcd: withCertainFailures },
+  },
+  {
+    ...inEtcd,
+    name: 'silent watch believed',
+    what: 'a key of which its watch says nothing counts as unchanged',
+    breaks: 'L1',
+    budgetSeeds: 20,
+    faults: ['etcd watches silent', 'database dismounted'],
+    ports: { wrapEtcd: believingWatches },
+  },
+  {
+    ...inEtcd,
+    name: 'restored etcd unnoticed',
+    what: "nobody compares etcd's revision with its Raft log, so a host that was off believes an old snapshot",
+    breaks: 'S8',
+    budgetSeeds: 60,
+    faults: ['etcd restored', 'power loss', 'power loss of all'],
+    ports: { wrapEtcd: (etcd) => altered(etcd, { status: () => Promise.resolve(undefined) }) },
+  },
+  {
+    ...inEtcd,
+    name: 'oldest register remembered',
+    what: 'a host remembers the version with which it started, and none that it has read in etcd since',
+    breaks: 'S8',
+    budgetSeeds: 20,
+    faults: ['etcd files put back', 'etcd emptied', 'move'],
+    ports: { wrapMemory: (memory) => altered(memory, { document: memory.document }) },
+  },
+  {
+    ...inEtcd,
+    name: 'etcd used after the move',
+    what: 'a host goes on in etcd when the register has left it',
+    breaks: 'S8',
+    budgetSeeds: 20,
+    faults: ['register moved', 'move'],
+    ports: { wrapEtcd: (etcd) => withoutComparing(etcd, (key) => key === OWNER) },
+  },
+];
