@@ -32,6 +32,7 @@ interface CachedLease {
 
 export class CachedKeys {
   #revision = 0;
+  #leaseRevision = 0;
   #head: string | undefined;
   #state: State = new Map();
   #checksum = 0;
@@ -42,6 +43,11 @@ export class CachedKeys {
   /** Up to which everything is known. */
   get revision(): number {
     return this.#revision;
+  }
+
+  /** Of anything that it has taken. etcd never answers a later request with an earlier one. */
+  get newestRevision(): number {
+    return Math.max(this.#revision, this.#leaseRevision);
   }
 
   get head(): string | undefined {
@@ -70,6 +76,7 @@ export class CachedKeys {
   takeLease(host: string, text: string | undefined, revision: number): void {
     const known = this.#leases.get(host);
     if (known !== undefined && known.revision >= revision) return;
+    this.#leaseRevision = Math.max(this.#leaseRevision, revision);
     const isSame = known?.text === text;
     const lease = isSame || text === undefined ? undefined : parseLease(host, text);
     this.#leases.set(host, { text, lease: isSame ? known?.lease : lease, revision });

@@ -4,7 +4,7 @@
  * asked of it (etcd-vote.ts): it may have been replaced or restored meanwhile.
  */
 import type { Clock } from '../../base/clock.ts';
-import { temporaryProblem } from '../../base/problem.ts';
+import { type Problem, temporaryProblem } from '../../base/problem.ts';
 import type { AcceptorIdentity } from '../votes/acceptor.ts';
 import { withinTime } from '../within-time.ts';
 import { CachedKeys } from './cached-keys.ts';
@@ -28,16 +28,21 @@ export class EtcdReader {
   #isChecked = false;
   #checking: Promise<void> | undefined;
   #timeoutMs = REQUEST_TIMEOUT_MS;
+  /** Its revision has fallen. The cache would take nothing from it any more. */
+  #hasGoneBack = false;
   #answeredMs: number | undefined;
+  #answeredWallMs = 0;
   #outageEndedMs = Number.NEGATIVE_INFINITY;
 
   constructor(options: EtcdReaderOptions) {
     this.#options = options;
   }
 
-  /** It was checked, and has answered ever since. */
+  /** It was checked, and has answered ever since. Only the wall clock shows that the machine was suspended. */
   get isTrusted(): boolean {
-    return this.#isChecked && this.#options.clock.monotonicMs() - (this.#answeredMs ?? 0) < OUTAGE_MS;
+    const { clock } = this.#options;
+    const silentMs = Math.max(clock.monotonicMs() - (this.#answeredMs ?? 0), clock.wallMs() - this.#answeredWallMs);
+    return this.#isChecked && !this.#hasGoneBack && silentMs < OUTAGE_MS;
   }
 
   get isJustBack(): boolean {
@@ -54,9 +59,12 @@ export class EtcdReader {
     const sentMs = clock.monotonicMs();
     const timeoutMs = Math.max(1, Math.ceil(Math.min(this.#timeoutMs, deadlineMs - sentMs)));
     const expected = [[OWNER, ownerText(identity)] as const, ...transaction.expected];
+    const { newestRevision } = this.cache;
     try {
       const result = await etcd.transact({ ...transaction, expected }, timeoutMs);
       this.#answered();
+      this.#hasGoneBack ||= result.revision < newestRevision;
+      if (this.#hasGoneBack) throw changedJustNow();
       return result;
     } catch (error) {
       this.distrust();
@@ -105,14 +113,13 @@ export class EtcdReader {
     const head = valueIn(result.found, HEAD);
     if (result.isAsExpected && (head === undefined ? 0 : parseHead(head).version) >= keptVersion) return result;
     await this.#check(deadlineMs);
-    throw temporaryProblem('EtcdChanged', 'Cannot use the register in etcd: it was changed just now. Try again.');
+    throw changedJustNow();
   }
 
   async #check(deadlineMs: number): Promise<void> {
     this.distrust();
     // It outlasts a caller who has no time left, and serves the next one.
-    this.#checking ??= this.#options
-      .check()
+    this.#checking ??= this.#disownAndCheck()
       .then(() => {
         this.#answered();
         this.#isChecked = true;
@@ -123,11 +130,26 @@ export class EtcdReader {
     await withinTime(this.#options.clock, deadlineMs, 'ask etcd', this.#checking);
   }
 
+  /** Without the owner key no host's transaction passes, and the check says why (etcd-vote.ts). */
+  async #disownAndCheck(): Promise<void> {
+    const { etcd, identity, check } = this.#options;
+    if (this.#hasGoneBack) {
+      const expected = [[OWNER, ownerText(identity)] as const];
+      await etcd.transact({ expected, writes: [[OWNER, undefined]], reads: [], otherwise: [] }, LONG_TIMEOUT_MS);
+    }
+    await check();
+  }
+
   #answered(): void {
     const nowMs = this.#options.clock.monotonicMs();
     if (nowMs - (this.#answeredMs ?? nowMs) >= OUTAGE_MS) this.#outageEndedMs = nowMs;
     this.#answeredMs = nowMs;
+    this.#answeredWallMs = this.#options.clock.wallMs();
   }
+}
+
+function changedJustNow(): Problem {
+  return temporaryProblem('EtcdChanged', 'Cannot use the register in etcd: it was changed just now. Try again.');
 }
 
 /** It grows at once with a slow answer, and shrinks slowly. A fixed one would turn a slow etcd into none. */

@@ -7,7 +7,8 @@
  * It also notices that etcd has gone back, in two ways. The version is below what this host has read before. Or etcd
  * has more revisions than its Raft log accounts for: each revision takes an entry, and a restore from a snapshot keeps
  * the revisions and begins a new log. The second needs no memory, so it also stops a host that was off. Whoever notices
- * writes it down in etcd, and from then on no host's transaction passes.
+ * writes it down in etcd, and from then on no host's transaction passes. A host that runs may also see the revision
+ * fall (etcd-reader.ts); it deletes the owner key, to the same effect.
  */
 import * as v from 'valibot';
 import { assert } from '../../base/assert.ts';
@@ -57,7 +58,10 @@ interface Loaded {
   readonly record: VoteRecord | undefined;
   /** The most that etcd can have had when it was read, and the least. */
   readonly spareEntries: { readonly now: number; readonly atLeast: number } | undefined;
+  readonly version: number;
+  /** Than what this host has read before. */
   readonly isBehind: boolean;
+  readonly hasOwner: boolean;
 }
 
 export class EtcdVote {
@@ -94,15 +98,22 @@ export class EtcdVote {
   }
 
   /**
-   * Replaces whatever of this cluster is here by `document`, under the set that it names.
-   * Problem('EtcdTaken' | 'VotesChanged'), or of the port.
+   * Replaces whatever of this cluster is here by `document`, under the set that it names. `known`: the newest set
+   * that the caller knows, and the newest version. Problem('EtcdTaken' | 'VoteCounts' | 'VotesChanged'), or of the port.
    */
-  async rewrite(document: RegisterDocument & { readonly votes: VoteSet }): Promise<void> {
+  async rewrite(
+    document: RegisterDocument & { readonly votes: VoteSet },
+    known: { readonly incarnation: number; readonly version: number },
+  ): Promise<void> {
     const identity = { clusterId: document.clusterId, incarnation: document.votes.incarnation };
     const loaded = await this.#load(LONG_TIMEOUT_MS);
     this.#mustBeOurs(loaded.record, identity);
     const state = { identity, promised: NO_BALLOT, accepted: { ballot: NO_BALLOT, value: '' }, set: document.votes };
-    const isNewest = (loaded.record?.state.identity.incarnation ?? 0) < identity.incarnation;
+    const { record } = loaded;
+    const isNewest = (record?.state.identity.incarnation ?? 0) <= known.incarnation;
+    // It may merely have been away while the hosts were asked. What they have decided since would be lost.
+    if (isNewest && record && isLive(record) && faultOf(loaded) === undefined && loaded.version >= known.version)
+      throw new Problem('VoteCounts', 'Cannot restore the register in etcd: it is whole. Nothing is to be done.');
     if (isNewest && (await this.#admit(loaded, state, document))) return;
     throw temporaryProblem('VotesChanged', 'Cannot restore the register in etcd: somebody else does so. Look again.');
   }
@@ -145,10 +156,11 @@ export class EtcdVote {
   async #load(timeoutMs: number): Promise<Loaded> {
     const keptVersion = this.#memory.document?.version ?? 0;
     const status = await this.etcd.status(timeoutMs);
-    const reads = [{ key: VOTE }, { key: HEAD }];
+    const reads = [{ key: VOTE }, { key: HEAD }, { key: OWNER }];
     const { found, revision } = await this.etcd.transact({ expected: [], writes: [], reads, otherwise: [] }, timeoutMs);
     const stored = found.find(({ key }) => key === VOTE);
     const head = valueIn(found, HEAD);
+    const version = head === undefined ? 0 : parseHead(head).version;
     // A member that lags has had fewer entries to spare.
     const isTelling = status !== undefined && status.revision >= (stored?.revision ?? 0);
     return {
@@ -158,7 +170,9 @@ export class EtcdVote {
         now: isTelling ? status.raftIndex - status.revision : Number.POSITIVE_INFINITY,
         atLeast: status.raftIndex - revision,
       },
-      isBehind: (head === undefined ? 0 : parseHead(head).version) < keptVersion,
+      version,
+      isBehind: version < keptVersion,
+      hasOwner: valueIn(found, OWNER) !== undefined,
     };
   }
 
@@ -219,11 +233,11 @@ function isLive({ state: { identity, set }, since }: VoteRecord): boolean {
   return identity.incarnation > 0 && (set?.places.some(isThis) ?? true);
 }
 
-function faultOf({ record, spareEntries, isBehind }: Loaded): string | undefined {
+function faultOf({ record, spareEntries, isBehind, hasOwner }: Loaded): string | undefined {
   if (record === undefined || record.fault !== undefined) return record?.fault;
   if ((spareEntries?.now ?? Number.POSITIVE_INFINITY) < (record.spareEntries ?? Number.NEGATIVE_INFINITY))
     return 'etcd was restored from a snapshot';
-  return isBehind && isLive(record) ? 'etcd has gone back to an earlier state' : undefined;
+  return (isBehind || !hasOwner) && isLive(record) ? 'etcd has gone back to an earlier state' : undefined;
 }
 
 function acceptedIn({ found, revision }: TransactionResult, state: AcceptorState): AcceptorState['accepted'] {

@@ -7,7 +7,7 @@ import type { VoteSet } from '../register/vote-set.ts';
 import { type AcceptorPlace, type EtcdPlace, etcdAmong } from '../votes/acceptor-places.ts';
 import type { Etcd, EtcdSettings } from './etcd.ts';
 import { EtcdVote } from './etcd-vote.ts';
-import { ASK_AROUND_EVERY_MS } from './limits.ts';
+import { ASK_AROUND_EVERY_MS, RESTORE_VERSION_GAP } from './limits.ts';
 import type { RegisterMemory } from './register-memory.ts';
 
 export interface EtcdAccess {
@@ -64,7 +64,8 @@ export class EtcdVotes {
     }
     const incarnation = Math.max(set.incarnation, decided) + 1;
     const votes = { incarnation, places: [place], previous: [place], awaited: {} };
-    await this.at(place).vote.rewrite({ ...kept, version: kept.version + 1, votes });
+    const known = { incarnation: set.incarnation, version: kept.version };
+    await this.at(place).vote.rewrite({ ...kept, version: kept.version + RESTORE_VERSION_GAP, votes }, known);
     return votes;
   }
 

@@ -8,8 +8,11 @@ export const LONG_TIMEOUT_MS = 1_400;
 export const WATCH_SILENCE_MS = 1_000;
 /** After so long without an answer, etcd is checked before it is believed: it may have been restored meanwhile. */
 export const OUTAGE_MS = 1_400;
-/** After an outage all leases have stood still. Their holders get this long to renew before anybody takes over. */
-export const AFTER_OUTAGE_MS = 750;
+/**
+ * After an outage all leases have stood still. Their holders get this long to renew before anybody takes over: a
+ * request that the outage has swallowed must time out first.
+ */
+export const AFTER_OUTAGE_MS = LONG_TIMEOUT_MS + 250;
 /** A change waits this long at most for its host's disk to have the register too. */
 export const KEEP_WAIT_MS = 200;
 /** Between two attempts after a failure. */
@@ -26,3 +29,5 @@ export const MAX_ENDPOINTS = 9;
 export const MAX_SETTING_LENGTH = 500;
 /** While etcd does not answer, a host asks a node this often whether the register has left it. */
 export const ASK_AROUND_EVERY_MS = 1_000;
+/** A restored register's version is so far above the newest that was found: a host that was not asked may know more. */
+export const RESTORE_VERSION_GAP = 1_000_000;

@@ -72,7 +72,7 @@ export function parseKey<S extends v.GenericSchema>(key: string, text: string, s
 }
 
 export function damaged(state: string, cause?: unknown): Problem {
-  const next = 'Restore-ClusterVote etcd writes the register again';
+  const next = "Delete all keys below the cluster's prefix, then run Restore-ClusterVote etcd";
   return new Problem('EtcdDamaged', `Cannot use the register in etcd: ${state}. ${next}.`, { cause });
 }
 

@@ -162,7 +162,7 @@ export class AcceptorSet implements Register {
 
   /**
    * Writes the register into an etcd that has lost it or gone back. `kept`: the newest document that any node has
-   * (etcd/register-memory.ts). Problem('CannotAdmit' | 'VotesChanged' | 'EtcdTaken'), or of the port.
+   * (etcd/register-memory.ts). Problem('CannotAdmit'), or of EtcdVote.rewrite.
    */
   async restoreEtcd(kept: RegisterDocument | undefined): Promise<void> {
     const { set } = this.#present;
