@@ -11,4 +11,4 @@ export const failedSeeds: readonly number[] = [
 ];
 
 /** The same of seeds whose register was in etcd. Those above keep their votes, whatever they would draw. */
-export const failedOnEtcd: readonly number[] = [];
+export const failedOnEtcd: readonly number[] = [9_610_014, 9_610_021, 9_610_036, 9_610_058, 9_610_061, 9_610_068];

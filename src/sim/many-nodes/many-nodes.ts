@@ -3,23 +3,23 @@
  * The copies only remember (stand-in-copy.ts): a thousand real ones would take hours, and no mail passes the register.
  */
 import { assert } from '../../base/assert.ts';
+import type { Clock } from '../../base/clock.ts';
 import { silentLogger } from '../../base/logger.ts';
 import { SeededRandom } from '../../base/random.ts';
 import { ClusterService } from '../../cluster/cluster-service.ts';
 import { formCluster } from '../../cluster/register/changes.ts';
 import { formatRange } from '../../cluster/register/format-level.ts';
 import type { RegisterDocument, StorageGroupRecord } from '../../cluster/register/register-document.ts';
+import { runPeriodically } from '../../cluster/run-periodically.ts';
 import { MemoryEtcd } from '../../cluster/testing/memory-etcd.ts';
 import { MemoryEtcdClient } from '../../cluster/testing/memory-etcd-client.ts';
 import { defaultTiming } from '../../cluster/timing.ts';
 import { NO_BALLOT } from '../../cluster/votes/acceptor.ts';
 import { AcceptorSet } from '../../cluster/votes/acceptor-set.ts';
-import { runPeriodically } from '../../cluster/run-periodically.ts';
 import { etcdPlace } from '../etcd/simulated-etcd.ts';
 import { MachineClock } from '../machine/simulated-clock.ts';
 import { SimulatedProcess } from '../machine/simulated-process.ts';
 import { SimulatedTime } from '../machine/simulated-time.ts';
-import type { Clock } from '../../base/clock.ts';
 import { FIRST_POSITION, StandInCopy } from './stand-in-copy.ts';
 
 const CLUSTER_ID = 'many-nodes';
@@ -64,7 +64,10 @@ export class ManyNodes {
     this.nodes = Array.from({ length: nodes }, (_, index) => this.#makeNode(numbered('node', index)));
     this.groups = Array.from({ length: storageGroups }, (_, index) => {
       const places = [index, index + 1 + (Math.floor(index / nodes) % partners)];
-      return this.#makeCopies(numbered('mbx01\\Storage Group ', index), places.flatMap((at) => this.nodes[at % nodes] ?? []));
+      return this.#makeCopies(
+        numbered('mbx01\\Storage Group ', index),
+        places.flatMap((at) => this.nodes[at % nodes] ?? []),
+      );
     });
   }
 
@@ -79,7 +82,8 @@ export class ManyNodes {
     for (const acceptor of register.acceptors) await acceptor.initialise(NO_BALLOT, undefined);
     const { kind } = await register.change(() => this.#firstDocument(), { timeoutMs: 5_000 });
     assert(kind === 'changed', 'A cluster is formed while nothing is broken');
-    for (const node of this.nodes) node.clock.after(this.#random.below(defaultTiming.renewalMs), () => this.#startNode(node));
+    for (const node of this.nodes)
+      node.clock.after(this.#random.below(defaultTiming.renewalMs), () => this.#startNode(node));
   }
 
   kill(node: Node): void {

@@ -69,6 +69,7 @@ export class StandInCopy extends FakeCopy {
   /** A copy begins to serve only by an activation or a lease, so no moment is missed. */
   #mustServeAlone(): void {
     const serving = this.#options.all.filter(({ isServing }) => isServing).map(({ host }) => host);
-    if (serving.length > 1) this.#options.onBroken(new Error(`${serving.join(' and ')} serve ${this.storageGroup} at once`));
+    if (serving.length > 1)
+      this.#options.onBroken(new Error(`${serving.join(' and ')} serve ${this.storageGroup} at once`));
   }
 }
