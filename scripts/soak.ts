@@ -41,6 +41,7 @@ const steps: readonly Step[] = [
     env: { HOLDFAST_MESSAGES: '1000000' },
   },
   { name: 'every decision', minutes: 15, line: sim('--seeds', '1000', '--coverage') },
+  { name: 'planted bugs on etcd', minutes: 10, line: sim('--planted', '--register', 'etcd') },
   { name: 'every state of the rules', minutes: 15, line: sim('--exhaustive') },
   {
     name: '200 kills while mail leaves',

@@ -3,7 +3,8 @@ import type { Clock } from '../base/clock.ts';
 import type { Random } from '../base/random.ts';
 import type { Network } from '../base/wire/network.ts';
 import type { EtcdAccess } from '../cluster/etcd/etcd-votes.ts';
-import type { Register } from '../cluster/register/register.ts';
+import type { Decide, Register } from '../cluster/register/register.ts';
+import type { RegisterDocument } from '../cluster/register/register-document.ts';
 import type { AcceptorSet } from '../cluster/votes/acceptor-set.ts';
 import { CasPaxosRegister } from '../cluster/votes/caspaxos-register.ts';
 import { KeptOnDisk } from './etcd/kept-on-disk.ts';
@@ -35,7 +36,8 @@ export function openHostRegister(options: HostRegisterOptions): {
   const acceptors = ports.wrapAcceptors?.(asked, name) ?? asked;
   const user = { name, network, clock, random: options.random, own };
   const acceptorSet = host.movingVotes?.open({ ...user, logger: host.story.logger(name), etcd: etcdAccess(options) });
-  const register = acceptorSet ?? new CasPaxosRegister({ ...user, acceptors, proposer: name });
+  const held = acceptorSet && host.etcd && heldToItsWord(acceptorSet, host);
+  const register = held ?? acceptorSet ?? new CasPaxosRegister({ ...user, acceptors, proposer: name });
   return { register: ports.wrapRegister?.(register, { host: name, clock }) ?? register, acceptorSet };
 }
 
@@ -50,10 +52,30 @@ function etcdAccess({
   const kept = new KeptOnDisk(disk, process);
   const memory = wrapMemory?.(kept) ?? kept;
   return etcd.access({
-    name,
     machine: name,
     clock,
     memory,
     wrap: wrapEtcd && ((used) => wrapEtcd(used, { host: name, clock })),
   });
+}
+
+/** C4: a change that ends as 'unavailable' was not made. The lease numbers that it drew would show it. */
+function heldToItsWord(register: Register, { name, movingVotes, onInternalError }: HostOptions): Register {
+  const leaseIn = (document: RegisterDocument | undefined): string =>
+    `${document?.nodes[name]?.incarnation}/${document?.nodes[name]?.lease}`;
+  return {
+    peek: (options) => register.peek(options),
+    change: async (decide, options) => {
+      const renewed: RegisterDocument[] = [];
+      const noting: Decide = (document) => {
+        const decided = decide(document);
+        if (decided !== undefined && options.isRenewal === true) renewed.push(decided);
+        return decided;
+      };
+      const outcome = await register.change(noting, options);
+      if (outcome.kind === 'unavailable' && renewed.map(leaseIn).includes(leaseIn(movingVotes?.chosen)))
+        onInternalError(new Error(`${name} is told that its renewal was not made, and the register has it`));
+      return outcome;
+    },
+  };
 }

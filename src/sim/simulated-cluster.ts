@@ -284,7 +284,7 @@ export class SimulatedCluster {
 
   /** Of an administrator, where the set of votes changes. */
   #openSet(name: string, process: SimulatedProcess, clock: Clock, random: SeededRandom): AcceptorSet | undefined {
-    const etcd = this.etcd?.access({ name, machine: CLIENTS, clock, memory: keptByAdministrator(this.hosts) });
+    const etcd = this.etcd?.access({ machine: CLIENTS, clock, memory: keptByAdministrator(this.hosts) });
     const network = this.network.of(CLIENTS, process);
     return this.#movingVotes?.open({ name, network, clock, random, logger: this.story.logger(name), etcd });
   }

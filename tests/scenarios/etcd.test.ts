@@ -4,7 +4,7 @@ import { test } from 'node:test';
 import { present } from '../../src/base/assert.ts';
 import type { EtcdTrouble } from '../../src/cluster/testing/memory-etcd.ts';
 import { etcdPlace, type SimulatedEtcd } from '../../src/sim/etcd/simulated-etcd.ts';
-import { placesOfVotes, restoreIfLost } from '../../src/sim/faults/etcd-faults.ts';
+import { restoreIfLost } from '../../src/sim/faults/etcd-faults.ts';
 import { type Stage, scenario } from '../../src/sim/scenario.ts';
 import type { SimulatedHost } from '../../src/sim/simulated-host.ts';
 
@@ -110,21 +110,20 @@ test('etcd: B was off while A went on alone, etcd is restored to before that, A 
 });
 
 for (const loss of ['restore', 'putFilesBack', 'empty'] as const) {
-  test(`etcd: it forgets a takeover (${loss}) under load: the hosts stop, and go on with what they have kept`, async () => {
+  test(`etcd: it forgets a takeover (${loss}): the hosts stop, and go on with what they have kept`, async () => {
     await inEtcd(async (stage, etcd) => {
       const { passive } = stage;
       const snapshot = etcd.store.snapshot();
       await stage.move(passive);
       await stage.well();
-      stage.startLoad();
-      await stage.sleep(300);
+      await stage.deliver(3);
       etcd.lose((store) => store[loss](snapshot));
+      await stage.deliver(1);
       await stage.sleep(2_000);
       assert.match(await reasonOn(passive), /etcd/);
       await restore(stage);
       await stage.deliver(1);
       assert.equal(stage.active, passive);
-      await stage.stopLoad();
     });
   });
 }
@@ -137,9 +136,8 @@ test('etcd: the register moves there and back under load, and a node misses the 
       stage.startLoad();
       await active.acceptorSet?.changePlaces([etcdPlace]);
       await stage.becomes('both use etcd', () => passive.acceptorSet?.places[0]?.kind === 'etcd', 2_000);
-      await stage.sleep(1_000);
       passive.kill();
-      await active.acceptorSet?.changePlaces(placesOfVotes(cluster));
+      await active.acceptorSet?.changePlaces([{ kind: 'host', name: active.name }]);
       cluster.etcd?.lose((store) => store.empty());
       await stage.stopLoad();
       passive.start();

@@ -35,7 +35,6 @@ export interface SimulatedEtcdOptions {
 }
 
 export interface EtcdUser {
-  readonly name: string;
   readonly machine: string;
   readonly clock: Clock;
   readonly memory: RegisterMemory;
@@ -44,7 +43,7 @@ export interface EtcdUser {
 
 export class SimulatedEtcd {
   readonly store: MemoryEtcd;
-  /** By user, of its present or last run. */
+  /** By node, of its present or last run. */
   readonly memories = new Map<string, RegisterMemory>();
   readonly #options: SimulatedEtcdOptions;
   readonly #troubles = new Set<EtcdTrouble>();
@@ -63,9 +62,9 @@ export class SimulatedEtcd {
     return this.#state !== 'whole';
   }
 
-  access({ name, machine, clock, memory, wrap = (etcd) => etcd }: EtcdUser): EtcdAccess {
+  access({ machine, clock, memory, wrap = (etcd) => etcd }: EtcdUser): EtcdAccess {
     const { network, share, nodes } = this.#options;
-    this.memories.set(name, memory);
+    if (nodes.includes(machine)) this.memories.set(machine, memory);
     const isCut = (isThere: boolean): boolean =>
       [share, ETCD_NAME].some((end) => (isThere ? network.isCut(machine, end) : network.isCut(end, machine)));
     const slowMs = (isThere: boolean): number =>

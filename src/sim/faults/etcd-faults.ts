@@ -71,6 +71,8 @@ function lost(
   });
 }
 
+const restored = lost((store, snapshot) => store.restore(snapshot));
+
 export const etcdFaults = {
   'etcd without a majority': troubled((random) => ({ outage: oneOf(random, ['refuses', 'hangs'] as const) })),
   'etcd slow': troubled((random) => ({ slowMs: 20 + random.below(oneOf(random, [200, 1_200])) })),
@@ -90,7 +92,19 @@ export const etcdFaults = {
   'cut off from etcd': ofEtcd((_etcd, cluster, random) =>
     cut(cluster, bothWays(anyHost(cluster, random).name, [ETCD_NAME])),
   ),
-  'etcd restored': lost((store, snapshot) => store.restore(snapshot)),
+  'etcd restored': restored,
+  /** It has missed what the snapshot lacks, and is the first to ask. */
+  'etcd restored while a node is off': (cluster, random) => {
+    const nodes = nodesOf(cluster);
+    const absent = nodes.find((node) => node !== cluster.serving) ?? oneOf(random, nodes);
+    const restore = restored(cluster, random);
+    absent.kill();
+    return () => {
+      for (const node of nodes) node.kill();
+      restore();
+      for (const node of nodes) cluster.time.after(DOWN_FOR_RESTORE_MS * (node === absent ? 1 : 3), () => node.start());
+    };
+  },
   'etcd files put back': lost((store, snapshot) => store.putFilesBack(snapshot), isSeenByEveryNode),
   'etcd emptied': lost((store) => store.empty()),
   'register moved': ofEtcd((_etcd, cluster, random) => {
@@ -123,7 +137,7 @@ function nodesOf({ hosts }: SimulatedCluster): readonly SimulatedHost[] {
   return hosts.filter(({ name }) => !name.includes(':'));
 }
 
-export function placesOfVotes(cluster: SimulatedCluster): readonly AcceptorPlace[] {
+function placesOfVotes(cluster: SimulatedCluster): readonly AcceptorPlace[] {
   const nodes = nodesOf(cluster).map(({ name }): AcceptorPlace => ({ kind: 'host', name }));
   return nodes.length % 2 === 1 ? nodes : [...nodes, { kind: 'process', name: cluster.share }];
 }

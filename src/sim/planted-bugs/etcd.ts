@@ -77,7 +77,7 @@ export const etcdBugs: readonly PlantedBug[] = [
     name: 'lease key not compared',
     what: "a takeover in etcd does not compare the owner's lease key",
     breaks: 'C4',
-    budgetSeeds: 60,
+    budgetSeeds: 40,
     faults: ['etcd writes late'],
     ports: {
       wrapEtcd: (etcd, { host }) => withoutComparing(etcd, (key) => key.startsWith(LEASES) && key !== LEASES + host),
@@ -106,8 +106,8 @@ export const etcdBugs: readonly PlantedBug[] = [
     name: 'timeout taken for a failure',
     what: 'a write that etcd has not answered counts as not made',
     breaks: 'C4',
-    budgetSeeds: 60,
-    faults: ['etcd writes late', 'move'],
+    budgetSeeds: 20,
+    faults: ['etcd loses answers', 'etcd writes late'],
     ports: { wrapEtcd: withCertainFailures },
   },
   {
@@ -124,8 +124,8 @@ export const etcdBugs: readonly PlantedBug[] = [
     name: 'restored etcd unnoticed',
     what: "nobody compares etcd's revision with its Raft log, so a host that was off believes an old snapshot",
     breaks: 'S8',
-    budgetSeeds: 60,
-    faults: ['etcd restored', 'power loss', 'power loss of all'],
+    budgetSeeds: 20,
+    faults: ['etcd restored while a node is off'],
     ports: { wrapEtcd: (etcd) => altered(etcd, { status: () => Promise.resolve(undefined) }) },
   },
   {
@@ -134,7 +134,7 @@ export const etcdBugs: readonly PlantedBug[] = [
     what: 'a host remembers the version with which it started, and none that it has read in etcd since',
     breaks: 'S8',
     budgetSeeds: 20,
-    faults: ['etcd files put back', 'etcd emptied', 'move'],
+    faults: ['etcd emptied', 'move'],
     ports: { wrapMemory: (memory) => altered(memory, { document: memory.document }) },
   },
   {
