@@ -30,7 +30,11 @@ async function formed() {
       },
     };
     const set = new AcceptorSet({
-      ...{ clusterId: 'c', proposer, clock, random, logger: silentLogger },
+      clusterId: 'c',
+      proposer,
+      clock,
+      random,
+      logger: silentLogger,
       first: { incarnation: 1, places: [place] },
       openVote: () => assert.fail('no node votes'),
       etcd: { connect: () => new MemoryEtcdClient(etcd, clock), memory, nodeVotes: () => [] },
