@@ -112,3 +112,16 @@ void test('etcd gateway: it is closed while a call waits: the call fails, and no
   await assert.rejects(transact(etcd, WRITE), { code: 'EtcdNotAsked' });
   assert.equal(server.seen.requests, 1);
 });
+
+void test('etcd gateway: this process stands still beyond the timeout while the reply comes: the reply counts', async (t) => {
+  const realTimeout = setTimeout;
+  const server = await serve(t, (reply) =>
+    setImmediate(() => {
+      reply.end(DONE);
+      realTimeout(() => t.mock.timers.tick(HANG_LIMIT_MS), 1);
+      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 5);
+    }),
+  );
+  t.mock.timers.enable({ apis: ['setTimeout'] });
+  assert.equal((await transact(open(t, server), WRITE)).revision, 7);
+});

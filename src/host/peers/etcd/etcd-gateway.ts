@@ -145,7 +145,10 @@ export class EtcdGateway implements Etcd {
   #onFailure(member: GatewayMember, failure: MemberFailure): void {
     this.#leave(member);
     if (failure.kind === 'silent') this.#login?.onSilence();
-    if (isFailure(failure, 'silent', 'late', 'unavailable')) member.abandon(failure);
+    if (!isFailure(failure, 'silent', 'late', 'unavailable')) return;
+    member.dropIdleConnections();
+    // They may be silent too. Opening them again at the same member would only add to its load.
+    if (this.#members.length > 1) member.endWatches(failure);
   }
 
   /** Calls that fail together move on by one member, and not each by one. */

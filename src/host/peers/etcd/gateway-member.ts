@@ -38,7 +38,8 @@ export class GatewayMember {
   async ask<T>(call: GatewayCall<T>, token: string, timeoutMs: number): Promise<T> {
     const { promise, resolve, reject } = Promise.withResolvers<Buffer>();
     const request = this.#send(call, token, reject, (reply) => collect(reply, resolve, reject));
-    const timer = setTimeout(() => reject(noAnswer(request.socket !== null)), timeoutMs);
+    // Timers fire before sockets are read: after a pause of our own, the reply may be there already.
+    const timer = setTimeout(() => setImmediate(() => reject(noAnswer(request.socket !== null))), timeoutMs);
     try {
       return readReply(call, await promise);
     } catch (error) {
@@ -74,9 +75,11 @@ export class GatewayMember {
     return cancel;
   }
 
-  /** Its watches would be silent, so they end. */
-  abandon(failure: MemberFailure): void {
+  dropIdleConnections(): void {
     this.#connections.dropIdle();
+  }
+
+  endWatches(failure: MemberFailure): void {
     for (const fail of this.#watches) fail(failure);
   }
 
