@@ -51,7 +51,12 @@ type Times = typeof TIMES;
 
 export async function benchCluster({ folder, isQuick, only }: PartOptions): Promise<void> {
   const all: Measured[] = [];
-  for (const shape of SHAPES.filter(({ name }) => name.includes(only.toLowerCase()))) {
+  for (const shape of SHAPES.filter(({ name }) =>
+    only
+      .toLowerCase()
+      .split('|')
+      .some((part) => name.includes(part)),
+  )) {
     const groups = GROUPS_PER_NODE * shape.nodes;
     const words = Object.entries({ witness: shape.witness, nodes: shape.nodes, groups, copies: 2 }).map(
       ([name, value]) => `--${name}=${value}`,
@@ -59,6 +64,10 @@ export async function benchCluster({ folder, isQuick, only }: PartOptions): Prom
     const cluster = await DemoCluster.start(folder, USERS_PER_GROUP * groups, 'hub', 'sync', words);
     try {
       all.push(await measure(cluster, shape, isQuick ? QUICK_TIMES : TIMES));
+    } catch (error) {
+      // A machine that is too small for the larger clusters still has the figures of the others.
+      print(all);
+      throw error;
     } finally {
       await cluster.stop();
     }

@@ -98,7 +98,8 @@ Options
   --peer        gives Dovecot the same work (imap, delivery); as root, after "npm run peers"
   --busy        other programs want all cores meanwhile (fairness)
   --mode MODE   sync, sync-strict or async (fairness; default: sync)
-  --only TEXT   only the rows whose names contain TEXT (cluster, imap, fairness, delivery with --peer)
+  --only TEXT   only the rows whose names contain TEXT (cluster, imap, fairness, delivery with --peer);
+                cluster takes several, as in 'pair|4 nodes'
   --data DIR    measures the disk on which DIR lies (default: the system's temporary folder)
 `;
 

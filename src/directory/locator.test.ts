@@ -47,7 +47,7 @@ async function threeGroups(t: TestContext, unknownMethods: readonly string[] = [
   await directory.start();
   await settle();
   asked.length = 0;
-  return { ...common, first, second, third, anna, asked, saved, directory };
+  return { ...common, cache, first, second, third, anna, asked, saved, directory };
 }
 
 test('locator: somebody known, also with a tag: RCPT and login ask his storage group alone', async (t) => {
@@ -93,6 +93,22 @@ test('locator: fifty unknown names at once: no storage group is asked for a name
     asked,
     ['First', 'Second', 'Third'].map((name) => `${name} ${mailMethods.confirmAddresses.name}`),
   );
+});
+
+test('locator: unknown names come one after the other, faster than the pause: they share the confirmations', async (t) => {
+  const { asked, ...parts } = await threeGroups(t);
+  const directory = new RecipientDirectory({ ...parts, acceptedDomains: ['example.test'], catchUp: async () => true });
+  await directory.resolve('first@example.test');
+  asked.length = 0;
+  const answers = [];
+  for (let number = 0; number < 10; number++) {
+    answers.push(directory.resolve(`nobody${number}@example.test`));
+    await settle();
+  }
+  assert.equal((await directory.resolve('anna+shop@example.test')).outcome, 'known', 'who is listed does not wait');
+  await parts.clock.advance(directoryLimits.catchUpPauseMs);
+  assert.deepEqual([...new Set((await Promise.all(answers)).map(({ outcome }) => outcome))], ['unknown']);
+  assert.equal(asked.filter((line) => line.endsWith(mailMethods.confirmAddresses.name)).length, 3);
 });
 
 test('locator: a mailbox whose notice is still on its way: is found', async (t) => {

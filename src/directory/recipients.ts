@@ -10,7 +10,7 @@
  * What no mailbox takes may be an alias or a group of a directory of people, or somebody there who has no mailbox yet.
  */
 
-import type { Clock } from '../base/clock.ts';
+import { type Clock, sleep } from '../base/clock.ts';
 import type { Logger } from '../base/logger.ts';
 import { isProblem, messageOf } from '../base/problem.ts';
 import type { CopyFinder } from '../copy-api/copy-finder.ts';
@@ -83,6 +83,7 @@ export class RecipientDirectory {
   readonly #room: RoomQuestion;
   readonly #watch: AddressWatch | undefined;
   #openLookups = 0;
+  #resting: Promise<void> | undefined;
   #makingPostmaster: Promise<boolean> | undefined;
   #saving: Promise<void> | undefined;
   #unsaved = false;
@@ -154,7 +155,21 @@ export class RecipientDirectory {
       return isSettled(here) ? here : ((await this.#findPeople(recipient)) ?? here);
     };
     const answer = await askAllGroups(this.#groups, ask, ({ outcome }) => outcome === 'unknown');
-    return answer === 'undecided' ? { outcome: answer } : answer;
+    if (answer === 'undecided') return { outcome: answer };
+    if (answer.outcome === 'unknown') this.#rest();
+    return answer;
+  }
+
+  /**
+   * A name that is on no list makes every storage group confirm its own. The next stranger would wait for the pause of
+   * `catchUp` anyway, so he waits before that, and shares the confirmations with all who come meanwhile. However many
+   * strangers there are, a storage group is then asked once in each pause.
+   */
+  #rest(): void {
+    if (this.#options.catchUp === undefined) return;
+    this.#resting ??= sleep(this.#options.clock, directoryLimits.catchUpPauseMs).then(() => {
+      this.#resting = undefined;
+    });
   }
 
   /** Of mailboxes, in their order: the first that exists takes the mail for this address. None: it is not ours. */
@@ -238,6 +253,7 @@ export class RecipientDirectory {
   async #lookUpNew(names: readonly string[]): Promise<RecipientAnswer> {
     const isForPostmaster = names.includes(this.#mainPostmaster);
     const { lookupWaitMs, postmasterWaitMs } = directoryLimits;
+    if (this.#resting !== undefined) await this.#resting;
     const found = await this.#lookUp(this.#finders, names, isForPostmaster ? postmasterWaitMs : lookupWaitMs);
     if (typeof found === 'object') return known(found);
     return found === 'unknown' && isForPostmaster ? this.#newPostmaster() : { outcome: found };
