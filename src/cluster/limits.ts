@@ -41,6 +41,9 @@ export const MAX_REGISTER_VALUE_BYTES = 1024 * 1024;
 export const MAX_ACCEPTOR_STATE_BYTES = 4 * 1024 * 1024;
 /** Acceptors of one cluster. */
 export const MAX_ACCEPTORS = 9;
+export const MAX_ETCD_ENDPOINTS = 9;
+/** Of a URL, a path, the prefix or a user's name, in UTF-16 units. */
+export const MAX_ETCD_SETTING_LENGTH = 500;
 /**
  * Invitations that one vote keeps: of administrators whose changes of the set were not decided, and of one whose was.
  */

@@ -2,10 +2,10 @@
 import type { Clock } from '../base/clock.ts';
 import type { Random } from '../base/random.ts';
 import type { Network } from '../base/wire/network.ts';
-import type { EtcdAccess } from '../cluster/etcd/etcd-votes.ts';
+import type { AcceptorSet } from '../cluster/quorum/acceptor-set.ts';
+import type { EtcdAccess } from '../cluster/quorum/etcd-votes.ts';
 import type { Decide, Register } from '../cluster/register/register.ts';
 import type { RegisterDocument } from '../cluster/register/register-document.ts';
-import type { AcceptorSet } from '../cluster/votes/acceptor-set.ts';
 import { CasPaxosRegister } from '../cluster/votes/caspaxos-register.ts';
 import { KeptOnDisk } from './etcd/kept-on-disk.ts';
 import type { HostOptions } from './host-options.ts';

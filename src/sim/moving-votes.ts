@@ -8,14 +8,14 @@ import type { Clock } from '../base/clock.ts';
 import type { Logger } from '../base/logger.ts';
 import type { Random } from '../base/random.ts';
 import type { Network } from '../base/wire/network.ts';
-import type { EtcdAccess } from '../cluster/etcd/etcd-votes.ts';
 import { newestKept } from '../cluster/etcd/register-memory.ts';
+import { AcceptorSet, type KnownSet } from '../cluster/quorum/acceptor-set.ts';
+import type { EtcdAccess } from '../cluster/quorum/etcd-votes.ts';
 import type { RegisterDocument } from '../cluster/register/register-document.ts';
 import { parseRegisterValue } from '../cluster/register/register-value.ts';
 import { majorityOf } from '../cluster/register/vote-set.ts';
 import { type AcceptorIdentity, type Ballot, compareBallots, NO_BALLOT } from '../cluster/votes/acceptor.ts';
 import type { AcceptorPlace } from '../cluster/votes/acceptor-places.ts';
-import { AcceptorSet, type KnownSet } from '../cluster/votes/acceptor-set.ts';
 import type { AcceptorState } from '../cluster/votes/acceptor-state.ts';
 import { askRemoteVote, type SimulatedVote } from './simulated-vote.ts';
 

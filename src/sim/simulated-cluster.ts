@@ -8,6 +8,7 @@ import { isProblem } from '../base/problem.ts';
 import { SeededRandom } from '../base/random.ts';
 import { hostOf } from '../cluster/copy-name.ts';
 import { copyFacts, type SummaryCopyStatus, summaryCopyStatus } from '../cluster/copy-status.ts';
+import type { AcceptorSet } from '../cluster/quorum/acceptor-set.ts';
 import type { Register } from '../cluster/register/register.ts';
 import {
   type RegisterDocument,
@@ -18,7 +19,6 @@ import {
 import { type ClusterTiming, defaultTiming } from '../cluster/timing.ts';
 import { NO_BALLOT } from '../cluster/votes/acceptor.ts';
 import type { AcceptorPlace } from '../cluster/votes/acceptor-places.ts';
-import type { AcceptorSet } from '../cluster/votes/acceptor-set.ts';
 import type { AcceptorState } from '../cluster/votes/acceptor-state.ts';
 import { CasPaxosRegister } from '../cluster/votes/caspaxos-register.ts';
 import { type ChannelPace, directoryLimits } from '../copy-api/limits.ts';

@@ -44,6 +44,18 @@ for (const outage of ['refuses', 'hangs'] as const) {
   });
 }
 
+test('etcd: it has no majority: mail is queued and answered meanwhile, and delivered when it is back', async () => {
+  await inEtcd(async (stage, etcd) => {
+    const end = etcd.addTrouble({ outage: 'refuses' });
+    await stage.sleep(2_000);
+    await stage.becomes('the hub has answered', stage.startMail().isAnswered, 40_000);
+    assert.equal(stage.cluster.queuedMessages, 1);
+    end();
+    await stage.becomes('the queue is empty', () => stage.cluster.queuedMessages === 0, 30_000);
+    assert.equal((await stage.look()).messages.length, 1);
+  });
+});
+
 const troubles: Record<string, EtcdTrouble> = {
   'is slow': { slowMs: 200 },
   'loses answers': { lostAnswerPercent: 20 },
@@ -89,7 +101,7 @@ test('etcd: every watch falls silent: nobody takes over from an owner that lives
   });
 });
 
-test('etcd: B was off while A went on alone, etcd is restored to before that, A is dead, B returns: B does not serve', async () => {
+test('guarantee: An etcd that has gone back is not used: B was off while A went on alone, etcd is restored to before that, A is dead, B returns: B does not serve', async () => {
   await inEtcd(async (stage, etcd) => {
     const { active, passive, cluster } = stage;
     await stage.deliver(3);

@@ -23,6 +23,8 @@ const FORCE = 'src/admin/cluster/commands/decisions.test.ts';
 const RULES = 'src/store/rules/rules.test.ts';
 const ARCHIVE = 'tests/scenarios/archive.test.ts';
 const FROM_ARCHIVE = 'src/transfer/restore/assemble-from-archive.test.ts';
+const ETCD = 'tests/scenarios/etcd.test.ts';
+const REAL_ETCD = 'tests/long/etcd.test.ts';
 const ACCEPTORS = 'src/node/votes/acceptor-set.test.ts';
 
 /** How the sentence begins, where its test stands, how that begins. */
@@ -223,6 +225,15 @@ const table: readonly [sentence: string, file: string, story: string][] = [
   ['The log is kept for it', ARCHIVE, 'archive: the store is full across a move, and the log is kept:'],
   ['Beyond them the archive', ARCHIVE, 'guarantee: A store that is down, full or slow never stops mail:'],
   ['The store sees sizes', 'tests/system/archive.test.ts', 'archive: whoever has the store:'],
+  ['Mail never passes through', REAL_ETCD, 'at the end nothing that was acknowledged is missing'],
+  ['While etcd has no majority', ETCD, 'etcd: it is full: nobody serves'],
+  ['Then nothing is read or changed', ETCD, 'etcd: it has no majority and'],
+  ['Incoming mail is handled as while', ETCD, 'etcd: it has no majority: mail is queued'],
+  ['Test-ReplicationHealth and Get-ClusterQuorum work', REAL_ETCD, 'it has no majority: status names it'],
+  ['An etcd that has gone back', ETCD, 'guarantee: An etcd that has gone back is not used:'],
+  ['A restore from a snapshot', REAL_ETCD, 'it is restored to a time when a copy that has fallen behind'],
+  ['Any other rollback', ETCD, 'etcd: it forgets a takeover'],
+  ['Either stops all hosts', ETCD, 'etcd: it forgets a takeover'],
 ];
 
 function read(path: string): string {

@@ -3,21 +3,22 @@ import { z } from 'zod';
 import { neededLevel } from '../../base/format-levels.ts';
 import { isProblem, Problem, temporaryProblem } from '../../base/problem.ts';
 import type { EtcdSettings } from '../../cluster/etcd/etcd.ts';
-import { DEFAULT_PREFIX } from '../../cluster/etcd/etcd-settings.ts';
-import { MAX_ENDPOINTS, MAX_SETTING_LENGTH } from '../../cluster/etcd/limits.ts';
 import { newestKept } from '../../cluster/etcd/register-memory.ts';
+import { MAX_ETCD_ENDPOINTS, MAX_ETCD_SETTING_LENGTH } from '../../cluster/limits.ts';
+import { DEFAULT_PREFIX } from '../../cluster/register/etcd-settings.ts';
 import { mustWriteLevel } from '../../cluster/register/format-level.ts';
 import { parseRegisterDocument, type RegisterDocument } from '../../cluster/register/register-document.ts';
 import type { AdminContext } from '../context.ts';
 import { etcdMethods } from './etcd-methods.ts';
 
-const setting = (description: string) => z.string().min(1).max(MAX_SETTING_LENGTH).describe(description).optional();
+const setting = (description: string) =>
+  z.string().min(1).max(MAX_ETCD_SETTING_LENGTH).describe(description).optional();
 
 export const etcdParameters = {
   Etcd: z
     .string()
     .min(1)
-    .max(MAX_ENDPOINTS * MAX_SETTING_LENGTH)
+    .max(MAX_ETCD_ENDPOINTS * MAX_ETCD_SETTING_LENGTH)
     .describe("The client URLs of etcd's members, separated by commas.")
     .optional(),
   EtcdPrefix: setting(`The prefix of this cluster's keys in etcd; default: ${DEFAULT_PREFIX}.`),

@@ -1,6 +1,6 @@
 /**
  * etcd as the only vote. So the register moves there and back as it does between any two sets of votes
- * (votes/move-votes.ts), and a host that comes late learns from etcd where it has gone. It takes no ballots for single
+ * (quorum/move-votes.ts), and a host that comes late learns from etcd where it has gone. It takes no ballots for single
  * changes: those are transactions (etcd-register.ts). The key `vote` holds an acceptor's state, and what that has
  * accepted lies spread over the register's keys.
  *

@@ -24,9 +24,6 @@ export const KEPT_REVISIONS = 50_000;
 export const COMPACT_TIMEOUT_MS = 10_000;
 /** Of a change of the vote that others keep changing. */
 export const MAX_VOTE_ATTEMPTS = 8;
-export const MAX_ENDPOINTS = 9;
-/** Of a URL, a path, the prefix or a user's name, in UTF-16 units. */
-export const MAX_SETTING_LENGTH = 500;
 /** While etcd does not answer, a host asks a node this often whether the register has left it. */
 export const ASK_AROUND_EVERY_MS = 1_000;
 /** A restored register's version is so far above the newest that was found: a host that was not asked may know more. */

@@ -1,6 +1,6 @@
 /**
  * The set of votes as it stands in the register and in every vote's own state, and the rules by which one set follows
- * another. The change itself is move-votes.ts.
+ * another. The change itself is quorum/move-votes.ts.
  *
  * Each set has an incarnation, and which votes are in incarnation N + 1 is decided once, by a compare-and-set of
  * the register under incarnation N: so no two hosts can ever mean different sets by one number. The next set
@@ -15,9 +15,9 @@
  * voted is not taken for one that never has.
  */
 import { assert } from '../../base/assert.ts';
-import { areSameSettings, isEtcdSettings } from '../etcd/etcd-settings.ts';
 import { MAX_ACCEPTORS } from '../limits.ts';
-import { type AcceptorPlace, etcdAmong, pathOf } from '../votes/acceptor-places.ts';
+import type { AcceptorPlace } from '../votes/acceptor-places.ts';
+import { areSameSettings, isEtcdSettings } from './etcd-settings.ts';
 import { isPossibleName } from './possible-name.ts';
 import type { RegisterDocument } from './register-document.ts';
 
@@ -40,19 +40,20 @@ export interface VoteChange {
 
 export function isSamePlace(left: AcceptorPlace, right: AcceptorPlace): boolean {
   if (left.kind === 'etcd' && right.kind === 'etcd') return left.since === right.since;
+  const pathOf = (place: AcceptorPlace): string | undefined => ('path' in place ? place.path : undefined);
   return left.name === right.name && left.kind === right.kind && pathOf(left) === pathOf(right);
 }
 
 /** And they are reached in the same way. */
 export function areSamePlaces(left: readonly AcceptorPlace[], right: readonly AcceptorPlace[]): boolean {
-  const [one, other] = [etcdAmong(left), etcdAmong(right)];
-  if (one !== undefined && other !== undefined && !areSameSettings(one.etcd, other.etcd)) return false;
+  const [[one], [other]] = [left, right];
+  if (one?.kind === 'etcd' && other?.kind === 'etcd' && !areSameSettings(one.etcd, other.etcd)) return false;
   return left.length === right.length && left.every((place) => right.some((each) => isSamePlace(each, place)));
 }
 
 /** etcd is the only vote of its set: as a newcomer it leaves no majority without one. */
 export function isCloseTo(places: readonly AcceptorPlace[], present: readonly AcceptorPlace[]): boolean {
-  return etcdAmong(places) !== undefined || majorityOf(places.length) + majorityOf(present.length) > present.length;
+  return places[0]?.kind === 'etcd' || majorityOf(places.length) + majorityOf(present.length) > present.length;
 }
 
 /**

@@ -12,8 +12,8 @@
  */
 import { Problem } from '../../base/problem.ts';
 import type { EtcdSettings } from '../etcd/etcd.ts';
-import { settingsFault } from '../etcd/etcd-settings.ts';
 import { MAX_ACCEPTORS } from '../limits.ts';
+import { settingsFault } from '../register/etcd-settings.ts';
 
 export type Witness = { readonly share: string } | { readonly host: string } | { readonly etcd: EtcdSettings };
 

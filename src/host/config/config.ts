@@ -8,8 +8,6 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
 import { isMissing, isProblem, messageOf, Problem } from '../../base/problem.ts';
-import { DEFAULT_PREFIX } from '../../cluster/etcd/etcd-settings.ts';
-import { MAX_SETTING_LENGTH } from '../../cluster/etcd/limits.ts';
 import {
   MAX_HEARTBEAT_INTERVAL_MS,
   MAX_NETWORK_PRIORITY,
@@ -26,6 +24,7 @@ import {
   onlyNetwork,
 } from '../../cluster/networks/cluster-network.ts';
 import { LOCATION_NAME, LOCATION_NAME_RULE, NO_LOCATION } from '../../cluster/placement/placement-changes.ts';
+import { DEFAULT_PREFIX } from '../../cluster/register/etcd-settings.ts';
 import { type AcceptorPlace, placesOf } from '../../cluster/votes/acceptor-places.ts';
 import { CONFIG_FILE_NAME } from './config-file-name.ts';
 import { fieldFault } from './field-fault.ts';
@@ -125,7 +124,7 @@ const alertsSchema = z
     error: 'none of mail, webhook and command is there',
   });
 
-const etcdSetting = z.string().min(1).max(MAX_SETTING_LENGTH);
+const etcdSetting = z.string().min(1).max(MAX_ETCD_SETTING_LENGTH);
 
 /** cluster/etcd/etcd-settings.ts checks the rest, with the quorum. */
 export const etcdSchema = z.strictObject({

@@ -3,11 +3,11 @@ import { test } from 'node:test';
 import { sleep } from '../../base/clock.ts';
 import { silentLogger } from '../../base/logger.ts';
 import { Problem } from '../../base/problem.ts';
+import { AcceptorSet, type KnownSet, type Vote } from '../../cluster/quorum/acceptor-set.ts';
 import { formCluster } from '../../cluster/register/changes.ts';
 import type { RegisterDocument } from '../../cluster/register/register-document.ts';
 import { NO_BALLOT } from '../../cluster/votes/acceptor.ts';
 import type { AcceptorPlace } from '../../cluster/votes/acceptor-places.ts';
-import { AcceptorSet, type KnownSet, type Vote } from '../../cluster/votes/acceptor-set.ts';
 import { type AcceptorState, stepAcceptor } from '../../cluster/votes/acceptor-state.ts';
 import { machineClock, machineRandom } from '../../host/process/machine.ts';
 

@@ -3,7 +3,7 @@ import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import type { Random } from '../../base/random.ts';
 import type { RegisterMemory } from '../../cluster/etcd/register-memory.ts';
-import { AcceptorSet } from '../../cluster/votes/acceptor-set.ts';
+import { AcceptorSet } from '../../cluster/quorum/acceptor-set.ts';
 import { hostFiles } from '../../host/config/cluster-files.ts';
 import type { HostConfig } from '../../host/config/config.ts';
 import type { FileAcceptor } from '../../host/disk/file-acceptor.ts';

@@ -7,8 +7,8 @@ import { z } from 'zod';
 import { decodeNote, encodeNote } from '../../base/checked-note.ts';
 import type { Logger } from '../../base/logger.ts';
 import { isMissing, messageOf } from '../../base/problem.ts';
+import type { KnownSet } from '../../cluster/quorum/acceptor-set.ts';
 import { isVoteSet, type VoteSet } from '../../cluster/register/vote-set.ts';
-import type { KnownSet } from '../../cluster/votes/acceptor-set.ts';
 import { type HostConfig, placesIn } from '../../host/config/config.ts';
 import { replaceFile } from '../../host/disk/synced-files.ts';
 

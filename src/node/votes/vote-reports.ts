@@ -5,9 +5,9 @@
 import type { AcceptorReport } from '../../admin/context.ts';
 import type { Clock } from '../../base/clock.ts';
 import { messageOf } from '../../base/problem.ts';
+import type { AcceptorSet } from '../../cluster/quorum/acceptor-set.ts';
 import type { Acceptor } from '../../cluster/votes/acceptor.ts';
 import { type AcceptorPlace, etcdAmong, pathOf } from '../../cluster/votes/acceptor-places.ts';
-import type { AcceptorSet } from '../../cluster/votes/acceptor-set.ts';
 import { withinTime } from '../../cluster/within-time.ts';
 
 const ANSWER_TIMEOUT_MS = 1_500;

@@ -5,8 +5,8 @@
  */
 import { isProblem, type Problem } from '../../base/problem.ts';
 import type { Random } from '../../base/random.ts';
+import type { AcceptorSet } from '../../cluster/quorum/acceptor-set.ts';
 import type { AcceptorPlace } from '../../cluster/votes/acceptor-places.ts';
-import type { AcceptorSet } from '../../cluster/votes/acceptor-set.ts';
 import type { SimulatedCluster } from '../simulated-cluster.ts';
 import type { SimulatedHost } from '../simulated-host.ts';
 import { type Fault, nothing, oneOf, removesCopy } from './fault.ts';

@@ -18,7 +18,6 @@ import type { Logger } from '../../base/logger.ts';
 import { isProblem, messageOf, Problem, temporaryProblem } from '../../base/problem.ts';
 import type { Random } from '../../base/random.ts';
 import { EtcdRegister } from '../etcd/etcd-register.ts';
-import { type EtcdAccess, EtcdVotes } from '../etcd/etcd-votes.ts';
 import { MAX_ACCEPTORS } from '../limits.ts';
 import type {
   ChangeOptions,
@@ -38,8 +37,7 @@ import {
   stepTowards,
   type VoteSet,
 } from '../register/vote-set.ts';
-import { withinTime } from '../within-time.ts';
-import { type Acceptor, type AcceptorReply, type AskAcceptor, acceptorFrom } from './acceptor.ts';
+import { type Acceptor, type AcceptorReply, type AskAcceptor, acceptorFrom } from '../votes/acceptor.ts';
 import {
   type AcceptorPlace,
   ETCD_NAME,
@@ -47,8 +45,10 @@ import {
   etcdAmong,
   howToRegainQuorum,
   pathOf,
-} from './acceptor-places.ts';
-import { CasPaxosRegister } from './caspaxos-register.ts';
+} from '../votes/acceptor-places.ts';
+import { CasPaxosRegister } from '../votes/caspaxos-register.ts';
+import { withinTime } from '../within-time.ts';
+import { type EtcdAccess, EtcdVotes } from './etcd-votes.ts';
 import { moveVotes } from './move-votes.ts';
 
 const ANSWER_TIMEOUT_MS = 3_000;

@@ -1,6 +1,6 @@
 /** What the settings of etcd may be, wherever they come from: a command, a plan, holdfast.yaml, or a set of votes. */
-import type { EtcdSettings } from './etcd.ts';
-import { MAX_ENDPOINTS, MAX_SETTING_LENGTH } from './limits.ts';
+import type { EtcdSettings } from '../etcd/etcd.ts';
+import { MAX_ETCD_ENDPOINTS, MAX_ETCD_SETTING_LENGTH } from '../limits.ts';
 
 export const DEFAULT_PREFIX = '/holdfast/';
 
@@ -17,13 +17,14 @@ export function isEtcdSettings(value: unknown): value is EtcdSettings {
 }
 
 function isText(value: unknown): boolean {
-  return typeof value === 'string' && value.length > 0 && value.length <= MAX_SETTING_LENGTH;
+  return typeof value === 'string' && value.length > 0 && value.length <= MAX_ETCD_SETTING_LENGTH;
 }
 
 /** In words, with the next step; undefined: none. */
 export function settingsFault(settings: EtcdSettings): string | undefined {
   const { endpoints, prefix, certificateFile, keyFile, user, passwordFile } = settings;
-  if (endpoints.length === 0 || endpoints.length > MAX_ENDPOINTS) return `name 1 to ${MAX_ENDPOINTS} members of etcd`;
+  if (endpoints.length === 0 || endpoints.length > MAX_ETCD_ENDPOINTS)
+    return `name 1 to ${MAX_ETCD_ENDPOINTS} members of etcd`;
   const wrong = endpoints.findIndex((endpoint) => !/^https?:\/\/(\[[\da-f:.]+\]|[\w.-]+):\d{1,5}\/?$/i.test(endpoint));
   // It is not repeated, since it may hold a password.
   if (wrong >= 0) return `URL ${wrong + 1} of etcd is not like https://etcd1.example.org:2379. Correct it`;

@@ -1,14 +1,14 @@
-/** What a host's set of votes (votes/acceptor-set.ts) does only for etcd: connect, tell two apart, and restore one. */
+/** What a host's set of votes (acceptor-set.ts) does only for etcd: connect, tell two apart, and restore one. */
 import { present } from '../../base/assert.ts';
 import type { Clock } from '../../base/clock.ts';
 import { Problem } from '../../base/problem.ts';
+import type { Etcd, EtcdSettings } from '../etcd/etcd.ts';
+import { EtcdVote } from '../etcd/etcd-vote.ts';
+import { ASK_AROUND_EVERY_MS, RESTORE_VERSION_GAP } from '../etcd/limits.ts';
+import type { RegisterMemory } from '../etcd/register-memory.ts';
 import type { RegisterDocument } from '../register/register-document.ts';
 import type { VoteSet } from '../register/vote-set.ts';
 import { type AcceptorPlace, type EtcdPlace, etcdAmong } from '../votes/acceptor-places.ts';
-import type { Etcd, EtcdSettings } from './etcd.ts';
-import { EtcdVote } from './etcd-vote.ts';
-import { ASK_AROUND_EVERY_MS, RESTORE_VERSION_GAP } from './limits.ts';
-import type { RegisterMemory } from './register-memory.ts';
 
 export interface EtcdAccess {
   readonly connect: (settings: EtcdSettings) => Etcd;

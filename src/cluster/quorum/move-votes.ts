@@ -13,9 +13,9 @@
 import type { Clock } from '../../base/clock.ts';
 import { isProblem, type Problem, temporaryProblem } from '../../base/problem.ts';
 import { isSamePlace, type VoteSet } from '../register/vote-set.ts';
-import { type Accepted, type Acceptor, type Ballot, compareBallots, type PrepareReply } from './acceptor.ts';
-import type { AcceptorPlace } from './acceptor-places.ts';
-import { quorumRound } from './quorum-round.ts';
+import { type Accepted, type Acceptor, type Ballot, compareBallots, type PrepareReply } from '../votes/acceptor.ts';
+import type { AcceptorPlace } from '../votes/acceptor-places.ts';
+import { quorumRound } from '../votes/quorum-round.ts';
 
 export interface VoteMove {
   readonly set: VoteSet;

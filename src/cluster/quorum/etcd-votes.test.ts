@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { silentLogger } from '../../base/logger.ts';
 import { SeededRandom } from '../../base/random.ts';
+import { OWNER } from '../etcd/register-keys.ts';
 import { formCluster, next, renewLease, startNode } from '../register/changes.ts';
 import { formatRange } from '../register/format-level.ts';
 import type { Decide } from '../register/register.ts';
@@ -11,8 +12,7 @@ import { HostClock, ManualClock } from '../testing/manual-clock.ts';
 import { MemoryEtcd } from '../testing/memory-etcd.ts';
 import { MemoryEtcdClient } from '../testing/memory-etcd-client.ts';
 import { NO_BALLOT } from '../votes/acceptor.ts';
-import { AcceptorSet } from '../votes/acceptor-set.ts';
-import { OWNER } from './register-keys.ts';
+import { AcceptorSet } from './acceptor-set.ts';
 
 const place = { kind: 'etcd', name: 'etcd', etcd: { endpoints: ['http://e:1'], prefix: '/' }, since: 1 } as const;
 const anyChange: Decide = (document) => document && next(document);
