@@ -1,4 +1,4 @@
-/** A cluster whose register is in etcd from its first day: formed from a plan, joined by a machine, lost and restored. */
+/** A cluster with its register in etcd from the start: formed from a plan, joined by a machine, lost and restored. */
 import assert from 'node:assert/strict';
 import { existsSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -6,7 +6,7 @@ import { HANG_LIMIT_MS } from '../../base/testing/hang-limit.ts';
 import type { Etcd, KeyValue, Read, StoredKey, Transaction, TransactionResult } from '../etcd/etcd.ts';
 
 export interface EtcdWorld {
-  /** Another client. All clients of a world have the same prefix, with no keys at first; nobody else writes meanwhile. */
+  /** Another client. All of a world have the same prefix, with no keys at first; nobody else writes meanwhile. */
   open(): Etcd;
   /** Where time does not pass by itself: runs the story to its end. */
   run?(story: () => Promise<void>): Promise<void>;

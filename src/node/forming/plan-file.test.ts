@@ -152,7 +152,7 @@ test('plan: 64 nodes in etcd, with two storage groups each: all serve and hold a
   const names = Array.from({ length: 128 }, (_, index) => `g${index}`);
   const { document, configurations } = foundingOf(
     root,
-    planOf(planWith(64, `${inEtcd}copies: 2\nstorageGroups: [${names}]`)),
+    planOf(planWith(64, `${inEtcd}copies: 2\nstorageGroups: [${names.join()}]`)),
   );
   const groups = Object.values(document.storageGroups);
   for (const { host, hosts, witness } of configurations) {

@@ -41,7 +41,7 @@ export function etcdSteps(settings: EtcdSettings | undefined): readonly string[]
     : [`put ${files.join(', ')} on every host, readable for its service: it needs them for etcd`];
 }
 
-/** Whether a cluster has its register below the prefix, or once had. Rejects as the port does, when no member answers. */
+/** Whether a cluster has its register below the prefix, or once had. Rejects when no member answers. */
 export async function isPrefixTaken(settings: EtcdSettings): Promise<boolean> {
   const etcd = new EtcdGateway(settings);
   const read = { expected: [], writes: [], reads: [{ key: VOTE }], otherwise: [] };

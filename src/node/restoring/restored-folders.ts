@@ -1,6 +1,6 @@
 /**
  * Makes the folders of a restored cluster: as forming does, and then the fetched storage groups and the certificates
- * for mail programs are put in. Outside the cluster's folder nothing is written but the first vote of a witness or etcd. A copy
+ * for mail programs are put in. Outside the cluster's folder nothing is written but the register's first vote. A copy
  * that lies elsewhere is left for the administrator to move: the old files may still be there.
  */
 import { X509Certificate } from 'node:crypto';

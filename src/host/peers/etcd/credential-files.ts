@@ -1,4 +1,4 @@
-/** The files that the settings name. They are read for each connection and login, so that renewed ones need no restart. */
+/** The files that the settings name, read for each connection and login, so that renewed ones need no restart. */
 import { readFile } from 'node:fs/promises';
 import { createSecureContext, type SecureContext } from 'node:tls';
 import { errorCode, messageOf } from '../../../base/problem.ts';

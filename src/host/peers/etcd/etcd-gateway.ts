@@ -57,7 +57,10 @@ export class EtcdGateway implements Etcd {
     await this.#callUnless('compacted', compactionCall(revision), timeoutMs);
   }
 
-  /** A read comes first. It finds a member that works and renews the token: etcd 3.4 calls a watch with a stale one "denied". */
+  /**
+   * A read comes first. It finds a member that works, and renews the token: to a watch with a stale one, etcd 3.4 says
+   * only "permission denied".
+   */
   watch(key: string, watcher: KeyWatcher): Cancel {
     let close: Cancel | undefined;
     const cancel = (): void => {

@@ -1,4 +1,4 @@
-/** How the demo and the tests start a member of etcd on this machine. Every address is named: etcd's own defaults are never used. */
+/** How the demo and the tests start a member of etcd. Every address is named: its own defaults are never used. */
 
 export interface LocalMember {
   readonly name: string;
