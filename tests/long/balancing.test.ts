@@ -65,6 +65,7 @@ test('balancing: a node dies while mailboxes move to it, and again in maintenanc
     const [row] = await demo.cmdlet('Get-ClusterNode', node);
     return row?.['State'] === 'Maintenance' ? true : undefined;
   });
+  await demo.waitUntilHealthy();
   await demo.cmdlet('Stop-NodeMaintenance', node);
   assert.deepEqual(await activeCopies(demo), spread);
 

@@ -24,4 +24,6 @@ export const spreadLimits = {
   unevenShare: 0.3,
   /** They stop within this. */
   evenShare: 0.1,
+  /** Targets count up to so many times more or less than the defaults: one may be 0, or unlimited. */
+  capacityFactor: 10,
 };

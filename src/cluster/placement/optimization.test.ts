@@ -97,6 +97,7 @@ test('optimize: the empty storage group promises less or something else: no mail
     [PAIR, { inSync: ['n0'], traits: standby }],
     [PAIR, { mode: 'async', inSync: ['n0'] }],
     [PAIR, { mode: 'sync-strict' }],
+    [PAIR, { wantedCopies: 3 }],
     [PAIR, { provisioning: { isExcluded: true } }],
     [PAIR, {}, 'a smaller quota'],
   ];
@@ -132,6 +133,14 @@ test('optimize: a disk with little room gets no more than fits, and a storage gr
   assert.equal(cluster.plan().mailboxMoves.length, 28);
   cluster.measures.nodes.set('n3', { freeBytes: 6.5 * GIB });
   assert.equal(cluster.plan().mailboxMoves.length, 5);
+});
+
+test('optimize: a storage group with a target of 0: it gives most of its mailboxes away', () => {
+  const cluster = new FilledCluster(2);
+  cluster.fill('First', PAIR, cluster.people(55), { provisioning: { targetMailboxes: 0 } });
+  cluster.fill('Second', ['n1', 'n0'], []);
+  cluster.optimize();
+  assert.deepEqual([cluster.counts, cluster.plan()], [[5, 50], NOTHING]);
 });
 
 test('optimize: a node in maintenance, and one that does not answer: they get nothing, and the first is emptied', () => {

@@ -3,6 +3,7 @@
  * copies, and the spread of mailboxes. A mailbox moves only between storage groups that promise it the same, so no plan
  * makes anybody's mail less safe or changes his quota.
  */
+
 import { hostOf, placeOf } from '../copy-name.ts';
 import { MAX_STORAGE_GROUPS } from '../limits.ts';
 import { addStorageGroup, assignStorageGroup, type NewStorageGroup } from '../register/configuration-changes.ts';
@@ -10,7 +11,7 @@ import { isInMaintenance } from '../register/node-maintenance.ts';
 import { type RegisterDocument, type StorageGroupRecord, serverOf, traitsOf } from '../register/register-document.ts';
 import { type ActiveMove, planSpreading, type ServedGroup } from './active-spread.ts';
 import { chooseNodes } from './choose-nodes.ts';
-import { placementLimits } from './limits.ts';
+import { placementLimits, spreadLimits } from './limits.ts';
 import {
   type FilledGroup,
   type MailboxMove,
@@ -20,6 +21,7 @@ import {
   weightOfAll,
 } from './mailbox-spread.ts';
 import { type Measures, targetsOf } from './measures.ts';
+import { missingCopies } from './wanted-copies.ts';
 
 export interface GroupContents {
   readonly mailboxes: readonly WeighedMailbox[];
@@ -54,6 +56,7 @@ export interface Optimization {
 export function whyLeftOut(document: RegisterDocument, group: StorageGroupRecord): string | undefined {
   if (group.provisioning?.isExcluded === true) return 'it is excluded from provisioning';
   if (group.mode === 'async') return 'it is in mode async';
+  if (missingCopies(group) > 0) return 'a copy is being replaced';
   const good = group.inSync.filter((copy) => !isInMaintenance(document, copy));
   return good.length < Math.min(2, committing(group).length) ? 'a copy is out of sync or in maintenance' : undefined;
 }
@@ -108,10 +111,8 @@ function filled({ document, measures, contents }: Survey, name: string, room: Ro
     return disk;
   });
   const { targetMailboxes, targetBytes } = targetsOf(group);
-  const capacity = Math.min(
-    targetMailboxes / placementLimits.targetMailboxes,
-    targetBytes / placementLimits.targetBytes,
-  );
+  const share = Math.min(targetMailboxes / placementLimits.targetMailboxes, targetBytes / placementLimits.targetBytes);
+  const capacity = Math.min(spreadLimits.capacityFactor, Math.max(1 / spreadLimits.capacityFactor, share));
   return { name, capacity, disks, mailboxes: contents.get(name)?.mailboxes ?? [] };
 }
 

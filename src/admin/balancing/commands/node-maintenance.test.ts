@@ -123,6 +123,13 @@ test('a node in maintenance: switched off, it does not explain the fault of a no
   );
 });
 
+test('a node in maintenance: a new storage group is active on another one', async () => {
+  const cluster = pair();
+  await start(cluster);
+  await run(cluster, 'New-StorageGroup', { Identity: 'Second' });
+  assert.equal(cluster.others['Second']?.active, SECOND);
+});
+
 test('a node in maintenance: a load balancer hears no; a mailbox that is stuck fails a check', async () => {
   const cluster = pair();
   cluster.conditions = { hub1: { isInMaintenance: true, stuckMoves: ['anna has left'] } };

@@ -1,9 +1,11 @@
 /**
  * New-StorageGroup: one more log and database, with copies on machines of its server, made while everything runs.
  */
+
 import { z } from 'zod';
 import { Problem } from '../../../base/problem.ts';
 import { assignStorageGroup } from '../../../cluster/register/configuration-changes.ts';
+import { isInMaintenance } from '../../../cluster/register/node-maintenance.ts';
 import type { RegisterDocument } from '../../../cluster/register/register-document.ts';
 import { declareCommand } from '../../command.ts';
 import { type ClusteredMailboxServer, findServer } from '../../objects.ts';
@@ -50,7 +52,7 @@ export const newStorageGroup = declareCommand({
     await refuseTaken(context, document, storageGroup);
     const server = serverFor(document, parameters.Server);
     const among =
-      parameters.Machines === undefined ? server.record.redundantMachines : machinesNamed(context, parameters.Machines);
+      parameters.Machines === undefined ? machinesOf(document, server) : machinesNamed(context, parameters.Machines);
     const shared = sharedStorageOf(document, storageGroup, parameters);
     const { Copies: count } = parameters;
     if (count !== undefined && shared !== undefined)
@@ -66,6 +68,12 @@ export const newStorageGroup = declareCommand({
     context.reportProgress(`${copies[0] ?? ''} serves ${server.name}\\${storageGroup}`);
   },
 });
+
+/** The first one serves, so nodes in maintenance come last. */
+function machinesOf(document: RegisterDocument, { record }: ClusteredMailboxServer): readonly string[] {
+  const isLate = (machine: string): number => Number(isInMaintenance(document, machine));
+  return record.redundantMachines.toSorted((one, other) => isLate(one) - isLate(other));
+}
 
 /** Problem('ParameterInvalid' | 'ClusteredMailboxServerNotFound') */
 function serverFor(document: RegisterDocument, identity: string | undefined): ClusteredMailboxServer {
