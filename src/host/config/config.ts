@@ -9,6 +9,7 @@ import { join } from 'node:path';
 import { z } from 'zod';
 import { isMissing, isProblem, messageOf, Problem } from '../../base/problem.ts';
 import {
+  MAX_ETCD_SETTING_LENGTH,
   MAX_HEARTBEAT_INTERVAL_MS,
   MAX_NETWORK_PRIORITY,
   MAX_NODES,
