@@ -4,7 +4,8 @@
  * them, so a larger cluster has more people, and its processes are as warm and gather as much as a small one's.
  *
  * Processor time is that of all processes, etcd too, less what they take at rest. Bytes and requests are etcd's own
- * counts.
+ * counts, divided by the nodes: the front end's few are among them. A node watches the lease of each node with which
+ * it shares a storage group, so its bytes grow with these partners: one in a pair, and at most four here.
  */
 
 import { clusterWork, type Work } from './cluster-work.ts';
@@ -21,7 +22,7 @@ interface Shape {
   readonly witness: 'share' | 'etcd';
 }
 
-/** Each second, for each host. */
+/** Each second, for each node. */
 interface Traffic {
   readonly requests: number;
   readonly bytes: number;
@@ -93,11 +94,11 @@ async function measure(cluster: DemoCluster, shape: Shape, times: Times): Promis
   }
   const takeoversMs: number[] = [];
   while (takeoversMs.length < times.rounds) takeoversMs.push(await killBusiest(cluster));
-  const hostSeconds = cluster.description.hosts.length * rest.seconds;
+  const nodeSeconds = shape.nodes * rest.seconds;
   const traffic = before &&
     after && {
-      requests: (after.requests - before.requests) / hostSeconds,
-      bytes: (after.bytes - before.bytes) / hostSeconds,
+      requests: (after.requests - before.requests) / nodeSeconds,
+      bytes: (after.bytes - before.bytes) / nodeSeconds,
     };
   return { shape, restCores, traffic, costsMs, takeoverMs: Math.max(...takeoversMs) };
 }
@@ -166,7 +167,7 @@ function print(all: readonly Measured[]): void {
     whole(traffic?.bytes ?? Number.NaN),
   ]);
   printTable(
-    "cluster: processor time for one piece of work; the register's traffic at rest, for each host",
+    "cluster: processor time for one piece of work; the register's traffic at rest, for each node",
     head,
     rows,
   );
@@ -192,7 +193,7 @@ function targetsOf(all: readonly Measured[]): readonly Target[] {
   if (smallest === undefined || smallest === last) return [...costs, takeover];
   const traffic = (['requests', 'bytes'] as const).map((kind) =>
     share(
-      `${kind} of a host: ${last.shape.name} / ${smallest.shape.name}`,
+      `${kind} of a node: ${last.shape.name} / ${smallest.shape.name}`,
       last.traffic?.[kind],
       smallest.traffic?.[kind],
     ),
