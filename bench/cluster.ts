@@ -8,6 +8,7 @@
  * it shares a storage group, so its bytes grow with these partners: one in a pair, and at most four here.
  */
 
+import { benchSimulatedClusters } from './cluster-simulated.ts';
 import { clusterWork, type Work } from './cluster-work.ts';
 import { DemoCluster, pause } from './demo-cluster.ts';
 import { ImapProbe } from './imap-probe.ts';
@@ -50,7 +51,8 @@ const SERVED_LIMIT_MS = 60_000;
 
 type Times = typeof TIMES;
 
-export async function benchCluster({ folder, isQuick, only }: PartOptions): Promise<void> {
+export async function benchCluster(options: PartOptions): Promise<void> {
+  const { folder, isQuick, only } = options;
   const all: Measured[] = [];
   for (const shape of SHAPES.filter(({ name }) =>
     only
@@ -73,8 +75,11 @@ export async function benchCluster({ folder, isQuick, only }: PartOptions): Prom
       await cluster.stop();
     }
   }
-  print(all);
-  printTargets(targetsOf(all));
+  if (all.length > 0) {
+    print(all);
+    printTargets(targetsOf(all));
+  }
+  await benchSimulatedClusters(options);
 }
 
 async function measure(cluster: DemoCluster, shape: Shape, times: Times): Promise<Measured> {

@@ -1,5 +1,6 @@
 /** What is measured of a large simulated cluster, for its test and for `npm run bench -- cluster`. Times are simulated. */
 import { present } from '../../base/assert.ts';
+import { AFTER_OUTAGE_MS } from '../../cluster/etcd/limits.ts';
 import { defaultTiming } from '../../cluster/timing.ts';
 import { ManyNodes, type ManyNodesOptions } from './many-nodes.ts';
 
@@ -67,6 +68,6 @@ export async function surviveOutage(
   etcd.setTrouble({});
   const afterOutageMs = await world.untilServed(LIMIT_MS);
   // Whoever would take something over has done so by then.
-  await time.sleep(Math.max(0, defaultTiming.graceMs - afterOutageMs));
+  await time.sleep(AFTER_OUTAGE_MS + defaultTiming.renewalMs);
   return { afterOutageMs, activationsAfterOutage: world.activations - activations };
 }
