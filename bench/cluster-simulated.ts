@@ -18,6 +18,15 @@ export async function benchSimulatedClusters({ isQuick, only }: PartOptions): Pr
     const wholes = [figures.coldStartMs, figures.takeoverMs, figures.afterOutageMs, figures.activationsAfterOutage];
     rows.push([name, ...wholes.map(whole), oneDecimal(figures.requestsPerSecond), whole(figures.bytesPerSecond)]);
   }
-  const head = ['cluster', 'cold start ms', 'takeover ms', 'after outage ms', 'takeovers by it', 'requests/s', 'bytes/s'];
-  if (rows.length > 0) printTable("cluster, simulated: etcd's outage lasts 2.5 s; traffic for each node, with moving hints", head, rows);
+  const head = [
+    'cluster',
+    'cold start ms',
+    'takeover ms',
+    'after outage ms',
+    'takeovers by it',
+    'requests/s',
+    'bytes/s',
+  ];
+  if (rows.length > 0)
+    printTable("cluster, simulated: etcd's outage lasts 2.5 s; traffic for each node, with moving hints", head, rows);
 }
