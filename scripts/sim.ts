@@ -7,7 +7,7 @@
  *   --failed     also every seed that has ever failed
  *   --minutes N  takes no further seed after that long
  *   --only N,N   of the planned faults, only these; a failing seed is shrunk and names the few that it takes
- *   --register etcd|votes   that one for every seed; otherwise a third draw etcd, and planted bugs have votes or their own
+ *   --register etcd|votes   for every seed; otherwise a third draw etcd, and a planted bug has votes or its own
  *   --pairs      lists every pair of overlapping faults
  *   --coverage   fails unless the seeds went through every branch of the cluster's decisions
  *   --planted    runs the planted bugs instead: each must be found within its budget, by a seed that is clean without

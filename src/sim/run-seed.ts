@@ -16,7 +16,6 @@ import { HeldDatabases } from './checkers/held-databases.ts';
 import { tailsAreSettled } from './checkers/quarantine-returns.ts';
 import { isCaughtUp } from './checkers/same-history.ts';
 import type { ClusterOptions } from './cluster-options.ts';
-import { drawRegister, planEtcd } from './etcd/plan-register.ts';
 import { FaultLog } from './fault-log.ts';
 import { planEtcdFaults } from './faults/etcd-faults.ts';
 import { SLOWEST_DISK_MS } from './faults/faults.ts';
@@ -33,6 +32,7 @@ import {
 import { withAbsence } from './faults/plan-absence.ts';
 import { drawsArchive, planArchive, planArchiveFaults } from './faults/plan-archive.ts';
 import { type LifePlan, planLife, scaledPace, scaledTiming } from './faults/plan-life.ts';
+import { drawRegister, planEtcd } from './faults/plan-register.ts';
 import {
   checkSeeds,
   limitDisks,

@@ -1,4 +1,4 @@
-/** The register is in etcd, and etcd fails. Every checker watches: nothing acknowledged is lost, and never do two serve. */
+/** The register is in etcd, which fails. Every checker watches, so nothing is lost and never do two serve. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { present } from '../../src/base/assert.ts';

@@ -99,7 +99,8 @@ export class EtcdVote {
 
   /**
    * Replaces whatever of this cluster is here by `document`, under the set that it names. `known`: the newest set
-   * that the caller knows, and the newest version. Problem('EtcdTaken' | 'VoteCounts' | 'VotesChanged'), or of the port.
+   * that the caller knows, and the newest version. Problem('EtcdTaken' | 'VoteCounts' | 'VotesChanged'), or
+   * of the port.
    */
   async rewrite(
     document: RegisterDocument & { readonly votes: VoteSet },

@@ -1,6 +1,6 @@
 /**
- * etcd in memory, for unit tests and the simulation: one prefix of one store, with the faults that real etcd was seen to
- * have. It passes etcd.port-suite.ts. Its members are not modelled, only what a client can notice of them.
+ * etcd in memory, for unit tests and the simulation: one prefix of one store, with the faults that real etcd
+ * has. It passes etcd.port-suite.ts. Its members are not modelled, only what a client can notice of them.
  * memory-etcd-client.ts is the way to it.
  */
 import type { Cancel, Clock } from '../../base/clock.ts';
@@ -15,7 +15,7 @@ export interface EtcdSnapshot extends MemberStatus {
 }
 
 export interface EtcdTrouble {
-  /** 'refuses': its members know that they have no majority. 'hangs': they do not know yet, and keep what they are asked. */
+  /** 'refuses': its members know that they have no majority. 'hangs': they do not, and keep what they are asked. */
   readonly outage?: 'refuses' | 'hangs' | undefined;
   /** Each request takes up to so much longer. */
   readonly slowMs?: number | undefined;

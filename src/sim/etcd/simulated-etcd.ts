@@ -1,6 +1,6 @@
 /**
- * The etcd of a simulated cluster, and the register in it as nobody in the cluster can see it. It stands where the share
- * does, so that whatever befalls the network to the share befalls etcd too; a host can also be cut off from it alone.
+ * The etcd of a simulated cluster, and the register in it as nobody in the cluster can see it. It stands where the
+ * share does, so whatever befalls the network to the share befalls etcd too; a host can also be cut off from it alone.
  */
 import type { Clock } from '../../base/clock.ts';
 import { SeededRandom } from '../../base/random.ts';

@@ -1,6 +1,6 @@
 /**
- * What befalls etcd, and the register's moves there and back. Only in clusters that have one; the plan has a seed of its
- * own. Whatever cuts or slows the way to the share does so to etcd too (etcd/simulated-etcd.ts).
+ * What befalls etcd, and the register's moves there and back. Only in clusters that have one; the plan has a seed of
+ * its own. Whatever cuts or slows the way to the share does so to etcd too (etcd/simulated-etcd.ts).
  */
 import { isProblem } from '../../base/problem.ts';
 import { type Random, SeededRandom } from '../../base/random.ts';

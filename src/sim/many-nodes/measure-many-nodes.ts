@@ -1,4 +1,4 @@
-/** What is measured of a large simulated cluster, for its test and for `npm run bench -- cluster`. Times are simulated. */
+/** What is measured of a large simulated cluster, for tests and `npm run bench -- cluster`. Times are simulated. */
 import { present } from '../../base/assert.ts';
 import { AFTER_OUTAGE_MS } from '../../cluster/etcd/limits.ts';
 import { defaultTiming } from '../../cluster/timing.ts';

@@ -1,9 +1,9 @@
-/** Which register a seed has. Each choice has a draw of its own, so that a seed on votes befalls the same as without them. */
+/** Which register a seed has. Each choice has a draw of its own, so that a seed on votes keeps its story. */
 import { SeededRandom } from '../../base/random.ts';
 import type { ClusterOptions } from '../cluster-options.ts';
 import { failedOnEtcd, failedSeeds } from '../failed-seeds.ts';
-import { planLife } from '../faults/plan-life.ts';
 import type { RegisterKind, SeedWorld } from '../seed-world.ts';
+import { planLife } from './plan-life.ts';
 
 /** One seed of so many has an etcd. */
 const ETCD = 3;
