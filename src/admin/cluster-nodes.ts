@@ -15,8 +15,8 @@ export interface NextWitness {
 }
 
 /**
- * As the command names it, as it votes now, or as the configuration has it for later. etcd is written down too: with any
- * other witness the configuration would allow only so many nodes.
+ * As the command names it, as it votes now, or as the configuration has it for later. etcd is written down too: with
+ * any other witness the configuration would allow only so many nodes.
  */
 export async function nextWitness(
   context: AdminContext,

@@ -1,4 +1,6 @@
-/** Mailboxes that the directory makes or renames keep to the limits of their domain too (copy-api/domain-methods.ts). */
+/**
+ * Mailboxes that the directory makes or renames keep to the limits of their domain too (copy-api/domain-methods.ts).
+ */
 import type { CopyFinder } from '../copy-api/copy-finder.ts';
 import { type DomainRoom, domainUseMethod, totalUse } from '../copy-api/domain-methods.ts';
 import { tryActive } from '../copy-api/try-active.ts';

@@ -1,7 +1,7 @@
 /**
- * The changes by which a domain with limits grows (copy-api/domain-methods.ts). They go one after the other here, so that
- * two of them do not take the same last place. In a domain with a limit of space every mailbox has a quota of its own:
- * one that followed its storage group would grow with Set-MailboxDatabase or a move, unasked.
+ * The changes by which a domain with limits grows (copy-api/domain-methods.ts). They go one after the other here, so
+ * that two of them do not take the same last place. In a domain with a limit of space every mailbox has a quota of its
+ * own: one that followed its storage group would grow with Set-MailboxDatabase or a move, unasked.
  */
 import { OneAtATime } from '../base/one-at-a-time.ts';
 import { type DomainRoom, type DomainUse, domainUseMethod, mustFit, totalUse } from '../copy-api/domain-methods.ts';

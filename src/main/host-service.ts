@@ -52,7 +52,7 @@ import { HostLinks } from '../node/service/host-links.ts';
 import { openHostNetworks } from '../node/service/host-networks.ts';
 import { watchHostReach } from '../node/service/host-reach.ts';
 import { pruneTrackingLog } from '../node/tracking/host-tracking.ts';
-import { openHostRegister } from '../node/votes/host-register.ts';
+import { type HostRegister, openHostRegister } from '../node/votes/host-register.ts';
 import { voteHandler } from '../node/votes/open-votes.ts';
 import { etcdFault } from '../node/votes/vote-reports.ts';
 import { programVersion } from '../tools/shell/command-line.ts';
@@ -131,10 +131,8 @@ function stopEvicted(): void {
 function openHost(parts: HostParts): { start(): Promise<void>; stop(): Promise<void> } {
   const { config, dataFolder, logger } = parts;
   const onNews = (): void => frontEnds.clusterNews();
-  const { network, networks, onLost, onBack, links, local, shares, register, keptRegister } = openRegister(
-    parts,
-    onNews,
-  );
+  const { network, networks, onLost, onBack, links, ...votes } = openRegister(parts, onNews);
+  const { local, register, keptRegister } = votes;
   const onPeeked = peeksTo(onNews, () => admin);
   const ways = { onEvicted: () => hostList.evictedByRegister(), onPeeked, addresses: () => addresses };
   const cluster = openClusterService(parts, register, ways);
@@ -151,14 +149,9 @@ function openHost(parts: HostParts): { start(): Promise<void>; stop(): Promise<v
   };
   const hostList = new HostList({ ...parts, onChanged, onEvicted: stopEvicted });
   const configFaults = (): readonly string[] => [...edited.faults(), ...hostList.unlearned];
-  const reports = {
-    etcdFault: () => etcdFault(register),
-    internet: () => admin.internet.report,
-    description: () => admin.description.report,
-  };
-  const asked = { roles: frontEnds.processes, addressFault: () => addresses.fault, configFaults, ...reports };
-  const balancing = () => admin.balancing;
-  const conditions = new HostConditions({ config, dataFolder, links, ...asked, balancing, clock: machineClock });
+  const asked = { links, roles: frontEnds.processes, addressFault: () => addresses.fault, configFaults };
+  const reports = reportsOf(register, () => admin);
+  const conditions = new HostConditions({ config, dataFolder, ...asked, ...reports, clock: machineClock });
   const common = { config, dataFolder, register, cluster, copies, links, network, networks, hostList, conditions };
   const notes = new RegisterNotes(dataFolder, machineClock, logger);
   const onSeen = (document: RegisterDocument): void => {
@@ -200,9 +193,18 @@ function openHost(parts: HostParts): { start(): Promise<void>; stop(): Promise<v
       await copies.stop();
       stopListening();
       networks.stop();
-      shares.stop();
-      register.close();
+      votes.close();
     },
+  };
+}
+
+/** For the host's condition. */
+function reportsOf(register: HostRegister['register'], admin: () => AdminService) {
+  return {
+    etcdFault: () => etcdFault(register),
+    internet: () => admin().internet.report,
+    description: () => admin().description.report,
+    balancing: () => admin().balancing,
   };
 }
 

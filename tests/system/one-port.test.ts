@@ -1,4 +1,6 @@
-/** The copies of a host are reached through its cluster port, and what they are asked does not pass through its service. */
+/**
+ * The copies of a host are reached through its cluster port, and what they are asked does not pass through its service.
+ */
 import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -15,7 +15,6 @@ import {
   type StorageGroupRecord,
 } from '../../cluster/register/register-document.ts';
 import { type AcceptorPlace, pathOf, type Witness } from '../../cluster/votes/acceptor-places.ts';
-import { NO_RULES } from '../../mail/sieve/simple-rules.ts';
 import type { LogMarks } from '../../replication/upkeep/log-marks.ts';
 import { type ClusterFacts, gatherFacts } from '../cluster-facts.ts';
 import type {
@@ -28,6 +27,7 @@ import type {
   HostCondition,
   HostProbe,
 } from '../context.ts';
+import { emptyAnswers, filesAnswers } from './fake-answers.ts';
 import { FakeInternet } from './fake-internet.ts';
 
 export const GROUP = 'First Storage Group';
@@ -55,7 +55,6 @@ const marks = (generation: number): LogMarks => {
   return { generated: mark, copyNotified: mark, copied: mark, inspected: mark, replayed: mark };
 };
 
-/** What a copy's process says about its files. */
 /** Question and answer are held against the method's schemas, which drop no field of the question. */
 function asOnTheWire<Q, A>(method: Method<Q, A>, question: Q, answer: (body: object) => Promise<unknown>): Promise<A> {
   const ask = async (_name: string, body: Uint8Array): Promise<Buffer> => {
@@ -67,40 +66,6 @@ function asOnTheWire<Q, A>(method: Method<Q, A>, question: Q, answer: (body: obj
 }
 
 const anyPlace = { folder: '/data', port: 1, isSameDisk: false, isShared: false };
-
-const emptyAnswers: Readonly<Record<string, unknown>> = {
-  groups: [],
-  'app-passwords': [],
-  'simple-rules': { rules: NO_RULES, other: null, redirectsOutside: true },
-  passkeys: [],
-  'removed-mailboxes': [],
-  'outgoing-queues': [],
-  'people-settings': { settings: null },
-  'connect-mailbox': { address: '' },
-};
-
-const filesAnswers: Readonly<Record<string, unknown>> = {
-  'last-logins': [],
-  'lock-storage': { isHeld: true },
-  'return-quarantined': 1,
-  'compare-copy': [
-    { host: PASSIVE, lsn: 0x1_0000_0010, otherLsn: 0x1_0000_0010, result: 'Equal', differentFolders: [], reason: null },
-  ],
-  'quarantined-changes': [
-    {
-      folder: 'quarantine/before-epoch-2',
-      lsn: 0x1_0000_0011,
-      type: 'MessageDelivered',
-      mailbox: 'alice@example.test',
-      mailFolder: null,
-      what: 'a message from <bob@example.test> was delivered, 512 bytes',
-      state: 'There',
-    },
-  ],
-  'log-files': [
-    { name: 'E0000000001.log', generation: 1, lastLsn: 0x1_0000_0010, sizeBytes: 1_048_576, createdMs: 0, reasons: [] },
-  ],
-};
 
 export interface Asked {
   readonly to: string;

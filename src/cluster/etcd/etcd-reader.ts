@@ -87,7 +87,9 @@ export class EtcdReader {
     return read.found;
   }
 
-  /** The same of the state and these hosts' leases alone. While nothing changes, its cost is the same in any cluster. */
+  /**
+   * The same of the state and these hosts' leases alone. While nothing changes, its cost is the same in any cluster.
+   */
   async readState(deadlineMs: number, hosts: readonly string[]): Promise<void> {
     const result = await this.#read(leaseReads(hosts), deadlineMs);
     await this.takeState(result, hosts, deadlineMs);

@@ -11,7 +11,8 @@
  * never etcd's own: those would be timed on a clock that is neither the holder's nor the watcher's.
  *
  * A timeout is no failure: etcd may apply the write later. So each write also replaces the id in its host's writer key,
- * and compares the one before. The next read shows whether it has happened; the next write makes sure that it never will.
+ * and compares the one before. The next read shows whether it has happened; the next write makes sure that it never
+ * will.
  */
 import { assert } from '../../base/assert.ts';
 import { sleep } from '../../base/clock.ts';
@@ -171,7 +172,10 @@ export class EtcdRegister implements Register {
     return true;
   }
 
-  /** The writer key holds another id now: of all writes that were on their way, that one has happened, and no other will. */
+  /**
+   * The writer key holds another id now: of all writes that were on their way, that one has happened, and no other
+   * will.
+   */
   #settle(id: string | undefined): void {
     for (const call of this.#calls) {
       call.isWritten ||= id !== undefined && call.writes.has(id);

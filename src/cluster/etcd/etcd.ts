@@ -5,8 +5,8 @@
  * A call that fails rejects with a Problem whose message names etcd, the member and the cause. Its code is
  * 'EtcdNotAsked' only when the request has certainly not taken effect and never will (no connection, a refused
  * certificate or login). After any other failure a write may have happened, or may happen later: etcd applies requests
- * whose caller has timed out, and the one that exceeds its quota. No call repeats a write by itself. After a failure the
- * next call goes to another member.
+ * whose caller has timed out, and the one that exceeds its quota. No call repeats a write by itself. After a failure
+ * the next call goes to another member.
  */
 import type { Cancel } from '../../base/clock.ts';
 
@@ -43,7 +43,9 @@ export interface TransactionResult {
 }
 
 export interface KeyWatcher {
-  /** From now on every change is told, as long as the watch works. One that has stopped working may be merely silent. */
+  /**
+   * From now on every change is told, as long as the watch works. One that has stopped working may be merely silent.
+   */
   onOpen(): void;
   onChange(value: string | undefined, revision: number): void;
   /** Nothing is told after it. It is not called for a watch that was cancelled. */
@@ -73,7 +75,9 @@ export interface Etcd {
   close(): void;
 }
 
-/** Where the register is. Secrets are in files, at the same path on every host: these settings are stored in the open. */
+/**
+ * Where the register is. Secrets are in files, at the same path on every host: these settings are stored in the open.
+ */
 export interface EtcdSettings {
   /** Client URLs of its members, such as https://etcd1.example.org:2379. */
   readonly endpoints: readonly string[];

@@ -146,7 +146,10 @@ const configSchema = z.strictObject({
   location: locationSchema.optional(),
   hosts: z.array(hostSchema).min(1).max(MAX_NODES),
   networks: z.array(networkSchema).min(1).max(8).optional(),
-  /** The vote beside the nodes': a file share, as this host reaches it, or a host that runs nothing but its vote. Or etcd, in place of all. */
+  /**
+   * The vote beside the nodes': a file share, as this host reaches it, or a host that runs nothing but its vote. Or
+   * etcd, in place of all.
+   */
   witness: z
     .union([
       z.strictObject({ share: z.string().min(1) }),

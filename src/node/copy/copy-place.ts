@@ -1,6 +1,7 @@
 /**
  * Where a further copy of a storage group may lie on this host: on another disk, which only this host can see. Nothing
- * is taken for the copy that something else has: its folder is new or empty, and a port of its own, where it needs one, is free.
+ * is taken for the copy that something else has: its folder is new or empty, and a port of its own, where it needs one,
+ * is free.
  */
 import {
   existsSync,

@@ -1,4 +1,6 @@
-/** The register of a new cluster: every vote gets its first state, and then the first document is decided as any other. */
+/**
+ * The register of a new cluster: every vote gets its first state, and then the first document is decided as any other.
+ */
 import { present } from '../../base/assert.ts';
 import { silentLogger } from '../../base/logger.ts';
 import { isProblem, Problem } from '../../base/problem.ts';

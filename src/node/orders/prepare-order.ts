@@ -1,4 +1,6 @@
-/** A place for a new copy, as its host prepares it. Whether that needs a port follows from the cluster's format level. */
+/**
+ * A place for a new copy, as its host prepares it. Whether that needs a port follows from the cluster's format level.
+ */
 import { formatLevelOf } from '../../cluster/register/format-level.ts';
 import type { RegisterDocument } from '../../cluster/register/register-document.ts';
 import type { HostConfig } from '../../host/config/config.ts';

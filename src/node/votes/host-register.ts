@@ -29,7 +29,7 @@ export interface HostRegister {
   readonly register: AcceptorSet;
   readonly keptRegister: RegisterMemory;
   readonly local: FileAcceptor | undefined;
-  readonly shares: ShareVotes;
+  close(): void;
 }
 
 export function openHostRegister(options: HostRegisterOptions): HostRegister {
@@ -55,5 +55,9 @@ export function openHostRegister(options: HostRegisterOptions): HostRegister {
     random,
     logger,
   });
-  return { register, keptRegister, local, shares };
+  const close = (): void => {
+    shares.stop();
+    register.close();
+  };
+  return { register, keptRegister, local, close };
 }

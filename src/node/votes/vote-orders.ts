@@ -36,7 +36,9 @@ export function etcdAnswers({ register, keptRegister }: VoteOrderOptions) {
   ];
 }
 
-/** etcd checks the right to write before it compares. So nothing is written, to a prefix that may be somebody else's. */
+/**
+ * etcd checks the right to write before it compares. So nothing is written, to a prefix that may be somebody else's.
+ */
 async function checkEtcd(settings: EtcdSettings): Promise<void> {
   const etcd = new EtcdGateway(settings);
   try {

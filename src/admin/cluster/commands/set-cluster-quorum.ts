@@ -1,7 +1,7 @@
 /**
- * Set-ClusterQuorum: who votes, while everything runs: another witness, a quorum disk, etcd, or the nodes alone. The set of
- * votes moves as a whole (cluster/register/vote-set.ts); the old witness has no vote from then on, whatever becomes of
- * it.
+ * Set-ClusterQuorum: who votes, while everything runs: another witness, a quorum disk, etcd, or the nodes alone. The
+ * set of votes moves as a whole (cluster/register/vote-set.ts); the old witness has no vote from then on, whatever
+ * becomes of it.
  */
 import { z } from 'zod';
 import { Problem } from '../../../base/problem.ts';

@@ -1,0 +1,45 @@
+/** What the fake cluster answers, by method, unless a story says otherwise. */
+import { NO_RULES } from '../../mail/sieve/simple-rules.ts';
+
+/** Of a copy without mailboxes. */
+export const emptyAnswers: Readonly<Record<string, unknown>> = {
+  groups: [],
+  'app-passwords': [],
+  'simple-rules': { rules: NO_RULES, other: null, redirectsOutside: true },
+  passkeys: [],
+  'removed-mailboxes': [],
+  'outgoing-queues': [],
+  'people-settings': { settings: null },
+  'connect-mailbox': { address: '' },
+};
+
+/** Of a host, about its copy's files. */
+export const filesAnswers: Readonly<Record<string, unknown>> = {
+  'last-logins': [],
+  'lock-storage': { isHeld: true },
+  'return-quarantined': 1,
+  'compare-copy': [
+    {
+      host: 'mbx01-node2',
+      lsn: 0x1_0000_0010,
+      otherLsn: 0x1_0000_0010,
+      result: 'Equal',
+      differentFolders: [],
+      reason: null,
+    },
+  ],
+  'quarantined-changes': [
+    {
+      folder: 'quarantine/before-epoch-2',
+      lsn: 0x1_0000_0011,
+      type: 'MessageDelivered',
+      mailbox: 'alice@example.test',
+      mailFolder: null,
+      what: 'a message from <bob@example.test> was delivered, 512 bytes',
+      state: 'There',
+    },
+  ],
+  'log-files': [
+    { name: 'E0000000001.log', generation: 1, lastLsn: 0x1_0000_0010, sizeBytes: 1_048_576, createdMs: 0, reasons: [] },
+  ],
+};
