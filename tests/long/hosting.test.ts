@@ -60,7 +60,7 @@ function isRivals(row: Row): boolean {
   return /rival/i.test(JSON.stringify(row));
 }
 
-/** As the cluster's administrator sees it. Time changes the next retry, and the queues count her mail too. */
+/** As the cluster's administrator sees it. Time changes the next retry, and the counts include what is hers. */
 async function rivalState(): Promise<string> {
   const lists = [
     'Get-Mailbox',
@@ -83,7 +83,7 @@ async function rivalState(): Promise<string> {
   const theirs = rows.filter((row) => isRivals(row) && !String(row['Identity']).endsWith('@own.test'));
   return JSON.stringify(
     theirs,
-    (key, value: unknown) => (/^(NextRetryTime|MessageCount)$/.test(key) ? undefined : value),
+    (key, value: unknown) => (/^(NextRetryTime|MessageCount|ResultCount)$/.test(key) ? undefined : value),
     1,
   );
 }
