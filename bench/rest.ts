@@ -24,8 +24,8 @@ interface Cost extends ProcessFacts {
 }
 
 export async function benchRest({ folder, isQuick }: PartOptions): Promise<void> {
-  // V8 gives back what a start has left behind only after a while.
-  const [settleMs, spellMs] = isQuick ? [20_000, 20_000] : [120_000, 60_000];
+  // Idle threads end, and V8 gives back what a start has left behind, only after a while.
+  const [settleMs, spellMs] = isQuick ? [60_000, 20_000] : [180_000, 60_000];
   const cluster = await DemoCluster.start(folder, 10, 'all');
   const measure = async (title: string): Promise<readonly Cost[]> => {
     await cluster.settled();

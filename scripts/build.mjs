@@ -53,6 +53,21 @@ const neighbours = {
   },
 };
 
+/**
+ * `import` reads every export of one of Node's modules, and `WebSocket` of node:http then loads all of undici: 3 MB in
+ * each process. Through CommonJS only what is used is read.
+ * @type {import('esbuild').Plugin}
+ */
+const lazyHttp = {
+  name: 'lazy-http',
+  setup: (build) => {
+    build.onResolve({ filter: /^(node:)?http$/ }, () => ({ path: 'http', namespace: 'lazy' }));
+    build.onLoad({ filter: /^http$/, namespace: 'lazy' }, () => ({
+      contents: "module.exports = process.getBuiltinModule('node:http');",
+    }));
+  },
+};
+
 // A CommonJS package inside asks for Node's own modules in its own way.
 const require = `import { createRequire as __createRequire } from 'node:module';
 const require = __createRequire(import.meta.url);`;
@@ -71,7 +86,7 @@ const { outputFiles } = await build({
   target: 'node24',
   banner: { js: require },
   define: { 'process.env.HOLDFAST_BUILD': JSON.stringify(buildName) },
-  plugins: [neighbours],
+  plugins: [neighbours, lazyHttp],
   write: false,
   sourcemap: 'linked',
   sourcesContent: false,

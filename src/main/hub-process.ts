@@ -14,6 +14,7 @@ import { FileDirectoryCache } from '../host/disk/directory-cache.ts';
 import { FileSystemDisk } from '../host/disk/disk.ts';
 import { ThreadLogDevice } from '../host/disk/log-device.ts';
 import { namelessFiles } from '../host/disk/nameless-file.ts';
+import { RestingLogDevice } from '../host/disk/resting-log-device.ts';
 import { replaceFile } from '../host/disk/synced-files.ts';
 import { clientNames } from '../host/network/client-name.ts';
 import { dnsLookup } from '../host/network/dns-lookup.ts';
@@ -237,7 +238,7 @@ async function openQueue(dataFolder: string, storageGroup: string, parts: RolePa
   const disk = new FileSystemDisk(root);
   const { log, device } = await openQueueLog({
     disk,
-    openDevice: () => new ThreadLogDevice(root),
+    openDevice: () => new RestingLogDevice(() => new ThreadLogDevice(root), machineClock),
     folder: '',
     clock: machineClock,
     random: machineRandom,

@@ -1,5 +1,5 @@
 /**
- * How a role process gets its memory. V8 and glibc take these settings only at the start of a process. A host runs
+ * How a process of a host gets its memory. V8 and glibc take these settings only at the start of a process. A host runs
  * several processes, so each is kept small. But new memory is dear: its first use costs 0.6 ms for 256 KiB, far more
  * than to copy the bytes there. So what is needed again and again is kept.
  *
@@ -20,6 +20,8 @@ const USUAL: RoleMemory = { youngMib: 4, blockMib: 2, keptMib: 8 };
 
 export const roleMemory = {
   usual: USUAL,
+  /** No mail passes through it, nor through the process that asks shares. bin/holdfast has the same figures. */
+  service: { youngMib: 1, blockMib: 1, keptMib: 1 },
   /** With less room V8 moves what each waiting message has, twice: a seventh of a busy hub's work. */
   hub: { ...USUAL, youngMib: 16 },
   /** Each check of a password fills 19 MiB, and takes a fifth longer in new memory. */

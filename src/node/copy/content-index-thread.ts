@@ -24,6 +24,7 @@ import { PackReader } from './pack-reader.ts';
 const STRETCH_MS = 15;
 /** In a millisecond. */
 const MICROSECONDS = 1_000;
+const NANOSECONDS = 1_000_000n;
 const STATUS_INTERVAL_MS = 250;
 const SWEEP_INTERVAL_MS = 10 * 60_000;
 const RETRY_MS = 10_000;
@@ -47,8 +48,15 @@ class Crawler {
   #timer: NodeJS.Timeout | undefined;
   #isBehind = true;
   #toldAtMs = Number.NEGATIVE_INFINITY;
-  #sweptAtMs = performance.now();
+  /** Only the first opening goes on where an earlier thread has stopped. */
+  #isCompared = settings.isResumed;
   readonly #rest = new BackgroundRest();
+
+  /** One that is resumed may have been started for a question, and must be open before that. */
+  begin(): void {
+    if (settings.isResumed) this.#stretch();
+    else this.plan();
+  }
 
   /** Soon, if no stretch is planned already. */
   plan(delayMs = 0): void {
@@ -80,6 +88,7 @@ class Crawler {
   close(): void {
     clearTimeout(this.#timer);
     this.#timer = undefined;
+    this.#isCompared = false;
     const parts = this.#parts;
     this.#parts = undefined;
     parts?.packs.close();
@@ -92,11 +101,8 @@ class Crawler {
     const startedMs = performance.now();
     const processor = process.threadCpuUsage();
     try {
-      this.#parts ??= openParts();
-      if (startedMs - this.#sweptAtMs > SWEEP_INTERVAL_MS) {
-        this.#sweptAtMs = startedMs;
-        this.#parts.indexer.startSweep();
-      }
+      this.#parts ??= openParts(this.#isCompared);
+      if (isSweepDue()) this.#parts.indexer.startSweep();
       do this.#isBehind = this.#parts.indexer.step();
       while (this.#isBehind && performance.now() - startedMs < STRETCH_MS);
       this.#parts.packs.letGo();
@@ -157,7 +163,16 @@ class Crawler {
   }
 }
 
-function openParts(): Parts {
+/** If so, it counts as begun. */
+function isSweepDue(): boolean {
+  const nowMs = Number(process.hrtime.bigint() / NANOSECONDS);
+  settings.sweptAtMs[0] ||= nowMs;
+  if (nowMs - settings.sweptAtMs[0] <= SWEEP_INTERVAL_MS) return false;
+  settings.sweptAtMs[0] = nowMs;
+  return true;
+}
+
+function openParts(isCompared: boolean): Parts {
   const reader = openReader(settings.databasePath);
   try {
     const indexes = openIndexes(settings.indexPath, Buffer.from(settings.signature, 'hex'));
@@ -166,7 +181,13 @@ function openParts(): Parts {
       settings.reading[0] = place.bodyId;
       return settings.tooLarge.includes(place.bodyId) ? undefined : packs.body(place);
     };
-    const indexer = new SearchIndexer({ index: indexes.index, former: indexes.former?.index, reader, readBody });
+    const indexer = new SearchIndexer({
+      index: indexes.index,
+      former: indexes.former?.index,
+      reader,
+      readBody,
+      isCompared,
+    });
     return { indexes, reader, packs, indexer };
   } catch (error) {
     reader.close();
@@ -184,7 +205,7 @@ function send(message: FromContentIndex): void {
 }
 
 const crawler = new Crawler();
-crawler.plan();
+crawler.begin();
 port.on('message', (message: ToContentIndex) => {
   switch (message.type) {
     case 'committed':

@@ -15,6 +15,7 @@ import { join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 import { type TestContext, test } from 'node:test';
 import { setTimeout as pause } from 'node:timers/promises';
+import type { Worker } from 'node:worker_threads';
 import { KnownStructures } from '../../access/imap/fetch/known-structures.ts';
 import { RecentRegistry } from '../../access/imap/recent.ts';
 import { Client } from '../../access/imap/testing/imap-world.ts';
@@ -22,6 +23,7 @@ import { ManualClock } from '../../access/imap/testing/manual-clock.ts';
 import { UploadRoom } from '../../access/imap/upload-room.ts';
 import { silentLogger } from '../../base/logger.ts';
 import { HANG_LIMIT_MS } from '../../base/testing/hang-limit.ts';
+import { ManualClock as DrivenClock } from '../../base/testing/manual-clock.ts';
 import { openMemoryFile } from '../../base/testing/memory-file.ts';
 import { FilePackDevice } from '../../host/disk/pack-device.ts';
 import { machineClock, machineRandom } from '../../host/process/machine.ts';
@@ -37,7 +39,12 @@ import { StorageGroup } from '../../store/storage-group.ts';
 import { MemoryJournal } from '../../store/testing/memory-journal.ts';
 import { MemoryPacks } from '../../store/testing/memory-packs.ts';
 import { newDelivery } from '../../store/testing/store-world.ts';
-import { CONTENT_INDEX_NAME, ThreadContentIndex, type ThreadContentIndexOptions } from './content-index.ts';
+import {
+  CONTENT_INDEX_NAME,
+  INDEX_REST_AFTER_MS,
+  ThreadContentIndex,
+  type ThreadContentIndexOptions,
+} from './content-index.ts';
 import { openIndexes } from './content-index-files.ts';
 
 const SIGNATURE = Buffer.alloc(16, 7);
@@ -164,6 +171,39 @@ test('content index: what was committed is found, what comes later is read', asy
   assert.equal(await world.search('OR SUBJECT nothing BODY more'), '4');
   await world.commit();
   assert.deepEqual(await world.ask('invoice'), { found: [1, 4], open: [] });
+});
+
+test('content index: no work for a while: its thread ends, and the next one answers at once and goes on', async (context) => {
+  const clock = new DrivenClock();
+  const world = new World(context, { clock });
+  const threads = { started: 0, ended: 0 };
+  const onThread = (worker: Worker): void => {
+    threads.started += 1;
+    worker.once('exit', () => (threads.ended += 1));
+  };
+  process.on('worker', onThread);
+  context.after(() => process.off('worker', onThread));
+  const rest = async (): Promise<void> => {
+    // Each word of the thread begins the wait again.
+    while (threads.ended < threads.started) await Promise.all([clock.advance(INDEX_REST_AFTER_MS), pause(10)]);
+  };
+  await world.start();
+  await world.append('an invoice', 'hello');
+  await world.commit();
+  await rest();
+  assert.equal(world.index.status().state, 'Healthy');
+  assert.deepEqual(await world.ask('invoice'), { found: [1], open: [] });
+
+  // A question that comes while the thread ends is for the next one.
+  await clock.advance(INDEX_REST_AFTER_MS);
+  assert.deepEqual(await world.ask('invoice'), { found: [1], open: [] });
+  await rest();
+  await world.append('one more invoice');
+  await world.commit();
+  assert.deepEqual(await world.ask('invoice'), { found: [1, 3], open: [] });
+  await rest();
+  await world.index.close();
+  assert.deepEqual([threads.started, world.index.status().state], [4, 'Disabled']);
 });
 
 test('content index: delivered messages: the fields of the delivery are found, and the message that others share', async (context) => {

@@ -2,10 +2,13 @@
  * The content index of one copy: a thread that reads the copy's database and packs by itself (content-index-thread.ts),
  * and this end, which pokes it after a commit and asks it. No message's bytes pass through the serving thread, and when
  * the thread dies, hangs or loses its file, a search has to read messages: nothing else happens.
+ *
+ * The thread holds 12 MB, so it ends after a while without work. The next commit or question starts another one, which
+ * goes on from there.
  */
 import { join } from 'node:path';
 import type { Worker } from 'node:worker_threads';
-import type { Clock } from '../../base/clock.ts';
+import type { Cancel, Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { errorCode, messageOf } from '../../base/problem.ts';
 import { databaseIn } from '../../host/disk/database-location.ts';
@@ -17,6 +20,7 @@ export const CONTENT_INDEX_NAME = 'content-index.sqlite';
 /** Its work is a few messages at a time; SQLite's memory is not V8's. */
 const INDEXER_HEAP = { maxYoungGenerationSizeMb: 2, maxOldGenerationSizeMb: 48 };
 const ANSWER_LIMIT_MS = 2_000;
+export const INDEX_REST_AFTER_MS = 30_000;
 const CLOSE_LIMIT_MS = 5_000;
 /** Doubled with every death without a success between. */
 const RESTART_FIRST_MS = 5_000;
@@ -34,6 +38,10 @@ export interface ContentIndexThreadSettings {
   readonly reading: Float64Array<SharedArrayBuffer>;
   /** Ids of bodies for which an earlier thread had too little memory. They are left to each search. */
   readonly tooLarge: readonly number[];
+  /** The one before it has ended for a rest, with an index that had everything. */
+  readonly isResumed: boolean;
+  /** One number, which the threads keep, one after the other: when the last sweep began, or 0. */
+  readonly sweptAtMs: Float64Array<SharedArrayBuffer>;
 }
 
 export type ToContentIndex =
@@ -49,6 +57,8 @@ export type FromContentIndex =
   | { readonly type: 'status'; readonly status: ContentIndexStatus }
   | { readonly type: 'event'; readonly level: 'info' | 'error'; readonly event: string; readonly fields: object }
   | { readonly type: 'answer'; readonly id: number; readonly answer: FolderAnswer | undefined };
+
+const CLOSE: ToContentIndex = { type: 'close' };
 
 const NOT_RUNNING: ContentIndexStatus = {
   state: 'Disabled',
@@ -78,6 +88,10 @@ export class ThreadContentIndex implements ContentIndex {
   #lastId = 0;
   #tooLarge: readonly number[] = [];
   #restartMs = RESTART_FIRST_MS;
+  readonly #sweptAtMs = sharedNumber();
+  #cancelRest: Cancel = () => undefined;
+  /** From the order to rest until the next thread starts: what that one is to be told. */
+  #forResumed: ToContentIndex[] | undefined;
 
   constructor(options: ThreadContentIndexOptions) {
     this.#options = options;
@@ -85,7 +99,12 @@ export class ThreadContentIndex implements ContentIndex {
 
   open(signature: Uint8Array): void {
     this.#signature = Buffer.from(signature).toString('hex');
-    if (this.#worker === undefined) this.#start(this.#signature);
+    if (!this.#isThere) this.#start(this.#signature);
+  }
+
+  /** At work or at rest. */
+  get #isThere(): boolean {
+    return this.#worker !== undefined || this.#forResumed !== undefined;
   }
 
   committed(): void {
@@ -93,7 +112,7 @@ export class ThreadContentIndex implements ContentIndex {
   }
 
   rebuild(): void {
-    if (this.#worker !== undefined) this.#status = { ...this.#status, state: 'Crawling' };
+    if (this.#isThere) this.#status = { ...this.#status, state: 'Crawling' };
     this.#send({ type: 'rebuild' });
   }
 
@@ -102,7 +121,7 @@ export class ThreadContentIndex implements ContentIndex {
   }
 
   search(folderId: number, questions: readonly TextQuestion[]): Promise<FolderAnswer | undefined> {
-    if (this.#worker === undefined) return Promise.resolve(undefined);
+    if (!this.#isThere) return Promise.resolve(undefined);
     this.#lastId += 1;
     const id = this.#lastId;
     return new Promise((resolve) => {
@@ -118,24 +137,29 @@ export class ThreadContentIndex implements ContentIndex {
   async close(): Promise<void> {
     const worker = this.#worker;
     this.#signature = undefined;
+    this.#forResumed = undefined;
+    this.#cancelRest();
+    if (worker === undefined) this.#status = NOT_RUNNING;
     if (worker === undefined) return;
     const ended = new Promise<void>((resolve) => {
       worker.once('exit', () => resolve());
     });
-    this.#send({ type: 'close' });
+    worker.postMessage(CLOSE);
     const cancel = this.#options.clock.after(CLOSE_LIMIT_MS, () => void worker.terminate());
     await ended;
     cancel();
   }
 
-  #start(signature: string): void {
+  #start(signature: string, isResumed = false): void {
     const { root, thread, logger } = this.#options;
     const workerData: ContentIndexThreadSettings = {
       indexPath: join(root, CONTENT_INDEX_NAME),
       databasePath: databaseIn(root),
       packsFolder: join(root, 'packs'),
       signature,
-      reading: new Float64Array(new SharedArrayBuffer(Float64Array.BYTES_PER_ELEMENT)),
+      reading: sharedNumber(),
+      isResumed,
+      sweptAtMs: this.#sweptAtMs,
       tooLarge: this.#tooLarge,
     };
     const worker = startThread(thread, {
@@ -145,7 +169,7 @@ export class ThreadContentIndex implements ContentIndex {
       resourceLimits: INDEXER_HEAP,
     });
     this.#worker = worker;
-    this.#status = { ...NOT_RUNNING, state: 'Crawling' };
+    if (!isResumed) this.#status = { ...NOT_RUNNING, state: 'Crawling' };
     worker.on('message', (message: FromContentIndex) => this.#onMessage(message));
     worker.on('error', (error) => {
       const [bodyId = 0] = workerData.reading;
@@ -163,7 +187,7 @@ export class ThreadContentIndex implements ContentIndex {
       case 'status':
         this.#status = message.status;
         if (message.status.state === 'Healthy') this.#restartMs = RESTART_FIRST_MS;
-        return;
+        return this.#planRest();
       case 'answer':
         return this.#answer(message.id, message.answer);
       case 'event':
@@ -174,6 +198,9 @@ export class ThreadContentIndex implements ContentIndex {
   #onExit(worker: Worker): void {
     if (this.#worker !== worker) return;
     this.#worker = undefined;
+    this.#cancelRest();
+    if (this.#forResumed !== undefined && this.#status.state !== 'Failed') return this.#resume();
+    this.#forResumed = undefined;
     for (const id of this.#asked.keys()) this.#answer(id, undefined);
     if (this.#signature === undefined) {
       this.#status = NOT_RUNNING;
@@ -182,7 +209,7 @@ export class ThreadContentIndex implements ContentIndex {
     const delayMs = this.#restartMs;
     this.#restartMs = Math.min(delayMs * 2, RESTART_MAX_MS);
     this.#options.clock.after(delayMs, () => {
-      if (this.#signature !== undefined && this.#worker === undefined) this.#start(this.#signature);
+      if (this.#signature !== undefined && !this.#isThere) this.#start(this.#signature);
     });
   }
 
@@ -193,6 +220,35 @@ export class ThreadContentIndex implements ContentIndex {
   }
 
   #send(message: ToContentIndex): void {
+    if (this.#forResumed !== undefined) {
+      this.#forResumed.push(message);
+      return this.#resume();
+    }
     this.#worker?.postMessage(message);
+    this.#planRest();
   }
+
+  /** From the last word of either side on. */
+  #planRest(): void {
+    this.#cancelRest();
+    const isAtWork = this.#signature !== undefined && this.#worker !== undefined && this.#forResumed === undefined;
+    if (!isAtWork || this.#status.state !== 'Healthy') return;
+    this.#cancelRest = this.#options.clock.after(INDEX_REST_AFTER_MS, () => {
+      this.#forResumed = [];
+      this.#worker?.postMessage(CLOSE);
+    });
+  }
+
+  /** If there is work, and the thread before has let go of the file. */
+  #resume(): void {
+    const waiting = this.#forResumed ?? [];
+    if (waiting.length === 0 || this.#worker !== undefined || this.#signature === undefined) return;
+    this.#forResumed = undefined;
+    this.#start(this.#signature, this.#status.state === 'Healthy');
+    for (const message of waiting) this.#send(message);
+  }
+}
+
+function sharedNumber(): Float64Array<SharedArrayBuffer> {
+  return new Float64Array(new SharedArrayBuffer(Float64Array.BYTES_PER_ELEMENT));
 }

@@ -50,6 +50,7 @@ export interface RoleNotices {
 
 /** What the service asks a front end. */
 export interface RoleQuestions {
+  readonly isThere: () => true;
   readonly report: () => RoleReport;
   /** Resolves with why it cannot; null: it has read. */
   readonly read: (question: ReadQuestion) => Promise<string | null>;
@@ -101,6 +102,7 @@ function answerService(duties: RoleDuties): void {
   new Rpc(new IpcChannel(process, 'service'), {
     clock: machineClock,
     handlers: handlersFor<RoleQuestions>({
+      isThere: () => true,
       report: () => ({ ...report(), turns: turns.report() }),
       probe: async () => probe?.(),
       read,

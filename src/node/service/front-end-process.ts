@@ -70,6 +70,11 @@ export class FrontEndProcess {
     return stall === undefined ? this.#failure : describeStall(stall, this.#options.dataFolder);
   }
 
+  /** Within `limitMs`. It is asked several times a second, so it has nothing to gather. */
+  async answers(limitMs: number): Promise<boolean> {
+    return (await this.#ask((calls) => calls.question('isThere', limitMs)())) === true;
+  }
+
   /** What it says of itself; undefined when it does not within `limitMs`. */
   report(limitMs: number): Promise<RoleReport | undefined> {
     return this.#ask((calls) => calls.question('report', limitMs)());

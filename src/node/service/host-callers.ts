@@ -1,6 +1,7 @@
 /** Who belongs, by this host's list, and who may ask its vote (base/wire/callers.ts). */
 import { type CallerRole, commandHosts, type Gate, gateOf, memberCalled } from '../../base/wire/callers.ts';
-import { type HostConfig, hostEntry } from '../../host/config/config.ts';
+import type { HostConfig } from '../../host/config/config.ts';
+import { hostEntry } from '../../host/config/config-lookups.ts';
 
 const everyHost: readonly CallerRole[] = [...commandHosts, 'witness'];
 

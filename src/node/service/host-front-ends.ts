@@ -102,8 +102,8 @@ export class HostFrontEnds {
 
   /** Whether each of them runs and says something within `limitMs`. */
   async answer(limitMs: number): Promise<boolean> {
-    const reports = await Promise.all(this.processes.map((frontEnd) => frontEnd.report(limitMs)));
-    return reports.every((report) => report !== undefined);
+    const answers = await Promise.all(this.processes.map((frontEnd) => frontEnd.answers(limitMs)));
+    return !answers.includes(false);
   }
 
   /** People are better off at another front end: a hub cannot keep mail here. */

@@ -9,6 +9,7 @@ import { Rpc } from '../../base/wire/rpc.ts';
 import type { AcceptorReply, AcceptorRequest } from '../../cluster/votes/acceptor.ts';
 import { parseAcceptorReply } from '../../cluster/votes/acceptor-message.ts';
 import { IpcChannel } from '../../host/network/ipc-channel.ts';
+import { roleMemory } from '../../host/process/role-memory.ts';
 import { RoleProcess } from '../service/role-process.ts';
 
 /** The register gives up earlier; an answer that comes later frees the place of its question. */
@@ -31,6 +32,7 @@ export class ShareVotes {
     this.#process = new RoleProcess({
       name: 'votes on shares',
       args: () => ['share'],
+      memory: roleMemory.service,
       clock,
       logger,
       onStarted: (child) => {

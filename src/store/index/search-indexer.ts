@@ -37,6 +37,8 @@ export interface IndexerOptions {
   readonly reader: DatabaseSync;
   /** The body's bytes, checked, and good until the next call; undefined when they cannot be read. */
   readonly readBody: (place: BodyPlace) => MessageBytes | undefined;
+  /** The index was compared with this very database, which has stayed open since. */
+  readonly isCompared?: boolean;
 }
 
 type BodyRow = readonly [
@@ -71,13 +73,15 @@ export class SearchIndexer {
   readonly #uidsBehind: StatementSync;
   readonly #uidsOf: StatementSync;
   /** Where the sweep under way goes on; undefined between two. */
-  #sweptTo: number | undefined = 0;
-  #isSwept = false;
+  #sweptTo: number | undefined;
+  #isSwept: boolean;
   /** As far as they were counted. */
   #waiting = NONE_COUNTED;
 
   constructor(options: IndexerOptions) {
     this.#options = options;
+    this.#isSwept = options.isCompared === true;
+    this.#sweptTo = this.#isSwept ? undefined : 0;
     const prepare = (sql: string): StatementSync => {
       const statement = options.reader.prepare(sql);
       statement.setReturnArrays(true);

@@ -7,6 +7,7 @@ import { closeSync, existsSync, mkdirSync, openSync, readdirSync, readFileSync, 
 import { fileURLToPath } from 'node:url';
 import { Problem } from '../../base/problem.ts';
 import { hostFiles } from '../../host/config/cluster-files.ts';
+import { mallocEnvironmentFor, nodeOptionsFor, roleMemory } from '../../host/process/role-memory.ts';
 import { readProcessGroup, writeProcessGroup } from './demo-file.ts';
 import { demoLimits } from './limits.ts';
 
@@ -14,7 +15,8 @@ const PROGRAM = fileURLToPath(new URL('../../main.ts', import.meta.url));
 
 /** Starts the service of the host whose data folder (absolute) is given; its output goes to the host's log. */
 export function spawnHost(host: string, dataFolder: string): ChildProcess {
-  return spawnGroup(host, dataFolder, [process.execPath, PROGRAM, 'host', '--data', dataFolder]);
+  const words = [process.execPath, ...nodeOptionsFor(roleMemory.service), PROGRAM, 'host', '--data', dataFolder];
+  return spawnGroup(host, dataFolder, words, { ...process.env, ...mallocEnvironmentFor(roleMemory.service) });
 }
 
 /** The same of any program. Its words must name `dataFolder`: by that it is known again. */

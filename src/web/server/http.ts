@@ -28,7 +28,7 @@ import { isApiToken } from '../../admin/security/api-token.ts';
 import type { ClusterPicture } from '../../admin/watching/cluster-picture.ts';
 import type { History } from '../../admin/watching/history.ts';
 import { METRICS_TYPE, metricsPage } from '../../admin/watching/metrics.ts';
-import { present } from '../../base/assert.ts';
+import { AssertionError, present } from '../../base/assert.ts';
 import type { Logger } from '../../base/logger.ts';
 import { isProblem, messageOf, Problem } from '../../base/problem.ts';
 import { sendWithProgress, wantsProgress } from './command-answers.ts';
@@ -151,6 +151,8 @@ export function openApp(options: ServerOptions): { app: FastifyInstance; bounds:
     bodyLimit: adminLimits.requestBytes,
     forceCloseConnections: true,
     logger: false,
+    // With its own, Fastify loads two compilers of JSON schemas.
+    schemaController: { compilersFactory: { buildValidator: noSchemas, buildSerializer: noSchemas } },
     serverFactory: (answer) => openServer(answer, options, bounds),
   });
   app.removeContentTypeParser('text/plain');
@@ -160,6 +162,10 @@ export function openApp(options: ServerOptions): { app: FastifyInstance; bounds:
   app.setErrorHandler((error, request, reply) => sendError(error, request, reply, options.logger));
   if (options.site !== undefined) addPublicRoutes(app, options.site);
   return { app, bounds };
+}
+
+function noSchemas(): never {
+  throw new AssertionError('No route has a JSON schema: requests are checked by their commands');
 }
 
 /** Not by Fastify's options: its own server would wait a minute for somebody who says nothing. */
