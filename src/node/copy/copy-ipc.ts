@@ -116,6 +116,7 @@ export class RemoteCopy implements CopyControl {
   readonly #copy = callsOver<ReturnType<typeof ordersOf> & ReturnType<typeof noticesOf>>(() => this.#rpc);
   readonly #onProgress = new Map<LongJob, Progress>();
   #news: CopyNews = { ...NO_NEWS, view: { ...STOPPED, state: 'starting', initializing: true } };
+  #isListening = false;
 
   readonly fence = this.#copy.question('fence', SHORT_STEP_MS);
   readonly unfence = this.#copy.question('unfence', SHORT_STEP_MS);
@@ -167,6 +168,12 @@ export class RemoteCopy implements CopyControl {
 
   #hear(news: CopyNews): void {
     this.#news = news;
+    this.#isListening = news !== NO_NEWS;
+  }
+
+  /** It first tells of itself when it has opened its files, and takes connections from that turn on. */
+  get isListening(): boolean {
+    return this.#isListening;
   }
 
   news(): CopyNews {
