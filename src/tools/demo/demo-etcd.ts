@@ -20,8 +20,8 @@ import { spawnGroup } from './processes.ts';
 const ADDRESS = '127.0.0.1';
 /** Added to the demo's base. The port for peers is the next one. */
 const CLIENT_PORT = 2379;
-/** Only a checkout has it. */
-const PEERS_SCRIPT = fileURLToPath(new URL('../../../scripts/peers.ts', import.meta.url));
+/** Only a checkout has it. The program lies one folder below its root, built or not. */
+const PEERS_SCRIPT = join(fileURLToPath(new URL('../../main.ts', import.meta.url)), '../../scripts/peers.ts');
 
 export function etcdPortFrom(basePort: number): number {
   return basePort + CLIENT_PORT;
