@@ -213,6 +213,8 @@ function main(): boolean {
 
 /** It is one file that needs no others. Two demos may ask at once, so each works in a folder of its own. */
 function downloadEtcd(): string {
+  const isDebian = existsSync(INSTALLED_PACKAGES) && hasProgram('apt-get');
+  if (!isDebian && !hasProgram('micromamba')) throw new Error('there is neither apt-get nor micromamba');
   console.error('Unpacking etcd below node_modules; this happens once.');
   mkdirSync(ETCD_FOLDER, { recursive: true });
   const work = mkdtempSync(join(ETCD_FOLDER, 'work-'));
@@ -221,8 +223,6 @@ function downloadEtcd(): string {
     return join(work, 'root/usr/bin');
   };
   try {
-    const isDebian = existsSync(INSTALLED_PACKAGES) && hasProgram('apt-get');
-    if (!isDebian && !hasProgram('micromamba')) throw new Error('there is neither apt-get nor micromamba');
     renameSync(join(isDebian ? fromDebian() : downloadFromForge('etcd>=3.4', work), 'etcd'), join(ETCD_FOLDER, 'etcd'));
     return join(ETCD_FOLDER, 'etcd');
   } finally {
