@@ -24,7 +24,7 @@ function asksOnce(network: Network): Network {
   });
 }
 
-const common = { breaks: 'L7', topology: twoFrontEnds, mode: 'sync', budgetSeeds: 20 } as const;
+const common = { breaks: 'L7', topology: twoFrontEnds, mode: 'sync', budgetSeeds: 40 } as const;
 
 export const frontEndBugs: readonly PlantedBug[] = [
   {

@@ -252,7 +252,7 @@ export const logAndDiskBugs: readonly PlantedBug[] = [
     name: 'damage not noted',
     what: 'a copy that lost records to damage passes for whole',
     breaks: 'S16',
-    budgetSeeds: 30,
+    budgetSeeds: 60,
     faults: ['log rotten', 'copy killed'],
     mode: 'sync',
     ports: neverWrites((name) => name === 'damaged.json'),
