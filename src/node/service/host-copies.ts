@@ -254,7 +254,7 @@ export class HostCopies {
     cluster.attach(storageGroup, entry.remote, copy);
   }
 
-  /** A connection that came to the cluster port goes to the copy that it names. Nobody waits for one that is starting. */
+  /** A connection to the cluster port goes to the copy that it names. Nobody waits for one that is starting. */
   handOver(serverName: string, arrival: Arrival): void {
     const { process, remote } = this.#entries.values().find((entry) => entry.serverName === serverName) ?? {};
     if (process === undefined || remote?.isListening !== true) arrival.socket.destroy();

@@ -1,7 +1,7 @@
 /**
- * For a log that is seldom written, such as a hub's queue while the copies take every message at once. A writer's thread
- * holds 8 MB, and a hub has a queue for each storage group. So the device is closed after a while without work, and the
- * next call opens another one, which costs that call the start of a thread.
+ * For a log that is seldom written, such as a hub's queue while the copies take every message at once. A writer's
+ * thread holds 8 MB, and a hub has a queue for each storage group. So the device is closed after a while without work,
+ * and the next call opens another one, which costs that call the start of a thread.
  */
 import { assert } from '../../base/assert.ts';
 import type { Cancel, Clock } from '../../base/clock.ts';

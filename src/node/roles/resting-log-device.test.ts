@@ -4,9 +4,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { ManualClock } from '../../base/testing/manual-clock.ts';
+import { FileSystemDisk } from '../../host/disk/disk.ts';
+import { ThreadLogDevice } from '../../host/disk/log-device.ts';
 import { diskPortSuite } from '../../log/disk.port-suite.ts';
-import { FileSystemDisk } from './disk.ts';
-import { ThreadLogDevice } from './log-device.ts';
 import { LOG_REST_AFTER_MS, RestingLogDevice } from './resting-log-device.ts';
 
 function world() {
