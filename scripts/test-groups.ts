@@ -101,6 +101,15 @@ export const testGroups: readonly TestGroup[] = [
     isOnRequest: true,
   },
   {
+    name: 'large',
+    files: ['tests/large/**/*.test.ts'],
+    nodeOptions: ['--test-concurrency=1'],
+    testLimitMs: 15 * minuteMs,
+    limitMs: 45 * minuteMs,
+    needsPrograms: true,
+    isOnRequest: true,
+  },
+  {
     name: 'topologies',
     files: ['tests/topologies/**/*.test.ts'],
     nodeOptions: ['--test-concurrency=1'],

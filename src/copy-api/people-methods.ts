@@ -68,7 +68,7 @@ export const peopleMethods = {
     question: v.strictObject({ names: list(v.string(), limits.describedATurn) }),
     answer: v.array(mailbox),
   }),
-  mailbox: defineMethod('describe-mailbox', { ...since7, question: ofMailbox, answer: mailbox }),
+  mailbox: defineMethod('own-mailbox', { ...since7, question: ofMailbox, answer: mailbox }),
   /** `quotaBytes`: with `room`, in place of the domain's default. */
   createMailbox: defineMethod('create-mailbox', {
     ...byCommands,

@@ -1,4 +1,4 @@
-/** tests/long/many-nodes.test.ts has 500 storage groups, which take a minute. */
+/** tests/large/many-nodes.test.ts has 500 storage groups, which take a minute. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ManyNodes } from './many-nodes.ts';
