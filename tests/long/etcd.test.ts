@@ -241,7 +241,8 @@ test('etcd: three real members under load', { skip: withoutEtcd }, async (t) => 
   const etcd = await EtcdCluster.start(t, { members: 3, hasCertificates: true, isBehindProxies: true, words });
   const demo = await Demo.start({ users: 4 });
   const load = new Load(demo, SEED);
-  t.after(() => load.end().finally(() => demo.stop()));
+  t.after(() => load.end());
+  t.after(() => demo.stop());
   await demo.waitUntilHealthy();
   load.start();
   // Each builds on the one before.

@@ -2,10 +2,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { CopyRequests } from '../../src/cluster/copy-control.ts';
-import { altered } from '../../src/sim/planted-bugs/planted-bug.ts';
 import { MAX_SWITCH_POINTS, MAX_UID_GAPS } from '../../src/cluster/limits.ts';
 import { replicationLimits } from '../../src/replication/limits.ts';
 import { HeldDatabases } from '../../src/sim/checkers/held-databases.ts';
+import { altered } from '../../src/sim/planted-bugs/planted-bug.ts';
 import { type Stage, scenario } from '../../src/sim/scenario.ts';
 import type { SimulatedHost } from '../../src/sim/simulated-host.ts';
 

@@ -17,8 +17,8 @@ export interface FieldSpec {
   readonly isRequired?: boolean;
   /** Labels by value. */
   readonly choices?: Typed;
-  /** What it means to choose none of them. */
-  readonly unset?: string;
+  /** The label of the empty choice. Without it a selection has none, and a boolean is a check box. */
+  readonly unset?: string | undefined;
   /** What is looked up on the server while the administrator types. */
   readonly suggests?: 'users' | 'groups';
   /** What is sent when the field is cleared, such as `none`. */

@@ -19,8 +19,6 @@ export interface FieldProps extends FieldSpec {
   readonly value: string;
   /** Shows the parameter's name beside the label. */
   readonly showsName?: boolean;
-  /** The label of the empty choice. Without it a selection has none, and a boolean is a check box. */
-  readonly unset?: string | undefined;
   /** `fileName`: of the file that `value` was read from. */
   readonly onType: (value: string, fileName?: string) => void;
 }
