@@ -1,4 +1,4 @@
-/** Ports that nobody listens on. */
+/** Ports that nobody listens on, and that every client may connect to. */
 import { createServer } from 'node:net';
 import { configurationsOf } from '../../src/node/forming/cluster-specification.ts';
 import { etcdPortFrom, etcdPorts } from '../../src/tools/demo/demo-etcd.ts';
@@ -9,6 +9,8 @@ import { demoSpecification } from '../../src/tools/demo/specification.ts';
 const LOWEST_BASE = 4_000;
 const HIGHEST_BASE = 28_000;
 const MAX_TRIES = 50;
+/** Browsers and `fetch` refuse to connect to these (the Fetch standard, "port blocking"; those from 4,000 up). */
+const BLOCKED_PORTS = new Set([4045, 4190, 5060, 5061, 6000, 6566, 6665, 6666, 6667, 6668, 6669, 6679, 6697, 10_080]);
 
 /** For a demo: every port that it will listen on is free on every address that it will use. */
 export async function freePortBase(): Promise<number> {
@@ -30,6 +32,7 @@ export async function freePortBase(): Promise<number> {
 }
 
 function isFree(address: string, port: number): Promise<boolean> {
+  if (BLOCKED_PORTS.has(port)) return Promise.resolve(false);
   return new Promise((resolve) => {
     const server = createServer();
     server.once('error', () => resolve(false));
