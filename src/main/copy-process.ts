@@ -163,7 +163,8 @@ function openSessions(
   const searchReader = new ThreadSearchReader(machineClock, logger).search;
   const teacher = new SpamTeacher({ controller: spamControllerOf(dataFolder, settings), post: httpPost, logger });
   link.lessons = () => teacher.counts();
-  return allSessions({ clock: machineClock, logger, yieldTurn, openFile, searchReader, teacher });
+  const domainAdministrators = notedSettings(hostFiles.domainAdministrators(dataFolder), {}, machineClock);
+  return allSessions({ clock: machineClock, logger, yieldTurn, openFile, searchReader, teacher, domainAdministrators });
 }
 
 function spamControllerOf(dataFolder: string, settings: () => TransportSettings): () => SpamController | undefined {

@@ -113,8 +113,8 @@ export interface MailboxSettings {
   quota(mailboxId: number): MailboxQuota;
   /** As they were given; the owner, who has them all, is not among them. */
   rights(folderId: number): readonly FolderRights[];
-  /** What a mailbox may do in a folder: everything in its own, elsewhere what it and what anyone was given. */
-  rightsOf(folderId: number, mailboxId: number): string;
+  /** What a mailbox may do in a folder: everything in its own, elsewhere what it was given, also as `anyone`. */
+  rightsOf(folderId: number, mailboxId: number, isAnyone?: boolean): string;
   /** '' takes all of them away. Problem('FolderNotFound' | 'MailboxNotFound' | 'RightsInvalid' | 'TooManyRights') */
   setRights(folderId: number, rights: FolderRights): Promise<void>;
   /** Folders of others in which this mailbox has the right l. */

@@ -17,6 +17,7 @@ import { MailSink } from '../../src/transport/testing/mail-sink.ts';
 import { type AdminApiOptions, createAdminApi } from '../../src/web/server/http.ts';
 import { barriers, openBrowser } from '../support/console-page.ts';
 import { Demo, type Row } from '../support/demo.ts';
+import { ImapClient } from '../support/imap-client.ts';
 import { skipWithout } from '../support/skip-without.ts';
 import { submitMail } from '../support/submit-mail.ts';
 import {
@@ -134,6 +135,20 @@ test('hosting: all that she can read, of everything and of her own people: no tr
   const recipients = await column('Get-MessageTrackingLog', 'Recipients', { MessageSubject: 'both' });
   assert.deepEqual(new Set(recipients), new Set([ANNA, BO]));
   assert.deepEqual(await column('Get-MessageTrackingLog', 'Recipients', { EventId: 'DEFER' }), ['slow@far.test']);
+});
+
+test("hosting: her user's mail client: a folder that the other customer shares with anyone is not there", async (t) => {
+  const logIn = async (address: string) => {
+    const client = await ImapClient.open(demo.description.address, demo.description.ports.imap);
+    t.after(() => client.command('LOGOUT'));
+    assert.equal((await client.command(`LOGIN ${address} "${PASSWORD}"`)).status, 'OK');
+    return async (line: string) => JSON.stringify(await client.command(line));
+  };
+  const [boss, anna] = [await logIn(BOSS), await logIn(ANNA)];
+  assert.match(await boss('SETACL INBOX anyone lr'), /"OK"/);
+  assertNoTrace(await anna('LIST "" *'), 'LIST');
+  for (const line of ['EXAMINE "Other Users/NAME/INBOX"', 'SETACL INBOX NAME l'])
+    assert.equal(await anna(line.replace('NAME', CHIEF)), await anna(line.replace('NAME', `no${CHIEF}`)), line);
 });
 
 test('hosting: her console: every page of the menu and the first object on it: nothing is refused', {

@@ -40,7 +40,8 @@ const helloSchema = v.looseObject({
 /** Bytes of a client that wait while its session works. */
 const MAX_WAITING_BYTES = 256 * 1024;
 
-export interface CopySessionsOptions extends Pick<AccountOptions, 'clock' | 'searchReader' | 'teacher'> {
+export interface CopySessionsOptions
+  extends Pick<AccountOptions, 'clock' | 'searchReader' | 'teacher' | 'domainAdministrators'> {
   readonly logger: Logger;
   readonly yieldTurn: () => Promise<void>;
 }

@@ -8,6 +8,7 @@ import { parseMessage } from '../../mail/message/mime.ts';
 import { UidSet } from '../../mail/uid-set.ts';
 import { Packs } from '../../store/bodies/packs.ts';
 import { Database } from '../../store/database/database.ts';
+import { ANYONE } from '../../store/mailbox-keeping.ts';
 import { StorageGroup } from '../../store/storage-group.ts';
 import { MemoryJournal } from '../../store/testing/memory-journal.ts';
 import { MemoryPacks } from '../../store/testing/memory-packs.ts';
@@ -33,15 +34,23 @@ async function office({ commitsAtOnce = true } = {}) {
   const packs = new Packs(new MemoryPacks());
   const store = new StorageGroup({ database, packs, journal, clock, random: new SeededRandom(1) });
   const turns = new SessionTurns({ clock, sliceMs: 2, yieldTurn: settle });
+  const administrators: Record<string, { domains: string[] }> = {};
   const accountOf = async (address: string) => {
     const { id: mailboxId } = await store.createMailbox({ address, displayName: '', credential: null });
-    return new Account({ store, mailboxId, clock, turns, searchReader: searchHere });
+    return new Account({
+      store,
+      mailboxId,
+      clock,
+      turns,
+      searchReader: searchHere,
+      domainAdministrators: () => administrators,
+    });
   };
   const [jo, guest] = [await accountOf('jo@example.org'), await accountOf('guest@example.org')];
   const inbox = present(jo.findFolder('INBOX', 'r'), 'Every mailbox has one');
   await jo.append(inbox, [message('first')]);
   const give = (rights: string) => jo.setRights(inbox, { granteeId: guest.mailboxId, rights });
-  return { jo, guest, inbox, give, journal };
+  return { jo, guest, inbox, give, journal, accountOf, administrators };
 }
 
 test('account: a guest who may only read: every change is refused, whatever protocol asks', async () => {
@@ -98,4 +107,38 @@ test('account: a view stands still until its news are taken, is searched as it s
   assert.deepEqual([view.takeAdded(), await found(), view.isLost], [[2], [2], false]);
   await give('l');
   assert.equal(view.isLost, true);
+});
+
+test('account: a folder for anyone: other domains have it, until an administrator is bound to one and not the other', async () => {
+  const { jo, guest, inbox, accountOf, administrators } = await office();
+  const [branch, stranger] = [await accountOf('bo@branch.example'), await accountOf('eve@other.example')];
+  await jo.setRights(inbox, { granteeId: ANYONE, rights: 'lr' });
+  const seen = () =>
+    [guest, branch, stranger].map((account) => [
+      account.rightsIn(inbox),
+      account.folders().some(({ id }) => id === inbox.id),
+      account.findFolder(THEIR_INBOX, 'r') !== undefined,
+    ]);
+  const [OPEN, CLOSED] = [
+    ['lr', true, true],
+    ['', false, false],
+  ];
+  assert.deepEqual(seen(), [OPEN, OPEN, OPEN]);
+  administrators['carla'] = { domains: ['example.org', 'branch.example'] };
+  assert.deepEqual(seen(), [OPEN, OPEN, CLOSED]);
+  administrators['dora'] = { domains: ['branch.example'] };
+  assert.deepEqual(seen(), [OPEN, CLOSED, CLOSED]);
+});
+
+test("account: another customer's user: cannot be named for rights, but keeps those that he has until they are taken", async () => {
+  const { jo, inbox, accountOf, administrators } = await office();
+  const partner = await accountOf('pat@other.example');
+  await jo.setRights(inbox, { granteeId: partner.mailboxId, rights: 'l' });
+  await jo.setRights(inbox, { granteeId: ANYONE, rights: 'lr' });
+  administrators['carla'] = { domains: ['other.example'] };
+  assert.equal(partner.rightsIn(inbox), 'l');
+  assert.ok(partner.folders().some(({ id }) => id === inbox.id));
+  assert.equal(jo.granteeId(inbox, 'pat@other.example'), partner.mailboxId);
+  await jo.setRights(inbox, { granteeId: partner.mailboxId, rights: '' });
+  assert.equal(jo.granteeId(inbox, 'pat@other.example'), undefined);
 });

@@ -36,6 +36,7 @@ import {
   WHOLE_MAILBOX,
 } from '../../store/mailbox-keeping.ts';
 import type { Once } from '../../store/messages/command-memory.ts';
+import { areSeparated, type DomainAdministrators } from './customers.ts';
 import type { SearchReader } from './large-message-search.ts';
 import { type FolderPlace, isOthers, nameOfFolder, placeOfName } from './other-users.ts';
 import { hasAll, notPermitted, settableFlags } from './rights.ts';
@@ -82,6 +83,8 @@ export interface AccountOptions {
   readonly turns: SessionTurns;
   readonly searchReader: SearchReader;
   readonly teacher?: FilingListener | undefined;
+  /** As they are now. Absent: there are none. */
+  readonly domainAdministrators?: (() => DomainAdministrators) | undefined;
 }
 
 /** Private values belong to whoever is logged in, shared ones to the folder (RFC 5464 3.2). */
@@ -105,10 +108,12 @@ export class Account {
   readonly #store: MailStore;
   readonly #teacher: FilingListener | undefined;
   readonly #isDelegate: boolean;
+  readonly #domainAdministrators: AccountOptions['domainAdministrators'];
   /** What is told may depend on folders of other mailboxes. */
   #hasSeenOthers = false;
 
-  constructor({ store, mailboxId, isDelegate = false, clock, turns, searchReader, teacher }: AccountOptions) {
+  constructor(options: AccountOptions) {
+    const { store, mailboxId, isDelegate = false, clock, turns, searchReader, teacher } = options;
     this.mailboxId = mailboxId;
     this.store = store;
     this.slice = new Slice(clock, turns, mailboxId);
@@ -117,6 +122,7 @@ export class Account {
     this.#store = store;
     this.#teacher = teacher;
     this.#isDelegate = isDelegate;
+    this.#domainAdministrators = options.domainAdministrators;
   }
 
   /** Before any byte leaves that depends on what was read or changed. Problem('NotActive'): then none may. */
@@ -130,7 +136,13 @@ export class Account {
     if (folder.mailboxId === this.mailboxId) return this.#isDelegate ? DELEGATE_RIGHTS : ALL_RIGHTS;
     if (this.#isDelegate) return '';
     this.#hasSeenOthers = true;
-    return this.#store.settings.rightsOf(folder.id, this.mailboxId);
+    return this.#store.settings.rightsOf(folder.id, this.mailboxId, !this.#isSeparatedFrom(folder.mailboxId));
+  }
+
+  /** That mailbox is another customer's. */
+  #isSeparatedFrom(mailboxId: number): boolean {
+    const addressOf = (id: number): string => this.#store.mailboxById(id)?.address ?? '';
+    return areSeparated(this.#domainAdministrators?.() ?? {}, addressOf(this.mailboxId), addressOf(mailboxId));
   }
 
   demand(folder: FolderRef, needed: string): void {
@@ -141,10 +153,12 @@ export class Account {
     return settableFlags(this.rightsIn(folder));
   }
 
-  /** The mailbox that rights can be given to under this address. */
-  granteeId(address: string): number | undefined {
+  /** The mailbox that rights can be given to under this address. Another customer's: only where it has some already. */
+  granteeId(folder: FolderRef, address: string): number | undefined {
     const id = this.#store.mailboxByAddress(address)?.id;
-    return id === undefined || this.#store.people.isGroup(id) ? undefined : id;
+    if (id === undefined || this.#store.people.isGroup(id)) return undefined;
+    const hasRights = this.#store.settings.rights(folder.id).some(({ granteeId }) => granteeId === id);
+    return hasRights || !this.#isSeparatedFrom(id) ? id : undefined;
   }
 
   /** Problem('OwnerHasAllRights') */
@@ -161,7 +175,10 @@ export class Account {
   folders(): readonly Folder[] {
     const shared = this.#isDelegate ? [] : this.#store.settings.sharedFolders(this.mailboxId);
     if (shared.length > 0) this.#hasSeenOthers = true;
-    return [...shared, ...this.#store.folders(this.mailboxId)];
+    const listed = [...Map.groupBy(shared, ({ mailboxId }) => mailboxId)].flatMap(([ownerId, folders]) =>
+      this.#isSeparatedFrom(ownerId) ? folders.filter((folder) => this.rightsIn(folder).includes('l')) : folders,
+    );
+    return [...listed, ...this.#store.folders(this.mailboxId)];
   }
 
   nameOf(folder: Folder): string {

@@ -52,12 +52,13 @@ export class StoredSettings implements MailboxSettings {
     return this.#port.present().keeping.rights(folderId);
   }
 
-  rightsOf(folderId: number, mailboxId: number): string {
+  rightsOf(folderId: number, mailboxId: number, isAnyone = true): string {
     const { keeping, queries } = this.#port.present();
     const ownerId = queries.folderById(folderId)?.mailboxId;
     if (ownerId === mailboxId) return ALL_RIGHTS;
     const isDelegate = queries.access.isDelegate(ownerId ?? 0, queries.mailboxById(mailboxId)?.guid ?? '');
-    const given = keeping.rights(folderId).filter(({ granteeId }) => granteeId === ANYONE || granteeId === mailboxId);
+    const grantees = isAnyone ? [mailboxId, ANYONE] : [mailboxId];
+    const given = keeping.rights(folderId).filter(({ granteeId }) => grantees.includes(granteeId));
     return inOrder([isDelegate ? DELEGATE_RIGHTS : '', ...given.map(({ rights }) => rights)].join(''));
   }
 

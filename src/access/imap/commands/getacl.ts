@@ -28,7 +28,7 @@ export const listRights = defineCommand({
   parse: (args) => ({ name: readFolderName(args), identifier: args.astring() }),
   run: (session, { name, identifier }) => {
     const folder = existingFolder(session, name, { needs: 'a' });
-    const isOwner = granteeOf(session, identifier) === folder.mailboxId;
+    const isOwner = granteeOf(session, folder, identifier) === folder.mailboxId;
     const rights = isOwner ? printRights(ALL_RIGHTS) : `"" ${[...ALL_RIGHTS.split(''), 'c', 'd'].join(' ')}`;
     session.out.text(line(`* LISTRIGHTS ${printFolderName(session, name)} ${astring(identifier)} ${rights}`));
     return {};

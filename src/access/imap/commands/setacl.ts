@@ -10,7 +10,7 @@ async function change(
   identifier: string,
   wanted: RightsChange,
 ): Promise<Completion> {
-  const granteeId = granteeOf(session, identifier);
+  const granteeId = granteeOf(session, folder, identifier);
   const known = session.store.settings.rights(folder.id).find((each) => each.granteeId === granteeId);
   const rights = changedRights(known?.rights ?? '', wanted);
   await session.account.setRights(folder, { granteeId, rights });

@@ -2,6 +2,7 @@
  * Rights and identifiers as RFC 4314 writes them. The two rights of RFC 2086 that were split since stand for their
  * parts when they come in (c is k and x, d is t and e) and go out beside them (section 2.1.1).
  */
+import type { Folder } from '../../../store/mail-store.ts';
 import { ALL_RIGHTS, ANYONE } from '../../../store/mailbox-keeping.ts';
 import type { SessionContext } from '../command.ts';
 import { CommandRefused } from '../errors.ts';
@@ -44,10 +45,10 @@ export function printRights(rights: string): string {
 }
 
 /** `anyone`, or a mailbox of this storage group by its address. */
-export function granteeOf(session: SessionContext, identifier: string): number {
+export function granteeOf(session: SessionContext, folder: Folder, identifier: string): number {
   if (identifier === 'anyone') return ANYONE;
   // Negative rights are optional (RFC 4314 2), and are not kept here.
-  const id = identifier.startsWith('-') ? undefined : session.account.granteeId(identifier);
+  const id = identifier.startsWith('-') ? undefined : session.account.granteeId(folder, identifier);
   if (id === undefined) throw new CommandRefused('CANNOT', 'No such identifier');
   return id;
 }

@@ -1,0 +1,15 @@
+/**
+ * Which domains belong to different customers. An administrator who is bound to domains can log in as any of their
+ * users, by resetting a password. So what those users learn of other domains through shared folders, he learns too.
+ */
+import { domainOf } from '../../mail/transit/outgoing.ts';
+
+/** By name: the administrators who are bound to domains, which are canonical. */
+export type DomainAdministrators = Readonly<Record<string, { readonly domains: readonly string[] }>>;
+
+/** Some administrator has the domain of one address, and not that of the other. */
+export function areSeparated(administrators: DomainAdministrators, address: string, otherAddress: string): boolean {
+  const [one, other] = [domainOf(address), domainOf(otherAddress)];
+  if (one === other) return false;
+  return Object.values(administrators).some(({ domains }) => domains.includes(one) !== domains.includes(other));
+}
