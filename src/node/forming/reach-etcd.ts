@@ -1,16 +1,13 @@
 /** etcd as the tools see it that make hosts: whether it has the register, and whether this machine can use it. */
 import { readFileSync } from 'node:fs';
 import { decodeNote } from '../../base/checked-note.ts';
-import { isProblem } from '../../base/problem.ts';
 import type { EtcdSettings } from '../../cluster/etcd/etcd.ts';
 import { VOTE } from '../../cluster/etcd/etcd-vote.ts';
 import { etcdAmong } from '../../cluster/votes/acceptor-places.ts';
 import { hostFiles } from '../../host/config/cluster-files.ts';
 import type { HostConfig } from '../../host/config/config.ts';
-import { EtcdGateway } from '../../host/peers/etcd/etcd-gateway.ts';
+import { askEtcd } from '../../host/peers/etcd/check-etcd.ts';
 import { decodeVotes } from '../votes/vote-memory.ts';
-
-const ANSWER_TIMEOUT_MS = 10_000;
 
 export function etcdIn({ witness }: Pick<HostConfig, 'witness'>): EtcdSettings | undefined {
   return witness !== undefined && 'etcd' in witness ? witness.etcd : undefined;
@@ -43,17 +40,6 @@ export function etcdSteps(settings: EtcdSettings | undefined): readonly string[]
 
 /** Whether a cluster has its register below the prefix, or once had. Rejects when no member answers. */
 export async function isPrefixTaken(settings: EtcdSettings): Promise<boolean> {
-  const etcd = new EtcdGateway(settings);
   const read = { expected: [], writes: [], reads: [{ key: VOTE }], otherwise: [] };
-  try {
-    for (let tries = 1; ; tries++) {
-      try {
-        return (await etcd.transact(read, ANSWER_TIMEOUT_MS)).found.length > 0;
-      } catch (error) {
-        if (!isProblem(error) || tries >= settings.endpoints.length) throw error;
-      }
-    }
-  } finally {
-    etcd.close();
-  }
+  return (await askEtcd(settings, read, settings.endpoints.length)).found.length > 0;
 }

@@ -3,13 +3,10 @@ import { etcdMethods } from '../../admin/cluster/etcd-methods.ts';
 import type { AdminContext } from '../../admin/context.ts';
 import type { Clock } from '../../base/clock.ts';
 import { answering } from '../../base/wire/method.ts';
-import type { EtcdSettings } from '../../cluster/etcd/etcd.ts';
-import { EtcdGateway } from '../../host/peers/etcd/etcd-gateway.ts';
+import { checkEtcd } from '../../host/peers/etcd/check-etcd.ts';
 import type { HostRegister } from './host-register.ts';
 import { reportVotes } from './vote-reports.ts';
 
-/** The first request logs in, which takes etcd a while. */
-const CHECK_TIMEOUT_MS = 10_000;
 const PEEK_TIMEOUT_MS = 2_000;
 
 export type VoteOrderOptions = Pick<HostRegister, 'register' | 'keptRegister'> & { readonly clock: Clock };
@@ -28,25 +25,10 @@ export function voteOrders({
 
 export function etcdAnswers({ register, keptRegister }: VoteOrderOptions) {
   return [
-    answering(etcdMethods.check, checkEtcd),
+    answering(etcdMethods.check, (settings) => checkEtcd(settings)),
     answering(etcdMethods.keptRegister, async () => {
       const isInUse = (await register.peek({ timeoutMs: PEEK_TIMEOUT_MS })) !== undefined;
       return { document: keptRegister.document ?? null, isInUse };
     }),
   ];
-}
-
-/**
- * etcd checks the right to write before it compares. So nothing is written, to a prefix that may be somebody else's.
- */
-async function checkEtcd(settings: EtcdSettings): Promise<void> {
-  const etcd = new EtcdGateway(settings);
-  try {
-    await etcd.transact(
-      { expected: [['check', 'never']], writes: [['check', '']], reads: [], otherwise: [] },
-      CHECK_TIMEOUT_MS,
-    );
-  } finally {
-    etcd.close();
-  }
 }

@@ -15,8 +15,8 @@ import { type HostConfig, hostEntry, loadConfig } from '../../host/config/config
 import { lockFolder } from '../../host/disk/folder-lock.ts';
 import { removeFolder } from '../../host/disk/folders.ts';
 import { cardAddresses } from '../../host/network/network-cards.ts';
+import { checkEtcd } from '../../host/peers/etcd/check-etcd.ts';
 import { machineClock } from '../../host/process/machine.ts';
-import { isPrefixTaken } from '../../node/forming/reach-etcd.ts';
 import {
   addedSchema,
   type CertifiedHost,
@@ -144,7 +144,7 @@ async function checkMachine({ dataFolder, print }: Joining, plan: JoinPlan): Pro
 /** Its files with credentials are the administrator's to bring. Problem('MachineUnfit') */
 async function mustReachEtcd(name: string, etcd: EtcdSettings): Promise<void> {
   try {
-    await isPrefixTaken(etcd);
+    await checkEtcd(etcd, etcd.endpoints.length);
   } catch (error) {
     if (!isProblem(error)) throw error;
     throw new Problem(
