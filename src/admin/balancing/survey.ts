@@ -1,11 +1,12 @@
 /**
  * What the plan of Optimize-Cluster is made from: room and load, who could serve what, and the size of every mailbox.
  */
+
 import { isProblem } from '../../base/problem.ts';
 import { type GroupContents, type Survey, whyLeftOut } from '../../cluster/placement/optimization.ts';
 import { movingMethods } from '../../copy-api/moving-methods.ts';
 import { peopleMethods } from '../../copy-api/people-methods.ts';
-import { canonicalDomain } from '../../mail/address.ts';
+import { domainOf } from '../../mail/transit/outgoing.ts';
 import { gatherFacts } from '../cluster-facts.ts';
 import type { AdminContext } from '../context.ts';
 import { type StorageGroup, storageGroupsOf } from '../objects.ts';
@@ -45,7 +46,7 @@ async function contentsOf(context: AdminContext, group: StorageGroup): Promise<G
     const mailboxes = (await firstMailboxes(context, group)).mailboxes.map(({ guid, address, quota }) => ({
       guid,
       address,
-      domain: canonicalDomain(address.slice(address.lastIndexOf('@') + 1)),
+      domain: domainOf(address),
       sizeBytes: quota?.usedBytes ?? 0,
       isTied: tied.has(guid),
     }));

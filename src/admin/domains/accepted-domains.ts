@@ -2,11 +2,13 @@
  * The domains whose recipients are ours. The register has them, and every host's holdfast.yaml follows. Below format
  * level 5 only the files have them, so every host hears of a change, or none does.
  */
+
 import { isProblem, Problem } from '../../base/problem.ts';
 import type { QuestionOf } from '../../base/wire/method.ts';
 import { MAX_ACCEPTED_DOMAINS_BYTES } from '../../cluster/limits.ts';
 import { describesCluster, domainsFit, setDomains } from '../../cluster/register/description.ts';
 import { canonicalDomain } from '../../mail/address.ts';
+import { domainOf } from '../../mail/transit/outgoing.ts';
 import { letLearn, spreadDescription, tellHosts } from '../cluster-nodes.ts';
 import type { Column, Row } from '../command.ts';
 import type { AdminContext } from '../context.ts';
@@ -86,7 +88,7 @@ export function knownDomain(
 }
 
 export function isIn(domain: string, address: string): boolean {
-  return canonicalDomain(address.slice(address.lastIndexOf('@') + 1)) === canonicalDomain(domain);
+  return domainOf(address) === canonicalDomain(domain);
 }
 
 export function domainRefused(domain: string, verb: string, state: string): Problem {

@@ -1,6 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { GROUP } from '../testing/fake-cluster.ts';
+import { settle } from '../../base/testing/manual-clock.ts';
+import { domainUseMethod } from '../../copy-api/domain-methods.ts';
+import { adminLimits } from '../limits.ts';
+import { type FakeCluster, GROUP } from '../testing/fake-cluster.ts';
 import { hostingWorld } from '../testing/hosting-world.ts';
 
 const FULL = { code: 'DomainFull' };
@@ -85,3 +88,37 @@ test('limits of a domain: below format level 7: refused', async () => {
   cluster.formatLevel = 6;
   await assert.rejects(limit({ MaxMailboxes: '2' }), { code: 'FormatLevelTooLow' });
 });
+
+test('limits of a domain: a list of forty: its use is measured once, not for each row', async () => {
+  const { cluster, hoster, limit } = story();
+  await limit({ MaxSpace: '100GB', DefaultMailboxQuota: '1GB' });
+  const asked = countQuestions(cluster, domainUseMethod.name);
+  const rows = Array.from({ length: 40 }, (_, index) => `p${index}@own.test,2GB`);
+  await hoster('New-Mailbox', { FromCsv: ['Email,Quota', ...rows].join('\n'), StorageGroup: GROUP });
+  assert.equal(asked.all, 2);
+});
+
+test('limits of a domain: 300 storage groups: no more are asked at once than the register has room for', async () => {
+  const { cluster, limit, shown } = story();
+  await limit({ MaxMailboxes: '9' });
+  const names = Array.from({ length: 300 }, (_, index) => `G${index}`);
+  cluster.others = Object.fromEntries(names.map((name) => [name, cluster.group]));
+  cluster.server = { ...cluster.server, storageGroups: [GROUP, ...names] };
+  const asked = countQuestions(cluster, domainUseMethod.name);
+  assert.equal((await shown())?.['MailboxCount'], 0);
+  assert.deepEqual([asked.all, asked.mostAtOnce], [301, adminLimits.groupsAtOnce]);
+});
+
+function countQuestions(cluster: FakeCluster, name: string) {
+  const counts = { all: 0, open: 0, mostAtOnce: 0 };
+  const answer = cluster.answerCopy.bind(cluster);
+  cluster.answerCopy = async (group, method, body) => {
+    if (method !== name) return await answer(group, method, body);
+    counts.all++;
+    counts.mostAtOnce = Math.max(counts.mostAtOnce, ++counts.open);
+    await settle();
+    counts.open--;
+    return await answer(group, method, body);
+  };
+  return counts;
+}

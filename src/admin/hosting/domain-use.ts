@@ -4,6 +4,7 @@ import { domainOf } from '../../mail/transit/outgoing.ts';
 import { limitsOfDomain } from '../../settings/domain-limits.ts';
 import { UNLIMITED } from '../../settings/setting.ts';
 import type { AdminContext } from '../context.ts';
+import { askEach } from '../each-storage-group.ts';
 import { type StorageGroup, storageGroupsOf } from '../objects.ts';
 
 /** For each domain, in their order. Problem('NotActive' | …): what a silent storage group has, nobody knows. */
@@ -13,16 +14,26 @@ export async function useOfDomains(
   domains: readonly string[],
 ): Promise<readonly DomainUse[]> {
   if (domains.length === 0) return [];
-  const answers = await Promise.all(groups.map(({ name }) => context.askActiveCopy(name, domainUseMethod, domains)));
+  const answers = await askAll(context, groups, domains);
   return domains.map((_, index) => totalUse(answers.map((answer) => answer[index])));
 }
 
-/** To be added to a question for `group` about the mailbox that will have `address`. Empty without limits. */
-export async function roomFor(
-  context: AdminContext,
-  group: StorageGroup,
-  address: string,
-): Promise<{ readonly room?: DomainRoom }> {
+/** In the order of `groups`. */
+async function askAll(context: AdminContext, groups: readonly StorageGroup[], domains: readonly string[]) {
+  const { answers, silent } = await askEach(groups, ({ name }) =>
+    context.askActiveCopy(name, domainUseMethod, domains),
+  );
+  if (silent[0] !== undefined) throw silent[0].problem;
+  return answers;
+}
+
+/** To be added to a question for a storage group about a mailbox. Empty without limits. */
+export interface Within {
+  readonly room?: DomainRoom;
+}
+
+/** For the mailbox that will have `address` in `group`. */
+export async function roomFor(context: AdminContext, group: StorageGroup, address: string): Promise<Within> {
   const [document, domain] = [await context.register(), domainOf(address)];
   const limits = limitsOfDomain(document.domainLimits, domain);
   if (limits === undefined) return {};
@@ -35,15 +46,29 @@ interface Listed {
   readonly limits?: { readonly storageBytes?: number | null };
 }
 
-/** Before the first mailbox of a list is made. Problem('DomainFull') */
-export async function mustAllFit(context: AdminContext, newcomers: readonly Listed[]): Promise<void> {
+/**
+ * Before the first mailbox of a list is made. Resolves with what `roomFor` says now, so that no row asks all storage
+ * groups again. Problem('DomainFull')
+ */
+export async function mustAllFit(
+  context: AdminContext,
+  newcomers: readonly Listed[],
+): Promise<(group: StorageGroup, address: string) => Within> {
   const document = await context.register();
+  const groups = storageGroupsOf(document);
+  const rooms = new Map<string, (group: StorageGroup) => DomainRoom>();
   for (const [domain, people] of Map.groupBy(newcomers, ({ address }) => domainOf(address))) {
     const limits = limitsOfDomain(document.domainLimits, domain);
     if (limits === undefined) continue;
-    const use = totalUse(await useOfDomains(context, storageGroupsOf(document), [domain]));
+    const uses = (await askAll(context, groups, [domain])).map(([use]) => use);
     const quotas = people.map((person) => person.limits?.storageBytes ?? limits.defaultQuotaBytes ?? UNLIMITED);
     const growth = { mailboxes: people.length, spaceBytes: quotas.reduce((sum, each) => sum + each, 0) };
-    mustFit(`Cannot create the mailboxes of the list (${people.length})`, domain, limits, use, growth);
+    mustFit(`Cannot create the mailboxes of the list (${people.length})`, domain, limits, totalUse(uses), growth);
+    const besides = (name: string) => totalUse(uses.filter((_, index) => groups[index]?.name !== name));
+    rooms.set(domain, ({ name }) => ({ domain, limits, elsewhere: besides(name) }));
   }
+  return (group, address) => {
+    const room = rooms.get(domainOf(address))?.(group);
+    return room === undefined ? {} : { room };
+  };
 }

@@ -1,6 +1,8 @@
 /** The check that accounts have limits of recipients in other domains, and that none has reached its own. */
+
 import { neededLevel } from '../../base/format-levels.ts';
 import { isProblem } from '../../base/problem.ts';
+import { someOf } from '../../base/some-of.ts';
 import { formatLevelOf } from '../../cluster/register/format-level.ts';
 import { peopleMethods } from '../../copy-api/people-methods.ts';
 import { advisedSendingLimits } from '../../settings/transport-settings.ts';
@@ -30,8 +32,7 @@ async function limitedFault(context: AdminContext, facts: ClusterFacts): Promise
   for (const group of storageGroupsOf(facts.document))
     if (isServing(facts, group)) addresses.push(...(await limitedIn(context, group)));
   if (addresses.length === 0) return undefined;
-  const more = addresses.length > MOST_NAMED ? ` and ${addresses.length - MOST_NAMED} more` : '';
-  return `the limit of recipients in other domains was reached by ${addresses.sort().slice(0, MOST_NAMED).join(', ')}${more}: if an account is compromised, lock it and hold its mail with Set-Mailbox -AccountDisabled:true`;
+  return `the limit of recipients in other domains was reached by ${someOf(addresses.sort(), MOST_NAMED)}: if an account is compromised, lock it and hold its mail with Set-Mailbox -AccountDisabled:true`;
 }
 
 /** What cannot be asked now is no fault of this check. */

@@ -15,7 +15,7 @@ import type { ChangeOf } from '../../settings/setting.ts';
 import type { Column, Row } from '../command.ts';
 import type { AdminContext } from '../context.ts';
 import { askEach } from '../each-storage-group.ts';
-import { roomFor } from '../hosting/domain-use.ts';
+import { roomFor, type Within } from '../hosting/domain-use.ts';
 import { isoTime, type StorageGroup, storageGroupsOf } from '../objects.ts';
 import { printSize } from '../quantities.ts';
 import { settingColumns, shownSettings } from '../setting-parameters.ts';
@@ -32,10 +32,11 @@ export async function createMailbox(
   context: AdminContext,
   group: StorageGroup,
   mailbox: { address: string; displayName: string; credential: string | null },
-  /** That it is about to get: the limits of its domain are held against it. */
-  quotaBytes?: number | null,
+  /** Of a list, whose room was measured once. The limits of the domain are held against the quota that it is to get. */
+  listed?: Within & { readonly quotaBytes: number | null | undefined },
 ): Promise<ListedMailbox> {
-  const { room } = await roomFor(context, group, mailbox.address);
+  const { room } = listed ?? (await roomFor(context, group, mailbox.address));
+  const quotaBytes = listed?.quotaBytes;
   const within = room && { room, ...(typeof quotaBytes === 'number' && { quotaBytes }) };
   return await context.askActiveCopy(group.name, peopleMethods.createMailbox, { ...mailbox, ...within });
 }
@@ -76,12 +77,14 @@ export async function setLimits(
   context: AdminContext,
   group: StorageGroup,
   request: { address: string | null; limits: ChangeOf<typeof limitSettings> },
+  measured?: Within,
 ): Promise<void> {
   if (Object.keys(request.limits).length === 0) {
     throw new Problem('NothingToSet', 'Cannot change limits: nothing was given. Give at least one limit.');
   }
   const { address, limits } = request;
-  const within = address === null || limits.storageBytes === undefined ? {} : await roomFor(context, group, address);
+  const takesRoom = address !== null && limits.storageBytes !== undefined;
+  const within = takesRoom ? (measured ?? (await roomFor(context, group, address))) : {};
   await context.askActiveCopy(group.name, peopleMethods.setLimits, { ...request, ...within });
 }
 

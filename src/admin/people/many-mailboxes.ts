@@ -4,12 +4,14 @@
  */
 
 import { isProblem, Problem } from '../../base/problem.ts';
+import { someOf } from '../../base/some-of.ts';
 import { directoryLimits } from '../../copy-api/limits.ts';
 import { peopleMethods } from '../../copy-api/people-methods.ts';
 import { canonicalAddress, canonicalDomain } from '../../mail/address.ts';
+import { domainOf } from '../../mail/transit/outgoing.ts';
 import type { AdminContext } from '../context.ts';
 import { askEach } from '../each-storage-group.ts';
-import { mustAllFit } from '../hosting/domain-use.ts';
+import { mustAllFit, type Within } from '../hosting/domain-use.ts';
 import { findStorageGroup, type StorageGroup, storageGroupsOf } from '../objects.ts';
 import { claimIfPossible, type Place, planPlaces } from '../placement/place-mailboxes.ts';
 import { groupsIn } from './groups.ts';
@@ -46,24 +48,23 @@ export async function makeMailboxes(
     refusePeople(['your role does not choose storage groups, so remove the column StorageGroup']);
   const plans = await planOf(context, people, storageGroup);
   const needed = plans.filter(({ known, added }) => known === undefined || added.length > 0);
-  await mustAllFit(
+  const roomOf = await mustAllFit(
     context,
     plans.flatMap(({ known, person }) => (known === undefined ? person : [])),
   );
   if (unused.length > 0) context.reportProgress(`Not used: the columns ${unused.join(', ')}`);
   for (const note of notes) context.reportProgress(`Warning: ${note}`);
   const kept = plans.filter(hasOtherLimits).map(({ person }) => person.address);
-  if (kept.length > 0) {
-    const more = kept.length > 1 ? ` and ${kept.length - 1} more` : '';
-    context.reportProgress(`Not used: the quota of ${kept[0]}${more}, who was there already. Set-Mailbox changes it`);
-  }
+  if (kept.length > 0)
+    context.reportProgress(`Not used: the quota of ${someOf(kept, 1)}, who was there already. Set-Mailbox changes it`);
   const made: FoundMailbox[] = [];
+  const make = (plan: Plan) => carryOut(context, plan, roomOf(plan.group, plan.person.address));
   try {
     for (let first = 0; first < needed.length; first += directoryLimits.claimsAtOnce) {
       if (first > 0) context.reportProgress(`${made.length} of ${needed.length} mailboxes`);
       const some = await claimIfPossible(context, needed.slice(first, first + directoryLimits.claimsAtOnce));
       for (let start = 0; start < some.length; start += AT_ONCE)
-        made.push(...(await Promise.all(some.slice(start, start + AT_ONCE).map((plan) => carryOut(context, plan)))));
+        made.push(...(await Promise.all(some.slice(start, start + AT_ONCE).map(make))));
     }
   } catch (error) {
     if (!isProblem(error)) throw error;
@@ -132,7 +133,7 @@ function ownersOf(all: readonly FoundMailbox[]): Owners {
 }
 
 function foreignOf(addresses: readonly string[], accepted: ReadonlySet<string>): string | undefined {
-  const foreign = addresses.find((each) => !accepted.has(canonicalDomain(each.slice(each.lastIndexOf('@') + 1))));
+  const foreign = addresses.find((each) => !accepted.has(domainOf(each)));
   return foreign && `the domain of ${foreign} is not an accepted one`;
 }
 
@@ -144,8 +145,12 @@ function takenOf(others: readonly string[], owners: Owners, self: FoundMailbox |
   return undefined;
 }
 
-async function carryOut(context: AdminContext, { person, group, known, added }: Plan): Promise<FoundMailbox> {
-  const mailbox = known ?? (await makeOne(context, group, person));
+async function carryOut(
+  context: AdminContext,
+  { person, group, known, added }: Plan,
+  within: Within,
+): Promise<FoundMailbox> {
+  const mailbox = known ?? (await makeOne(context, group, person, within));
   const { address, otherAddresses = [] } = mailbox;
   if (added.length > 0)
     await context.askActiveCopy(group.name, peopleMethods.renameMailbox, { address, change: { added } });
@@ -156,9 +161,11 @@ async function makeOne(
   context: AdminContext,
   group: StorageGroup,
   { address, displayName, password, limits }: ListedPerson,
+  within: Within,
 ): Promise<ListedMailbox> {
   const credential = password === undefined ? null : await context.loginCredential(password);
-  const mailbox = await createMailbox(context, group, { address, displayName, credential }, limits?.storageBytes);
-  if (limits !== undefined) await setLimits(context, group, { address, limits });
+  const listed = { ...within, quotaBytes: limits?.storageBytes };
+  const mailbox = await createMailbox(context, group, { address, displayName, credential }, listed);
+  if (limits !== undefined) await setLimits(context, group, { address, limits }, within);
   return mailbox;
 }

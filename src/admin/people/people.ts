@@ -3,6 +3,7 @@
 import { Problem } from '../../base/problem.ts';
 import { peopleMethods } from '../../copy-api/people-methods.ts';
 import { canonicalDomain } from '../../mail/address.ts';
+import { domainOf } from '../../mail/transit/outgoing.ts';
 import type { AdminContext } from '../context.ts';
 import { askEach } from '../each-storage-group.ts';
 import { roomFor } from '../hosting/domain-use.ts';
@@ -69,7 +70,7 @@ export async function checkAddresses(
 
 /** Mail for it would never be routed here. */
 function refuseForeignDomain(address: string, accepted: readonly string[]): void {
-  const domain = canonicalDomain(address.slice(address.lastIndexOf('@') + 1));
+  const domain = domainOf(address);
   if (accepted.some((each) => canonicalDomain(each) === domain)) return;
   throw new Problem(
     'DomainNotAccepted',

@@ -2,6 +2,7 @@
  * The sentence that an administrator who was woken reads first: can people get at their mail? Only then: what else is
  * wrong?
  */
+import { someOf } from '../../base/some-of.ts';
 import type { ClusterPicture, Headline } from './cluster-picture.ts';
 
 const MOST_NAMED = 3;
@@ -37,9 +38,6 @@ function promise(frontEnds: number): string {
 }
 
 function listed(groups: readonly { readonly shownName: string }[]): string {
-  const more = groups.length > MOST_NAMED ? ` and ${groups.length - MOST_NAMED} more` : '';
-  return `${groups
-    .slice(0, MOST_NAMED)
-    .map(({ shownName }) => shownName)
-    .join(', ')}${more}`;
+  const names = groups.map(({ shownName }) => shownName);
+  return someOf(names, MOST_NAMED);
 }

@@ -8,7 +8,7 @@
 
 import { hostOf } from '../copy-name.ts';
 import type { LeaseMark } from '../lease.ts';
-import { isInMaintenance } from '../register/node-maintenance.ts';
+import { isInMaintenance, maintenanceLast } from '../register/node-maintenance.ts';
 import { member, type RegisterDocument } from '../register/register-document.ts';
 import type { ClusterTiming } from '../timing.ts';
 import { type AddressOwner, addressOwner } from './address-owners.ts';
@@ -46,11 +46,10 @@ export function decideTaking(facts: HolderFacts, timing: ClusterTiming): Taking 
   if (holder === host || !machines.includes(host)) return undefined;
   const leading = leadingHost(document, record);
   // The others hold back a little, so that they do not duel.
-  const others = [leading, ...machines.filter((machine) => machine !== leading)].filter(
-    (each) => each === host || (each !== undefined && each !== holder && frontEndOf(document, each) !== 'closed'),
+  const others = [...new Set([leading ?? [], machines].flat())].filter(
+    (each) => each === host || (each !== holder && frontEndOf(document, each) !== 'closed'),
   );
-  const isLate = (each = ''): number => Number(isInMaintenance(document, each));
-  const courtesyMs = others.toSorted((one, other) => isLate(one) - isLate(other)).indexOf(host) * 2 * timing.watchMs;
+  const courtesyMs = maintenanceLast(document, others).indexOf(host) * 2 * timing.watchMs;
   if (holder === undefined) return stoodStillMs >= courtesyMs ? { reason: 'nobody has it', patienceMs: 0 } : undefined;
   if (stoodStillMs >= timing.graceMs + courtesyMs) return { reason: `${holder} is gone`, patienceMs: 0 };
   const theirs = frontEndOf(document, holder);
@@ -58,8 +57,10 @@ export function decideTaking(facts: HolderFacts, timing: ClusterTiming): Taking 
     const patienceMs = theirs === 'closed' ? CLOSED_PATIENCE_MS : DOUBT_PATIENCE_MS;
     return { reason: `clients cannot reach ${holder}`, patienceMs: patienceMs + courtesyMs };
   }
-  if (isBetterFrontEnd(theirs, frontEnd) || isLate(host) > isLate(holder)) return undefined;
-  if (isLate(holder) > isLate(host)) return { reason: `${holder} is in maintenance`, patienceMs: courtesyMs };
+  if (isBetterFrontEnd(theirs, frontEnd)) return undefined;
+  const isLeaving = isInMaintenance(document, holder);
+  if (isLeaving !== isInMaintenance(document, host))
+    return isLeaving ? { reason: `${holder} is in maintenance`, patienceMs: courtesyMs } : undefined;
   if (leading !== host) return undefined;
   return { reason: 'the mail is served here', patienceMs: 0 };
 }

@@ -4,6 +4,7 @@
  * may accept. A pair always has one, so its scripts always accept: that must not let them switch off both nodes.
  */
 
+import { someOf } from '../../base/some-of.ts';
 import { hostOf, isOn } from '../copy-name.ts';
 import type { SummaryCopyStatus } from '../copy-status.ts';
 import type { ServedGroup } from '../placement/active-spread.ts';
@@ -113,6 +114,5 @@ function lastRoles({ document, host, hosts, reachable }: MaintenanceFacts): read
 }
 
 function listed(names: readonly string[]): string {
-  const more = names.length > MOST_NAMED ? ` and ${names.length - MOST_NAMED} more` : '';
-  return `${names.slice(0, MOST_NAMED).join(', ')}${more}`;
+  return someOf(names, MOST_NAMED);
 }

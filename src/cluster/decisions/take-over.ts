@@ -14,7 +14,7 @@
 
 import type { CopyView } from '../copy-control.ts';
 import { DETACH_PATIENCE_MS } from '../limits.ts';
-import { isInMaintenance } from '../register/node-maintenance.ts';
+import { isInMaintenance, maintenanceLast } from '../register/node-maintenance.ts';
 import {
   activatesItself,
   hasHeir,
@@ -188,9 +188,8 @@ function isFree(facts: TakeOverFacts, group: StorageGroupRecord, timing: Cluster
 /** How many others, better placed, could take it as well. A node in maintenance comes last. */
 function rankOf({ copy, document }: TakeOverFacts, group: StorageGroupRecord): number {
   const candidates = group.mode === 'async' ? group.copies : group.copies.filter((each) => group.inSync.includes(each));
-  const isLate = (each: string): number => Number(isInMaintenance(document, each));
-  const trying = candidates.filter((each) => mayTryNow(each, group)).sort((one, other) => isLate(one) - isLate(other));
-  return Math.max(0, trying.indexOf(copy));
+  const trying = candidates.filter((each) => mayTryNow(each, group));
+  return Math.max(0, maintenanceLast(document, trying).indexOf(copy));
 }
 
 function mayTryNow(copy: string, group: StorageGroupRecord): boolean {

@@ -18,6 +18,12 @@ export function isInMaintenance(document: RegisterDocument, copy: string): boole
   return maintenanceOf(document, copy) !== undefined;
 }
 
+/** Of copies or hosts. Otherwise their order stays. */
+export function maintenanceLast(document: RegisterDocument, copies: readonly string[]): readonly string[] {
+  const isLate = (copy: string): number => Number(isInMaintenance(document, copy));
+  return copies.toSorted((one, other) => isLate(one) - isLate(other));
+}
+
 export function markMaintenance(document: RegisterDocument, host: string, mark: NodeMaintenance): RegisterDocument {
   return { ...next(document), maintenance: { ...document.maintenance, [host]: mark } };
 }

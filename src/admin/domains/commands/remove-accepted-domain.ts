@@ -1,6 +1,7 @@
 /** Remove-AcceptedDomain: mail to a domain is not taken any more. Nobody may have an address in it. */
 
 import { z } from 'zod';
+import { someOf } from '../../../base/some-of.ts';
 import { setDomainLimits } from '../../../cluster/register/description.ts';
 import { canonicalDomain } from '../../../mail/address.ts';
 import { declareCommand } from '../../command.ts';
@@ -63,8 +64,6 @@ async function mustBeUnused(context: AdminContext, domain: string): Promise<void
   const people = [...(await mailboxNamesIn(context, groups)), ...(await groupsIn(context, groups))];
   const used = people.flatMap(({ mailbox }) => addressesOf(mailbox)).filter((address) => isIn(domain, address));
   if (used.length === 0) return;
-  const some = used.slice(0, NAMED_ADDRESSES).join(', ');
-  const more = used.length > NAMED_ADDRESSES ? ` and ${used.length - NAMED_ADDRESSES} more` : '';
   const next = 'Set-Mailbox -PrimarySmtpAddress and -RemoveEmailAddress change that';
-  throw domainRefused(domain, 'remove', `${some}${more} would get no more mail. ${next}`);
+  throw domainRefused(domain, 'remove', `${someOf(used, NAMED_ADDRESSES)} would get no more mail. ${next}`);
 }

@@ -5,7 +5,7 @@
 import { z } from 'zod';
 import { Problem } from '../../../base/problem.ts';
 import { assignStorageGroup } from '../../../cluster/register/configuration-changes.ts';
-import { isInMaintenance } from '../../../cluster/register/node-maintenance.ts';
+import { maintenanceLast } from '../../../cluster/register/node-maintenance.ts';
 import type { RegisterDocument } from '../../../cluster/register/register-document.ts';
 import { declareCommand } from '../../command.ts';
 import { type ClusteredMailboxServer, findServer } from '../../objects.ts';
@@ -71,8 +71,7 @@ export const newStorageGroup = declareCommand({
 
 /** The first one serves, so nodes in maintenance come last. */
 function machinesOf(document: RegisterDocument, { record }: ClusteredMailboxServer): readonly string[] {
-  const isLate = (machine: string): number => Number(isInMaintenance(document, machine));
-  return record.redundantMachines.toSorted((one, other) => isLate(one) - isLate(other));
+  return maintenanceLast(document, record.redundantMachines);
 }
 
 /** Problem('ParameterInvalid' | 'ClusteredMailboxServerNotFound') */
