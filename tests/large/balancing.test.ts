@@ -3,9 +3,10 @@
  * in maintenance. Nothing that was acknowledged is missing, and everybody has his mailbox.
  */
 import assert from 'node:assert/strict';
-import { test } from 'node:test';
+import { type TestContext, test } from 'node:test';
 import { AdminClient, findCluster } from '../../src/tools/shell/admin-client.ts';
-import { Demo } from '../support/demo.ts';
+import { Demo, type DemoStart, otherNode } from '../support/demo.ts';
+import { withoutEtcd } from '../support/etcd.ts';
 import { fullCheck } from '../support/full-check.ts';
 import { faultsOf } from '../support/history-check.ts';
 import { Load } from '../support/load.ts';
@@ -31,16 +32,42 @@ async function optimizeAndKill(demo: Demo, victim: string): Promise<void> {
   assert.ok(rows.filter((row) => row['Action'] === 'MoveMailbox').length >= USERS / 2 - 1);
 }
 
-test('balancing: a node dies while mailboxes move to it, and again in maintenance, under load: nothing is lost', async (t) => {
-  const demo = await Demo.start({ users: USERS });
+async function started(t: TestContext, start: DemoStart): Promise<Demo> {
+  const demo = await Demo.start(start);
   t.after(() => demo.stop());
-  await demo.waitUntilHealthy();
-  await demo.cmdlet('Add-ClusterNode', await demo.addHost(THIRD));
-  const people = (await demo.cmdlet('Get-Mailbox')).length;
+  return demo;
+}
+
+async function loadOn(t: TestContext, demo: Demo): Promise<Load> {
   const load = new Load(demo, 1);
   t.after(() => load.end());
   load.start();
   await load.progress();
+  return load;
+}
+
+async function assertNothingLost(load: Load): Promise<void> {
+  await load.progress();
+  await load.hold();
+  const verdict = await fullCheck(load.imap, load.users, load.history);
+  assert.deepEqual([...faultsOf(verdict).slice(0, 20), ...load.violations], []);
+  console.log(`# ${verdict.acknowledged} acknowledged messages are all there`);
+}
+
+async function untilBack(demo: Demo, node: { readonly Identity: string }): Promise<void> {
+  await demo.startHost(node.Identity);
+  await waitFor('it is back, in maintenance', async () => {
+    const [row] = await demo.cmdlet('Get-ClusterNode', node);
+    return row?.['State'] === 'Maintenance' ? true : undefined;
+  });
+}
+
+async function growAndMaintain(t: TestContext, witness: 'share' | 'etcd'): Promise<void> {
+  const demo = await started(t, { users: USERS, witness });
+  await demo.waitUntilHealthy();
+  await demo.cmdlet('Add-ClusterNode', await demo.addHost(THIRD));
+  const people = (await demo.cmdlet('Get-Mailbox')).length;
+  const load = await loadOn(t, demo);
 
   await optimizeAndKill(demo, THIRD);
   assert.equal((await demo.cmdlet('Get-Mailbox')).length, people);
@@ -57,21 +84,42 @@ test('balancing: a node dies while mailboxes move to it, and again in maintenanc
   assert.equal((await activeCopies(demo)).includes(node.Identity), false);
   await demo.kill(node.Identity);
   await load.progress();
-  await assert.rejects(demo.cmdlet('Start-NodeMaintenance', { Identity: THIRD, Force: true }), {
+  const [heir] = await activeCopies(demo);
+  await assert.rejects(demo.cmdlet('Start-NodeMaintenance', { Identity: heir, Force: true }), {
     code: 'MaintenanceRefused',
   });
-  await demo.startHost(node.Identity);
-  await waitFor('it is back, in maintenance', async () => {
-    const [row] = await demo.cmdlet('Get-ClusterNode', node);
-    return row?.['State'] === 'Maintenance' ? true : undefined;
-  });
+  await untilBack(demo, node);
   await demo.waitUntilHealthy();
   await demo.cmdlet('Stop-NodeMaintenance', node);
   assert.deepEqual(await activeCopies(demo), spread);
+  await assertNothingLost(load);
+}
 
-  await load.progress();
-  await load.hold();
-  const verdict = await fullCheck(load.imap, load.users, load.history);
-  assert.deepEqual([...faultsOf(verdict).slice(0, 20), ...load.violations], []);
-  console.log(`# ${verdict.acknowledged} acknowledged messages are all there`);
-});
+for (const witness of ['share', 'etcd'] as const) {
+  test(
+    `balancing (${witness}): a node dies while mailboxes move to it, and again in maintenance: nothing is lost`,
+    {
+      skip: witness === 'etcd' && withoutEtcd,
+    },
+    (t) => growAndMaintain(t, witness),
+  );
+}
+
+const PAIRS: Readonly<Record<string, DemoStart>> = { async: { mode: 'async' }, 'shared storage': { topology: 'scc' } };
+
+for (const [kind, start] of Object.entries(PAIRS)) {
+  test(`maintenance (${kind}): the active node is emptied, dies and returns, under load: nothing is lost`, async (t) => {
+    const demo = await started(t, start);
+    const node = { Identity: await demo.waitForActive() };
+    if (start.topology === undefined) await demo.waitForStatus('Healthy');
+    const load = await loadOn(t, demo);
+    await demo.cmdlet('Start-NodeMaintenance', { ...node, Force: true });
+    assert.deepEqual(await activeCopies(demo), [otherNode(node.Identity)]);
+    await demo.kill(node.Identity);
+    await load.progress();
+    await untilBack(demo, node);
+    await demo.cmdlet('Stop-NodeMaintenance', node);
+    assert.deepEqual(await activeCopies(demo), [node.Identity]);
+    await assertNothingLost(load);
+  });
+}

@@ -1,10 +1,14 @@
-/** Four nodes in two racks, under load: storage groups, mailboxes and a lost node's copies find their places. */
+/**
+ * Four nodes in two racks, under load: storage groups, mailboxes and a lost node's copies find their places. The register
+ * is in etcd where that is installed.
+ */
 import assert from 'node:assert/strict';
 import { appendFileSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { Demo, STORAGE_GROUP } from '../support/demo.ts';
 import { BASE_DN, baseEntries, DirectoryServer, personEntry, READER } from '../support/directory-server.ts';
+import { withoutEtcd } from '../support/etcd.ts';
 import { fullCheck } from '../support/full-check.ts';
 import { faultsOf } from '../support/history-check.ts';
 import { Load } from '../support/load.ts';
@@ -18,7 +22,7 @@ const [FIRST, SECOND, THIRD, FOURTH] = [1, 2, 3, 4].map((number) => `mbx01-node$
   string,
   string,
 ];
-const demo = await Demo.start({ users: 2, nodes: 4 });
+const demo = await Demo.start({ users: 2, nodes: 4, witness: withoutEtcd === false ? 'etcd' : 'share' });
 after(() => demo.stop());
 await demo.waitUntilHealthy(4);
 
