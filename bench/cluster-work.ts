@@ -39,15 +39,18 @@ function logIn(cluster: DemoCluster, rate: number, durationMs: number): Promise<
 }
 
 /** Each by a connection of its own. */
-function writeToNobody(cluster: DemoCluster, rate: number, durationMs: number): Promise<number> {
+async function writeToNobody(cluster: DemoCluster, rate: number, durationMs: number): Promise<number> {
   const target = { address: cluster.description.address, port: cluster.port('lmtp'), protocol: 'lmtp' } as const;
-  return atRate(rate, durationMs, async (number) => {
+  const others: string[] = [];
+  const count = await atRate(rate, durationMs, async (number) => {
     const client = new SmtpClient(target);
     await client.send({ sender: 'load@example.org', recipients: [`nobody${number}@example.test`] }, Buffer.alloc(0));
     client.close();
-    if (!client.lastRefusal.startsWith('550'))
-      process.stdout.write(`An unknown recipient got: ${client.lastRefusal}\n`);
+    if (!client.lastRefusal.startsWith('550')) others.push(client.lastRefusal);
   });
+  if (others.length > 0)
+    process.stdout.write(`${others.length} of ${count} unknown recipients got no 550, the first: ${others[0]}\n`);
+  return count;
 }
 
 async function atRate(rate: number, durationMs: number, act: (number: number) => Promise<void>): Promise<number> {

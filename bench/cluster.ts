@@ -29,12 +29,20 @@ interface Traffic {
   readonly bytes: number;
 }
 
+/** Of one piece of work. */
+interface Cost {
+  /** In the order of ROLES. */
+  readonly byRoleMs: readonly number[];
+  /** That all processes kept busy meanwhile. */
+  readonly cores: number;
+}
+
 interface Measured {
   readonly shape: Shape;
   readonly restCores: number;
   readonly traffic: Traffic | undefined;
   /** In the order of `clusterWork`. */
-  readonly costsMs: readonly number[];
+  readonly costs: readonly Cost[];
   /** The longest of the rounds. */
   readonly takeoverMs: number;
 }
@@ -43,6 +51,7 @@ const SHAPES: readonly Shape[] = [
   { name: 'pair, witness', nodes: 2, witness: 'share' },
   ...[2, 4, 8].map((nodes): Shape => ({ name: `${nodes} nodes, etcd`, nodes, witness: 'etcd' })),
 ];
+const ROLES = ['hub', 'access', 'copy', 'service', 'share', 'etcd'];
 const GROUPS_PER_NODE = 2;
 const USERS_PER_GROUP = 2;
 const TIMES = { warmUpMs: 20_000, measureMs: 20_000, rounds: 3 };
@@ -86,16 +95,16 @@ async function measure(cluster: DemoCluster, shape: Shape, times: Times): Promis
   const offer = (work: Work, durationMs: number) =>
     work.offer(cluster, work.perGroupAndSecond * GROUPS_PER_NODE * shape.nodes, durationMs);
   await cluster.allSettled();
-  await Promise.all(clusterWork.map((work) => offer(work, times.warmUpMs)));
+  for (const work of clusterWork) await offer(work, times.warmUpMs);
   await pause(times.warmUpMs);
   const before = await etcdCounts(cluster);
   const rest = await timed(cluster, () => pause(times.measureMs));
   const after = await etcdCounts(cluster);
-  const restCores = rest.usedSeconds / rest.seconds;
-  const costsMs: number[] = [];
+  const costs: Cost[] = [];
   for (const work of clusterWork) {
-    const { usedSeconds, seconds, result: count } = await timed(cluster, () => offer(work, times.measureMs));
-    costsMs.push((1_000 * (usedSeconds - restCores * seconds)) / count);
+    const { cores, seconds, result: count } = await timed(cluster, () => offer(work, times.measureMs));
+    const byRoleMs = cores.map((each, index) => (1_000 * (each - rest.cores[index]!) * seconds) / count);
+    costs.push({ byRoleMs, cores: sum(cores) });
   }
   const takeoversMs: number[] = [];
   while (takeoversMs.length < times.rounds) takeoversMs.push(await killBusiest(cluster));
@@ -105,16 +114,22 @@ async function measure(cluster: DemoCluster, shape: Shape, times: Times): Promis
       requests: (after.requests - before.requests) / nodeSeconds,
       bytes: (after.bytes - before.bytes) / nodeSeconds,
     };
-  return { shape, restCores, traffic, costsMs, takeoverMs: Math.max(...takeoversMs) };
+  return { shape, restCores: sum(rest.cores), traffic, costs, takeoverMs: Math.max(...takeoversMs) };
 }
 
+/** `cores`: in the order of ROLES. */
 async function timed<T>(cluster: DemoCluster, work: () => Promise<T>) {
   const { etcd } = cluster.description;
-  const pids = [...cluster.processes().map(({ pid }) => pid), ...(etcd === undefined ? [] : [etcd.processGroup])];
-  const used = (): number => pids.reduce((sum, pid) => sum + processorSeconds(pid), 0);
+  const all = [...cluster.processes(), ...(etcd === undefined ? [] : [{ role: 'etcd', pid: etcd.processGroup }])];
+  const used = () => ROLES.map((role) => sum(all.map((each) => (each.role === role ? processorSeconds(each.pid) : 0))));
   const [before, startMs] = [used(), performance.now()];
   const result = await work();
-  return { result, usedSeconds: used() - before, seconds: (performance.now() - startMs) / 1_000 };
+  const seconds = (performance.now() - startMs) / 1_000;
+  return { result, cores: used().map((after, index) => (after - before[index]!) / seconds), seconds };
+}
+
+function sum(numbers: readonly number[] = []): number {
+  return numbers.reduce((total, each) => total + each, 0);
 }
 
 /** Since etcd's start. */
@@ -122,7 +137,7 @@ async function etcdCounts({ description: { etcd } }: DemoCluster): Promise<Traff
   if (etcd === undefined) return undefined;
   const lines = (await (await fetch(`${etcd.endpoint}/metrics`)).text()).split('\n');
   const sumOf = (name: RegExp): number =>
-    lines.filter((line) => name.test(line)).reduce((sum, line) => sum + Number(line.split(' ').at(-1)), 0);
+    sum(lines.filter((line) => name.test(line)).map((line) => Number(line.split(' ').at(-1))));
   return {
     requests: sumOf(/^grpc_server_started_total/),
     bytes: sumOf(/^etcd_network_client_grpc_(sent|received)_bytes_total/),
@@ -163,10 +178,10 @@ function print(all: readonly Measured[]): void {
     'requests/s',
     'bytes/s',
   ];
-  const rows = all.map(({ shape, restCores, costsMs, takeoverMs, traffic }) => [
+  const rows = all.map(({ shape, restCores, costs, takeoverMs, traffic }) => [
     shape.name,
     twoDecimals(restCores),
-    ...costsMs.map(twoDecimals),
+    ...costs.map(({ byRoleMs }) => twoDecimals(sum(byRoleMs))),
     whole(takeoverMs),
     oneDecimal(traffic?.requests ?? Number.NaN),
     whole(traffic?.bytes ?? Number.NaN),
@@ -176,6 +191,13 @@ function print(all: readonly Measured[]): void {
     head,
     rows,
   );
+  const shares = clusterWork.flatMap(({ name }, index) =>
+    all.map(({ shape, costs }) => {
+      const { byRoleMs, cores } = costs[index]!;
+      return [name, shape.name, ...[...byRoleMs, cores].map(twoDecimals)];
+    }),
+  );
+  printTable('cluster: where that time goes, in ms', ['work', 'cluster', ...ROLES, 'busy cores'], shares);
 }
 
 /** The largest cluster beside the smallest. */
@@ -192,7 +214,11 @@ function targetsOf(all: readonly Measured[]): readonly Target[] {
   const share = (what: string, large = Number.NaN, small = Number.NaN): Target =>
     atMost(what, 120, (100 * large) / small, '%');
   const costs = clusterWork.map(({ name }, index) =>
-    share(`${name}: ${last.shape.name} / ${first.shape.name}`, last.costsMs[index], first.costsMs[index]),
+    share(
+      `${name}: ${last.shape.name} / ${first.shape.name}`,
+      sum(last.costs[index]?.byRoleMs),
+      sum(first.costs[index]?.byRoleMs),
+    ),
   );
   const smallest = all.find(({ traffic }) => traffic !== undefined);
   if (smallest === undefined || smallest === last) return [...costs, takeover];
