@@ -140,7 +140,7 @@ test('hosting: all that she can read, of everything and of her own people: no tr
 test("hosting: her user's mail client: a folder that the other customer shares with anyone is not there", async (t) => {
   const logIn = async (address: string) => {
     const client = await ImapClient.open(demo.description.address, demo.description.ports.imap);
-    t.after(() => client.command('LOGOUT'));
+    t.after(() => client.close());
     assert.equal((await client.command(`LOGIN ${address} "${PASSWORD}"`)).status, 'OK');
     return async (line: string) => JSON.stringify(await client.command(line));
   };
@@ -256,7 +256,8 @@ test('hosting: every change that is open to her works on her own, and nothing of
     const [message] = name === 'Remove-Message' ? await carla.rows('Get-Message') : [];
     const given = {
       ...ownParameters(command),
-      ...(message && { Identity: message['Identity'] }),
+      // A bounce would follow whichever forwarding address the story before has left to Anna.
+      ...(message && { Identity: message['Identity'], WithNDR: false }),
       ...(name === 'Set-ExchangeAdministratorPassword' && { OldPassword: PASSWORD, NewPassword: PASSWORD }),
     };
     if (name !== 'Connect-Mailbox') assertNoTrace(JSON.stringify(await carla.rows(name, given)), name);
