@@ -474,7 +474,9 @@ export class CopyFiles {
   async returnToCommitted(): Promise<void> {
     await this.#turn;
     this.#pending.clear();
-    if (this.#store !== undefined) this.#replayer = new Replayer(this.#store);
+    // A first activation that fails leaves a log and no database yet. That would count as damage (`isComplete`).
+    if (this.#store === undefined) this.#openStore(this.#log?.signature);
+    else this.#replayer = new Replayer(this.#store);
   }
 
   /** Deletes log files that no copy will ask for again (log-keeping.ts). Returns how many. */

@@ -222,25 +222,28 @@ export class Stage {
   }
 }
 
-/** The cluster is well when `tell` begins. */
+type Story = (stage: Stage) => Promise<void>;
+
+/** The cluster is well when `tell` begins. `whileStarting` happens before that, beside its very first start. */
 export async function scenario(
-  tell: (stage: Stage) => Promise<void>,
+  tell: Story,
   options: Partial<ClusterOptions> = {},
+  whileStarting?: Story,
 ): Promise<void> {
   const cluster = new SimulatedCluster({ seed: 1, ...options });
   cluster.watch(...allCheckers(cluster));
   const stage = new Stage(cluster);
   try {
-    await cluster.run(whole(stage, tell));
+    await cluster.run(whole(stage, tell, whileStarting));
   } catch (error) {
     if (error instanceof Error) error.message += `\n${foldStory(cluster.story.lines).slice(-60).join('\n')}`;
     throw error;
   }
 }
 
-async function whole(stage: Stage, tell: (stage: Stage) => Promise<void>): Promise<void> {
+async function whole(stage: Stage, tell: Story, whileStarting: Story | undefined): Promise<void> {
   const { cluster } = stage;
-  await cluster.begin();
+  await Promise.all([cluster.begin(), whileStarting?.(stage)]);
   await stage.well();
   await tell(stage);
   healEverything(cluster);
