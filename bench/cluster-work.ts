@@ -12,11 +12,14 @@ export interface Work {
 }
 
 const LOGIN_LIMIT_MS = 60_000;
+/** Under load, the content index puts its work off. That belongs to the messages, and not to what is measured next. */
+const INDEX_TAIL_MS = 20_000;
 
+/** Messages are measured last and warmed up first: the threads of the index end only 30 s after them. */
 export const clusterWork: readonly Work[] = [
-  { name: 'message', perGroupAndSecond: 8, offer: deliver },
-  { name: 'login', perGroupAndSecond: 0.75, offer: logIn },
+  { name: 'login', perGroupAndSecond: 3, offer: logIn },
   { name: 'unknown recipient', perGroupAndSecond: 5, offer: writeToNobody },
+  { name: 'message', perGroupAndSecond: 6, offer: deliver },
 ];
 
 async function deliver(cluster: DemoCluster, rate: number, measureMs: number): Promise<number> {
@@ -25,6 +28,7 @@ async function deliver(cluster: DemoCluster, rate: number, measureMs: number): P
   const task = { address, port: cluster.port('lmtp'), connections: 8, messageBytes: 5_000, recipients };
   const { acknowledged, failed, firstFailure } = await new Load({ ...task, warmUpMs: 0, measureMs, rate }).result();
   if (failed > 0) process.stdout.write(`${failed} messages failed, the first: ${firstFailure}\n`);
+  await pause(INDEX_TAIL_MS);
   return acknowledged;
 }
 

@@ -12,6 +12,7 @@ import { benchSimulatedClusters } from './cluster-simulated.ts';
 import { clusterWork, type Work } from './cluster-work.ts';
 import { DemoCluster, pause } from './demo-cluster.ts';
 import { ImapProbe } from './imap-probe.ts';
+import { indexed } from './indexed.ts';
 import type { PartOptions } from './part.ts';
 import { processorSeconds } from './processes.ts';
 import { oneDecimal, printTable, twoDecimals, whole } from './table.ts';
@@ -95,8 +96,7 @@ async function measure(cluster: DemoCluster, shape: Shape, times: Times): Promis
   const offer = (work: Work, durationMs: number) =>
     work.offer(cluster, work.perGroupAndSecond * GROUPS_PER_NODE * shape.nodes, durationMs);
   await cluster.allSettled();
-  for (const work of clusterWork) await offer(work, times.warmUpMs);
-  await pause(times.warmUpMs);
+  for (const work of clusterWork.toReversed()) await offer(work, times.warmUpMs);
   const before = await etcdCounts(cluster);
   const rest = await timed(cluster, () => pause(times.measureMs));
   const after = await etcdCounts(cluster);
@@ -106,6 +106,7 @@ async function measure(cluster: DemoCluster, shape: Shape, times: Times): Promis
     const byRoleMs = cores.map((each, index) => (1_000 * (each - rest.cores[index]!) * seconds) / count);
     costs.push({ byRoleMs, cores: sum(cores) });
   }
+  await indexed(cluster);
   const takeoversMs: number[] = [];
   while (takeoversMs.length < times.rounds) takeoversMs.push(await killBusiest(cluster));
   const nodeSeconds = shape.nodes * rest.seconds;

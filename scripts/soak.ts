@@ -32,7 +32,7 @@ const sim = (...options: string[]): Step['line'] => [node, 'scripts/sim.ts', ...
 const steps: readonly Step[] = [
   { name: 'tests with other seeds', minutes: 10, line: tests() },
   { name: 'machines', minutes: 40, line: tests('machines'), env: { HOLDFAST_BUSY_MINUTES: '10' } },
-  { name: 'large', minutes: 10, line: tests('large') },
+  { name: 'large', minutes: 12, line: tests('large') },
   { name: 'topologies', minutes: 15, line: tests('topologies') },
   { name: 'long stories, every crash', minutes: 35, line: tests('long', 'crash-every') },
   {
