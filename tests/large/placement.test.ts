@@ -1,6 +1,6 @@
 /**
- * Four nodes in two racks, under load: storage groups, mailboxes and a lost node's copies find their places. The register
- * is in etcd where that is installed.
+ * Four nodes in two racks, under load: storage groups, mailboxes and a lost node's copies find their places.
+ * The register is in etcd where that is installed.
  */
 import assert from 'node:assert/strict';
 import { appendFileSync, readFileSync } from 'node:fs';

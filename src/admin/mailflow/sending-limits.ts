@@ -1,8 +1,7 @@
 /** The check that accounts have limits of recipients in other domains, and that none has reached its own. */
 
 import { neededLevel } from '../../base/format-levels.ts';
-import { isProblem } from '../../base/problem.ts';
-import { someOf } from '../../base/some-of.ts';
+import { isProblem, someOf } from '../../base/problem.ts';
 import { formatLevelOf } from '../../cluster/register/format-level.ts';
 import { peopleMethods } from '../../copy-api/people-methods.ts';
 import { advisedSendingLimits } from '../../settings/transport-settings.ts';

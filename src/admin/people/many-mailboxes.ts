@@ -3,8 +3,7 @@
  * is, and gets the addresses that he lacks: so a list can be given again, after a failure or with new people in it.
  */
 
-import { isProblem, Problem } from '../../base/problem.ts';
-import { someOf } from '../../base/some-of.ts';
+import { isProblem, Problem, someOf } from '../../base/problem.ts';
 import { directoryLimits } from '../../copy-api/limits.ts';
 import { peopleMethods } from '../../copy-api/people-methods.ts';
 import { canonicalAddress, canonicalDomain } from '../../mail/address.ts';

@@ -2,7 +2,7 @@
  * The sentence that an administrator who was woken reads first: can people get at their mail? Only then: what else is
  * wrong?
  */
-import { someOf } from '../../base/some-of.ts';
+import { someOf } from '../../base/problem.ts';
 import type { ClusterPicture, Headline } from './cluster-picture.ts';
 
 const MOST_NAMED = 3;

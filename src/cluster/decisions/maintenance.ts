@@ -4,7 +4,7 @@
  * may accept. A pair always has one, so its scripts always accept: that must not let them switch off both nodes.
  */
 
-import { someOf } from '../../base/some-of.ts';
+import { someOf } from '../../base/problem.ts';
 import { hostOf, isOn } from '../copy-name.ts';
 import type { SummaryCopyStatus } from '../copy-status.ts';
 import type { ServedGroup } from '../placement/active-spread.ts';

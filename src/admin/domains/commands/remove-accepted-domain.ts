@@ -1,7 +1,7 @@
 /** Remove-AcceptedDomain: mail to a domain is not taken any more. Nobody may have an address in it. */
 
 import { z } from 'zod';
-import { someOf } from '../../../base/some-of.ts';
+import { someOf } from '../../../base/problem.ts';
 import { setDomainLimits } from '../../../cluster/register/description.ts';
 import { canonicalDomain } from '../../../mail/address.ts';
 import { declareCommand } from '../../command.ts';

@@ -1,4 +1,4 @@
-/** Single questions to an etcd that does not hold this host's register yet. Each opens and closes its own connection. */
+/** Single questions to an etcd that does not hold the register yet. Each has a connection of its own. */
 import { isProblem } from '../../../base/problem.ts';
 import type { EtcdSettings, Transaction, TransactionResult } from '../../../cluster/etcd/etcd.ts';
 import { EtcdGateway } from './etcd-gateway.ts';
