@@ -6,19 +6,35 @@ import assert from 'node:assert/strict';
 import { readdirSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { SeededRandom } from '../../src/base/random.ts';
 import { AdminClient, findCluster } from '../../src/tools/shell/admin-client.ts';
 import { Demo, otherNode, STORAGE_GROUP } from '../support/demo.ts';
 import { fullCheck } from '../support/full-check.ts';
 import { faultsOf } from '../support/history-check.ts';
 import { Load } from '../support/load.ts';
+import { makeMessage } from '../support/make-message.ts';
+import { SmtpClient } from '../support/smtp-client.ts';
 import { waitFor } from '../support/wait.ts';
 
 const SEED = 1;
 /** Enough for the copy to be more than its first log file. */
 const MESSAGES_BEFORE = 300;
-/** Slow enough to be killed in the middle. */
-const SLOW_BYTES_PER_SECOND = 400_000;
-const KILLED_AT_PERCENT = 40;
+/** A seed fetches several MiB at once. With these, however little the load brings, ten seconds are left at the kill. */
+const LARGE = { messages: 20, sizeBytes: 1_000_000 };
+const SLOW_BYTES_PER_SECOND = 1_000_000;
+const KILLED_AT_PERCENT = 25;
+
+async function deliverLarge(demo: Demo): Promise<void> {
+  const { address, ports, users } = demo.description;
+  const client = new SmtpClient({ address, port: ports.lmtp, protocol: 'lmtp' });
+  const [recipient, random] = [users[0]?.address ?? '', new SeededRandom(SEED)];
+  for (let number = 0; number < LARGE.messages; number++) {
+    const message = makeMessage(`large.${number}`, recipient, random, LARGE.sizeBytes);
+    const outcomes = await client.send({ sender: 'sender@example.org', recipients: [recipient] }, message);
+    assert.deepEqual(outcomes, ['acknowledged']);
+  }
+  client.close();
+}
 
 /** Suspends the copy on `host` and takes all its files away; returns its folder. */
 async function withoutFiles(demo: Demo, host: string): Promise<string> {
@@ -72,10 +88,11 @@ test('seed: its target is killed in the middle, under load: ordered again over t
   await waitFor('mail has come in', () =>
     Promise.resolve(load.history.messages.length >= MESSAGES_BEFORE ? true : undefined),
   );
+  await deliverLarge(demo);
   const order = { Identity: STORAGE_GROUP, DeleteExistingFiles: true };
   const copy = await withoutFiles(demo, passive);
   const interrupted = demo.cmdlet('Update-StorageGroupCopy', { ...order, MaxBytesPerSecond: SLOW_BYTES_PER_SECOND });
-  const ended = assert.rejects(interrupted);
+  const ended = assert.rejects(interrupted, 'the seed has ended before its target was killed');
   await waitFor('the seed is under way', async () => {
     const percent = (await demo.copyStatus())['SeedingPercent'];
     return typeof percent === 'number' && percent >= KILLED_AT_PERCENT ? true : undefined;
