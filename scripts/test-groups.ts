@@ -87,8 +87,17 @@ export const testGroups: readonly TestGroup[] = [
   },
   {
     name: 'long',
+    files: ['tests/long/**/*.test.ts'],
+    nodeOptions: ['--test-concurrency=1'],
+    testLimitMs: 10 * minuteMs,
+    limitMs: 45 * minuteMs,
+    needsPrograms: true,
+    isOnRequest: true,
+  },
+  {
+    name: 'rounds',
     files: [
-      'tests/long/**/*.test.ts',
+      'tests/long/outgoing.test.ts',
       'tests/peers/mail-clients.test.ts',
       'tests/system/failover.test.ts',
       'tests/system/two-disks.test.ts',
