@@ -45,7 +45,7 @@ export function judgeMaintenance(facts: MaintenanceFacts): MaintenanceVerdict {
   const fates = Map.groupBy(Object.entries(document.storageGroups), ([name, group]) => fateOf(facts, name, group));
   const told = (fate: Fate, words: (names: string) => string): readonly string[] => {
     const names = fates.get(fate)?.map(([name, { renamedTo }]) => renamedTo ?? name);
-    return names === undefined ? [] : [words(listed(names))];
+    return names === undefined ? [] : [words(someOf(names, MOST_NAMED))];
   };
   const queued = `its hub has queued mail that is on no other disk (messages: ${exposedMessages})`;
   return {
@@ -111,8 +111,4 @@ function lastRoles({ document, host, hosts, reachable }: MaintenanceFacts): read
       other !== host && reachable.has(other) && !isInMaintenance(document, other);
     return having.includes(host) && !having.some(isOther);
   });
-}
-
-function listed(names: readonly string[]): string {
-  return someOf(names, MOST_NAMED);
 }

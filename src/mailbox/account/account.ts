@@ -141,8 +141,10 @@ export class Account {
 
   /** That mailbox is another customer's. */
   #isSeparatedFrom(mailboxId: number): boolean {
+    const administrators = this.#domainAdministrators?.() ?? {};
+    if (Object.keys(administrators).length === 0) return false;
     const addressOf = (id: number): string => this.#store.mailboxById(id)?.address ?? '';
-    return areSeparated(this.#domainAdministrators?.() ?? {}, addressOf(this.mailboxId), addressOf(mailboxId));
+    return areSeparated(administrators, addressOf(this.mailboxId), addressOf(mailboxId));
   }
 
   demand(folder: FolderRef, needed: string): void {
