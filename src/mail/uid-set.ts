@@ -69,7 +69,12 @@ export class UidSet {
 
   static of(uids: Iterable<number>): UidSet {
     const set = new UidSet();
-    for (const uid of [...uids].sort((a, b) => a - b)) set.add(uid);
+    const sorted = Float64Array.from(uids).sort();
+    for (let at = 0; at < sorted.length; at++) {
+      const first = sorted[at] ?? 0;
+      while (sorted[at + 1] === (sorted[at] ?? 0) + 1) at++;
+      set.add(first, sorted[at]);
+    }
     return set;
   }
 

@@ -98,11 +98,13 @@ export class ImapSession implements SessionContext {
   #heardBytes = 0;
   /** In a row. */
   #badCommands = 0;
-  #cancelInactivity: Cancel = () => undefined;
   #cancelRest: Cancel = () => undefined;
   readonly #onRest: ImapSessionOptions['onRest'];
   readonly #continuity: Continuity;
+  /** Of both sides. */
   readonly #silence: Silence;
+  /** Of the client. */
+  readonly #inactivity: Silence;
 
   constructor(options: ImapSessionOptions) {
     const { account } = options;
@@ -133,7 +135,7 @@ export class ImapSession implements SessionContext {
       isClosed: () => this.#isClosed,
     });
     this.#silence = new Silence(options.clock, this.limits.signOfLifeMs, () => this.#giveSignOfLife());
-    this.#watchInactivity();
+    this.#inactivity = new Silence(options.clock, this.limits.inactivityMs, () => this.#onInactivity());
   }
 
   get isClosed(): boolean {
@@ -206,7 +208,7 @@ export class ImapSession implements SessionContext {
    */
   feed(bytes: Buffer): Promise<void> {
     if (this.#isClosed) return Promise.resolve();
-    this.#watchInactivity();
+    this.#inactivity.broken();
     this.#silence.broken();
     this.upload.heard();
     this.#heardBytes += bytes.length;
@@ -248,7 +250,7 @@ export class ImapSession implements SessionContext {
   #restSoon(): void {
     if (this.#onRest === undefined) return;
     this.#cancelRest();
-    if (this.#isClosed) return;
+    if (this.#isClosed || this.#continuity.isTold) return;
     this.#cancelRest = this.clock.after(this.limits.restMs, () => {
       if (this.#openTurns === 0 && this.#reader.isAtRest && !this.#continuity.isTold) this.#tellRest();
     });
@@ -282,7 +284,7 @@ export class ImapSession implements SessionContext {
   #end(): void {
     if (this.#isClosed) return;
     this.#isClosed = true;
-    this.#cancelInactivity();
+    this.#inactivity.stop();
     this.#cancelRest();
     this.#silence.stop();
     this.upload.close();
@@ -457,13 +459,9 @@ export class ImapSession implements SessionContext {
     return true;
   }
 
-  #watchInactivity(): void {
-    this.#cancelInactivity();
-    this.#cancelInactivity = this.clock.after(this.limits.inactivityMs, () => {
-      // A command that takes so long because the client reads so slowly is no inactivity.
-      if (this.#openTurns > 0) this.#watchInactivity();
-      else void this.bye('Nothing was heard for too long');
-    });
+  #onInactivity(): void {
+    // A command that takes so long because the client reads so slowly is no inactivity.
+    if (this.#openTurns === 0) void this.bye('Nothing was heard for too long');
   }
 
   /** An untagged OK may come at any time (RFC 3501 7.1), but between answers and never inside of one. */

@@ -1,4 +1,4 @@
-/** Notices that nothing was said, in either direction, for a while. One timer, however much is said. */
+/** Notices that nothing was said for a while. One timer, however much is said. */
 import type { Cancel, Clock } from '../../base/clock.ts';
 
 export class Silence {

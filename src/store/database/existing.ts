@@ -3,13 +3,12 @@
  * other, whatever UIDs are missing between them. UIDs are born at a folder's end only, so neighbours stay neighbours
  * for ever, and a record may name a run by its two ends.
  */
-import { UidSet } from '../../mail/uid-set.ts';
-import type { MessageRow } from '../mail-store.ts';
+import type { UidRange, UidSet } from '../../mail/uid-set.ts';
 import type { Queries } from '../queries.ts';
 
 export type Neighbours = readonly number[];
 
-/** Up to here, a look-up for each range of the set is cheaper than the list of the whole folder. */
+/** Up to here, a look-up for each range of the set is cheaper than one for all that lies between its ends. */
 const FEW_RANGES = 64;
 
 export function existingRuns(queries: Queries, folderId: number, uids: UidSet): Neighbours[] {
@@ -18,7 +17,7 @@ export function existingRuns(queries: Queries, folderId: number, uids: UidSet): 
     const runs = ranges.map(({ first, last }) => queries.uidsBetween(folderId, first, last));
     return runs.filter((run) => run.length > 0);
   }
-  return runsWithin(queries.uids(folderId), uids);
+  return runsWithin(queries.uidsBetween(folderId, ranges[0]?.first ?? 0, ranges.at(-1)?.last ?? 0), uids);
 }
 
 /** Cuts runs into slices of at most `limit` messages. */
@@ -42,24 +41,16 @@ export function sliceRuns(runs: readonly Neighbours[], limit: number): Neighbour
   return slices;
 }
 
-/** The rows of a run as they are now; what was removed since is left out. */
-export function rowsOf(queries: Queries, folderId: number, run: Neighbours): MessageRow[] {
-  const first = run[0];
-  const last = run.at(-1);
-  return first === undefined || last === undefined ? [] : queries.messages(folderId, first, last, run.length);
-}
-
-/** Without messages that changed behind `sinceModseq`; all when it is not given. */
-export function unchangedRuns(
+/** Slices of at most `limit` messages, as ranges. A few UIDs are one as they stand, whether they exist or not. */
+export function slicesOf(
   queries: Queries,
   folderId: number,
-  runs: readonly Neighbours[],
-  sinceModseq: number | undefined,
-): readonly Neighbours[] {
-  if (sinceModseq === undefined) return runs;
-  const rows = runs.flatMap((run) => rowsOf(queries, folderId, run));
-  const same = rows.filter(({ modseq }) => modseq <= sinceModseq).map(({ uid }) => uid);
-  return existingRuns(queries, folderId, UidSet.of(same));
+  uids: UidSet,
+  limit: number,
+): readonly (readonly UidRange[])[] {
+  if (uids.size <= limit && uids.ranges().length <= FEW_RANGES) return [uids.ranges()];
+  const slices = sliceRuns(existingRuns(queries, folderId, uids), limit);
+  return slices.map((runs) => runs.map((run) => ({ first: run[0] ?? 0, last: run.at(-1) ?? 0 })));
 }
 
 function runsWithin(all: readonly number[], wanted: UidSet): number[][] {

@@ -64,6 +64,7 @@ const SQL = {
   touchFolder: 'UPDATE folder SET modseq = ?, unseen_count = unseen_count + ? WHERE id = ?',
   run: `SELECT json_group_array(uid), total(flags & ${FLAG_SEEN} = 0), total(size_bytes)
         FROM (SELECT uid, flags, size_bytes FROM ${RUN} ORDER BY uid)`,
+  flagsRun: `SELECT json_group_array(uid), total(flags & ${FLAG_SEEN} = 0) FROM ${RUN}`,
   setFlags: 'UPDATE message SET flags = ?, keywords = ?, modseq = ? WHERE folder = ? AND uid BETWEEN ? AND ?',
   copyRun: `INSERT INTO message SELECT ?, uid + ?, body, flags, keywords, ?, internal_date_ms, size_bytes FROM ${RUN}`,
   growUsage: countUsage('+'),
@@ -151,9 +152,10 @@ export class MessageWriter {
 
   flagsChanged(fact: FactOf<'FlagsChanged'>, lsn: number): FolderEvent[] {
     const { folderId } = fact;
-    const uids = fact.groups.flatMap((group) =>
-      group.ranges.flatMap((range) => this.#changeFlags(folderId, group, range, lsn)),
-    );
+    const uids: number[] = [];
+    for (const group of fact.groups)
+      for (const range of group.ranges)
+        for (const uid of this.#changeFlags(folderId, group, range, lsn)) uids.push(uid);
     return [{ type: 'flags', folderId, uids: uids.sort((a, b) => a - b), lsn }];
   }
 
@@ -260,12 +262,14 @@ export class MessageWriter {
   }
 
   #changeFlags(folderId: number, group: FlagsGroup, range: UidRange, lsn: number): readonly number[] {
-    const run = this.#lookAt(folderId, range);
-    if (run.uids.length === 0) throw impossible(`folder ${folderId} has no message ${range.first}..${range.last}`);
-    const unseen = (group.flags & FLAG_SEEN) === 0 ? run.uids.length : 0;
+    const result: unknown = this.#sql.flagsRun.get(folderId, range.first, range.last);
+    const [list, unseenBefore] = result as [string, number];
+    const uids = JSON.parse(list) as number[];
+    if (uids.length === 0) throw impossible(`folder ${folderId} has no message ${range.first}..${range.last}`);
+    const unseen = (group.flags & FLAG_SEEN) === 0 ? uids.length : 0;
     this.#sql.setFlags.run(group.flags, keywordColumn(group.keywords), lsn, folderId, range.first, range.last);
-    this.#sql.touchFolder.run(lsn, unseen - run.unseen, folderId);
-    return run.uids;
+    this.#sql.touchFolder.run(lsn, unseen - unseenBefore, folderId);
+    return uids;
   }
 
   #copy(fact: FactOf<'MessagesCopied'> | FactOf<'MessagesMoved'>, pair: UidPairs, lsn: number): void {

@@ -1,15 +1,22 @@
-/** Changes the flags of a folder's messages, in slices: those of one message change at once. */
-import type { UidSet } from '../../mail/uid-set.ts';
+/**
+ * Changes the flags of a folder's messages, in slices: those of one message change at once. People mark a hundred
+ * thousand as read with one click, so each row is read once, and what is new is worked out once for equal neighbours.
+ */
+import { ALL_FLAGS, addKeywords, removeKeywords } from '../../mail/flags.ts';
+import type { UidRange, UidSet } from '../../mail/uid-set.ts';
 import type { ChangePort } from '../database/change-port.ts';
-import { existingRuns, type Neighbours, rowsOf, sliceRuns, unchangedRuns } from '../database/existing.ts';
-import { runsOf } from '../database/uid-ranges.ts';
+import { slicesOf } from '../database/existing.ts';
+import type { FactOf } from '../facts.ts';
 import { CHANGE_SLICE_MESSAGES } from '../limits.ts';
 import type { FlagChange, MessageRow } from '../mail-store.ts';
-import { knownAnswer, noteOf, sameUids, uidsOf } from './command-memory.ts';
+import { keywordColumn } from '../queries.ts';
+import { knownAnswer, noteOf, sameUids } from './command-memory.ts';
 import { folderOrProblem, type Present } from './plan-folders.ts';
-import { planFlags } from './plan-messages.ts';
 
 type Port = Pick<ChangePort, 'present' | 'change' | 'record' | 'giveWay'>;
+type Flags = Pick<MessageRow, 'flags' | 'keywords'>;
+/** Of neighbours. */
+type Rows = readonly MessageRow[];
 
 interface Asked {
   readonly folderId: number;
@@ -17,35 +24,125 @@ interface Asked {
   readonly change: FlagChange;
 }
 
+interface Group extends Flags {
+  readonly ranges: { first: number; last: number }[];
+}
+
 export async function changeFlags(port: Port, { folderId, uids, change }: Asked): Promise<readonly MessageRow[]> {
   const { queries } = port.present();
   folderOrProblem(port.present(), folderId);
   const rows: MessageRow[] = [];
-  const slices = sliceRuns(existingRuns(queries, folderId, uids), CHANGE_SLICE_MESSAGES);
-  for (const [index, runs] of slices.entries()) {
+  for (const [index, ranges] of slicesOf(queries, folderId, uids, CHANGE_SLICE_MESSAGES).entries()) {
     if (index > 0) await port.giveWay();
     const part = (change.once?.part ?? 0) + index * CHANGE_SLICE_MESSAGES;
     const once = change.once && { ...change.once, part };
     await port.change((present) => {
-      const changed = changeSlice(port, present, { folderId, runs, change: { ...change, once } });
-      for (const run of changed) rows.push(...rowsOf(queries, folderId, run));
+      for (const run of changeSlice(port, present, { folderId, ranges, change: { ...change, once } }))
+        rows.push(...run);
     });
   }
   return rows;
 }
 
-/** Returns those that were meant, now or when the same command was done before. */
+/** Returns those that were meant, now or when the same command was done before, as they are now. */
 function changeSlice(
   port: Port,
   present: Present,
-  { folderId, runs, change }: Omit<Asked, 'uids'> & { readonly runs: readonly Neighbours[] },
-): readonly Neighbours[] {
+  { folderId, ranges, change }: Omit<Asked, 'uids'> & { readonly ranges: readonly UidRange[] },
+): readonly Rows[] {
   const { queries } = present;
   const known = knownAnswer(present, change.once);
   if (known !== undefined)
-    return runsOf(uidsOf(known.pairs, 'source')).map(({ first, last }) => queries.uidsBetween(folderId, first, last));
-  const meant = unchangedRuns(queries, folderId, runs, change.unchangedSince);
-  const fact = planFlags(queries, folderId, meant, change);
-  if (fact !== undefined) port.record([...noteOf(present, change.once, sameUids(meant)), fact]);
-  return meant;
+    return known.pairs.map(({ source, count }) => queries.messages(folderId, source, source + count - 1, count));
+  const meant = ranges.flatMap(({ first, last }) =>
+    unchangedRuns(queries.messages(folderId, first, last, CHANGE_SLICE_MESSAGES), change.unchangedSince),
+  );
+  const fact = planFlags(folderId, meant, change);
+  if (fact === undefined) return meant;
+  const answer = change.once && sameUids(meant.map((rows) => rows.map(({ uid }) => uid)));
+  const modseq = port.record([...noteOf(present, change.once, answer), fact]);
+  const newFlagsOf = newFlagsBy(change);
+  return meant.map((rows) => rows.map((row) => withFlags(row, newFlagsOf(row), modseq)));
+}
+
+/** Cut where a message has changed behind `sinceModseq`, without that one. */
+function unchangedRuns(rows: Rows, sinceModseq: number | undefined): readonly Rows[] {
+  if (sinceModseq === undefined) return [rows];
+  const runs: MessageRow[][] = [[]];
+  for (const row of rows) {
+    if (row.modseq > sinceModseq) runs.push([]);
+    else runs.at(-1)?.push(row);
+  }
+  return runs;
+}
+
+function withFlags(row: MessageRow, now: Flags | undefined, modseq: number): MessageRow {
+  return now === undefined ? row : { ...row, flags: now.flags, keywords: now.keywords, modseq };
+}
+
+/** What `change` means for these messages; undefined when it changes nothing. */
+export function planFlags(
+  folderId: number,
+  runs: readonly Rows[],
+  change: FlagChange,
+): FactOf<'FlagsChanged'> | undefined {
+  const groups = new Map<string, Group>();
+  const newFlagsOf = newFlagsBy(change);
+  for (const rows of runs) groupRun(groups, rows, newFlagsOf);
+  return groups.size === 0 ? undefined : { type: 'FlagsChanged', folderId, groups: [...groups.values()] };
+}
+
+/** Neighbours with the same new flags share a range of the record. */
+function groupRun(groups: Map<string, Group>, rows: Rows, newFlagsOf: (row: Flags) => Flags | undefined): void {
+  let before: Flags | undefined;
+  let range = { first: 0, last: 0 };
+  for (const row of rows) {
+    const now = newFlagsOf(row);
+    if (now !== undefined && (before === undefined || !areSame(now, before))) {
+      const key = `${now.flags} ${keywordColumn(now.keywords)}`;
+      const group = groups.get(key) ?? { ranges: [], ...now };
+      range = { first: row.uid, last: row.uid };
+      group.ranges.push(range);
+      groups.set(key, group);
+    }
+    if (now !== undefined) range.last = row.uid;
+    before = now;
+  }
+}
+
+/** The function gives undefined for flags that stay as they are. */
+function newFlagsBy(change: FlagChange): (old: Flags) => Flags | undefined {
+  let last: { readonly old: Flags; readonly now: Flags | undefined } | undefined;
+  return (old) => {
+    if (last === undefined || !areSame(old, last.old)) {
+      const now = permittedFlags(old, change);
+      last = { old, now: areSame(old, now) ? undefined : now };
+    }
+    return last.now;
+  };
+}
+
+function areSame(one: Flags, other: Flags): boolean {
+  return one.flags === other.flags && keywordColumn(one.keywords) === keywordColumn(other.keywords);
+}
+
+function permittedFlags(old: Flags, change: FlagChange): Flags {
+  const wanted = wantedFlags(old, change);
+  const { only } = change;
+  if (only === undefined) return wanted;
+  const flags = (old.flags & ~only.flags) | (wanted.flags & only.flags);
+  return { flags, keywords: only.keywords ? wanted.keywords : old.keywords };
+}
+
+function wantedFlags(old: Flags, change: FlagChange): Flags {
+  const flags = change.flags & ALL_FLAGS;
+  if (change.operation === 'replace') return { flags, keywords: sortedKeywords([], change.keywords) };
+  if (change.operation === 'add')
+    return { flags: old.flags | flags, keywords: sortedKeywords(old.keywords, change.keywords) };
+  return { flags: old.flags & ~flags, keywords: removeKeywords(old.keywords, change.keywords) };
+}
+
+/** Both together. In one order, so that equal sets of keywords are equal columns. */
+export function sortedKeywords(keywords: readonly string[], added: readonly string[]): string[] {
+  return addKeywords(keywords, added).sort();
 }

@@ -59,6 +59,23 @@ test('message blocks: flags of any messages, near and far, there or gone: as the
   }
 });
 
+test('message blocks: one message is read, then the last 50 are listed: only its row is read again', () => {
+  const there = Array.from({ length: 500 }, (_, index) => row(index + 1));
+  let readRows = 0;
+  const messages = (_folder: number, first: number, last: number): MessageRow[] => {
+    const rows = there.filter(({ uid }) => uid >= first && uid <= last);
+    readRows += rows.length;
+    return rows;
+  };
+  const blocks = new MessageBlocks({ messages });
+  blocks.messages(1, 1, 500, 500);
+  there[479] = { ...row(480), flags: FLAG_SEEN, keywords: [], modseq: 7_000 };
+  blocks.note({ type: 'flags', folderId: 1, uids: [480], lsn: 7_000 });
+  readRows = 0;
+  assert.deepEqual(blocks.messages(1, 451, 500, 50), there.slice(450));
+  assert.equal(readRows, 1);
+});
+
 test('message blocks: flags change, messages come and go: the next answer knows', async () => {
   const { store } = makeWorld({ seed: 1 });
   const { inbox } = await makeMailbox(store, 'anna@example.test');

@@ -2,8 +2,9 @@
  * The rows of messages that were read lately, as columns in memory: mail programs ask for the flags of a whole folder
  * again and again, and a row from the database costs as much as everything else that is done to answer.
  *
- * A block has the messages of 1,024 neighbouring UIDs. It is read whole, and forgotten with the first change of any of
- * them: every record that changes a row tells so (FolderEvent), and there is no second truth to keep in step.
+ * A block has the messages of 1,024 neighbouring UIDs, and is read whole. Every record that changes a row tells so
+ * (FolderEvent). Then the block is forgotten or, for the flags of a few, these rows are read again: nothing but the
+ * database says what a change has made.
  */
 import { isProblem } from '../../base/problem.ts';
 import type { FolderEvent, MessageRow } from '../mail-store.ts';
@@ -16,6 +17,8 @@ const MAX_BLOCKS = 512;
 const LEAST_ROWS = 128;
 /** Where most UIDs are gone, blocks hold next to nothing. */
 const MOST_UIDS_A_ROW = 16;
+/** To read more of a block's rows one by one would soon cost as much as all of them at once. */
+const MOST_STALE_ROWS = 32;
 /** uid flags modseq internalDateMs sizeBytes bodyId */
 const COLUMNS = 6;
 const NO_KEYWORDS: readonly string[] = [];
@@ -31,7 +34,9 @@ interface Wanted {
 interface Block {
   readonly columns: Float64Array;
   /** By the place of the row. */
-  readonly keywords: ReadonlyMap<number, readonly string[]>;
+  readonly keywords: Map<number, readonly string[]>;
+  /** UIDs whose flags have changed since. */
+  readonly stale: number[];
 }
 
 export class MessageBlocks {
@@ -45,7 +50,8 @@ export class MessageBlocks {
 
   /** As Queries.messages. */
   messages(folderId: number, first: number, last: number, limit: number): readonly MessageRow[] {
-    if (limit < LEAST_ROWS || last - first >= limit * MOST_UIDS_A_ROW)
+    const isWorthBlocks = limit >= LEAST_ROWS && last - first < limit * MOST_UIDS_A_ROW;
+    if (!isWorthBlocks && !this.#has(folderId, first, last))
       return this.#queries.messages(folderId, first, last, limit);
     try {
       return this.#fromBlocks(folderId, { first, last, limit });
@@ -60,12 +66,18 @@ export class MessageBlocks {
   flags(folderId: number, uids: Uint32Array): Int32Array {
     const [first = 0, last = 0] = [uids[0], uids.at(-1)];
     try {
-      if (uids.length >= LEAST_ROWS && last - first < uids.length * MOST_UIDS_A_ROW)
-        return this.#flagsFromBlocks(folderId, uids);
+      const isWorthBlocks = uids.length >= LEAST_ROWS && last - first < uids.length * MOST_UIDS_A_ROW;
+      if (isWorthBlocks || this.#has(folderId, first, last)) return this.#flagsFromBlocks(folderId, uids);
     } catch (error) {
       if (!isProblem(error, 'DatabaseDamaged')) throw error;
     }
     return Int32Array.from(uids, (uid) => this.#queries.messages(folderId, uid, uid, 1)[0]?.flags ?? NOT_THERE);
+  }
+
+  /** Of a few neighbours: their blocks are here already. */
+  #has(folderId: number, first: number, last: number): boolean {
+    const isHere = (uid: number): boolean => this.#blocks.has(keyOf(folderId, Math.floor(uid / UIDS_A_BLOCK)));
+    return last - first < UIDS_A_BLOCK && isHere(first) && isHere(last);
   }
 
   #flagsFromBlocks(folderId: number, uids: Uint32Array): Int32Array {
@@ -94,11 +106,14 @@ export class MessageBlocks {
   /** Of a change that was applied. */
   note(event: FolderEvent): void {
     if (!('uids' in event)) return;
-    let previous = -1;
+    let forgotten = -1;
     for (const uid of event.uids) {
-      const number = Math.floor(uid / UIDS_A_BLOCK);
-      if (number !== previous) this.#blocks.delete(keyOf(event.folderId, number));
-      previous = number;
+      const key = keyOf(event.folderId, Math.floor(uid / UIDS_A_BLOCK));
+      if (key === forgotten) continue;
+      const stale = event.type === 'flags' ? this.#blocks.get(key)?.stale : undefined;
+      if (stale !== undefined && stale.push(uid) <= MOST_STALE_ROWS) continue;
+      this.#blocks.delete(key);
+      forgotten = key;
     }
   }
 
@@ -107,10 +122,12 @@ export class MessageBlocks {
     const known = this.#blocks.get(key);
     const firstUid = number * UIDS_A_BLOCK;
     const block = known ?? pack(this.#queries.messages(folderId, firstUid, firstUid + UIDS_A_BLOCK - 1, UIDS_A_BLOCK));
+    // One that fails half way is gone.
     this.#blocks.delete(key);
+    for (const uid of block.stale.splice(0))
+      for (const row of this.#queries.messages(folderId, uid, uid, 1)) put(block, firstPlace(block.columns, uid), row);
     this.#blocks.set(key, block);
-    const [oldest] = this.#blocks.keys();
-    if (this.#blocks.size > MAX_BLOCKS && oldest !== undefined) this.#blocks.delete(oldest);
+    if (this.#blocks.size > MAX_BLOCKS) this.#blocks.delete(this.#blocks.keys().next().value ?? key);
     return block;
   }
 }
@@ -121,13 +138,15 @@ function keyOf(folderId: number, number: number): number {
 }
 
 function pack(rows: readonly MessageRow[]): Block {
-  const columns = new Float64Array(rows.length * COLUMNS);
-  const keywords = new Map<number, readonly string[]>();
-  for (const [place, row] of rows.entries()) {
-    columns.set([row.uid, row.flags, row.modseq, row.internalDateMs, row.sizeBytes, row.bodyId], place * COLUMNS);
-    if (row.keywords.length > 0) keywords.set(place, row.keywords);
-  }
-  return { columns, keywords };
+  const block = { columns: new Float64Array(rows.length * COLUMNS), keywords: new Map(), stale: [] };
+  for (const [place, row] of rows.entries()) put(block, place, row);
+  return block;
+}
+
+function put({ columns, keywords }: Block, place: number, row: MessageRow): void {
+  columns.set([row.uid, row.flags, row.modseq, row.internalDateMs, row.sizeBytes, row.bodyId], place * COLUMNS);
+  if (row.keywords.length > 0) keywords.set(place, row.keywords);
+  else keywords.delete(place);
 }
 
 function addRows(rows: MessageRow[], { columns, keywords }: Block, { first, last, limit }: Wanted): void {

@@ -3,28 +3,22 @@
  * copy only, synchronously with applying.
  */
 import { Problem } from '../../base/problem.ts';
-import { ALL_FLAGS, addKeywords, removeKeywords } from '../../mail/flags.ts';
+import { ALL_FLAGS } from '../../mail/flags.ts';
 import { encodeStructure } from '../../mail/message/structure-codec.ts';
 import { sizeOf } from '../../mail/transit/delivery.ts';
 import type { UidRange } from '../../mail/uid-set.ts';
 import { UNLIMITED } from '../../settings/setting.ts';
-import { type Neighbours, rowsOf } from '../database/existing.ts';
 import type { AppendedMessage, UidPairs } from '../database/fact-fields.ts';
 import { runsOf } from '../database/uid-ranges.ts';
 import type { FactOf } from '../facts.ts';
 import { MAX_APPEND_BYTES, MAX_STORED_MESSAGE_BYTES } from '../limits.ts';
-import type { FlagChange, FlagMask, Folder, MessageRow, NewMessage } from '../mail-store.ts';
+import type { FlagMask, Folder, NewMessage } from '../mail-store.ts';
 import type { MailboxQuota } from '../mailbox-keeping.ts';
-import { keywordColumn, type Queries } from '../queries.ts';
+import type { Queries } from '../queries.ts';
+import { planFlags, sortedKeywords } from './changed-flags.ts';
 import type { Present } from './plan-folders.ts';
 import { checkRoom, checkUidsLeft, type Growth, hasRoom, quotaOf } from './room.ts';
 import { hasRoomInTrash, hasRoomOutsideTrash, isTrash } from './trash.ts';
-
-interface Group {
-  readonly ranges: { first: number; last: number }[];
-  readonly flags: number;
-  readonly keywords: readonly string[];
-}
 
 /** `freed`: what leaves the mailbox by the same change. */
 export function planAppend(
@@ -40,7 +34,7 @@ export function planAppend(
       uid: folder.uidNext + index,
       bodyId: tally.nextBodyId + index,
       flags: message.flags & ALL_FLAGS,
-      keywords: sorted(addKeywords([], message.keywords)),
+      keywords: sortedKeywords([], message.keywords),
       internalDateMs: message.internalDateMs,
       structure: encodeStructure(message.structure),
       bytes: message.bytes,
@@ -62,18 +56,6 @@ export function planAppend(
     return { ...message, sender, trace };
   });
   return { type: 'MessagesMerged', folderId: folder.id, messages: merged };
-}
-
-/** What `change` means for the messages of `runs`; undefined when it changes nothing. */
-export function planFlags(
-  queries: Queries,
-  folderId: number,
-  runs: readonly Neighbours[],
-  change: FlagChange,
-): FactOf<'FlagsChanged'> | undefined {
-  const groups = new Map<string, Group>();
-  for (const run of runs) groupRun(groups, rowsOf(queries, folderId, run), change);
-  return groups.size === 0 ? undefined : { type: 'FlagsChanged', folderId, groups: [...groups.values()] };
 }
 
 /** What an expunge of these UIDs is: kept as deleted items, unless the mailbox keeps none. */
@@ -118,9 +100,7 @@ export function planCopiedFlags(
   const rows = runsOf(uids).flatMap(({ first, last }) => queries.messages(source.id, first, last, uids.length));
   const copies = rows.map((row, index) => ({ ...row, uid: target.uidNext + index }));
   const only = { flags: ALL_FLAGS & ~keeps.flags, keywords: !keeps.keywords };
-  const groups = new Map<string, Group>();
-  groupRun(groups, copies, { operation: 'replace', flags: 0, keywords: [], only });
-  return groups.size === 0 ? undefined : { type: 'FlagsChanged', folderId: target.id, groups: [...groups.values()] };
+  return planFlags(target.id, [copies], { operation: 'replace', flags: 0, keywords: [], only });
 }
 
 /** Problem('MailboxFull' | 'FolderFull') */
@@ -174,46 +154,4 @@ function checkSizes(messages: readonly NewMessage[], totalBytes: number): void {
   const tooLarge = messages.map(sizeOf).find((sizeBytes) => sizeBytes > MAX_STORED_MESSAGE_BYTES);
   if (tooLarge !== undefined) throw messageTooLarge(tooLarge);
   if (totalBytes > MAX_APPEND_BYTES) throw messageTooLarge(totalBytes);
-}
-
-/** Neighbours with the same new flags share a run of the record. */
-function groupRun(groups: Map<string, Group>, rows: readonly MessageRow[], change: FlagChange): void {
-  let before: Group | undefined;
-  for (const row of rows) {
-    const { flags, keywords } = changed(row, change);
-    const column = keywordColumn(keywords);
-    if (flags === row.flags && column === keywordColumn(row.keywords)) {
-      before = undefined;
-      continue;
-    }
-    const key = `${flags} ${column}`;
-    const group = groups.get(key) ?? { ranges: [], flags, keywords };
-    groups.set(key, group);
-    const last = group.ranges.at(-1);
-    if (before === group && last !== undefined) last.last = row.uid;
-    else group.ranges.push({ first: row.uid, last: row.uid });
-    before = group;
-  }
-}
-
-function changed(row: MessageRow, change: FlagChange): { flags: number; keywords: readonly string[] } {
-  const wanted = wantedFlags(row, change);
-  const { only } = change;
-  if (only === undefined) return wanted;
-  const flags = (row.flags & ~only.flags) | (wanted.flags & only.flags);
-  return { flags, keywords: only.keywords ? wanted.keywords : row.keywords };
-}
-
-function wantedFlags(row: MessageRow, change: FlagChange): { flags: number; keywords: readonly string[] } {
-  const flags = change.flags & ALL_FLAGS;
-  if (change.operation === 'replace') return { flags, keywords: sorted(addKeywords([], change.keywords)) };
-  if (change.operation === 'add') {
-    return { flags: row.flags | flags, keywords: sorted(addKeywords(row.keywords, change.keywords)) };
-  }
-  return { flags: row.flags & ~flags, keywords: removeKeywords(row.keywords, change.keywords) };
-}
-
-/** One order, so that equal sets of keywords are equal columns. */
-function sorted(keywords: string[]): string[] {
-  return keywords.length < 2 ? keywords : keywords.sort();
 }

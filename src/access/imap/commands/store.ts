@@ -61,8 +61,8 @@ async function run(session: SessionContext, args: StoreArguments, numbering: Num
   let changed = 0;
   const modified: number[] = [];
   for (let start = 0; start < uids.length; start += partSize) {
-    const part = uids.slice(start, start + partSize);
-    const told = new Set(part.filter((uid) => selected.hasFlagNews(uid)));
+    const part = uids.subarray(start, start + partSize);
+    const told = new Set(selected.hasNews ? part.filter((uid) => selected.hasFlagNews(uid)) : []);
     const once = isConditional && session.once ? { ...session.once, part: start } : undefined;
     const rows = await session.account.changeFlags(selected.folder, UidSet.of(part), { ...change, once });
     changed += rows.length;
