@@ -85,13 +85,13 @@ async function besideDovecot({ folder, isQuick, only }: PartOptions): Promise<vo
     for (const setting of PEER_SETTINGS.filter(({ messageBytes }) => isChosen(messageBytes))) {
       const stolen = watchStolen();
       const turns = await takeTurns(cluster, dovecot.lmtpPort, setting, isQuick ? 1 : PEER_TURNS);
-      const own = turns.reduce((sum, turn) => sum + turn.own, 0) / turns.length;
-      const theirs = turns.reduce((sum, turn) => sum + turn.theirs, 0) / turns.length;
-      const ratios = turns.map((turn) => turn.own / turn.theirs);
+      const [own, theirs] = [turns.map((turn) => turn.own), turns.map((turn) => turn.theirs)];
+      const ratios = turns.map((turn) => rateOf([turn.own]) / rateOf([turn.theirs]));
       const spread = `${twoDecimals(Math.min(...ratios))} to ${twoDecimals(Math.max(...ratios))}`;
       const { messageBytes, connections, target } = setting;
-      const rates = [whole(own), whole(theirs), twoDecimals(own / theirs)];
-      rows.push([sizeName(messageBytes), connections, ...rates, target, spread, whole(stolen())]);
+      const rates = [whole(rateOf(own)), whole(rateOf(theirs)), twoDecimals(rateOf(own) / rateOf(theirs))];
+      const costs = [own, theirs].map((loads) => twoDecimals(processorMsOf(loads)));
+      rows.push([sizeName(messageBytes), connections, ...rates, target, spread, ...costs, whole(stolen())]);
     }
     const head = [
       'message',
@@ -101,6 +101,8 @@ async function besideDovecot({ folder, isQuick, only }: PartOptions): Promise<vo
       'ours / theirs',
       'to reach',
       'single turns',
+      'CPU ms a message',
+      "Dovecot's",
       'stolen %',
     ];
     if (rows.length > 0) printTable('delivery: LMTP, ours on two synced copies, Dovecot on one', head, rows);
@@ -111,28 +113,42 @@ async function besideDovecot({ folder, isQuick, only }: PartOptions): Promise<vo
   }
 }
 
-/** Messages a second, of both in each turn. */
+const sumOf = (loads: readonly LoadResult[], name: 'acknowledged' | 'seconds' | 'serverSeconds'): number =>
+  loads.reduce((sum, load) => sum + load[name], 0);
+
+/** Messages a second. */
+function rateOf(loads: readonly LoadResult[]): number {
+  return sumOf(loads, 'acknowledged') / sumOf(loads, 'seconds');
+}
+
+/** For a message. */
+function processorMsOf(loads: readonly LoadResult[]): number {
+  return (1_000 * sumOf(loads, 'serverSeconds')) / sumOf(loads, 'acknowledged');
+}
+
 async function takeTurns(
   cluster: DemoCluster,
   dovecotPort: number,
   { messageBytes, connections }: Setting,
   count: number,
-): Promise<{ own: number; theirs: number }[]> {
+): Promise<{ own: LoadResult; theirs: LoadResult }[]> {
   const recipients = cluster.description.users.map((user) => user.address);
-  const rateAt = async (place: Pick<LoadTask, 'address' | 'port'>, warmUpMs: number): Promise<number> => {
+  const loadAt = async (place: Pick<LoadTask, 'address' | 'port' | 'bystanders'>, warmUpMs: number) => {
     const task = { ...place, messageBytes, connections, recipients, warmUpMs, measureMs: PEER_TURN_MS, rate: 0 };
-    const { acknowledged, failed, firstFailure, seconds } = await new Load(task).result();
+    const load = await new Load(task).result();
+    const { failed, firstFailure } = load;
     if (failed > 0) process.stdout.write(`port ${place.port}: ${failed} failed, the first: ${firstFailure}\n`);
-    return acknowledged / seconds;
+    return load;
   };
-  const turns: { own: number; theirs: number }[] = [];
+  const turns: { own: LoadResult; theirs: LoadResult }[] = [];
   while (turns.length < count) {
     const warmUpMs = turns.length === 0 ? PEER_WARM_UP_MS : WARM_UP_MS;
     const { activeHost } = await cluster.settled();
     // Where the server's address leads.
-    const own = await rateAt({ address: cluster.addressOf(activeHost), port: cluster.port('lmtp') }, warmUpMs);
+    const own = await loadAt({ address: cluster.addressOf(activeHost), port: cluster.port('lmtp') }, warmUpMs);
     await cluster.settled();
-    turns.push({ own, theirs: await rateAt({ address: '127.0.0.1', port: dovecotPort }, warmUpMs) });
+    const bystanders = cluster.processes().map(({ pid }) => pid);
+    turns.push({ own, theirs: await loadAt({ address: '127.0.0.1', port: dovecotPort, bystanders }, warmUpMs) });
   }
   return turns;
 }

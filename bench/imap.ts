@@ -4,10 +4,11 @@
  */
 import { type FilledFolder, type PrivateDovecot, startDovecot } from '../tests/support/dovecot.ts';
 import { DemoCluster } from './demo-cluster.ts';
+import { allMails, fillFolder, mailsOf, type SizeOf } from './imap-mail.ts';
 import { indexed } from './indexed.ts';
 import type { PartOptions } from './part.ts';
 import { median } from './percentiles.ts';
-import { Prose, wordOf } from './prose.ts';
+import { wordOf } from './prose.ts';
 import { type ImapServer, QuickImap } from './quick-imap.ts';
 import { type Cell, milliseconds, printTable, twoDecimals, whole } from './table.ts';
 
@@ -21,6 +22,7 @@ interface Measure {
   readonly what: string;
   /** Our time for one of Dovecot's. */
   readonly target: number;
+  readonly turns?: number;
   /** In ms. */
   readonly run: (server: Server, turn: number) => Promise<number>;
 }
@@ -31,15 +33,14 @@ interface Sizes {
 }
 
 const TURNS = 5;
-const FILLING_SESSIONS = 16;
+/** For what is soon done: a server that runs for months has long been compiled for it. */
+const SHORT_TURNS = 21;
+const USUAL_MESSAGES = 5_000;
 const SMALL_COMMANDS = 1_000;
 /** Each has a mailbox of its own, with so many messages of 5 KB. */
 const SESSIONS = 16;
 const OWN_MESSAGES = 500;
-/** Each answers the one before it. */
-const THREAD_MESSAGES = 5;
 const RARE_WORD = wordOf(2_000);
-const prose = new Prose();
 const FLAG = '\\Flagged';
 
 const MEASURES: readonly Measure[] = [
@@ -47,6 +48,13 @@ const MEASURES: readonly Measure[] = [
   { what: 'FETCH 1:* (FLAGS UID RFC822.SIZE)', target: 1, run: inFolder('INBOX', 'FETCH 1:* (FLAGS UID RFC822.SIZE)') },
   { what: 'FETCH 1:* ENVELOPE', target: 1, run: inFolder('INBOX', 'FETCH 1:* ENVELOPE') },
   { what: 'FETCH 1:* BODYSTRUCTURE', target: 1, run: inFolder('INBOX', 'FETCH 1:* BODYSTRUCTURE') },
+  {
+    what: 'flags of 5,000',
+    target: 1,
+    turns: SHORT_TURNS,
+    run: inFolder('Usual', 'FETCH 1:* (FLAGS UID RFC822.SIZE)'),
+  },
+  { what: 'BODYSTRUCTURE of 5,000', target: 1, turns: SHORT_TURNS, run: inFolder('Usual', 'FETCH 1:* BODYSTRUCTURE') },
   { what: 'STORE 1:* FLAGS', target: 3, run: inFolder('INBOX', `STORE 1:* +FLAGS (${FLAG})`, clearFlags) },
   {
     what: 'STORE 1:* FLAGS.SILENT',
@@ -64,8 +72,13 @@ const MEASURES: readonly Measure[] = [
   { what: 'bodies, 5 to 50 KB each', target: 1, run: inFolder('Bodies', 'FETCH 1:* BODY.PEEK[]') },
   { what: 'COPY of the bodies', target: 1, run: intoNewFolder('COPY') },
   { what: 'MOVE of the bodies', target: 1, run: intoNewFolder('MOVE') },
-  { what: `${SMALL_COMMANDS} small commands, 1 session`, target: 1, run: smallCommands(1) },
-  { what: `${SMALL_COMMANDS} small commands, ${SESSIONS} sessions`, target: 1, run: smallCommands(SESSIONS) },
+  { what: `${SMALL_COMMANDS} small commands, 1 session`, target: 1, turns: SHORT_TURNS, run: smallCommands(1) },
+  {
+    what: `${SMALL_COMMANDS} small commands, ${SESSIONS} sessions`,
+    target: 1,
+    turns: SHORT_TURNS,
+    run: smallCommands(SESSIONS),
+  },
 ];
 
 export async function benchImap({ folder, isQuick, withPeer, only }: PartOptions): Promise<void> {
@@ -112,29 +125,27 @@ function sameUsersAt({ imapPort: port, password }: PrivateDovecot, ours: Server)
 /** The mail that `fill` has appended. */
 function foldersOf({ user, people }: Server, sizes: Sizes): readonly FilledFolder[] {
   return [
-    { user, folder: '', messages: everybodys(sizes.messages, smallBytes) },
-    { user, folder: '.Bodies', messages: everybodys(sizes.bodies, largeBytes) },
+    ...largeFolders(sizes).map(({ name, count, sizeOf }) => ({
+      user,
+      folder: name === 'INBOX' ? '' : `.${name}`,
+      messages: allMails(count, sizeOf),
+    })),
     ...people.map((person, index) => ({ user: person.user, folder: '', messages: ownMails(index) })),
   ];
 }
 
 /** The middle one of each server's turns. */
-async function compare({ what, target, run }: Measure, servers: readonly Server[]): Promise<Cell[]> {
+async function compare({ what, target, run, turns = TURNS }: Measure, servers: readonly Server[]): Promise<Cell[]> {
   const taken: number[][] = servers.map(() => []);
-  for (let turn = 0; turn < TURNS; turn++)
+  for (let turn = 0; turn < turns; turn++)
     for (const [index, server] of servers.entries()) taken[index]?.push(await run(server, turn));
   const [ours = Number.NaN, theirs] = taken.map(median);
   if (theirs === undefined) return [what, milliseconds(ours)];
   return [what, milliseconds(ours), milliseconds(theirs), twoDecimals(ours / theirs), target];
 }
 
-async function fill(server: Server, { messages, bodies }: Sizes): Promise<void> {
-  const clients = await Promise.all(Array.from({ length: FILLING_SESSIONS }, () => QuickImap.open(server)));
-  await clients[0]?.run('CREATE Bodies');
-  const share = (count: number): number => Math.ceil(count / FILLING_SESSIONS);
-  await Promise.all(clients.map((client, index) => client.append('INBOX', mails(index, share(messages), smallBytes))));
-  await Promise.all(clients.map((client, index) => client.append('Bodies', mails(index, share(bodies), largeBytes))));
-  for (const client of clients) client.close();
+async function fill(server: Server, sizes: Sizes): Promise<void> {
+  for (const { name, count, sizeOf } of largeFolders(sizes)) await fillFolder(server, name, count, sizeOf);
   for (const [index, person] of server.people.entries()) {
     const client = await QuickImap.open(person);
     await client.append('INBOX', ownMails(index));
@@ -142,36 +153,15 @@ async function fill(server: Server, { messages, bodies }: Sizes): Promise<void> 
   }
 }
 
-const ownMails = (person: number): Iterable<Buffer> => mails(person, OWN_MESSAGES, () => 5_000);
-const idOf = (number: number): string => `<${number}.bench@example.org>`;
-const smallBytes = (): number => 1_000;
-const largeBytes = (number: number): number => 5_000 + ((number * 7_919) % 45_000);
-
-/** Those of all sessions, one after the other. */
-function* everybodys(count: number, sizeOf: (number: number) => number): Generator<Buffer> {
-  const share = Math.ceil(count / FILLING_SESSIONS);
-  for (let session = 0; session < FILLING_SESSIONS; session++) yield* mails(session, share, sizeOf);
+function largeFolders({ messages, bodies }: Sizes): readonly { name: string; count: number; sizeOf: SizeOf }[] {
+  return [
+    { name: 'INBOX', count: messages, sizeOf: () => 1_000 },
+    { name: 'Usual', count: USUAL_MESSAGES, sizeOf: () => 1_000 },
+    { name: 'Bodies', count: bodies, sizeOf: (number) => 5_000 + ((number * 7_919) % 45_000) },
+  ];
 }
 
-function* mails(session: number, count: number, sizeOf: (number: number) => number): Generator<Buffer> {
-  for (let number = session; number < count * FILLING_SESSIONS; number += FILLING_SESSIONS) {
-    const references = Array.from({ length: number % THREAD_MESSAGES }, (_, back) => idOf(number - back - 1)).reverse();
-    const head = [
-      'Received: from relay.example.org by mx.example.test; Mon, 02 Nov 2026 10:00:00 +0000',
-      `Date: ${new Date(Date.UTC(2025, 0) + number * 300_000).toUTCString()}`,
-      `From: "Person ${number % 100}" <person${number % 100}@example.org>`,
-      'To: "Somebody Else" <user@example.test>, other@example.test',
-      `Subject: ${references.length > 0 ? 'Re: ' : ''}Report number ${number}`,
-      `Message-ID: ${idOf(number)}`,
-      ...(references.length > 0 ? [`References: ${references.join('\r\n ')}`] : []),
-      'MIME-Version: 1.0',
-      'Content-Type: text/plain; charset=utf-8',
-      '',
-      '',
-    ].join('\r\n');
-    yield Buffer.concat([Buffer.from(head), prose.lines(number, sizeOf(number) - head.length)]);
-  }
-}
+const ownMails = (person: number): Iterable<Buffer> => mailsOf(person, OWN_MESSAGES, () => 5_000);
 
 async function timed(work: () => Promise<unknown>): Promise<number> {
   const startMs = performance.now();

@@ -11,6 +11,7 @@
 import { connect, type Socket } from 'node:net';
 import { machineClock } from '../src/host/process/machine.ts';
 import { PERCENTILES, percentiles } from './percentiles.ts';
+import { processorSeconds, workedSeconds } from './processes.ts';
 import { Prose } from './prose.ts';
 
 export interface LoadTask {
@@ -30,6 +31,8 @@ export interface LoadTask {
   readonly measureMs: number;
   /** Messages per second over all connections; 0: as many as go. */
   readonly rate: number;
+  /** Ids of processes that run meanwhile, and have no part in it. */
+  readonly bystanders?: readonly number[];
 }
 
 export interface LoadResult {
@@ -42,7 +45,10 @@ export interface LoadResult {
   readonly seconds: number;
   /** From MAIL to the last reply, in ms, as PERCENTILES names them. */
   readonly latencyMs: readonly number[];
+  /** Its own. */
   readonly processorSeconds: number;
+  /** Of the whole machine without it and the bystanders: the server's processes, and the kernel's work for them. */
+  readonly serverSeconds: number;
 }
 
 /** The first success of a message that was begun after a moment on CLOCK_MONOTONIC that the parent named. */
@@ -235,9 +241,14 @@ function note(failure: string): void {
   firstFailure ??= failure;
 }
 
+function secondsWithoutBystanders(): number {
+  return (task.bystanders ?? []).reduce((rest, pid) => rest - processorSeconds(pid), workedSeconds());
+}
+
 function report(): void {
   isMeasuring = false;
   const { user, system } = process.cpuUsage(usageAtStart);
+  const ownSeconds = (user + system) / 1_000_000;
   const result: LoadResult = {
     type: 'result',
     acknowledged,
@@ -245,7 +256,8 @@ function report(): void {
     firstFailure,
     seconds: (machineClock.monotonicMs() - measureStartMs) / 1_000,
     latencyMs: percentiles(latencies, PERCENTILES),
-    processorSeconds: (user + system) / 1_000_000,
+    processorSeconds: ownSeconds,
+    serverSeconds: secondsWithoutBystanders() - secondsAtStart - ownSeconds,
   };
   isStopping = true;
   for (const connection of connections) connection.end();
@@ -253,6 +265,7 @@ function report(): void {
 }
 
 let measureStartMs = 0;
+let secondsAtStart = 0;
 let usageAtStart = process.cpuUsage();
 const connections = Array.from({ length: task.connections }, () => new Connection());
 startedMs = machineClock.monotonicMs();
@@ -260,6 +273,7 @@ for (const connection of connections) connection.start();
 setTimeout(() => {
   measureStartMs = machineClock.monotonicMs();
   usageAtStart = process.cpuUsage();
+  secondsAtStart = secondsWithoutBystanders();
   isMeasuring = true;
   setTimeout(report, task.measureMs);
 }, task.warmUpMs);

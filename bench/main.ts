@@ -55,6 +55,10 @@ const PARTS: Readonly<Record<string, Part>> = {
     what: 'how long a mail program waits, with large folders and with many small commands',
     run: async (options) => (await import('./imap.ts')).benchImap(options),
   },
+  index: {
+    what: 'messages/s that the content index of each copy takes in, beside FTS5 alone',
+    run: async (options) => (await import('./content-index.ts')).benchContentIndex(options),
+  },
   log: {
     what: 'records/s and MiB/s committed by the transaction log',
     run: async (options) => (await import('./log.ts')).benchLog(options),

@@ -83,8 +83,13 @@ export function processorSeconds(pid: number): number {
 
 /** What all processors of the machine have worked since its start, for whomever; also what a hypervisor took away. */
 export function busySeconds(): number {
+  return workedSeconds() + stolenSeconds();
+}
+
+/** The same without what was taken away. */
+export function workedSeconds(): number {
   const [user = 0, nice = 0, system = 0, , , irq = 0, softIrq = 0] = machineTicks();
-  return (user + nice + system + irq + softIrq) / TICKS_PER_SECOND + stolenSeconds();
+  return (user + nice + system + irq + softIrq) / TICKS_PER_SECOND;
 }
 
 /** For so long the hypervisor has given a processor to another machine, although this one had work for it. */

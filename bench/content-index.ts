@@ -1,0 +1,95 @@
+/**
+ * How fast the content indexes catch up while nothing else runs, as after an import or a reseed. Both copies rebuild
+ * theirs at once, on the cores of this machine. In turn with that, FTS5 alone is given the same messages as they are,
+ * on one thread: it decodes nothing, and keeps neither a vocabulary nor the texts.
+ */
+import { mkdtempSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { DatabaseSync } from 'node:sqlite';
+import { present } from '../src/base/assert.ts';
+import { DemoCluster, pause } from './demo-cluster.ts';
+import { allMails, fillFolder } from './imap-mail.ts';
+import { indexed } from './indexed.ts';
+import type { PartOptions } from './part.ts';
+import { median } from './percentiles.ts';
+import { processorSeconds } from './processes.ts';
+import { printTable, twoDecimals, whole } from './table.ts';
+
+const MESSAGE_BYTES = 5_000;
+const TURNS = 3;
+/** Our rate for one of FTS5 alone. */
+const TARGET = 0.5;
+const FTS5_TRANSACTION_MESSAGES = 1_000;
+const LOOK_MS = 500;
+const REBUILD_LIMIT_MS = 10 * 60_000;
+
+/** Messages a second. */
+interface Rates {
+  /** Of the copy that was done last. */
+  readonly byClock: number;
+  readonly byProcessor: number;
+}
+
+export async function benchContentIndex({ folder, isQuick }: PartOptions): Promise<void> {
+  const count = isQuick ? 4_000 : 16_000;
+  const cluster = await DemoCluster.start(folder, 1);
+  try {
+    const { address, users } = cluster.description;
+    const { address: user, password } = present(users[0], 'The demo has a user');
+    await fillFolder({ address, port: cluster.port('imap'), user, password }, 'INBOX', count, () => MESSAGE_BYTES);
+    await indexed(cluster);
+    const turns: (Rates & { readonly alone: number })[] = [];
+    while (turns.length < (isQuick ? 1 : TURNS))
+      turns.push({ ...(await rebuild(cluster, count)), alone: fts5Alone(folder, count) });
+    const middle = (name: keyof (typeof turns)[number]): number => median(turns.map((turn) => turn[name]));
+    const rates = [middle('byClock'), middle('byProcessor'), middle('alone')].map(whole);
+    printTable(
+      `index: ${whole(count)} messages of 5 KB, by each of two copies`,
+      ['messages/s', 'per processor second', 'FTS5 alone, per processor second', 'ours / FTS5', 'to reach'],
+      [[...rates, twoDecimals(middle('byClock') / middle('alone')), TARGET]],
+    );
+  } finally {
+    await cluster.stop();
+  }
+}
+
+async function rebuild(cluster: DemoCluster, count: number): Promise<Rates> {
+  const { identity, copies } = await cluster.settled();
+  const processes = cluster.processes().filter(({ role }) => role === 'copy');
+  const worked = (): number => processes.reduce((sum, { pid }) => sum + processorSeconds(pid), 0) / processes.length;
+  const [startMs, before] = [performance.now(), worked()];
+  await Promise.all(copies.map((host) => cluster.rowsOf('Update-ContentIndex', { Identity: identity, Server: host })));
+  // The first reports may be from before.
+  for (const state of ['Crawling', 'Healthy'])
+    while (!(await cluster.rowsOf('Get-ContentIndexStatus')).every((row) => row['ContentIndexState'] === state)) {
+      if (performance.now() - startMs > REBUILD_LIMIT_MS) throw new Error(`the content indexes do not become ${state}`);
+      await pause(LOOK_MS);
+    }
+  return { byClock: (1_000 * count) / (performance.now() - startMs), byProcessor: count / (worked() - before) };
+}
+
+/** Messages for a second of processor time. */
+function fts5Alone(parent: string, count: number): number {
+  const texts = Array.from(
+    allMails(count, () => MESSAGE_BYTES),
+    (bytes) => bytes.toString('latin1'),
+  );
+  const folder = mkdtempSync(join(parent, 'fts5-'));
+  const connection = new DatabaseSync(join(folder, 'index.sqlite'));
+  connection.exec(`PRAGMA journal_mode = WAL; PRAGMA synchronous = NORMAL;
+    CREATE VIRTUAL TABLE message USING fts5 (text, content = '', contentless_delete = 1, tokenize = 'ascii')`);
+  const insert = connection.prepare('INSERT INTO message (rowid, text) VALUES (?, ?)');
+  // FTS5 leaves row ids of its own above 2^53 behind as the last one inserted.
+  insert.setReadBigInts(true);
+  const before = process.threadCpuUsage();
+  for (let first = 0; first < texts.length; first += FTS5_TRANSACTION_MESSAGES) {
+    connection.exec('BEGIN');
+    for (const [at, text] of texts.slice(first, first + FTS5_TRANSACTION_MESSAGES).entries())
+      insert.run(first + at, text);
+    connection.exec('COMMIT');
+  }
+  const { user, system } = process.threadCpuUsage(before);
+  connection.close();
+  rmSync(folder, { recursive: true });
+  return (1_000_000 * texts.length) / (user + system);
+}
