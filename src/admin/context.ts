@@ -70,6 +70,8 @@ export interface CopyUpkeepReport {
     readonly state: string;
     /** Messages that are not in the index yet. */
     readonly backlog: number;
+    /** Absent from a host of an earlier version. */
+    readonly secondsLeft?: number | null;
     readonly indexedLsn: number;
     readonly databaseLsn: number;
     readonly failure: string | null;

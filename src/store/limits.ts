@@ -150,9 +150,14 @@ export const WAL_KEPT_BYTES = 64 * MIB;
 /** Addresses of which an active copy remembers whether they take every message. */
 export const PLAIN_ADDRESSES_KEPT = 10_000;
 
-/** Bodies that the content index takes in one transaction: some milliseconds' work. */
-export const INDEX_BATCH_MESSAGES = 128;
-export const INDEX_BATCH_BYTES = 512 * KIB;
+/** Bodies that the content index takes in one step: a search waits for it. */
+export const INDEX_BATCH_MESSAGES = 64;
+export const INDEX_BATCH_BYTES = 128 * KIB;
+/**
+ * Of bodies in one transaction, while more wait. FTS5 writes each word once for all of them, and merges less later.
+ * Until then it gathers them in memory, up to `gatheredBytes`.
+ */
+export const INDEX_TRANSACTION = { bodyBytes: 2 * MIB, gatheredBytes: 8 * MIB };
 /** A message with a longer header, or a text that is longer while it is folded, is read by each search instead. */
 export const MAX_INDEXED_HEADER_BYTES = 256 * KIB;
 export const MAX_INDEXED_CHARACTERS = 1_500_000;
@@ -160,12 +165,12 @@ export const MAX_INDEXED_CHARACTERS = 1_500_000;
 export const INDEX_SWEEP_BODIES = 5_000;
 /** The content index's page cache. */
 export const INDEX_CACHE_KIB = 4 * KIB;
-/** Words of which the indexer remembers that the vocabulary has them. */
-export const WORDS_KEPT_IN_MEMORY = 16_384;
+/** Words of which the indexer remembers that a vocabulary has them. A power of two; each takes eight bytes more. */
+export const KNOWN_WORDS = { count: 131_072, bytes: MIB };
 /** Words that may contain a search text; with more of them, messages are read instead. */
 export const MAX_SEARCHED_WORDS = 20_000;
-/** Of a text that the content index keeps. To inflate each shorter one too makes a scan twice as long. */
-export const LEAST_DEFLATED_CHARACTERS = 4_096;
+/** Of a text that the content index keeps. To decompress each shorter one too makes a scan twice as long. */
+export const LEAST_COMPRESSED_CHARACTERS = 4_096;
 /** More texts of one folder are not scanned within the time that the index has for an answer. */
 export const MAX_SCANNED_MESSAGES = 20_000;
 export const MAX_SCANNED_TEXT_BYTES = 128 * MIB;

@@ -31,3 +31,8 @@ test('backlogs: more comes than is done, or nobody has looked for long: no time 
   );
   assert.deepEqual(at(11 + backlogLimits.forgottenMs / 1_000, 50), [0, null]);
 });
+
+test('backlogs: an index says how long it needs: that is shown from the first look on', () => {
+  const seen = new Backlogs().seen('node2', { kind: 'index', left: 5_000, secondsLeft: 12 }, 0);
+  assert.deepEqual(seen, { kind: 'index', left: 5_000, percent: 0, secondsLeft: 12 });
+});

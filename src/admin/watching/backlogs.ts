@@ -1,6 +1,6 @@
 /**
  * How far a copy is with what it works off by itself, as after a repair: log to fetch and replay, messages to index.
- * A copy knows only what is left, and more comes all the time. So the pace is taken from one look to the next.
+ * Where a copy knows only what is left, the pace is taken from one look to the next.
  */
 import type { BacklogPicture } from './cluster-picture.ts';
 
@@ -10,6 +10,11 @@ export const backlogLimits = {
   /** A look that is older says nothing of today's pace. */
   forgottenMs: 90_000,
 };
+
+export interface Backlog extends Pick<BacklogPicture, 'kind' | 'left'> {
+  /** As the copy reckons it. */
+  readonly secondsLeft?: number | null | undefined;
+}
 
 interface Peak {
   readonly left: number;
@@ -21,7 +26,8 @@ export class Backlogs {
   readonly #peaks = new Map<string, Peak>();
 
   /** `copy`: a name that no other one has. Undefined while there is nothing worth showing. */
-  seen(copy: string, { kind, left }: Pick<BacklogPicture, 'kind' | 'left'>, nowMs: number): BacklogPicture | undefined {
+  seen(copy: string, backlog: Backlog, nowMs: number): BacklogPicture | undefined {
+    const { kind, left } = backlog;
     for (const [key, { seenMs }] of this.#peaks)
       if (nowMs - seenMs > backlogLimits.forgottenMs) this.#peaks.delete(key);
     const key = `${kind} ${copy}`;
@@ -31,7 +37,7 @@ export class Backlogs {
     const peak = known === undefined || left > known.left ? { left, atMs: nowMs } : known;
     this.#peaks.set(key, { ...peak, seenMs: nowMs });
     const done = peak.left - left;
-    const secondsLeft = done === 0 ? null : Math.ceil((left * (nowMs - peak.atMs)) / done / 1_000);
-    return { kind, left, percent: Math.floor((done * 100) / peak.left), secondsLeft };
+    const byLooks = done === 0 ? null : Math.ceil((left * (nowMs - peak.atMs)) / done / 1_000);
+    return { kind, left, percent: Math.floor((done * 100) / peak.left), secondsLeft: backlog.secondsLeft ?? byLooks };
   }
 }

@@ -10,6 +10,7 @@ import { type ClusterFacts, copyStatusAt, isServing, reportOf, viewOf } from '..
 import type { AcceptorReport, ClusterNetworks, CopyReport, HostCondition, HostReport } from '../context.ts';
 import { heardByLiving } from '../network-facts.ts';
 import { type StorageGroup, storageGroupsOf } from '../objects.ts';
+import type { Backlog } from './backlogs.ts';
 import { backupFactsOf } from './backup-facts.ts';
 import type {
   BacklogPicture,
@@ -40,7 +41,7 @@ export interface PictureFacts {
   readonly votes: readonly AcceptorReport[];
   readonly checks: readonly CheckResult[];
   readonly outgoingMessages: (storageGroup: string) => number | null;
-  readonly backlog: (copy: string, seen: Pick<BacklogPicture, 'kind' | 'left'>) => BacklogPicture | undefined;
+  readonly backlog: (copy: string, seen: Backlog) => BacklogPicture | undefined;
 }
 
 export function drawPicture(facts: PictureFacts): ClusterPicture {
@@ -139,13 +140,14 @@ function drawCopy(cluster: ClusterFacts, group: StorageGroup, name: string): Omi
 }
 
 /** What a standby copy has not replayed waits on purpose, and a copy that stands still works nothing off. */
-function backlogsOf(cluster: ClusterFacts, group: StorageGroup, name: string): Pick<BacklogPicture, 'kind' | 'left'>[] {
+function backlogsOf(cluster: ClusterFacts, group: StorageGroup, name: string): Backlog[] {
   const { view, upkeep } = reportOf(cluster, group.name, name) ?? {};
   if (!view || view.failedMessage !== null || member(group.record.suspended, name) !== undefined) return [];
   const toReplay = traitsOf(group.record, name).standby === undefined ? view.replayQueueLength : 0;
+  const index = upkeep?.contentIndex?.failure === null ? upkeep.contentIndex : undefined;
   return [
     { kind: 'log', left: view.copyQueueLength + toReplay },
-    { kind: 'index', left: upkeep?.contentIndex?.failure === null ? upkeep.contentIndex.backlog : 0 },
+    { kind: 'index', left: index?.backlog ?? 0, secondsLeft: index?.secondsLeft },
   ];
 }
 

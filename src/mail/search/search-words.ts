@@ -32,7 +32,7 @@ export interface Words {
   readonly isWhole: boolean;
 }
 
-/** Of UTF-16, in the text of Words: as FTS5's tokenizer `ascii` has it. */
+/** Of UTF-16 or UTF-8, in the text of Words: as FTS5's tokenizer `ascii` has it. */
 export function isWordUnit(unit: number): boolean {
   return unit >= 0x61 ? unit <= 0x7a || unit >= 0x80 : unit >= 0x30 && unit <= 0x39;
 }

@@ -1,6 +1,6 @@
 /**
  * The thread behind node/copy/content-index.ts. It works when there is something to do, a stretch at a time with a rest
- * after it so that those who serve keep their processor; questions are answered between two stretches. (A lower
+ * after it so that those who serve keep their processor; questions are answered between two stretches. (A much lower
  * priority of the thread would do for the work, but questions would wait with it.)
  *
  * A file that is damaged or of another log is thrown away and rebuilt; one of an older version answers
@@ -15,8 +15,9 @@ import { primaryCodeOf, sqliteCodes } from '../../base/sqlite-codes.ts';
 import type { BodyPlace } from '../../store/bodies/packs.ts';
 import { openReader } from '../../store/database/database.ts';
 import type { ContentIndexState } from '../../store/index/content-index.ts';
+import { IndexPace } from '../../store/index/index-pace.ts';
 import { SearchIndexer } from '../../store/index/search-indexer.ts';
-import { BackgroundRest } from './background-rest.ts';
+import { BackgroundRest, beginBackgroundWork, LOOK_INTERVAL_MS } from './background-rest.ts';
 import type { ContentIndexThreadSettings, FromContentIndex, ToContentIndex } from './content-index.ts';
 import { type OpenIndexes, openIndexes, removeIndexes, replaceFormer } from './content-index-files.ts';
 import { PackReader } from './pack-reader.ts';
@@ -39,6 +40,7 @@ interface Parts {
   readonly reader: DatabaseSync;
   readonly packs: PackReader;
   readonly indexer: SearchIndexer;
+  readonly pace: IndexPace;
 }
 
 class Crawler {
@@ -50,7 +52,7 @@ class Crawler {
   #toldAtMs = Number.NEGATIVE_INFINITY;
   /** Only the first opening goes on where an earlier thread has stopped. */
   #isCompared = settings.isResumed;
-  readonly #rest = new BackgroundRest();
+  readonly #rest = new BackgroundRest(beginBackgroundWork());
 
   /** One that is resumed may have been started for a question, and must be open before that. */
   begin(): void {
@@ -111,13 +113,21 @@ class Crawler {
       this.#failures = 0;
       if (!this.#isBehind && this.#parts.indexes.former !== undefined) this.#replaceFormer();
       const { user, system } = process.threadCpuUsage(processor);
-      if (this.#isBehind) {
-        this.plan(this.#rest.after((user + system) / MICROSECONDS, performance.now()));
-      }
+      const nowMs = performance.now();
+      const stretch = { processorMs: (user + system) / MICROSECONDS, passedMs: nowMs - startedMs };
+      if (this.#isBehind) this.#restFor(this.#rest.after(stretch, nowMs));
       this.#tell();
     } catch (error) {
       this.#fail(error);
     }
+  }
+
+  #restFor(restMs: number): void {
+    if (restMs <= LOOK_INTERVAL_MS) return this.plan(restMs);
+    this.#timer = setTimeout(() => {
+      this.#timer = undefined;
+      this.#restFor(this.#rest.isQuiet(performance.now()) ? 0 : restMs - LOOK_INTERVAL_MS);
+    }, LOOK_INTERVAL_MS);
   }
 
   /** The new index has everything. It is compared with the database once more, as after every opening. */
@@ -147,14 +157,16 @@ class Crawler {
     const nowMs = performance.now();
     if (this.#isBehind && nowMs - this.#toldAtMs < STATUS_INTERVAL_MS) return;
     this.#toldAtMs = nowMs;
-    const { indexes, indexer } = this.#parts ?? {};
+    const { indexes, indexer, pace } = this.#parts ?? {};
     const state: ContentIndexState =
       this.#failure !== null ? 'Failed' : this.#isBehind || indexer?.isTrusted !== true ? 'Crawling' : 'Healthy';
+    const backlog = indexer?.backlog() ?? 0;
     send({
       type: 'status',
       status: {
         state,
-        backlog: indexer?.backlog() ?? 0,
+        backlog,
+        secondsLeft: pace?.secondsLeft({ atMs: nowMs, indexed: indexer?.indexed ?? 0, backlog }) ?? null,
         indexedLsn: indexes?.index.indexedLsn ?? 0,
         databaseLsn: indexer?.databaseLsn() ?? 0,
         failure: this.#failure,
@@ -188,7 +200,7 @@ function openParts(isCompared: boolean): Parts {
       readBody,
       isCompared,
     });
-    return { indexes, reader, packs, indexer };
+    return { indexes, reader, packs, indexer, pace: new IndexPace() };
   } catch (error) {
     reader.close();
     throw error;

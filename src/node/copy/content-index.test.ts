@@ -321,6 +321,8 @@ test('content index: stopped while it is rebuilt: goes on where it was, and the 
     const wanted = numbers.filter((number) => String(number).startsWith('4'));
     assert.deepEqual([...(likely ?? [])], wanted);
     assert.equal(answer?.open.length, count - lastBodyId + wanted.filter((uid) => uid <= lastBodyId).length);
+    assert.ok(connection.isTransaction, 'more is waiting, so that search saw what is not committed');
+    index.change(() => undefined);
     connection.close();
     former.connection.close();
   }

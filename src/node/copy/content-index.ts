@@ -63,6 +63,7 @@ const CLOSE: ToContentIndex = { type: 'close' };
 const NOT_RUNNING: ContentIndexStatus = {
   state: 'Disabled',
   backlog: 0,
+  secondsLeft: null,
   indexedLsn: 0,
   databaseLsn: 0,
   failure: null,
@@ -112,7 +113,7 @@ export class ThreadContentIndex implements ContentIndex {
   }
 
   rebuild(): void {
-    if (this.#isThere) this.#status = { ...this.#status, state: 'Crawling' };
+    if (this.#isThere) this.#status = { ...this.#status, state: 'Crawling', secondsLeft: null };
     this.#send({ type: 'rebuild' });
   }
 
@@ -176,7 +177,7 @@ export class ThreadContentIndex implements ContentIndex {
       logger.error({ reason: messageOf(error), bodyId }, 'the content index stops');
       if (errorCode(error) === 'ERR_WORKER_OUT_OF_MEMORY')
         this.#tooLarge = [bodyId, ...this.#tooLarge].slice(0, MAX_TOO_LARGE);
-      this.#status = { ...this.#status, state: 'Failed', failure: messageOf(error) };
+      this.#status = { ...this.#status, state: 'Failed', secondsLeft: null, failure: messageOf(error) };
     });
     worker.on('exit', () => this.#onExit(worker));
     worker.unref();

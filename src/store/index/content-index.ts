@@ -40,6 +40,8 @@ export interface ContentIndexStatus {
   readonly state: ContentIndexState;
   /** Message bodies that are committed and not in the index yet. */
   readonly backlog: number;
+  /** For those, at its recent pace; null while that is not known. */
+  readonly secondsLeft: number | null;
   readonly indexedLsn: number;
   /** Where the database stood when that was counted. */
   readonly databaseLsn: number;

@@ -7,19 +7,23 @@
  * than the vocabulary of a hundred thousand messages.
  */
 import type { DatabaseSync, StatementSync } from 'node:sqlite';
-import { constants, deflateRawSync, inflateRawSync } from 'node:zlib';
+import { constants, inflateRawSync, zstdCompressSync, zstdDecompressSync } from 'node:zlib';
 import { foldForSearch } from '../../mail/search/search-fold.ts';
-import { LEAST_DEFLATED_CHARACTERS, MAX_SCANNED_TEXT_BYTES } from '../limits.ts';
+import { LEAST_COMPRESSED_CHARACTERS, MAX_SCANNED_TEXT_BYTES } from '../limits.ts';
 import type { TextField, TextQuestion } from './content-index.ts';
 
 /** In the order of the columns of text_index, and then the whole header. */
 export const FIELDS = ['subject', 'from', 'to', 'cc', 'bcc', 'body', 'header'] as const satisfies readonly TextField[];
 export type Field = (typeof FIELDS)[number];
 
-/** A text is itself, or a blob of its deflated UTF-8. The first two versions of the index had no such table. */
+/** A text is itself, or a blob of its compressed UTF-8. The first two versions of the index had no such table. */
 const SCHEMA = `CREATE TABLE IF NOT EXISTS document_text (
   id INTEGER PRIMARY KEY, ${FIELDS.map((field) => `"${field}" ANY NOT NULL`).join(', ')}
 ) STRICT`;
+
+const QUICKEST = { params: { [constants.ZSTD_c_compressionLevel]: 1 } };
+/** RFC 8878 3.1.1 */
+const ZSTD_MAGIC = [0x28, 0xb5, 0x2f, 0xfd];
 
 /** Places in the list of messages that was given. One that is in neither does not contain the text. */
 export interface ScanAnswer {
@@ -51,7 +55,7 @@ export class DocumentTexts {
   /** `folded`: one for each of FIELDS, with line feeds between its parts. No folded text has one. */
   add(id: number, folded: readonly string[]): void {
     const kept = (text: string): Kept =>
-      text.length < LEAST_DEFLATED_CHARACTERS ? text : deflateRawSync(text, { level: constants.Z_BEST_SPEED });
+      text.length < LEAST_COMPRESSED_CHARACTERS ? text : zstdCompressSync(text, QUICKEST);
     this.#insert.run(id, ...folded.map(kept));
   }
 
@@ -69,7 +73,7 @@ export class DocumentTexts {
       for (const row of here.length === 0 ? [] : read.iterate(ids)) {
         const [place, next, own, shared] = row as unknown as TextRow;
         for (const kept of next === null ? [own] : [own, shared]) {
-          const text = kept instanceof Uint8Array ? inflateRawSync(kept) : kept;
+          const text = kept instanceof Uint8Array ? decompressed(kept) : kept;
           scannedBytes += text?.length ?? 0;
           for (const each of here) each.look(place, text);
         }
@@ -78,6 +82,11 @@ export class DocumentTexts {
     }
     return asked.map((each) => each.answer());
   }
+}
+
+/** Earlier programs have deflated it, which takes twice as long. Nothing that is deflated begins as zstd does. */
+function decompressed(kept: Uint8Array): Buffer {
+  return ZSTD_MAGIC.every((byte, at) => kept[at] === byte) ? zstdDecompressSync(kept) : inflateRawSync(kept);
 }
 
 /** The text is to be in one of them. */

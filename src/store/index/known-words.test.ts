@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { WORDS_KEPT_IN_MEMORY } from '../limits.ts';
+import { KNOWN_WORDS } from '../limits.ts';
 import { KnownWords } from './known-words.ts';
 
 test('known words: a word is new once, and again after all were forgotten', () => {
@@ -14,8 +14,15 @@ test('known words: a word is new once, and again after all were forgotten', () =
 
 test('known words: far more words than places: each is told, and nothing that is no word', () => {
   const known = new KnownWords();
-  const words = Array.from({ length: 4 * WORDS_KEPT_IN_MEMORY }, (_, number) => number.toString(36));
+  const words = Array.from({ length: 3 * KNOWN_WORDS.count }, (_, number) => number.toString(36));
   assert.deepEqual(known.newsIn(words.join(' ')), words);
+});
+
+test('known words: long words use up its memory: each is told, and the last one is known', () => {
+  const known = new KnownWords();
+  const words = Array.from({ length: KNOWN_WORDS.bytes / 32 }, (_, number) => String(number).padStart(64, 'x'));
+  assert.deepEqual(known.newsIn(words.join(' ')), words);
+  assert.deepEqual(known.newsIn(`${words.at(-1)} ${words[0]}`), [words[0]]);
 });
 
 test('known words: any texts: what was told are just their words', () => {

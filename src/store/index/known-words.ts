@@ -1,48 +1,74 @@
 /**
- * Which words of a text the content index may not have yet. Nearly all are old, so they are compared where they stand:
- * to cut each one out and look it up in a set was a third of the index's work.
+ * Which words of a text the content index may not have yet. Nearly all are old, so they are compared as bytes where
+ * they stand: to cut each one out and ask the vocabulary costs more than FTS5 needs for the whole text.
  *
- * Each hash has one place. A word that has lost its place is told as new once more, which does no harm.
+ * It is a hash table with linear probing. When it is full it forgets everything, and words are told as new once more,
+ * which does no harm.
  */
 import { isWordUnit } from '../../mail/search/search-words.ts';
-import { WORDS_KEPT_IN_MEMORY } from '../limits.ts';
+import { KNOWN_WORDS } from '../limits.ts';
+
+/** A power of two, and at most half of them are taken. */
+const PLACES = 2 * KNOWN_WORDS.count;
+const PLACE_SHIFT = Math.clz32(PLACES - 1);
+/** Words that were made to have the same hash are told as new each time, and cost no more. */
+const MAX_PROBES = 16;
+const IS_WORD_BYTE = Uint8Array.from({ length: 256 }, (_, byte) => (isWordUnit(byte) ? 1 : 0));
 
 export class KnownWords {
-  readonly #words = Array.from({ length: WORDS_KEPT_IN_MEMORY }, () => '');
+  /** Where a word begins in `#words`; 0 for none. */
+  readonly #places = new Uint32Array(PLACES);
+  /** UTF-8, with a NUL before and behind each. The frequent ones come first, and so lie close together. */
+  readonly #words = new Uint8Array(KNOWN_WORDS.bytes);
+  #end = 1;
+  #count = 0;
 
   /** `text`: as wordsOf gives it. They are known from now on. */
   newsIn(text: string): string[] {
+    const bytes = Buffer.from(`${text} `);
     const news: string[] = [];
-    let start = 0;
-    let hash = 0;
-    for (let at = 0; at <= text.length; at++) {
-      const unit = at < text.length ? text.charCodeAt(at) : 0;
-      if (isWordUnit(unit)) {
-        hash = Math.imul(hash ^ unit, 0x01_00_01_93);
-        continue;
-      }
-      const place = (hash >>> 8) % WORDS_KEPT_IN_MEMORY;
-      if (at > start && !standsAt(this.#words[place] ?? '', text, start, at))
-        news.push(this.#keep(place, text.slice(start, at)));
-      start = at + 1;
-      hash = 0;
+    for (let at = 0; at < bytes.length; at++) {
+      const start = at;
+      let hash = 0;
+      for (let byte = bytes[at] ?? 0; IS_WORD_BYTE[byte] === 1; byte = bytes[++at] ?? 0)
+        hash = Math.imul(hash ^ byte, 0x9e_37_79_b1);
+      if (at > start && this.#learn(bytes, start, at, hash)) news.push(bytes.toString('utf8', start, at));
     }
     return news;
   }
 
-  /** V8 keeps all of a text for a slice of it: what is kept is a copy. */
-  #keep(place: number, word: string): string {
-    this.#words[place] = Buffer.from(word, 'utf16le').toString('utf16le');
-    return word;
-  }
-
   forget(): void {
-    this.#words.fill('');
+    this.#places.fill(0);
+    this.#end = 1;
+    this.#count = 0;
   }
-}
 
-function standsAt(word: string, text: string, start: number, end: number): boolean {
-  if (word.length !== end - start) return false;
-  for (let at = start; at < end; at++) if (word.charCodeAt(at - start) !== text.charCodeAt(at)) return false;
-  return true;
+  /** False: it was known. */
+  #learn(bytes: Buffer, start: number, end: number, hash: number): boolean {
+    for (let probe = 0; probe < MAX_PROBES; probe++) {
+      const place = ((hash >>> PLACE_SHIFT) + probe) & (PLACES - 1);
+      const known = this.#places[place] ?? 0;
+      if (known === 0) {
+        this.#keep(place, bytes.subarray(start, end));
+        break;
+      }
+      if (this.#standsAt(known, bytes, start, end)) return false;
+    }
+    return true;
+  }
+
+  #standsAt(known: number, bytes: Buffer, start: number, end: number): boolean {
+    const words = this.#words;
+    for (let at = start; at < end; at++) if (words[known + at - start] !== bytes[at]) return false;
+    return words[known + end - start] === 0;
+  }
+
+  #keep(place: number, word: Buffer): void {
+    if (this.#count === KNOWN_WORDS.count || this.#end + word.length >= this.#words.length) return this.forget();
+    this.#places[place] = this.#end;
+    this.#words.set(word, this.#end);
+    this.#words[this.#end + word.length] = 0;
+    this.#end += word.length + 1;
+    this.#count += 1;
+  }
 }

@@ -6,7 +6,7 @@ import { findHeaderEnd } from '../../mail/message/header.ts';
 import { decodedHeader, decodedText } from '../../mail/search/decoded-text.ts';
 import { matches, type SearchableMessage, type TextKey } from '../../mail/search/search.ts';
 import { foldForSearch } from '../../mail/search/search-fold.ts';
-import { LEAST_DEFLATED_CHARACTERS } from '../limits.ts';
+import { LEAST_COMPRESSED_CHARACTERS } from '../limits.ts';
 import { SearchIndex } from './search-index.ts';
 
 const ALL = { first: 0, last: Number.MAX_SAFE_INTEGER };
@@ -111,7 +111,9 @@ test('search: any mails, any text: the index never says anything else than the m
 test('search: any mails, any text: a scan of their texts never says anything else than the mails themselves', () => {
   const padded = fc
     .tuple(mails, fc.boolean())
-    .map(([bytes, isLong]) => Buffer.concat([bytes, Buffer.from(' z'.repeat(isLong ? LEAST_DEFLATED_CHARACTERS : 0))]));
+    .map(([bytes, isLong]) =>
+      Buffer.concat([bytes, Buffer.from(' z'.repeat(isLong ? LEAST_COMPRESSED_CHARACTERS : 0))]),
+    );
   fc.assert(
     fc.property(
       fc.array(padded, { minLength: 1, maxLength: 4 }),

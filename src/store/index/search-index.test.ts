@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { DatabaseSync } from 'node:sqlite';
 import { test } from 'node:test';
+import { deflateRawSync } from 'node:zlib';
 import fc from 'fast-check';
 import { foldForSearch } from '../../mail/search/search-fold.ts';
 import type { TextField } from './content-index.ts';
@@ -96,6 +97,29 @@ test('search index: removed and replaced bodies are gone, a failed change leaves
   assert.deepEqual([...index.documents(ALL)], [[2, 9]]);
   index.change(() => index.add({ bodyId: 3, crc32: 0, header: [], text: 'unheard' }));
   assert.deepEqual(found(index, 'unheard'), [3]);
+});
+
+test('search index: a transaction that goes on: searches see it, and a failure takes all of it back', () => {
+  const index = makeIndex(['committed']);
+  const take = (bodyId: number, text: string) => () => {
+    index.add({ bodyId, crc32: 0, header: [], text });
+    index.moveTo(bodyId, 5);
+  };
+  index.change(take(2, 'pending'), { goesOn: true });
+  assert.deepEqual([found(index, 'pend'), index.lastBodyId], [[2], 2]);
+  assert.throws(() => index.change(() => assert.fail('the disk is full'), { goesOn: true }));
+  assert.deepEqual([found(index, 'pend'), found(index, 'commit'), index.lastBodyId], [[], [1], 1]);
+  index.change(take(2, 'pending'));
+  assert.deepEqual(found(index, 'pend'), [2]);
+});
+
+test('search index: a long text that an earlier program has deflated: is scanned like a new one', () => {
+  const connection = new DatabaseSync(':memory:');
+  const index = new SearchIndex(connection, SIGNATURE);
+  const text = `${'a long text '.repeat(1_000)}with an end`;
+  for (const bodyId of [1, 2]) index.change(() => index.add({ bodyId, crc32: 0, header: [], text }));
+  connection.prepare('UPDATE document_text SET body = ? WHERE id = 1').run(deflateRawSync(text));
+  assert.deepEqual(index.texts.scan([1, 2], [{ field: 'body', text: 'an end' }]), [{ found: [0, 1], open: [] }]);
 });
 
 test('search index: of version 2: what the present rules find in it is likely, and the rest is not', () => {

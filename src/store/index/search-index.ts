@@ -21,7 +21,13 @@ import { Problem } from '../../base/problem.ts';
 import { type DecodedField, searchedTexts } from '../../mail/search/decoded-text.ts';
 import { ARABIC_VARIANTS, foldForSearch, foldsWithin } from '../../mail/search/search-fold.ts';
 import { searchPieces, type Words, wordsOf } from '../../mail/search/search-words.ts';
-import { INDEX_CACHE_KIB, MAX_INDEXED_CHARACTERS, MAX_SEARCHED_WORDS, WORDS_PER_MATCH } from '../limits.ts';
+import {
+  INDEX_CACHE_KIB,
+  INDEX_TRANSACTION,
+  MAX_INDEXED_CHARACTERS,
+  MAX_SEARCHED_WORDS,
+  WORDS_PER_MATCH,
+} from '../limits.ts';
 import type { TextField } from './content-index.ts';
 import { DocumentTexts, FIELDS, type Field } from './document-texts.ts';
 import { KnownWords } from './known-words.ts';
@@ -46,6 +52,7 @@ CREATE TABLE header_word (word TEXT PRIMARY KEY) STRICT, WITHOUT ROWID;
 CREATE VIRTUAL TABLE text_index USING fts5 (
   subject, sender, recipient, cc, bcc, body, content = '', contentless_delete = 1, tokenize = 'ascii'
 );
+INSERT INTO text_index (text_index, rank) VALUES ('hashsize', ${INDEX_TRANSACTION.gatheredBytes});
 CREATE VIRTUAL TABLE header_index USING fts5 (header, content = '', contentless_delete = 1, tokenize = 'ascii');
 `;
 
@@ -166,11 +173,15 @@ export class SearchIndex {
     return this.#indexedLsn;
   }
 
-  /** Runs `work` as one transaction; whatever it throws leaves the index as it was. */
-  change<T>(work: () => T): T {
-    this.#connection.exec('BEGIN IMMEDIATE');
+  /**
+   * Runs `work` in a transaction. `goesOn`: that stays open for the next change; searches see it meanwhile. Whatever
+   * is thrown leaves the index as it was committed.
+   */
+  change<T>(work: () => T, { goesOn = false } = {}): T {
+    if (!this.#connection.isTransaction) this.#connection.exec('BEGIN IMMEDIATE');
     try {
       const result = work();
+      if (goesOn) return result;
       this.#setMeta.run('last_body', this.#lastBodyId);
       this.#setMeta.run('indexed_lsn', this.#indexedLsn);
       for (const [name, { words }] of Object.entries(this.#tables)) this.#setMeta.run(`${name}_words`, words);

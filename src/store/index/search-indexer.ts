@@ -21,6 +21,7 @@ import {
   INDEX_BATCH_BYTES,
   INDEX_BATCH_MESSAGES,
   INDEX_SWEEP_BODIES,
+  INDEX_TRANSACTION,
   MAX_DELIVERY_INBOXES,
   MAX_INDEXED_HEADER_BYTES,
   MAX_UNLIKELY_READ,
@@ -77,6 +78,9 @@ export class SearchIndexer {
   #isSwept: boolean;
   /** As far as they were counted. */
   #waiting = NONE_COUNTED;
+  /** Of the bodies in the index's open transaction. */
+  #uncommittedBytes = 0;
+  #indexed = 0;
 
   constructor(options: IndexerOptions) {
     this.#options = options;
@@ -105,6 +109,11 @@ export class SearchIndexer {
   /** False until the index was compared with this database: it may be of another one. */
   get isTrusted(): boolean {
     return this.#isSwept;
+  }
+
+  /** New bodies, since it was made. */
+  get indexed(): number {
+    return this.#indexed;
   }
 
   /** To be called after every commit, and again as long as it returns true: there is more to do. */
@@ -223,12 +232,16 @@ export class SearchIndexer {
       tally: readTally(this.#options.reader),
     }));
     this.#waiting = isAll ? NONE_COUNTED : { ...this.#waiting, count: Math.max(0, this.#waiting.count - rows.length) };
-    if (rows.length === 0 && tally.appliedLsn === index.indexedLsn) return false;
-    index.change(() => {
+    if (rows.length === 0 && tally.appliedLsn === index.indexedLsn && this.#uncommittedBytes === 0) return false;
+    const bytes = rows.reduce((sum, [, , , sizeBytes]) => sum + sizeBytes, this.#uncommittedBytes);
+    const goesOn = !isAll && bytes < INDEX_TRANSACTION.bodyBytes;
+    const take = (): void => {
       for (const row of rows) this.#add(row);
-      const last = rows.at(-1)?.[0] ?? index.lastBodyId;
-      index.moveTo(last, isAll ? tally.appliedLsn : index.indexedLsn);
-    });
+      index.moveTo(rows.at(-1)?.[0] ?? index.lastBodyId, isAll ? tally.appliedLsn : index.indexedLsn);
+    };
+    index.change(take, { goesOn });
+    this.#uncommittedBytes = goesOn ? bytes : 0;
+    this.#indexed += rows.length;
     return !isAll;
   }
 

@@ -18,11 +18,23 @@ export const getContentIndexStatus = declareCommand({
     { name: 'ActiveCopy', type: 'boolean', description: 'Whether it is the active copy.' },
     { name: 'ContentIndexState', type: 'text', description: 'Healthy, Crawling, Failed or Disabled.' },
     { name: 'ContentIndexBacklog', type: 'number', description: 'Messages not yet indexed.' },
+    {
+      name: 'ContentIndexSecondsLeft',
+      type: 'number',
+      description: 'How long the backlog will take at the rate of the last minute. Empty while that is not known.',
+    },
     { name: 'IndexedPosition', type: 'text', description: 'The last indexed record.' },
     { name: 'DatabasePosition', type: 'text', description: 'The database position at the time of the report.' },
     { name: 'ContentIndexErrorMessage', type: 'text', description: 'Why it is Failed.' },
   ],
-  table: ['StorageGroupName', 'Server', 'ActiveCopy', 'ContentIndexState', 'ContentIndexBacklog'],
+  table: [
+    'StorageGroupName',
+    'Server',
+    'ActiveCopy',
+    'ContentIndexState',
+    'ContentIndexBacklog',
+    'ContentIndexSecondsLeft',
+  ],
   examples: [{ line: 'Get-ContentIndexStatus', what: 'Shows the indexes of all copies.' }],
   handler: async (context, { Identity: identity }) => {
     const facts = await gatherFacts(context);
@@ -36,6 +48,7 @@ export const getContentIndexStatus = declareCommand({
           ActiveCopy: host === group.record.active,
           ContentIndexState: index?.state ?? null,
           ContentIndexBacklog: index?.backlog ?? null,
+          ContentIndexSecondsLeft: index?.secondsLeft ?? null,
           IndexedPosition: index === null ? null : formatPosition(index.indexedLsn),
           DatabasePosition: index === null ? null : formatPosition(index.databaseLsn),
           ContentIndexErrorMessage: index?.failure ?? null,

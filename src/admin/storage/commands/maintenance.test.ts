@@ -85,6 +85,16 @@ test('Test-StorageGroupCopy: copies that differ: the active host is asked, folde
   ]);
 });
 
+test('Get-ContentIndexStatus: an index that is behind: says how long it needs, unless its host is an earlier version', async () => {
+  const earlier = { state: 'Crawling', backlog: 9_000, indexedLsn: 0, databaseLsn: 0, failure: null };
+  const secondsOf = async (contentIndex: CopyUpkeepReport['contentIndex']) => {
+    const request = { command: 'Get-ContentIndexStatus', parameters: {} };
+    const { rows } = await execute(new UpkeptCluster({ contentIndex }), request, 'View-Only Administrator');
+    return rows.find((row) => row['Server'] === 'mbx01-node2')?.['ContentIndexSecondsLeft'];
+  };
+  assert.deepEqual([await secondsOf({ ...earlier, secondsLeft: 12 }), await secondsOf(earlier)], [12, null]);
+});
+
 test('Get-LogTruncation: of the active copy, or of the one that is named', async () => {
   const { rows, cluster } = await rowsOf('Get-LogTruncation', { Identity: IDENTITY });
   assert.deepEqual(rows[0]?.['Reasons'], ['not backed up, and circular logging is off']);
