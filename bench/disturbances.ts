@@ -9,6 +9,7 @@ import { ImapClient } from '../tests/support/imap-client.ts';
 import { LineSocket } from '../tests/support/line-socket.ts';
 import type { SmtpClient } from '../tests/support/smtp-client.ts';
 import type { DemoCluster } from './demo-cluster.ts';
+import { fillFolder } from './imap-mail.ts';
 import { RelaySink } from './relay-sink.ts';
 
 export interface Place {
@@ -24,6 +25,8 @@ const LINE = 'The quick brown fox jumps over the lazy dog, and nobody is awake t
 const PARTS = 250;
 const SESSIONS = 100;
 const SORTED_MESSAGES = 100_000;
+/** Indexing them takes longer than is watched. */
+const IMPORT = { messages: 16_000, sizeBytes: 5_000, watchedMs: 15_000 };
 const HUB_SESSIONS = 50;
 const ANSWER_TIMEOUT_MS = 60_000;
 const LARGEST_BYTES = 50_000_000;
@@ -68,6 +71,13 @@ export async function deliver(client: SmtpClient, user: string, mail: string): P
   const envelope = { sender: 'bench@bench.test', recipients: [user] };
   const [outcome] = await client.send(envelope, Buffer.from(mail));
   if (outcome !== 'acknowledged') throw new Error(`The delivery is ${outcome}`);
+}
+
+async function importsMail({ address, ports, user, password }: Place, begin: () => void): Promise<void> {
+  const server = { address, port: ports['imap'] ?? 0, user, password };
+  await fillFolder(server, 'Imported', IMPORT.messages, () => IMPORT.sizeBytes);
+  begin();
+  await pause(IMPORT.watchedMs);
 }
 
 /** `text`: as it is on the wire. */
@@ -292,6 +302,7 @@ export const DISTURBANCES: Readonly<Record<string, Disturbance>> = {
   'SORT and THREAD of 100,000 messages': sorts,
   '150 wrong logins': guesses,
   'a Sieve script that uses all its time, on 8 mails': slowScript,
+  'the content indexes catch up with an import': importsMail,
 };
 
 if (!isMainThread && parentPort !== null) {
