@@ -87,9 +87,7 @@ export class BackgroundRest {
 
 /** Marks the calling thread as background work, and returns how it reads the machine's times. */
 export function beginBackgroundWork(): () => ProcessorTimes {
-  // Elsewhere the value is the whole process's. And where all of the host is nice, its mail is counted as such too.
-  const isMarked = process.platform === 'linux' && getPriority() <= 0;
-  if (isMarked) setPriority(BACKGROUND_NICE);
+  const isMarked = markThread();
   return () => {
     const all = cpus().map(({ times }) => times);
     return {
@@ -98,4 +96,17 @@ export function beginBackgroundWork(): () => ProcessorTimes {
       processors: all.length,
     };
   };
+}
+
+/** False where that cannot be. Then all work counts as mail, and the rests are longer. */
+function markThread(): boolean {
+  // Elsewhere the value is the whole process's. And where all of the host is nice, its mail is counted as such too.
+  if (process.platform !== 'linux' || getPriority() > 0) return false;
+  try {
+    setPriority(BACKGROUND_NICE);
+    return true;
+  } catch {
+    // A sandbox forbids the call, as systemd's SystemCallFilter=~@resources does.
+    return false;
+  }
 }
