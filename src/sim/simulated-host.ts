@@ -24,6 +24,7 @@ import type { SimulatedFrontEnd } from './front-ends/simulated-front-end.ts';
 import type { HostOptions } from './host-options.ts';
 import { openHostRegister } from './host-register.ts';
 import { PortDisk } from './machine/disk-ports.ts';
+import { OpenShrinks } from './machine/open-shrinks.ts';
 import { MachineClock } from './machine/simulated-clock.ts';
 import { SimulatedDisk } from './machine/simulated-disk.ts';
 import { SimulatedProcess } from './machine/simulated-process.ts';
@@ -151,6 +152,7 @@ export class SimulatedHost {
 
   /** How often its disk, or that of its vote, was replaced by an empty one, and its log or its database was damaged. */
   readonly losses = { disks: 0, votes: 0, logs: 0, databases: 0 };
+  readonly shrinks = new OpenShrinks();
 
   /** Everything that a start of the machine starts. */
   start(): void {
@@ -296,7 +298,7 @@ export class SimulatedHost {
       host: this.#options,
       service,
       process,
-      requests: clusterService,
+      requests: this.shrinks.watching(clusterService),
       clock: this.#clockOf(process),
       machineClock: this.clock,
       random: this.#derivedRandom(),

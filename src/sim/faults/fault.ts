@@ -42,7 +42,7 @@ export function bothWays(one: string, others: readonly string[]): (readonly [str
 /** Once in a run, and never the last copy that holds everything: nobody promises to survive that. */
 export function isSparable(cluster: SimulatedCluster, host: SimulatedHost): boolean {
   const isWhole = cluster.hosts.every(({ losses }) => losses.disks + losses.logs + losses.databases === 0);
-  return isWhole && (cluster.group?.inSync ?? []).some((name) => name !== host.name);
+  return isWhole && !host.shrinks.isAnyOpen && (cluster.group?.inSync ?? []).some((name) => name !== host.name);
 }
 
 /**

@@ -1,0 +1,32 @@
+/**
+ * The requests to shrink the in-sync set that a host's service works on. The register may take one after the host has
+ * died, so until it is answered, the copy there may be the last one that is in sync.
+ */
+import type { CopyRequests } from '../../cluster/copy-control.ts';
+
+export class OpenShrinks {
+  #open = new Set<object>();
+
+  get isAnyOpen(): boolean {
+    return this.#open.size > 0;
+  }
+
+  /** For a new process of the copy. A service that has died answers none of the earlier ones. */
+  watching(service: CopyRequests): CopyRequests {
+    const open = new Set<object>();
+    this.#open = open;
+    return {
+      requestShrink: (...asked) => {
+        const answer = service.requestShrink(...asked);
+        const close = (): boolean => open.delete(answer);
+        open.add(answer);
+        answer.then(close, close);
+        return answer;
+      },
+      requestGrow: (...asked) => service.requestGrow(...asked),
+      publishHint: (...asked) => service.publishHint(...asked),
+      giveUpLease: (...asked) => service.giveUpLease(...asked),
+      nudge: () => service.nudge(),
+    };
+  }
+}
