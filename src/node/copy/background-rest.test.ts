@@ -64,7 +64,7 @@ test('rest: a thread that does background work: the one that serves keeps its pr
     const times = beginBackgroundWork()();
     require('node:worker_threads').parentPort.postMessage({ ...times, nice: require('node:os').getPriority() });`;
   const [{ nice, servingMs }] = await once(new Worker(source, { eval: true }), 'message');
-  assert.deepEqual([nice, getPriority()], [Math.max(1, before), before]);
+  assert.deepEqual([nice, getPriority()], [process.platform === 'linux' ? Math.max(1, before) : before, before]);
   assert.ok(servingMs > 0);
 });
 
