@@ -7,9 +7,9 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 import { present } from '../src/base/assert.ts';
-import { DemoCluster, pause } from './demo-cluster.ts';
+import { DemoCluster } from './demo-cluster.ts';
 import { allMails, fillFolder } from './imap-mail.ts';
-import { indexed } from './indexed.ts';
+import { indexed, untilIndexesAre } from './indexed.ts';
 import type { PartOptions } from './part.ts';
 import { median } from './percentiles.ts';
 import { processorSeconds } from './processes.ts';
@@ -60,11 +60,7 @@ async function rebuild(cluster: DemoCluster, count: number): Promise<Rates> {
   const [startMs, before] = [performance.now(), worked()];
   await Promise.all(copies.map((host) => cluster.rowsOf('Update-ContentIndex', { Identity: identity, Server: host })));
   // The first reports may be from before.
-  for (const state of ['Crawling', 'Healthy'])
-    while (!(await cluster.rowsOf('Get-ContentIndexStatus')).every((row) => row['ContentIndexState'] === state)) {
-      if (performance.now() - startMs > REBUILD_LIMIT_MS) throw new Error(`the content indexes do not become ${state}`);
-      await pause(LOOK_MS);
-    }
+  for (const state of ['Crawling', 'Healthy']) await untilIndexesAre(cluster, state, LOOK_MS, REBUILD_LIMIT_MS);
   return { byClock: (1_000 * count) / (performance.now() - startMs), byProcessor: count / (worked() - before) };
 }
 

@@ -8,7 +8,8 @@ export type SizeOf = (number: number) => number;
 const FILLING_SESSIONS = 16;
 /** Each answers the one before it. */
 const THREAD_MESSAGES = 5;
-const prose = new Prose();
+/** It takes half a second to make, and most threads of the fairness bench need none. */
+let prose: Prose | undefined;
 
 const idOf = (number: number): string => `<${number}.bench@example.org>`;
 
@@ -28,6 +29,7 @@ export function* allMails(count: number, sizeOf: SizeOf): Generator<Buffer> {
 
 /** No other of the 16 sessions has one of them. */
 export function* mailsOf(session: number, count: number, sizeOf: SizeOf): Generator<Buffer> {
+  prose ??= new Prose();
   for (let number = session; number < count * FILLING_SESSIONS; number += FILLING_SESSIONS) {
     const references = Array.from({ length: number % THREAD_MESSAGES }, (_, back) => idOf(number - back - 1)).reverse();
     const head = [

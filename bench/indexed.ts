@@ -18,3 +18,18 @@ export async function indexed(cluster: DemoCluster): Promise<void> {
   const seconds = whole((doneMs - startMs) / 1_000);
   process.stdout.write(`The content indexes were done ${seconds} s after the last message\n`);
 }
+
+/** Until the index of every copy is in that state. */
+export async function untilIndexesAre(
+  cluster: DemoCluster,
+  state: string,
+  lookMs: number,
+  limitMs: number,
+): Promise<void> {
+  for (const deadlineMs = performance.now() + limitMs; performance.now() < deadlineMs; ) {
+    const rows = await cluster.rowsOf('Get-ContentIndexStatus');
+    if (rows.every((row) => row['ContentIndexState'] === state)) return;
+    await pause(lookMs);
+  }
+  throw new Error(`the content indexes do not become ${state}`);
+}

@@ -1,6 +1,7 @@
 /** What people wait for in a cluster that is filled (size-group.ts). None of it should grow with what is stored. */
 import { type DemoCluster, pause } from './demo-cluster.ts';
 import { ImapProbe } from './imap-probe.ts';
+import { untilIndexesAre } from './indexed.ts';
 import { median } from './percentiles.ts';
 import { residentBytes } from './processes.ts';
 import { wordOf } from './prose.ts';
@@ -30,7 +31,7 @@ export async function measureWaits(cluster: DemoCluster, isQuick: boolean): Prom
   const [few] = SEARCHERS;
   const account = accountOf(cluster, few.address);
   const inMs = (what: string, value: number): Wait => ({ what, unit: 'ms', value });
-  await untilIndexed(cluster);
+  await untilIndexesAre(cluster, 'Healthy', INDEX_LOOK_MS, WAIT_LIMIT_MS);
   const waits = [inMs('login and SELECT', await medianOf(LOGINS, () => loginMs(account)))];
   for (const { address, messages } of SEARCHERS)
     waits.push(inMs(`search in a folder of ${messages}`, await searchMs(accountOf(cluster, address))));
@@ -59,15 +60,6 @@ export async function timedMs(work: () => Promise<unknown>): Promise<number> {
   const beginMs = performance.now();
   await work();
   return performance.now() - beginMs;
-}
-
-async function untilIndexed(cluster: DemoCluster): Promise<void> {
-  for (const deadlineMs = performance.now() + WAIT_LIMIT_MS; performance.now() < deadlineMs; ) {
-    const rows = await cluster.rowsOf('Get-ContentIndexStatus');
-    if (rows.every((row) => row['ContentIndexState'] === 'Healthy')) return;
-    await pause(INDEX_LOOK_MS);
-  }
-  throw new Error('the content indexes do not become Healthy');
 }
 
 async function selected(account: ImapServer): Promise<QuickImap> {

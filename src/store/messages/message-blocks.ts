@@ -50,9 +50,7 @@ export class MessageBlocks {
 
   /** As Queries.messages. */
   messages(folderId: number, first: number, last: number, limit: number): readonly MessageRow[] {
-    const isWorthBlocks = limit >= LEAST_ROWS && last - first < limit * MOST_UIDS_A_ROW;
-    if (!isWorthBlocks && !this.#has(folderId, first, last))
-      return this.#queries.messages(folderId, first, last, limit);
+    if (!this.#isByBlocks(folderId, first, last, limit)) return this.#queries.messages(folderId, first, last, limit);
     try {
       return this.#fromBlocks(folderId, { first, last, limit });
     } catch (error) {
@@ -66,16 +64,16 @@ export class MessageBlocks {
   flags(folderId: number, uids: Uint32Array): Int32Array {
     const [first = 0, last = 0] = [uids[0], uids.at(-1)];
     try {
-      const isWorthBlocks = uids.length >= LEAST_ROWS && last - first < uids.length * MOST_UIDS_A_ROW;
-      if (isWorthBlocks || this.#has(folderId, first, last)) return this.#flagsFromBlocks(folderId, uids);
+      if (this.#isByBlocks(folderId, first, last, uids.length)) return this.#flagsFromBlocks(folderId, uids);
     } catch (error) {
       if (!isProblem(error, 'DatabaseDamaged')) throw error;
     }
     return Int32Array.from(uids, (uid) => this.#queries.messages(folderId, uid, uid, 1)[0]?.flags ?? NOT_THERE);
   }
 
-  /** Of a few neighbours: their blocks are here already. */
-  #has(folderId: number, first: number, last: number): boolean {
+  /** So many rows are worth their blocks, or they are a few neighbours whose blocks are here already. */
+  #isByBlocks(folderId: number, first: number, last: number, rows: number): boolean {
+    if (rows >= LEAST_ROWS && last - first < rows * MOST_UIDS_A_ROW) return true;
     const isHere = (uid: number): boolean => this.#blocks.has(keyOf(folderId, Math.floor(uid / UIDS_A_BLOCK)));
     return last - first < UIDS_A_BLOCK && isHere(first) && isHere(last);
   }

@@ -2,7 +2,8 @@
  * The requests to shrink the in-sync set that a host's service works on. The register may take one after the host has
  * died, so until it is answered, the copy there may be the last one that is in sync.
  */
-import type { CopyRequests } from '../../cluster/copy-control.ts';
+import type { CopyRequests } from '../cluster/copy-control.ts';
+import { altered } from './planted-bugs/planted-bug.ts';
 
 export class OpenShrinks {
   #open = new Set<object>();
@@ -15,7 +16,7 @@ export class OpenShrinks {
   watching(service: CopyRequests): CopyRequests {
     const open = new Set<object>();
     this.#open = open;
-    return {
+    return altered(service, {
       requestShrink: (...asked) => {
         const answer = service.requestShrink(...asked);
         const close = (): boolean => open.delete(answer);
@@ -23,10 +24,6 @@ export class OpenShrinks {
         answer.then(close, close);
         return answer;
       },
-      requestGrow: (...asked) => service.requestGrow(...asked),
-      publishHint: (...asked) => service.publishHint(...asked),
-      giveUpLease: (...asked) => service.giveUpLease(...asked),
-      nudge: () => service.nudge(),
-    };
+    });
   }
 }
