@@ -3,7 +3,9 @@
  * that its end also ends what it started: a test run leaves nothing behind, not even when it is interrupted.
  */
 import { spawn } from 'node:child_process';
-import { constants, setPriority } from 'node:os';
+import { createInterface } from 'node:readline';
+import type { Readable } from 'node:stream';
+import { lowerPriority } from './priority.ts';
 
 export interface Ended {
   readonly ok: boolean;
@@ -17,8 +19,9 @@ export interface ChildOptions {
   readonly capture: boolean;
   readonly limitMs: number;
   readonly env?: NodeJS.ProcessEnv;
-  /** With the lowest priority, like all that it starts. */
-  readonly isInBackground?: boolean;
+  readonly isLowPriority?: boolean;
+  /** Receives each line that the program writes to file descriptor 3. */
+  readonly onReport?: (line: string) => void;
 }
 
 const groups = new Set<number>();
@@ -44,14 +47,15 @@ export function runChild(command: string, args: readonly string[], options: Chil
   const child = spawn(command, args, {
     detached: true,
     env: { ...process.env, ...options.env },
-    stdio: ['ignore', stdio, stdio],
+    stdio: ['ignore', stdio, stdio, options.onReport ? 'pipe' : 'ignore'],
   });
+  if (options.onReport) createInterface(child.stdio[3] as Readable).on('line', options.onReport);
   const chunks: Buffer[] = [];
   child.stdout?.on('data', (chunk: Buffer) => chunks.push(chunk));
   child.stderr?.on('data', (chunk: Buffer) => chunks.push(chunk));
   const { pid } = child;
   if (pid !== undefined) groups.add(pid);
-  if (pid !== undefined && options.isInBackground) setPriority(pid, constants.priority.PRIORITY_LOW);
+  if (pid !== undefined && options.isLowPriority) lowerPriority(pid);
   let note = '';
   const limit = setTimeout(() => {
     note = `\n${command} did not end within ${options.limitMs / 1000} s and was stopped.\n`;

@@ -23,6 +23,8 @@ import { hasProgram } from './peers.ts';
 import { projectRoot } from './source-tree.ts';
 
 const output = join(projectRoot, 'packages');
+/** Not dist/, which a running demo may be using. It lies beside dist/, so that source maps have the same paths. */
+const program = join(projectRoot, 'dist.tmp');
 const packaging = join(projectRoot, 'packaging');
 const manifest = JSON.parse(readFileSync(join(projectRoot, 'package.json'), 'utf8')) as { version: string };
 const { version } = manifest;
@@ -60,7 +62,7 @@ function fillDebianTree(root: string): void {
   const library = join(root, 'usr/lib/holdfast');
   mkdirSync(join(library, 'bin'), { recursive: true });
   copyFileSync(join(projectRoot, 'bin/holdfast'), join(library, 'bin/holdfast'));
-  cpSync(join(projectRoot, 'dist'), join(library, 'dist'), { recursive: true });
+  cpSync(program, join(library, 'dist'), { recursive: true });
   mkdirSync(join(library, 'node_modules/.bin'), { recursive: true });
   copyFileSync(realpathSync(process.execPath), join(library, 'node_modules/.bin/node'));
   mkdirSync(join(root, 'usr/bin'), { recursive: true });
@@ -86,7 +88,8 @@ function fillDebianTree(root: string): void {
 function packForNpm(): void {
   const root = mkdtempSync(join(tmpdir(), 'holdfast-npm-'));
   try {
-    for (const name of ['bin', 'dist', 'docs', 'README.md', 'CHANGELOG.md'])
+    cpSync(program, join(root, 'dist'), { recursive: true });
+    for (const name of ['bin', 'docs', 'README.md', 'CHANGELOG.md'])
       cpSync(join(projectRoot, name), join(root, name), { recursive: true });
     put(join(root, 'LICENSE'), licences());
     const ofSources = ['dependencies', 'devDependencies', 'files', 'scripts'];
@@ -117,11 +120,11 @@ function packForDebian(): void {
   }
 }
 
-rmSync(output, { recursive: true, force: true });
-rmSync(join(projectRoot, 'dist'), { recursive: true, force: true });
+for (const folder of [output, program]) rmSync(folder, { recursive: true, force: true });
 mkdirSync(output);
-run(process.execPath, 'scripts/build.mjs');
+run(process.execPath, 'scripts/build.mjs', program);
 packForNpm();
 if (hasProgram('dpkg-deb')) packForDebian();
 else console.error('No package for Debian: dpkg-deb is missing.');
+rmSync(program, { recursive: true });
 for (const name of readdirSync(output)) console.log(join('packages', name));

@@ -66,6 +66,7 @@ const peers: readonly Peer[] = [
   { command: 'haproxy', debianPackages: ['haproxy'] },
   { command: 'etcd', debianPackages: ['etcd-server'] },
   { command: 'etcdctl', debianPackages: ['etcd-client'] },
+  { command: 'shellcheck', debianPackages: ['shellcheck'] },
   { command: 'zsh', debianPackages: ['zsh'] },
   { command: 'fish', debianPackages: ['fish'] },
   { command: 'gcc', debianPackages: ['gcc', 'libc6-dev'] },

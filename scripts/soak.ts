@@ -30,7 +30,7 @@ const tests = (...groups: string[]): Step['line'] => [node, 'scripts/test.ts', .
 const sim = (...options: string[]): Step['line'] => [node, 'scripts/sim.ts', ...options];
 
 const steps: readonly Step[] = [
-  { name: 'tests with other seeds', minutes: 10, line: tests() },
+  { name: 'tests with other seeds', minutes: 20, line: tests('fast', 'scenarios', 'readme', 'system', 'peers') },
   { name: 'machines', minutes: 40, line: tests('machines'), env: { HOLDFAST_BUSY_MINUTES: '10' } },
   { name: 'large', minutes: 12, line: tests('large') },
   { name: 'ten rounds of kills', minutes: 10, line: tests('rounds') },

@@ -7,13 +7,14 @@ import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { loadConfig } from '../../src/host/config/config.ts';
-import { compileHangs } from '../support/compile-hangs.ts';
+import { compileC } from '../support/compile-c.ts';
 import { Demo, HUB, NODES, otherNode, STORAGE_GROUP } from '../support/demo.ts';
 import { fullCheck } from '../support/full-check.ts';
 import { faultsOf } from '../support/history-check.ts';
 import { untilHostShows } from '../support/host-console.ts';
 import { lastWords } from '../support/last-words.ts';
 import { Load } from '../support/load.ts';
+import { scratchFolder } from '../support/lost-site.ts';
 import { runHoldfast } from '../support/program.ts';
 import { readMailbox } from '../support/read-mail.ts';
 import { SmtpClient } from '../support/smtp-client.ts';
@@ -21,7 +22,6 @@ import { connectionsTo } from '../support/tcp-connections.ts';
 import { waitFor } from '../support/wait.ts';
 
 const SEED = 1;
-const HEAL_MS = 60_000;
 const SERVER = { Identity: 'mbx01' };
 /** A third address of each node, in a subnet of its own; the machine has all of 127/8. */
 const CARDS = { 'mbx01-node1': '127.0.2.2', 'mbx01-node2': '127.0.2.3' } as const;
@@ -90,8 +90,8 @@ test('administration: a network between the nodes is enabled, preferred and take
 });
 
 test('administration: the configuration changes while each sync of the active node takes 600 ms: nobody takes over', async (t) => {
-  const { folder, slow } = compileHangs(t);
-  const flag = join(folder, 'slow-disk');
+  const slow = compileC('hangs.c', 'library');
+  const flag = join(scratchFolder(t), 'slow-disk');
   const demo = await Demo.start({ users: 1, env: { LD_PRELOAD: slow, SLOW_DISK: flag, SLOW_DISK_MS: '600' } });
   t.after(() => demo.stop());
   const active = await demo.waitUntilHealthy();
@@ -121,9 +121,9 @@ test('administration: a node is evicted while it is dead: started again it learn
   assert.deepEqual(await states(), { [active]: 'Up', [gone]: 'Evicted' });
 
   const start = ['host', '--data', demo.hostFolder(gone)];
-  const first = await runHoldfast(start, { withinMs: HEAL_MS });
+  const first = await runHoldfast(start);
   assert.match(first.stdout.toString('utf8'), /this host was evicted from the cluster/);
-  const second = await runHoldfast(start, { withinMs: HEAL_MS });
+  const second = await runHoldfast(start);
   assert.equal(second.code, 1);
   assert.match(second.stderr, new RegExp(`Cannot start ${gone}: it was evicted from the cluster`));
   assert.ok(second.stderr.includes(join(demo.hostFolder(gone), 'evicted')));

@@ -5,7 +5,7 @@ import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { threadsOf } from '../../src/host/process/thread-effort.ts';
-import { compileHangs } from '../support/compile-hangs.ts';
+import { compileC } from '../support/compile-c.ts';
 import { freezeDisk } from '../support/own-disk.ts';
 import { processOf, type Role, stopProcess } from '../support/role-processes.ts';
 import type { Where } from './faults.ts';
@@ -24,7 +24,7 @@ let holdProgram = '';
 
 /** Of machines on which all of these can be brought about. */
 export function hangingShape(t: TestContext): Partial<Shape> {
-  const { hold, slow } = compileHangs(t);
+  const [hold, slow] = [compileC('hangs.c', 'program'), compileC('hangs.c', 'library')];
   holdProgram = hold;
   return {
     furtherDisks: DISKS,

@@ -4,10 +4,10 @@
  */
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { before, type TestContext, test } from 'node:test';
+import { type TestContext, test } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { hasProgram } from '../../scripts/peers.ts';
 import { projectRoot } from '../../scripts/source-tree.ts';
@@ -16,9 +16,9 @@ import { signIn } from '../support/numbered-mail.ts';
 import { runProgram } from '../support/program.ts';
 import { SmtpClient } from '../support/smtp-client.ts';
 import { waitFor } from '../support/wait.ts';
+import { builtPackage } from './built-package.ts';
 
 const INSTALLED_WITHIN_MS = 5 * 60_000;
-const packages = join(projectRoot, 'packages');
 const inDebian = fileURLToPath(new URL('../support/in-debian.sh', import.meta.url));
 const canInstallDebian =
   ['dpkg', 'dpkg-deb', 'unshare', 'setpriv'].every(hasProgram) && spawnSync(inDebian, ['--can']).status === 0;
@@ -33,12 +33,6 @@ function emptyFolder(t: TestContext): string {
   const folder = mkdtempSync(join(tmpdir(), 'holdfast-package-'));
   t.after(() => rmSync(folder, { recursive: true, force: true }));
   return folder;
-}
-
-function packed(ending: string): string {
-  const name = readdirSync(packages).find((each) => each.endsWith(ending));
-  assert.ok(name, `packages/ has nothing that ends with ${ending}`);
-  return join(packages, name);
 }
 
 async function servesMail(start: DemoStart, folder: string): Promise<void> {
@@ -90,12 +84,8 @@ async function servesFromNpm(t: TestContext, ...what: string[]): Promise<void> {
   await servesMail({ program }, emptyFolder(t));
 }
 
-before(async () => {
-  await run(projectRoot, process.execPath, 'scripts/package.ts');
-});
-
-test('packages: the tarball, installed by npm: no warning, and it serves mail', (t) =>
-  servesFromNpm(t, packed('.tgz')));
+test('packages: the tarball, installed by npm: no warning, and it serves mail', async (t) =>
+  servesFromNpm(t, await builtPackage('.tgz')));
 
 test('packages: the repository, installed by npm: builds itself and serves mail', async (t) =>
   servesFromNpm(t, '--loglevel=error', await repository(t)));
@@ -104,5 +94,5 @@ test('packages: the package for Debian, in a root of its own: serves mail as its
   skip: canInstallDebian ? false : 'needs dpkg, root and a mount namespace',
 }, async (t) => {
   const folder = emptyFolder(t);
-  await servesMail({ program: inDebian, env: { PACKAGE: packed('.deb'), FOLDER: folder } }, folder);
+  await servesMail({ program: inDebian, env: { PACKAGE: await builtPackage('.deb'), FOLDER: folder } }, folder);
 });

@@ -2,15 +2,15 @@
 import assert from 'node:assert/strict';
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { copyFileSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { copyFileSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { hasProgram } from '../../scripts/peers.ts';
-import { projectRoot } from '../../scripts/source-tree.ts';
 import { runProgram } from '../support/program.ts';
 import { waitFor } from '../support/wait.ts';
+import { builtPackage } from './built-package.ts';
 
 const STEP_MS = 300_000;
 const IN_SYSTEMD = fileURLToPath(new URL('../support/in-systemd.sh', import.meta.url));
@@ -20,15 +20,11 @@ export const skipWithoutSystemd =
     ? false
     : 'needs root, systemd and namespaces';
 
-/** A folder with Debian's package, newly built, as `holdfast.deb`. */
+/** A folder with Debian's package as `holdfast.deb`. */
 export async function folderWithPackage(t: TestContext): Promise<string> {
-  const built = await runProgram(process.execPath, ['scripts/package.ts'], { cwd: projectRoot, withinMs: STEP_MS });
-  assert.equal(built.code, 0, built.stderr);
   const shared = mkdtempSync(join(tmpdir(), 'holdfast-service-'));
   t.after(() => rmSync(shared, { recursive: true }));
-  const packages = join(projectRoot, 'packages');
-  const packed = readdirSync(packages).find((name) => name.endsWith('.deb')) ?? assert.fail('there is no package');
-  copyFileSync(join(packages, packed), join(shared, 'holdfast.deb'));
+  copyFileSync(await builtPackage('.deb'), join(shared, 'holdfast.deb'));
   return shared;
 }
 

@@ -6,12 +6,7 @@
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import type { AddressInfo } from 'node:net';
-import { createServer } from 'node:net';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { pathToFileURL } from 'node:url';
+import { readFileSync } from 'node:fs';
 import { type Browser, chromium, type Locator, type Page } from 'playwright-core';
 import { execute } from '../../src/admin/registry.ts';
 import type { FakeCluster } from '../../src/admin/testing/fake-cluster.ts';
@@ -21,20 +16,15 @@ import { ClusterWatch } from '../../src/admin/watching/cluster-watch.ts';
 import { type History, noHistory, withReading } from '../../src/admin/watching/history.ts';
 import { LivePictures } from '../../src/admin/watching/live-pictures.ts';
 import { silentLogger } from '../../src/base/logger.ts';
+import { HANG_LIMIT_MS } from '../../src/base/testing/hang-limit.ts';
 import { machineClock } from '../../src/host/process/machine.ts';
 import { type AdminApiOptions, createAdminApi } from '../../src/web/server/http.ts';
 import { readPage } from '../../src/web/server/page-files.ts';
+import { freePort } from './free-ports.ts';
+import { HOLDFAST } from './program.ts';
 
 export const TOKEN = 'a-token';
 const axe = readFileSync(new URL('../../node_modules/axe-core/axe.min.js', import.meta.url), 'utf8');
-
-async function freePort(): Promise<number> {
-  const server = createServer();
-  await new Promise<void>((done) => server.listen(0, '127.0.0.1', done));
-  const { port } = server.address() as AddressInfo;
-  await new Promise((done) => server.close(done));
-  return port;
-}
 
 /** Ten minutes, a gap in which nobody looked, and more. */
 const knownHistory: History = Array.from({ length: 55 }, (_, minute) => minute)
@@ -69,13 +59,11 @@ interface ConsoleParts {
 
 let built: ReturnType<typeof readPage>;
 
-/** As a browser loads it; made once. */
+/** From dist/, which bin/holdfast rebuilds only when it is out of date. */
 function consoleFiles(): typeof built {
   if (built !== undefined) return built;
-  const folder = mkdtempSync(join(tmpdir(), 'holdfast-console-'));
-  assert.equal(spawnSync(process.execPath, ['scripts/build.mjs', folder]).status, 0);
-  built = readPage('console', pathToFileURL(`${folder}/`));
-  rmSync(folder, { recursive: true });
+  assert.equal(spawnSync(HOLDFAST, ['--version']).status, 0);
+  built = readPage('console', new URL('../../dist/', import.meta.url));
   return built;
 }
 
@@ -113,7 +101,7 @@ export async function serveConsole(
 /** The system's own. */
 export function openBrowser(): Promise<Browser> {
   const executablePath = spawnSync('/bin/sh', ['-c', 'command -v chromium'], { encoding: 'utf8' }).stdout.trim();
-  return chromium.launch({ executablePath, chromiumSandbox: process.getuid?.() !== 0 });
+  return chromium.launch({ executablePath, chromiumSandbox: process.getuid?.() !== 0, timeout: HANG_LIMIT_MS });
 }
 
 /** What axe finds on the page as it is. */

@@ -22,7 +22,8 @@ import { sampleOf } from './sample.ts';
 
 const STORY = fileURLToPath(new URL('./storage-program.ts', import.meta.url));
 const SUFFERER = fileURLToPath(new URL('./failing-disk-program.ts', import.meta.url));
-const WITHIN_MS = 280_000;
+/** For a whole portion of faults, at low priority. */
+const WITHIN_MS = 30 * 60_000;
 /** One process takes so many faults, one after the other. */
 const FAULTS_AT_ONCE = 60;
 const CODES = [

@@ -1,9 +1,7 @@
-/** faulty-disk.c from the side of the tests: built once, then loaded into a process that is given its faults. */
-import { execFileSync } from 'node:child_process';
 import { mkdtempSync, openSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
+import { compileC } from './compile-c.ts';
 
 export type FaultAction =
   | 'kill-before'
@@ -41,24 +39,18 @@ export interface FaultOutcome {
   readonly loss?: string | undefined;
 }
 
-const SOURCE = fileURLToPath(new URL('./faulty-disk.c', import.meta.url));
-
 export function buildFaultyDisk(): FaultyDisk {
   const folder = mkdtempSync(join(tmpdir(), 'holdfast-faulty-'));
-  const library = join(folder, 'faulty-disk.so');
-  execFileSync('gcc', ['-shared', '-fPIC', '-O2', '-Wall', '-Werror', '-o', library, SOURCE]);
-  return { folder, library };
+  return { folder, library: compileC('faulty-disk.c', 'library') };
 }
 
 export function faultyEnvironment(
-  { folder, library }: FaultyDisk,
+  { library }: FaultyDisk,
   root: string,
   { fault, trace }: { fault?: Fault; trace?: string } = {},
 ): NodeJS.ProcessEnv {
   return {
     LD_PRELOAD: library,
-    // What one process has compiled the next one need not: half of the time of a short life.
-    NODE_COMPILE_CACHE: join(folder, 'compiled'),
     FAULTY_ROOT: root,
     ...(trace === undefined ? {} : { FAULTY_TRACE: trace }),
     ...(fault === undefined

@@ -4,10 +4,10 @@ import { configurationsOf } from '../../src/node/forming/cluster-specification.t
 import { etcdPortFrom, etcdPorts } from '../../src/tools/demo/demo-etcd.ts';
 import { portsOf, withAllPorts } from '../../src/tools/demo/ports.ts';
 import { demoSpecification } from '../../src/tools/demo/specification.ts';
+import { randomFirstPort } from './port-ranges.ts';
 
-/** Below the range from which Linux takes the ports of outgoing connections, so that none of these gets in the way. */
-const LOWEST_BASE = 4_000;
-const HIGHEST_BASE = 28_000;
+/** A demo's ports lie within this distance from its base. */
+const DEMO_SPAN = 4_400;
 const MAX_TRIES = 50;
 /** Browsers and `fetch` refuse to connect to these (the Fetch standard, "port blocking"; those from 4,000 up). */
 const BLOCKED_PORTS = new Set([4045, 4190, 5060, 5061, 6000, 6566, 6665, 6666, 6667, 6668, 6669, 6679, 6697, 10_080]);
@@ -15,7 +15,7 @@ const BLOCKED_PORTS = new Set([4045, 4190, 5060, 5061, 6000, 6566, 6665, 6666, 6
 /** For a demo: every port that it will listen on is free on every address that it will use. */
 export async function freePortBase(): Promise<number> {
   for (let tries = 0; tries < MAX_TRIES; tries++) {
-    const base = LOWEST_BASE + Math.floor((Math.random() * (HIGHEST_BASE - LOWEST_BASE)) / 10) * 10;
+    const base = randomFirstPort(DEMO_SPAN);
     const places = portsOf(
       configurationsOf(
         '/',
@@ -54,7 +54,7 @@ export function freePort(): Promise<number> {
 /** On 127.0.0.1, for a server that is started again at the same ports: no outgoing connection takes them meanwhile. */
 export async function freeLowPorts(count: number): Promise<readonly number[]> {
   for (let tries = 0; tries < MAX_TRIES; tries++) {
-    const first = LOWEST_BASE + Math.floor(Math.random() * (HIGHEST_BASE - LOWEST_BASE));
+    const first = randomFirstPort(count);
     const ports = Array.from({ length: count }, (_, index) => first + index);
     if ((await Promise.all(ports.map((port) => isFree('127.0.0.1', port)))).every(Boolean)) return ports;
   }

@@ -6,7 +6,7 @@
 import { execFileSync, spawnSync } from 'node:child_process';
 import { appendFileSync, existsSync, mkdtempSync, readFileSync, rmSync, statfsSync } from 'node:fs';
 import { join } from 'node:path';
-import { folderInMemory } from '../../scripts/test-groups.ts';
+import { folderInMemory } from './memory-folder.ts';
 
 const FILLER = 'filler';
 const WRITTEN_BYTES = 8 * 1024 * 1024;

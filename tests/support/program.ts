@@ -1,10 +1,13 @@
 /** `bin/holdfast` and other programs, as a person runs them: words in, output and exit code out, within a bound. */
 
-import { spawn } from 'node:child_process';
+import { execFile, spawn } from 'node:child_process';
+import { getPriority } from 'node:os';
 import { fileURLToPath } from 'node:url';
+import { lowerPriority } from '../../scripts/priority.ts';
 import { HANG_LIMIT_MS } from '../../src/base/testing/hang-limit.ts';
 
 export const HOLDFAST = fileURLToPath(new URL('../../bin/holdfast', import.meta.url));
+const MAX_TOOL_OUTPUT_BYTES = 64 * 1024 * 1024;
 
 export interface Finished {
   readonly code: number | null;
@@ -29,6 +32,7 @@ export function runProgram(command: string, args: readonly string[], options: Ru
       env: { ...process.env, ...env },
       stdio: 'pipe',
     });
+    if (child.pid !== undefined && getPriority() > 0) lowerPriority(child.pid);
     const stdout: Buffer[] = [];
     const stderr: Buffer[] = [];
     child.stdout.on('data', (chunk: Buffer) => stdout.push(chunk));
@@ -52,4 +56,13 @@ export function runProgram(command: string, args: readonly string[], options: Ru
 
 export async function runHoldfast(args: readonly string[], options: RunOptions = {}): Promise<Finished> {
   return await runProgram(HOLDFAST, args, options);
+}
+
+/** Runs a development tool that must succeed, and returns its output. The test's timeout bounds it. */
+export function runTool(command: string, ...args: readonly string[]): Promise<string> {
+  return new Promise((resolve, reject) => {
+    execFile(command, args, { maxBuffer: MAX_TOOL_OUTPUT_BYTES }, (error, stdout) =>
+      error === null ? resolve(stdout) : reject(new Error(`${error.message}\n${stdout}`)),
+    );
+  });
 }

@@ -1,9 +1,9 @@
 /**
  * How many places the crash tests try. They stop a machine at every step, fail every call and turn every bit over: a
- * quarter of an hour of two cores. `npm test` tries one place in forty-five, always the same ones and always the first
- * and the last; `npm test -- crash-every` tries them all, and HOLDFAST_CRASH=7 one in seven.
+ * quarter of an hour of two cores. CI tries one place in seven, always the same ones and always the first
+ * and the last; `npm test -- crash-every` tries them all, and HOLDFAST_CRASH=45 one in 45.
  */
-const asked = process.env['HOLDFAST_CRASH'] ?? '45';
+const asked = process.env['HOLDFAST_CRASH'] ?? '7';
 
 /** Odd, so that a walk over bits in such steps meets all eight of a byte. */
 export const SAMPLE_STEP = asked === 'every' ? 1 : Number(asked);

@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { atLeast, outOfStep } from '../../scripts/bootstrap.mjs';
-import { readTap } from '../../scripts/test-groups.ts';
 
 test('bootstrap: versions: are compared as numbers, part by part', () => {
   assert.ok(atLeast('24.21.0', '24.21.0'));
@@ -31,23 +30,4 @@ test('bootstrap: a tree without development packages: is enough to serve, not to
   const serving = { packages: { 'node_modules/zod': { version: '4.6.7' } } };
   assert.deepEqual(outOfStep(lock, serving, { production: true }), []);
   assert.deepEqual(outOfStep(lock, serving, { production: false }), ['node_modules/knip']);
-});
-
-test('test summary: TAP: counts cancelled as failed, and names what was skipped and what took long', () => {
-  const tap = [
-    '    ok 1 - inner # SKIP mutt is not installed',
-    'not ok 2 - broken',
-    '  ---',
-    '  duration_ms: 2500.5',
-    'ok 3 - quiet # SKIP',
-    '# tests 4',
-    '# pass 0',
-    '# fail 1',
-    '# cancelled 1',
-  ];
-  const { skipped, slowest, ...counts } = readTap(tap.join('\n'));
-  assert.deepEqual(slowest, [{ name: 'broken', seconds: 2.5005 }]);
-  assert.deepEqual(counts, { tests: 4, passed: 0, failed: 2 });
-  assert.deepEqual(skipped, ['inner (mutt is not installed)', 'quiet']);
-  assert.deepEqual(readTap(''), { tests: 0, passed: 0, failed: 0, skipped: [], slowest: [] });
 });

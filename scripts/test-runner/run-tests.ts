@@ -1,0 +1,38 @@
+/** A whole test run: prepares what its jobs share, schedules them, and prints the report. */
+import { availableParallelism } from 'node:os';
+import { runChild } from '../child.ts';
+import { readDurations, recordDurations } from './durations.ts';
+import { planJobs, type Selection } from './plan.ts';
+import { Report } from './report.ts';
+import { type JobResult, runJob } from './run-job.ts';
+import { schedule } from './scheduler.ts';
+
+export interface RunOptions {
+  /** Print the output of passing jobs too. */
+  readonly verbose?: boolean;
+  /** Update tests/durations.json. */
+  readonly record?: boolean;
+}
+
+const PREPARATION = { capture: true, limitMs: 15 * 60_000 };
+
+/** Resolves with whether everything passed. With CI=true, a missing third-party program fails the run. */
+export async function runTests(selections: readonly Selection[], options: RunOptions = {}): Promise<boolean> {
+  const jobs = planJobs(selections, readDurations());
+  const report = new Report(jobs, options.verbose === true);
+  const unpacked: Promise<JobResult> = jobs.some(({ group }) => group.needsPeers)
+    ? runChild(process.execPath, ['scripts/peers.ts'], PREPARATION)
+    : Promise.resolve({ ok: true, output: '' });
+  // This builds the program if it is out of date. Otherwise several jobs would do so at once.
+  await runChild('bin/holdfast', ['--version'], PREPARATION);
+  await schedule(jobs, availableParallelism(), async (start) => {
+    const { job } = start;
+    report.onStart(job);
+    if (job.group.needsPeers) await unpacked;
+    report.onEnd(job, await runJob(start, (event) => report.onEvent(job, event)));
+  });
+  const peers = await unpacked;
+  console.log(peers.output + report.summary());
+  if (options.record) recordDurations(report.durations);
+  return !report.hasFailures && peers.ok;
+}
